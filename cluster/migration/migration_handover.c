@@ -18,7 +18,7 @@ void migration_source_bind(struct migration_source *m)
 {
     m->given = true;
     if (m->order.quick && m->group == NULL) {
-        vms_refuse(&m->operation, VMS_POWER_OFF, "a quick migration is handing the VM over");
+        vms_refuse(&m->operation, VMS_POWER_OFF, QUICK_MIGRATION_HANDS_OVER);
     }
 }
 

@@ -213,9 +213,8 @@ static void take_up(struct migration_service *service, struct migration_source *
     source->record = record;
     source->operation = (struct vms_operation){.kind = VMS_MIGRATION, .doing = MIGRATION_DOING};
     vms_continue(source->record, &source->operation);
-    if (source->noted) { /* it would be restored all the same */
-        vms_refuse(&source->operation, VMS_POWER_OFF, "the VM is being restored from its LUN");
-    }
+    vms_refuse(&source->operation, VMS_POWER_OFF, /* one of the nodes would run it all the same */
+               source->noted ? "the VM is being restored from its LUN" : MIGRATION_DOING);
     source->next = service->outgoing;
     service->outgoing = source;
 }

@@ -328,6 +328,9 @@ RT_BLOCKS static enum rt_error build_vm(struct rt *rt, struct migration_incoming
     if (*why != NULL) {
         return RT_DENIED;
     }
+    if (incoming->by_disk && incoming->group == NULL) { /* its source would restore it (Q2) */
+        vms_refuse(&incoming->operation, VMS_POWER_OFF, QUICK_MIGRATION_HANDS_OVER);
+    }
     enum rt_error err = vms_receive(incoming->record, configure->config, configure->config_length,
                                     &incoming->vm, why);
     if (err != RT_OK) {

@@ -79,30 +79,6 @@ static void on_ended(void *context, const struct vm_order *order)
     }
 }
 
-/* Past the commit point of a quick migration, or once its source has died while saving, the VM may be
- * a saved state, which one of the two nodes will restore whatever becomes of their instances. Only
- * a cluster would remember the order. */
-static bool is_between_nodes(const struct timeline *timeline, uint32_t vm)
-{
-    const struct scenario *scenario = timeline->world->scenario;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        if (item->kind != SCENARIO_QUICK_MIGRATE || item->action.migrate.vm != vm) {
-            continue;
-        }
-        const struct judge_migration *move = judge_migration(timeline->judge, i);
-        bool is_given =
-            !move->ended && move->handover_given > move->handover_owned + move->handover_taken_back;
-        bool is_left = move->ended && !move->completed && move->step >= JUDGE_SAVE &&
-                       !machine_is_on(timeline->world->nodes[move->from_node].machine) &&
-                       world_home_of_vm(timeline->world, vm) == move->from_node;
-        if (is_given || is_left) {
-            return !world_is_group(timeline->world, world_home_of_vm(timeline->world, vm), vm);
-        }
-    }
-    return false;
-}
-
 /* Whether the node has anything to do before its power goes. */
 static bool shuts_down_in_order(const struct world *world, uint32_t node)
 {
@@ -124,11 +100,6 @@ static void start(struct timeline_item *item)
     if (power->verb == SCENARIO_POWER_OFF && power->machine.kind == SCENARIO_NODE &&
         shuts_down_in_order(item->timeline->world, power->machine.index)) {
         shutdown_start(item, power->machine, SCENARIO_SHUTDOWN_AS_CLUSTER, QUANTITY_ABSENT);
-        return;
-    }
-    if (power->verb == SCENARIO_POWER_OFF && power->machine.kind == SCENARIO_VM &&
-        is_between_nodes(item->timeline, power->machine.index)) {
-        timeline_say_end(item, "failed: a quick migration is handing the VM over");
         return;
     }
     const struct vm_order order = {.cause = item->cause, .ends = on_ended, .context = item};

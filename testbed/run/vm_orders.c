@@ -74,7 +74,7 @@ static struct vm_order *give_to(struct fault_driver *driver, struct vm_order wan
 }
 
 /* A cluster takes a wish for power from any member. During a hand-over a VM has two instances, and
- * both are turned off. */
+ * both get the order to turn it off. The source answers for it as long as it has its own. */
 struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order order)
 {
     struct world *world = driver->world;
@@ -90,10 +90,12 @@ struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order orde
         scenario_site_of(world->scenario, order.vm, home)) {
         return give_to(driver, order, host);
     }
-    if (verb == VMS_ORDER_OFF) {
-        (void)give_to(driver, order, host);
+    if (verb != VMS_ORDER_OFF) {
+        return give_to(driver, order, home);
     }
-    return give_to(driver, order, home);
+    struct vm_order *at_target = give_to(driver, order, host);
+    struct vm_order *at_source = give_to(driver, order, home);
+    return at_source->was_on ? at_source : at_target;
 }
 
 const char *vm_order_outcome(const struct vm_order *order)
@@ -105,7 +107,7 @@ const char *vm_order_outcome(const struct vm_order *order)
                           world_is_group(world, world_home_of_vm(world, order->vm), order->vm);
         return verb != VMS_ORDER_ON && verb != VMS_ORDER_OFF ? "failed: the VM is off"
                : needs_node ? "failed: its node is off, or has no room for it"
-                            : "done";
+                            : "failed: its node is off";
     }
     if (order->has_ended) {
         return order->why != NULL ? arena_print(&world->arena, "failed: %s", order->why) : "done";

@@ -22,3 +22,20 @@ expect_said 'without effect: not enough memory'
 
 expect_exit 0 "$orrery" run scenarios/regress/reversed-replication-to-lacking-disk.yaml --cell then=tracked
 expect_said 'lost the writes to disk 2, which the new site lacks'
+
+# Whichever node of a quick migration is down, a VM that was said to be switched off stays off.
+told=0
+for step in save disks restore; do
+    for node in node1 node2; do
+        for delay in 1ms 1s 2100ms 4s; do
+            "$orrery" run scenarios/regress/power-off-while-source-is-down.yaml --set 'expect=[]' --set end.at=30s \
+                --set "timeline.crash.when=move.step == $step" --set "timeline.crash.fault.machine=$node" \
+                --set "timeline.stop.delay=$delay" --json "$scratch/run.json" >"$scratch/out" 2>&1 || fail "$step, $node, $delay: status $?"
+            if ! tr -s ' \n' ' ' <"$scratch/out" | grep -q 'without effect'; then
+                told=$((told + 1))
+                ! grep -q '"db.state": "running"' "$scratch/run.json" || fail "$step, $node, $delay: db runs after its power-off"
+            fi
+        done
+    done
+done
+((told > 0)) || fail "no power-off took effect"
