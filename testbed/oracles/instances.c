@@ -80,8 +80,10 @@ static void take_created(void *context, const struct record *record)
     uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
     uint32_t node = oracle_index(oracle, (uint32_t)record->values[1], SCENARIO_NODE);
     if (vm != SIM_NONE) {
-        add_instance(&state->vms[vm],
-                     (struct instance){.number = record->values[0], .vm = vm, .node = node});
+        add_instance(&state->vms[vm], (struct instance){.number = record->values[0],
+                                                        .vm = vm,
+                                                        .node = node,
+                                                        .created_at = record->time});
     }
 }
 
@@ -134,12 +136,16 @@ static void take_handover(void *context, const struct record *record)
     bool given = strcmp(record->text, "given") == 0;
     bool prepared = strcmp(record->text, "prepared") == 0;
     bool taken_back = strcmp(record->text, "taken back") == 0;
-    if (item == SIM_NONE || node == SIM_NONE || (!given && !taken_back && !prepared)) {
+    bool discarded = strcmp(record->text, "discarded") == 0;
+    if (item == SIM_NONE || node == SIM_NONE ||
+        (!given && !taken_back && !prepared && !discarded)) {
         return;
     }
     struct vm_instances *all = &state->vms[oracle->scenario->timeline[item].action.migrate.vm];
     for (uint32_t i = 0; i < all->count; i++) {
-        if (all->items[i].node == node) {
+        if (all->items[i].node == node && discarded) {
+            all->items[i].discarded = !all->items[i].ran;
+        } else if (all->items[i].node == node) {
             all->items[i].given = given;
             all->items[i].prepared = prepared;
         }

@@ -9,11 +9,13 @@
 struct instance {
     int64_t number;
     uint32_t vm, node;
+    sim_time created_at;
     bool running, ran;
-    bool boots;    /* its cluster has switched it on */
-    bool given;    /* its node has passed the commit point with it */
-    bool prepared; /* its node holds it for its source's word */
-    int64_t from;  /* the instance whose state it has; 0: none that can be compared */
+    bool boots;     /* its cluster has switched it on */
+    bool given;     /* its node has passed the commit point with it */
+    bool prepared;  /* its node holds it for its source's word */
+    bool discarded; /* its node has said that it will never run it */
+    int64_t from;   /* the instance whose state it has; 0: none that can be compared */
     int64_t clocks[RECORD_VALUES_MAX]; /* of a PC: its last pc.clocks; the first is 0 before */
 };
 

@@ -130,6 +130,15 @@ static void take_frame_lost(void *context, const struct record *record)
     }
 }
 
+/* Whether it may be a VM that is still being read from its saved state. */
+static bool may_be_restored(struct oracle_run *oracle, const struct instance *instance,
+                            sim_time now)
+{
+    return !instance->discarded && !instance->prepared &&
+           (now - instance->created_at < SETTLED_AT_LAST_NS ||
+            !liveness_all_is_well(oracle_state_of(oracle, &liveness_oracle)));
+}
+
 /* A copy that never ran, on a node without a migration. */
 static void judge_copies(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
@@ -137,8 +146,10 @@ static void judge_copies(struct oracle_run *oracle, uint32_t node, sim_time now)
         for (uint32_t i = 0; i < instances_of(oracle, vm)->count; i++) {
             const struct instance *instance = &instances_of(oracle, vm)->items[i];
             if (instance->node == node) {
+                bool is_used =
+                    instance->ran || instance->boots || may_be_restored(oracle, instance, now);
                 oracle_check(
-                    oracle, now, (instance->ran || instance->boots) && !instance->given,
+                    oracle, now, is_used && !instance->given,
                     "%s keeps the memory of a copy of %s though no migration is open there",
                     oracle_node_name(oracle, node), oracle_vm_name(oracle, vm));
             }

@@ -28,6 +28,7 @@ struct debt {
     int64_t epoch;  /* 0: it has had no owner */
     uint32_t owner; /* the origin of its records */
     bool off;
+    bool lacks_room; /* a full volume has paused it, and it has not run since */
 };
 
 struct state {
@@ -175,6 +176,7 @@ static void take_runs(void *context, const struct record *record)
     if (instance != NULL) {
         judge_vm_now(context, instance->vm, record->time);
         debt_of(context, instance->vm)->since = SIM_NEVER;
+        debt_of(context, instance->vm)->lacks_room = false;
     }
 }
 
@@ -226,6 +228,7 @@ static void take_volume_pause(void *context, const struct record *record)
     if (vm.kind == SCENARIO_VM &&
         (record->values[1] == CSV_VOLUME_FULL || record->values[1] == CSV_LUN_FULL)) {
         debt_of(oracle, vm.index)->since = SIM_NEVER;
+        debt_of(oracle, vm.index)->lacks_room = true;
     }
 }
 
@@ -241,10 +244,12 @@ static void take_step(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     uint32_t item = oracle_migration(oracle, record->values[0]);
-    if (item != SIM_NONE && oracle->scenario->timeline[item].kind == SCENARIO_MIGRATE &&
-        strcmp(record->text, "disks") == 0) {
-        owe_unless_running(oracle, oracle->scenario->timeline[item].action.migrate.vm, NULL,
-                           record->time);
+    if (item == SIM_NONE || oracle->scenario->timeline[item].kind != SCENARIO_MIGRATE) {
+        return;
+    }
+    uint32_t vm = oracle->scenario->timeline[item].action.migrate.vm;
+    if (strcmp(record->text, "disks") == 0 && !debt_of(oracle, vm)->lacks_room) {
+        owe_unless_running(oracle, vm, NULL, record->time);
     }
 }
 
