@@ -1,7 +1,9 @@
 /* tests/testbed/plans/test_reach.c - plans reach every fault of the language, and hard settings. */
+#include "testbed/fuzz/hard_settings.h"
 #include "testbed/fuzz/plan.h"
 #include "testbed/language/action.h"
 #include "testbed/language/fault_table.h"
+#include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/schema.h"
@@ -244,6 +246,31 @@ Test(reach, every_kind_of_target_while_a_cluster_forms)
         sketch_close(&sketch);
     }
     cr_expect_eq(wanted & ~hit, 0, "kinds of parts %#x", wanted & ~hit);
+}
+
+Test(reach, a_volume_that_hard_settings_shrink_holds_its_replicas)
+{
+    static const char text[] =
+        "networks: {lan: 1Gbit/s}\n"
+        "sans: {array: {portals: [lan], disks: [2GiB], luns: {vms: 1GiB}}}\n"
+        "nodes: {home: {memory: 64MiB, nics: [lan], disks: [1GiB]}, dr: {memory: 64MiB, nics: "
+        "[lan]}}\n"
+        "clusters: {branch: {nodes: dr, volumes: {One: array/vms}}}\n"
+        "vms: {db: {node: home, memory: 1MiB, disks: [64MiB], replica: {to: branch}}}\n"
+        "end: {at: 30s}\n";
+    uint32_t shrunk = 0;
+    for (uint32_t seed = 1; seed <= 100; seed++) {
+        struct sketch sketch;
+        sketch_from_text(&sketch, text, 0);
+        hard_settings_draw(&sketch, seed);
+        struct scenario *scenario = sketch_load(&sketch, stderr);
+        int64_t bytes = scenario->volumes[0]->size_bytes;
+        shrunk += bytes != QUANTITY_ABSENT;
+        cr_expect(bytes == QUANTITY_ABSENT || bytes > INT64_C(64) << 20, "seed %u", seed);
+        scenario_free(scenario);
+        sketch_close(&sketch);
+    }
+    cr_expect_gt(shrunk, 0);
 }
 
 Test(reach, forming_clusters_and_hard_settings)
