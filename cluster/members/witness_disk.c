@@ -171,7 +171,7 @@ RT_BLOCKS static bool write_copy(struct witness_disk *disk, struct header *heade
     header->copy_bytes = out.length;
     header->copy_crc = rt_crc32c(m->rt, 0, out.bytes, out.length);
     RT_ASSERT(m->rt, header->slot / 2 == m->self); /* W3 */
-    RT_ASSERT(m->rt, m->raft.role == RAFT_LEADER);
+    RT_ASSERT(m->rt, m->raft.role == RAFT_LEADER && m->raft.term == header->state.term);
     struct rt_slice slice = {.bytes = out.bytes, .length = padded};
     struct rt_disk_request write = {.op = RT_DISK_WRITE,
                                     .fua = true,

@@ -431,7 +431,8 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
         SITE_SAY(site, REPLICA_ERROR, why, 0);
     }
     format_text(sender->trouble, sizeof sender->trouble, "%s", why);
-    if (status == REPLICA_HTTP_NOT_RESIZED && call->epoch == sender->epoch) { /* R11 */
+    if (status == REPLICA_HTTP_NOT_RESIZED) {              /* R11 */
+        RT_ASSERT(site->rt, call->epoch == sender->epoch); /* or the call would be CANCELLED */
         format_text(sender->halt, sizeof sender->halt, "%s", why);
     }
     sender->refusal = status;

@@ -1,4 +1,5 @@
-/* tests/cluster/raft/test_terms.c - terms in messages that no sound node sends. */
+/* tests/cluster/raft/test_terms.c - terms in messages that no sound node sends, and in torn stores. */
+#include "cluster/members/log_store.h"
 #include "cluster/members/members_wire.h"
 #include "tests/lib/fake_rt.h"
 
@@ -23,4 +24,57 @@ Test(terms, an_entry_is_not_later_than_its_message)
         cr_expect_eq(members_wire_decode(&fake.rt, bytes, length, &datagram),
                      term <= 5 ? REFUSAL_NONE : REFUSAL_MALFORMED, "term %u", (unsigned)term);
     }
+}
+
+static void *allocate(void *rt, size_t bytes)
+{
+    return rt_alloc(rt, bytes);
+}
+
+static void release(void *rt, void *memory)
+{
+    rt_free(rt, memory);
+}
+
+static void boot(struct fake_rt *fake, struct raft *raft, struct log_store *store)
+{
+    const struct raft_options options = {.voters = 7,
+                                         .message_bytes = 64,
+                                         .heartbeat_ns = 1000,
+                                         .election_ns = 2500,
+                                         .quorum_ns = 5000,
+                                         .memory = {allocate, release, &fake->rt}};
+    raft_init(raft, &options, 0);
+    raft->members = 7;
+    cr_assert_eq(log_store_load(&fake->rt, store, raft), RT_OK);
+}
+
+/* The snapshot of a forced quorum is stored before its term. */
+Test(terms, a_vote_does_not_outlive_its_generation)
+{
+    uint32_t torn = 0;
+    for (uint32_t write = 1, is_whole = 0; !is_whole; write++) {
+        struct fake_rt fake;
+        struct raft raft;
+        struct log_store store;
+        struct raft_buffer state = {0};
+        fake_rt_init(&fake, "node1");
+        boot(&fake, &raft, &store);
+        raft_step(&raft, &(struct raft_message){.type = RAFT_VOTE, .from = 1, .term = 5});
+        cr_assert(log_store_save(&fake.rt, &store, &raft) == RT_OK && store.vote == 1);
+        cr_assert(raft_buffer_add(&raft.log.memory, &state, "state", 5));
+        raft_force(&raft, &state);
+        fake.failing_write = write;
+        is_whole = log_store_save(&fake.rt, &store, &raft) == RT_OK;
+        fake.failing_write = 0;
+        raft_close(&raft);
+
+        boot(&fake, &raft, &store);
+        torn += store.term < raft.log.base.term;
+        cr_expect_geq(raft.term, raft_log_last(&raft.log).term, "write %u", write);
+        cr_expect_eq(raft.vote == 1, raft.term == 5, "write %u", write);
+        raft_close(&raft);
+        fake_rt_close(&fake);
+    }
+    cr_expect_gt(torn, 0);
 }
