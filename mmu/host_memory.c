@@ -178,7 +178,7 @@ struct host_memory *host_memory_new_sparse(struct page_pool *pages, uint64_t byt
                                            uint64_t unbacked_bytes)
 {
     SIM_ASSERT(pages != NULL);
-    SIM_ASSERT(bytes >= MMU_LARGE_BYTES);
+    bytes = bytes > MMU_LARGE_BYTES ? bytes : MMU_LARGE_BYTES;
     SIM_ASSERT(bytes <= UINT64_C(1) << 51);
     struct host_memory *memory = calloc(1, sizeof *memory);
     SIM_ASSERT(memory != NULL);

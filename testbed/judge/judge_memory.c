@@ -142,9 +142,14 @@ static void take_refused(void *context, const struct record *record)
 {
     struct state *state = context;
     uint32_t vm = judge_touch(state->judge, record, SCENARIO_VM);
-    if (vm != SIM_NONE && state->vms[vm].assigned.now == 0 &&
-        strcmp(record->text, vm_error_text(VM_NO_MEMORY)) == 0) {
-        state->vms[vm].refused_by = judge_part_of(state->judge, (uint32_t)record->values[0]).index;
+    if (vm == SIM_NONE || state->is_over ||
+        strcmp(record->text, vm_error_text(VM_NO_MEMORY)) != 0) {
+        return;
+    }
+    struct judge_memory *memory = &state->vms[vm];
+    memory->last_refused_by = judge_part_of(state->judge, (uint32_t)record->values[0]).index;
+    if (state->tracks && memory->assigned.now == 0) {
+        memory->refused_by = memory->last_refused_by;
     }
 }
 
@@ -160,7 +165,7 @@ static const struct reading readings[] = {
     READS_INTO(memory_record_kinds[MEMORY_HOST], if_listening, take_host),
     READS_INTO(run_record_kinds[RUN_MACHINE], if_listening, take_machine),
     READS_INTO(vm_record_kinds[VM_RUNS], if_listening, take_runs),
-    READS_INTO(vm_record_kinds[VM_REFUSED], if_listening, take_refused),
+    READS(vm_record_kinds[VM_REFUSED], take_refused),
     {0},
 };
 
@@ -271,7 +276,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->ledger.arena = arena;
     state->tracks = scenario_tracks_memory(scenario);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        state->vms[i].refused_by = SIM_NONE;
+        state->vms[i].refused_by = state->vms[i].last_refused_by = SIM_NONE;
     }
     return state;
 }

@@ -30,6 +30,7 @@ struct judge_memory {
     int64_t lacked_most;
     bool at_maximum;     /* it lacked memory although it had its maximum */
     uint32_t refused_by; /* the node that had no memory for it since it last ran, or SIM_NONE */
+    uint32_t last_refused_by; /* the same at any time; also known without dynamic memory */
 };
 
 const struct judge_memory *judge_memory(const struct judge *judge, struct scenario_part part);

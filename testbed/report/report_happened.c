@@ -322,7 +322,13 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
         return; /* nobody has asked for it */
     }
     if (v->node == SIM_NONE) {
+        uint32_t node =
+            judge_memory(teller->judge, (struct scenario_part){SCENARIO_VM, vm})->last_refused_by;
         report_add(&text, "%s never ran", name);
+        if (node != SIM_NONE) {
+            report_add(&text, ", because %s had no memory for it and its page tables",
+                       teller_node(teller, node));
+        }
     } else if (v->state == JUDGE_VM_RUNNING || was_told(teller, vm) ||
                report_tells_outage(teller->result, vm)) {
         return;

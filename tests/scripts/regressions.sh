@@ -39,3 +39,10 @@ for step in save disks restore; do
     done
 done
 ((told > 0)) || fail "no power-off took effect"
+
+# A host that has no room for page tables, down to the smallest that the language allows.
+for size in 1MiB 64GiB; do
+    echo "{nodes: {hv: {memory: $size}}, vms: {db: {node: hv, memory: $size}}, end: {at: 1s}}" >"$scratch/full.yaml"
+    expect_exit 0 "$orrery" run "$scratch/full.yaml"
+    expect_said 'db never ran, because hv had no memory'
+done

@@ -403,7 +403,8 @@ static const struct schema_key node_keys[] = {
      .min = MIB,
      .max = 64 * TIB,
      .required = true,
-     .meaning = "RAM of the host, in whole pages of 4 KiB; all its VMs must fit into it."},
+     .meaning = "RAM of the host, in whole pages of 4 KiB; all its VMs must fit into it, with 2 "
+                "MiB to spare for their page tables."},
     {.name = "nics",
      AT(scenario_node, nics),
      .type = SCHEMA_INDEX_LIST,
