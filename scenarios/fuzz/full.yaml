@@ -13,7 +13,7 @@ sans:
     max-burst: 4KiB
     outstanding-r2ts: 16
     disks: [{size: 1GiB, space: $space}]
-    luns: {vms: 32MiB}
+    luns: {vms: 128MiB}
 nodes:
   node1..node3: {memory: 32MiB, nics: [lan, storage], tcp: {send-buffer: 64KiB}}
 clusters:

@@ -1,6 +1,7 @@
 /* testbed/oracles/oracle_leaks.c - nothing is left over, of a run or of a migration. */
 #include "cluster/disks/disks_records.h"
 #include "cluster/migration/migration_records.h"
+#include "cluster/migration/migration_wire.h"
 #include "nic/link/nic.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_layout.h"
@@ -130,6 +131,14 @@ static void take_frame_lost(void *context, const struct record *record)
     }
 }
 
+/* The last frame of a handshake can arrive long after its source has given the migration up. */
+static void take_opened(void *context, const struct record *record)
+{
+    if (record->values[2] == MIGRATION_PORT) {
+        node_migrates(context, oracle_index(context, record->origin, SCENARIO_NODE), record->time);
+    }
+}
+
 /* Whether it may be a VM that is still being read from its saved state. */
 static bool may_be_restored(struct oracle_run *oracle, const struct instance *instance,
                             sim_time now)
@@ -223,6 +232,7 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_HANDOVER], take_migration),
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
+    READS(net_record_kinds[NET_TCP_OPENED], take_opened),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_fault),
