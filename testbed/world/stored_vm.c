@@ -47,6 +47,7 @@ struct stored_vm {
     struct directory directory;
     struct rt_disk_request read; /* keeps the room for its slices */
     struct folder *own_root;     /* of a folder that is no directory of a shared volume */
+    bool lacks_room;             /* for a file that no node has made yet */
     struct view views[];         /* of each disk, then of the folder */
 };
 
@@ -199,21 +200,23 @@ static struct folder *root_of(struct stored_vm *stored, struct view *view,
     return first->root;
 }
 
-/* A node makes the file of a disk when it first uses it. */
-static void create_if_blank(struct rt *rt, struct folder *root, const struct scenario_vm_disk *disk)
+/* A node makes the file of a disk when it first uses it. NO_SPACE if there is no room for that. */
+static enum rt_error create_if_blank(struct rt *rt, struct folder *root,
+                                     const struct scenario_vm_disk *disk)
 {
     struct growing_file growing = {0};
-    if (root->kind->open(root, disk->path, true, RT_FOREVER, &growing.file) != RT_OK) {
-        return;
+    enum rt_error err = root->kind->open(root, disk->path, true, RT_FOREVER, &growing.file);
+    if (err != RT_OK) {
+        return err;
     }
     if (growing_file_mend(rt, &growing, RT_FOREVER) == RT_NOT_FOUND) {
         struct vhd_file file = growing_file_view(&growing);
         file.bytes = 0;
-        if (storage_vhd_create(rt, &file, disk_file_shape(disk), 0, RT_FOREVER) == RT_OK) {
-            (void)!growing_file_mend(rt, &growing, RT_FOREVER);
-        }
+        err = storage_vhd_create(rt, &file, disk_file_shape(disk), 0, RT_FOREVER);
+        err = err == RT_OK ? growing_file_mend(rt, &growing, RT_FOREVER) : err;
     }
     growing.file->kind->close(growing.file);
+    return err;
 }
 
 static bool open_disk(struct stored_vm *stored, struct view *view,
@@ -224,7 +227,7 @@ static bool open_disk(struct stored_vm *stored, struct view *view,
     *out = medium_of(stored, view, disk);
     if (disk->path != NULL) {
         struct folder *root = root_of(stored, view, disk);
-        create_if_blank(rt, root, disk);
+        stored->lacks_room |= create_if_blank(rt, root, disk) == RT_NO_SPACE;
         view->chain =
             vhd_chain_open(rt, root, disk->path, stored->tree.why, sizeof stored->tree.why);
         good = view->chain != NULL;
@@ -344,6 +347,10 @@ struct tree *stored_vm_open(struct world *world, uint32_t vm, bool writes)
         find_parts(world, vm, !writes && scenario_folder_moves(of));
     struct tree *tree = parts != NULL ? open_parts(world, vm, parts, writes, NULL) : NULL;
     free((void *)parts);
+    if (tree != NULL && !writes && ((struct stored_vm *)tree)->lacks_room) {
+        stored_vm_close(tree);
+        return NULL;
+    }
     return tree;
 }
 

@@ -12,7 +12,7 @@ struct scenario_lun;
 
 /* Its tree, which is not `loaded` and has a `why` if something does not open. Writes reach the
  * media only if `writes`, which is for the time before the run. NULL if its disks move, and no
- * node knows for certain where they are now. */
+ * node knows for certain where they are now; or if the file of one has no room to be made. */
 struct tree *stored_vm_open(struct world *world, uint32_t vm, bool writes);
 /* Where its disks and then its folder are now; NULL unless all are files on the volume of `lun`. */
 const struct scenario_vm_disk **stored_vm_parts_on(struct world *world, uint32_t vm,
