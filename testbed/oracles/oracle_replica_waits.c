@@ -1,7 +1,8 @@
 /* testbed/oracles/oracle_replica_waits.c - production never waits for the replica.
  *
- * It judges VMs whose own storage nothing disturbs: they lie on local disks, and no fault or power
+ * It judges VMs whose own storage nothing disturbs: they never leave local disks, and no fault or power
  * action of the scenario names them, their node or its disks. */
+#include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
@@ -37,8 +38,9 @@ static bool is_left_alone(const struct scenario *scenario, uint32_t vm, uint32_t
 {
     const struct scenario_vm *there = scenario_vm_on(scenario, vm, node);
     bool alone = there->cluster == SIM_NONE;
-    for (uint32_t i = 0; i < there->disk_count; i++) {
-        alone = alone && there->disks[i].lun == SIM_NONE;
+    const struct scenario_vm_disk *disk = NULL;
+    for (uint32_t cursor = 0; (disk = scenario_next_location(there, &cursor, NULL)) != NULL;) {
+        alone = alone && disk->lun == SIM_NONE;
     }
     for (uint32_t i = 0; i < scenario->item_count && alone; i++) {
         alone = !disturbs(scenario, &scenario->timeline[i], vm, node);
