@@ -201,8 +201,14 @@ RT_BLOCKS static void try_again(struct group *group)
 RT_BLOCKS static void obey(struct group *group)
 {
     struct group_entry entry = group->entry;
-    RT_ASSERT(group->groups->rt, group->ordered); /* G5 */
-    enum vms_power power = group->power;
+    RT_ASSERT(group->groups->rt, group->wish.state == WISH_OPEN); /* G5 */
+    enum vms_power power = group->wish.power;
+    if (group->wish.incarnation != 0 &&
+        (!group_is_mine(group) || entry.incarnation != group->wish.incarnation)) {
+        RT_REACHED("a wish for power outlives the ownership in which it was made");
+        group->wish.state = WISH_VOID;
+        return;
+    }
     if (power != VMS_START) {
         entry.state = power == VMS_SHUT_DOWN ? GROUP_OFFLINE : GROUP_TURNED_OFF;
         entry.ready = entry.saved = false;
@@ -215,8 +221,8 @@ RT_BLOCKS static void obey(struct group *group)
         }
     }
     RT_ASSERT(group->groups->rt, entry.owner == group->entry.owner); /* G4 */
-    if (group_commit(group, &entry) && group->power == power) {
-        group->ordered = false;
+    if (group_commit(group, &entry) && group->wish.power == power) {
+        group->wish.state = WISH_NONE;
     }
 }
 
@@ -351,6 +357,13 @@ RT_BLOCKS static void boot_vm(struct group *group)
         RT_REACHED("a lease expires during a boot");
         group_destroy_vm(group);
         group->vm_epoch = 0;
+    } else if (err == RT_REFUSED) { /* no other node of its site could start it either */
+        struct group_entry entry = group->entry;
+        entry.state = GROUP_OFFLINE;
+        group_record_wait(group, why);
+        if (group_is_mine(group) && entry.epoch == group->boot_epoch) {
+            (void)group_commit(group, &entry);
+        }
     } else if (err != RT_OK && err != RT_CANCELLED && err != RT_DENIED) {
         group_fail_start(group, why);
     }
@@ -526,7 +539,7 @@ static step *next_step(struct group *group)
 {
     bool mine = group_is_mine(group);
     bool unclaimed = group->entry.incarnation == 0 && group->entry.owner != MEMBER_NONE;
-    if (group->ordered && groups_have_lease(group->groups)) {
+    if (group->wish.state == WISH_OPEN && groups_have_lease(group->groups)) {
         return obey;
     }
     if (group->hold.ticket != 0) {

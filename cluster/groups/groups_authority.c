@@ -8,12 +8,13 @@ static bool owns(void *group)
 
 /* ---- power ---- */
 
-static const char *set_power(void *context, enum vms_power power, rt_time deadline)
+static const char *set_power(void *context, enum vms_power power, bool as_owner, rt_time deadline)
 {
     struct group *group = context;
     (void)deadline;
-    group->ordered = true;
-    group->power = power;
+    group->wish.state = WISH_OPEN;
+    group->wish.power = power;
+    group->wish.incarnation = as_owner ? group->entry.incarnation : 0;
     group_wake(group);
     return NULL;
 }
@@ -23,14 +24,15 @@ static const char *set_power(void *context, enum vms_power power, rt_time deadli
 RT_BLOCKS static const char *await_power(void *context, enum vms_power power, rt_time deadline)
 {
     const struct group *group = context;
-    while (group->ordered || group->working ||
-           (group_is_mine(group) && (group->vm != NULL) != (power == VMS_START))) {
+    while (group->wish.state != WISH_VOID &&
+           (group->wish.state == WISH_OPEN || group->working ||
+            (group_is_mine(group) && (group->vm != NULL) != (power == VMS_START)))) {
         if (!groups_wait(group->groups, deadline)) {
             return power == VMS_START ? "the cluster did not start the VM"
                                       : "the cluster did not stop the VM";
         }
     }
-    return NULL;
+    return group->wish.state == WISH_VOID ? "its node no longer owns the VM" : NULL;
 }
 
 /* G2: the entry may have changed while the instance was created. */

@@ -53,8 +53,11 @@ struct group {
     uint32_t restarts;
     rt_time restarts_since;
 
-    bool ordered; /* an administrator wants `power` */
-    enum vms_power power;
+    struct {
+        enum { WISH_NONE, WISH_OPEN, WISH_VOID } state;
+        enum vms_power power;
+        uint64_t incarnation; /* in which this node has to own the VM; 0: it need not */
+    } wish;
     /* The VM is to stop here, and the group to go to a member, or to whom the leader chooses. */
     struct {
         bool wanted;

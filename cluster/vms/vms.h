@@ -29,8 +29,9 @@
  *  V4. A pause has reasons. The VM runs when it has none, so nobody ends another's pause.
  *  V5. An authority says whether this node may run and change the VM: the node itself, or its
  *      cluster. Unless it has lent the VM to an operation, it may stop and start it at any time.
- *  V6. A replica can veto a start that is ordered, and a change of the disks behind its back.
- *  V7. Every boot is vms_boot: create, ask the authority, apply the layout, boot, announce.
+ *  V6. A replica can veto a start, and a change of the disks behind its back. An order waits for
+ *      its answer. A boot asks again, but does not wait.
+ *  V7. Every boot is vms_boot: create, ask veto and authority, apply the layout, boot, announce.
  *  V8. A VM that has lost its storage for too long is given up: its authority turns it off, and
  *      does not start it on this node before the storage is back.
  *  V9. Memory that is older than the disks would corrupt them. So a VM that was saved with its host
@@ -97,7 +98,7 @@ enum vms_state vms_state(struct vms_vm *vm);
 struct rt_vm *vms_instance(struct vms_vm *vm);
 
 /* V7. After a failure `why` is a constant sentence. The errors of rt_vm_create; DENIED: the
- * authority has said no; CANCELLED: it was turned off meanwhile, or lost its lease. */
+ * authority has said no; REFUSED: the veto has; CANCELLED: it was turned off meanwhile, or lost its lease. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_boot(struct vms_vm *vm, const char **why);
 /* Makes an empty instance for the caller to fill. As rt_vm_create, and CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_receive(struct vms_vm *vm, const void *config,
@@ -237,7 +238,9 @@ struct vms_authority {
     bool places;
     /* Whether this node may use the VM's disks now. */
     bool (*owns)(void *context);
-    RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, rt_time deadline);
+    /* `as_owner`: the wish is void once this node has lost the VM, and `await_power` then fails. */
+    RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, bool as_owner,
+                                       rt_time deadline);
     RT_BLOCKS const char *(*await_power)(void *context, enum vms_power power, rt_time deadline);
     /* Whether an instance that vms_boot has created may boot. */
     bool (*admit)(void *context, struct rt_vm *instance);
@@ -258,7 +261,8 @@ bool vms_owns(const struct vms_vm *vm);
 /* Whether a start can be expected to find its memory. */
 bool vms_has_room(const struct vms_vm *vm);
 /* For services; an administrator gives orders, below. The first has the authority start or stop the
- * VM; the second waits until it has. Both return why they failed, or NULL. */
+ * VM, unless this node loses it first; the second waits until it has. Both return why they failed,
+ * or NULL. */
 RT_CHECKED RT_BLOCKS const char *vms_set_power(struct vms_vm *vm, enum vms_power power,
                                                rt_time deadline);
 RT_CHECKED RT_BLOCKS const char *vms_await_power(struct vms_vm *vm, enum vms_power power,

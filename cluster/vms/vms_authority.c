@@ -26,7 +26,7 @@ bool vms_has_room(const struct vms_vm *vm)
 
 const char *vms_set_power(struct vms_vm *vm, enum vms_power power, rt_time deadline)
 {
-    return vm->authority->set_power(vm->authority_context, power, deadline);
+    return vm->authority->set_power(vm->authority_context, power, true, deadline);
 }
 
 const char *vms_await_power(struct vms_vm *vm, enum vms_power power, rt_time deadline)
@@ -109,9 +109,11 @@ RT_BLOCKS static const char *start_here(struct vms_vm *vm)
     return NULL;
 }
 
-RT_BLOCKS static const char *set_power_here(void *context, enum vms_power power, rt_time deadline)
+RT_BLOCKS static const char *set_power_here(void *context, enum vms_power power, bool as_owner,
+                                            rt_time deadline)
 {
     struct vms_vm *vm = context;
+    (void)as_owner;
     if (power == VMS_START) {
         return start_here(vm);
     }
@@ -170,9 +172,16 @@ static const char *is_absent(void *context, enum vms_power power, rt_time deadli
     return "its node does not run the cluster service";
 }
 
+static const char *takes_no_wish(void *context, enum vms_power power, bool as_owner,
+                                 rt_time deadline)
+{
+    (void)as_owner;
+    return is_absent(context, power, deadline);
+}
+
 const struct vms_authority vms_no_authority = {
     .places = true,
     .owns = no,
-    .set_power = is_absent,
+    .set_power = takes_no_wish,
     .await_power = is_absent,
 };

@@ -95,6 +95,14 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
         return err;
     }
     struct rt_vm *instance = vm->instance;
+    bool is_known = vm->veto != NULL && vm->veto->knows(vm->veto_context);
+    const char *veto = is_known ? vm->veto->may_start(vm->veto_context) : NULL; /* V6 */
+    if (veto != NULL) {
+        RT_REACHED("a boot finds that its site has become a replica");
+        vms_destroy(vm, instance);
+        *why = veto;
+        return RT_REFUSED;
+    }
     if (!vm->authority->admit(vm->authority_context, instance)) {
         vms_destroy(vm, instance);
         *why = "its node no longer owns it";

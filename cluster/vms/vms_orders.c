@@ -24,6 +24,12 @@ static struct outcome failed_if(const char *why)
 
 /* ---- power ---- */
 
+/* A cluster takes an administrator's wish on any member. */
+RT_BLOCKS static const char *wish(struct vms_vm *vm, enum vms_power power)
+{
+    return vm->authority->set_power(vm->authority_context, power, false, RT_FOREVER);
+}
+
 RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *order)
 {
     RT_ASSERT(vm->service->rt, order->operation.begun || vm->instance != NULL); /* V6 */
@@ -40,7 +46,7 @@ RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *or
     if (err == RT_OK || err == RT_CANCELLED) {
         return failed_if(err == RT_OK ? NULL : "it was turned off");
     }
-    return failed_if(vms_set_power(vm, VMS_START, RT_FOREVER));
+    return failed_if(wish(vm, VMS_START));
 }
 
 static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
@@ -49,7 +55,7 @@ static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
     if (stops_here) {
         order->stops(order, vm->instance);
     }
-    const char *why = vms_set_power(vm, VMS_TURN_OFF, RT_FOREVER);
+    const char *why = wish(vm, VMS_TURN_OFF);
     RT_ASSERT(vm->service->rt, vm->authority->places || vm->state == VMS_OFF); /* V5 */
     if (stops_here) {
         vms_tell(vm, VMS_SWITCHED_OFF);
