@@ -169,6 +169,7 @@ static void read_on(struct rt *rt, void *context)
             }
         }
         if (!session->closing) {
+            RT_ASSERT(rt, !connection->writing); /* its output is about to be emptied */
             initiator_lost(rt, connection);
         }
     }

@@ -1,6 +1,7 @@
 /* A quick migration, broken at any instant (the table in cluster/migration/quick_migration.h): who runs the VM in the end, and never two. */
 #include <criterion/criterion.h>
 
+#include "cluster/migration/migration_journal.h"
 #include "testbed/language/scenario_load.h"
 #include "tests/lib/migration/rig.h"
 
@@ -279,4 +280,38 @@ Test(quick, takes_all_vms_of_a_lun_or_none)
         cr_assert(length > 0 && (size_t)length < sizeof text);
         cr_expect(rig_holds(text, why, sizeof why), "%s: %s", rows[i].name, why);
     }
+}
+
+/* Neighbours that are bound to go cannot turn back, so each waits until it has stored its commit point. */
+Test(quick, neighbours_wait_for_a_full_store)
+{
+    char text[4096], why[512];
+    int length = snprintf(text, sizeof text, neighbours, "false", "64MiB",
+                          "  - {at: 1s, quick-migrate: {vm: web, to: node2, over: [lan]}}\n"
+                          "  - {at: 1s, quick-migrate: {vm: app, to: node2, over: [lan]}}\n"
+                          "  - {at: 1s, quick-migrate: {vm: far, to: node2, over: [lan]}}\n",
+                          "web.node == node2 and app.node == node2 and far.node == node2");
+    cr_assert(length > 0 && (size_t)length < sizeof text);
+    struct scenario *scenario = rig_load(text, NULL);
+    struct run *run =
+        run_new(&(struct run_options){.scenario = scenario, .until = SIM_NEVER, .version = "test"},
+                why, sizeof why);
+    cr_assert(run != NULL, "%s", why);
+    struct world_machine *source = &run_world(run)->nodes[0];
+    struct migration_entry entry;
+    sim_time now = SIM_S;
+    while (migration_journal_next(&run_world(run)->nodes[1].side->rt, 0, &entry) != RT_OK) {
+        now += 5 * SIM_US;
+        cr_assert(run_go(run, now) != RUN_OVER, "the target is never prepared");
+    }
+    node_store_set_full(source->side->store, true);
+    (void)run_go(run, now + (3 * SIM_S));
+    for (uint32_t item = 0; item < 3; item++) {
+        cr_expect_eq(judge_migration(run_judge(run), item)->handover_given, 0, "item %u", item);
+    }
+    node_store_set_full(source->side->store, false);
+    cr_assert(run_go(run, SIM_NEVER) == RUN_OVER && run_finish(run, why, sizeof why), "%s", why);
+    cr_expect_eq(run_result_of(run)->verdict, RUN_PASS);
+    run_free(run);
+    scenario_free(scenario);
 }

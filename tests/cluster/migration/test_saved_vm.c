@@ -2,6 +2,7 @@
 #include <criterion/criterion.h>
 
 #include "cluster/vms/saved_vm.h"
+#include "rt/wire_bytes.h"
 #include "sim/assert.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/world/service_vms.h"
@@ -25,7 +26,8 @@ static const char text[] =
     "end: {at: 9s}\n";
 
 /* A disk of pages that both nodes reach. It keeps the very pages; a write of less than a page makes one of bytes. */
-#define DISK_PAGES 6400u
+#define DISK_PAGES    6400u
+#define HEADER_CRC_AT 60u
 
 struct shelf {
     struct rt *rt; /* whose ledger holds the pages: the first node's */
@@ -33,6 +35,7 @@ struct shelf {
     uint32_t writes, reads, flushes, zero_pages;
     uint32_t unflushed;  /* writes without FUA since the last flush */
     uint32_t fail_write; /* the write of this number, from 1, and all later ones fail */
+    uint32_t version;    /* if not 0, the header is stored as a valid one of this version */
     uint64_t damage;     /* this page and one bit of it are read wrong; 0: none */
 };
 
@@ -51,6 +54,10 @@ static void put(struct shelf *shelf, const struct rt_disk_request *request)
         }
         memcpy(bytes + at, slice->bytes, slice->length);
         at += slice->length;
+    }
+    if (page == 0 && shelf->version != 0) {
+        put_be32(bytes + 4, shelf->version);
+        put_be32(bytes + HEADER_CRC_AT, rt_crc32c(shelf->rt, 0, bytes, HEADER_CRC_AT));
     }
     for (uint64_t i = 0; i < (at + RT_PAGE_BYTES - 1) / RT_PAGE_BYTES; i++) {
         const struct rt_slice whole = {.bytes = bytes + i * RT_PAGE_BYTES, .length = RT_PAGE_BYTES};
@@ -262,6 +269,17 @@ Test(saved_vm, says_that_it_is_damaged)
         travel(&journey);
         cr_expect(journey.wrote == RT_OK && journey.read == rows[i].err, "%s: %d", rows[i].what,
                   journey.read);
+    }
+}
+
+Test(saved_vm, of_a_later_version_is_not_read)
+{
+    for (uint32_t version = 1; version <= 2; version++) {
+        static struct shelf shelf;
+        shelf = (struct shelf){.version = version};
+        struct journey journey = {.shelf = &shelf};
+        travel(&journey);
+        cr_expect_eq(journey.found, version == 1 ? RT_OK : RT_NOT_FOUND, "version %u", version);
     }
 }
 
