@@ -201,7 +201,8 @@ RT_BLOCKS static void look_after(struct rt *rt, struct path *path)
     } else if (is_check_due(rt, path)) {
         path->pooled->checked_at = rt_now(rt);
         enum rt_error err = path_ask(rt, path, ready, sizeof ready, &nothing, 0, &length, deadline);
-        path->suspect = err == RT_RESET || err == RT_TIMED_OUT; /* else there is an answer */
+        /* An answer clears no suspicion that arose meanwhile: a new key may have passed the path by (M4). */
+        path->suspect |= err == RT_RESET || err == RT_TIMED_OUT;
     }
     if (path->access > SCSI_ACTIVE_NON_OPTIMIZED && path->err == RT_OK) {
         path->suspect = true; /* it is looked at again: nothing else may tell when it changes */
