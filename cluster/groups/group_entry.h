@@ -1,12 +1,14 @@
 /* cluster/groups/group_entry.h - what the cluster database holds of groups and of their hosts.
  *
- * The keys are "group/NAME" and "host/MEMBER". Each value begins with a byte for its format. */
+ * The keys are "group/NAME" and "host/MEMBER". Each value begins with a byte for its format.
+ * "wish/NAME" is written with each wish for a VM's power, and holds only the member's number. */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUP_ENTRY_H
 #define ORRERY_CLUSTER_GROUPS_GROUP_ENTRY_H
 
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members.h"
 
+#define WISH_PREFIX       "wish/"
 #define GROUP_PREFIX      "group/"
 #define HOST_PREFIX       "host/"
 #define MEMORY_PREFIX     "memory/" /* groups_memory.c */

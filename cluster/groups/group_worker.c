@@ -197,15 +197,31 @@ RT_BLOCKS static void try_again(struct group *group)
     }
 }
 
+/* G5. To be asked under a lease. */
+static bool is_overtaken(struct group *group)
+{
+    struct group_wish *wish = &group->wish;
+    bool is_own = false;
+    uint64_t last = group_last_wish(group, &is_own);
+    if (!wish->knows_last) {
+        wish->knows_last = true;
+        wish->last = last;
+    }
+    bool has_same_owner = group->entry.owner == group->groups->status.self &&
+                          (wish->incarnation == 0 ||
+                           (group_is_mine(group) && group->entry.incarnation == wish->incarnation));
+    return (last != wish->last && !is_own) || (wish->as_owner && !has_same_owner);
+}
+
 /* On any member. Starting a VM that has just ended here is a reset, and counts as no failure. */
 RT_BLOCKS static void obey(struct group *group)
 {
     struct group_entry entry = group->entry;
     RT_ASSERT(group->groups->rt, group->wish.state == WISH_OPEN); /* G5 */
     enum vms_power power = group->wish.power;
-    if (group->wish.incarnation != 0 &&
-        (!group_is_mine(group) || entry.incarnation != group->wish.incarnation)) {
-        RT_REACHED("a wish for power outlives the ownership in which it was made");
+    uint32_t serial = group->wish.serial;
+    if (is_overtaken(group)) {
+        RT_REACHED("a wish for power is overtaken by another, or by a change of the owner");
         group->wish.state = WISH_VOID;
         return;
     }
@@ -221,7 +237,8 @@ RT_BLOCKS static void obey(struct group *group)
         }
     }
     RT_ASSERT(group->groups->rt, entry.owner == group->entry.owner); /* G4 */
-    if (group_commit(group, &entry) && group->wish.power == power) {
+    if (group_commit_wish(group, &entry) && group->wish.serial == serial &&
+        group->wish.state == WISH_OPEN) {
         group->wish.state = WISH_NONE;
     }
 }

@@ -12,8 +12,9 @@
  *  G4. A group that is offline has an owner, too, and fails over like any other. Its owner may use
  *      its disks: that is how a cluster holds a replica.
  *  G5. The service is the authority over its VMs (cluster/vms/vms.h V5). A wish for their power is
- *      made durable, from any member, and their owner then carries it out. What a service
- *      wishes as the owner ends with its ownership, for the next owner may have decided otherwise. */
+ *      made durable, from any member, and their owner then carries it out. One that a node
+ *      could not make durable is void once another member's is. What a service wishes as the owner
+ *      also ends with its ownership, for the next owner may have decided otherwise. */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_H
 #define ORRERY_CLUSTER_GROUPS_GROUPS_H
 

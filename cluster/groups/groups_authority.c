@@ -12,27 +12,51 @@ static const char *set_power(void *context, enum vms_power power, bool as_owner,
 {
     struct group *group = context;
     (void)deadline;
-    group->wish.state = WISH_OPEN;
-    group->wish.power = power;
-    group->wish.incarnation = as_owner ? group->entry.incarnation : 0;
+    bool is_own = false;
+    group->wish = (struct group_wish){.state = WISH_OPEN,
+                                      .power = power,
+                                      .serial = group->wish.serial + 1,
+                                      .as_owner = as_owner,
+                                      .incarnation = group->entry.incarnation,
+                                      .knows_last = groups_have_lease(group->groups),
+                                      .last = group_last_wish(group, &is_own)};
     group_wake(group);
     return NULL;
 }
 
+/* Whether the entry asks for the opposite, by a later wish or because the VM has failed. */
+static bool is_overruled(const struct group *group, enum vms_power power)
+{
+    enum group_state state = group->entry.state;
+    bool is_off = state == GROUP_OFFLINE || state == GROUP_TURNED_OFF || state == GROUP_FAILED;
+    return is_off == (power == VMS_START);
+}
+
+static bool is_under_way(const struct group *group, enum vms_power power)
+{
+    return group->wish.state == WISH_OPEN || group->working ||
+           (group_is_mine(group) && !is_overruled(group, power) &&
+            (group->vm != NULL) != (power == VMS_START));
+}
+
 /* On the owner it returns when the VM runs, or is gone and its disks are settled; elsewhere when
- * the database has the wish. */
+ * the database has the wish. Whoever stops waiting takes an open wish back. */
 RT_BLOCKS static const char *await_power(void *context, enum vms_power power, rt_time deadline)
 {
-    const struct group *group = context;
-    while (group->wish.state != WISH_VOID &&
-           (group->wish.state == WISH_OPEN || group->working ||
-            (group_is_mine(group) && (group->vm != NULL) != (power == VMS_START)))) {
-        if (!groups_wait(group->groups, deadline)) {
-            return power == VMS_START ? "the cluster did not start the VM"
-                                      : "the cluster did not stop the VM";
-        }
+    struct group *group = context;
+    uint32_t serial = group->wish.serial;
+    bool is_in_time = true;
+    while (is_in_time && group->wish.state != WISH_VOID && is_under_way(group, power)) {
+        is_in_time = groups_wait(group->groups, deadline);
     }
-    return group->wish.state == WISH_VOID ? "its node no longer owns the VM" : NULL;
+    if (group->wish.state == WISH_OPEN && group->wish.serial == serial) {
+        group->wish.state = WISH_VOID;
+    }
+    if (is_in_time && group->wish.state != WISH_VOID && !is_overruled(group, power)) {
+        return NULL;
+    }
+    return power == VMS_START ? "the cluster did not start the VM"
+                              : "the cluster did not stop the VM";
 }
 
 /* G2: the entry may have changed while the instance was created. */

@@ -16,6 +16,11 @@ static const char *group_key(const struct group *group, char key[DB_KEY_BYTES])
     return format_text(key, DB_KEY_BYTES, GROUP_PREFIX "%s", group->settings->name);
 }
 
+static const char *wish_key(const struct group *group, char key[DB_KEY_BYTES])
+{
+    return format_text(key, DB_KEY_BYTES, WISH_PREFIX "%s", group->settings->name);
+}
+
 static const char *host_key(uint32_t member, char key[DB_KEY_BYTES])
 {
     return format_text(key, DB_KEY_BYTES, HOST_PREFIX "%u", member);
@@ -327,6 +332,29 @@ bool group_commit(const struct group *group, const struct group_entry *entry)
 {
     struct transaction transaction = {.groups = group->groups};
     transaction_put(&transaction, group, entry);
+    return transaction_commit(&transaction);
+}
+
+uint64_t group_last_wish(const struct group *group, bool *is_own)
+{
+    char key[DB_KEY_BYTES];
+    const struct db_object *object = db_get(group->groups->db, wish_key(group, key));
+    *is_own =
+        object != NULL && object->length == 1 && object->bytes[0] == group->groups->status.self;
+    return object != NULL ? object->version : 0;
+}
+
+/* The entry's version guards both keys, for they always change together. */
+bool group_commit_wish(const struct group *group, const struct group_entry *entry)
+{
+    struct transaction transaction = {.groups = group->groups};
+    char key[DB_KEY_BYTES];
+    const uint8_t self = (uint8_t)group->groups->status.self;
+    transaction_put(&transaction, group, entry);
+    if (transaction.space != NULL) {
+        transaction.space->changes[transaction.count++] =
+            (struct db_change){DB_PUT, wish_key(group, key), DB_ANY_VERSION, &self, sizeof self};
+    }
     return transaction_commit(&transaction);
 }
 

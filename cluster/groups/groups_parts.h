@@ -28,6 +28,17 @@
 enum guest_end { GUEST_LIVES, GUEST_OFF, GUEST_DIED };
 
 /* A group as this node sees it. */
+/* What was last asked for on this node (G5). */
+struct group_wish {
+    enum { WISH_NONE, WISH_OPEN, WISH_VOID } state;
+    enum vms_power power;
+    uint32_t serial;
+    bool as_owner;
+    uint64_t incarnation; /* of the owner when it was made; 0 before the first claim */
+    bool knows_last;      /* false: it was made without a lease, and so from an old database */
+    uint64_t last;        /* the version of the group's last durable wish, which this one follows */
+};
+
 struct group {
     struct groups *groups;
     const struct group_settings *settings;
@@ -53,11 +64,7 @@ struct group {
     uint32_t restarts;
     rt_time restarts_since;
 
-    struct {
-        enum { WISH_NONE, WISH_OPEN, WISH_VOID } state;
-        enum vms_power power;
-        uint64_t incarnation; /* in which this node has to own the VM; 0: it need not */
-    } wish;
+    struct group_wish wish;
     /* The VM is to stop here, and the group to go to a member, or to whom the leader chooses. */
     struct {
         bool wanted;
@@ -176,6 +183,10 @@ void transaction_put(struct transaction *transaction, const struct group *group,
 /* True if it took effect, or was empty. After false it still may: callers look at the entries. */
 RT_BLOCKS bool transaction_commit(struct transaction *transaction);
 RT_BLOCKS bool group_commit(const struct group *group, const struct group_entry *entry);
+/* The version of the group's last durable wish, or 0; and whether that was made on this node. */
+uint64_t group_last_wish(const struct group *group, bool *is_own);
+/* group_commit for a wish. */
+RT_BLOCKS bool group_commit_wish(const struct group *group, const struct group_entry *entry);
 RT_BLOCKS bool bundle_give(struct group *first, uint32_t member, enum group_reason reason);
 RT_BLOCKS bool host_commit(struct groups *groups, uint32_t member, const struct host_entry *entry);
 

@@ -29,8 +29,8 @@
  *  V4. A pause has reasons. The VM runs when it has none, so nobody ends another's pause.
  *  V5. An authority says whether this node may run and change the VM: the node itself, or its
  *      cluster. Unless it has lent the VM to an operation, it may stop and start it at any time.
- *  V6. A replica can veto a start, and a change of the disks behind its back. An order waits for
- *      its answer. A boot asks again, but does not wait.
+ *  V6. A replica can veto a start, and a change of the disks behind its back. It is asked when a
+ *      start is ordered, and again at each boot.
  *  V7. Every boot is vms_boot: create, ask veto and authority, apply the layout, boot, announce.
  *  V8. A VM that has lost its storage for too long is given up: its authority turns it off, and
  *      does not start it on this node before the storage is back.
@@ -179,12 +179,14 @@ enum vms_rule vms_rule(enum vms_kind first, enum vms_kind second);
 /* A word for the manual. */
 const char *vms_kind_name(enum vms_kind kind);
 
-/* The caller's storage, from vms_begin to vms_end. Start with the first three fields. */
+/* The caller's storage, from vms_begin to vms_end. Start with the first five fields. */
 struct vms_operation {
     enum vms_kind kind;
     const char *doing;   /* a constant that others are refused with: "a snapshot is being taken" */
     rt_time patience_ns; /* how long it waits for others; 0: for ever */
-    const char *ended;   /* not NULL: it has to give up, for this reason */
+    void (*interrupt)(void *context); /* may be NULL; `ended` has been set */
+    void *context;
+    const char *ended; /* not NULL: it has to give up, for this reason */
     /* The rest is private. */
     struct vms_vm *vm;
     struct vms_operation *next;

@@ -85,6 +85,13 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
     return err;
 }
 
+/* V6. One that cannot find out what its site is does not keep a cluster from booting the VM. */
+RT_BLOCKS static const char *ask_veto(struct vms_vm *vm)
+{
+    const char *why = vm->veto != NULL ? vm->veto->may_start(vm->veto_context) : NULL;
+    return why != NULL && vm->veto->knows(vm->veto_context) ? why : NULL;
+}
+
 enum rt_error vms_boot(struct vms_vm *vm, const char **why)
 {
     RT_ASSERT(vm->service->rt, vm->authority != &vms_no_authority); /* V5 */
@@ -95,8 +102,11 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
         return err;
     }
     struct rt_vm *instance = vm->instance;
-    bool is_known = vm->veto != NULL && vm->veto->knows(vm->veto_context);
-    const char *veto = is_known ? vm->veto->may_start(vm->veto_context) : NULL; /* V6 */
+    const char *veto = ask_veto(vm);
+    if (!is_current(vm, instance)) {
+        *why = TURNED_OFF;
+        return RT_CANCELLED;
+    }
     if (veto != NULL) {
         RT_REACHED("a boot finds that its site has become a replica");
         vms_destroy(vm, instance);

@@ -150,6 +150,9 @@ static void begin(struct vms_operation *operation)
         if (vms_rule(first->kind, operation->kind) == VMS_ENDS && first->ended == NULL) {
             RT_REACHED("an operation on a VM ends another");
             first->ended = operation->doing;
+            if (first->interrupt != NULL) {
+                first->interrupt(first->context);
+            }
             vms_notify(vm->service);
         }
     }
