@@ -360,6 +360,16 @@ RT_BLOCKS static void undo(struct migration_source *m)
     }
 }
 
+/* Q2: a reboot would restore the VM, so this does not wait for the target's answer. */
+static void on_ended(void *context)
+{
+    struct migration_source *m = context;
+    if (m->noted && !m->given && m->stream != NULL) {
+        rt_set_patience(m->service->rt, m->stream, 1);
+        rt_signal_all(m->service->rt, &m->service->changed);
+    }
+}
+
 /* The VM is already on its way by another order. */
 static bool is_leaving(const struct migration_source *m)
 {
@@ -544,9 +554,10 @@ RT_BLOCKS static enum rt_error attempt(struct migration_source *m)
     rt_vm_memory_hold(rt, vm, true); /* the target reserves what the VM has now */
     err = live_migrate(m);
     rt_vm_memory_hold(rt, vm, false);
-    if (err == RT_TIMED_OUT && m->cancel_asked && !m->given) {
+    bool is_interrupted = m->cancel_asked || (m->noted && m->operation.ended != NULL);
+    if (err == RT_TIMED_OUT && is_interrupted && !m->given) { /* that ended the patience */
         RT_REACHED("a cancellation ends a wait for the target");
-        migration_source_why(m, "cancelled", ""); /* that ended the patience */
+        migration_source_why(m, m->cancel_asked ? "cancelled" : m->operation.ended, "");
     }
     if (err != RT_OK && !m->given) {
         undo(m);
@@ -577,7 +588,8 @@ RT_BLOCKS static enum rt_error attempt_in_turn(struct migration_source *m)
         migration_source_why(m, "no such VM on this node", "");
         return RT_NOT_FOUND;
     }
-    m->operation = (struct vms_operation){.kind = VMS_MIGRATION, .doing = MIGRATION_DOING};
+    m->operation = (struct vms_operation){
+        .kind = VMS_MIGRATION, .doing = MIGRATION_DOING, .interrupt = on_ended, .context = m};
     const char *why = vms_begin(m->record, &m->operation);
     if (why != NULL) {
         migration_source_why(m, "refused: ", why);

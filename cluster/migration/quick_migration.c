@@ -267,6 +267,7 @@ enum rt_error quick_migration_save(struct migration_source *m)
     if (err == RT_OK) { /* Q2: the restored guest relies on its writes, as one that moved does */
         err = migration_source_release_disks(m);
     }
+    err = err == RT_OK && m->group == NULL ? migration_source_wanted(m) : err;
     if (err == RT_OK && m->group == NULL) {
         m->noted = true;
         err = note_saved(m);
