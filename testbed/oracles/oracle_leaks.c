@@ -1,5 +1,6 @@
 /* testbed/oracles/oracle_leaks.c - nothing is left over, of a run or of a migration. */
 #include "cluster/disks/disks_records.h"
+#include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/migration/migration_wire.h"
 #include "nic/link/nic.h"
@@ -26,6 +27,7 @@
 struct node_past {
     sim_time migrated_at; /* last sign of a migration, or SIM_NEVER */
     bool disturbed;       /* power, freezing, or a migration that did not complete */
+    bool lacks_quorum;    /* so it cannot learn what its cluster has decided */
     bool reads; /* a guest waits for a LUN at the end: the node may have a part of what it reads */
 };
 
@@ -139,6 +141,12 @@ static void take_opened(void *context, const struct record *record)
     }
 }
 
+static void take_quorum(void *context, const struct record *record)
+{
+    uint32_t node = oracle_index(context, record->origin, SCENARIO_NODE);
+    nodes_of(context)[node].lacks_quorum = record->values[0] == 0;
+}
+
 /* Whether it may be a VM that is still being read from its saved state. */
 static bool may_be_restored(struct oracle_run *oracle, const struct instance *instance,
                             sim_time now)
@@ -170,6 +178,7 @@ static void judge_copies(struct oracle_run *oracle, uint32_t node, sim_time now)
 static void judge_prepared(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
     if (!liveness_all_is_well(oracle_state_of(oracle, &liveness_oracle)) ||
+        nodes_of(oracle)[node].lacks_quorum ||
         now - nodes_of(oracle)[node].migrated_at < SETTLED_AT_LAST_NS) {
         return;
     }
@@ -233,6 +242,7 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(net_record_kinds[NET_TCP_OPENED], take_opened),
+    READS(members_record_kinds[CLUSTER_QUORUM], take_quorum),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_fault),
