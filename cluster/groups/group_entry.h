@@ -1,7 +1,7 @@
 /* cluster/groups/group_entry.h - what the cluster database holds of groups and of their hosts.
  *
  * The keys are "group/NAME" and "host/MEMBER". Each value begins with a byte for its format.
- * "wish/NAME" is written with each wish for a VM's power, and holds only the member's number. */
+ * group_wish.c describes "wish/NAME". */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUP_ENTRY_H
 #define ORRERY_CLUSTER_GROUPS_GROUP_ENTRY_H
 

@@ -131,6 +131,12 @@ RT_BLOCKS static void give_away(struct group *group)
     (void)bundle_give(group, is_there ? to : MEMBER_NONE, group->leave.reason);
 }
 
+/* It has come while the node shuts down. */
+static void pass_on(struct group *group)
+{
+    bundle_leave(group, MEMBER_NONE, REASON_HOST_SHUT_DOWN);
+}
+
 RT_BLOCKS static void park(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group_is_mine(group) && group->vm == NULL && !group->holds_disks);
@@ -197,49 +203,14 @@ RT_BLOCKS static void try_again(struct group *group)
     }
 }
 
-/* G5. To be asked under a lease. */
-static bool is_overtaken(struct group *group)
+/* Starting a VM that has just ended here is a reset, and counts as no failure. */
+static void reset(struct group *group)
 {
-    struct group_wish *wish = &group->wish;
-    bool is_own = false;
-    uint64_t last = group_last_wish(group, &is_own);
-    if (!wish->knows_last) {
-        wish->knows_last = true;
-        wish->last = last;
-    }
-    bool has_same_owner = group->entry.owner == group->groups->status.self &&
-                          (wish->incarnation == 0 ||
-                           (group_is_mine(group) && group->entry.incarnation == wish->incarnation));
-    return (last != wish->last && !is_own) || (wish->as_owner && !has_same_owner);
-}
-
-/* On any member. Starting a VM that has just ended here is a reset, and counts as no failure. */
-RT_BLOCKS static void obey(struct group *group)
-{
-    struct group_entry entry = group->entry;
-    RT_ASSERT(group->groups->rt, group->wish.state == WISH_OPEN); /* G5 */
-    enum vms_power power = group->wish.power;
-    uint32_t serial = group->wish.serial;
-    if (is_overtaken(group)) {
-        RT_REACHED("a wish for power is overtaken by another, or by a change of the owner");
-        group->wish.state = WISH_VOID;
-        return;
-    }
-    if (power != VMS_START) {
-        entry.state = power == VMS_SHUT_DOWN ? GROUP_OFFLINE : GROUP_TURNED_OFF;
-        entry.ready = entry.saved = false;
-    } else {
-        entry.failovers = entry.state == GROUP_FAILED ? 0 : entry.failovers;
-        entry.state = GROUP_ONLINE;
-        if (group_vm_is_current(group) && vms_state(group->record) == VMS_OFF) {
-            group_destroy_vm(group);
-            group->end = GUEST_LIVES;
-        }
-    }
-    RT_ASSERT(group->groups->rt, entry.owner == group->entry.owner); /* G4 */
-    if (group_commit_wish(group, &entry) && group->wish.serial == serial &&
-        group->wish.state == WISH_OPEN) {
-        group->wish.state = WISH_NONE;
+    group->wish.resets = false;
+    if (group->vm != NULL && (group_vm_is_current(group) || group_is_unclaimed_here(group)) &&
+        vms_state(group->record) == VMS_OFF) {
+        group_destroy_vm(group);
+        group->end = GUEST_LIVES;
     }
 }
 
@@ -303,6 +274,7 @@ RT_BLOCKS static void take_disks(struct group *group)
         group_set_holds_disks(group, true);
         return;
     }
+    group->cannot_start = true;
     group_record_wait(group, "the owner cannot reach the LUN");
     groups_sleep(group->groups, GROUPS_S);
     if (group_is_mine(group)) {
@@ -328,11 +300,11 @@ static bool gives_way(const struct group *group)
     }
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         const struct group *other = &groups->all[i];
-        if (!other->working || !group_is_mine(other)) {
+        if (!other->working || !group_is_mine(other) || other->cannot_start) {
             continue;
         }
         if (other->vm != NULL ? other->entry.state == GROUP_YIELDING
-                              : other->entry.state == GROUP_ONLINE &&
+                              : other->entry.state == GROUP_ONLINE && !other->leave.wanted &&
                                     other->settings->priority > group->settings->priority) {
             return true;
         }
@@ -347,6 +319,7 @@ RT_BLOCKS static void wait_for_turn(struct group *group)
 
 void group_fail_start(struct group *group, const char *why)
 {
+    group->cannot_start = true;
     group_record_wait(group, why);
     groups_sleep(group->groups, 2 * GROUPS_S);
     if (group_is_mine(group) && bundle_next(group, group) == NULL) {
@@ -408,7 +381,8 @@ RT_BLOCKS static void publish_ready(struct group *group)
 bool bundle_is_busy(const struct group *first)
 {
     const struct group *group = first;
-    while (group != NULL && !group->working && !group->leave.wanted && group->hold.ticket == 0) {
+    while (group != NULL && !group->working && !group->wishing && !group->leave.wanted &&
+           group->hold.ticket == 0) {
         group = bundle_next(first, group);
     }
     return group != NULL;
@@ -526,6 +500,9 @@ static step *step_without_vm(struct group *group)
         if (group->leave.wanted) {
             return bundle_is_released(group) ? give_away : NULL;
         }
+        if (!group->groups->parks_here) {
+            return pass_on;
+        }
         return group->entry.state == GROUP_ONLINE ? park : NULL;
     }
     if (bundle_migrates(group)) {
@@ -556,8 +533,11 @@ static step *next_step(struct group *group)
 {
     bool mine = group_is_mine(group);
     bool unclaimed = group->entry.incarnation == 0 && group->entry.owner != MEMBER_NONE;
-    if (group->wish.state == WISH_OPEN && groups_have_lease(group->groups)) {
-        return obey;
+    if (group->wish.resets && groups_have_lease(group->groups)) {
+        return reset;
+    }
+    if (group_wish_is_due(group)) {
+        return NULL;
     }
     if (group->hold.ticket != 0) {
         return step_while_held(group);
@@ -595,14 +575,23 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
     groups_notify(group->groups);
 }
 
+static bool spawn(struct group *group, const char *name, void (*body)(struct rt *, void *))
+{
+    bool is_spawned = spawn_detached(group->groups->rt, name, body, group);
+    if (!is_spawned) {
+        group->groups->lacks_worker = true;
+        groups_notify(group->groups);
+    }
+    return is_spawned;
+}
+
 void group_wake(struct group *group)
 {
     group_record_news(group);
+    if (!group->wishing && group_wish_is_due(group)) {
+        group->wishing = spawn(group, "group-wish", group_wish_task);
+    }
     if (!group->working && next_step(group) != NULL) {
-        group->working = spawn_detached(group->groups->rt, "group-worker", work, group);
-        if (!group->working) {
-            group->groups->lacks_worker = true;
-            groups_notify(group->groups);
-        }
+        group->working = spawn(group, "group-worker", work);
     }
 }

@@ -97,6 +97,7 @@ void group_attach(struct group *group, struct rt_vm *vm)
     group->vm = vm;
     group->vm_epoch = group->entry.epoch;
     group->busy_ns = RT_FOREVER;
+    group->cannot_start = false;
     rt_vm_lease(groups->rt, vm, groups->lease_until);
     groups_set_watchdog(groups);
 }
@@ -204,6 +205,7 @@ static void on_vm(void *context, const struct vms_event *event)
         group_vm_is_current(group) && !group->leave.wanted) {
         bundle_leave(group, MEMBER_NONE, REASON_STORAGE_LOST);
         group->leave.stays_off = event->what == VMS_GIVEN_UP_FOR_GOOD;
+        group->leave.wish_version = group_wish_version(group);
     }
     if (group == NULL || event->instance == NULL || group->vm != event->instance ||
         event->what == VMS_SWITCHED_ON) {
@@ -219,7 +221,7 @@ static void on_vm(void *context, const struct vms_event *event)
 
 /* ---- the manager ---- */
 
-static bool is_unclaimed_here(const struct group *group)
+bool group_is_unclaimed_here(const struct group *group)
 {
     return group->entry.incarnation == 0 && group->entry.owner == group->groups->status.self;
 }
@@ -249,7 +251,7 @@ RT_BLOCKS static bool claim_first_groups(struct groups *groups)
     for (uint32_t i = 0; i < groups->settings->count && transaction.count < TRANSACTION_BATCH;
          i++) {
         const struct group *first = &groups->all[i];
-        if (!is_unclaimed_here(first) || !leads_bundle(first)) {
+        if (!group_is_unclaimed_here(first) || !leads_bundle(first)) {
             continue;
         }
         for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
@@ -306,7 +308,7 @@ void groups_adopt(struct groups *groups)
     groups->awaits_domain = false;
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         struct group *group = &groups->all[i];
-        if (!is_unclaimed_here(group)) {
+        if (!group_is_unclaimed_here(group)) {
             continue;
         }
         record_definition(group);

@@ -10,17 +10,8 @@ static bool owns(void *group)
 
 static const char *set_power(void *context, enum vms_power power, bool as_owner, rt_time deadline)
 {
-    struct group *group = context;
     (void)deadline;
-    bool is_own = false;
-    group->wish = (struct group_wish){.state = WISH_OPEN,
-                                      .power = power,
-                                      .serial = group->wish.serial + 1,
-                                      .as_owner = as_owner,
-                                      .incarnation = group->entry.incarnation,
-                                      .knows_last = groups_have_lease(group->groups),
-                                      .last = group_last_wish(group, &is_own)};
-    group_wake(group);
+    group_wish_make(context, power, as_owner);
     return NULL;
 }
 
@@ -64,7 +55,8 @@ static bool admit(void *context, struct rt_vm *instance)
 {
     struct group *group = context;
     RT_ASSERT(group->groups->rt, group->working);
-    if (!group_is_mine(group) || group->entry.epoch != group->boot_epoch || group->leave.wanted ||
+    if (!group_is_mine(group) || group->entry.epoch != group->boot_epoch ||
+        group->entry.state != GROUP_ONLINE || group->leave.wanted ||
         !groups_have_lease(group->groups)) {
         return false;
     }

@@ -16,11 +16,6 @@ static const char *group_key(const struct group *group, char key[DB_KEY_BYTES])
     return format_text(key, DB_KEY_BYTES, GROUP_PREFIX "%s", group->settings->name);
 }
 
-static const char *wish_key(const struct group *group, char key[DB_KEY_BYTES])
-{
-    return format_text(key, DB_KEY_BYTES, WISH_PREFIX "%s", group->settings->name);
-}
-
 static const char *host_key(uint32_t member, char key[DB_KEY_BYTES])
 {
     return format_text(key, DB_KEY_BYTES, HOST_PREFIX "%u", member);
@@ -85,7 +80,7 @@ static void on_group(void *context, const char *key)
         group->end = GUEST_LIVES;
     }
     if (group->entry.owner != before.owner || group->entry.incarnation != before.incarnation) {
-        group->leave.wanted = false;
+        group->leave.wanted = group->cannot_start = false;
         group->owned_since = rt_now(groups->rt);
     }
     if (group_vm_is_current(group)) {
@@ -297,6 +292,14 @@ void transaction_put(struct transaction *transaction, const struct group *group,
     }
 }
 
+void transaction_add(struct transaction *transaction, struct db_change change)
+{
+    if (transaction->space != NULL) {
+        RT_ASSERT(transaction->groups->rt, transaction->count < CHANGES_MAX);
+        transaction->space->changes[transaction->count++] = change;
+    }
+}
+
 /* A failure that may have come at once is waited out here, so that callers can simply try again. */
 RT_BLOCKS static bool commit(struct groups *groups, const struct db_change *changes, uint32_t count)
 {
@@ -335,29 +338,6 @@ bool group_commit(const struct group *group, const struct group_entry *entry)
     return transaction_commit(&transaction);
 }
 
-uint64_t group_last_wish(const struct group *group, bool *is_own)
-{
-    char key[DB_KEY_BYTES];
-    const struct db_object *object = db_get(group->groups->db, wish_key(group, key));
-    *is_own =
-        object != NULL && object->length == 1 && object->bytes[0] == group->groups->status.self;
-    return object != NULL ? object->version : 0;
-}
-
-/* The entry's version guards both keys, for they always change together. */
-bool group_commit_wish(const struct group *group, const struct group_entry *entry)
-{
-    struct transaction transaction = {.groups = group->groups};
-    char key[DB_KEY_BYTES];
-    const uint8_t self = (uint8_t)group->groups->status.self;
-    transaction_put(&transaction, group, entry);
-    if (transaction.space != NULL) {
-        transaction.space->changes[transaction.count++] =
-            (struct db_change){DB_PUT, wish_key(group, key), DB_ANY_VERSION, &self, sizeof self};
-    }
-    return transaction_commit(&transaction);
-}
-
 bool bundle_give(struct group *first, uint32_t member, enum group_reason reason)
 {
     const struct storage_service *storage = first->groups->with.storage;
@@ -373,7 +353,8 @@ bool bundle_give(struct group *first, uint32_t member, enum group_reason reason)
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         struct group_entry entry = group->entry;
         group_entry_give(first->groups, &entry, member, reason);
-        if (group->leave.wanted && group->leave.stays_off) {
+        if (group->leave.wanted && group->leave.stays_off &&
+            group->leave.wish_version == group_wish_version(group)) {
             entry.state = GROUP_TURNED_OFF;
             entry.saved = false; /* groups_saved.c S2 */
         }

@@ -70,6 +70,16 @@ static bool waits_for_owner(struct group *group)
     return owner.in_view && !owner.has_resigned && now - group->orphan_since < grace_ns / 4;
 }
 
+/* Its neighbours on a LUN would take it along. */
+static bool bundle_waits_for_owner(struct group *first)
+{
+    bool waits = false;
+    for (struct group *group = first; group != NULL; group = bundle_next(first, group)) {
+        waits = waits_for_owner(group) || waits;
+    }
+    return waits;
+}
+
 /* Nobody reaches a LUN on which its old owner could not be fenced, so it would boot without disks. */
 static bool waits_for_fence(struct group *first)
 {
@@ -186,7 +196,7 @@ static struct group *sorted_orphans(struct pass *pass)
         if (!is_orphan(group)) {
             continue;
         }
-        if (waits_for_owner(group) || waits_for_fence(group)) {
+        if (bundle_waits_for_owner(group) || waits_for_fence(group)) {
             pass->again = true;
             continue;
         }

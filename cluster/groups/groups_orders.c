@@ -274,7 +274,8 @@ static bool is_quiet(const struct groups *groups)
 {
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         const struct group *group = &groups->all[i];
-        if (group->vm != NULL || group->holds_disks || group->working || group->hold.pinned) {
+        if (group->vm != NULL || group->holds_disks || group->working || group->wishing ||
+            group->hold.pinned) {
             return false;
         }
     }
@@ -290,9 +291,9 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
         (void)evacuate((struct evacuation){
             .groups = groups, .reason = REASON_HOST_SHUT_DOWN, .saves_all = how == SHUTDOWN_SAVE});
     }
-    bool waits = how == SHUTDOWN_WAIT || how == SHUTDOWN_CLUSTER;
+    groups->parks_here = how == SHUTDOWN_WAIT || how == SHUTDOWN_CLUSTER;
     groups->parks_saved = how != SHUTDOWN_WAIT && how != SHUTDOWN_FAIL_OVER;
-    for (uint32_t i = 0; !waits && i < groups->settings->count; i++) {
+    for (uint32_t i = 0; !groups->parks_here && i < groups->settings->count; i++) {
         if (group_is_mine(&groups->all[i]) && !groups->all[i].leave.wanted) {
             bundle_leave(&groups->all[i], MEMBER_NONE, REASON_HOST_SHUT_DOWN);
         }
@@ -301,6 +302,11 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
     groups_wake_all(groups);
     rt_time deadline = rt_now(groups->rt) + STOP_NS, last_deadline = deadline + SAVE_NS;
     while (!is_quiet(groups)) {
+        const struct host_entry *host = &groups->hosts[groups->status.self].entry;
+        if (groups_have_lease(groups) && host->stopping != groups->status.incarnation) {
+            (void)announce_shutdown(groups); /* it was removed, and has joined again */
+            continue;
+        }
         bool saves = groups->saving > 0 && rt_now(groups->rt) < last_deadline;
         deadline = saves ? rt_now(groups->rt) + STOP_NS : deadline;
         if (!groups_wait(groups, deadline)) {

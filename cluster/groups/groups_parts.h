@@ -3,6 +3,7 @@
  *   groups.c           start, leases, events; the task that runs claims and failover
  *   groups_database.c  this node's decoded copy of the entries, and transactions on them
  *   group_worker.c     brings one VM into line with its entry, on a task that lasts only as long
+ *   group_wish.c       makes a wish for a VM's power durable
  *   groups_failover.c  the leader finds owners for groups that have none (placement.c)
  *   groups_saved.c     saves a VM that has to stop for a while, and restores it
  *   groups_arbiter.c   migrations ask the database who goes on with a VM
@@ -27,18 +28,20 @@
 
 enum guest_end { GUEST_LIVES, GUEST_OFF, GUEST_DIED };
 
-/* A group as this node sees it. */
 /* What was last asked for on this node (G5). */
 struct group_wish {
     enum { WISH_NONE, WISH_OPEN, WISH_VOID } state;
     enum vms_power power;
     uint32_t serial;
+    bool resets; /* the worker has yet to take an instance that has just ended for no failure */
     bool as_owner;
     uint64_t incarnation; /* of the owner when it was made; 0 before the first claim */
-    bool knows_last;      /* false: it was made without a lease, and so from an old database */
-    uint64_t last;        /* the version of the group's last durable wish, which this one follows */
+    uint64_t follows;     /* group_wish_version at that time */
+    bool had_lease;
+    rt_time made_at; /* rt_wall_clock */
 };
 
+/* A group as this node sees it. */
 struct group {
     struct groups *groups;
     const struct group_settings *settings;
@@ -65,12 +68,15 @@ struct group {
     rt_time restarts_since;
 
     struct group_wish wish;
+    bool wishing;      /* the wish has a task */
+    bool cannot_start; /* its last start here has failed, so others do not wait for it */
     /* The VM is to stop here, and the group to go to a member, or to whom the leader chooses. */
     struct {
         bool wanted;
         uint32_t to;
         enum group_reason reason;
-        bool stays_off; /* at its next owner */
+        bool stays_off; /* at its next owner, unless a wish has come since `wish_version` */
+        uint64_t wish_version;
     } leave;
     /* A migration is at work on it. The worker may take it away until it is pinned. */
     struct {
@@ -105,6 +111,7 @@ struct groups {
     uint32_t booting;          /* VMs */
     uint32_t saving;           /* VMs */
     bool parks_saved;          /* this shutdown saves the VMs that it stops */
+    bool parks_here;           /* ... and keeps them for this node's return */
     rt_time networks_check_at; /* the next look at protected networks */
     bool lacks_worker;         /* a group has work, and there was no memory for its task */
     enum groups_parking { PARKING_NONE, PARKING_NODE, PARKING_CLUSTER } parking;
@@ -132,6 +139,8 @@ static inline struct group *bundle_next(const struct group *first, const struct 
 
 struct group *groups_find(const struct groups *groups, const char *vm);
 bool groups_have_lease(const struct groups *groups);
+/* The entry names this node as its first owner, which has not claimed it yet. */
+bool group_is_unclaimed_here(const struct group *group);
 /* The entry names this node, in its present incarnation. */
 bool group_is_mine(const struct group *group);
 /* As groups_owns. */
@@ -180,15 +189,22 @@ struct transaction {
 #define TRANSACTION_BATCH 32u /* beyond so many changes, add no further bundle */
 void transaction_put(struct transaction *transaction, const struct group *group,
                      const struct group_entry *entry);
+/* A change of another key, after transaction_put. It is borrowed until the commit. */
+void transaction_add(struct transaction *transaction, struct db_change change);
 /* True if it took effect, or was empty. After false it still may: callers look at the entries. */
 RT_BLOCKS bool transaction_commit(struct transaction *transaction);
 RT_BLOCKS bool group_commit(const struct group *group, const struct group_entry *entry);
-/* The version of the group's last durable wish, or 0; and whether that was made on this node. */
-uint64_t group_last_wish(const struct group *group, bool *is_own);
-/* group_commit for a wish. */
-RT_BLOCKS bool group_commit_wish(const struct group *group, const struct group_entry *entry);
 RT_BLOCKS bool bundle_give(struct group *first, uint32_t member, enum group_reason reason);
 RT_BLOCKS bool host_commit(struct groups *groups, uint32_t member, const struct host_entry *entry);
+
+/* ---- group_wish.c ---- */
+
+void group_wish_make(struct group *group, enum vms_power power, bool as_owner);
+/* Changes with each wish for the group that has become durable, from whichever member. */
+uint64_t group_wish_version(const struct group *group);
+/* Whether the wish needs its task. The worker begins no step meanwhile. */
+bool group_wish_is_due(const struct group *group);
+RT_BLOCKS void group_wish_task(struct rt *rt, void *context);
 
 /* ---- group_worker.c ---- */
 

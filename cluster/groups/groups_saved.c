@@ -40,7 +40,8 @@ static bool is_to_be_saved(const struct group *group, enum group_reason reason)
                       (reason == REASON_HOST_SHUT_DOWN && group->groups->parks_saved);
     return comes_back && group->settings->is_saved_offline && !group->entry.moving &&
            (group->entry.state == GROUP_ONLINE || group->entry.state == GROUP_YIELDING) &&
-           vms_state(group->record) == VMS_RUNNING;
+           vms_instance(group->record) != NULL && vms_state(group->record) != VMS_STOPPING &&
+           (vms_pauses(group->record) & ~(uint32_t)VMS_FOR_ADMINISTRATOR) == 0;
 }
 
 /* An array that has restarted meanwhile may have lost a part of it, which the checksums will show. */
