@@ -106,10 +106,14 @@ bool site_commit(struct site *site)
     RT_ASSERT(site->rt, site->closed || site->relation->site == site); /* R9 */
     site->state.clock = site_clock(site);
     site_state_encode(&site->state, bytes);
+    bool is_primary = site->state.role == SITE_PRIMARY;
     enum rt_error err = spool_commit(&site->spool, bytes);
+    /* After a failure the journal may hold either state. */
+    site->is_primary_durably = is_primary && (err == RT_OK || site->is_primary_durably);
     if (err != RT_OK && !site->closed) {
         site_complain(site, "the journal cannot be written", err);
-        site->relation->unlogged = site->state.role == SITE_PRIMARY && site->log.open;
+        site->relation->unlogged =
+            site->is_primary_durably && site->state.role == SITE_PRIMARY && site->log.open;
         format_text(site->sender.trouble, sizeof site->sender.trouble,
                     "the journal cannot be written");
         site->sender.refusal = REPLICA_HTTP_FAILED;
@@ -272,6 +276,7 @@ enum rt_error site_open(struct relation *relation)
         return err;
     }
     RT_ASSERT(site->rt, relation->site == NULL); /* R9 */
+    site->is_primary_durably = site->state.role == SITE_PRIMARY;
     relation->site = site_ref(site);
     relation->unlogged = false;
     announce(site);

@@ -13,7 +13,8 @@
  *  T1. State is changed in memory and then committed. If a commit fails the site is closed, and
  *      opened anew from its journal: an error takes the same path as a crash.
  *  T2. All requests of a closed site fail. Its tasks end when they notice, and the last frees it.
- *  T3. Locks are taken in the order orders, test, disks, log, commit. */
+ *  T3. Locks are taken in the order orders, test, disks, log, commit.
+ *  T4. A guest's write passes by the undo log only once the journal says that nobody can cancel. */
 #ifndef ORRERY_CLUSTER_REPLICA_SITE_H
 #define ORRERY_CLUSTER_REPLICA_SITE_H
 
@@ -97,6 +98,7 @@ struct site {
     bool closed;
     rt_time clock_offset;
     struct site_state state;
+    bool is_primary_durably; /* the journal says so, whatever `state` is about to commit (T4) */
     struct spool spool;
     struct site_lock commit_lock;
     struct site_lock disks_lock; /* over state.in, and all writes to a replica's disks */

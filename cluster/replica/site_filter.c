@@ -66,7 +66,7 @@ RT_BLOCKS static enum rt_error admit_guest(struct relation *relation, const stru
             return RT_DENIED;
         }
         site_ref(site);
-        if (site->state.can_cancel) {
+        if (!site->is_primary_durably) { /* T4: whoever ends the way back commits under this lock */
             site_lock(site->rt, &site->disks_lock);
             site_preserve(site, write->first, write->end);
             site_unlock(site->rt, &site->disks_lock);
