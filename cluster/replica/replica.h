@@ -20,7 +20,8 @@
  *  R7. A test copy writes to a scratch file, never to the replica's disks.
  *  R8. Snapshots lie below the filter and belong to their site. The log is given up durably before
  *      one is applied.
- *  R9. Only the node that owns the VM opens its journal, sends, and says how replication is.
+ *  R9. Only the node that owns the VM opens its journal, sends, answers other sites, runs a test
+ *      copy, and says how replication is. It says that the VM runs also without the journal.
  * R10. A copy leaves out a disk that was removed and has stayed behind on another node. When that
  *      disk is back, the disks are compared again. A replica that lacks such a disk drops
  *      its pages and says so. Then no planned failover goes there, for it would lose them.

@@ -325,12 +325,20 @@ RT_BLOCKS static const char *start_test(struct job *job)
     return why;
 }
 
+/* No cluster knows of a test copy, so none stops it when its node loses the replica (R9). */
 RT_BLOCKS static void end_test_in_time(const struct job *job)
 {
     struct site *site = job->site;
-    if (rt_sleep_until(site->rt, rt_now(site->rt) + job->order.test_ns) == RT_OK &&
-        site->test.request == job->order.request) {
-        site_test_end(site, NULL);
+    rt_time end = rt_now(site->rt) + job->order.test_ns;
+    while (site->test.request == job->order.request) {
+        rt_time next = rt_now(site->rt) + SITE_SECOND;
+        if (!site_host_speaks(job->relation)) {
+            site_test_end(site, "its node no longer owns the replica");
+        } else if (rt_now(site->rt) >= end) {
+            site_test_end(site, NULL);
+        } else if (rt_sleep_until(site->rt, next < end ? next : end) != RT_OK) {
+            return;
+        }
     }
 }
 

@@ -22,7 +22,8 @@ struct connection {
     struct replica_service *service;
     struct replica_line *line;
     struct replica_message request;
-    struct site *site; /* during a request; NULL if this node has none */
+    struct relation *relation; /* of the last request that named one */
+    struct site *site;         /* during a request; NULL if this node does not act for it */
     struct encoder body;
     struct batch batch;
     char reason[REPLICA_REASON_BYTES]; /* of a verdict that is no constant */
@@ -63,10 +64,18 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
             .dropped = in->has_dropped,
         };
         site_await_commit(site);
-        if (site->closed) {
+        bool speaks = site_host_speaks(site->relation); /* R9 */
+        if (site->closed || !speaks) {
             message = (struct replica_message){0};
-            verdict = is_accepted(verdict) ? NOT_HERE : verdict;
+            verdict = is_accepted(verdict) || !speaks ? NOT_HERE : verdict;
         }
+    }
+    /* A VM can run without its journal, and must not be taken for gone. Its life is unknown. */
+    if (verdict.status == REPLICA_HTTP_OTHER_NODE && connection->request.op == REPLICA_OP_STATUS &&
+        site_host_has_vm(connection->relation) && site_host_speaks(connection->relation)) {
+        RT_REACHED("a node without the journal says that it runs the VM");
+        message.running = true;
+        verdict = ACCEPTED;
     }
     message.status = verdict.status;
     format_text(message.reason, sizeof message.reason, "%s", verdict.reason);
@@ -480,7 +489,8 @@ RT_BLOCKS static struct verdict serve_request(struct connection *connection)
     if (request->disks != relation->digest) {
         return (struct verdict){REPLICA_HTTP_OTHER_DISKS, "its disks have other sizes"};
     }
-    if (relation->site == NULL || relation->leaving) {
+    connection->relation = relation;
+    if (relation->site == NULL || relation->leaving || !site_host_speaks(relation)) { /* R9 */
         return NOT_HERE;
     }
     connection->site = site_ref(relation->site);
