@@ -88,9 +88,12 @@ RT_BLOCKS static const char *set_power(const struct relation *relation, enum vms
     return why != NULL ? why : vms_await_power(relation->record, power, deadline);
 }
 
+/* A VM that is there needs the wish too, for one to stop it may still be on its way through its
+ * cluster. Nobody has to wait for that, and it may take until quorum is back. */
 const char *site_host_start(const struct relation *relation)
 {
-    return site_host_has_vm(relation) ? NULL : set_power(relation, VMS_START);
+    return site_host_has_vm(relation) ? vms_set_power(relation->record, VMS_START, RT_FOREVER)
+                                      : set_power(relation, VMS_START);
 }
 
 bool site_host_stop(struct relation *relation, enum vms_power how)
