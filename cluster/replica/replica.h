@@ -17,6 +17,7 @@
  *  R4. Changes name the cut that they follow. A replica with another cut refuses them.
  *  R5. Each failover begins a new life of the VM. A site that learns of a later life stops its VM.
  *  R6. A planned failover locks the old primary durably before it asks the replica to take over.
+ *      If an unplanned one comes first, it goes on when that is cancelled, and fails when completed.
  *  R7. A test copy writes to a scratch file, never to the replica's disks.
  *  R8. Snapshots lie below the filter and belong to their site. The log is given up durably before
  *      one is applied.

@@ -32,6 +32,7 @@
 #define SITE_DISK_NS  (60 * SITE_SECOND) /* the time-out of a disk request */
 
 #define SITE_FAILING_OVER "the VM is being failed over"
+#define SITE_REPLACED     "an unplanned failover replaced it"
 #define SITE_PARTIAL                                                                               \
     "the replica lacks the writes to a disk that was removed there and is out of reach"
 

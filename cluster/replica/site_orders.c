@@ -356,8 +356,7 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
     site_test_end(site, "the replica's disks were needed");
     site_discard_transfer(site);
     if (state->handing_over) {
-        relation_answer(job->relation, state->start.request, "an unplanned failover replaced it",
-                        true);
+        relation_answer(job->relation, state->start.request, SITE_REPLACED, true);
         site_extend(site);
     }
     state->start = (struct site_start){.cut = named_cut(job)};

@@ -429,6 +429,12 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
     struct site *site = connection->site;
     struct site_state *state = &site->state;
     const struct replica_message *request = &connection->request;
+    bool is_overtaken = state->role == SITE_FAILED_OVER || state->can_cancel ||
+                        (state->start.request != 0 && state->start.request != request->request);
+    if (request->life == state->life && is_overtaken) { /* R6 */
+        RT_REACHED("an unplanned failover has overtaken a planned one");
+        return CONFLICT("an unplanned failover came first");
+    }
     if (request->life <= state->life) {
         RT_REACHED("a takeover is requested twice");
         return ACCEPTED; /* it has, already */

@@ -327,7 +327,7 @@ RT_BLOCKS static enum rt_error contact(struct site *site, struct site_call *call
     return err == RT_OK && request.op == REPLICA_OP_OPEN ? replicate(call) : err;
 }
 
-/* replica.h R6. It is asked until it has answered, also after a restart. */
+/* replica.h R6. It is asked until it is the primary, also after a restart. */
 RT_BLOCKS static enum rt_error hand_over(struct site *site, struct site_call *call)
 {
     struct site_state *state = &site->state;
@@ -337,6 +337,10 @@ RT_BLOCKS static enum rt_error hand_over(struct site *site, struct site_call *ca
                                             .reverse = state->reverse};
     enum rt_error err = site_call_begin(call, site, state->out.to, request);
     err = unless_interrupted(call, err);
+    if (err == RT_DENIED && call->answer.role == SITE_PRIMARY && call->answer.life == state->life) {
+        relation_answer(site->relation, state->start.request, SITE_REPLACED, true);
+        err = RT_OK;
+    }
     if (err == RT_OK) {
         site_step(site, "handed over");
         site_extend(site);
