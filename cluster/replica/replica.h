@@ -16,6 +16,8 @@
  *      the disks, and again after a crash.
  *  R4. Changes name the cut that they follow. A replica with another cut refuses them.
  *  R5. Each failover begins a new life of the VM. A site that learns of a later life stops its VM.
+ *      The middle site passes on what it hears of the third. Of two sites that have failed over to
+ *      the same life, the one with the higher number keeps the VM.
  *  R6. A planned failover locks the old primary durably before it asks the replica to take over.
  *      If an unplanned one comes first, it goes on when that is cancelled, and fails when completed.
  *  R7. A test copy writes to a scratch file, never to the replica's disks.

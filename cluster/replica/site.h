@@ -73,6 +73,7 @@ struct relation {
     bool wanted, leaving;  /* the supervisor is asked to open the site, or to close it cleanly */
     enum rt_error error;   /* how that ended */
     bool unlogged;         /* the guest may write without a site: the journal says "log open" */
+    bool chooses_again;    /* a failover is being cancelled only to go to another point */
     struct site_lock orders;
     uint32_t last_address[REPLICA_SITES_MAX]; /* at which each site answered */
     struct turns turns[REPLICA_SITES_MAX];    /* all use those of the first VM with that site */
@@ -118,7 +119,6 @@ struct site {
         bool due;          /* a cut should be made */
         bool prompt;       /* the replica should be contacted without delay */
         bool is_late;      /* a cycle was missed, and none has ended since */
-        bool resync_ordered;
         uint32_t cuts, delivered, failures;
         uint32_t refusal;                   /* the HTTP status of the last failure, or 0 */
         char trouble[REPLICA_REASON_BYTES]; /* empty: the last attempt succeeded */
@@ -310,8 +310,10 @@ void site_become_replica(struct site *site, uint32_t from, uint64_t cut);
 void site_become_primary(struct site *site);
 /* Sends on to the third site, if this one is in the middle; otherwise to none. */
 void site_extend(struct site *site);
-/* R5: the sender has learnt which life its replica is in. */
-RT_BLOCKS void site_meet_life(struct site *site, uint64_t life);
+/* R5. Whether this site has to yield to `peer`, which is in `life`; a rival is no replica in it. */
+bool site_is_behind(const struct site *site, uint32_t peer, uint64_t life, bool is_rival);
+/* It has learnt that of `peer`, and yields or takes the VM back. */
+RT_BLOCKS void site_meet_life(struct site *site, uint32_t peer, uint64_t life, bool is_rival);
 
 /* ---- site_host.c: what a site asks of cluster/vms, and tells it ---- */
 extern const struct vms_veto site_host_veto;

@@ -99,7 +99,7 @@ RT_BLOCKS static const char *steer_sender(struct job *job)
     }
     site->sender.halt[0] = 0;
     site->state.out.paused = job->order.verb == REPLICA_PAUSE;
-    site->sender.resync_ordered =
+    site->state.out.resync_ordered =
         !site->state.out.paused && site->state.out.phase == SITE_UNTRACKED;
     site_sender_interrupt(site);
     return commit(job);
@@ -441,9 +441,12 @@ RT_BLOCKS static const char *unplanned(struct job *job)
     why = why != NULL ? why : check_nobody_runs(job);
     if (why == NULL && job->site->state.role == SITE_FAILED_OVER) {
         RT_REACHED("a second failover chooses another point");
-        why = cancel(job); /* another point is chosen */
+        job->relation->chooses_again = true;
+        why = cancel(job);
     }
-    return why != NULL ? why : locked(job, go_to_point);
+    why = why != NULL ? why : locked(job, go_to_point);
+    job->relation->chooses_again = false;
+    return why;
 }
 
 RT_BLOCKS static const char *hold_receiver(struct job *job)

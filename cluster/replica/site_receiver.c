@@ -43,6 +43,15 @@ static struct verdict verdict_of(enum rt_error err)
                             site_error_text(err)};
 }
 
+/* replica.h R5. A replica's sender has to yield also to a failover at the third site, and to one
+ * that is only choosing another point. */
+static uint32_t life_for(const struct site *site, uint64_t asker)
+{
+    const struct site_state *state = &site->state;
+    return state->life + (state->role == SITE_REPLICA && asker == state->in.from &&
+                          (state->ahead != 0 || site->relation->chooses_again));
+}
+
 /* The state that an answer tells is durable before it leaves. */
 RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verdict verdict)
 {
@@ -53,7 +62,7 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
         message = (struct replica_message){
             .length = connection->body.length,
             .site = site->vm->site,
-            .life = site->state.life,
+            .life = life_for(site, connection->request.site),
             .role = site->state.role,
             .base = in->latest.id,
             .transfer = in->transfer,
@@ -135,22 +144,30 @@ RT_BLOCKS static bool is_off_for_good(struct site *site)
            (!site->closed && site_host_stop(site->relation, VMS_TURN_OFF) && !site->closed);
 }
 
+static bool is_from_later_life(const struct connection *connection)
+{
+    const struct site *site = connection->site;
+    return site_is_behind(site, (uint32_t)connection->request.site, connection->request.life,
+                          site->state.role != SITE_REPLICA);
+}
+
 /* replica.h R5: a sender of a later life is followed, whatever this site was before. */
 RT_BLOCKS static struct verdict serve_open(struct connection *connection)
 {
     struct site *site = connection->site;
     struct site_state *state = &site->state;
     const struct replica_message *request = &connection->request;
-    if (request->life > state->life && state->role != SITE_REPLICA) {
-        site_meet_life(site, request->life);
+    if (is_from_later_life(connection) && state->role != SITE_REPLICA) {
+        site_meet_life(site, (uint32_t)request->site, request->life, true);
         if (!is_off_for_good(site)) {
             return (struct verdict){REPLICA_HTTP_BUSY, "it is stopping the VM"};
         }
     }
-    if (request->life > state->life) {
+    if (is_from_later_life(connection)) {
         site_lock(site->rt, &site->disks_lock);
-        if (request->life > state->life) {
+        if (is_from_later_life(connection)) {
             state->life = (uint32_t)request->life;
+            state->ahead = 0;
             if (state->role != SITE_REPLICA) {
                 site_become_replica(site, (uint32_t)request->site, 0);
             }

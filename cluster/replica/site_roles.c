@@ -14,6 +14,7 @@ static void forget_cuts(struct site *site, uint64_t cut)
     in->latest = (struct site_cut){.id = cut};
     in->merged = cut;
     site->state.can_cancel = false;
+    site->state.ahead = 0;
     rt_signal_all(site->rt, &site->changed);
 }
 
@@ -46,17 +47,26 @@ void site_extend(struct site *site)
     site_sender_aim(site, is_middle ? 2 : REPLICA_NO_SITE, 0);
 }
 
-void site_meet_life(struct site *site, uint64_t life)
+bool site_is_behind(const struct site *site, uint32_t peer, uint64_t life, bool is_rival)
+{
+    return life > site->state.life ||
+           (life == site->state.life && is_rival && peer > site->vm->site);
+}
+
+void site_meet_life(struct site *site, uint32_t peer, uint64_t life, bool is_rival)
 {
     struct site_state *state = &site->state;
-    if (life > state->life && site_is_active(site)) {
+    uint32_t before = state->ahead, bit = 1U << peer;
+    bool is_behind = site_is_behind(site, peer, life, is_rival);
+    state->ahead = is_behind ? before | bit : before & ~bit;
+    if (is_behind && site_is_active(site)) {
         state->role = SITE_SUPERSEDED;
         /* The VM starts again if that failover is cancelled. */
         state->start = (struct site_start){.due = site_host_has_vm(site->relation)};
         SITE_SAY(site, REPLICA_LOCKED, "", 0, (int64_t)life);
-    } else if (life == state->life && state->role == SITE_SUPERSEDED) {
-        state->role = SITE_PRIMARY;
-    } else {
+    } else if (state->ahead == 0 && state->role == SITE_SUPERSEDED) {
+        state->role = state->can_cancel ? SITE_FAILED_OVER : SITE_PRIMARY;
+    } else if (state->ahead == before) {
         return;
     }
     site_sender_interrupt(site);

@@ -82,7 +82,7 @@ static rt_time until_copy(const struct site *site)
 {
     const struct replica_vm *vm = site->vm;
     rt_time wall = rt_wall_clock(site->rt);
-    if (site->sender.resync_ordered) {
+    if (site->state.out.resync_ordered) {
         return 0;
     }
     if (!site->state.out.has_copied) {
@@ -210,7 +210,7 @@ RT_BLOCKS static void begin_copy(struct site *site, uint64_t base)
     out->base = base;
     out->transfer = site_new_id(site);
     out->began = site_clock(site);
-    site->sender.resync_ordered = false;
+    out->resync_ordered = false;
     site_commit(site);
 }
 
@@ -315,16 +315,22 @@ RT_BLOCKS static enum rt_error replicate(struct site_call *call)
     return send_cut(call);
 }
 
+/* replica.h R5 */
+RT_BLOCKS static enum rt_error meet(struct site *site, struct site_call *call, uint32_t peer,
+                                    enum replica_op op)
+{
+    enum rt_error err = site_call_begin(call, site, peer, (struct replica_message){.op = op});
+    if (unless_interrupted(call, RT_OK) == RT_OK && call->answer.life != 0) {
+        site_meet_life(site, peer, call->answer.life, call->answer.role != SITE_REPLICA);
+    }
+    return unless_interrupted(call, err);
+}
+
 RT_BLOCKS static enum rt_error contact(struct site *site, struct site_call *call)
 {
-    const struct replica_message request = {.op = may_send(site) ? REPLICA_OP_OPEN
-                                                                 : REPLICA_OP_STATUS};
-    enum rt_error err = site_call_begin(call, site, site->state.out.to, request);
-    if (unless_interrupted(call, RT_OK) == RT_OK && call->answer.life != 0) {
-        site_meet_life(site, call->answer.life);
-    }
-    err = unless_interrupted(call, err);
-    return err == RT_OK && request.op == REPLICA_OP_OPEN ? replicate(call) : err;
+    enum replica_op op = may_send(site) ? REPLICA_OP_OPEN : REPLICA_OP_STATUS;
+    enum rt_error err = meet(site, call, site->state.out.to, op);
+    return err == RT_OK && op == REPLICA_OP_OPEN ? replicate(call) : err;
 }
 
 /* replica.h R6. It is asked until it is the primary, also after a restart. */

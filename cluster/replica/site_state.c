@@ -6,9 +6,9 @@
 
 #include <string.h>
 
-/* The last four bytes of the record. A state with 0 there may end before `left_out`; all that
- * follows a state is zeroes, so it is read in the same way. */
-#define VERSION    1u
+/* The last four bytes of the record. A state with 0 there may end before `left_out`, and one with 1
+ * ends before `ahead`; all that follows a state is zeroes, so they are read in the same way. */
+#define VERSION    2u
 #define VERSION_AT (SPOOL_STATE_BYTES - 4)
 
 /* Exactly one of the two is there. */
@@ -127,6 +127,8 @@ static void all(const struct fields *f, struct site_state *state)
     bounded(f, &state->out.left_out, UINT32_MAX);
     flag(f, &state->in.has_dropped);
     flag(f, &state->out.is_partial);
+    bounded(f, &state->ahead, (1U << REPLICA_SITES_MAX) - 1);
+    flag(f, &state->out.resync_ordered);
 }
 
 void site_state_encode(const struct site_state *state, uint8_t bytes[SPOOL_STATE_BYTES])

@@ -53,7 +53,8 @@ struct site_sending {
     uint32_t to;    /* or REPLICA_NO_SITE */
     uint32_t phase; /* enum site_phase */
     bool paused;
-    bool has_copied; /* so the next copy is a resynchronisation */
+    bool has_copied;     /* so the next copy is a resynchronisation */
+    bool resync_ordered; /* so it does not wait for its time */
     bool exported;
     bool log_open;     /* the disks may have writes that the log on disk lacks */
     bool is_partial;   /* the replica has dropped pages (replica.h R10) */
@@ -85,6 +86,7 @@ struct site_receiving {
 struct site_state {
     uint32_t role; /* enum site_role */
     uint32_t life;
+    uint32_t ahead; /* a bit for each site that was last heard of in a later life (replica.h R5) */
     uint64_t last_id;
     rt_time clock; /* runs while a node acts for the site, and never steps */
     /* A boot that is owed, and the order that it answers. */

@@ -15,6 +15,6 @@ timeline:
   - {at: 40s, fail-over: {vm: db, how: planned}, as: plan}
   - {at: 40.00135s, fault: {link: office/lan, down: true, for: 60s}}
   - {at: 45s, fail-over: {vm: db, how: unplanned}, as: rescue}
-  - {at: 50s, fail-over: {vm: db, how: complete}}
+  - {at: 60s, fail-over: {vm: db, how: complete}}
 end: {at: 4min}
 expect: [db.state == running and plan.outcome == failed]

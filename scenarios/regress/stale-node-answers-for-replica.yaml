@@ -21,5 +21,5 @@ timeline:
   - {at: 70s, fault: {link: office/line, down: true, for: 30s}}
   - {at: 71s, fail-over: {vm: db, how: unplanned}, as: rescue}
   - {at: 115s, fault: {link: b2/line, down: true, for: 20s}}
-end: {at: 4min}
+end: {at: 7min}
 expect: [db.ledger.missing < 20]

@@ -157,14 +157,15 @@ Test(refusals, the_largest_state_fits_its_record)
     cr_expect_eq(read.in.points[SITE_POINTS_MAX - 1].undo.pages, 7);
 }
 
-/* Both were written without a version: by release 0.3.0, and with the field that came next. */
+/* Two were written without a version: by release 0.3.0, and with the field that came next. */
 Test(refusals, states_of_earlier_versions_open_whole)
 {
     static const struct {
         const char *path;
         uint32_t left_out;
     } files[] = {{"tests/data/released/0.3.0/replica-state.bin", 0},
-                 {"tests/cluster/replica/unnumbered-state.bin", 0x1235}};
+                 {"tests/cluster/replica/unnumbered-state.bin", 0x1235},
+                 {"tests/cluster/replica/state-1.bin", 0x1235}};
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
         uint8_t bytes[SPOOL_STATE_BYTES], again[SPOOL_STATE_BYTES];
         struct site_state state;
@@ -177,7 +178,7 @@ Test(refusals, states_of_earlier_versions_open_whole)
         cr_expect(state.in.point_count == 2 && state.in.points[1].undo.pages == 9);
         cr_expect_eq(state.out.left_out, files[i].left_out);
         site_state_encode(&state, again);
-        cr_expect(memcmp(bytes, again, sizeof bytes - 1) == 0 && again[sizeof again - 1] == 1);
+        cr_expect(memcmp(bytes, again, sizeof bytes - 1) == 0 && again[sizeof again - 1] == 2);
         again[sizeof again - 1]++;
         cr_expect_not(site_state_decode(again, &state), "a later version is refused");
     }
