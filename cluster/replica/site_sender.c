@@ -452,6 +452,22 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
                                        : RETRY_NS_MAX;
 }
 
+/* replica.h R5. A primary that sends to nobody asks the site that it had the VM from, for that may
+ * fail over in turn. Silence is no trouble, as nothing is owed to it. */
+RT_BLOCKS static void watch_former_primary(struct site *site)
+{
+    rt_time next = rt_now(site->rt) + RETRY_NS_MAX;
+    site->sender.prompt = false;
+    if (site_host_speaks(site->relation)) {
+        struct site_call call;
+        (void)meet(site, &call, site->state.in.from, REPLICA_OP_STATUS);
+        site_call_end(&call);
+    }
+    while (!site->closed && !site->sender.prompt && rt_now(site->rt) < next) {
+        site_wait(site->rt, &site->changed, next);
+    }
+}
+
 void site_sender(struct site *site)
 {
     struct rt *rt = site->rt;
@@ -464,7 +480,10 @@ void site_sender(struct site *site)
         if (!is_due || !needs_turn(site)) {
             give_turn_up(site);
         }
-        if (!is_aimed || (is_due && needs_turn(site) && !has_turn(site))) {
+        if (!is_aimed &&
+            (site->state.role == SITE_PRIMARY || site->state.role == SITE_SUPERSEDED)) {
+            watch_former_primary(site);
+        } else if (!is_aimed || (is_due && needs_turn(site) && !has_turn(site))) {
             site_wait(rt, &site->changed, RT_FOREVER);
         } else if (!speaks) {
             site_wait(rt, &site->changed, rt_now(rt) + SITE_SECOND);
