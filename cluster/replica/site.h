@@ -13,7 +13,8 @@
  *  T1. State is changed in memory and then committed. If a commit fails the site is closed, and
  *      opened anew from its journal: an error takes the same path as a crash.
  *  T2. All requests of a closed site fail. Its tasks end when they notice, and the last frees it.
- *  T3. Locks are taken in the order orders, test, disks, log, commit. */
+ *  T3. Locks are taken in the order orders, test, disks, log, commit.
+ *  T4. A guest's write passes by the undo log only once the journal says that nobody can cancel. */
 #ifndef ORRERY_CLUSTER_REPLICA_SITE_H
 #define ORRERY_CLUSTER_REPLICA_SITE_H
 
@@ -31,6 +32,7 @@
 #define SITE_DISK_NS  (60 * SITE_SECOND) /* the time-out of a disk request */
 
 #define SITE_FAILING_OVER "the VM is being failed over"
+#define SITE_REPLACED     "an unplanned failover replaced it"
 #define SITE_PARTIAL                                                                               \
     "the replica lacks the writes to a disk that was removed there and is out of reach"
 
@@ -71,6 +73,7 @@ struct relation {
     bool wanted, leaving;  /* the supervisor is asked to open the site, or to close it cleanly */
     enum rt_error error;   /* how that ended */
     bool unlogged;         /* the guest may write without a site: the journal says "log open" */
+    bool chooses_again;    /* a failover is being cancelled only to go to another point */
     struct site_lock orders;
     uint32_t last_address[REPLICA_SITES_MAX]; /* at which each site answered */
     struct turns turns[REPLICA_SITES_MAX];    /* all use those of the first VM with that site */
@@ -97,6 +100,7 @@ struct site {
     bool closed;
     rt_time clock_offset;
     struct site_state state;
+    bool is_primary_durably; /* the journal says so, whatever `state` is about to commit (T4) */
     struct spool spool;
     struct site_lock commit_lock;
     struct site_lock disks_lock; /* over state.in, and all writes to a replica's disks */
@@ -115,7 +119,6 @@ struct site {
         bool due;          /* a cut should be made */
         bool prompt;       /* the replica should be contacted without delay */
         bool is_late;      /* a cycle was missed, and none has ended since */
-        bool resync_ordered;
         uint32_t cuts, delivered, failures;
         uint32_t refusal;                   /* the HTTP status of the last failure, or 0 */
         char trouble[REPLICA_REASON_BYTES]; /* empty: the last attempt succeeded */
@@ -307,8 +310,10 @@ void site_become_replica(struct site *site, uint32_t from, uint64_t cut);
 void site_become_primary(struct site *site);
 /* Sends on to the third site, if this one is in the middle; otherwise to none. */
 void site_extend(struct site *site);
-/* R5: the sender has learnt which life its replica is in. */
-RT_BLOCKS void site_meet_life(struct site *site, uint64_t life);
+/* R5. Whether this site has to yield to `peer`, which is in `life`; a rival is no replica in it. */
+bool site_is_behind(const struct site *site, uint32_t peer, uint64_t life, bool is_rival);
+/* It has learnt that of `peer`, and yields or takes the VM back. */
+RT_BLOCKS void site_meet_life(struct site *site, uint32_t peer, uint64_t life, bool is_rival);
 
 /* ---- site_host.c: what a site asks of cluster/vms, and tells it ---- */
 extern const struct vms_veto site_host_veto;

@@ -99,7 +99,7 @@ RT_BLOCKS static const char *steer_sender(struct job *job)
     }
     site->sender.halt[0] = 0;
     site->state.out.paused = job->order.verb == REPLICA_PAUSE;
-    site->sender.resync_ordered =
+    site->state.out.resync_ordered =
         !site->state.out.paused && site->state.out.phase == SITE_UNTRACKED;
     site_sender_interrupt(site);
     return commit(job);
@@ -325,12 +325,20 @@ RT_BLOCKS static const char *start_test(struct job *job)
     return why;
 }
 
+/* No cluster knows of a test copy, so none stops it when its node loses the replica (R9). */
 RT_BLOCKS static void end_test_in_time(const struct job *job)
 {
     struct site *site = job->site;
-    if (rt_sleep_until(site->rt, rt_now(site->rt) + job->order.test_ns) == RT_OK &&
-        site->test.request == job->order.request) {
-        site_test_end(site, NULL);
+    rt_time end = rt_now(site->rt) + job->order.test_ns;
+    while (site->test.request == job->order.request) {
+        rt_time next = rt_now(site->rt) + SITE_SECOND;
+        if (!site_host_speaks(job->relation)) {
+            site_test_end(site, "its node no longer owns the replica");
+        } else if (rt_now(site->rt) >= end) {
+            site_test_end(site, NULL);
+        } else if (rt_sleep_until(site->rt, next < end ? next : end) != RT_OK) {
+            return;
+        }
     }
 }
 
@@ -348,8 +356,7 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
     site_test_end(site, "the replica's disks were needed");
     site_discard_transfer(site);
     if (state->handing_over) {
-        relation_answer(job->relation, state->start.request, "an unplanned failover replaced it",
-                        true);
+        relation_answer(job->relation, state->start.request, SITE_REPLACED, true);
         site_extend(site);
     }
     state->start = (struct site_start){.cut = named_cut(job)};
@@ -434,9 +441,12 @@ RT_BLOCKS static const char *unplanned(struct job *job)
     why = why != NULL ? why : check_nobody_runs(job);
     if (why == NULL && job->site->state.role == SITE_FAILED_OVER) {
         RT_REACHED("a second failover chooses another point");
-        why = cancel(job); /* another point is chosen */
+        job->relation->chooses_again = true;
+        why = cancel(job);
     }
-    return why != NULL ? why : locked(job, go_to_point);
+    why = why != NULL ? why : locked(job, go_to_point);
+    job->relation->chooses_again = false;
+    return why;
 }
 
 RT_BLOCKS static const char *hold_receiver(struct job *job)

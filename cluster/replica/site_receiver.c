@@ -22,7 +22,8 @@ struct connection {
     struct replica_service *service;
     struct replica_line *line;
     struct replica_message request;
-    struct site *site; /* during a request; NULL if this node has none */
+    struct relation *relation; /* of the last request that named one */
+    struct site *site;         /* during a request; NULL if this node does not act for it */
     struct encoder body;
     struct batch batch;
     char reason[REPLICA_REASON_BYTES]; /* of a verdict that is no constant */
@@ -42,6 +43,15 @@ static struct verdict verdict_of(enum rt_error err)
                             site_error_text(err)};
 }
 
+/* replica.h R5. A replica's sender has to yield also to a failover at the third site, and to one
+ * that is only choosing another point. */
+static uint32_t life_for(const struct site *site, uint64_t asker)
+{
+    const struct site_state *state = &site->state;
+    return state->life + (state->role == SITE_REPLICA && asker == state->in.from &&
+                          (state->ahead != 0 || site->relation->chooses_again));
+}
+
 /* The state that an answer tells is durable before it leaves. */
 RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verdict verdict)
 {
@@ -52,7 +62,7 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
         message = (struct replica_message){
             .length = connection->body.length,
             .site = site->vm->site,
-            .life = site->state.life,
+            .life = life_for(site, connection->request.site),
             .role = site->state.role,
             .base = in->latest.id,
             .transfer = in->transfer,
@@ -63,10 +73,18 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
             .dropped = in->has_dropped,
         };
         site_await_commit(site);
-        if (site->closed) {
+        bool speaks = site_host_speaks(site->relation); /* R9 */
+        if (site->closed || !speaks) {
             message = (struct replica_message){0};
-            verdict = is_accepted(verdict) ? NOT_HERE : verdict;
+            verdict = is_accepted(verdict) || !speaks ? NOT_HERE : verdict;
         }
+    }
+    /* A VM can run without its journal, and must not be taken for gone. Its life is unknown. */
+    if (verdict.status == REPLICA_HTTP_OTHER_NODE && connection->request.op == REPLICA_OP_STATUS &&
+        site_host_has_vm(connection->relation) && site_host_speaks(connection->relation)) {
+        RT_REACHED("a node without the journal says that it runs the VM");
+        message.running = true;
+        verdict = ACCEPTED;
     }
     message.status = verdict.status;
     format_text(message.reason, sizeof message.reason, "%s", verdict.reason);
@@ -126,22 +144,30 @@ RT_BLOCKS static bool is_off_for_good(struct site *site)
            (!site->closed && site_host_stop(site->relation, VMS_TURN_OFF) && !site->closed);
 }
 
+static bool is_from_later_life(const struct connection *connection)
+{
+    const struct site *site = connection->site;
+    return site_is_behind(site, (uint32_t)connection->request.site, connection->request.life,
+                          site->state.role != SITE_REPLICA);
+}
+
 /* replica.h R5: a sender of a later life is followed, whatever this site was before. */
 RT_BLOCKS static struct verdict serve_open(struct connection *connection)
 {
     struct site *site = connection->site;
     struct site_state *state = &site->state;
     const struct replica_message *request = &connection->request;
-    if (request->life > state->life && state->role != SITE_REPLICA) {
-        site_meet_life(site, request->life);
+    if (is_from_later_life(connection) && state->role != SITE_REPLICA) {
+        site_meet_life(site, (uint32_t)request->site, request->life, true);
         if (!is_off_for_good(site)) {
             return (struct verdict){REPLICA_HTTP_BUSY, "it is stopping the VM"};
         }
     }
-    if (request->life > state->life) {
+    if (is_from_later_life(connection)) {
         site_lock(site->rt, &site->disks_lock);
-        if (request->life > state->life) {
+        if (is_from_later_life(connection)) {
             state->life = (uint32_t)request->life;
+            state->ahead = 0;
             if (state->role != SITE_REPLICA) {
                 site_become_replica(site, (uint32_t)request->site, 0);
             }
@@ -420,6 +446,12 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
     struct site *site = connection->site;
     struct site_state *state = &site->state;
     const struct replica_message *request = &connection->request;
+    bool is_overtaken = state->role == SITE_FAILED_OVER || state->can_cancel ||
+                        (state->start.request != 0 && state->start.request != request->request);
+    if (request->life == state->life && is_overtaken) { /* R6 */
+        RT_REACHED("an unplanned failover has overtaken a planned one");
+        return CONFLICT("an unplanned failover came first");
+    }
     if (request->life <= state->life) {
         RT_REACHED("a takeover is requested twice");
         return ACCEPTED; /* it has, already */
@@ -480,7 +512,8 @@ RT_BLOCKS static struct verdict serve_request(struct connection *connection)
     if (request->disks != relation->digest) {
         return (struct verdict){REPLICA_HTTP_OTHER_DISKS, "its disks have other sizes"};
     }
-    if (relation->site == NULL || relation->leaving) {
+    connection->relation = relation;
+    if (relation->site == NULL || relation->leaving || !site_host_speaks(relation)) { /* R9 */
         return NOT_HERE;
     }
     connection->site = site_ref(relation->site);

@@ -82,7 +82,7 @@ static rt_time until_copy(const struct site *site)
 {
     const struct replica_vm *vm = site->vm;
     rt_time wall = rt_wall_clock(site->rt);
-    if (site->sender.resync_ordered) {
+    if (site->state.out.resync_ordered) {
         return 0;
     }
     if (!site->state.out.has_copied) {
@@ -210,7 +210,7 @@ RT_BLOCKS static void begin_copy(struct site *site, uint64_t base)
     out->base = base;
     out->transfer = site_new_id(site);
     out->began = site_clock(site);
-    site->sender.resync_ordered = false;
+    out->resync_ordered = false;
     site_commit(site);
 }
 
@@ -315,19 +315,25 @@ RT_BLOCKS static enum rt_error replicate(struct site_call *call)
     return send_cut(call);
 }
 
-RT_BLOCKS static enum rt_error contact(struct site *site, struct site_call *call)
+/* replica.h R5 */
+RT_BLOCKS static enum rt_error meet(struct site *site, struct site_call *call, uint32_t peer,
+                                    enum replica_op op)
 {
-    const struct replica_message request = {.op = may_send(site) ? REPLICA_OP_OPEN
-                                                                 : REPLICA_OP_STATUS};
-    enum rt_error err = site_call_begin(call, site, site->state.out.to, request);
+    enum rt_error err = site_call_begin(call, site, peer, (struct replica_message){.op = op});
     if (unless_interrupted(call, RT_OK) == RT_OK && call->answer.life != 0) {
-        site_meet_life(site, call->answer.life);
+        site_meet_life(site, peer, call->answer.life, call->answer.role != SITE_REPLICA);
     }
-    err = unless_interrupted(call, err);
-    return err == RT_OK && request.op == REPLICA_OP_OPEN ? replicate(call) : err;
+    return unless_interrupted(call, err);
 }
 
-/* replica.h R6. It is asked until it has answered, also after a restart. */
+RT_BLOCKS static enum rt_error contact(struct site *site, struct site_call *call)
+{
+    enum replica_op op = may_send(site) ? REPLICA_OP_OPEN : REPLICA_OP_STATUS;
+    enum rt_error err = meet(site, call, site->state.out.to, op);
+    return err == RT_OK && op == REPLICA_OP_OPEN ? replicate(call) : err;
+}
+
+/* replica.h R6. It is asked until it is the primary, also after a restart. */
 RT_BLOCKS static enum rt_error hand_over(struct site *site, struct site_call *call)
 {
     struct site_state *state = &site->state;
@@ -337,6 +343,10 @@ RT_BLOCKS static enum rt_error hand_over(struct site *site, struct site_call *ca
                                             .reverse = state->reverse};
     enum rt_error err = site_call_begin(call, site, state->out.to, request);
     err = unless_interrupted(call, err);
+    if (err == RT_DENIED && call->answer.role == SITE_PRIMARY && call->answer.life == state->life) {
+        relation_answer(site->relation, state->start.request, SITE_REPLACED, true);
+        err = RT_OK;
+    }
     if (err == RT_OK) {
         site_step(site, "handed over");
         site_extend(site);
@@ -442,6 +452,22 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
                                        : RETRY_NS_MAX;
 }
 
+/* replica.h R5. A primary that sends to nobody asks the site that it had the VM from, for that may
+ * fail over in turn. Silence is no trouble, as nothing is owed to it. */
+RT_BLOCKS static void watch_former_primary(struct site *site)
+{
+    rt_time next = rt_now(site->rt) + RETRY_NS_MAX;
+    site->sender.prompt = false;
+    if (site_host_speaks(site->relation)) {
+        struct site_call call;
+        (void)meet(site, &call, site->state.in.from, REPLICA_OP_STATUS);
+        site_call_end(&call);
+    }
+    while (!site->closed && !site->sender.prompt && rt_now(site->rt) < next) {
+        site_wait(site->rt, &site->changed, next);
+    }
+}
+
 void site_sender(struct site *site)
 {
     struct rt *rt = site->rt;
@@ -454,7 +480,10 @@ void site_sender(struct site *site)
         if (!is_due || !needs_turn(site)) {
             give_turn_up(site);
         }
-        if (!is_aimed || (is_due && needs_turn(site) && !has_turn(site))) {
+        if (!is_aimed &&
+            (site->state.role == SITE_PRIMARY || site->state.role == SITE_SUPERSEDED)) {
+            watch_former_primary(site);
+        } else if (!is_aimed || (is_due && needs_turn(site) && !has_turn(site))) {
             site_wait(rt, &site->changed, RT_FOREVER);
         } else if (!speaks) {
             site_wait(rt, &site->changed, rt_now(rt) + SITE_SECOND);
