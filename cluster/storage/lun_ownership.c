@@ -17,7 +17,7 @@ void lun_move(struct rt *rt, struct lun *lun, enum lun_state to)
         [LUN_LOST] = 1u << LUN_TAKING | 1u << LUN_AWAY,
         [LUN_TAKING] = 1u << LUN_OWNED | 1u << LUN_AWAY | 1u << LUN_LOST,
         [LUN_OWNED] = 1u << LUN_GIVING | 1u << LUN_LOST | 1u << LUN_AWAY,
-        [LUN_GIVING] = 1u << LUN_AWAY | 1u << LUN_OWNED | 1u << LUN_LOST,
+        [LUN_GIVING] = 1u << LUN_AWAY | 1u << LUN_LOST,
     };
     RT_ASSERT(rt, (allowed[lun->state] >> to & 1) != 0);
     RT_ASSERT(rt, to != LUN_GIVING || !lun->settings->shared); /* L5 */
@@ -266,7 +266,7 @@ enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline)
         return RT_OK;
     }
     if (err != RT_OK) {
-        lun_move(rt, lun, LUN_OWNED);
+        lun_move(rt, lun, LUN_AWAY); /* L4: its next owner will not tell this node */
         return err;
     }
     rt_time unmounted = rt_now(rt);

@@ -15,7 +15,7 @@
  *  L2. Whoever takes a LUN ends all other registrations (PREEMPT AND ABORT), and what they had sent (san/scsi/scsi.h S6). A node that crashed, hung or was
  *      cut off while it was the owner never changes the medium afterwards, whatever it has in its queues.
  *  L3. A node that has lost it does not take it back by itself, for two nodes that do so would never stop. Only an order does: somebody runs a VM here.
- *  L4. A crash at any point of taking or giving leaves at worst a registration that the next owner ends.
+ *  L4. A crash or failure at any point of taking or giving leaves at worst a registration that the next owner ends.
  *  L5. A *shared* LUN is the door to Cluster Shared Volumes: each node that uses it registers and stays registered; nobody mounts it anew, and it is never
  *      given. Which node writes where is not decided here; so a request whose outcome nobody knows is kept until nothing of it can land any more.
  *
@@ -64,7 +64,7 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_take(struct rt *rt, struct lun *lun, bool
 /* As lun_take without mounting, for a request and not an order: DENIED if it is lost (L3). */
 RT_CHECKED RT_BLOCKS enum rt_error lun_hold(struct rt *rt, struct lun *lun, rt_time deadline);
 /* Gives it up. Once it has begun, no new request is let through. RT_OK where this node is not the owner, or no longer: nothing will be written. On
- * failure it is the owner still: what it had written could not be flushed. */
+ * failure it is given all the same, but what it had written may not be flushed, and its registration stays (L4). */
 RT_CHECKED RT_BLOCKS enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline);
 /* As iscsi_disk_run. DENIED where this node is not the owner. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_run(struct rt *rt, struct lun *lun,
