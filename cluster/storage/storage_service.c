@@ -154,25 +154,28 @@ static struct volume *volume_of(struct storage_service *service,
     return *guess;
 }
 
-RT_BLOCKS static enum rt_error retry(void *context)
+/* A shared volume pauses a VM instead of failing its requests. */
+static rt_time deadline_for(const struct storage_service *service, const struct volume *volume)
 {
-    struct storage_job *job = context;
-    if (volume_of(job->volume->service, job->request) != job->volume) {
-        return RT_NOT_FOUND;
-    }
-    if (job->request->io.op == RT_DISK_READ) {
-        rt_release_all(job->volume->service->rt, &job->request->io.slices);
-    }
-    return storage_run_for_guest(job->volume, job->request, job->deadline);
+    return volume->settings->path != NULL ? RT_FOREVER
+                                          : rt_now(service->rt) + service->settings.timeout_ns;
 }
 
 /* Its VM has stood still, so the time-out begins anew. */
-RT_BLOCKS static enum rt_error retry_after_pause(void *context)
+RT_BLOCKS static enum rt_error retry(void *context)
 {
-    struct storage_job *job = context;
-    const struct storage_service *service = job->volume->service;
-    job->deadline = rt_now(service->rt) + service->settings.timeout_ns;
-    return job->volume->closers > 0 ? RT_CANCELLED : retry(job);
+    const struct storage_job *job = context;
+    struct storage_service *service = job->volume->service;
+    if (job->volume->closers > 0) {
+        return RT_CANCELLED;
+    }
+    if (volume_of(service, job->request) != job->volume) {
+        return RT_NOT_FOUND;
+    }
+    if (job->request->io.op == RT_DISK_READ) {
+        rt_release_all(service->rt, &job->request->io.slices);
+    }
+    return storage_run_for_guest(job->volume, job->request, deadline_for(service, job->volume));
 }
 
 void storage_set_room_waiter(struct storage_service *service, storage_room_waiter *waiter,
@@ -198,7 +201,9 @@ RT_BLOCKS static enum rt_error await_room(struct storage_service *service, struc
         source->workers++;
     }
     enum rt_error err =
-        service->room_waiter(service->room_context, settings, retry_after_pause, &job);
+        settings->path != NULL
+            ? service->files->await_room(service->files->context, settings, retry, &job)
+            : service->room_waiter(service->room_context, settings, retry, &job);
     source->waiters--;
     return err;
 }
@@ -216,10 +221,7 @@ RT_BLOCKS static enum rt_error carry_out(struct storage_service *service,
     }
     const struct storage_volume *settings = job->volume->settings;
     enum rt_error err = storage_run_for_guest(job->volume, job->request, job->deadline);
-    if (err == RT_NO_SPACE && settings->path != NULL) {
-        struct storage_job again = *job;
-        err = service->files->await_room(service->files->context, settings, retry, &again);
-    } else if (err == RT_NO_SPACE && service->room_waiter != NULL) {
+    if (err == RT_NO_SPACE && (settings->path != NULL || service->room_waiter != NULL)) {
         err = await_room(service, *job, settings);
     }
     return err;
@@ -291,13 +293,6 @@ RT_BLOCKS static void work_at_source(struct storage_service *service,
     source->workers++;
     rt_vm_disk_done(rt, first->request, carry_out(service, first));
     work_off_queue(service, source);
-}
-
-/* A shared volume pauses a VM instead of failing its requests. */
-static rt_time deadline_for(const struct storage_service *service, const struct volume *volume)
-{
-    return volume->settings->path != NULL ? RT_FOREVER
-                                          : rt_now(service->rt) + service->settings.timeout_ns;
 }
 
 static void work(struct rt *rt, void *context);

@@ -7,7 +7,7 @@
  * first asked of it, and stays open; all volumes on a LUN share its sessions.
  *
  *  P1. Each disk and LUN has at most `workers_max` requests under way. Further ones queue there without a worker, so one that hangs holds up no other.
- *      Requests that wait for room (storage_set_room_waiter) do not count.
+ *      Requests that wait for room (place.h, `await_room`) do not count.
  *  P2. A disk or LUN that does not open fails the requests that wait for it; the next one tries again.
  *  P3. A request has ended when it has been carried out or never will be, or when this node owns its LUN: then the next owner ends it
  *      (cluster/storage/lun_ownership.h L2). So once a VM's disks are released (rt_vm_disks_release), another node may write there. */
