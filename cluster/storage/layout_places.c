@@ -105,9 +105,9 @@ enum rt_error location_claim(struct vm_layout *vm, uint32_t location, rt_time de
     if (is_leaving(vm, source)) {
         return RT_IN_USE;
     }
-    vm->parts[vm->settings->locations[location].part].volume->claimed = source;
-    struct lun *lun = storage_lun(vm->rt, source);
-    return lun != NULL ? lun_take(vm->rt, lun, true, deadline) : RT_NO_MEMORY;
+    struct volume *volume = vm->parts[vm->settings->locations[location].part].volume;
+    volume->claimed = source;
+    return volume_take_lun(volume, source, deadline);
 }
 
 void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)

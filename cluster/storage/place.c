@@ -285,20 +285,45 @@ static uint32_t count_cancellations(const struct source *source)
     return source->lun != NULL ? source->lun->cancellations : 0;
 }
 
-enum rt_error volume_open_source(const struct volume *volume, rt_time deadline)
+/* A take that is cancelled for the sake of another VM on the same LUN begins again. */
+RT_BLOCKS static enum rt_error insist(const struct volume *volume, struct source *source,
+                                      enum rt_error (*take)(struct rt *rt, struct source *source,
+                                                            rt_time deadline),
+                                      rt_time deadline)
 {
     struct rt *rt = volume->service->rt;
-    struct source *source = volume->source;
     const uint64_t tenure = source->tenure;
     RT_ASSERT(rt, volume->users > 0); /* else volume_abandon would pass it over */
     for (;;) {
         uint32_t cancellations = count_cancellations(source);
-        enum rt_error err = storage_open_source(rt, source, deadline);
+        enum rt_error err = take(rt, source, deadline);
         if (err != RT_DENIED || count_cancellations(source) == cancellations ||
             source->tenure != tenure || is_abandoned(volume)) {
             return err;
         }
     }
+}
+
+enum rt_error volume_open_source(const struct volume *volume, rt_time deadline)
+{
+    return insist(volume, volume->source, storage_open_source, deadline);
+}
+
+RT_BLOCKS static enum rt_error mount(struct rt *rt, struct source *source, rt_time deadline)
+{
+    struct lun *lun = storage_lun(rt, source);
+    return lun != NULL ? lun_take(rt, lun, true, deadline) : RT_NO_MEMORY;
+}
+
+enum rt_error volume_take_lun(struct volume *volume, struct source *source, rt_time deadline)
+{
+    volume->users++;
+    enum rt_error err = insist(volume, source, mount, deadline);
+    if (err == RT_OK && volume->is_stale) {
+        err = RT_DENIED; /* or the caller would go on to the VM's other LUNs */
+    }
+    storage_end_use(volume->service, volume);
+    return err;
 }
 
 /* `place` is the member of the volume that gets the request once it is open. */

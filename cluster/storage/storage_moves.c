@@ -296,9 +296,10 @@ enum rt_error storage_arrive(struct storage_service *service, const char *vm, rt
     for (uint32_t i = 0; i < service->settings.volume_count && err == RT_OK; i++) {
         struct volume *volume = &service->volumes[i];
         if (is_of(volume, vm) && is_part_of_lun(volume)) {
-            struct lun *lun = storage_lun(rt, volume->source);
-            volume->source->given = false;
-            err = lun == NULL ? RT_NO_MEMORY : lun_take(rt, lun, true, deadline);
+            struct source *source = volume->source;
+            source->given = false;
+            err = volume_take_lun(volume, source, deadline);
+            struct lun *lun = source->lun;
             RT_ASSERT(rt, err != RT_OK || lun_state(lun) == LUN_OWNED); /* O1 */
             if (err == RT_OK && volume->source->settings->clustered && !is_owned(volume)) {
                 err = lun_await_reachable(rt, lun, true, deadline); /* it may have it from before */

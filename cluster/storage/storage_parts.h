@@ -123,6 +123,9 @@ void volume_abandon(struct volume *volume);
  * VM on the same LUN begins again. */
 RT_CHECKED RT_BLOCKS enum rt_error volume_open_source(const struct volume *volume,
                                                       rt_time deadline);
+/* The same for lun_take, which mounts. DENIED if the volume is abandoned meanwhile. */
+RT_CHECKED RT_BLOCKS enum rt_error volume_take_lun(struct volume *volume, struct source *source,
+                                                   rt_time deadline);
 /* Takes one from the volume's users. */
 void storage_end_use(struct storage_service *service, struct volume *volume);
 /* A request to a volume's part of a LUN, as one to the LUN. What another node owns can be read. */
