@@ -97,6 +97,8 @@ enum csv_mode {
     CSV_MODE_MAINTENANCE = 2,
     CSV_MODE_NEARLY_FULL = 4, /* the coordinator's, by `pause_below_bytes` */
 };
+/* WRONG_STATE: another change of the volume came first. That may have been a later order, so the
+ * caller decides whether to try again. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_set_mode(struct csv_service *service, uint32_t number,
                                                 enum csv_mode mode, bool on, rt_time deadline);
 

@@ -39,13 +39,9 @@ enum rt_error csv_set_mode(struct csv_service *service, uint32_t number, enum cs
                            bool on, rt_time deadline)
 {
     struct csv_volume *volume = volume_at(service, number);
-    enum rt_error err = RT_WRONG_STATE;
-    while (err == RT_WRONG_STATE) {
-        struct csv_role next = volume->role;
-        next.modes = (uint8_t)(on ? next.modes | mode : next.modes & ~mode);
-        err = csv_role_commit(volume, &next, deadline);
-    }
-    return err;
+    struct csv_role next = volume->role;
+    next.modes = (uint8_t)(on ? next.modes | mode : next.modes & ~mode);
+    return csv_role_commit(volume, &next, deadline);
 }
 
 RT_BLOCKS static enum rt_error ask(struct csv_volume *volume, struct csv_message *request,
