@@ -255,8 +255,9 @@ enum rt_error csv_call(struct csv_hold *hold, struct csv_message *request,
         bool is_sent = volume->link.up;
         enum rt_error err = csv_call_once(hold, request, reply);
         if (err == RT_OK) {
-            /* The attempt whose reply was lost has removed the name. */
-            bool removes = request->op == CSV_DELETE || request->op == CSV_RENAME;
+            /* The name was there (csv_admin.c), so the attempt whose reply was lost has removed it. */
+            bool removes =
+                request->op == CSV_DELETE || (request->op == CSV_RENAME && !csv_is_lookup(request));
             return repeated && removes && reply->error == RT_NOT_FOUND
                        ? RT_OK
                        : (enum rt_error)reply->error;

@@ -299,7 +299,10 @@ RT_BLOCKS static enum rt_error delete_or_rename(struct csv_coordinator *coordina
     bool deletes = request->op != CSV_RENAME, by_owner = request->op == CSV_ERASE;
     enum rt_error err = by_owner ? csv_guard_forget(coordinator->volume, request->path) : RT_OK;
     err = err != RT_OK ? err : find_file(coordinator, request->path, false, &file);
-    err = err != RT_OK ? err : check_unused(coordinator, file.inode);
+    if (err != RT_OK || csv_is_lookup(request)) {
+        return err != RT_OK ? err : RT_IN_USE;
+    }
+    err = check_unused(coordinator, file.inode);
     if (err == RT_OK && !by_owner) {
         err = csv_guard_admit(coordinator->volume, request->path, true);
     }

@@ -44,6 +44,11 @@ static bool has(const struct csv_message *message, uint32_t ops)
     return (ops >> message->op & 1) != 0;
 }
 
+bool csv_is_lookup(const struct csv_message *message)
+{
+    return message->op == CSV_RENAME && strcmp(message->path, message->to) == 0;
+}
+
 void csv_encode(struct encoder *out, const struct csv_message *message)
 {
     encode_u8(out, (uint8_t)(CSV_WIRE_VERSION << OP_BITS | message->op));

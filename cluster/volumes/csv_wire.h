@@ -26,7 +26,7 @@ enum csv_op {
     CSV_CLOSE,  /* handle, inode */
     CSV_PUT,    /* path, bytes */
     CSV_DELETE, /* path */
-    CSV_RENAME, /* path, to */
+    CSV_RENAME, /* path, to; see csv_is_lookup */
     CSV_EXTEND, /* bytes */
     CSV_FENCE,  /* key: one of the sender's own */
     CSV_IO, /* io, flags, sector, sectors, data. Without write-through, the reply has lun_logins in `bytes` */
@@ -66,6 +66,8 @@ static inline uint64_t csv_map_id(uint64_t handle, uint64_t inode)
     return handle << 32 | inode;
 }
 
+/* A rename to the same name changes nothing. Its answer is IN_USE if the file exists. */
+bool csv_is_lookup(const struct csv_message *message);
 void csv_encode(struct encoder *out, const struct csv_message *message);
 /* Reads a head and checks the ranges of its fields. `list` has room for in->length / 8 numbers. */
 bool csv_decode(struct decoder *in, uint64_t *list, struct csv_message *out);
