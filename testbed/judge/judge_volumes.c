@@ -2,6 +2,7 @@
 #include "testbed/judge/judge_volumes.h"
 
 #include "testbed/judge/facts.h"
+#include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_layouts.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/run_records.h"
@@ -44,6 +45,7 @@ static void focus(struct state *state, uint32_t node, uint32_t number)
     state->node = node;
     state->index = cluster->first_volume + number;
     state->volume = &state->volumes[state->index];
+    state->volume->cluster = judge_cluster(state->judge, state->scenario->nodes[node].cluster);
     state->access = &state->volume->access[scenario_member_of(cluster, node)];
     judge_changed(state->judge, (struct scenario_part){SCENARIO_VOLUME, state->index});
 }
@@ -292,6 +294,16 @@ static void take_machine(void *context, const struct record *record)
     state->frozen_since[node] = strcmp(record->text, "frozen") == 0 ? record->time : 0;
 }
 
+/* The state of a volume depends on who is a member. */
+static void take_member(void *context, const struct record *record)
+{
+    struct state *state = context;
+    uint32_t node = judge_touch(state->judge, record, SCENARIO_NODE);
+    for (uint32_t i = 0; i < cluster_of(state->scenario, node)->volume_count; i++) {
+        focus(state, node, i);
+    }
+}
+
 #define READS_VOLUME(kind, take) READS_INTO(csv_record_kinds[CSV_RECORD_##kind], find_volume, take)
 
 static const struct reading readings[] = {
@@ -309,6 +321,7 @@ static const struct reading readings[] = {
     READS_VOLUME(PROBLEM, take_problem),
     READS_VOLUME(SNAPSHOT, take_snapshot),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(vm_record_kinds[VM_RUNS], take_vm_runs),
     {0},
 };
@@ -373,10 +386,12 @@ static const struct property_row rows[] = {
     {0},
 };
 
+/* What a node has last reported does not count while its cluster does not hear it. */
 static bool has_state(const struct judge_volume *volume, enum csv_state state)
 {
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
-        if (volume->access[member].state == state) {
+        if (volume->access[member].state == state &&
+            volume->cluster->members[member].phase <= PHASE_UP) {
             return true;
         }
     }

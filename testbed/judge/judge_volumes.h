@@ -25,7 +25,8 @@ struct judge_volume {
     sim_time vacant_since, longest_vacancy_ns;
     uint64_t bytes, free_bytes;
     uint32_t growth_waits, foreign_files, problems;
-    const char *foreign_file, *problem; /* the first of each */
+    const char *foreign_file, *problem;  /* the first of each */
+    const struct judge_cluster *cluster; /* NULL before the first record about the volume */
     struct judge_access access[MEMBERS_MAX];
 };
 
