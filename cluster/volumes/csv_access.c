@@ -273,6 +273,9 @@ RT_BLOCKS static rt_time steer(struct csv_volume *volume)
         RT_REACHED("direct requests in doubt have their key preempted");
         have_key_preempted(volume);
     }
+    if (wish.state == CSV_MAINTENANCE) {
+        csv_files_return(volume);
+    }
     return next;
 }
 

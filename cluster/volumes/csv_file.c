@@ -199,7 +199,8 @@ static struct csv_file *take_closed(struct csv_volume *volume)
 
 void csv_files_return(struct csv_volume *volume)
 {
-    while (volume->link.up && volume->access.way != CSV_PAUSED) {
+    const struct csv_access *access = &volume->access;
+    while (volume->link.up && !access->direct_in_doubt && !access->redirected_in_doubt) {
         struct csv_file *file = take_closed(volume);
         if (file == NULL) {
             return;
