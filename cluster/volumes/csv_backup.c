@@ -140,6 +140,22 @@ void csv_backup_before_write(struct csv_coordinator *coordinator, uint64_t secto
     }
 }
 
+/* The snapshot no longer waits for a member that counts as frozen, and one that has rebooted since
+ * does not know that it has to hold its writes. */
+enum rt_error csv_backup_admit_write(const struct csv_session *session,
+                                     const struct csv_message *request)
+{
+    const struct csv_copy *copy = session->coordinator->backup;
+    if (copy == NULL) {
+        return RT_OK;
+    }
+    if (copy->stage == STAGE_FREEZING && (copy->frozen >> session->member & 1) != 0) {
+        return RT_IN_USE;
+    }
+    csv_backup_before_write(session->coordinator, request->sector, request->sectors);
+    return RT_OK;
+}
+
 /* ---- the snapshot --------------------------------------------------------------------------- */
 
 void csv_backup_frozen(struct csv_session *session, const struct csv_message *request)

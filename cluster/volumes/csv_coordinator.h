@@ -93,6 +93,9 @@ RT_CHECKED RT_BLOCKS enum rt_error csv_guard_forget(struct csv_volume *volume, c
 /* Returns when the backup has what these sectors hold, so that they may be overwritten. */
 RT_BLOCKS void csv_backup_before_write(struct csv_coordinator *coordinator, uint64_t sector,
                                        uint64_t sectors);
+/* The same for a write that a member is about to send directly. IN_USE: it has to ask again after the snapshot. */
+RT_CHECKED RT_BLOCKS enum rt_error csv_backup_admit_write(const struct csv_session *session,
+                                                          const struct csv_message *request);
 void csv_backup_frozen(struct csv_session *session, const struct csv_message *request);
 
 #endif

@@ -185,10 +185,7 @@ RT_BLOCKS static enum rt_error dispatch(struct csv_session *session,
     case CSV_FENCE:
         return preempt(session, request->key);
     case CSV_SAVE:
-        if (session->coordinator->backup != NULL) {
-            csv_backup_before_write(session->coordinator, request->sector, request->sectors);
-        }
-        return RT_OK;
+        return csv_backup_admit_write(session, request);
     case CSV_FROZEN:
         csv_backup_frozen(session, request);
         return RT_OK;
