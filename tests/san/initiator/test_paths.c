@@ -317,6 +317,40 @@ Test(paths, hold_a_reservation_for_the_node)
     }
 }
 
+/* The second port is in standby for a moment, while the key is registered. The first path learns of both
+ * changes, and a check takes the unit attention of the second. At 20 s the first path goes. */
+static void registers_beside_standby(struct client *client)
+{
+    struct iscsi_disk_options options = disk_options(client, ISCSI_FAILOVER_ONLY);
+    struct iscsi_disk *disk = open_disk(client, &options);
+    struct scsi_device *device = client->rig->device;
+    struct rt *array = client->rig->target_rt;
+    uint8_t bytes[512] = {1};
+    CHECK(client, scsi_port_set(array, device, 1, 1, SCSI_ACTIVE_OPTIMIZED) == RT_OK);
+    CHECK(client, scsi_port_set(array, device, 2, 2, SCSI_ACTIVE_NON_OPTIMIZED) == RT_OK);
+    nap(client, 100 * RIG_MS);
+    CHECK(client, scsi_port_set(array, device, 1, 1, SCSI_ACTIVE_NON_OPTIMIZED) == RT_OK);
+    CHECK(client, scsi_port_set(array, device, 2, 2, SCSI_STANDBY) == RT_OK);
+    CHECK(client, request(client, disk, RT_DISK_READ, 0, 1, bytes) == RT_OK);
+    CHECK(client, reserve(client, disk, ISCSI_REGISTER, 0x11, 0) == RT_OK);
+    CHECK(client, reserve(client, disk, ISCSI_RESERVE, 0x11, 0) == RT_OK);
+    CHECK(client, scsi_port_set(array, device, 1, 1, SCSI_ACTIVE_OPTIMIZED) == RT_OK);
+    CHECK(client, scsi_port_set(array, device, 2, 2, SCSI_ACTIVE_NON_OPTIMIZED) == RT_OK);
+    CHECK(client, request(client, disk, RT_DISK_WRITE, 0, 1, bytes) == RT_OK);
+    until(client, 40);
+    CHECK(client, request(client, disk, RT_DISK_WRITE, 0, 1, bytes) == RT_OK);
+    iscsi_disk_close(client->rt, disk, user_in(client, 5));
+}
+
+Test(paths, register_after_a_short_standby)
+{
+    struct rig rig = {0};
+    rig_run(
+        &(struct rig_options){.bodies = {registers_beside_standby},
+                              .timeline = "  - {at: 20s, fault: {link: host/san, down: true}}\n"},
+        &rig);
+}
+
 /* A reservation that lets nobody else in is no failure of a path. */
 static void is_shut_out(struct client *client)
 {
