@@ -59,6 +59,9 @@ static bool is_overtaken(const struct group *group)
 static bool has_lost_vm(const struct group *group)
 {
     uint64_t incarnation = group->wish.incarnation;
+    if (!group->wish.as_owner) {
+        return false;
+    }
     return incarnation == 0 ? group->entry.owner != group->groups->status.self
                             : !group_is_mine(group) || group->entry.incarnation != incarnation;
 }
@@ -89,7 +92,8 @@ RT_BLOCKS static bool commit_wish(const struct group *group)
 
 bool group_wish_is_due(const struct group *group)
 {
-    return group->wish.state == WISH_OPEN && groups_have_lease(group->groups);
+    return group->wish.state == WISH_OPEN &&
+           (groups_have_lease(group->groups) || has_lost_vm(group));
 }
 
 void group_wish_task(struct rt *rt, void *context)
@@ -99,7 +103,7 @@ void group_wish_task(struct rt *rt, void *context)
     while (group_wish_is_due(group)) {
         uint32_t serial = wish->serial;
         RT_ASSERT(rt, group->wishing);
-        if (wish->as_owner && has_lost_vm(group)) {
+        if (has_lost_vm(group)) {
             RT_REACHED("a wish for power outlives the ownership in which it was made");
             wish->state = WISH_VOID;
         } else if (is_overtaken(group)) {

@@ -93,6 +93,7 @@ RT_BLOCKS static void release_disks(struct group *group)
     RT_ASSERT(group->groups->rt, !group_is_mine(group) || !current || group->leave.wanted ||
                                      group->groups->parking != PARKING_NONE); /* G4 */
     group->disks_in_transit = true;
+    group->holds_luns = false;
     group_set_holds_disks(group, false);
     if (current) {
         group_close_disks(group);
@@ -262,7 +263,8 @@ RT_BLOCKS static void take_disks(struct group *group)
     enum rt_error err = RT_OK;
     if (storage != NULL && group->vm == NULL) { /* else it has run here since the cluster began */
         RT_SOMETIMES(own->mount_ns > 0, "a new owner takes the LUN of a VM");
-        group->disks_in_transit = true;
+        group->disks_in_transit = group->holds_luns = true;
+        group->disks_incarnation = group->entry.incarnation;
         err = storage_arrive(storage, own->name, in(group, GROUPS_DISK_NS / 2 + own->mount_ns));
         group->disks_in_transit = false;
     }
@@ -271,6 +273,7 @@ RT_BLOCKS static void take_disks(struct group *group)
         return;
     }
     if (err == RT_OK) {
+        group->holds_luns = false;
         group_set_holds_disks(group, true);
         return;
     }
@@ -388,6 +391,12 @@ bool bundle_is_busy(const struct group *first)
     return group != NULL;
 }
 
+/* A LUN that is kept would count as owned when the VM comes back, though others have had it since. */
+static bool has_to_release(const struct group *group)
+{
+    return group->holds_disks || group->holds_luns;
+}
+
 static bool bundle_migrates(const struct group *first)
 {
     const struct group *group = first;
@@ -400,8 +409,8 @@ static bool bundle_migrates(const struct group *first)
 static bool bundle_is_released(const struct group *first)
 {
     const struct group *group = first;
-    while (group != NULL && group->vm == NULL && !group->holds_disks && !group->disks_in_transit &&
-           group->hold.ticket == 0) {
+    while (group != NULL && group->vm == NULL && !has_to_release(group) &&
+           !group->disks_in_transit && group->hold.ticket == 0) {
         group = bundle_next(first, group);
     }
     return group == NULL;
@@ -494,7 +503,7 @@ static step *step_with_vm(const struct group *group)
 static step *step_without_vm(struct group *group)
 {
     if (group->leave.wanted || group->groups->parking != PARKING_NONE) {
-        if (group->holds_disks) {
+        if (has_to_release(group)) {
             return release_disks;
         }
         if (group->leave.wanted) {
@@ -548,7 +557,7 @@ static step *next_step(struct group *group)
     if (group->doomed) {
         return turn_off_doomed;
     }
-    if (group->vm == NULL && group->holds_disks &&
+    if (group->vm == NULL && has_to_release(group) &&
         (!mine || group->disks_incarnation != group->entry.incarnation)) {
         return release_disks;
     }

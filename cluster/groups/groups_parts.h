@@ -58,6 +58,7 @@ struct group {
     enum group_reason doom;
     rt_time failed_since; /* when this owner first saw GROUP_FAILED; 0: it is not */
     bool holds_disks;
+    bool holds_luns;            /* some, perhaps: a take of its disks has not ended well */
     bool disks_in_transit;      /* they are being taken or released */
     uint64_t disks_incarnation; /* in which it took them; 0 before the first claim */
     bool working;               /* it has a worker, or is lent to an operation */

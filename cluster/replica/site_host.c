@@ -6,9 +6,11 @@
 #define POWER_NS  (300 * SITE_SECOND)
 #define KEY_BYTES 32u
 
+/* One whose last reason to pause has just gone may still find that its lease is over. */
 bool site_host_runs(const struct relation *relation)
 {
-    return vms_instance(relation->record) != NULL && vms_pauses(relation->record) == 0;
+    return vms_instance(relation->record) != NULL && vms_pauses(relation->record) == 0 &&
+           vms_state(relation->record) != VMS_PAUSED;
 }
 
 bool site_host_has_vm(const struct relation *relation)
