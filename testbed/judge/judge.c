@@ -109,7 +109,8 @@ static void take_action_end(void *context, const struct record *record)
         snprintf(item->how, sizeof item->how, "%s", record->text);
     }
     if (scenario_action_moves_one(judge->scenario->timeline[index].kind)) {
-        judge_end_migration(judge, index, record->time, false, record->text);
+        item->migration.given_up = true;
+        judge_end_migration(judge, index, record->time, item->migration.arrived, record->text);
         judge_migration_changed(judge, index);
     }
 }
@@ -147,7 +148,7 @@ static void take_machine(void *context, const struct record *record)
              : strcmp(state, "frozen") == 0 ? JUDGE_FROZEN
                                             : JUDGE_RUNNING;
     if (*power == JUDGE_POWERED_DOWN && part.kind == SCENARIO_NODE) {
-        judge_end_with_source(judge, part.index, record->time);
+        judge_end_with_node(judge, part.index, record->time);
     }
     judge_changed(judge, part);
 }

@@ -74,6 +74,11 @@ struct judge_migration {
     } packed[2]; /* at the source, at the target */
     uint32_t handover_given, handover_owned, handover_taken_back;
     bool made_good; /* it failed, and the cluster then migrated the VM within the same drain */
+    bool arrived;   /* the VM went on at the target, with its memory */
+    bool
+        is_presumed; /* its source is gone, and it counts as completed unless the VM fails to arrive */
+    bool given_up;     /* the timeline has ended it, so what its source says later does not count */
+    bool switched_off; /* the VM was, between `paused_at` and `resumed_at` */
 };
 
 struct judge_ping {
@@ -121,7 +126,9 @@ struct judge_vm {
     uint32_t node;      /* SIM_NONE before it first ran */
     uint32_t lost_with; /* that node; or the target that it was handed to, and that never ran it */
     uint32_t instances;
+    int64_t loaded; /* the last instance that began with the memory of another */
     sim_time still_since, longest_pause;
+    sim_time gone_at; /* the last time that it was switched off or lost */
     sim_time
         longest_downtime; /* of its migrations; SIM_NEVER: none has paused it and run it again */
     uint64_t pages_written;

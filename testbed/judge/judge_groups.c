@@ -7,6 +7,7 @@
 #include "cluster/vms/vms_records.h"
 #include "nic/net.h"
 #include "testbed/judge/facts.h"
+#include "testbed/judge/judge_private.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/run_records.h"
@@ -28,6 +29,7 @@ struct vm_facts {
     uint32_t index, node;
     uint32_t owner; /* in its own cluster, or SIM_NONE */
     bool left_off, failed;
+    bool off_at_home; /* its own cluster wants it off, whatever has run at the replica since */
     int64_t instance; /* that ran last; 0: none yet */
     int64_t loaded;   /* the last instance that began with the memory of another */
     bool stopping;    /* the cluster is shutting it down, for `reason` */
@@ -105,10 +107,18 @@ static void note_stop(struct vm_facts *vm, const struct record *record)
 
 /* ---- outages ---- */
 
-/* The first cause counts, except that of a mere pause. */
+static bool host_hangs(const struct vm_facts *vm)
+{
+    return vm->node != SIM_NONE && vm->state->judge->nodes[vm->node] == JUDGE_FROZEN;
+}
+
+/* The first cause counts, except that of a mere pause. A VM that has never run has no outage. */
 static void begin_outage(struct vm_facts *vm, enum outage_cause cause, sim_time now)
 {
     struct state *state = vm->state;
+    if (vm->node == SIM_NONE) {
+        return;
+    }
     if (vm->second != NULL) {
         end_second_copy(vm, true, now);
         return;
@@ -129,10 +139,11 @@ static void begin_outage(struct vm_facts *vm, enum outage_cause cause, sim_time 
     }
 }
 
+/* Whatever is done to a VM on a host that hangs, it stays down until the thaw. */
 static void end_outage(struct vm_facts *vm, sim_time now)
 {
     struct outage *outage = vm->outage;
-    if (outage == NULL) {
+    if (outage == NULL || host_hangs(vm)) {
         return;
     }
     sim_time length = now - outage->began;
@@ -206,7 +217,7 @@ static void take_heartbeat(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
     sim_time since = record->time - record->values[2];
-    if (record->values[0] != vm->instance || vm->second != NULL) {
+    if (vm->node == SIM_NONE || record->values[0] != vm->instance || vm->second != NULL) {
         return;
     }
     if (record->values[1] == 0) {
@@ -380,7 +391,7 @@ static void take_owned(void *context, const struct record *record)
     struct outage *outage = vm->outage;
     if (is_from_its_cluster(vm, record)) {
         vm->owner = judge_part_of(vm->state->judge, record->origin).index;
-        vm->left_off = record->values[4] == 0;
+        vm->left_off = vm->off_at_home = record->values[4] == 0;
         vm->failed = vm->failed && vm->left_off;
         judge_changed(vm->state->judge, part_of(vm));
     }
@@ -412,7 +423,7 @@ static void take_offline(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
     if (is_from_its_cluster(vm, record)) {
-        vm->left_off = true;
+        vm->left_off = vm->off_at_home = true;
         vm->failed = record->values[1] != 0;
         judge_changed(vm->state->judge, part_of(vm));
     }
@@ -440,7 +451,8 @@ static void add_move(struct vm_facts *vm, const struct record *record, enum grou
                                   .from = judge_part_of(state->judge, record->origin).index,
                                   .to = node_of_member(state, record, record->values[1]),
                                   .reason = reason,
-                                  .began = record->time};
+                                  .began = record->time,
+                                  .ended = SIM_NEVER};
     *state->moves_end = vm->move;
     state->moves_end = &vm->move->next;
 }
@@ -480,6 +492,10 @@ static void take_ended(void *context, const struct record *record)
         if (move->request == record->values[0] && move->from == node && move->how == NULL) {
             move->completed = record->values[1] != 0;
             move->how = arena_print(state->arena, "%s", record->text);
+            move->ended = record->time;
+            if (move->downtime > 0) {
+                judge_note_downtime(state->judge, move->vm, move->downtime);
+            }
         }
     }
 }
@@ -550,10 +566,12 @@ static const struct property_row rows[] = {
 
 static const char *group_state(const struct vm_facts *vm)
 {
-    if (vm->left_off) {
+    bool is_off = judge_vm(vm->state->judge, vm->index)->state == JUDGE_VM_OFF;
+    if (vm->left_off || (is_off && vm->off_at_home)) {
         return vm->failed ? "failed" : "offline";
     }
-    bool is_down = vm->instance == 0 || (vm->outage != NULL && vm->outage->cause != OUTAGE_PAUSE);
+    bool is_down =
+        is_off || vm->instance == 0 || (vm->outage != NULL && vm->outage->cause != OUTAGE_PAUSE);
     return is_down ? "pending" : "online";
 }
 

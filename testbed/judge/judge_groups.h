@@ -61,8 +61,8 @@ struct own_move {
     struct own_move *next;
     uint32_t vm, from, to;
     enum group_reason reason;
-    int64_t request; /* 0: only proposed */
-    sim_time began, downtime;
+    int64_t request;                 /* 0: only proposed */
+    sim_time began, ended, downtime; /* `ended` is SIM_NEVER until its source says so */
     bool completed;
     const char *how; /* NULL until it has ended */
     /* For balance: thousandths of load on `from` and `to`. */

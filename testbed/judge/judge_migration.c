@@ -14,6 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SOURCE_LOST "the source lost power"
+
 /* ---- migrations ---------------------------------------------------------------------------------------------------------------- */
 
 /* The migration whose request number a record has, which is about to change. */
@@ -22,7 +24,8 @@ static void *find_migration(void *context, const struct record *record)
     struct judge *judge = context;
     int64_t request = record->values[0];
     if (request < 1 || (uint64_t)request > judge->scenario->item_count ||
-        !scenario_action_moves_one(judge->scenario->timeline[request - 1].kind)) {
+        !scenario_action_moves_one(judge->scenario->timeline[request - 1].kind) ||
+        judge->items[request - 1].migration.given_up) {
         return NULL;
     }
     judge_migration_changed(judge, (uint32_t)(request - 1));
@@ -173,20 +176,34 @@ static void take_ended(void *context, const struct record *record)
     }
 }
 
-/* The source of a migration lost power before the commit point: nobody is left to say that it ended. */
-void judge_end_with_source(struct judge *judge, uint32_t node, sim_time now)
+/* The VM of a migration that was presumed to complete has arrived, or never will. */
+static void settle_presumed(struct judge *judge, uint32_t item)
+{
+    struct judge_migration *m = &judge->items[item].migration;
+    if (m->is_presumed && !m->arrived) {
+        judge_end_migration(judge, item, m->ended_at, false, SOURCE_LOST);
+        judge_migration_changed(judge, item);
+    }
+    m->is_presumed = false;
+}
+
+/* A node lost power. If it was the source of a migration, nobody is left to say that it ended. */
+void judge_end_with_node(struct judge *judge, uint32_t node, sim_time now)
 {
     for (uint32_t n = 0; n < judge->move_count; n++) {
         uint32_t i = judge->moves[n];
         struct judge_migration *m = &judge->items[i].migration;
-        if (!m->ended && m->from_node == node &&
-            (m->handover_given == 0 ||
-             judge->scenario->vms[judge->scenario->timeline[i].action.migrate.vm].cluster !=
-                 SIM_NONE)) {
+        if (m->to_node == node) {
+            settle_presumed(judge, i);
+        } else if (!m->ended && m->from_node == node &&
+                   (m->handover_given == 0 ||
+                    judge->scenario->vms[judge->scenario->timeline[i].action.migrate.vm].cluster !=
+                        SIM_NONE)) {
             /* In a cluster the target goes on without the source, which keeps no journal. */
-            bool completed = m->handover_given > m->handover_taken_back;
-            judge_end_migration(judge, i, now, completed,
-                                completed ? "completed" : "the source lost power");
+            m->is_presumed = m->handover_given > m->handover_taken_back && !m->running_known &&
+                             judge->nodes[m->to_node] != JUDGE_POWERED_DOWN;
+            bool completed = m->arrived || m->is_presumed;
+            judge_end_migration(judge, i, now, completed, completed ? "completed" : SOURCE_LOST);
             judge_migration_changed(judge, i);
         }
     }
@@ -210,20 +227,44 @@ static void note_pause(struct judge *judge, uint32_t vm, sim_time now)
     }
 }
 
-static void note_run(struct judge *judge, uint32_t vm, uint32_t node, sim_time now)
+static void note_gone(struct judge *judge, uint32_t vm, sim_time now)
+{
+    struct judge_vm *v = &judge->vms[vm];
+    v->state = v->asked_off ? JUDGE_VM_OFF : JUDGE_VM_LOST;
+    v->gone_at = now;
+    for (uint32_t n = 0; v->asked_off && n < judge->move_count; n++) {
+        uint32_t i = judge->moves[n];
+        struct judge_migration *m = &judge->items[i].migration;
+        m->switched_off |= judge->scenario->timeline[i].action.migrate.vm == vm &&
+                           m->paused_known && !m->running_known;
+    }
+}
+
+void judge_note_downtime(struct judge *judge, uint32_t vm, sim_time downtime)
 {
     sim_time *longest = &judge->vms[vm].longest_downtime;
+    if (*longest == SIM_NEVER || downtime > *longest) {
+        *longest = downtime;
+        judge_changed(judge, (struct scenario_part){SCENARIO_VM, vm});
+    }
+}
+
+static void note_run(struct judge *judge, uint32_t vm, uint32_t node, bool is_loaded, sim_time now)
+{
     for (uint32_t n = 0; n < judge->move_count; n++) {
         uint32_t i = judge->moves[n];
         const struct scenario_item *item = &judge->scenario->timeline[i];
         struct judge_migration *m = &judge->items[i].migration;
-        if (item->action.migrate.vm == vm && m->paused_known && !m->running_known) {
+        if (item->action.migrate.vm != vm) {
+            continue;
+        }
+        m->arrived |= is_loaded && node == m->to_node && m->handover_given > 0;
+        settle_presumed(judge, i);
+        if (m->paused_known && !m->running_known) {
             m->running_known = true;
             m->resumed_at = now;
             m->resumed_node = node;
-            if (*longest == SIM_NEVER || now - m->paused_at > *longest) {
-                *longest = now - m->paused_at;
-            }
+            judge_note_downtime(judge, vm, now - m->paused_at);
             judge_migration_changed(judge, i);
         }
     }
@@ -277,6 +318,15 @@ static void take_vm_created(void *context, const struct record *record)
     v->instances++;
 }
 
+static void take_vm_compared(void *context, const struct record *record)
+{
+    struct judge *judge = context;
+    struct scenario_part part = judge_part_of(judge, record->origin);
+    if (part.kind == SCENARIO_VM) {
+        judge->vms[part.index].loaded = record->values[0];
+    }
+}
+
 static void take_owned(void *context, const struct record *record)
 {
     struct judge *judge = context;
@@ -312,7 +362,7 @@ static void take_vm_runs(void *context, const struct record *record)
         v->left_node = v->node;
     }
     v->node = v->lost_with = node;
-    note_run(judge, part.index, node, record->time);
+    note_run(judge, part.index, node, record->values[0] == v->loaded, record->time);
     judge_changed(judge, part);
 }
 
@@ -345,7 +395,10 @@ static void take_vm_paused(void *context, const struct record *record)
     }
     v->state = JUDGE_VM_PAUSED;
     stands_still(judge, part.index, record->time);
-    note_pause(judge, part.index, record->time);
+    /* On a node that hangs no migration pauses a VM, but the end of the lease does. */
+    if (judge->nodes[judge_part_of(judge, (uint32_t)record->values[1]).index] != JUDGE_FROZEN) {
+        note_pause(judge, part.index, record->time);
+    }
     judge_changed(judge, part);
 }
 
@@ -364,10 +417,10 @@ static void take_vm_gone(void *context, const struct record *record)
         return;
     }
     if (record->values[2] != 0 && !runs_elsewhere(judge, part, record)) {
-        v->state = v->asked_off ? JUDGE_VM_OFF : JUDGE_VM_LOST;
+        note_gone(judge, part.index, record->time);
         stands_still(judge, part.index, record->time);
     } else if (v->instances == 0 && v->state == JUDGE_VM_PAUSED) {
-        v->state = v->asked_off ? JUDGE_VM_OFF : JUDGE_VM_LOST;
+        note_gone(judge, part.index, record->time);
     }
     v->asked_off &= v->state == JUDGE_VM_PAUSED; /* a migration has another instance left */
     judge_changed(judge, part);
@@ -510,6 +563,7 @@ const struct reading judge_migration_readings[] = {
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(migration_record_kinds[MIGRATION_HANDOVER], take_owned),
     READS(vm_record_kinds[VM_CREATED], take_vm_created),
+    READS(vm_record_kinds[VM_COMPARED], take_vm_compared),
     READS(vm_record_kinds[VM_RUNS], take_vm_runs),
     READS(vm_record_kinds[VM_PAUSED], take_vm_paused),
     READS(vm_record_kinds[VM_GONE], take_vm_gone),

@@ -154,7 +154,9 @@ void judge_migration_changed(struct judge *judge, uint32_t item);
 void judge_take_vm_machine(struct judge *judge, struct scenario_part part,
                            const struct record *record);
 /* A node lost power: migrations from there that had not passed their commit point are over, and nobody is left to say so. */
-void judge_end_with_source(struct judge *judge, uint32_t node, sim_time now);
+void judge_end_with_node(struct judge *judge, uint32_t node, sim_time now);
+/* A migration, of the timeline or of a cluster, kept the VM from running for so long. */
+void judge_note_downtime(struct judge *judge, uint32_t vm, sim_time downtime);
 void judge_end_migration(struct judge *judge, uint32_t item, sim_time now, bool completed,
                          const char *how);
 /* A reply came, or the run ends, at `now`: the gap since the last one is over. */

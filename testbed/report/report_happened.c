@@ -51,6 +51,7 @@ static void add_absence(const struct judge_migration *m, const char *before,
 {
     if (m->paused_known && m->running_known) {
         report_add_absence(text, before, m->resumed_at - m->paused_at);
+        report_add(text, "%s", m->switched_off ? " because it was switched off meanwhile" : "");
     }
 }
 
@@ -314,7 +315,7 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
     const struct judge_vm *v = judge_vm(teller->judge, vm);
     const char *name = teller->scenario->vms[vm].label.shown;
     sim_time since = v->still_since != SIM_NEVER ? v->still_since : teller->result->simulated_ns;
-    report_moment(since, figure);
+    report_moment(v->gone_at > since ? v->gone_at : since, figure);
     if (judge_memory_refused(teller->judge, vm)) {
         return; /* report_memory.c tells of it */
     }
