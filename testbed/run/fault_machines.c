@@ -1,6 +1,5 @@
 #include "testbed/run/fault_machines.h"
 
-#include "cluster/groups/groups_records.h"
 #include "sim/assert.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_machines.h"
@@ -24,6 +23,7 @@ struct acting {
 struct held_vm {
     bool frozen;
     uint64_t cause;
+    int64_t instance; /* the newest that has the memory of the guest that hangs */
 };
 
 struct fault_machines {
@@ -209,13 +209,15 @@ void fault_machines_set_frozen(struct fault_machines *machines, uint32_t vm, boo
 {
     struct vm_instance *instance =
         vm_world_current(&machines->world->vms, &machines->world->vm_specs[vm]);
-    machines->vms[vm] = (struct held_vm){frozen && instance != NULL, cause};
+    machines->vms[vm] = instance != NULL
+                            ? (struct held_vm){frozen, cause, vm_instance_number(instance)}
+                            : (struct held_vm){0};
     freeze_instance(machines, vm, frozen, cause);
 }
 
 void fault_machines_forget(struct fault_machines *machines, uint32_t vm)
 {
-    machines->vms[vm] = (struct held_vm){false, 0};
+    machines->vms[vm] = (struct held_vm){0};
 }
 
 static void on_follow(void *context)
@@ -238,25 +240,37 @@ static void on_follow(void *context)
     }
 }
 
+static bool is_of_newer_instance(const struct fault_machines *machines, uint32_t vm,
+                                 const struct record *record)
+{
+    return machines->vms[vm].frozen && machines->world->vm_specs[vm].origin == record->origin &&
+           record->values[0] > machines->vms[vm].instance;
+}
+
+/* An instance is about to run with the memory of another, and so takes over its hang. */
+static void on_vm_compared(void *context, const struct record *record)
+{
+    struct fault_machines *machines = context;
+    for (uint32_t vm = 0; vm < machines->world->scenario->vm_count; vm++) {
+        if (is_of_newer_instance(machines, vm, record)) {
+            machines->vms[vm].instance = record->values[0];
+        }
+    }
+}
+
 /* A VM runs, perhaps a new instance of it. Only where something holds: what is not in use arms nothing. */
 static void on_vm_runs(void *context, const struct record *record)
 {
     struct fault_machines *machines = context;
     bool holds = machines->first != NULL;
-    (void)record;
-    for (uint32_t vm = 0; vm < machines->world->scenario->vm_count && !holds; vm++) {
-        holds = machines->vms[vm].frozen;
+    for (uint32_t vm = 0; vm < machines->world->scenario->vm_count; vm++) {
+        if (is_of_newer_instance(machines, vm, record)) {
+            fault_machines_forget(machines, vm);
+        }
+        holds = holds || machines->vms[vm].frozen;
     }
     if (holds && machines->follow_event != SIM_NONE) {
         sim_event_arm(machines->world->sim, machines->follow_event, sim_now(machines->world->sim));
-    }
-}
-
-/* A restart ends the hang that it is meant for. */
-static void on_group_stops(void *context, const struct record *record)
-{
-    if (record->values[1] == REASON_GUEST_HUNG) {
-        fault_machines_forget(context, (uint32_t)record->values[0]);
     }
 }
 
@@ -368,9 +382,8 @@ struct fault_machines *fault_machines_new(struct world *world)
     SIM_ASSERT(machines->vms != NULL);
     machines->follow_event = sim_event_new(world->sim, world->control_origin, on_follow, machines);
     recorder_listen(world->recorder, world->vms.record_base + VM_RUNS, on_vm_runs, machines);
-    recorder_listen(world->recorder,
-                    recorder_kind_find(world->recorder, groups_record_kinds[GROUPS_STOPS].name),
-                    on_group_stops, machines);
+    recorder_listen(world->recorder, world->vms.record_base + VM_COMPARED, on_vm_compared,
+                    machines);
     return machines;
 }
 

@@ -6,7 +6,7 @@
  *      does again, and at last what the scenario says.
  *  M3. Each change is a record with the fault as its cause: clock.changed, processor.changed.
  *  M4. What holds of a VM (frozen, stolen) holds of each instance of it that runs: also of the one that a migration brings to life at its
- *      target, from the wave after its first on.
+ *      target, from the wave after its first on. An instance that boots is not frozen.
  *  M5. A strobe jumps first to the offset, then back, by turns, one jump every `strobe-every` of run time; a clock of a machine without
  *      power is stepped all the same: its battery-backed one. */
 #ifndef ORRERY_TESTBED_FAULT_MACHINES_H
