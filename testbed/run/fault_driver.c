@@ -179,6 +179,11 @@ static bool holds_machine(const struct fault_driver *driver, struct scenario_par
     return false;
 }
 
+bool fault_driver_holds_off(const struct fault_driver *driver, uint32_t node)
+{
+    return holds_machine(driver, (struct scenario_part){SCENARIO_NODE, node}, true);
+}
+
 /* What lasts of the fault begins (`begins`), or ends, where no other fault of its kind goes on. */
 static void strike_machine(struct fault_driver *driver, const struct active *active,
                            struct scenario_part machine, bool begins)

@@ -26,6 +26,8 @@ void fault_driver_finish(struct fault_driver *driver);
 /* For whoever switches a node off and on by other means: notes which of its VMs start with it, and starts them. */
 void fault_driver_note_running(struct fault_driver *driver, uint32_t node);
 void fault_driver_restart_vms(struct fault_driver *driver, uint32_t node, uint64_t cause);
+/* Whether a fault keeps the node without power. It then switches the node on when it ends. */
+bool fault_driver_holds_off(const struct fault_driver *driver, uint32_t node);
 /* Does what a `power` action says. Of `order` the caller fills in the cause and who hears of its end. Returns the order that a node was
  * given for it (testbed/run/vm_orders.h), or NULL if it is done. */
 struct vm_order *fault_driver_power(struct fault_driver *driver, const struct scenario_power *power,

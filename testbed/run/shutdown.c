@@ -1,6 +1,8 @@
 /* testbed/run/shutdown.c - stop the VMs, cut the power, wait, rejoin. */
 #include "testbed/run/shutdown.h"
 
+#include "testbed/judge/judge_cluster.h"
+#include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/run/fault_driver.h"
@@ -16,6 +18,7 @@ struct shutdown {
     const char *outcome;
     uint32_t count;
     struct errand errands[MEMBERS_MAX]; /* of the nodes that were on */
+    uint64_t incarnations[MEMBERS_MAX]; /* theirs at the start */
 };
 
 RT_BLOCKS static bool stop_node(struct rt *rt, struct groups *groups, uint32_t how)
@@ -42,6 +45,21 @@ static enum groups_shutdown decide(const struct scenario *scenario, struct scena
     return (enum groups_shutdown)vms;
 }
 
+/* Whether it is in a cluster, and was neither evicted nor is yet to be added. */
+static bool is_member(const struct timeline *timeline, uint32_t node)
+{
+    const struct scenario *scenario = timeline->world->scenario;
+    uint32_t cluster = scenario->nodes[node].cluster;
+    if (cluster == SIM_NONE) {
+        return false;
+    }
+    uint32_t member = scenario_member_of(&scenario->clusters[cluster], node);
+    enum member_phase phase = judge_cluster(timeline->judge, cluster)->members[member].phase;
+    bool joins_later = fault_has_part(&scenario->clusters[cluster].joins_later,
+                                      (struct scenario_part){SCENARIO_NODE, node});
+    return phase != PHASE_EVICTED && !(phase == PHASE_ABSENT && joins_later);
+}
+
 void shutdown_start(struct timeline_item *item, struct scenario_part part, int vms, int64_t for_ns)
 {
     struct world *world = item->timeline->world;
@@ -59,11 +77,11 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
         if (!machine_is_on(world->nodes[node].machine)) {
             continue;
         }
-        bool is_member = world->scenario->nodes[node].cluster != SIM_NONE;
+        shutdown->incarnations[shutdown->count] = machine_incarnation(world->nodes[node].machine);
         struct errand *errand = &shutdown->errands[shutdown->count++];
         *errand = (struct errand){.timeline = item->timeline,
                                   .node = node,
-                                  .call = is_member ? stop_node : NULL,
+                                  .call = is_member(item->timeline, node) ? stop_node : NULL,
                                   .argument = shutdown->how,
                                   .stops_host = true};
         fault_driver_note_running(item->timeline->faults, node);
@@ -78,16 +96,28 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
     }
 }
 
-static void set_power(struct timeline_item *item, bool on)
+/* A node that has booted again meanwhile knows nothing of the shutdown. */
+static void cut_power(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    const struct shutdown *shutdown = item->state;
+    for (uint32_t i = 0; i < shutdown->count; i++) {
+        uint32_t node = shutdown->errands[i].node;
+        if (machine_incarnation(world->nodes[node].machine) == shutdown->incarnations[i]) {
+            world_set_power(world, (struct scenario_part){SCENARIO_NODE, node}, false, item->cause);
+        }
+    }
+}
+
+static void restore_power(struct timeline_item *item)
 {
     const struct shutdown *shutdown = item->state;
     for (uint32_t i = 0; i < shutdown->count; i++) {
-        world_set_power(item->timeline->world,
-                        (struct scenario_part){SCENARIO_NODE, shutdown->errands[i].node}, on,
-                        item->cause);
-        if (on) {
-            fault_driver_restart_vms(item->timeline->faults, shutdown->errands[i].node,
-                                     item->cause);
+        uint32_t node = shutdown->errands[i].node;
+        if (!fault_driver_holds_off(item->timeline->faults, node)) {
+            world_set_power(item->timeline->world, (struct scenario_part){SCENARIO_NODE, node},
+                            true, item->cause);
+            fault_driver_restart_vms(item->timeline->faults, node, item->cause);
         }
     }
 }
@@ -109,7 +139,7 @@ static void cut_power_when_stopped(struct timeline_item *item)
                 shutdown->errands[i].call != NULL ? "leave the cluster" : "stop its VMs");
         }
     }
-    set_power(item, false);
+    cut_power(item);
     if (shutdown->for_ns == QUANTITY_ABSENT) {
         timeline_say_end(item, shutdown->outcome);
         return;
@@ -119,20 +149,28 @@ static void cut_power_when_stopped(struct timeline_item *item)
     sim_event_arm(world->sim, item->event, shutdown->until);
 }
 
+static bool is_back(const struct timeline *timeline, uint32_t node)
+{
+    return is_member(timeline, node) ? world_has_quorum(timeline->world, node)
+                                     : machine_is_on(timeline->world->nodes[node].machine);
+}
+
 static void end_when_rejoined(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
     const struct shutdown *shutdown = item->state;
     uint32_t back = 0;
-    while (back < shutdown->count && (shutdown->errands[back].call == NULL ||
-                                      world_has_quorum(world, shutdown->errands[back].node))) {
+    while (back < shutdown->count && is_back(item->timeline, shutdown->errands[back].node)) {
         back++;
     }
     if (back == shutdown->count) {
         timeline_say_end(item, shutdown->outcome);
     } else if (sim_now(world->sim) >= shutdown->until) {
-        timeline_say_end(item, arena_print(&world->arena, "failed: %s did not rejoin the cluster",
-                                           world->nodes[shutdown->errands[back].node].name));
+        uint32_t node = shutdown->errands[back].node;
+        timeline_say_end(item,
+                         arena_print(&world->arena, "failed: %s %s", world->nodes[node].name,
+                                     is_member(item->timeline, node) ? "did not rejoin the cluster"
+                                                                     : "stayed without power"));
     } else {
         sim_event_arm(world->sim, item->event, sim_now(world->sim) + LOOK_NS);
     }
@@ -148,7 +186,7 @@ void shutdown_go_on(struct timeline_item *item)
     if (shutdown->phase == STOPPING) {
         cut_power_when_stopped(item);
     } else if (shutdown->phase == OFF && now >= shutdown->until) {
-        set_power(item, true);
+        restore_power(item);
         shutdown->phase = REJOINING;
         shutdown->until = now + REJOIN_NS;
     }

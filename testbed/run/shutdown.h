@@ -1,7 +1,8 @@
 /* testbed/run/shutdown.h - shuts nodes down in order, and switches them on again.
  *
  * For the actions `shut-down` and `power`. It owns item->state and item->event, and ends the item
- * as an order does: when the power is off or, after `for_ns`, when all nodes have rejoined. */
+ * as an order does: when the power is off or, after `for_ns`, when all nodes are on and the
+ * members have rejoined. A node that a fault keeps without power comes back when that ends. */
 #ifndef ORRERY_TESTBED_SHUTDOWN_H
 #define ORRERY_TESTBED_SHUTDOWN_H
 
