@@ -4,6 +4,7 @@
 #include "cluster/migration/migration_records.h"
 #include "cluster/migration/migration_wire.h"
 #include "nic/link/nic.h"
+#include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/oracles/instances.h"
@@ -29,6 +30,7 @@ struct node_past {
     bool disturbed;       /* power, freezing, or a migration that did not complete */
     bool lacks_quorum;    /* so it cannot learn what its cluster has decided */
     bool reads; /* a guest waits for a LUN at the end: the node may have a part of what it reads */
+    int disk_orders; /* under way; the records do not say at which node */
 };
 
 static void *open_state(struct oracle_run *oracle)
@@ -125,6 +127,31 @@ static void take_storage_move(void *context, const struct record *record)
     nodes_of(context)[oracle_index(context, record->origin, SCENARIO_NODE)].reads = true;
 }
 
+/* These orders read and write disks by themselves, and the run may end in the middle of that. */
+static void count_disk_order(struct oracle_run *oracle, const struct record *record, int change)
+{
+    static const char *const words[] = {"add-disk", "remove-disk", "resize-disk", "set-controllers",
+                                        "move-storage"};
+    uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
+    bool is_one = false;
+    for (size_t i = 0; item != SIM_NONE && i < sizeof words / sizeof *words; i++) {
+        is_one |= strcmp(action_of(&oracle->scenario->timeline[item])->word, words[i]) == 0;
+    }
+    for (uint32_t i = 0; is_one && i < oracle->scenario->node_count; i++) {
+        nodes_of(oracle)[i].disk_orders += change;
+    }
+}
+
+static void take_action_start(void *context, const struct record *record)
+{
+    count_disk_order(context, record, 1);
+}
+
+static void take_action_end(void *context, const struct record *record)
+{
+    count_disk_order(context, record, -1);
+}
+
 /* While an unbound NIC loses frames, a node may be unable to ask about its migration. */
 static void take_frame_lost(void *context, const struct record *record)
 {
@@ -217,7 +244,7 @@ static void take_node_totals(void *context, const struct record *record)
     oracle_check(oracle, record->time, v[2] <= STREAMS_OF_SERVICE,
                  "%s: no migration is open, streams are: %" PRId64, oracle_node_name(oracle, node),
                  v[2] - STREAMS_OF_SERVICE);
-    oracle_check(oracle, record->time, v[3] == 0 || past->reads,
+    oracle_check(oracle, record->time, v[3] == 0 || past->reads || past->disk_orders > 0,
                  "%s: no migration is open, pages are held: %" PRId64,
                  oracle_node_name(oracle, node), v[3]);
 }
@@ -243,6 +270,8 @@ static const struct reading readings[] = {
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(net_record_kinds[NET_TCP_OPENED], take_opened),
     READS(members_record_kinds[CLUSTER_QUORUM], take_quorum),
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_action_start),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_fault),
