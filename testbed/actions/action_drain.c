@@ -1,5 +1,6 @@
 /* testbed/actions/action_drain.c - `drain` and `return`; testbed/run/drain.h makes their plan. */
 #include "sim/assert.h"
+#include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/rules/layout_rules.h"
@@ -91,7 +92,8 @@ static const struct schema_map drain_map = {
     KEYS(drain_keys),
     .shorthand = "node",
     .meaning = "Migrates all VMs off a node, largest first, each to the compatible node with the "
-               "most free memory. A VM that fits nowhere stays, and the report names it. Each "
+               "most free memory. A VM that fits nowhere stays, and the report names it. So does "
+               "one that is still on its way to the node. Each "
                "migration is named DRAIN-VM, as in `empty-web7.downtime`.",
 };
 
@@ -145,7 +147,7 @@ static void start_drain(struct timeline_item *item)
 static void go_on(struct timeline_item *item)
 {
     const char *how = NULL;
-    if (drain_go_on(item->state, &how)) {
+    if (!item->ended && drain_go_on(item->state, &how)) {
         timeline_say_end(item, how);
     }
 }
@@ -319,9 +321,43 @@ static void tell_stays(const struct teller *teller, const struct judge_drain *dr
     arena_close(&arena);
 }
 
+/* Whether the VM last arrived by a migration that had begun by then. */
+static bool was_on_its_way(const struct teller *teller, uint32_t vm, sim_time then)
+{
+    sim_time arrived = judge_vm(teller->judge, vm)->arrived_at;
+    bool found = false;
+    for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
+        const struct scenario_item *item = &teller->scenario->timeline[i];
+        const struct judge_migration *m = judge_migration(teller->judge, i);
+        found |= scenario_action_moves_one(item->kind) && item->action.migrate.vm == vm &&
+                 m->arrived && m->started <= then && m->resumed_at == arrived;
+    }
+    for (const struct own_move *m = judge_own_moves(teller->judge); m != NULL; m = m->next) {
+        found |= m->vm == vm && m->completed && m->began <= then && m->ended >= arrived;
+    }
+    return found && arrived > then;
+}
+
+/* The plan has only the VMs that were on the node. */
+static void tell_latecomers(const struct teller *teller, uint32_t item)
+{
+    const struct scenario_drain *order = &teller->scenario->timeline[item].action.drain;
+    for (uint32_t vm = 0; order->undoes == SIM_NONE && vm < teller->scenario->vm_count; vm++) {
+        if (judge_vm(teller->judge, vm)->node == order->node &&
+            was_on_its_way(teller, vm, judge_action_start(teller->judge, item))) {
+            struct report_text text = {0};
+            report_add(&text,
+                       "left on %s: %s, which was still on its way there when the drain began",
+                       teller_node(teller, order->node), teller->scenario->vms[vm].label.shown);
+            teller_say(teller, &text);
+        }
+    }
+}
+
 static void tell_drain(const struct teller *teller, uint32_t item)
 {
     if (tell_series(teller, item)) {
+        tell_latecomers(teller, item);
         return;
     }
     struct report_text text = {0};
@@ -343,6 +379,7 @@ static void tell_drain(const struct teller *teller, uint32_t item)
     }
     teller_say(teller, &text);
     tell_stays(teller, &drain, returns ? "not returned to" : "left on", node);
+    tell_latecomers(teller, item);
 }
 
 const struct action action_drain = {
@@ -352,6 +389,7 @@ const struct action action_drain = {
     .declare = layout_rules_drain,
     .properties = &properties,
     .start = start_drain,
+    .wake = go_on,
     .go_on = go_on,
     .close = close_drain,
     .headline = tell_drain,
@@ -364,6 +402,7 @@ const struct action action_return = {
     .declare = layout_rules_drain,
     .properties = &properties,
     .start = start_drain,
+    .wake = go_on,
     .go_on = go_on,
     .close = close_drain,
     .headline = tell_drain,

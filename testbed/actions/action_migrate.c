@@ -517,7 +517,8 @@ static const struct property_row rows[] = {
     {.name = "outcome", IN_WORDS(migration_outcomes), .meaning = "Its result, once it has ended."},
     {.name = "downtime",
      IN_UNIT(QUANTITY_TIME),
-     .meaning = "Time from pausing the VM until it runs again, on either node."},
+     .meaning = "Time from pausing the VM until it runs again, on either node, even if it was "
+                "switched off or restarted in between."},
     {PROPERTY_OF(SCENARIO_QUICK_MIGRATE), "save-time", IN_UNIT(QUANTITY_TIME),
      .meaning = "The part of the downtime spent saving the VM."},
     {.name = "hand-over-time",

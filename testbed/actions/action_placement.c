@@ -6,6 +6,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/world/service_groups.h"
+#include "testbed/world/world_replicas.h"
 
 #define COMMIT_NS (60 * SIM_S)
 #define SPREAD_NS (100 * SIM_MS) /* until the other nodes have applied an entry */
@@ -162,8 +163,13 @@ static void start_move(struct timeline_item *item)
 {
     const struct world *world = item->timeline->world;
     const struct placement_order *order = timeline_arguments(item);
-    uint32_t contact = world_groups_contact(world, world->scenario->vms[order->vm].node);
+    const struct scenario_vm *vm = world_vm_at_primary(world, order->vm);
     struct group_info info;
+    if (vm->cluster == SIM_NONE) {
+        order_end(item, ORDER_REFUSED, "the VM is in no cluster now");
+        return;
+    }
+    uint32_t contact = world_groups_contact(world, vm->node);
     order_run(item, world_group_owner(world, contact, order->vm, &info), move);
 }
 
@@ -212,7 +218,8 @@ static const struct schema_map prefer_map = {
     .name = "timeline.prefer",
     .bytes = sizeof(struct placement_order),
     KEYS(vm_keys),
-    .meaning = "Replaces the `preferred-owners` of a VM, on all nodes at once.",
+    .meaning = "Replaces the `preferred-owners` of a VM, on all nodes of its own cluster at once. "
+               "The cluster of its replica is not affected.",
 };
 
 const struct action action_prefer = {

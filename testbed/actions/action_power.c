@@ -40,7 +40,8 @@ static const struct schema_map power_map = {
     .name = "timeline.power",
     .bytes = sizeof(struct scenario_power),
     KEYS(power_keys),
-    .meaning = "Changes the power state of a machine.",
+    .meaning = "Changes the power state of a machine. An order for a VM takes effect even while "
+               "its node hangs, but the VM stays down until the thaw.",
 };
 
 static void check(struct scenario *scenario, struct scenario_item *item,

@@ -26,7 +26,8 @@ static const struct schema_key keys[] = {
      .max = YEAR,
      .derived = "it stays off",
      .meaning = "Makes it a reboot: the power is off for this long, and the action ends when the "
-                "nodes have rejoined."},
+                "nodes have rejoined, except those that are no members. A fault that keeps a node "
+                "without power outlasts it."},
     {.name = "vms",
      AT(shut_down, vms),
      .type = SCHEMA_CHOICE,

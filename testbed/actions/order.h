@@ -12,7 +12,8 @@
  *  R1. The first end counts. It is recorded in the next wave, so tasks and readings may call
  *      order_end.
  *  R2. An order is refused if its node is off, and fails if the node loses power before the end.
- *  R3. item->state, item->target and item->event belong to this module.
+ *  R3. item->state, item->target and item->event belong to this module. An action may arm the
+ *      event while it is not queued, if its `wake` calls order_wake; this module may then move it.
  *  R4. In a real run an order goes to the process of its node, which runs `work`, or else calls
  *      `start` once more. */
 #ifndef ORRERY_TESTBED_ORDER_H

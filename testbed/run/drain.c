@@ -1,6 +1,7 @@
 #include "testbed/run/drain.h"
 
 #include "sim/assert.h"
+#include "testbed/judge/judge_cluster.h"
 #include "testbed/language/rules/storage_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_replica.h"
@@ -14,6 +15,7 @@
 #include <string.h>
 
 #define REGION_BYTES (UINT64_C(2) << 20)
+#define LOOK_NS      (100 * SIM_MS)
 #define REJOIN_NS    (120 * SIM_S)
 #define SPREAD_NS    (100 * SIM_MS) /* until the other nodes have applied an entry */
 
@@ -390,6 +392,48 @@ RT_BLOCKS static bool evacuate(struct rt *rt, struct groups *groups, uint32_t ex
     return groups_evacuate(groups, excluded);
 }
 
+/* ---- nodes that hang (D8) ---- */
+
+static bool is_given_up(const struct drain *drain, uint32_t node)
+{
+    uint32_t cluster = scenario_of(drain)->nodes[node].cluster;
+    if (cluster == SIM_NONE || !drain->world->nodes[node].frozen) {
+        return false;
+    }
+    uint32_t member = scenario_member_of(&scenario_of(drain)->clusters[cluster], node);
+    return judge_cluster(drain->judge, cluster)->members[member].phase >= PHASE_OUT;
+}
+
+static bool waits_for(const struct drain *drain, const struct errand *errand)
+{
+    return !errand_is_over(errand) && !is_given_up(drain, errand->node);
+}
+
+/* After the commit point the target may still be restoring the VM. */
+static void end_if_given_up(struct drain *drain, const struct move *move)
+{
+    const struct judge_migration *m = judge_migration(drain->judge, item_of(drain, move));
+    if (move->started && !m->ended && is_given_up(drain, move->source) &&
+        world_is_group(drain->world, move->source, move->vm) &&
+        (m->handover_given == m->handover_taken_back || m->running_known)) {
+        timeline_say_end(&drain->timeline->items[item_of(drain, move)],
+                         m->arrived ? "completed" : "the source hung, and its cluster removed it");
+    }
+}
+
+/* Nothing else wakes the drain when the cluster removes such a node. */
+static void look_again_if_one_hangs(struct drain *drain)
+{
+    struct sim *sim = drain->world->sim;
+    for (uint32_t i = 0; drain->cluster != NULL && i < drain->cluster->nodes.count; i++) {
+        if (drain->world->nodes[drain->cluster->nodes.items[i].index].frozen) {
+            sim_event_arm(sim, drain->timeline->items[drain->item].event, sim_now(sim) + LOOK_NS);
+        }
+    }
+}
+
+/* ---- going on ---- */
+
 /* D7, unless the administrator has cancelled a migration or limited their time. */
 static void move_the_rest(struct drain *drain)
 {
@@ -410,7 +454,8 @@ static void move_the_rest(struct drain *drain)
 
 bool drain_go_on(struct drain *drain, const char **how)
 {
-    if (!errand_is_over(&drain->pause)) {
+    look_again_if_one_hangs(drain);
+    if (waits_for(drain, &drain->pause)) {
         return false;
     }
     if (drain->moves == NULL) {
@@ -428,11 +473,12 @@ bool drain_go_on(struct drain *drain, const char **how)
             move->started = true;
             drain->start(drain->timeline, item_of(drain, move), move->target);
         }
+        end_if_given_up(drain, move);
         over = over && is_over(drain, move);
         const struct judge_migration *m = judge_migration(drain->judge, item_of(drain, move));
         failed = failed || !(m->completed || m->made_good);
     }
-    if (over) {
+    if (over && !is_given_up(drain, drain->order->node)) {
         move_the_rest(drain);
     }
     if (drain->order->undoes == SIM_NONE) {
@@ -440,7 +486,7 @@ bool drain_go_on(struct drain *drain, const char **how)
     } else {
         *how = failed ? "not all are back" : "all are back";
     }
-    return over && errand_is_over(&drain->rest);
+    return over && !waits_for(drain, &drain->rest);
 }
 
 /* ---- life ------------------------------------------------------------------------------------------------------------------ */

@@ -1,7 +1,7 @@
 /* testbed/run/drain.h - empties a node, or fills it again: which VM goes where, and when.
  *
  * Stands for the administrator's tool that does so from outside: it looks at the nodes, and orders live migrations of the node's service as
- * anybody could. The plan is made when the drain begins:
+ * anybody could. The plan is made when the drain begins, of the VMs that are on the node then:
  *
  *  D1. VMs in the order of their memory, largest first, then of their names. Each goes to the node with the most free memory of those that are on,
  *      have its networks and a processor that can run it (the same maker's, no older generation); of equals to the first in name.
@@ -15,7 +15,9 @@
  *      migrations need no turn.
  *  D7. In a cluster a drain first pauses the node, and a return resumes it once it has rejoined.
  *      The cluster's VMs go by priority, to where cluster/groups/placement.h puts them. What is
- *      left after the plan, as when a target has crashed, the node then moves by itself. */
+ *      left after the plan, as when a target has crashed, the node then moves by itself.
+ *  D8. It does not wait for a node that hangs once its cluster has removed it. The migrations of the
+ *      cluster's VMs from there have then failed, unless the VM has arrived. */
 #ifndef ORRERY_TESTBED_DRAIN_H
 #define ORRERY_TESTBED_DRAIN_H
 

@@ -23,6 +23,19 @@ expect_said 'without effect: not enough memory'
 expect_exit 0 "$orrery" run scenarios/regress/reversed-replication-to-lacking-disk.yaml --cell then=tracked
 expect_said 'lost the writes to disk 2, which the new site lacks'
 
+expect_exit 0 "$orrery" run scenarios/regress/switched-off-in-stop-copy.yaml
+expect_said 'because it was switched off meanwhile'
+
+expect_exit 0 "$orrery" run scenarios/regress/paused-replica-is-turned-off.yaml
+expect_said 'db was switched off at 8.000 s'
+
+expect_exit 0 "$orrery" run scenarios/regress/vm-arrives-during-drain.yaml
+expect_said 'left on node3: db, which was still on its way there'
+
+expect_exit 0 "$orrery" run scenarios/regress/drain-of-a-hung-node.yaml
+expect_said 'node2 was not fully drained'
+! grep -q 'longest downtime' "$scratch/out" || fail "the drain is charged with the failover"
+
 # Whichever node of a quick migration is down, a VM that was said to be switched off stays off.
 told=0
 for step in save disks restore; do

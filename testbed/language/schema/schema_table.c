@@ -172,7 +172,8 @@ static const struct schema_key expect_keys[] = {
      AT(scenario_expect, after),
      .type = SCHEMA_CONDITION,
      .after = "holds",
-     .meaning = "The time limit starts when this condition becomes true, for example `move.end`."},
+     .meaning = "The time limit starts when this condition first becomes true, for example "
+                "`move.end`. Later occurrences are not checked."},
     {.name = "sequence",
      LIST_AT(scenario_expect, steps, step_count),
      .type = SCHEMA_MAP_LIST,
