@@ -108,6 +108,8 @@ struct migration_incoming {
     struct vms_operation operation; /* until the VM runs here, or never will */
     struct rt_vm *vm;
     bool by_disk;                       /* a quick migration */
+    uint64_t bundle;                    /* the same for its neighbours (Q4); 0: none is known */
+    bool was_read, stays;               /* from its LUN; it or a neighbour could not be */
     struct migration_timeouts timeouts; /* as the source has them */
     uint64_t entries_received;
     uint64_t pages, pages_present; /* of the VM; those that have arrived at least once */

@@ -3,6 +3,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/migration/migration_disks.h"
+#include "cluster/migration/quick_migration.h"
 
 #include <string.h>
 
@@ -197,14 +198,20 @@ static bool is_of_source(const struct migration_entry *entry)
     return entry->stage == MIGRATION_STAGE_GIVEN || entry->stage == MIGRATION_STAGE_SAVED;
 }
 
+static void take_stage(struct migration_source *source, const struct migration_entry *entry)
+{
+    source->sure = entry->stage == MIGRATION_STAGE_GIVEN;
+    source->noted = !source->sure;
+    vms_refuse(&source->operation, VMS_POWER_OFF, /* one of the nodes would run it all the same */
+               source->noted ? "the VM is being restored from its LUN" : MIGRATION_DOING);
+}
+
 static void take_up(struct migration_service *service, struct migration_source *source,
                     struct vms_vm *record, const struct migration_entry *entry)
 {
     source->service = service;
     source->id = entry->id;
     source->given = true;
-    source->sure = entry->stage == MIGRATION_STAGE_GIVEN;
-    source->noted = !source->sure;
     source->order.request = entry->request;
     source->order.target = entry->peer;
     set_timeouts(source);
@@ -213,8 +220,7 @@ static void take_up(struct migration_service *service, struct migration_source *
     source->record = record;
     source->operation = (struct vms_operation){.kind = VMS_MIGRATION, .doing = MIGRATION_DOING};
     vms_continue(source->record, &source->operation);
-    vms_refuse(&source->operation, VMS_POWER_OFF, /* one of the nodes would run it all the same */
-               source->noted ? "the VM is being restored from its LUN" : MIGRATION_DOING);
+    take_stage(source, entry);
     source->next = service->outgoing;
     service->outgoing = source;
 }
@@ -258,6 +264,7 @@ RT_BLOCKS static void recover_source(struct rt *rt, struct migration_service *se
         }
         take_up(service, source, record, entry);
     }
+    take_stage(source, entry); /* it may have followed a neighbour's since the boot (Q5) */
     if (!spawn_eventually(rt, "migration-settle", migration_source_run, source)) {
         migration_source_free(rt, source);
     }
@@ -302,6 +309,7 @@ RT_BLOCKS static void recover(struct rt *rt, void *context)
     struct migration_entry entry;
     uint64_t after = 0;
     bool is_whole = true;
+    quick_migration_align(service);
     /* The journal is settled before the first peer can ask: an answer must not depend on how far this has come. */
     for (;;) {
         enum rt_error err = migration_journal_next(rt, after, &entry);

@@ -511,6 +511,9 @@ RT_BLOCKS static bool take_over(struct rt *rt, struct migration_incoming *incomi
     RT_ASSERT(rt, incoming->vm != NULL && incoming->operation.vm == incoming->record); /* H3 */
     set_state(incoming, MIGRATION_INCOMING_TAKING); /* nobody else drops it now */
     enum rt_error err = migration_target_take_disks(rt, incoming);
+    if (incoming->by_disk && (err == RT_OK || err == RT_INVALID)) {
+        err = quick_migration_await_neighbours(incoming, err == RT_OK);
+    }
     if (err != RT_OK) {
         set_state(incoming, MIGRATION_INCOMING_PREPARED);
         rt_signal_all(rt, &incoming->changed);
@@ -542,6 +545,13 @@ RT_BLOCKS static bool take_over(struct rt *rt, struct migration_incoming *incomi
 RT_BLOCKS static void forget(struct rt *rt, struct migration_service *service, uint64_t id)
 {
     struct migration_incoming *incoming = migration_incoming_find(service, id);
+    while (incoming != NULL && incoming->state == MIGRATION_INCOMING_OWNED &&
+           quick_migration_is_ahead(incoming)) {
+        if (rt_wait(rt, &service->changed, RT_FOREVER) != RT_OK) {
+            return;
+        }
+        incoming = migration_incoming_find(service, id);
+    }
     if (incoming == NULL || incoming->state != MIGRATION_INCOMING_OWNED) {
         return;
     }

@@ -366,6 +366,79 @@ const char *quick_migration_restore(struct migration_source *m)
     return NULL;
 }
 
+/* ---- after a reboot (Q5) ---------------------------------------------------------------------------------------------------------- */
+
+/* The first entry above `entry->id` that can be read. */
+static bool next_entry(struct rt *rt, struct migration_entry *entry)
+{
+    for (uint64_t after = entry->id;; after = entry->id) {
+        enum rt_error err = migration_journal_next(rt, after, entry);
+        if (err == RT_OK || entry->id == after) {
+            return err == RT_OK;
+        }
+    }
+}
+
+static bool has_neighbour_at(const struct migration_service *service,
+                             const struct migration_entry *entry, enum migration_stage stage)
+{
+    struct migration_entry other = {0};
+    while (next_entry(service->rt, &other)) {
+        if (other.stage == stage && strcmp(other.peer.name, entry->peer.name) == 0 &&
+            storage_share_lun(service->settings.storage, entry->vm, other.vm)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* PREPARED is also the entry of a live migration, which may bring its disks to the LUN of another VM. Only the LUN tells them apart. */
+RT_BLOCKS static bool came_by_disk(const struct migration_service *service,
+                                   const struct migration_entry *entry)
+{
+    struct scsi_medium area;
+    struct saved_vm saved;
+    if (!storage_saved_area(service->settings.storage, entry->vm, &area)) {
+        return false;
+    }
+    enum rt_error err = saved_vm_find(service->rt, &area, &saved);
+    return err == RT_OK ? saved.id == entry->id : err != RT_NOT_FOUND;
+}
+
+/* True if the entry has moved on. */
+RT_BLOCKS static bool catch_up(const struct migration_service *service,
+                               struct migration_entry *entry)
+{
+    struct rt *rt = service->rt;
+    if (entry->stage == MIGRATION_STAGE_SAVED &&
+        has_neighbour_at(service, entry, MIGRATION_STAGE_GIVEN)) {
+        entry->stage = MIGRATION_STAGE_GIVEN;
+    } else if (entry->stage == MIGRATION_STAGE_PREPARED &&
+               has_neighbour_at(service, entry, MIGRATION_STAGE_OWNED) &&
+               came_by_disk(service, entry)) {
+        entry->stage = MIGRATION_STAGE_OWNED;
+    } else {
+        return false;
+    }
+    while (migration_journal_put(rt, entry) != RT_OK) {
+        if (rt_sleep_until(rt, rt_now(rt) + service->settings.retry_ns) != RT_OK) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void quick_migration_align(struct migration_service *service)
+{
+    for (bool more = service->settings.storage != NULL; more;) { /* O2: neighbours of neighbours */
+        struct migration_entry entry = {0};
+        more = false;
+        while (next_entry(service->rt, &entry)) {
+            more = catch_up(service, &entry) || more;
+        }
+    }
+}
+
 /* ---- at the target ------------------------------------------------------------------------------------------------------------------ */
 
 enum rt_error quick_migration_fill(struct rt *rt, struct migration_incoming *incoming)
@@ -383,6 +456,74 @@ enum rt_error quick_migration_fill(struct rt *rt, struct migration_incoming *inc
         return RT_INVALID;
     }
     return err == RT_OK ? saved_vm_read(rt, &area, &saved, incoming->vm) : err;
+}
+
+static bool adjoins(const struct migration_incoming *incoming, uint64_t bundle)
+{
+    const struct migration_service *service = incoming->service;
+    const struct migration_incoming *i = service->incoming;
+    while (i != NULL &&
+           !(i->bundle == bundle && strcmp(i->entry.peer.name, incoming->entry.peer.name) == 0 &&
+             storage_share_lun(service->settings.storage, i->entry.vm, incoming->entry.vm))) {
+        i = i->next;
+    }
+    return i != NULL;
+}
+
+/* All that come with it are prepared by now, or none would have been given (Q3). */
+static void tie_bundle(struct migration_incoming *first)
+{
+    first->bundle = first->entry.id;
+    for (bool more = true; more;) {
+        more = false;
+        for (struct migration_incoming *i = first->service->incoming; i != NULL; i = i->next) {
+            if (i->bundle == 0 && i->by_disk && i->group == NULL &&
+                i->state != MIGRATION_INCOMING_FILLING && adjoins(i, first->bundle)) {
+                i->bundle = first->bundle;
+                more = true;
+            }
+        }
+    }
+}
+
+static bool all_were_read(const struct migration_incoming *incoming)
+{
+    const struct migration_incoming *i = incoming->service->incoming;
+    while (i != NULL && (i->bundle != incoming->bundle || i->was_read)) {
+        i = i->next;
+    }
+    return i == NULL;
+}
+
+enum rt_error quick_migration_await_neighbours(struct migration_incoming *incoming, bool is_whole)
+{
+    struct migration_service *service = incoming->service;
+    bool is_first = incoming->bundle == 0;
+    if (is_first) {
+        tie_bundle(incoming);
+    }
+    incoming->was_read = true;
+    for (struct migration_incoming *i = service->incoming; i != NULL; i = i->next) {
+        i->stays = i->stays || (i->bundle == incoming->bundle && !is_whole);
+    }
+    if (!is_first && all_were_read(incoming)) {
+        rt_signal_all(service->rt, &service->changed);
+    }
+    while (!all_were_read(incoming)) {
+        if (rt_wait(service->rt, &service->changed, RT_FOREVER) != RT_OK) {
+            return RT_CANCELLED;
+        }
+    }
+    return incoming->stays ? RT_INVALID : RT_OK;
+}
+
+bool quick_migration_is_ahead(const struct migration_incoming *incoming)
+{
+    const struct migration_incoming *i = incoming->bundle != 0 ? incoming->service->incoming : NULL;
+    while (i != NULL && (i->bundle != incoming->bundle || i->state == MIGRATION_INCOMING_OWNED)) {
+        i = i->next;
+    }
+    return i != NULL;
 }
 
 bool quick_migration_is_given(struct rt *rt, const struct migration_incoming *incoming)

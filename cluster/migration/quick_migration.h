@@ -17,6 +17,9 @@
  *  Q2. A source that rebooted after the save restores the VM from the LUN, if nobody else was given it or whoever was given it discarded it.
  *  Q3. All VMs on a LUN go together (cluster/storage/storage_moves.h O2): each needs an order to the same target, at about the same time. The LUN is given when
  *      the last of them has been saved and prepared; if one cannot go, all stay.
+ *  Q4. The target owns none of them before it has read them all, and discards all if one cannot be read.
+ *  Q5. Each has an entry of its own, and a crash may come between two writes. So after a reboot the first GIVEN counts for all, and so does the
+ *      first OWNED, which is not forgotten before the others are stored.
  *
  *  fails          while it saves            saved, not GIVEN           after GIVEN                       after OWNED
  *  link           runs on at the source     runs on at the source      the target runs it (Q1)           at the target
@@ -49,12 +52,19 @@ RT_BLOCKS void quick_migration_say_given(struct migration_source *m);
 RT_BLOCKS void quick_migration_forget(struct migration_source *m);
 /* Q2: builds the VM from the LUN and runs it here, however often that has to be tried. NULL; or why there is none, "" where it lies on no LUN. */
 RT_BLOCKS const char *quick_migration_restore(struct migration_source *m);
+/* Q5, at either end, before the journal is settled. */
+RT_BLOCKS void quick_migration_align(struct migration_service *service);
 
 /* ---- at the target ---- */
 
 /* Fills the VM from its LUN, which this node owns. INVALID: it will never be possible. */
 RT_CHECKED RT_BLOCKS enum rt_error quick_migration_fill(struct rt *rt,
                                                         struct migration_incoming *incoming);
+/* Q4: the VM has been read, or never can be. RT_OK: all have been. INVALID: it is to be discarded. */
+RT_CHECKED RT_BLOCKS enum rt_error quick_migration_await_neighbours(
+    struct migration_incoming *incoming, bool is_whole);
+/* Q5: whether OWNED is yet to be stored for a neighbour. */
+bool quick_migration_is_ahead(const struct migration_incoming *incoming);
 /* Q1 */
 RT_BLOCKS bool quick_migration_is_given(struct rt *rt, const struct migration_incoming *incoming);
 

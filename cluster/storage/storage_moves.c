@@ -140,6 +140,22 @@ const char *storage_neighbour(struct storage_service *service, const char *vm, u
     return NULL;
 }
 
+bool storage_share_lun(const struct storage_service *service, const char *vm, const char *other)
+{
+    const struct volume *end = service->volumes + service->settings.volume_count;
+    for (const struct volume *own = service->volumes; own < end; own++) {
+        if (!is_owned(own) || !is_of(own, vm)) {
+            continue;
+        }
+        for (const struct volume *volume = service->volumes; volume < end; volume++) {
+            if (volume->source == own->source && is_of(volume, other)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static enum rt_error run_saved(struct rt *rt, void *context, struct rt_disk_request *request,
                                rt_time deadline)
 {

@@ -11,6 +11,8 @@
 /* The next of the VM's neighbours on this node; NULL after the last. The cursor starts at 0, and is
  * good until the caller blocks. The name is borrowed for as long as the service runs. */
 const char *storage_neighbour(struct storage_service *service, const char *vm, uint32_t *cursor);
+/* Whether two VMs lie on the same LUN with one owner, whether or not they are on this node. */
+bool storage_share_lun(const struct storage_service *service, const char *vm, const char *other);
 /* Whether the node can use each LUN of which the VM of this volume has a part. A bad sector does not
  * count, for it is bad from every node. Errors of lun_take and lun_run. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_probe(struct storage_service *service,
