@@ -2,6 +2,7 @@
 #include "cluster/snapshots/snapshots_parts.h"
 
 #include "cluster/base/format.h"
+#include "cluster/storage/layout.h"
 
 /* A flush does not tell whether an array has lost its cache since a write. */
 static enum rt_error write_through(struct rt *rt, void *context, struct rt_disk_request *request,
@@ -67,8 +68,10 @@ RT_BLOCKS static struct rt_vm *load_instance(struct keeper *keeper, uint32_t sta
     return err == RT_OK ? vm : NULL;
 }
 
-RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, const char **why)
+/* Sets `boots` if the VM has to boot instead, even if it was off. */
+RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots, const char **why)
 {
+    const struct vm_layout *layout = layout_find(keeper->service->storage, keeper->vm->name);
     struct rt_vm *vm = load_instance(keeper, state, why);
     if (vm == NULL) {
         return false;
@@ -77,6 +80,13 @@ RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, const char *
     keeper_show(keeper, SNAPSHOT_SEES_RESUMING, state);
     if (!vms_replace(keeper->record, vm)) {
         *why = "the VM was turned off, or its node lost quorum";
+        vms_destroy(keeper->record, vm);
+        return false;
+    }
+    /* Only an instance that runs can be asked. It would keep disks that the VM no longer has. */
+    if (layout != NULL && !layout_plug(layout, layout->current)) {
+        *why = "the VM had another number of SCSI controllers then, so it boots";
+        *boots = true;
         vms_destroy(keeper->record, vm);
         return false;
     }
@@ -98,7 +108,7 @@ enum rt_error keeper_restart(struct keeper *keeper, struct snapshot_order *order
                              bool boots)
 {
     const char *why = "";
-    bool runs = state != 0 && resume(keeper, state, &why);
+    bool runs = state != 0 && resume(keeper, state, &boots, &why);
     enum rt_error err = !runs && boots ? boot(keeper, order) : RT_OK;
     if (state != 0 && !runs) {
         RT_REACHED("the memory of a snapshot cannot be resumed");

@@ -25,15 +25,16 @@ struct vm_layout *layout_find(const struct storage_service *service, const char 
     return NULL;
 }
 
-void layout_plug(const struct vm_layout *vm, const struct layout *layout)
+bool layout_plug(const struct vm_layout *vm, const struct layout *layout)
 {
     const struct rt_vm_scsi scsi = {layout->controllers, vm->settings->disk_count, layout->slots};
     struct rt_vm *instance = NULL;
-    if (rt_vm_find(vm->rt, vm->settings->vm, &instance) == RT_OK) {
-        /* An instance with other controllers gets the layout at its next boot. */
-        (void)!rt_vm_scsi_set(vm->rt, instance, &scsi);
-        layout_show_sizes(vm, instance);
+    if (rt_vm_find(vm->rt, vm->settings->vm, &instance) != RT_OK) {
+        return true;
     }
+    enum rt_error err = rt_vm_scsi_set(vm->rt, instance, &scsi);
+    layout_show_sizes(vm, instance);
+    return err != RT_WRONG_STATE;
 }
 
 void layout_show_sizes(const struct vm_layout *vm, struct rt_vm *instance)

@@ -87,8 +87,9 @@ struct vm_layout *layout_find(const struct storage_service *service, const char 
 /* Brings the VM's instance on this node into line with its layout, if there are both. Call it
  * before a boot, and after resuming a state that may be older than the layout. */
 void layout_apply(const struct storage_service *service, const char *vm);
-/* The same for any layout, which is not committed by that. */
-void layout_plug(const struct vm_layout *vm, const struct layout *layout);
+/* The same for any layout, which is not committed by that. False if there is an instance that does
+ * not take it: it has other controllers, or was filled and has not run yet. */
+bool layout_plug(const struct vm_layout *vm, const struct layout *layout);
 /* Gives any instance that has the VM's disks their sizes. `vm` may be NULL. */
 void layout_show_sizes(const struct vm_layout *vm, struct rt_vm *instance);
 /* Records where its disks are, if they can move. `vm` may be NULL. */
