@@ -2,6 +2,7 @@
 #include "cluster/snapshots/snapshots_parts.h"
 
 #include "cluster/base/format.h"
+#include "cluster/storage/layout.h"
 
 struct transfer {
     struct keeper *keeper;
@@ -103,6 +104,13 @@ enum rt_error keeper_export(struct keeper *keeper, struct snapshot_order *order)
 
 enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
 {
+    const struct vm_layout *layout = layout_find(keeper->service->storage, keeper->vm->name);
+    for (uint32_t i = 0; i < keeper->vm->disk_count; i++) {
+        if (layout_lacks(layout, keeper->vm->disks[i].volume)) {
+            return snapshot_refuse(order, "disk %u is not attached, and %s cannot use it", i + 1,
+                                   rt_id(keeper->rt));
+        }
+    }
     enum rt_error err = keeper_close_gate(keeper);
     if (vms_instance(keeper->record) != NULL && !order->turns_off) {
         err = snapshot_refuse(
