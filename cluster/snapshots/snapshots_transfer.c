@@ -121,6 +121,10 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
         vms_destroy(keeper->record, vms_instance(keeper->record));
         keeper->merging = 0;
         err = run_transfer(keeper, order, 0);
+        /* A cluster boots a VM that has merely lost its instance. */
+        if (order->turns_off && (!order->starts || keeper->tree->manifest.incomplete)) {
+            (void)!vms_set_power(keeper->record, VMS_TURN_OFF, RT_FOREVER);
+        }
     }
     keeper_open_gate(keeper);
     enum rt_error started = keeper_restart(keeper, order, 0, err == RT_OK && order->starts);
