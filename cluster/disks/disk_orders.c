@@ -38,7 +38,8 @@ enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt
 enum rt_error disk_order_begin(struct disk_order *order, struct vms_service *vms)
 {
     struct vm_layout *vm = order->vm;
-    const char *why = vms_begin(vms_find(vms, vm->settings->vm), &order->operation);
+    order->record = vms_find(vms, vm->settings->vm);
+    const char *why = vms_begin(order->record, &order->operation);
     if (why != NULL) {
         RT_REACHED("a disk change finds the VM locked");
         return disk_order_refuse(order, "%s", why);
@@ -60,6 +61,7 @@ enum rt_error disk_order_begin(struct disk_order *order, struct vms_service *vms
 enum rt_error disk_order_commit(struct disk_order *order)
 {
     RT_ASSERT(order->vm->rt, order->next != NULL && !order->refused);
+    vms_drop_saved(order->record);
     enum rt_error err = layout_commit(order->vm, order->tenure, order->next);
     if (err == RT_DENIED) {
         format_text(order->why, sizeof order->why, "the VM failed over meanwhile");

@@ -23,6 +23,7 @@ struct disk_order {
     bool refused; /* it failed before it touched anything */
     char why[DISKS_WHY_BYTES];
     /* From disk_order_begin to disk_order_end. */
+    struct vms_vm *record;
     struct layout *next;
     uint64_t tenure;
 };

@@ -19,11 +19,6 @@ static void record(const struct disk_order *order, enum disks_record kind, uint3
     rt_record(order->vm->rt, &disks_record_kinds[kind], values, order->vm->settings->volumes[disk]);
 }
 
-static struct vms_vm *owner_of(const struct disk_order *order)
-{
-    return order->operation.vm;
-}
-
 static enum rt_error check(struct disk_order *order, const struct resize_options *options)
 {
     const struct layout *layout = order->vm->current;
@@ -48,9 +43,8 @@ static enum rt_error check(struct disk_order *order, const struct resize_options
     } else if (options->online == RESIZE_ONLINE_VHDX && is_vhd) {
         why = "by its `online-resize` a VHD grows only while the VM is off; store it as a VHDX";
     }
-    return why != NULL && vms_state(owner_of(order)) != VMS_OFF
-               ? disk_order_refuse(order, "%s", why)
-               : RT_OK;
+    return why != NULL && vms_state(order->record) != VMS_OFF ? disk_order_refuse(order, "%s", why)
+                                                              : RT_OK;
 }
 
 /* What is opened after the node was fenced would not know of it. */
@@ -97,7 +91,7 @@ enum rt_error disk_order_resize(struct disk_order *order, const struct resize_op
 {
     struct vm_layout *vm = order->vm;
     uint32_t disk = options->disk;
-    bool resyncs = options->is_replicated && vms_state(owner_of(order)) == VMS_OFF;
+    bool resyncs = options->is_replicated && vms_state(order->record) == VMS_OFF;
     RT_ASSERT(vm->rt, order->operation.kind == VMS_RESIZE);
     RT_ASSERT(vm->rt, options->bytes <= vm->settings->sizes_max[disk]);
     enum rt_error err = options->bytes != vm->current->sizes[disk] ? check(order, options) : RT_OK;
@@ -123,7 +117,7 @@ enum rt_error disk_order_resize(struct disk_order *order, const struct resize_op
     /* Hyper-V cannot tell what else was done to the file of a VM that is off. Here no content has
      * changed, so it does no harm if the log stays. */
     if (err == RT_OK && resyncs) {
-        (void)!vms_prepare_revert(owner_of(order), "a disk was resized while the VM was off");
+        (void)!vms_prepare_revert(order->record, "a disk was resized while the VM was off");
     }
     return err;
 }

@@ -143,7 +143,8 @@ RT_BLOCKS static void move_at_source(struct rt *rt, void *context)
 {
     struct migration_disks *disks = context;
     struct vm_layout *vm = disks->move.vm;
-    struct disk_order order = {.vm = vm, .next = disks->to, .tenure = layout_tenure(vm)};
+    struct disk_order order = {
+        .vm = vm, .record = disks->source->record, .next = disks->to, .tenure = layout_tenure(vm)};
     const struct move_options options = {.request = disks->source->order.request,
                                          .cancelled = &disks->stopped};
     layout_pin(vm, true);

@@ -219,6 +219,9 @@ bool vms_disks_are_busy(const struct vms_vm *vm);
  * operation on those VMs. A VM that cannot be saved is shut down. */
 RT_BLOCKS void vms_stop_host(struct vms_service *service);
 
+/* An operation has passed its checks, and is about to change the VM's disks or their layout. */
+void vms_drop_saved(struct vms_vm *vm);
+
 /* Whether a backup may ask its guest to quiesce. */
 bool vms_has_backup_service(const struct vms_vm *vm);
 /* Begins `operation` and pauses the VM, for a backup that cannot quiesce it. Returns its instance,

@@ -156,8 +156,9 @@ static void begin(struct vms_operation *operation)
             vms_notify(vm->service);
         }
     }
-    /* V9. Taking or merging a snapshot leaves the disks as the guest sees them. */
-    vm->is_saved &= !kinds[operation->kind].uses_disks || operation->kind == VMS_SNAPSHOT;
+    /* V9. The others that use the disks may yet be refused. They call vms_drop_saved, or have an
+     * instance. */
+    vm->is_saved &= operation->kind != VMS_UNDO_FAILOVER;
     operation->begun = true;
     tell_storage(operation);
 }
@@ -214,6 +215,12 @@ void vms_continue(struct vms_vm *vm, struct vms_operation *operation)
     RT_ASSERT(vm->service->rt, !kinds[operation->kind].borrows);
     vms_enlist(vm, operation);
     begin(operation);
+    vm->is_saved &= !kinds[operation->kind].uses_disks; /* V9 */
+}
+
+void vms_drop_saved(struct vms_vm *vm)
+{
+    vm->is_saved = false;
 }
 
 enum rt_error vms_await_storage_move(struct vms_operation *operation, uint32_t limit)
