@@ -268,7 +268,27 @@ static bool has_kind_beside_down(const struct scenario_fault *fault)
     return false;
 }
 
-/* Whether a fault stands in the way of one of the two nodes, on a network that the migration may use. */
+/* V5 */
+static bool hits_own_disk(const struct liveness *liveness, const struct vm_way *way,
+                          const struct scenario_fault *fault)
+{
+    const struct scenario_vm *vm =
+        scenario_vm_on(liveness->scenario, (uint32_t)(way - liveness->vms), way->source);
+    for (uint32_t i = 0; i < fault->disks.count; i++) {
+        uint32_t hit = fault->disks.items[i].index;
+        struct scenario_part machine = liveness->scenario->disks[hit]->machine;
+        bool is_at_source = machine.kind == SCENARIO_NODE && machine.index == way->source;
+        const struct scenario_vm_disk *disk;
+        for (uint32_t at = 0; is_at_source && (disk = scenario_next_location(vm, &at, NULL));) {
+            if (disk->disk == hit) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Whether a fault stands in the way of one of the two nodes, on a network that the migration may use or on the VM's disk. */
 static bool meets(const struct liveness *liveness, const struct vm_way *way,
                   const struct scenario_fault *fault)
 {
@@ -289,7 +309,7 @@ static bool meets(const struct liveness *liveness, const struct vm_way *way,
             return true;
         }
     }
-    return false;
+    return hits_own_disk(liveness, way, fault);
 }
 
 /* ---- is there a way ---------------------------------------------------------------------------------------------------------- */

@@ -15,6 +15,8 @@
  *  V4. A VM with disks on LUNs needs its array, too: while that is off or frozen, or a fault of any kind acts on the way there, nothing is judged, and
  *      afterwards initiators have a minute to find their way back. Mounting and unmounting its LUNs is allowed as the scenario has it, and after a
  *      quick migration's save twice the time that this took, for reading it again.
+ *  V5. A fault on a disk of the source that the VM lies on counts as one on a link does: a node cannot take back a request to its own disk, so no
+ *      time-out ends that wait.
  *
  * oracle_liveness.c calls this with what it reads in records. */
 #ifndef ORRERY_TESTBED_LIVENESS_H
