@@ -154,7 +154,8 @@ RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
         m->vm = NULL;
     }
     vms_part(m->record);
-    while (migration_journal_remove(rt, m->id) == RT_TIMED_OUT) {
+    if (!migration_journal_purge(rt, m->id, m->service->settings.retry_ns)) {
+        return; /* a target that has forgotten would answer GO with DISCARDED (H4) */
     }
     migration_record_handover(rt, m->order.request, m->id, "freed");
     (void)!migration_say(rt, m->stream, MIGRATION_FORGET, m->id, 0, m->give_up_at);

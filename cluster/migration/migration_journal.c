@@ -70,6 +70,16 @@ enum rt_error migration_journal_remove(struct rt *rt, uint64_t id)
     return rt_store_remove(rt, key, rt_now(rt) + STORE_TIMEOUT_NS);
 }
 
+bool migration_journal_purge(struct rt *rt, uint64_t id, rt_time retry_ns)
+{
+    while (migration_journal_remove(rt, id) != RT_OK) {
+        if (rt_sleep_until(rt, rt_now(rt) + retry_ns) != RT_OK) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static enum rt_error read_entry(struct rt *rt, const char *key, struct migration_entry *entry)
 {
     uint8_t bytes[ENTRY_BYTES];

@@ -29,6 +29,8 @@ RT_CHECKED RT_BLOCKS enum rt_error migration_journal_new_id(struct rt *rt, uint6
 RT_CHECKED RT_BLOCKS enum rt_error migration_journal_put(struct rt *rt,
                                                          const struct migration_entry *entry);
 RT_CHECKED RT_BLOCKS enum rt_error migration_journal_remove(struct rt *rt, uint64_t id);
+/* The same, tried again after every error, for an entry that would do harm after a reboot. False if the task was cancelled. */
+RT_CHECKED RT_BLOCKS bool migration_journal_purge(struct rt *rt, uint64_t id, rt_time retry_ns);
 /* NOT_FOUND; INVALID for an entry that cannot be read. */
 RT_CHECKED enum rt_error migration_journal_get(struct rt *rt, uint64_t id,
                                                struct migration_entry *entry);

@@ -314,23 +314,23 @@ RT_BLOCKS static enum rt_error restore(struct migration_source *m, const char **
     RT_ASSERT(rt, m->vm == NULL && !m->sure); /* Q2 */
     struct storage_service *storage = m->service->settings.storage;
     struct scsi_medium area;
-    struct saved_vm saved;
     const char *refused = NULL;
     *why = "";
     if (storage == NULL || !storage_saved_area(storage, m->order.vm, &area)) {
         return RT_NOT_FOUND;
     }
     *why = ", and it had not been saved";
-    enum rt_error err = saved_vm_find(rt, &area, &saved);
+    enum rt_error err = saved_vm_find(rt, &area, &m->saved);
     if (err == RT_OK) {
-        err = saved.id == m->id ? storage_arrive(storage, m->order.vm, RT_FOREVER) : RT_NOT_FOUND;
+        err =
+            m->saved.id == m->id ? storage_arrive(storage, m->order.vm, RT_FOREVER) : RT_NOT_FOUND;
     }
     if (err == RT_OK) {
         *why = ", and what had been saved of it is damaged";
-        err = saved_vm_build(rt, &area, &saved, m->record, &m->vm, &refused);
+        err = saved_vm_build(rt, &area, &m->saved, m->record, &m->vm, &refused);
     }
     if (err == RT_OK) {
-        err = saved_vm_read(rt, &area, &saved, m->vm);
+        err = saved_vm_read(rt, &area, &m->saved, m->vm);
         if (err != RT_OK) {
             vms_destroy(m->record, m->vm);
             m->vm = NULL;
@@ -354,8 +354,8 @@ const char *quick_migration_restore(struct migration_source *m)
     if (err != RT_OK) {
         return why;
     }
-    while (migration_journal_remove(rt, m->id) == RT_TIMED_OUT) {
-    }
+    m->noted = true; /* GIVEN, too, would have this memory restored once more */
+    quick_migration_forget(m);
     migration_record_handover(rt, m->order.request, m->id, "restored");
     migration_source_why(m, "the source rebooted and restored it", "");
     vms_acquire(m->record);
