@@ -46,6 +46,26 @@ void location_set_size(struct vm_layout *vm, uint32_t location, uint64_t bytes)
     }
 }
 
+RT_BLOCKS static enum rt_error unmap_and_flush(struct rt *rt, const struct volume *volume,
+                                               rt_time deadline)
+{
+    const struct scsi_medium *disk = &volume->source->medium;
+    struct rt_disk_request requests[] = {
+        {.op = RT_DISK_UNMAP, .sectors = volume->settings->sectors}, {.op = RT_DISK_FLUSH}};
+    enum rt_error err = RT_OK;
+    for (uint32_t i = 0; i < 2 && err == RT_OK; i++) {
+        err = volume->source->disk != NULL ? disk->run(rt, disk->context, &requests[i], deadline)
+                                           : storage_run_on_lun(rt, volume, &requests[i], deadline);
+    }
+    return err;
+}
+
+/* After a new login the array may have lost its cache, and the UNMAP with it. */
+static uint32_t count_logins(const struct source *source)
+{
+    return source->lun != NULL ? lun_logins(source->lun) : 0;
+}
+
 /* The tenure is looked at after each wait. */
 enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t tenure,
                              rt_time deadline)
@@ -54,7 +74,6 @@ enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t t
         return RT_NOT_FOUND;
     }
     struct volume *volume = &vm->locations[location];
-    const struct scsi_medium *disk = &volume->source->medium;
     storage_close_volume(vm->service, volume);
     if (layout_tenure(vm) != tenure) {
         return RT_DENIED;
@@ -66,14 +85,11 @@ enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t t
         (volume->source->lun == NULL || lun_state(volume->source->lun) != LUN_OWNED)) {
         return RT_DENIED;
     }
-    struct rt_disk_request requests[] = {
-        {.op = RT_DISK_UNMAP, .sectors = volume->settings->sectors}, {.op = RT_DISK_FLUSH}};
     enum rt_error err = storage_open_source(vm->rt, volume->source, deadline);
-    err = err == RT_OK && layout_tenure(vm) != tenure ? RT_DENIED : err;
-    for (uint32_t i = 0; i < 2 && err == RT_OK; i++) {
-        err = volume->source->disk != NULL
-                  ? disk->run(vm->rt, disk->context, &requests[i], deadline)
-                  : storage_run_on_lun(vm->rt, volume, &requests[i], deadline);
+    for (bool again = true; again && err == RT_OK;) {
+        uint32_t logins = count_logins(volume->source);
+        err = layout_tenure(vm) == tenure ? unmap_and_flush(vm->rt, volume, deadline) : RT_DENIED;
+        again = logins != count_logins(volume->source);
     }
     return err;
 }
