@@ -235,6 +235,7 @@ static void take_up_all(struct rt *rt, struct migration_service *service)
         if (entry.id == after) {
             return;
         }
+        service->found_entries = true;
         struct vms_vm *record =
             err == RT_OK && is_of_source(&entry) ? vms_find(service->settings.vms, entry.vm) : NULL;
         struct migration_source *source = record != NULL ? rt_alloc(rt, sizeof *source) : NULL;
@@ -309,7 +310,9 @@ RT_BLOCKS static void recover(struct rt *rt, void *context)
     struct migration_entry entry;
     uint64_t after = 0;
     bool is_whole = true;
-    quick_migration_align(service);
+    if (service->found_entries) {
+        quick_migration_align(service);
+    }
     /* The journal is settled before the first peer can ask: an answer must not depend on how far this has come. */
     for (;;) {
         enum rt_error err = migration_journal_next(rt, after, &entry);
