@@ -108,6 +108,8 @@ struct migration_incoming {
     struct vms_operation operation; /* until the VM runs here, or never will */
     struct rt_vm *vm;
     bool by_disk;                       /* a quick migration */
+    uint64_t bundle;                    /* the same for its neighbours (Q4); 0: none is known */
+    bool was_read, stays;               /* from its LUN; it or a neighbour could not be */
     struct migration_timeouts timeouts; /* as the source has them */
     uint64_t entries_received;
     uint64_t pages, pages_present; /* of the VM; those that have arrived at least once */
@@ -123,6 +125,7 @@ struct migration_service {
     struct migration_source *outgoing;
     struct migration_incoming *incoming;
     rt_time begin_at;       /* the next outgoing migration begins no earlier */
+    bool found_entries;     /* in the journal, at the boot */
     bool numbering;         /* a task takes an id from the journal, and waits for its store, ... */
     bool numbering_awaited; /* ... and others wait for it */
     struct rt_condition changed; /* a place between a pair has become free, or the journal */
