@@ -4,6 +4,7 @@
 #include "testbed/language/rules/storage_rules.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_timeline.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_vms.h"
@@ -248,14 +249,41 @@ static bool uses_lun(const struct world *world, uint32_t presence, uint32_t node
     return false;
 }
 
+/* Whether the item takes disks to the place, and its target has not ended the VM's arrival. One
+ * that hangs goes on erasing and writing when it wakes, however long ago the source gave up. */
+static bool may_fill(const struct world *world, const struct scenario_item *item,
+                     struct scenario_part place)
+{
+    const struct scenario_migrate *move = &item->action.migrate;
+    if (item->kind != SCENARIO_MIGRATE || move->storage == NULL || move->to == SIM_NONE) {
+        return false;
+    }
+    struct scenario_part filled = scenario_find(world->scenario, move->storage);
+    const struct vms_vm *record = world_vm_record(world, move->to, move->vm);
+    return filled.kind == place.kind && filled.index == place.index && record != NULL &&
+           (vms_has(record, VMS_ARRIVAL) || vms_has(record, VMS_DISK_ARRIVAL));
+}
+
 const char *world_lun_conflict(struct world *world, uint32_t vm, uint32_t location, uint32_t node)
 {
     const struct scenario *scenario = world->scenario;
-    uint32_t lun = scenario->vms[vm].layout->locations[location].disk->lun;
-    if (lun == SIM_NONE || scenario->luns[lun]->shared || scenario->vms[vm].cluster != SIM_NONE) {
+    const struct scenario_vm_disk *disk = scenario->vms[vm].layout->locations[location].disk;
+    uint32_t lun = disk->lun;
+    if (lun == SIM_NONE || scenario->vms[vm].cluster != SIM_NONE) {
         return NULL;
     }
-    for (uint32_t i = 0; i < scenario_presence_count(scenario); i++) {
+    bool has_one_owner = !scenario->luns[lun]->shared;
+    struct scenario_part place = scenario_place_of(scenario, disk);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_migrate *move = &scenario->timeline[i].action.migrate;
+        if (may_fill(world, &scenario->timeline[i], place) && move->to != node &&
+            (has_one_owner || move->vm == vm)) {
+            return arena_print(&world->arena, "%s may still write the disks of %s to %s",
+                               scenario->nodes[move->to].name, scenario->vms[move->vm].name,
+                               move->storage);
+        }
+    }
+    for (uint32_t i = 0; has_one_owner && i < scenario_presence_count(scenario); i++) {
         uint32_t home = i < scenario->vm_count ? world_home_of_vm(world, i)
                                                : scenario_presence(scenario, i)->node;
         if (home != node && uses_lun(world, i, home, lun)) {

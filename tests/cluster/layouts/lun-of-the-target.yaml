@@ -1,4 +1,4 @@
-# The source makes the move only to a LUN that it may take.
+# The target has the LUN already, and keeps it.
 name: a VM migrates with its disk to a LUN that another VM uses at the target
 networks: {lan: 1Gbit/s}
 sans:
