@@ -1,14 +1,15 @@
 /* cluster/groups/group_wish.c - makes a wish for a VM's power durable, from any member (G5).
  *
  * It has a task of its own, for the worker may wait for its disks for minutes. With the entry it
- * writes "wish/NAME": a byte for the format, the member, and when the wish was made there. */
+ * writes "wish/NAME": a byte for the format, the member, whether that had a lease, and when the wish
+ * was made there. */
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/codec.h"
 #include "cluster/base/format.h"
 
 #define WISH_FORMAT 1U
-#define WISH_BYTES  10U
+#define WISH_BYTES  11U
 
 static const char *wish_key(const struct group *group, char key[DB_KEY_BYTES])
 {
@@ -41,7 +42,8 @@ void group_wish_make(struct group *group, enum vms_power power, bool as_owner)
     group_wake(group);
 }
 
-/* Without a lease the node may not have known of wishes that were older, so then the clocks decide. */
+/* A node without a lease may commit an old wish late, or not know of one that is older than its own.
+ * So the order of the commits decides only if both had one, and otherwise the clocks do. */
 static bool is_overtaken(const struct group *group)
 {
     const struct db_object *last = last_wish(group);
@@ -51,9 +53,10 @@ static bool is_overtaken(const struct group *group)
     struct decoder in = {.bytes = last->bytes, .length = last->length};
     uint8_t format = decode_u8(&in);
     uint8_t member = decode_u8(&in);
+    bool had_lease = decode_u8(&in) != 0;
     rt_time made_at = (rt_time)decode_u64(&in);
     return format == WISH_FORMAT && !in.failed && member != group->groups->status.self &&
-           (group->wish.had_lease || made_at > group->wish.made_at);
+           ((had_lease && group->wish.had_lease) || made_at > group->wish.made_at);
 }
 
 static bool has_lost_vm(const struct group *group)
@@ -83,6 +86,7 @@ RT_BLOCKS static bool commit_wish(const struct group *group)
     }
     encode_u8(&out, WISH_FORMAT);
     encode_u8(&out, (uint8_t)group->groups->status.self);
+    encode_u8(&out, group->wish.had_lease);
     encode_u64(&out, (uint64_t)group->wish.made_at);
     transaction_put(&transaction, group, &entry);
     transaction_add(&transaction, (struct db_change){DB_PUT, wish_key(group, key), DB_ANY_VERSION,

@@ -211,6 +211,8 @@ static void reset(struct group *group)
     if (group->vm != NULL && (group_vm_is_current(group) || group_is_unclaimed_here(group)) &&
         vms_state(group->record) == VMS_OFF) {
         group_destroy_vm(group);
+    }
+    if (group->vm == NULL) {
         group->end = GUEST_LIVES;
     }
 }

@@ -33,8 +33,13 @@ static bool is_at_rest(const struct group *first)
 static void end(struct group *first, uint64_t ticket)
 {
     if (first->hold.ticket == ticket) {
+        bool may_have_taken = first->hold.pinned && first->hold.incoming;
         first->hold.ticket = 0;
         first->hold.pinned = false;
+        if (may_have_taken && !group_vm_is_current(first)) {
+            first->holds_luns = true;
+            first->disks_incarnation = first->entry.incarnation;
+        }
         if (group_vm_is_current(first)) {
             group_set_holds_disks(first, true);
         } else if (first->vm != NULL) {

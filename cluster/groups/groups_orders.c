@@ -12,7 +12,9 @@
 bool groups_pause(struct groups *groups, uint32_t member, bool paused, rt_time deadline)
 {
     const int64_t values[] = {member, paused};
-    while (rt_now(groups->rt) < deadline) {
+    uint64_t incarnation = paused ? groups->status.incarnation : 0;
+    while (rt_now(groups->rt) < deadline &&
+           (incarnation == 0 || incarnation == groups->status.incarnation)) {
         struct host_entry entry = groups->hosts[member].entry;
         entry.paused = paused;
         if (!groups_have_lease(groups)) {

@@ -42,7 +42,7 @@ void groups_adopt(struct groups *groups);
 struct placement *groups_placement(const struct groups *groups);
 
 /* Pauses a member, so that it gets no VMs, or resumes it. It stays so over reboots. Returns whether
- * the database has it. */
+ * the database has it. A node that is removed meanwhile gives up a pause, which may be outdated. */
 RT_BLOCKS bool groups_pause(struct groups *groups, uint32_t member, bool paused, rt_time deadline);
 
 /* On the owner: shuts the VM down, with the others on its LUN, and gives it to a member, or for
