@@ -103,13 +103,15 @@ struct migration_incoming {
     struct migration_entry entry; /* the peer is the source */
     enum migration_incoming_state state;
     struct group *group; /* in a cluster; else NULL */
-    bool forced;         /* in a cluster: an administrator wants it to run here */
+    bool forced;         /* an administrator wants it to run here */
     struct vms_vm *record;
     struct vms_operation operation; /* until the VM runs here, or never will */
     struct rt_vm *vm;
-    bool by_disk;                       /* a quick migration */
-    uint64_t bundle;                    /* the same for its neighbours (Q4); 0: none is known */
-    bool was_read, stays;               /* from its LUN; it or a neighbour could not be */
+    bool by_disk;         /* a quick migration */
+    uint64_t bundle;      /* the same for its neighbours (Q4); 0: none is known */
+    bool was_read, stays; /* from its LUN; it or a neighbour could not be */
+    bool is_given;        /* as a neighbour was (Q5) */
+    uint32_t bad_reads;
     struct migration_timeouts timeouts; /* as the source has them */
     uint64_t entries_received;
     uint64_t pages, pages_present; /* of the VM; those that have arrived at least once */

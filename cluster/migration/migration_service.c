@@ -458,9 +458,9 @@ enum rt_error migration_service_force_resume(struct migration_service *service, 
     if (i == NULL) {
         return RT_NOT_FOUND;
     }
+    i->forced = true;
     if (i->group != NULL) {
         migration_record_handover(rt, i->entry.request, i->entry.id, "forced");
-        i->forced = true;
         return RT_OK;
     }
     struct rt_task *task = NULL;

@@ -8,6 +8,7 @@
 
 #define GATHER_NS INT64_C(100000000) /* orders that are given together arrive within this */
 #define SAVES_MAX 3u
+#define READS_MAX 5u /* of a saved VM with a bad sector */
 
 /* ---- neighbours (Q3) ------------------------------------------------------------------------------------------------------------ */
 
@@ -384,7 +385,8 @@ static bool has_neighbour_at(const struct migration_service *service,
 {
     struct migration_entry other = {0};
     while (next_entry(service->rt, &other)) {
-        if (other.stage == stage && strcmp(other.peer.name, entry->peer.name) == 0 &&
+        if (other.stage == stage && strcmp(other.vm, entry->vm) != 0 &&
+            strcmp(other.peer.name, entry->peer.name) == 0 &&
             storage_share_lun(service->settings.storage, entry->vm, other.vm)) {
             return true;
         }
@@ -401,8 +403,14 @@ RT_BLOCKS static bool came_by_disk(const struct migration_service *service,
     if (!storage_saved_area(service->settings.storage, entry->vm, &area)) {
         return false;
     }
-    enum rt_error err = saved_vm_find(service->rt, &area, &saved);
-    return err == RT_OK ? saved.id == entry->id : err != RT_NOT_FOUND;
+    struct rt *rt = service->rt;
+    enum rt_error err = saved_vm_find(rt, &area, &saved);
+    for (uint32_t bad = 0; err != RT_OK && err != RT_NOT_FOUND && bad < READS_MAX &&
+                           rt_sleep_until(rt, rt_now(rt) + service->settings.retry_ns) == RT_OK;) {
+        bad += err == RT_MEDIUM || err == RT_INVALID;
+        err = saved_vm_find(rt, &area, &saved);
+    }
+    return err == RT_OK && saved.id == entry->id;
 }
 
 /* True if the entry has moved on. */
@@ -455,7 +463,8 @@ enum rt_error quick_migration_fill(struct rt *rt, struct migration_incoming *inc
     if (err == RT_NOT_FOUND || (err == RT_OK && saved.id != incoming->entry.id)) {
         return RT_INVALID;
     }
-    return err == RT_OK ? saved_vm_read(rt, &area, &saved, incoming->vm) : err;
+    err = err == RT_OK ? saved_vm_read(rt, &area, &saved, incoming->vm) : err;
+    return err == RT_MEDIUM && ++incoming->bad_reads >= READS_MAX ? RT_INVALID : err;
 }
 
 static bool adjoins(const struct migration_incoming *incoming, uint64_t bundle)
@@ -480,6 +489,7 @@ static void tie_bundle(struct migration_incoming *first)
             if (i->bundle == 0 && i->by_disk && i->group == NULL &&
                 i->state != MIGRATION_INCOMING_FILLING && adjoins(i, first->bundle)) {
                 i->bundle = first->bundle;
+                i->is_given = !first->forced;
                 more = true;
             }
         }
@@ -531,8 +541,11 @@ bool quick_migration_is_given(struct rt *rt, const struct migration_incoming *in
     struct scsi_medium area;
     struct saved_vm saved;
     uint64_t id = incoming->entry.id; /* it may be gone when the disk has answered */
-    return incoming->by_disk && incoming->state == MIGRATION_INCOMING_PREPARED &&
-           storage_saved_area(incoming->service->settings.storage, incoming->entry.vm, &area) &&
-           saved_vm_find(rt, &area, &saved) == RT_OK && saved.id == id &&
-           saved.stage == SAVED_VM_GIVEN;
+    if (!incoming->by_disk || incoming->state != MIGRATION_INCOMING_PREPARED) {
+        return false;
+    }
+    return incoming->is_given ||
+           (storage_saved_area(incoming->service->settings.storage, incoming->entry.vm, &area) &&
+            saved_vm_find(rt, &area, &saved) == RT_OK && saved.id == id &&
+            saved.stage == SAVED_VM_GIVEN);
 }
