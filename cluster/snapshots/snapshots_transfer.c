@@ -117,16 +117,18 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
             order, "the VM is on, and an import replaces its disks; switch it off first");
     }
     err = err != RT_OK ? err : keeper_prepare_revert(keeper, order, "an import replaced its disks");
+    bool is_whole = false;
     if (err == RT_OK) {
+        bool was_on = vms_instance(keeper->record) != NULL;
         vms_destroy(keeper->record, vms_instance(keeper->record));
         keeper->merging = 0;
-        err = run_transfer(keeper, order, 0);
-        /* A cluster boots a VM that has merely lost its instance. */
-        if (order->turns_off && (!order->starts || keeper->tree->manifest.incomplete)) {
-            (void)!vms_set_power(keeper->record, VMS_TURN_OFF, RT_FOREVER);
-        }
+        /* A cluster boots a VM that has merely lost its instance, also on half of its disks. */
+        const char *why =
+            order->turns_off ? vms_set_power(keeper->record, VMS_TURN_OFF, RT_FOREVER) : NULL;
+        err = why != NULL ? snapshot_refuse(order, "%s", why) : run_transfer(keeper, order, 0);
+        is_whole = err == RT_OK || (was_on && why == NULL && !keeper->tree->manifest.incomplete);
     }
     keeper_open_gate(keeper);
-    enum rt_error started = keeper_restart(keeper, order, 0, err == RT_OK && order->starts);
+    enum rt_error started = keeper_restart(keeper, order, 0, is_whole && order->starts);
     return err != RT_OK ? err : started;
 }
