@@ -8,6 +8,8 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/run/errand.h"
 #include "testbed/world/node_services.h"
+#include "testbed/world/service_vms.h"
+#include "testbed/world/stand_in.h"
 #include "testbed/world/world_replicas.h"
 #include "words/report_text.h"
 
@@ -31,8 +33,8 @@ struct drain {
     const struct scenario_drain *order;
     void (*start)(struct timeline *timeline, uint32_t item, uint32_t node);
     struct timeline *timeline;
-    const struct scenario_cluster *cluster; /* of the node, or NULL */
-    struct errand pause, rest;              /* D7 */
+    const struct scenario_cluster *cluster;  /* of the node, or NULL */
+    struct errand pause, second_pause, rest; /* D7 */
     struct move *moves;
     uint32_t count;
     uint32_t *companies; /* by VM (D6) */
@@ -409,13 +411,35 @@ static bool waits_for(const struct drain *drain, const struct errand *errand)
     return !errand_is_over(errand) && !is_given_up(drain, errand->node);
 }
 
+struct arrival {
+    uint32_t vm;
+    bool is_under_way;
+};
+
+static void look_for_arrival(struct world_machine *node, void *data)
+{
+    struct arrival *arrival = data;
+    const struct vms_vm *record =
+        world_vm_record(node->world, (uint32_t)(node - node->world->nodes), arrival->vm);
+    arrival->is_under_way = record != NULL && vms_has(record, VMS_ARRIVAL);
+}
+
+static bool may_still_arrive(const struct drain *drain, const struct move *move)
+{
+    struct arrival arrival = {.vm = move->vm};
+    return !is_given_up(drain, move->target) &&
+           world_ask(drain->world, move->target, look_for_arrival, &arrival, sizeof arrival) &&
+           arrival.is_under_way;
+}
+
 /* After the commit point the target may still be restoring the VM. */
 static void end_if_given_up(struct drain *drain, const struct move *move)
 {
     const struct judge_migration *m = judge_migration(drain->judge, item_of(drain, move));
     if (move->started && !m->ended && is_given_up(drain, move->source) &&
         world_is_group(drain->world, move->source, move->vm) &&
-        (m->handover_given == m->handover_taken_back || m->running_known)) {
+        (m->handover_given == m->handover_taken_back || m->running_known ||
+         !may_still_arrive(drain, move))) {
         timeline_say_end(&drain->timeline->items[item_of(drain, move)],
                          m->arrived ? "completed" : "the source hung, and its cluster removed it");
     }
@@ -433,6 +457,24 @@ static void look_again_if_one_hangs(struct drain *drain)
 }
 
 /* ---- going on ---- */
+
+/* D7: what the node could not do itself, another member does for it. */
+static bool waits_for_pause(struct drain *drain)
+{
+    if (waits_for(drain, &drain->pause)) {
+        return true;
+    }
+    if (drain->pause.call == pause_member && !drain->pause.succeeded &&
+        drain->second_pause.call == NULL) {
+        drain->second_pause =
+            (struct errand){.timeline = drain->timeline,
+                            .node = world_groups_contact(drain->world, drain->order->node),
+                            .call = pause_member,
+                            .argument = drain->pause.argument};
+        errand_start(&drain->second_pause);
+    }
+    return waits_for(drain, &drain->second_pause);
+}
 
 /* D7, unless the administrator has cancelled a migration or limited their time. */
 static void move_the_rest(struct drain *drain)
@@ -455,7 +497,7 @@ static void move_the_rest(struct drain *drain)
 bool drain_go_on(struct drain *drain, const char **how)
 {
     look_again_if_one_hangs(drain);
-    if (waits_for(drain, &drain->pause)) {
+    if (waits_for_pause(drain)) {
         return false;
     }
     if (drain->moves == NULL) {

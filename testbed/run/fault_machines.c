@@ -212,7 +212,9 @@ void fault_machines_set_frozen(struct fault_machines *machines, uint32_t vm, boo
     machines->vms[vm] = instance != NULL
                             ? (struct held_vm){frozen, cause, vm_instance_number(instance)}
                             : (struct held_vm){0};
-    freeze_instance(machines, vm, frozen, cause);
+    if (!frozen || (instance != NULL && vm_instance_state(instance) == VM_RUNNING)) {
+        freeze_instance(machines, vm, frozen, cause); /* else when it runs (M4) */
+    }
 }
 
 void fault_machines_forget(struct fault_machines *machines, uint32_t vm)
@@ -247,12 +249,13 @@ static bool is_of_newer_instance(const struct fault_machines *machines, uint32_t
            record->values[0] > machines->vms[vm].instance;
 }
 
-/* An instance is about to run with the memory of another, and so takes over its hang. */
+/* An instance is about to run with the memory of the one that hangs, and so takes over the hang. */
 static void on_vm_compared(void *context, const struct record *record)
 {
     struct fault_machines *machines = context;
     for (uint32_t vm = 0; vm < machines->world->scenario->vm_count; vm++) {
-        if (is_of_newer_instance(machines, vm, record)) {
+        if (is_of_newer_instance(machines, vm, record) &&
+            record->values[1] == machines->vms[vm].instance) {
             machines->vms[vm].instance = record->values[0];
         }
     }
