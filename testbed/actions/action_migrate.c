@@ -14,6 +14,7 @@
 #include "testbed/language/rules/timeline_rules.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/schema_maps.h"
+#include "testbed/run/lun_conflicts.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/world/service_vms.h"
 #include "testbed/world/world_layouts.h"
@@ -341,7 +342,7 @@ static bool plan_storage(struct timeline_item *item, uint32_t source, struct mig
         return false;
     }
     order->locations = world_plan_move(world, &to, layout->current);
-    const char *conflict = world_plan_conflict(world, to.vm, order->locations, to.node);
+    const char *conflict = lun_conflict_of_plan(item, to.vm, order->locations, to.node);
     if (conflict != NULL) {
         timeline_say_end(item, arena_print(&world->arena, "refused: %s", conflict));
     }

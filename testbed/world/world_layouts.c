@@ -4,7 +4,6 @@
 #include "testbed/language/rules/storage_rules.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
-#include "testbed/language/scenario_timeline.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_vms.h"
@@ -230,77 +229,4 @@ const uint16_t *world_plan_move(struct world *world, const struct scenario_desti
         }
     }
     return plan;
-}
-
-/* All its locations count while its node is off, or is changing them. */
-static bool uses_lun(const struct world *world, uint32_t presence, uint32_t node, uint32_t lun)
-{
-    const struct scenario_vm *vm = scenario_presence(world->scenario, presence);
-    struct layout_view view;
-    bool is_known =
-        vm->layout != NULL && world_see_layout(world, node, presence, &view) && !view.is_changing;
-    const struct scenario_vm_disk *disk;
-    for (uint32_t at = 0, i; (disk = scenario_next_location(vm, &at, &i));) {
-        if (disk->lun == lun &&
-            (!is_known || (view.parts[i].location == at - 1 && view.parts[i].is_attached))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether the item takes disks to the place, and its target has not ended the VM's arrival. One
- * that hangs goes on erasing and writing when it wakes, however long ago the source gave up. */
-static bool may_fill(const struct world *world, const struct scenario_item *item,
-                     struct scenario_part place)
-{
-    const struct scenario_migrate *move = &item->action.migrate;
-    if (item->kind != SCENARIO_MIGRATE || move->storage == NULL || move->to == SIM_NONE) {
-        return false;
-    }
-    struct scenario_part filled = scenario_find(world->scenario, move->storage);
-    const struct vms_vm *record = world_vm_record(world, move->to, move->vm);
-    return filled.kind == place.kind && filled.index == place.index && record != NULL &&
-           (vms_has(record, VMS_ARRIVAL) || vms_has(record, VMS_DISK_ARRIVAL));
-}
-
-const char *world_lun_conflict(struct world *world, uint32_t vm, uint32_t location, uint32_t node)
-{
-    const struct scenario *scenario = world->scenario;
-    const struct scenario_vm_disk *disk = scenario->vms[vm].layout->locations[location].disk;
-    uint32_t lun = disk->lun;
-    if (lun == SIM_NONE || scenario->vms[vm].cluster != SIM_NONE) {
-        return NULL;
-    }
-    bool has_one_owner = !scenario->luns[lun]->shared;
-    struct scenario_part place = scenario_place_of(scenario, disk);
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_migrate *move = &scenario->timeline[i].action.migrate;
-        if (may_fill(world, &scenario->timeline[i], place) && move->to != node &&
-            (has_one_owner || move->vm == vm)) {
-            return arena_print(&world->arena, "%s may still write the disks of %s to %s",
-                               scenario->nodes[move->to].name, scenario->vms[move->vm].name,
-                               move->storage);
-        }
-    }
-    for (uint32_t i = 0; has_one_owner && i < scenario_presence_count(scenario); i++) {
-        uint32_t home = i < scenario->vm_count ? world_home_of_vm(world, i)
-                                               : scenario_presence(scenario, i)->node;
-        if (home != node && uses_lun(world, i, home, lun)) {
-            return arena_print(&world->arena, "%s has one owner at a time, and %s uses it on %s",
-                               scenario->luns[lun]->name, scenario_presence(scenario, i)->name,
-                               scenario->nodes[home].name);
-        }
-    }
-    return NULL;
-}
-
-const char *world_plan_conflict(struct world *world, uint32_t vm, const uint16_t *plan,
-                                uint32_t node)
-{
-    const char *conflict = NULL;
-    for (uint32_t i = 0; i < world->scenario->vms[vm].disk_count && conflict == NULL; i++) {
-        conflict = plan[i] != LAYOUT_STAYS ? world_lun_conflict(world, vm, plan[i], node) : NULL;
-    }
-    return conflict;
 }

@@ -43,12 +43,6 @@ const struct scenario_vm_disk *world_disk_location(const struct world *world,
 /* The argument of layout_relocate that takes the VM from `current` to a destination. */
 const uint16_t *world_plan_move(struct world *world, const struct scenario_destination *to,
                                 const struct layout *current);
-/* Why a node must not use a location on a LUN, or NULL. Nodes outside of a cluster do not know
- * what the others do, so this is for the administrator to check. */
-const char *world_lun_conflict(struct world *world, uint32_t vm, uint32_t location, uint32_t node);
-/* The same for all locations of a plan. */
-const char *world_plan_conflict(struct world *world, uint32_t vm, const uint16_t *plan,
-                                uint32_t node);
 
 /* ---- for the world itself ---- */
 

@@ -1,0 +1,16 @@
+/* testbed/run/lun_conflicts.h - what an administrator checks before a node puts a disk on a LUN.
+ *
+ * Nodes outside of a cluster do not know what the others do, so none of them can. */
+#ifndef ORRERY_TESTBED_LUN_CONFLICTS_H
+#define ORRERY_TESTBED_LUN_CONFLICTS_H
+
+#include "testbed/run/timeline_item.h"
+
+/* Why the item must not have the node use that location of the VM, or NULL. */
+const char *lun_conflict(const struct timeline_item *item, uint32_t vm, uint32_t location,
+                         uint32_t node);
+/* The same for all locations of a plan of world_plan_move. */
+const char *lun_conflict_of_plan(const struct timeline_item *item, uint32_t vm,
+                                 const uint16_t *plan, uint32_t node);
+
+#endif
