@@ -138,6 +138,16 @@ RT_BLOCKS static bool drop_mark(struct group *group, uint64_t epoch, bool keeps_
     return group_commit(group, &entry) && group->entry.epoch == entry.epoch;
 }
 
+/* G2. A commit may be heard of before the lease that follows it. */
+RT_BLOCKS static bool await_lease(const struct group *group)
+{
+    struct groups *groups = group->groups;
+    while (group_is_owned(group) && !groups_have_lease(groups)) {
+        (void)groups_wait(groups, rt_now(groups->rt) + GROUPS_S);
+    }
+    return group_is_owned(group);
+}
+
 RT_BLOCKS static void run(struct group *group, struct rt_vm *instance)
 {
     struct groups *groups = group->groups;
@@ -175,7 +185,7 @@ void group_restore(struct group *group)
         return;
     }
     bool is_filled = err == RT_OK;
-    if (drop_mark(group, epoch, is_filled) && is_filled && group_is_owned(group) &&
+    if (drop_mark(group, epoch, is_filled) && is_filled && await_lease(group) &&
         vms_state(group->record) == VMS_ARRIVING) {
         run(group, instance);
     } else if (instance != NULL) {
