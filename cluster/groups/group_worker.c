@@ -504,6 +504,10 @@ static step *step_with_vm(const struct group *group)
 
 static step *step_without_vm(struct group *group)
 {
+    /* Also in a shutdown, for the other node of the migration waits for it. */
+    if (group->entry.moving && !group->leave.wanted && !bundle_migrates(group)) {
+        return close_migration;
+    }
     if (group->leave.wanted || group->groups->parking != PARKING_NONE) {
         if (has_to_release(group)) {
             return release_disks;
@@ -518,9 +522,6 @@ static step *step_without_vm(struct group *group)
     }
     if (bundle_migrates(group)) {
         return NULL;
-    }
-    if (group->entry.moving) {
-        return close_migration;
     }
     if (!group->holds_disks) {
         return take_disks;
