@@ -149,7 +149,7 @@ static bool add_requests(struct sketch *sketch, bool all_over)
 static int64_t first_bytes(const struct scenario_vm *vm, const struct scenario_vm_disk *disk)
 {
     bool is_vhdx = disk->as != SCENARIO_AS_VHD && disk->as != SCENARIO_AS_FIXED_VHD;
-    int64_t tables = (disk->size_bytes >> 16) + (is_vhdx ? 4 * MIB : 0);
+    int64_t tables = (disk->size_bytes >> 16) + (is_vhdx ? 7 * MIB : 0);
     int64_t block = is_vhdx ? 32 * MIB : 2 * MIB;
     bool is_whole = !scenario_as_grows(disk->as) || disk->parent != NULL ||
                     vm->guest.boot.kind == SCENARIO_BOOT_DISK;

@@ -248,6 +248,23 @@ Test(reach, every_kind_of_target_while_a_cluster_forms)
     cr_expect_eq(wanted & ~hit, 0, "kinds of parts %#x", wanted & ~hit);
 }
 
+static void expect_room(const char *text, int64_t mebibytes)
+{
+    uint32_t shrunk = 0;
+    for (uint32_t seed = 1; seed <= 100; seed++) {
+        struct sketch sketch;
+        sketch_from_text(&sketch, text, 0);
+        hard_settings_draw(&sketch, seed);
+        struct scenario *scenario = sketch_load(&sketch, stderr);
+        int64_t bytes = scenario->volumes[0]->size_bytes;
+        shrunk += bytes != QUANTITY_ABSENT;
+        cr_expect(bytes == QUANTITY_ABSENT || bytes > mebibytes << 20, "seed %u", seed);
+        scenario_free(scenario);
+        sketch_close(&sketch);
+    }
+    cr_expect_gt(shrunk, 0);
+}
+
 Test(reach, a_volume_that_hard_settings_shrink_holds_its_replicas)
 {
     static const char text[] =
@@ -258,19 +275,20 @@ Test(reach, a_volume_that_hard_settings_shrink_holds_its_replicas)
         "clusters: {branch: {nodes: dr, volumes: {One: array/vms}}}\n"
         "vms: {db: {node: home, memory: 1MiB, disks: [64MiB], replica: {to: branch}}}\n"
         "end: {at: 30s}\n";
-    uint32_t shrunk = 0;
-    for (uint32_t seed = 1; seed <= 100; seed++) {
-        struct sketch sketch;
-        sketch_from_text(&sketch, text, 0);
-        hard_settings_draw(&sketch, seed);
-        struct scenario *scenario = sketch_load(&sketch, stderr);
-        int64_t bytes = scenario->volumes[0]->size_bytes;
-        shrunk += bytes != QUANTITY_ABSENT;
-        cr_expect(bytes == QUANTITY_ABSENT || bytes > INT64_C(64) << 20, "seed %u", seed);
-        scenario_free(scenario);
-        sketch_close(&sketch);
-    }
-    cr_expect_gt(shrunk, 0);
+    expect_room(text, 64);
+}
+
+Test(reach, a_volume_that_hard_settings_shrink_holds_empty_vhdx_files)
+{
+    static const char text[] =
+        "networks: {lan: 1Gbit/s}\n"
+        "sans: {array: {portals: [lan], disks: [2GiB], luns: {vms: 1GiB}}}\n"
+        "nodes: {node1: {memory: 64MiB, nics: [lan]}}\n"
+        "clusters: {office: {nodes: node1, volumes: {One: array/vms}}}\n"
+        "vms: {vm1..vm8: {cluster: office, memory: 1MiB,\n"
+        "                 disks: [{size: 4MiB, as: vhdx, place: office/One}]}}\n"
+        "end: {at: 30s}\n";
+    expect_room(text, 60); /* the smallest volume on which this runs */
 }
 
 Test(reach, forming_clusters_and_hard_settings)
