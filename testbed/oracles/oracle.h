@@ -41,6 +41,8 @@ ORACLE_TRACKERS(ORACLE_DECLARE_TRACKER)
 /* Counts one judgement. The first that does not hold is kept, with this text. */
 __attribute__((format(printf, 4, 5))) void oracle_check(struct oracle_run *oracle, sim_time now,
                                                         bool holds, const char *format, ...);
+/* Counts a judgement only if it holds, and returns that. For a text whose figures cost time. */
+bool oracle_passes(struct oracle_run *oracle, bool holds);
 /* The state of a tracker, or of another oracle. Not from `open`. */
 const void *oracle_state_of(const struct oracle_run *oracle, const struct oracle_row *row);
 

@@ -22,12 +22,14 @@ static void check_limits(struct oracle_run *oracle, const struct record *record,
     const int64_t *values = record->values;
     int64_t assigned = values[MEMORY_ASSIGNED];
     char has[REPORT_FIGURE_BYTES], least[REPORT_FIGURE_BYTES], most[REPORT_FIGURE_BYTES];
-    oracle_check(
-        oracle, record->time,
-        assigned < before ? assigned >= values[MEMORY_MINIMUM] : assigned <= values[MEMORY_MAXIMUM],
-        "%s was assigned %s, and its limits are %s and %s",
-        sim_origin_path(recorder_sim(oracle->recorder), record->origin), size_of(assigned, has),
-        size_of(values[MEMORY_MINIMUM], least), size_of(values[MEMORY_MAXIMUM], most));
+    if (oracle_passes(oracle, assigned < before ? assigned >= values[MEMORY_MINIMUM]
+                                                : assigned <= values[MEMORY_MAXIMUM])) {
+        return;
+    }
+    oracle_check(oracle, record->time, false, "%s was assigned %s, and its limits are %s and %s",
+                 sim_origin_path(recorder_sim(oracle->recorder), record->origin),
+                 size_of(assigned, has), size_of(values[MEMORY_MINIMUM], least),
+                 size_of(values[MEMORY_MAXIMUM], most));
 }
 
 static void take_vm(void *context, const struct record *record)
@@ -43,10 +45,10 @@ static void take_vm(void *context, const struct record *record)
     if (assigned != before && assigned != 0 && before != 0) {
         check_limits(oracle, record, before);
     }
-    if (assigned > before) {
-        oracle_check(oracle, record->time, state->pages[node] <= all,
-                     "%s assigned %s to its VMs, and has %s", oracle_node_name(oracle, node),
-                     size_of(state->pages[node], sum), size_of(all, has));
+    if (assigned > before && !oracle_passes(oracle, state->pages[node] <= all)) {
+        oracle_check(oracle, record->time, false, "%s assigned %s to its VMs, and has %s",
+                     oracle_node_name(oracle, node), size_of(state->pages[node], sum),
+                     size_of(all, has));
     }
 }
 

@@ -58,6 +58,14 @@ void oracle_check(struct oracle_run *oracle, sim_time now, bool holds, const cha
     }
 }
 
+bool oracle_passes(struct oracle_run *oracle, bool holds)
+{
+    if (holds) {
+        oracle_check(oracle, 0, true, "%s", "");
+    }
+    return holds;
+}
+
 const void *oracle_state_of(const struct oracle_run *oracle, const struct oracle_row *row)
 {
     for (size_t i = ROWS; i-- > 0;) {
