@@ -103,6 +103,7 @@ write)
     [[ ! -d tests/viz/history/cases ]] || WRITE=1 make check-history                          # tests/viz/history/cases
     ;;
 small)
+    : "${2:?the program to run is missing}"
     cd "$root" || exit 2
     files=(tests/data/golden/*.yaml)
     conclude ${#files[@]} "$(for file in "${files[@]}"; do compare_one "$2" "$file"; done)"
