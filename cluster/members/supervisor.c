@@ -122,6 +122,18 @@ static bool deserves_quarantine(const struct members *m, const struct roster_ent
            (quarantined == 0 || set_size(quarantined) < nodes / 4);
 }
 
+/* If none is, the whole cluster was down, and that is the failure of no single member. */
+static bool one_is_still_running(const struct members *m)
+{
+    for (uint32_t i = 0; i < m->settings->node_count; i++) {
+        const struct peer *peer = &m->peers[i];
+        if (peer->boot == peer->entry.boot && (i == m->self || answers(m, i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void judge_member_in(struct members *m, uint32_t member, struct roster_entry *entry)
 {
     const struct peer *peer = &m->peers[member];
@@ -131,7 +143,7 @@ static void judge_member_in(struct members *m, uint32_t member, struct roster_en
         entry->phase = answers(m, member) ? PHASE_UP : entry->phase;
         return;
     }
-    if (entry->phase == PHASE_UP) {
+    if (entry->phase == PHASE_UP && one_is_still_running(m)) {
         memmove(entry->failed_at + 1, entry->failed_at,
                 sizeof entry->failed_at - sizeof entry->failed_at[0]);
         entry->failed_at[0] = cluster_time(m);
