@@ -6,6 +6,7 @@
 #include "nic/link/nic.h"
 #include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
+#include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/oracles/instances.h"
 #include "testbed/oracles/liveness.h"
@@ -17,6 +18,8 @@
 
 /* A node's service has one stream of its own: the listener. */
 #define STREAMS_OF_SERVICE 1
+/* A leader renews its claim to a disk witness for ever, and the run may end during that request. */
+#define PAGES_FOR_WITNESS 2
 /* How long after the last migration of a node its connections may linger, where all went well and where not: twice the patience with
  * which the service waits for a message. */
 #define SETTLED_WELL_NS  (1 * SIM_S)
@@ -244,9 +247,13 @@ static void take_node_totals(void *context, const struct record *record)
     oracle_check(oracle, record->time, v[2] <= STREAMS_OF_SERVICE,
                  "%s: no migration is open, streams are: %" PRId64, oracle_node_name(oracle, node),
                  v[2] - STREAMS_OF_SERVICE);
-    oracle_check(oracle, record->time, v[3] == 0 || past->reads || past->disk_orders > 0,
-                 "%s: no migration is open, pages are held: %" PRId64,
-                 oracle_node_name(oracle, node), v[3]);
+    uint32_t cluster = oracle->scenario->nodes[node].cluster;
+    bool has_witness =
+        cluster != SIM_NONE && oracle->scenario->clusters[cluster].witness.kind == SCENARIO_LUN;
+    oracle_check(
+        oracle, record->time,
+        v[3] <= (has_witness ? PAGES_FOR_WITNESS : 0) || past->reads || past->disk_orders > 0,
+        "%s: no migration is open, pages are held: %" PRId64, oracle_node_name(oracle, node), v[3]);
 }
 
 static void take_leaks(void *context, const struct record *record)
