@@ -17,6 +17,9 @@ enum {
     DELAY_NS = 50000,
 };
 
+/* Where the linker puts such short functions would change their time by a fifth. */
+#define ON_ITS_OWN __attribute__((noinline, aligned(64)))
+
 struct packet {
     uint64_t arrives, number;
 };
@@ -27,21 +30,20 @@ struct direction {
     uint64_t busy_until, packet_ns;
 };
 
-static __attribute__((noinline)) void transmit(struct direction *link, uint64_t now,
-                                               uint64_t number)
+static ON_ITS_OWN void transmit(struct direction *link, uint64_t now, uint64_t number)
 {
     link->busy_until = (link->busy_until > now ? link->busy_until : now) + link->packet_ns;
     link->queue[link->tail++ % QUEUE_PACKETS] =
         (struct packet){link->busy_until + DELAY_NS, number};
 }
 
-static __attribute__((noinline)) uint64_t next_arrival(const struct direction *link)
+static ON_ITS_OWN uint64_t next_arrival(const struct direction *link)
 {
     return link->head != link->tail ? link->queue[link->head % QUEUE_PACKETS].arrives : UINT64_MAX;
 }
 
 /* Every second segment is acknowledged. Returns the time of the last arrival. */
-static uint64_t transfer(void)
+static ON_ITS_OWN uint64_t transfer(void)
 {
     struct direction data = {.packet_ns = SEGMENT_NS}, acks = {.packet_ns = ACK_NS};
     uint64_t now = 0, sent = 0, acknowledged = 0;
