@@ -379,6 +379,8 @@ void replica_witness_hear(struct replica_witness *witness, enum replica_record k
     } else if (kind == REPLICA_RECEIVED) {
         forget_content(witness, number);
         site->intact = false;
+    } else if (kind == REPLICA_STEP && strcmp(text, "undo") == 0) {
+        forget_content(witness, number); /* the writes since the failover are being taken back */
     } else if (kind == REPLICA_STEP && strcmp(text, "roll back") == 0) {
         site->intact = false;
     } else if (kind == REPLICA_MERGED) {
