@@ -16,10 +16,20 @@ bool move_copies_any(const struct move *move)
     return false;
 }
 
-RT_BLOCKS static enum rt_error make_empty(struct vm_layout *vm, uint32_t location, uint64_t tenure)
+RT_BLOCKS static enum rt_error make_empty(const struct move *move, uint32_t location,
+                                          uint64_t tenure)
 {
+    struct vm_layout *vm = move->vm;
     struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
-    enum rt_error err = location_claim(vm, location, disks_deadline(vm));
+    enum rt_error err = move->source != NULL
+                            ? location_get_permit(vm, location, move->source, disks_deadline(vm))
+                            : RT_OK;
+    if (err == RT_OK) {
+        err = location_claim(vm, location, disks_deadline(vm));
+    }
+    if (err == RT_OK) {
+        err = location_revoke_permits(vm, location, disks_deadline(vm));
+    }
     if (err == RT_OK) {
         err = location_erase(vm, location, tenure, disks_deadline(vm));
     }
@@ -34,7 +44,7 @@ enum rt_error destination_prepare(const struct move *move, uint64_t tenure,
         uint32_t location = move->to->locations[part];
         if (move_copies(move, part)) {
             location_set_size(move->vm, location, layout_size(move->to, part));
-            err = disks_blame(move->vm, location, make_empty(move->vm, location, tenure), why);
+            err = disks_blame(move->vm, location, make_empty(move, location, tenure), why);
         }
     }
     return err;

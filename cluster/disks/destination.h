@@ -15,6 +15,7 @@ struct move {
     struct vm_layout *vm;
     const struct layout *from, *to;
     bool between_nodes;
+    const struct lun_permit_giver *source; /* at the target of a migration; else NULL */
 };
 
 /* Neighbouring pages of a part. */
@@ -32,7 +33,7 @@ static inline bool move_copies(const struct move *move, uint32_t part)
 bool move_copies_any(const struct move *move);
 
 /* Claims the new locations and makes empty disks there, as long as `tenure` lasts. move_clean_up
- * follows, whatever the result. */
+ * follows, whatever the result; at the target of a migration layout_return_permits comes before it. */
 RT_CHECKED RT_BLOCKS enum rt_error destination_prepare(const struct move *move, uint64_t tenure,
                                                        char why[DISKS_WHY_BYTES]);
 /* The pages are durable after RT_OK: a cache that loses power later would not report their loss. */

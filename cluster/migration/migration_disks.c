@@ -38,15 +38,27 @@ static void check_stream(struct migration_disks *disks, enum rt_error err)
 
 /* ---- the connection ---- */
 
+/* The target's next answer. As long as there is no error, the migration has the VM. */
+RT_BLOCKS static void receive(struct migration_disks *disks, struct migration_message *answer)
+{
+    struct rt *rt = disks->move.vm->rt;
+    while (disks->error == RT_OK) {
+        check_stream(disks, migration_receive(rt, disks->stream, answer, RT_FOREVER));
+        if (disks->error != RT_OK || answer->type != MIGRATION_CONFIRM || disks->mirror != NULL) {
+            return;
+        }
+        check_stream(disks, migration_say(rt, disks->stream, MIGRATION_CONFIRM, disks->source->id,
+                                          0, RT_FOREVER));
+    }
+}
+
 RT_BLOCKS static void hear(struct migration_disks *disks, enum migration_message_type expected)
 {
     struct rt *rt = disks->move.vm->rt;
     struct migration_message answer = {0};
     char why[DISKS_WHY_BYTES] = "";
     uint8_t *words = NULL;
-    if (disks->error == RT_OK) {
-        check_stream(disks, migration_receive(rt, disks->stream, &answer, RT_FOREVER));
-    }
+    receive(disks, &answer);
     if (disks->error == RT_OK && answer.type == MIGRATION_REFUSED && answer.length > 0 &&
         migration_receive_content(rt, disks->stream, &answer, &words, RT_FOREVER) == RT_OK) {
         memcpy(why, words, answer.length < sizeof why ? answer.length : sizeof why - 1);

@@ -2,7 +2,9 @@
  * nothing is shared the disks go too. It has a connection of its own:
  *
  *     source                                             target
- *     after RESERVED     ── DISKS: old and new layout ──► stores the new one, makes empty disks
+ *     after RESERVED     ── DISKS: old and new layout ──► gets a permit, if they go to a LUN
+ *                        ◄────────────────── CONFIRM ──
+ *                        ── CONFIRM ────────────────────► makes empty disks, stores the new layout
  *                        ◄───────────────── RESERVED ──
  *     copies, mirrors    ── PAGES ──────────────────────► writes them durably
  *     (then the memory)  ◄───────────────── ROUND_OK ──

@@ -50,6 +50,18 @@ RT_BLOCKS static enum rt_error next_message(const struct session *session,
     return RT_CANCELLED;
 }
 
+/* lun_permit.h K2 */
+RT_BLOCKS static enum rt_error confirm(void *context, rt_time deadline)
+{
+    const struct session *session = context;
+    struct migration_message answer;
+    enum rt_error err = say(session, MIGRATION_CONFIRM);
+    if (err == RT_OK) {
+        err = migration_receive(session->rt, session->stream, &answer, deadline);
+    }
+    return err == RT_OK && answer.type != MIGRATION_CONFIRM ? RT_INVALID : err;
+}
+
 /* False unless the batch has neighbouring pages of a part that moves. */
 static bool extent_of(const struct session *session, struct move_extent *extent)
 {
@@ -98,6 +110,7 @@ RT_BLOCKS static enum rt_error fill(struct session *session)
         return err != RT_OK ? err : RT_INVALID;
     }
     err = destination_settle(&session->move, session->order.why);
+    layout_return_permits(session->move.vm); /* before the VM can run here */
     return err != RT_OK ? err : say(session, MIGRATION_ROUND_OK);
 }
 
@@ -118,6 +131,7 @@ RT_BLOCKS static enum rt_error take_disks(struct session *session)
         err = fill(session);
     }
     if (err != RT_OK) {
+        layout_return_permits(move->vm);
         layout_adopt(move->vm, move->from);
     }
     move_clean_up(move, move->to, order->tenure);
@@ -169,8 +183,9 @@ RT_BLOCKS static enum rt_error serve(struct session *session, const uint8_t *con
     }
     struct layout *from = layout_decode(vm, content, length / 2);
     struct layout *to = layout_decode(vm, content + length / 2, length - length / 2);
+    const struct lun_permit_giver source = {session->id, confirm, session};
     session->order.vm = vm;
-    session->move = (struct move){vm, from, to, .between_nodes = true};
+    session->move = (struct move){vm, from, to, .between_nodes = true, .source = &source};
     enum rt_error err = from != NULL && to != NULL ? serve_move(session) : RT_INVALID;
     rt_free(session->rt, from);
     rt_free(session->rt, to);

@@ -17,7 +17,7 @@ const char *migration_message_name(enum migration_message_type type)
     static const char *const names[MIGRATION_MESSAGE_TYPES] = {
         "?",         "CONFIGURE", "RESERVED", "REFUSED", "PAGES", "ROUND_END", "ROUND_OK",
         "STATE",     "PREPARE",   "READY",    "GO",      "DONE",  "FORGET",    "CANCEL",
-        "DISCARDED", "DISCARD",   "QUERY",    "PACKED",  "SAVED", "DISKS",
+        "DISCARDED", "DISCARD",   "QUERY",    "PACKED",  "SAVED", "DISKS",     "CONFIRM",
     };
     return type < MIGRATION_MESSAGE_TYPES ? names[type] : names[0];
 }
@@ -48,10 +48,11 @@ static bool length_allowed(enum migration_message_type type, uint64_t argument, 
 /* The least version that has a type. */
 static uint32_t least_version(enum migration_message_type type)
 {
-    return type == MIGRATION_PACKED  ? MIGRATION_VERSION_PACKED
-           : type == MIGRATION_SAVED ? MIGRATION_VERSION_SAVED
-           : type == MIGRATION_DISKS ? MIGRATION_VERSION_DISKS
-                                     : MIGRATION_VERSION;
+    return type == MIGRATION_PACKED    ? MIGRATION_VERSION_PACKED
+           : type == MIGRATION_SAVED   ? MIGRATION_VERSION_SAVED
+           : type == MIGRATION_DISKS   ? MIGRATION_VERSION_DISKS
+           : type == MIGRATION_CONFIRM ? MIGRATION_VERSION_PERMIT
+                                       : MIGRATION_VERSION;
 }
 
 void migration_encode_header(const struct migration_message *message,
@@ -77,7 +78,7 @@ enum rt_error migration_decode_header(const uint8_t bytes[MIGRATION_HEADER_BYTES
     uint32_t type = decode_u16(&in);
     if (magic != MAGIC || type == 0 || type >= MIGRATION_MESSAGE_TYPES ||
         version < least_version((enum migration_message_type)type) ||
-        version > MIGRATION_VERSION_DISKS) {
+        version > MIGRATION_VERSION_PERMIT) {
         return RT_INVALID;
     }
     struct migration_message decoded = {.type = (enum migration_message_type)type,

@@ -1,4 +1,4 @@
-/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 5 (docs/formats.md, "Live migration").
+/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 6 (docs/formats.md, "Live migration").
  *
  *       0        4       6      8                16               24       28       32
  *      ┌────────┬───────┬──────┬────────────────┬────────────────┬────────┬────────┬─────────────┐
@@ -29,7 +29,7 @@
  * Version 2 is version 1 and PACKED. A message says the least version that has it; CONFIGURE says 2 where PACKED may come, so that a target
  * that does not know it refuses at once. Version 3 adds SAVED in the same way: then the argument of CONFIGURE is MIGRATION_BY_DISK.
  * Version 4 adds the source's time-outs to that argument, if they are not the default.
- * Version 5 adds DISKS, which opens a second connection (cluster/migration/migration_disks.h).
+ * Version 5 adds DISKS, which opens a second connection (cluster/migration/migration_disks.h). Version 6 adds CONFIRM there.
  *
  *  W1. A message is used only after its CRC was right, content included.
  *  W2. Lengths are checked against what the type allows before memory is taken. */
@@ -45,6 +45,7 @@
 #define MIGRATION_VERSION_SAVED  3u
 #define MIGRATION_VERSION_TIMED  4u
 #define MIGRATION_VERSION_DISKS  5u
+#define MIGRATION_VERSION_PERMIT 6u
 #define MIGRATION_BY_DISK        1u
 #define MIGRATION_HEADER_BYTES   32u
 #define MIGRATION_BATCH_PAGES    64u
@@ -74,6 +75,7 @@ enum migration_message_type {
     MIGRATION_PACKED,
     MIGRATION_SAVED,
     MIGRATION_DISKS,
+    MIGRATION_CONFIRM,
     MIGRATION_MESSAGE_TYPES
 };
 

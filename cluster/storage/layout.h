@@ -17,6 +17,7 @@
 #ifndef ORRERY_CLUSTER_STORAGE_LAYOUT_H
 #define ORRERY_CLUSTER_STORAGE_LAYOUT_H
 
+#include "cluster/storage/lun_permit.h"
 #include "cluster/storage/place.h"
 
 #define LAYOUT_NO_SLOT   (RT_SCSI_DETACHED - 1) /* of a part that is no SCSI disk */
@@ -148,6 +149,16 @@ RT_CHECKED RT_BLOCKS enum rt_error location_claim(struct vm_layout *vm, uint32_t
                                                   rt_time deadline);
 /* Ends a claim. Unless the location is in use, closes it and gives up a LUN that nobody needs. */
 RT_BLOCKS void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline);
+
+/* At the target of a migration, before location_claim. If the location is on a LUN, its requests go
+ * under a permit (lun_permit.h) until layout_return_permits, which closes it. */
+RT_CHECKED RT_BLOCKS enum rt_error location_get_permit(struct vm_layout *vm, uint32_t location,
+                                                       const struct lun_permit_giver *giver,
+                                                       rt_time deadline);
+RT_BLOCKS void layout_return_permits(struct vm_layout *vm);
+/* After location_claim: no target of an earlier migration changes the location any more. */
+RT_CHECKED RT_BLOCKS enum rt_error location_revoke_permits(struct vm_layout *vm, uint32_t location,
+                                                           rt_time deadline);
 
 /* Sees all requests to a part. `run` takes the place of location_run; `missed` is told of a request
  * that began without the tap, and has now ended. */

@@ -60,13 +60,8 @@ RT_BLOCKS static enum rt_error unmap_and_flush(struct rt *rt, const struct volum
     return err;
 }
 
-/* After a new login the array may have lost its cache, and the UNMAP with it. */
-static uint32_t count_logins(const struct source *source)
-{
-    return source->lun != NULL ? lun_logins(source->lun) : 0;
-}
-
-/* The tenure is looked at after each wait. */
+/* The tenure is looked at after each wait. After a new login the array may have lost its cache, and
+ * the UNMAP with it. */
 enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t tenure,
                              rt_time deadline)
 {
@@ -87,17 +82,22 @@ enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t t
     }
     enum rt_error err = storage_open_source(vm->rt, volume->source, deadline);
     for (bool again = true; again && err == RT_OK;) {
-        uint32_t logins = count_logins(volume->source);
+        uint32_t logins = volume_logins(volume);
         err = layout_tenure(vm) == tenure ? unmap_and_flush(vm->rt, volume, deadline) : RT_DENIED;
-        again = logins != count_logins(volume->source);
+        again = logins != volume_logins(volume);
     }
     return err;
 }
 
+/* NULL unless it is on one. */
+static const struct lun_settings *lun_under(const struct vm_layout *vm, uint32_t location)
+{
+    return is_reached(vm, location) ? vm->locations[location].source->settings : NULL;
+}
+
 bool location_needs_owner(const struct vm_layout *vm, uint32_t location)
 {
-    const struct lun_settings *lun =
-        is_reached(vm, location) ? vm->locations[location].source->settings : NULL;
+    const struct lun_settings *lun = lun_under(vm, location);
     return lun != NULL && !lun->shared;
 }
 
@@ -122,8 +122,10 @@ enum rt_error location_claim(struct vm_layout *vm, uint32_t location, rt_time de
         return RT_IN_USE;
     }
     struct volume *volume = vm->parts[vm->settings->locations[location].part].volume;
+    struct lun_permit *permit = vm->locations[location].permit;
     volume->claimed = source;
-    return volume_take_lun(volume, source, deadline);
+    return permit != NULL ? lun_permit_take_lun(vm->rt, permit, deadline)
+                          : volume_take_lun(volume, source, deadline);
 }
 
 void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
@@ -142,6 +144,63 @@ void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
         storage_is_unused(vm->service, source)) {
         (void)!lun_give(vm->rt, source->lun, deadline); /* or its next owner takes it by force */
     }
+}
+
+/* ---- permits ---- */
+
+static bool has_permits(const struct vm_layout *vm, uint32_t location)
+{
+    const struct lun_settings *lun = lun_under(vm, location);
+    return lun != NULL && lun->has_permits;
+}
+
+enum rt_error location_get_permit(struct vm_layout *vm, uint32_t location,
+                                  const struct lun_permit_giver *giver, rt_time deadline)
+{
+    if (!has_permits(vm, location)) {
+        return RT_OK;
+    }
+    struct volume *volume = &vm->locations[location];
+    for (uint32_t i = 0; i < vm->settings->location_count; i++) {
+        if (vm->locations[i].source == volume->source && vm->locations[i].permit != NULL) {
+            volume->permit = vm->locations[i].permit;
+            return RT_OK;
+        }
+    }
+    struct lun *lun = storage_lun(vm->rt, volume->source);
+    return lun != NULL
+               ? lun_permit_get(vm->rt, lun, vm->settings->number, giver, deadline, &volume->permit)
+               : RT_NO_MEMORY;
+}
+
+void layout_return_permits(struct vm_layout *vm)
+{
+    const uint32_t count = vm->settings->location_count;
+    for (uint32_t first = 0; first < count; first++) {
+        struct lun_permit *permit = vm->locations[first].permit;
+        if (permit == NULL) {
+            continue;
+        }
+        for (uint32_t i = first; i < count; i++) {
+            if (vm->locations[i].permit == permit) {
+                location_close(vm, i);
+                vm->locations[i].permit = NULL;
+            }
+        }
+        lun_permit_return(vm->rt, permit);
+    }
+}
+
+enum rt_error location_revoke_permits(struct vm_layout *vm, uint32_t location, rt_time deadline)
+{
+    if (!has_permits(vm, location)) {
+        return RT_OK;
+    }
+    const struct volume *volume = &vm->locations[location];
+    enum rt_error err = storage_own(vm->rt, volume->source, deadline);
+    return err != RT_OK ? err
+                        : lun_revoke_permits(vm->rt, volume->source->lun, vm->settings->number,
+                                             volume->permit, deadline);
 }
 
 /* ---- a part as a place ---- */

@@ -108,17 +108,38 @@ void lun_info(struct rt *rt, const struct lun *lun, struct rt_disk_info *out)
 
 /* ---- taking it ------------------------------------------------------------------------------------------------------------------ */
 
+/* Other commands wait for a path by themselves. */
+enum rt_error lun_register_own_key(struct rt *rt, const struct lun *lun, rt_time deadline)
+{
+    RT_ASSERT(rt, !lun->settings->clustered); /* F1: a member has other keys */
+    for (;;) {
+        enum rt_error err =
+            iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, lun->settings->key, 0, 0, deadline);
+        if (err != RT_RESET) {
+            return err;
+        }
+        err = iscsi_disk_await_reachable(rt, lun->disk, true, deadline);
+        if (err != RT_OK) {
+            return err;
+        }
+    }
+}
+
 RT_BLOCKS static enum rt_error reserve_as(struct rt *rt, const struct lun *lun,
                                           enum iscsi_reserve action, uint64_t other,
                                           rt_time deadline)
 {
     RT_ASSERT(rt, !lun->settings->clustered); /* F1, F3: a member has other keys, and keeps them */
-    RT_ASSERT(rt, !lun->settings->shared || action == ISCSI_REGISTER ||
-                      action == ISCSI_RESERVE);                                       /* L5 */
+    RT_ASSERT(rt, !lun->settings->shared || action == ISCSI_RESERVE);                 /* L5 */
     RT_ASSERT(rt, lun->state == (action == ISCSI_RELEASE ? LUN_GIVING : LUN_TAKING)); /* L3, L4 */
     RT_ASSERT(rt, action != ISCSI_PREEMPT_AND_ABORT || other != lun->settings->key);  /* L2 */
     return iscsi_disk_reserve(rt, lun->disk, action, lun->settings->key, other,
                               LUN_RESERVATION_TYPE, deadline);
+}
+
+static bool is_foreign(const struct lun *lun, uint64_t key)
+{
+    return key != lun->settings->key && !lun_has_permit(lun, key);
 }
 
 /* L2. DENIED: that key is gone already, which is as good. */
@@ -127,7 +148,7 @@ RT_BLOCKS static enum rt_error end_others(struct rt *rt, const struct lun *lun,
 {
     enum rt_error err = RT_OK;
     for (uint32_t i = 0; i < now->key_count && err == RT_OK; i++) {
-        if (now->keys[i] != lun->settings->key) {
+        if (is_foreign(lun, now->keys[i])) {
             err = reserve_as(rt, lun, ISCSI_PREEMPT_AND_ABORT, now->keys[i], deadline);
             err = err == RT_DENIED ? RT_OK : err;
         }
@@ -137,18 +158,27 @@ RT_BLOCKS static enum rt_error end_others(struct rt *rt, const struct lun *lun,
 
 static bool is_mine(const struct lun *lun, const struct iscsi_reservation *now)
 {
-    return now->holder == lun->settings->key && now->type == LUN_RESERVATION_TYPE &&
-           now->key_count == 1;
+    for (uint32_t i = 0; i < now->key_count; i++) {
+        if (is_foreign(lun, now->keys[i])) {
+            return false;
+        }
+    }
+    return now->holder == lun->settings->key && now->type == LUN_RESERVATION_TYPE;
 }
 
 /* Read back until nobody else is there: another node may be taking it at the same time, and the one that comes last has it. */
-RT_BLOCKS static enum rt_error reserve(struct rt *rt, const struct lun *lun, rt_time deadline)
+RT_BLOCKS static enum rt_error reserve(struct rt *rt, const struct lun *lun, uint64_t needed_key,
+                                       rt_time deadline)
 {
     struct iscsi_reservation now;
     for (uint32_t i = 0; i < LUN_CONTESTS_MAX; i++) {
-        enum rt_error err = reserve_as(rt, lun, ISCSI_REGISTER, 0, deadline);
+        enum rt_error err = lun_register_own_key(rt, lun, deadline);
         if (err == RT_OK) {
             err = iscsi_disk_reservation(rt, lun->disk, &now, deadline);
+        }
+        if (err == RT_OK && needed_key != 0 && !iscsi_reservation_has(&now, needed_key)) {
+            RT_REACHED("a permit is revoked while its node takes the LUN");
+            return RT_DENIED;
         }
         if (err == RT_OK && !lun->settings->shared) {
             err = end_others(rt, lun, &now, deadline);
@@ -185,7 +215,7 @@ void lun_cancel_takes(struct lun *lun)
 }
 
 RT_BLOCKS static enum rt_error take(struct rt *rt, struct lun *lun, bool mounts, bool takes_back,
-                                    rt_time deadline)
+                                    uint64_t needed_key, rt_time deadline)
 {
     uint32_t cancellations = lun->cancellations;
     enum rt_error err = await_rest(rt, lun, deadline);
@@ -202,7 +232,7 @@ RT_BLOCKS static enum rt_error take(struct rt *rt, struct lun *lun, bool mounts,
     err = lun_await_login(rt, lun, deadline);
     if (err == RT_OK) {
         err = lun->settings->clustered ? lun_take_as_member(rt, lun, deadline)
-                                       : reserve(rt, lun, deadline);
+                                       : reserve(rt, lun, needed_key, deadline);
     }
     rt_time reserved = rt_now(rt);
     uint64_t key = lun->key;
@@ -222,12 +252,17 @@ RT_BLOCKS static enum rt_error take(struct rt *rt, struct lun *lun, bool mounts,
 
 enum rt_error lun_take(struct rt *rt, struct lun *lun, bool mounts, rt_time deadline)
 {
-    return take(rt, lun, mounts, true, deadline);
+    return take(rt, lun, mounts, true, 0, deadline);
+}
+
+enum rt_error lun_take_while(struct rt *rt, struct lun *lun, uint64_t key, rt_time deadline)
+{
+    return take(rt, lun, true, true, key, deadline);
 }
 
 enum rt_error lun_hold(struct rt *rt, struct lun *lun, rt_time deadline)
 {
-    return take(rt, lun, false, false, deadline);
+    return take(rt, lun, false, false, 0, deadline);
 }
 
 /* ---- giving it up --------------------------------------------------------------------------------------------------------------- */
@@ -270,8 +305,9 @@ enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline)
         return err;
     }
     rt_time unmounted = rt_now(rt);
-    /* Where these fail, the next owner ends the registration (L4). In a cluster it always does (F3). */
-    if (!lun->settings->clustered && reserve_as(rt, lun, ISCSI_RELEASE, 0, deadline) == RT_OK) {
+    /* Where these fail, the next owner ends the registration (L4). In a cluster it always does (F3), and with permits (K4). */
+    if (!lun->settings->clustered && !lun->settings->has_permits &&
+        reserve_as(rt, lun, ISCSI_RELEASE, 0, deadline) == RT_OK) {
         (void)!iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, 0, 0, LUN_RESERVATION_TYPE,
                                   deadline);
     }
@@ -281,6 +317,23 @@ enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline)
 }
 
 /* ---- requests ---------------------------------------------------------------------------------------------------------------------- */
+
+/* L5. Nobody preempts a node there, so if its key is gone, the array has forgotten it. */
+RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
+                                          struct rt_disk_request *request, rt_time deadline)
+{
+    enum rt_error err = iscsi_disk_run(rt, lun->disk, request, deadline);
+    if (err == RT_DENIED) {
+        RT_REACHED("a node registers again on a shared LUN");
+        err = lun_register_own_key(rt, lun, deadline);
+        err = err != RT_OK ? err : iscsi_disk_run(rt, lun->disk, request, deadline);
+    }
+    if (err == RT_RESET || err == RT_TIMED_OUT) {
+        RT_REACHED("a request to a shared LUN is in doubt");
+        (void)!iscsi_disk_settle(rt, lun->disk, RT_FOREVER);
+    }
+    return err;
+}
 
 enum rt_error lun_run(struct rt *rt, struct lun *lun, struct rt_disk_request *request,
                       rt_time deadline)
@@ -292,11 +345,8 @@ enum rt_error lun_run(struct rt *rt, struct lun *lun, struct rt_disk_request *re
         return lun_run_as_member(rt, lun, request, deadline);
     }
     lun->running++;
-    enum rt_error err = iscsi_disk_run(rt, lun->disk, request, deadline);
-    if (lun->settings->shared && (err == RT_RESET || err == RT_TIMED_OUT)) {
-        RT_REACHED("a request to a shared LUN is in doubt");
-        (void)!iscsi_disk_settle(rt, lun->disk, RT_FOREVER); /* L5 */
-    }
+    enum rt_error err = lun->settings->shared ? run_shared(rt, lun, request, deadline)
+                                              : iscsi_disk_run(rt, lun->disk, request, deadline);
     RT_ASSERT(rt, lun->running > 0);
     lun->running--;
     if (err == RT_DENIED) {

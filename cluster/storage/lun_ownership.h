@@ -36,6 +36,7 @@ struct lun_settings {
     uint64_t key;     /* of this node, not 0, another for each node */
     bool shared;      /* L5 */
     bool clustered;   /* cluster/storage/lun_fence.h */
+    bool has_permits; /* cluster/storage/lun_permit.h: then its owner never releases it */
     bool keeps_cache; /* through a loss of power */
     uint32_t number;  /* among the LUNs of its cluster */
     rt_time mount_ns, unmount_ns;
@@ -78,7 +79,7 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_run_unreserved(struct rt *rt, struct lun 
                                                       rt_time deadline);
 /* Its size; zeroes before the login. */
 void lun_info(struct rt *rt, const struct lun *lun, struct rt_disk_info *out);
-/* Logs out and frees it; nothing of it is under way. For tests: a service keeps its LUNs as long as its node runs. */
+/* Logs out and frees it; nothing of it is under way. A service keeps its LUNs as long as its node runs. */
 RT_BLOCKS void lun_close(struct rt *rt, struct lun *lun);
 /* Whether its array keeps what it has answered through a loss of power. */
 bool lun_keeps_cache(const struct lun *lun);

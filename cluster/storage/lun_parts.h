@@ -15,6 +15,7 @@ struct lun {
     struct rt_task *login;
     uint32_t running; /* requests under way */
     struct rt_condition changed;
+    struct lun_permit *permits; /* of this node */
 
     /* Of a clustered LUN. */
     uint64_t key;       /* registered and confirmed; 0: none */
@@ -35,6 +36,15 @@ void lun_cancel_takes(struct lun *lun);
 void lun_lose(struct rt *rt, struct lun *lun);
 RT_CHECKED RT_BLOCKS enum rt_error lun_await_login(struct rt *rt, struct lun *lun,
                                                    rt_time deadline);
+/* Registers the key of its settings. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_register_own_key(struct rt *rt, const struct lun *lun,
+                                                        rt_time deadline);
+/* As lun_take with mounting; DENIED once that other key is not registered. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_take_while(struct rt *rt, struct lun *lun, uint64_t key,
+                                                  rt_time deadline);
+
+/* ---- lun_permit.c ---- */
+bool lun_has_permit(const struct lun *lun, uint64_t key);
 
 /* ---- lun_member.c ---- */
 /* Registers and reserves; unless the LUN is shared, it also preempts all other keys (L2). */

@@ -65,8 +65,7 @@ static enum rt_error run_on_source(struct rt *rt, void *context, struct rt_disk_
 /* An array that has lost its power has lost its sessions. */
 static uint64_t count_logins(void *context)
 {
-    const struct lun *lun = ((struct area *)context)->volume->source->lun;
-    return lun != NULL ? lun_logins(lun) : 0;
+    return volume_logins(((struct area *)context)->volume);
 }
 
 /* A disk of the node loses its cache only together with the node. */

@@ -193,8 +193,7 @@ bool storage_saved_area(struct storage_service *service, const char *vm, struct 
 uint32_t storage_saved_logins(const struct scsi_medium *area)
 {
     const struct volume *volume = area->context;
-    return is_part_of_lun(volume) && volume->source->lun != NULL ? lun_logins(volume->source->lun)
-                                                                 : 0;
+    return is_part_of_lun(volume) ? volume_logins(volume) : 0;
 }
 
 static void say(struct storage_service *service, const char *vm, enum lodging lodging)

@@ -8,6 +8,7 @@
 #ifndef ORRERY_CLUSTER_STORAGE_PARTS_H
 #define ORRERY_CLUSTER_STORAGE_PARTS_H
 
+#include "cluster/storage/lun_permit.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
 #include "cluster/storage/storage_vhd.h"
@@ -55,8 +56,9 @@ struct volume {
     struct rt_condition changed;
     /* Of a VM with a layout. Then `settings` and `source` are those of its current location. */
     struct layout_part *part;
-    struct source *claimed; /* by location_claim */
-    bool is_location;       /* it is below a part, and not among the service's volumes */
+    struct source *claimed;    /* by location_claim */
+    struct lun_permit *permit; /* by location_get_permit */
+    bool is_location;          /* it is below a part, and not among the service's volumes */
 };
 
 struct layout_part {
@@ -132,6 +134,8 @@ void storage_end_use(struct storage_service *service, struct volume *volume);
 RT_CHECKED RT_BLOCKS enum rt_error storage_run_on_lun(struct rt *rt, const struct volume *volume,
                                                       struct rt_disk_request *request,
                                                       rt_time deadline);
+/* As iscsi_disk_logins, of the sessions that carry such a request; 0 on a disk of the node. */
+uint32_t volume_logins(const struct volume *volume);
 
 /* ---- overlay.c ---- */
 /* Puts the overlay around a place, if it covers the volume. NO_MEMORY. */

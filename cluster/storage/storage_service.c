@@ -76,7 +76,9 @@ enum rt_error storage_run_on_lun(struct rt *rt, const struct volume *volume,
         return RT_NO_MEMORY;
     }
     request->sector += part->first_sector;
-    enum rt_error err = request->op == RT_DISK_READ && lun_state(lun) != LUN_OWNED
+    enum rt_error err = volume->permit != NULL
+                            ? lun_permit_run(rt, volume->permit, request, deadline)
+                        : request->op == RT_DISK_READ && lun_state(lun) != LUN_OWNED
                             ? lun_look(rt, lun, request, deadline)
                             : lun_run(rt, lun, request, deadline);
     request->sector = sector;
@@ -84,6 +86,14 @@ enum rt_error storage_run_on_lun(struct rt *rt, const struct volume *volume,
         request->allocated_sectors = part->sectors - sector;
     }
     return err;
+}
+
+uint32_t volume_logins(const struct volume *volume)
+{
+    if (volume->permit != NULL) {
+        return lun_permit_logins(volume->permit);
+    }
+    return volume->source->lun != NULL ? lun_logins(volume->source->lun) : 0;
 }
 
 /* ---- workers --------------------------------------------------------------------------------------------------------------- */

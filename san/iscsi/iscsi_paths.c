@@ -370,6 +370,10 @@ enum rt_error paths_run(struct rt *rt, struct iscsi_disk *disk, struct iscsi_com
         if (err != RT_OK) {
             return err;
         }
+        if (disk->options.needs_key && command->out_count > 0 &&
+            path->registration != PATH_REGISTERED) {
+            return RT_DENIED;
+        }
         RT_ASSERT(rt, !is_loose(disk)); /* M1 */
         path->depth++;
         err = iscsi_run(rt, path->session, command, deadline);

@@ -61,6 +61,9 @@ struct iscsi_disk_options {
     enum iscsi_policy policy;
     rt_time check_interval_ns; /* 0: 5 s */
     bool failback; /* failover-only: back to the first path in the list when it works again */
+    /* A command with data-out is DENIED on a path that is not registered, even if no reservation
+     * would forbid it. */
+    bool needs_key;
 };
 
 struct iscsi_disk;

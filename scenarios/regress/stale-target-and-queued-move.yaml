@@ -1,4 +1,4 @@
-# The target of the second could hang, and erase the disk after the first has moved it there.
+# The target that hangs could erase the disk after the queued migration has moved it there.
 name: two migrations of a VM take its disks to one LUN, and the first is queued
 networks: {lan: 1Gbit/s, storage: 1Gbit/s}
 sans:

@@ -15,10 +15,8 @@ timeline:
   - {at: 1s, live-migrate: {vm: db, to: node2, storage: array/shared}, as: move}
   - {when: move.step == storage, delay: 3ms, fault: {machine: node2, freeze: true, for: 15s}, as: hang}
   - {when: move.end, delay: 1s, move-storage: {vm: db, to: array/shared}, as: second}
-  - {at: 19s, move-storage: {vm: db, to: array/shared}, as: third}
   - {at: 22s, restart: db}
 end: {at: 27s}
 expect:
-  - move.outcome == failed and second.outcome == refused
-  - third.outcome == succeeded
+  - move.outcome == failed and second.outcome == succeeded
   - db.ledger.missing == 0 and db.ledger.damaged == 0

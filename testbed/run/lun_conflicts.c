@@ -1,9 +1,8 @@
-/* testbed/run/lun_conflicts.c - looks for other nodes that use a LUN, or may still write to it. */
+/* testbed/run/lun_conflicts.c - looks for other nodes that use a LUN, or are about to. */
 #include "testbed/run/lun_conflicts.h"
 
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
-#include "testbed/world/service_vms.h"
 #include "testbed/world/world_layouts.h"
 
 /* All its locations count while its node is off, or is changing them. */
@@ -23,9 +22,8 @@ static bool uses_lun(const struct world *world, uint32_t presence, uint32_t node
     return false;
 }
 
-/* Whether the item takes disks to the place, and it or its target has not ended. A target that hangs
- * goes on erasing and writing when it wakes, however long ago the source gave up. */
-static bool may_fill(const struct timeline_item *item, struct scenario_part place)
+/* Whether the item is a migration that takes disks to the place, and has not ended. */
+static bool is_bound_for(const struct timeline_item *item, struct scenario_part place)
 {
     const struct world *world = item->timeline->world;
     const struct scenario_item *order = timeline_scenario_item(item);
@@ -35,10 +33,7 @@ static bool may_fill(const struct timeline_item *item, struct scenario_part plac
         return false;
     }
     struct scenario_part filled = scenario_find(world->scenario, move->storage);
-    const struct vms_vm *record = world_vm_record(world, move->to, move->vm);
-    bool arrives =
-        record != NULL && (vms_has(record, VMS_ARRIVAL) || vms_has(record, VMS_DISK_ARRIVAL));
-    return filled.kind == place.kind && filled.index == place.index && (!item->ended || arrives);
+    return filled.kind == place.kind && filled.index == place.index && !item->ended;
 }
 
 const char *lun_conflict(const struct timeline_item *item, uint32_t vm, uint32_t location,
@@ -48,21 +43,19 @@ const char *lun_conflict(const struct timeline_item *item, uint32_t vm, uint32_t
     const struct scenario *scenario = world->scenario;
     const struct scenario_vm_disk *disk = scenario->vms[vm].layout->locations[location].disk;
     uint32_t lun = disk->lun;
-    if (lun == SIM_NONE || scenario->vms[vm].cluster != SIM_NONE) {
+    if (lun == SIM_NONE || scenario->vms[vm].cluster != SIM_NONE || scenario->luns[lun]->shared) {
         return NULL;
     }
-    bool has_one_owner = !scenario->luns[lun]->shared;
     struct scenario_part place = scenario_place_of(scenario, disk);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_migrate *move = &scenario->timeline[i].action.migrate;
-        if (may_fill(&item->timeline->items[i], place) && move->to != node &&
-            (has_one_owner || move->vm == vm)) {
-            return arena_print(&world->arena, "%s may still write the disks of %s to %s",
+        if (is_bound_for(&item->timeline->items[i], place) && move->to != node) {
+            return arena_print(&world->arena, "%s is moving the disks of %s to %s",
                                scenario->nodes[move->to].name, scenario->vms[move->vm].name,
                                move->storage);
         }
     }
-    for (uint32_t i = 0; has_one_owner && i < scenario_presence_count(scenario); i++) {
+    for (uint32_t i = 0; i < scenario_presence_count(scenario); i++) {
         uint32_t home = i < scenario->vm_count ? world_home_of_vm(world, i)
                                                : scenario_presence(scenario, i)->node;
         if (home != node && uses_lun(world, i, home, lun)) {

@@ -1,6 +1,7 @@
-/* testbed/run/lun_conflicts.h - what an administrator checks before a node puts a disk on a LUN.
+/* testbed/run/lun_conflicts.h - whether an administrator would put a disk on a LUN with one owner.
  *
- * Nodes outside of a cluster do not know what the others do, so none of them can. */
+ * Outside of a cluster only the administrator knows which node has which VM. No data depend on the
+ * answer: a node that is ordered to take a LUN fences its owner (lun_ownership.h L2). */
 #ifndef ORRERY_TESTBED_LUN_CONFLICTS_H
 #define ORRERY_TESTBED_LUN_CONFLICTS_H
 

@@ -109,6 +109,9 @@ Test(wire, versions)
         {"PACKED of version 1", MIGRATION_PACKED, 1, 8, 1, false},
         {"SAVED of version 3", MIGRATION_SAVED, 3, 0, 0, true},
         {"SAVED of version 2", MIGRATION_SAVED, 2, 0, 0, false},
+        {"DISKS of version 5", MIGRATION_DISKS, 5, 16, 0, true},
+        {"CONFIRM of version 6", MIGRATION_CONFIRM, 6, 0, 0, true},
+        {"CONFIRM of version 5", MIGRATION_CONFIRM, 5, 0, 0, false},
         {"a version that nobody knows", MIGRATION_GO, 99, 0, 0, false},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {

@@ -1,0 +1,176 @@
+/* cluster/storage/lun_permit.c - registers, uses and revokes permits. */
+#include "cluster/storage/lun_permit.h"
+
+#include "cluster/storage/lun_parts.h"
+#include "rt/wire_bytes.h"
+
+#define RETURN_NS INT64_C(5000000000)
+
+struct lun_permit {
+    struct lun_settings settings; /* those of the LUN, with its own key and ISID */
+    struct lun *sessions;
+    struct lun *lun;
+    struct lun_permit *next; /* of the LUN */
+};
+
+/* The upper half of a permit's key; the key of a node has 0 there. */
+static uint32_t mark_of(uint32_t vm)
+{
+    return vm + 1;
+}
+
+bool lun_has_permit(const struct lun *lun, uint64_t key)
+{
+    const struct lun_permit *permit = lun->permits;
+    while (permit != NULL && permit->settings.key != key) {
+        permit = permit->next;
+    }
+    return permit != NULL;
+}
+
+static struct lun_permit *new_permit(struct rt *rt, struct lun *lun, uint32_t vm,
+                                     uint64_t migration)
+{
+    struct lun_permit *permit = rt_alloc(rt, sizeof *permit);
+    uint32_t attempt = (uint32_t)(migration ^ migration >> 32);
+    RT_ASSERT(rt, lun->settings->has_permits); /* K4 */
+    if (permit == NULL) {
+        return NULL;
+    }
+    *permit = (struct lun_permit){.settings = *lun->settings, .lun = lun, .next = lun->permits};
+    permit->settings.key = (uint64_t)mark_of(vm) << 32 | attempt;
+    permit->settings.target.needs_key = true;
+    put_be32(permit->settings.target.session.isid + 1, attempt); /* the last byte is the path's */
+    permit->sessions = lun_new(rt, &permit->settings, lun->host);
+    if (permit->sessions == NULL) {
+        rt_free(rt, permit);
+        return NULL;
+    }
+    lun->permits = permit;
+    return permit;
+}
+
+enum rt_error lun_permit_get(struct rt *rt, struct lun *lun, uint32_t vm,
+                             const struct lun_permit_giver *giver, rt_time deadline,
+                             struct lun_permit **out)
+{
+    struct lun_permit *permit = new_permit(rt, lun, vm, giver->migration);
+    if (permit == NULL) {
+        return RT_NO_MEMORY;
+    }
+    enum rt_error err = lun_await_login(rt, permit->sessions, deadline);
+    if (err == RT_OK) {
+        err = lun_register_own_key(rt, permit->sessions, deadline);
+    }
+    if (err == RT_OK && !RT_PLANTED(permit_not_confirmed)) {
+        err = giver->confirm(giver->context, deadline); /* K2 */
+    }
+    if (err != RT_OK) {
+        lun_permit_return(rt, permit);
+        return err;
+    }
+    *out = permit;
+    return RT_OK;
+}
+
+RT_BLOCKS static void unregister(struct rt *rt, void *context)
+{
+    struct lun_permit *permit = context;
+    if (permit->sessions->disk != NULL) {
+        (void)!iscsi_disk_reserve(rt, permit->sessions->disk, ISCSI_REGISTER, 0, 0, 0,
+                                  rt_now(rt) + RETURN_NS);
+    }
+    lun_close(rt, permit->sessions);
+    struct lun_permit **link = &permit->lun->permits;
+    while (*link != permit) {
+        link = &(*link)->next;
+    }
+    *link = permit->next;
+    rt_free(rt, permit);
+}
+
+void lun_permit_return(struct rt *rt, struct lun_permit *permit)
+{
+    struct rt_task *task = NULL;
+    if (rt_spawn(rt, "lun-permit", unregister, permit, &task) == RT_OK) {
+        rt_detach(rt, task);
+    } else {
+        unregister(rt, permit);
+    }
+}
+
+enum rt_error lun_permit_take_lun(struct rt *rt, struct lun_permit *permit, rt_time deadline)
+{
+    return lun_take_while(rt, permit->lun, permit->settings.key, deadline);
+}
+
+enum rt_error lun_permit_run(struct rt *rt, struct lun_permit *permit,
+                             struct rt_disk_request *request, rt_time deadline)
+{
+    return lun_run_unreserved(rt, permit->sessions, request, deadline);
+}
+
+uint32_t lun_permit_logins(const struct lun_permit *permit)
+{
+    return lun_logins(permit->sessions);
+}
+
+/* ---- revoking ---- */
+
+/* An array that has forgotten the reservation would refuse nobody. */
+RT_BLOCKS static enum rt_error reserve_again(struct rt *rt, const struct lun *lun, rt_time deadline)
+{
+    enum rt_error err = lun_register_own_key(rt, lun, deadline);
+    if (err == RT_OK) {
+        err = iscsi_disk_reserve(rt, lun->disk, ISCSI_RESERVE, lun->settings->key, 0,
+                                 LUN_RESERVATION_TYPE, deadline);
+    }
+    return err == RT_DENIED && lun->settings->shared ? RT_OK : err;
+}
+
+/* 0 if there is none. */
+static uint64_t find_other(const struct iscsi_reservation *now, uint32_t vm, uint64_t own_key)
+{
+    for (uint32_t i = 0; i < now->key_count; i++) {
+        if (now->keys[i] >> 32 == mark_of(vm) && now->keys[i] != own_key) {
+            return now->keys[i];
+        }
+    }
+    return 0;
+}
+
+/* Each step is followed by another look: a preemption that is refused has not said why. */
+enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
+                                 const struct lun_permit *own, rt_time deadline)
+{
+    const uint64_t key = lun->settings->key, own_key = own != NULL ? own->settings.key : 0;
+    for (uint32_t setbacks = 0; setbacks < LUN_CONTESTS_MAX;) {
+        struct iscsi_reservation now;
+        enum rt_error err = iscsi_disk_reservation(rt, lun->disk, &now, deadline);
+        if (err != RT_OK) {
+            return err;
+        }
+        bool is_registered = iscsi_reservation_has(&now, key);
+        if (!is_registered && now.type != 0 && !lun->settings->shared) {
+            lun_lose(rt, lun);
+            return RT_DENIED;
+        }
+        if (own != NULL && !iscsi_reservation_has(&now, own_key)) {
+            return RT_DENIED;
+        }
+        uint64_t other = find_other(&now, vm, own_key);
+        if (other == 0 || RT_PLANTED(permit_not_revoked)) {
+            return RT_OK;
+        }
+        RT_REACHED("the permit of an earlier migration is revoked");
+        bool preempts = is_registered && now.type != 0;
+        err = preempts ? iscsi_disk_reserve(rt, lun->disk, ISCSI_PREEMPT_AND_ABORT, key, other,
+                                            LUN_RESERVATION_TYPE, deadline)
+                       : reserve_again(rt, lun, deadline);
+        if (err != RT_OK && err != RT_DENIED) {
+            return err;
+        }
+        setbacks += !preempts || err != RT_OK;
+    }
+    return RT_DENIED;
+}
