@@ -52,7 +52,8 @@ struct member_info {
     enum member_state state;
     uint64_t incarnation; /* grows each time it comes IN, also across a forced quorum */
     bool in_view;
-    bool quarantined;  /* it should run no VMs, even if it is IN */
+    bool quarantined; /* it should run no VMs, even if it is IN */
+    bool is_evicted;
     bool has_resigned; /* it was evicted and has said so: it may be in view, but will not return */
     /* From its last heartbeat. */
     uint32_t cores, busy_permille;

@@ -1,13 +1,13 @@
 #include "testbed/run/drain.h"
 
 #include "sim/assert.h"
-#include "testbed/judge/judge_cluster.h"
 #include "testbed/language/rules/storage_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/run/errand.h"
 #include "testbed/world/node_services.h"
+#include "testbed/world/service_members.h"
 #include "testbed/world/service_vms.h"
 #include "testbed/world/stand_in.h"
 #include "testbed/world/world_replicas.h"
@@ -398,12 +398,10 @@ RT_BLOCKS static bool evacuate(struct rt *rt, struct groups *groups, uint32_t ex
 
 static bool is_given_up(const struct drain *drain, uint32_t node)
 {
-    uint32_t cluster = scenario_of(drain)->nodes[node].cluster;
-    if (cluster == SIM_NONE || !drain->world->nodes[node].frozen) {
-        return false;
-    }
-    uint32_t member = scenario_member_of(&scenario_of(drain)->clusters[cluster], node);
-    return judge_cluster(drain->judge, cluster)->members[member].phase >= PHASE_OUT;
+    struct member_info member;
+    return scenario_of(drain)->nodes[node].cluster != SIM_NONE &&
+           drain->world->nodes[node].frozen && world_member_info(drain->world, node, &member) &&
+           member.state >= MEMBER_OUT;
 }
 
 static bool waits_for(const struct drain *drain, const struct errand *errand)

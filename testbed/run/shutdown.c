@@ -1,11 +1,11 @@
 /* testbed/run/shutdown.c - stop the VMs, cut the power, wait, rejoin. */
 #include "testbed/run/shutdown.h"
 
-#include "testbed/judge/judge_cluster.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/run/fault_driver.h"
+#include "testbed/world/service_members.h"
 
 #define LOOK_NS   (100 * SIM_MS)
 #define REJOIN_NS (300 * SIM_S)
@@ -53,11 +53,13 @@ static bool is_member(const struct timeline *timeline, uint32_t node)
     if (cluster == SIM_NONE) {
         return false;
     }
-    uint32_t member = scenario_member_of(&scenario->clusters[cluster], node);
-    enum member_phase phase = judge_cluster(timeline->judge, cluster)->members[member].phase;
+    struct member_info member;
+    if (!world_member_info(timeline->world, node, &member)) {
+        return true;
+    }
     bool joins_later = fault_has_part(&scenario->clusters[cluster].joins_later,
                                       (struct scenario_part){SCENARIO_NODE, node});
-    return phase != PHASE_EVICTED && !(phase == PHASE_ABSENT && joins_later);
+    return !member.is_evicted && !(member.state == MEMBER_ABSENT && joins_later);
 }
 
 void shutdown_start(struct timeline_item *item, struct scenario_part part, int vms, int64_t for_ns)

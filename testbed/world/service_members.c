@@ -9,6 +9,7 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/world/bindings.h"
 #include "testbed/world/node_services.h"
+#include "testbed/world/service_groups.h"
 #include "testbed/world/stand_in.h"
 
 static uint32_t address_on(const struct world_machine *machine, uint32_t network)
@@ -208,6 +209,34 @@ struct world_lease world_lease_of(const struct world *world, uint32_t node)
     struct world_lease lease = {0};
     (void)world_ask(world, node, look_at_lease, &lease, sizeof lease);
     return lease;
+}
+
+struct member_view {
+    uint32_t member;
+    bool is_known;
+    struct member_info info;
+};
+
+static void look_at_member(struct world_machine *node, void *data)
+{
+    const struct members *members = world_service(node, &node_service_members);
+    struct member_view *view = data;
+    view->is_known = members != NULL;
+    if (members != NULL) {
+        members_info(members, view->member, &view->info);
+    }
+}
+
+bool world_member_info(const struct world *world, uint32_t node, struct member_info *out)
+{
+    const struct scenario *scenario = world->scenario;
+    uint32_t contact = world_groups_contact(world, node);
+    struct member_view view = {
+        .member = scenario_member_of(&scenario->clusters[scenario->nodes[node].cluster], node)};
+    bool answers =
+        contact != SIM_NONE && world_ask(world, contact, look_at_member, &view, sizeof view);
+    *out = view.info;
+    return answers && view.is_known;
 }
 
 static void set_running(struct world_machine *node, void *runs)

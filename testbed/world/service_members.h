@@ -2,6 +2,7 @@
 #ifndef ORRERY_TESTBED_SERVICE_MEMBERS_H
 #define ORRERY_TESTBED_SERVICE_MEMBERS_H
 
+#include "cluster/members/members.h"
 #include "testbed/world/world.h"
 
 /* Nothing happens to a node that is off. */
@@ -15,5 +16,8 @@ struct world_lease {
     rt_time left_ns;
 };
 struct world_lease world_lease_of(const struct world *world, uint32_t node);
+
+/* What a node's cluster says of it, through the node that takes its orders. False if none answers. */
+bool world_member_info(const struct world *world, uint32_t node, struct member_info *out);
 
 #endif
