@@ -184,6 +184,8 @@ class World:
         stories: list[Callable[[], list[Map]]] = [
             lambda: [{"live-migrate": {"vm": vm, "to": node, **along}}],
             lambda: [{"live-migrate": {"vm": vm, "to": node, **one({}, {"storage": place})}}],
+            lambda: [{"live-migrate": {"vm": vm, "to": node, "storage": place}},  # the second matters if the first fails
+                     one({"move-storage": {"vm": vm, "to": place}}, {"live-migrate": {"vm": vm, "to": one(*home.nodes), "storage": place}})],
             lambda: [{"quick-migrate": {"vm": vm, "to": node}}],
             lambda: [{"drain": {"node": node, **one(along, {"method": "quick"})}}, {"return": {"drain": name}}],
             lambda: [{"move-storage": {"vm": vm, "to": place, "as": one(*FORMATS), "rate": one("8Mbit/s", "1Gbit/s"), **self.some(disk=[disks])}}],
