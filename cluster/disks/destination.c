@@ -21,12 +21,7 @@ RT_BLOCKS static enum rt_error make_empty(const struct move *move, uint32_t loca
 {
     struct vm_layout *vm = move->vm;
     struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
-    enum rt_error err = move->source != NULL
-                            ? location_get_permit(vm, location, move->source, disks_deadline(vm))
-                            : RT_OK;
-    if (err == RT_OK) {
-        err = location_claim(vm, location, disks_deadline(vm));
-    }
+    enum rt_error err = location_claim(vm, location, move->source, disks_deadline(vm));
     if (err == RT_OK) {
         err = location_revoke_permits(vm, location, disks_deadline(vm));
     }

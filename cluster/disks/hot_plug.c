@@ -53,7 +53,7 @@ RT_BLOCKS static enum rt_error open_disk(struct disk_order *order, uint32_t loca
 {
     struct vm_layout *vm = order->vm;
     struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
-    enum rt_error err = location_claim(vm, location, disks_deadline(vm));
+    enum rt_error err = location_claim(vm, location, NULL, disks_deadline(vm));
     if (err == RT_OK) {
         err = location_run(vm, location, &flush, disks_deadline(vm));
     }

@@ -144,17 +144,16 @@ RT_CHECKED RT_BLOCKS enum rt_error location_erase(struct vm_layout *vm, uint32_t
 /* Whether it is on a LUN that has one owner at a time. */
 bool location_needs_owner(const struct vm_layout *vm, uint32_t location);
 /* Takes its LUN, and keeps other VMs from taking that along to another node. A part has one claim
- * at a time. IN_USE: such a VM is migrating. location_release follows, whatever the result. */
+ * at a time. IN_USE: such a VM is migrating. location_release follows, whatever the result.
+ * `giver` is NULL but at the target of a migration. There requests to a LUN go under a permit
+ * (lun_permit.h) until layout_return_permits. */
 RT_CHECKED RT_BLOCKS enum rt_error location_claim(struct vm_layout *vm, uint32_t location,
+                                                  const struct lun_permit_giver *giver,
                                                   rt_time deadline);
 /* Ends a claim. Unless the location is in use, closes it and gives up a LUN that nobody needs. */
 RT_BLOCKS void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline);
 
-/* At the target of a migration, before location_claim. If the location is on a LUN, its requests go
- * under a permit (lun_permit.h) until layout_return_permits, which closes it. */
-RT_CHECKED RT_BLOCKS enum rt_error location_get_permit(struct vm_layout *vm, uint32_t location,
-                                                       const struct lun_permit_giver *giver,
-                                                       rt_time deadline);
+/* Closes the locations that have a permit, and gives that back. */
 RT_BLOCKS void layout_return_permits(struct vm_layout *vm);
 /* After location_claim: no target of an earlier migration changes the location any more. */
 RT_CHECKED RT_BLOCKS enum rt_error location_revoke_permits(struct vm_layout *vm, uint32_t location,

@@ -112,20 +112,50 @@ static bool is_leaving(const struct vm_layout *vm, const struct source *source)
     return false;
 }
 
-enum rt_error location_claim(struct vm_layout *vm, uint32_t location, rt_time deadline)
+static bool has_permits(const struct vm_layout *vm, uint32_t location)
+{
+    const struct lun_settings *lun = lun_under(vm, location);
+    return lun != NULL && lun->has_permits;
+}
+
+/* The locations of a VM on one LUN share it. */
+RT_BLOCKS static enum rt_error get_permit(struct vm_layout *vm, uint32_t location,
+                                          const struct lun_permit_giver *giver, rt_time deadline)
+{
+    if (giver == NULL || !has_permits(vm, location)) {
+        return RT_OK;
+    }
+    struct volume *volume = &vm->locations[location];
+    for (uint32_t i = 0; i < vm->settings->location_count; i++) {
+        if (vm->locations[i].source == volume->source && vm->locations[i].permit != NULL) {
+            volume->permit = vm->locations[i].permit;
+            return RT_OK;
+        }
+    }
+    struct lun *lun = storage_lun(vm->rt, volume->source);
+    return lun != NULL
+               ? lun_permit_get(vm->rt, lun, vm->settings->number, giver, deadline, &volume->permit)
+               : RT_NO_MEMORY;
+}
+
+enum rt_error location_claim(struct vm_layout *vm, uint32_t location,
+                             const struct lun_permit_giver *giver, rt_time deadline)
 {
     if (!location_needs_owner(vm, location)) {
-        return RT_OK;
+        return get_permit(vm, location, giver, deadline);
     }
     struct source *source = vm->locations[location].source;
     if (is_leaving(vm, source)) {
         return RT_IN_USE;
     }
     struct volume *volume = vm->parts[vm->settings->locations[location].part].volume;
-    struct lun_permit *permit = vm->locations[location].permit;
     volume->claimed = source;
-    return permit != NULL ? lun_permit_take_lun(vm->rt, permit, deadline)
-                          : volume_take_lun(volume, source, deadline);
+    if (giver == NULL || !has_permits(vm, location)) {
+        return volume_take_lun(volume, source, deadline);
+    }
+    enum rt_error err = get_permit(vm, location, giver, deadline);
+    return err != RT_OK ? err
+                        : lun_permit_take_lun(vm->rt, vm->locations[location].permit, deadline);
 }
 
 void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
@@ -147,31 +177,6 @@ void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
 }
 
 /* ---- permits ---- */
-
-static bool has_permits(const struct vm_layout *vm, uint32_t location)
-{
-    const struct lun_settings *lun = lun_under(vm, location);
-    return lun != NULL && lun->has_permits;
-}
-
-enum rt_error location_get_permit(struct vm_layout *vm, uint32_t location,
-                                  const struct lun_permit_giver *giver, rt_time deadline)
-{
-    if (!has_permits(vm, location)) {
-        return RT_OK;
-    }
-    struct volume *volume = &vm->locations[location];
-    for (uint32_t i = 0; i < vm->settings->location_count; i++) {
-        if (vm->locations[i].source == volume->source && vm->locations[i].permit != NULL) {
-            volume->permit = vm->locations[i].permit;
-            return RT_OK;
-        }
-    }
-    struct lun *lun = storage_lun(vm->rt, volume->source);
-    return lun != NULL
-               ? lun_permit_get(vm->rt, lun, vm->settings->number, giver, deadline, &volume->permit)
-               : RT_NO_MEMORY;
-}
 
 void layout_return_permits(struct vm_layout *vm)
 {

@@ -6,18 +6,18 @@
 
 #define RETURN_NS INT64_C(5000000000)
 
+/*      58       39 38          24 23          0
+ *     │  VM + 1   │ node's key   │   attempt   │      The key of a node has 0 in the first field. */
+#define VM_SHIFT   39u
+#define NODE_SHIFT 24u
+#define NODE_MASK  ((UINT64_C(1) << (VM_SHIFT - NODE_SHIFT)) - 1)
+
 struct lun_permit {
     struct lun_settings settings; /* those of the LUN, with its own key and ISID */
     struct lun *sessions;
     struct lun *lun;
     struct lun_permit *next; /* of the LUN */
 };
-
-/* The upper half of a permit's key; the key of a node has 0 there. */
-static uint32_t mark_of(uint32_t vm)
-{
-    return vm + 1;
-}
 
 bool lun_has_permit(const struct lun *lun, uint64_t key)
 {
@@ -34,11 +34,13 @@ static struct lun_permit *new_permit(struct rt *rt, struct lun *lun, uint32_t vm
     struct lun_permit *permit = rt_alloc(rt, sizeof *permit);
     uint32_t attempt = (uint32_t)(migration ^ migration >> 32);
     RT_ASSERT(rt, lun->settings->has_permits); /* K4 */
+    RT_ASSERT(rt, lun->settings->key <= NODE_MASK);
     if (permit == NULL) {
         return NULL;
     }
     *permit = (struct lun_permit){.settings = *lun->settings, .lun = lun, .next = lun->permits};
-    permit->settings.key = (uint64_t)mark_of(vm) << 32 | attempt;
+    permit->settings.key = (uint64_t)(vm + 1) << VM_SHIFT | lun->settings->key << NODE_SHIFT |
+                           attempt % (1u << NODE_SHIFT);
     permit->settings.target.needs_key = true;
     put_be32(permit->settings.target.session.isid + 1, attempt); /* the last byte is the path's */
     permit->sessions = lun_new(rt, &permit->settings, lun->host);
@@ -73,12 +75,12 @@ enum rt_error lun_permit_get(struct rt *rt, struct lun *lun, uint32_t vm,
     return RT_OK;
 }
 
-RT_BLOCKS static void unregister(struct rt *rt, void *context)
+/* While a write may still land, the key has to stay for the next move to find (K3). */
+RT_BLOCKS static void unregister(struct rt *rt, struct lun_permit *permit, rt_time deadline)
 {
-    struct lun_permit *permit = context;
-    if (permit->sessions->disk != NULL) {
-        (void)!iscsi_disk_reserve(rt, permit->sessions->disk, ISCSI_REGISTER, 0, 0, 0,
-                                  rt_now(rt) + RETURN_NS);
+    if (lun_await_reachable(rt, permit->sessions, true, deadline) == RT_OK &&
+        iscsi_disk_settle(rt, permit->sessions->disk, deadline) == RT_OK) {
+        (void)!iscsi_disk_reserve(rt, permit->sessions->disk, ISCSI_REGISTER, 0, 0, 0, deadline);
     }
     lun_close(rt, permit->sessions);
     struct lun_permit **link = &permit->lun->permits;
@@ -89,13 +91,18 @@ RT_BLOCKS static void unregister(struct rt *rt, void *context)
     rt_free(rt, permit);
 }
 
+RT_BLOCKS static void unregister_some_time(struct rt *rt, void *permit)
+{
+    unregister(rt, permit, RT_FOREVER);
+}
+
 void lun_permit_return(struct rt *rt, struct lun_permit *permit)
 {
     struct rt_task *task = NULL;
-    if (rt_spawn(rt, "lun-permit", unregister, permit, &task) == RT_OK) {
+    if (rt_spawn(rt, "lun-permit", unregister_some_time, permit, &task) == RT_OK) {
         rt_detach(rt, task);
     } else {
-        unregister(rt, permit);
+        unregister(rt, permit, rt_now(rt) + RETURN_NS);
     }
 }
 
@@ -128,12 +135,16 @@ RT_BLOCKS static enum rt_error reserve_again(struct rt *rt, const struct lun *lu
     return err == RT_DENIED && lun->settings->shared ? RT_OK : err;
 }
 
-/* 0 if there is none. */
-static uint64_t find_other(const struct iscsi_reservation *now, uint32_t vm, uint64_t own_key)
+/* Another permit of the VM, or one that this node had before it crashed. 0 if there is none. */
+static uint64_t find_other(const struct lun *lun, const struct iscsi_reservation *now, uint32_t vm,
+                           uint64_t own_key)
 {
     for (uint32_t i = 0; i < now->key_count; i++) {
-        if (now->keys[i] >> 32 == mark_of(vm) && now->keys[i] != own_key) {
-            return now->keys[i];
+        uint64_t key = now->keys[i];
+        bool is_left_over =
+            (key >> NODE_SHIFT & NODE_MASK) == lun->settings->key && !lun_has_permit(lun, key);
+        if (is_left_over || (key >> VM_SHIFT == vm + 1 && key != own_key)) {
+            return key;
         }
     }
     return 0;
@@ -158,7 +169,7 @@ enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
         if (own != NULL && !iscsi_reservation_has(&now, own_key)) {
             return RT_DENIED;
         }
-        uint64_t other = find_other(&now, vm, own_key);
+        uint64_t other = find_other(lun, &now, vm, own_key);
         if (other == 0 || RT_PLANTED(permit_not_revoked)) {
             return RT_OK;
         }

@@ -7,8 +7,8 @@
  *     target:  log in ──► register ──► the source confirms ──► take the LUN ──► revoke ──► write
  *     any later move of the VM to that LUN:                    take the LUN ──► revoke ──► write
  *
- *  K1. A permit is a registration on iSCSI sessions of its own. Its key names the VM and the
- *      migration, so revoking it disturbs no other work of its node.
+ *  K1. A permit is a registration on iSCSI sessions of its own. Its key names the VM, the node and
+ *      the migration, so revoking it disturbs no other work of its node.
  *  K2. It is used only if the source still wanted the migration after it was registered. A VM has
  *      one move at a time, so each later move finds every permit that is ever used.
  *  K3. Whoever fills a location first revokes the VM's other permits, by PREEMPT AND ABORT.
@@ -35,8 +35,7 @@ struct lun_permit_giver {
 RT_CHECKED RT_BLOCKS enum rt_error lun_permit_get(struct rt *rt, struct lun *lun, uint32_t vm,
                                                   const struct lun_permit_giver *giver,
                                                   rt_time deadline, struct lun_permit **out);
-/* None of its requests is under way. It is unregistered on a task of its own, if there is memory for
- * one; if the array does not answer, the next move revokes it. */
+/* None of its requests is under way. A task of its own unregisters it, if there is memory for one. */
 RT_BLOCKS void lun_permit_return(struct rt *rt, struct lun_permit *permit);
 /* As lun_take with mounting. DENIED if the permit was revoked (K5). */
 RT_CHECKED RT_BLOCKS enum rt_error lun_permit_take_lun(struct rt *rt, struct lun_permit *permit,

@@ -57,7 +57,7 @@ struct volume {
     /* Of a VM with a layout. Then `settings` and `source` are those of its current location. */
     struct layout_part *part;
     struct source *claimed;    /* by location_claim */
-    struct lun_permit *permit; /* by location_get_permit */
+    struct lun_permit *permit; /* by location_claim */
     bool is_location;          /* it is below a part, and not among the service's volumes */
 };
 

@@ -122,7 +122,7 @@ struct iscsi_reservation {
     uint32_t generation;
     uint64_t holder; /* 0: none */
     uint8_t type;
-    uint64_t keys[64];
+    uint64_t keys[256]; /* all of them, each once; NO_SPACE if there are more */
     uint32_t key_count;
 };
 bool iscsi_reservation_has(const struct iscsi_reservation *reservation, uint64_t key);

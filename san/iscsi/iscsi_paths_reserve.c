@@ -152,11 +152,18 @@ RT_BLOCKS static enum rt_error look(struct rt *rt, struct iscsi_disk *disk,
         return RT_NO_MEMORY;
     }
     enum rt_error err = reserve_in(rt, disk, SCSI_PR_READ_KEYS, answer, &length, deadline);
+    if (err == RT_OK && get_be32(answer + 4) > ANSWER_BYTES - 8) {
+        err = RT_NO_SPACE;
+    }
     for (uint32_t at = 8; err == RT_OK && at + 8 <= length; at += 8) {
         uint64_t key = get_be64(answer + at);
-        if (!iscsi_reservation_has(out, key) &&
-            out->key_count < most) { /* a node has it once for each path */
+        if (iscsi_reservation_has(out, key)) { /* a node has it once for each path */
+            continue;
+        }
+        if (out->key_count < most) {
             out->keys[out->key_count++] = key;
+        } else {
+            err = RT_NO_SPACE;
         }
     }
     if (err == RT_OK) {
