@@ -36,24 +36,42 @@ static bool is_bound_for(const struct timeline_item *item, struct scenario_part 
     return filled.kind == place.kind && filled.index == place.index && !item->ended;
 }
 
+/* The LUN of the location, if it has one owner and is in no cluster. Else SIM_NONE. */
+static uint32_t owned_lun_of(const struct scenario *scenario, uint32_t vm,
+                             const struct scenario_vm_disk *disk)
+{
+    bool is_owned = disk->lun != SIM_NONE && !scenario->luns[disk->lun]->shared;
+    return is_owned && scenario->vms[vm].cluster == SIM_NONE ? disk->lun : SIM_NONE;
+}
+
+static const char *conflict_with_orders(const struct timeline_item *item, uint32_t vm,
+                                        const struct scenario_vm_disk *disk, uint32_t node)
+{
+    struct world *world = item->timeline->world;
+    const struct scenario *scenario = world->scenario;
+    for (uint32_t i = 0; owned_lun_of(scenario, vm, disk) != SIM_NONE && i < scenario->item_count;
+         i++) {
+        const struct scenario_migrate *move = &scenario->timeline[i].action.migrate;
+        if (is_bound_for(&item->timeline->items[i], scenario_place_of(scenario, disk)) &&
+            move->to != node) {
+            return arena_print(&world->arena, "the disks of %s are moving to %s on %s",
+                               scenario->vms[move->vm].name, move->storage,
+                               scenario->nodes[move->to].name);
+        }
+    }
+    return NULL;
+}
+
 const char *lun_conflict(const struct timeline_item *item, uint32_t vm, uint32_t location,
                          uint32_t node)
 {
     struct world *world = item->timeline->world;
     const struct scenario *scenario = world->scenario;
     const struct scenario_vm_disk *disk = scenario->vms[vm].layout->locations[location].disk;
-    uint32_t lun = disk->lun;
-    if (lun == SIM_NONE || scenario->vms[vm].cluster != SIM_NONE || scenario->luns[lun]->shared) {
-        return NULL;
-    }
-    struct scenario_part place = scenario_place_of(scenario, disk);
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_migrate *move = &scenario->timeline[i].action.migrate;
-        if (is_bound_for(&item->timeline->items[i], place) && move->to != node) {
-            return arena_print(&world->arena, "%s is moving the disks of %s to %s",
-                               scenario->nodes[move->to].name, scenario->vms[move->vm].name,
-                               move->storage);
-        }
+    uint32_t lun = owned_lun_of(scenario, vm, disk);
+    const char *conflict = conflict_with_orders(item, vm, disk, node);
+    if (lun == SIM_NONE || conflict != NULL) {
+        return conflict;
     }
     for (uint32_t i = 0; i < scenario_presence_count(scenario); i++) {
         uint32_t home = i < scenario->vm_count ? world_home_of_vm(world, i)
@@ -74,6 +92,17 @@ const char *lun_conflict_of_plan(const struct timeline_item *item, uint32_t vm,
     for (uint32_t i = 0;
          i < item->timeline->world->scenario->vms[vm].disk_count && conflict == NULL; i++) {
         conflict = plan[i] != LAYOUT_STAYS ? lun_conflict(item, vm, plan[i], node) : NULL;
+    }
+    return conflict;
+}
+
+const char *lun_conflict_of_migration(const struct timeline_item *item, uint32_t vm, uint32_t node)
+{
+    const struct world *world = item->timeline->world;
+    const struct scenario_vm *of = &world->scenario->vms[vm];
+    const char *conflict = NULL;
+    for (uint32_t i = 0; of->cluster == SIM_NONE && i < of->disk_count && conflict == NULL; i++) {
+        conflict = conflict_with_orders(item, vm, world_disk_location(world, of, i), node);
     }
     return conflict;
 }

@@ -13,5 +13,7 @@ const char *lun_conflict(const struct timeline_item *item, uint32_t vm, uint32_t
 /* The same for all locations of a plan of world_plan_move. */
 const char *lun_conflict_of_plan(const struct timeline_item *item, uint32_t vm,
                                  const uint16_t *plan, uint32_t node);
+/* Why the VM must not take its LUNs along to the node, or NULL. */
+const char *lun_conflict_of_migration(const struct timeline_item *item, uint32_t vm, uint32_t node);
 
 #endif
