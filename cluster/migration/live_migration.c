@@ -155,6 +155,11 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
         migration_source_why(m, "the target could not load the VM's CPU and device state", "");
         return RT_INVALID;
     }
+    if (message.type == MIGRATION_DISCARDED && message.argument == MIGRATION_STRANGER) {
+        migration_source_why(
+            m, "an earlier migration of a VM on the same LUN is not settled at the target", "");
+        return RT_INVALID;
+    }
     if (message.type != type || message.id != m->id) {
         migration_source_why(
             m, "unexpected answer from the target: ", migration_message_name(message.type));

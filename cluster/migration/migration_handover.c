@@ -64,12 +64,19 @@ enum rt_error migration_source_give(struct migration_source *m)
     struct rt *rt = m->service->rt;
     RT_ASSERT(rt, m->paused && m->released); /* H1 */
     uint64_t ignored = 0;
-    enum migration_message_type type = m->order.quick ? MIGRATION_SAVED : MIGRATION_PREPARE;
+    struct migration_message prepare = {.type =
+                                            m->order.quick ? MIGRATION_SAVED : MIGRATION_PREPARE,
+                                        .id = m->id,
+                                        .argument = m->entries_sent};
+    if (m->order.quick && m->group == NULL) {
+        prepare.argument = quick_migration_company(m);
+        prepare.version = MIGRATION_VERSION_PERMIT;
+    }
     if (m->group != NULL && !cluster_handover_pin(m)) {
         migration_source_why(m, "the VM was stopped during the migration", "");
         return RT_WRONG_STATE;
     }
-    enum rt_error err = migration_say(rt, m->stream, type, m->id, m->entries_sent, m->give_up_at);
+    enum rt_error err = migration_send(rt, m->stream, &prepare, NULL, m->give_up_at);
     if (err != RT_OK) {
         migration_source_why(m, "PREPARE could not be sent: ", migration_source_reason(m, err));
         return err;

@@ -108,6 +108,7 @@ struct migration_incoming {
     struct vms_operation operation; /* until the VM runs here, or never will */
     struct rt_vm *vm;
     bool by_disk;         /* a quick migration */
+    uint64_t company;     /* as SAVED says (Q6); 0 before that */
     uint64_t bundle;      /* the same for its neighbours (Q4); 0: none is known */
     bool was_read, stays; /* from its LUN; it or a neighbour could not be */
     bool is_given;        /* as a neighbour was (Q5) */

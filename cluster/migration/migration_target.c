@@ -17,7 +17,8 @@ struct filling {
     struct rt_stream *stream;
     struct migration_batch *batch;
     struct rt_slices slices;
-    bool state_loaded, state_rejected;
+    bool state_loaded;
+    uint64_t objection;                    /* the argument of DISCARDED */
     struct migration_packer_totals packed; /* what came compressed */
 };
 
@@ -168,7 +169,7 @@ static bool lacks_pages(struct rt *rt, struct migration_incoming *incoming)
 }
 
 /* Everything is here and right, or on the VM's LUN: PREPARED becomes durable, then READY may be said. */
-RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, const struct filling *filling,
+RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, struct filling *filling,
                                                const struct migration_message *message)
 {
     struct migration_incoming *incoming = filling->incoming;
@@ -177,6 +178,12 @@ RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, const struct filli
         (message->argument != incoming->entries_received || !filling->state_loaded ||
          lacks_pages(rt, incoming))) {
         return RT_INVALID;
+    }
+    incoming->company = message->type == MIGRATION_SAVED ? message->argument : 0;
+    if (incoming->company != 0 && quick_migration_meets_strangers(incoming)) {
+        RT_REACHED("a target still has a neighbour from an earlier migration");
+        filling->objection = MIGRATION_STRANGER;
+        return RT_WRONG_STATE;
     }
     incoming->entry.stage = MIGRATION_STAGE_PREPARED;
     enum rt_error err = RT_OK;
@@ -204,7 +211,7 @@ RT_BLOCKS static enum rt_error load_state(struct rt *rt, struct filling *filling
     err = rt_vm_state_load(rt, filling->incoming->vm, state, message->length);
     rt_free(rt, state);
     filling->state_loaded = err == RT_OK;
-    filling->state_rejected = err == RT_INVALID;
+    filling->objection = err == RT_INVALID ? MIGRATION_BAD_STATE : 0;
     return err;
 }
 
@@ -442,8 +449,7 @@ RT_BLOCKS static bool fill_entry(struct rt *rt, struct migration_incoming *incom
         set_state(incoming, MIGRATION_INCOMING_PREPARED);
     }
     discard(rt, incoming);
-    (void)!migration_say(rt, stream, MIGRATION_DISCARDED, id,
-                         filling.state_rejected ? MIGRATION_BAD_STATE : 0,
+    (void)!migration_say(rt, stream, MIGRATION_DISCARDED, id, filling.objection,
                          rt_now(rt) + MIGRATION_ASK_NS);
     return false;
 }

@@ -15,7 +15,7 @@
  *   ROUND_END   argument: round                      ROUND_OK    argument: entries received so far
  *   STATE       processor and devices
  *   PREPARE     argument: entries sent in all        READY       PREPARED is durable, it does not run
- *   SAVED       in place of all those: the VM is on its LUN
+ *   SAVED       in place of all those: the VM is on its LUN; argument: its company
  *   GO          GIVEN is durable                     DONE        OWNED is durable, it runs
  *   FORGET      the source has freed the VM
  *   CANCEL                                           DISCARDED   it will never run here
@@ -29,7 +29,8 @@
  * Version 2 is version 1 and PACKED. A message says the least version that has it; CONFIGURE says 2 where PACKED may come, so that a target
  * that does not know it refuses at once. Version 3 adds SAVED in the same way: then the argument of CONFIGURE is MIGRATION_BY_DISK.
  * Version 4 adds the source's time-outs to that argument, if they are not the default.
- * Version 5 adds DISKS, which opens a second connection (cluster/migration/migration_disks.h). Version 6 adds CONFIRM there.
+ * Version 5 adds DISKS, which opens a second connection (cluster/migration/migration_disks.h). Version 6 adds CONFIRM there,
+ * and the argument of SAVED (cluster/migration/quick_migration.h Q6).
  *
  *  W1. A message is used only after its CRC was right, content included.
  *  W2. Lengths are checked against what the type allows before memory is taken. */
@@ -54,6 +55,7 @@
 #define MIGRATION_ADDRESSES_MAX  8u
 #define MIGRATION_TRY_AGAIN      1u /* argument of REFUSED */
 #define MIGRATION_BAD_STATE      1u /* argument of DISCARDED */
+#define MIGRATION_STRANGER       2u /* likewise */
 
 enum migration_message_type {
     MIGRATION_CONFIGURE = 1,

@@ -106,6 +106,17 @@ static enum rt_error look_around(struct migration_source *m, enum quick_migratio
     return RT_OK;
 }
 
+uint64_t quick_migration_company(const struct migration_source *m)
+{
+    uint64_t least = m->id;
+    const char *vm = NULL;
+    for (uint32_t cursor = 0; (vm = neighbour(m, &cursor)) != NULL;) {
+        const struct migration_source *other = companion(m, vm);
+        least = other != NULL && other->id < least ? other->id : least;
+    }
+    return least;
+}
+
 static void bind_all(struct migration_source *m)
 {
     const char *vm = NULL;
@@ -465,6 +476,20 @@ enum rt_error quick_migration_fill(struct rt *rt, struct migration_incoming *inc
     }
     err = err == RT_OK ? saved_vm_read(rt, &area, &saved, incoming->vm) : err;
     return err == RT_MEDIUM && ++incoming->bad_reads >= READS_MAX ? RT_INVALID : err;
+}
+
+bool quick_migration_meets_strangers(const struct migration_incoming *incoming)
+{
+    const struct migration_service *service = incoming->service;
+    for (const struct migration_incoming *i = service->incoming; i != NULL; i = i->next) {
+        if ((i->company != 0 || i->state == MIGRATION_INCOMING_OWNED) &&
+            i->company != incoming->company && strcmp(i->entry.vm, incoming->entry.vm) != 0 &&
+            strcmp(i->entry.peer.name, incoming->entry.peer.name) == 0 &&
+            storage_share_lun(service->settings.storage, i->entry.vm, incoming->entry.vm)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool adjoins(const struct migration_incoming *incoming, uint64_t bundle)

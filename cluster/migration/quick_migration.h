@@ -20,6 +20,8 @@
  *  Q4. The target owns none of them before it has read them all, and discards all if one cannot be read.
  *  Q5. Each has an entry of its own, and a crash may come between two writes. So after a reboot the first GIVEN counts for all, and so does the
  *      first OWNED, which is not forgotten before the others are stored.
+ *  Q6. A target may still have a VM from a migration that has failed. So that it never takes that for a neighbour, SAVED names those that go together,
+ *      and it prepares no VM beside one on the same LUN that came with others.
  *
  *  fails          while it saves            saved, not GIVEN           after GIVEN                       after OWNED
  *  link           runs on at the source     runs on at the source      the target runs it (Q1)           at the target
@@ -46,6 +48,8 @@ RT_CHECKED RT_BLOCKS enum rt_error quick_migration_save(struct migration_source 
 /* Waits until all neighbours have come as far. The last step binds them all: none of them can be cancelled any more. */
 RT_CHECKED RT_BLOCKS enum rt_error quick_migration_join(struct migration_source *m,
                                                         enum quick_migration_stage stage);
+/* Q6: the least id among its migration and those of its neighbours, once all are saved. */
+uint64_t quick_migration_company(const struct migration_source *m);
 /* The commit point has passed: says so on the LUN (Q1). */
 RT_BLOCKS void quick_migration_say_given(struct migration_source *m);
 /* The VM goes on here: what was saved of it counts no longer. */
@@ -57,6 +61,8 @@ RT_BLOCKS void quick_migration_align(struct migration_service *service);
 
 /* ---- at the target ---- */
 
+/* Q6 */
+bool quick_migration_meets_strangers(const struct migration_incoming *incoming);
 /* Fills the VM from its LUN, which this node owns. INVALID: it will never be possible. */
 RT_CHECKED RT_BLOCKS enum rt_error quick_migration_fill(struct rt *rt,
                                                         struct migration_incoming *incoming);
