@@ -55,6 +55,7 @@ struct supervision {
     rt_time granted_from; /* no lease of it, from any leader, is counted from a later instant */
     uint64_t proposed;    /* its last batch in this leader's log */
     bool clock_reported;
+    bool fell_with_all; /* it was silent while no member was still running */
 };
 
 /* How much longer than a member's clock says its last three heartbeat intervals took here. */

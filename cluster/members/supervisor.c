@@ -136,14 +136,16 @@ static bool one_is_still_running(const struct members *m)
 
 static void judge_member_in(struct members *m, uint32_t member, struct roster_entry *entry)
 {
-    const struct peer *peer = &m->peers[member];
+    struct peer *peer = &m->peers[member];
     rt_time silent_at = silent_from(m, peer, peer->supervision.contact_at);
     bool rebooted = peer->boot > entry->boot;
     if (!rebooted && !members_is_due(m, silent_at)) {
+        peer->supervision.fell_with_all =
+            !answers(m, member) && (peer->supervision.fell_with_all || !one_is_still_running(m));
         entry->phase = answers(m, member) ? PHASE_UP : entry->phase;
         return;
     }
-    if (entry->phase == PHASE_UP && one_is_still_running(m)) {
+    if (entry->phase == PHASE_UP && !peer->supervision.fell_with_all && one_is_still_running(m)) {
         memmove(entry->failed_at + 1, entry->failed_at,
                 sizeof entry->failed_at - sizeof entry->failed_at[0]);
         entry->failed_at[0] = cluster_time(m);
