@@ -456,6 +456,22 @@ static void look_again_if_one_hangs(struct drain *drain)
 
 /* ---- going on ---- */
 
+/* Whether a return to the node was ordered since. */
+static bool is_undone(const struct drain *drain)
+{
+    const struct scenario *scenario = scenario_of(drain);
+    const struct timeline_item *items = drain->timeline->items;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (scenario_action_moves_many(item->kind) && item->action.drain.undoes != SIM_NONE &&
+            item->action.drain.node == drain->order->node && items[i].fired &&
+            items[i].fired_at >= items[drain->item].fired_at) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* D7: what the node could not do itself, another member does for it. */
 static bool waits_for_pause(struct drain *drain)
 {
@@ -463,7 +479,7 @@ static bool waits_for_pause(struct drain *drain)
         return true;
     }
     if (drain->pause.call == pause_member && !drain->pause.succeeded &&
-        drain->second_pause.call == NULL) {
+        drain->second_pause.call == NULL && !is_undone(drain)) {
         drain->second_pause =
             (struct errand){.timeline = drain->timeline,
                             .node = world_groups_contact(drain->world, drain->order->node),

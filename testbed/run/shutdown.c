@@ -19,6 +19,7 @@ struct shutdown {
     uint32_t count;
     struct errand errands[MEMBERS_MAX]; /* of the nodes that were on */
     uint64_t incarnations[MEMBERS_MAX]; /* theirs at the start */
+    bool are_members[MEMBERS_MAX];      /* as is_member last said */
 };
 
 RT_BLOCKS static bool stop_node(struct rt *rt, struct groups *groups, uint32_t how)
@@ -80,10 +81,11 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
             continue;
         }
         shutdown->incarnations[shutdown->count] = machine_incarnation(world->nodes[node].machine);
+        bool belongs = shutdown->are_members[shutdown->count] = is_member(item->timeline, node);
         struct errand *errand = &shutdown->errands[shutdown->count++];
         *errand = (struct errand){.timeline = item->timeline,
                                   .node = node,
-                                  .call = is_member(item->timeline, node) ? stop_node : NULL,
+                                  .call = belongs ? stop_node : NULL,
                                   .argument = shutdown->how,
                                   .stops_host = true};
         fault_driver_note_running(item->timeline->faults, node);
@@ -151,18 +153,27 @@ static void cut_power_when_stopped(struct timeline_item *item)
     sim_event_arm(world->sim, item->event, shutdown->until);
 }
 
-static bool is_back(const struct timeline *timeline, uint32_t node)
+/* A node that has just booted does not know who is a member before it has quorum. */
+static bool is_back(const struct timeline *timeline, struct shutdown *shutdown, uint32_t index)
 {
-    return is_member(timeline, node) ? world_has_quorum(timeline->world, node)
-                                     : machine_is_on(timeline->world->nodes[node].machine);
+    const struct world *world = timeline->world;
+    uint32_t node = shutdown->errands[index].node;
+    uint32_t contact = world->scenario->nodes[node].cluster != SIM_NONE
+                           ? world_groups_contact(world, node)
+                           : SIM_NONE;
+    if (contact != SIM_NONE && world_has_quorum(world, contact)) {
+        shutdown->are_members[index] = is_member(timeline, node);
+    }
+    return shutdown->are_members[index] ? world_has_quorum(world, node)
+                                        : machine_is_on(world->nodes[node].machine);
 }
 
 static void end_when_rejoined(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
-    const struct shutdown *shutdown = item->state;
+    struct shutdown *shutdown = item->state;
     uint32_t back = 0;
-    while (back < shutdown->count && is_back(item->timeline, shutdown->errands[back].node)) {
+    while (back < shutdown->count && is_back(item->timeline, shutdown, back)) {
         back++;
     }
     if (back == shutdown->count) {
@@ -171,8 +182,8 @@ static void end_when_rejoined(struct timeline_item *item)
         uint32_t node = shutdown->errands[back].node;
         timeline_say_end(item,
                          arena_print(&world->arena, "failed: %s %s", world->nodes[node].name,
-                                     is_member(item->timeline, node) ? "did not rejoin the cluster"
-                                                                     : "stayed without power"));
+                                     shutdown->are_members[back] ? "did not rejoin the cluster"
+                                                                 : "stayed without power"));
     } else {
         sim_event_arm(world->sim, item->event, sim_now(world->sim) + LOOK_NS);
     }
