@@ -126,16 +126,17 @@ RT_BLOCKS static enum rt_error read_state(struct group *group, struct rt_vm **in
     return err != RT_OK ? err : saved_vm_read(rt, &area, &saved, *instance);
 }
 
-/* G1, S2: the run gets an epoch of its own. False if the entry has changed in another way. */
+/* G1, S2: the run gets an epoch of its own. False if the entry has changed in another way. A commit
+ * that has timed out may still land, so only the entry tells. */
 RT_BLOCKS static bool drop_mark(struct group *group, uint64_t epoch, bool keeps_processor)
 {
-    struct group_entry entry = group->entry;
-    if (!entry.saved || entry.epoch != epoch || !group_is_mine(group)) {
-        return false;
+    while (group->entry.saved && group->entry.epoch == epoch && group_is_mine(group)) {
+        struct group_entry entry = group->entry;
+        group_entry_restart(&entry, entry.reason);
+        entry.booted_on = keeps_processor ? group->entry.booted_on : entry.booted_on;
+        (void)group_commit(group, &entry);
     }
-    group_entry_restart(&entry, entry.reason);
-    entry.booted_on = keeps_processor ? group->entry.booted_on : entry.booted_on;
-    return group_commit(group, &entry) && group->entry.epoch == entry.epoch;
+    return !group->entry.saved && group->entry.epoch == epoch + 1 && group_is_mine(group);
 }
 
 /* G2. A commit may be heard of before the lease that follows it. */
@@ -186,7 +187,7 @@ void group_restore(struct group *group)
     }
     bool is_filled = err == RT_OK;
     if (drop_mark(group, epoch, is_filled) && is_filled && await_lease(group) &&
-        vms_state(group->record) == VMS_ARRIVING) {
+        group->entry.state == GROUP_ONLINE && vms_state(group->record) == VMS_ARRIVING) {
         run(group, instance);
     } else if (instance != NULL) {
         vms_destroy(group->record, instance);
