@@ -117,6 +117,7 @@ void group_wish_task(struct rt *rt, void *context)
             wish->state = WISH_NONE;
         }
     }
+    wish->had_lease = false; /* if it is still open, it has outlived that lease */
     group->wishing = false;
     group_wake(group);
     groups_notify(group->groups);

@@ -50,6 +50,17 @@ RT_BLOCKS static const char *await_power(void *context, enum vms_power power, rt
                               : "the cluster did not stop the VM";
 }
 
+RT_BLOCKS static enum rt_error await_wish(void *context, rt_time deadline)
+{
+    struct group *group = context;
+    while (group->wish.state == WISH_OPEN) {
+        if (!groups_wait(group->groups, deadline)) {
+            return RT_TIMED_OUT;
+        }
+    }
+    return group->wish.state == WISH_VOID ? RT_DENIED : RT_OK;
+}
+
 /* G2: the entry may have changed while the instance was created. */
 static bool admit(void *context, struct rt_vm *instance)
 {
@@ -118,6 +129,7 @@ void groups_take_authority(struct groups *groups)
         .owns = owns,
         .set_power = set_power,
         .await_power = await_power,
+        .await_wish = await_wish,
         .admit = admit,
         .lend = lend,
         .take_back = take_back,

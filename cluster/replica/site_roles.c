@@ -75,6 +75,20 @@ void site_meet_life(struct site *site, uint32_t peer, uint64_t life, bool is_riv
 
 /* ---- the keeper ---- */
 
+/* A wish to stop the VM may lie in its cluster's log, so the start is due until the later wish does.
+ * False if something else has become of the site meanwhile. */
+RT_BLOCKS static bool await_wish(struct site *site)
+{
+    struct vms_vm *record = site->relation->record;
+    while (!site->closed &&
+           vms_await_wish(record, rt_now(site->rt) + SITE_SECOND) == RT_TIMED_OUT) {
+        if (!site_is_active(site)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* In a cluster the boot closes the site. The next one finds the VM running, and ends the order. */
 RT_BLOCKS static void start_vm(struct site *site)
 {
@@ -96,6 +110,9 @@ RT_BLOCKS static void start_vm(struct site *site)
     }
     if (start->request != 0 && !site->closed) {
         relation_answer(site->relation, start->request, why, true);
+    }
+    if (!await_wish(site)) {
+        return;
     }
     start->due = false;
     rt_signal_all(site->rt, &site->changed);

@@ -93,10 +93,20 @@ RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots,
     return true;
 }
 
+const char *keeper_set_power(struct keeper *keeper, enum vms_power power)
+{
+    const char *why = vms_set_power(keeper->record, power, RT_FOREVER);
+    if (why == NULL &&
+        vms_await_wish(keeper->record, rt_now(keeper->rt) + 30 * SNAPSHOTS_S) != RT_OK) {
+        why = "its node lost quorum";
+    }
+    return why;
+}
+
 RT_BLOCKS static enum rt_error boot(struct keeper *keeper, struct snapshot_order *order)
 {
     keeper_step(keeper, "boot");
-    const char *why = vms_set_power(keeper->record, VMS_START, RT_FOREVER);
+    const char *why = keeper_set_power(keeper, VMS_START);
     if (why != NULL) {
         format_text(order->note, sizeof order->note,
                     "the disks are ready, but the VM did not boot: %s", why);

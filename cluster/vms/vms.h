@@ -247,6 +247,7 @@ struct vms_authority {
     RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, bool as_owner,
                                        rt_time deadline);
     RT_BLOCKS const char *(*await_power)(void *context, enum vms_power power, rt_time deadline);
+    RT_BLOCKS enum rt_error (*await_wish)(void *context, rt_time deadline); /* may be NULL */
     /* Whether an instance that vms_boot has created may boot. */
     bool (*admit)(void *context, struct rt_vm *instance);
     /* From `lend` to `take_back` it leaves the VM alone. False: it is busy with the VM. */
@@ -272,6 +273,9 @@ RT_CHECKED RT_BLOCKS const char *vms_set_power(struct vms_vm *vm, enum vms_power
                                                rt_time deadline);
 RT_CHECKED RT_BLOCKS const char *vms_await_power(struct vms_vm *vm, enum vms_power power,
                                                  rt_time deadline);
+/* Waits only until the last wish is durable, or a later one has overtaken it. DENIED: this node has
+ * lost the VM first. TIMED_OUT: it may still become so. */
+RT_CHECKED RT_BLOCKS enum rt_error vms_await_wish(struct vms_vm *vm, rt_time deadline);
 /* Within VMS_REVERT: runs an instance that was filled, as a new run of the VM. */
 RT_CHECKED RT_BLOCKS bool vms_replace(struct vms_vm *vm, struct rt_vm *instance);
 

@@ -34,6 +34,13 @@ const char *vms_await_power(struct vms_vm *vm, enum vms_power power, rt_time dea
     return vm->authority->await_power(vm->authority_context, power, deadline);
 }
 
+enum rt_error vms_await_wish(struct vms_vm *vm, rt_time deadline)
+{
+    return vm->authority->await_wish != NULL
+               ? vm->authority->await_wish(vm->authority_context, deadline)
+               : RT_OK;
+}
+
 void vms_set_veto(struct vms_vm *vm, const struct vms_veto *veto, void *context)
 {
     RT_ASSERT(vm->service->rt, vm->veto == NULL);
