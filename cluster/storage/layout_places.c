@@ -150,12 +150,12 @@ enum rt_error location_claim(struct vm_layout *vm, uint32_t location,
     }
     struct volume *volume = vm->parts[vm->settings->locations[location].part].volume;
     volume->claimed = source;
-    if (giver == NULL || !has_permits(vm, location)) {
+    if (!has_permits(vm, location)) {
         return volume_take_lun(volume, source, deadline);
     }
-    enum rt_error err = get_permit(vm, location, giver, deadline);
-    return err != RT_OK ? err
-                        : lun_permit_take_lun(vm->rt, vm->locations[location].permit, deadline);
+    struct lun *lun = storage_lun(vm->rt, source);
+    enum rt_error err = lun != NULL ? get_permit(vm, location, giver, deadline) : RT_NO_MEMORY;
+    return err != RT_OK ? err : lun_ask_for(vm->rt, lun, vm->locations[location].permit, deadline);
 }
 
 void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
@@ -172,7 +172,7 @@ void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
     location_close(vm, location);
     if (location_needs_owner(vm, location) && source->lun != NULL &&
         storage_is_unused(vm->service, source)) {
-        (void)!lun_give(vm->rt, source->lun, deadline); /* or its next owner takes it by force */
+        (void)!lun_vacate(vm->rt, source->lun, deadline); /* or its next owner takes it by force */
     }
 }
 

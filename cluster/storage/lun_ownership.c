@@ -126,15 +126,13 @@ enum rt_error lun_register_own_key(struct rt *rt, const struct lun *lun, rt_time
 }
 
 RT_BLOCKS static enum rt_error reserve_as(struct rt *rt, const struct lun *lun,
-                                          enum iscsi_reserve action, uint64_t other,
-                                          rt_time deadline)
+                                          enum iscsi_reserve action, rt_time deadline)
 {
     RT_ASSERT(rt, !lun->settings->clustered); /* F1, F3: a member has other keys, and keeps them */
     RT_ASSERT(rt, !lun->settings->shared || action == ISCSI_RESERVE);                 /* L5 */
     RT_ASSERT(rt, lun->state == (action == ISCSI_RELEASE ? LUN_GIVING : LUN_TAKING)); /* L3, L4 */
-    RT_ASSERT(rt, action != ISCSI_PREEMPT_AND_ABORT || other != lun->settings->key);  /* L2 */
-    return iscsi_disk_reserve(rt, lun->disk, action, lun->settings->key, other,
-                              LUN_RESERVATION_TYPE, deadline);
+    return iscsi_disk_reserve(rt, lun->disk, action, lun->settings->key, 0, LUN_RESERVATION_TYPE,
+                              deadline);
 }
 
 static bool is_foreign(const struct lun *lun, uint64_t key)
@@ -142,14 +140,16 @@ static bool is_foreign(const struct lun *lun, uint64_t key)
     return key != lun->settings->key && !lun_has_permit(lun, key);
 }
 
-/* L2. DENIED: that key is gone already, which is as good. */
-RT_BLOCKS static enum rt_error end_others(struct rt *rt, const struct lun *lun,
-                                          const struct iscsi_reservation *now, rt_time deadline)
+/* DENIED: that key is gone already, which is as good. */
+enum rt_error lun_end_others(struct rt *rt, const struct lun *lun,
+                             const struct iscsi_reservation *now, rt_time deadline)
 {
+    RT_ASSERT(rt, !lun->settings->clustered && !lun->settings->shared); /* F1, L5 */
     enum rt_error err = RT_OK;
     for (uint32_t i = 0; i < now->key_count && err == RT_OK; i++) {
         if (is_foreign(lun, now->keys[i])) {
-            err = reserve_as(rt, lun, ISCSI_PREEMPT_AND_ABORT, now->keys[i], deadline);
+            err = iscsi_disk_reserve(rt, lun->disk, ISCSI_PREEMPT_AND_ABORT, lun->settings->key,
+                                     now->keys[i], LUN_RESERVATION_TYPE, deadline);
             err = err == RT_DENIED ? RT_OK : err;
         }
     }
@@ -166,25 +166,50 @@ static bool is_mine(const struct lun *lun, const struct iscsi_reservation *now)
     return now->holder == lun->settings->key && now->type == LUN_RESERVATION_TYPE;
 }
 
+struct taking {
+    bool mounts;
+    bool takes_back;                 /* what it has lost (L3) */
+    bool challenges;                 /* L6 */
+    const struct lun_permit *permit; /* lun_permit.h K5; may be NULL */
+};
+
+/* Registers, and reads who else has. DENIED: it must not go on. */
+RT_BLOCKS static enum rt_error enter(struct rt *rt, const struct lun *lun, struct taking how,
+                                     struct iscsi_reservation *now, rt_time deadline)
+{
+    enum rt_error err = lun_register_own_key(rt, lun, deadline);
+    if (err == RT_OK) {
+        err = iscsi_disk_reservation(rt, lun->disk, now, deadline);
+    }
+    if (err == RT_OK && how.challenges) {
+        err = lun_challenge(rt, lun, now, deadline);
+    }
+    if (err == RT_OK && how.permit != NULL &&
+        !iscsi_reservation_has(now, lun_permit_key(how.permit))) {
+        RT_REACHED("a permit is revoked while its node takes the LUN");
+        return RT_DENIED;
+    }
+    return err;
+}
+
 /* Read back until nobody else is there: another node may be taking it at the same time, and the one that comes last has it. */
-RT_BLOCKS static enum rt_error reserve(struct rt *rt, const struct lun *lun, uint64_t needed_key,
+RT_BLOCKS static enum rt_error reserve(struct rt *rt, const struct lun *lun, struct taking how,
                                        rt_time deadline)
 {
     struct iscsi_reservation now;
     for (uint32_t i = 0; i < LUN_CONTESTS_MAX; i++) {
-        enum rt_error err = lun_register_own_key(rt, lun, deadline);
-        if (err == RT_OK) {
-            err = iscsi_disk_reservation(rt, lun->disk, &now, deadline);
+        enum rt_error err = enter(rt, lun, how, &now, deadline);
+        if (err != RT_OK) {
+            return err;
         }
-        if (err == RT_OK && needed_key != 0 && !iscsi_reservation_has(&now, needed_key)) {
-            RT_REACHED("a permit is revoked while its node takes the LUN");
-            return RT_DENIED;
+        if (how.challenges) {
+            err = lun_win(rt, lun, &now, deadline);
         }
         if (err == RT_OK && !lun->settings->shared) {
-            err = end_others(rt, lun, &now, deadline);
+            err = lun_end_others(rt, lun, &now, deadline);
         }
         if (err == RT_OK) {
-            err = reserve_as(rt, lun, ISCSI_RESERVE, 0, deadline);
+            err = reserve_as(rt, lun, ISCSI_RESERVE, deadline);
         }
         if (lun->settings->shared) { /* whoever holds it, all that are registered may write */
             return err == RT_DENIED ? RT_OK : err;
@@ -214,15 +239,15 @@ void lun_cancel_takes(struct lun *lun)
     lun->cancellations++;
 }
 
-RT_BLOCKS static enum rt_error take(struct rt *rt, struct lun *lun, bool mounts, bool takes_back,
-                                    uint64_t needed_key, rt_time deadline)
+RT_BLOCKS static enum rt_error take(struct rt *rt, struct lun *lun, struct taking how,
+                                    rt_time deadline)
 {
     uint32_t cancellations = lun->cancellations;
     enum rt_error err = await_rest(rt, lun, deadline);
     if (err != RT_OK || lun->state == LUN_OWNED) {
         return err;
     }
-    if (lun->state == LUN_LOST && !takes_back) {
+    if (lun->state == LUN_LOST && !how.takes_back) {
         return RT_DENIED; /* L3 */
     }
     lun->cancellations_then = cancellations;
@@ -232,11 +257,11 @@ RT_BLOCKS static enum rt_error take(struct rt *rt, struct lun *lun, bool mounts,
     err = lun_await_login(rt, lun, deadline);
     if (err == RT_OK) {
         err = lun->settings->clustered ? lun_take_as_member(rt, lun, deadline)
-                                       : reserve(rt, lun, needed_key, deadline);
+                                       : reserve(rt, lun, how, deadline);
     }
     rt_time reserved = rt_now(rt);
     uint64_t key = lun->key;
-    if (err == RT_OK && mounts && !lun->settings->shared) {
+    if (err == RT_OK && how.mounts && !lun->settings->shared) {
         err = rt_sleep_until(rt, reserved + lun->settings->mount_ns);
     }
     if (err == RT_OK && lun->key != key) { /* the node was fenced while it mounted */
@@ -252,17 +277,21 @@ RT_BLOCKS static enum rt_error take(struct rt *rt, struct lun *lun, bool mounts,
 
 enum rt_error lun_take(struct rt *rt, struct lun *lun, bool mounts, rt_time deadline)
 {
-    return take(rt, lun, mounts, true, 0, deadline);
+    return take(rt, lun, (struct taking){.mounts = mounts, .takes_back = true}, deadline);
 }
 
-enum rt_error lun_take_while(struct rt *rt, struct lun *lun, uint64_t key, rt_time deadline)
+enum rt_error lun_ask_for(struct rt *rt, struct lun *lun, const struct lun_permit *permit,
+                          rt_time deadline)
 {
-    return take(rt, lun, true, true, key, deadline);
+    RT_ASSERT(rt, lun->settings->has_permits && !lun->settings->shared);
+    const struct taking how = {
+        .mounts = true, .takes_back = true, .challenges = true, .permit = permit};
+    return take(rt, lun, how, deadline);
 }
 
 enum rt_error lun_hold(struct rt *rt, struct lun *lun, rt_time deadline)
 {
-    return take(rt, lun, false, false, 0, deadline);
+    return take(rt, lun, (struct taking){0}, deadline);
 }
 
 /* ---- giving it up --------------------------------------------------------------------------------------------------------------- */
@@ -278,7 +307,21 @@ RT_BLOCKS static enum rt_error settle(struct rt *rt, struct lun *lun, rt_time de
     return err == RT_OK ? iscsi_disk_run(rt, lun->disk, &flush, deadline) : err;
 }
 
-enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline)
+/* Where this fails, the next owner ends the registration (L4). In a cluster it always does (F3), and
+ * with permits (K4). */
+RT_BLOCKS static void release(struct rt *rt, const struct lun *lun, bool vacates, rt_time deadline)
+{
+    const struct lun_settings *settings = lun->settings;
+    if (settings->has_permits && vacates) {
+        (void)!iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, settings->key | LUN_VACANT, 0, 0,
+                                  deadline);
+    } else if (!settings->clustered && !settings->has_permits &&
+               reserve_as(rt, lun, ISCSI_RELEASE, deadline) == RT_OK) {
+        (void)!iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, 0, 0, 0, deadline);
+    }
+}
+
+RT_BLOCKS static enum rt_error give(struct rt *rt, struct lun *lun, bool vacates, rt_time deadline)
 {
     enum rt_error err = await_rest(rt, lun, deadline);
     if (err != RT_OK || lun->state != LUN_OWNED || lun->settings->shared) {
@@ -305,15 +348,20 @@ enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline)
         return err;
     }
     rt_time unmounted = rt_now(rt);
-    /* Where these fail, the next owner ends the registration (L4). In a cluster it always does (F3), and with permits (K4). */
-    if (!lun->settings->clustered && !lun->settings->has_permits &&
-        reserve_as(rt, lun, ISCSI_RELEASE, 0, deadline) == RT_OK) {
-        (void)!iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, 0, 0, LUN_RESERVATION_TYPE,
-                                  deadline);
-    }
+    release(rt, lun, vacates, deadline);
     lun_move(rt, lun, LUN_AWAY);
     say(rt, lun, STORAGE_LUN_GIVEN, unmounted - began, rt_now(rt) - unmounted);
     return RT_OK;
+}
+
+enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline)
+{
+    return give(rt, lun, false, deadline);
+}
+
+enum rt_error lun_vacate(struct rt *rt, struct lun *lun, rt_time deadline)
+{
+    return give(rt, lun, true, deadline);
 }
 
 /* ---- requests ---------------------------------------------------------------------------------------------------------------------- */

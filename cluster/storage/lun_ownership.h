@@ -18,6 +18,8 @@
  *  L4. A crash or failure at any point of taking or giving leaves at worst a registration that the next owner ends.
  *  L5. A *shared* LUN is the door to Cluster Shared Volumes: each node that uses it registers and stays registered; nobody mounts it anew, and it is never
  *      given. Which node writes where is not decided here; so a request whose outcome nobody knows is kept until nothing of it can land any more.
+ *  L6. A node that wants the LUN only for a new disk does not take it from a VM on another node. It registers and waits for 7 s. An owner that needs the LUN
+ *      preempts such keys every 3 s; one that is done with it has marked its key as vacant, and nobody waits. This holds for LUNs with permits.
  *
  * Times of mounting and unmounting are those of the file system and the cluster software around it, which this does not have: they pass. docs/models.md
  * has their sources.
@@ -53,7 +55,10 @@ struct lun_host {
 
 enum lun_state { LUN_AWAY, LUN_TAKING, LUN_OWNED, LUN_GIVING, LUN_LOST };
 
+#define LUN_DEFENCE_NS INT64_C(3000000000)
+
 struct lun;
+struct lun_permit;
 
 /* Logs in on a task of its own, and tries again until that succeeds. NULL where the node has no memory for it. */
 struct lun *lun_new(struct rt *rt, const struct lun_settings *settings, struct lun_host *host);
@@ -62,11 +67,18 @@ enum lun_state lun_state(const struct lun *lun);
  * booted from there. On failure it is as it was (L4). TIMED_OUT, CANCELLED, DENIED (others take it, too), and errors of iscsi_disk_reserve. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_take(struct rt *rt, struct lun *lun, bool mounts,
                                             rt_time deadline);
+/* As lun_take with mounting, for a new disk (L6). DENIED also if `permit` is revoked; it may be NULL. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_ask_for(struct rt *rt, struct lun *lun,
+                                               const struct lun_permit *permit, rt_time deadline);
+/* L6, if this node has it. To be called every LUN_DEFENCE_NS. */
+RT_BLOCKS void lun_defend(struct rt *rt, struct lun *lun, rt_time deadline);
 /* As lun_take without mounting, for a request and not an order: DENIED if it is lost (L3). */
 RT_CHECKED RT_BLOCKS enum rt_error lun_hold(struct rt *rt, struct lun *lun, rt_time deadline);
 /* Gives it up. Once it has begun, no new request is let through. RT_OK where this node is not the owner, or no longer: nothing will be written. On
  * failure it is given all the same, but what it had written may not be flushed, and its registration stays (L4). */
 RT_CHECKED RT_BLOCKS enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline);
+/* As lun_give, where no VM takes the LUN along (L6). */
+RT_CHECKED RT_BLOCKS enum rt_error lun_vacate(struct rt *rt, struct lun *lun, rt_time deadline);
 /* As iscsi_disk_run. DENIED where this node is not the owner. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_run(struct rt *rt, struct lun *lun,
                                            struct rt_disk_request *request, rt_time deadline);

@@ -6,6 +6,7 @@
 
 #define LUN_RESERVATION_TYPE SCSI_WRITE_EXCLUSIVE_REGISTRANTS_ONLY
 #define LUN_CONTESTS_MAX     4u
+#define LUN_VACANT           (UINT64_C(1) << 23) /* added to the key of a node outside of clusters (L6) */
 
 struct lun {
     const struct lun_settings *settings;
@@ -39,11 +40,22 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_await_login(struct rt *rt, struct lun *lu
 /* Registers the key of its settings. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_register_own_key(struct rt *rt, const struct lun *lun,
                                                         rt_time deadline);
-/* As lun_take with mounting; DENIED once that other key is not registered. */
-RT_CHECKED RT_BLOCKS enum rt_error lun_take_while(struct rt *rt, struct lun *lun, uint64_t key,
+/* L2: preempts all keys in `now` that are not this node's. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_end_others(struct rt *rt, const struct lun *lun,
+                                                  const struct iscsi_reservation *now,
                                                   rt_time deadline);
 
+/* ---- lun_defence.c ---- */
+/* The node has registered, and then read `now`, which this keeps up to date. DENIED: it must not
+ * take the LUN. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_challenge(struct rt *rt, const struct lun *lun,
+                                                 struct iscsi_reservation *now, rt_time deadline);
+/* After that: becomes the holder. DENIED: another node was faster. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_win(struct rt *rt, const struct lun *lun,
+                                           const struct iscsi_reservation *now, rt_time deadline);
+
 /* ---- lun_permit.c ---- */
+uint64_t lun_permit_key(const struct lun_permit *permit);
 bool lun_has_permit(const struct lun *lun, uint64_t key);
 
 /* ---- lun_member.c ---- */

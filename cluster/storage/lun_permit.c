@@ -1,6 +1,7 @@
 /* cluster/storage/lun_permit.c - registers, uses and revokes permits. */
 #include "cluster/storage/lun_permit.h"
 
+#include "cluster/base/tasks.h"
 #include "cluster/storage/lun_parts.h"
 #include "rt/wire_bytes.h"
 
@@ -18,6 +19,11 @@ struct lun_permit {
     struct lun *lun;
     struct lun_permit *next; /* of the LUN */
 };
+
+uint64_t lun_permit_key(const struct lun_permit *permit)
+{
+    return permit->settings.key;
+}
 
 bool lun_has_permit(const struct lun *lun, uint64_t key)
 {
@@ -98,17 +104,9 @@ RT_BLOCKS static void unregister_some_time(struct rt *rt, void *permit)
 
 void lun_permit_return(struct rt *rt, struct lun_permit *permit)
 {
-    struct rt_task *task = NULL;
-    if (rt_spawn(rt, "lun-permit", unregister_some_time, permit, &task) == RT_OK) {
-        rt_detach(rt, task);
-    } else {
+    if (!spawn_detached(rt, "lun-permit", unregister_some_time, permit)) {
         unregister(rt, permit, rt_now(rt) + RETURN_NS);
     }
-}
-
-enum rt_error lun_permit_take_lun(struct rt *rt, struct lun_permit *permit, rt_time deadline)
-{
-    return lun_take_while(rt, permit->lun, permit->settings.key, deadline);
 }
 
 enum rt_error lun_permit_run(struct rt *rt, struct lun_permit *permit,

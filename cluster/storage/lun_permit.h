@@ -21,8 +21,6 @@
 
 #include "cluster/storage/lun_ownership.h"
 
-struct lun_permit;
-
 /* The node that has the VM, as the target of a migration sees it. */
 struct lun_permit_giver {
     uint64_t migration; /* its id */
@@ -37,9 +35,6 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_permit_get(struct rt *rt, struct lun *lun
                                                   rt_time deadline, struct lun_permit **out);
 /* None of its requests is under way. A task of its own unregisters it, if there is memory for one. */
 RT_BLOCKS void lun_permit_return(struct rt *rt, struct lun_permit *permit);
-/* As lun_take with mounting. DENIED if the permit was revoked (K5). */
-RT_CHECKED RT_BLOCKS enum rt_error lun_permit_take_lun(struct rt *rt, struct lun_permit *permit,
-                                                       rt_time deadline);
 /* As iscsi_disk_run. DENIED if it was revoked. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_permit_run(struct rt *rt, struct lun_permit *permit,
                                                   struct rt_disk_request *request,

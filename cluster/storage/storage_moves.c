@@ -1,5 +1,6 @@
 #include "cluster/storage/storage_moves.h"
 
+#include "cluster/base/tasks.h"
 #include "cluster/storage/lun_member.h"
 #include "cluster/storage/storage_parts.h"
 
@@ -269,6 +270,59 @@ bool storage_is_unused(struct storage_service *service, const struct source *sou
     }
     return i == service->settings.volume_count;
 }
+
+/* ---- lun_ownership.h L6 ---- */
+
+struct defence {
+    struct storage_service *service;
+    const struct source *source;
+};
+
+/* The area for a saved state may stay behind when the last disk is detached. */
+static bool is_needed(struct storage_service *service, const struct source *source)
+{
+    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
+        const struct volume *volume = &service->volumes[i];
+        if (volume->claimed == source ||
+            (volume->source == source && is_here(service, volume) &&
+             volume != storage_saved_volume(service, volume->settings->vm))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+RT_BLOCKS static void defend(struct rt *rt, void *context)
+{
+    const struct defence *defence = context;
+    const struct source *source = defence->source;
+    while (rt_sleep_until(rt, rt_now(rt) + LUN_DEFENCE_NS) == RT_OK) {
+        if (source->lun != NULL && is_needed(defence->service, source)) {
+            lun_defend(rt, source->lun, rt_now(rt) + LUN_DEFENCE_NS);
+        }
+    }
+}
+
+bool storage_start_defence(struct storage_service *service)
+{
+    for (uint32_t i = 0; i < service->settings.lun_count; i++) {
+        const struct source *source = &service->sources[i];
+        if (!source->settings->has_permits || source->settings->shared) {
+            continue;
+        }
+        struct defence *defence = rt_alloc(service->rt, sizeof *defence);
+        if (defence == NULL) {
+            return false;
+        }
+        *defence = (struct defence){service, source};
+        if (!spawn_detached(service->rt, "lun-defence", defend, defence)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- handing LUNs over ---- */
 
 /* The last to go gives it; the others wait until it is given. */
 RT_BLOCKS static enum rt_error give(struct storage_service *service, struct source *source,

@@ -381,7 +381,8 @@ struct storage_service *storage_service_start(struct rt *rt,
     service->settings = *settings;
     service->settings.workers_max = settings->workers_max > 0 ? settings->workers_max : WORKERS_MAX;
     service->settings.timeout_ns = settings->timeout_ns > 0 ? settings->timeout_ns : TIMEOUT_NS;
-    if (!add_volumes(service) || !storage_start_layouts(service)) {
+    if (!add_volumes(service) || !storage_start_layouts(service) ||
+        !storage_start_defence(service)) {
         return NULL;
     }
     add_worker(service);

@@ -19,4 +19,4 @@ timeline:
   - {at: 2002ms, live-migrate: {vm: b, to: node3}, as: second}
 end: {at: 10s}
 expect:
-  - first.outcome == succeeded and second.outcome == refused and b.io.failed == 0
+  - first.outcome == refused and second.outcome == succeeded and b.io.failed == 0

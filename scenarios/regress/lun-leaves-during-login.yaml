@@ -15,7 +15,7 @@ vms:
 timeline:
   - {at: 1900ms, fault: {link: node2/storage, frames: "tcp[tcpflags] & tcp-syn != 0", loss: 100%, for: 200ms}}
   - {at: 2s, live-migrate: {vm: a, to: node2, storage: array/own}, as: first}
-  - {at: 2002ms, live-migrate: {vm: b, to: node3}, as: second}
+  - {at: 2500ms, live-migrate: {vm: b, to: node3}, as: second}
 end: {at: 10s}
 expect:
   - first.outcome == succeeded and second.outcome == refused and b.io.failed == 0

@@ -250,7 +250,8 @@ RT_BLOCKS static enum rt_error add(struct timeline_item *item, struct disk_order
             return disk_order_refuse(order, "all its disks are attached");
         }
     }
-    const char *conflict = lun_conflict(item, change->vm, layout->locations[disk], item->target);
+    const char *conflict =
+        lun_conflict(item->timeline->world, change->vm, layout->locations[disk], item->target);
     if (conflict != NULL) {
         return disk_order_refuse(order, "%s", conflict);
     }
@@ -505,7 +506,7 @@ RT_BLOCKS static enum rt_error move(struct timeline_item *item, struct disk_orde
         .cancelled = &item->cancelled,
     };
     const uint16_t *plan = world_plan_move(world, &to, order->next);
-    const char *conflict = lun_conflict_of_plan(item, change->vm, plan, item->target);
+    const char *conflict = lun_conflict_of_plan(world, change->vm, plan, item->target);
     if (conflict != NULL) {
         return disk_order_refuse(order, "%s", conflict);
     }

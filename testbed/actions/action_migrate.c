@@ -332,17 +332,17 @@ static bool plan_storage(struct timeline_item *item, uint32_t source, struct mig
     struct world *world = item->timeline->world;
     struct scenario_destination to = destination_of(timeline_arguments(item));
     to.node = item->destination; /* a drain has chosen it only now */
-    const struct vm_layout *layout =
-        to.place != NULL ? world_layout_at_first_site(world, source, to.vm) : NULL;
-    if (to.place != NULL && layout == NULL) {
+    if (to.place == NULL) {
+        return true;
+    }
+    const struct vm_layout *layout = world_layout_at_first_site(world, source, to.vm);
+    if (layout == NULL) {
         timeline_say_end(item, "refused: the VM is at the site of its replica, or the source does "
                                "not run the storage service");
         return false;
     }
-    order->locations = layout != NULL ? world_plan_move(world, &to, layout->current) : NULL;
-    const char *conflict = layout != NULL
-                               ? lun_conflict_of_plan(item, to.vm, order->locations, to.node)
-                               : lun_conflict_of_migration(item, to.vm, to.node);
+    order->locations = world_plan_move(world, &to, layout->current);
+    const char *conflict = lun_conflict_of_plan(world, to.vm, order->locations, to.node);
     if (conflict != NULL) {
         timeline_say_end(item, arena_print(&world->arena, "refused: %s", conflict));
     }

@@ -1,4 +1,4 @@
-/* testbed/run/lun_conflicts.c - looks for other nodes that use a LUN, or are about to. */
+/* testbed/run/lun_conflicts.c - looks for other nodes that have a VM with a disk on a LUN. */
 #include "testbed/run/lun_conflicts.h"
 
 #include "testbed/language/scenario_replica.h"
@@ -22,56 +22,12 @@ static bool uses_lun(const struct world *world, uint32_t presence, uint32_t node
     return false;
 }
 
-/* Whether the item is a migration that takes disks to the place, and has not ended. */
-static bool is_bound_for(const struct timeline_item *item, struct scenario_part place)
+const char *lun_conflict(struct world *world, uint32_t vm, uint32_t location, uint32_t node)
 {
-    const struct world *world = item->timeline->world;
-    const struct scenario_item *order = timeline_scenario_item(item);
-    const struct scenario_migrate *move = &order->action.migrate;
-    if (!item->fired || order->kind != SCENARIO_MIGRATE || move->storage == NULL ||
-        move->to == SIM_NONE) {
-        return false;
-    }
-    struct scenario_part filled = scenario_find(world->scenario, move->storage);
-    return filled.kind == place.kind && filled.index == place.index && !item->ended;
-}
-
-/* The LUN of the location, if it has one owner and is in no cluster. Else SIM_NONE. */
-static uint32_t owned_lun_of(const struct scenario *scenario, uint32_t vm,
-                             const struct scenario_vm_disk *disk)
-{
-    bool is_owned = disk->lun != SIM_NONE && !scenario->luns[disk->lun]->shared;
-    return is_owned && scenario->vms[vm].cluster == SIM_NONE ? disk->lun : SIM_NONE;
-}
-
-static const char *conflict_with_orders(const struct timeline_item *item, uint32_t vm,
-                                        const struct scenario_vm_disk *disk, uint32_t node)
-{
-    struct world *world = item->timeline->world;
     const struct scenario *scenario = world->scenario;
-    for (uint32_t i = 0; owned_lun_of(scenario, vm, disk) != SIM_NONE && i < scenario->item_count;
-         i++) {
-        const struct scenario_migrate *move = &scenario->timeline[i].action.migrate;
-        if (is_bound_for(&item->timeline->items[i], scenario_place_of(scenario, disk)) &&
-            move->to != node) {
-            return arena_print(&world->arena, "the disks of %s are moving to %s on %s",
-                               scenario->vms[move->vm].name, move->storage,
-                               scenario->nodes[move->to].name);
-        }
-    }
-    return NULL;
-}
-
-const char *lun_conflict(const struct timeline_item *item, uint32_t vm, uint32_t location,
-                         uint32_t node)
-{
-    struct world *world = item->timeline->world;
-    const struct scenario *scenario = world->scenario;
-    const struct scenario_vm_disk *disk = scenario->vms[vm].layout->locations[location].disk;
-    uint32_t lun = owned_lun_of(scenario, vm, disk);
-    const char *conflict = conflict_with_orders(item, vm, disk, node);
-    if (lun == SIM_NONE || conflict != NULL) {
-        return conflict;
+    uint32_t lun = scenario->vms[vm].layout->locations[location].disk->lun;
+    if (lun == SIM_NONE || scenario->luns[lun]->shared || scenario->vms[vm].cluster != SIM_NONE) {
+        return NULL;
     }
     for (uint32_t i = 0; i < scenario_presence_count(scenario); i++) {
         uint32_t home = i < scenario->vm_count ? world_home_of_vm(world, i)
@@ -85,24 +41,12 @@ const char *lun_conflict(const struct timeline_item *item, uint32_t vm, uint32_t
     return NULL;
 }
 
-const char *lun_conflict_of_plan(const struct timeline_item *item, uint32_t vm,
-                                 const uint16_t *plan, uint32_t node)
+const char *lun_conflict_of_plan(struct world *world, uint32_t vm, const uint16_t *plan,
+                                 uint32_t node)
 {
     const char *conflict = NULL;
-    for (uint32_t i = 0;
-         i < item->timeline->world->scenario->vms[vm].disk_count && conflict == NULL; i++) {
-        conflict = plan[i] != LAYOUT_STAYS ? lun_conflict(item, vm, plan[i], node) : NULL;
-    }
-    return conflict;
-}
-
-const char *lun_conflict_of_migration(const struct timeline_item *item, uint32_t vm, uint32_t node)
-{
-    const struct world *world = item->timeline->world;
-    const struct scenario_vm *of = &world->scenario->vms[vm];
-    const char *conflict = NULL;
-    for (uint32_t i = 0; of->cluster == SIM_NONE && i < of->disk_count && conflict == NULL; i++) {
-        conflict = conflict_with_orders(item, vm, world_disk_location(world, of, i), node);
+    for (uint32_t i = 0; i < world->scenario->vms[vm].disk_count && conflict == NULL; i++) {
+        conflict = plan[i] != LAYOUT_STAYS ? lun_conflict(world, vm, plan[i], node) : NULL;
     }
     return conflict;
 }

@@ -14,7 +14,7 @@ vms:
     node: node1..node3
     memory: 128KiB
     disks: [{size: 1MiB, place: array/vms}]
-    guest: {ledgers: [{records: 64, batch: 1, every: 25s}]}
+    guest: {ledgers: [{records: 64, batch: 1, every: 35s}]}
 timeline:
   - $outage
 expect:

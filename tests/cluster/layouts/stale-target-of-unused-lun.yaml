@@ -8,6 +8,6 @@ vms:
   db: {memory: 2MiB}
 timeline:
   - {when: second.end, delay: 4s, remove-disk: db}
-  - {when: second.end, delay: 14s, add-disk: db}
+  - {when: second.end, delay: 21s, add-disk: db}
 expect:
   - db.scsi-disks == 1

@@ -23,9 +23,9 @@ vms:
 timeline:
   - {at: 4s, live-migrate: {vm: db, to: node2, storage: array/vms}, as: first}
   - $later
-  - {when: second.end, delay: 15s, restart: db}
-sweep: {fault: {machine: node2, freeze: true, for: 18s}, at: each frame, link: node2/storage}
-end: {at: 30s}
+  - {when: second.end, delay: 22s, restart: db}
+sweep: {fault: {machine: node2, freeze: true, for: 27s}, at: each frame, link: node2/storage}
+end: {at: 42s}
 expect:
   - first.outcome == succeeded or second.outcome == succeeded
   - db.ledger.missing == 0 and db.ledger.damaged == 0 and db.io.failed == 0
