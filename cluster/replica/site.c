@@ -238,7 +238,7 @@ static void announce(struct site *site)
 static void run_task(struct rt *rt, void *context)
 {
     static void (*const bodies[SITE_TASKS])(struct site *) = {site_log_writer, site_keeper,
-                                                              site_sender};
+                                                              site_sender, site_watch_third};
     struct site *site = context;
     RT_ASSERT(rt, site->tasks_begun < SITE_TASKS);
     bodies[site->tasks_begun++](site);
@@ -280,7 +280,8 @@ enum rt_error site_open(struct relation *relation)
     relation->site = site_ref(site);
     relation->unlogged = false;
     announce(site);
-    for (uint32_t i = 0; i < SITE_TASKS; i++) {
+    bool is_middle = site->vm->site == 1 && site->vm->site_count > 2;
+    for (uint32_t i = 0; i < SITE_TASKS - !is_middle; i++) {
         if (!spawn_detached(rt, "replica", run_task, site)) {
             site_close(site);
             return RT_NO_MEMORY;

@@ -25,7 +25,7 @@
 #include "cluster/storage/place.h"
 #include "cluster/vms/vms.h"
 
-#define SITE_TASKS    3u
+#define SITE_TASKS    4u /* the last only at a middle site */
 #define SITE_SECOND   INT64_C(1000000000)
 #define SITE_HOUR     (3600 * SITE_SECOND)
 #define SITE_RETRY_NS (5 * SITE_SECOND)
@@ -114,11 +114,12 @@ struct site {
         struct rt_condition filled, drained;
     } log;
     struct site_sender {
-        struct site *next; /* among the service's senders */
-        uint64_t epoch;    /* counts what makes the sender's present attempt pointless */
-        bool due;          /* a cut should be made */
-        bool prompt;       /* the replica should be contacted without delay */
-        bool is_late;      /* a cycle was missed, and none has ended since */
+        struct site *next;    /* among the service's senders */
+        uint64_t epoch;       /* counts what makes the sender's present attempt pointless */
+        bool due;             /* a cut should be made */
+        bool prompt;          /* the replica should be contacted without delay */
+        bool is_late;         /* a cycle was missed, and none has ended since */
+        bool peer_is_primary; /* at the last contact */
         uint32_t cuts, delivered, failures;
         uint32_t refusal;                   /* the HTTP status of the last failure, or 0 */
         char trouble[REPLICA_REASON_BYTES]; /* empty: the last attempt succeeded */
@@ -242,6 +243,7 @@ const char *site_call_why(const struct site_call *call, enum rt_error err,
 
 /* ---- site_sender.c ---- */
 RT_BLOCKS void site_sender(struct site *site);
+RT_BLOCKS void site_watch_third(struct site *site);
 /* From now on it sends to that site, or to none. `base` 0: it begins with a copy. */
 void site_sender_aim(struct site *site, uint32_t to, uint64_t base);
 /* Ends the present attempt, and begins the next at once. */

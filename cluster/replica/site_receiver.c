@@ -52,6 +52,14 @@ static uint32_t life_for(const struct site *site, uint64_t asker)
                           (state->ahead != 0 || site->relation->chooses_again));
 }
 
+/* replica.h R6. A planned failover fails also when the third site has completed its own. */
+static enum site_role role_for(const struct site *site, enum replica_op op)
+{
+    bool is_replaced =
+        op == REPLICA_OP_TAKE_OVER && site->state.ahead != 0 && site->sender.peer_is_primary;
+    return is_replaced ? SITE_PRIMARY : site->state.role;
+}
+
 /* The state that an answer tells is durable before it leaves. */
 RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verdict verdict)
 {
@@ -63,7 +71,7 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
             .length = connection->body.length,
             .site = site->vm->site,
             .life = life_for(site, connection->request.site),
-            .role = site->state.role,
+            .role = role_for(site, connection->request.op),
             .base = in->latest.id,
             .transfer = in->transfer,
             .position = in->open ? site->position : 0,
@@ -459,6 +467,9 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
     enum rt_error err = site_work(site);
     if (err != RT_OK) {
         return verdict_of(err);
+    }
+    if (state->ahead != 0) { /* R6 */
+        return CONFLICT("an unplanned failover came first");
     }
     if (state->role != SITE_REPLICA || request->cut == 0 || request->cut != state->in.merged) {
         return CONFLICT("it does not have the last changes");

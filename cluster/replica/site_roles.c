@@ -80,13 +80,10 @@ void site_meet_life(struct site *site, uint32_t peer, uint64_t life, bool is_riv
 RT_BLOCKS static bool await_wish(struct site *site)
 {
     struct vms_vm *record = site->relation->record;
-    while (!site->closed &&
+    while (!site->closed && site_is_active(site) &&
            vms_await_wish(record, rt_now(site->rt) + SITE_SECOND) == RT_TIMED_OUT) {
-        if (!site_is_active(site)) {
-            return false;
-        }
     }
-    return true;
+    return site->closed || site_is_active(site);
 }
 
 /* In a cluster the boot closes the site. The next one finds the VM running, and ends the order. */

@@ -321,15 +321,25 @@ RT_BLOCKS static enum rt_error meet(struct site *site, struct site_call *call, u
 {
     enum rt_error err = site_call_begin(call, site, peer, (struct replica_message){.op = op});
     if (unless_interrupted(call, RT_OK) == RT_OK && call->answer.life != 0) {
+        site->sender.peer_is_primary = call->answer.role == SITE_PRIMARY;
         site_meet_life(site, peer, call->answer.life, call->answer.role != SITE_REPLICA);
     }
     return unless_interrupted(call, err);
 }
 
+/* A middle site does not keep news of the third until its sender's next cycle (R5). */
 RT_BLOCKS static enum rt_error contact(struct site *site, struct site_call *call)
 {
     enum replica_op op = may_send(site) ? REPLICA_OP_OPEN : REPLICA_OP_STATUS;
+    uint32_t ahead = site->state.ahead;
     enum rt_error err = meet(site, call, site->state.out.to, op);
+    if (site->state.role == SITE_REPLICA && site->state.ahead != ahead) {
+        struct site_call note;
+        (void)!site_call_begin(&note, site, site->state.in.from,
+                               (struct replica_message){.op = REPLICA_OP_NOTIFY});
+        site_call_end(&note);
+        err = unless_interrupted(call, err);
+    }
     return err == RT_OK && op == REPLICA_OP_OPEN ? replicate(call) : err;
 }
 
@@ -343,7 +353,10 @@ RT_BLOCKS static enum rt_error hand_over(struct site *site, struct site_call *ca
                                             .reverse = state->reverse};
     enum rt_error err = site_call_begin(call, site, state->out.to, request);
     err = unless_interrupted(call, err);
-    if (err == RT_DENIED && call->answer.role == SITE_PRIMARY && call->answer.life == state->life) {
+    bool is_replaced = err == RT_OK ? call->answer.role == SITE_REPLICA
+                                    : err == RT_DENIED && call->answer.role == SITE_PRIMARY &&
+                                          call->answer.life == state->life;
+    if (is_replaced) {
         relation_answer(site->relation, state->start.request, SITE_REPLACED, true);
         err = RT_OK;
     }
@@ -465,6 +478,23 @@ RT_BLOCKS static void watch_former_primary(struct site *site)
     }
     while (!site->closed && !site->sender.prompt && rt_now(site->rt) < next) {
         site_wait(site->rt, &site->changed, next);
+    }
+}
+
+/* replica.h R5. A middle site that has the VM may send to the first, and the third may still fail over. */
+void site_watch_third(struct site *site)
+{
+    while (!site->closed) {
+        rt_time next = rt_now(site->rt) + RETRY_NS_MAX;
+        if (site->state.role != SITE_REPLICA && site->state.out.to != 2 &&
+            site_host_speaks(site->relation)) {
+            struct site_call call;
+            (void)meet(site, &call, 2, REPLICA_OP_STATUS);
+            site_call_end(&call);
+        }
+        while (!site->closed && rt_now(site->rt) < next) {
+            site_wait(site->rt, &site->changed, next);
+        }
     }
 }
 
