@@ -77,6 +77,7 @@ struct judge_migration {
     bool arrived;   /* the VM went on at the target, with its memory */
     bool
         is_presumed; /* its source is gone, and it counts as completed unless the VM fails to arrive */
+    bool lost_at_target; /* that rebooted as the owner, before the VM had arrived */
     bool given_up;     /* the timeline has ended it, so what its source says later does not count */
     bool switched_off; /* the VM was, between `paused_at` and `resumed_at` */
 };

@@ -118,6 +118,7 @@ static void take_handover(void *context, const struct record *record)
     m->handover_given += strcmp(record->text, "given") == 0;
     m->handover_owned += strcmp(record->text, "owned") == 0;
     m->handover_taken_back += strcmp(record->text, "taken back") == 0;
+    m->lost_at_target |= strcmp(record->text, "owned before restart") == 0 && !m->arrived;
 }
 
 /* Of a migration, and of the drain that it is a part of. */
@@ -170,9 +171,12 @@ static void take_rule(void *context, const struct record *record)
 
 static void take_ended(void *context, const struct record *record)
 {
-    if (find_migration(context, record) != NULL) {
+    const struct judge_migration *m = find_migration(context, record);
+    if (m != NULL) {
         judge_end_migration(context, (uint32_t)(record->values[0] - 1), record->time,
-                            record->values[1] != 0, record->text);
+                            record->values[1] != 0 && !m->lost_at_target,
+                            m->lost_at_target ? "the target lost power before the VM ran there"
+                                              : record->text);
     }
 }
 
@@ -258,7 +262,7 @@ static void note_run(struct judge *judge, uint32_t vm, uint32_t node, bool is_lo
         if (item->action.migrate.vm != vm) {
             continue;
         }
-        m->arrived |= is_loaded && node == m->to_node && m->handover_given > 0;
+        m->arrived |= is_loaded && node == m->to_node && m->handover_given + m->handover_owned > 0;
         settle_presumed(judge, i);
         if (m->paused_known && !m->running_known) {
             m->running_known = true;
