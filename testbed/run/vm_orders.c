@@ -42,6 +42,9 @@ static void on_ends(struct vms_order *given, enum rt_error err, const char *why)
         instance_of(order) != NULL) {
         vm_supervisor_note(instance_of(order), RT_VM_ON);
     }
+    if (err == RT_OK && given->verb == VMS_ORDER_OFF) { /* its node may be shutting down */
+        order->driver->restarts_on[order->vm] = SIM_NONE;
+    }
     order->has_ended = true;
     order->err = err;
     order->why = why;
