@@ -6,9 +6,10 @@
 
 #include <string.h>
 
-#define GATHER_NS INT64_C(100000000) /* orders that are given together arrive within this */
-#define SAVES_MAX 3u
-#define READS_MAX 5u /* of a saved VM with a bad sector */
+#define GATHER_NS    INT64_C(100000000) /* orders that are given together arrive within this */
+#define SAVES_MAX    3u
+#define READS_MAX    5u  /* of a saved VM with a bad sector */
+#define RESTORES_MAX 60u /* the same at the source, whose attempt is the last */
 
 /* ---- neighbours (Q3) ------------------------------------------------------------------------------------------------------------ */
 
@@ -357,7 +358,11 @@ const char *quick_migration_restore(struct migration_source *m)
     const struct rt_announcement announcement = {.count = 3, .spacing_ns = 500000000};
     const char *why = NULL;
     enum rt_error err = restore(m, &why);
+    uint32_t bad_reads = 0;
     while (err != RT_OK && err != RT_INVALID && err != RT_NOT_FOUND) {
+        if (err == RT_MEDIUM && ++bad_reads == RESTORES_MAX) {
+            return ", and what had been saved of it cannot be read";
+        }
         if (rt_sleep_until(rt, rt_now(rt) + m->service->settings.retry_ns) != RT_OK) {
             return why;
         }
