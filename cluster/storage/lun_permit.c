@@ -153,6 +153,7 @@ enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
                                  const struct lun_permit *own, rt_time deadline)
 {
     const uint64_t key = lun->settings->key, own_key = own != NULL ? own->settings.key : 0;
+    uint64_t last = 0;
     for (uint32_t setbacks = 0; setbacks < LUN_CONTESTS_MAX;) {
         struct iscsi_reservation now;
         enum rt_error err = iscsi_disk_reservation(rt, lun->disk, &now, deadline);
@@ -172,14 +173,15 @@ enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
             return RT_OK;
         }
         RT_REACHED("the permit of an earlier migration is revoked");
-        bool preempts = is_registered && now.type != 0;
-        err = preempts ? iscsi_disk_reserve(rt, lun->disk, ISCSI_PREEMPT_AND_ABORT, key, other,
-                                            LUN_RESERVATION_TYPE, deadline)
-                       : reserve_again(rt, lun, deadline);
+        err = is_registered && now.type != 0
+                  ? iscsi_disk_reserve(rt, lun->disk, ISCSI_PREEMPT_AND_ABORT, key, other,
+                                       LUN_RESERVATION_TYPE, deadline)
+                  : reserve_again(rt, lun, deadline);
         if (err != RT_OK && err != RT_DENIED) {
             return err;
         }
-        setbacks += !preempts || err != RT_OK;
+        setbacks += other == last;
+        last = other;
     }
     return RT_DENIED;
 }
