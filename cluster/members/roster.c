@@ -133,7 +133,8 @@ void members_info(const struct members *members, uint32_t member, struct member_
         .incarnation = peer->entry.incarnation,
         .in_view = member == members->self || peer->up != 0,
         .quarantined = is_quarantined(&peer->entry),
-        .is_evicted = !peer->entry.belongs && peer->entry.reason == OUT_EVICTED,
+        .is_evicted = peer->entry.phase == PHASE_EVICTED ||
+                      (!peer->entry.belongs && peer->entry.reason == OUT_EVICTED),
         .has_resigned = peer->entry.reason == OUT_EVICTED && peer->entry.released,
         .cores = peer->load.cores,
         .busy_permille = peer->load.busy_permille,
