@@ -274,7 +274,7 @@ static void check_delete(struct scenario *scenario, struct scenario_item *item,
 static const struct judge_snapshots *facts_of(const struct timeline_item *item)
 {
     const struct snapshot_action *action = timeline_arguments(item);
-    return judge_snapshots(item->timeline->judge, action->vm);
+    return judge_snapshots_on(item->timeline->judge, action->vm, item->target);
 }
 
 RT_BLOCKS static enum rt_error delete_snapshot(struct timeline_item *item,

@@ -26,6 +26,13 @@ const struct judge_snapshots *judge_snapshots(const struct judge *judge, uint32_
         ->vms[replica != NULL ? state->scenario->vms[vm].replica.presences[replica->primary] : vm];
 }
 
+const struct judge_snapshots *judge_snapshots_on(const struct judge *judge, uint32_t vm,
+                                                 uint32_t node)
+{
+    const struct state *state = judge_facts(judge, &facts_snapshots);
+    return state->vms[scenario_presence_on(state->scenario, vm, node)];
+}
+
 static void *find_vm(void *context, const struct record *record)
 {
     struct state *state = context;

@@ -18,5 +18,8 @@ struct judge_snapshots {
 
 /* At its primary site. NULL for a VM that the scenario never snapshots, exports or imports. */
 const struct judge_snapshots *judge_snapshots(const struct judge *judge, uint32_t vm);
+/* The same at the site of a node, primary or not. */
+const struct judge_snapshots *judge_snapshots_on(const struct judge *judge, uint32_t vm,
+                                                 uint32_t node);
 
 #endif
