@@ -112,7 +112,7 @@ void group_wish_task(struct rt *rt, void *context)
             wish->state = WISH_VOID;
         } else if (is_overtaken(group)) {
             RT_REACHED("a wish for power is overtaken by that of another member");
-            wish->state = WISH_NONE;
+            wish->state = WISH_OVERTAKEN;
         } else if (commit_wish(group) && wish->serial == serial && wish->state == WISH_OPEN) {
             wish->state = WISH_NONE;
         }

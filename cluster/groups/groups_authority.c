@@ -58,7 +58,9 @@ RT_BLOCKS static enum rt_error await_wish(void *context, rt_time deadline)
             return RT_TIMED_OUT;
         }
     }
-    return group->wish.state == WISH_VOID ? RT_DENIED : RT_OK;
+    return group->wish.state == WISH_VOID        ? RT_DENIED
+           : group->wish.state == WISH_OVERTAKEN ? RT_WRONG_STATE
+                                                 : RT_OK;
 }
 
 /* G2: the entry may have changed while the instance was created. */

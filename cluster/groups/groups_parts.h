@@ -30,7 +30,7 @@ enum guest_end { GUEST_LIVES, GUEST_OFF, GUEST_DIED };
 
 /* What was last asked for on this node (G5). */
 struct group_wish {
-    enum { WISH_NONE, WISH_OPEN, WISH_VOID } state;
+    enum { WISH_NONE, WISH_OPEN, WISH_VOID, WISH_OVERTAKEN } state;
     enum vms_power power;
     uint32_t serial;
     bool resets; /* the worker has yet to take an instance that has just ended for no failure */

@@ -21,6 +21,12 @@
 
 #define ID_ERA_SHIFT 56u
 
+/* One that yields is saved again, or stays so. */
+static bool is_wanted(const struct group *group)
+{
+    return group->entry.state == GROUP_ONLINE || group->entry.state == GROUP_YIELDING;
+}
+
 static uint64_t era_of(const struct group *group)
 {
     return group->entry.incarnation >> FENCE_ERA_SHIFT;
@@ -39,8 +45,8 @@ static bool is_to_be_saved(const struct group *group, enum group_reason reason)
     bool comes_back = reason == REASON_PREEMPTED ||
                       (reason == REASON_HOST_SHUT_DOWN && group->groups->parks_saved);
     return comes_back && group->settings->is_saved_offline && !group->entry.moving &&
-           (group->entry.state == GROUP_ONLINE || group->entry.state == GROUP_YIELDING) &&
-           vms_instance(group->record) != NULL && vms_state(group->record) != VMS_STOPPING &&
+           is_wanted(group) && vms_instance(group->record) != NULL &&
+           vms_state(group->record) != VMS_STOPPING &&
            (vms_pauses(group->record) & ~(uint32_t)VMS_FOR_ADMINISTRATOR) == 0;
 }
 
@@ -60,8 +66,7 @@ RT_BLOCKS static bool write_state(struct group *group, const struct scsi_medium 
 RT_BLOCKS static void mark(struct group *group, uint64_t id)
 {
     while (!group->entry.saved && !group->entry.moving && group_vm_is_current(group) &&
-           groups_have_lease(group->groups) &&
-           (group->entry.state == GROUP_ONLINE || group->entry.state == GROUP_YIELDING)) { /* S2 */
+           groups_have_lease(group->groups) && is_wanted(group)) { /* S2 */
         struct group_entry entry = group->entry;
         entry.saved = true;
         entry.ticket = id;
@@ -186,8 +191,8 @@ void group_restore(struct group *group)
         return;
     }
     bool is_filled = err == RT_OK;
-    if (drop_mark(group, epoch, is_filled) && is_filled && await_lease(group) &&
-        group->entry.state == GROUP_ONLINE && vms_state(group->record) == VMS_ARRIVING) {
+    if (drop_mark(group, epoch, is_filled) && is_filled && await_lease(group) && is_wanted(group) &&
+        vms_state(group->record) == VMS_ARRIVING) {
         run(group, instance);
     } else if (instance != NULL) {
         vms_destroy(group->record, instance);

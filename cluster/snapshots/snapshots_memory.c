@@ -96,11 +96,11 @@ RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots,
 const char *keeper_set_power(struct keeper *keeper, enum vms_power power)
 {
     const char *why = vms_set_power(keeper->record, power, RT_FOREVER);
-    if (why == NULL &&
-        vms_await_wish(keeper->record, rt_now(keeper->rt) + 30 * SNAPSHOTS_S) != RT_OK) {
-        why = "its node lost quorum";
+    enum rt_error err = why == NULL ? vms_await_wish(keeper->record, RT_FOREVER) : RT_OK;
+    if (err == RT_WRONG_STATE) {
+        return "another order for its power came later";
     }
-    return why;
+    return err != RT_OK ? "it failed over meanwhile" : why;
 }
 
 RT_BLOCKS static enum rt_error boot(struct keeper *keeper, struct snapshot_order *order)

@@ -122,11 +122,11 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
         bool was_on = vms_instance(keeper->record) != NULL;
         vms_destroy(keeper->record, vms_instance(keeper->record));
         keeper->merging = 0;
+        if (was_on) {
+            keeper_step(keeper, "turn off");
+        }
         /* A cluster boots a VM that has merely lost its instance, also on half of its disks. */
         const char *why = order->turns_off ? keeper_set_power(keeper, VMS_TURN_OFF) : NULL;
-        if (why != NULL && was_on) { /* the first wish may still be granted */
-            (void)!vms_set_power(keeper->record, VMS_START, RT_FOREVER);
-        }
         err = why != NULL ? snapshot_refuse(order, "%s", why) : run_transfer(keeper, order, 0);
         is_whole = err == RT_OK || (was_on && why == NULL && !keeper->tree->manifest.incomplete);
     }

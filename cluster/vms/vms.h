@@ -273,8 +273,8 @@ RT_CHECKED RT_BLOCKS const char *vms_set_power(struct vms_vm *vm, enum vms_power
                                                rt_time deadline);
 RT_CHECKED RT_BLOCKS const char *vms_await_power(struct vms_vm *vm, enum vms_power power,
                                                  rt_time deadline);
-/* Waits only until the last wish is durable, or a later one has overtaken it. DENIED: this node has
- * lost the VM first. TIMED_OUT: it may still become so. */
+/* Waits only until the last wish is durable. DENIED: this node has lost the VM first. WRONG_STATE: that
+ * of another member has overtaken it. TIMED_OUT: it may still become so. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_await_wish(struct vms_vm *vm, rt_time deadline);
 /* Within VMS_REVERT: runs an instance that was filled, as a new run of the VM. */
 RT_CHECKED RT_BLOCKS bool vms_replace(struct vms_vm *vm, struct rt_vm *instance);

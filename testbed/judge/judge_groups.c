@@ -236,7 +236,8 @@ static void take_snapshot_step(void *context, const struct record *record)
     }
     if (strcmp(record->text, "revert") == 0) {
         outage->cause = OUTAGE_SNAPSHOT;
-    } else if (strcmp(record->text, "copy") == 0 && record->time == outage->began) {
+    } else if ((strcmp(record->text, "turn off") == 0 || strcmp(record->text, "copy") == 0) &&
+               record->time == outage->began) {
         outage->cause = OUTAGE_IMPORT;
     }
 }
