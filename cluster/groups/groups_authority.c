@@ -58,6 +58,10 @@ RT_BLOCKS static enum rt_error await_wish(void *context, rt_time deadline)
             return RT_TIMED_OUT;
         }
     }
+    if (group->wish.state == WISH_OVERTAKEN && group->wish.power == VMS_START &&
+        !is_overruled(group, VMS_START)) {
+        return RT_OK;
+    }
     return group->wish.state == WISH_VOID        ? RT_DENIED
            : group->wish.state == WISH_OVERTAKEN ? RT_WRONG_STATE
                                                  : RT_OK;

@@ -274,7 +274,7 @@ RT_CHECKED RT_BLOCKS const char *vms_set_power(struct vms_vm *vm, enum vms_power
 RT_CHECKED RT_BLOCKS const char *vms_await_power(struct vms_vm *vm, enum vms_power power,
                                                  rt_time deadline);
 /* Waits only until the last wish is durable. DENIED: this node has lost the VM first. WRONG_STATE: that
- * of another member has overtaken it. TIMED_OUT: it may still become so. */
+ * of another member has overtaken it, unless both are starts. TIMED_OUT: it may still become so. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_await_wish(struct vms_vm *vm, rt_time deadline);
 /* Within VMS_REVERT: runs an instance that was filled, as a new run of the VM. */
 RT_CHECKED RT_BLOCKS bool vms_replace(struct vms_vm *vm, struct rt_vm *instance);
