@@ -150,12 +150,15 @@ enum rt_error location_claim(struct vm_layout *vm, uint32_t location,
     }
     struct volume *volume = vm->parts[vm->settings->locations[location].part].volume;
     volume->claimed = source;
+    volume->is_at_home |= giver == NULL;
     if (!has_permits(vm, location)) {
         return volume_take_lun(volume, source, deadline);
     }
     struct lun *lun = storage_lun(vm->rt, source);
     enum rt_error err = lun != NULL ? get_permit(vm, location, giver, deadline) : RT_NO_MEMORY;
-    return err != RT_OK ? err : lun_ask_for(vm->rt, lun, vm->locations[location].permit, deadline);
+    return err != RT_OK ? err
+                        : lun_ask_for(vm->rt, lun, vm->settings->number,
+                                      vm->locations[location].permit, deadline);
 }
 
 void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)

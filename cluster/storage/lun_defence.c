@@ -1,25 +1,42 @@
 /* cluster/storage/lun_defence.c - challenges the owner of a LUN, and defends it (lun_ownership.h L6). */
 #include "cluster/storage/lun_parts.h"
 
-#define CHALLENGE_NS INT64_C(7000000000)
-#define LOOK_NS      INT64_C(250000000)
+#define CHALLENGE_NS     INT64_C(7000000000)
+#define CHALLENGE_NS_MAX INT64_C(20000000000) /* a step of a move has 30 s */
+#define LOOK_NS          INT64_C(250000000)
 
-static bool may_be_defended(const struct lun *lun, const struct iscsi_reservation *now)
+/* An owner with several paths may first have to find that one of them is dead. */
+static rt_time challenge_ns(const struct lun *lun)
 {
-    return now->type != 0 && now->holder != lun->settings->key && (now->holder & LUN_VACANT) == 0;
+    const struct iscsi_session_options *paths = &lun->settings->target.session;
+    rt_time ns = CHALLENGE_NS +
+                 (paths->portal_count > 1 ? paths->ping_interval_ns + paths->ping_timeout_ns : 0);
+    return ns < CHALLENGE_NS_MAX ? ns : CHALLENGE_NS_MAX;
 }
 
-enum rt_error lun_challenge(struct rt *rt, const struct lun *lun, struct iscsi_reservation *now,
-                            rt_time deadline)
+/* A holder with a permit for the same VM is the target of a migration that was given up. */
+static bool may_be_defended(const struct lun *lun, const struct iscsi_reservation *now, uint32_t vm)
 {
-    rt_time until = rt_now(rt) + CHALLENGE_NS;
+    return now->type != 0 && now->holder != lun->settings->key && (now->holder & LUN_VACANT) == 0 &&
+           !lun_holder_has_permit(now, vm);
+}
+
+enum rt_error lun_challenge(struct rt *rt, const struct lun *lun, uint32_t vm,
+                            struct iscsi_reservation *now, rt_time deadline)
+{
+    rt_time until = rt_now(rt) + challenge_ns(lun);
     enum rt_error err = RT_OK;
-    while (err == RT_OK && may_be_defended(lun, now) && rt_now(rt) < until) {
-        err = rt_sleep_until(rt, rt_now(rt) + LOOK_NS);
+    while (err == RT_OK && may_be_defended(lun, now, vm) && rt_now(rt) < until) {
+        rt_time began = rt_now(rt);
+        err = rt_sleep_until(rt, began + LOOK_NS);
         err = err != RT_OK ? err : iscsi_disk_reservation(rt, lun->disk, now, deadline);
         if (err == RT_OK && !iscsi_reservation_has(now, lun->settings->key)) {
             RT_REACHED("the owner of a LUN defends it");
             return RT_DENIED;
+        }
+        if (rt_now(rt) - began >
+            4 * LOOK_NS) { /* the array may not have answered the owner either */
+            until = rt_now(rt) + challenge_ns(lun);
         }
     }
     return err;
@@ -43,9 +60,13 @@ enum rt_error lun_win(struct rt *rt, const struct lun *lun, const struct iscsi_r
 void lun_defend(struct rt *rt, struct lun *lun, rt_time deadline)
 {
     struct iscsi_reservation now;
-    if (lun->state != LUN_AWAY && lun->state != LUN_LOST && lun->disk != NULL &&
-        iscsi_disk_reservation(rt, lun->disk, &now, deadline) == RT_OK &&
-        now.holder == lun->settings->key) {
+    if (lun->state == LUN_AWAY || lun->state == LUN_LOST || lun->disk == NULL ||
+        iscsi_disk_reservation(rt, lun->disk, &now, deadline) != RT_OK) {
+        return;
+    }
+    if (now.holder == lun->settings->key) {
         (void)!lun_end_others(rt, lun, &now, deadline);
+    } else if (now.type == 0 && lun->state == LUN_OWNED) {
+        (void)!lun_reserve_again(rt, lun, deadline);
     }
 }

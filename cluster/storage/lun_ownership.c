@@ -125,6 +125,16 @@ enum rt_error lun_register_own_key(struct rt *rt, const struct lun *lun, rt_time
     }
 }
 
+enum rt_error lun_reserve_again(struct rt *rt, const struct lun *lun, rt_time deadline)
+{
+    enum rt_error err = lun_register_own_key(rt, lun, deadline);
+    if (err == RT_OK) {
+        err = iscsi_disk_reserve(rt, lun->disk, ISCSI_RESERVE, lun->settings->key, 0,
+                                 LUN_RESERVATION_TYPE, deadline);
+    }
+    return err == RT_DENIED && lun->settings->shared ? RT_OK : err;
+}
+
 RT_BLOCKS static enum rt_error reserve_as(struct rt *rt, const struct lun *lun,
                                           enum iscsi_reserve action, rt_time deadline)
 {
@@ -170,6 +180,7 @@ struct taking {
     bool mounts;
     bool takes_back;                 /* what it has lost (L3) */
     bool challenges;                 /* L6 */
+    uint32_t vm;                     /* for which it does */
     const struct lun_permit *permit; /* lun_permit.h K5; may be NULL */
 };
 
@@ -182,7 +193,7 @@ RT_BLOCKS static enum rt_error enter(struct rt *rt, const struct lun *lun, struc
         err = iscsi_disk_reservation(rt, lun->disk, now, deadline);
     }
     if (err == RT_OK && how.challenges) {
-        err = lun_challenge(rt, lun, now, deadline);
+        err = lun_challenge(rt, lun, how.vm, now, deadline);
     }
     if (err == RT_OK && how.permit != NULL &&
         !iscsi_reservation_has(now, lun_permit_key(how.permit))) {
@@ -251,6 +262,7 @@ RT_BLOCKS static enum rt_error take(struct rt *rt, struct lun *lun, struct takin
         return RT_DENIED; /* L3 */
     }
     lun->cancellations_then = cancellations;
+    lun->was_given = false;
     enum lun_state before = lun->state;
     rt_time began = rt_now(rt);
     lun_move(rt, lun, LUN_TAKING);
@@ -280,12 +292,12 @@ enum rt_error lun_take(struct rt *rt, struct lun *lun, bool mounts, rt_time dead
     return take(rt, lun, (struct taking){.mounts = mounts, .takes_back = true}, deadline);
 }
 
-enum rt_error lun_ask_for(struct rt *rt, struct lun *lun, const struct lun_permit *permit,
-                          rt_time deadline)
+enum rt_error lun_ask_for(struct rt *rt, struct lun *lun, uint32_t vm,
+                          const struct lun_permit *permit, rt_time deadline)
 {
     RT_ASSERT(rt, lun->settings->has_permits && !lun->settings->shared);
     const struct taking how = {
-        .mounts = true, .takes_back = true, .challenges = true, .permit = permit};
+        .mounts = true, .takes_back = true, .challenges = true, .vm = vm, .permit = permit};
     return take(rt, lun, how, deadline);
 }
 
@@ -349,6 +361,7 @@ RT_BLOCKS static enum rt_error give(struct rt *rt, struct lun *lun, bool vacates
     }
     rt_time unmounted = rt_now(rt);
     release(rt, lun, vacates, deadline);
+    lun->was_given = !vacates;
     lun_move(rt, lun, LUN_AWAY);
     say(rt, lun, STORAGE_LUN_GIVEN, unmounted - began, rt_now(rt) - unmounted);
     return RT_OK;
@@ -361,7 +374,19 @@ enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline)
 
 enum rt_error lun_vacate(struct rt *rt, struct lun *lun, rt_time deadline)
 {
-    return give(rt, lun, true, deadline);
+    struct iscsi_reservation now;
+    if (!lun->was_given || !lun->settings->has_permits) {
+        return give(rt, lun, true, deadline);
+    }
+    /* It was given for a VM that then took its disks elsewhere. No take begins meanwhile. */
+    lun->was_given = false;
+    lun_move(rt, lun, LUN_TAKING);
+    enum rt_error err = iscsi_disk_reservation(rt, lun->disk, &now, deadline);
+    if (err == RT_OK && now.holder == lun->settings->key) {
+        release(rt, lun, true, deadline);
+    }
+    lun_move(rt, lun, LUN_AWAY);
+    return err;
 }
 
 /* ---- requests ---------------------------------------------------------------------------------------------------------------------- */

@@ -18,8 +18,9 @@
  *  L4. A crash or failure at any point of taking or giving leaves at worst a registration that the next owner ends.
  *  L5. A *shared* LUN is the door to Cluster Shared Volumes: each node that uses it registers and stays registered; nobody mounts it anew, and it is never
  *      given. Which node writes where is not decided here; so a request whose outcome nobody knows is kept until nothing of it can land any more.
- *  L6. A node that wants the LUN only for a new disk does not take it from a VM on another node. It registers and waits for 7 s. An owner that needs the LUN
- *      preempts such keys every 3 s; one that is done with it has marked its key as vacant, and nobody waits. This holds for LUNs with permits.
+ *  L6. A node that wants the LUN only for a new disk does not take it from a VM on another node. It registers and waits. An owner that needs the LUN
+ *      preempts such keys every 3 s; one that is done with it has marked its key as vacant, and nobody waits. An owner that hangs or is cut off for the whole
+ *      time loses it, as by L2. This holds for LUNs with permits.
  *
  * Times of mounting and unmounting are those of the file system and the cluster software around it, which this does not have: they pass. docs/models.md
  * has their sources.
@@ -67,8 +68,8 @@ enum lun_state lun_state(const struct lun *lun);
  * booted from there. On failure it is as it was (L4). TIMED_OUT, CANCELLED, DENIED (others take it, too), and errors of iscsi_disk_reserve. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_take(struct rt *rt, struct lun *lun, bool mounts,
                                             rt_time deadline);
-/* As lun_take with mounting, for a new disk (L6). DENIED also if `permit` is revoked; it may be NULL. */
-RT_CHECKED RT_BLOCKS enum rt_error lun_ask_for(struct rt *rt, struct lun *lun,
+/* As lun_take with mounting, for a new disk of that VM (L6). DENIED also if `permit` is revoked; it may be NULL. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_ask_for(struct rt *rt, struct lun *lun, uint32_t vm,
                                                const struct lun_permit *permit, rt_time deadline);
 /* L6, if this node has it. To be called every LUN_DEFENCE_NS. */
 RT_BLOCKS void lun_defend(struct rt *rt, struct lun *lun, rt_time deadline);

@@ -17,6 +17,7 @@ struct lun {
     uint32_t running; /* requests under way */
     struct rt_condition changed;
     struct lun_permit *permits; /* of this node */
+    bool was_given;             /* by lun_give, and it has been AWAY since */
 
     /* Of a clustered LUN. */
     uint64_t key;       /* registered and confirmed; 0: none */
@@ -40,6 +41,9 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_await_login(struct rt *rt, struct lun *lu
 /* Registers the key of its settings. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_register_own_key(struct rt *rt, const struct lun *lun,
                                                         rt_time deadline);
+/* Where the array has forgotten the reservation, and would refuse nobody. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_reserve_again(struct rt *rt, const struct lun *lun,
+                                                     rt_time deadline);
 /* L2: preempts all keys in `now` that are not this node's. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_end_others(struct rt *rt, const struct lun *lun,
                                                   const struct iscsi_reservation *now,
@@ -48,7 +52,7 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_end_others(struct rt *rt, const struct lu
 /* ---- lun_defence.c ---- */
 /* The node has registered, and then read `now`, which this keeps up to date. DENIED: it must not
  * take the LUN. */
-RT_CHECKED RT_BLOCKS enum rt_error lun_challenge(struct rt *rt, const struct lun *lun,
+RT_CHECKED RT_BLOCKS enum rt_error lun_challenge(struct rt *rt, const struct lun *lun, uint32_t vm,
                                                  struct iscsi_reservation *now, rt_time deadline);
 /* After that: becomes the holder. DENIED: another node was faster. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_win(struct rt *rt, const struct lun *lun,
@@ -56,6 +60,7 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_win(struct rt *rt, const struct lun *lun,
 
 /* ---- lun_permit.c ---- */
 uint64_t lun_permit_key(const struct lun_permit *permit);
+bool lun_holder_has_permit(const struct iscsi_reservation *now, uint32_t vm);
 bool lun_has_permit(const struct lun *lun, uint64_t key);
 
 /* ---- lun_member.c ---- */

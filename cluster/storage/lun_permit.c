@@ -34,6 +34,17 @@ bool lun_has_permit(const struct lun *lun, uint64_t key)
     return permit != NULL;
 }
 
+bool lun_holder_has_permit(const struct iscsi_reservation *now, uint32_t vm)
+{
+    for (uint32_t i = 0; i < now->key_count; i++) {
+        if (now->keys[i] >> VM_SHIFT == vm + 1 &&
+            (now->keys[i] >> NODE_SHIFT & NODE_MASK) == now->holder) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct lun_permit *new_permit(struct rt *rt, struct lun *lun, uint32_t vm,
                                      uint64_t migration)
 {
@@ -122,17 +133,6 @@ uint32_t lun_permit_logins(const struct lun_permit *permit)
 
 /* ---- revoking ---- */
 
-/* An array that has forgotten the reservation would refuse nobody. */
-RT_BLOCKS static enum rt_error reserve_again(struct rt *rt, const struct lun *lun, rt_time deadline)
-{
-    enum rt_error err = lun_register_own_key(rt, lun, deadline);
-    if (err == RT_OK) {
-        err = iscsi_disk_reserve(rt, lun->disk, ISCSI_RESERVE, lun->settings->key, 0,
-                                 LUN_RESERVATION_TYPE, deadline);
-    }
-    return err == RT_DENIED && lun->settings->shared ? RT_OK : err;
-}
-
 /* Another permit of the VM, or one that this node had before it crashed. 0 if there is none. */
 static uint64_t find_other(const struct lun *lun, const struct iscsi_reservation *now, uint32_t vm,
                            uint64_t own_key)
@@ -176,7 +176,7 @@ enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
         err = is_registered && now.type != 0
                   ? iscsi_disk_reserve(rt, lun->disk, ISCSI_PREEMPT_AND_ABORT, key, other,
                                        LUN_RESERVATION_TYPE, deadline)
-                  : reserve_again(rt, lun, deadline);
+                  : lun_reserve_again(rt, lun, deadline);
         if (err != RT_OK && err != RT_DENIED) {
             return err;
         }

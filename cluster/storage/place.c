@@ -233,6 +233,7 @@ RT_BLOCKS static enum rt_error open_place(struct storage_service *service, struc
     }
     RT_ASSERT(rt, volume->changing && volume->place == NULL); /* P2: one task opens it */
     volume->base = place;
+    volume->is_at_home = true;
     err = volume->is_location ? RT_OK : wrap(volume, deadline, &place);
     if (err != RT_OK) {
         place->kind->close(rt, place);

@@ -284,7 +284,9 @@ static bool is_needed(struct storage_service *service, const struct source *sour
     for (uint32_t i = 0; i < service->settings.volume_count; i++) {
         const struct volume *volume = &service->volumes[i];
         if (volume->claimed == source ||
-            (volume->source == source && is_here(service, volume) &&
+            (volume->source == source &&
+             (is_here(service, volume) ||
+              (volume->is_at_home && volume->lodging != LODGING_GONE)) &&
              volume != storage_saved_volume(service, volume->settings->vm))) {
             return true;
         }
@@ -298,7 +300,7 @@ RT_BLOCKS static void defend(struct rt *rt, void *context)
     const struct source *source = defence->source;
     while (rt_sleep_until(rt, rt_now(rt) + LUN_DEFENCE_NS) == RT_OK) {
         if (source->lun != NULL && is_needed(defence->service, source)) {
-            lun_defend(rt, source->lun, rt_now(rt) + LUN_DEFENCE_NS);
+            lun_defend(rt, source->lun, RT_FOREVER);
         }
     }
 }

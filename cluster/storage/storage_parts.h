@@ -43,6 +43,7 @@ struct volume {
     const struct storage_volume *settings;
     struct source *source;
     enum lodging lodging;
+    bool is_at_home; /* this node has had its VM since it booted, unless that is GONE */
     bool is_leaving; /* its VM migrates */
     bool is_stale;   /* by volume_abandon */
     struct storage_service *service;
