@@ -86,6 +86,9 @@ enum rt_error migration_source_give(struct migration_source *m)
         err = m->order.quick ? quick_migration_join(m, QUICK_MIGRATION_READY)
                              : migration_source_wanted(m);
     }
+    if (err == RT_OK && m->group == NULL && !m->order.quick) {
+        err = quick_migration_check_alone(m);
+    }
     return err == RT_OK && m->group == NULL ? commit(m) : err;
 }
 

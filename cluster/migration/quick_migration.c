@@ -80,6 +80,15 @@ enum rt_error quick_migration_gather(struct migration_source *m)
     return hold_luns(m);
 }
 
+enum rt_error quick_migration_check_alone(struct migration_source *m)
+{
+    const char *stays = who_stays(m);
+    if (stays != NULL) {
+        migration_source_why(m, "a VM on the same LUN has started or arrived meanwhile: ", stays);
+    }
+    return stays != NULL ? RT_DENIED : RT_OK;
+}
+
 /* Whether all have come as far; a neighbour that goes no longer ends it for all. */
 static enum rt_error look_around(struct migration_source *m, enum quick_migration_stage stage,
                                  bool *all)

@@ -43,6 +43,8 @@
 
 /* Waits for the orders of the VM's neighbours (Q3), and sees to it that its LUNs are here. DENIED and the reason where one stays, or where the VM cannot move in this way. */
 RT_CHECKED RT_BLOCKS enum rt_error quick_migration_gather(struct migration_source *m);
+/* Before the commit point of a live migration: the VM still has no neighbour. DENIED and the reason. */
+RT_CHECKED enum rt_error quick_migration_check_alone(struct migration_source *m);
 /* Pauses the VM and saves it, and waits for its neighbours. An error and its reason; then the VM stands still, and can run on. */
 RT_CHECKED RT_BLOCKS enum rt_error quick_migration_save(struct migration_source *m);
 /* Waits until all neighbours have come as far. The last step binds them all: none of them can be cancelled any more. */

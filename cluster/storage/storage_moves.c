@@ -326,6 +326,18 @@ bool storage_start_defence(struct storage_service *service)
 
 /* ---- handing LUNs over ---- */
 
+/* Outside of a cluster: a VM that was switched on after the commit point of the others. */
+static bool has_vm_that_stays(struct storage_service *service, const struct source *source)
+{
+    for (uint32_t i = 0; !source->settings->clustered && i < service->settings.volume_count; i++) {
+        const struct volume *volume = &service->volumes[i];
+        if (volume->source == source && !volume->is_leaving && is_here(service, volume)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The last to go gives it; the others wait until it is given. */
 RT_BLOCKS static enum rt_error give(struct storage_service *service, struct source *source,
                                     rt_time deadline)
@@ -333,7 +345,8 @@ RT_BLOCKS static enum rt_error give(struct storage_service *service, struct sour
     struct rt *rt = service->rt;
     enum rt_error err = RT_OK;
     while (!storage_is_unused(service, source) && err == RT_OK) {
-        err = rt_wait(rt, &service->moved, deadline);
+        err =
+            has_vm_that_stays(service, source) ? RT_IN_USE : rt_wait(rt, &service->moved, deadline);
     }
     if (err == RT_OK && source->lun != NULL) {
         RT_ASSERT(rt, !source->settings->shared && storage_is_unused(service, source)); /* O1 */
