@@ -34,8 +34,8 @@ enum rt_error lun_challenge(struct rt *rt, const struct lun *lun, uint32_t vm,
             RT_REACHED("the owner of a LUN defends it");
             return RT_DENIED;
         }
-        if (rt_now(rt) - began >
-            4 * LOOK_NS) { /* the array may not have answered the owner either */
+        /* An array that was slow to answer may not have answered the owner either. */
+        if (rt_now(rt) - began > 4 * LOOK_NS) {
             until = rt_now(rt) + challenge_ns(lun);
         }
     }

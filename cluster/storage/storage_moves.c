@@ -1,6 +1,5 @@
 #include "cluster/storage/storage_moves.h"
 
-#include "cluster/base/tasks.h"
 #include "cluster/storage/lun_member.h"
 #include "cluster/storage/storage_parts.h"
 
@@ -13,9 +12,9 @@ static bool is_of(const struct volume *volume, const char *vm)
     return strcmp(volume->settings->vm, vm) == 0;
 }
 
-/* Whether its VM is on this node: it runs or stands still there, or its disks came before it. */
-static bool is_here(struct storage_service *service, const struct volume *volume)
+bool volume_is_here(const struct volume *volume)
 {
+    struct storage_service *service = volume->service;
     struct rt_vm *vm = NULL;
     struct rt_vm_info info;
     if (volume->lodging == LODGING_GONE ||
@@ -93,7 +92,7 @@ static uint32_t mark_vm(struct storage_service *service, uint32_t i, const char 
     bool goes = strcmp(whose, vm) == 0;
     for (; end < service->settings.volume_count && is_of(&service->volumes[end], whose); end++) {
         const struct volume *volume = &service->volumes[end];
-        goes = goes || (volume->source->marked && is_here(service, volume));
+        goes = goes || (volume->source->marked && volume_is_here(volume));
     }
     for (; goes && i < end; i++) {
         struct source *source = service->volumes[i].source;
@@ -134,7 +133,7 @@ const char *storage_neighbour(struct storage_service *service, const char *vm, u
                                    is_owned(volume)); /* O2: a shared LUN makes no neighbours */
         bool claims = volume->claimed != NULL && volume->claimed->marked;
         if ((volume->source->marked || claims) && !is_of(volume, vm) && !is_of(volume, last) &&
-            (claims || is_here(service, volume))) {
+            (claims || volume_is_here(volume))) {
             return volume->settings->vm;
         }
     }
@@ -265,73 +264,18 @@ bool storage_is_unused(struct storage_service *service, const struct source *sou
 {
     uint32_t i = 0;
     while (i < service->settings.volume_count && service->volumes[i].claimed != source &&
-           !(service->volumes[i].source == source && is_here(service, &service->volumes[i]))) {
+           !(service->volumes[i].source == source && volume_is_here(&service->volumes[i]))) {
         i++;
     }
     return i == service->settings.volume_count;
 }
-
-/* ---- lun_ownership.h L6 ---- */
-
-struct defence {
-    struct storage_service *service;
-    const struct source *source;
-};
-
-/* The area for a saved state may stay behind when the last disk is detached. */
-static bool is_needed(struct storage_service *service, const struct source *source)
-{
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        const struct volume *volume = &service->volumes[i];
-        if (volume->claimed == source ||
-            (volume->source == source &&
-             (is_here(service, volume) ||
-              (volume->is_at_home && volume->lodging != LODGING_GONE)) &&
-             volume != storage_saved_volume(service, volume->settings->vm))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-RT_BLOCKS static void defend(struct rt *rt, void *context)
-{
-    const struct defence *defence = context;
-    const struct source *source = defence->source;
-    while (rt_sleep_until(rt, rt_now(rt) + LUN_DEFENCE_NS) == RT_OK) {
-        if (source->lun != NULL && is_needed(defence->service, source)) {
-            lun_defend(rt, source->lun, RT_FOREVER);
-        }
-    }
-}
-
-bool storage_start_defence(struct storage_service *service)
-{
-    for (uint32_t i = 0; i < service->settings.lun_count; i++) {
-        const struct source *source = &service->sources[i];
-        if (!source->settings->has_permits || source->settings->shared) {
-            continue;
-        }
-        struct defence *defence = rt_alloc(service->rt, sizeof *defence);
-        if (defence == NULL) {
-            return false;
-        }
-        *defence = (struct defence){service, source};
-        if (!spawn_detached(service->rt, "lun-defence", defend, defence)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* ---- handing LUNs over ---- */
 
 /* Outside of a cluster: a VM that was switched on after the commit point of the others. */
 static bool has_vm_that_stays(struct storage_service *service, const struct source *source)
 {
     for (uint32_t i = 0; !source->settings->clustered && i < service->settings.volume_count; i++) {
         const struct volume *volume = &service->volumes[i];
-        if (volume->source == source && !volume->is_leaving && is_here(service, volume)) {
+        if (volume->source == source && !volume->is_leaving && volume_is_here(volume)) {
             return true;
         }
     }

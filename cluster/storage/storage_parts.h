@@ -4,6 +4,7 @@
  *   place.c             opening, settling and closing what volumes lie on
  *   overlay.c           the way to the snapshots of a VM
  *   layout*.c           volumes that are attached, detached and moved
+ *   storage_defence.c   LUNs that other nodes must not take
  *   storage_moves.c     VMs that come and go, and their LUNs with them */
 #ifndef ORRERY_CLUSTER_STORAGE_PARTS_H
 #define ORRERY_CLUSTER_STORAGE_PARTS_H
@@ -113,6 +114,8 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_run_on_volume(struct storage_service 
                                                          rt_time deadline);
 /* Waits for its requests, and closes its place. */
 RT_BLOCKS void storage_close_volume(struct storage_service *service, struct volume *volume);
+/* Whether its VM is on this node: it runs or stands still there, or its disks came before it. */
+bool volume_is_here(const struct volume *volume);
 /* As storage_has_left. */
 bool volume_has_left(const struct volume *volume);
 /* Whether no VM on this node has anything on it. */

@@ -76,11 +76,14 @@ enum rt_error storage_run_on_lun(struct rt *rt, const struct volume *volume,
         return RT_NO_MEMORY;
     }
     request->sector += part->first_sector;
-    enum rt_error err = volume->permit != NULL
-                            ? lun_permit_run(rt, volume->permit, request, deadline)
-                        : request->op == RT_DISK_READ && lun_state(lun) != LUN_OWNED
-                            ? lun_look(rt, lun, request, deadline)
-                            : lun_run(rt, lun, request, deadline);
+    enum rt_error err;
+    if (volume->permit != NULL) {
+        err = lun_permit_run(rt, volume->permit, request, deadline);
+    } else if (request->op == RT_DISK_READ && lun_state(lun) != LUN_OWNED) {
+        err = lun_look(rt, lun, request, deadline);
+    } else {
+        err = lun_run(rt, lun, request, deadline);
+    }
     request->sector = sector;
     if (request->allocated_sectors > part->sectors - sector) {
         request->allocated_sectors = part->sectors - sector;
