@@ -58,13 +58,11 @@ RT_BLOCKS static enum rt_error await_wish(void *context, rt_time deadline)
             return RT_TIMED_OUT;
         }
     }
-    if (group->wish.state == WISH_OVERTAKEN && group->wish.power == VMS_START &&
-        !is_overruled(group, VMS_START)) {
-        return RT_OK;
+    if (group->wish.state == WISH_OVERTAKEN) {
+        bool both_start = group->wish.power == VMS_START && !is_overruled(group, VMS_START);
+        return both_start ? RT_OK : RT_WRONG_STATE;
     }
-    return group->wish.state == WISH_VOID        ? RT_DENIED
-           : group->wish.state == WISH_OVERTAKEN ? RT_WRONG_STATE
-                                                 : RT_OK;
+    return group->wish.state == WISH_VOID ? RT_DENIED : RT_OK;
 }
 
 /* G2: the entry may have changed while the instance was created. */

@@ -1,7 +1,7 @@
 /* testbed/run/lun_conflicts.h - whether an administrator's inventory has a LUN in use on another node.
  *
- * Nothing that runs depends on it: nodes defend their LUNs (cluster/storage/lun_ownership.h L6). But
- * only the inventory has the VMs that are off or have not used their disks, and says whose they are. */
+ * No data depend on it, and nodes defend the LUNs that they use (cluster/storage/lun_ownership.h L6).
+ * But only the inventory names the VM, and knows of one that has not used its disks yet. */
 #ifndef ORRERY_TESTBED_LUN_CONFLICTS_H
 #define ORRERY_TESTBED_LUN_CONFLICTS_H
 
