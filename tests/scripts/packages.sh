@@ -29,12 +29,14 @@ if [[ -e .git ]]; then
 fi
 
 # Left out: what serves or shows until it is stopped, what talks to that, and what needs the user's own files.
+left_out=' (serve|viz|session|ctl|script) | boot --(kernel|disk)| --from '
+unshare --user --map-root-user --net --pid --fork true 2>/dev/null || left_out+='| --real' # as in a chroot
 for command in '' $(orrery --help | awk '/^  [a-z]/ && $1 != "orrery" { print $1 }') 'vhd create'; do
     cd "$(mktemp -d -p "$scratch")" || exit 1
     # shellcheck disable=SC2086 # a command has up to two words
     while read -r example; do
         expect_exit 0 bash -e -c "$example"
-    done < <(orrery $command --help | grep -E '^  (mkdir.*)?orrery ' | grep -vE ' (serve|viz|session|ctl|script) | boot --(kernel|disk)| --from ')
+    done < <(orrery $command --help | grep -E '^  (mkdir.*)?orrery ' | grep -vE "$left_out")
 done
 expect_exit 0 orrery viz scenarios/teach/converges.yaml --png picture.png
 expect_exit 2 orrery test scenarios/ # a missing folder must not pass with ours in its place
