@@ -32,6 +32,7 @@ struct node_past {
     sim_time migrated_at; /* last sign of a migration, or SIM_NEVER */
     bool disturbed;       /* power, freezing, or a migration that did not complete */
     bool lacks_quorum;    /* so it cannot learn what its cluster has decided */
+    bool is_frozen;       /* so it keeps whatever it had */
     bool reads; /* a guest waits for a LUN at the end: the node may have a part of what it reads */
     int disk_orders; /* under way; the records do not say at which node */
 };
@@ -94,7 +95,9 @@ static void disturb_all(struct oracle_run *oracle, sim_time now)
 
 static void take_machine(void *context, const struct record *record)
 {
-    if (oracle_part(context, record->origin).kind == SCENARIO_NODE && record->time > 0) {
+    struct scenario_part part = oracle_part(context, record->origin);
+    if (part.kind == SCENARIO_NODE && record->time > 0) {
+        nodes_of(context)[part.index].is_frozen = strcmp(record->text, "frozen") == 0;
         disturb_all(context, record->time);
     }
 }
@@ -241,7 +244,8 @@ static void take_node_totals(void *context, const struct record *record)
     }
     sim_time patience = past->disturbed ? SETTLED_BADLY_NS : SETTLED_WELL_NS;
     judge_copies(oracle, node, record->time);
-    if (past->migrated_at != SIM_NEVER && record->time - past->migrated_at < patience) {
+    if (past->is_frozen ||
+        (past->migrated_at != SIM_NEVER && record->time - past->migrated_at < patience)) {
         return;
     }
     oracle_check(oracle, record->time, v[2] <= STREAMS_OF_SERVICE,
