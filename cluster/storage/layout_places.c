@@ -174,7 +174,8 @@ void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
     }
     location_close(vm, location);
     if (location_needs_owner(vm, location) && source->lun != NULL &&
-        storage_is_unused(vm->service, source)) {
+        storage_is_unused(vm->service, source) &&
+        !(has_permits(vm, location) && storage_is_needed(vm->service, source))) {
         (void)!lun_vacate(vm->rt, source->lun, deadline); /* or its next owner takes it by force */
     }
 }

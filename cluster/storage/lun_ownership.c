@@ -185,7 +185,7 @@ struct taking {
 };
 
 /* Registers, and reads who else has. DENIED: it must not go on. */
-RT_BLOCKS static enum rt_error enter(struct rt *rt, const struct lun *lun, struct taking how,
+RT_BLOCKS static enum rt_error enter(struct rt *rt, struct lun *lun, struct taking how,
                                      struct iscsi_reservation *now, rt_time deadline)
 {
     enum rt_error err = lun_register_own_key(rt, lun, deadline);
@@ -193,7 +193,7 @@ RT_BLOCKS static enum rt_error enter(struct rt *rt, const struct lun *lun, struc
         err = iscsi_disk_reservation(rt, lun->disk, now, deadline);
     }
     if (err == RT_OK && how.challenges) {
-        err = lun_challenge(rt, lun, how.vm, now, deadline);
+        err = lun_challenge(rt, lun, how.vm, how.permit, now, deadline);
     }
     if (err == RT_OK && how.permit != NULL &&
         !iscsi_reservation_has(now, lun_permit_key(how.permit))) {
@@ -204,7 +204,7 @@ RT_BLOCKS static enum rt_error enter(struct rt *rt, const struct lun *lun, struc
 }
 
 /* Read back until nobody else is there: another node may be taking it at the same time, and the one that comes last has it. */
-RT_BLOCKS static enum rt_error reserve(struct rt *rt, const struct lun *lun, struct taking how,
+RT_BLOCKS static enum rt_error reserve(struct rt *rt, struct lun *lun, struct taking how,
                                        rt_time deadline)
 {
     struct iscsi_reservation now;

@@ -71,8 +71,9 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_take(struct rt *rt, struct lun *lun, bool
 /* As lun_take with mounting, for a new disk of that VM (L6). DENIED also if `permit` is revoked; it may be NULL. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_ask_for(struct rt *rt, struct lun *lun, uint32_t vm,
                                                const struct lun_permit *permit, rt_time deadline);
-/* L6, if this node has it. To be called every LUN_DEFENCE_NS. */
-RT_BLOCKS void lun_defend(struct rt *rt, struct lun *lun, rt_time deadline);
+/* L6, if this node has it. To be called every LUN_DEFENCE_NS. `is_in_use`: by a VM, and not only by a move that may have been given up;
+ * then it is also reserved again where the array has forgotten that. */
+RT_BLOCKS void lun_defend(struct rt *rt, struct lun *lun, bool is_in_use, rt_time deadline);
 /* As lun_take without mounting, for a request and not an order: DENIED if it is lost (L3). */
 RT_CHECKED RT_BLOCKS enum rt_error lun_hold(struct rt *rt, struct lun *lun, rt_time deadline);
 /* Gives it up. Once it has begun, no new request is let through. RT_OK where this node is not the owner, or no longer: nothing will be written. On

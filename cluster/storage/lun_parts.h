@@ -52,7 +52,8 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_end_others(struct rt *rt, const struct lu
 /* ---- lun_defence.c ---- */
 /* The node has registered, and then read `now`, which this keeps up to date. DENIED: it must not
  * take the LUN. */
-RT_CHECKED RT_BLOCKS enum rt_error lun_challenge(struct rt *rt, const struct lun *lun, uint32_t vm,
+RT_CHECKED RT_BLOCKS enum rt_error lun_challenge(struct rt *rt, struct lun *lun, uint32_t vm,
+                                                 const struct lun_permit *permit,
                                                  struct iscsi_reservation *now, rt_time deadline);
 /* After that: becomes the holder. DENIED: another node was faster. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_win(struct rt *rt, const struct lun *lun,
@@ -60,7 +61,7 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_win(struct rt *rt, const struct lun *lun,
 
 /* ---- lun_permit.c ---- */
 uint64_t lun_permit_key(const struct lun_permit *permit);
-bool lun_holder_has_permit(const struct iscsi_reservation *now, uint32_t vm);
+bool lun_is_held_for_permit(const struct iscsi_reservation *now, uint32_t vm);
 bool lun_has_permit(const struct lun *lun, uint64_t key);
 
 /* ---- lun_member.c ---- */

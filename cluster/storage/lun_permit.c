@@ -7,8 +7,9 @@
 
 #define RETURN_NS INT64_C(5000000000)
 
-/*      58       39 38          24 23          0
- *     │  VM + 1   │ node's key   │   attempt   │      The key of a node has 0 in the first field. */
+/*      58       39 38          24   23    22       0
+ *     │  VM + 1   │ node's key   │ TAKES │ attempt  │      The key of a node has 0 in the first field. */
+#define TAKES      (UINT64_C(1) << 23) /* the node did not have the LUN before */
 #define VM_SHIFT   39u
 #define NODE_SHIFT 24u
 #define NODE_MASK  ((UINT64_C(1) << (VM_SHIFT - NODE_SHIFT)) - 1)
@@ -34,10 +35,10 @@ bool lun_has_permit(const struct lun *lun, uint64_t key)
     return permit != NULL;
 }
 
-bool lun_holder_has_permit(const struct iscsi_reservation *now, uint32_t vm)
+bool lun_is_held_for_permit(const struct iscsi_reservation *now, uint32_t vm)
 {
     for (uint32_t i = 0; i < now->key_count; i++) {
-        if (now->keys[i] >> VM_SHIFT == vm + 1 &&
+        if (now->keys[i] >> VM_SHIFT == vm + 1 && (now->keys[i] & TAKES) != 0 &&
             (now->keys[i] >> NODE_SHIFT & NODE_MASK) == now->holder) {
             return true;
         }
@@ -57,7 +58,7 @@ static struct lun_permit *new_permit(struct rt *rt, struct lun *lun, uint32_t vm
     }
     *permit = (struct lun_permit){.settings = *lun->settings, .lun = lun, .next = lun->permits};
     permit->settings.key = (uint64_t)(vm + 1) << VM_SHIFT | lun->settings->key << NODE_SHIFT |
-                           attempt % (1u << NODE_SHIFT);
+                           (lun->state != LUN_OWNED ? TAKES : 0) | attempt % TAKES;
     permit->settings.target.needs_key = true;
     put_be32(permit->settings.target.session.isid + 1, attempt); /* the last byte is the path's */
     permit->sessions = lun_new(rt, &permit->settings, lun->host);

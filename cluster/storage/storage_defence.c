@@ -17,11 +17,20 @@ static bool needs_its_lun(const struct volume *volume)
            volume != storage_saved_volume(volume->service, volume->settings->vm);
 }
 
-static bool is_needed(const struct storage_service *service, const struct source *source)
+bool storage_is_needed(const struct storage_service *service, const struct source *source)
 {
     for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        const struct volume *volume = &service->volumes[i];
-        if (volume->claimed == source || (volume->source == source && needs_its_lun(volume))) {
+        if (service->volumes[i].source == source && needs_its_lun(&service->volumes[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_claimed(const struct storage_service *service, const struct source *source)
+{
+    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
+        if (service->volumes[i].claimed == source) {
             return true;
         }
     }
@@ -33,8 +42,9 @@ RT_BLOCKS static void defend(struct rt *rt, void *context)
     const struct defence *defence = context;
     const struct source *source = defence->source;
     while (rt_sleep_until(rt, rt_now(rt) + LUN_DEFENCE_NS) == RT_OK) {
-        if (source->lun != NULL && is_needed(defence->service, source)) {
-            lun_defend(rt, source->lun, RT_FOREVER);
+        bool is_in_use = storage_is_needed(defence->service, source);
+        if (source->lun != NULL && (is_in_use || is_claimed(defence->service, source))) {
+            lun_defend(rt, source->lun, is_in_use, RT_FOREVER);
         }
     }
 }

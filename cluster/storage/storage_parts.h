@@ -122,6 +122,8 @@ bool volume_has_left(const struct volume *volume);
 bool storage_is_unused(struct storage_service *service, const struct source *source);
 /* False: there is no memory, or a stored layout is unreadable. */
 bool storage_start_layouts(struct storage_service *service);
+/* Whether a VM of this node, on or off, has more on it than an area for its saved state. */
+bool storage_is_needed(const struct storage_service *service, const struct source *source);
 /* Defends the LUNs that VMs on this node need (lun_ownership.h L6). False: there is no memory. */
 bool storage_start_defence(struct storage_service *service);
 /* Its VM may run elsewhere by now. Until the volume is closed and its requests have ended, no request
