@@ -35,6 +35,7 @@ struct drain {
     struct timeline *timeline;
     const struct scenario_cluster *cluster;  /* of the node, or NULL */
     struct errand pause, second_pause, rest; /* D7 */
+    sim_time asked_at;                       /* when a return last repeated `pause` */
     struct move *moves;
     uint32_t count;
     uint32_t *companies; /* by VM (D6) */
@@ -508,10 +509,29 @@ static void move_the_rest(struct drain *drain)
     }
 }
 
+/* D7: a return that no member could take, or whose member lost power, asks again. */
+static bool waits_for_resume(struct drain *drain)
+{
+    struct world *world = drain->world;
+    const struct timeline_item *item = &drain->timeline->items[drain->item];
+    sim_time now = sim_now(world->sim);
+    if (drain->pause.call != resume_member || drain->pause.succeeded || drain->moves != NULL ||
+        now >= item->fired_at + REJOIN_NS) {
+        return false;
+    }
+    if (now >= drain->asked_at + LOOK_NS && errand_is_over(&drain->pause)) {
+        drain->asked_at = now;
+        drain->pause.node = world_groups_contact(world, drain->order->node);
+        errand_start(&drain->pause);
+    }
+    sim_event_arm(world->sim, item->event, now + LOOK_NS);
+    return true;
+}
+
 bool drain_go_on(struct drain *drain, const char **how)
 {
     look_again_if_one_hangs(drain);
-    if (waits_for_pause(drain)) {
+    if (waits_for_pause(drain) || waits_for_resume(drain)) {
         return false;
     }
     if (drain->moves == NULL) {
