@@ -35,12 +35,17 @@ static uint32_t who_is_active(struct rt *rt)
     return err == RT_OK ? number : err == RT_NOT_FOUND ? 0 : UINT32_MAX;
 }
 
+static bool is_elsewhere(struct rt *rt, void *context)
+{
+    const struct iscsi_array_settings *settings = ((const struct unit *)context)->array->settings;
+    return settings->other_count > 0 && who_is_active(rt) != settings->number;
+}
+
 static enum rt_error run_unit(struct rt *rt, void *context, struct rt_disk_request *request,
                               rt_time deadline)
 {
     const struct unit *unit = context;
-    const struct iscsi_array_settings *settings = unit->array->settings;
-    if (settings->other_count > 0 && who_is_active(rt) != settings->number) {
+    if (is_elsewhere(rt, context)) {
         request->error = RT_UNREACHABLE;
         return request->error;
     }
@@ -83,6 +88,7 @@ RT_BLOCKS static enum rt_error add_unit(struct iscsi_array *array, uint32_t inde
     RT_ASSERT(array->rt, !array->is_active || array->target == NULL); /* Y1 */
     struct scsi_medium medium = unit->medium;
     medium.run = run_unit;
+    medium.is_elsewhere = is_elsewhere;
     medium.context = unit;
     return scsi_unit_add(array->rt, array->device,
                          &(struct scsi_unit_options){.lun = settings->lun,

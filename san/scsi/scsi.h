@@ -46,6 +46,8 @@ struct scsi_medium {
     struct rt_disk_info info;
     uint32_t block_bytes; /* logical: 512 or 4096 */
     bool thin;            /* unmapped blocks take no space and read as zeroes */
+    /* May be NULL. Whether `run` would say UNREACHABLE now; then reservations do not change either. */
+    bool (*is_elsewhere)(struct rt *rt, void *context);
 };
 /* A medium that is a disk as it is; the disk stays the caller's. */
 struct scsi_medium scsi_medium_of_disk(struct rt *rt, struct rt_disk *disk, bool thin);

@@ -381,6 +381,17 @@ static void tell_others(const struct change *change, struct scsi_reservations *b
     }
 }
 
+/* Another controller has read the reservations when it took the unit over, and would miss a change. */
+static bool fails_as_standby(struct rt *rt, struct scsi_task *task)
+{
+    const struct scsi_medium *medium = &task->unit->medium;
+    if (medium->is_elsewhere == NULL || !medium->is_elsewhere(rt, medium->context)) {
+        return false;
+    }
+    scsi_fail_with(task, SCSI_NOT_READY, SCSI_ASC_NOT_READY_TARGET_PORT_IN_STANDBY);
+    return true;
+}
+
 /* Durable first (S4), then true, then known, then safe (S6). */
 static void commit(struct rt *rt, struct change *change)
 {
@@ -408,6 +419,9 @@ static void commit(struct rt *rt, struct change *change)
             scsi_fail_with(task, SCSI_HARDWARE_ERROR, SCSI_ASC_INTERNAL_TARGET_FAILURE);
             return;
         }
+    }
+    if (fails_as_standby(rt, task)) {
+        return;
     }
     RT_ASSERT(rt, unit->reservations == before); /* S4 */
     unit->reservations = change->next;
@@ -447,7 +461,7 @@ void scsi_do_persistent_reserve(struct rt *rt, struct scsi_task *task)
         change.list = list;
         change.key = get_be64(list);
         change.new_key = get_be64(list + 8);
-        if (do_action(&change)) {
+        if (!fails_as_standby(rt, task) && do_action(&change)) {
             commit(rt, &change);
             const struct scsi_observer *observer = unit->device->observer;
             if (observer != NULL && task->command->status == SCSI_GOOD) {
