@@ -52,7 +52,7 @@ CFLAGS  += -DORRERY_PLANTS
 endif
 
 ROOMS := sim rt mmu nic cpu san vm cluster words testbed viz
-LIBS  := -lyaml -ljansson -lpcap -luv -lmd -lcsv -lz -lm
+LIBS  := -lyaml -ljansson -lpcap -luv -lmd -lcsv -lminizip -lexpat -lz -lm
 
 # What paints a window or a PNG belongs to the program orrery-viz alone.
 WINDOW_SOURCES := $(wildcard viz/window/*.c)
