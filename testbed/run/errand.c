@@ -51,6 +51,7 @@ static void begin(struct world_machine *node, void *data)
 void errand_start(struct errand *errand)
 {
     const struct world *world = errand->timeline->world;
+    errand->running = false; /* an earlier attempt may have been lost with its node */
     if (errand->node == SIM_NONE ||
         !world_runs_service(world, errand->node,
                             errand->call != NULL ? &node_service_groups : &node_service_vms)) {
