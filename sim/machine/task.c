@@ -210,6 +210,7 @@ static void task_recycle(struct task *task)
     struct task_host *host = task->host;
     SIM_ASSERT(task != task_turn.task);
     SIM_ASSERT(task->queue == NULL);
+    SIM_ASSERT(task_queue_empty(&task->joiners));
     SIM_ASSERT(task->core.state == CORE_USER_IDLE);
     SIM_ASSERT(!machine_timer_armed(&task->timer));
     if (task->fiber != NULL) {
@@ -715,12 +716,12 @@ void task_off_kill(struct task *task, void (*hook)(void *context), void *context
 
 /* ---- hosts --------------------------------------------------------------------------------------------------------- */
 
-/* Takes a task out of everything that might touch it; its stack still stands. */
+/* Takes a task out of everything that might touch it; its stack still stands. Whoever joins it is
+ * of the same host, and leaves that queue in its own turn. */
 static void task_disconnect(struct task *task)
 {
     task_dequeue(task);
     task->progress = TASK_NOT_WAITING;
-    task->joiners = (struct task_queue){NULL, NULL};
     machine_timer_cancel(&task->timer);
     sim_event_cancel(task->host->sim, task->event);
     (void)core_user_cancel(&task->core);

@@ -317,6 +317,42 @@ Test(task_crash, anywhere_by_anybody)
     }
 }
 
+/* ---- joins ---- */
+
+#define JOINERS 4u
+
+/* Without a task to join, it sleeps. */
+static void joiner_body(void *context)
+{
+    struct task *const *joined = context;
+    (void)(joined != NULL ? task_join(*joined, SIM_NEVER) : task_sleep_until(SIM_NEVER));
+    cr_assert_fail("a wait ended that nothing ends");
+}
+
+Test(task_crash, while_tasks_join_older_and_younger_ones)
+{
+    /* Whom each task joins, by the order of spawning; JOINERS: nobody. */
+    static const uint32_t rows[][JOINERS] = {
+        {JOINERS, 0, 1, 2}, {1, 2, 3, JOINERS}, {2, JOINERS, 1, 0}, {1, 0, 3, 2}};
+    for (size_t i = 0; i < 2 * sizeof rows / sizeof *rows; i++) {
+        struct world world;
+        struct task *tasks[JOINERS];
+        world_open(&world, 2, true);
+        for (uint32_t j = 0; j < JOINERS; j++) {
+            uint32_t joined = rows[i / 2][j];
+            tasks[j] = task_spawn(world.tasks, "joiner", joiner_body,
+                                  joined < JOINERS ? &tasks[joined] : NULL);
+        }
+        world_run(&world, SIM_MS);
+        cr_assert_eq(task_host_live(world.tasks), JOINERS, "row %zu", i / 2);
+        if (i % 2 == 0) { /* else the end of the run kills them */
+            machine_crash(world.guest);
+            cr_assert_eq(fiber_pool_live(world.stacks), 0, "row %zu", i / 2);
+        }
+        world_close(&world);
+    }
+}
+
 /* ---- hooks ------------------------------------------------------------------------------------------------------------- */
 
 static char hook_order[32];
