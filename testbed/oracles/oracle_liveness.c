@@ -17,10 +17,12 @@ static uint32_t migration_of(const struct oracle_run *oracle, const struct recor
 {
     const struct scenario *scenario = oracle->scenario;
     uint32_t item = oracle_migration(oracle, record->values[0]);
-    return item != SIM_NONE &&
-                   scenario->vms[scenario->timeline[item].action.migrate.vm].cluster == SIM_NONE
-               ? item
-               : SIM_NONE;
+    if (item == SIM_NONE) {
+        return SIM_NONE;
+    }
+    uint32_t vm = scenario->timeline[item].action.migrate.vm;
+    uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
+    return scenario_vm_on(scenario, vm, node)->cluster == SIM_NONE ? item : SIM_NONE;
 }
 
 static void take_runs(void *context, const struct record *record)

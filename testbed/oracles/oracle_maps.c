@@ -1,4 +1,6 @@
-/* testbed/oracles/oracle_maps.c - the maps that nodes have of files stay true (csv.h C2). */
+/* testbed/oracles/oracle_maps.c - the maps that nodes have of files stay true (csv.h C2).
+ *
+ * A fenced node cannot use a map, not even one that it gets later from an answer that was on its way. */
 #include "cluster/members/members_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "testbed/language/run_records.h"
@@ -20,6 +22,16 @@ struct volume_maps {
     struct extent *first;
 };
 
+struct standing {
+    int64_t version; /* of the newest word on it: a leader that hung may repeat an older one */
+    bool is_fenced;
+};
+
+struct state {
+    struct volume_maps *volumes;
+    struct standing *nodes;
+};
+
 static const struct scenario_cluster *cluster_of(const struct oracle_run *oracle,
                                                  const struct record *record)
 {
@@ -29,17 +41,22 @@ static const struct scenario_cluster *cluster_of(const struct oracle_run *oracle
 
 static struct volume_maps *maps_of(const struct oracle_run *oracle, const struct record *record)
 {
-    struct volume_maps *all = oracle->state;
-    return &all[cluster_of(oracle, record)->first_volume + record->values[0]];
+    const struct state *state = oracle->state;
+    return &state->volumes[cluster_of(oracle, record)->first_volume + record->values[0]];
 }
 
 static void take_mapped(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
+    const struct state *state = oracle->state;
+    uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
+    if (state->nodes[node].is_fenced) {
+        return;
+    }
     struct volume_maps *maps = maps_of(oracle, record);
     struct extent *added = arena_alloc(oracle->arena, sizeof *added);
     *added = (struct extent){.next = maps->first,
-                             .node = oracle_index(oracle, record->origin, SCENARIO_NODE),
+                             .node = node,
                              .handle = record->values[1],
                              .inode = record->values[2],
                              .sector = record->values[3],
@@ -59,7 +76,9 @@ static void take_mapped(void *context, const struct record *record)
 static void take_changed(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
-    if (record->values[4] == 0) {
+    const struct state *state = oracle->state;
+    if (record->values[4] == 0 ||
+        state->nodes[oracle_index(oracle, record->origin, SCENARIO_NODE)].is_fenced) {
         return;
     }
     const struct extent *held = maps_of(oracle, record)->first;
@@ -73,9 +92,9 @@ static void take_changed(void *context, const struct record *record)
 
 static void forget(const struct oracle_run *oracle, uint32_t node, int64_t handle)
 {
-    struct volume_maps *all = oracle->state;
+    const struct state *state = oracle->state;
     for (uint32_t i = 0; i < oracle->scenario->volume_count; i++) {
-        for (struct extent **at = &all[i].first; *at != NULL;) {
+        for (struct extent **at = &state->volumes[i].first; *at != NULL;) {
             if ((*at)->node == node && (handle == ANY_HANDLE || (*at)->handle == handle)) {
                 *at = (*at)->next;
             } else {
@@ -92,9 +111,15 @@ static void take_unmapped(void *context, const struct record *record)
 
 static void take_member(void *context, const struct record *record)
 {
-    if (record->values[1] >= PHASE_FENCED) {
-        forget(context, cluster_of(context, record)->nodes.items[record->values[0]].index,
-               ANY_HANDLE);
+    const struct oracle_run *oracle = context;
+    const struct state *state = oracle->state;
+    uint32_t node = cluster_of(oracle, record)->nodes.items[record->values[0]].index;
+    if (record->values[4] < state->nodes[node].version) {
+        return;
+    }
+    state->nodes[node] = (struct standing){record->values[4], record->values[1] >= PHASE_FENCED};
+    if (state->nodes[node].is_fenced) {
+        forget(oracle, node, ANY_HANDLE);
     }
 }
 
@@ -116,7 +141,11 @@ static const struct reading readings[] = {
 
 static void *open_state(struct oracle_run *oracle)
 {
-    return arena_alloc(oracle->arena, oracle->scenario->volume_count * sizeof(struct volume_maps));
+    const struct scenario *scenario = oracle->scenario;
+    struct state *state = arena_alloc(oracle->arena, sizeof *state);
+    state->volumes = arena_alloc(oracle->arena, scenario->volume_count * sizeof *state->volumes);
+    state->nodes = arena_alloc(oracle->arena, scenario->node_count * sizeof *state->nodes);
+    return state;
 }
 
 const struct oracle_row maps_oracle = {
