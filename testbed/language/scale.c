@@ -74,6 +74,7 @@ static const struct exception {
     {"lines.NAME", "queue", KEPT},
     {"timeline.fault", "queue", KEPT},
     {"guest.io", "size", KEPT},
+    {"guest.io", "align", KEPT},
     {"guest.io", "rate", KEPT},
 };
 #define EXCEPTIONS (sizeof exceptions / sizeof *exceptions)
@@ -177,7 +178,7 @@ int64_t scale_request_weight(const struct scenario_vm *vm, uint32_t load, int64_
     }
     int64_t least = io->requests_per_hour == QUANTITY_ABSENT ? PAGE : REQUEST_BYTES_MIN;
     int64_t shrink = io->size_bytes / least < divisor ? io->size_bytes / least : divisor;
-    while (shrink > 1 && (divisor % shrink != 0 || io->size_bytes / PAGE % shrink != 0)) {
+    while (shrink > 1 && (divisor % shrink != 0 || io->size_bytes % (PAGE * shrink) != 0)) {
         shrink--;
     }
     return shrink > 1 ? divisor / shrink : divisor;
@@ -190,6 +191,12 @@ static void divide_io(struct scenario_vm *vm, uint32_t load, int64_t divisor)
     io->size_bytes /= divisor / weight;
     if (io->requests_per_hour != QUANTITY_ABSENT) {
         io->requests_per_hour = divide(io->requests_per_hour, weight, 1, 1);
+    }
+    if (io->align_bytes != QUANTITY_ABSENT) {
+        io->align_bytes = divide(io->align_bytes, divisor / weight, 512, 512);
+    }
+    if (io->burst != QUANTITY_ABSENT) {
+        io->burst = divide(io->burst, weight, 1, 1);
     }
     if (io->flush_every > 0) {
         io->flush_every = divide(io->flush_every, weight, 1, 1);

@@ -21,19 +21,24 @@ static void fill_load(struct guest_disk_load *out, const struct scenario_vm *vm,
 {
     int64_t disk = scenario_disk_largest(&vm->disks[io->disk - 1]);
     int64_t span = io->span_bytes == QUANTITY_ABSENT ? disk - io->start_bytes : io->span_bytes;
+    int64_t step = io->align_bytes == QUANTITY_ABSENT ? io->size_bytes : io->align_bytes;
+    int64_t places = span > io->size_bytes ? (span - io->size_bytes) / step + 1 : 1;
     bool paced = io->requests_per_hour != QUANTITY_ABSENT;
     *out = (struct guest_disk_load){
         .disk = (uint32_t)io->disk - 1,
-        .places = {.first_page = (uint64_t)(io->start_bytes / io->size_bytes),
-                   .page_count = (uint64_t)(span / io->size_bytes),
+        .places = {.first_page = (uint64_t)(io->start_bytes / step),
+                   .page_count = (uint64_t)places,
                    .touches_per_hour = paced ? (uint64_t)io->requests_per_hour : 1,
                    .order = world_order(io->order),
                    .page_class = world_page_class(io->page_class)},
         .to_the_end = io->span_bytes == QUANTITY_ABSENT,
-        .request_pages = (uint32_t)(io->size_bytes / PAGE_BYTES),
+        .request_sectors = (uint32_t)(io->size_bytes / DISK_SECTOR_BYTES),
+        .step_sectors = (uint32_t)(step / DISK_SECTOR_BYTES),
         .depth = (uint32_t)io->depth,
         .paced = paced,
+        .burst = io->burst == QUANTITY_ABSENT ? 1 : (uint32_t)io->burst,
         .write_ppb = (uint64_t)io->writes_ppb,
+        .fua_ppb = io->fua_ppb == QUANTITY_ABSENT ? 0 : (uint64_t)io->fua_ppb,
         .flush_every = (uint32_t)io->flush_every,
     };
 }

@@ -31,7 +31,7 @@ struct load {
     struct guest_load places; /* those of the spec, on the disk as large as it is now */
     bool lacks_room;          /* D7 */
     struct guest_touch touch;
-    struct chance chance;
+    struct chance chance, fua_chance;
     struct slot *slots;
     uint32_t busy;
     uint32_t writes; /* since the last flush */
@@ -97,30 +97,44 @@ static void on_done(void *context, struct disk_request *request)
     go_on(load);
 }
 
+/* D3. Each sector comes from the same place in its pattern as it has in its page of the disk. */
+static void fill_data(struct slot *slot)
+{
+    const struct load *load = slot->load;
+    const struct guest_disk_load *spec = load->spec;
+    struct disk_request *request = &slot->request;
+    bool is_in_pages = (spec->request_sectors | spec->step_sectors) % DISK_PAGE_SECTORS == 0;
+    uint64_t pages_max = spec->request_sectors / DISK_PAGE_SECTORS + (is_in_pages ? 0 : 2);
+    uint64_t owner = (uint64_t)load->disks->spec->vm << 48 | GUEST_DISK_BIT |
+                     (uint64_t)load->index << LOAD_SHIFT |
+                     (uint64_t)load->disks->boot << BOOT_SHIFT;
+    uint32_t offset = (uint32_t)(request->sector % DISK_PAGE_SECTORS) * DISK_SECTOR_BYTES;
+    uint32_t left = spec->request_sectors * DISK_SECTOR_BYTES;
+    for (uint64_t number = slot->number * pages_max; left > 0; number++, offset = 0) {
+        uint32_t length = left < PAGE_BYTES - offset ? left : PAGE_BYTES - offset;
+        struct page page = page_pattern(spec->places.page_class, owner | number);
+        rope_push(&request->data, load->disks->place.pages, (struct slice){page, offset, length});
+        left -= length;
+    }
+}
+
 /* Submits what the slot says: anew, or again after the guest moved. */
 static void submit(struct slot *slot)
 {
     const struct load *load = slot->load;
     const struct guest_disk_load *spec = load->spec;
-    const struct guest_disk_place *place = &load->disks->place;
+    const struct disk_port *port = &load->disks->ports[spec->disk];
     struct disk_request *request = &slot->request;
     request->done = on_done;
     request->context = slot;
-    request->sector = 0;
-    request->sectors = 0;
-    if (request->op != DISK_FLUSH) {
-        request->sectors = spec->request_pages * DISK_PAGE_SECTORS;
-        request->sector = slot->place * request->sectors;
+    request->sector = request->op != DISK_FLUSH ? slot->place * spec->step_sectors : 0;
+    request->sectors = request->op != DISK_FLUSH ? spec->request_sectors : 0;
+    request->fua = request->op == DISK_WRITE && spec->fua_ppb > 0 &&
+                   chance_hit(load->fua_chance, slot->number, spec->fua_ppb, PPB);
+    if (request->op == DISK_WRITE) {
+        fill_data(slot);
     }
-    for (uint32_t i = 0; i < spec->request_pages && request->op == DISK_WRITE; i++) {
-        uint64_t number = (uint64_t)load->disks->spec->vm << 48 | GUEST_DISK_BIT |
-                          (uint64_t)load->index << LOAD_SHIFT |
-                          (uint64_t)load->disks->boot << BOOT_SHIFT |
-                          (slot->number * spec->request_pages + i);
-        struct page page = page_pattern(spec->places.page_class, number);
-        rope_push(&request->data, place->pages, (struct slice){page, 0, PAGE_BYTES});
-    }
-    place->ports[spec->disk].submit(place->ports[spec->disk].context, request);
+    port->submit(port->context, request);
 }
 
 static void begin(struct load *load)
@@ -149,7 +163,9 @@ static void begin(struct load *load)
 /* Of the next request of a paced load. */
 static sim_time due_at(const struct load *load)
 {
-    return load->start_ns + load->touch.due - load->lead_ns;
+    uint64_t in_burst = load->spec->burst > 1 ? load->touch.done % load->spec->burst : 0;
+    sim_time early_ns = (sim_time)in_burst * (load->touch.step + 1); /* the step is rounded down */
+    return load->start_ns + load->touch.due - load->lead_ns - early_ns;
 }
 
 /* Begins what can begin now, and comes back when more can. */
@@ -199,8 +215,10 @@ static void find_places(struct load *load, struct chance chance)
 {
     const struct guest_disk_load *spec = load->spec;
     struct guest_load *places = &load->places;
-    uint64_t room =
-        load->disks->ports[spec->disk].sectors / DISK_PAGE_SECTORS / spec->request_pages;
+    uint64_t sectors = load->disks->ports[spec->disk].sectors;
+    uint64_t room = sectors >= spec->request_sectors
+                        ? (sectors - spec->request_sectors) / spec->step_sectors + 1
+                        : 0;
     *places = spec->places;
     if (spec->to_the_end) {
         places->page_count = room > places->first_page ? room - places->first_page : 1;
@@ -220,6 +238,7 @@ static void load_init(struct guest_disks *disks, uint32_t index)
     SIM_ASSERT(spec->depth > 0 && spec->depth <= GUEST_DISK_DEPTH_MAX);
     *load = (struct load){.disks = disks, .spec = spec, .index = index};
     load->chance = chance_key(sim_seed(sim), "guest.disk-writes", entity);
+    load->fua_chance = chance_key(sim_seed(sim), "guest.disk-fua", entity);
     find_places(load, chance_key(sim_seed(sim), "guest.disk-places", entity));
     if (spec->paced && disks->spec->staggered) {
         load->lead_ns =

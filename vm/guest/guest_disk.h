@@ -4,8 +4,8 @@
  *
  *  D1. Request n of a load, counted from 1, is for the n-th place of its order; whether it reads or writes depends on n and its key alone.
  *  D2. A paced load begins request n at n / rate of the guest's time, less its lead, or, if all slots are taken then, as soon as one is free. Any other
- *      begins the next as soon as a slot is free.
- *  D3. Each page that is written has a content that the run has never seen: number of the VM, GUEST_DISK_BIT, load, boot, n.
+ *      begins the next as soon as a slot is free. The requests of a burst are all due with its first.
+ *  D3. Each page that is written, whole or in part, has a content that the run has never seen: number of the VM, GUEST_DISK_BIT, load, boot, n.
  *  D4. Saved state has the requests that the guest has not heard of. Loaded, it makes the same ones again, with the same data.
  *  D5. Loads and ledgers wait while their disk is detached, and do not catch up afterwards.
  *  D6. Nor does a load make up for the time in which the guest or its host was frozen.
@@ -24,13 +24,16 @@
 
 struct guest_disk_load {
     uint32_t disk;
-    struct guest_load places; /* in requests, not in pages: where, in which order, how often */
+    struct guest_load places; /* in steps, not in pages: where, in which order, how often */
     bool
         to_the_end; /* of the disk, as it is at each time; then places.page_count counts for nothing */
-    uint32_t request_pages;
+    uint32_t request_sectors;
+    uint32_t step_sectors; /* from one place to the next; requests overlap if they are longer */
     uint32_t depth;
-    bool paced; /* else places.touches_per_hour counts for nothing */
+    bool paced;     /* else places.touches_per_hour counts for nothing */
+    uint32_t burst; /* requests; 0 or 1: each comes alone */
     uint64_t write_ppb;
+    uint64_t fua_ppb;     /* of the writes */
     uint32_t flush_every; /* writes; 0: never */
 };
 

@@ -549,8 +549,11 @@ static void check_io(const struct scenario_vm *vm, const struct scenario_io *io,
     if (io->size_bytes == QUANTITY_ABSENT || io->start_bytes == QUANTITY_ABSENT) {
         return;
     }
-    check_whole(io->source, "size", io->size_bytes, PAGE_SIZE_BYTES, "pages of 4KiB", diagnostics);
-    check_whole(io->source, "start", io->start_bytes, io->size_bytes, "requests", diagnostics);
+    bool has_align = io->align_bytes != QUANTITY_ABSENT;
+    check_whole(io->source, "size", io->size_bytes, 512, "sectors of 512B", diagnostics);
+    check_whole(io->source, "align", io->align_bytes, 512, "sectors of 512B", diagnostics);
+    check_whole(io->source, "start", io->start_bytes, has_align ? io->align_bytes : io->size_bytes,
+                has_align ? "steps of 'align'" : "requests", diagnostics);
     int64_t span = io->span_bytes == QUANTITY_ABSENT ? io->size_bytes : io->span_bytes;
     if (span < io->size_bytes) {
         diagnostics_error(diagnostics, loader_place(io->source, "span"),

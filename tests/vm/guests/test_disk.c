@@ -42,19 +42,29 @@ Test(guest_disk, moves_with_requests_under_way)
 {
     static const struct guest_disk_load loads[] = {
         {.places = {.page_count = 64, .touches_per_hour = 1, .order = GUEST_UNIFORM},
-         .request_pages = 2,
+         .request_sectors = 16,
+         .step_sectors = 16,
          .depth = 9,
          .write_ppb = 500000000,
          .flush_every = 20},
         {.places = {.first_page = 200, .page_count = 50, .touches_per_hour = 3600 * 300},
-         .request_pages = 1,
+         .request_sectors = 8,
+         .step_sectors = 8,
          .depth = 2,
          .paced = true,
-         .write_ppb = 700000000}};
+         .write_ppb = 700000000},
+        {.places = {.first_page = 2400, .page_count = 40, .touches_per_hour = 3600 * 100},
+         .request_sectors = 11,
+         .step_sectors = 1,
+         .depth = 3,
+         .paced = true,
+         .burst = 5,
+         .write_ppb = 500000000,
+         .fua_ppb = 300000000}};
     static const struct guest_ledger_spec ledger = {
         .first_page = 512, .page_count = 100, .batch = 7, .every_ns = 3 * SIM_MS};
     static const struct guest_disk_spec disks = {
-        .loads = loads, .load_count = 2, .ledgers = &ledger, .ledger_count = 1};
+        .loads = loads, .load_count = 3, .ledgers = &ledger, .ledger_count = 1};
     const struct guest_spec guest = {
         .page_count = 64, .vcpus = 1, .tcp = &tcp_profile_linux, .disks = &disks};
     struct shared shared;
@@ -83,8 +93,10 @@ Test(guest_disk, moves_with_requests_under_way)
 /* G5 of vm/guest/virtual_disk.h: what was under way before a VM was switched off comes before what it does afterwards. */
 Test(guest_disk, waits_for_what_it_left_behind)
 {
-    static const struct guest_disk_load load = {
-        .places = {.page_count = 8, .touches_per_hour = 1}, .request_pages = 1, .depth = 4};
+    static const struct guest_disk_load load = {.places = {.page_count = 8, .touches_per_hour = 1},
+                                                .request_sectors = 8,
+                                                .step_sectors = 8,
+                                                .depth = 4};
     static const struct guest_disk_spec disks = {.loads = &load, .load_count = 1};
     const struct guest_spec guest = {
         .page_count = 64, .vcpus = 1, .tcp = &tcp_profile_linux, .disks = &disks};
@@ -104,6 +116,42 @@ Test(guest_disk, waits_for_what_it_left_behind)
     cr_expect_not_null(new);
     vm_instance_destroy(second);
     virtual_disk_queue_done(queue, new, DISK_OK);
+    shared_disk_close(&shared.disk);
+    fixture_free(fixture);
+}
+
+/* D2, D3 */
+Test(guest_disk, makes_bursts_of_overlapping_writes)
+{
+    static const struct guest_disk_load load = {
+        .places = {.page_count = 20, .touches_per_hour = 3600 * 7, .order = GUEST_SEQUENTIAL},
+        .request_sectors = 5,
+        .step_sectors = 3,
+        .depth = 16,
+        .paced = true,
+        .burst = 6,
+        .write_ppb = 1000000000,
+        .fua_ppb = 1000000000};
+    static const struct guest_disk_spec disks = {.loads = &load, .load_count = 1};
+    const struct guest_spec guest = {
+        .page_count = 64, .vcpus = 1, .tcp = &tcp_profile_linux, .disks = &disks};
+    struct shared shared;
+    struct fixture *fixture = open_shared(&shared, &guest);
+    struct virtual_disk_queue *queue = &fixture->nodes[0].host.disks;
+    queue->changed = NULL;
+    struct vm_instance *instance = fixture_boot(fixture, 0);
+    fixture_run(fixture, SIM_S / 7 + 1);
+    uint64_t count = 0;
+    for (struct virtual_request *taken; (taken = virtual_disk_queue_take(queue)) != NULL; count++) {
+        cr_expect_eq(taken->asked->sector, 3 * count);
+        cr_expect_eq(taken->asked->data.bytes, (uint64_t)5 * DISK_SECTOR_BYTES);
+        cr_expect(taken->asked->fua);
+        virtual_disk_queue_done(queue, taken, DISK_OK);
+    }
+    cr_expect_eq(count, 6);
+    fixture_run(fixture, SIM_S - 1);
+    cr_expect_null(virtual_disk_queue_take(queue));
+    vm_instance_destroy(instance);
     shared_disk_close(&shared.disk);
     fixture_free(fixture);
 }
