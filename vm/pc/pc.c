@@ -322,7 +322,7 @@ void pc_save(const struct pc *pc, struct state_writer *writer)
     size_t section = state_begin_section(writer, STATE_TAG, STATE_VERSION);
     state_put_u8(writer, pc->stopped);
     for (uint32_t port = 0; port < PC_CONSOLES; port++) {
-        state_put_bytes(writer, pc->lines[port].text, pc->lines[port].length);
+        pc_line_save(&pc->lines[port], writer);
     }
     state_put_bytes(writer, pc->typed.bytes, pc->typed.length);
     state_put_bytes(writer, pc->frames.bytes, pc->frames.length);
@@ -362,15 +362,9 @@ bool pc_load(struct pc *pc, struct state_reader *outer)
         state_get_section(outer, STATE_TAG, is_first_version ? 1 : STATE_VERSION);
     pc->stopped = state_get_u8(&reader) != 0;
     for (uint32_t port = 0; port < PC_CONSOLES; port++) {
-        uint32_t length = 0;
-        const uint8_t *text = state_get_bytes(&reader, &length);
-        if (length >= PC_LINE_BYTES) {
+        if (!pc_line_load(&pc->lines[port], &reader)) {
             return false;
         }
-        if (length > 0) {
-            memcpy(pc->lines[port].text, text, length);
-        }
-        pc->lines[port].length = length;
     }
     boot_protect(pc->board, &pc->with.spec->boot);
     return load_bytes(&reader, &pc->typed) && load_bytes(&reader, &pc->frames) &&

@@ -25,6 +25,20 @@ struct pc_bytes {
     uint32_t length, capacity;
 };
 
+/* What a console has printed since its last line. */
+struct pc_line {
+    char text[PC_LINE_BYTES];
+    uint32_t length;
+    enum pc_line_state { /* how far a control function has come */
+                         PC_IN_TEXT,
+                         PC_AFTER_ESCAPE,
+                         PC_IN_ESCAPE,
+                         PC_IN_CONTROL,
+                         PC_IN_STRING,
+                         PC_AFTER_STRING_LEAD, /* the first byte of what may be its terminator in UTF-8 */
+    } state;
+};
+
 struct pc {
     struct pc_options with;
     struct board *board;
@@ -41,10 +55,7 @@ struct pc {
     } weighed;           /* when its load was last worked out */
     uint32_t exit_value; /* what it wrote to port F4 */
     bool idle;           /* halted: the timer stands at board_next */
-    struct pc_line {
-        char text[PC_LINE_BYTES];
-        uint32_t length;
-    } lines[PC_CONSOLES];
+    struct pc_line lines[PC_CONSOLES];
     struct pc_bytes typed;  /* for the guest, in order */
     struct pc_bytes frames; /* sent in the last slice: NIC, length (2 bytes), frame, and so on */
     struct pc_disk_request *asked, *asked_last; /* in the last slice */
@@ -77,6 +88,9 @@ void pc_services_resume(struct pc *pc);
 
 /* ---- console ---- */
 void pc_print(struct pc *pc, uint32_t port, uint8_t byte);
+/* A line is saved as output that leads to it: its text, and the start of an open control function. */
+void pc_line_save(const struct pc_line *line, struct state_writer *writer);
+bool pc_line_load(struct pc_line *line, struct state_reader *reader);
 /* The guest waits: what it has written is a line, though it has no end. */
 void pc_end_lines(struct pc *pc);
 /* Bytes that were typed, as far as the port takes them. */
