@@ -1,5 +1,6 @@
 #include "mmu/guest_mmu.h"
 
+#include "mmu/guest_guard.h"
 #include "mmu/guest_tables.h"
 #include "mmu/shadow_paging.h"
 
@@ -121,6 +122,26 @@ void guest_frame_release(struct guest_mmu *mmu, uint32_t frame, enum guest_claim
     }
 }
 
+void guest_guard_set(struct guest_mmu *mmu, uint64_t frame)
+{
+    struct guest_siblings *siblings = mmu->siblings;
+    if (siblings->guarded < mmu->frame_count) {
+        mmu->frames[siblings->guarded] &= (uint8_t)~FRAME_GUARDED;
+    }
+    siblings->guarded = frame;
+    if (frame < mmu->frame_count) {
+        mmu->frames[frame] |= FRAME_GUARDED;
+        for (uint32_t i = 0; i < siblings->count; i++) {
+            withdraw(siblings->all[i], (uint32_t)frame, true);
+        }
+    }
+}
+
+bool guest_guard_covers(const struct guest_mmu *mmu, struct gpa gpa)
+{
+    return gpa.v >> MMU_PAGE_SHIFT == mmu->siblings->guarded;
+}
+
 void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global)
 {
     uint32_t kept = 0;
@@ -222,6 +243,7 @@ static void join_siblings(struct guest_mmu *mmu, const struct guest_mmu *first)
         mmu->ranges = zeroed(range_count(mmu), sizeof(uint8_t *));
         mmu->siblings = zeroed(1, sizeof *mmu->siblings);
         mmu->siblings->claims = zeroed(mmu->frame_count, sizeof *mmu->siblings->claims);
+        mmu->siblings->guarded = GUEST_GUARD_NONE;
         vm_memory_listen(mmu->memory, on_changed, mmu);
     } else {
         SIM_ASSERT(first->memory == mmu->memory);
@@ -395,7 +417,7 @@ static inline enum guest_mmu_answer reach(struct guest_mmu *mmu, uint32_t linear
 {
     uint32_t at = linear & ~PAGE_MASK;
     out->gpa.v = leaf->frame << MMU_PAGE_SHIFT | (linear & PAGE_MASK);
-    if (SIM_UNLIKELY(!guest_is_ram(mmu, leaf->frame))) {
+    if (SIM_UNLIKELY(!guest_reaches_ram(mmu, leaf->frame, write))) {
         return GUEST_MMU_DEVICE;
     }
     struct guest_tlb_entry *entry =
@@ -407,8 +429,8 @@ static inline enum guest_mmu_answer reach(struct guest_mmu *mmu, uint32_t linear
     } else {
         page = guest_frame_read(mmu, leaf->frame);
     }
-    bool stores = (*known & (FRAME_OPEN | FRAME_ROM | FRAME_TABLE)) == FRAME_OPEN && leaf->dirty &&
-                  guest_allows(mmu, leaf->rights, true, user);
+    bool stores = (*known & (FRAME_OPEN | FRAME_ROM | FRAME_TABLE | FRAME_GUARDED)) == FRAME_OPEN &&
+                  leaf->dirty && guest_allows(mmu, leaf->rights, true, user);
     fill(mmu, entry, at, (uint32_t)leaf->frame, leaf->state, stores, page);
     out->host = (uint8_t *)(entry->host + linear);
     if (!write || SIM_LIKELY(entry->write == at)) {
@@ -649,6 +671,7 @@ struct guest_mmu *guest_mmu_copy(const struct guest_mmu *mmu, struct vm_memory *
     for (uint64_t frame = 0; frame < mmu->frame_count; frame++) {
         copy->frames[frame] = mmu->frames[frame] & (FRAME_ROM | FRAME_HOLE);
     }
+    guest_guard_set(copy, mmu->siblings->guarded);
     sim_time host_ns = 0;
     bool possible = guest_mmu_set_registers(copy, &mmu->registers, &host_ns);
     SIM_ASSERT(possible || mmu->format == GUEST_FORMAT_PAE);

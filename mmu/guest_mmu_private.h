@@ -47,6 +47,7 @@ enum {
     FRAME_TABLE = 1 << 3, /* a page table that is shadowed */
     FRAME_READ = 1 << 4,  /* its bytes are at frame_bytes, and its second-level leaf is accessed */
     FRAME_OPEN = 1 << 5,  /* stored to in this epoch: leaf dirty, logged, truth bit set */
+    FRAME_GUARDED = 1 << 6, /* mmu/guest_guard.h */
 };
 
 /* Which slots of a TLB may let its processor store to a frame; other values are a slot plus 1. */
@@ -60,6 +61,7 @@ struct guest_siblings {
     uint32_t count;
     struct guest_mmu *all[GUEST_MMU_SIBLINGS_MAX];
     uint32_t (*claims)[GUEST_CLAIMS]; /* by guest-physical page: a bit for each sibling */
+    uint64_t guarded; /* a page, which may lie beyond `frames`; or GUEST_GUARD_NONE */
 };
 
 /* States of TLB entries. */
@@ -118,6 +120,11 @@ struct guest_mmu {
 static inline bool guest_is_ram(const struct guest_mmu *mmu, uint64_t frame)
 {
     return frame < mmu->frame_count && (mmu->frames[frame] & FRAME_HOLE) == 0;
+}
+/* Whether RAM takes the access. */
+static inline bool guest_reaches_ram(const struct guest_mmu *mmu, uint64_t frame, bool write)
+{
+    return guest_is_ram(mmu, frame) && !(write && (mmu->frames[frame] & FRAME_GUARDED) != 0);
 }
 static inline uint8_t *guest_frame_bytes(const struct guest_mmu *mmu, uint64_t frame)
 {

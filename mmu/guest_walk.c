@@ -249,7 +249,7 @@ void guest_mmu_walk(const struct guest_mmu *mmu, uint32_t linear, enum guest_acc
     }
     out->answer = GUEST_MMU_DEVICE;
     uint64_t frame = out->gpa.v >> MMU_PAGE_SHIFT;
-    if (guest_is_ram(mmu, frame)) {
+    if (guest_reaches_ram(mmu, frame, access == GUEST_WRITE)) {
         uint8_t known = mmu->frames[frame];
         bool write = access == GUEST_WRITE;
         note_second_level(&walker, out->gpa.v, write && (known & FRAME_ROM) == 0, true);
@@ -293,6 +293,7 @@ static void check_entry(const struct guest_mmu *mmu, const struct guest_tlb_entr
     SIM_ASSERT(entry->stores == entry->read);
     SIM_ASSERT(entry->write == GUEST_TLB_NONE || (known & FRAME_CODE) == 0);
     SIM_ASSERT((known & (FRAME_OPEN | FRAME_TABLE | FRAME_ROM | FRAME_HOLE)) == FRAME_OPEN);
+    SIM_ASSERT((known & FRAME_GUARDED) == 0);
     bool large;
     const uint64_t *leaf = second_level_leaf(
         mmu->second_level, (struct gpa){(uint64_t)entry->frame << MMU_PAGE_SHIFT}, &large);

@@ -352,6 +352,9 @@ static uint32_t memory_read(void *context, struct gpa gpa, uint32_t bytes)
     struct board *board = context;
     uint8_t seen[4] = {0};
     uint32_t value;
+    if (board->hyperv != NULL && hyperv_overlay_read(board->hyperv, gpa, bytes, &value)) {
+        return value;
+    }
     if (board->chipset != NULL && board_chipset_read(board, true, gpa.v, bytes, &value)) {
         return value;
     }

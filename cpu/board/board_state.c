@@ -29,6 +29,7 @@ enum part {
     PART_NICS,
     PART_DISKS,
     PART_VMBUS,
+    PART_OVERLAY,
     PARTS
 };
 
@@ -131,6 +132,11 @@ static void save_part(const struct board *board, enum part part, struct state_wr
             virtio_scsi_save(board->scsi[i], writer);
         }
         break;
+    case PART_OVERLAY:
+        if (board->hyperv != NULL) {
+            hyperv_overlay_save(board->hyperv, writer);
+        }
+        break;
     case PARTS:
         break;
     }
@@ -205,7 +211,8 @@ const char *board_differs(const struct board *a, const struct board *b)
                                              [PART_APICS] = "local APICs",
                                              [PART_CHIPSET] = "chipset",
                                              [PART_HYPERV] = "Hyper-V interface",
-                                             [PART_VMBUS] = "VMBus"};
+                                             [PART_VMBUS] = "VMBus",
+                                             [PART_OVERLAY] = "RAM below the hypercall page"};
     const char *differs = NULL;
     for (enum part part = 0; part < PARTS && differs == NULL; part++) {
         struct state_writer ours, theirs;
@@ -250,6 +257,9 @@ bool board_load(struct board *board, struct state_reader *reader)
     }
     if (board->vmbus != NULL) {
         vmbus_load(board->vmbus, &section);
+    }
+    if (board->hyperv != NULL) {
+        hyperv_overlay_load(board->hyperv, &section);
     }
     board->loaded = true;
     board_update_pics(board);

@@ -92,17 +92,6 @@ enum {
     MSR_ASSIST_PAGE = 0x40000073,
 };
 
-static void set_hypercall_page(struct hyperv *hyperv, uint64_t value)
-{
-    static const uint8_t code[] = {0x0f, 0x01, 0xc1, 0xc3}; /* VMCALL; RET */
-    struct gpa page;
-    /* A guest says who it is before it may call. */
-    hyperv->hypercall_page = hyperv->guest_id != 0 ? value : value & ~(uint64_t)HYPERV_ENABLED;
-    if (hyperv_page(hyperv, hyperv->hypercall_page, &page)) {
-        hyperv_store(hyperv, page, code, sizeof code);
-    }
-}
-
 enum x86_msr_answer hyperv_read_msr(const struct hyperv *hyperv, uint32_t processor,
                                     uint32_t number, uint64_t *out)
 {
@@ -136,11 +125,12 @@ enum x86_msr_answer hyperv_write_msr(struct hyperv *hyperv, uint32_t processor, 
     switch (number) {
     case MSR_GUEST_ID:
         hyperv->guest_id = value;
-        hyperv->hypercall_page &= value != 0 ? UINT64_MAX : ~(uint64_t)HYPERV_ENABLED;
+        if (value == 0) { /* it disables the hypercall page */
+            hyperv_overlay_place(hyperv, hyperv->hypercall_page);
+        }
         return X86_MSR_DONE;
     case MSR_HYPERCALL_PAGE:
-        set_hypercall_page(hyperv, value);
-        return X86_MSR_DONE;
+        return hyperv_overlay_write_msr(hyperv, value);
     case MSR_ASSIST_PAGE: /* Linux sets it unasked; nothing is ever put there */
         hyperv->processors[processor].assist_page = value;
         return X86_MSR_DONE;
@@ -243,6 +233,7 @@ void hyperv_load(struct hyperv *hyperv, struct state_reader *reader)
 {
     hyperv->guest_id = state_get_u64(reader);
     hyperv->hypercall_page = state_get_u64(reader);
+    hyperv_overlay_guard(hyperv);
     for (uint32_t i = 0; i < hyperv->with.processors; i++) {
         hyperv->processors[i].assist_page = state_get_u64(reader);
     }

@@ -5,10 +5,12 @@
  *     guest ◄── local APIC ◄── SynIC: message page, event page ◄── hyperv_post, hyperv_signal, timers
  *
  *  H1. The hypervisor's pages are the guest's RAM, written by DMA: so they are logged, and migrate.
- *      A page where there is no RAM is as good as disabled.
+ *      A page of messages, events or time where there is no RAM is as good as disabled.
  *  H2. Messages for one source of one processor arrive in the order in which they were posted.
  *  H3. Reference time is the guest's clock in units of 100 ns. It stands still with the VM.
  *  H4. No timer expires early. A periodic one skips the periods that it has missed.
+ *  H5. The hypercall page is an overlay: it may lie anywhere, a store to it raises #GP, and what it
+ *      covered comes back when it goes. Over RAM it changes places with the guest's page (H1).
  *
  * Spec: Hypervisor Top Level Functional Specification (TLFS), "Timers" and "Inter-Partition
  * Communication". */
@@ -76,6 +78,9 @@ enum x86_msr_answer hyperv_read_msr(const struct hyperv *hyperv, uint32_t proces
 enum x86_msr_answer hyperv_write_msr(struct hyperv *hyperv, uint32_t processor, uint32_t number,
                                      uint64_t value);
 enum hyperv_status hyperv_call(struct hyperv *hyperv, const struct x86_hypercall *call);
+/* A load from where there is no RAM. False: the hypercall page does not lie there. */
+bool hyperv_overlay_read(const struct hyperv *hyperv, struct gpa gpa, uint32_t bytes,
+                         uint32_t *out);
 /* A write to HYPERV_TEST_PORT. */
 void hyperv_test_command(struct hyperv *hyperv, uint32_t command);
 
@@ -88,5 +93,8 @@ uint64_t hyperv_advance(struct hyperv *hyperv, uint32_t processor);
 
 void hyperv_save(const struct hyperv *hyperv, struct state_writer *writer);
 void hyperv_load(struct hyperv *hyperv, struct state_reader *reader);
+/* What the hypercall page covers: a section that ends the board's state, unless it is all zeroes. */
+void hyperv_overlay_save(const struct hyperv *hyperv, struct state_writer *writer);
+void hyperv_overlay_load(struct hyperv *hyperv, struct state_reader *reader);
 
 #endif

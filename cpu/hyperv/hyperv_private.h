@@ -1,7 +1,8 @@
 /* cpu/hyperv/hyperv_private.h - shared by the files of cpu/hyperv.
  *
  *     hyperv.c        CPUID, MSRs of the partition, hypercalls      hyperv_synic.c         messages and events
- *     hyperv_time.c   reference time, its page, timers              hyperv_test_device.c   port 3000h */
+ *     hyperv_time.c   reference time, its page, timers              hyperv_test_device.c   port 3000h
+ *     hyperv_overlay.c   the hypercall page */
 #ifndef ORRERY_CPU_HYPERV_PRIVATE_H
 #define ORRERY_CPU_HYPERV_PRIVATE_H
 
@@ -42,6 +43,7 @@ struct hyperv {
     const struct hyperv_parent *parent; /* or NULL */
     void *parent_context;
     uint64_t guest_id, hypercall_page, time_page;
+    uint8_t covered[MMU_PAGE_BYTES]; /* the RAM below the hypercall page (H5) */
     uint64_t invariant_control;
     bool time_stamp_was_set; /* by the guest: it no longer says what time it is */
     uint32_t queued;
@@ -54,6 +56,13 @@ struct hyperv {
 SIM_CHECKED bool hyperv_page(const struct hyperv *hyperv, uint64_t msr, struct gpa *out);
 /* Into a page that hyperv_page has found. */
 void hyperv_store(const struct hyperv *hyperv, struct gpa at, const void *bytes, uint32_t count);
+
+/* ---- hyperv_overlay.c ---- */
+enum x86_msr_answer hyperv_overlay_write_msr(struct hyperv *hyperv, uint64_t value);
+/* Sets the MSR even if it is locked, and moves the page. */
+void hyperv_overlay_place(struct hyperv *hyperv, uint64_t msr);
+/* Has the MMU refuse stores to the page that the MSR names. */
+void hyperv_overlay_guard(const struct hyperv *hyperv);
 
 /* ---- hyperv_synic.c ---- */
 void hyperv_synic_reset(struct hyperv_processor *processor);

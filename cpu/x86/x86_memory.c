@@ -2,6 +2,7 @@
 #include "cpu/x86/x86_system.h"
 
 #include "cpu/little_endian.h"
+#include "mmu/guest_guard.h"
 #include "sim/assert.h"
 
 #define PAGE_MASK (~(MMU_PAGE_BYTES - 1))
@@ -56,7 +57,7 @@ static void give_bytes(uint8_t *to, uint32_t bytes, uint32_t value)
     }
 }
 
-/* Where `bytes` of one page lie, with what the way there costs. False: #PF. `out->host` is NULL where a device answers. */
+/* Where `bytes` of one page lie, with what the way there costs. False: #PF, or #GP for a guarded page. `out->host` is NULL where a device answers. */
 static inline bool translate(struct x86 *cpu, uint32_t linear, enum guest_access access, bool user,
                              struct guest_mmu_result *out)
 {
@@ -74,6 +75,9 @@ static inline bool translate(struct x86 *cpu, uint32_t linear, enum guest_access
     }
     if (answer == GUEST_MMU_DEVICE) {
         out->host = NULL;
+        if (access == GUEST_WRITE && guest_guard_covers(cpu->memory, out->gpa)) {
+            return x86_fault_code(cpu, X86_GP, 0);
+        }
     }
     return true;
 }

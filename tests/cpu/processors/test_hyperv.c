@@ -1,6 +1,8 @@
 /* Hyper-V's interface: hypercalls, messages, events, time. */
 #include "rig.h"
 
+#include "cpu/x86/x86_system.h"
+
 #include <criterion/criterion.h>
 
 __extension__ typedef unsigned __int128 wide;
@@ -63,6 +65,57 @@ Test(hyperv, the_hypercall_page_needs_a_guest_id)
     cr_expect_eq(rig_load(&rig, INPUT), 0xc3c1010f);
     rig_write_msr(&rig, GUEST_ID, 0);
     cr_expect_eq(rig_read_msr(&rig, HYPERCALL_PAGE), INPUT);
+}
+
+#define CODE 0xc3c1010fu
+
+static bool may_store(uint32_t processor, uint32_t address)
+{
+    rig_act_as(&rig, processor);
+    return x86_probe(rig.board->processors[processor].cpu, address, 4, GUEST_WRITE, false);
+}
+
+/* H5, in RAM, in the hole below 1 MiB, beyond RAM, and over a device. */
+Test(hyperv, the_hypercall_page_covers_what_is_there_until_it_goes)
+{
+    static const uint32_t places[] = {INPUT, 0xa0000, 0x20000000, APIC_AT};
+    for (size_t i = 0; i < 3 * sizeof places / sizeof *places; i++) {
+        uint32_t at = places[i / 3];
+        rig_store(&rig, at, 0x12345678);
+        rig_store(&rig, at + 0x30, 0x9abcdef0);
+        uint32_t first = rig_load(&rig, at), later = rig_load(&rig, at + 0x30);
+        cr_assert(may_store(0, at) && may_store(1, at));
+        rig_write_msr(&rig, GUEST_ID, 1);
+        rig_write_msr(&rig, HYPERCALL_PAGE, at | 1);
+        for (int moves = 0; moves < 2; moves++) {
+            cr_expect_eq(rig_load(&rig, at), CODE, "%#x", at);
+            cr_expect_eq(rig_load(&rig, at + 0x30), 0, "%#x", at);
+            cr_expect(!may_store(0, at) && !may_store(1, at - 2), "%#x", at);
+            cr_expect(may_store(0, at + MMU_PAGE_BYTES), "%#x", at);
+            guest_mmu_check(rig.board->memory);
+            rig_move(&rig);
+            rig_act_as(&rig, 1);
+        }
+        /* It is disabled, or moved, or the guest gives up its identity. */
+        rig_write_msr(&rig, i % 3 == 2 ? GUEST_ID : HYPERCALL_PAGE, i % 3 == 1 ? 0x20001 : 0);
+        cr_expect_eq(rig_load(&rig, at), first, "%#x", at);
+        cr_expect_eq(rig_load(&rig, at + 0x30), later, "%#x", at);
+        cr_expect(may_store(0, at), "%#x", at);
+    }
+}
+
+Test(hyperv, the_hypercall_page_stays_in_the_address_space_and_where_it_is_locked)
+{
+    rig_write_msr(&rig, GUEST_ID, 1);
+    cr_expect_eq(board_platform.write_msr(rig.board, HYPERCALL_PAGE, UINT64_C(1) << 36 | 1),
+                 X86_MSR_REFUSED);
+    rig_write_msr(&rig, HYPERCALL_PAGE, INPUT | 3);
+    rig_move(&rig);
+    rig_write_msr(&rig, HYPERCALL_PAGE, 0x20001);
+    rig_write_msr(&rig, HYPERCALL_PAGE, 0);
+    cr_expect_eq(rig_read_msr(&rig, HYPERCALL_PAGE), INPUT | 3);
+    cr_expect_eq(rig_load(&rig, INPUT), CODE);
+    cr_expect_neq(rig_load(&rig, 0x20000), CODE);
 }
 
 Test(hyperv, hypercalls_are_checked)
