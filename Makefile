@@ -14,6 +14,10 @@ DEBUG  ?= 0
 FUZZ   ?= 0
 PLANTS ?= 0
 WERROR ?= 0
+# O is for the files in which runs spend their time, COLD_O for all others. With sanitizers, optimising those costs more than it saves.
+COLD_O ?= $(if $(filter 2,$O),$(if $(filter 1,$(SAN)),0,g),$O)
+# Line numbers serve backtraces and profiles. G=2 tells a debugger of variables too.
+G      ?= $(if $(filter 1-0,$(DEBUG)-$(SAN)),2,1)
 # Link-time optimisation is for the plain build. A compiler cache cannot keep its result, so there it is off too.
 LTO    ?= $(if $(filter-out 2-0000,$O-$(SAN)$(DEBUG)$(FUZZ)$(PLANTS))$(CCACHE_DIR)$(findstring ccache,$(CC)),0,1)
 PGO    ?= 1
@@ -27,6 +31,8 @@ DESTDIR ?=
 ifeq ($(origin CC),default)
 CC := gcc
 endif
+# Precompiled headers, too, are for gcc without a cache.
+PCH    ?= $(if $(filter-out gcc,$(CC))$(CCACHE_DIR),0,1)
 
 # All cores, unless the caller says how many; a make inside a make takes its jobs from the outer one.
 ifeq ($(MAKELEVEL),0)
@@ -35,7 +41,7 @@ endif
 MAKEFLAGS += --no-print-directory
 
 WARN    := -Wall -Wextra -Wpedantic -Wconversion -Wshadow $(if $(filter 1,$(WERROR)),-Werror)
-CFLAGS  := -std=c11 -D_GNU_SOURCE -O$(O) -g -fno-omit-frame-pointer -fno-strict-aliasing $(WARN) -I. -MMD -MP $(EXTRA_CFLAGS)
+CFLAGS  := -std=c11 -D_GNU_SOURCE -g$G -pipe -fno-omit-frame-pointer -fno-strict-aliasing $(WARN) -I. -MMD -MP $(EXTRA_CFLAGS)
 LDFLAGS := $(EXTRA_LDFLAGS)
 ifeq ($(SAN),1)
 CFLAGS  += -fsanitize=address,undefined -fno-sanitize-recover=all
@@ -72,40 +78,79 @@ SUITES       := $(sort $(notdir $(SUITE_FOLDERS)))
 TEST_SOURCES := $(sort $(wildcard tests/*/*.c tests/*/*/*.c))
 FUZZERS      := $(patsubst tests/fuzz/fuzz_%.c,%,$(sort $(wildcard tests/fuzz/fuzz_*.c)))
 
-# Frames and disk requests pass through many small functions of many files. For the program and the installed library,
-# these files are compiled again and optimised as one. The result, hot.o, is plain machine code, and is linked
-# before liborrery.a, whose copies are then not taken. A compiler that cannot do this builds without it.
-HOT_FOLDERS := sim/kernel sim/machine sim/pages sim/runtime nic nic/link nic/ip nic/tcp nic/trains nic/runtime \
-               san/disk san/scsi san/iscsi
+# Frames and disk requests pass through many small functions of many files. For the programs and the installed library, these
+# files are optimised as one. The result, hot.o, is plain machine code. A compiler that cannot do this builds without it.
+# The files of the same folders that deal with logins, faults and the like are left out.
+RARE_FILES  := nic/capture/% nic/%_fault.c nic/ip/icmp.c nic/tcp/tcp_handshake.c nic/tcp/tcp_profile.c san/disk/%_faults.c san/disk/disk_models.c \
+               $(foreach end,array chap discover keys login manage recovery reserve text watch,san/iscsi/%_$(end).c) \
+               $(patsubst %,san/scsi/scsi_%.c,atomic inquiry mode reserve_in reserve_out reserve_store sense thin)
+HOT_FILES   := $(filter-out $(RARE_FILES),$(filter sim/kernel/% sim/machine/% sim/pages/% sim/runtime/% nic/% san/disk/% san/scsi/% san/iscsi/%,$(LIB_SOURCES)))
+# These take more than a few percent of some benchmark, and are optimised one by one. All other files are cold.
+WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/run_hash.c mmu/% cpu/x86/% cpu/float/% cpu/board/board_turns.c \
+               cpu/board/board_interrupts.c cpu/chipset/apic.c vm/guest/% vm/hypervisor/balloon.c san/vhd/vhd_blocks.c san/vhd/vhd_run.c \
+               cluster/base/codec.c cluster/memory/shares.c cluster/migration/migration_wire.c cluster/storage/storage_service.c \
+               $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs) \
+               $(patsubst %,cluster/replica/%.c,store/batch store/spool_index wire/replica_line) \
+               testbed/bench/bench_yardstick.c testbed/world/stored_vm.c viz/pagemap/% viz/paint/raster%
+LEVEL        = -O$(if $(filter $(WARM_FILES) $(HOT_FILES),$<),$O,$(COLD_O))
 if_taken     = $(shell echo 'int x;' | $(CC) $(1) -r -nostdlib -o /dev/null -x c - 2>/dev/null && echo $(1))
-HOT_SOURCES := $(if $(filter 1,$(LTO)),$(sort $(wildcard $(HOT_FOLDERS:%=%/*.c))))
+HOT_SOURCES := $(if $(filter 1,$(LTO)),$(HOT_FILES))
 ifneq ($(HOT_SOURCES),)
 HOT_LINK    := $(or $(call if_taken,-flto=auto -flinker-output=nolto-rel),$(call if_taken,-flto))
 # Without the first flag gcc inlines nothing across files here. Vectors and `rep movs` slow down the short copies of this code.
 HOT_FLAGS   := -fno-semantic-interposition -fomit-frame-pointer -fno-tree-vectorize -fno-tree-slp-vectorize \
                $(call if_taken,-mstringop-strategy=libcall)
-# gcc is also told which branches are taken, by a program that counts them in a few short runs. What these never reach is
+# gcc is also told which branches are taken, by the counts of a few short runs. What these never reach, or what has changed since, is
 # optimised as usual. Both compilations get the same -dumpbase, from which the counts take their file name.
-HOT_GUIDE   := $(if $(filter 1,$(PGO)),$(call if_taken,-fprofile-use -fprofile-partial-training --param=hot-bb-count-ws-permille=999 -Wno-missing-profile))
+HOT_GUIDE   := $(if $(filter 1,$(PGO)),$(call if_taken,-fprofile-use -fprofile-partial-training -fprofile-correction \
+               --param=hot-bb-count-ws-permille=999 -Wno-missing-profile -Wno-coverage-mismatch))
 endif
 HOT_OBJECTS := $(if $(HOT_LINK),$(HOT_SOURCES:%.c=$B/hot/%.o))
 HOT         := $(if $(HOT_OBJECTS),$B/hot.o)
-COUNTING    := $(if $(HOT_GUIDE),$(HOT_OBJECTS:$B/hot/%=$B/counting/%))
+# Counts fit one compiler and one build directory. Where the tree has none for these, a program that counts is built and run first.
+COUNTS      := $(if $(HOT_GUIDE),scripts/counts/gcc-$(basename $(shell $(CC) -dumpfullversion))-$(shell $(CC) -dumpmachine).tar.gz)
+KEPT_COUNTS := $(if $(filter build,$B),$(wildcard $(COUNTS)))
+COUNTING    := $(if $(HOT_GUIDE),$(if $(KEPT_COUNTS),,$(HOT_OBJECTS:$B/hot/%=$B/counting/%)))
+OTHER_OBJECTS := $(filter-out $(HOT_OBJECTS:$B/hot/%=$B/%),$(LIB_OBJECTS))
+# What programs are linked with. It is liborrery.a with hot.o in the place of the files that it holds.
+PROGRAM_LIBRARY := $B/$(if $(HOT),program.a,liborrery.a)
 
-# Recipes say one short line for each file; V=1 shows the commands.
+HEADERS_language := $(patsubst %,testbed/language/%.h,scenario_vms scenario_timeline scenario_clusters scenario_networks schema)
+HEADERS_testbed  := $(HEADERS_language) testbed/world/world.h testbed/judge/facts.h testbed/run/run.h testbed/report/report.h
+HEADERS_cluster  := rt/rt.h san/scsi/scsi.h cluster/base/codec.h
+HEADERS_viz      := viz/history/history.h words/quantity.h
+
+# On a terminal, recipes keep one line of progress. Elsewhere they name what they link. V=1 shows the commands, and V=files each file.
 Q    := $(if $(filter 1,$(V)),,@)
-say   = @$(if $(filter 1,$(V)),:,printf '  %-5s %s%s\n' $(1) $@ '$(progress)')
+LINE  = '  %-5s %s%s$(2)' $(1) $@ '$(progress)'
+ifeq ($V,1)
+tell  = :
+else ifeq ($V,files)
+tell  = printf $(call LINE,$(1),\n)
+else ifneq ($(and $(MAKE_TERMOUT),$(filter-out dumb,$(TERM))),)
+# The line is cut at the terminal's edge, and the cursor waits at its start, so that a compiler's message overwrites it.
+tell  = printf '\033[?7l\033[K  %s%s\033[?7h\r' $@ '$(progress)'
+clear := printf '\033[K'
+else
+tell  = $(if $(filter CC,$(1)),:,printf $(call LINE,$(1),\n))
+endif
+say   = @$(tell)
+# One shell for each file: a thousand more of them would show in the build's time.
+compile = $Q[[ -d $(@D) ]] || mkdir -p $(@D); $(call tell,CC); $(CC) $(CFLAGS) $(1) -c -o $@ $<
 # Which of the program's objects this one is, in the order in which they are made.
-IN_ORDER := $(subst $() ,:,$(strip $(COUNTING) $(CLI_OBJECTS) $(LIB_OBJECTS) $(HOT_OBJECTS)))
+IN_ORDER := $(subst $() ,:,$(strip $(CLI_OBJECTS) $(OTHER_OBJECTS) $(COUNTING) $(HOT_OBJECTS)))
 progress  = $(if $(findstring :$@:,:$(IN_ORDER):), ($(words $(subst :, ,$(firstword $(subst :$@:, ,first:$(IN_ORDER):)))) of $(words $(subst :, ,$(IN_ORDER)))))
 
 ## build
-all: $(ORRERY) $(VIEWER) $B/liborrery.a       ## the programs and their library, in B (default: build); VIZ=0: without the window
-.PHONY: all
+all: programs $B/liborrery.a                ## the programs and their library, in B (default: build); VIZ=0: without the window
+	@$(clear)
+programs: $(ORRERY) $(VIEWER)
+	@$(clear)
+.PHONY: all programs
 
 # Stamps: rewritten only when what they hold has changed. The one of options makes objects, the one of names makes what is
 # linked from them, so that a module that was deleted does not linger in an archive.
-OPTIONS := $(CC) | $(filter-out -Werror,$(CFLAGS)) | $(LDFLAGS) | $(LIBS)
+OPTIONS := $(CC) | $O $(COLD_O) $(WARM_FILES) $(RARE_FILES) $(HEADERS_testbed) $(HEADERS_cluster) $(HEADERS_viz) | $(filter-out -Werror,$(CFLAGS)) | $(LDFLAGS) | $(LIBS)
 NAMES   := $(LIB_SOURCES) $(CLI_SOURCES) $(WINDOW_SOURCES) $(TEMPLATES) $(PAGE_TEXTS) $(GUESTS) $(TEST_SOURCES)
 stamp    = @mkdir -p $(@D); printf '%s\n' $(quoted) | cmp -s - $@ || printf '%s\n' $(quoted) >$@
 quoted   = '$(subst ','\'',$(1))'
@@ -116,63 +161,73 @@ $B/names.stamp: FORCE
 $B/hot.stamp: FORCE
 	$(call stamp,$(HOT_OBJECTS))
 $B/hot/options.stamp: FORCE
-	$(call stamp,$(OPTIONS) | $(HOT_FLAGS) | $(HOT_GUIDE))
+	$(call stamp,$(OPTIONS) | $(HOT_FLAGS) | $(HOT_GUIDE) | $(KEPT_COUNTS))
 FORCE:
 .PHONY: FORCE
 
 # Operations of the interpreter end by jumping to the next one (cpu/x86/x86_op.h): a frame pointer would cost each of them as much as what it does.
 # Packing their few stores into vectors costs more than it saves.
 $B/cpu/x86/x86_%.o: CFLAGS += -fomit-frame-pointer -foptimize-sibling-calls -fno-tree-slp-vectorize
-# Line numbers are enough for its thousand generated functions, and quicker to compile.
-$B/cpu/x86/x86_sequences.o: CFLAGS += -g1
-
-# With sanitizers, optimising makes the compiler four times as slow. In these files it costs more than it saves.
-COLD := cli/% tests/% cpu/x86/x86_sequences viz/panels/% viz/story/% viz/views/% \
-        $(patsubst %,testbed/%/%,actions bench campaign explain export fuzz images real report run validate world language/rules)
+# With sanitizers its thousand generated functions would take minutes to optimise.
 ifeq ($(SAN),1)
-$(COLD:%=$B/%.o): CFLAGS += -O0
+$B/cpu/x86/x86_sequences.o: LEVEL = -O0
 endif
+# SDL's headers would bring in those of all vector instructions, which take longer to read than the files themselves.
+$B/viz/window/%.o: CFLAGS += -DSDL_DISABLE_IMMINTRIN_H
 
 # The yardstick measures the machine, not the build.
-$B/testbed/bench/bench_yardstick.o: CFLAGS += -O2 -fno-sanitize=all
+$B/testbed/bench/bench_yardstick.o: LEVEL = -O2 -fno-sanitize=all
 
 $B/%.o: %.c $B/options.stamp
-	@mkdir -p $(@D)
-	$(call say,CC)
-	$Q$(CC) $(CFLAGS) -c -o $@ $<
+	$(call compile,$(LEVEL) $(PRECOMPILED))
+
+# Reading its headers takes gcc as long as compiling a cold file, so those that most files of a folder need are read only once.
+# A file must not define a name that they have. The build with clang still finds out whether it includes what it uses.
+define PRECOMPILE # NAME FILES
+$(1)_OBJECTS := $$(patsubst %.c,$B/%.o,$$(filter-out $$(WARM_FILES),$$(filter $(2),$$(LIB_SOURCES) $$(CLI_SOURCES))))
+$$($(1)_OBJECTS): $B/headers/$(1).h.gch
+$$($(1)_OBJECTS): private PRECOMPILED := -include $B/headers/$(1).h
+endef
+ifeq ($(PCH),1)
+$(eval $(call PRECOMPILE,testbed,cli/% $(filter-out testbed/language/% testbed/import/%,$(filter testbed/%,$(LIB_SOURCES)))))
+$(eval $(call PRECOMPILE,language,testbed/language/%))
+$(eval $(call PRECOMPILE,cluster,cluster/%))
+$(eval $(call PRECOMPILE,viz,viz/%))
+endif
+$B/headers/%.h.gch: $B/options.stamp
+	@mkdir -p $(@D); printf '#include <%s>\n' string.h $(if $(filter-out cluster,$*),inttypes.h stdio.h stdlib.h) $(wildcard $(HEADERS_$*)) >$(basename $@)
+	$Q$(CC) $(CFLAGS) -O$(COLD_O) -x c-header -c -o $@ $(basename $@)
 
 $B/counting/%.o: %.c $B/hot/options.stamp
-	@mkdir -p $(@D)
-	$(call say,CC)
-	$Q$(CC) $(CFLAGS) $(HOT_FLAGS) -g0 -w -fprofile-generate -dumpbase $B/hot/$* -c -o $@ $<
-$B/hot/counts.stamp: $(COUNTING) scripts/count-branches.sh | $(CLI_OBJECTS) $B/liborrery.a
-	$(call say,RUN)
+	$(call compile,-O$O $(HOT_FLAGS) -g0 -w -fprofile-generate -dumpbase $B/hot/$*)
+$B/hot/counts.stamp: $(or $(KEPT_COUNTS),$(COUNTING) scripts/count-branches.sh) $B/hot/options.stamp | $(if $(COUNTING),$(CLI_OBJECTS) $(OTHER_OBJECTS))
 	@find $B/hot -name '*.gcda' -delete
+ifneq ($(KEPT_COUNTS),)
+	$Qtar -xzmf $(KEPT_COUNTS) --no-same-owner -C $B/hot
+else
+	$(call say,RUN)
 	$Q$(CC) -fprofile-generate -o $B/counting/orrery $(COUNTING) $| $(LDFLAGS) $(LIBS)
 	$Qscripts/count-branches.sh $B/counting/orrery
+endif
 	@touch $@
-$B/hot/%.o: %.c $B/hot/options.stamp $(if $(COUNTING),$B/hot/counts.stamp)
-	@mkdir -p $(@D)
-	$(call say,CC)
-	$Q$(CC) $(CFLAGS) $(HOT_FLAGS) -flto $(if $(COUNTING),$(HOT_GUIDE) -dumpbase $B/hot/$*,-O3) -c -o $@ $<
+$B/hot/%.o: %.c $B/hot/options.stamp $(if $(HOT_GUIDE),$B/hot/counts.stamp)
+	$(call compile,$(HOT_FLAGS) -flto $(if $(HOT_GUIDE),-O$O $(HOT_GUIDE) -dumpbase $B/hot/$*,-O3))
 $B/hot.o: $(HOT_OBJECTS) $B/hot.stamp
 	$(call say,LTO)
-	$Q$(CC) $(filter-out $(WARN),$(CFLAGS)) $(HOT_FLAGS) $(if $(COUNTING),$(HOT_GUIDE),-O3) $(HOT_LINK) -r -nostdlib -o $@ $(HOT_OBJECTS)
+	$Q$(CC) $(filter-out $(WARN),$(CFLAGS)) $(HOT_FLAGS) $(if $(HOT_GUIDE),-O$O $(HOT_GUIDE),-O3) $(HOT_LINK) -r -nostdlib -o $@ $(HOT_OBJECTS)
 
 # What `orrery new` writes is part of the program.
 $B/generated/templates.c: $(TEMPLATES) scripts/embed-table.sh $B/names.stamp
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh cli/run/templates.h template templates $(TEMPLATES) >$@
 $B/generated/templates.o: $B/generated/templates.c cli/run/templates.h $B/options.stamp
-	$(call say,CC)
-	$Q$(CC) $(CFLAGS) -c -o $@ $<
+	$(compile)
 # So are the looks of the HTML report, and its script.
 $B/generated/page_texts.c: $(PAGE_TEXTS) scripts/embed-texts.sh $B/names.stamp
 	@mkdir -p $(@D)
 	@scripts/embed-texts.sh testbed/report/report_html.h $(PAGE_TEXTS) >$@
 $B/generated/page_texts.o: $B/generated/page_texts.c testbed/report/report_html.h $B/options.stamp
-	$(call say,CC)
-	$Q$(CC) $(CFLAGS) -c -o $@ $<
+	$(compile)
 
 # Guest programs and firmware are committed as images, so that no run depends on this machine's compiler.
 GUEST_NAMES  := $(sort $(GUESTS) speed.rom bios.rom)
@@ -189,22 +244,23 @@ $B/generated/guest_programs.c: $(GUEST_IMAGES) scripts/embed-table.sh $B/names.s
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh cpu/boot/guest_programs.h guest_program guest_programs $(GUEST_IMAGES) >$@
 $B/generated/guest_programs.o: $B/generated/guest_programs.c cpu/boot/guest_programs.h $B/options.stamp
-	$(call say,CC)
-	$Q$(CC) $(CFLAGS) -c -o $@ $<
+	$(compile)
 
-$B/liborrery.a: $(LIB_OBJECTS) $B/names.stamp
+$B/liborrery.a: $(LIB_OBJECTS)
+$B/program.a: $(OTHER_OBJECTS) $(HOT)
+$B/liborrery.a $B/program.a: $B/names.stamp
 	$(call say,AR)
 	@rm -f $@
-	$Qar qcs $@ $(LIB_OBJECTS)
+	$Qar qcs $@ $(filter %.o,$^)
 
-$B/orrery: $(HOT) $(CLI_OBJECTS) $B/liborrery.a $B/names.stamp $B/hot.stamp
+$B/orrery: $(CLI_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp $B/hot.stamp
 	$(call say,LINK)
-	$Q$(CC) $(CFLAGS) -o $@ $(HOT) $(CLI_OBJECTS) $B/liborrery.a $(LDFLAGS) $(LIBS)
+	$Q$(CC) $(CFLAGS) -o $@ $(CLI_OBJECTS) $(PROGRAM_LIBRARY) $(LDFLAGS) $(LIBS)
 
 # The window is a program of its own, so that `orrery` starts without SDL; it takes from the library only what reads and draws recordings.
-$B/orrery-viz: $(WINDOW_OBJECTS) $B/liborrery.a $B/names.stamp
+$B/orrery-viz: $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp
 	$(call say,LINK)
-	$Q$(CC) $(CFLAGS) -o $@ $(WINDOW_OBJECTS) $B/liborrery.a $(LDFLAGS) -lSDL2_ttf -lSDL2 -lpng -lz
+	$Q$(CC) $(CFLAGS) -o $@ $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $(LDFLAGS) -lSDL2_ttf -lSDL2 -lpng -lz
 
 ## first steps
 DEPS ?= run test
@@ -212,11 +268,11 @@ deps:                                       ## install the Debian packages that 
 	@VIZ=$(WANTS_VIZ) scripts/deps.sh $(DEPS)
 run:                                        ## set up, build, and run scenarios/live-migration.yaml
 	@VIZ=$(VIZ) scripts/deps.sh run
-	@$(MAKE) all
+	@$(MAKE) programs
 	@$B/orrery run scenarios/live-migration.yaml
 window:                                     ## set up SDL, and build the window too
 	@scripts/deps.sh run viz
-	@$(MAKE) all VIZ=1
+	@$(MAKE) programs VIZ=1
 check:                                      ## before a commit: goldens, shipped scenarios, and suites and linter for what changed (SINCE=COMMIT)
 	@scripts/run-tests.sh --quick
 test:                                       ## set up, then every suite, script, planted bug and example; ends with a line "N passed, N failed"
@@ -248,9 +304,7 @@ UNICORN := $(if $(wildcard /usr/include/unicorn/unicorn.h),-lunicorn)
 PLANTED_OBJECTS := $(patsubst %.c,$B/planted/%.o,$(shell grep -lE '_PLANTED|ORRERY_PLANTS' $(LIB_SOURCES) /dev/null))
 PLANTED_SUITES  := $(sort $(shell awk '$$2 == "suite" { print $$3 }' $(wildcard tests/data/plants.txt) /dev/null))
 $B/planted/%.o: %.c $B/options.stamp
-	@mkdir -p $(@D)
-	$(call say,CC)
-	$Q$(CC) $(CFLAGS) -DORRERY_PLANTS -c -o $@ $<
+	$(call compile,$(LEVEL) -DORRERY_PLANTS)
 $B/planted/orrery: $(CLI_OBJECTS) $(PLANTED_OBJECTS) $B/liborrery.a
 	$(call say,LINK)
 	$Q$(CC) $(CFLAGS) -o $@ $^ $(LDFLAGS) $(LIBS)
@@ -285,11 +339,12 @@ RIGS_x86_host  := x87/vendor
 
 # A folder of tests/ that holds test_*.c is a Criterion suite, named after the last part of its path.
 define SUITE_RULE
-$B/planted/suites/$(1): $$(PLANTED_OBJECTS)
-$B/suites/$(1) $B/planted/suites/$(1): $$(patsubst %.c,$B/%.o,$$(wildcard $(2)/*.c)) $$(RIGS_$(1):%=$B/tests/lib/%.o) $B/liborrery.a $B/names.stamp
+$B/suites/$(1): $(PROGRAM_LIBRARY)
+$B/planted/suites/$(1): $$(PLANTED_OBJECTS) $B/liborrery.a
+$B/suites/$(1) $B/planted/suites/$(1): $$(patsubst %.c,$B/%.o,$$(wildcard $(2)/*.c)) $$(RIGS_$(1):%=$B/tests/lib/%.o) $B/names.stamp
 	@mkdir -p $$(@D)
 	$$(call say,LINK)
-	$$Q$$(CC) $$(CFLAGS) -o $$@ $$(filter %.o,$$^) $B/liborrery.a $$(LDFLAGS) -lcriterion -lm $$(LIBS) $$(if $$(filter x86_system,$(1)),$$(UNICORN))
+	$$Q$$(CC) $$(CFLAGS) -o $$@ $$(filter %.o,$$^) $$(filter %.a,$$^) $$(LDFLAGS) -lcriterion -lm $$(LIBS) $$(if $$(filter x86_system,$(1)),$$(UNICORN))
 endef
 $(foreach folder,$(SUITE_FOLDERS),$(eval $(call SUITE_RULE,$(notdir $(folder)),$(folder))))
 
@@ -322,6 +377,10 @@ plants:                                     ## each planted bug of tests/data/pl
 	@scripts/plants.sh
 mutants:                                    ## how many one-line changes the tests notice (long; MUTANTS_OPTIONS=--help)
 	@scripts/mutants.py $(MUTANTS_OPTIONS)
+counts:                                     ## count branches anew for the compiler, after work on the hot files
+	@$(MAKE) B=build KEPT_COUNTS= build/hot/counts.stamp
+	@mkdir -p $(dir $(COUNTS))
+	@cd build/hot && find . -name '*.gcda' | LC_ALL=C sort | tar --mtime=@0 --owner=0 --group=0 -czf $(CURDIR)/$(COUNTS) -T -
 golden:                                     ## rewrite tests/data/golden from what the program does now
 	@$(MAKE) all
 	@scripts/golden.sh write
@@ -337,7 +396,7 @@ validation-qemu: $(ORRERY) $B/qemu-guest    ## measure a real QEMU beside the mo
 $B/qemu-guest: bench/qemu/guest.c $(GUEST_PARTS) scenarios/guests/guest.h
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(GUEST_FLAGS) -o $@ $(filter %.c %.s,$^)
-.PHONY: validation-qemu suites list-suites unit check-includes check-walls matrix test-matrix plants mutants golden docs screenshots validation
+.PHONY: validation-qemu suites list-suites unit check-includes check-walls matrix test-matrix plants mutants counts golden docs screenshots validation
 
 # A fuzzer is a tests/fuzz/fuzz_NAME.c with LLVMFuzzerTestOneInput; tests/fuzz/corpus/NAME holds what it starts from.
 $B/fuzz/%: $B/tests/fuzz/fuzz_%.o $B/liborrery.a $B/names.stamp
@@ -370,4 +429,4 @@ clean:                                      ## takes away all build directories
 	rm -rf build
 .PHONY: clean
 
--include $(LIB_OBJECTS:.o=.d) $(HOT_OBJECTS:.o=.d) $(COUNTING:.o=.d) $(PLANTED_OBJECTS:.o=.d) $(CLI_OBJECTS:.o=.d) $(WINDOW_OBJECTS:.o=.d) $(TEST_SOURCES:%.c=$B/%.d)
+-include $(wildcard $B/headers/*.d) $(LIB_OBJECTS:.o=.d) $(HOT_OBJECTS:.o=.d) $(COUNTING:.o=.d) $(PLANTED_OBJECTS:.o=.d) $(CLI_OBJECTS:.o=.d) $(WINDOW_OBJECTS:.o=.d) $(TEST_SOURCES:%.c=$B/%.d)

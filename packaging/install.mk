@@ -7,10 +7,10 @@ datadir := $(root)/share/orrery
 $B/generated/commit.c: FORCE
 	$(call stamp,const char orrery_commit[] = "$(shell packaging/commit.sh name)";)
 $B/generated/commit.o: $B/generated/commit.c
-	$Q$(CC) $(CFLAGS) -c -o $@ $<
+	$(compile)
 
 # The library for users shows two names, so that none of ours collides with one of theirs.
-$B/public/liborrery.a: $(HOT) $(filter-out $B/cli/program.o,$(CLI_OBJECTS)) $B/liborrery.a $B/hot.stamp
+$B/public/liborrery.a: $(filter-out $B/cli/program.o,$(CLI_OBJECTS)) $(PROGRAM_LIBRARY) $B/hot.stamp
 	@mkdir -p $(@D)
 	$(call say,AR)
 	$Qld -r --strip-debug -o $(@D)/orrery.o $(filter-out %.stamp,$^)

@@ -19,7 +19,7 @@ made() { # WORD COUNT: the last make said so many lines with it
 builds() { # CASE COMPILED LINKED MAKE-ARGUMENTS...
     local name=$1 compiled=$2 linked=$3
     shift 3
-    expect_exit 0 make all suites "$@"
+    expect_exit 0 make V=files all suites "$@"
     made ' CC ' "$compiled" "$name"
     made ' LINK ' "$linked" "$name"
 }
@@ -70,7 +70,7 @@ made ' LTO ' 0 'a cold file changed'
 touch sim/one.h
 expect_exit 0 make LTO=1
 made ' LTO ' 1 'a header of a hot file changed'
-expect_exit 0 make LTO=0
+expect_exit 0 make V=files LTO=0
 made ' CC ' 0 'without link-time optimisation'
 made ' LINK ' 1 'without link-time optimisation'
 
