@@ -4,6 +4,8 @@
 enum feature_set { COMPAT, INCOMPAT, RO_COMPAT, FEATURE_SETS };
 enum support { REFUSED, OPTIONAL, REQUIRED };
 
+#define RO_COMPAT_UNINIT_BG 0x10u /* the checksums that metadata_csum has replaced */
+
 /* The names are those of mke2fs -O. */
 static const struct feature {
     enum feature_set set;
@@ -40,7 +42,7 @@ static const struct feature {
     {RO_COMPAT, RO_COMPAT_SPARSE_SUPER, REQUIRED, "sparse_super"},
     {RO_COMPAT, RO_COMPAT_LARGE_FILE, REQUIRED, "large_file"},
     {RO_COMPAT, RO_COMPAT_HUGE_FILE, REQUIRED, "huge_file"},
-    {RO_COMPAT, 0x10, REFUSED, "uninit_bg"},
+    {RO_COMPAT, RO_COMPAT_UNINIT_BG, REFUSED, "uninit_bg"},
     {RO_COMPAT, RO_COMPAT_DIR_NLINK, OPTIONAL, "dir_nlink"},
     {RO_COMPAT, RO_COMPAT_EXTRA_ISIZE, OPTIONAL, "extra_isize"},
     {RO_COMPAT, 0x100, REFUSED, "quota"},
@@ -66,6 +68,9 @@ static bool check_features(struct ext4 *fs)
                                       ext4_get32(fs->super, SUPER_INCOMPAT),
                                       ext4_get32(fs->super, SUPER_RO_COMPAT)};
     char refused[EXT4_WHY_BYTES] = "", missing[EXT4_WHY_BYTES] = "";
+    if ((unknown[RO_COMPAT] & RO_COMPAT_METADATA_CSUM) == 0) {
+        unknown[RO_COMPAT] &= ~RO_COMPAT_UNINIT_BG; /* it goes when the other comes */
+    }
     for (size_t i = 0; i < sizeof features / sizeof *features; i++) {
         const struct feature *feature = &features[i];
         bool present = (unknown[feature->set] & feature->flag) != 0;
@@ -75,8 +80,13 @@ static bool check_features(struct ext4 *fs)
         }
     }
     if (refused[0] != '\0') {
-        return EXT4_REFUSE(fs, "the file system has ext4 features that are not supported: %s",
-                           refused);
+        return EXT4_REFUSE(fs, "the file system has ext4 features that are not supported: %s%s%s",
+                           refused, missing[0] != '\0' ? "; and it lacks " : "", missing);
+    }
+    if (strcmp(missing, "metadata_csum") == 0) {
+        return EXT4_REFUSE(
+            fs,
+            "the file system lacks the feature metadata_csum; `tune2fs -O metadata_csum` adds it");
     }
     if (missing[0] != '\0') {
         return EXT4_REFUSE(fs, "the file system lacks features that `mke2fs -t ext4` gives it: %s",

@@ -37,6 +37,10 @@ follow "$check" v.img      # the files
 make_image -t ext4 && debugfs -w -R 'ssv state 2' v.img 2>/dev/null
 follow "$check" v.img
 make_image -t ext4 -b 1024 -O ^metadata_csum
+follow "$check" v.img
+make_image -t ext4 -O ^metadata_csum,^metadata_csum_seed,^64bit,uninit_bg -d files
+follow "$check" v.img
+make_image -t ext4 -b 1024 -O ^huge_file
 follow "$check" '-F v.img'
 qemu-img convert -O qcow2 v.img v.qcow2 && cp v.qcow2 v.img
 follow "$check" 'v.qcow2 v.img'

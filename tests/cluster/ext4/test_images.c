@@ -180,7 +180,8 @@ Test(images, other_features_are_refused_by_name)
         {"-O quota,project", "quota, project"},
         {"-O fast_commit,stable_inodes,ea_inode,large_dir",
          "fast_commit, stable_inodes, ea_inode, large_dir"},
-        {"-O ^metadata_csum,uninit_bg", "uninit_bg"},
+        {"-O ^metadata_csum,uninit_bg", "lacks the feature metadata_csum"},
+        {"-O ^metadata_csum,uninit_bg,quota", "supported: quota; and it lacks metadata_csum"},
         {"-O ^has_journal,^extent,^64bit", "gives it: has_journal, extent"},
         {"-b 8192", "blocks of 8192 bytes"},
     };
