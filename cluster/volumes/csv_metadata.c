@@ -6,9 +6,10 @@
 
 #include <string.h>
 
-#define EXTENTS_AT_ONCE 64u
-#define SPARE_SHARE     16u   /* growth ahead of need takes at most this part of the free space */
-#define DIRECTORIES_MAX 4096u /* that are searched for foreign files */
+#define EXTENTS_AT_ONCE     64u
+#define SPARE_SHARE         16u /* growth ahead of need takes at most this part of the free space */
+#define DIRECTORIES_MAX     4096u /* that are searched for foreign files */
+#define SEARCHED_PATH_BYTES 4096u /* of such a directory; Linux opens no longer one */
 
 static void record_change(const struct csv_coordinator *coordinator, const char *path,
                           uint32_t freed)
@@ -128,21 +129,26 @@ static bool ends_with(const char *path, const char *lower_case)
 }
 
 /* Disks, snapshots, saved states, configurations, replication logs and CD images belong to VMs. */
-static void warn_if_foreign(const struct csv_volume *volume, const char *path, uint64_t bytes)
+static bool is_foreign(const char *name)
 {
     static const char endings[][8] = {".vhd", ".avhd", ".vhdx", ".avhdx", ".vmcx", ".vmrs",
                                       ".bin", ".vsv",  ".xml",  ".hrl",   ".iso"};
     for (size_t i = 0; i < sizeof endings / sizeof *endings; i++) {
-        if (ends_with(path, endings[i])) {
-            return;
+        if (ends_with(name, endings[i])) {
+            return false;
         }
     }
+    return true;
+}
+
+static void warn_of_foreign(const struct csv_volume *volume, const char *path, uint64_t bytes)
+{
     csv_record(volume, CSV_RECORD_FOREIGN_FILE, path, (struct csv_values){{(int64_t)bytes}});
 }
 
 struct directory {
     struct directory *next;
-    char path[CSV_PATH_BYTES]; /* "" is the root */
+    char path[]; /* "" is the root */
 };
 
 struct search {
@@ -154,15 +160,20 @@ struct search {
 static void on_entry(void *context, const char *name, const struct ext4_file *file)
 {
     struct search *search = context;
-    struct directory *current = search->current, entry = {.next = current->next};
-    format_text(entry.path, sizeof entry.path, "%s%s%s", current->path,
-                current->path[0] != 0 ? "/" : "", name);
+    struct directory *current = search->current;
+    const char *slash = current->path[0] != 0 ? "/" : "";
+    size_t bytes = strlen(current->path) + strlen(slash) + strlen(name) + 1;
     if (file->type != EXT4_DIRECTORY) {
-        warn_if_foreign(search->volume, entry.path, file->bytes);
-    } else if (search->directories++ < DIRECTORIES_MAX) {
-        struct directory *later = rt_alloc(search->volume->rt, sizeof *later);
+        char shown[CSV_PATH_BYTES];
+        format_text(shown, sizeof shown, "%s%s%s", current->path, slash, name);
+        if (is_foreign(name)) {
+            warn_of_foreign(search->volume, shown, file->bytes);
+        }
+    } else if (bytes <= SEARCHED_PATH_BYTES && search->directories++ < DIRECTORIES_MAX) {
+        struct directory *later = rt_alloc(search->volume->rt, sizeof *later + bytes);
         if (later != NULL) {
-            *later = entry;
+            format_text(later->path, bytes, "%s%s%s", current->path, slash, name);
+            later->next = current->next;
             current->next = later;
         }
     }
@@ -171,7 +182,7 @@ static void on_entry(void *context, const char *name, const struct ext4_file *fi
 void csv_find_foreign_files(struct csv_coordinator *coordinator)
 {
     struct rt *rt = coordinator->volume->rt;
-    struct search search = {coordinator->volume, rt_alloc(rt, sizeof *search.current), 0};
+    struct search search = {coordinator->volume, rt_alloc(rt, sizeof *search.current + 1), 0};
     while (search.current != NULL) {
         struct directory *listed = search.current;
         if (ext4_list(coordinator->fs, listed->path, on_entry, &search, RT_FOREVER) == RT_INVALID) {
@@ -286,8 +297,8 @@ RT_BLOCKS static enum rt_error put_file(struct csv_coordinator *coordinator,
     if (err == RT_OK && request->bytes != file.bytes) {
         record_change(coordinator, request->path, shrinks ? file.inode : 0);
     }
-    if (err == RT_OK) {
-        warn_if_foreign(coordinator->volume, request->path, request->bytes);
+    if (err == RT_OK && is_foreign(request->path)) {
+        warn_of_foreign(coordinator->volume, request->path, request->bytes);
     }
     return err;
 }

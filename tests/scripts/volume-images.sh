@@ -134,3 +134,10 @@ END
 sed -i 's|{lun: array/vms}|{lun: array/vms, image: inline.img}|' s.yaml
 expect_exit 2 "$orrery" check s.yaml
 expect_said "s.yaml:7:"
+
+# A file is foreign by its own name, however long the path to it is.
+long=$(printf 'n%.0s' {1..250})
+mkdir -p "deep/$long/$long" && touch deep/"$long"/{,"$long"/}{"$long.iso",notes.txt}
+mke2fs -q -t ext4 -d deep deep.img 128M >/dev/null
+expect_exit 0 "$orrery" run s.yaml --set "$volume.image=deep.img" --set end.at=1s \
+    --set 'expect=[office/Volume1.foreign-files == 2]'
