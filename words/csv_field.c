@@ -32,7 +32,9 @@ void csv_field_put(FILE *out, const char *text)
     }
     for (size_t at = 0, taken = 0; at < length; at += taken) {
         uint32_t character = utf8_decode(text + at, length - at, &taken);
-        if (character == UTF8_INVALID) {
+        bool is_space =
+            character == '\t' || character == '\n' || strncmp(text + at, "\r\n", 2) == 0;
+        if (character == UTF8_INVALID || (utf8_is_control(character) && !is_space)) {
             fputs(UTF8_REPLACEMENT_TEXT, out);
         } else if (character == '"') {
             fputs("\"\"", out);

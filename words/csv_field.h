@@ -1,6 +1,7 @@
 /* words/csv_field.h - one field of a CSV file, which a spreadsheet shows and never runs.
  *
- * Text that would start a formula gets an apostrophe in front. Numbers stay numbers. */
+ * Text that would start a formula gets an apostrophe in front. Numbers stay numbers. Control
+ * characters other than tabs and line ends become U+FFFD, because a table may go to a terminal. */
 #ifndef ORRERY_TESTBED_CSV_FIELD_H
 #define ORRERY_TESTBED_CSV_FIELD_H
 

@@ -57,8 +57,28 @@ void json_output_protect(json_t *container)
     }
 }
 
+/* Jansson hands over whole characters, and has escaped those below U+0020 in strings. */
+static int put_escaped(const char *text, size_t length, void *out)
+{
+    size_t plain = 0;
+    for (size_t at = 0, taken = 0; at < length; at += taken) {
+        uint32_t character = utf8_decode(text + at, length - at, &taken);
+        if (character >= ' ' && utf8_is_control(character)) {
+            (void)fwrite(text + plain, 1, at - plain, out);
+            (void)fprintf(out, "\\u%04X", (unsigned)character);
+            plain = at + taken;
+        }
+    }
+    return fwrite(text + plain, 1, length - plain, out) == length - plain ? 0 : -1;
+}
+
+int json_output_print(const json_t *value, FILE *out, size_t flags)
+{
+    return json_dump_callback(value, put_escaped, out, flags);
+}
+
 int json_output_dump(json_t *document, FILE *out, size_t flags)
 {
     json_output_protect(document);
-    return json_dumpf(document, out, flags);
+    return json_output_print(document, out, flags);
 }

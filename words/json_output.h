@@ -17,7 +17,9 @@ bool json_output_is_exact(int64_t value);
 json_t *json_output_text(const char *text);
 /* Replaces the integers in an object or array that are not exact by strings. */
 void json_output_protect(json_t *container);
-/* json_output_protect, then json_dumpf. */
+/* As json_dumpf, but it escapes every character that would steer a terminal (utf8_is_control). */
+int json_output_print(const json_t *value, FILE *out, size_t flags);
+/* json_output_protect, then json_output_print. */
 int json_output_dump(json_t *document, FILE *out, size_t flags);
 
 #endif

@@ -150,10 +150,9 @@ static const char *text_in(const json_t *object, const char *key)
     return text != NULL ? text : "";
 }
 
-/* JSON escapes control characters, so they do not reach the terminal. */
 static void print_json(const json_t *value)
 {
-    (void)json_dumpf(value, stdout, JSON_COMPACT | JSON_ENCODE_ANY);
+    (void)json_output_print(value, stdout, JSON_COMPACT | JSON_ENCODE_ANY);
     putchar('\n');
     fflush(stdout);
 }

@@ -37,7 +37,7 @@ json_t *json_file_read(const char *path)
 
 static bool print(const void *document, FILE *out)
 {
-    return json_dumpf(document, out, JSON_INDENT(1) | JSON_REAL_PRECISION(6)) == 0 &&
+    return json_output_print(document, out, JSON_INDENT(1) | JSON_REAL_PRECISION(6)) == 0 &&
            fputc('\n', out) != EOF;
 }
 

@@ -145,10 +145,9 @@ static void print_escaped(FILE *out, const char *text)
 static void print_quoted(FILE *out, const char *key, const char *text)
 {
     json_t *string = json_output_text(text);
-    char *quoted = json_dumps(string, JSON_ENCODE_ANY);
-    SIM_ASSERT(quoted != NULL);
-    fprintf(out, "  %s: %s\n", key, quoted);
-    free(quoted);
+    fprintf(out, "  %s: ", key);
+    (void)json_output_print(string, out, JSON_ENCODE_ANY);
+    fputc('\n', out);
     json_decref(string);
 }
 

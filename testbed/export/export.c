@@ -178,11 +178,14 @@ void export_put_json_integer(FILE *out, int64_t value)
 static size_t put_character(FILE *out, const char *text)
 {
     size_t length;
-    if (utf8_decode(text, strnlen(text, UTF8_BYTES), &length) == UTF8_INVALID) {
+    uint32_t character = utf8_decode(text, strnlen(text, UTF8_BYTES), &length);
+    if (character == UTF8_INVALID) {
         fputs(UTF8_REPLACEMENT_TEXT, out);
-        return 1;
+    } else if (utf8_is_control(character)) {
+        fprintf(out, "\\u%04x", (unsigned)character);
+    } else {
+        fwrite(text, 1, length, out);
     }
-    fwrite(text, 1, length, out);
     return length;
 }
 
@@ -201,8 +204,6 @@ void export_put_json(FILE *out, const char *text)
         if (*text == '"' || *text == '\\') {
             fputc('\\', out);
             fputc(*text++, out);
-        } else if ((*text > 0 && *text < ' ') || *text == 127) {
-            fprintf(out, "\\u%04x", (unsigned)(unsigned char)*text++);
         } else if (*text != 0) {
             text += put_character(out, text);
         }

@@ -61,6 +61,35 @@ is_clean vhd reconnect child.vhd "$odd.vhd"
 rm "$odd.vhd"
 is_clean vhd info child.vhd
 
+# Nor does a table or a document on standard output pass them on from the name of a scenario.
+cat >named.yaml <<'YAML'
+extends: plain.yaml
+name: "n\e[31m\r\x9b1m\u202e\x7f"
+YAML
+{ cat named.yaml && echo 'vary: {seed: [1, 2]}' && echo 'seed: $seed'; } >named.cells
+expect_exit 1 "$orrery" run named.cells
+expect_exit 1 "$orrery" run named.yaml --record named.orr
+while read -ra words; do
+    is_clean "${words[@]}"
+    ! grep -qE 'unrecognized|requires an argument' "$scratch/out" || fail "${words[*]}: $(head -n 1 "$scratch/out")"
+done <<'COMMANDS'
+export named.orr --csv -
+export named.orr --jsonl -
+export named.orr --perfetto -
+explain named.orr
+diff named.orr plain.yaml
+check named.yaml
+run named.yaml --verbose
+run named.yaml --json -
+run named.yaml --html -
+run named.cells --json -
+test named.yaml --tap
+test named.yaml --json -
+test named.yaml --junit -
+fuzz named.yaml --runs 1 --no-shrink --json -
+validate named.yaml
+COMMANDS
+
 # The printed command still finds such a file.
 for file in "$odd/$odd.yaml" $'feed\n'; do
     cp plain.yaml "$file"
