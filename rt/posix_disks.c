@@ -1,12 +1,13 @@
 #include "rt/posix_disks.h"
 
+#include "sim/file_lock.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <linux/magic.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
@@ -31,11 +32,11 @@ const char *posix_disk_why(struct rt *rt)
 /* For reading and writing, or for reading where no more is allowed: then the node has the reason. */
 static int open_path(struct posix_node *node, const char *path, bool *is_read_only)
 {
-    int fd = open(path, O_RDWR | O_CLOEXEC);
+    int fd = file_lock_open(path, O_RDWR);
     *is_read_only = fd < 0 && (errno == EACCES || errno == EPERM || errno == EROFS);
     if (*is_read_only) {
         (void)explain(node, RT_OK, strerror(errno));
-        fd = open(path, O_RDONLY | O_CLOEXEC);
+        fd = file_lock_open(path, O_RDONLY);
     }
     return fd;
 }
@@ -52,10 +53,6 @@ static enum rt_error examine(struct posix_node *node, struct rt_disk *disk)
     disk->is_device = S_ISBLK(status.st_mode);
     if (!disk->is_device && !S_ISREG(status.st_mode)) {
         return explain(node, RT_INVALID, "neither a file nor a block device");
-    }
-    if (flock(disk->fd, (disk->is_read_only ? LOCK_SH : LOCK_EX) | LOCK_NB) != 0 &&
-        errno == EWOULDBLOCK) {
-        return explain(node, RT_IN_USE, "another process serves it");
     }
     disk->bytes = (uint64_t)status.st_size;
     disk->physical_sector_bytes = RT_PAGE_BYTES;
@@ -76,9 +73,10 @@ static enum rt_error open_disk(struct rt *rt, const char *name, bool is_read_onl
 {
     struct posix_node *node = posix_node_of(rt);
     node->disk_why[0] = 0;
-    int fd = is_read_only ? open(name, O_RDONLY | O_CLOEXEC) : open_path(node, name, &is_read_only);
+    int fd = is_read_only ? file_lock_open(name, O_RDONLY) : open_path(node, name, &is_read_only);
     if (fd < 0) {
-        return explain(node, posix_error_of(errno), strerror(errno));
+        enum rt_error err = errno == FILE_LOCK_BUSY ? RT_IN_USE : posix_error_of(errno);
+        return explain(node, err, file_lock_why(errno));
     }
     struct rt_disk *disk = posix_alloc(rt, sizeof *disk);
     char *path = posix_alloc(rt, strlen(name) + 1);
@@ -124,17 +122,50 @@ static void disks_info(struct rt *rt, struct rt_disk *disk, struct rt_disk_info 
                                  .read_only = disk->is_read_only};
 }
 
+void posix_disk_keep_space(struct rt_disk *disk)
+{
+    disk->keeps_space = !disk->is_device;
+}
+
+/* Reserves what a file that keeps its space has gained. Returns 0 or an errno. What cannot fit is
+ * not tried, because that would fill the file system for a moment. */
+static int reserve(const struct rt_disk *disk, uint64_t bytes)
+{
+    struct statfs system;
+    if (!disk->keeps_space || bytes <= disk->bytes) {
+        return 0;
+    }
+    uint64_t gained = bytes - disk->bytes;
+    if (fstatfs(disk->fd, &system) == 0 && system.f_blocks > 0 && system.f_bsize > 0 &&
+        gained / (uint64_t)system.f_bsize > system.f_bfree) {
+        return ENOSPC;
+    }
+    int error = EINTR;
+    while (error == EINTR) {
+        error = posix_fallocate(disk->fd, (off_t)disk->bytes, (off_t)gained);
+    }
+    return error;
+}
+
+/* After a call that has made the file so long, or has failed with `error`: then the file gets its old length back. */
+static enum rt_error settle_length(struct rt_disk *disk, uint64_t bytes, int error)
+{
+    error = error != 0 ? error : reserve(disk, bytes);
+    if (error != 0) {
+        (void)!ftruncate(disk->fd, (off_t)disk->bytes);
+        return error == EINVAL ? RT_NO_SPACE : posix_error_of(error);
+    }
+    disk->bytes = bytes;
+    return RT_OK;
+}
+
 enum rt_error posix_disk_resize(struct rt *rt, struct rt_disk *disk, uint64_t bytes)
 {
     (void)rt;
     if (disk->is_device || bytes > INT64_MAX) {
         return RT_INVALID;
     }
-    if (ftruncate(disk->fd, (off_t)bytes) != 0) {
-        return errno == EINVAL ? RT_NO_SPACE : posix_error_of(errno);
-    }
-    disk->bytes = bytes;
-    return RT_OK;
+    return settle_length(disk, bytes, ftruncate(disk->fd, (off_t)bytes) == 0 ? 0 : errno);
 }
 
 enum rt_error posix_disk_append(struct rt_disk *disk, uint64_t offset, const uint8_t *sector)
@@ -144,13 +175,10 @@ enum rt_error posix_disk_append(struct rt_disk *disk, uint64_t offset, const uin
         return RT_INVALID;
     }
     ssize_t written = pwrite(disk->fd, sector, BYTES, (off_t)offset);
-    if (written == BYTES) {
-        disk->bytes = offset + BYTES;
-        return RT_OK;
-    }
-    enum rt_error err = written >= 0 || errno == EINVAL ? RT_NO_SPACE : posix_error_of(errno);
-    (void)!ftruncate(disk->fd, (off_t)disk->bytes);
-    return err;
+    return settle_length(disk, offset + BYTES,
+                         written == BYTES ? 0
+                         : written >= 0   ? ENOSPC
+                                          : errno);
 }
 
 /* ---- requests: preparing ------------------------------------------------------------------------------------------------------------ */

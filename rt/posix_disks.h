@@ -40,6 +40,7 @@ struct rt_disk {
     uint64_t bytes;
     uint32_t physical_sector_bytes;
     bool is_read_only, is_device;
+    bool keeps_space;   /* posix_disk_keep_space */
     bool is_memory;     /* its file system is in memory: nothing waits for a medium */
     bool never_now[2];  /* reading, writing: the file system has no way to do it without waiting */
     bool is_closed;     /* its requests end with CANCELLED; the last one frees it */

@@ -62,10 +62,9 @@ static bool transfer(struct posix_io *io, bool waits)
 static const _Alignas(64) uint8_t zeroes[RT_PAGE_BYTES];
 
 /* Blocks that were written with zeroes are allocated, so a hole will not do. */
-static void write_zeroes(struct posix_io *io)
+static void write_zeroes(struct posix_io *io, uint64_t left)
 {
     struct iovec places[ZERO_PLACES];
-    uint64_t left = io->request->sectors * SECTOR_BYTES;
     while (left > 0 && io->number == 0) {
         int count = 0;
         for (uint64_t planned = 0; planned < left && count < (int)ZERO_PLACES; count++) {
@@ -84,14 +83,12 @@ static void write_zeroes(struct posix_io *io)
     }
 }
 
-/* What is unmapped reads as zeroes, also where the file system cannot punch a hole. */
-static void unmap(struct posix_io *io)
+/* The next bytes read as zeroes afterwards, also where the file system does not know this mode. */
+static void clear(struct posix_io *io, int mode, off_t length)
 {
-    off_t length = (off_t)(io->request->sectors * SECTOR_BYTES);
-    int mode = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
-    while (fallocate(io->disk->fd, mode, (off_t)io->offset, length) != 0) {
+    while (fallocate(io->disk->fd, mode | FALLOC_FL_KEEP_SIZE, (off_t)io->offset, length) != 0) {
         if (errno == EOPNOTSUPP || errno == EINVAL) {
-            write_zeroes(io);
+            write_zeroes(io, (uint64_t)length);
             return;
         }
         if (errno != EINTR) {
@@ -99,7 +96,33 @@ static void unmap(struct posix_io *io)
             return;
         }
     }
-    if (io->request->fua && fdatasync(io->disk->fd) != 0) {
+    io->offset += (uint64_t)length;
+}
+
+/* Holes are passed over, so the file takes neither less space nor more. */
+static void clear_data(struct posix_io *io, off_t end)
+{
+    while ((off_t)io->offset < end && io->number == 0) {
+        off_t data = lseek(io->disk->fd, (off_t)io->offset, SEEK_DATA);
+        if (data < 0 ? errno == ENXIO : data >= end) {
+            return;
+        }
+        off_t hole = data >= 0 ? lseek(io->disk->fd, data, SEEK_HOLE) : end;
+        io->offset = data >= 0 ? (uint64_t)data : io->offset;
+        clear(io, FALLOC_FL_ZERO_RANGE,
+              (hole > data && hole < end ? hole : end) - (off_t)io->offset);
+    }
+}
+
+static void unmap(struct posix_io *io)
+{
+    off_t length = (off_t)(io->request->sectors * SECTOR_BYTES);
+    if (io->disk->keeps_space) {
+        clear_data(io, (off_t)io->offset + length);
+    } else {
+        clear(io, FALLOC_FL_PUNCH_HOLE, length);
+    }
+    if (io->number == 0 && io->request->fua && fdatasync(io->disk->fd) != 0) {
         io->number = errno;
     }
 }
@@ -175,7 +198,7 @@ bool posix_io_perform(struct posix_io *io, bool waits)
         unmap(io);
         break;
     case RT_DISK_WRITE_ZEROES:
-        write_zeroes(io);
+        write_zeroes(io, request->sectors * SECTOR_BYTES);
         break;
     case RT_DISK_BLOCK_STATUS:
         tell_status(io);

@@ -74,6 +74,8 @@ void posix_watch_close(struct posix_watch *watch);
 /* Opens a file or block device as rt_disk_open does, but to read it only, beside others who do. */
 RT_CHECKED enum rt_error posix_disk_open_to_read(struct rt *rt, const char *path,
                                                  struct rt_disk **out);
+/* From now on the file has space on its file system for all that it gains, and an unmap gives none back. */
+void posix_disk_keep_space(struct rt_disk *disk);
 /* Makes the file so long; its size is what rt_disk_info says from then on. INVALID for a block device, NO_SPACE, MEDIUM. */
 RT_CHECKED enum rt_error posix_disk_resize(struct rt *rt, struct rt_disk *disk, uint64_t bytes);
 /* Writes a sector of 512 bytes beyond the end of the file, in one system call. Errors as above. */

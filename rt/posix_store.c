@@ -1,4 +1,5 @@
 #include "rt/posix_parts.h"
+#include "sim/durable_name.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -6,6 +7,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -75,25 +77,18 @@ static bool key_of(const char *name, char key[KEY_BYTES_MAX])
 
 /* ---- on a thread ------------------------------------------------------------------------------------------------------------------ */
 
-/* The folder, made with those above it where it is not there. */
+/* The folder, made where it is not there. Processes that share it take turns, for they write under
+ * the same temporary name. */
 static int open_folder(const char *path)
 {
-    char part[PATH_MAX];
-    size_t length = strlen(path);
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd >= 0 || errno != ENOENT || length >= sizeof part) {
-        return fd;
+    if (fd < 0 && errno == ENOENT) {
+        errno = durable_name_make_folder(path, 0700);
+        fd = errno == 0 ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
     }
-    for (size_t i = 1; i <= length; i++) {
-        if (path[i] == '/' || path[i] == 0) {
-            memcpy(part, path, i);
-            part[i] = 0;
-            if (mkdir(part, 0700) != 0 && errno != EEXIST) {
-                return -1;
-            }
-        }
+    while (fd >= 0 && flock(fd, LOCK_EX) != 0 && errno == EINTR) {
     }
-    return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return fd;
 }
 
 /* R4: the value is durable under another name before it takes the place of the old one, and then the folder is. */

@@ -82,7 +82,7 @@ _orrery() {
         case ${COMP_WORDS[2]} in
         create) options='--size --fixed --parent --format --block-size --sector-size --force --help' ;;
         check) options='--repair --json --help' ;;
-        convert) options='--to --size --format --block-size --sector-size --raw --force --help' ;;
+        convert) options='--to --size --format --block-size --sector-size --raw --new-id --force --help' ;;
         resize) options='--size --help' ;;
         compact) options='--help' ;;
         merge) options='--force --help' ;;

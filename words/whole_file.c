@@ -2,6 +2,8 @@
 #include "words/whole_file.h"
 
 #include "sim/assert.h"
+#include "sim/durable_name.h"
+#include "sim/file_lock.h"
 #include "words/terminal.h"
 
 #include <errno.h>
@@ -19,7 +21,8 @@
 bool whole_file_complain(const char *path, int error)
 {
     terminal_complain("%s: %s", strcmp(path, "-") == 0 ? "standard output" : path,
-                      error == EEXIST ? "already exists; --force replaces it" : strerror(error));
+                      error == EEXIST ? "already exists; --force replaces it"
+                                      : file_lock_why(error));
     return false;
 }
 
@@ -90,31 +93,52 @@ static int make_draft(struct whole_file *file, int *fd)
     return error;
 }
 
-/* A name is durable when its folder is. A folder that may be written but not read cannot be asked. */
-static int sync_folder(const char *path)
+/* EEXIST: it takes no place that somebody else took meanwhile. */
+static int take_free_place(const struct whole_file *file)
 {
-    char folder[PATH_MAX];
-    (void)snprintf(folder, sizeof folder, "%.*s.", folder_length(path), path);
-    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0) {
-        return errno == EACCES ? 0 : errno;
+    if (renameat2(AT_FDCWD, file->temporary, AT_FDCWD, file->place, RENAME_NOREPLACE) == 0 ||
+        link(file->temporary, file->place) == 0) {
+        return 0;
     }
-    int error = fsync(fd) != 0 && errno != EINVAL ? errno : 0;
-    (void)close(fd);
+    /* File systems without hard links refuse with EPERM, EOPNOTSUPP, ENOSYS, EIO and others. */
+    if (errno == EEXIST || access(file->place, F_OK) == 0) {
+        return EEXIST;
+    }
+    return rename(file->temporary, file->place) == 0 ? 0 : errno;
+}
+
+/* W3. ENOENT: there is nothing to replace. */
+static int replace(const struct whole_file *file)
+{
+    int old = file_lock_to_replace(file->place);
+    if (old < 0) {
+        return errno;
+    }
+    int error = rename(file->temporary, file->place) == 0 ? 0 : errno;
+    (void)close(old);
     return error;
 }
 
 static int put_in_place(const struct whole_file *file)
 {
-    /* A link takes no place that somebody else took meanwhile. */
-    if (!file->replaces && link(file->temporary, file->place) == 0) {
-        return sync_folder(file->place);
+    int error = file->replaces ? replace(file) : ENOENT;
+    if (error == ENOENT) {
+        error = take_free_place(file);
     }
-    /* File systems without hard links refuse with EPERM, EOPNOTSUPP, ENOSYS, EIO and others. */
-    if (!file->replaces && (errno == EEXIST || access(file->place, F_OK) == 0)) {
-        return EEXIST;
+    if (error == EEXIST && file->replaces) {
+        error = replace(file);
     }
-    return rename(file->temporary, file->place) == 0 ? sync_folder(file->place) : errno;
+    return error == 0 ? durable_name_sync(file->place) : error;
+}
+
+int whole_file_probe(const char *path)
+{
+    int fd = file_lock_to_replace(path);
+    if (fd < 0) {
+        return errno == ENOENT ? 0 : errno;
+    }
+    (void)close(fd);
+    return 0;
 }
 
 bool whole_file_begin(struct whole_file *file, const char *path, bool replaces)
@@ -129,7 +153,8 @@ bool whole_file_begin(struct whole_file *file, const char *path, bool replaces)
         terminal_complain("%s: is not a regular file, and is not replaced", path);
         return false;
     }
-    int error = make_draft(file, &fd);
+    int error = whole_file_probe(path);
+    error = error != 0 ? error : make_draft(file, &fd);
     if (error != 0) {
         whole_file_drop(file);
         return whole_file_complain(path, error);
@@ -184,10 +209,12 @@ static int print_in_place(const char *path, const struct stat *status, struct pr
     if (out != NULL) {
         return print_into(out, printer);
     }
-    out = fopen(path, is_regular ? "ae" : "we");
-    if (out == NULL) {
+    int fd = is_regular ? file_lock_open(path, O_WRONLY | O_APPEND) : file_lock_rewrite(path);
+    if (fd < 0) {
         return errno;
     }
+    out = fdopen(fd, "w");
+    SIM_ASSERT(out != NULL);
     int error = print_into(out, printer);
     return fclose(out) != 0 && error == 0 ? errno : error;
 }
@@ -209,7 +236,7 @@ static int copy_bytes(int from, int to, off_t length)
 static int overwrite(const char *path, FILE *draft)
 {
     off_t length = ftello(draft);
-    int fd = open(path, O_WRONLY | O_CLOEXEC);
+    int fd = file_lock_open(path, access(path, R_OK) == 0 ? O_RDWR : O_WRONLY);
     if (fd < 0) {
         return errno;
     }

@@ -3,7 +3,8 @@
  * It is written under a hidden name beside its place, and takes the place when it is durable.
  *
  *  W1. After a failure or a kill, the place holds what it held before, or all of the new file.
- *  W2. A file that is replaced passes on its permissions, and a symbolic link to it stays a link. */
+ *  W2. A file that is replaced passes on its permissions, and a symbolic link to it stays a link.
+ *  W3. A file that another process has locked is not replaced (sim/file_lock.h). */
 #ifndef ORRERY_WORDS_WHOLE_FILE_H
 #define ORRERY_WORDS_WHOLE_FILE_H
 
@@ -18,6 +19,9 @@
  * complete and has room; only a kill during that copy breaks W1. */
 int whole_file_write(const char *path, bool replaces, bool (*print)(const void *context, FILE *out),
                      const void *context);
+
+/* For a refusal before long work: 0, or the errno with which W3 would keep this file now. */
+int whole_file_probe(const char *path);
 
 /* ---- for those who open the file themselves ---- */
 

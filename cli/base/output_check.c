@@ -1,5 +1,7 @@
 #include "cli/base/output_check.h"
 
+#include "sim/durable_name.h"
+#include "sim/file_lock.h"
 #include "testbed/campaign/varying.h"
 #include "testbed/language/load/scenario_tree.h"
 #include "testbed/language/scenario_clusters.h"
@@ -7,6 +9,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/yaml/yaml_extends.h"
 #include "words/terminal.h"
+#include "words/whole_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,7 +22,7 @@
 
 static bool complain(const char *path, int error)
 {
-    terminal_complain("%s: %s", path, strerror(error));
+    terminal_complain("%s: %s", path, file_lock_why(error));
     return false;
 }
 
@@ -29,6 +32,11 @@ bool output_check_writable(const char *path)
     bool exists = stat(path, &status) == 0;
     if (exists && S_ISDIR(status.st_mode)) {
         return complain(path, EISDIR);
+    }
+    int error =
+        exists && (S_ISREG(status.st_mode) || S_ISBLK(status.st_mode)) ? whole_file_probe(path) : 0;
+    if (error != 0) {
+        return complain(path, error);
     }
     if (exists && !S_ISREG(status.st_mode)) {
         /* Opening a pipe or a device can wait for its other side, or do something. */
@@ -52,13 +60,9 @@ bool output_check_folder(const char *folder)
     if (length <= 0 || (size_t)length >= sizeof path - 16) {
         return complain(folder, length == 0 ? ENOENT : ENAMETOOLONG);
     }
-    for (char *slash = path + 1; (slash = strchr(slash, '/')) != NULL; slash++) {
-        *slash = 0;
-        (void)mkdir(path, 0777);
-        *slash = '/';
-    }
-    if (mkdir(path, 0777) != 0 && errno != EEXIST) {
-        return complain(folder, errno);
+    int error = durable_name_make_folder(folder, 0777);
+    if (error != 0) {
+        return complain(folder, error);
     }
     strcat(path, "/.orrery-XXXXXX");
     int fd = mkstemp(path);

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* True if `path` can be opened for writing; prints why where it cannot. An existing file is left as it is, and one that does not
+/* True if `path` can be opened for writing and is not locked; else prints why. An existing file is left as it is, and one that does not
  * exist still does not afterwards. */
 bool output_check_writable(const char *path);
 

@@ -21,6 +21,7 @@
 #include "cpu/boot/post_mortem.h"
 #include "cpu/boot/symbols.h"
 #include "cpu/x86/x86_model.h"
+#include "sim/file_lock.h"
 #include "testbed/campaign/wall_clock.h"
 #include "testbed/language/files/boot_files.h"
 #include "words/diagnostics.h"
@@ -314,11 +315,11 @@ static const struct argp parser = {
 
 /* ---- files ------------------------------------------------------------------------------------------------------------------------ */
 
-/* Stays as long as the program; writing to it does not change the file. False, and a message: it cannot be read. */
+/* Stays as long as the program, with its lock; writing to it does not change the file. False, and a message: it cannot be read. */
 static bool map_file(const char *path, struct boot_file *out)
 {
     struct stat status;
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    int fd = file_lock_open(path, O_RDONLY);
     bool is_open = fd >= 0 && fstat(fd, &status) == 0;
     if (is_open && !S_ISREG(status.st_mode)) {
         errno = S_ISDIR(status.st_mode) ? EISDIR : EINVAL;
@@ -330,11 +331,11 @@ static bool map_file(const char *path, struct boot_file *out)
         is_open = bytes != MAP_FAILED;
     }
     if (!is_open) {
-        terminal_print(stderr, "orrery boot: %s: %s\n", path, strerror(errno));
+        terminal_print(stderr, "orrery boot: %s: %s\n", path, file_lock_why(errno));
     } else {
         *out = (struct boot_file){bytes, (uint64_t)status.st_size};
     }
-    if (fd >= 0) {
+    if (fd >= 0 && !is_open) {
         close(fd);
     }
     return is_open;

@@ -11,6 +11,7 @@
 #include "cli/base/host_node.h"
 #include "cli/disks/disk_image.h"
 #include "sim/assert.h"
+#include "sim/file_lock.h"
 #include "words/terminal.h"
 
 #define SECTOR_BYTES 512u
@@ -27,18 +28,21 @@ static bool refuse(const char *path, const char *why)
     return false;
 }
 
+/* The mapping reads the file as long as the program runs, so the descriptor stays, with its lock. */
 static bool map_file(const char *path, struct guest_disk_extent *out)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    int fd = file_lock_open(path, O_RDONLY | O_NONBLOCK);
     if (fd < 0) {
-        return refuse(path, strerror(errno));
+        return refuse(path, file_lock_why(errno));
     }
     off_t length = pread(fd, &(char){0}, 1, 0) < 0 ? -1 : lseek(fd, 0, SEEK_END);
     out->length = ((uint64_t)length + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
     out->bytes = length >= 0 ? map(fd, out->length) : MAP_FAILED;
     bool good = out->bytes != MAP_FAILED ||
                 refuse(path, errno == ESPIPE ? "a disk cannot be a pipe" : strerror(errno));
-    close(fd);
+    if (!good) {
+        close(fd);
+    }
     return good;
 }
 

@@ -62,6 +62,26 @@ bool disk_file_open(struct rt *rt, const char *path, enum disk_access access, st
     return true;
 }
 
+bool disk_file_create(struct rt *rt, const char *path, const char *name,
+                      const struct vhd_create_options *options)
+{
+    char why[VHD_WHY_BYTES] = "";
+    struct rt_disk *disk;
+    struct vhd_file file;
+    if (!disk_file_open(rt, path, DISK_WRITES, &disk, &file)) {
+        return false;
+    }
+    if (options->kind == VHD_FIXED) {
+        posix_disk_keep_space(disk);
+    }
+    enum rt_error err = vhd_create(rt, &file, options, why, RT_FOREVER);
+    if (err != RT_OK) {
+        terminal_complain("%s: %s", name, why[0] != 0 ? why : host_node_error(err));
+    }
+    rt_disk_close(rt, disk);
+    return err == RT_OK;
+}
+
 /* Who cannot read the file hears so later. */
 bool disk_image_is_vhd(const char *path, enum vhd_format *format)
 {
@@ -122,6 +142,11 @@ static bool open_vhd(struct rt *rt, struct disk_file *disk, const struct vhd_fil
     char why[VHD_WHY_BYTES], worse[VHD_WHY_BYTES] = "";
     enum rt_error err = vhd_open(rt, file, parent, &disk->vhd, why, RT_FOREVER);
     if (err == RT_OK) {
+        struct vhd_info info;
+        vhd_info(disk->vhd, &info);
+        if (info.kind == VHD_FIXED) {
+            posix_disk_keep_space(disk->file);
+        }
         return true;
     }
     bool is_read = err == RT_INVALID && file->medium.info.read_only &&

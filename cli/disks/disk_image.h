@@ -71,5 +71,8 @@ bool disk_image_contains(const struct disk_image *image, const char *path);
 /* One file for the VHD library. False, and a message, where it cannot be opened. */
 bool disk_file_open(struct rt *rt, const char *path, enum disk_access access, struct rt_disk **file,
                     struct vhd_file *out);
+/* Writes an empty disk into the file at `path`. False, and a message about `name`, where it cannot. */
+RT_BLOCKS bool disk_file_create(struct rt *rt, const char *path, const char *name,
+                                const struct vhd_create_options *options);
 
 #endif

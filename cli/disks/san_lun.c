@@ -11,6 +11,7 @@
 
 #include "cli/base/host_node.h"
 #include "cli/disks/vhd_command.h"
+#include "sim/durable_name.h"
 #include "words/quantity.h"
 #include "words/terminal.h"
 
@@ -18,22 +19,11 @@
 RT_BLOCKS static bool make_vhd(struct rt *rt, const struct san_lun *lun)
 {
     struct vhd_create_options options = {.kind = VHD_DYNAMIC, .bytes = lun->bytes};
-    char why[VHD_WHY_BYTES] = "";
-    struct rt_disk *disk;
-    struct vhd_file file;
-    if (!disk_file_open(rt, lun->path, DISK_WRITES, &disk, &file)) {
-        return false;
-    }
     vhd_command_identify(&options);
     vhd_command_shape(lun->path,
                       &(struct vhd_shape){.has_format = lun->is_vhdx, .format = VHD_FORMAT_VHDX},
                       &options);
-    enum rt_error err = vhd_create(rt, &file, &options, why, RT_FOREVER);
-    if (err != RT_OK) {
-        terminal_complain("%s: %s", lun->path, why[0] != 0 ? why : host_node_error(err));
-    }
-    rt_disk_close(rt, disk);
-    return err == RT_OK;
+    return disk_file_create(rt, lun->path, lun->path, &options);
 }
 
 /* A file that is not there yet, without a block in it. One that is there stays as it is. */
@@ -47,12 +37,13 @@ RT_BLOCKS static bool make_file(struct rt *rt, const struct san_lun *lun)
         }
         return exists;
     }
-    bool is_long = lun->is_vhd || ftruncate(fd, (off_t)lun->bytes) == 0;
-    if (!is_long) {
-        terminal_complain("%s: %s", lun->path, strerror(errno));
+    bool is_long = lun->is_vhd || (ftruncate(fd, (off_t)lun->bytes) == 0 && fsync(fd) == 0);
+    int error = is_long ? durable_name_sync(lun->path) : errno;
+    if (error != 0) {
+        terminal_complain("%s: %s", lun->path, strerror(error));
     }
     close(fd);
-    bool is_made = is_long && (!lun->is_vhd || make_vhd(rt, lun));
+    bool is_made = error == 0 && (!lun->is_vhd || make_vhd(rt, lun));
     if (!is_made) {
         unlink(lun->path);
     }

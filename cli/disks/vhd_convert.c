@@ -24,11 +24,11 @@ struct pair_arguments {
     const char *paths[2];
     enum format to;
     uint64_t bytes; /* of the output; 0: as the input */
-    bool is_raw, replaces;
+    bool is_raw, replaces, renews_id;
     struct vhd_shape shape;
 };
 
-enum { OPTION_TO = 't', OPTION_SIZE = 's', OPTION_RAW = 256, OPTION_FORCE };
+enum { OPTION_TO = 't', OPTION_SIZE = 's', OPTION_RAW = 256, OPTION_FORCE, OPTION_NEW_ID };
 
 #define RAW_OPTION                                                                                 \
     {                                                                                              \
@@ -56,6 +56,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case OPTION_FORCE:
         a->replaces = true;
+        return 0;
+    case OPTION_NEW_ID:
+        a->renews_id = true;
         return 0;
     case ARGP_KEY_ARG:
         if (a->paths[1] != NULL) {
@@ -189,7 +192,9 @@ static struct vhd_create_options describe_output(const struct pair_arguments *a,
                                                  const struct disk_image *from, uint64_t bytes)
 {
     struct vhd_create_options vhd = {.kind = format_of(a) == FORMAT_FIXED ? VHD_FIXED : VHD_DYNAMIC,
-                                     .bytes = bytes};
+                                     .bytes = bytes,
+                                     .original = from->files[0].vhd,
+                                     .renews_disk_identifier = a->renews_id};
     uint32_t original = from->medium.block_bytes;
     vhd_command_shape(a->paths[1], &a->shape, &vhd);
     if (vhd.sector_bytes == 0) {
@@ -204,29 +209,31 @@ static struct vhd_create_options describe_output(const struct pair_arguments *a,
     return vhd;
 }
 
-/* Makes the empty output in the file and opens it. */
-static bool open_output(struct rt *rt, const char *path, enum format format,
-                        struct vhd_create_options vhd, struct disk_image *out)
+static bool make_raw(struct rt *rt, const struct whole_file *file, uint64_t bytes)
 {
     struct rt_disk *disk;
-    struct vhd_file file;
-    char why[VHD_WHY_BYTES] = "";
-    if (!disk_file_open(rt, path, DISK_WRITES, &disk, &file)) {
+    struct vhd_file opened;
+    if (!disk_file_open(rt, file->temporary, DISK_WRITES, &disk, &opened)) {
         return false;
     }
-    vhd_command_identify(&vhd);
-    enum rt_error err = format == FORMAT_RAW ? posix_disk_resize(rt, disk, vhd.bytes)
-                                             : vhd_create(rt, &file, &vhd, why, RT_FOREVER);
+    enum rt_error err = posix_disk_resize(rt, disk, bytes);
     rt_disk_close(rt, disk);
     if (err != RT_OK) {
-        terminal_complain("%s", why[0] != 0 ? why : host_node_error(err));
-        return false;
+        terminal_complain("%s: %s", file->path, host_node_error(err));
     }
-    return disk_image_open(
-        rt, path,
-        &(struct disk_image_options){.kind = format == FORMAT_RAW ? DISK_IMAGE_RAW : DISK_IMAGE_VHD,
-                                     .access = DISK_WRITES},
-        out);
+    return err == RT_OK;
+}
+
+/* Makes the empty output in the draft and opens it. */
+static bool open_output(struct rt *rt, const struct whole_file *file, enum format format,
+                        struct vhd_create_options vhd, struct disk_image *out)
+{
+    const struct disk_image_options options = {
+        .kind = format == FORMAT_RAW ? DISK_IMAGE_RAW : DISK_IMAGE_VHD, .access = DISK_WRITES};
+    vhd_command_identify(&vhd);
+    bool is_made = format == FORMAT_RAW ? make_raw(rt, file, vhd.bytes)
+                                        : disk_file_create(rt, file->temporary, file->path, &vhd);
+    return is_made && disk_image_open(rt, file->temporary, &options, out);
 }
 
 /* False, and a message, where the disk holds data beyond `bytes`. */
@@ -277,7 +284,7 @@ static int convert(struct rt *rt, const struct posix_stop *stop, void *context)
     good = good && fits_into(rt, &from, bytes) && whole_file_begin(&file, a->paths[1], a->replaces);
     if (good) {
         progress.total = bytes < from.bytes ? bytes : from.bytes;
-        good = open_output(rt, file.temporary, format_of(a), describe_output(a, &from, bytes), &to);
+        good = open_output(rt, &file, format_of(a), describe_output(a, &from, bytes), &to);
         if (good) {
             enum rt_error err = copy_all(rt, stop, &from.medium, &to.medium, &progress);
             if (err != RT_OK) {
@@ -304,6 +311,8 @@ int vhd_command_convert(int argc, char **argv)
          "off",
          0},
         RAW_OPTION,
+        {"new-id", OPTION_NEW_ID, NULL, 0,
+         "give the copy of a VHDX a disk ID of its own, so that one VM can have both", 0},
         {"force", OPTION_FORCE, NULL, 0, "overwrite an existing file", 0},
         {0}};
     static const struct argp_child children[] = {{.argp = &vhd_shape_parser}, {0}};
@@ -314,7 +323,7 @@ int vhd_command_convert(int argc, char **argv)
         .args_doc = "FROM TO",
         .doc =
             "Copy a disk to another format: raw, VHD and VHDX, including its parents. The output "
-            "is sparse, and is created atomically.\vExamples:\n"
+            "is created atomically, and is sparse unless it is fixed.\vExamples:\n"
             "  orrery vhd convert disk.img disk.vhd\n"
             "  orrery vhd convert disk.vhd disk.vhdx\n"
             "  orrery vhd convert today.vhd whole.vhd --to fixed\n\n"

@@ -188,23 +188,6 @@ bool vhd_command_name_parent(const char *path, const struct disk_file *parent,
     return true;
 }
 
-static bool write_disk(struct rt *rt, const char *path, const char *temporary,
-                       const struct vhd_create_options *vhd)
-{
-    char why[VHD_WHY_BYTES];
-    struct rt_disk *disk;
-    struct vhd_file file;
-    if (!disk_file_open(rt, temporary, DISK_WRITES, &disk, &file)) {
-        return false;
-    }
-    enum rt_error err = vhd_create(rt, &file, vhd, why, RT_FOREVER);
-    if (err != RT_OK) {
-        terminal_complain("%s: %s", path, why[0] != 0 ? why : host_node_error(err));
-    }
-    rt_disk_close(rt, disk);
-    return err == RT_OK;
-}
-
 static int create(struct rt *rt, const struct posix_stop *stop, void *context)
 {
     const struct create_arguments *a = context;
@@ -235,7 +218,7 @@ static int create(struct rt *rt, const struct posix_stop *stop, void *context)
     good = good &&
            (parent == NULL || vhd_command_name_parent(file.temporary, parent->files, &names, &vhd));
     vhd_command_shape(a->path, &a->shape, &vhd);
-    good = good && write_disk(rt, a->path, file.temporary, &vhd) && stop->number == 0 &&
+    good = good && disk_file_create(rt, file.temporary, a->path, &vhd) && stop->number == 0 &&
            whole_file_end(&file);
     whole_file_drop(&file);
     if (parent != NULL) {

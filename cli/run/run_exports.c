@@ -1,6 +1,7 @@
 /* cli/run/run_exports.c - adds the configuration to an exported VM's files, and writes the folder. */
 #include "cli/run/run_exports.h"
 
+#include "sim/durable_name.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/images/offline_node.h"
 #include "testbed/language/resolved.h"
@@ -241,7 +242,8 @@ static bool save(const struct memory_folder *folder, const char *path)
     if (directory >= 0) {
         close(directory);
     }
-    return saved;
+    errno = saved ? durable_name_sync(path) : 0;
+    return saved && (errno == 0 || complain(path));
 }
 
 bool export_output_write(const struct volume_output *output, struct run *run)

@@ -1,6 +1,7 @@
 #include "nic/capture/pcap.h"
 
 #include "nic/frame_bytes.h"
+#include "sim/file_lock.h"
 #include "sim/machine/machine.h"
 #include "sim/wire_bytes.h"
 
@@ -67,7 +68,14 @@ struct capture *capture_new(struct net *net, const struct pcap_options *options,
                                                          FRAME_BYTES_MAX + VLAN_TAG_BYTES,
                                                          PCAP_TSTAMP_PRECISION_NANO);
     SIM_ASSERT(capture->pcap != NULL);
-    capture->dumper = pcap_dump_open(capture->pcap, capture->path);
+    int fd = file_lock_rewrite(capture->path);
+    if (fd < 0) {
+        (void)snprintf(why, why_capacity, "%s: %s", capture->path, file_lock_why(errno));
+        goto no_dumper;
+    }
+    FILE *file = fdopen(fd, "w");
+    SIM_ASSERT(file != NULL);
+    capture->dumper = pcap_dump_fopen(capture->pcap, file); /* which closes it on a failure */
     if (capture->dumper == NULL) {
         (void)snprintf(why, why_capacity, "%s", pcap_geterr(capture->pcap));
         goto no_dumper;

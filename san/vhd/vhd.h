@@ -67,6 +67,9 @@ struct vhd_create_options {
     uint32_t created;      /* seconds since 2000-01-01 UTC */
     uint32_t block_bytes;  /* 0: the format's usual size */
     uint32_t sector_bytes; /* of a VHDX: 512 or 4096; 0: 512, or the parent's */
+    /* Of a disk that will be a copy; may be NULL. From VHDX to VHDX it stays the same virtual disk. */
+    const struct vhd *original;
+    bool renews_disk_identifier; /* in all but that */
     /* Of a differencing disk. */
     const struct vhd *parent;
     const char *parent_path, *parent_relative_path; /* UTF-8; either may be NULL */

@@ -27,15 +27,24 @@ static uint32_t usual_block_bytes(const struct vhd_create_options *options)
     return bytes;
 }
 
-/* A child is the same virtual disk as its parent. NULL, or what is wrong with the options. */
-static const char *describe(const struct vhd_create_options *options, const struct vhdx *parent,
+/* A child is the same virtual disk as its parent, and a copy as its original. NULL: it is a new one. */
+static const struct vhdx *same_disk(const struct vhd_create_options *options)
+{
+    const struct vhd *other = options->parent != NULL ? options->parent : options->original;
+    return other != NULL && other->driver == &vhdx_driver ? other->state : NULL;
+}
+
+/* NULL, or what is wrong with the options. */
+static const char *describe(const struct vhd_create_options *options, const struct vhdx *same,
                             struct vhdx_metadata *out)
 {
     *out = (struct vhdx_metadata){.sector_bytes = 512, .physical_sector_bytes = 4096};
-    vhdx_turn_guid(out->disk_guid, options->identifier);
-    if (parent != NULL) {
-        *out = parent->metadata;
+    if (same != NULL) {
+        *out = same->metadata;
         out->locator = NULL;
+    }
+    if (same == NULL || options->renews_disk_identifier) {
+        vhdx_turn_guid(out->disk_guid, options->identifier);
     }
     uint32_t block = out->block_bytes =
         options->block_bytes != 0 ? options->block_bytes : usual_block_bytes(options);
@@ -44,6 +53,9 @@ static const char *describe(const struct vhd_create_options *options, const stru
                                                      : 0;
     out->bytes = options->bytes;
     out->sector_bytes = options->sector_bytes != 0 ? options->sector_bytes : out->sector_bytes;
+    if (options->parent == NULL && out->physical_sector_bytes < out->sector_bytes) {
+        out->physical_sector_bytes = out->sector_bytes;
+    }
     if ((options->kind == VHD_DIFFERENCING) != (options->parent != NULL)) {
         return "a differencing disk has a parent, and no other has";
     }
@@ -130,8 +142,7 @@ enum rt_error vhdx_create(struct rt *rt, const struct vhd_file *file,
         return RT_NO_MEMORY;
     }
     struct vhdx *x = &made->x;
-    struct vhdx_items items = {.known = &x->metadata,
-                               .of_disk = options->parent != NULL ? options->parent->state : NULL};
+    struct vhdx_items items = {.known = &x->metadata, .of_disk = same_disk(options)};
     made->vhd.file = *file;
     x->rt = rt;
     x->vhd = &made->vhd;

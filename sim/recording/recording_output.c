@@ -1,6 +1,7 @@
 #include "sim/recording/recording_output.h"
 
 #include "sim/assert.h"
+#include "sim/file_lock.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -50,7 +51,7 @@ static struct recording_output *output_new(int fd, struct recording_memory *memo
 
 struct recording_output *recording_output_file(const char *path)
 {
-    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+    int fd = file_lock_rewrite(path);
     if (fd < 0) {
         return NULL;
     }

@@ -1,5 +1,6 @@
 #include "sim/recording/recording_writer.h"
 
+#include "sim/file_lock.h"
 #include "sim/recording/recording_run.h"
 
 #include <errno.h>
@@ -284,7 +285,7 @@ struct recording_writer *recording_writer_new(const char *path, const struct rec
 {
     struct recording_output *output = recording_output_file(path);
     if (output == NULL) {
-        snprintf(why, why_capacity, "%s: %s", path, strerror(errno));
+        snprintf(why, why_capacity, "%s: %s", path, file_lock_why(errno));
         return NULL;
     }
     return writer_new(output, path, meta, recorder, why, why_capacity);

@@ -1,6 +1,7 @@
 #include "testbed/campaign/test_suite.h"
 
 #include "sim/assert.h"
+#include "sim/durable_name.h"
 #include "testbed/campaign/command_status.h"
 #include "testbed/campaign/jobs.h"
 #include "testbed/campaign/output_write.h"
@@ -141,22 +142,6 @@ static char *artifacts_path(const struct test_suite *suite, uint32_t run)
                           (size_t)snprintf(seed, sizeof seed, "seed-%lld", (long long)r->seed));
     }
     return path;
-}
-
-static bool make_folders(char *path)
-{
-    for (char *slash = strchr(path + 1, '/');; slash = strchr(slash + 1, '/')) {
-        if (slash != NULL) {
-            *slash = 0;
-        }
-        bool made = mkdir(path, 0777) == 0 || errno == EEXIST;
-        if (slash != NULL) {
-            *slash = '/';
-        }
-        if (!made || slash == NULL) {
-            return made;
-        }
-    }
 }
 
 /* ---- jobs -------------------------------------------------------------------------------------------------------------------- */
@@ -417,11 +402,12 @@ static void order_repeat(struct test_suite *suite, uint32_t index)
         return;
     }
     run->artifacts = artifacts_path(suite, index);
-    if (make_folders(run->artifacts)) {
+    int error = durable_name_make_folder(run->artifacts, 0777);
+    if (error == 0) {
         add_job(suite, &(struct test_job){.run = index, .repeat = true});
         return;
     }
-    terminal_complain("%s: %s", run->artifacts, strerror(errno));
+    terminal_complain("%s: %s", run->artifacts, strerror(error));
     free(run->artifacts);
     run->artifacts = NULL;
 }

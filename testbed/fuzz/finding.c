@@ -1,6 +1,7 @@
 /* testbed/fuzz/finding.c - writes the scenarios of a finding, with comments that explain them. */
 #include "testbed/fuzz/finding.h"
 
+#include "sim/durable_name.h"
 #include "testbed/campaign/command_status.h"
 #include "testbed/campaign/output_write.h"
 #include "testbed/campaign/repeat_command.h"
@@ -140,7 +141,7 @@ const struct fuzz_finding *finding_note(struct fuzz *fuzz, struct fuzz_subject *
         return finding;
     }
     finding->folder = folder_name(fuzz, subject, plan);
-    (void)mkdir(finding->folder, 0777); /* if this fails, writing the file reports it */
+    (void)durable_name_make_folder(finding->folder, 0777); /* writing the file reports a failure */
     remove_stale(fuzz, finding, trial->text);
     write_scenario(fuzz, finding, "plan.yaml", "", trial->text);
     return finding;

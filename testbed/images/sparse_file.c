@@ -2,6 +2,7 @@
 #include "testbed/images/sparse_file.h"
 
 #include "rt/wire_bytes.h"
+#include "sim/file_lock.h"
 #include "sim/pages/page.h"
 
 #include <errno.h>
@@ -133,10 +134,10 @@ static int read_pages(struct reader *reader, uint64_t size)
 uint8_t *sparse_file_read(const char *path, size_t limit, size_t *length, char *why,
                           size_t why_capacity)
 {
-    struct reader reader = {.fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK), .limit = limit};
+    struct reader reader = {.fd = file_lock_open(path, O_RDONLY | O_NONBLOCK), .limit = limit};
     struct stat status;
     if (reader.fd < 0) {
-        snprintf(why, why_capacity, "%s: %s", path, strerror(errno));
+        snprintf(why, why_capacity, "%s: %s", path, file_lock_why(errno));
         return NULL;
     }
     bool is_file = fstat(reader.fd, &status) == 0 && S_ISREG(status.st_mode);

@@ -1,6 +1,7 @@
 #include "testbed/run/console_files.h"
 
 #include "sim/assert.h"
+#include "sim/file_lock.h"
 #include "testbed/language/scenario_vms.h"
 
 #include <errno.h>
@@ -40,10 +41,11 @@ struct console_files *console_files_new(struct world *world, char *why, size_t w
         if (path_of(files, i) == NULL) {
             continue;
         }
-        files->files[i] = fopen(path_of(files, i), "w");
+        int fd = file_lock_rewrite(path_of(files, i));
+        files->files[i] = fd >= 0 ? fdopen(fd, "w") : NULL;
         if (files->files[i] == NULL) {
             char ignored[256];
-            snprintf(why, why_capacity, "%s: %s", path_of(files, i), strerror(errno));
+            snprintf(why, why_capacity, "%s: %s", path_of(files, i), file_lock_why(errno));
             (void)!console_files_close(files, ignored, sizeof ignored);
             console_files_free(files);
             return NULL;

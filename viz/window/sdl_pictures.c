@@ -1,6 +1,7 @@
 #include "viz/window/sdl_pictures.h"
 
 #include "sim/assert.h"
+#include "sim/durable_name.h"
 #include "viz/captions/caption.h"
 #include "viz/pictures/contact_sheet.h"
 #include "viz/views/control.h"
@@ -14,8 +15,9 @@ bool sdl_pictures_frames(struct sdl_picture *picture, const struct selection *se
                          const struct sdl_frames *frames, char *why, size_t why_capacity)
 {
     SIM_ASSERT(frames->every > 0);
-    if (mkdir(frames->folder, 0777) != 0 && errno != EEXIST) {
-        snprintf(why, why_capacity, "%s: %s", frames->folder, strerror(errno));
+    int error = mkdir(frames->folder, 0777) == 0 ? durable_name_sync(frames->folder) : errno;
+    if (error != 0 && error != EEXIST) {
+        snprintf(why, why_capacity, "%s: %s", frames->folder, strerror(error));
         return false;
     }
     struct selection shown = *selection;
