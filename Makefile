@@ -326,6 +326,7 @@ RIGS_groups    := migration/rig
 RIGS_migration := migration/rig
 RIGS_members   := scenario_run
 RIGS_plans     := scenario_run
+RIGS_calls     := scenario_run
 RIGS_promises  := scenario_run
 RIGS_replica   := scenario_run
 RIGS_testbed   := scenario_run

@@ -39,7 +39,7 @@ install-window: $(VIEWER)
 	$(if $(VIEWER),$Qinstall -D -m 755 $(VIEWER) "$(root)/bin/orrery-viz")
 	$(if $(VIEWER),$Qinstall -D -m 644 docs/orrery-viz.1 "$(root)/share/man/man1/orrery-viz.1")
 install-library: library
-	$Qinstall -D -m 644 -t "$(root)/include/orrery/rt" rt/rt.h rt/rt_types.h rt/service.h rt/wire_bytes.h
+	$Qinstall -D -m 644 -t "$(root)/include/orrery/rt" rt/rt.h rt/rt_callers.h rt/rt_types.h rt/service.h rt/wire_bytes.h
 	$Qinstall -D -m 644 -t "$(root)/lib" $B/public/liborrery.a
 	$Qinstall -d "$(root)/lib/pkgconfig"
 	$Qsed 's/@VERSION@/$(VERSION)/; s/@LIBS@/$(LIBS)/' packaging/orrery.pc.in >"$(root)/lib/pkgconfig/orrery.pc"

@@ -767,4 +767,6 @@ RT_CHECKED RT_BLOCKS static inline enum rt_error rt_memory_await_request(struct 
     return rt->memory != NULL ? rt->memory->await_request(rt, deadline) : RT_NOT_FOUND;
 }
 
+#include "rt/rt_callers.h"
+
 #endif

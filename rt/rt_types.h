@@ -359,6 +359,8 @@ struct rt {
     const struct rt_page_table *pages;
     const struct rt_vm_table *vms;
     const struct rt_memory_table *memory; /* NULL on a side without VMs */
+    const char *caller;                   /* the function that makes a call: rt/rt_callers.h */
+    const int64_t *thresholds;            /* rt/thresholds.h; NULL: all are as usual */
 };
 
 #endif

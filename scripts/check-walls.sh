@@ -8,7 +8,7 @@
 #  W3. The program is not linked with SDL, which alone costs 4 to 8 ms at start.
 #  W4. Only cluster/vms creates, boots, pauses, resumes, shuts down or destroys a VM. In the testbed, world_guests.c alone may
 #      begin a run with VMs that are on, and crash a guest. testbed/real/hypervisor.c implements these calls, and
-#      passes them on.
+#      passes them on, as testbed/calls/call_tap.c does.
 #
 # Prints a line for each breach; exit 1 if there is one.
 set -u
@@ -78,7 +78,7 @@ fi
 while IFS=: read -r file line call; do
     breach "$file:$line: only cluster/vms may call ${call%%[ (]*}"
 done < <(cd "$tree" && grep -rsnoE --include='*.[ch]' \
-    '\b(rt_vm_|vms->)(create|boot|pause|resume|shut_down|destroy) *\(' cluster san testbed cli | grep -vE '^(cluster/vms/|testbed/real/hypervisor[.]c:)')
+    '\b(rt_vm_|vms->)(create|boot|pause|resume|shut_down|destroy) *\(' cluster san testbed cli | grep -vE '^(cluster/vms/|testbed/(real/hypervisor|calls/call_tap)[.]c:)')
 objects=("$build"/{testbed,cli}/**/*.o)
 if [[ ${#objects[@]} -gt 0 ]]; then
     while read -r object symbol; do

@@ -75,6 +75,11 @@ enum fault_kind {
     FAULT_MEMORY_ERROR,       /* an uncorrectable error kills one of its VMs, at once */
     /* Of node software and what it keeps. */
     FAULT_SERVICE_CRASH, /* node: its cluster service is dead until the end */
+    FAULT_CALL_FAILS,   /* machine: the call at which it starts, and all like it, return an error */
+    FAULT_CALL_HANGS,   /* machine: they wait for its end */
+    FAULT_STORE_ERRORS, /* machine: this share of the writes to its store fails, ppb */
+    FAULT_STORE_FULL,   /* machine: its store takes nothing more */
+    FAULT_STORE_LATENCY, /* machine: each write to it takes so much longer, ns */
     FAULT_KINDS
 };
 

@@ -139,6 +139,15 @@ static const struct words {
                                   " of @ memory allocations"},
     [FAULT_MEMORY_ERROR] = {{"had", "has", "have"}, NO_VALUE, " an uncorrectable memory error"},
     [FAULT_SERVICE_CRASH] = {{"ran", "runs", "run"}, NO_VALUE, " without @ cluster service"},
+    [FAULT_CALL_FAILS] = {{"had", "has", "have"}, NO_VALUE, " a call that failed"},
+    [FAULT_CALL_HANGS] = {{"had", "has", "have"}, NO_VALUE, " a call that hung"},
+    [FAULT_STORE_ERRORS] = {{"failed ", "fails ", "fail "},
+                            QUANTITY_SHARE,
+                            " of the writes to @ store"},
+    [FAULT_STORE_FULL] = {{"had", "has", "have"}, NO_VALUE, " no room in @ store"},
+    [FAULT_STORE_LATENCY] = {{"took ", "takes ", "take "},
+                             QUANTITY_TIME,
+                             " longer to write to @ store"},
 };
 
 /* Appends words, with `whose` in place of an `@`. */

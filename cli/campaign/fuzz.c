@@ -72,7 +72,7 @@ static const struct argp_option options[] = {
     {NULL, 0, NULL, 0, "Plans:", 2},
     {"faults", OPTION_FAULTS, "LIST", 0,
      "only these families: network, message, machine, clock, disk, array, admin, memory, settings, "
-     "force, corruption, default or all; default: all but force and corruption",
+     "calls, force, corruption, default or all; default: all but calls, force and corruption",
      0},
     {"max-faults", OPTION_MAX_FAULTS, "N", 0, "at most N faults in a plan; default: 8", 0},
     {"max-down", OPTION_MAX_DOWN, "N", 0,

@@ -3,12 +3,12 @@
 
 #include "cluster/disks/disks_records.h"
 #include "cluster/storage/storage_service.h"
+#include "rt/thresholds.h"
 
 #include <string.h>
 
 #define BLOCK_PAGES_MIN 16u
 #define BLOCKS_MAX      (UINT64_C(1) << 24) /* beyond 1 TiB, blocks grow instead of bitmaps */
-#define COPIES_MAX      4u                  /* at a time */
 #define ROUNDS_MAX      5u                  /* before mirroring */
 #define FEW_BLOCKS      16u
 #define SECOND_NS       INT64_C(1000000000)
@@ -76,7 +76,8 @@ RT_BLOCKS static void copy_pages(struct mirrored_part *part, uint64_t first, uin
     struct mirror *mirror = part->mirror;
     uint64_t rate_bps = mirror->held_at == 0 ? mirror->options.rate_bps : 0;
     while (first < end &&
-           await_copies(mirror, COPIES_MAX - 1, rate_bps > 0 ? mirror->pace_at : 0)) {
+           await_copies(mirror, (uint32_t)rt_threshold(mirror->rt, RT_THRESHOLD_MOVE_COPIES) - 1,
+                        rate_bps > 0 ? mirror->pace_at : 0)) {
         uint64_t pages = least(end - first, MOVE_EXTENT_PAGES), bytes = pages * RT_PAGE_BYTES;
         if (rate_bps > 0) {
             mirror->pace_at = rt_now(mirror->rt) + (rt_time)(bytes * 8 * SECOND_NS / rate_bps);

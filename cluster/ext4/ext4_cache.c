@@ -8,7 +8,7 @@
  * committed state, and the journal is never read while the file system is mounted. */
 #include "cluster/ext4/ext4_parts.h"
 
-#define CLEAN_BLOCKS_MAX 1024u
+#include "rt/thresholds.h"
 
 static struct ext4_block **slot_of(struct ext4 *fs, uint64_t number)
 {
@@ -251,7 +251,8 @@ void ext4_cache_drop_clean(struct ext4 *fs)
 
 void ext4_cache_trim(struct ext4 *fs)
 {
-    if (fs->cache.count > fs->cache.count_after_trim + CLEAN_BLOCKS_MAX) {
+    if (fs->cache.count >
+        fs->cache.count_after_trim + rt_threshold(fs->rt, RT_THRESHOLD_CACHED_BLOCKS)) {
         ext4_cache_drop_clean(fs);
     }
 }

@@ -4,12 +4,11 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/members/votes.h"
+#include "rt/thresholds.h"
 
 #include <string.h>
 
-#define MESSAGE_BYTES       8192u
-#define COMPACT_ENTRIES     256u
-#define COMPACT_ENTRIES_MAX 1024u
+#define MESSAGE_BYTES 8192u
 
 void members_wake(struct members *m)
 {
@@ -93,11 +92,11 @@ static bool apply_up_to(struct members *m, uint64_t index)
 static void compact(struct members *m)
 {
     struct raft *raft = &m->raft;
-    if (m->db.applied < raft->log.base.index + COMPACT_ENTRIES) {
+    uint64_t entries = rt_threshold(m->rt, RT_THRESHOLD_LOG_ENTRIES);
+    if (m->db.applied < raft->log.base.index + entries) {
         return;
     }
-    bool waits =
-        raft->role == RAFT_LEADER && m->db.applied < raft->log.base.index + COMPACT_ENTRIES_MAX;
+    bool waits = raft->role == RAFT_LEADER && m->db.applied < raft->log.base.index + (4 * entries);
     for (uint32_t i = 0; waits && i < m->settings->node_count; i++) {
         if (set_has(m->view, i) && raft->progress[i].match < m->db.applied) {
             return;

@@ -4,6 +4,8 @@
  * again until it is applied (database_state.h S1), or until nobody waits for it. */
 #include "cluster/members/members_private.h"
 
+#include "rt/thresholds.h"
+
 #include <string.h>
 
 /* Lies on the stack of the task that waits. */
@@ -107,8 +109,9 @@ static void begin_batch(struct members *m)
     RT_ASSERT(m->rt, all->first->bit == 0); /* S1 */
     db_encode_batch(&out, (struct db_batch){m->self, ++all->number});
     struct proposal *proposal = all->first;
-    for (uint32_t i = 0; i < DB_BATCH_TRANSACTIONS_MAX && proposal != NULL &&
-                         proposal->transaction.length <= out.capacity - out.length;
+    for (uint32_t i = 0;
+         i < rt_threshold(m->rt, RT_THRESHOLD_BATCH_TRANSACTIONS) && proposal != NULL &&
+         proposal->transaction.length <= out.capacity - out.length;
          i++) {
         encode_bytes(&out, proposal->transaction.bytes, proposal->transaction.length);
         proposal->bit = UINT64_C(1) << i;

@@ -4,9 +4,10 @@
  * says "log open" before the first write, and whoever finds it so compares the disks. */
 #include "cluster/replica/site.h"
 
-/* Writes wait while so much has yet to reach the journal, but no longer than this. */
-#define BUFFER_PAGES_MAX 16384u
-#define BUFFER_WAIT_NS   SITE_SECOND
+#include "rt/thresholds.h"
+
+/* Writes wait while much has yet to reach the journal, but no longer than this. */
+#define BUFFER_WAIT_NS SITE_SECOND
 
 int64_t site_log_bytes(const struct site *site)
 {
@@ -63,7 +64,9 @@ void site_log_drop(struct site *site, const char *why)
 bool site_log_prepare(struct site *site)
 {
     struct site_log *log = &site->log;
-    while (!site->closed && (!log->open || log->pages > BUFFER_PAGES_MAX)) {
+    while (!site->closed &&
+           (!log->open ||
+            log->pages > rt_threshold(site->rt, RT_THRESHOLD_REPLICA_BUFFER) / RT_PAGE_BYTES)) {
         if (!log->open) {
             site_lock(site->rt, &log->lock);
             site->state.out.log_open = true;

@@ -5,6 +5,7 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/thresholds.h"
 
 #include <string.h>
 
@@ -12,6 +13,11 @@
 #define HURRIED_RETRY_NS (SITE_SECOND / 200)
 #define RETRY_NS_MAX     (60 * SITE_SECOND)
 #define QUIESCE_NS       (10 * SITE_SECOND)
+
+static rt_time point_interval(const struct site *site)
+{
+    return (rt_time)rt_threshold(site->rt, RT_THRESHOLD_RECOVERY_POINT);
+}
 
 void site_sender_interrupt(struct site *site)
 {
@@ -31,8 +37,8 @@ static void restart_schedule(struct site *site)
 {
     struct site_sending *out = &site->state.out;
     out->delivered = site_clock(site);
-    out->next_point = out->delivered + SITE_HOUR;
-    out->next_consistent = out->delivered + site->vm->consistent_hours * SITE_HOUR;
+    out->next_point = out->delivered + point_interval(site);
+    out->next_consistent = out->delivered + site->vm->consistent_hours * point_interval(site);
 }
 
 void site_sender_aim(struct site *site, uint32_t to, uint64_t base)
@@ -158,12 +164,12 @@ RT_BLOCKS static void make_cut(struct site *site)
         out->began = site_clock(site);
     }
     if (cut.keep) {
-        out->next_point = site_clock(site) + SITE_HOUR;
+        out->next_point = site_clock(site) + point_interval(site);
     }
     if (site->state.role == SITE_REPLICA) {
         cut_between_merges(site, cut.keep);
     } else if (cut.keep && site->vm->consistent_hours > 0 && has_come(site, out->next_consistent)) {
-        out->next_consistent = site_clock(site) + site->vm->consistent_hours * SITE_HOUR;
+        out->next_consistent = site_clock(site) + site->vm->consistent_hours * point_interval(site);
         cut_quiesced(site, cut);
     } else {
         site_log_cut(site, cut);

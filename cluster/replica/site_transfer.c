@@ -1,11 +1,12 @@
 /* cluster/replica/site_transfer.c - sends what differs between two sites' disks, and a sealed log. */
 #include "cluster/replica/site.h"
 
+#include "rt/thresholds.h"
+
 #include <string.h>
 
-/* A request ends after so much, and the replica then makes its position durable. */
-#define REQUEST_BYTES_MAX (UINT64_C(256) << 20)
-#define REQUEST_NS_MAX    (60 * SITE_SECOND)
+/* A request ends after so long or so much, and the replica then makes its position durable. */
+#define REQUEST_NS_MAX (60 * SITE_SECOND)
 /* With nothing to send for so long, an empty chunk shows that the sender is alive. */
 #define QUIET_NS_MAX (5 * SITE_SECOND)
 
@@ -58,9 +59,15 @@ static bool is_contended(const struct upload *upload)
     return upload->turns->senders > 1;
 }
 
+static uint64_t request_bytes(const struct upload *upload)
+{
+    return rt_threshold(upload->site->rt, RT_THRESHOLD_REPLICA_REQUEST);
+}
+
 static uint64_t turn_bytes(const struct upload *upload)
 {
-    return is_contended(upload) ? TURN_BYTES_MIN << upload->turns->doublings : REQUEST_BYTES_MAX;
+    return is_contended(upload) ? TURN_BYTES_MIN << upload->turns->doublings
+                                : request_bytes(upload);
 }
 
 static void end_turn(struct upload *upload)
@@ -71,7 +78,7 @@ static void end_turn(struct upload *upload)
         return;
     }
     if (upload->call->line->bytes >= turn_bytes(upload)) {
-        turns->doublings += took < TURN_NS_MIN && turn_bytes(upload) < REQUEST_BYTES_MAX;
+        turns->doublings += took < TURN_NS_MIN && turn_bytes(upload) < request_bytes(upload);
         turns->doublings -= took > TURN_NS_MAX && turns->doublings > 0;
     }
     upload->in_request = false;

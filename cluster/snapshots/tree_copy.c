@@ -5,8 +5,8 @@
 #include "cluster/snapshots/tree.h"
 
 #include "cluster/base/format.h"
+#include "rt/thresholds.h"
 
-#define PIECE_SECTORS (UINT64_C(1) << 11) /* 1 MiB */
 #define CLEAR_SECTORS (UINT64_C(1) << 21) /* 1 GiB */
 
 RT_BLOCKS static enum rt_error count(struct tree_copy *copy, uint64_t bytes)
@@ -118,11 +118,10 @@ RT_BLOCKS static enum rt_error copy_file(struct tree_copy *copy, struct folder_f
 {
     struct rt *rt = copy->to->rt;
     enum rt_error err = RT_OK;
-    for (uint64_t at = 0, end = from->bytes / 512; at < end && err == RT_OK; at += PIECE_SECTORS) {
-        struct rt_disk_request read = {.op = RT_DISK_READ,
-                                       .sector = at,
-                                       .sectors =
-                                           end - at < PIECE_SECTORS ? end - at : PIECE_SECTORS};
+    uint64_t piece = rt_threshold(rt, RT_THRESHOLD_EXPORT_PIECE) / 512;
+    for (uint64_t at = 0, end = from->bytes / 512; at < end && err == RT_OK; at += piece) {
+        struct rt_disk_request read = {
+            .op = RT_DISK_READ, .sector = at, .sectors = end - at < piece ? end - at : piece};
         err = from->kind->run(rt, from, &read, tree_deadline(copy->from));
         struct rt_disk_request write = {.op = RT_DISK_WRITE,
                                         .fua = true,

@@ -1,9 +1,9 @@
 /* cluster/storage/unflushed.c - the list of writes that no flush has covered. */
 #include "cluster/storage/unflushed.h"
 
+#include "rt/thresholds.h"
 #include "san/iscsi/iscsi_pdu.h"
 
-#define WRITES_MAX  1024u
 #define SECTORS_MAX (UINT64_C(64) << 11) /* 64 MiB */
 
 struct kept_write {
@@ -292,7 +292,9 @@ RT_BLOCKS static enum rt_error run_write(const struct call *call, struct rt_disk
     enum rt_error err = await_turn(call, request);
     if (err != RT_OK || !send_write(call, request, write, &err)) {
         free_write(call->rt, write);
-    } else if ((list->count >= WRITES_MAX || list->sectors >= SECTORS_MAX) && !list->making_room) {
+    } else if ((list->count >= rt_threshold(call->rt, RT_THRESHOLD_UNFLUSHED_WRITES) ||
+                list->sectors >= SECTORS_MAX) &&
+               !list->making_room) {
         list->making_room = true; /* U4; after a failure the next write tries again */
         (void)!flush(call);
         list->making_room = false;

@@ -1,8 +1,9 @@
 /* cluster/volumes/csv_server.c - the coordinator's sessions with members, and their requests. */
 #include "cluster/volumes/csv_coordinator.h"
 
-#define BACKLOG     256u
-#define RUNNING_MAX 512u /* requests of one session; further ones wait in the stream */
+#include "rt/thresholds.h"
+
+#define BACKLOG 256u
 
 /* ---- sessions ------------------------------------------------------------------------------- */
 
@@ -306,7 +307,8 @@ RT_BLOCKS static void serve_connection(struct rt *rt, void *connection)
     enum rt_error err = csv_send(rt, &session->channel, &message, rt_now(rt) + CSV_STEP_NS);
     while (err == RT_OK && csv_receive(rt, &session->channel, &message, RT_FOREVER) == RT_OK) {
         csv_session_submit(session, &message);
-        await_fewer(session, RUNNING_MAX);
+        /* Further requests wait in the stream. */
+        await_fewer(session, (uint32_t)rt_threshold(rt, RT_THRESHOLD_VOLUME_REQUESTS));
     }
     csv_session_end(session);
 }

@@ -168,18 +168,23 @@ static void on_writable(void *context, struct tcp_connection *connection)
     task_wake_all(&stream->writers);
 }
 
-static void on_ended(void *context, struct tcp_connection *connection, enum tcp_end why)
+static void end_stream(struct rt_stream *stream, enum tcp_end why)
 {
-    struct rt_stream *stream = context;
-    while (tcp_readable(connection) > 0) {
-        rope_push(&stream->left, pages_of(stream->side), tcp_take(connection, UINT32_MAX));
-    }
     stream->left_cause = sim_cause(machine_sim(stream->side->machine));
     stream->connection = NULL;
     stream->ended = true;
     stream->why = why;
     task_wake_all(&stream->readers);
     task_wake_all(&stream->writers);
+}
+
+static void on_ended(void *context, struct tcp_connection *connection, enum tcp_end why)
+{
+    struct rt_stream *stream = context;
+    while (tcp_readable(connection) > 0) {
+        rope_push(&stream->left, pages_of(stream->side), tcp_take(connection, UINT32_MAX));
+    }
+    end_stream(stream, why);
 }
 
 static const struct tcp_user stream_user = {
@@ -900,6 +905,28 @@ void rt_streams_detach(struct rt_side *side)
     forget_all(side);
     free(side->streams);
     side->streams = NULL;
+}
+
+void rt_streams_describe(const struct rt_stream *stream, uint16_t *port, uint32_t *peer_ip4)
+{
+    struct ip4 here = {0};
+    struct ip4 there = {0};
+    uint16_t ports[2];
+    if (stream->connection != NULL) {
+        tcp_addresses(stream->connection, &here, &ports[0], &there, &ports[1]);
+    }
+    *port = stream->port;
+    *peer_ip4 = there.v;
+}
+
+void rt_streams_reset(struct rt_stream *stream)
+{
+    recall_reader(stream);
+    if (stream->connection != NULL) {
+        tcp_abort(stream->connection);
+    }
+    rope_drop(&stream->left, pages_of(stream->side), stream->left.bytes);
+    end_stream(stream, TCP_END_ABORTED);
 }
 
 uint32_t rt_streams_open(const struct rt_side *side)

@@ -18,6 +18,11 @@ uint32_t rt_streams_open(const struct rt_side *side);
 /* Of these, the listeners and streams of one TCP service, in both directions. */
 uint32_t rt_streams_open_on(const struct rt_side *side, uint16_t port);
 
+/* The port of the stream's service, and the address of its other end; 0 once it has ended. */
+void rt_streams_describe(const struct rt_stream *stream, uint16_t *port, uint32_t *peer_ip4);
+/* Resets its connection at both ends. What has arrived and was not read is lost. */
+void rt_streams_reset(struct rt_stream *stream);
+
 struct link;
 /* The name and the outgoing wire of an interface, for rt_nic_info. Both are borrowed. */
 void rt_streams_describe_nic(struct rt_side *side, uint32_t number, const char *name,

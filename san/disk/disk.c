@@ -294,7 +294,8 @@ static void begin(struct disk_job *job, struct disk_request *request)
     job->through = false;
     job->room = 0;
     job->ready =
-        disk_medium_command(&disk->medium, sim_now(disk->sim), disk_fault_value(disk, DISK_SLOW));
+        disk_medium_command(&disk->medium, sim_now(disk->sim), disk_fault_value(disk, DISK_SLOW)) +
+        request->late_ns;
     disk->jobs_busy++;
     if (!is_valid(disk, request)) {
         request->error = DISK_INVALID;

@@ -35,6 +35,7 @@ struct disk_request {
         data; /* write: borrowed; compare-and-write: both halves; read: appended to, the caller's */
     bool allocated; /* block status: of `sector`, and for how many sectors that answer holds */
     uint64_t allocated_sectors;
+    sim_time late_ns; /* it takes this much longer, because of a fault */
     enum disk_error error;
     /* Within an event of the disk; may submit again. */
     void (*done)(void *context, struct disk_request *request);

@@ -233,6 +233,7 @@ static void disks_submit(struct rt *rt, struct rt_disk *disk, struct rt_disk_req
     request->op = ops[asked->op];
     request->fua = asked->fua;
     request->withdrawn = false;
+    request->late_ns = side->hangs_until != 0 ? side->hangs_until - machine_now(side->machine) : 0;
     request->sector = asked->sector + disk->place.first_sector;
     request->sectors = asked->sectors;
     request->done = on_done;

@@ -1,12 +1,13 @@
 #include "san/iscsi/iscsi_target_parts.h"
 
+#include "rt/thresholds.h"
+
 #include <string.h>
 
 #define BACKLOG       64u
 #define PORTALS_MAX   64u
 #define LINE_BYTES    512u
 #define BYTES_MAX     (UINT64_C(64) << 20)
-#define COMMANDS_MAX  128u
 #define SESSIONS_MAX  256u
 #define ACCEPT_NAP_NS INT64_C(100000000) /* after a connection that could not be taken */
 
@@ -156,12 +157,13 @@ static void watch_portal(struct rt *rt, void *context)
 
 /* ---- start and stop ---------------------------------------------------------------------------------------------------------------------------- */
 
-static void set_defaults(struct iscsi_target_options *options)
+static void set_defaults(struct rt *rt, struct iscsi_target_options *options)
 {
     options->session_bytes_max =
         options->session_bytes_max == 0 ? BYTES_MAX : options->session_bytes_max;
-    options->session_commands_max =
-        options->session_commands_max == 0 ? COMMANDS_MAX : options->session_commands_max;
+    options->session_commands_max = options->session_commands_max == 0
+                                        ? (uint32_t)rt_threshold(rt, RT_THRESHOLD_ARRAY_COMMANDS)
+                                        : options->session_commands_max;
     options->sessions_max = options->sessions_max == 0 ? SESSIONS_MAX : options->sessions_max;
 }
 
@@ -222,7 +224,7 @@ enum rt_error iscsi_target_start(struct rt *rt, const struct iscsi_target_option
         return RT_NO_MEMORY;
     }
     target->options = *options;
-    set_defaults(&target->options);
+    set_defaults(rt, &target->options);
     enum rt_error err = open_portals(rt, target);
     if (err == RT_OK) {
         *out = target;

@@ -1,6 +1,7 @@
 #include "san/vhd/vhd_disk.h"
 
 #include "rt/require.h"
+#include "rt/thresholds.h"
 
 #include <string.h>
 
@@ -451,7 +452,7 @@ static enum rt_error allocate_busy(struct rt *rt, struct vhd *vhd, uint32_t bloc
     if (vhd->table[block] != VHD_NO_BLOCK) {
         return RT_OK;
     }
-    if (vhd->pending_count == VHD_PENDING_MAX) {
+    if (vhd->pending_count >= rt_threshold(rt, RT_THRESHOLD_PENDING_BLOCKS)) {
         err = vhd_commit_busy(rt, vhd, deadline);
     }
     if (err == RT_OK) {

@@ -1,8 +1,9 @@
 #include "san/vhd/vhd_disk.h"
 
+#include "rt/thresholds.h"
+
 #define STEP_SECTORS   (1u << 11) /* 1 MiB */
 #define STATUS_SECTORS (1u << 17) /* 64 MiB */
-#define STEP_PIECES    16u        /* a step of a merge takes no further block after so many */
 
 /* Sectors that are the child's own, from one file to the other: pages stay the pages they are, and zeroes take no space. */
 static enum rt_error move_down(struct rt *rt, struct vhd *vhd, uint64_t sector,
@@ -154,9 +155,10 @@ static enum rt_error copy_block(struct rt *rt, struct vhd *vhd, uint32_t block,
 
 /* Adds the next block to those that move, if one write of the table can drop them all. A request
  * under way might be writing to that block, or be waiting for the step to end. */
-static bool extend_step(struct vhd *vhd, const struct vhd_moved *moved)
+static bool extend_step(struct rt *rt, struct vhd *vhd, const struct vhd_moved *moved)
 {
-    if (vhd->users > 0 || vhd->exclusive || moved->pieces >= STEP_PIECES ||
+    if (vhd->users > 0 || vhd->exclusive ||
+        moved->pieces >= rt_threshold(rt, RT_THRESHOLD_MERGE_PIECES) ||
         moved->bytes / VHD_SECTOR_BYTES >= STEP_SECTORS) {
         return false;
     }
@@ -176,7 +178,7 @@ static enum rt_error move_blocks(struct rt *rt, struct vhd *vhd, struct vhd_move
     enum rt_error err;
     do {
         err = copy_block(rt, vhd, vhd->merge_at + vhd->moving - 1, out, deadline);
-    } while (err == RT_OK && extend_step(vhd, out));
+    } while (err == RT_OK && extend_step(rt, vhd, out));
     if (err == RT_OK && !RT_PLANTED(merge_drops_early)) {
         err = vhd_write_back(rt, vhd->parent, deadline);
     }

@@ -66,6 +66,7 @@ struct task {
     struct task_host *host;
     char name[TASK_NAME_BYTES];
     const char *service;
+    struct task_notes notes;
     void (*body)(void *context);
     void *context;
     struct fiber *fiber; /* NULL when it has ended */
@@ -596,6 +597,7 @@ struct task *task_spawn(struct task_host *host, const char *name, void (*body)(v
     task->name[length] = '\0';
     task->service =
         task_turn.task != NULL && task_turn.task->host == host ? task_turn.task->service : NULL;
+    task->notes = (struct task_notes){0};
     task->body = body;
     task->context = context;
     task->progress = TASK_NOT_WAITING;
@@ -669,6 +671,11 @@ const char *task_service(const struct task *task)
 void task_set_service(struct task *task, const char *service)
 {
     task->service = service;
+}
+
+struct task_notes *task_notes(struct task *task)
+{
+    return &task->notes;
 }
 
 const char *task_name(const struct task *task)

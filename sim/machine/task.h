@@ -91,6 +91,12 @@ const char *task_name(const struct task *task);
 /* The user's service that a task belongs to, or NULL. A task inherits it from the one that spawns it. The name is borrowed. */
 const char *task_service(const struct task *task);
 void task_set_service(struct task *task, const char *service);
+/* What a watcher of calls (testbed/calls) remembers of a task; all zero when it is spawned. */
+struct task_notes {
+    const char *name, *record;
+    uint32_t peer;
+};
+struct task_notes *task_notes(struct task *task);
 
 /* A queue of waiting tasks, in its owner's structure; all zero is empty. Its owner wakes all before it goes; a crash takes
  * the tasks that it kills out of whatever queue they stand in. */

@@ -337,5 +337,12 @@ void rt_side_free(struct rt_side *side)
 
 bool rt_side_can_wait(const struct rt *rt)
 {
-    return rt->node->wait != node_wait || task_running() != NULL;
+    return rt->node->now != node_now || task_running() != NULL;
+}
+
+void rt_side_hang(struct rt_side *side)
+{
+    sim_time until = side->hangs_until;
+    side->hangs_until = 0;
+    (void)task_sleep_until(until);
 }

@@ -63,6 +63,9 @@ struct rt_side {
     void (*probe)(void *context, uint64_t ordinal);
     void *probe_context;
     uint64_t probe_ordinal;
+    void *tap; /* of testbed/calls */
+    /* The call that is being made hangs until this local time where it first pays; 0: it does not. */
+    sim_time hangs_until;
 };
 
 struct rt_side_options {
@@ -105,10 +108,15 @@ static inline void rt_side_probe(struct rt_side *side)
         side->probe(side->probe_context, side->probe_ordinal++);
     }
 }
+/* Blocks until `hangs_until`, or until the task is cancelled. */
+void rt_side_hang(struct rt_side *side);
 /* Pays what the running task owes, before it acts on the world or waits; the machine may have been frozen meanwhile. */
 static inline void rt_side_pay(struct rt_side *side)
 {
     rt_side_probe(side);
+    if (SIM_UNLIKELY(side->hangs_until != 0)) {
+        rt_side_hang(side);
+    }
     if (task_running() != NULL) {
         task_pay();
     }

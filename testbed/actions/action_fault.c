@@ -6,6 +6,7 @@
 #include "testbed/judge/judge_wires.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/rules/fault_rules.h"
+#include "testbed/language/rules/trigger_rules.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/teller.h"
@@ -17,6 +18,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics)
 {
     fault_rules_apply(scenario, &item->action.fault, diagnostics);
+    fault_trigger_check_call(item, diagnostics);
 }
 
 /* ---- the run --------------------------------------------------------------------------------- */
@@ -109,6 +111,10 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     } else if (!swept && i->action.fault.for_ns == QUANTITY_ABSENT &&
                report_fault_lasts(&i->action.fault)) {
         report_add(&text, " until the end");
+    }
+    if (i->trigger == SCENARIO_CALL) {
+        report_add(&text, i->delay_ns > 0 ? ", after " : ", at ");
+        report_add_call(&text, teller->scenario, item);
     }
     if (i->named && !swept) {
         report_add(&text, " (%s)", i->name);

@@ -71,7 +71,10 @@ static void say_what_failed(const struct run_result *result, char out[RUN_SUMMAR
     if (result->verdict == RUN_FAIL) {
         (void)add_expectation(result, TRUTH_FALSE, out);
     } else if (result->verdict == RUN_UNKNOWN && !add_expectation(result, TRUTH_UNKNOWN, out)) {
-        snprintf(out, RUN_SUMMARY_TEXT_BYTES, "nothing was judged");
+        uint32_t missed = run_result_missed_call(result);
+        snprintf(out, RUN_SUMMARY_TEXT_BYTES, "%s%s",
+                 missed != SIM_NONE ? "the call never came that starts " : "nothing was judged",
+                 missed != SIM_NONE ? result->scenario->timeline[missed].name : "");
     }
 }
 

@@ -11,7 +11,7 @@ const char *const catalog_family_names[FAMILIES] = {
     [FAMILY_DISK] = "disk",         [FAMILY_ARRAY] = "array",
     [FAMILY_ADMIN] = "admin",       [FAMILY_CORRUPTION] = "corruption",
     [FAMILY_FORCE] = "force",       [FAMILY_MEMORY] = "memory",
-    [FAMILY_SETTINGS] = "settings",
+    [FAMILY_SETTINGS] = "settings", [FAMILY_CALLS] = "calls",
 };
 
 /* A fault that takes no time also has a `for`, because oracles judge recovery only after its end. */
@@ -296,6 +296,23 @@ const struct catalog_row catalog[] = {
      "demand: {vm: $T, size: <64KiB|16MiB|4GiB|1TiB>, for: $D}"},
     {"set-memory", FAMILY_MEMORY, SCENARIO_VM, CATALOG_DISTURBS, 1,
      "set-memory: {vm: $T, <minimum: 64KiB|buffer: 5%|buffer: 2000%|priority: 0|priority: 100>}"},
+
+    {"store-errors", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 3,
+     "fault: {machine: $T, <store-errors: 20%|store-errors: 100%|store-full: true>, for: $D}"},
+    {"store-latency", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 2,
+     "fault: {machine: $T, store-latency: $L, for: $D}"},
+    {"call-fails", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
+     "fault: {machine: $T, call-fails: true, for: $D}"},
+    {"call-hangs", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
+     "fault: {machine: $T, call-hangs: true, for: $D}"},
+    {"caller-crash", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
+     "fault: {machine: $T, crash: true, for: $D}"},
+    {"peer-crash", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
+     "fault: {machine: $T, crash: true, for: $D}"},
+    {"caller-freeze", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
+     "fault: {machine: $T, freeze: true, for: $D}"},
+    {"disk-fails", FAMILY_CALLS, SCENARIO_DISK, CATALOG_TAKES_DOWN, 0,
+     "fault: {disk: $T, read-errors: 100%, write-errors: 100%, flush-errors: 100%, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

@@ -5,6 +5,7 @@
 #include "testbed/language/scenario.h"
 
 #define CATALOG_ROWS_MAX 192U
+#define CATALOG_MACHINE  SCENARIO_NO_PART
 
 enum catalog_family {
     FAMILY_NETWORK,
@@ -18,13 +19,15 @@ enum catalog_family {
     FAMILY_CORRUPTION,
     FAMILY_MEMORY,
     FAMILY_SETTINGS, /* has no rows here: hard_settings.h */
+    FAMILY_CALLS,
     FAMILIES
 };
 
 /* Sets of families have a bit for each. No system is bound to survive silent corruption, or an
  * administrator who overrides its safeguards. */
-#define FAMILIES_ALL     ((1U << FAMILIES) - 1)
-#define FAMILIES_DEFAULT (FAMILIES_ALL & ~(1U << FAMILY_CORRUPTION) & ~(1U << FAMILY_FORCE))
+#define FAMILIES_ALL ((1U << FAMILIES) - 1)
+#define FAMILIES_DEFAULT                                                                           \
+    (FAMILIES_ALL & ~(1U << FAMILY_CORRUPTION) & ~(1U << FAMILY_FORCE) & ~(1U << FAMILY_CALLS))
 
 enum catalog_effect {
     CATALOG_DISTURBS,
@@ -36,9 +39,10 @@ enum catalog_effect {
 struct catalog_row {
     const char *name;
     enum catalog_family family;
-    enum scenario_part_kind target;
+    enum scenario_part_kind target; /* CATALOG_MACHINE: any with software, or an array */
     enum catalog_effect effect;
-    uint32_t weight; /* from 1 to 8; high for what interrupts a protocol at once */
+    uint32_t
+        weight; /* from 1 to 8; high for what interrupts a protocol at once. 0: only at a call */
     /* `<a|b>` is one of its alternatives. What follows `;` undoes the action, $D after its end;
      * after `;?` it follows only if the action has succeeded. A further step follows at once.
      *

@@ -24,10 +24,34 @@ static uint32_t draw(struct writer *w, uint32_t bound)
     return (uint32_t)chance_below(w->chance, w->draws++, bound);
 }
 
+/* The order in which the targets of CATALOG_MACHINE are numbered. */
+static const enum scenario_part_kind machine_kinds[] = {SCENARIO_NODE, SCENARIO_CONTROLLER,
+                                                        SCENARIO_CLIENT, SCENARIO_SAN};
+
+uint32_t injection_target_count(const struct scenario *scenario, enum scenario_part_kind kind)
+{
+    if (kind != CATALOG_MACHINE) {
+        return scenario_part_count(scenario, kind);
+    }
+    uint32_t count = 0;
+    for (size_t i = 0; i < sizeof machine_kinds / sizeof machine_kinds[0]; i++) {
+        count += scenario_part_count(scenario, machine_kinds[i]);
+    }
+    return count;
+}
+
 static struct scenario_part part_at(const struct scenario *scenario, enum scenario_part_kind kind,
                                     uint32_t index)
 {
-    return (struct scenario_part){kind, index % scenario_part_count(scenario, kind)};
+    index %= injection_target_count(scenario, kind);
+    if (kind != CATALOG_MACHINE) {
+        return (struct scenario_part){kind, index};
+    }
+    const enum scenario_part_kind *each = machine_kinds;
+    for (; index >= scenario_part_count(scenario, *each); each++) {
+        index -= scenario_part_count(scenario, *each);
+    }
+    return (struct scenario_part){*each, index};
 }
 
 struct scenario_part injection_target(const struct injection *injection,
@@ -48,7 +72,7 @@ static struct scenario_part some_node(const struct injection *injection,
 
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row)
 {
-    return scenario_part_count(scenario, row->target) > 0 &&
+    return injection_target_count(scenario, row->target) > 0 &&
            (scenario->node_count > 0 || strstr(row->pattern, "$N") == NULL) &&
            (scenario->node_count > 1 ||
             (strstr(row->pattern, "$R") == NULL && row->effect != CATALOG_TAKES_TWO_DOWN)) &&
@@ -208,6 +232,11 @@ static const char *trigger(struct writer *w, const struct injection_start *start
         {"pre-copy", "stop-copy", "disks", "resume"},
         {"reserve", "save", "disks", "restore"},
     };
+    if (start->call != NULL) {
+        return start->delay == 0 ? start->call
+                                 : arena_print(&w->sketch->arena, "%s, delay: %s", start->call,
+                                               sketch_time(w->sketch, start->delay));
+    }
     if (start->move == 0) {
         return arena_print(&w->sketch->arena, "at: %s", sketch_time(w->sketch, start->at));
     }
@@ -242,8 +271,7 @@ const char *injection_text(const struct injection *injection, const struct scena
     w.name = unused_name(&w);
     const char *action = catalog[injection->row].pattern;
     int length = (int)strcspn(action, ";");
-    const char *items = arena_print(&sketch->arena, "{%s, %.*s, as: $I}",
-                                    trigger(&w, &injection->start), length, action);
+    const char *items = arena_print(&sketch->arena, "%.*s, as: $I}", length, action);
     const char *before = "$I", *delay = " delay: $D,";
     for (action += length; *action == ';'; action += length) {
         bool needs_success = action[1] == '?';
@@ -256,5 +284,6 @@ const char *injection_text(const struct injection *injection, const struct scena
         before = name;
         delay = "";
     }
-    return fill_in(&w, items);
+    return arena_print(&sketch->arena, "{%s, %s", trigger(&w, &injection->start),
+                       fill_in(&w, items));
 }

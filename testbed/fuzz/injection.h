@@ -16,6 +16,8 @@ struct injection_start {
     uint32_t move;
     uint32_t step; /* below INJECTION_STEPS */
     sim_time delay;
+    /* If it waits for a call, which comes at `at`: the keys that say so. Otherwise NULL. Borrowed. */
+    const char *call;
 };
 
 struct injection {
@@ -26,6 +28,7 @@ struct injection {
     sim_time duration;
 };
 
+uint32_t injection_target_count(const struct scenario *scenario, enum scenario_part_kind kind);
 /* Whether the scenario has all kinds of parts that the row names. The calls below require that. */
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row);
 struct scenario_part injection_target(const struct injection *injection,

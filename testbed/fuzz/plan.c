@@ -116,12 +116,13 @@ static void draw_swarm(struct planner *p)
 }
 
 /* A part of this machine, if it has one of that kind. */
-static uint32_t draw_target(struct planner *p, enum scenario_part_kind kind, const char *machine)
+static uint32_t draw_target(struct planner *p, uint32_t row, const char *machine)
 {
-    uint32_t count = scenario_part_count(p->scenario, kind);
+    uint32_t count = injection_target_count(p->scenario, catalog[row].target);
     uint32_t target = draw(p, count);
     for (uint32_t i = 0, seen = 0; i < count; i++) {
-        const char *name = scenario_part_name(p->scenario, (struct scenario_part){kind, i});
+        const struct injection each = {.row = row, .target = i};
+        const char *name = scenario_part_name(p->scenario, injection_target(&each, p->scenario));
         size_t length = strcspn(name, "/");
         if (length == strcspn(machine, "/") && strncmp(name, machine, length) == 0 &&
             draw(p, ++seen) == 0) {
@@ -247,7 +248,7 @@ static struct injection draw_injection(struct planner *p)
     } else if (p->scenario->item_count > 0 && draw(p, 3) > 0) {
         aim_at_item(p, draw(p, p->scenario->item_count), &next.start);
     }
-    next.target = draw_target(p, catalog[next.row].target, draw(p, 2) == 0 ? machine : "");
+    next.target = draw_target(p, next.row, draw(p, 2) == 0 ? machine : "");
     if (catalog[next.row].target == SCENARIO_ACTION && next.start.move == 0 && draw(p, 2) == 0) {
         aim_at_item(p, next.target, &next.start);
     }
@@ -368,7 +369,7 @@ static bool add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_t
          i < ATTEMPTS_PER_FAULT && p->plan.count == before && before < p->rules->faults_max; i++) {
         struct injection next = {.row = row_of(turn + i), .start = start};
         if (applies(p, &catalog[next.row])) {
-            next.target = draw_target(p, catalog[next.row].target, machine);
+            next.target = draw_target(p, next.row, machine);
             next.details = draw(p, 1U << 30);
             next.duration = SIM_MS + draw_time(p, AIMED_NS_MAX);
             try_injection(p, next);

@@ -294,6 +294,23 @@ const struct fault_row fault_table[FAULT_KINDS] = {
         .name = "service-crash", .type = SCHEMA_MARK,
         .meaning = "The cluster service of a node dies while the host runs on. It starts again "
                    "after `for`, or when the host reboots."),
+    ROW(FAULT_CALL_FAILS, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_CALL | FAULT_HINDERS,
+        .name = "call-fails", .type = SCHEMA_MARK,
+        .meaning = "The `call` at which the item starts returns an error, and so do all that match "
+                   "it until the fault ends."),
+    ROW(FAULT_CALL_HANGS, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_CALL | FAULT_HINDERS,
+        .name = "call-hangs", .type = SCHEMA_MARK,
+        .meaning = "The same calls wait until `for` is over, or until their deadline."),
+    ROW(FAULT_STORE_ERRORS, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_STORE | FAULT_HINDERS,
+        .name = "store-errors", SHARE_OF_REQUESTS,
+        .meaning = "Writes to the store, where a machine's software keeps its journals and its "
+                   "copy of the cluster database, fail with this probability."),
+    ROW(FAULT_STORE_FULL, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_STORE | FAULT_HINDERS,
+        .name = "store-full", .type = SCHEMA_MARK,
+        .meaning = "The store takes nothing more. Keys can still be removed."),
+    ROW(FAULT_STORE_LATENCY, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_STORE | FAULT_HINDERS,
+        .name = "store-latency", .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME,
+        .max = 1000 * SIM_S, .meaning = "Each write to the store takes this much longer."),
 };
 
 const struct schema_key *fault_table_key(uint32_t index)

@@ -42,6 +42,8 @@ enum fault_way {
     FAULT_HINDERS = 1 << 11,    /* a machine that still runs may be unable to migrate */
     FAULT_LIES = 1 << 12,       /* a disk has or returns wrong data, and reports no error */
     FAULT_OF_SERVICE = 1 << 13, /* of node software, while its machine runs on */
+    FAULT_OF_CALL = 1 << 14,    /* acts on the calls that its item's `call` names */
+    FAULT_OF_STORE = 1 << 15,   /* of the durable state of a machine's software */
 };
 
 struct fault_row {

@@ -359,7 +359,7 @@ void scenario_check(const struct scenario *scenario)
         const struct scenario_item *item = &scenario->timeline[i];
         SIM_ASSERT(item->kind != SCENARIO_ACTION_UNSET);
         SIM_ASSERT((item->trigger == SCENARIO_WHEN) == (item->when != NULL));
-        SIM_ASSERT(item->trigger == SCENARIO_WHEN || item->at_ns >= 0);
+        SIM_ASSERT(item->trigger != SCENARIO_AT || item->at_ns >= 0);
         SIM_ASSERT(!item->of_drain || i == scenario->timeline[item->drain].action.drain.first_move +
                                                item->action.migrate.vm);
         SIM_ASSERT(item->of_drain == (item->trigger == SCENARIO_TRIGGER_UNSET));

@@ -53,6 +53,12 @@ struct scenario_name {
 
 enum scenario_ties { SCENARIO_TIES_SORTED, SCENARIO_TIES_SHUFFLE };
 
+#define SCENARIO_THRESHOLDS_MAX 32U
+struct scenario_thresholds {
+    const struct yaml_node *source;         /* NULL: all are as usual */
+    int64_t value[SCENARIO_THRESHOLDS_MAX]; /* by enum rt_threshold */
+};
+
 struct scenario {
     const struct yaml_node *source;
     struct arena arena;    /* owns all of it, texts and trees included */
@@ -106,6 +112,7 @@ struct scenario {
     uint32_t written_count;
     struct scenario_sweep sweep;
     struct scenario_policy policy;
+    struct scenario_thresholds thresholds;
     struct scenario_end end;
     struct scenario_expect *expect;
     uint32_t expect_count;

@@ -62,21 +62,22 @@ static bool watches_same_parts(const struct scenario_expect *a, const struct sce
 }
 
 /* The port of a bulk transfer may displace those that earlier ones were given. */
-static bool can_be_added(const struct scenario_item *item, bool keeps_hash)
+static bool can_be_added(const struct scenario_item *item, enum scenario_growth growth)
 {
-    return item->trigger != SCENARIO_WHEN && item->kind != SCENARIO_BULK &&
-           (action_of(item)->create == NULL || !keeps_hash);
+    bool waits = item->trigger == SCENARIO_WHEN || item->trigger == SCENARIO_CALL;
+    return (!waits || growth == GROWTH_LAST) && item->kind != SCENARIO_BULK &&
+           (action_of(item)->create == NULL || growth == GROWTH_REAL);
 }
 
 bool scenario_can_grow(const struct scenario *scenario, const struct scenario *longer,
-                       bool keeps_hash)
+                       enum scenario_growth growth)
 {
     SIM_ASSERT(longer->item_count > scenario->item_count);
     bool can = longer->item_count <= scenario_item_capacity(scenario);
     for (uint32_t i = 0; i < longer->item_count && can; i++) {
         can = i < scenario->item_count
                   ? reads_same_parts(scenario->timeline[i].when, longer->timeline[i].when)
-                  : can_be_added(&longer->timeline[i], keeps_hash);
+                  : can_be_added(&longer->timeline[i], growth);
     }
     for (uint32_t i = 0; i < scenario->vm_count && can; i++) {
         can = is_same_vm(&scenario->vms[i], &longer->vms[i]);

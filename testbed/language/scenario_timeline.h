@@ -180,10 +180,18 @@ enum scenario_action_kind {
     SCENARIO_ACTIONS_MAX = 256 /* sizes a few arrays */
 };
 
-enum scenario_trigger { SCENARIO_TRIGGER_UNSET, SCENARIO_AT, SCENARIO_WHEN };
+enum scenario_trigger { SCENARIO_TRIGGER_UNSET, SCENARIO_AT, SCENARIO_WHEN, SCENARIO_CALL };
+
+/* The calls of rt/rt.h that a machine's software makes. A text that is NULL matches any. */
+struct scenario_call {
+    const struct yaml_node *source;
+    struct scenario_part machine;
+    int name; /* enum call_name */
+    const char *function, *task, *object, *after;
+};
 
 /* An item: at `at_ns`, or `delay_ns` after `when` became true for the nth time (each change from not true to true counts, and
- * being true at the start of the run), the action is done. One that fires several times is as many items (timeline_expand.h). */
+ * being true at the start of the run) or after the nth `call`, the action is done. One that fires several times is as many items (timeline_expand.h). */
 struct scenario_item {
     const struct yaml_node *source;
     const char *
@@ -196,6 +204,7 @@ struct scenario_item {
     enum scenario_trigger trigger;
     int64_t at_ns;
     struct expression *when;
+    struct scenario_call call;
     int64_t delay_ns;
     int64_t nth;
     enum scenario_action_kind kind;

@@ -169,6 +169,7 @@ void timeline_expand_actions(struct scenario *scenario)
         uint32_t repetitions = scenario->timeline[at].repetitions;
         for (uint32_t j = 0; j < repetitions; j++, at = scenario_next_listed(scenario, at)) {
             scenario->timeline[at].action = scenario->written[i].action;
+            scenario->timeline[at].call = scenario->written[i].call;
         }
     }
 }

@@ -31,6 +31,8 @@ struct oracle_row {
     void (*close)(struct oracle_run *oracle);
     /* Optional: learns of an item of the timeline, after `open` or when a session adds it. */
     void (*add_item)(struct oracle_run *oracle, uint32_t item);
+    /* Optional: whether it is owed something whose time limit still runs. A plan goes on so long. */
+    bool (*waits)(const struct oracle_run *oracle, sim_time now);
 };
 
 #define ORACLE_DECLARE(upper, lower) extern const struct oracle_row lower##_oracle;

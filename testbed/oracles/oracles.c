@@ -184,6 +184,16 @@ void oracles_blind(struct oracles *oracles, enum oracle oracle)
     }
 }
 
+bool oracles_wait(const struct oracles *oracles, sim_time now)
+{
+    for (size_t i = 0; i < ROWS; i++) {
+        if (table[i]->waits != NULL && table[i]->waits(&oracles->runs[i], now)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void oracles_finish(struct oracles *oracles, sim_time now)
 {
     for (size_t i = 0; i < ROWS; i++) {

@@ -43,6 +43,8 @@ void oracles_add_items(struct oracles *oracles, uint32_t first);
 void oracles_free(struct oracles *oracles);
 /* From now on the records lack what this oracle needs: it says unknown, unless it has failed already. */
 void oracles_blind(struct oracles *oracles, enum oracle oracle);
+/* Whether a run that ended now would leave some oracle without its answer. */
+bool oracles_wait(const struct oracles *oracles, sim_time now);
 /* The run is over at `now`. */
 void oracles_finish(struct oracles *oracles, sim_time now);
 void oracles_verdict(const struct oracles *oracles, enum oracle oracle, struct oracle_verdict *out);

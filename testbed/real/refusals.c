@@ -67,6 +67,7 @@ static void check_host(struct refusal *refusal, const char *name, const struct s
 static void check_machines(struct refusal *refusal)
 {
     const struct scenario *s = refusal->scenario;
+    refuse_if(refusal, s->thresholds.source != NULL, s->thresholds.source, "`thresholds`");
     refuse_if(refusal, s->node_count + s->client_count + s->controller_count > PLAN_MACHINES_MAX,
               NULL, "more than %u nodes, clients and controllers", PLAN_MACHINES_MAX);
     for (uint32_t i = 0; i < s->node_count; i++) {
@@ -140,6 +141,8 @@ static void check_item(struct refusal *refusal, const struct scenario_item *item
 {
     refuse_if(refusal, !orders_know(item), item->source, "the action `%s` of '%s'",
               action_of(item)->word, item->given);
+    refuse_if(refusal, item->trigger == SCENARIO_CALL, item->source, "the `call` of '%s'",
+              item->given);
     if (item->kind == SCENARIO_FAULT) {
         check_fault(refusal, item);
     } else if (item->kind == SCENARIO_PING) {

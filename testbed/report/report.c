@@ -34,6 +34,19 @@
 
 /* ---- the verdict ---------------------------------------------------------------------------------------------------------------- */
 
+uint32_t run_result_missed_call(const struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+        if (scenario->timeline[i].trigger == SCENARIO_CALL &&
+            scenario->timeline[i].repetition == 1 &&
+            judge_action_start(result->judge, i) == SIM_NEVER) {
+            return i;
+        }
+    }
+    return SIM_NONE;
+}
+
 void run_result_decide(struct run_result *result)
 {
     bool judged = false, failed = false, unknown = false;
@@ -53,6 +66,7 @@ void run_result_decide(struct run_result *result)
         failed = failed || expectation.held == TRUTH_FALSE;
         unknown = unknown || expectation.held == TRUTH_UNKNOWN;
     }
+    unknown = unknown || run_result_missed_call(result) != SIM_NONE;
     if (failed && result->failed_by[0] == 0) {
         result->failed_by = "expectation";
     }

@@ -38,6 +38,8 @@ struct run_result {
 /* Between an expectation that failed and what was there instead. */
 #define REPORT_BUT_IT_WAS ", but it was "
 
+/* The first item whose `call` never came, or SIM_NONE. Such a run has not tested what it was written for. */
+uint32_t run_result_missed_call(const struct run_result *result);
 /* Sets verdict and failed_by from judge and oracles. */
 void run_result_decide(struct run_result *result);
 /* The exit status of DESIGN section 5: 0, 1, 4 or 5. */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "testbed/language/call_table.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_networks.h"
@@ -173,6 +174,23 @@ void report_add_fault(struct report_text *text, const struct scenario *scenario,
     if (fault->target == SCENARIO_FAULT_PAIR && fault->one_way) {
         report_add(text, " (one direction only)");
     }
+}
+
+void report_add_call(struct report_text *text, const struct scenario *scenario, uint32_t item)
+{
+    const struct scenario_call *call = &scenario->timeline[item].call;
+    const char *const details[][2] = {{" in ", call->function},
+                                      {" for ", call->object},
+                                      {" by the task ", call->task},
+                                      {" after ", call->after}};
+    report_add(text, "call %lld of %s", (long long)scenario->timeline[item].nth,
+               call_table[call->name].word);
+    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+        if (details[i][1] != NULL && details[i][1][0] != '\0') {
+            report_add(text, "%s'%s'", details[i][0], details[i][1]);
+        }
+    }
+    report_add(text, " on %s", scenario_part_name(scenario, call->machine));
 }
 
 bool report_fault_lasts(const struct scenario_fault *fault)

@@ -526,6 +526,13 @@ static void tell_item(const struct teller *teller, uint32_t item)
     if (!began && i->of_drain) {
         return; /* a VM that it did not move, and said why */
     }
+    if (!began && i->trigger == SCENARIO_CALL) {
+        struct report_text text = {0};
+        report_add(&text, "%s did not begin: the run never reached ", i->name);
+        report_add_call(&text, teller->scenario, item);
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
+        return;
+    }
     if (!began && i->kind != SCENARIO_FAULT) {
         struct report_text text = {0};
         report_add(&text, "%s (%s) did not begin", i->name, scenario_action_word(i->kind));

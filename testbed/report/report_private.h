@@ -32,6 +32,8 @@ struct report_worst {
 bool report_worst_outage(const struct run_result *result, struct report_worst *out);
 /* "node2/migration was down": what a fault of the timeline does, in the past tense. */
 void report_add_fault(struct report_text *text, const struct scenario *scenario, uint32_t item);
+/* "call 2 of rt_store_put in save on node1": at which an item starts. */
+void report_add_call(struct report_text *text, const struct scenario *scenario, uint32_t item);
 /* " and took 214 frames": how many frames met it, or what it came to; nothing where there is nothing to say. */
 void report_add_hits(struct report_text *text, const struct run_result *result, uint32_t item,
                      uint64_t hits);

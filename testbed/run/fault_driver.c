@@ -346,7 +346,9 @@ static void change(struct fault_driver *driver, struct active *active, bool begi
     if (fault_of(driver, active->item)->cut.count > 0) {
         fault_links_apply(driver, fault_of(driver, active->item));
     }
-    SIM_CHECK(world_check(driver->world));
+    if (task_running() == NULL) { /* in the middle of a call, invariants need not hold */
+        SIM_CHECK(world_check(driver->world));
+    }
 }
 
 /* The other phase of a link that flaps begins. */
@@ -432,6 +434,15 @@ uint64_t fault_driver_stop(struct fault_driver *driver, uint32_t item)
     (void)sim_because(sim, caller);
     free_active(active);
     return stopped;
+}
+
+uint64_t fault_driver_cause(const struct fault_driver *driver, uint32_t item)
+{
+    const struct active *active = driver->first;
+    while (active != NULL && active->item != item) {
+        active = active->next;
+    }
+    return active != NULL ? active->cause : 0;
 }
 
 void fault_driver_finish(struct fault_driver *driver)

@@ -21,6 +21,8 @@ void fault_driver_free(struct fault_driver *driver);
 void fault_driver_start(struct fault_driver *driver, uint32_t item);
 /* Ends it: undoes what lasts. Returns the record that says so; a second call does nothing, and returns 0. */
 uint64_t fault_driver_stop(struct fault_driver *driver, uint32_t item);
+/* The record that began it; 0 unless it acts now. */
+uint64_t fault_driver_cause(const struct fault_driver *driver, uint32_t item);
 /* The run is over: records what faults that still act have touched. Nothing may be started or stopped after it. */
 void fault_driver_finish(struct fault_driver *driver);
 /* For whoever switches a node off and on by other means: notes which of its VMs start with it, and starts them. */

@@ -25,6 +25,7 @@
 #include "testbed/run/run_samples.h"
 #include "testbed/run/run_scale.h"
 #include "testbed/run/timeline.h"
+#include "testbed/run/timeline_calls.h"
 #include "testbed/world/service_snapshots.h"
 #include "testbed/world/world.h"
 #include "testbed/world/world_volumes.h"
@@ -400,17 +401,18 @@ static bool is_under_way(const void *judge, uint32_t item)
            (!own->of_drain || judge_action_start(judge, item) != SIM_NEVER);
 }
 
-bool run_grow(struct run *run, struct scenario *scenario, struct scenario *longer, char *why,
-              size_t why_capacity)
+static bool can_grow(const struct run *run, const struct scenario *longer,
+                     enum scenario_growth growth)
+{
+    const struct scenario *scenario = run->options.scenario;
+    return scenario_can_grow(scenario, longer, growth) &&
+           longer->item_count - scenario->item_count <= sim_origin_room(run->world->sim);
+}
+
+static bool grow(struct run *run, struct scenario *scenario, struct scenario *longer)
 {
     SIM_ASSERT(scenario == run->options.scenario);
     uint32_t first = scenario->item_count;
-    if (!scenario_can_grow(scenario, longer, run->driven == NULL) ||
-        longer->item_count - first > sim_origin_room(run->world->sim) ||
-        (run->driven != NULL &&
-         !run->options.driver->admit(run->driven, longer, why, why_capacity))) {
-        return false;
-    }
     if (run->divided != NULL) {
         char ignored[256]; /* a new run says it again */
         struct scenario *divided = scenario_divided(longer, ignored, sizeof ignored);
@@ -425,6 +427,40 @@ bool run_grow(struct run *run, struct scenario *scenario, struct scenario *longe
     oracles_add_items(run->oracles, first);
     timeline_add_items(run->timeline, first);
     return true;
+}
+
+bool run_grow(struct run *run, struct scenario *scenario, struct scenario *longer, char *why,
+              size_t why_capacity)
+{
+    return can_grow(run, longer, run->driven != NULL ? GROWTH_REAL : GROWTH_SIMULATED) &&
+           (run->driven == NULL ||
+            run->options.driver->admit(run->driven, longer, why, why_capacity)) &&
+           grow(run, scenario, longer);
+}
+
+bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer)
+{
+    SIM_ASSERT(run->driven == NULL);
+    bool can = longer->item_count > scenario->item_count && can_grow(run, longer, GROWTH_LAST);
+    for (uint32_t i = scenario->item_count; i < longer->item_count && can; i++) {
+        can = timeline_can_add(run->timeline, &longer->timeline[i]);
+    }
+    if (!can || !grow(run, scenario, longer)) {
+        return false;
+    }
+    scenario->end = longer->end;
+    run_move_end(run, longer->end.at_ns);
+    return true;
+}
+
+struct call_census *run_calls(struct run *run)
+{
+    return timeline_calls_census(run->timeline);
+}
+
+const struct oracles *run_oracles(const struct run *run)
+{
+    return run->oracles;
 }
 
 sim_time run_present(const struct run *run)

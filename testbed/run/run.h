@@ -14,6 +14,7 @@
 #include "testbed/report/report.h"
 #include "testbed/run/sweep_point.h"
 
+struct call_census;
 struct run;
 struct world;
 struct recording_memory; /* sim/recording/recording_output.h */
@@ -96,6 +97,10 @@ void run_halt(struct run *run);
  * (testbed/language/scenario_growth.h), or with a message where its driver refuses them. */
 SIM_CHECKED bool run_grow(struct run *run, struct scenario *scenario, struct scenario *longer,
                           char *why, size_t why_capacity);
+/* As run_grow, but for the last time, and to the fixed end of `longer`. Its items may wait for conditions and calls. */
+SIM_CHECKED bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer);
+/* Counts the calls of node software from now on; run_branch needs them from time 0. Borrowed. */
+struct call_census *run_calls(struct run *run);
 /* Of a run with a driver: run_driver.present. */
 sim_time run_present(const struct run *run);
 /* Moves the fixed end of its scenario to an instant after now. */
@@ -108,6 +113,7 @@ const struct run_result *run_result_of(const struct run *run);
 /* What is being run; borrowed, and gone with run_finish. For tests that break it in ways no scenario can say. */
 struct world *run_world(struct run *run);
 struct judge *run_judge(const struct run *run);
+const struct oracles *run_oracles(const struct run *run);
 /* Checkpoint hashes of the run; borrowed. */
 const uint64_t *run_checkpoints(struct run *run, uint32_t *count);
 /* How much of run_options.trail is there. */

@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "sim/planted.h"
 #include "testbed/judge/readings.h"
+#include "testbed/run/timeline_calls.h"
 #include "testbed/world/world_layouts.h"
 
 #include <string.h>
@@ -227,17 +228,24 @@ static void on_condition(void *context, enum truth truth)
 
 /* ---- life ---------------------------------------------------------------------------------------------------------------------------- */
 
-static void on_start(void *context)
+static void watch_conditions(struct timeline *timeline, uint32_t first)
 {
-    struct timeline *timeline = context;
     const struct scenario *scenario = timeline->world->scenario;
-    world_power_on(timeline->world);
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
+    for (uint32_t i = first; i < scenario->item_count; i++) {
         if (scenario->timeline[i].trigger == SCENARIO_WHEN) {
             judge_watch(timeline->judge, scenario->timeline[i].when, on_condition,
                         &timeline->items[i]);
         }
     }
+}
+
+static void on_start(void *context)
+{
+    struct timeline *timeline = context;
+    const struct scenario *scenario = timeline->world->scenario;
+    timeline->has_begun = true;
+    world_power_on(timeline->world);
+    watch_conditions(timeline, 0);
     if (scenario->end.kind == SCENARIO_END_WHEN) {
         judge_watch(timeline->judge, scenario->end.when, on_end_condition, timeline);
     }
@@ -280,6 +288,7 @@ static void arm_items(struct timeline *timeline, uint32_t first)
         item->target = SIM_NONE;
         readings_add(timeline->readings, timeline_row(item)->readings, item, is_listening);
         item->event = sim_event_new(world->sim, world->action_origins[i], on_item, item);
+        timeline_calls_add(item);
         if (scenario->timeline[i].trigger == SCENARIO_AT && !is_swept(timeline, i) &&
             !timeline->is_disarmed) {
             sim_event_arm(world->sim, item->event, scenario->timeline[i].at_ns);
@@ -327,9 +336,36 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
     return timeline;
 }
 
+/* A condition on items that have not started has never been true. */
+static bool is_ahead(const struct timeline *timeline, const struct expression *when)
+{
+    bool ahead = when->quantifier_count == 0;
+    for (uint32_t i = 0; i < when->reference_count && ahead; i++) {
+        struct scenario_part part = when->references[i].part;
+        ahead = part.kind == SCENARIO_ACTION && !timeline->items[part.index].fired;
+    }
+    return ahead;
+}
+
+bool timeline_can_add(const struct timeline *timeline, const struct scenario_item *item)
+{
+    if (item->trigger == SCENARIO_CALL) {
+        return timeline_calls_is_ahead(timeline, item);
+    }
+    if (!timeline->has_begun) {
+        return true;
+    }
+    return item->trigger == SCENARIO_WHEN
+               ? is_ahead(timeline, item->when)
+               : item->trigger != SCENARIO_AT || item->at_ns > sim_now(timeline->world->sim);
+}
+
 void timeline_add_items(struct timeline *timeline, uint32_t first)
 {
     arm_items(timeline, first);
+    if (timeline->has_begun) {
+        watch_conditions(timeline, first);
+    }
     readings_listen(timeline->readings);
 }
 

@@ -1,7 +1,7 @@
 /* testbed/run/timeline.h - drives a world: does what the scenario says, when it says, and knows when the run is over.
  *
  *  T1. An item with `at` fires at that instant; one with `when` fires `delay` after its condition became true for the nth time, in an event of
- *      its own: no earlier than the next wave.
+ *      its own: no earlier than the next wave. timeline_calls.h has those with `call`.
  *  T2. An action has started when it fired, and has ended when its record says so (RUN_ACTION_ENDS, or a migration's own).
  *  T3. The run ends as scenario_end says; timeline_ended tells why. */
 #ifndef ORRERY_TESTBED_TIMELINE_H
@@ -17,7 +17,9 @@ struct timeline;
  * nobody is. */
 struct timeline *timeline_new(struct world *world, struct judge *judge,
                               const struct sweep_watch *watch);
-/* The scenario has grown by the items from `first` on, which are due after now. */
+/* Whether an item that the scenario has room for would not have started by now. */
+bool timeline_can_add(const struct timeline *timeline, const struct scenario_item *item);
+/* The scenario has grown by such items, from `first` on. */
 void timeline_add_items(struct timeline *timeline, uint32_t first);
 /* From now on no item fires by itself, and the run neither begins nor ends. */
 void timeline_disarm(struct timeline *timeline);

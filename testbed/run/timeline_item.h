@@ -30,11 +30,12 @@ struct timeline {
     struct sweep_point *point; /* NULL: the scenario sweeps nothing */
     struct judge *judge;
     struct fault_driver *faults;
+    struct timeline_calls *calls; /* NULL: nobody watches the calls of node software */
     struct timeline_item *items;
     struct timeline_item *fired; /* by number: all that are under way, and some that have ended */
     struct readings *readings;   /* of the items */
     uint32_t start_event, end_event, look_event;
-    bool end_armed, is_disarmed;
+    bool has_begun, end_armed, is_disarmed;
     enum truth end_was;
     uint64_t news; /* the last record that a migration ended, or of a machine */
     const char *ended;

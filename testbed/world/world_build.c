@@ -318,6 +318,9 @@ static void add_software(struct world *world, struct world_machine *m, int64_t c
         .costs = &world->costs->calls,
     });
     m->rt = &m->side->rt;
+    if (world->scenario->thresholds.source != NULL) {
+        m->rt->thresholds = world->scenario->thresholds.value;
+    }
     rt_streams_attach(m->side, m->stack);
 }
 

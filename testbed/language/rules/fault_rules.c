@@ -186,6 +186,10 @@ static void check_machine_kind(const struct scenario *scenario, const struct sce
             bool is_member = machine == SCENARIO_NODE &&
                              scenario->nodes[fault->machines.items[i].index].cluster != SIM_NONE;
             wanted = !is_member ? "a node of a cluster" : NULL;
+        } else if (fault_kind_is(kind, FAULT_OF_CALL | FAULT_OF_STORE)) {
+            wanted = machine == SCENARIO_VM || machine == SCENARIO_SAN
+                         ? "a node, a client or a controller"
+                         : NULL;
         } else if (kind == FAULT_SLOW) {
             wanted = machine != SCENARIO_NODE && machine != SCENARIO_CONTROLLER
                          ? "a node; 'steal' is for a VM"
@@ -311,7 +315,8 @@ void fault_rules_apply(struct scenario *scenario, struct scenario_fault *fault,
     check_kinds(fault, diagnostics);
     for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
         if (fault->value[kind] != QUANTITY_ABSENT &&
-            fault_kind_is(kind, FAULT_OF_TIME | FAULT_OF_MEMORY | FAULT_OF_SERVICE)) {
+            fault_kind_is(kind, FAULT_OF_TIME | FAULT_OF_MEMORY | FAULT_OF_SERVICE | FAULT_OF_CALL |
+                                    FAULT_OF_STORE)) {
             check_machine_kind(scenario, fault, (enum fault_kind)kind, diagnostics);
         }
         if (fault->value[kind] != QUANTITY_ABSENT && fault_kind_is(kind, FAULT_OF_ARRAY)) {

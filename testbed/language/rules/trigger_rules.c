@@ -1,6 +1,7 @@
-/* testbed/language/rules/trigger_rules.c - rules for `nth`, `every-kth`, `probability` and `frames`. */
+/* testbed/language/rules/trigger_rules.c - rules for `nth`, `every-kth`, `probability` and `frames`, and for faults of calls. */
 #include "testbed/language/rules/trigger_rules.h"
 
+#include "testbed/language/call_table.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/rules/frame_filter.h"
 #include "testbed/language/schema.h"
@@ -65,5 +66,46 @@ void fault_trigger_check_words(const struct scenario *scenario, const struct sce
                 break;
             }
         }
+    }
+}
+
+/* Why the item cannot have this fault of calls, or NULL. */
+static const char *call_objection(const struct scenario_item *item, enum fault_kind kind)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    if (item->trigger != SCENARIO_CALL) {
+        return "needs an item that starts at a 'call'";
+    }
+    if (item->delay_ns > 0) {
+        return "strikes the call itself, and cannot have a 'delay'";
+    }
+    for (uint32_t other = 0; other < FAULT_KINDS; other++) {
+        if (other != kind && fault->value[other] != QUANTITY_ABSENT) {
+            return "cannot be combined with another kind of fault";
+        }
+    }
+    if (fault->machines.count != 1 || fault->machine.kind != item->call.machine.kind ||
+        fault->machine.index != item->call.machine.index) {
+        return "needs the machine of the 'call' as its only target";
+    }
+    if (kind == FAULT_CALL_FAILS) {
+        return call_table[item->call.name].error == RT_OK ? "needs a call that can fail" : NULL;
+    }
+    if (!call_table[item->call.name].hangs) {
+        return "needs a call that takes time";
+    }
+    return fault->for_ns == QUANTITY_ABSENT ? "needs 'for'" : NULL;
+}
+
+void fault_trigger_check_call(const struct scenario_item *item, struct diagnostics *diagnostics)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    enum fault_kind kind =
+        fault->value[FAULT_CALL_FAILS] != QUANTITY_ABSENT ? FAULT_CALL_FAILS : FAULT_CALL_HANGS;
+    const char *objection = fault_is(fault, FAULT_OF_CALL) ? call_objection(item, kind) : NULL;
+    if (objection != NULL) {
+        const char *word = fault_table[kind].key->name;
+        diagnostics_error(diagnostics, loader_place(fault->source, word), "'%s' %s", word,
+                          objection);
     }
 }

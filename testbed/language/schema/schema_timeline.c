@@ -31,6 +31,14 @@ static const struct schema_key item_keys[] = {
      .group = 1,
      .group_value = SCENARIO_WHEN,
      .meaning = "Starts when this condition becomes true."},
+    {.name = "call",
+     AT(scenario_item, call),
+     .type = SCHEMA_MAP,
+     .map = &schema_call,
+     .group = 1,
+     .group_value = SCENARIO_CALL,
+     .stands_for = "when",
+     .meaning = "Starts when node software makes this call."},
     {.name = "delay",
      AT(scenario_item, delay_ns),
      .type = SCHEMA_QUANTITY,
@@ -38,7 +46,7 @@ static const struct schema_key item_keys[] = {
      .max = YEAR,
      .default_text = "0s",
      .after = "when",
-     .meaning = "Delay after the condition becomes true."},
+     .meaning = "Delay after the condition becomes true, or after the call."},
     {.name = "nth",
      AT(scenario_item, nth),
      .type = SCHEMA_QUANTITY,
@@ -47,7 +55,7 @@ static const struct schema_key item_keys[] = {
      .max = INT64_C(1000000000),
      .default_text = "1",
      .after = "when",
-     .meaning = "Starts the n-th time that the condition becomes true."},
+     .meaning = "Starts the n-th time that the condition becomes true, or at the n-th call."},
     {.name = "every",
      AT(scenario_item, every_ns),
      .type = SCHEMA_QUANTITY,
@@ -112,8 +120,8 @@ const struct schema_map schema_item = {
     .more_key = more_key,
     .more_count = more_count,
     GROUPS(item_groups),
-    .meaning = "A list of actions and faults. Each item has a trigger (`at` or `when`) and exactly "
-               "one action.",
+    .meaning = "A list of actions and faults. Each item has a trigger (`at`, `when` or `call`) and "
+               "exactly one action.",
     .example =
         "networks:\n"
         "  lan:       {rate: 1Gbit/s}\n"

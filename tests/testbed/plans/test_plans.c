@@ -44,6 +44,9 @@ static bool loads_in(const struct scenario *world, uint32_t row)
     for (uint32_t i = 0; i < 8 && !loads && injection_fits(world, &catalog[row]); i++) {
         struct injection injection = {
             .row = row, .target = i / 2, .details = i, .start.at = 2 * SIM_S, .duration = SIM_S};
+        if (catalog[row].weight == 0) {
+            injection.start.call = "call: {machine: node1, name: rt_write}";
+        }
         struct sketch sketch;
         sketch_from_scenario(&sketch, world);
         sketch_inject(&sketch, injection_text(&injection, world, &sketch));

@@ -90,8 +90,18 @@ Test(reach, every_fault_on_every_kind_of_target)
         uint32_t tries = strncmp(pattern, "fault:", 6) != 0 ? 0
                          : strchr(pattern, '<') != NULL     ? 24
                                                             : 2;
+        uint32_t machines_hit = tries > 0 && catalog[row].target == CATALOG_MACHINE
+                                    ? injection_target_count(world, CATALOG_MACHINE)
+                                    : 1;
+        tries *= machines_hit;
         for (uint32_t i = 0; i < tries && injection_fits(world, &catalog[row]); i++) {
-            struct injection injection = {.row = row, .details = i, .duration = SIM_S};
+            struct injection injection = {
+                .row = row, .target = i % machines_hit, .details = i, .duration = SIM_S};
+            if (catalog[row].weight == 0) {
+                injection.start.call =
+                    arena_print(&sketch.arena, "call: {machine: %s, name: rt_write}",
+                                scenario_part_name(world, injection_target(&injection, world)));
+            }
             const char *text = injection_text(&injection, world, &sketch);
             sketch_inject(&sketch, text);
             struct scenario *plan = sketch_load(&sketch, NULL);
@@ -227,7 +237,7 @@ Test(reach, every_action)
 Test(reach, every_kind_of_target_while_a_cluster_forms)
 {
     static const struct worlds one_world;
-    const struct plan_rules rules = {.families = (1U << FAMILY_ADMIN) - 1,
+    const struct plan_rules rules = {.families = ((1U << FAMILY_ADMIN) - 1) | 1U << FAMILY_CALLS,
                                      .faults_max = 8,
                                      .down_max = INT64_MAX,
                                      .window_ns = 30 * SIM_S};

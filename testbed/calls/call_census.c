@@ -1,0 +1,224 @@
+#include "testbed/calls/call_census.h"
+
+#include "sim/recording/recorder.h"
+#include "testbed/world/world.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#define BUCKETS    1024U
+#define TEXT_BYTES 96U
+
+struct text {
+    struct text *next;
+    const char *bytes;
+};
+
+/* Finds a site by pointers alone. Several may lead to one, as the linker has merged constants. */
+struct shortcut {
+    struct shortcut *next;
+    struct shortcut_key {
+        const void *machine, *function, *task, *object, *after;
+        uintptr_t name_and_port;
+    } key;
+    struct call_site *site;
+};
+
+struct call_census {
+    struct world *world;
+    struct call_fate (*judge)(void *context, const struct call_site *site);
+    void *judge_context;
+    void (*watch)(void *context, struct call_site *site, uint32_t peer_ip4);
+    void *watch_context;
+    struct call_site *sites;
+    struct text *texts[BUCKETS];
+    struct shortcut *shortcuts[BUCKETS];
+};
+
+struct tapped {
+    struct call_census *census;
+    struct scenario_part machine;
+};
+
+/* The one copy of a text. */
+static const char *intern(struct call_census *census, const char *bytes)
+{
+    struct text **link = &census->texts[recorder_name_hash(bytes) % BUCKETS];
+    while (*link != NULL && strcmp((*link)->bytes, bytes) != 0) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        *link = arena_alloc(&census->world->arena, sizeof **link);
+        (*link)->bytes = arena_copy(&census->world->arena, bytes, strlen(bytes));
+    }
+    return (*link)->bytes;
+}
+
+/* C1: a text up to its first word that has a digit or is the name of a part, and then `*`. */
+static const char *generalize(struct call_census *census, const char *text)
+{
+    char out[TEXT_BYTES];
+    size_t kept = 0;
+    snprintf(out, sizeof out - 1, "%s", text);
+    while (out[kept] != '\0') {
+        size_t end = kept;
+        bool has_digit = false;
+        for (; isalnum((unsigned char)out[end]) || out[end] == '-' || out[end] == '_'; end++) {
+            has_digit |= isdigit((unsigned char)out[end]) != 0;
+        }
+        char separator = out[end];
+        out[end] = '\0';
+        if (has_digit || (separator != '\0' && strchr("/.: ", separator) == NULL) ||
+            scenario_find(census->world->scenario, out + kept).kind != SCENARIO_NO_PART) {
+            memcpy(out + kept, "*", 2);
+            break;
+        }
+        out[end] = separator;
+        kept = end + (separator != '\0');
+    }
+    return intern(census, out);
+}
+
+static bool is_like(const char *pattern, const char *text)
+{
+    return pattern == NULL || strcmp(pattern, text) == 0;
+}
+
+bool call_matches(const struct scenario_call *pattern, const struct call_site *site)
+{
+    const struct scenario_call *call = &site->call;
+    return pattern->name == call->name && pattern->machine.index == call->machine.index &&
+           pattern->machine.kind == call->machine.kind &&
+           is_like(pattern->function, call->function) && is_like(pattern->task, call->task) &&
+           is_like(pattern->object, call->object) && is_like(pattern->after, call->after);
+}
+
+static const char *or_empty(const char *text)
+{
+    return text != NULL ? text : "";
+}
+
+static struct call_site *site_by_texts(const struct tapped *tapped, const struct call *call,
+                                       const struct shortcut_key *key)
+{
+    struct call_census *census = tapped->census;
+    char port[sizeof "port 65535"];
+    snprintf(port, sizeof port, "port %u", call->peer.port);
+    const struct scenario_call wanted = {
+        .machine = tapped->machine,
+        .name = (int)call->name,
+        .function = or_empty(call->function),
+        .task = key->task,
+        .object = call->peer.port != 0 ? intern(census, port) : or_empty(key->object),
+        .after = or_empty(key->after),
+    };
+    struct call_site **link = &census->sites;
+    while (*link != NULL && !call_matches(&wanted, *link)) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        *link = arena_alloc(&census->world->arena, sizeof **link);
+        (*link)->call = wanted;
+    }
+    return *link;
+}
+
+static struct call_site *site_of(const struct tapped *tapped, const struct call *call,
+                                 const struct task_notes *notes)
+{
+    struct call_census *census = tapped->census;
+    const struct shortcut_key key = {
+        .machine = tapped,
+        .function = call->function,
+        .task = notes->name,
+        .object = call->key != NULL ? generalize(census, call->key) : call->operation,
+        .after = notes->record,
+        .name_and_port = (uintptr_t)call->name << 16 | call->peer.port,
+    };
+    uint64_t sum = (uintptr_t)key.machine + (uintptr_t)key.function + (uintptr_t)key.task +
+                   (3 * (uintptr_t)key.after) + key.name_and_port;
+    struct shortcut **link =
+        &census->shortcuts[(sum * UINT64_C(0x9e3779b97f4a7c15) >> 40) % BUCKETS];
+    while (*link != NULL && memcmp(&(*link)->key, &key, sizeof key) != 0) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        *link = arena_alloc(&census->world->arena, sizeof **link);
+        (*link)->key = key;
+        (*link)->site = site_by_texts(tapped, call, &key);
+    }
+    return (*link)->site;
+}
+
+static struct call_fate on_call(void *context, const struct call *call)
+{
+    const struct tapped *tapped = context;
+    struct call_census *census = tapped->census;
+    struct task_notes *notes = task_notes(task_running());
+    if (notes->name == NULL) {
+        notes->name = intern(census, task_name(task_running()));
+    }
+    notes->peer = call->peer.ip4 != 0 ? call->peer.ip4 : notes->peer;
+    struct call_site *site = site_of(tapped, call, notes);
+    site->count++;
+    if (census->watch != NULL) {
+        census->watch(census->watch_context, site, notes->peer);
+    }
+    return census->judge(census->judge_context, site);
+}
+
+static void on_record(void *context, const struct rt_record_kind *kind, const char *text)
+{
+    struct call_census *census = ((const struct tapped *)context)->census;
+    const char *about = or_empty(kind->text);
+    const char *record = kind->name;
+    if (text != NULL && (strcmp(about, "step") == 0 || strcmp(about, "state") == 0)) {
+        char both[TEXT_BYTES];
+        snprintf(both, sizeof both, "%s %s", kind->name, generalize(census, text));
+        record = intern(census, both);
+    }
+    task_notes(task_running())->record = record;
+}
+
+struct call_census *call_census_new(struct world *world,
+                                    struct call_fate (*judge)(void *context,
+                                                              const struct call_site *site),
+                                    void *context)
+{
+    static const enum scenario_part_kind kinds[] = {SCENARIO_NODE, SCENARIO_CLIENT,
+                                                    SCENARIO_CONTROLLER};
+    struct call_census *census = arena_alloc(&world->arena, sizeof *census);
+    census->world = world;
+    census->judge = judge;
+    census->judge_context = context;
+    for (size_t k = 0; k < sizeof kinds / sizeof kinds[0]; k++) {
+        for (uint32_t i = 0; i < scenario_part_count(world->scenario, kinds[k]); i++) {
+            struct tapped *tapped = arena_alloc(&world->arena, sizeof *tapped);
+            *tapped = (struct tapped){census, {kinds[k], i}};
+            struct rt_side *side = world_machine(world, tapped->machine)->side;
+            if (side != NULL) {
+                call_tap_attach(side, &world->arena,
+                                (struct call_listener){on_call, on_record, tapped});
+            }
+        }
+    }
+    return census;
+}
+
+void call_census_watch(struct call_census *census,
+                       void (*watch)(void *context, struct call_site *site, uint32_t peer_ip4),
+                       void *context)
+{
+    census->watch = watch;
+    census->watch_context = context;
+}
+
+uint64_t call_census_count(const struct call_census *census, const struct scenario_call *pattern)
+{
+    uint64_t count = 0;
+    for (const struct call_site *site = census->sites; site != NULL; site = site->next) {
+        count += call_matches(pattern, site) ? site->count : 0;
+    }
+    return count;
+}

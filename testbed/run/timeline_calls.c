@@ -1,0 +1,140 @@
+#include "testbed/run/timeline_calls.h"
+
+#include "testbed/language/rules/fault_rules.h"
+#include "testbed/run/timeline_item.h"
+
+#include <sys/param.h>
+
+/* An item that waits for a call, or acts on calls. */
+struct call_item {
+    struct call_item *next;
+    struct timeline_item *item;
+    const struct scenario_item *written;
+    uint64_t calls;  /* that have matched */
+    uint64_t writes; /* to a store, while it acted */
+};
+
+struct timeline_calls {
+    struct call_census *census;
+    struct call_item *items;
+    bool from_start;
+};
+
+static bool is_fault(const struct scenario_item *item, uint32_t ways)
+{
+    return item->kind == SCENARIO_FAULT && fault_is(&item->action.fault, ways);
+}
+
+/* L1 */
+static void start(const struct call_item *each)
+{
+    struct timeline_item *item = each->item;
+    struct sim *sim = item->timeline->world->sim;
+    item->trigger = sim_cause(sim);
+    if (is_fault(each->written, FAULT_OF_CALL)) {
+        timeline_fire(item);
+    } else {
+        sim_event_arm(sim, item->event, sim_now(sim) + each->written->delay_ns);
+    }
+}
+
+static struct call_fate strike_call(const struct call_item *each, enum call_name name, sim_time now)
+{
+    const struct scenario_fault *fault = &each->written->action.fault;
+    if (fault->value[FAULT_CALL_FAILS] != QUANTITY_ABSENT) {
+        return (struct call_fate){.error = call_table[name].error};
+    }
+    return (struct call_fate){.hangs_ns = each->item->fired_at + fault->for_ns - now};
+}
+
+static struct call_fate strike_store(struct call_item *each, enum call_name name, struct sim *sim)
+{
+    const int64_t *value = each->written->action.fault.value;
+    if (value[FAULT_STORE_FULL] != QUANTITY_ABSENT && name == CALL_STORE_PUT) {
+        return (struct call_fate){.error = RT_NO_SPACE};
+    }
+    if (value[FAULT_STORE_ERRORS] != QUANTITY_ABSENT &&
+        chance_hit(chance_key(sim_seed(sim), "fault.store-errors", each->written->name),
+                   each->writes++, (uint64_t)value[FAULT_STORE_ERRORS], QUANTITY_WHOLE_PPB)) {
+        return (struct call_fate){.error = RT_MEDIUM};
+    }
+    return (struct call_fate){.hangs_ns = MAX(value[FAULT_STORE_LATENCY], 0)};
+}
+
+/* What one item that has started does to a call. */
+static struct call_fate strike(struct call_item *each, const struct call_site *site, bool matches)
+{
+    struct sim *sim = each->item->timeline->world->sim;
+    enum call_name name = (enum call_name)site->call.name;
+    if (matches && is_fault(each->written, FAULT_OF_CALL)) {
+        return strike_call(each, name, sim_now(sim));
+    }
+    if ((name == CALL_STORE_PUT || name == CALL_STORE_REMOVE) &&
+        is_fault(each->written, FAULT_OF_STORE) &&
+        fault_has_part(&each->written->action.fault.machines, site->call.machine)) {
+        return strike_store(each, name, sim);
+    }
+    return (struct call_fate){RT_OK, 0};
+}
+
+static struct call_fate judge_call(void *context, const struct call_site *site)
+{
+    const struct timeline *timeline = context;
+    struct call_fate fate = {RT_OK, 0};
+    for (struct call_item *each = timeline->calls->items; each != NULL; each = each->next) {
+        const struct timeline_item *item = each->item;
+        if (item->ended || item->called_off) {
+            continue;
+        }
+        bool matches =
+            each->written->trigger == SCENARIO_CALL && call_matches(&each->written->call, site);
+        if (matches && ++each->calls == (uint64_t)each->written->nth) {
+            start(each);
+        }
+        struct call_fate own = item->fired ? strike(each, site, matches) : (struct call_fate){0};
+        if (own.error != RT_OK || own.hangs_ns > 0) {
+            sim_because_also(timeline->world->sim,
+                             fault_driver_cause(timeline->faults, item->number));
+            fate.error = fate.error != RT_OK ? fate.error : own.error;
+            fate.hangs_ns = MAX(fate.hangs_ns, own.hangs_ns);
+        }
+    }
+    return fate;
+}
+
+struct call_census *timeline_calls_census(struct timeline *timeline)
+{
+    if (timeline->calls == NULL) {
+        timeline->calls = arena_alloc(&timeline->world->arena, sizeof *timeline->calls);
+        timeline->calls->census = call_census_new(timeline->world, judge_call, timeline);
+        timeline->calls->from_start = !timeline->has_begun;
+    }
+    return timeline->calls->census;
+}
+
+void timeline_calls_add(struct timeline_item *item)
+{
+    const struct scenario_item *written = timeline_scenario_item(item);
+    struct timeline *timeline = item->timeline;
+    if (written->trigger != SCENARIO_CALL && !is_fault(written, FAULT_OF_STORE)) {
+        return;
+    }
+    const struct call_census *census = timeline_calls_census(timeline);
+    struct call_item **link = &timeline->calls->items;
+    while (*link != NULL) {
+        link = &(*link)->next;
+    }
+    *link = arena_alloc(&timeline->world->arena, sizeof **link);
+    **link = (struct call_item){.item = item, .written = written};
+    if (written->trigger == SCENARIO_CALL) {
+        (*link)->calls = call_census_count(census, &written->call);
+    }
+}
+
+bool timeline_calls_is_ahead(const struct timeline *timeline, const struct scenario_item *item)
+{
+    const struct timeline_calls *calls = timeline->calls;
+    return !timeline->has_begun ||
+           (calls != NULL && calls->from_start &&
+            call_census_count(calls->census, &item->call) < (uint64_t)item->nth);
+}
