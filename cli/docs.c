@@ -4,6 +4,7 @@
 
 #include "cli/base/command.h"
 #include "cluster/vms/vms.h"
+#include "testbed/import/columns.h"
 #include "testbed/language/schema/schema_docs.h"
 #include "testbed/language/schema/schema_json.h"
 #include "testbed/language/versions.h"
@@ -44,6 +45,7 @@ static const struct {
     {"scenario-index", schema_docs_print_index}, /* docs/scenario.md */
     {"scenario-pages", print_page_names},        /* each is a PAGE, too: docs/scenario/PAGE.md */
     {"scenario-schema", schema_json_print},      /* docs/orrery.schema.json */
+    {"inventory-columns", columns_print},        /* docs/formats/inventory-columns.md */
     {"metrics", report_docs_print},              /* docs/metrics.md */
     {"operations", print_operations},            /* the table of docs/internals/operations.md */
     {"report-schema", report_schema_print},      /* docs/report.schema.json */

@@ -31,9 +31,42 @@ param(
 Set-StrictMode -Version 1
 $ErrorActionPreference = 'Stop'
 
-$inventory = [ordered]@{ format = 'orrery-inventory'; version = 1 }
+$inventory = [ordered]@{ format = 'orrery-inventory'; version = 2 }
 foreach ($list in 'clusters', 'networks', 'hosts', 'volumes', 'vms', 'warnings') {
     $inventory[$list] = New-Object System.Collections.ArrayList
+}
+
+# The properties that are copied as they are. docs/formats/inventory-columns.md says what becomes of each.
+$copied = @{
+    'Get-VM'                  = 'AutomaticStartAction AutomaticStopAction AutomaticStartDelay AutomaticCriticalErrorAction
+        AutomaticCriticalErrorActionTimeout ParentSnapshotName FibreChannelHostBusAdapters ReplicationHealth SmartPagingFileInUse'
+    'Get-VMProcessor'         = 'Reserve Maximum RelativeWeight ExposeVirtualizationExtensions'
+    'Get-VMMemory'            = 'Buffer Priority HugePagesEnabled'
+    'Get-VMHardDiskDrive'     = 'DiskNumber SupportPersistentReservations MinimumIOPS MaximumIOPS QoSPolicyID'
+    'Get-VHD'                 = 'ParentPath VhdFormat'
+    'Get-VMNetworkAdapter'    = 'IovWeight ClusterMonitored'
+    'Get-VMReplication'       = 'CompressionEnabled ExcludedDisks VSSSnapshotFrequencyHour'
+    'Get-ClusterGroup'        = 'FailoverThreshold FailoverPeriod ResiliencyPeriod AutoFailbackType FailbackWindowStart
+        PreferredSite LockedFromMoving'
+    'Get-VMHost'              = 'MaximumStorageMigrations VirtualMachineMigrationPerformanceOption
+        VirtualMachineMigrationEnabled NumaSpanningEnabled'
+    'Get-VMSwitch'            = 'EmbeddedTeamingEnabled BandwidthReservationMode'
+    'Get-ClusterNode'         = 'State FaultDomain'
+    'Get-ClusterSharedVolume' = 'MaintenanceMode RedirectedAccess FaultState'
+    'Get-Cluster'             = 'ClusterEnforcedAntiAffinity AutoBalancerMode AutoBalancerLevel CsvBalancer QuarantineThreshold
+        QuarantineDuration S2DEnabled DrainOnShutdown ResiliencyLevel PreferredSite LowerQuorumPriorityNodeId FixQuorum
+        PreventQuorum BlockCacheSize RootMemoryReserved MinimumNeverPreemptPriority MinimumPreemptorPriority'
+}
+
+# Adds them to an entry, as texts. An older Windows lacks some.
+function Copy-Setting($Entry, [string] $Cmdlet, $Object) {
+    $settings = [ordered]@{}
+    foreach ($name in -split $copied[$Cmdlet]) {
+        $property = $Object.PSObject.Properties[$name]
+        if ($property -and "$($property.Value)") { $settings[$name] = @($property.Value) -join ',' }
+    }
+    if (-not $Entry['settings']) { $Entry.settings = [ordered]@{} }
+    $Entry.settings[$Cmdlet] = $settings
 }
 
 function Add-Entry([string] $List, $Entry) {
@@ -61,6 +94,7 @@ function Read-Cluster($Found) {
         isolation_s         = $Found.ResiliencyDefaultPeriod
     }
     Add-Entry clusters $entry
+    Copy-Setting $entry 'Get-Cluster' $Found
     $quorum = $Found | Get-ClusterQuorum
     if ($quorum.QuorumResource) {
         $entry.witness = 'share'
@@ -106,13 +140,15 @@ function Read-ClusterNetwork($Found, [string] $Node) {
 function Read-Volume($Found) {
     foreach ($volume in $Found | Get-ClusterSharedVolume) {
         $info = @($volume.SharedVolumeInfo)[0]
-        Add-Entry volumes ([ordered]@{
-                name       = $volume.Name
-                cluster    = $Found.Name
-                path       = $info.FriendlyVolumeName
-                size_bytes = $info.Partition.Size
-                owner      = $volume.OwnerNode.Name
-            })
+        $entry = [ordered]@{
+            name       = $volume.Name
+            cluster    = $Found.Name
+            path       = $info.FriendlyVolumeName
+            size_bytes = $info.Partition.Size
+            owner      = $volume.OwnerNode.Name
+        }
+        Add-Entry volumes $entry
+        Copy-Setting $entry 'Get-ClusterSharedVolume' $info
     }
 }
 
@@ -121,14 +157,18 @@ function Read-Switch([string] $Computer) {
     foreach ($switch in Get-VMSwitch -ComputerName $Computer | Where-Object { "$($_.SwitchType)" -eq 'External' }) {
         $speeds = @($adapters | Where-Object { $switch.NetAdapterInterfaceDescriptions -contains $_.InterfaceDescription } |
                 ForEach-Object { $_.Speed } | Sort-Object)
-        Add-Entry networks ([ordered]@{ name = $switch.Name; rate_bps = [long] ($speeds | Select-Object -Last 1) })
+        $entry = [ordered]@{ name = $switch.Name; rate_bps = [long] ($speeds | Select-Object -Last 1) }
+        Add-Entry networks $entry
+        Copy-Setting $entry 'Get-VMSwitch' $switch
     }
 }
 
 function Read-Disk($Drive, [string] $Computer) {
-    $entry = [ordered]@{ path = $Drive.Path }
+    $entry = [ordered]@{ path = $Drive.Path; scsi = "$($Drive.ControllerType)" -eq 'SCSI' }
+    Copy-Setting $entry 'Get-VMHardDiskDrive' $Drive
     Read-Part "The disk $($Drive.Path)" {
         $file = Get-VHD -Path $Drive.Path -ComputerName $Computer
+        Copy-Setting $entry 'Get-VHD' $file
         $entry.size_bytes = $file.Size
         $entry.used_bytes = $file.FileSize
         while ($file.ParentPath) {
@@ -146,12 +186,17 @@ function Read-Role($Entry, $Vm, [string] $ClusterName) {
     $group = Get-ClusterGroup -Cluster $ClusterName -VMId $Vm.Id
     $resource = Get-ClusterResource -Cluster $ClusterName -VMId $Vm.Id
     $Entry.priority = ('no-auto-start', 'low', 'medium', 'high')[[Math]::Min(3, [int] [Math]::Ceiling($group.Priority / 1000))]
-    $Entry.anti_affinity = "$($group.AntiAffinityClassNames | Select-Object -First 1)"
+    $Entry.rules = @(
+        $group.AntiAffinityClassNames | Where-Object { $_ } | ForEach-Object { @{ name = "$_"; kind = 'DifferentNode' } }
+        $affinityRules | Where-Object { $_.Enabled -and $_.Groups -contains $group.Name } |
+            ForEach-Object { @{ name = $_.Name; kind = "$($_.RuleType)" } })
+    Copy-Setting $Entry 'Get-ClusterGroup' $group
     $Entry.preferred_owners = @(($group | Get-ClusterOwnerNode).OwnerNodes | ForEach-Object { $_.Name })
     $Entry.possible_owners = @(($resource | Get-ClusterOwnerNode).OwnerNodes | ForEach-Object { $_.Name })
 }
 
 function Read-VirtualMachine($Vm, [string] $Computer, [string] $ClusterName) {
+    $processor = $Vm | Get-VMProcessor
     $entry = [ordered]@{
         name         = $Vm.Name
         host         = $Computer
@@ -160,21 +205,31 @@ function Read-VirtualMachine($Vm, [string] $Computer, [string] $ClusterName) {
         memory_bytes = $Vm.MemoryStartup
         vcpus        = $Vm.ProcessorCount
         load_percent = $Vm.CPUUsage
-        compatible   = [bool] ($Vm | Get-VMProcessor).CompatibilityForMigrationEnabled
+        compatible   = [bool] $processor.CompatibilityForMigrationEnabled
         networks     = @($Vm.NetworkAdapters | Where-Object { $_.SwitchName } | ForEach-Object { $_.SwitchName })
         disks        = @($Vm.HardDrives | ForEach-Object { Read-Disk $_ $Computer })
     }
     Add-Entry vms $entry
+    Copy-Setting $entry 'Get-VM' $Vm
+    Copy-Setting $entry 'Get-VMProcessor' $processor
+    Copy-Setting $entry 'Get-VMMemory' ($Vm | Get-VMMemory)
+    $entry.adapters = @(foreach ($adapter in $Vm.NetworkAdapters) {
+            $item = [ordered]@{}
+            Copy-Setting $item 'Get-VMNetworkAdapter' $adapter
+            $item
+        })
     if ($Vm.DynamicMemoryEnabled) {
         $entry.minimum_bytes = $Vm.MemoryMinimum
         $entry.maximum_bytes = $Vm.MemoryMaximum
         $entry.demand_bytes = $Vm.MemoryDemand
+        $entry.assigned_bytes = $Vm.MemoryAssigned
     }
     if ("$($Vm.ReplicationMode)" -eq 'Primary') {
         $replication = @($Vm | Get-VMReplication)[0]
         $entry.replica_server = $replication.ReplicaServerName
         $entry.replica_s = $replication.ReplicationFrequencySec
         $entry.replica_points = $replication.RecoveryHistory
+        Copy-Setting $entry 'Get-VMReplication' $replication
     }
     if ($entry.clustered) { Read-Role $entry $Vm $ClusterName }
 }
@@ -186,6 +241,7 @@ function Read-Computer($Entry, [string] $ClusterName) {
         $settings = Hyper-V\Get-VMHost -ComputerName $computer
         $Entry.memory_bytes = $settings.MemoryCapacity
         $Entry.migrations_max = $settings.MaximumVirtualMachineMigrations
+        Copy-Setting $Entry 'Get-VMHost' $settings
         $processors = @(Get-CimInstance -ClassName Win32_Processor -ComputerName $computer)
         $Entry.processor = $processors[0].Name.Trim()
         $Entry.cores = [int] ($processors | Measure-Object -Property NumberOfCores -Sum).Sum
@@ -205,6 +261,7 @@ if (-not $Force -and (Test-Path -LiteralPath $file)) { throw "$file exists; -For
 
 # Other makers' modules have a Get-Cluster, Get-VM and Get-VMHost too, so those are called by their full names.
 $found = $null
+$affinityRules = @()
 if ($Cluster) {
     $found = FailoverClusters\Get-Cluster -Name $Cluster
 } elseif (-not $ComputerName) {
@@ -217,11 +274,17 @@ if ($found) {
     Read-Part "The settings of $($found.Name)" { Read-Cluster $found }
     Read-Part 'The networks' { Read-ClusterNetwork $found @($nodes | Where-Object { "$($_.State)" -eq 'Up' })[0].Name }
     Read-Part 'The shared volumes' { Read-Volume $found }
+    # Windows Server 2022 is the first to have such rules.
+    if ((Get-Module -Name FailoverClusters).ExportedCommands['Get-ClusterAffinityRule'] -and $nodes[0].BuildNumber -ge 20348) {
+        $affinityRules = @(Read-Part 'The affinity rules' { Get-ClusterAffinityRule -CimSession $found.Name })
+    }
     foreach ($node in $nodes) {
-        Read-Computer ([ordered]@{ name = $node.Name; cluster = $found.Name; vote = $node.NodeWeight -ne 0 }) $found.Name
+        $entry = [ordered]@{ name = $node.Name; cluster = $found.Name; vote = $node.NodeWeight -ne 0 }
+        Copy-Setting $entry 'Get-ClusterNode' $node
+        Read-Computer $entry $found.Name
     }
 }
 foreach ($computer in $ComputerName) { Read-Computer ([ordered]@{ name = $computer }) '' }
 
-[IO.File]::WriteAllText($file, (ConvertTo-Json -InputObject $inventory -Depth 6))
+[IO.File]::WriteAllText($file, (ConvertTo-Json -InputObject $inventory -Depth 8))
 "Wrote $file with $($inventory.hosts.Count) hosts and $($inventory.vms.Count) VMs."

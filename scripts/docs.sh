@@ -52,6 +52,7 @@ generate_reference() {
     done
     generate docs/metrics.md metrics
     generate docs/versions.md versions
+    generate docs/formats/inventory-columns.md inventory-columns
     generate docs/orrery.schema.json scenario-schema
     generate docs/report.schema.json report-schema
     generate docs/session.openrpc.json session

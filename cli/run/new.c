@@ -9,6 +9,7 @@
 
 #include "cli/base/command.h"
 #include "cli/run/new_from.h"
+#include "cli/run/question_file.h"
 #include "cli/run/templates.h"
 #include "testbed/campaign/repeat_command.h"
 #include "words/diagnostics.h"
@@ -22,8 +23,6 @@ struct new_arguments {
     struct new_from from;
 };
 
-#define EXTENDS "extends: "
-
 enum { OPTION_OUTPUT = 'o', OPTION_FORCE = 'f', OPTION_FROM = 256, OPTION_CLUSTER };
 
 static const struct argp_option options[] = {
@@ -32,7 +31,7 @@ static const struct argp_option options[] = {
     {"force", OPTION_FORCE, NULL, 0, "overwrite an existing file", 0},
     {"from", OPTION_FROM, "FILE", 0,
      "describe a real cluster, from what Export-OrreryInventory.ps1, 'Get-VM | Export-Csv' or "
-     "RVTools wrote; more files may follow, and a folder stands for its CSV files",
+     "RVTools wrote, as .xlsx or CSV; more files may follow, and a folder stands for its CSV files",
      0},
     {"cluster", OPTION_CLUSTER, "NAME", 0, "with --from: import only this cluster", 0},
     {0}};
@@ -92,7 +91,7 @@ static const struct argp parser = {
     .args_doc = "[TEMPLATE]\n--from FILE...",
     .doc = "Write a commented scenario to start from; without a name, list the templates.\vEvery "
            "template passes 'orrery check' and runs as it is. Some come with questions, which are "
-           "small files beside them. An existing file is kept unless "
+           "small files beside them, and so does an import. An existing file is kept unless "
            "--force is given.\n\n"
            "Examples:\n"
            "  orrery new\n"
@@ -106,8 +105,7 @@ static const struct argp parser = {
 /* Where a question names the template that it is about: the start of the value of `extends`. NULL in a template. */
 static const char *base_named_in(const struct template *file)
 {
-    const char *line = strstr((const char *)file->bytes, "\n" EXTENDS);
-    return line != NULL ? line + strlen("\n" EXTENDS) : NULL;
+    return question_file_base_in((const char *)file->bytes);
 }
 
 /* The questions about NAME are called NAME-QUESTION. */
@@ -165,54 +163,27 @@ static const struct template *find_template(const char *name)
     return NULL;
 }
 
-struct named_file {
-    const struct template *file;
-    const char *base; /* the name that its template has been given, which a question extends */
-};
-
-static bool print_file(const void *context, FILE *out)
+static bool print_template(const void *context, FILE *out)
 {
-    const struct template *file = ((const struct named_file *)context)->file;
-    const char *base = ((const struct named_file *)context)->base;
-    const char *text = (const char *)file->bytes, *value = base_named_in(file);
-    if (value == NULL || (strncmp(value, base, strlen(base)) == 0 && value[strlen(base)] == '\n')) {
-        return fwrite(text, 1, file->length, out) == file->length;
-    }
-    fprintf(out, "%.*s'", (int)(value - text), text);
-    for (; *base != '\0'; base++) {
-        fprintf(out, *base == '\'' ? "''" : "%c", *base);
-    }
-    fprintf(out, "'%s", strchr(value, '\n'));
-    return ferror(out) == 0;
+    const struct template *file = context;
+    return fwrite(file->bytes, 1, file->length, out) == file->length;
 }
 
-static bool write_template(const struct template *file, const char *path, const char *base,
-                           bool force)
+static bool write_template(const struct template *file, const char *path, bool force)
 {
-    int error = whole_file_write(path, force, print_file, &(struct named_file){file, base});
-    if (error != 0) {
-        whole_file_complain(path, error);
-    }
-    return error == 0;
+    int error = whole_file_write(path, force, print_template, file);
+    return error == 0 || whole_file_complain(path, error);
 }
 
-/* Beside the template at `path`: "acme.yaml" has "acme-host-dies.yaml". False if that is too long. */
 static bool path_of(const struct template *file, const struct template *template, const char *path,
                     char out[PATH_MAX])
 {
-    const char *dot = strrchr(path, '.');
-    size_t stem = dot != NULL && (strcmp(dot, ".yaml") == 0 || strcmp(dot, ".yml") == 0)
-                      ? (size_t)(dot - path)
-                      : strlen(path);
-    int length = snprintf(out, PATH_MAX, "%.*s%s%s", (int)stem, path,
-                          file->name + strlen(template->name), path + stem);
-    return length >= 0 && length < PATH_MAX;
+    return question_file_path(path, file->name + strlen(template->name), out);
 }
 
 /* Writes nothing if one of the files is there and may not be replaced. */
 static int write_all(const struct template *template, const char *path, bool force)
 {
-    const char *slash = strrchr(path, '/'), *base = slash != NULL ? slash + 1 : path;
     char own[PATH_MAX];
     struct stat status;
     for (const struct template *t = templates; t->name != NULL; t++) {
@@ -222,7 +193,7 @@ static int write_all(const struct template *template, const char *path, bool for
             return COMMAND_WRONG_INPUT;
         }
     }
-    if (!write_template(template, path, base, force)) {
+    if (!write_template(template, path, force)) {
         return COMMAND_WRONG_INPUT;
     }
     char *next = repeat_command_new(&(struct repeat_options){.file = path, .no_seed = true});
@@ -232,10 +203,9 @@ static int write_all(const struct template *template, const char *path, bool for
         if (t == template || !belongs_to(t, template) || !path_of(t, template, path, own)) {
             continue;
         }
-        if (!write_template(t, own, base, force)) {
+        if (!question_file_write(own, (const char *)t->bytes, path, force)) {
             return COMMAND_WRONG_INPUT;
         }
-        terminal_print(stdout, "wrote %s, a question about it\n", own);
     }
     return COMMAND_HELD;
 }
@@ -259,7 +229,7 @@ int cmd_new(int argc, char **argv)
     }
     snprintf(own, sizeof own, "%.50s.yaml", template->name);
     if (a.output != NULL && strcmp(a.output, "-") == 0) {
-        return write_template(template, "-", "", false) ? COMMAND_HELD : COMMAND_WRONG_INPUT;
+        return write_template(template, "-", false) ? COMMAND_HELD : COMMAND_WRONG_INPUT;
     }
     return write_all(template, a.output != NULL ? a.output : own, a.force);
 }

@@ -1,18 +1,24 @@
 #include "cli/run/new_from.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "cli/base/command.h"
+#include "cli/run/question_file.h"
 #include "testbed/import/import.h"
 #include "words/arena.h"
 #include "words/program.h"
 #include "words/terminal.h"
 #include "words/text_file.h"
 #include "words/whole_file.h"
+
+#define TOTAL_BYTES_MAX    ((size_t)256 << 20)
+#define WARNINGS_SHOWN     10u
+#define QUESTION_BYTES_MAX ((size_t)4 << 20)
 
 struct inputs {
     struct arena arena;
@@ -29,27 +35,34 @@ static bool is_same_file(const char *a, const char *b)
            x.st_ino == y.st_ino;
 }
 
-static bool read_file(struct inputs *inputs, const char *path)
+/* All files are counted before the first is read. */
+static bool add_file(struct inputs *inputs, const char *path)
 {
-    struct text_error error;
-    size_t length;
-    if (inputs->count == NEW_FROM_FILES_MAX || inputs->total_bytes > 4 * IMPORT_FILE_BYTES_MAX) {
-        terminal_complain("%s: an import reads at most %u files and 256 MiB", path,
-                          NEW_FROM_FILES_MAX);
+    struct stat status;
+    bool has_size = stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+                    (size_t)status.st_size <= IMPORT_FILE_BYTES_MAX;
+    inputs->total_bytes += has_size ? (size_t)status.st_size : 0;
+    if (inputs->count == NEW_FROM_FILES_MAX || inputs->total_bytes > TOTAL_BYTES_MAX) {
+        terminal_complain("%s: an import reads at most %u files and %zu MiB", path,
+                          NEW_FROM_FILES_MAX, TOTAL_BYTES_MAX >> 20);
         return false;
     }
     if (is_same_file(path, inputs->output)) {
         terminal_complain("%s: the scenario would replace its own inventory", path);
         return false;
     }
-    char *bytes = text_file_bytes(path, IMPORT_FILE_BYTES_MAX, &length, &error);
-    if (bytes == NULL) {
-        terminal_complain("%s: %s", path, error.cause);
-        return false;
-    }
-    inputs->files[inputs->count++] = (struct import_file){path, bytes, length};
-    inputs->total_bytes += length;
+    inputs->files[inputs->count++] = (struct import_file){.name = path};
     return true;
+}
+
+static bool read_file(struct import_file *file)
+{
+    struct text_error error;
+    file->bytes = text_file_bytes(file->name, IMPORT_FILE_BYTES_MAX, &file->length, &error);
+    if (file->bytes == NULL) {
+        terminal_complain("%s: %s", file->name, error.cause);
+    }
+    return file->bytes != NULL;
 }
 
 static int is_table(const struct dirent *entry)
@@ -57,20 +70,20 @@ static int is_table(const struct dirent *entry)
     return fnmatch("*.csv", entry->d_name, FNM_CASEFOLD | FNM_PERIOD) == 0;
 }
 
-static bool read_path(struct inputs *inputs, const char *path)
+static bool add_path(struct inputs *inputs, const char *path)
 {
     struct dirent **entries;
     int count = strcmp(path, "-") != 0 ? scandir(path, &entries, is_table, versionsort) : -1;
     if (count < 0) {
-        return read_file(inputs, path);
+        return add_file(inputs, path);
     }
     bool read = count > 0;
     if (count == 0) {
-        terminal_complain("%s: the folder has no file *.csv", path);
+        terminal_complain("%s: the folder has no file *.csv; name a workbook itself", path);
     }
     for (int i = 0; i < count; i++) {
         read = read &&
-               read_file(inputs, arena_print(&inputs->arena, "%s/%s", path, entries[i]->d_name));
+               add_file(inputs, arena_print(&inputs->arena, "%s/%s", path, entries[i]->d_name));
         free(entries[i]);
     }
     free(entries);
@@ -97,27 +110,81 @@ static bool print_scenario(const void *context, FILE *out)
     return fputs(context, out) >= 0;
 }
 
+static void print_warnings(const struct import_result *result)
+{
+    for (uint32_t i = 0; i < result->warning_count && i < WARNINGS_SHOWN; i++) {
+        terminal_complain("warning: %s", result->warnings[i]);
+    }
+    if (result->warning_count > WARNINGS_SHOWN) {
+        terminal_complain("warning: the others are at the top of the scenario");
+    }
+}
+
+static bool is_regular(const char *path)
+{
+    struct stat status;
+    return strcmp(path, "-") != 0 && lstat(path, &status) == 0 && S_ISREG(status.st_mode);
+}
+
+static bool is_earlier_question(const char *path)
+{
+    struct text_error error;
+    size_t length;
+    char *text =
+        is_regular(path) ? text_file_bytes(path, QUESTION_BYTES_MAX, &length, &error) : NULL;
+    bool is_marked = text != NULL && strstr(text, IMPORT_QUESTION_MARK) != NULL;
+    free(text);
+    return is_marked;
+}
+
+/* Nobody has named these files, so even `force` replaces only what an import wrote. */
+static bool write_question(const struct import_question *question, const char *output, bool force)
+{
+    char path[PATH_MAX];
+    struct stat status;
+    if (!question_file_path(output, question->suffix, path)) {
+        return whole_file_complain(path, ENAMETOOLONG);
+    }
+    bool exists = lstat(path, &status) == 0;
+    if (exists && !(force && is_earlier_question(path))) {
+        terminal_print(stdout, "kept %s, which was there already\n", path);
+        return true;
+    }
+    return question_file_write(path, question->text, output, exists);
+}
+
+static bool write_files(const struct import_result *result, const char *output, bool force)
+{
+    int error = whole_file_write(output, force, print_scenario, result->scenario);
+    if (error != 0) {
+        return whole_file_complain(output, error);
+    }
+    print_warnings(result);
+    if (strcmp(output, "-") == 0) {
+        return true;
+    }
+    terminal_print(stdout, "wrote %s with %u host%s and %u VM%s\n", output, result->host_count,
+                   result->host_count == 1 ? "" : "s", result->vm_count,
+                   result->vm_count == 1 ? "" : "s");
+    for (uint32_t i = 0; i < result->question_count && is_regular(output); i++) {
+        if (!write_question(&result->questions[i], output, force)) {
+            return false;
+        }
+    }
+    terminal_print(stdout, "next: correct what it marks as a guess, and run '%s validate' on it\n",
+                   program_name());
+    return true;
+}
+
 static bool write_scenario(const struct inputs *inputs, const char *cluster, bool force)
 {
     struct import_result result = import_scenario(inputs->files, inputs->count, cluster);
     if (result.error != NULL) {
         terminal_complain("%s", result.error);
-        free(result.error);
-        return false;
     }
-    int error = whole_file_write(inputs->output, force, print_scenario, result.scenario);
-    if (error != 0) {
-        whole_file_complain(inputs->output, error);
-    } else if (strcmp(inputs->output, "-") != 0) {
-        terminal_print(stdout, "wrote %s with %u host%s and %u VM%s\n", inputs->output,
-                       result.host_count, result.host_count == 1 ? "" : "s", result.vm_count,
-                       result.vm_count == 1 ? "" : "s");
-        terminal_print(stdout,
-                       "next: correct what it marks as a guess, and run '%s validate' on it\n",
-                       program_name());
-    }
-    free(result.scenario);
-    return error == 0;
+    bool written = result.error == NULL && write_files(&result, inputs->output, force);
+    import_close(&result);
+    return written;
 }
 
 int new_from_write(const struct new_from *from, const char *output, bool force)
@@ -127,7 +194,10 @@ int new_from_write(const struct new_from *from, const char *output, bool force)
     arena_init(&inputs.arena);
     inputs.output = output != NULL ? output : output_for(&inputs.arena, from->paths[0]);
     for (uint32_t i = 0; i < from->count && done; i++) {
-        done = read_path(&inputs, from->paths[i]);
+        done = add_path(&inputs, from->paths[i]);
+    }
+    for (uint32_t i = 0; i < inputs.count && done; i++) {
+        done = read_file(&inputs.files[i]);
     }
     done = done && write_scenario(&inputs, from->cluster, force);
     for (uint32_t i = 0; i < inputs.count; i++) {

@@ -2,11 +2,11 @@
 #include <argp.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
 #include "cli/base/output_check.h"
+#include "cli/run/validate_status.h"
 #include "testbed/campaign/output_write.h"
 #include "testbed/language/load/cells.h"
 #include "testbed/language/load/scenario_tree.h"
@@ -208,12 +208,16 @@ static int validate_file(const struct validate_arguments *arguments)
     struct validation *validation = NULL;
     int status = COMMAND_WRONG_INPUT;
     input.text = text;
-    input.progress = !arguments->quiet && isatty(STDERR_FILENO) ? stderr : NULL;
+    input.look = arguments->quiet ? NULL : validate_status_look;
     input.scenario.directory = directory;
     input.scenario.set = arguments->set;
     if (text != NULL &&
         (arguments->cell == NULL || choose_cell(&input, arguments->cell, diagnostics))) {
+        struct validate_status shown;
+        validate_status_init(&shown);
+        input.look_context = &shown;
         validation = validation_run(&input, stderr);
+        validate_status_close(&shown);
     }
     diagnostics_print(diagnostics, stderr);
     if (validation != NULL) {

@@ -6,6 +6,9 @@
 
 #include "sim/assert.h"
 #include "testbed/import/inventory.h"
+#include "testbed/import/questions.h"
+#include "testbed/import/table.h"
+#include "testbed/import/workbook.h"
 #include "testbed/language/scenario_load.h"
 #include "words/diagnostics.h"
 #include "words/text_file.h"
@@ -22,11 +25,12 @@ static bool is_utf8(const char *text, size_t length)
 }
 
 /* Excel's plain "CSV" is in the code page of its Windows. Only names depend on the guess. */
-static const char *from_code_page(struct inventory *inventory, const char *file, char *text,
-                                  size_t length)
+static char *from_code_page(struct inventory *inventory, const char *file, char *text,
+                            size_t length)
 {
     size_t room = 3 * length;
-    char *converted = arena_alloc(&inventory->arena, room + 1), *end = converted;
+    char *converted = malloc(room + 1), *end = converted;
+    SIM_ASSERT(converted != NULL);
     iconv_t converter = iconv_open("UTF-8", "WINDOWS-1252");
     bool opened = (intptr_t)converter != -1;
     if (!opened || iconv(converter, &text, &length, &end, &room) == (size_t)-1) {
@@ -38,32 +42,25 @@ static const char *from_code_page(struct inventory *inventory, const char *file,
     }
     inventory_note(inventory, &inventory->whole, "guess: %s is in the code page Windows-1252",
                    file);
+    *end = '\0';
     return converted;
 }
 
-/* UTF-8 in the inventory's arena; "" after an error. */
-static const char *decode(struct inventory *inventory, const struct import_file *file)
+/* UTF-8, which the caller frees, also after an error. */
+static char *decode(struct inventory *inventory, const struct import_file *file)
 {
     struct text_error error;
     size_t length = file->length;
-    if (length >= 4 && (memcmp(file->bytes, "PK\3\4", 4) == 0 ||
-                        memcmp(file->bytes, "\xd0\xcf\x11\xe0", 4) == 0)) {
-        inventory_fail(inventory, "%s: it is a workbook or an archive; save each sheet as CSV",
-                       file->name);
-        return "";
-    }
-    char *decoded = text_decode(file->bytes, &length, TEXT_LENIENT, &error);
-    const char *text = "";
+    char *text = text_decode(file->bytes, &length, TEXT_LENIENT, &error);
     if (error.cause[0] != '\0') {
         text_file_explain(file->name, &error, inventory->error, sizeof inventory->error);
-    } else if (strlen(decoded) < length) {
+    } else if (strlen(text) < length) {
         inventory_fail(inventory, "%s: it is not text: it has a zero byte", file->name);
-    } else if (is_utf8(decoded, length)) {
-        text = arena_copy(&inventory->arena, decoded, length);
-    } else {
-        text = from_code_page(inventory, file->name, decoded, length);
+    } else if (!is_utf8(text, length)) {
+        char *converted = from_code_page(inventory, file->name, text, length);
+        free(text);
+        return converted;
     }
-    free(decoded);
     return text;
 }
 
@@ -73,28 +70,65 @@ static bool is_json(const char *text)
     return text[0] == '{' || (text[0] == '[' && text[1 + strspn(text + 1, " \t\n")] == '{');
 }
 
+static bool begins_with(const struct import_file *file, const char signature[4])
+{
+    return file->length >= 4 && memcmp(file->bytes, signature, 4) == 0;
+}
+
+static void read_file(struct inventory *inventory, const struct import_file *file,
+                      struct inventory_list *tables)
+{
+    if (begins_with(file, "PK\3\4")) {
+        workbook_read(inventory, file->name, file->bytes, file->length, table_is_without_bearing,
+                      tables);
+        return;
+    }
+    if (begins_with(file, "\xd0\xcf\x11\xe0")) {
+        inventory_fail(
+            inventory,
+            "%s: it is an .xls workbook, or one with a password; save it as .xlsx without one",
+            file->name);
+        return;
+    }
+    char *text = decode(inventory, file);
+    if (!inventory_failed(inventory) && !is_json(text)) {
+        const char *slash = strrchr(file->name, '/');
+        struct inventory_table *table = arena_alloc(&inventory->arena, sizeof *table);
+        *table = (struct inventory_table){
+            .file = file->name, .name = slash != NULL ? slash + 1 : file->name, .text = text};
+        inventory_append(inventory, tables, table);
+        return;
+    }
+    if (!inventory_failed(inventory)) {
+        inventory_read_json(inventory, file->name, text);
+    }
+    free(text);
+}
+
 static void read_files(struct inventory *inventory, const struct import_file *files, uint32_t count)
 {
-    struct inventory_table *tables = arena_alloc(&inventory->arena, count * sizeof *tables);
-    uint32_t table_count = 0;
+    struct inventory_list tables = {0};
+    bool has_known_table = false;
     for (uint32_t i = 0; i < count && !inventory_failed(inventory); i++) {
-        const char *text = decode(inventory, &files[i]);
-        if (is_json(text)) {
-            inventory_read_json(inventory, files[i].name, text);
-        } else {
-            tables[table_count++] = (struct inventory_table){files[i].name, text};
-        }
+        read_file(inventory, &files[i], &tables);
     }
-    inventory_read_tables(inventory, tables, table_count);
+    table_read_all(inventory, tables);
+    INVENTORY_EACH(table, table, tables) {
+        has_known_table |= table->kind != NULL;
+        free(table->text);
+    }
     if (inventory->parts[INVENTORY_VMS].count + inventory->parts[INVENTORY_HOSTS].count == 0) {
-        inventory_fail(inventory, "%s: there is no VM and no host%s", files[0].name,
+        inventory_fail(inventory, "%s: %s%s", files[0].name,
+                       tables.count > 0 && !has_known_table ? INVENTORY_NO_HEADER
+                                                            : "there is no VM and no host",
                        count > 1 ? ", nor in the other files" : "");
     }
 }
 
-static void check_scenario(struct inventory *inventory, const char *text)
+static void write_scenario(struct inventory *inventory, struct import_result *result)
 {
     struct diagnostics *diagnostics = diagnostics_new();
+    char *text = inventory_print(inventory);
     struct scenario *scenario =
         scenario_load_text("imported", text, strlen(text), NULL, diagnostics);
     if (scenario == NULL) {
@@ -103,35 +137,47 @@ static void check_scenario(struct inventory *inventory, const char *text)
                        inventory->parts[INVENTORY_CLUSTERS].count > 1
                            ? "; --cluster imports one cluster at a time"
                            : "");
+    } else {
+        result->scenario = arena_copy(&inventory->arena, text, strlen(text));
+        result->host_count = inventory->parts[INVENTORY_HOSTS].count;
+        result->vm_count = inventory->parts[INVENTORY_VMS].count;
+        result->warnings = (const char *const *)inventory->warnings.items;
+        result->warning_count = inventory->warnings.count;
     }
     scenario_free(scenario);
     diagnostics_free(diagnostics);
+    free(text);
 }
 
 struct import_result import_scenario(const struct import_file *files, uint32_t count,
                                      const char *cluster)
 {
     SIM_ASSERT(count > 0);
-    struct import_result result = {0};
-    struct inventory inventory;
-    inventory_init(&inventory);
-    read_files(&inventory, files, count);
-    if (cluster != NULL && !inventory_failed(&inventory)) {
-        inventory_keep_cluster(&inventory, cluster);
+    struct inventory *inventory = malloc(sizeof *inventory);
+    SIM_ASSERT(inventory != NULL);
+    struct import_result result = {.inventory = inventory};
+    inventory_init(inventory);
+    read_files(inventory, files, count);
+    if (!inventory_failed(inventory)) {
+        inventory_match_hosts(inventory);
     }
-    if (!inventory_failed(&inventory)) {
-        inventory_complete(&inventory);
-        inventory_name_parts(&inventory);
-        result = (struct import_result){.scenario = inventory_print(&inventory),
-                                        .host_count = inventory.parts[INVENTORY_HOSTS].count,
-                                        .vm_count = inventory.parts[INVENTORY_VMS].count};
-        check_scenario(&inventory, result.scenario);
+    if (cluster != NULL && !inventory_failed(inventory)) {
+        inventory_keep_cluster(inventory, cluster);
     }
-    if (inventory_failed(&inventory)) {
-        free(result.scenario);
-        result = (struct import_result){.error = strdup(inventory.error)};
-        SIM_ASSERT(result.error != NULL);
+    if (!inventory_failed(inventory)) {
+        inventory_complete(inventory);
+        inventory_name_parts(inventory);
+        write_scenario(inventory, &result);
     }
-    inventory_close(&inventory);
+    if (inventory_failed(inventory)) {
+        return (struct import_result){.error = inventory->error, .inventory = inventory};
+    }
+    questions_write(inventory, &result);
     return result;
+}
+
+void import_close(struct import_result *result)
+{
+    inventory_close(result->inventory);
+    free(result->inventory);
 }

@@ -1,13 +1,18 @@
 #include "testbed/import/inventory.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
-#define NOTE_BYTES 512u
-#define NOTES_MAX  64u /* of a part */
-#define NAME_BYTES 1024u
+#include "sim/assert.h"
+
+#define NOTE_BYTES      1024u
+#define NOTES_MAX       64u /* of a part */
+#define WHOLE_NOTES_MAX 1024u
+#define NAME_BYTES      1024u
 
 static const struct {
     const char *plural;
@@ -53,23 +58,88 @@ bool inventory_failed(const struct inventory *inventory)
     return inventory->error[0] != '\0';
 }
 
-void inventory_note(struct inventory *inventory, struct inventory_part *part, const char *format,
-                    ...)
+/* NULL if the part has that note already. */
+__attribute__((format(printf, 3, 0))) static char *add_note(struct inventory *inventory,
+                                                            struct inventory_part *part,
+                                                            const char *format, va_list arguments)
 {
-    char note[NOTE_BYTES];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(note, sizeof note, format, arguments);
-    va_end(arguments);
-    if (part->notes.count >= NOTES_MAX) {
-        snprintf(note, sizeof note, "there are more notes than these");
+    char note[NOTE_BYTES] = "there are more notes than these";
+    uint32_t most = part == &inventory->whole ? WHOLE_NOTES_MAX : NOTES_MAX;
+    if (part->notes.count > most) {
+        return NULL;
+    }
+    if (part->notes.count < most) {
+        vsnprintf(note, sizeof note, format, arguments);
     }
     for (uint32_t i = 0; i < part->notes.count; i++) {
         if (strcmp(part->notes.items[i], note) == 0) {
+            return NULL;
+        }
+    }
+    char *kept = arena_copy(&inventory->arena, note, strlen(note));
+    inventory_append(inventory, &part->notes, kept);
+    return kept;
+}
+
+void inventory_note(struct inventory *inventory, struct inventory_part *part, const char *format,
+                    ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add_note(inventory, part, format, arguments);
+    va_end(arguments);
+}
+
+void inventory_warn(struct inventory *inventory, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    char *note = add_note(inventory, &inventory->whole, format, arguments);
+    va_end(arguments);
+    if (note != NULL) {
+        inventory_append(inventory, &inventory->warnings, note);
+    }
+}
+
+void inventory_set(struct inventory *inventory, struct inventory_part *part, const char *key,
+                   const char *value)
+{
+    INVENTORY_EACH(setting, setting, part->settings) {
+        if (strcmp(setting->key, key) == 0) {
             return;
         }
     }
-    inventory_append(inventory, &part->notes, arena_copy(&inventory->arena, note, strlen(note)));
+    struct inventory_setting *setting = arena_alloc(&inventory->arena, sizeof *setting);
+    *setting = (struct inventory_setting){key, value};
+    inventory_append(inventory, &part->settings, setting);
+}
+
+void inventory_add_rule(struct inventory *inventory, struct inventory_vm *vm, const char *kind,
+                        const char *name)
+{
+    const char **class = NULL;
+    if (strncasecmp(kind, "anti", 4) == 0 || strcasecmp(kind, "DifferentNode") == 0) {
+        class = &vm->anti_affinity;
+    } else if (strcasecmp(kind, "affinity") == 0 || strcasecmp(kind, "SameNode") == 0) {
+        class = &vm->affinity;
+    }
+    if (class != NULL && *name != '\0' && (*class == NULL || strcmp(*class, name) == 0)) {
+        *class = name;
+    } else if (*name != '\0' || *kind != '\0') {
+        inventory_note(inventory, &vm->part,
+                       "left out: the rule '%s' (%s); a VM has one class of affinity and one of "
+                       "anti-affinity here",
+                       name, *kind != '\0' ? kind : "of an unknown kind");
+    }
+}
+
+void inventory_limit(struct inventory *inventory, struct inventory_part *part, const char *what,
+                     int64_t *value, int64_t least, int64_t most)
+{
+    if (*value > 0 && (*value < least || *value > most)) {
+        inventory_note(inventory, part, "guess: %s; Orrery has no room for %" PRId64, what, *value);
+        *value = *value < least ? least : most;
+    }
 }
 
 void inventory_append(struct inventory *inventory, struct inventory_list *list, void *item)
@@ -129,7 +199,11 @@ void *inventory_find(struct inventory *inventory, enum inventory_kind kind, cons
 {
     char key[NAME_BYTES];
     const json_t *position = json_object_get(inventory->positions[kind], folded(name, key));
-    return position != NULL ? inventory->parts[kind].items[json_integer_value(position)] : NULL;
+    if (position == NULL) {
+        return NULL;
+    }
+    SIM_ASSERT(inventory->parts[kind].items != NULL);
+    return inventory->parts[kind].items[json_integer_value(position)];
 }
 
 void *inventory_find_or_add(struct inventory *inventory, enum inventory_kind kind, const char *name)
@@ -143,33 +217,35 @@ size_t inventory_short_length(const char *name)
     return name[strspn(name, "0123456789.")] == '\0' ? strlen(name) : strcspn(name, ".");
 }
 
+void inventory_sweep(struct inventory *inventory)
+{
+    char key[NAME_BYTES];
+    for (enum inventory_kind kind = 0; kind < INVENTORY_KINDS; kind++) {
+        struct inventory_list all = inventory->parts[kind], *list = &inventory->parts[kind];
+        *list = (struct inventory_list){0};
+        json_object_clear(inventory->positions[kind]);
+        INVENTORY_EACH(part, part, all) {
+            if (!part->is_dropped) {
+                part->namesake = inventory_find(inventory, kind, part->name);
+                json_object_set_new_nocheck(inventory->positions[kind], folded(part->name, key),
+                                            json_integer(list->count));
+                inventory_append(inventory, list, part);
+            }
+        }
+    }
+}
+
 /* ---- one cluster of several ---- */
 
-static const struct inventory_cluster *cluster_of(enum inventory_kind kind, const void *part,
-                                                  const struct inventory_cluster *kept)
+static bool is_outside(const struct inventory_cluster *cluster)
 {
-    const struct inventory_vm *vm = part;
-    const struct inventory_volume *volume = part;
-    switch (kind) {
-    case INVENTORY_CLUSTERS:
-        return part;
-    case INVENTORY_HOSTS:
-        return ((const struct inventory_host *)part)->cluster;
-    case INVENTORY_VOLUMES:
-        return volume->cluster != NULL ? volume->cluster : kept;
-    case INVENTORY_VMS:
-        return vm->host != NULL ? vm->host->cluster : vm->cluster;
-    default:
-        return kept;
-    }
+    return cluster == NULL || cluster->part.is_dropped;
 }
 
 void inventory_keep_cluster(struct inventory *inventory, const char *name)
 {
-    char key[NAME_BYTES];
-    const struct inventory_cluster *kept = inventory_find(inventory, INVENTORY_CLUSTERS, name);
-    const struct inventory_list *clusters = &inventory->parts[INVENTORY_CLUSTERS];
-    if (kept == NULL) {
+    const struct inventory_list *parts = inventory->parts, *clusters = &parts[INVENTORY_CLUSTERS];
+    if (inventory_find(inventory, INVENTORY_CLUSTERS, name) == NULL) {
         const char *names = clusters->count == 0 ? " none" : "";
         for (uint32_t i = 0; i < clusters->count && i < NOTES_MAX; i++) {
             names = arena_print(&inventory->arena, "%s%s '%.64s'", names, i > 0 ? "," : "",
@@ -178,17 +254,17 @@ void inventory_keep_cluster(struct inventory *inventory, const char *name)
         inventory_fail(inventory, "there is no cluster '%.64s'; the inventory has%s", name, names);
         return;
     }
-    for (enum inventory_kind kind = 0; kind < INVENTORY_KINDS; kind++) {
-        struct inventory_list all = inventory->parts[kind], *list = &inventory->parts[kind];
-        *list = (struct inventory_list){0};
-        json_object_clear(inventory->positions[kind]);
-        for (uint32_t i = 0; i < all.count; i++) {
-            struct inventory_part *part = all.items[i];
-            if (cluster_of(kind, part, kept) == kept) {
-                json_object_set_new_nocheck(inventory->positions[kind], folded(part->name, key),
-                                            json_integer(list->count));
-                inventory_append(inventory, list, part);
-            }
-        }
+    INVENTORY_EACH(cluster, cluster, *clusters) {
+        cluster->part.is_dropped = strcasecmp(cluster->part.name, name) != 0;
     }
+    INVENTORY_EACH(host, host, parts[INVENTORY_HOSTS]) {
+        host->part.is_dropped = is_outside(host->cluster);
+    }
+    INVENTORY_EACH(volume, volume, parts[INVENTORY_VOLUMES]) {
+        volume->part.is_dropped = volume->cluster != NULL && is_outside(volume->cluster);
+    }
+    INVENTORY_EACH(vm, vm, parts[INVENTORY_VMS]) {
+        vm->part.is_dropped = is_outside(vm->host != NULL ? vm->host->cluster : vm->cluster);
+    }
+    inventory_sweep(inventory);
 }

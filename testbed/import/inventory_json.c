@@ -4,11 +4,16 @@
 #include "testbed/import/inventory.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "sim/assert.h"
+#include "testbed/import/row.h"
+
 #define FORMAT      "orrery-inventory"
-#define VERSION     1
+#define VERSION     2 /* 1 lacks `settings`, `rules`, `scsi` and `assigned_bytes` */
+#define VALUES_MAX  1000000u
 #define NUMBER_MAX  (INT64_C(1) << 52)
 #define PLACE_BYTES 64u
 #define NAMES_MAX   64u /* in a list of names */
@@ -149,6 +154,84 @@ static void *part_of(const struct entry *entry, const char *key, enum inventory_
     return name != NULL ? inventory_find_or_add(entry->inventory, kind, name) : NULL;
 }
 
+/* A property as the cell of a table. */
+static const char *cell_of(struct inventory *inventory, const json_t *value)
+{
+    if (json_is_string(value) || json_is_null(value)) {
+        return json_is_null(value) ? "" : json_string_value(value);
+    }
+    char *dumped = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT);
+    SIM_ASSERT(dumped != NULL);
+    const char *cell = arena_copy(&inventory->arena, dumped, strlen(dumped));
+    free(dumped);
+    return cell;
+}
+
+static void read_object(const struct entry *entry, const struct table_kind *kind, json_t *object,
+                        struct inventory_part *part)
+{
+    const char *name;
+    json_t *value;
+    uint32_t position = 0;
+    struct row_header *header = malloc(sizeof *header);
+    SIM_ASSERT(header != NULL);
+    header->count = 0;
+    json_object_foreach(object, name, value)
+    {
+        row_header_add(header, name, strlen(name));
+    }
+    struct row *row = row_new(entry->inventory, kind, entry->file, header);
+    json_object_foreach(object, name, value)
+    {
+        const char *cell = cell_of(entry->inventory, value);
+        row_put(row, position++, cell, strlen(cell));
+    }
+    row_take(row, 1, part);
+    row_close(row);
+    free(header);
+}
+
+/* `settings` has an object for each cmdlet, with properties as Windows calls them. */
+static void read_settings(const struct entry *entry, struct inventory_part *part)
+{
+    const char *cmdlet;
+    json_t *settings = (json_t *)value_of(entry, "settings"), *object;
+    if (settings != NULL && !json_is_object(settings)) {
+        complain(entry, "settings", "has to be an object");
+    }
+    json_object_foreach(settings, cmdlet, object)
+    {
+        const struct table_kind *kind = hyperv_objects;
+        while (kind->name != NULL && strcasecmp(kind->name, cmdlet) != 0) {
+            kind++;
+        }
+        if (kind->name != NULL && json_is_object(object)) {
+            read_object(entry, kind, object, part);
+        } else if (!json_is_null(object)) {
+            inventory_note(entry->inventory, &entry->inventory->whole,
+                           "left out: the settings of %s, which Orrery does not know", cmdlet);
+        }
+    }
+}
+
+/* `known` has the keys that its reader has asked for, besides `name` and `settings`. */
+static void read_rest(const struct entry *entry, struct inventory_part *part, const char *known)
+{
+    const char *key;
+    json_t *value;
+    char word[PLACE_BYTES];
+    read_settings(entry, part);
+    json_object_foreach((json_t *)entry->object, key, value)
+    {
+        snprintf(word, sizeof word, " %.60s ", key);
+        if (strstr(known, word) == NULL && strstr(" name settings ", word) == NULL &&
+            !json_is_null(value)) {
+            inventory_note(entry->inventory, &entry->inventory->whole,
+                           "left out: the key %.60s, which Orrery does not know", key);
+        }
+    }
+}
+
 static void read_network(const struct entry *entry, void *context)
 {
     (void)context;
@@ -163,6 +246,7 @@ static void read_network(const struct entry *entry, void *context)
     if (carrier != NULL && carrier != network && carrier->carrier == NULL) {
         network->carrier = carrier;
     }
+    read_rest(entry, &network->part, " rate_bps role switch ");
 }
 
 static void read_cluster(const struct entry *entry, void *context)
@@ -181,6 +265,9 @@ static void read_cluster(const struct entry *entry, void *context)
         cluster->isolation_s = number_of(entry, "isolation_s");
     }
     read_names(entry, "migration_networks", INVENTORY_NETWORKS, &cluster->migration_networks);
+    read_rest(
+        entry, &cluster->part,
+        " build witness quorum heartbeat_ms heartbeat_threshold isolation_s migration_networks ");
 }
 
 static void read_host(const struct entry *entry, void *context)
@@ -189,11 +276,12 @@ static void read_host(const struct entry *entry, void *context)
     struct inventory_host *host =
         inventory_find_or_add(entry->inventory, INVENTORY_HOSTS, name_of(entry));
     host->cluster = part_of(entry, "cluster", INVENTORY_CLUSTERS);
-    host->memory_bytes = number_of(entry, "memory_bytes");
-    host->cores = number_of(entry, "cores");
-    host->processor = text_of(entry, "processor");
+    host->hardware.memory_bytes = number_of(entry, "memory_bytes");
+    host->hardware.cores = number_of(entry, "cores");
+    host->hardware.processor = text_of(entry, "processor");
     host->migrations_max = number_of(entry, "migrations_max");
     host->no_vote = !flag_of(entry, "vote", true);
+    read_rest(entry, &host->part, " cluster memory_bytes cores processor migrations_max vote ");
 }
 
 static void read_volume(const struct entry *entry, void *context)
@@ -207,6 +295,7 @@ static void read_volume(const struct entry *entry, void *context)
     volume->cluster = part_of(entry, "cluster", INVENTORY_CLUSTERS);
     volume->owner = part_of(entry, "owner", INVENTORY_HOSTS);
     volume->size_bytes = number_of(entry, "size_bytes");
+    read_rest(entry, &volume->part, " path cluster owner size_bytes ");
 }
 
 static void read_disk(const struct entry *entry, void *context)
@@ -217,7 +306,20 @@ static void read_disk(const struct entry *entry, void *context)
     disk->size_bytes = number_of(entry, "size_bytes");
     disk->used_bytes = number_of(entry, "used_bytes");
     disk->fixed = flag_of(entry, "fixed", false);
+    disk->is_scsi = flag_of(entry, "scsi", false);
     inventory_append(entry->inventory, &vm->disks, disk);
+    read_rest(entry, &vm->part, " path size_bytes used_bytes fixed scsi ");
+}
+
+static void read_rule(const struct entry *entry, void *vm)
+{
+    const char *kind = text_of(entry, "kind");
+    inventory_add_rule(entry->inventory, vm, kind != NULL ? kind : "", name_of(entry));
+}
+
+static void read_adapter(const struct entry *entry, void *vm)
+{
+    read_rest(entry, vm, "");
 }
 
 static void read_vm(const struct entry *entry, void *context)
@@ -233,6 +335,8 @@ static void read_vm(const struct entry *entry, void *context)
     vm->minimum_bytes = number_of(entry, "minimum_bytes");
     vm->maximum_bytes = number_of(entry, "maximum_bytes");
     vm->demand_bytes = number_of(entry, "demand_bytes");
+    vm->assigned_bytes = number_of(entry, "assigned_bytes");
+    vm->is_dynamic = vm->maximum_bytes > 0 || vm->minimum_bytes > 0;
     vm->vcpus = number_of(entry, "vcpus");
     vm->load_percent = number_of(entry, "load_percent");
     vm->priority = word_of(entry, "priority", priorities);
@@ -246,6 +350,13 @@ static void read_vm(const struct entry *entry, void *context)
     read_names(entry, "networks", INVENTORY_NETWORKS, &vm->networks);
     read_names(entry, "preferred_owners", INVENTORY_HOSTS, &vm->preferred_owners);
     read_names(entry, "possible_owners", INVENTORY_HOSTS, &vm->possible_owners);
+    read_each(entry, "rules", read_rule, vm);
+    read_each(entry, "adapters", read_adapter, vm);
+    read_rest(
+        entry, &vm->part,
+        " host clustered running compatible memory_bytes minimum_bytes maximum_bytes "
+        "demand_bytes assigned_bytes vcpus load_percent priority anti_affinity replica_server "
+        "replica_s replica_points disks networks preferred_owners possible_owners rules adapters ");
 }
 
 static void read_document(const struct entry *entry)
@@ -258,14 +369,16 @@ static void read_document(const struct entry *entry)
                        "%s: this JSON was not written by Export-OrreryInventory.ps1; of Get-VM, "
                        "Orrery reads what Export-Csv writes",
                        entry->file);
-    } else if (number_of(entry, "version") != VERSION) {
-        complain(entry, "version", "is not 1, the only one that this Orrery reads");
+    } else if (number_of(entry, "version") < 1 || number_of(entry, "version") > VERSION) {
+        complain(entry, "version", "is not 1 or 2, which this Orrery reads");
     }
     read_each(entry, "networks", read_network, NULL);
     read_each(entry, "clusters", read_cluster, NULL);
     read_each(entry, "hosts", read_host, NULL);
     read_each(entry, "volumes", read_volume, NULL);
     read_each(entry, "vms", read_vm, NULL);
+    read_rest(entry, &inventory->whole,
+              " format version networks clusters hosts volumes vms warnings ");
     for (size_t i = 0; (warning = item_of(entry, "warnings", i)) != NULL; i++) {
         if (json_is_string(warning)) {
             inventory_note(inventory, &inventory->whole, "not exported: %s",
@@ -274,9 +387,38 @@ static void read_document(const struct entry *entry)
     }
 }
 
+/* Counts before jansson builds its tree, which takes some 200 bytes for a value. */
+static bool is_within_limits(struct inventory *inventory, const char *file, const char *text)
+{
+    uint32_t depth = 0, value_count = 0, item_count = 0;
+    for (const char *at = text; *at != '\0'; at++) {
+        if (*at == '"') {
+            while (at[1] != '\0' && *++at != '"') {
+                at += *at == '\\' && at[1] != '\0';
+            }
+        } else if (*at == '[' || *at == '{' || *at == ',') {
+            depth += *at != ',';
+            value_count++;
+            item_count = depth < 2 ? 0 : item_count + (depth == 2);
+        } else if (*at == ']' || *at == '}') {
+            depth -= depth > 0;
+        }
+        if (item_count > INVENTORY_PARTS_MAX || value_count > VALUES_MAX) {
+            return inventory_fail(inventory,
+                                  "%s: the inventory has more than %u VMs or other items in a "
+                                  "list, or more than %u values",
+                                  file, INVENTORY_PARTS_MAX, VALUES_MAX);
+        }
+    }
+    return true;
+}
+
 void inventory_read_json(struct inventory *inventory, const char *file, const char *text)
 {
     json_error_t error;
+    if (!is_within_limits(inventory, file, text)) {
+        return;
+    }
     json_t *document = json_loads(text, JSON_REJECT_DUPLICATES, &error);
     if (document == NULL) {
         inventory_fail(inventory, "%s:%d:%d: %s", file, error.line, error.column, error.text);

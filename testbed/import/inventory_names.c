@@ -132,6 +132,7 @@ void inventory_name_parts(struct inventory *inventory)
         const char *scope = arena_print(&inventory->arena, "%s/", cluster->part.key);
         cluster->array_key = unique(&names, "", "array", false);
         cluster->share_key = unique(&names, "", "witness", false);
+        cluster->drain_key = unique(&names, "", "empty", false);
         /* A volume's LUN has its name, beside these parts of the array. */
         static const char *const others[] = {"quorum", "disk1", "controller1", "controller2"};
         for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {

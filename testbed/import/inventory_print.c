@@ -68,6 +68,39 @@ static void print_keys(FILE *out, const char *before, struct inventory_list part
     fputs(parts.count > 0 ? "]\n" : "", out);
 }
 
+/* Each setting of a group ("failover."; "" for those in none) as "key: value", the first after
+ * `first` and the others after `between`. Returns whether there was one. */
+static bool print_settings(FILE *out, const struct inventory_part *part, const char *group,
+                           const char *first, const char *between)
+{
+    bool any = false;
+    INVENTORY_EACH(setting, setting, part->settings) {
+        if (strncmp(setting->key, group, strlen(group)) == 0 &&
+            strchr(setting->key + strlen(group), '.') == NULL) {
+            fprintf(out, "%s%s: %s", any ? between : first, setting->key + strlen(group),
+                    setting->value);
+            any = true;
+        }
+    }
+    return any;
+}
+
+static void print_setting_lines(FILE *out, const struct inventory_part *part, const char *group,
+                                const char *indent)
+{
+    char between[16];
+    snprintf(between, sizeof between, "\n%s", indent);
+    fputs(print_settings(out, part, group, indent, between) ? "\n" : "", out);
+}
+
+static void print_setting_map(FILE *out, const struct inventory_part *part, const char *key)
+{
+    char group[32], first[48];
+    snprintf(group, sizeof group, "%s.", key);
+    snprintf(first, sizeof first, "    %s: {", key);
+    fputs(print_settings(out, part, group, first, ", ") ? "}\n" : "", out);
+}
+
 static void print_networks_with(FILE *out, const struct inventory *inventory, const char *before,
                                 bool storage, bool others)
 {
@@ -86,12 +119,11 @@ static void print_host(FILE *out, const struct inventory *inventory,
                        const struct inventory_host *host)
 {
     print_head(out, &host->part);
-    print_size(out, "    memory: ", host->memory_bytes);
-    fprintf(out, "\n    cores: %" PRId64 "\n    cpu: %s\n", host->cores, host->cpu);
+    print_size(out, "    memory: ", host->hardware.memory_bytes);
+    fprintf(out, "\n    cores: %" PRId64 "\n    cpu: %s\n", host->hardware.cores,
+            host->hardware.cpu);
     print_networks_with(out, inventory, "    nics", host->cluster != NULL, true);
-    if (host->migrations_max > 0) {
-        fprintf(out, "    migration: {max-per-pair: %" PRId64 "}\n", host->migrations_max);
-    }
+    print_setting_map(out, &host->part, "migration");
     if (host->stored_bytes > 0) {
         print_size(out, "    disks: [", host->stored_bytes);
         fputs("]\n", out);
@@ -178,6 +210,10 @@ static void print_cluster(FILE *out, const struct inventory *inventory,
     print_keys(out, "    nodes", cluster->hosts);
     fprintf(out, "    version: %s\n", version_of(cluster->build));
     print_quorum(out, cluster);
+    print_setting_lines(out, &cluster->part, "", "    ");
+    print_setting_map(out, &cluster->part, "quarantine");
+    print_setting_map(out, &cluster->part, "failover");
+    print_setting_map(out, &cluster->part, "balance");
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->carrier == NULL && network->role != NULL) {
             fprintf(out, "%s      %s: %s\n", heading, network->part.key, network->role);
@@ -208,7 +244,7 @@ static void print_disks(FILE *out, const struct inventory_vm *vm)
             print_size(out, ", used: ", disk->used_bytes);
         }
         fputs(disk->fixed ? ", as: fixed-vhdx" : ", as: vhdx", out);
-        fputs(disk_at >= IDE_DISKS_MAX ? ", bus: scsi" : "", out);
+        fputs(disk->is_scsi || disk_at >= IDE_DISKS_MAX ? ", bus: scsi" : "", out);
         if (disk->volume != NULL) {
             fprintf(out, ", place: %s/%s", disk->volume->cluster->part.key, disk->volume->part.key);
         }
@@ -216,23 +252,38 @@ static void print_disks(FILE *out, const struct inventory_vm *vm)
     }
 }
 
-static void print_guest(FILE *out, const struct inventory_vm *vm)
+static void print_guest(FILE *out, const struct inventory_vm *vm, int64_t dirty_max)
 {
     /* A megabyte a second for each 4 GiB. */
+    int64_t dirty = 1 + (vm->memory_bytes - 1) / (4 * INVENTORY_GIB);
     fprintf(out, "    guest:\n      dirty: %" PRId64 "MB/s  # guess\n",
-            1 + (vm->memory_bytes - 1) / (4 * INVENTORY_GIB));
+            dirty < dirty_max ? dirty : dirty_max);
     if (vm->disks.count > 0) {
-        fputs("      io: [{rate: 5/s, writes: 40%}]  # guess\n", out);
+        const struct inventory_disk *disk = vm->disks.items[0];
+        fputs("      io: [{rate: 5/s, writes: 40%", out);
+        if (disk->size_bytes > INVENTORY_IO_SPAN) {
+            print_size(out, ", span: ", INVENTORY_IO_SPAN);
+        }
+        fputs("}]  # guess\n", out);
     }
     if (vm->load_percent > 0) {
         fprintf(out, "      load: %" PRId64 "%%\n", vm->load_percent);
     }
-    if (vm->maximum_bytes > 0 && vm->demand_bytes > 0) {
+    if (vm->is_dynamic) {
         print_size(out,
                    "      demand: {size: ", vm->demand_bytes - vm->demand_bytes % INVENTORY_MIB);
         fputs("}\n", out);
     }
     fputs(vm->compatible ? "      compatible: true\n" : "", out);
+}
+
+static void print_class(FILE *out, const char *key, const char *class)
+{
+    if (class != NULL) {
+        fprintf(out, "      %s: ", key);
+        print_text(out, class, true);
+        fputc('\n', out);
+    }
 }
 
 static void print_failover(FILE *out, const struct inventory_vm *vm)
@@ -245,14 +296,12 @@ static void print_failover(FILE *out, const struct inventory_vm *vm)
     if (vm->possible_owners.count < vm->host->cluster->hosts.count) {
         print_keys(out, "      possible-owners", vm->possible_owners);
     }
-    if (vm->anti_affinity != NULL) {
-        fputs("      anti-affinity: ", out);
-        print_text(out, vm->anti_affinity, true);
-        fputc('\n', out);
-    }
+    print_class(out, "anti-affinity", vm->anti_affinity);
+    print_class(out, "affinity", vm->affinity);
+    print_setting_lines(out, &vm->part, "failover.", "      ");
 }
 
-static void print_vm(FILE *out, const struct inventory_vm *vm)
+static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max)
 {
     print_head(out, &vm->part);
     if (vm->clustered) {
@@ -260,23 +309,28 @@ static void print_vm(FILE *out, const struct inventory_vm *vm)
     }
     fprintf(out, "    node: %s\n%s", vm->host->part.key, vm->off ? "    running: false\n" : "");
     print_size(out, "    memory: ", vm->memory_bytes);
-    if (vm->maximum_bytes > 0) {
+    if (vm->is_dynamic) {
         print_size(out, "\n    dynamic-memory: {minimum: ",
                    vm->minimum_bytes > 0 ? vm->minimum_bytes : vm->memory_bytes);
         print_size(out, ", maximum: ", vm->maximum_bytes);
+        print_settings(out, &vm->part, "dynamic-memory.", ", ", ", ");
         fputc('}', out);
     }
     fprintf(out, "\n    vcpus: %" PRId64 "\n", vm->vcpus);
     print_keys(out, "    nics", vm->networks);
     print_disks(out, vm);
-    print_guest(out, vm);
+    print_guest(out, vm, dirty_max);
     if (vm->clustered) {
         print_failover(out, vm);
+    } else {
+        print_setting_lines(out, &vm->part, "", "    ");
     }
     if (vm->replica_host != NULL) {
         fprintf(out, "    replica: {to: %s", vm->replica_host->part.key);
         print_quantity(out, ", every: ", QUANTITY_TIME, vm->replica_s * SIM_S);
-        fprintf(out, ", points: %" PRId64 ", first-copy: done}\n", vm->replica_points);
+        fprintf(out, ", points: %" PRId64 ", first-copy: done", vm->replica_points);
+        print_settings(out, &vm->part, "replica.", ", ", ", ");
+        fputs("}\n", out);
     }
 }
 
@@ -306,8 +360,21 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
     }
 }
 
+/* In MB/s: a tenth of the slowest network, so that no guess keeps a migration from ending. */
+static int64_t largest_dirty_rate(const struct inventory *inventory)
+{
+    int64_t slowest_bps = INT64_MAX;
+    INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
+        if (network->carrier == NULL && network->rate_bps < slowest_bps) {
+            slowest_bps = network->rate_bps;
+        }
+    }
+    return inventory_larger(slowest_bps / 80000000, 1);
+}
+
 char *inventory_print(const struct inventory *inventory)
 {
+    int64_t dirty_max = largest_dirty_rate(inventory);
     char *text = NULL;
     size_t length = 0;
     FILE *out = open_memstream(&text, &length);
@@ -333,7 +400,7 @@ char *inventory_print(const struct inventory *inventory)
     print_shared_parts(out, inventory);
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         fputs(vm_at == 0 ? "\nvms:\n" : "", out);
-        print_vm(out, vm);
+        print_vm(out, vm, dirty_max);
     }
     int failed = fclose(out);
     SIM_ASSERT(failed == 0);

@@ -21,7 +21,9 @@ struct validator {
     struct validation *validation;
     struct check *check; /* the one that runs */
     const char *only;
-    FILE *progress;
+    validation_look *look;
+    void *look_context;
+    struct validation_progress progress;
     struct draft file, resolved;
     const char *proposed_nodes; /* or NULL */
     /* All of the file, with names looked up but no rule applied; and the steps that work, or NULL.
@@ -54,6 +56,7 @@ const char *member_names(struct validator *v, uint32_t set);
 struct finding *check_finds(struct validator *v, enum check_result result, const char *part,
                             const char *problem, const char *remedy);
 void check_skip(struct validator *v, const char *why);
+void show_progress(const struct validator *v);
 /* Adds a table of the inventory. The headings end with NULL. */
 struct report_table *check_listing(struct validator *v, const char *name,
                                    const char *const *headings);

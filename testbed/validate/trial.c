@@ -95,6 +95,8 @@ bool trial_start(struct trial *trial, struct validator *v, struct trial_plan pla
     const struct scenario_edit edit = {.change = derive, .context = &derivation};
     const char *errors = NULL;
     char why[1024] = "";
+    v->progress.trial++;
+    show_progress(v);
     *trial = (struct trial){.v = v, .scenario = draft_load(v, &v->resolved, &edit, &errors)};
     if (trial->scenario != NULL) {
         trial->run = run_new(&(struct run_options){.scenario = trial->scenario, .until = SIM_NEVER},

@@ -239,15 +239,16 @@ static bool is_wanted(const struct check_row *row, const char *only)
     return set_has(needs, NEEDS_VMS) && (row->run == check_quorum || row->run == check_placement);
 }
 
-static void show_progress(const struct validator *v, const char *name)
+void show_progress(const struct validator *v)
 {
-    if (v->progress != NULL) {
-        (void)fprintf(v->progress, "%-24s\r", name);
+    if (v->look != NULL) {
+        v->look(v->look_context, &v->progress);
     }
 }
 
 static void run_check(struct validator *v, const struct check_row *row, const char *cluster)
 {
+    v->progress.step++;
     if (!is_wanted(row, v->only) ||
         (row->need == NEEDS_REPLICAS && v->only == NULL && !has_replica(v->written))) {
         return;
@@ -262,9 +263,11 @@ static void run_check(struct validator *v, const struct check_row *row, const ch
     if (why != NULL) {
         check_skip(v, why);
     } else {
-        show_progress(v, row->name);
+        v->progress.check = row->name;
+        v->progress.cluster = cluster;
+        v->progress.trial = 0;
+        show_progress(v);
         row->run(v);
-        show_progress(v, "");
     }
     validation->result = check->result > validation->result ? check->result : validation->result;
 }
@@ -299,7 +302,8 @@ struct validation *validation_run(const struct validation_options *options, FILE
         return NULL;
     }
     struct validator v = {.only = options->only,
-                          .progress = options->progress,
+                          .look = options->look,
+                          .look_context = options->look_context,
                           .validation = calloc(1, sizeof *v.validation)};
     SIM_ASSERT(v.validation != NULL);
     arena_init(&v.validation->arena);
@@ -309,6 +313,9 @@ struct validation *validation_run(const struct validation_options *options, FILE
         validation_free(v.validation);
         return NULL;
     }
+    v.progress.vm_count = v.written->vm_count;
+    v.progress.step_count =
+        FILE_CHECKS + v.written->cluster_count * (uint32_t)(CHECKS - FILE_CHECKS);
     v.validation->scale = scale_of(v.written);
     if (has_replica(v.written)) {
         setup_load_replicas(&v);

@@ -63,6 +63,14 @@ struct validation {
     struct listing *listings;
 };
 
+struct validation_progress {
+    const char *check, *cluster; /* the second is NULL in a check of the whole file */
+    uint32_t step, step_count;   /* from 1; checks that are skipped count too */
+    uint32_t trial;              /* of this check, from 1; 0 as the check begins */
+    uint32_t vm_count;
+};
+typedef void validation_look(void *context, const struct validation_progress *progress);
+
 struct validation_options {
     const char *file, *text;
     size_t length;
@@ -72,7 +80,9 @@ struct validation_options {
     const char *nodes;
     /* The name of a check or of its group ("storage"); NULL: all. Those that others build on run anyway. */
     const char *only;
-    FILE *progress; /* a terminal on which the running check is named, or NULL */
+    /* Unless NULL, called as each check and each of its trials begins. */
+    validation_look *look;
+    void *look_context;
 };
 
 /* NULL, with the errors printed, if `only`, or a key or value of the file, cannot be understood. */

@@ -39,9 +39,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         SIM_ASSERT(second.scenario != NULL);
         SIM_ASSERT(strcmp(first.scenario, second.scenario) == 0);
     }
-    free(first.scenario);
-    free(first.error);
-    free(second.scenario);
-    free(second.error);
+    import_close(&first);
+    import_close(&second);
     return 0;
 }

@@ -87,8 +87,9 @@ VM,Memory,Host\na,b,4096,h\n|wrong.csv:2: the row has 4 values, but the header h
 VM,Memory,Host\na,4096,h\nb,40|wrong.csv:3: the file ends in the middle of a row
 VM,Memory\n"a,4096\nb,4096\n|wrong.csv:2: a double quote in this row is never closed
 VM,Memory\na,-1\n|'-1' is negative
-PK\x03\x04|save each sheet as CSV
-{"format": "orrery-inventory", "version": 2}|version is not 1
+PK\x03\x04|the workbook is damaged or cut off
+\xd0\xcf\x11\xe0|save it as .xlsx
+{"format": "orrery-inventory", "version": 3}|version is not 1 or 2
 {"format": "orrery-inventory", "version": 1, "vms": [{"name": "a", "vcpus": "2"}]}|vms[0].vcpus has to be a number
 {"format": "orrery-inventory",\n"version": |wrong.csv:2:
 [{"Name": "a"}]|was not written by Export-OrreryInventory.ps1

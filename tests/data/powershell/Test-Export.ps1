@@ -16,7 +16,8 @@ $allowed = @{
     'Get-ClusterQuorum' = ''; 'Get-ClusterResource' = 'Cluster VMId'; 'Get-ClusterResourceType' = 'Name'
     'Get-ClusterSharedVolume' = ''; 'Get-VHD' = 'Path ComputerName'; 'Hyper-V\Get-VM' = 'ComputerName'
     'Hyper-V\Get-VMHost' = 'ComputerName'; 'Get-VMNetworkAdapter' = 'ManagementOS ComputerName'; 'Get-VMProcessor' = ''
-    'Get-VMReplication' = ''; 'Get-VMSwitch' = 'ComputerName'
+    'Get-VMReplication' = ''; 'Get-VMSwitch' = 'ComputerName'; 'Get-VMMemory' = ''; 'Get-Module' = 'Name'
+    'Get-ClusterAffinityRule' = 'CimSession' # only where the module has it
 }
 $methods = 'Add', 'Ceiling', 'GetUnresolvedProviderPathFromPSPath', 'Min', 'Trim', 'WriteAllText'
 

@@ -1,0 +1,58 @@
+#include "cli/run/question_file.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "words/terminal.h"
+#include "words/whole_file.h"
+
+#define EXTENDS "\nextends: "
+
+struct question {
+    const char *text, *base;
+};
+
+const char *question_file_base_in(const char *text)
+{
+    const char *line = strstr(text, EXTENDS);
+    return line != NULL ? line + strlen(EXTENDS) : NULL;
+}
+
+bool question_file_path(const char *base_path, const char *suffix, char out[PATH_MAX])
+{
+    const char *dot = strrchr(base_path, '.');
+    size_t stem = dot != NULL && (strcmp(dot, ".yaml") == 0 || strcmp(dot, ".yml") == 0)
+                      ? (size_t)(dot - base_path)
+                      : strlen(base_path);
+    int length =
+        snprintf(out, PATH_MAX, "%.*s%s%s", (int)stem, base_path, suffix, base_path + stem);
+    return length >= 0 && length < PATH_MAX;
+}
+
+static bool print_question(const void *context, FILE *out)
+{
+    const char *text = ((const struct question *)context)->text;
+    const char *base = ((const struct question *)context)->base;
+    const char *value = question_file_base_in(text);
+    if (strncmp(value, base, strlen(base)) == 0 && value[strlen(base)] == '\n') {
+        return fputs(text, out) >= 0;
+    }
+    fprintf(out, "%.*s'", (int)(value - text), text);
+    for (; *base != '\0'; base++) {
+        fprintf(out, *base == '\'' ? "''" : "%c", *base);
+    }
+    fprintf(out, "'%s", strchr(value, '\n'));
+    return ferror(out) == 0;
+}
+
+bool question_file_write(const char *path, const char *text, const char *base_path, bool replaces)
+{
+    const char *slash = strrchr(base_path, '/');
+    struct question question = {text, slash != NULL ? slash + 1 : base_path};
+    int error = whole_file_write(path, replaces, print_question, &question);
+    if (error != 0) {
+        return whole_file_complain(path, error);
+    }
+    terminal_print(stdout, "wrote %s, a question about it\n", path);
+    return true;
+}

@@ -1,0 +1,87 @@
+#include "cli/run/validate_status.h"
+
+#include <stdio.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "testbed/campaign/wall_clock.h"
+
+#define FILE_SECONDS 2.5
+#define FILE_VMS_MIN 100u
+#define LINE_WIDTH   72
+
+static void show(struct validate_status *status)
+{
+    status->shown_seconds = wall_clock_seconds();
+    int seconds = (int)(status->shown_seconds - status->began_seconds);
+    if (status->terminal) {
+        fprintf(stderr, "%4d s  %-*.*s\r", seconds, LINE_WIDTH - 8, LINE_WIDTH - 8, status->doing);
+    } else {
+        fprintf(stderr, "%4d s  %s\n", seconds, status->doing);
+    }
+}
+
+static void *keep_time(void *context)
+{
+    struct validate_status *status = context;
+    pthread_mutex_lock(&status->lock);
+    while (!status->has_ended) {
+        struct timespec until;
+        clock_gettime(CLOCK_REALTIME, &until);
+        until.tv_sec++;
+        pthread_cond_timedwait(&status->ends, &status->lock, &until);
+        if (!status->has_ended &&
+            (status->terminal || wall_clock_seconds() - status->shown_seconds >= FILE_SECONDS)) {
+            show(status);
+        }
+    }
+    pthread_mutex_unlock(&status->lock);
+    return NULL;
+}
+
+void validate_status_init(struct validate_status *status)
+{
+    *status = (struct validate_status){.terminal = isatty(STDERR_FILENO) != 0,
+                                       .began_seconds = wall_clock_seconds()};
+    pthread_cond_init(&status->ends, NULL);
+    pthread_mutex_init(&status->lock, NULL);
+}
+
+void validate_status_look(void *context, const struct validation_progress *progress)
+{
+    struct validate_status *status = context;
+    char trial[32] = "";
+    if (!status->terminal && progress->vm_count < FILE_VMS_MIN) {
+        return;
+    }
+    if (progress->trial > 0) {
+        snprintf(trial, sizeof trial, ", trial %u", progress->trial);
+    }
+    pthread_mutex_lock(&status->lock);
+    snprintf(status->doing, sizeof status->doing, "check %u of %u: %s%s%s%s", progress->step,
+             progress->step_count, progress->check, progress->cluster != NULL ? " of " : "",
+             progress->cluster != NULL ? progress->cluster : "", trial);
+    if (progress->trial == 0) {
+        show(status);
+    }
+    pthread_mutex_unlock(&status->lock);
+    if (!status->has_thread) { /* without one, only the start of each check is shown */
+        status->has_thread = pthread_create(&status->thread, NULL, keep_time, status) == 0;
+    }
+}
+
+void validate_status_close(struct validate_status *status)
+{
+    pthread_mutex_lock(&status->lock);
+    status->has_ended = true;
+    pthread_cond_signal(&status->ends);
+    pthread_mutex_unlock(&status->lock);
+    if (status->has_thread) {
+        pthread_join(status->thread, NULL);
+    }
+    if (status->terminal && status->doing[0] != '\0') {
+        fprintf(stderr, "%*s\r", LINE_WIDTH, "");
+    }
+    pthread_cond_destroy(&status->ends);
+    pthread_mutex_destroy(&status->lock);
+}

@@ -1,0 +1,148 @@
+#!/usr/bin/env bash
+# orrery new --from: what bears on placement, capacity or storage is mapped or marked, and no guess fails a drain.
+# shellcheck disable=SC2016 # backquotes of Markdown
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip "there is no program"
+data=$root/tests/data/import
+cd "$scratch" || exit 1
+
+import() { # FILE...; writes site.yaml
+    expect_exit 0 "$orrery" new --from "$@" -o site.yaml --force
+}
+
+has() { # TEXT...
+    local text
+    for text in "$@"; do
+        grep -qF -- "$text" site.yaml || fail "the scenario lacks: $text"
+    done
+}
+
+lacks() { # TEXT
+    ! grep -qF -- "$1" site.yaml || fail "the scenario has: $1"
+}
+
+# Rules of placement, a bad row, marked and unknown columns, and a host that vHost lacks.
+cat >vInfo.csv <<'END'
+VM,Powerstate,CPUs,Memory,Cluster rule(s),Cluster rule name(s),FT State,Colour,Empty,Cluster,Host
+dc1,poweredOn,2,1024,"Anti Affinity, Affinity, Anti Affinity","apart, near, far",notConfigured,red,,C,h1
+dc2,poweredOn,2,1024,Anti Affinity,apart,running,,,C,h3
+lost,poweredOff,,,,,,,,C,h1
+odd,poweredOn,two,1024,,,,,,C,h1
+app,poweredOn,2,4096,,,,,,C,h3
+END
+printf '%s\n' 'Host,Cluster,CPU Model,# Cores,# Memory' h{1,2}',C,Intel(R) Xeon(R) Gold 5218 CPU,24,262144' >vHost.csv
+printf 'a,b\n1,2\n' >RVTools_tabvFuture.csv
+import vInfo.csv vHost.csv RVTools_tabvFuture.csv
+expect_said 'with 3 hosts and 3 VMs'
+expect_said "warning: left out: the row of lost; vInfo.csv:4: Memory: '' is no memory for a VM"
+expect_said 'warning: the tables disagree about hosts: vHost lacks 1 that has VMs, such as h3'
+has "anti-affinity: 'apart'" " affinity: 'near'" "# left out: the rule 'far'" '# left out: FT State of vInfo is running' \
+    "# left out: the row of odd; vInfo.csv:5: CPUs: 'two'" '# left out: the table RVTools_tabvFuture.csv'
+grep -qx '# left out: columns of vInfo that Orrery does not know: Colour' site.yaml || fail "the unknown column is not named, or not alone"
+lacks notConfigured
+[[ $(grep -cE 'memory: 256GiB|cores: 24|cpu: intel/cascadelake' site.yaml) == 9 ]] || fail "h3 is not like its neighbours"
+for question in drain host-dies switch-dies; do
+    expect_exit 0 "$orrery" run "site-$question.yaml"
+done
+
+# A question never replaces somebody's file.
+echo mine >site-drain.yaml
+echo '# stale' >>site-host-dies.yaml
+import vInfo.csv
+expect_said 'kept site-drain.yaml'
+[[ $(<site-drain.yaml) == mine ]] || fail "a user's file was replaced"
+! grep -q stale site-host-dies.yaml || fail "--force has kept an earlier question"
+rm site-drain.yaml
+
+# Neighbours that are too small for a drain, and of two generations, of which nobody says whether they have EVC.
+printf '%s\n' VM,Memory,Host,Cluster a,6144,h1,C b,6144,h2,C c,5120,h3,C >tight.csv
+printf '%s\n' 'Host,Cluster,CPU Model,# Memory' 'h1,C,Xeon Gold 6338,8192' 'h2,C,Xeon E5-2680 v4,8192' >vHost.csv
+import tight.csv vHost.csv
+has '# guess: memory, so that all VMs find room' '# guess: compatible'
+expect_exit 0 "$orrery" run site-drain.yaml
+
+# Hosts under other names are not doubled.
+while IFS='|' read -r first second cluster said; do
+    printf '%s\n' VM,Memory,Host,Cluster a,1024,h1,C b,1024,h2,C >two.csv
+    printf '%s\n' 'Host,Cluster,# Memory' "$first,$cluster,20480" "$second,$cluster,30720" >vHost.csv
+    import two.csv vHost.csv
+    expect_said 'with 2 hosts and 2 VMs'
+    expect_said "$said"
+    has 'memory: 20GiB' 'memory: 30GiB'
+done <<'CASES'
+H1.example.com|h2.example.com|C|wrote
+x|y|C|warning: the tables disagree about hosts: vInfo and vHost have other names for 2
+x|y|Other|have other names for 2
+h1|h2|Other|warning: guess: the host h1 is in Other; the tables also put it in C
+CASES
+printf '%s\n' VM,Memory,Host,Cluster,Datacenter a,1024,h1,C,East b,1024,h2,C,West >two.csv
+import two.csv
+has 'cluster: C-2'
+
+# The names of -DBColumnNames, and the MB of older versions.
+mkdir other
+while read -r table header; do
+    sed "1c $header" "$data/rvtools/RVTools_tab$table.csv" >"other/RVTools_tab$table.csv"
+done <<'END'
+vInfo vInfoVMName,vInfoPowerstate,vInfoTemplate,vInfoCPUs,vInfoMemory,vInfoActiveMemory,vInfoNetwork1,vInfoProvisioned,vInfoInUse,vInfoHARestartPriority,vInfoPath,vInfoDataCenter,vInfoCluster,vInfoHost,vInfoUUID
+vHost vHostName,vHostDatacenter,vHostCluster,vHostCpuModel,vHostCpuMhz,vHostNumCpu,vHostNumCpuCores,vHostMemorySize,vHostOverallMemoryUsage,vHostCurrentEVCModeKey
+vDisk vDiskVMName,vDiskTemplate,vDiskDisk,vDiskCapacityMiB,vDiskThinProvisioned,vDiskPath,vDiskHost,vDiskUUID
+vDatastore Name,Type,Capacity MB,In Use MB,Free MB
+vNIC Host,Cluster,Network Device,Driver,Speed,Switch
+vPartition VM,Disk,Capacity MB,Consumed MB,Free MB,Host
+END
+cmp -s <("$orrery" new --from other -o - 2>&1) <("$orrery" new --from "$data/rvtools" -o -) || fail "other headers give another scenario"
+
+# Each column of RVTools 4 has a decision, and each table is known by its columns alone.
+mkdir named nameless
+while read -r table header; do
+    values=$(sed -E 's/Template|SRM Placeholder/0/g; s/[^,]*[a-zA-Z][^,]*/1/g' <<<"$header")
+    printf '%s\n' "$header" "$values" | tee "named/RVTools_tab$table.csv" >"nameless/$table-table.csv"
+done <"$data/rvtools-headers.txt"
+import named
+lacks 'Orrery does not know'
+has 'Disk Mode of vDisk' 'Limit of vCPU' 'Ballooned of vMemory' 'Name of vSnapshot' 'DPM enabled of vCluster' 'MTU of vSC_VMK in 1 row' 'load: 100%'
+"$orrery" new --from nameless -o - 2>/dev/null | cmp -s - site.yaml || fail "tables without their names give another scenario"
+
+# Storage: a shared disk, a raw LUN, a local datastore, NFS, and a datastore that is larger than a LUN.
+printf '%s\n' VM,Memory,Host,Cluster a,1024,h1,C b,1024,h2,C >two.csv
+cat >vDisk.csv <<'END'
+VM,Capacity MiB,Thin,Raw,Sharing mode,Path
+a,1048576,False,False,sharingMultiWriter,[ds] a/data.vmdk
+b,1048576,False,False,sharingMultiWriter,[ds] a/data.vmdk
+b,1048576,False,True,sharingNone,[ds] b/raw.vmdk
+b,1024,True,False,sharingNone,[own] b/b.vmdk
+a,41943040,False,False,sharingNone,[big] a/1.vmdk
+a,41943040,False,False,sharingNone,[big] a/2.vmdk
+END
+printf '%s\n' 'Name,Type,Capacity MiB,# Hosts' ds,NFS,1572864,2 own,VMFS,102400,1 big,vsan,209715200,2 iso,NFS,1024,2 >vDatastore.csv
+import two.csv vDisk.csv vDatastore.csv
+has 'ds: 1536GiB' 'which it shares with a; it counts once' 'place: C/raw-luns' 'Type of vDatastore is NFS' 'place: C/big-2' \
+    'only one host has its datastore own' '1 datastore without a disk of these clusters, such as iso'
+
+# Dynamic memory keeps what it has.
+printf '%s\n' Name,DynamicMemoryEnabled,MemoryStartupGB,MemoryMaximumGB,MemoryAssignedGB a,True,2,1024,48 b,True,6,8,0 >vms.csv
+import vms.csv
+has 'demand: {size: 40GiB}' 'demand: {size: 5GiB}' '# guess: demand'
+
+import "$data/inventory-2.json"
+has 'the SMB file share \\filer7\vms' 'S2DEnabled of Get-Cluster is 1' 'failover: {strict-anti-affinity: true}' 'balance: {mode: none}' \
+    'quarantine: {threshold: 5}' 'buffer: 35%, priority: 80}' 'period: 2h' 'failback: 0s' 'stop-action: shut-down' " affinity: 'pair'" \
+    'migration: {max-storage-moves: 4, compress: 0, max-per-pair: 3}' 'which it shares with web' 'MaximumIOPS of Get-VMHardDiskDrive is 500' \
+    "the rule 'racks'" 'the key colour' 'columns of Get-VMProcessor that Orrery does not know: Future' 'IovWeight of Get-VMNetworkAdapter'
+expect_exit 0 "$orrery" run site-drain.yaml
+
+# The export script copies each property that is marked or that sets a key.
+"$orrery" docs inventory-columns | sed -n '/^## Hyper-V/,$p' |
+    awk -F'|' '/^###/ { kind = substr($0, 5) } $3 ~ /marked/ || $5 ~ /`/ { gsub(/ or `[^`]*`|[`,]/, "", $2); n = split($2, names, " ")
+        for (i = 1; i <= n; i++) print kind, names[i] }' | sort >ruled
+sed -n '/^$copied/,/^}/p' "$root/powershell/Export-OrreryInventory.ps1" | tr -d "'=\r" |
+    awk 'NR > 1 { for (i = 1; i <= NF; i++) if ($i ~ /^Get-/) kind = $i; else if ($i != "}") print kind, $i }' | sort >copied
+[[ -s ruled ]] || fail "no property has a rule"
+cmp -s ruled copied || fail "the export script and the rules differ: $(diff ruled copied | grep '^[<>]' | tr '\n' ' ')"
+
+# Validation of many VMs shows its progress, also in a file.
+{ echo VM,Memory,Host,Cluster; printf 'vm%s,1024,h1,C\n' {1..100}; } >many.csv
+import many.csv
+expect_exit 0 "$orrery" validate site.yaml --only inventory
+expect_said 'check 1 of 27: setup.steps'
