@@ -263,8 +263,8 @@ $B/orrery-viz: $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp
 	$Q$(CC) $(CFLAGS) -o $@ $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $(LDFLAGS) -lSDL2_ttf -lSDL2 -lpng -lz
 
 ## first steps
-DEPS ?= run test
-deps:                                       ## install the Debian packages that are missing (YES=1, NO_INSTALL=1, DEPS='run test')
+DEPS ?= run test more strict
+deps:                                       ## install the Debian packages that are missing (YES=1, NO_INSTALL=1, DEPS='run test more strict')
 	@VIZ=$(WANTS_VIZ) scripts/deps.sh $(DEPS)
 run:                                        ## set up, build, and run scenarios/live-migration.yaml
 	@VIZ=$(VIZ) scripts/deps.sh run
@@ -273,16 +273,20 @@ run:                                        ## set up, build, and run scenarios/
 window:                                     ## set up SDL, and build the window too
 	@scripts/deps.sh run viz
 	@$(MAKE) programs VIZ=1
-check:                                      ## before a commit: goldens, shipped scenarios, and suites and linter for what changed (SINCE=COMMIT)
+check:                                      ## before a commit: goldens, regressions, and suites and linter for what changed (SINCE=COMMIT)
+	@VIZ=$(VIZ) scripts/deps.sh run test strict
 	@scripts/run-tests.sh --quick
-test:                                       ## set up, then every suite, script, planted bug and example; ends with a line "N passed, N failed"
-	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test deb bench
+test:                                       ## set up, then the suites, scripts and examples; ends with a line "N passed, N failed"
+	@VIZ=$(VIZ) scripts/deps.sh run test bench
 	@scripts/run-tests.sh
+test-more:                                  ## set up, then what make test leaves out: tests that need large tools or take long
+	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more strict deb
+	@scripts/run-tests.sh --more
 test-strict:                                ## set up, then the linter, and a build with sanitizers and invariant checks
-	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test
+	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test strict
 	@scripts/run-tests.sh --strict
-test-long:                                  ## both, and the array of builds, large goldens, fuzzing and full sweeps
-	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test deb bench long
+test-long:                                  ## all three, and the array of builds, large goldens, fuzzing and full sweeps
+	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more strict deb long
 	@scripts/run-tests.sh --long
 bench: all                                  ## what orrery bench measures
 	@$B/orrery bench
@@ -295,7 +299,7 @@ bench-growth: $(ORRERY)                     ## time and memory at ten times the 
 	@bench/growth.py $(BENCH_OPTIONS)
 help:                                       ## this list
 	@awk -F':.*## ' '/^## / { print "\n" substr($$0, 4) } /^[a-z%][a-z% -]*:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile packaging/install.mk
-.PHONY: deps run window check test test-strict test-long bench bench-peers bench-growth help
+.PHONY: deps run window check test test-more test-strict test-long bench bench-peers bench-growth help
 
 ## tests, one kind at a time
 # Another implementation of the processor, that ours is compared with where it is installed.

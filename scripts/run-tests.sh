@@ -3,10 +3,11 @@
 #
 # usage: scripts/run-tests.sh [TIER] [WORD...]      WORD: only the steps whose name holds one of the words
 #
-#   --quick   make check: includes, small goldens, shipped scenarios, and the suites and the linter for what changed
-#   (none)    make test: every suite, script, planted bug and example
+#   --quick   make check: includes, small goldens, regressions, and the nearest suites and the linter for what changed
+#   (none)    make test: every suite, script and example, but for those of tests/data/more-steps.txt
+#   --more    make test-more: those, which need large tools or take long
 #   --strict  make test-strict: the linter, and a build with sanitizers and invariant checks
-#   --long    make test-long: both, the array of builds, large goldens, fuzzing, and full sweeps (ORRERY_TEST_LONG=1)
+#   --long    make test-long: all three, the array of builds, large goldens, fuzzing, and full sweeps (ORRERY_TEST_LONG=1)
 #
 # Steps run side by side, TEST_JOBS at a time (default: one for each core).
 # Prints a row for each step: what passed, failed and was skipped, and the CPU seconds it took, all processes together. What
@@ -20,12 +21,12 @@ export LC_ALL=C.UTF-8
 export FUZZ_SECONDS=${FUZZ_SECONDS:-10}
 tier=usual
 case ${1:-} in
---quick | --strict | --long)
+--quick | --more | --strict | --long)
     tier=${1#--}
     shift
     ;;
 -*)
-    sed -n '4,9s/^# \?//p' "scripts/${BASH_SOURCE[0]##*/}" >&2
+    sed -n '4,10s/^# \?//p' "scripts/${BASH_SOURCE[0]##*/}" >&2
     exit 2
     ;;
 esac
@@ -35,10 +36,17 @@ jobs_max=${TEST_JOBS:-$(nproc)}
 limit=${TEST_LIMIT:-1800}
 logs=build/test-logs/$tier
 words=("$@")
+more_table=tests/data/more-steps.txt
+left_out=()
 declare -A running=() # names of steps, by process
 export GOLDEN_JSON=$PWD/$logs/json
 rm -rf "$logs"
 mkdir -p "$GOLDEN_JSON"
+
+declare -A needs=() # what a step of make test-more needs, by name
+[[ ! -e $more_table ]] || while IFS='|' read -r name need; do
+    [[ $name == '#'* || -z $need ]] || needs[${name%"${name##*[! ]}"}]=${need# }
+done <"$more_table"
 
 is_wanted() { # NAME
     local word
@@ -131,11 +139,10 @@ counting_step() { # NAME COMMAND...
 }
 
 # tests/scripts/*.sh, each one case: a FAIL line, any other line or a bad exit code fails it; a SKIP line skips it.
-script_step() { # FILE
-    local name=${1##*/} bad=0 not_run=0
-    name="script ${name%.sh}"
+script_step() { # NAME FILE
+    local name=$1 bad=0 not_run=0
     is_wanted "$name" || return 0
-    run_timed "$name" env B=build "$1"
+    run_timed "$name" env B=build "$2"
     if [[ $code -ne 0 ]] || grep -qav '^SKIP' "$log"; then
         bad=1
         grep -qa '^FAIL' "$log" || sed -i 's/^/FAIL /' "$log"
@@ -149,7 +156,7 @@ script_step() { # FILE
 await_steps() { # COUNT
     local pid status=0 said=$SECONDS names
     while [[ ${#running[@]} -gt $1 ]]; do
-        sleep 0.03
+        sleep 0.1
         for pid in "${!running[@]}"; do
             kill -0 "$pid" 2>/dev/null && continue
             wait "$pid"
@@ -198,11 +205,21 @@ trap 'stop 129' HUP
 trap 'stop 130' INT
 trap 'stop 143' TERM
 
+say_left_out() {
+    [[ ${#left_out[@]} -gt 0 ]] || return 0
+    echo "Left out, by what they need; make test-more installs the tools and runs these steps:"
+    printf '%s\n' "${left_out[@]}" | sort | awk -F'|' '
+        $1 != need { if (NR > 1) print line; need = $1; line = "  " need ": " $2; next }
+        { line = line ", " $2 }
+        END { print line }' | fmt -t -w 100
+}
+
 finish() {
     await_steps 0
     local passed failed skipped
     read -r passed failed skipped cpu_ms < <(awk '{ p += $1; f += $2; s += $3; ms += $4 } END { print p, f, s, ms }' "$logs/counts")
     print_row "CPU seconds in all" '' '' ''
+    say_left_out
     if [[ $skipped -gt 0 ]]; then
         echo "$passed passed, $failed failed, $skipped skipped"
     else
@@ -244,61 +261,87 @@ changed_files() {
     git diff --name-only --diff-filter=d "$since" && git ls-files --others --exclude-standard
 }
 
-# tests/ mirrors the source: a change in san/ concerns the suites below tests/san, and one in a suite's folder that suite.
-suites_of() { # FILE...
+# tests/ mirrors the source: a file's tests are in the folder of the same name, or else in all those of its top folder.
+test_folders_of() { # FILE...
     local file folder
     for file in "$@"; do
+        folder=$(cut -d/ -f1-2 <<<"${file%/*}")
         case $file in
         tests/lib/*.[ch]) grep -rlF --include='*.[ch]' "${file%.?}.h" tests | xargs -r dirname ;;
         tests/*/*) cut -d/ -f1-3 <<<"${file%/*}" ;;
-        cli/*.[ch] | words/*.[ch]) find tests/testbed tests/words -maxdepth 1 -type d ;;
-        cluster/storage/*.[ch]) find tests/cluster tests/san/initiator -maxdepth 1 -type d ;;
-        san/*.[ch]) find tests/san tests/cluster/promises -maxdepth 1 -type d ;;
-        */*.[ch]) [[ ! -d tests/${file%%/*} ]] || find "tests/${file%%/*}" -maxdepth 1 -type d ;;
+        testbed/fuzz/*.[ch]) echo tests/testbed/plans ;;
+        cluster/storage/*.[ch] | cluster/disks/*.[ch]) printf '%s\n' tests/cluster{,/storage,/vms,/promises} ;;
+        san/iscsi/*.[ch]) printf '%s\n' tests/san/{iscsi,initiator} ;;
+        san/disk/*.[ch]) printf '%s\n' tests/san/disks tests/cluster/promises ;;
+        cpu/x86/*.[ch]) printf '%s\n' tests/cpu/x86* ;;
+        cli/*.[ch] | words/*.[ch]) printf '%s\n' tests/words tests/testbed{,/report} ;;
+        */*.[ch])
+            if [[ -d tests/$folder ]]; then
+                echo "tests/$folder"
+            elif [[ $folder == testbed/* ]]; then
+                echo tests/testbed
+            elif [[ -d tests/${file%%/*} ]]; then
+                find "tests/${file%%/*}" -maxdepth 1 -type d
+            fi
+            ;;
         esac
-    done | sort -u | while read -r folder; do
-        ! compgen -G "$folder/test_*.c" >/dev/null || echo "${folder##*/}"
-    done
+    done | sort -u
 }
 
 quick_steps() {
-    local changed suites suite file
+    local changed suites=() scenarios=(scenarios/regress) folder suite file
     changed=$(changed_files) || exit 2
     mapfile -t changed <<<"$changed"
-    mapfile -t suites < <(suites_of "${changed[@]}")
+    for folder in $(test_folders_of "${changed[@]}"); do
+        if compgen -G "$folder/test_*.c" >/dev/null && [[ ${needs[suite ${folder##*/}]:-time} == time ]]; then
+            suites+=("${folder##*/}")
+        fi
+        [[ $folder != tests/cluster/* || ! -d $folder/cases ]] || scenarios+=("$folder/cases")
+    done
     export LTO=${LTO:-0} # it would take longer than these tests
     run_alone build_step "build gcc -O2" variant_make gcc 2 0 all "${suites[@]/#/build/suites/}" || finish
-    start counting_step "shipped scenarios" test_scenarios build/orrery \
-        scenarios/{regress,cluster,snapshots,disks,volumes,replica,memory,sites,templates}
-    if printf '%s\n' "${changed[@]}" | grep -E '^(cluster|san)/' >/dev/null; then
-        start counting_step "cases of node software" test_scenarios build/orrery \
-            scenarios/san tests/cluster/{*/cases,layouts,memory}
-    fi
     for suite in "${suites[@]}"; do
         start suite_step "suite $suite" "build/suites/$suite"
     done
-    for file in $(printf '%s\n' tests/scripts/{combinations,trains}.sh "${changed[@]}" | grep '^tests/scripts/.*\.sh$' | sort -u); do
-        start script_step "$file"
+    start counting_step "regressions and cases" test_scenarios build/orrery "${scenarios[@]}"
+    for file in $(printf '%s\n' "${changed[@]}" | sed 's,^nic/.*,tests/scripts/trains.sh,' | grep '^tests/scripts/.*\.sh$' | sort -u); do
+        start script_step "script $(basename "$file" .sh)" "$file"
     done
     start counting_step "includes" test_command scripts/check-includes.sh
     start counting_step "small goldens" scripts/golden.sh small build/orrery
     start counting_step "lint of what changed" scripts/lint.sh "${changed[@]}"
 }
 
+# Starts a step if it is of this tier. One that was asked for by name is run in either.
+offer() { # STEP NAME ARGUMENT...
+    local need=${needs[$2]:-}
+    if [[ ${#words[@]} -eq 0 && $tier == usual && -n $need ]]; then
+        left_out+=("$need|$2")
+    elif [[ ${#words[@]} -gt 0 || $tier != more || -n $need ]] && is_wanted "$2"; then
+        start "$@"
+    fi
+}
+
 usual_steps() {
-    local suite script
+    local suite script name
     run_alone build_step "build gcc -O2" variant_make gcc 2 0 all suites planted library || finish
-    start counting_step "planted bugs are found" scripts/plants.sh
+    offer counting_step "shipped worlds are fuzzed" scripts/fuzz-worlds.sh
+    offer counting_step "planted bugs are found" scripts/plants.sh
+    offer counting_step "docs are current" scripts/docs.sh check
     for suite in $(make list-suites); do
-        start suite_step "suite $suite" "build/suites/$suite"
+        offer suite_step "suite $suite" "build/suites/$suite"
     done
     for script in tests/scripts/*.sh; do
-        start script_step "$script"
+        name=${script##*/}
+        offer script_step "script ${name%.sh}" "$script"
     done
-    start counting_step "docs are current" scripts/docs.sh check
-    start counting_step "pictures are current" scripts/screenshots.sh check
-    start counting_step "small goldens" scripts/golden.sh small build/orrery
-    start counting_step "memcheck" scripts/golden.sh memcheck
+    offer counting_step "pictures are current" scripts/screenshots.sh check
+    offer counting_step "small goldens" scripts/golden.sh small build/orrery
+    offer counting_step "memcheck" scripts/golden.sh memcheck
+}
+
+more_steps() {
+    usual_steps
 }
 
 # shellcheck disable=SC2046,SC2086 # one argument for each name

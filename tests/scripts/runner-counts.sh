@@ -19,13 +19,14 @@ put "$scratch/bin/make" '
 case $* in
 list-suites) echo one ;;
 list-fuzzers) echo ;;
+test-more*) scripts/run-tests.sh --more || { echo "make: *** [Makefile:9: test-more] Error 1" >&2; exit 2; } ;;
 test-strict*) scripts/run-tests.sh --strict || { echo "make: *** [Makefile:9: test-strict] Error 1" >&2; exit 2; } ;;
 test*) scripts/run-tests.sh || { echo "make: *** [Makefile:9: test] Error 1" >&2; exit 2; } ;;
 *) [[ ! -e broken-${1##*/} ]] || { echo "x.c:1:1: error: wrong"; exit 2; } ;;
 esac'
 unset ORRERY_TEST_LONG
 export PATH=$scratch/bin:$PATH TEST_LIMIT=3
-for script in matrix golden plants fuzz docs screenshots lint; do
+for script in matrix golden plants fuzz fuzz-worlds docs screenshots lint; do
     put "$tree/scripts/$script.sh" 'echo 0 passed, 0 failed'
 done
 put "$tree/build/clang-O2-san/suites/one" 'summary 2 2 0'
@@ -65,7 +66,7 @@ put "$tree/build/suites/one" 'summary 3 3 0'
 put "$tree/tests/scripts/a.sh" ''
 put "$tree/scripts/golden.sh" 'echo 0 passed, 0 failed'
 touch "$tree/broken-B=build"
-closes 'the release does not build' 2 '2 passed, 1 failed'
+closes 'the release does not build' 2 '2 passed, 2 failed'
 rm "$tree/broken-B=build"
 touch "$tree/broken-clang-O2-san"
 closes 'the build with sanitizers does not build' 2 '4 passed, 1 failed'
@@ -73,6 +74,27 @@ closes 'the build with sanitizers does not build' 2 '4 passed, 1 failed'
 rm "$tree/broken-clang-O2-san"
 put "$tree/scripts/lint.sh" 'echo 0 passed, 1 failed; exit 1'
 closes 'the linter finds something' 2 '6 passed, 1 failed'
+
+put "$tree/scripts/lint.sh" 'echo 0 passed, 0 failed'
+
+# A step that make test leaves out is named there, and runs once in CI.
+mkdir "$tree/tests/data"
+echo 'script a   | a large tool' >"$tree/tests/data/more-steps.txt"
+expect_exit 0 "$tree/scripts/run-tests.sh"
+expect_said 'a large tool: script a'
+[[ $(tail -n 1 "$scratch/out") == '3 passed, 0 failed' ]] || fail "make test closes with $(tail -n 1 "$scratch/out")"
+closes 'a step is left to make test-more' 0 '6 passed, 0 failed'
+put "$tree/tests/scripts/a.sh" 'echo FAIL a'
+closes 'and fails there' 2 '5 passed, 1 failed'
+while IFS='|' read -r step _; do
+    read -r kind name <<<"$step"
+    case $kind in
+    '#' | '') ;;
+    script) [[ -e tests/scripts/$name.sh ]] ;;
+    suite) compgen -G "tests/*/$name/test_*.c" >/dev/null ;;
+    *) grep -qF "\"$kind${name:+ $name}\"" scripts/run-tests.sh ;;
+    esac || fail "tests/data/more-steps.txt names no step: $step"
+done <tests/data/more-steps.txt
 
 # A signal ends the runner, and the step that it is in.
 mkfifo "$tree/started"
@@ -88,4 +110,4 @@ done
 
 # make that gets nowhere still closes with counts.
 put "$scratch/bin/make" 'echo "make: *** No rule to make target test" >&2; exit 2'
-closes 'make gets nowhere' 2 '0 passed, 2 failed'
+closes 'make gets nowhere' 2 '0 passed, 3 failed'
