@@ -329,6 +329,7 @@ RIGS_linux     := guests/fixture guests/shared_disk
 RIGS_groups    := migration/rig
 RIGS_migration := migration/rig
 RIGS_members   := scenario_run
+RIGS_orders    := scenario_run
 RIGS_plans     := scenario_run
 RIGS_calls     := scenario_run
 RIGS_promises  := scenario_run

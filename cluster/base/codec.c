@@ -81,6 +81,13 @@ uint8_t decode_u8(struct decoder *in)
     return at != NULL ? *at : 0;
 }
 
+uint32_t decode_below(struct decoder *in, uint32_t limit)
+{
+    uint32_t value = decode_u8(in);
+    in->failed = in->failed || value >= limit;
+    return in->failed ? 0 : value;
+}
+
 uint16_t decode_u16(struct decoder *in)
 {
     const uint8_t *at = decode_bytes(in, 2);

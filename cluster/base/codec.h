@@ -29,6 +29,8 @@ struct decoder {
     bool failed;
 };
 uint8_t decode_u8(struct decoder *in);
+/* A byte, and a failure unless it is less than `limit`. */
+uint32_t decode_below(struct decoder *in, uint32_t limit);
 uint16_t decode_u16(struct decoder *in);
 uint32_t decode_u32(struct decoder *in);
 uint64_t decode_u64(struct decoder *in);

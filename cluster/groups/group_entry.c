@@ -5,6 +5,7 @@
 
 #define FORMAT       1u
 #define FORMAT_SAVED 2u /* the same fields, of a group that is `saved` */
+#define FORMAT_ORDER 2u /* of a power entry: the first has neither `is_order` nor `order_id` */
 #define NO_MEMBER    0xffu
 
 void group_entry_encode(const struct group_entry *entry, uint8_t out[GROUP_ENTRY_BYTES])
@@ -25,13 +26,6 @@ void group_entry_encode(const struct group_entry *entry, uint8_t out[GROUP_ENTRY
     encode_u64(&to, entry->ticket);
     encode_u64(&to, (uint64_t)entry->failovers_since);
     encode_u64(&to, (uint64_t)entry->balanced_at);
-}
-
-static uint32_t decode_below(struct decoder *in, uint32_t limit)
-{
-    uint32_t value = decode_u8(in);
-    in->failed = in->failed || value >= limit;
-    return in->failed ? 0 : value;
 }
 
 static uint32_t decode_member(struct decoder *in, uint32_t members)
@@ -88,6 +82,37 @@ bool host_entry_decode(const uint8_t *bytes, uint32_t length, struct host_entry 
     entry.stopping = decode_u64(&in);
     entry.foreign_pages = decode_u64(&in);
     if (format != FORMAT || !decode_finished(&in)) {
+        return false;
+    }
+    *out = entry;
+    return true;
+}
+
+void power_entry_encode(const struct power_entry *entry, uint8_t out[POWER_ENTRY_BYTES])
+{
+    struct encoder to = {.capacity = POWER_ENTRY_BYTES};
+    to.bytes = out;
+    encode_u8(&to, FORMAT_ORDER);
+    encode_u8(&to, (uint8_t)entry->member);
+    encode_u8(&to, entry->had_lease);
+    encode_u64(&to, (uint64_t)entry->made_at);
+    encode_u8(&to, entry->is_order);
+    encode_u64(&to, entry->order_id);
+}
+
+bool power_entry_decode(const uint8_t *bytes, uint32_t length, struct power_entry *out)
+{
+    struct decoder in = {.bytes = bytes, .length = length};
+    struct power_entry entry = {0};
+    uint8_t format = decode_u8(&in);
+    entry.member = decode_below(&in, MEMBERS_MAX);
+    entry.had_lease = decode_below(&in, 2) != 0;
+    entry.made_at = (rt_time)decode_u64(&in);
+    if (format == FORMAT_ORDER) {
+        entry.is_order = decode_below(&in, 2) != 0;
+        entry.order_id = decode_u64(&in);
+    }
+    if ((format != FORMAT && format != FORMAT_ORDER) || !decode_finished(&in)) {
         return false;
     }
     *out = entry;

@@ -1,19 +1,20 @@
 /* cluster/groups/group_entry.h - what the cluster database holds of groups and of their hosts.
  *
- * The keys are "group/NAME" and "host/MEMBER". Each value begins with a byte for its format.
- * group_wish.c describes "wish/NAME". */
+ * Each key is a prefix and the name of a VM or the number of a member. Each value begins with a byte
+ * for its format. */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUP_ENTRY_H
 #define ORRERY_CLUSTER_GROUPS_GROUP_ENTRY_H
 
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members.h"
 
-#define WISH_PREFIX       "wish/"
+#define POWER_PREFIX      "wish/"
 #define GROUP_PREFIX      "group/"
 #define HOST_PREFIX       "host/"
 #define MEMORY_PREFIX     "memory/" /* groups_memory.c */
 #define GROUP_ENTRY_BYTES 52u
 #define HOST_ENTRY_BYTES  18u
+#define POWER_ENTRY_BYTES 20u
 
 enum group_state {
     GROUP_ONLINE,
@@ -50,12 +51,23 @@ struct host_entry {
     uint64_t foreign_pages; /* memory of the host itself, and of VMs outside the cluster */
 };
 
+/* The last request for a VM's power that was committed. */
+struct power_entry {
+    uint32_t member; /* on which it was made */
+    bool had_lease;
+    rt_time made_at;   /* rt_wall_clock */
+    bool is_order;     /* an administrator's */
+    uint64_t order_id; /* of the last request that was one; 0: none was */
+};
+
 void group_entry_encode(const struct group_entry *entry, uint8_t out[GROUP_ENTRY_BYTES]);
 /* False, with `out` unchanged, unless it is an entry of a cluster of so many members. */
 bool group_entry_decode(const uint8_t *bytes, uint32_t length, uint32_t members,
                         struct group_entry *out);
 void host_entry_encode(const struct host_entry *entry, uint8_t out[HOST_ENTRY_BYTES]);
 bool host_entry_decode(const uint8_t *bytes, uint32_t length, struct host_entry *out);
+void power_entry_encode(const struct power_entry *entry, uint8_t out[POWER_ENTRY_BYTES]);
+bool power_entry_decode(const uint8_t *bytes, uint32_t length, struct power_entry *out);
 
 /* Begins an epoch in which the VM boots: memory from earlier ones is void. */
 void group_entry_restart(struct group_entry *entry, enum group_reason reason);

@@ -207,7 +207,7 @@ RT_BLOCKS static void try_again(struct group *group)
 /* Starting a VM that has just ended here is a reset, and counts as no failure. */
 static void reset(struct group *group)
 {
-    group->wish.resets = false;
+    group->request.resets = false;
     if (group->vm != NULL && (group_vm_is_current(group) || group_is_unclaimed_here(group)) &&
         vms_state(group->record) == VMS_OFF) {
         group_destroy_vm(group);
@@ -386,7 +386,7 @@ RT_BLOCKS static void publish_ready(struct group *group)
 bool bundle_is_busy(const struct group *first)
 {
     const struct group *group = first;
-    while (group != NULL && !group->working && !group->wishing && !group->leave.wanted &&
+    while (group != NULL && !group->working && !group->requesting && !group->leave.wanted &&
            group->hold.ticket == 0) {
         group = bundle_next(first, group);
     }
@@ -545,10 +545,10 @@ static step *next_step(struct group *group)
 {
     bool mine = group_is_mine(group);
     bool unclaimed = group->entry.incarnation == 0 && group->entry.owner != MEMBER_NONE;
-    if (group->wish.resets && groups_have_lease(group->groups)) {
+    if (group->request.resets && groups_have_lease(group->groups)) {
         return reset;
     }
-    if (group_wish_is_due(group)) {
+    if (group_request_is_due(group)) {
         return NULL;
     }
     if (group->hold.ticket != 0) {
@@ -600,8 +600,8 @@ static bool spawn(struct group *group, const char *name, void (*body)(struct rt 
 void group_wake(struct group *group)
 {
     group_record_news(group);
-    if (!group->wishing && group_wish_is_due(group)) {
-        group->wishing = spawn(group, "group-wish", group_wish_task);
+    if (!group->requesting && group_request_is_due(group)) {
+        group->requesting = spawn(group, "group-power", group_request_task);
     }
     if (!group->working && next_step(group) != NULL) {
         group->working = spawn(group, "group-worker", work);

@@ -26,6 +26,13 @@ struct group *groups_find(const struct groups *groups, const char *vm)
     return NULL;
 }
 
+uint32_t groups_index(const struct groups *groups, const char *vm)
+{
+    const struct group *group = groups_find(groups, vm);
+    RT_ASSERT(groups->rt, group != NULL);
+    return group_index(group);
+}
+
 bool groups_have_lease(const struct groups *groups)
 {
     return groups->status.quorum && groups->status.incarnation != 0 &&
@@ -205,7 +212,7 @@ static void on_vm(void *context, const struct vms_event *event)
         group_vm_is_current(group) && !group->leave.wanted) {
         bundle_leave(group, MEMBER_NONE, REASON_STORAGE_LOST);
         group->leave.stays_off = event->what == VMS_GIVEN_UP_FOR_GOOD;
-        group->leave.wish_version = group_wish_version(group);
+        group->leave.power_version = group_power_version(group);
     }
     if (group == NULL || event->instance == NULL || group->vm != event->instance ||
         event->what == VMS_SWITCHED_ON) {

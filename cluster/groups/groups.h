@@ -11,10 +11,11 @@
  *      waits until the member is fenced.
  *  G4. A group that is offline has an owner, too, and fails over like any other. Its owner may use
  *      its disks: that is how a cluster holds a replica.
- *  G5. The service is the authority over its VMs (cluster/vms/vms.h V5). A wish for their power is
- *      made durable, from any member, and their owner then carries it out. One that a node
- *      could not make durable is void once another member's is. What a service wishes as the owner
- *      also ends with its ownership, for the next owner may have decided otherwise. */
+ *  G5. The service is the authority over its VMs (cluster/vms/vms.h V5). A request for their power is
+ *      committed, from any member, and whoever owns them then carries it out. One that a node could
+ *      not commit is void once a later one of another member is. An administrator's order ends only
+ *      with that commit, and counts once however many members get it. What a service requests as
+ *      the owner ends with its ownership, for the next owner may have decided otherwise. */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_H
 #define ORRERY_CLUSTER_GROUPS_GROUPS_H
 

@@ -8,14 +8,19 @@ static bool owns(void *group)
 
 /* ---- power ---- */
 
-static const char *set_power(void *context, enum vms_power power, bool as_owner, rt_time deadline)
+static const char *set_power(void *context, enum vms_power power, rt_time deadline)
 {
     (void)deadline;
-    group_wish_make(context, power, as_owner);
+    group_request_power(context, power, NULL);
     return NULL;
 }
 
-/* Whether the entry asks for the opposite, by a later wish or because the VM has failed. */
+static void take_order(void *context, struct vms_order *order)
+{
+    group_request_power(context, order->verb == VMS_ORDER_ON ? VMS_START : VMS_TURN_OFF, order);
+}
+
+/* Whether the entry asks for the opposite, by a later request or because the VM has failed. */
 static bool is_overruled(const struct group *group, enum vms_power power)
 {
     enum group_state state = group->entry.state;
@@ -25,44 +30,44 @@ static bool is_overruled(const struct group *group, enum vms_power power)
 
 static bool is_under_way(const struct group *group, enum vms_power power)
 {
-    return group->wish.state == WISH_OPEN || group->working ||
+    return group->request.state == REQUEST_OPEN || group->working ||
            (group_is_mine(group) && !is_overruled(group, power) &&
             (group->vm != NULL) != (power == VMS_START));
 }
 
 /* On the owner it returns when the VM runs, or is gone and its disks are settled; elsewhere when
- * the database has the wish. Whoever stops waiting takes an open wish back. */
+ * the database has the request. Whoever stops waiting takes an open one back. */
 RT_BLOCKS static const char *await_power(void *context, enum vms_power power, rt_time deadline)
 {
     struct group *group = context;
-    uint32_t serial = group->wish.serial;
+    uint32_t serial = group->request.serial;
     bool is_in_time = true;
-    while (is_in_time && group->wish.state != WISH_VOID && is_under_way(group, power)) {
+    while (is_in_time && group->request.state != REQUEST_VOID && is_under_way(group, power)) {
         is_in_time = groups_wait(group->groups, deadline);
     }
-    if (group->wish.state == WISH_OPEN && group->wish.serial == serial) {
-        group->wish.state = WISH_VOID;
+    if (group->request.state == REQUEST_OPEN && group->request.serial == serial) {
+        group_close_request(group, REQUEST_VOID);
     }
-    if (is_in_time && group->wish.state != WISH_VOID && !is_overruled(group, power)) {
+    if (is_in_time && group->request.state != REQUEST_VOID && !is_overruled(group, power)) {
         return NULL;
     }
     return power == VMS_START ? "the cluster did not start the VM"
                               : "the cluster did not stop the VM";
 }
 
-RT_BLOCKS static enum rt_error await_wish(void *context, rt_time deadline)
+RT_BLOCKS static enum rt_error await_commit(void *context, rt_time deadline)
 {
     struct group *group = context;
-    while (group->wish.state == WISH_OPEN) {
+    while (group->request.state == REQUEST_OPEN) {
         if (!groups_wait(group->groups, deadline)) {
             return RT_TIMED_OUT;
         }
     }
-    if (group->wish.state == WISH_OVERTAKEN) {
-        bool both_start = group->wish.power == VMS_START && !is_overruled(group, VMS_START);
+    if (group->request.state == REQUEST_OVERTAKEN) {
+        bool both_start = group->request.power == VMS_START && !is_overruled(group, VMS_START);
         return both_start ? RT_OK : RT_WRONG_STATE;
     }
-    return group->wish.state == WISH_VOID ? RT_DENIED : RT_OK;
+    return group->request.state == REQUEST_VOID ? RT_DENIED : RT_OK;
 }
 
 /* G2: the entry may have changed while the instance was created. */
@@ -132,8 +137,9 @@ void groups_take_authority(struct groups *groups)
         .places = true,
         .owns = owns,
         .set_power = set_power,
+        .take_order = take_order,
         .await_power = await_power,
-        .await_wish = await_wish,
+        .await_commit = await_commit,
         .admit = admit,
         .lend = lend,
         .take_back = take_back,

@@ -354,7 +354,7 @@ bool bundle_give(struct group *first, uint32_t member, enum group_reason reason)
         struct group_entry entry = group->entry;
         group_entry_give(first->groups, &entry, member, reason);
         if (group->leave.wanted && group->leave.stays_off &&
-            group->leave.wish_version == group_wish_version(group)) {
+            group->leave.power_version == group_power_version(group)) {
             entry.state = GROUP_TURNED_OFF;
             entry.saved = false; /* groups_saved.c S2 */
         }
@@ -363,12 +363,17 @@ bool bundle_give(struct group *first, uint32_t member, enum group_reason reason)
     return transaction_commit(&transaction);
 }
 
-bool host_commit(struct groups *groups, uint32_t member, const struct host_entry *entry)
+bool host_commit(struct groups *groups, uint32_t member, const struct host_entry *entry,
+                 const struct db_change with[2])
 {
     char key[DB_KEY_BYTES];
     uint8_t bytes[HOST_ENTRY_BYTES];
     host_entry_encode(entry, bytes);
-    const struct db_change change = {DB_PUT, host_key(member, key), groups->hosts[member].version,
-                                     bytes, sizeof bytes};
-    return commit(groups, &change, 1);
+    struct db_change changes[3] = {
+        {DB_PUT, host_key(member, key), groups->hosts[member].version, bytes, sizeof bytes}};
+    if (with != NULL) {
+        changes[1] = with[0];
+        changes[2] = with[1];
+    }
+    return commit(groups, changes, with != NULL ? 3 : 1);
 }

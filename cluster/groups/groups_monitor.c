@@ -53,7 +53,7 @@ RT_BLOCKS static void publish_foreign_memory(struct groups *groups)
         }
     }
     if (entry.foreign_pages == host->entry.foreign_pages ||
-        host_commit(groups, groups->status.self, &entry)) {
+        host_commit(groups, groups->status.self, &entry, NULL)) {
         groups->spare_seen = own.spare;
     }
 }

@@ -9,23 +9,19 @@
 
 /* ---- pause ---- */
 
-bool groups_pause(struct groups *groups, uint32_t member, bool paused, rt_time deadline)
+bool groups_pause(struct groups *groups, uint32_t member, bool paused,
+                  const struct db_change with[2])
+{
+    struct host_entry entry = groups->hosts[member].entry;
+    entry.paused = paused;
+    return host_commit(groups, member, &entry, with);
+}
+
+void groups_record_pause(const struct groups *groups, uint32_t member, bool paused)
 {
     const int64_t values[] = {member, paused};
-    uint64_t incarnation = paused ? groups->status.incarnation : 0;
-    while (rt_now(groups->rt) < deadline &&
-           (incarnation == 0 || incarnation == groups->status.incarnation)) {
-        struct host_entry entry = groups->hosts[member].entry;
-        entry.paused = paused;
-        if (!groups_have_lease(groups)) {
-            (void)groups_wait(groups, deadline);
-        } else if (host_commit(groups, member, &entry)) {
-            rt_record(groups->rt, &groups_record_kinds[GROUPS_HOST_PAUSED], values,
-                      groups_member(groups, member).name);
-            return true;
-        }
-    }
-    return false;
+    rt_record(groups->rt, &groups_record_kinds[GROUPS_HOST_PAUSED], values,
+              groups_member(groups, member).name);
 }
 
 /* ---- moves ---- */
@@ -265,7 +261,7 @@ RT_BLOCKS static bool announce_shutdown(struct groups *groups)
         entry.stopping = groups->status.incarnation;
         if (!groups_have_lease(groups)) {
             (void)groups_wait(groups, deadline);
-        } else if (host_commit(groups, groups->status.self, &entry)) {
+        } else if (host_commit(groups, groups->status.self, &entry, NULL)) {
             return true;
         }
     }
@@ -276,7 +272,7 @@ static bool is_quiet(const struct groups *groups)
 {
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         const struct group *group = &groups->all[i];
-        if (group->vm != NULL || group->holds_disks || group->working || group->wishing ||
+        if (group->vm != NULL || group->holds_disks || group->working || group->requesting ||
             group->hold.pinned) {
             return false;
         }

@@ -41,9 +41,16 @@ void groups_adopt(struct groups *groups);
 /* The cluster as this node sees it, for a plan; rt_free it. NULL if there is no memory. */
 struct placement *groups_placement(const struct groups *groups);
 
-/* Pauses a member, so that it gets no VMs, or resumes it. It stays so over reboots. Returns whether
- * the database has it. A node that is removed meanwhile gives up a pause, which may be outdated. */
-RT_BLOCKS bool groups_pause(struct groups *groups, uint32_t member, bool paused, rt_time deadline);
+/* The place of a VM among the groups, of which it is one. */
+uint32_t groups_index(const struct groups *groups, const char *vm);
+/* Whether this node is a member with quorum. */
+bool groups_have_lease(const struct groups *groups);
+
+/* Pauses a member, so that it gets no VMs, or resumes it, in one transaction with two other changes. It
+ * stays so over reboots. After false, which takes a moment, it may still take effect. */
+RT_BLOCKS bool groups_pause(struct groups *groups, uint32_t member, bool paused,
+                            const struct db_change with[2]);
+void groups_record_pause(const struct groups *groups, uint32_t member, bool paused);
 
 /* On the owner: shuts the VM down, with the others on its LUN, and gives it to a member, or for
  * MEMBER_NONE to the best one. After false `why` says why not. */

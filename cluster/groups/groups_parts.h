@@ -3,11 +3,11 @@
  *   groups.c           start, leases, events; the task that runs claims and failover
  *   groups_database.c  this node's decoded copy of the entries, and transactions on them
  *   group_worker.c     brings one VM into line with its entry, on a task that lasts only as long
- *   group_wish.c       makes a wish for a VM's power durable
+ *   group_power.c      commits a request for a VM's power
  *   groups_failover.c  the leader finds owners for groups that have none (placement.c)
  *   groups_saved.c     saves a VM that has to stop for a while, and restores it
  *   groups_arbiter.c   migrations ask the database who goes on with a VM
- *   groups_authority.c cluster/vms asks whether this node may run a VM, and passes wishes on
+ *   groups_authority.c cluster/vms asks whether this node may run a VM, and passes requests on
  *   groups_layouts.c   the database keeps which disks a VM has, and where
  *   groups_orders.c    what an administrator asks for: pause, move, evacuate, shut down
  *   groups_monitor.c   what an owner does unasked: failback, lost networks and LUNs, sites
@@ -28,15 +28,20 @@
 
 enum guest_end { GUEST_LIVES, GUEST_OFF, GUEST_DIED };
 
-/* What was last asked for on this node (G5). */
-struct group_wish {
-    enum { WISH_NONE, WISH_OPEN, WISH_VOID, WISH_OVERTAKEN } state;
+enum request_state { REQUEST_DONE, REQUEST_OPEN, REQUEST_VOID, REQUEST_OVERTAKEN };
+
+/* What was last asked of a VM's power on this node (G5). */
+struct power_request {
+    enum request_state state;
     enum vms_power power;
     uint32_t serial;
     bool resets; /* the worker has yet to take an instance that has just ended for no failure */
     bool as_owner;
-    uint64_t incarnation; /* of the owner when it was made; 0 before the first claim */
-    uint64_t follows;     /* group_wish_version at that time */
+    uint64_t id;              /* of an administrator's order; else 0 */
+    rt_time deadline;         /* rt_uptime */
+    struct vms_order *orders; /* they end with it: its own, and those that it has replaced */
+    uint64_t incarnation;     /* of the owner when it was made; 0 before the first claim */
+    uint64_t follows;         /* group_power_version at that time */
     bool had_lease;
     rt_time made_at; /* rt_wall_clock */
 };
@@ -68,16 +73,16 @@ struct group {
     uint32_t restarts;
     rt_time restarts_since;
 
-    struct group_wish wish;
-    bool wishing;      /* the wish has a task */
+    struct power_request request;
+    bool requesting;   /* the request has a task */
     bool cannot_start; /* its last start here has failed, so others do not wait for it */
     /* The VM is to stop here, and the group to go to a member, or to whom the leader chooses. */
     struct {
         bool wanted;
         uint32_t to;
         enum group_reason reason;
-        bool stays_off; /* at its next owner, unless a wish has come since `wish_version` */
-        uint64_t wish_version;
+        bool stays_off; /* at its next owner, unless a request has come since `power_version` */
+        uint64_t power_version;
     } leave;
     /* A migration is at work on it. The worker may take it away until it is pinned. */
     struct {
@@ -139,7 +144,6 @@ static inline struct group *bundle_next(const struct group *first, const struct 
 /* ---- groups.c ---- */
 
 struct group *groups_find(const struct groups *groups, const char *vm);
-bool groups_have_lease(const struct groups *groups);
 /* The entry names this node as its first owner, which has not claimed it yet. */
 bool group_is_unclaimed_here(const struct group *group);
 /* The entry names this node, in its present incarnation. */
@@ -196,16 +200,21 @@ void transaction_add(struct transaction *transaction, struct db_change change);
 RT_BLOCKS bool transaction_commit(struct transaction *transaction);
 RT_BLOCKS bool group_commit(const struct group *group, const struct group_entry *entry);
 RT_BLOCKS bool bundle_give(struct group *first, uint32_t member, enum group_reason reason);
-RT_BLOCKS bool host_commit(struct groups *groups, uint32_t member, const struct host_entry *entry);
+/* `with` is NULL, or two changes of other keys. */
+RT_BLOCKS bool host_commit(struct groups *groups, uint32_t member, const struct host_entry *entry,
+                           const struct db_change with[2]);
 
-/* ---- group_wish.c ---- */
+/* ---- group_power.c ---- */
 
-void group_wish_make(struct group *group, enum vms_power power, bool as_owner);
-/* Changes with each wish for the group that has become durable, from whichever member. */
-uint64_t group_wish_version(const struct group *group);
-/* Whether the wish needs its task. The worker begins no step meanwhile. */
-bool group_wish_is_due(const struct group *group);
-RT_BLOCKS void group_wish_task(struct rt *rt, void *context);
+/* Replaces the request. Without `order` it is that of a service on the owner. */
+void group_request_power(struct group *group, enum vms_power power, struct vms_order *order);
+/* Of a request that is open. It ends its orders. */
+void group_close_request(struct group *group, enum request_state state);
+/* Changes with each request for the group that is committed, from whichever member. */
+uint64_t group_power_version(const struct group *group);
+/* Whether the request needs its task. The worker begins no step meanwhile. */
+bool group_request_is_due(const struct group *group);
+RT_BLOCKS void group_request_task(struct rt *rt, void *context);
 
 /* ---- group_worker.c ---- */
 

@@ -533,6 +533,9 @@ void migration_source_free(struct rt *rt, struct migration_source *m)
         link = &(*link)->next;
     }
     *link = m->next;
+    if (m->waiter != NULL) {
+        *m->waiter = (struct migration_waiter){true, strcmp(m->why, "cancelled") == 0};
+    }
     vms_end(&m->operation);
     for (struct migration_source *s = m->service->outgoing; s != NULL; s = s->next) {
         s->laggard = NULL;

@@ -36,6 +36,11 @@ enum quick_migration_stage {
     QUICK_MIGRATION_READY, /* the target is prepared */
 };
 
+/* On the stack of migration_service_run. */
+struct migration_waiter {
+    bool has_ended, was_cancelled;
+};
+
 /* An outgoing migration, from the order to its settlement. On the list of its service until it is freed. */
 struct migration_source {
     struct migration_service *service;
@@ -84,7 +89,8 @@ struct migration_source {
         sure; /* GIVEN is durable, and nothing of the VM is written here any more: GO may be said */
     bool released, left; /* its disks; its LUNs */
     bool cancel_asked;
-    bool paused; /* by us */
+    struct migration_waiter *waiter; /* or NULL */
+    bool paused;                     /* by us */
     bool logging;
     char silence[80]; /* the reason if its connection times out */
     char why[192];    /* how it ended, for the record */

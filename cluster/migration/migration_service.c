@@ -3,6 +3,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/migration/migration_disks.h"
+#include "cluster/migration/migration_run.h"
 #include "cluster/migration/quick_migration.h"
 
 #include <string.h>
@@ -381,8 +382,8 @@ static bool is_slow_way(const struct migration_service *service, const struct mi
     return true;
 }
 
-enum rt_error migration_service_order(struct migration_service *service,
-                                      const struct migration_order *order)
+static enum rt_error begin(struct migration_service *service, const struct migration_order *order,
+                           struct migration_waiter *waiter)
 {
     struct rt *rt = service->rt;
     if (order->request == 0 || !migration_policy_valid(&order->policy) ||
@@ -396,6 +397,7 @@ enum rt_error migration_service_order(struct migration_service *service,
     }
     source->service = service;
     source->order = *order;
+    source->waiter = waiter;
     if (order->compresses_as_node && !order->quick && service->settings.compress_workers > 0 &&
         is_slow_way(service, &order->target)) {
         source->order.compress_workers = service->settings.compress_workers;
@@ -418,6 +420,24 @@ enum rt_error migration_service_order(struct migration_service *service,
     }
     rt_detach(rt, task);
     return RT_OK;
+}
+
+enum rt_error migration_service_order(struct migration_service *service,
+                                      const struct migration_order *order)
+{
+    return begin(service, order, NULL);
+}
+
+enum rt_error migration_service_run(struct migration_service *service,
+                                    const struct migration_order *order, bool *was_cancelled)
+{
+    struct migration_waiter waiter = {0};
+    enum rt_error err = begin(service, order, &waiter);
+    while (err == RT_OK && !waiter.has_ended) {
+        (void)!rt_wait(service->rt, &service->changed, RT_FOREVER); /* until the migration ends */
+    }
+    *was_cancelled = waiter.was_cancelled;
+    return err;
 }
 
 enum rt_error migration_service_cancel(struct migration_service *service, uint64_t request)

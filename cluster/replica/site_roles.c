@@ -81,7 +81,7 @@ RT_BLOCKS static bool await_wish(struct site *site)
 {
     struct vms_vm *record = site->relation->record;
     while (!site->closed && site_is_active(site) &&
-           vms_await_wish(record, rt_now(site->rt) + SITE_SECOND) == RT_TIMED_OUT) {
+           vms_await_commit(record, rt_now(site->rt) + SITE_SECOND) == RT_TIMED_OUT) {
     }
     return site->closed || site_is_active(site);
 }

@@ -96,7 +96,7 @@ RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots,
 const char *keeper_set_power(struct keeper *keeper, enum vms_power power)
 {
     const char *why = vms_set_power(keeper->record, power, RT_FOREVER);
-    enum rt_error err = why == NULL ? vms_await_wish(keeper->record, RT_FOREVER) : RT_OK;
+    enum rt_error err = why == NULL ? vms_await_commit(keeper->record, RT_FOREVER) : RT_OK;
     if (err == RT_WRONG_STATE) {
         return "another order for its power came later";
     }

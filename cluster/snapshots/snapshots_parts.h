@@ -84,7 +84,7 @@ RT_CHECKED RT_BLOCKS enum rt_error keeper_freeze(struct keeper *keeper,
 RT_CHECKED RT_BLOCKS enum rt_error keeper_save_memory(struct keeper *keeper,
                                                       const struct layer *layer,
                                                       struct saved_vm_capture *memory);
-/* As vms_set_power, and in a cluster the wish is durable when it returns NULL. */
+/* As vms_set_power, and in a cluster the request is durable when it returns NULL. */
 RT_CHECKED RT_BLOCKS const char *keeper_set_power(struct keeper *keeper, enum vms_power power);
 /* Resumes the VM from the memory of a state, if that is not 0; else boots it, if `boots`. */
 RT_CHECKED RT_BLOCKS enum rt_error keeper_restart(struct keeper *keeper,

@@ -159,6 +159,11 @@ enum vms_state vms_state(struct vms_vm *vm)
     return vm->state;
 }
 
+bool vms_is_off(struct vms_vm *vm)
+{
+    return vms_state(vm) == VMS_OFF;
+}
+
 struct rt_vm *vms_instance(struct vms_vm *vm)
 {
     return has_run(vms_state(vm)) ? vm->instance : NULL;

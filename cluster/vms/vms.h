@@ -45,6 +45,7 @@
 #include "rt/rt.h"
 
 struct storage_service;
+struct vms_order;
 struct vms_service;
 struct vms_vm;
 
@@ -94,6 +95,8 @@ enum vms_state {
 };
 
 enum vms_state vms_state(struct vms_vm *vm);
+/* It has no instance here, and none is being made. */
+bool vms_is_off(struct vms_vm *vm);
 /* Its instance if that has begun to run: it is running, paused or stopping. Else NULL. */
 struct rt_vm *vms_instance(struct vms_vm *vm);
 
@@ -215,6 +218,8 @@ bool vms_disks_are_busy(const struct vms_vm *vm);
 
 /* ---- saving (V9) ---- */
 
+/* Whether vms_stop_host would have anything to do. */
+bool vms_has_stop_actions(struct vms_service *service);
 /* The host is about to lose power. Applies the stop action of each VM, and admits no further
  * operation on those VMs. A VM that cannot be saved is shut down. */
 RT_BLOCKS void vms_stop_host(struct vms_service *service);
@@ -238,16 +243,17 @@ enum vms_power { VMS_START, VMS_SHUT_DOWN, VMS_TURN_OFF };
 
 /* Sentences that these return are constants; NULL means success. */
 struct vms_authority {
-    /* It takes note of wishes, and starts and stops the VM later, wherever there is room. Then
+    /* It takes note of requests, and starts and stops the VM later, wherever there is room. Then
      * `set_power` does not block. */
     bool places;
     /* Whether this node may use the VM's disks now. */
     bool (*owns)(void *context);
-    /* `as_owner`: the wish is void once this node has lost the VM, and `await_power` then fails. */
-    RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, bool as_owner,
-                                       rt_time deadline);
+    /* The request is void once this node has lost the VM, and `await_power` then fails. */
+    RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, rt_time deadline);
+    /* Of one that `places`: an administrator's ON or OFF, on any node. It ends the order. */
+    void (*take_order)(void *context, struct vms_order *order);
     RT_BLOCKS const char *(*await_power)(void *context, enum vms_power power, rt_time deadline);
-    RT_BLOCKS enum rt_error (*await_wish)(void *context, rt_time deadline); /* may be NULL */
+    RT_BLOCKS enum rt_error (*await_commit)(void *context, rt_time deadline); /* may be NULL */
     /* Whether an instance that vms_boot has created may boot. */
     bool (*admit)(void *context, struct rt_vm *instance);
     /* From `lend` to `take_back` it leaves the VM alone. False: it is busy with the VM. */
@@ -273,9 +279,9 @@ RT_CHECKED RT_BLOCKS const char *vms_set_power(struct vms_vm *vm, enum vms_power
                                                rt_time deadline);
 RT_CHECKED RT_BLOCKS const char *vms_await_power(struct vms_vm *vm, enum vms_power power,
                                                  rt_time deadline);
-/* Waits only until the last wish is durable. DENIED: this node has lost the VM first. WRONG_STATE: that
+/* Waits only until the last request is durable. DENIED: this node has lost the VM first. WRONG_STATE: that
  * of another member has overtaken it, unless both are starts. TIMED_OUT: it may still become so. */
-RT_CHECKED RT_BLOCKS enum rt_error vms_await_wish(struct vms_vm *vm, rt_time deadline);
+RT_CHECKED RT_BLOCKS enum rt_error vms_await_commit(struct vms_vm *vm, rt_time deadline);
 /* Within VMS_REVERT: runs an instance that was filled, as a new run of the VM. */
 RT_CHECKED RT_BLOCKS bool vms_replace(struct vms_vm *vm, struct rt_vm *instance);
 
@@ -342,16 +348,24 @@ enum vms_verb {
 struct vms_order {
     enum vms_verb verb;
     rt_time flush_ns; /* of a restart: how long the guest may take */
+    /* For an authority that `places`. A later order has a higher id, and a copy that another node gets
+     * has the same; 0: it has none. It may take so long to make the order durable; 0: for ever. */
+    uint64_t id;
+    rt_time patience_ns;
     /* The order is about to destroy this instance. */
     void (*stops)(struct vms_order *order, struct rt_vm *instance);
-    /* REFUSED: nothing was changed. `why` is a constant sentence, or NULL after RT_OK. */
+    /* REFUSED: nothing was changed. TIMED_OUT: it may still take effect. `why` is a constant
+     * sentence, or NULL after RT_OK. */
     void (*ends)(struct vms_order *order, enum rt_error err, const char *why);
-    struct vms_operation operation; /* private */
+    /* The rest belongs to this service and to the authority. */
+    struct vms_operation operation;
+    rt_time given_at; /* rt_uptime */
+    struct vms_order *next;
 };
 
 /* Waits for nothing but the hypervisor's own work, and may end the order before it returns. Orders
- * take effect in the order in which they are given. An authority that `places` has only taken note
- * of ON and OFF when they end. */
+ * take effect in the order in which they are given. With an authority that `places`, ON and OFF
+ * end when they are durable. */
 void vms_order(struct vms_vm *vm, struct vms_order *order);
 
 #endif

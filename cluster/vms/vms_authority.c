@@ -26,7 +26,7 @@ bool vms_has_room(const struct vms_vm *vm)
 
 const char *vms_set_power(struct vms_vm *vm, enum vms_power power, rt_time deadline)
 {
-    return vm->authority->set_power(vm->authority_context, power, true, deadline);
+    return vm->authority->set_power(vm->authority_context, power, deadline);
 }
 
 const char *vms_await_power(struct vms_vm *vm, enum vms_power power, rt_time deadline)
@@ -34,10 +34,10 @@ const char *vms_await_power(struct vms_vm *vm, enum vms_power power, rt_time dea
     return vm->authority->await_power(vm->authority_context, power, deadline);
 }
 
-enum rt_error vms_await_wish(struct vms_vm *vm, rt_time deadline)
+enum rt_error vms_await_commit(struct vms_vm *vm, rt_time deadline)
 {
-    return vm->authority->await_wish != NULL
-               ? vm->authority->await_wish(vm->authority_context, deadline)
+    return vm->authority->await_commit != NULL
+               ? vm->authority->await_commit(vm->authority_context, deadline)
                : RT_OK;
 }
 
@@ -116,11 +116,9 @@ RT_BLOCKS static const char *start_here(struct vms_vm *vm)
     return NULL;
 }
 
-RT_BLOCKS static const char *set_power_here(void *context, enum vms_power power, bool as_owner,
-                                            rt_time deadline)
+RT_BLOCKS static const char *set_power_here(void *context, enum vms_power power, rt_time deadline)
 {
     struct vms_vm *vm = context;
-    (void)as_owner;
     if (power == VMS_START) {
         return start_here(vm);
     }
@@ -179,16 +177,15 @@ static const char *is_absent(void *context, enum vms_power power, rt_time deadli
     return "its node does not run the cluster service";
 }
 
-static const char *takes_no_wish(void *context, enum vms_power power, bool as_owner,
-                                 rt_time deadline)
+static void refuse_order(void *context, struct vms_order *order)
 {
-    (void)as_owner;
-    return is_absent(context, power, deadline);
+    order->ends(order, RT_REFUSED, is_absent(context, VMS_START, RT_FOREVER));
 }
 
 const struct vms_authority vms_no_authority = {
     .places = true,
     .owns = no,
-    .set_power = takes_no_wish,
+    .set_power = is_absent,
+    .take_order = refuse_order,
     .await_power = is_absent,
 };

@@ -24,10 +24,10 @@ static struct outcome failed_if(const char *why)
 
 /* ---- power ---- */
 
-/* A cluster takes an administrator's wish on any member. */
-RT_BLOCKS static const char *wish(struct vms_vm *vm, enum vms_power power)
+/* An authority that `places` gets the order itself, in `conclude`. */
+RT_BLOCKS static const char *set_power_here(struct vms_vm *vm, enum vms_power power)
 {
-    return vm->authority->set_power(vm->authority_context, power, false, RT_FOREVER);
+    return vm->authority->places ? NULL : vms_set_power(vm, power, RT_FOREVER);
 }
 
 RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *order)
@@ -46,7 +46,7 @@ RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *or
     if (err == RT_OK || err == RT_CANCELLED) {
         return failed_if(err == RT_OK ? NULL : "it was turned off");
     }
-    return failed_if(wish(vm, VMS_START));
+    return failed_if(set_power_here(vm, VMS_START));
 }
 
 static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
@@ -55,7 +55,7 @@ static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
     if (stops_here) {
         order->stops(order, vm->instance);
     }
-    const char *why = wish(vm, VMS_TURN_OFF);
+    const char *why = set_power_here(vm, VMS_TURN_OFF);
     RT_ASSERT(vm->service->rt, vm->authority->places || vm->state == VMS_OFF); /* V5 */
     if (stops_here) {
         vms_tell(vm, VMS_SWITCHED_OFF);
@@ -148,6 +148,16 @@ static const struct {
     [VMS_ORDER_RESUME] = {resume_vm, VMS_PAUSE, "the VM is being resumed"},
 };
 
+static void conclude(struct vms_vm *vm, struct vms_order *order, struct outcome outcome)
+{
+    bool is_of_power = order->verb == VMS_ORDER_ON || order->verb == VMS_ORDER_OFF;
+    if (outcome.err == RT_OK && is_of_power && vm->authority->places) {
+        vm->authority->take_order(vm->authority_context, order);
+    } else {
+        order->ends(order, outcome.err, outcome.why);
+    }
+}
+
 RT_BLOCKS static void carry_out(struct rt *rt, void *context)
 {
     struct vms_order *order = context;
@@ -156,7 +166,7 @@ RT_BLOCKS static void carry_out(struct rt *rt, void *context)
     const char *why = vms_await_turn(&order->operation);
     struct outcome outcome = why != NULL ? refused(why) : verbs[order->verb].run(vm, order);
     vms_end(&order->operation);
-    order->ends(order, outcome.err, outcome.why);
+    conclude(vm, order, outcome);
 }
 
 /* Such a VM needs no start, so there is nothing to wait for. */
@@ -183,9 +193,9 @@ void vms_order(struct vms_vm *vm, struct vms_order *order)
     struct rt *rt = vm->service->rt;
     order->operation =
         (struct vms_operation){.kind = verbs[order->verb].kind, .doing = verbs[order->verb].doing};
+    order->given_at = rt_uptime(rt);
     if (order->verb == VMS_ORDER_ON && stays_on(vm)) {
-        struct outcome outcome = power_on(vm, order); /* a cluster forgets a wish to stop it */
-        order->ends(order, outcome.err, outcome.why);
+        conclude(vm, order, power_on(vm, order)); /* a cluster forgets a request to stop it */
         return;
     }
     vms_enlist(vm, &order->operation);

@@ -202,11 +202,25 @@ RT_BLOCKS static void stop_with_host(struct rt *rt, void *context)
     vms_notify(vm->service);
 }
 
+static bool has_stop_action(struct vms_vm *vm)
+{
+    return vm->settings->stop_action != VMS_STOP_TURN_OFF && !vm->authority->places &&
+           (vms_state(vm) != VMS_OFF || vm->is_saved);
+}
+
+bool vms_has_stop_actions(struct vms_service *service)
+{
+    struct vms_vm *vm = service->vms;
+    while (vm < service->vms + service->count && !has_stop_action(vm)) {
+        vm++;
+    }
+    return vm < service->vms + service->count;
+}
+
 void vms_stop_host(struct vms_service *service)
 {
     for (struct vms_vm *vm = service->vms; vm < service->vms + service->count; vm++) {
-        if (vm->settings->stop_action != VMS_STOP_TURN_OFF && !vm->authority->places &&
-            (vms_state(vm) != VMS_OFF || vm->is_saved)) {
+        if (has_stop_action(vm)) {
             service->stopping += spawn_detached(service->rt, "vm-stop", stop_with_host, vm);
         }
     }

@@ -1,5 +1,6 @@
-/* testbed/actions/action_drain.c - `drain` and `return`; testbed/run/drain.h makes their plan. */
+/* testbed/actions/action_drain.c - `drain` and `return`; testbed/run/drain_plan.h writes their orders. */
 #include "sim/assert.h"
+#include "testbed/actions/order.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/values.h"
@@ -7,8 +8,7 @@
 #include "testbed/language/schema_maps.h"
 #include "testbed/report/name_list.h"
 #include "testbed/report/teller.h"
-#include "testbed/run/drain.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/drain_plan.h"
 
 #include <string.h>
 
@@ -124,40 +124,136 @@ static const struct schema_map return_map = {
 
 /* ---- the run --------------------------------------------------------------------------------- */
 
-/* A drain has come to one of its VMs. */
-static void move_of_drain(struct timeline *timeline, uint32_t number, uint32_t node)
+static struct timeline_item *migration_of(const struct timeline_item *item, uint32_t vm)
 {
-    struct world *world = timeline->world;
-    struct timeline_item *item = &timeline->items[number];
-    const struct scenario_item *s = timeline_scenario_item(item);
-    const int64_t values[] = {(int64_t)s->drain + 1, (int64_t)world->nodes[node].origin};
-    item->destination = node;
-    item->trigger = world_say(world, RUN_DRAIN_MOVES, world->action_origins[number], 0, values,
-                              world->scenario->vms[s->action.migrate.vm].name);
-    timeline_fire(item);
+    return &item->timeline->items[timeline_scenario_item(item)->action.drain.first_move + vm];
 }
 
-static void start_drain(struct timeline_item *item)
+static void say_move(const struct timeline_item *item, const struct move_news *news)
 {
-    struct timeline *timeline = item->timeline;
-    item->state = drain_new(timeline, item->number, move_of_drain);
-    timeline_go_on(timeline);
+    struct world *world = item->timeline->world;
+    struct timeline_item *move = migration_of(item, news->vm);
+    const int64_t values[] = {(int64_t)item->number + 1, (int64_t)world->nodes[news->target].origin,
+                              (int64_t)world->nodes[news->source].origin};
+    move->destination = news->target;
+    move->trigger = world_say(world, RUN_DRAIN_MOVES, world->action_origins[move->number], 0,
+                              values, world->scenario->vms[news->vm].name);
+    timeline_say_start(move);
+    if (world->stand_in != NULL && news->kind == ORDERS_MOVES) {
+        order_follow(move, news->source);
+    }
+}
+
+/* A migration that its source has begun ends by its own records, or as lost_nodes.h says. */
+static void hear(struct timeline_item *item, const struct move_news *news)
+{
+    struct world *world = item->timeline->world;
+    struct timeline_item *move = migration_of(item, news->vm);
+    if (item->ended && news->kind != ORDERS_MOVES && !move->fired) {
+        return;
+    }
+    if (news->kind == ORDERS_STAYS) {
+        drain_plan_say_stays(item, item->state, news->vm, news->text);
+        return;
+    }
+    if (!move->fired) {
+        say_move(item, news);
+    }
+    if (news->kind == ORDERS_MOVE_FAILS &&
+        !judge_migration(item->timeline->judge, move->number)->ordered) {
+        bool hangs = world->nodes[news->source].frozen;
+        timeline_say_end(move, hangs ? "the source hung, and its cluster removed it" : news->text);
+    }
+}
+
+struct tally {
+    uint32_t open; /* migrations */
+    bool has_failed;
+    const char *failure; /* of an order, if its migrations do not tell of it */
+};
+
+static void count_moves(const struct timeline_item *item, const struct given_order *given,
+                        struct tally *tally)
+{
+    const struct drain_plan *plan = item->state;
+    bool leaves_one = false;
+    for (uint32_t i = 0; i < given->order.move_count; i++) {
+        uint32_t vm = given->order.moves[i].vm;
+        const struct timeline_item *move = migration_of(item, vm);
+        const struct judge_migration *m = judge_migration(item->timeline->judge, move->number);
+        /* A node that has lost power may have announced a migration that it never ordered. */
+        if (move->fired && !m->ordered && !m->ended && given->failure != NULL) {
+            timeline_say_end(migration_of(item, vm), strchr(given->failure, ':') + 2);
+        }
+        tally->open += move->fired && !m->ended;
+        tally->has_failed |= move->fired && !m->completed && !m->made_good;
+        leaves_one |= !move->fired && !plan->stays[vm];
+    }
+    if (given->failure != NULL && (leaves_one || (given->order.in_cluster && !given->is_taken))) {
+        tally->failure = given->failure;
+    }
+}
+
+/* Gives the orders whose turn it is (D5). True when all have ended. */
+static bool give_orders(struct timeline_item *item)
+{
+    struct drain_plan *plan = item->state;
+    uint32_t busy = 0;
+    bool are_over = true;
+    for (struct given_order *given = plan->orders; given < plan->orders + plan->count; given++) {
+        busy += given->item != NULL && !host_order_is_over(given) && given->order.move_count > 0;
+    }
+    for (struct given_order *given = plan->orders; given < plan->orders + plan->count; given++) {
+        if (given->item == NULL && busy < plan->at_once) {
+            given->hears = hear;
+            host_order_give(item, given);
+            busy += !host_order_is_over(given) && given->order.move_count > 0;
+        }
+        are_over = are_over && given->has_ended;
+    }
+    return are_over;
 }
 
 static void go_on(struct timeline_item *item)
 {
-    const char *how = NULL;
-    if (!item->ended && drain_go_on(item->state, &how)) {
-        timeline_say_end(item, how);
+    const struct drain_plan *plan = item->state;
+    const struct scenario *scenario = item->timeline->world->scenario;
+    struct tally tally = {0};
+    if (item->ended || !give_orders(item)) {
+        return;
+    }
+    for (uint32_t i = 0; i < plan->count; i++) {
+        count_moves(item, &plan->orders[i], &tally);
+    }
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        tally.has_failed |= plan->stays[vm];
+    }
+    bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
+    const char *how = returns ? "all are back" : "empty";
+    if (tally.has_failed) {
+        how = returns ? "not all are back" : "not empty";
+    }
+    if (tally.open == 0) {
+        timeline_say_end(item, tally.failure != NULL ? tally.failure : how);
     }
 }
 
-static void close_drain(struct timeline_item *item)
+static void start_drain(struct timeline_item *item)
 {
-    drain_free(item->state);
+    item->state = drain_plan_make(item);
+    go_on(item);
+}
+
+/* Why its order has failed, from the colon on; NULL if it has not. */
+static const char *failure_of(const struct judge *judge, uint32_t item)
+{
+    const char *how = judge_item(judge, item)->how;
+    return strncmp(how, "failed", strlen("failed")) == 0 ? strchr(how, ':') : NULL;
 }
 
 /* ---- properties and report ------------------------------------------------------------------- */
+
+static const char *const outcomes[] = {"succeeded", "failed", NULL};
 
 static struct expression_value drain_value(const struct judge *judge, struct scenario_part part,
                                            const struct property_row *property)
@@ -171,6 +267,10 @@ static struct expression_value drain_value(const struct judge *judge, struct sce
     if (property_is(property, "duration")) {
         return item->ended_at == SIM_NEVER ? value_unknown()
                                            : value_number(item->ended_at - item->started_at);
+    }
+    if (property_is(property, "outcome")) {
+        bool has_failed = drain.failed > 0 || failure_of(judge, part.index) != NULL;
+        return item->ended_at == SIM_NEVER ? value_unknown() : value_word(outcomes[has_failed]);
     }
     if (property_is(property, "moved")) {
         return value_count(drain.moved);
@@ -193,6 +293,9 @@ static const struct property_row rows[] = {
     {.name = "longest-pause",
      IN_UNIT(QUANTITY_TIME),
      .meaning = "The longest downtime of its VMs."},
+    {.name = "outcome",
+     IN_WORDS(outcomes),
+     .meaning = "It has failed if a VM did not move, or its node was not paused or resumed."},
     {0},
 };
 static const struct property_set properties = {.rows = rows, .value = drain_value};
@@ -249,7 +352,8 @@ static bool went_well_in_cluster(const struct teller *teller, uint32_t item,
         return false;
     }
     judge_drain(teller->judge, item, drain);
-    return judge_item(teller->judge, item)->ended_at != SIM_NEVER && drain->failed == 0;
+    return judge_item(teller->judge, item)->ended_at != SIM_NEVER && drain->failed == 0 &&
+           failure_of(teller->judge, item) == NULL;
 }
 
 /* A rolling update gets one sentence. Returns whether that covers this item. */
@@ -367,9 +471,17 @@ static void tell_drain(const struct teller *teller, uint32_t item)
     const char *how = NULL, *node = teller_node(teller, order->node);
     struct judge_drain drain;
     judge_drain(teller->judge, item, &drain);
-    (returns ? add_return : add_drain)(teller, &drain, node,
-                                       judge_action_start(teller->judge, item),
-                                       judge_action_end(teller->judge, item, &how), &text);
+    sim_time began = judge_action_start(teller->judge, item);
+    sim_time ended = judge_action_end(teller->judge, item, &how);
+    const char *failure = failure_of(teller->judge, item);
+    if (failure != NULL && drain.failed == 0) {
+        report_add(&text, "the %s %s failed after %s", returns ? "return to" : "drain of", node,
+                   report_time(ended - began, figure));
+        report_add(&text, ", with %s moved%s", report_plural(drain.moved, "VM", "VMs", figure),
+                   failure);
+    } else {
+        (returns ? add_return : add_drain)(teller, &drain, node, began, ended, &text);
+    }
     if (drain.longest_item != SIM_NONE) {
         const struct scenario_migrate *longest =
             &teller->scenario->timeline[drain.longest_item].action.migrate;
@@ -391,7 +503,6 @@ const struct action action_drain = {
     .start = start_drain,
     .wake = go_on,
     .go_on = go_on,
-    .close = close_drain,
     .headline = tell_drain,
 };
 
@@ -404,6 +515,5 @@ const struct action action_return = {
     .start = start_drain,
     .wake = go_on,
     .go_on = go_on,
-    .close = close_drain,
     .headline = tell_drain,
 };

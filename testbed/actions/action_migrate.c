@@ -1,5 +1,6 @@
 /* testbed/actions/action_migrate.c - `live-migrate` and `quick-migrate`. Migrations are the main
  * subject of the report, which tells them together (testbed/report/report_happened.c). */
+#include "cluster/migration/migration_run.h"
 #include "sim/assert.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_wires.h"
@@ -16,6 +17,7 @@
 #include "testbed/language/schema_maps.h"
 #include "testbed/run/lun_conflicts.h"
 #include "testbed/run/timeline_item.h"
+#include "testbed/world/service_orders.h"
 #include "testbed/world/service_vms.h"
 #include "testbed/world/world_layouts.h"
 
@@ -326,29 +328,6 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 
 /* ---- the run --------------------------------------------------------------------------------- */
 
-/* Where the disks go. False if the migration was refused. */
-static bool plan_storage(struct timeline_item *item, uint32_t source, struct migration_order *order)
-{
-    struct world *world = item->timeline->world;
-    struct scenario_destination to = destination_of(timeline_arguments(item));
-    to.node = item->destination; /* a drain has chosen it only now */
-    if (to.place == NULL) {
-        return true;
-    }
-    const struct vm_layout *layout = world_layout_at_first_site(world, source, to.vm);
-    if (layout == NULL) {
-        timeline_say_end(item, "refused: the VM is at the site of its replica, or the source does "
-                               "not run the storage service");
-        return false;
-    }
-    order->locations = world_plan_move(world, &to, layout->current);
-    const char *conflict = lun_conflict_of_plan(world, to.vm, order->locations, to.node);
-    if (conflict != NULL) {
-        timeline_say_end(item, arena_print(&world->arena, "refused: %s", conflict));
-    }
-    return conflict == NULL;
-}
-
 /* The node that has the VM, or is about to start it. */
 static uint32_t source_of(struct world *world, uint32_t vm)
 {
@@ -362,52 +341,24 @@ static void start_migration(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
     const struct scenario_migrate *migrate = &timeline_scenario_item(item)->action.migrate;
-    const struct scenario_vm *vm = &world->scenario->vms[migrate->vm];
     uint32_t source = source_of(world, migrate->vm);
-    if (migrate->to != SIM_NONE) { /* else a drain has chosen */
-        item->destination = migrate->to;
-    }
-    if (source == SIM_NONE || world->nodes[source].migration == NULL) {
-        timeline_say_end(item, "refused: no node has the VM");
-        return;
-    }
-    if (source == item->destination) {
-        timeline_say_end(item, "refused: the VM is on that node");
-        return;
-    }
-    const char *processor = world_refuses_vm(world, migrate->vm, item->destination);
-    if (processor != NULL) {
-        char how[160];
-        snprintf(how, sizeof how, "refused: %s has %s than the VM was booted on%s",
-                 world->scenario->nodes[item->destination].name, processor,
-                 vm->cluster != SIM_NONE ? "; `fail-over` boots it there" : "");
-        timeline_say_end(item, how);
-        return;
-    }
-    enum scenario_when_busy busy = migrate->when_busy == SCENARIO_AS_NODE
-                                       ? world->scenario->nodes[source].migration.when_busy
-                                       : migrate->when_busy;
-    struct migration_order order = {
-        .request = item->number + 1,
-        .policy = policy_rules_policy(&migrate->policy),
-        .compress_workers =
-            migrate->compress.source != NULL ? (uint32_t)migrate->compress.workers : 0,
-        .compresses_as_node = migrate->compress.source == NULL,
-        .time_limit_ns = migrate->time_limit_ns == QUANTITY_ABSENT ? 0 : migrate->time_limit_ns,
-        .priority = (uint32_t)migrate->priority,
-        .quick = timeline_scenario_item(item)->kind == SCENARIO_QUICK_MIGRATE,
-        .skips_zeroes = migrate->zero_pages == SCENARIO_ZEROES_SKIPPED,
-        .queue_when_busy = busy == SCENARIO_QUEUE,
-        .announcement = {(uint32_t)vm->announce.count, vm->announce.spacing_ns,
-                         vm->announce.step_ns, vm->announce.spacing_max_ns},
-    };
-    strncpy(order.vm, vm->name, sizeof order.vm - 1);
-    world_migration_peer(world, source, &migrate->over, item->destination, &order.self);
-    world_migration_peer(world, item->destination, &migrate->over, source, &order.target);
-    if (plan_storage(item, source, &order) &&
+    struct migration_order order = {0};
+    item->destination = migrate->to;
+    const char *refusal =
+        source == SIM_NONE || world->nodes[source].migration == NULL
+            ? "refused: no node has the VM"
+            : world_describe_migration(world, item->number, source, migrate->to, &order);
+    const char *conflict =
+        refusal == NULL && order.locations != NULL
+            ? lun_conflict_of_plan(world, migrate->vm, order.locations, migrate->to)
+            : NULL;
+    refusal = conflict != NULL ? arena_print(&world->arena, "refused: %s", conflict) : refusal;
+    if (refusal == NULL &&
         migration_service_order(world->nodes[source].migration, &order) != RT_OK) {
-        timeline_say_end(
-            item, "refused: the two nodes share none of the networks, or the source has no memory");
+        refusal = MIGRATION_NOT_ORDERED;
+    }
+    if (refusal != NULL) {
+        timeline_say_end(item, refusal);
     }
 }
 

@@ -5,11 +5,11 @@
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
+#include "testbed/run/host_orders.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_replicas.h"
 
 #define COMMIT_NS (60 * SIM_S)
-#define SPREAD_NS (100 * SIM_MS) /* until the other nodes have applied an entry */
 
 struct placement_order {
     const struct yaml_node *source;
@@ -41,29 +41,35 @@ static void check_node(struct scenario *scenario, struct scenario_item *item,
 
 extern const struct action action_pause_node;
 
-RT_BLOCKS static enum rt_error pause_or_resume(struct timeline_item *item,
-                                               struct world_machine *contact)
+static void follow_node(struct timeline_item *item)
 {
-    const struct scenario *scenario = contact->world->scenario;
-    const struct placement_order *order = timeline_arguments(item);
-    const struct scenario_cluster *cluster =
-        &scenario->clusters[scenario->nodes[order->node].cluster];
-    struct rt *rt = contact->rt;
-    if (!groups_pause(world_groups(contact->world, item->target),
-                      scenario_member_of(cluster, order->node),
-                      action_of(timeline_scenario_item(item)) == &action_pause_node,
-                      rt_now(rt) + COMMIT_NS)) {
-        order_end(item, ORDER_FAILED, "%s has no quorum", cluster->name);
-        return RT_OK;
+    struct given_order *given = item->state;
+    if (given != NULL && !item->ended && host_order_is_over(given)) {
+        timeline_say_end(item, given->failure != NULL ? given->failure : "succeeded");
     }
-    return rt_sleep_until(rt, rt_now(rt) + SPREAD_NS);
 }
 
 static void start_node(struct timeline_item *item)
 {
+    struct world *world = item->timeline->world;
     const struct placement_order *order = timeline_arguments(item);
-    order_run(item, world_groups_contact(item->timeline->world, order->node), pause_or_resume);
+    if (world_groups_contact(world, order->node) == SIM_NONE) {
+        timeline_say_end(item, "refused: no node can take the order");
+        return;
+    }
+    bool pauses = action_of(timeline_scenario_item(item)) == &action_pause_node;
+    struct given_order *given = item->state = arena_alloc(&world->arena, sizeof *given);
+    *given = (struct given_order){.order = {.kind = pauses ? HOST_PAUSE : HOST_RESUME,
+                                            .host = (uint16_t)order->node,
+                                            .in_cluster = true},
+                                  .terms = {.patience_ns = COMMIT_NS}};
+    host_order_give(item, given);
+    follow_node(item);
 }
+
+#define NODE_ACTION                                                                                \
+    .check = check_node, .common_properties = &order_properties, .start = start_node,              \
+    .wake = follow_node, .go_on = follow_node, .tell = order_tell, .subject = name_node
 
 static void name_node(struct report_text *text, const struct scenario *scenario,
                       const struct scenario_item *item)
@@ -83,13 +89,10 @@ static const struct schema_map pause_map = {
 };
 
 const struct action action_pause_node = {
-    ORDER_ACTION,
+    NODE_ACTION,
     .word = "pause-node",
     .meaning = "Keep further VMs off a node of a cluster.",
     .map = &pause_map,
-    .check = check_node,
-    .start = start_node,
-    .subject = name_node,
 };
 
 static const struct schema_map resume_map = {
@@ -102,9 +105,10 @@ static const struct schema_map resume_map = {
 };
 
 const struct action action_resume_node = {
-    ORDER_ACTION,         .word = "resume-node", .meaning = "Let a paused node take VMs again.",
-    .map = &resume_map,   .check = check_node,   .start = start_node,
-    .subject = name_node,
+    NODE_ACTION,
+    .word = "resume-node",
+    .meaning = "Let a paused node take VMs again.",
+    .map = &resume_map,
 };
 
 /* ---- move-vm, prefer ---- */

@@ -66,9 +66,18 @@ static void go_on(struct timeline_item *item)
         shutdown_go_on(item);
         return;
     }
-    const char *outcome = item->state != NULL ? vm_order_outcome(item->state) : NULL;
+    if (item->state == NULL || item->ended) {
+        return;
+    }
+    struct sim *sim = item->timeline->world->sim;
+    const struct vm_order *order = item->state = vm_order_follow(item->state);
+    const char *outcome = vm_order_outcome(order);
     if (outcome != NULL) {
         timeline_say_end(item, outcome);
+    } else if (order->is_for_cluster) {
+        sim_event_arm(sim, item->event, sim_now(sim) + DELIVERY_LOOK_NS);
+    } else {
+        item->target = order->node;
     }
 }
 
@@ -132,7 +141,9 @@ static void tell_power(const struct teller *teller, uint32_t item)
     bool has_ended = judge_action_end(teller->judge, item, &how) != SIM_NEVER;
     report_add(&text, "%s %s at %s", teller_part(teller, power->machine), verbs[power->verb],
                report_moment(judge_action_start(teller->judge, item), figure));
-    if (strncmp(how, "failed", 6) == 0) {
+    if (strncmp(how, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)) == 0) {
+        report_add(&text, ", but the result is unknown%s", how + strlen(ORDER_IN_DOUBT));
+    } else if (strncmp(how, "failed", 6) == 0) {
         report_add(&text, " without effect%s", how + 6);
     } else if (!has_ended && power->machine.kind == SCENARIO_VM) {
         report_add(&text, ", but the order was still waiting when the run ended");
@@ -146,6 +157,7 @@ const struct action action_power = {
     .map = &power_map,
     .check = check,
     .start = start,
+    .wake = go_on,
     .go_on = go_on,
     .tell = tell_power,
 };

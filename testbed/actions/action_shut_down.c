@@ -1,4 +1,5 @@
 /* testbed/actions/action_shut_down.c - `shut-down`: a node, or a whole cluster, stops in order. */
+#include "cluster/groups/groups_settings.h"
 #include "testbed/actions/order.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_groups.h"

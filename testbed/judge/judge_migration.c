@@ -487,6 +487,7 @@ static void take_drain_move(void *context, const struct record *record)
     struct judge_item *item = judge_find_item(context, record);
     if (item != NULL) {
         item->migration.to_node = judge_part_of(context, (uint32_t)record->values[1]).index;
+        item->migration.from_node = judge_part_of(context, (uint32_t)record->values[2]).index;
     }
 }
 

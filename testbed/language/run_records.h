@@ -30,17 +30,17 @@ enum run_record {
     RUN_NODE_TOTALS, /* at the end {busy, ledger, streams, pages_held, migrations} */
     RUN_DISK_TOTALS, /* at the end {reads, writes, flushes, read, written, busy, deepest, failed} */
     RUN_VM_WORK, /* at the end, where a guest's processor time counts or it reads {instance, work, served, stolen, loads} */
-    RUN_NODE_GUESTS,  /* at the end, where it was any {served} */
-    RUN_LEAKS,        /* at the end: what should be 0 {frames, literals, fibers, timers} */
-    RUN_DRAIN_MOVES,  /* a drain chose where one of its migrations goes {drain, node}; text: VM */
-    RUN_DRAIN_STAYS,  /* what fits nowhere {drain, memory}; text: VM, and why */
-    RUN_WATCHDOG,     /* of a node */
-    RUN_ENDS,         /* the last record {events}; text: why */
-    RUN_PART_RUN,     /* {at_most}; text: the scenario's name */
-    RUN_PART_NETWORK, /* {rate, delay, mtu}; text: switch, cable */
-    RUN_PART_NODE,    /* {memory, cores}; text: its processor */
-    RUN_PART_CLIENT,  /* {} */
-    RUN_PART_ARRAY,   /* {controllers} */
+    RUN_NODE_GUESTS, /* at the end, where it was any {served} */
+    RUN_LEAKS,       /* at the end: what should be 0 {frames, literals, fibers, timers} */
+    RUN_DRAIN_MOVES, /* a drain chose where one of its migrations goes {drain, node, from}; text: VM */
+    RUN_DRAIN_STAYS,     /* what fits nowhere {drain, memory}; text: VM, and why */
+    RUN_WATCHDOG,        /* of a node */
+    RUN_ENDS,            /* the last record {events}; text: why */
+    RUN_PART_RUN,        /* {at_most}; text: the scenario's name */
+    RUN_PART_NETWORK,    /* {rate, delay, mtu}; text: switch, cable */
+    RUN_PART_NODE,       /* {memory, cores}; text: its processor */
+    RUN_PART_CLIENT,     /* {} */
+    RUN_PART_ARRAY,      /* {controllers} */
     RUN_PART_CONTROLLER, /* {array} */
     RUN_PART_LINK,       /* one direction {network, machine, vm, rate, delay, sends} */
     RUN_PART_VM,         /* {memory, vcpus, node, zero, compressible, zero_at}: its first content */

@@ -10,41 +10,16 @@
 
 #include <string.h>
 
-/* The part that the key `name` of an item names; SIM_NONE if its action has no such key. */
-static uint32_t argument(const struct scenario_item *item, const char *name)
-{
-    const struct schema_map *map = action_of(item)->map;
-    uint32_t index = SIM_NONE;
-    for (uint32_t i = 0; i < map->key_count; i++) {
-        if (map->keys[i].type == SCHEMA_INDEX && strcmp(map->keys[i].name, name) == 0) {
-            memcpy(&index, (const char *)action_arguments(item) + map->keys[i].offset,
-                   sizeof index);
-        }
-    }
-    return index;
-}
-
-static uint32_t vm_of(const struct scenario_item *item)
-{
-    struct scenario_part machine = {SCENARIO_VM, argument(item, "vm")};
-    if (item->kind == SCENARIO_POWER) {
-        machine = item->action.power.machine;
-    } else if (item->kind == SCENARIO_FAULT) {
-        machine = item->action.fault.machine;
-    }
-    return machine.kind == SCENARIO_VM ? machine.index : SIM_NONE;
-}
-
 /* ---- choosing a node ---- */
 
 static uint32_t host_of_vm(const struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
-    uint32_t vm = vm_of(timeline_scenario_item(item)), host = world_node_of_vm(world, vm);
+    uint32_t vm = timeline_vm_of(timeline_scenario_item(item)), host = world_node_of_vm(world, vm);
     return host != SIM_NONE ? host : world_home_of_vm(world, vm);
 }
 
-/* A cluster takes a wish for power from any member. */
+/* A cluster takes an order for power from any member. */
 static uint32_t switch_of_vm(const struct timeline_item *item)
 {
     const struct scenario_item *own = timeline_scenario_item(item);
@@ -52,14 +27,14 @@ static uint32_t switch_of_vm(const struct timeline_item *item)
     enum scenario_power_verb verb = own->action.power.verb;
     uint32_t host = host_of_vm(item);
     return (verb == SCENARIO_POWER_ON || verb == SCENARIO_POWER_OFF) &&
-                   world_is_group(world, host, vm_of(own))
+                   world_is_group(world, host, timeline_vm_of(own))
                ? world_groups_contact(world, host)
                : host;
 }
 
 static uint32_t named_node(const struct timeline_item *item)
 {
-    return argument(timeline_scenario_item(item), "node");
+    return timeline_argument(timeline_scenario_item(item), "node");
 }
 
 /* Repetitions that have not begun are the supervisor's to call off. */
@@ -145,7 +120,7 @@ bool orders_know(const struct scenario_item *item)
 static bool needs_choice(const struct scenario_item *item)
 {
     bool is_of_machine = item->kind == SCENARIO_FAULT || item->kind == SCENARIO_POWER;
-    return way_of(item)->choose != NULL && (!is_of_machine || vm_of(item) != SIM_NONE);
+    return way_of(item)->choose != NULL && (!is_of_machine || timeline_vm_of(item) != SIM_NONE);
 }
 
 /* ---- in the process that gets an item ---- */
@@ -196,7 +171,7 @@ static void send_item(const struct timeline_item *item, uint32_t machine, world_
                       world_order_work *work)
 {
     const struct world *world = item->timeline->world;
-    uint32_t vm = vm_of(timeline_scenario_item(item));
+    uint32_t vm = timeline_vm_of(timeline_scenario_item(item));
     struct passed passed = {.item = item->number,
                             .destination = item->destination,
                             .fired_at = item->fired_at,

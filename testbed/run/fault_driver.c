@@ -3,6 +3,7 @@
 #include "sim/assert.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/run/vm_orders.h"
@@ -54,6 +55,11 @@ void fault_driver_free(struct fault_driver *driver)
         free(driver->releases);
         driver->releases = next;
     }
+    while (driver->taken != NULL) {
+        struct taken *next = driver->taken->next;
+        free(driver->taken);
+        driver->taken = next;
+    }
     fault_machines_free(driver->machines);
     fault_connections_free(driver->connections);
     free(driver->passive);
@@ -97,7 +103,7 @@ static void restart_vm(struct world_machine *node, void *data)
 }
 
 /* It is the order that an administrator would give, so a migration or a replica can refuse it. */
-void fault_driver_restart_vms(struct fault_driver *driver, uint32_t node, uint64_t cause)
+static void restart_vms(struct fault_driver *driver, uint32_t node, uint64_t cause)
 {
     struct world *world = driver->world;
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
@@ -118,7 +124,7 @@ static void set_power(struct fault_driver *driver, struct scenario_part part, bo
 {
     if (part.kind == SCENARIO_NODE && on) {
         world_set_power(driver->world, part, true, cause);
-        fault_driver_restart_vms(driver, part.index, cause);
+        restart_vms(driver, part.index, cause);
     } else if (part.kind == SCENARIO_NODE) {
         fault_driver_note_running(driver, part.index);
         world_set_power(driver->world, part, false, cause);
@@ -179,9 +185,107 @@ static bool holds_machine(const struct fault_driver *driver, struct scenario_par
     return false;
 }
 
-bool fault_driver_holds_off(const struct fault_driver *driver, uint32_t node)
+/* Forgets that faults have taken it (D3). Returns whether they had. */
+static bool give_back(struct fault_driver *driver, struct scenario_part part, bool of_power)
 {
-    return holds_machine(driver, (struct scenario_part){SCENARIO_NODE, node}, true);
+    for (struct taken **link = &driver->taken; *link != NULL; link = &(*link)->next) {
+        struct taken *taken = *link;
+        if (taken->machine.kind == part.kind && taken->machine.index == part.index &&
+            taken->of_power == of_power) {
+            *link = taken->next;
+            free(taken);
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_taken(struct fault_driver *driver, struct scenario_part part, bool of_power)
+{
+    (void)give_back(driver, part, of_power);
+    struct taken *taken = malloc(sizeof *taken);
+    SIM_ASSERT(taken != NULL);
+    *taken = (struct taken){driver->taken, part, of_power};
+    driver->taken = taken;
+}
+
+void fault_driver_forget_power_loss(struct fault_driver *driver, struct scenario_part machine)
+{
+    (void)give_back(driver, machine, true);
+}
+
+void fault_driver_switch_on(struct fault_driver *driver, uint32_t node, uint64_t cause)
+{
+    const struct scenario_part part = {SCENARIO_NODE, node};
+    if (holds_machine(driver, part, true)) {
+        note_taken(driver, part, true);
+    } else {
+        set_power(driver, part, true, cause);
+    }
+}
+
+/* A controller without its array counts as on, for it would come back with that. */
+static bool is_on(struct fault_driver *driver, struct scenario_part part)
+{
+    if (part.kind == SCENARIO_VM) {
+        return vm_is_on(driver->world, part.index);
+    }
+    const struct machine *machine = world_machine(driver->world, part)->machine;
+    return machine_is_on(machine) ||
+           (machine_parent(machine) != NULL && !machine_is_on(machine_parent(machine)));
+}
+
+/* An array gives power to all its controllers, also to those that a fault of their own keeps off. */
+static void end_power_loss(struct fault_driver *driver, struct scenario_part part, uint64_t cause)
+{
+    set_power(driver, part, true, cause);
+    const struct scenario_san *san =
+        part.kind == SCENARIO_SAN ? &driver->world->scenario->sans[part.index] : NULL;
+    for (uint32_t i = 0; san != NULL && i < san->controllers; i++) {
+        const struct scenario_part controller = {SCENARIO_CONTROLLER, san->first_controller + i};
+        if (holds_machine(driver, controller, true)) {
+            set_power(driver, controller, false, cause);
+        }
+    }
+}
+
+static void strike_power(struct fault_driver *driver, const struct active *active,
+                         struct scenario_part machine, bool begins)
+{
+    const struct scenario_fault *fault = fault_of(driver, active->item);
+    bool at_once = fault_has(fault, FAULT_REBOOT) && fault->for_ns == QUANTITY_ABSENT;
+    if (begins) {
+        bool was_on = is_on(driver, machine);
+        set_power(driver, machine, false, active->cause);
+        if (was_on) {
+            note_taken(driver, machine, true);
+        }
+    }
+    if (begins != at_once || holds_machine(driver, machine, true) ||
+        !give_back(driver, machine, true)) {
+        return;
+    }
+    /* A cluster has restarted its VM long before the fault ends, or has given it up. */
+    if (begins || machine.kind != SCENARIO_VM ||
+        world_vm_at_primary(driver->world, machine.index)->cluster == SIM_NONE) {
+        end_power_loss(driver, machine, begins ? active->cause : 0);
+    }
+}
+
+static void strike_frozen(struct fault_driver *driver, const struct active *active,
+                          struct scenario_part machine, bool begins)
+{
+    if (begins) {
+        bool was_frozen = machine.kind == SCENARIO_VM
+                              ? fault_machines_is_frozen(driver->machines, machine.index)
+                              : world_machine(driver->world, machine)->frozen;
+        if (!was_frozen) {
+            note_taken(driver, machine, false);
+        }
+        set_frozen(driver, machine, true, active->cause);
+    } else if (!holds_machine(driver, machine, false) && give_back(driver, machine, false)) {
+        set_frozen(driver, machine, false, 0);
+    }
 }
 
 /* What lasts of the fault begins (`begins`), or ends, where no other fault of its kind goes on. */
@@ -189,25 +293,17 @@ static void strike_machine(struct fault_driver *driver, const struct active *act
                            struct scenario_part machine, bool begins)
 {
     const struct scenario_fault *fault = fault_of(driver, active->item);
-    bool off = fault_has(fault, FAULT_CRASH) || fault_has(fault, FAULT_REBOOT);
-    bool at_once = fault_has(fault, FAULT_REBOOT) && fault->for_ns == QUANTITY_ABSENT;
-    if (off && begins) {
-        set_power(driver, machine, false, active->cause);
-    }
     if (begins && fault_has(fault, FAULT_MEMORY_ERROR)) {
         uint32_t victim = fault_machines_memory_victim(driver->machines, machine.index);
         if (victim != SIM_NONE) {
             vm_crash(driver, victim, active->cause);
         }
     }
-    /* A cluster has restarted its VM long before the fault ends, or has given it up. */
-    bool is_left = !begins && machine.kind == SCENARIO_VM &&
-                   world_vm_at_primary(driver->world, machine.index)->cluster != SIM_NONE;
-    if (off && begins == at_once && !is_left && !holds_machine(driver, machine, true)) {
-        set_power(driver, machine, true, begins ? active->cause : 0);
+    if (fault_has(fault, FAULT_CRASH) || fault_has(fault, FAULT_REBOOT)) {
+        strike_power(driver, active, machine, begins);
     }
-    if (fault_has(fault, FAULT_FREEZE) && (begins || !holds_machine(driver, machine, false))) {
-        set_frozen(driver, machine, begins, begins ? active->cause : 0);
+    if (fault_has(fault, FAULT_FREEZE)) {
+        strike_frozen(driver, active, machine, begins);
     }
 }
 
@@ -469,9 +565,15 @@ struct vm_order *fault_driver_power(struct fault_driver *driver, const struct sc
         power->verb == SCENARIO_THAW) {
         note_release(driver, power, order.cause);
     }
+    /* Any other order for a VM may be refused. */
+    bool is_certain = power->machine.kind != SCENARIO_VM || power->verb == SCENARIO_CRASH;
     if (power->verb == SCENARIO_FREEZE || power->verb == SCENARIO_THAW) {
+        (void)give_back(driver, power->machine, false);
         set_frozen(driver, power->machine, power->verb == SCENARIO_FREEZE, order.cause);
         return NULL;
+    }
+    if (is_certain) {
+        (void)give_back(driver, power->machine, true);
     }
     if (power->verb == SCENARIO_CRASH || power->verb == SCENARIO_REBOOT) {
         set_power(driver, power->machine, false, order.cause);

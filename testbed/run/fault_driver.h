@@ -5,7 +5,9 @@
  * apply_nic), fault_switches.c, or strike_machine in fault_driver.c.
  *
  *  D1. Every start and stop is a record; what a fault does to a frame names the start's record as its cause.
- *  D2. Ordinals of draws count opportunities whether or not a fault is active (DESIGN idea 7). */
+ *  D2. Ordinals of draws count opportunities whether or not a fault is active (DESIGN idea 7).
+ *  D3. The end of a fault undoes only that fault. A machine that was off or frozen before, or has been
+ *      ordered to be since, stays so. */
 #ifndef ORRERY_TESTBED_FAULT_DRIVER_H
 #define ORRERY_TESTBED_FAULT_DRIVER_H
 
@@ -25,11 +27,12 @@ uint64_t fault_driver_stop(struct fault_driver *driver, uint32_t item);
 uint64_t fault_driver_cause(const struct fault_driver *driver, uint32_t item);
 /* The run is over: records what faults that still act have touched. Nothing may be started or stopped after it. */
 void fault_driver_finish(struct fault_driver *driver);
-/* For whoever switches a node off and on by other means: notes which of its VMs start with it, and starts them. */
+/* For whoever switches a node off by other means: notes which of its VMs start with it. */
 void fault_driver_note_running(struct fault_driver *driver, uint32_t node);
-void fault_driver_restart_vms(struct fault_driver *driver, uint32_t node, uint64_t cause);
-/* Whether a fault keeps the node without power. It then switches the node on when it ends. */
-bool fault_driver_holds_off(const struct fault_driver *driver, uint32_t node);
+/* Switches the node on; or, while faults keep it without power, has the last of them do so. */
+void fault_driver_switch_on(struct fault_driver *driver, uint32_t node, uint64_t cause);
+/* An order has switched the machine, so the end of no present fault does (D3). */
+void fault_driver_forget_power_loss(struct fault_driver *driver, struct scenario_part machine);
 /* Does what a `power` action says. Of `order` the caller fills in the cause and who hears of its end. Returns the order that a node was
  * given for it (testbed/run/vm_orders.h), or NULL if it is done. */
 struct vm_order *fault_driver_power(struct fault_driver *driver, const struct scenario_power *power,

@@ -217,6 +217,11 @@ void fault_machines_set_frozen(struct fault_machines *machines, uint32_t vm, boo
     }
 }
 
+bool fault_machines_is_frozen(const struct fault_machines *machines, uint32_t vm)
+{
+    return machines->vms[vm].frozen;
+}
+
 void fault_machines_forget(struct fault_machines *machines, uint32_t vm)
 {
     machines->vms[vm] = (struct held_vm){0};

@@ -25,6 +25,7 @@ void fault_machines_end(struct fault_machines *machines, uint32_t item);
 /* Freezes or thaws a VM, wherever it runs (M4), and records it. */
 void fault_machines_set_frozen(struct fault_machines *machines, uint32_t vm, bool frozen,
                                uint64_t cause);
+bool fault_machines_is_frozen(const struct fault_machines *machines, uint32_t vm);
 /* The VM has lost its power: whoever boots next is not frozen. */
 void fault_machines_forget(struct fault_machines *machines, uint32_t vm);
 

@@ -44,12 +44,21 @@ struct release {
     uint64_t cause; /* id of the order's record */
 };
 
+/* Faults have taken a machine's power, or frozen it. The last of them to end undoes that. */
+struct taken {
+    struct taken *next;
+    struct scenario_part machine;
+    bool of_power;
+};
+
 struct fault_driver {
     struct world *world;
     struct fault_machines *machines;
     struct fault_connections *connections;
     struct active *first, *last;
-    struct release *releases;                                        /* the latest first */
+    struct release *releases; /* the latest first */
+    struct taken *taken;
+    uint64_t last_order_id;                                          /* for delivery_begin */
     struct passive_hold (*passive)[FAULT_DIRECTIONS][PASSIVE_KINDS]; /* by wire */
     struct switch_hold *switches;                                    /* by network */
     uint32_t *restarts_on; /* by VM: the node whose next start boots it, or SIM_NONE */

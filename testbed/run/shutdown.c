@@ -1,10 +1,11 @@
-/* testbed/run/shutdown.c - stop the VMs, cut the power, wait, rejoin. */
+/* testbed/run/shutdown.c - give the orders, cut the power, wait, rejoin. */
 #include "testbed/run/shutdown.h"
 
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
-#include "testbed/run/fault_driver.h"
+#include "testbed/run/host_orders.h"
+#include "testbed/world/service_groups.h"
 #include "testbed/world/service_members.h"
 
 #define LOOK_NS   (100 * SIM_MS)
@@ -17,16 +18,10 @@ struct shutdown {
     sim_time until; /* the end of the phase */
     const char *outcome;
     uint32_t count;
-    struct errand errands[MEMBERS_MAX]; /* of the nodes that were on */
+    struct given_order *orders;         /* of the nodes that were on */
     uint64_t incarnations[MEMBERS_MAX]; /* theirs at the start */
     bool are_members[MEMBERS_MAX];      /* as is_member last said */
 };
-
-RT_BLOCKS static bool stop_node(struct rt *rt, struct groups *groups, uint32_t how)
-{
-    (void)rt;
-    return groups_shut_down(groups, (enum groups_shutdown)how);
-}
 
 static enum groups_shutdown decide(const struct scenario *scenario, struct scenario_part part,
                                    int vms, bool comes_back)
@@ -70,10 +65,11 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
     const struct scenario_parts one = {.items = &part, .count = 1};
     const struct scenario_parts *nodes =
         part.kind == SCENARIO_CLUSTER ? &world->scenario->clusters[part.index].nodes : &one;
-    *shutdown =
-        (struct shutdown){.how = decide(world->scenario, part, vms, for_ns != QUANTITY_ABSENT),
-                          .for_ns = for_ns,
-                          .outcome = "succeeded"};
+    *shutdown = (struct shutdown){
+        .how = decide(world->scenario, part, vms, for_ns != QUANTITY_ABSENT),
+        .for_ns = for_ns,
+        .outcome = "succeeded",
+        .orders = arena_alloc(&world->arena, nodes->count * sizeof *shutdown->orders)};
     item->state = shutdown;
     for (uint32_t i = 0; i < nodes->count; i++) {
         uint32_t node = nodes->items[i].index;
@@ -82,15 +78,15 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
         }
         shutdown->incarnations[shutdown->count] = machine_incarnation(world->nodes[node].machine);
         bool belongs = shutdown->are_members[shutdown->count] = is_member(item->timeline, node);
-        struct errand *errand = &shutdown->errands[shutdown->count++];
-        *errand = (struct errand){.timeline = item->timeline,
-                                  .node = node,
-                                  .call = belongs ? stop_node : NULL,
-                                  .argument = shutdown->how,
-                                  .stops_host = true};
+        struct given_order *given = &shutdown->orders[shutdown->count++];
+        *given = (struct given_order){.order = {.kind = HOST_SHUT_DOWN,
+                                                .host = (uint16_t)node,
+                                                .leaves_cluster = belongs,
+                                                .how = shutdown->how},
+                                      .node = node};
         fault_driver_note_running(item->timeline->faults, node);
         if (machine_runs(world->nodes[node].machine)) {
-            errand_start(errand);
+            host_order_give(item, given);
         }
     }
     if (shutdown->count == 0) {
@@ -106,7 +102,7 @@ static void cut_power(struct timeline_item *item)
     struct world *world = item->timeline->world;
     const struct shutdown *shutdown = item->state;
     for (uint32_t i = 0; i < shutdown->count; i++) {
-        uint32_t node = shutdown->errands[i].node;
+        uint32_t node = shutdown->orders[i].node;
         if (machine_incarnation(world->nodes[node].machine) == shutdown->incarnations[i]) {
             world_set_power(world, (struct scenario_part){SCENARIO_NODE, node}, false, item->cause);
         }
@@ -117,12 +113,7 @@ static void restore_power(struct timeline_item *item)
 {
     const struct shutdown *shutdown = item->state;
     for (uint32_t i = 0; i < shutdown->count; i++) {
-        uint32_t node = shutdown->errands[i].node;
-        if (!fault_driver_holds_off(item->timeline->faults, node)) {
-            world_set_power(item->timeline->world, (struct scenario_part){SCENARIO_NODE, node},
-                            true, item->cause);
-            fault_driver_restart_vms(item->timeline->faults, node, item->cause);
-        }
+        fault_driver_switch_on(item->timeline->faults, shutdown->orders[i].node, item->cause);
     }
 }
 
@@ -130,17 +121,21 @@ static void cut_power_when_stopped(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
     struct shutdown *shutdown = item->state;
+    bool are_over = true;
     for (uint32_t i = 0; i < shutdown->count; i++) {
-        if (!errand_is_over(&shutdown->errands[i])) {
-            return;
-        }
+        struct given_order *given = &shutdown->orders[i];
+        are_over = (given->item == NULL || host_order_is_over(given)) && are_over;
+    }
+    if (!are_over) {
+        return;
     }
     for (uint32_t i = 0; i < shutdown->count; i++) {
-        if (!shutdown->errands[i].succeeded) {
-            shutdown->outcome = arena_print(
-                &world->arena, "failed: %s lost power before it could %s in order",
-                world->nodes[shutdown->errands[i].node].name,
-                shutdown->errands[i].call != NULL ? "leave the cluster" : "stop its VMs");
+        const struct given_order *given = &shutdown->orders[i];
+        if (given->item == NULL || given->failure != NULL) {
+            shutdown->outcome =
+                arena_print(&world->arena, "failed: %s lost power before it could %s in order",
+                            world->nodes[given->node].name,
+                            given->order.leaves_cluster ? "leave the cluster" : "stop its VMs");
         }
     }
     cut_power(item);
@@ -157,7 +152,7 @@ static void cut_power_when_stopped(struct timeline_item *item)
 static bool is_back(const struct timeline *timeline, struct shutdown *shutdown, uint32_t index)
 {
     const struct world *world = timeline->world;
-    uint32_t node = shutdown->errands[index].node;
+    uint32_t node = shutdown->orders[index].node;
     uint32_t contact = world->scenario->nodes[node].cluster != SIM_NONE
                            ? world_groups_contact(world, node)
                            : SIM_NONE;
@@ -179,7 +174,7 @@ static void end_when_rejoined(struct timeline_item *item)
     if (back == shutdown->count) {
         timeline_say_end(item, shutdown->outcome);
     } else if (sim_now(world->sim) >= shutdown->until) {
-        uint32_t node = shutdown->errands[back].node;
+        uint32_t node = shutdown->orders[back].node;
         timeline_say_end(item,
                          arena_print(&world->arena, "failed: %s %s", world->nodes[node].name,
                                      shutdown->are_members[back] ? "did not rejoin the cluster"

@@ -1,9 +1,13 @@
 #include "testbed/run/timeline_item.h"
 
+#include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "sim/assert.h"
 #include "sim/planted.h"
 #include "testbed/judge/readings.h"
+#include "testbed/language/schema.h"
+#include "testbed/run/host_orders.h"
+#include "testbed/run/lost_nodes.h"
 #include "testbed/run/timeline_calls.h"
 #include "testbed/world/world_layouts.h"
 
@@ -12,6 +16,30 @@
 static bool is_under_way(const struct timeline_item *item)
 {
     return item->fired && !item->ended;
+}
+
+uint32_t timeline_argument(const struct scenario_item *item, const char *name)
+{
+    const struct schema_map *map = action_of(item)->map;
+    uint32_t index = SIM_NONE;
+    for (uint32_t i = 0; i < map->key_count; i++) {
+        if (map->keys[i].type == SCHEMA_INDEX && strcmp(map->keys[i].name, name) == 0) {
+            memcpy(&index, (const char *)action_arguments(item) + map->keys[i].offset,
+                   sizeof index);
+        }
+    }
+    return index;
+}
+
+uint32_t timeline_vm_of(const struct scenario_item *item)
+{
+    struct scenario_part machine = {SCENARIO_VM, timeline_argument(item, "vm")};
+    if (item->kind == SCENARIO_POWER) {
+        machine = item->action.power.machine;
+    } else if (item->kind == SCENARIO_FAULT) {
+        machine = item->action.fault.machine;
+    }
+    return machine.kind == SCENARIO_VM ? machine.index : SIM_NONE;
 }
 
 /* ---- how it ends ------------------------------------------------------------------------------------------------------------- */
@@ -157,12 +185,38 @@ void timeline_go_on(struct timeline *timeline)
     }
 }
 
+static void look_at_nodes(void *context)
+{
+    struct timeline *timeline = context;
+    struct sim *sim = timeline->world->sim;
+    sim_time at = lost_nodes_end_items(timeline);
+    if (at != SIM_NEVER && !sim_event_queued(sim, timeline->nodes_event)) {
+        sim_event_arm(sim, timeline->nodes_event, at);
+    }
+}
+
+static void on_quorum(void *context, const struct record *record)
+{
+    struct timeline *timeline = context;
+    struct sim *sim = timeline->world->sim;
+    const struct timeline_item *item = timeline->fired;
+    while (item != NULL &&
+           (item->ended || timeline_vm_of(timeline_scenario_item(item)) == SIM_NONE)) {
+        item = item->next_fired;
+    }
+    bool has_quorum = record->values[0] != 0;
+    if (!has_quorum && item != NULL && !sim_event_queued(sim, timeline->nodes_event)) {
+        sim_event_arm(sim, timeline->nodes_event, sim_now(sim));
+    }
+}
+
 static void look(void *context)
 {
     struct timeline *timeline = context;
     (void)sim_because(timeline->world->sim, timeline->news);
     end_judged(timeline);
     timeline_go_on(timeline);
+    look_at_nodes(timeline);
     look_for_end(timeline);
 }
 
@@ -286,6 +340,7 @@ static void arm_items(struct timeline *timeline, uint32_t first)
         item->number = i;
         item->was = TRUTH_UNKNOWN;
         item->target = SIM_NONE;
+        item->unheard_since = SIM_NEVER;
         readings_add(timeline->readings, timeline_row(item)->readings, item, is_listening);
         item->event = sim_event_new(world->sim, world->action_origins[i], on_item, item);
         timeline_calls_add(item);
@@ -311,6 +366,8 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
     timeline->start_event = sim_event_new(world->sim, world->control_origin, on_start, timeline);
     timeline->end_event = sim_event_new(world->sim, world->control_origin, on_end, timeline);
     timeline->look_event = sim_event_new(world->sim, world->control_origin, look, timeline);
+    timeline->nodes_event =
+        sim_event_new(world->sim, world->control_origin, look_at_nodes, timeline);
     /* "(timeline)" sorts before every name, so the world is powered on before anything else of instant 0. */
     sim_event_arm(world->sim, timeline->start_event, 0);
     if (world->scenario->sweep.source != NULL) {
@@ -332,6 +389,10 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
         recorder_kind_find(world->recorder, migration_record_kinds[MIGRATION_HANDOVER].name),
         on_handover, timeline);
     recorder_listen(world->recorder, world->record_base + RUN_MACHINE, on_record, timeline);
+    recorder_listen(world->recorder,
+                    recorder_kind_find(world->recorder, members_record_kinds[CLUSTER_QUORUM].name),
+                    on_quorum, timeline);
+    timeline->host_orders = host_orders_new(timeline);
     readings_listen(timeline->readings);
     return timeline;
 }
@@ -400,6 +461,8 @@ void timeline_free(struct timeline *timeline)
     sim_event_free(sim, timeline->start_event);
     sim_event_free(sim, timeline->end_event);
     sim_event_free(sim, timeline->look_event);
+    sim_event_free(sim, timeline->nodes_event);
+    host_orders_close(timeline->host_orders);
     fault_driver_free(timeline->faults);
     if (timeline->point != NULL) {
         sweep_point_stop(timeline->point);

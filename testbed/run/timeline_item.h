@@ -17,11 +17,12 @@ struct timeline_item {
     bool is_owned;   /* a migration whose target has become the owner */
     enum truth was;
     sim_time fired_at;
-    uint64_t cause;       /* id of its RUN_ACTION_STARTS */
-    uint64_t trigger;     /* of what made its condition true; 0: the clock */
-    uint32_t target;      /* the node that has the order */
-    uint32_t destination; /* of a migration */
-    void *state;          /* the action's own */
+    uint64_t cause;         /* id of its RUN_ACTION_STARTS */
+    uint64_t trigger;       /* of what made its condition true; 0: the clock */
+    uint32_t target;        /* the node that has the order */
+    sim_time unheard_since; /* for lost_nodes.h; SIM_NEVER while that node is well */
+    uint32_t destination;   /* of a migration */
+    void *state;            /* the action's own */
     struct timeline_item *next_fired;
 };
 
@@ -30,11 +31,12 @@ struct timeline {
     struct sweep_point *point; /* NULL: the scenario sweeps nothing */
     struct judge *judge;
     struct fault_driver *faults;
+    struct host_orders *host_orders;
     struct timeline_calls *calls; /* NULL: nobody watches the calls of node software */
     struct timeline_item *items;
     struct timeline_item *fired; /* by number: all that are under way, and some that have ended */
     struct readings *readings;   /* of the items */
-    uint32_t start_event, end_event, look_event;
+    uint32_t start_event, end_event, look_event, nodes_event;
     bool has_begun, end_armed, is_disarmed;
     enum truth end_was;
     uint64_t news; /* the last record that a migration ended, or of a machine */
@@ -58,6 +60,11 @@ static inline const struct action *timeline_row(const struct timeline_item *item
     return stand_in != NULL ? stand_in->action_of(stand_in->context, timeline_scenario_item(item))
                             : action_of(timeline_scenario_item(item));
 }
+
+/* The part that the key `name` of an item names; SIM_NONE if its action has no such key. */
+uint32_t timeline_argument(const struct scenario_item *item, const char *name);
+/* The VM that an item is about, or SIM_NONE. */
+uint32_t timeline_vm_of(const struct scenario_item *item);
 
 /* The item's time has come. */
 void timeline_fire(struct timeline_item *item);

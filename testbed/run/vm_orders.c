@@ -45,6 +45,11 @@ static void on_ends(struct vms_order *given, enum rt_error err, const char *why)
     if (err == RT_OK && given->verb == VMS_ORDER_OFF) { /* its node may be shutting down */
         order->driver->restarts_on[order->vm] = SIM_NONE;
     }
+    if (err == RT_OK && (given->verb == VMS_ORDER_OFF || has_booted) && order->ends != NULL) {
+        /* It is an administrator's, and outlasts the faults that have hit the VM. */
+        fault_driver_forget_power_loss(order->driver,
+                                       (struct scenario_part){SCENARIO_VM, order->vm});
+    }
     order->has_ended = true;
     order->err = err;
     order->why = why;
@@ -67,7 +72,8 @@ static struct vm_order *give_to(struct fault_driver *driver, struct vm_order wan
     order->node = record != NULL ? node : SIM_NONE;
     if (record != NULL) {
         uint64_t before = sim_cause(world->sim);
-        order->incarnation = machine_incarnation(world->nodes[node].machine);
+        order->order.id = order->delivery.id;
+        order->order.patience_ns = delivery_note(&order->delivery, world, node);
         order->was_on = vms_instance(record) != NULL;
         vms_order(record, &order->order);
         order->is_given = true;
@@ -76,14 +82,17 @@ static struct vm_order *give_to(struct fault_driver *driver, struct vm_order wan
     return order;
 }
 
-/* A cluster takes a wish for power from any member. During a hand-over a VM has two instances, and
+/* A cluster takes an order for power from any member. During a hand-over a VM has two instances, and
  * both get the order to turn it off. The source answers for it as long as it has its own. */
 struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order order)
 {
     struct world *world = driver->world;
     enum vms_verb verb = order.order.verb;
     uint32_t home = world_home_of_vm(world, order.vm), host = world_node_of_vm(world, order.vm);
-    if ((verb == VMS_ORDER_ON || verb == VMS_ORDER_OFF) && world_is_group(world, home, order.vm)) {
+    order.delivery = delivery_begin(world, &driver->last_order_id, ORDER_PATIENCE_NS);
+    order.is_for_cluster =
+        (verb == VMS_ORDER_ON || verb == VMS_ORDER_OFF) && world_is_group(world, home, order.vm);
+    if (order.is_for_cluster) {
         return give_to(driver, order, world_groups_contact(world, home));
     }
     if (verb == VMS_ORDER_ON || host == SIM_NONE || host == home) {
@@ -101,6 +110,19 @@ struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order orde
     return at_source->was_on ? at_source : at_target;
 }
 
+struct vm_order *vm_order_follow(struct vm_order *order)
+{
+    uint32_t node = order->is_for_cluster && order->node != SIM_NONE && !order->has_ended
+                        ? delivery_next(&order->delivery, order->driver->world, order->node)
+                        : SIM_NONE;
+    if (node == SIM_NONE) {
+        return order;
+    }
+    struct vm_order copy = *order;
+    copy.is_given = false;
+    return give_to(order->driver, copy, node);
+}
+
 const char *vm_order_outcome(const struct vm_order *order)
 {
     struct world *world = order->driver->world;
@@ -112,28 +134,46 @@ const char *vm_order_outcome(const struct vm_order *order)
                : needs_node ? "failed: its node is off, or has no room for it"
                             : "failed: its node is off";
     }
-    if (order->has_ended) {
-        return order->why != NULL ? arena_print(&world->arena, "failed: %s", order->why) : "done";
+    if (order->has_ended && order->why == NULL) {
+        return "done";
     }
-    const struct world_machine *node = &world->nodes[order->node];
-    return machine_is_on(node->machine) && machine_incarnation(node->machine) == order->incarnation
+    if (order->has_ended) {
+        bool is_in_doubt = order->err == RT_TIMED_OUT && order->delivery.is_in_doubt;
+        return arena_print(&world->arena, "%s: %s", is_in_doubt ? ORDER_IN_DOUBT : "failed",
+                           order->why);
+    }
+    if (order->is_for_cluster) {
+        return delivery_failure(&order->delivery, world, order->node);
+    }
+    return delivery_is_held(&order->delivery, world)
                ? NULL
-               : arena_print(&world->arena, "failed: %s lost power", node->name);
+               : arena_print(&world->arena, "failed: %s lost power",
+                             world->nodes[order->node].name);
+}
+
+static bool is_starting(const struct world *world, uint32_t vm)
+{
+    uint32_t home = world_home_of_vm(world, vm);
+    const struct vms_vm *record = world_vm_record(world, home, vm);
+    return record != NULL && !world_is_group(world, home, vm) &&
+           (vms_has(record, VMS_POWER_ON) || vms_has(record, VMS_RESTART));
 }
 
 void vm_crash(struct fault_driver *driver, uint32_t vm, uint64_t cause)
 {
     struct world *world = driver->world;
     struct vm_instance *instance = vm_world_current(&world->vms, &world->vm_specs[vm]);
-    uint32_t home = world_home_of_vm(world, vm);
-    const struct vms_vm *record = world_vm_record(world, home, vm);
     if (instance != NULL) {
         uint64_t before = say_off(driver, vm, cause);
         world_crash_guest(instance);
         (void)sim_because(world->sim, before);
-    } else if (record != NULL && !world_is_group(world, home, vm) &&
-               (vms_has(record, VMS_POWER_ON) || vms_has(record, VMS_RESTART))) {
+    } else if (is_starting(world, vm)) {
         (void)give_to(driver, (struct vm_order){{.verb = VMS_ORDER_OFF}, .vm = vm, .cause = cause},
-                      home);
+                      world_home_of_vm(world, vm));
     }
+}
+
+bool vm_is_on(struct world *world, uint32_t vm)
+{
+    return vm_world_current(&world->vms, &world->vm_specs[vm]) != NULL || is_starting(world, vm);
 }

@@ -4,6 +4,7 @@
 #ifndef ORRERY_TESTBED_VM_ORDERS_H
 #define ORRERY_TESTBED_VM_ORDERS_H
 
+#include "testbed/run/delivery.h"
 #include "testbed/run/fault_driver.h"
 #include "testbed/world/service_vms.h"
 
@@ -17,7 +18,8 @@ struct vm_order {
     /* Set here. */
     struct fault_driver *driver;
     uint32_t node; /* SIM_NONE: none could take it */
-    uint64_t incarnation;
+    struct delivery delivery;
+    bool is_for_cluster; /* any member takes it */
     bool was_on;
     bool is_given; /* vms_order has returned */
     bool has_ended;
@@ -27,9 +29,13 @@ struct vm_order {
 
 /* Gives a copy of it, which lasts until the end of the run. */
 struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order order);
+/* The same order; or the copy that another member has just got in its place (delivery.h D1). */
+struct vm_order *vm_order_follow(struct vm_order *order);
 /* "done", or "failed: " and why; NULL while it is under way. */
 const char *vm_order_outcome(const struct vm_order *order);
 /* No order: the guest crashes. A start that has not got as far as an instance is called off. */
 void vm_crash(struct fault_driver *driver, uint32_t vm, uint64_t cause);
+/* Whether such a crash would hit anything. */
+bool vm_is_on(struct world *world, uint32_t vm);
 
 #endif

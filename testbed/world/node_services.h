@@ -45,6 +45,7 @@ struct node_service {
     ROW(groups) \
     ROW(replica) \
     ROW(snapshots) \
+    ROW(orders) \
     ROW(user) \
     /* end of the table */
 /* clang-format on */

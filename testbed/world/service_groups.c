@@ -345,7 +345,7 @@ struct groups *world_groups(const struct world *world, uint32_t node)
     return world_service(&world->nodes[node], &node_service_groups);
 }
 
-static bool answers(const struct world *world, uint32_t node)
+bool world_groups_answers(const struct world *world, uint32_t node)
 {
     return world_runs_service(world, node, &node_service_groups) &&
            machine_runs(world->nodes[node].machine);
@@ -353,18 +353,19 @@ static bool answers(const struct world *world, uint32_t node)
 
 bool world_has_quorum(const struct world *world, uint32_t node)
 {
-    return answers(world, node) && world_lease_of(world, node).quorum;
+    return world_groups_answers(world, node) && world_lease_of(world, node).quorum;
 }
 
 uint32_t world_groups_contact(const struct world *world, uint32_t node)
 {
     const struct scenario_parts *members =
         &world->scenario->clusters[world->scenario->nodes[node].cluster].nodes;
-    uint32_t contact = answers(world, node) ? node : SIM_NONE;
+    uint32_t contact = world_groups_answers(world, node) ? node : SIM_NONE;
     for (uint32_t i = 0;
          i < members->count && (contact == SIM_NONE || !world_has_quorum(world, contact)); i++) {
         uint32_t other = members->items[i].index;
-        if (contact == SIM_NONE ? answers(world, other) : world_has_quorum(world, other)) {
+        if (contact == SIM_NONE ? world_groups_answers(world, other)
+                                : world_has_quorum(world, other)) {
             contact = other;
         }
     }
@@ -421,34 +422,6 @@ bool world_owns_group(const struct world *world, uint32_t node, uint32_t vm)
     struct group_view view = {.vm = vm};
     return world_has_quorum(world, node) &&
            world_ask(world, node, look_at_group, &view, sizeof view) && view.is_owned_here;
-}
-
-static size_t placement_bytes(const struct world_machine *node)
-{
-    const struct groups_settings *settings = world_service_settings(node, &node_service_groups);
-    return sizeof(struct placement) + (settings->count * sizeof(struct placement_group));
-}
-
-static void look_at_placement(struct world_machine *node, void *data)
-{
-    struct placement *own = groups_placement(world_service(node, &node_service_groups));
-    if (own != NULL) {
-        memcpy(data, own, placement_bytes(node));
-        rt_free(node->rt, own);
-    }
-}
-
-struct placement *world_placement(const struct world *world, uint32_t node)
-{
-    size_t bytes = placement_bytes(&world->nodes[node]);
-    struct placement *placement = calloc(1, bytes);
-    SIM_ASSERT(placement != NULL);
-    if (!world_ask(world, node, look_at_placement, placement, bytes) ||
-        placement->settings == NULL) {
-        free(placement);
-        return NULL;
-    }
-    return placement;
 }
 
 void world_prefer_owners(struct world *world, uint32_t vm, const struct scenario_indices *nodes)

@@ -7,6 +7,8 @@
 
 /* For code that runs on the node. NULL while it is off, or if it is in no cluster. */
 struct groups *world_groups(const struct world *world, uint32_t node);
+/* Whether it runs, and so does this service. */
+bool world_groups_answers(const struct world *world, uint32_t node);
 /* Whether it runs, and holds a lease of its cluster. */
 bool world_has_quorum(const struct world *world, uint32_t node);
 /* The node that takes orders for a node's cluster: that node if it has quorum, else the first that
@@ -21,8 +23,6 @@ uint32_t world_group_owner(const struct world *world, uint32_t asked, uint32_t v
                            struct group_info *info);
 /* Whether the node has quorum, and may use the VM's disks. */
 bool world_owns_group(const struct world *world, uint32_t node, uint32_t vm);
-/* The cluster as a contact sees it; the caller frees it. NULL if that has no memory for it. */
-struct placement *world_placement(const struct world *world, uint32_t node);
 /* Changes the settings that the nodes of the VM's cluster share. */
 void world_prefer_owners(struct world *world, uint32_t vm, const struct scenario_indices *nodes);
 /* At time 0, after the VMs have booted. */

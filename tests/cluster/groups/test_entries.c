@@ -71,3 +71,21 @@ Test(entries, every_value_of_every_byte)
         }
     }
 }
+
+/* As release 0.3.0 wrote it on member 1, with a lease, 5 s after 1970 began. */
+Test(entries, a_power_entry_of_the_first_format_names_no_order)
+{
+    static const uint8_t old[] = {1, 1, 1, 0, 0, 0, 0x01, 0x2a, 0x05, 0xf2, 0x00};
+    uint8_t bytes[POWER_ENTRY_BYTES];
+    struct power_entry entry;
+    cr_assert(power_entry_decode(old, sizeof old, &entry));
+    cr_assert(entry.member == 1 && entry.had_lease && entry.made_at == 5000000000);
+    cr_assert(!entry.is_order && entry.order_id == 0);
+
+    entry.is_order = true;
+    entry.order_id = 7;
+    power_entry_encode(&entry, bytes);
+    cr_assert_not(power_entry_decode(bytes, sizeof old, &entry));
+    cr_assert(bytes[0] == 2 && power_entry_decode(bytes, sizeof bytes, &entry));
+    cr_assert(entry.is_order && entry.order_id == 7 && entry.made_at == 5000000000);
+}

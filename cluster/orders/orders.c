@@ -1,0 +1,182 @@
+/* cluster/orders/orders.c - starts the service, and runs a job for each order. */
+#include "cluster/orders/orders_parts.h"
+
+#include "cluster/base/format.h"
+#include "cluster/base/tasks.h"
+#include "cluster/groups/groups_orders.h"
+#include "cluster/vms/vms.h"
+
+#define SETTLE_NS (ORDERS_S / 10)
+
+/* ---- the kinds ---- */
+
+/* What is left, as when a target has crashed or a VM is off, unless a migration was cancelled. */
+RT_BLOCKS static const char *move_the_rest(struct job *job)
+{
+    const struct host_order *order = &job->order;
+    bool is_wanted = order->moves_the_rest && order->host == job->orders->settings->self &&
+                     job_member_lives(job, order->finisher);
+    for (uint32_t i = 0; i < order->move_count; i++) {
+        is_wanted = is_wanted && order->moves[i].state != MOVE_CANCELLED;
+    }
+    if (is_wanted) {
+        (void)groups_evacuate(job->orders->with.groups, order->excluded);
+    }
+    return NULL;
+}
+
+RT_BLOCKS static const char *shut_down(struct job *job)
+{
+    const struct orders_services *with = &job->orders->with;
+    vms_stop_host(with->vms);
+    bool is_done = !job->order.leaves_cluster ||
+                   (with->groups != NULL && groups_shut_down(with->groups, job->order.how));
+    return is_done ? NULL : "it could not leave the cluster in order";
+}
+
+const struct order_kind order_kinds[HOST_ORDER_KINDS] = {
+    [HOST_DRAIN] = {.pauses = true, .conclude = move_the_rest},
+    [HOST_RETURN] = {.settle_ns = SETTLE_NS},
+    [HOST_PAUSE] = {.pauses = true, .settle_ns = SETTLE_NS},
+    [HOST_RESUME] = {.settle_ns = SETTLE_NS},
+    [HOST_SHUT_DOWN] = {.conclude = shut_down},
+};
+
+/* ---- for all parts ---- */
+
+const char *order_key(uint64_t id, char key[ORDER_KEY_BYTES])
+{
+    return format_text(key, ORDER_KEY_BYTES, ORDER_PREFIX "%" PRIu64, id);
+}
+
+struct encoder orders_encode(const struct orders *orders, const struct host_order *order)
+{
+    struct encoder measure = {0};
+    host_order_encode(order, &measure);
+    struct encoder out = {.bytes = rt_alloc(orders->rt, measure.length),
+                          .capacity = measure.length};
+    host_order_encode(order, &out);
+    return out;
+}
+
+void orders_wait(struct orders *orders, rt_time deadline)
+{
+    (void)!rt_wait(orders->rt, &orders->changed, deadline);
+}
+
+void orders_notify(struct orders *orders)
+{
+    if (orders->jobs != NULL) {
+        rt_signal_all(orders->rt, &orders->changed);
+    }
+}
+
+void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
+                   const char *text)
+{
+    const int64_t values[] = {(int64_t)id, value};
+    rt_record(orders->rt, &orders_record_kinds[kind], values, text);
+}
+
+/* ---- jobs: their tasks are never cancelled ---- */
+
+struct job *orders_find_job(const struct orders *orders, uint64_t id)
+{
+    struct job *job = orders->jobs;
+    while (job != NULL && job->order.id != id) {
+        job = job->next;
+    }
+    return job;
+}
+
+RT_BLOCKS static void carry_out(struct job *job)
+{
+    const struct order_kind *kind = &order_kinds[job->order.kind];
+    bool in_cluster = job->order.in_cluster;
+    if (!in_cluster) {
+        job_take_here(job);
+    } else if (!job_take_in_cluster(job)) {
+        return;
+    }
+    job->moves_from = rt_now(job->orders->rt) + (in_cluster ? kind->settle_ns : 0);
+    if (job_move_all(job)) {
+        const char *failure = kind->conclude != NULL ? kind->conclude(job) : NULL;
+        (in_cluster ? job_end_in_cluster : job_end_here)(job, failure);
+    }
+}
+
+RT_BLOCKS static void run_job(struct rt *rt, void *context)
+{
+    struct job *job = context;
+    struct orders *orders = job->orders;
+    carry_out(job);
+    while (job->tasks > 0) {
+        orders_wait(orders, RT_FOREVER); /* each ends with its migration */
+    }
+    struct job **link = &orders->jobs;
+    while (*link != job) {
+        RT_ASSERT(rt, *link != NULL);
+        link = &(*link)->next;
+    }
+    *link = job->next;
+    rt_free(rt, job);
+    orders_notify(orders);
+}
+
+struct job *orders_add_job(struct orders *orders, const struct host_order *order)
+{
+    size_t count = order->move_count;
+    RT_ASSERT(orders->rt, orders_find_job(orders, order->id) == NULL);
+    struct job *job =
+        rt_alloc(orders->rt, sizeof *job + (count * (sizeof *job->moves + sizeof *order->moves)));
+    if (job == NULL || !spawn_detached(orders->rt, "order", run_job, job)) {
+        rt_free(orders->rt, job);
+        return NULL;
+    }
+    *job = (struct job){.orders = orders, .next = orders->jobs, .order = *order};
+    job->moves = (struct move_job *)(job + 1);
+    job->order.moves = (struct host_move *)(job->moves + count);
+    for (size_t i = 0; i < count; i++) {
+        job->moves[i] = (struct move_job){job, MOVE_WAITING};
+        job->order.moves[i] = order->moves != NULL ? order->moves[i] : (struct host_move){0};
+    }
+    orders->jobs = job;
+    return job;
+}
+
+void orders_give(struct orders *orders, const struct host_order *order,
+                 const struct order_terms *terms)
+{
+    RT_ASSERT(orders->rt, !order->in_cluster || orders->with.groups != NULL);
+    RT_ASSERT(orders->rt, !order->in_cluster || order->move_count <= HOST_ORDER_MOVES_MAX);
+    struct job *job = orders_find_job(orders, order->id);
+    job = job != NULL ? job : orders_add_job(orders, order);
+    if (job == NULL) {
+        orders_record(orders, ORDERS_DROPPED, order->id, false,
+                      "the node has no memory for the order");
+        return;
+    }
+    job->terms = *terms;
+    job->deadline = rt_uptime(orders->rt) + terms->patience_ns;
+    job->owes_answer = true;
+    orders_notify(orders);
+}
+
+/* ---- start ---- */
+
+size_t orders_bytes(void)
+{
+    return sizeof(struct orders);
+}
+
+struct orders *orders_start(struct rt *rt, const struct orders_settings *settings,
+                            const struct orders_services *services, void *memory)
+{
+    struct orders *orders = memory;
+    *orders = (struct orders){.rt = rt, .settings = settings, .with = *services};
+    orders_recall_store(orders);
+    if (services->groups != NULL) {
+        orders_follow_database(orders);
+    }
+    return orders;
+}

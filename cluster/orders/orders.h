@@ -1,0 +1,75 @@
+/* cluster/orders/orders.h - carries out an administrator's orders about hosts: drain, return, pause,
+ * resume and shutdown. The service runs on every node, with or without a cluster.
+ *
+ *     given ──► taken: it is durable ──► its moves, each by its source ──► the last step ──► ended
+ *
+ *  O1. An order for a cluster may be given to any member, and to several. It is taken by one
+ *      transaction, which pauses or resumes the host, stores the plan, and makes it the last order for
+ *      that host. So it is taken once, and never after a later one.
+ *  O2. A member that has not committed an order within its patience drops it.
+ *  O3. A move is committed as under way before its migration begins, so all members together keep the
+ *      limits. Moves begin in the order of the plan, but one that has to wait lets later ones go.
+ *      Quick ones of VMs that share a LUN begin together.
+ *  O4. No order waits for a member that has been removed. The leader fails the moves from there, and
+ *      ends the order in its place.
+ *  O5. In a cluster the end is recorded before the entry is removed: at least once.
+ *  O6. Any other order is in the store of its node, which fails it after a loss of power. Hosts
+ *      outside a cluster know nothing of each other, so such an order names the targets.
+ *
+ * A new kind of order is a row in orders.c. */
+#ifndef ORRERY_CLUSTER_ORDERS_ORDERS_H
+#define ORRERY_CLUSTER_ORDERS_ORDERS_H
+
+#include "cluster/orders/host_order.h"
+
+struct groups;
+struct migration_order;
+struct migration_service;
+struct orders;
+struct vms_service;
+
+struct orders_host {
+    uint32_t max_per_pair, max_at_once; /* as in migration_settings */
+};
+
+struct orders_vm {
+    const char *name;
+    uint32_t company; /* the same for VMs that share a LUN with one owner */
+};
+
+/* Borrowed, with all that it points to, for as long as the node runs. */
+struct orders_settings {
+    const struct orders_host *hosts;
+    const struct orders_vm *vms;
+    uint32_t host_count, vm_count;
+    uint16_t self;
+    uint16_t members[MEMBERS_MAX]; /* the host of each member of this node's cluster */
+};
+
+struct orders_services {
+    struct vms_service *vms;
+    struct migration_service *migration; /* or NULL */
+    struct members *members;             /* these two are NULL outside a cluster */
+    struct groups *groups;
+    /* Fills in the policy and the networks that the administrator has chosen for a request. Returns
+     * NULL, or why there can be no such migration. */
+    const char *(*describe)(void *context, uint64_t request, uint16_t target,
+                            struct migration_order *out);
+    void *context;
+};
+
+/* As cluster/vms, it starts in memory that was set aside for it, and does not block. */
+size_t orders_bytes(void);
+struct orders *orders_start(struct rt *rt, const struct orders_settings *settings,
+                            const struct orders_services *services, void *memory);
+
+/* What an order comes with that is not stored. */
+struct order_terms {
+    rt_time patience_ns;                 /* O2 */
+    int64_t promised_pages[MEMBERS_MAX]; /* to VMs that are not the cluster's */
+};
+/* Copies both, and does not block. Records tell the rest (orders_records.h). */
+void orders_give(struct orders *orders, const struct host_order *order,
+                 const struct order_terms *terms);
+
+#endif

@@ -1,0 +1,323 @@
+/* cluster/orders/orders_database.c - the orders of a cluster.
+ *
+ * "order/ID" is there from when an order is taken until it has ended, and every member has a job for
+ * it. "last-order/MEMBER" stays: a byte for the format, and the id of the last order for that host. */
+#include "cluster/orders/orders_parts.h"
+
+#include "cluster/base/format.h"
+#include "cluster/groups/groups_orders.h"
+
+#define LAST_PREFIX "last-order/"
+#define LAST_FORMAT 1U
+#define LAST_BYTES  9U
+#define COMMIT_NS   (2 * ORDERS_S)
+
+static struct database *database_of(const struct orders *orders)
+{
+    return members_database(orders->with.members);
+}
+
+/* ---- members ---- */
+
+struct members_status orders_status(const struct orders *orders)
+{
+    struct members_status status;
+    members_status(orders->with.members, &status);
+    return status;
+}
+
+bool orders_have_lease(const struct orders *orders)
+{
+    return groups_have_lease(orders->with.groups);
+}
+
+uint32_t orders_member_of(const struct orders *orders, uint16_t host)
+{
+    for (uint32_t member = 0; member < orders_status(orders).count; member++) {
+        if (orders->settings->members[member] == host) {
+            return member;
+        }
+    }
+    return MEMBER_NONE;
+}
+
+/* 0 if it is not IN. */
+static uint64_t incarnation_of(const struct orders *orders, uint32_t member)
+{
+    struct member_info info = {0};
+    if (member < orders_status(orders).count) {
+        members_info(orders->with.members, member, &info);
+    }
+    return info.state == MEMBER_IN ? info.incarnation : 0;
+}
+
+bool job_member_lives(const struct job *job, uint32_t member)
+{
+    uint64_t incarnation = incarnation_of(job->orders, member);
+    return incarnation != 0 && incarnation == job->order.incarnations[member];
+}
+
+/* ---- reading ---- */
+
+static const struct db_object *entry_of(const struct job *job)
+{
+    char key[ORDER_KEY_BYTES];
+    return db_get(database_of(job->orders), order_key(job->order.id, key));
+}
+
+struct last_order {
+    char key[ORDER_KEY_BYTES];
+    uint64_t id, version;
+};
+
+static struct last_order last_order_of(const struct job *job)
+{
+    struct last_order last = {0};
+    format_text(last.key, sizeof last.key, LAST_PREFIX "%u",
+                orders_member_of(job->orders, job->order.host));
+    const struct db_object *object = db_get(database_of(job->orders), last.key);
+    if (object != NULL) {
+        struct decoder in = {.bytes = object->bytes, .length = object->length};
+        last.id = decode_u8(&in) == LAST_FORMAT ? decode_u64(&in) : 0;
+        last.version = object->version;
+    }
+    return last;
+}
+
+/* The member that has committed the order may have been lost before it could say so. */
+static void record_taken(struct job *job)
+{
+    const struct host_order *order = &job->order;
+    job->owes_answer = false;
+    if (last_order_of(job).id == order->id) {
+        groups_record_pause(job->orders->with.groups, orders_member_of(job->orders, order->host),
+                            order_kinds[order->kind].pauses);
+    }
+    orders_record(job->orders, ORDERS_TAKEN, order->id, 0, "");
+}
+
+bool job_read(struct job *job)
+{
+    const struct orders_settings *settings = job->orders->settings;
+    const struct db_object *object = entry_of(job);
+    if (object == NULL) {
+        return false;
+    }
+    struct decoder in = {.bytes = object->bytes, .length = object->length};
+    struct host_order order;
+    if (!host_order_decode(&in, &order) || order.id != job->order.id || !order.in_cluster ||
+        order.move_count != job->order.move_count) {
+        return false;
+    }
+    order.moves = job->order.moves;
+    job->order = order;
+    job->version = object->version;
+    if (!host_order_decode_moves(&in, settings->host_count, settings->vm_count, &job->order)) {
+        return false;
+    }
+    if (job->owes_answer) {
+        record_taken(job);
+    }
+    return true;
+}
+
+static void add_jobs(struct orders *orders)
+{
+    const struct database *db = database_of(orders);
+    orders->lacks_job = false;
+    for (const struct db_object *object = db_next(db, ORDER_PREFIX, ""); object != NULL;
+         object = db_next(db, ORDER_PREFIX, object->key)) {
+        struct decoder in = {.bytes = object->bytes, .length = object->length};
+        struct host_order order;
+        if (host_order_decode(&in, &order) && order.in_cluster &&
+            orders_find_job(orders, order.id) == NULL) {
+            struct job *job = orders_add_job(orders, &order);
+            orders->lacks_job = orders->lacks_job || job == NULL;
+            if (job != NULL) {
+                job->is_taken = true;
+            }
+        }
+    }
+}
+
+static void on_entry(void *orders, const char *key)
+{
+    (void)key;
+    add_jobs(orders);
+    orders_notify(orders);
+}
+
+static void on_members(void *context, enum members_event event)
+{
+    struct orders *orders = context;
+    (void)event;
+    if (orders->lacks_job) {
+        add_jobs(orders);
+    }
+    orders_notify(orders);
+}
+
+void orders_follow_database(struct orders *orders)
+{
+    orders->db_watch =
+        (struct db_watch){.prefix = ORDER_PREFIX, .changed = on_entry, .context = orders};
+    orders->members_watch = (struct members_watch){.happened = on_members, .context = orders};
+    db_watch(database_of(orders), &orders->db_watch);
+    members_watch(orders->with.members, &orders->members_watch);
+    add_jobs(orders);
+}
+
+/* ---- taking (O1) ---- */
+
+RT_BLOCKS static void back_off(const struct orders *orders, rt_time ns)
+{
+    (void)!rt_sleep_until(orders->rt, rt_now(orders->rt) + ns);
+}
+
+/* Only the drained host itself can move what is left. */
+static void note_members(struct job *job)
+{
+    struct host_order *order = &job->order;
+    uint32_t host = orders_member_of(job->orders, order->host);
+    for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
+        order->incarnations[member] = incarnation_of(job->orders, member);
+    }
+    order->finisher = order->kind == HOST_DRAIN && job_member_lives(job, host)
+                          ? host
+                          : orders_status(job->orders).self;
+}
+
+RT_BLOCKS static bool commit_order(struct job *job, const struct last_order *last)
+{
+    const struct host_order *order = &job->order;
+    struct orders *orders = job->orders;
+    char key[ORDER_KEY_BYTES];
+    uint8_t bytes[LAST_BYTES];
+    struct encoder id = {.bytes = bytes, .capacity = sizeof bytes};
+    struct encoder entry = orders_encode(orders, order);
+    if (entry.bytes == NULL) {
+        back_off(orders, ORDERS_RETRY_NS);
+        return false;
+    }
+    encode_u8(&id, LAST_FORMAT);
+    encode_u64(&id, order->id);
+    const struct db_change changes[] = {
+        {DB_PUT, order_key(order->id, key), 0, entry.bytes, entry.length},
+        {DB_PUT, last->key, last->version, bytes, sizeof bytes},
+    };
+    bool is_done = groups_pause(orders->with.groups, orders_member_of(orders, order->host),
+                                order_kinds[order->kind].pauses, changes);
+    rt_free(orders->rt, entry.bytes);
+    return is_done;
+}
+
+RT_BLOCKS static void propose(struct job *job, const struct last_order *last)
+{
+    struct rt *rt = job->orders->rt;
+    struct placement *picture = job_picture(job);
+    struct placement *copy = job_picture(job);
+    if (picture == NULL || copy == NULL) {
+        back_off(job->orders, ORDERS_RETRY_NS);
+    } else {
+        note_members(job);
+        job_plan(job, picture);
+        job->has_planned = commit_order(job, last);
+    }
+    if (job->has_planned) {
+        job_explain_plan(job, copy);
+    }
+    rt_free(rt, copy);
+    rt_free(rt, picture);
+}
+
+/* Orders for one host that this node was given are taken in their order. */
+static bool has_turn(const struct job *job)
+{
+    const struct job *other = job->orders->jobs;
+    while (other != NULL &&
+           !(other->order.in_cluster && !other->is_taken && other->order.host == job->order.host &&
+             other->order.id < job->order.id)) {
+        other = other->next;
+    }
+    return other == NULL;
+}
+
+bool job_take_in_cluster(struct job *job)
+{
+    struct orders *orders = job->orders;
+    uint64_t id = job->order.id;
+    bool has_proposed = false;
+    while (!job->is_taken && entry_of(job) == NULL) {
+        const struct last_order last = last_order_of(job);
+        if (!orders_have_lease(orders) || !has_turn(job)) {
+            orders_wait(orders, RT_FOREVER); /* until a lease; whoever gave it has a deadline */
+        } else if (last.id == job->order.id) {
+            RT_REACHED("a member gets an order that has ended");
+            record_taken(job);
+            orders_record(orders, ORDERS_ENDS, id, false, "");
+            return false;
+        } else if (last.id > job->order.id) {
+            RT_REACHED("an order for a host is overtaken by a later one");
+            orders_record(orders, ORDERS_ENDS, id, true, "a later order for the node came first");
+            return false;
+        } else if (rt_uptime(orders->rt) >= job->deadline) { /* O2 */
+            orders_record(orders, ORDERS_DROPPED, id, has_proposed,
+                          "the cluster did not confirm the order in time");
+            return false;
+        } else {
+            has_proposed = true;
+            propose(job, &last);
+        }
+    }
+    job->is_taken = true;
+    orders_notify(orders);
+    return true;
+}
+
+/* ---- changing ---- */
+
+RT_BLOCKS static void commit(const struct orders *orders, const struct db_change *change)
+{
+    enum rt_error err = db_commit(database_of(orders), change, 1, rt_now(orders->rt) + COMMIT_NS);
+    if (err != RT_OK && err != RT_WRONG_STATE) {
+        back_off(orders, ORDERS_RETRY_NS);
+    }
+}
+
+void job_write(struct job *job)
+{
+    char key[ORDER_KEY_BYTES];
+    struct encoder out = orders_encode(job->orders, &job->order);
+    if (out.bytes == NULL) {
+        back_off(job->orders, ORDERS_RETRY_NS);
+        return;
+    }
+    commit(job->orders, &(struct db_change){DB_PUT, order_key(job->order.id, key), job->version,
+                                            out.bytes, out.length});
+    rt_free(job->orders->rt, out.bytes);
+}
+
+void job_end_in_cluster(struct job *job, const char *failure)
+{
+    const struct host_order *order = &job->order;
+    char key[ORDER_KEY_BYTES];
+    if (!job->has_planned) {
+        record_taken(job);
+    }
+    for (uint32_t i = 0; i < order->move_count && !job->has_planned; i++) {
+        if (order->moves[i].state == MOVE_STAYS) {
+            orders_record(job->orders, ORDERS_STAYS, order->id, order->moves[i].vm,
+                          "no node could take it");
+        }
+    }
+    orders_record(job->orders, ORDERS_ENDS, order->id, failure != NULL,
+                  failure != NULL ? failure : "");
+    while (job_read(job)) {
+        if (orders_have_lease(job->orders)) {
+            commit(job->orders, &(struct db_change){DB_REMOVE, order_key(order->id, key),
+                                                    job->version, NULL, 0});
+        } else {
+            orders_wait(job->orders, RT_FOREVER); /* until a lease; nobody waits for this */
+        }
+    }
+}

@@ -1,0 +1,232 @@
+/* cluster/orders/orders_moves.c - begins each move from this node when the limits allow it (O3).
+ *
+ * Each look compares the order as it is stored with what goes on here. So no step has to foresee
+ * what other members change meanwhile, or whether its own commit has taken effect. */
+#include "cluster/orders/orders_parts.h"
+
+#include "cluster/base/tasks.h"
+#include "cluster/groups/groups.h"
+#include "cluster/migration/migration_run.h"
+#include "cluster/vms/vms.h"
+
+#define ANNOUNCE_NS 1000
+
+static void record_move(const struct job *job, enum orders_record kind,
+                        const struct host_move *move, const char *text)
+{
+    const int64_t values[] = {(int64_t)job->order.id, move->vm, move->source, move->target};
+    rt_record(job->orders->rt, &orders_record_kinds[kind], values, text);
+}
+
+/* ---- one move ---- */
+
+/* NULL, or why it has not begun. */
+RT_BLOCKS static const char *migrate(const struct job *job, const struct host_move *move,
+                                     bool *was_cancelled)
+{
+    const struct orders_services *with = &job->orders->with;
+    struct migration_order order;
+    const char *why = with->migration == NULL
+                          ? "refused: no node has the VM"
+                          : with->describe(with->context, job->order.first_request + move->vm,
+                                           move->target, &order);
+    if (why == NULL && migration_service_run(with->migration, &order, was_cancelled) != RT_OK) {
+        return MIGRATION_NOT_ORDERED;
+    }
+    return why;
+}
+
+RT_BLOCKS static void run_move(struct rt *rt, void *context)
+{
+    struct move_job *own = context;
+    struct job *job = own->job;
+    const struct host_move move = job->order.moves[own - job->moves];
+    bool was_cancelled = false;
+    record_move(job, ORDERS_MOVES, &move, job->orders->settings->vms[move.vm].name);
+    /* Whoever follows the order learns of the move before any record of its migration. */
+    (void)!rt_sleep_until(rt, rt_now(rt) + ANNOUNCE_NS);
+    const char *why = migrate(job, &move, &was_cancelled);
+    if (why != NULL) {
+        record_move(job, ORDERS_MOVE_FAILS, &move, why);
+    }
+    RT_ASSERT(rt, own->state == MOVE_UNDER_WAY && job->tasks > 0);
+    own->state = was_cancelled ? MOVE_CANCELLED : MOVE_OVER;
+    job->tasks--;
+    orders_notify(job->orders);
+}
+
+/* ---- the limits ---- */
+
+static bool is_below(uint32_t count, uint32_t limit)
+{
+    return limit == 0 || count < limit;
+}
+
+static bool touches(const struct host_move *move, uint16_t host)
+{
+    return move->source == host || move->target == host;
+}
+
+/* Hosts limit only their live migrations. */
+static bool may_begin(const struct job *job, const struct host_move *move)
+{
+    const struct orders_settings *settings = job->orders->settings;
+    const struct orders_host *source = &settings->hosts[move->source];
+    const struct orders_host *target = &settings->hosts[move->target];
+    struct {
+        uint32_t all, at_source, at_target, between, on_its_lun;
+    } count = {0};
+    for (uint32_t i = 0; i < job->order.move_count; i++) {
+        const struct host_move *other = &job->order.moves[i];
+        if (other->state == MOVE_UNDER_WAY) {
+            bool is_live = !other->is_quick;
+            count.all++;
+            count.at_source += is_live && touches(other, move->source);
+            count.at_target += is_live && touches(other, move->target);
+            count.between +=
+                is_live && other->source == move->source && other->target == move->target;
+            count.on_its_lun += settings->vms[other->vm].company == settings->vms[move->vm].company;
+        }
+    }
+    bool has_room = is_below(count.all, job->order.parallel);
+    if (move->is_quick) {
+        return has_room || count.on_its_lun > 0;
+    }
+    return has_room && is_below(count.between, source->max_per_pair) &&
+           is_below(count.between, target->max_per_pair) &&
+           is_below(count.at_source, source->max_at_once) &&
+           is_below(count.at_target, target->max_at_once);
+}
+
+/* ---- one look ---- */
+
+static bool is_open(const struct host_move *move)
+{
+    return move->state == MOVE_WAITING || move->state == MOVE_UNDER_WAY;
+}
+
+static bool source_lives(const struct job *job, const struct host_move *move)
+{
+    return !job->order.in_cluster ||
+           job_member_lives(job, orders_member_of(job->orders, move->source));
+}
+
+static bool is_from_here(const struct job *job, const struct host_move *move)
+{
+    return is_open(move) && move->source == job->orders->settings->self && source_lives(job, move);
+}
+
+/* Somebody else may have taken it away or switched it off. */
+static bool has_vm(const struct job *job, const struct host_move *move)
+{
+    const struct orders *orders = job->orders;
+    const char *name = orders->settings->vms[move->vm].name;
+    struct group_info info;
+    return !vms_is_off(vms_find(orders->with.vms, name)) &&
+           (!job->order.in_cluster || (groups_info(orders->with.groups, name, &info) &&
+                                       info.owner == orders_status(orders).self));
+}
+
+/* Begins what is stored as under way. */
+static void spawn_moves(struct job *job)
+{
+    for (uint32_t i = 0; i < job->order.move_count; i++) {
+        const struct host_move *move = &job->order.moves[i];
+        struct move_job *own = &job->moves[i];
+        if (move->state == MOVE_UNDER_WAY && own->state == MOVE_WAITING &&
+            is_from_here(job, move) &&
+            spawn_detached(job->orders->rt, "order-move", run_move, own)) {
+            own->state = MOVE_UNDER_WAY;
+            job->tasks++;
+        }
+    }
+}
+
+/* The three return whether they have changed the order. */
+static bool note_ends(struct job *job)
+{
+    bool has_changed = false;
+    for (uint32_t i = 0; i < job->order.move_count; i++) {
+        struct host_move *move = &job->order.moves[i];
+        if (move->state == MOVE_UNDER_WAY && job->moves[i].state > MOVE_UNDER_WAY) {
+            move->state = (uint8_t)job->moves[i].state;
+            has_changed = true;
+        }
+    }
+    return has_changed;
+}
+
+/* O4 */
+static bool note_losses(struct job *job)
+{
+    bool has_changed = false;
+    bool leads = job->order.in_cluster && orders_status(job->orders).leads;
+    for (uint32_t i = 0; i < job->order.move_count && leads; i++) {
+        struct host_move *move = &job->order.moves[i];
+        if (is_open(move) && !source_lives(job, move)) {
+            RT_REACHED("the leader fails a move whose source was removed");
+            record_move(job, ORDERS_MOVE_FAILS, move, "its cluster removed the source");
+            move->state = MOVE_LOST;
+            has_changed = true;
+        }
+    }
+    return has_changed;
+}
+
+static bool choose_next(struct job *job)
+{
+    bool has_changed = false;
+    for (uint32_t i = 0; i < job->order.move_count; i++) {
+        struct host_move *move = &job->order.moves[i];
+        if (move->state == MOVE_WAITING && is_from_here(job, move)) {
+            move->state = !has_vm(job, move)     ? MOVE_SKIPPED
+                          : may_begin(job, move) ? MOVE_UNDER_WAY
+                                                 : MOVE_WAITING;
+            has_changed = has_changed || move->state != MOVE_WAITING;
+        }
+    }
+    return has_changed;
+}
+
+static bool has_to_end(const struct job *job)
+{
+    const struct host_order *order = &job->order;
+    for (uint32_t i = 0; i < order->move_count; i++) {
+        if (is_open(&order->moves[i])) {
+            return false;
+        }
+    }
+    if (!order->in_cluster) {
+        return true;
+    }
+    const struct members_status status = orders_status(job->orders);
+    return job_member_lives(job, order->finisher) ? order->finisher == status.self : status.leads;
+}
+
+bool job_move_all(struct job *job)
+{
+    struct orders *orders = job->orders;
+    bool in_cluster = job->order.in_cluster;
+    while (!in_cluster || job_read(job)) {
+        if (rt_now(orders->rt) < job->moves_from) {
+            orders_wait(orders, job->moves_from);
+            continue;
+        }
+        if (in_cluster && !orders_have_lease(orders)) {
+            orders_wait(orders, RT_FOREVER); /* until a lease; the others go on without it (O4) */
+            continue;
+        }
+        spawn_moves(job);
+        bool has_changed = note_ends(job);
+        has_changed = note_losses(job) || has_changed;
+        has_changed = choose_next(job) || has_changed;
+        if (has_changed && in_cluster) {
+            job_write(job);
+        } else if (!has_changed && has_to_end(job)) {
+            return true;
+        } else if (!has_changed) {
+            orders_wait(orders, rt_now(orders->rt) + ORDERS_S); /* a task may have lacked memory */
+        }
+    }
+    return false;
+}

@@ -1,0 +1,113 @@
+/* cluster/orders/orders_parts.h - what the files of this folder share. Not for others.
+ *
+ *   orders.c           start; the kinds of orders; a job for each order that this node knows of
+ *   orders_database.c  orders of a cluster: takes, reads, changes and removes their entries
+ *   orders_store.c     orders in the node's store
+ *   orders_plan.c      where the VMs of a cluster go
+ *   orders_moves.c     begins each move when the limits allow it */
+#ifndef ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
+#define ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
+
+#include "cluster/orders/orders.h"
+#include "cluster/orders/orders_records.h"
+
+#define ORDERS_S        INT64_C(1000000000)
+#define ORDERS_RETRY_NS (ORDERS_S / 4)
+#define ORDER_PREFIX    "order/" /* and its id, in the database and in the store */
+#define ORDER_KEY_BYTES 32U
+
+/* This node's part in one order. It has a task, which frees it. */
+struct job {
+    struct orders *orders;
+    struct job *next;
+    struct host_order order; /* as it was given, and once it is taken as it was last read */
+    struct order_terms terms;
+    rt_time deadline; /* rt_uptime, for taking it */
+    uint64_t version; /* of its entry */
+    bool is_taken;
+    bool is_stored;     /* the node's store may have it */
+    bool owes_answer;   /* it was given here, and ORDERS_TAKEN has not been recorded since */
+    bool has_planned;   /* the plan is this node's, which has said why VMs stay */
+    rt_time moves_from; /* no move begins earlier */
+    uint32_t tasks;     /* of moves */
+    struct move_job {
+        struct job *job;
+        enum move_state state; /* of a move from here, which the entry follows */
+    } * moves;
+};
+
+struct orders {
+    struct rt *rt;
+    const struct orders_settings *settings;
+    struct orders_services with;
+    struct job *jobs;
+    bool lacks_job; /* there was no memory for that of an entry */
+    struct rt_condition changed;
+    struct db_watch db_watch;
+    struct members_watch members_watch;
+};
+
+struct order_kind {
+    bool pauses;       /* in a cluster it pauses its host; else it resumes it */
+    rt_time settle_ns; /* in a cluster, until the other members have applied that */
+    /* The last step, on the node that ends the order; may be NULL. Returns why it failed. */
+    RT_BLOCKS const char *(*conclude)(struct job *job);
+};
+extern const struct order_kind order_kinds[HOST_ORDER_KINDS];
+
+/* ---- orders.c ---- */
+
+const char *order_key(uint64_t id, char key[ORDER_KEY_BYTES]);
+struct job *orders_find_job(const struct orders *orders, uint64_t id);
+/* With a copy of the order, and of its moves unless they are NULL. NULL if there is no memory. */
+struct job *orders_add_job(struct orders *orders, const struct host_order *order);
+/* In memory of rt_alloc; `bytes` is NULL if there is none. */
+struct encoder orders_encode(const struct orders *orders, const struct host_order *order);
+/* Until the database, the membership or a job has changed, or the deadline. */
+RT_BLOCKS void orders_wait(struct orders *orders, rt_time deadline);
+void orders_notify(struct orders *orders);
+/* Records a kind that has at most one field after the order. */
+void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
+                   const char *text);
+
+/* ---- orders_database.c ---- */
+
+void orders_follow_database(struct orders *orders);
+struct members_status orders_status(const struct orders *orders);
+bool orders_have_lease(const struct orders *orders);
+/* MEMBER_NONE if the host is not of this cluster. */
+uint32_t orders_member_of(const struct orders *orders, uint16_t host);
+/* It has been a member since the order was taken. */
+bool job_member_lives(const struct job *job, uint32_t member);
+/* O1, O2. False if the order was dropped, or has ended. */
+RT_BLOCKS bool job_take_in_cluster(struct job *job);
+/* Reads the entry. False if it is gone. */
+bool job_read(struct job *job);
+/* Proposes `job->order` as the entry. Only job_read tells what has become of that. */
+RT_BLOCKS void job_write(struct job *job);
+/* O5 */
+RT_BLOCKS void job_end_in_cluster(struct job *job, const char *failure);
+
+/* ---- orders_store.c (O6) ---- */
+
+void orders_recall_store(struct orders *orders);
+RT_BLOCKS void job_take_here(struct job *job);
+RT_BLOCKS void job_end_here(struct job *job, const char *failure);
+
+/* ---- orders_plan.c ---- */
+
+struct placement;
+/* The cluster as the order will leave it; rt_free it. NULL if there is no memory. */
+struct placement *job_picture(const struct job *job);
+/* Gives each move its source, target and state. It uses the picture up. */
+void job_plan(struct job *job, struct placement *picture);
+/* Given an equal picture, records why VMs stay. */
+void job_explain_plan(const struct job *job, struct placement *picture);
+
+/* ---- orders_moves.c ---- */
+
+/* Does this node's part. True when all moves are over and it has to end the order; false when
+ * another member has. */
+RT_BLOCKS bool job_move_all(struct job *job);
+
+#endif

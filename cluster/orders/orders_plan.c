@@ -1,0 +1,104 @@
+/* cluster/orders/orders_plan.c - where the VMs of a cluster's order go, by cluster/groups/placement.h.
+ *
+ * The plan is made once. What it has given to a member counts as taken. */
+#include "cluster/orders/orders_parts.h"
+
+#include "cluster/groups/groups_orders.h"
+
+struct placement *job_picture(const struct job *job)
+{
+    struct placement *picture = groups_placement(job->orders->with.groups);
+    if (picture == NULL) {
+        return NULL;
+    }
+    struct placement_member *host =
+        &picture->members[orders_member_of(job->orders, job->order.host)];
+    if (order_kinds[job->order.kind].pauses && host->unavailable == OBSTACLE_NONE) {
+        host->unavailable = OBSTACLE_PAUSED;
+    } else if (!order_kinds[job->order.kind].pauses && host->unavailable == OBSTACLE_PAUSED) {
+        host->unavailable = OBSTACLE_NONE;
+    }
+    for (uint32_t member = 0; member < picture->member_count; member++) {
+        picture->members[member].free_pages -= job->terms.promised_pages[member];
+    }
+    return picture;
+}
+
+static uint32_t group_of(const struct job *job, const struct host_move *move)
+{
+    return groups_index(job->orders->with.groups, job->orders->settings->vms[move->vm].name);
+}
+
+/* Whether a VM on the same LUN comes earlier in the plan, and has taken this one along. */
+static bool follows_another(const struct job *job, const struct host_move *move)
+{
+    const struct orders_vm *vms = job->orders->settings->vms;
+    const struct host_move *other = job->order.moves;
+    while (other < move &&
+           (other->state == MOVE_SKIPPED || vms[other->vm].company != vms[move->vm].company)) {
+        other++;
+    }
+    return other < move;
+}
+
+/* The member, or MEMBER_NONE and why. */
+static uint32_t place(const struct job *job, struct placement *picture,
+                      const struct host_move *move, char why[PLACEMENT_WHY_BYTES])
+{
+    uint32_t group = group_of(job, move);
+    const struct placement_request request = {
+        .group = group,
+        .from = MEMBER_NONE,
+        .favourite = follows_another(job, move) ? picture->groups[group].member : MEMBER_NONE,
+        .excluded = job->order.excluded,
+        .migrates = true,
+    };
+    uint32_t member = placement_choose(picture, &request);
+    if (member == MEMBER_NONE) {
+        placement_explain(picture, &request, why);
+    } else {
+        placement_assign(picture, group, member);
+    }
+    return member;
+}
+
+/* HOST_NONE if it does not run, or is where it should be. */
+static uint16_t source_of(const struct job *job, const struct placement *picture,
+                          const struct host_move *move)
+{
+    const struct placement_group *group = &picture->groups[group_of(job, move)];
+    if (group->member == MEMBER_NONE || !group->online) {
+        return HOST_NONE;
+    }
+    uint16_t host = job->orders->settings->members[group->member];
+    return (host == job->order.host) == (job->order.kind == HOST_DRAIN) ? host : HOST_NONE;
+}
+
+void job_plan(struct job *job, struct placement *picture)
+{
+    struct host_move *moves = job->order.moves;
+    char why[PLACEMENT_WHY_BYTES];
+    for (struct host_move *move = moves; move < moves + job->order.move_count; move++) {
+        move->source = source_of(job, picture, move);
+        move->target = HOST_NONE;
+        move->state = move->source != HOST_NONE ? MOVE_STAYS : MOVE_SKIPPED;
+    }
+    for (struct host_move *move = moves; move < moves + job->order.move_count; move++) {
+        uint32_t member = move->state == MOVE_STAYS ? place(job, picture, move, why) : MEMBER_NONE;
+        if (member != MEMBER_NONE) {
+            move->target = job->orders->settings->members[member];
+            move->state = MOVE_WAITING;
+        }
+    }
+}
+
+void job_explain_plan(const struct job *job, struct placement *picture)
+{
+    const struct host_move *moves = job->order.moves;
+    char why[PLACEMENT_WHY_BYTES];
+    for (const struct host_move *move = moves; move < moves + job->order.move_count; move++) {
+        if (move->state != MOVE_SKIPPED && place(job, picture, move, why) == MEMBER_NONE) {
+            orders_record(job->orders, ORDERS_STAYS, job->order.id, move->vm, why);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+/* cluster/orders/orders_store.c - orders in the node's store (O6).
+ *
+ * A store that fails keeps no order from being carried out. It costs only what the next boot would
+ * have said about it. */
+#include "cluster/orders/orders_parts.h"
+
+#include "cluster/base/format.h"
+#include "cluster/base/tasks.h"
+#include "cluster/vms/vms.h"
+
+#include <string.h>
+
+#define STORE_NS ORDERS_S
+
+/* A shutdown with nothing to stop or to leave is over as it begins. */
+static bool takes_time(const struct job *job)
+{
+    return job->order.kind != HOST_SHUT_DOWN || job->order.leaves_cluster ||
+           vms_has_stop_actions(job->orders->with.vms);
+}
+
+void job_take_here(struct job *job)
+{
+    struct rt *rt = job->orders->rt;
+    char key[ORDER_KEY_BYTES];
+    job->is_taken = true;
+    job->is_stored = takes_time(job);
+    if (!job->is_stored) {
+        return;
+    }
+    struct encoder out = orders_encode(job->orders, &job->order);
+    if (out.bytes != NULL && rt_store_put(rt, order_key(job->order.id, key), out.bytes, out.length,
+                                          rt_now(rt) + STORE_NS) == RT_OK) {
+        orders_record(job->orders, ORDERS_TAKEN, job->order.id, 0, "");
+    }
+    rt_free(rt, out.bytes);
+}
+
+/* The power may go as soon as the end is recorded. */
+void job_end_here(struct job *job, const char *failure)
+{
+    struct rt *rt = job->orders->rt;
+    char key[ORDER_KEY_BYTES];
+    if (job->is_stored) {
+        (void)!rt_store_remove(rt, order_key(job->order.id, key), rt_now(rt) + STORE_NS);
+    }
+    orders_record(job->orders, ORDERS_ENDS, job->order.id, failure != NULL,
+                  failure != NULL ? failure : "");
+}
+
+/* ---- the next boot ---- */
+
+static bool has_job(const struct orders *orders, const char *key)
+{
+    char own[ORDER_KEY_BYTES];
+    const struct job *job = orders->jobs;
+    while (job != NULL && strcmp(order_key(job->order.id, own), key) != 0) {
+        job = job->next;
+    }
+    return job != NULL;
+}
+
+RT_BLOCKS static void fail_stored(struct orders *orders, const char *key)
+{
+    struct rt *rt = orders->rt;
+    const struct host_order without_moves = {0};
+    struct encoder measure = {0};
+    host_order_encode(&without_moves, &measure);
+    uint32_t capacity = measure.length + (orders->settings->vm_count * HOST_MOVE_BYTES);
+    uint8_t *bytes = rt_alloc(rt, capacity);
+    struct decoder in = {.bytes = bytes};
+    struct host_order order;
+    if (bytes != NULL && rt_store_get(rt, key, bytes, capacity, &in.length) == RT_OK &&
+        host_order_decode(&in, &order)) {
+        RT_REACHED("a node boots with an order in its store");
+        orders_record(orders, ORDERS_ENDS, order.id, true, "its node lost power");
+    }
+    rt_free(rt, bytes);
+    (void)!rt_store_remove(rt, key, rt_now(rt) + STORE_NS);
+}
+
+RT_BLOCKS static void fail_all_stored(struct rt *rt, void *context)
+{
+    char after[ORDER_KEY_BYTES] = "";
+    char key[ORDER_KEY_BYTES];
+    while (rt_store_next(rt, ORDER_PREFIX, after, key, sizeof key) == RT_OK) {
+        if (!has_job(context, key)) {
+            fail_stored(context, key);
+        }
+        format_text(after, sizeof after, "%s", key);
+    }
+}
+
+void orders_recall_store(struct orders *orders)
+{
+    char key[ORDER_KEY_BYTES];
+    if (rt_store_next(orders->rt, ORDER_PREFIX, "", key, sizeof key) == RT_OK) {
+        (void)spawn_detached(orders->rt, "orders-recall", fail_all_stored, orders);
+    }
+}

@@ -1,0 +1,390 @@
+/* testbed/run/drain_plan.c - lists the VMs, finds targets, and writes the orders. */
+#include "testbed/run/drain_plan.h"
+
+#include "sim/assert.h"
+#include "testbed/language/rules/storage_rules.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_replica.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/world/node_services.h"
+#include "testbed/world/service_groups.h"
+#include "testbed/world/stand_in.h"
+#include "testbed/world/world_layouts.h"
+#include "testbed/world/world_replicas.h"
+#include "words/report_text.h"
+
+#include <stdlib.h>
+
+#define REGION_BYTES (UINT64_C(2) << 20)
+
+struct move {
+    uint32_t vm, source, target; /* nodes; target SIM_NONE: it stays, or its cluster chooses */
+    bool is_group;
+};
+
+struct drain {
+    struct world *world;
+    struct timeline_item *item;
+    const struct scenario_drain *order;
+    const struct scenario_cluster *cluster; /* of the node, or NULL */
+    struct drain_plan *plan;
+    struct move *moves;
+    uint32_t count;
+    uint32_t *companies; /* by VM (D4) */
+};
+
+/* ---- the VMs and their targets ---- */
+
+static const struct scenario *scenario_of(const struct drain *drain)
+{
+    return drain->world->scenario;
+}
+
+struct assignment {
+    uint32_t vm;
+    uint64_t bytes;
+};
+
+static void look_at_assignment(struct world_machine *node, void *data)
+{
+    struct assignment *assignment = data;
+    struct vm_instance *instance =
+        vm_world_current(&node->world->vms, &node->world->vm_specs[assignment->vm]);
+    if (instance != NULL) {
+        assignment->bytes = admission_assigned_pages(instance) * PAGE_BYTES;
+    }
+}
+
+/* What the VM has now. */
+static uint64_t size_of(struct world *world, uint32_t vm)
+{
+    struct assignment assignment = {vm, (uint64_t)world->scenario->vms[vm].startup_bytes};
+    uint32_t node = world_node_of_vm(world, vm);
+    if (node != SIM_NONE) {
+        (void)world_ask(world, node, look_at_assignment, &assignment, sizeof assignment);
+    }
+    return assignment.bytes;
+}
+
+static void look_at_room(struct world_machine *node, void *bytes)
+{
+    *(uint64_t *)bytes = admission_room_pages(&node->vm_host) * PAGE_BYTES;
+}
+
+/* In whole regions, as a host gives memory, and one for its tables. */
+static uint64_t need_of(const struct drain *drain, uint32_t vm)
+{
+    uint64_t bytes = size_of(drain->world, vm);
+    return (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES + REGION_BYTES;
+}
+
+/* Whether the drain that a return undoes moved the VM, in any of its repetitions. */
+static bool was_moved(const struct drain *drain, uint32_t vm)
+{
+    const struct scenario_item *undone = &scenario_of(drain)->timeline[drain->order->undoes];
+    bool moved = false;
+    for (uint32_t i = 0; i < undone->repetitions; i++) {
+        uint32_t item = undone[i].action.drain.first_move + vm;
+        moved = moved || judge_migration(drain->item->timeline->judge, item)->completed ||
+                judge_migration(drain->item->timeline->judge, item)->made_good;
+    }
+    return moved;
+}
+
+/* A cluster knows where its VMs are by the time that it takes the order. */
+static bool is_to_move(const struct drain *drain, uint32_t vm)
+{
+    uint32_t node = world_node_of_vm(drain->world, vm);
+    bool is_group = world_is_group(drain->world, drain->order->node, vm);
+    if (drain->order->undoes == SIM_NONE) { /* a hand-over that is under way may yet fail */
+        return node == drain->order->node ||
+               (is_group && node != SIM_NONE &&
+                world_home_of_vm(drain->world, vm) == drain->order->node);
+    }
+    return was_moved(drain, vm) && (is_group || (node != SIM_NONE && node != drain->order->node));
+}
+
+static bool goes_before(const struct scenario_vm *a, const struct scenario_vm *b)
+{
+    return a->failover.priority != b->failover.priority
+               ? a->failover.priority > b->failover.priority
+               : a->startup_bytes > b->startup_bytes;
+}
+
+/* The VMs that are to move, largest first (D1). */
+static void gather(struct drain *drain)
+{
+    const struct scenario *scenario = scenario_of(drain);
+    drain->moves = calloc(scenario->vm_count + 1, sizeof *drain->moves);
+    SIM_ASSERT(drain->moves != NULL);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (!is_to_move(drain, vm)) {
+            continue;
+        }
+        uint32_t at = drain->count++;
+        while (at > 0 && goes_before(&scenario->vms[vm], &scenario->vms[drain->moves[at - 1].vm])) {
+            drain->moves[at] = drain->moves[at - 1];
+            at--;
+        }
+        drain->moves[at] =
+            (struct move){.vm = vm,
+                          .source = world_node_of_vm(drain->world, vm),
+                          .target = SIM_NONE,
+                          .is_group = world_is_group(drain->world, drain->order->node, vm)};
+    }
+}
+
+static bool has_networks(const struct scenario *scenario, uint32_t node, uint32_t vm)
+{
+    const struct scenario_indices *has = &scenario->nodes[node].nics;
+    const struct scenario_indices *needs = &scenario_vm_on(scenario, vm, node)->nics;
+    for (uint32_t i = 0; i < needs->count; i++) {
+        uint32_t j = 0;
+        while (j < has->count && has->items[j] != needs->items[i]) {
+            j++;
+        }
+        if (j == has->count) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Why the VM cannot go there, added to the text; false where it can. */
+static bool refuses(const struct drain *drain, uint32_t node, uint32_t vm,
+                    const uint64_t *free_bytes, struct report_text *why)
+{
+    const struct scenario *scenario = scenario_of(drain);
+    const struct scenario_node *target = &scenario->nodes[node];
+    char figure[REPORT_FIGURE_BYTES];
+    const char *processor = world_refuses_vm(drain->world, vm, node);
+    const struct scenario_vm_disk *disk = storage_out_of_reach(scenario, vm, node);
+    bool takes_disks =
+        scenario->timeline[drain->order->first_move + vm].action.migrate.storage != NULL;
+    if (!world_runs_service(drain->world, node, &node_service_migration)) {
+        report_add(why, "%s is off", target->name);
+    } else if (scenario_vm_on(scenario, vm, node) != world_vm_at_primary(drain->world, vm)) {
+        report_add(why, "%s keeps its replica", target->name);
+    } else if (!has_networks(scenario, node, vm)) {
+        report_add(why, "%s lacks one of its networks", target->name);
+    } else if (takes_disks && target->disk_count == 0) {
+        report_add(why, "%s has no disk", target->name);
+    } else if (disk != NULL) {
+        report_add(why, "%s does not reach %s", target->name, storage_place_of(scenario, disk));
+    } else if (processor != NULL) {
+        report_add(why, "%s has %s (%s)", target->name, processor, scenario_cpu_word(target->cpu));
+    } else if (free_bytes[node] < need_of(drain, vm)) {
+        report_add(why, "%s has %s free", target->name,
+                   report_size(free_bytes[node] * (uint64_t)scenario->divisor, figure));
+    } else {
+        return false;
+    }
+    return true;
+}
+
+void drain_plan_say_stays(struct timeline_item *item, struct drain_plan *plan, uint32_t vm,
+                          const char *why)
+{
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    struct world *world = item->timeline->world;
+    if (plan->stays[vm]) {
+        return;
+    }
+    uint64_t bytes = size_of(world, vm);
+    const int64_t values[] = {(int64_t)item->number + 1, (int64_t)bytes};
+    report_add(&text, "%s needs %s; %s", world->scenario->vms[vm].name,
+               report_size(bytes * (uint64_t)world->scenario->divisor, figure), why);
+    plan->stays[vm] = true;
+    world_say(world, RUN_DRAIN_STAYS, world->action_origins[item->number], 0, values, text.bytes);
+}
+
+static bool are_neighbours(const struct drain *drain, uint32_t vm, uint32_t other)
+{
+    return drain->companies[vm] == drain->companies[other];
+}
+
+/* The first one in the plan that has to go where this one goes (D4), or NULL. */
+static const struct move *leader_of(const struct drain *drain, const struct move *move)
+{
+    for (const struct move *m = drain->moves; m < move; m++) {
+        if (!m->is_group && are_neighbours(drain, m->vm, move->vm)) {
+            return m;
+        }
+    }
+    return NULL;
+}
+
+static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
+{
+    const struct move *leader = leader_of(drain, move);
+    struct report_text why = {0};
+    const struct scenario_indices *to = &drain->order->to;
+    for (uint32_t node = 0; node < scenario_of(drain)->node_count; node++) {
+        bool allowed = false;
+        for (uint32_t i = 0; i < to->count; i++) {
+            allowed = allowed || to->items[i] == node;
+        }
+        if (!allowed || (leader != NULL && leader->target != node)) {
+            continue;
+        }
+        struct report_text no = {0};
+        if (refuses(drain, node, move->vm, free_bytes, &no)) {
+            report_add(&why, "%s%s", why.length > 0 ? ", " : "", no.bytes);
+        } else if (move->target == SIM_NONE || free_bytes[node] > free_bytes[move->target]) {
+            move->target = node;
+        }
+    }
+    if (leader != NULL && leader->target == SIM_NONE) {
+        report_add(&why, "%s, on the same LUN, stays", scenario_of(drain)->vms[leader->vm].name);
+    }
+    if (move->target == SIM_NONE) {
+        drain_plan_say_stays(drain->item, drain->plan, move->vm, why.bytes);
+        return;
+    }
+    free_bytes[move->target] -= need_of(drain, move->vm);
+}
+
+static void choose_all(struct drain *drain)
+{
+    uint32_t nodes = scenario_of(drain)->node_count;
+    uint64_t *free_bytes = calloc(nodes, sizeof *free_bytes);
+    SIM_ASSERT(free_bytes != NULL);
+    for (uint32_t i = 0; i < nodes; i++) {
+        (void)world_ask(drain->world, i, look_at_room, &free_bytes[i], sizeof free_bytes[i]);
+    }
+    for (uint32_t i = 0; i < drain->count; i++) {
+        if (!drain->moves[i].is_group) {
+            choose(drain, &drain->moves[i], free_bytes);
+        }
+    }
+    free(free_bytes);
+}
+
+/* ---- the orders ---- */
+
+/* For the cluster if `node` is SIM_NONE. */
+static struct given_order *add_order(struct drain *drain, uint32_t node, uint32_t moves)
+{
+    struct given_order *given = &drain->plan->orders[drain->plan->count++];
+    *given = (struct given_order){
+        .order = {.kind = drain->order->undoes == SIM_NONE ? HOST_DRAIN : HOST_RETURN,
+                  .host = (uint16_t)drain->order->node,
+                  .in_cluster = node == SIM_NONE,
+                  .first_request = drain->order->first_move + 1,
+                  .moves =
+                      arena_alloc(&drain->world->arena, (moves + 1) * sizeof(struct host_move))},
+        .node = node};
+    return given;
+}
+
+static void add_move(const struct drain *drain, struct host_order *order, const struct move *move)
+{
+    const struct scenario_item *item =
+        &scenario_of(drain)->timeline[drain->order->first_move + move->vm];
+    order->moves[order->move_count++] =
+        (struct host_move){.vm = (uint16_t)move->vm,
+                           .source = (uint16_t)move->source,
+                           .target = (uint16_t)move->target,
+                           .is_quick = item->kind == SCENARIO_QUICK_MIGRATE};
+}
+
+/* A bit for each member that the order does not allow as a target. */
+static uint32_t excluded_members(const struct drain *drain)
+{
+    uint32_t excluded = UINT32_MAX;
+    for (uint32_t i = 0; i < drain->order->to.count; i++) {
+        uint32_t member = scenario_member_of(drain->cluster, drain->order->to.items[i]);
+        excluded &= member != SIM_NONE ? ~(1U << member) : UINT32_MAX;
+    }
+    return excluded;
+}
+
+static void write_for_cluster(struct drain *drain)
+{
+    struct given_order *given = add_order(drain, SIM_NONE, drain->count);
+    given->order.excluded = excluded_members(drain);
+    given->order.moves_the_rest = drain->order->time_limit_ns == QUANTITY_ABSENT;
+    for (const struct move *move = drain->moves; move < drain->moves + drain->count; move++) {
+        uint32_t member =
+            move->target != SIM_NONE ? scenario_member_of(drain->cluster, move->target) : SIM_NONE;
+        if (member != SIM_NONE) {
+            given->terms.promised_pages[member] += (int64_t)(need_of(drain, move->vm) / PAGE_BYTES);
+        } else if (move->is_group && given->order.move_count < HOST_ORDER_MOVES_MAX) {
+            add_move(drain, &given->order, move);
+        } else if (move->is_group) {
+            drain_plan_say_stays(drain->item, drain->plan, move->vm,
+                                 "one order of a cluster moves at most 3,000 VMs");
+        }
+    }
+}
+
+/* With the moves from the same source, which are then struck off. */
+static void write_for_host(struct drain *drain, struct move *first)
+{
+    const struct move *end = drain->moves + drain->count;
+    uint32_t count = 0;
+    for (const struct move *move = first; move < end; move++) {
+        count += move->source == first->source;
+    }
+    struct given_order *given = add_order(drain, first->source, count);
+    for (struct move *move = first; move < end; move++) {
+        if (move->source == given->node && move->target != SIM_NONE) {
+            add_move(drain, &given->order, move);
+            move->target = SIM_NONE;
+        }
+    }
+}
+
+/* D5. An order without moves takes no share. */
+static void divide_limit(const struct drain *drain)
+{
+    struct drain_plan *plan = drain->plan;
+    uint32_t idle = plan->count > 0 && plan->orders[0].order.move_count == 0;
+    uint32_t busy = plan->count - idle;
+    uint32_t limit =
+        drain->order->parallel != QUANTITY_ABSENT ? (uint32_t)drain->order->parallel : 0;
+    uint32_t at_host =
+        (uint32_t)scenario_of(drain)->nodes[drain->order->node].migration.max_at_once;
+    if (busy > 1 && drain->order->method != SCENARIO_QUICK && at_host > 0 &&
+        (limit == 0 || at_host < limit)) {
+        limit = at_host;
+    }
+    plan->at_once = limit > 0 ? limit : plan->count;
+    for (uint32_t i = 0; i < busy && limit > 0; i++) {
+        plan->orders[idle + i].order.parallel =
+            limit > busy ? (limit / busy) + (i < limit % busy) : 1;
+    }
+}
+
+struct drain_plan *drain_plan_make(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    const struct scenario *scenario = world->scenario;
+    const struct scenario_drain *order = &timeline_scenario_item(item)->action.drain;
+    uint32_t cluster = scenario->nodes[order->node].cluster;
+    struct drain_plan *plan = arena_alloc(&world->arena, sizeof *plan);
+    struct drain drain = {.world = world,
+                          .item = item,
+                          .order = order,
+                          .cluster = cluster != SIM_NONE ? &scenario->clusters[cluster] : NULL,
+                          .plan = plan,
+                          .companies = storage_companies(scenario)};
+    gather(&drain);
+    uint32_t hosts = drain.count < scenario->node_count ? drain.count : scenario->node_count;
+    plan->orders = arena_alloc(&world->arena, (hosts + 1) * sizeof *plan->orders);
+    plan->stays = arena_alloc(&world->arena, scenario->vm_count + 1);
+    choose_all(&drain);
+    if (drain.cluster != NULL) {
+        write_for_cluster(&drain);
+    }
+    for (uint32_t i = 0; i < drain.count; i++) {
+        if (drain.moves[i].target != SIM_NONE) {
+            write_for_host(&drain, &drain.moves[i]);
+        }
+    }
+    divide_limit(&drain);
+    free(drain.moves);
+    free(drain.companies);
+    return plan;
+}

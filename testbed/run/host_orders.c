@@ -1,0 +1,248 @@
+/* testbed/run/host_orders.c - the orders that were given, and what has been heard of them. */
+#include "testbed/run/host_orders.h"
+
+#include "testbed/run/lost_nodes.h"
+#include "testbed/world/service_groups.h"
+
+/* A reading writes no record, so each waits for the next wave. */
+struct heard {
+    struct heard *next;
+    struct given_order *given;
+    uint64_t record;
+    struct move_news news;
+};
+
+struct host_orders {
+    struct timeline *timeline;
+    struct given_order *given; /* the latest first */
+    struct heard *first, **last;
+    uint64_t last_id;
+    uint32_t first_kind; /* of the records of orders */
+    uint32_t event;
+};
+
+static void end(struct given_order *given, const char *outcome, const char *why)
+{
+    struct world *world = given->item->timeline->world;
+    if (!given->has_ended) {
+        given->has_ended = true;
+        given->failure = why != NULL ? arena_print(&world->arena, "%s: %s", outcome, why) : NULL;
+    }
+}
+
+/* ---- records ---- */
+
+/* A member may drop an old copy of an order that another has been given since. */
+static void hear(const struct heard *heard)
+{
+    struct given_order *given = heard->given;
+    const struct move_news *news = &heard->news;
+    bool is_flagged = news->vm != 0; /* the second field */
+    if (news->kind == ORDERS_DROPPED) {
+        if (!given->is_taken && news->node == given->delivery.node) {
+            end(given, is_flagged ? ORDER_IN_DOUBT : "failed", news->text);
+        }
+        return;
+    }
+    given->is_taken = true;
+    if (news->kind == ORDERS_ENDS) {
+        end(given, "failed", is_flagged ? news->text : NULL);
+    } else if (news->kind != ORDERS_TAKEN && given->hears != NULL) {
+        given->hears(given->item, news);
+    }
+}
+
+static void hear_all(void *context)
+{
+    struct host_orders *orders = context;
+    struct timeline *timeline = orders->timeline;
+    for (; orders->first != NULL; orders->first = orders->first->next) {
+        (void)sim_because(timeline->world->sim, orders->first->record);
+        hear(orders->first);
+        timeline->news = orders->first->record;
+    }
+    orders->last = &orders->first;
+    timeline_look_soon(timeline);
+}
+
+static uint32_t node_of(const struct world *world, uint32_t origin)
+{
+    uint32_t node = 0;
+    while (node < world->scenario->node_count && world->nodes[node].origin != origin) {
+        node++;
+    }
+    return node;
+}
+
+static void take_record(void *context, const struct record *record)
+{
+    struct host_orders *orders = context;
+    enum orders_record kind = (enum orders_record)(record->kind - orders->first_kind);
+    struct world *world = orders->timeline->world;
+    struct given_order *given = orders->given;
+    while (given != NULL && given->order.id != (uint64_t)record->values[0]) {
+        given = given->next;
+    }
+    if (given == NULL) {
+        return; /* this is the process of a node */
+    }
+    bool has_target = kind == ORDERS_MOVES || kind == ORDERS_MOVE_FAILS;
+    struct heard *heard = arena_alloc(&world->arena, sizeof *heard);
+    *heard =
+        (struct heard){.given = given,
+                       .record = record->id,
+                       .news = {.kind = kind,
+                                .vm = kind != ORDERS_TAKEN ? (uint32_t)record->values[1] : 0,
+                                .source = has_target ? (uint32_t)record->values[2] : SIM_NONE,
+                                .target = has_target ? (uint32_t)record->values[3] : SIM_NONE,
+                                .node = node_of(world, record->origin),
+                                .text = arena_print(&world->arena, "%s",
+                                                    record->text != NULL ? record->text : "")}};
+    *orders->last = heard;
+    orders->last = &heard->next;
+    if (!sim_event_queued(world->sim, orders->event)) {
+        sim_event_arm(world->sim, orders->event, sim_now(world->sim));
+    }
+}
+
+struct host_orders *host_orders_new(struct timeline *timeline)
+{
+    struct world *world = timeline->world;
+    struct host_orders *orders = arena_alloc(&world->arena, sizeof *orders);
+    *orders = (struct host_orders){
+        .timeline = timeline,
+        .last = &orders->first,
+        .first_kind = recorder_kind_find(world->recorder, orders_record_kinds[0].name),
+        .event = sim_event_new(world->sim, world->control_origin, hear_all, orders)};
+    for (uint32_t kind = 0; kind < ORDERS_RECORDS; kind++) {
+        recorder_listen(world->recorder, orders->first_kind + kind, take_record, orders);
+    }
+    return orders;
+}
+
+void host_orders_close(struct host_orders *orders)
+{
+    orders->given = NULL;
+    sim_event_free(orders->timeline->world->sim, orders->event);
+}
+
+/* ---- giving ---- */
+
+static void hand_to(struct given_order *given, uint32_t node)
+{
+    const struct world *world = given->item->timeline->world;
+    struct order_terms terms = given->terms;
+    terms.patience_ns = delivery_note(&given->delivery, world, node);
+    world_give_order(world, node, &given->order, &terms);
+}
+
+/* A host that has just booted takes its return itself, which so waits until it has rejoined. */
+static uint32_t first_node(struct given_order *given)
+{
+    const struct world *world = given->item->timeline->world;
+    uint32_t host = given->order.host;
+    if (!given->order.in_cluster) {
+        return machine_is_on(world->nodes[given->node].machine) ? given->node : SIM_NONE;
+    }
+    if (given->order.kind == HOST_RETURN && world_groups_answers(world, host)) {
+        return host;
+    }
+    return world_groups_contact(world, host);
+}
+
+void host_order_give(struct timeline_item *item, struct given_order *given)
+{
+    struct host_orders *orders = item->timeline->host_orders;
+    struct world *world = item->timeline->world;
+    const struct machine *host = world->nodes[given->order.host].machine;
+    given->item = item;
+    given->next = orders->given;
+    orders->given = given;
+    given->delivery =
+        delivery_begin(world, &orders->last_id,
+                       given->terms.patience_ns > 0 ? given->terms.patience_ns : ORDER_PATIENCE_NS);
+    given->order.id = given->delivery.id;
+    given->host_incarnation = machine_is_on(host) ? machine_incarnation(host) : 0;
+    given->unheard_since = SIM_NEVER;
+    uint32_t node = first_node(given);
+    if (node != SIM_NONE) {
+        hand_to(given, node);
+    } else if (given->order.kind == HOST_DRAIN && given->order.in_cluster) {
+        end(given, "failed", "no node can take the order");
+    }
+}
+
+/* ---- following ---- */
+
+static void end_by(struct given_order *given, uint32_t node, const char *outcome, const char *what)
+{
+    struct world *world = given->item->timeline->world;
+    end(given, outcome, arena_print(&world->arena, "%s %s", world->nodes[node].name, what));
+}
+
+/* For how long it has been so. */
+static sim_time count_silence(struct given_order *given, bool is_silent)
+{
+    sim_time now = sim_now(given->item->timeline->world->sim);
+    given->unheard_since = !is_silent                          ? SIM_NEVER
+                           : given->unheard_since != SIM_NEVER ? given->unheard_since
+                                                               : now;
+    return is_silent ? now - given->unheard_since : 0;
+}
+
+static void follow_node(struct given_order *given)
+{
+    const struct world *world = given->item->timeline->world;
+    if (!delivery_is_held(&given->delivery, world)) {
+        end_by(given, given->node, "failed", "lost power");
+        return;
+    }
+    bool is_fenced = given->order.leaves_cluster && lost_nodes_has(world, given->node);
+    if (count_silence(given, world->nodes[given->node].frozen) >=
+        (is_fenced ? ORDER_SILENCE_NS : ORDER_PATIENCE_NS)) {
+        end_by(given, given->node, ORDER_IN_DOUBT, "hung, and may still carry the order out");
+    }
+}
+
+static void follow_delivery(struct given_order *given)
+{
+    const struct world *world = given->item->timeline->world;
+    uint32_t node = delivery_next(&given->delivery, world, given->order.host);
+    if (node != SIM_NONE) {
+        hand_to(given, node);
+    }
+    given->failure =
+        delivery_failure(&given->delivery, given->item->timeline->world, given->order.host);
+    given->has_ended = given->failure != NULL;
+}
+
+static void follow_cluster(struct given_order *given)
+{
+    const struct world *world = given->item->timeline->world;
+    const struct machine *host = world->nodes[given->order.host].machine;
+    uint32_t contact = world_groups_contact(world, given->order.host);
+    if (given->order.kind == HOST_DRAIN && given->host_incarnation != 0 &&
+        (!machine_is_on(host) || machine_incarnation(host) != given->host_incarnation)) {
+        end_by(given, given->order.host, "failed", "lost power");
+    } else if (count_silence(given, contact == SIM_NONE || !world_has_quorum(world, contact)) >=
+               ORDER_PATIENCE_NS) {
+        end(given, ORDER_IN_DOUBT,
+            "the cluster lost its quorum, and may still carry the order out");
+    }
+}
+
+bool host_order_is_over(struct given_order *given)
+{
+    struct sim *sim = given->item->timeline->world->sim;
+    bool is_on_its_way = given->order.in_cluster && !given->is_taken;
+    if (!given->has_ended) {
+        (is_on_its_way             ? follow_delivery
+         : given->order.in_cluster ? follow_cluster
+                                   : follow_node)(given);
+    }
+    if (!given->has_ended && (is_on_its_way || !sim_event_queued(sim, given->item->event))) {
+        sim_event_arm(sim, given->item->event,
+                      sim_now(sim) + (is_on_its_way ? DELIVERY_LOOK_NS : SIM_S));
+    }
+    return given->has_ended;
+}

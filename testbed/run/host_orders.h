@@ -1,0 +1,50 @@
+/* testbed/run/host_orders.h - gives orders about hosts to cluster/orders, and reads their records.
+ *
+ * The records end an order. Only where no node is left to write one does it end here:
+ *
+ *  H1. One that no member takes fails as delivery.h says.
+ *  H2. One in a node's store fails when that node loses power, and so does the drain of a member.
+ *  H3. One whose node hangs, or whose cluster has no quorum, fails as lost_nodes.h says. */
+#ifndef ORRERY_TESTBED_RUN_HOST_ORDERS_H
+#define ORRERY_TESTBED_RUN_HOST_ORDERS_H
+
+#include "cluster/orders/orders_records.h"
+#include "testbed/run/delivery.h"
+#include "testbed/run/timeline_item.h"
+#include "testbed/world/service_orders.h"
+
+/* A record about one VM of an order. */
+struct move_news {
+    enum orders_record kind;
+    uint32_t vm, source, target;
+    uint32_t node; /* that wrote it */
+    const char *text;
+};
+
+/* The caller's storage, until the end of the run. Start with the first four fields. */
+struct given_order {
+    struct host_order order; /* without an id */
+    struct order_terms terms;
+    uint32_t node; /* that gets it, unless it is the cluster's */
+    /* Optional. It is called in an event, also after the item has ended. */
+    void (*hears)(struct timeline_item *item, const struct move_news *news);
+
+    struct timeline_item *item; /* NULL until it is given */
+    bool is_taken, has_ended;
+    /* NULL, or the result: "failed: " or ORDER_IN_DOUBT ": ", and why. */
+    const char *failure;
+    /* The rest is private. */
+    struct given_order *next;
+    struct delivery delivery;
+    uint64_t host_incarnation; /* 0: it was off */
+    sim_time unheard_since;
+};
+
+struct host_orders *host_orders_new(struct timeline *timeline);
+void host_orders_close(struct host_orders *orders);
+
+/* From now on the item's `go_on` and `wake` have to call host_order_is_over, which uses its event. */
+void host_order_give(struct timeline_item *item, struct given_order *given);
+bool host_order_is_over(struct given_order *given);
+
+#endif

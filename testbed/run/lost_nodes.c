@@ -1,0 +1,127 @@
+/* testbed/run/lost_nodes.c - looks at the node of each item that is under way. */
+#include "testbed/run/lost_nodes.h"
+
+#include "testbed/language/scenario_machines.h"
+#include "testbed/run/delivery.h"
+#include "testbed/world/service_groups.h"
+#include "testbed/world/service_members.h"
+#include "testbed/world/service_vms.h"
+
+#define LOOK_NS (100 * SIM_MS)
+
+static bool is_removed(const struct world *world, uint32_t node)
+{
+    struct member_info member;
+    return world->scenario->nodes[node].cluster != SIM_NONE &&
+           world_member_info(world, node, &member) && member.state >= MEMBER_OUT;
+}
+
+bool lost_nodes_has(const struct world *world, uint32_t node)
+{
+    return world->nodes[node].frozen && is_removed(world, node);
+}
+
+/* ---- migrations ---- */
+
+struct arrival {
+    uint32_t vm;
+    bool is_under_way;
+};
+
+static void look_for_arrival(struct world_machine *node, void *data)
+{
+    struct arrival *arrival = data;
+    const struct vms_vm *record =
+        world_vm_record(node->world, (uint32_t)(node - node->world->nodes), arrival->vm);
+    arrival->is_under_way = record != NULL && vms_has(record, VMS_ARRIVAL);
+}
+
+/* After the commit point the target may still be restoring the VM. */
+static bool may_still_arrive(const struct timeline_item *item)
+{
+    const struct world *world = item->timeline->world;
+    const struct judge_migration *m = judge_migration(item->timeline->judge, item->number);
+    struct arrival arrival = {.vm = timeline_scenario_item(item)->action.migrate.vm};
+    return m->handover_given > m->handover_taken_back && !m->running_known &&
+           !lost_nodes_has(world, m->to_node) &&
+           world_ask(world, m->to_node, look_for_arrival, &arrival, sizeof arrival) &&
+           arrival.is_under_way;
+}
+
+static void cancel(struct world_machine *node, void *request)
+{
+    if (node->migration != NULL) { /* past its commit point it cannot be cancelled */
+        (void)!migration_service_cancel(node->migration, *(const uint64_t *)request);
+    }
+}
+
+static void end_migration(struct timeline_item *item, uint32_t source, bool is_fenced)
+{
+    struct world *world = item->timeline->world;
+    const struct judge_migration *m = judge_migration(item->timeline->judge, item->number);
+    uint64_t request = item->number + 1;
+    if (is_fenced && may_still_arrive(item)) {
+        return;
+    }
+    if (!is_fenced) {
+        world_tell(world, source, cancel, &request, sizeof request);
+    }
+    const char *rest = is_fenced                    ? ", and its cluster removed it"
+                       : m->step >= JUDGE_STOP_COPY ? ", and the hand-over may still be open"
+                                                    : "";
+    timeline_say_end(
+        item, m->arrived ? "completed"
+                         : arena_print(&world->arena, "the source %s%s",
+                                       world->nodes[source].frozen ? "hung" : "lost quorum", rest));
+}
+
+/* ---- any item ---- */
+
+static void end_order(struct timeline_item *item, uint32_t node, bool is_fenced)
+{
+    struct world *world = item->timeline->world;
+    timeline_say_end(
+        item,
+        arena_print(&world->arena, "%s: %s %s, and %s", is_fenced ? "failed" : ORDER_IN_DOUBT,
+                    world->nodes[node].name, world->nodes[node].frozen ? "hung" : "lost quorum",
+                    is_fenced ? "its cluster removed it" : "may still carry the order out"));
+}
+
+/* Returns whether the node is in trouble. */
+static bool look_at(struct timeline_item *item, uint32_t node)
+{
+    const struct world *world = item->timeline->world;
+    const struct scenario_item *own = timeline_scenario_item(item);
+    sim_time now = sim_now(world->sim);
+    uint32_t vm = timeline_vm_of(own);
+    bool hangs = world->nodes[node].frozen;
+    bool is_group = vm != SIM_NONE && world_is_group(world, node, vm);
+    if (!hangs && (!is_group || world_has_quorum(world, node))) {
+        item->unheard_since = SIM_NEVER;
+        return false;
+    }
+    item->unheard_since = item->unheard_since != SIM_NEVER ? item->unheard_since : now;
+    bool is_fenced = (is_group || vm == SIM_NONE) && is_removed(world, node);
+    bool migrates = scenario_action_moves_one(own->kind);
+    sim_time limit = !is_fenced ? ORDER_PATIENCE_NS : hangs && migrates ? 0 : ORDER_SILENCE_NS;
+    if (now - item->unheard_since >= limit) {
+        (migrates ? end_migration : end_order)(item, node, is_fenced);
+    }
+    return true;
+}
+
+sim_time lost_nodes_end_items(struct timeline *timeline)
+{
+    sim_time next = SIM_NEVER;
+    for (struct timeline_item *item = timeline->fired; item != NULL; item = item->next_fired) {
+        const struct judge_migration *m =
+            scenario_action_moves_one(timeline_scenario_item(item)->kind)
+                ? judge_migration(timeline->judge, item->number)
+                : NULL;
+        uint32_t node = m != NULL && m->ordered ? m->from_node : item->target;
+        if (!item->ended && node != SIM_NONE && (m == NULL || !m->ended) && look_at(item, node)) {
+            next = sim_now(timeline->world->sim) + LOOK_NS;
+        }
+    }
+    return next;
+}

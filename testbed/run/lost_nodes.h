@@ -1,0 +1,23 @@
+/* testbed/run/lost_nodes.h - ends the items whose node can no longer say how they ended.
+ *
+ * A node that loses power fails its orders at once, which each action sees for itself. Here are the
+ * nodes that hang, and for an order about a VM of a cluster also those without quorum:
+ *
+ *     the node is        the order fails after     may it still take effect?
+ *     removed            ORDER_SILENCE_NS          no: the node is fenced
+ *     not removed        ORDER_PATIENCE_NS         yes, and its result says so
+ *
+ * A migration fails as soon as a source that hangs is removed, for its VM fails over then.
+ * A removal means nothing to an order about a VM that is not the cluster's. */
+#ifndef ORRERY_TESTBED_RUN_LOST_NODES_H
+#define ORRERY_TESTBED_RUN_LOST_NODES_H
+
+#include "testbed/run/timeline_item.h"
+
+/* Whether the node hangs, and its cluster has removed it. */
+bool lost_nodes_has(const struct world *world, uint32_t node);
+/* Ends what is due. Returns when to look again, or SIM_NEVER if no item waits for such a node.
+ * It has to be called again when a node freezes or loses its quorum. */
+sim_time lost_nodes_end_items(struct timeline *timeline);
+
+#endif

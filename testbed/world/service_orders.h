@@ -1,0 +1,21 @@
+/* testbed/world/service_orders.h - how an administrator's orders about hosts reach a node.
+ *
+ * cluster/orders numbers hosts and VMs as the scenario does its nodes and VMs. */
+#ifndef ORRERY_TESTBED_SERVICE_ORDERS_H
+#define ORRERY_TESTBED_SERVICE_ORDERS_H
+
+#include "cluster/orders/orders.h"
+#include "testbed/world/world.h"
+
+/* As orders_give. The node is on. */
+void world_give_order(const struct world *world, uint32_t node, const struct host_order *order,
+                      const struct order_terms *terms);
+
+/* ---- world_migrations.c ---- */
+
+/* On the source: what the migration of an item of the timeline is, between these nodes. Returns NULL,
+ * or how the item ends instead. */
+const char *world_describe_migration(struct world *world, uint32_t item, uint32_t source,
+                                     uint32_t target, struct migration_order *out);
+
+#endif

@@ -1,0 +1,141 @@
+/* Every kind of order against every trouble of its nodes, at moments all through the order.
+ *
+ * The order has to end, and its result has to be true: after a success its effect is there when the
+ * run ends, and after a failure that is not in doubt it is not. Without ORRERY_TEST_LONG a sample is
+ * run, which has every order and every trouble. */
+#include "testbed/report/report.h"
+#include "testbed/run/delivery.h"
+#include "tests/lib/scenario_run.h"
+
+#include <criterion/criterion.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SAMPLE_STRIDE 13U
+#define ORDER_AT      (10 * SIM_S)
+
+#define HARDWARE                                                                                   \
+    "networks: {lan: {rate: 100Mbit/s, delay: 1ms}}\n"                                             \
+    "nodes: {n1..n3: {memory: 32MiB, nics: [lan]}}\n"
+
+static const char in_cluster[] = HARDWARE "clusters: {c: {nodes: n*}}\n"
+                                          "vms: {a: {cluster: c, node: n2, memory: 256KiB},\n"
+                                          "      b: {cluster: c, node: n2, memory: 256KiB}}\n"
+                                          "timeline:\n";
+static const char alone[] = HARDWARE "vms: {a: {node: n2, memory: 256KiB},\n"
+                                     "      b: {node: n2, memory: 256KiB}}\n"
+                                     "timeline:\n";
+
+#define DRAINED "  - {at: 5s, drain: n2, as: out}\n"
+
+static const struct order {
+    const char *world, *before, *text;
+    const char *effect;  /* a condition that no trouble changes, or NULL */
+    bool is_all_or_none; /* a failure has no part of the effect */
+} orders[] = {
+    {in_cluster, "", "power: {machine: a, do: power-off}", "a.state != running", true},
+    {in_cluster, "  - {at: 5s, power: {machine: a, do: power-off}}\n",
+     "power: {machine: a, do: power-on}", "a.state != powered-down", true},
+    {in_cluster, "", "drain: {node: n2, parallel: 1}", "n2.paused", false},
+    {in_cluster, DRAINED, "return: {drain: out, parallel: 1}", "not n2.paused", false},
+    {in_cluster, "", "pause-node: n2", "n2.paused", true},
+    {in_cluster, DRAINED, "resume-node: n2", "not n2.paused", true},
+    {in_cluster, "", "shut-down: n2", "n2.state == powered-down", false},
+    {in_cluster, "", "shut-down: {machine: c, for: 5s}", NULL, false},
+    {in_cluster, "", "live-migrate: {vm: a, to: n3}", NULL, false},
+    {in_cluster, "", "move-vm: a", NULL, false},
+    {in_cluster, "", "restart: a", NULL, false},
+    {in_cluster, "", "evict: n3", NULL, false},
+    {alone, "", "drain: {node: n2, parallel: 1}", NULL, false},
+    {alone, DRAINED, "return: {drain: out, parallel: 1}", NULL, false},
+    {alone, "", "shut-down: {machine: n2, for: 5s}", NULL, false},
+    {alone, "", "live-migrate: {vm: a, to: n3}", NULL, false},
+    {alone, "", "restart: a", NULL, false},
+};
+
+static const struct trouble {
+    const char *text;
+    bool needs_cluster;
+    bool lasts; /* the cluster cannot show an effect afterwards */
+} troubles[] = {
+    {.text = "fault: {machine: n2, crash: true, for: 2s}"},
+    {.text = "fault: {machine: n2, crash: true}"},
+    {.text = "fault: {machine: n1, crash: true}"},
+    {.text = "fault: {machine: n*, crash: true, for: 20s}"},
+    {.text = "fault: {machine: n*, crash: true}", .lasts = true},
+    {.text = "fault: {machine: n2, freeze: true, for: 20s}"},
+    {.text = "fault: {machine: n2, freeze: true}"},
+    {.text = "fault: {machine: n1, freeze: true}"},
+    {.text = "fault: {machine: n*, freeze: true, for: 6min}"},
+    {.text = "fault: {link: n2/lan, down: true}"},
+    {.text = "fault: {link: n1/lan, down: true, for: 20s}"},
+    {.text = "fault: {link: n*/lan, down: true, for: 20s}"},
+    {.text = "fault: {link: n*/lan, down: true, for: 6min}"},
+    {.text = "evict: n2", .needs_cluster = true},
+};
+
+/* A commit takes a few ms here, and a migration about 100. */
+static const sim_time moments[] = {-4 * SIM_S,    -SIM_MS,      SIM_US,       1500 * SIM_US,
+                                   3500 * SIM_US, 8 * SIM_MS,   50 * SIM_MS,  105 * SIM_MS,
+                                   115 * SIM_MS,  170 * SIM_MS, 225 * SIM_MS, 330 * SIM_MS};
+
+#define COUNT(table) (sizeof(table) / sizeof *(table))
+
+static bool starts_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+static bool has_succeeded(const char *how)
+{
+    return strcmp(how, "done") == 0 || starts_with(how, "succeeded") || strcmp(how, "empty") == 0 ||
+           strcmp(how, "all are back") == 0;
+}
+
+static void run_trial(const struct order *order, const struct trouble *trouble, sim_time moment)
+{
+    char rest[1024];
+    struct scenario_run run;
+    (void)snprintf(rest, sizeof rest,
+                   "%s  - {at: %" PRId64 "ns, %s}\n  - {at: 10s, %s, as: it}\n"
+                   "end: {when: it.end, then: %s, at-most: 20min}\nexpect: [%s]\n",
+                   order->before, ORDER_AT + moment, trouble->text, order->text,
+                   strstr(trouble->text, "6min") != NULL ? "7min" : "1min",
+                   order->effect != NULL ? order->effect : "n1.state == n1.state");
+    scenario_run_open(&run, rest, order->world, rest);
+    const struct run_result *result = run_result_of(run.run);
+    for (enum oracle oracle = 0; oracle < ORACLES; oracle++) {
+        struct oracle_verdict verdict;
+        oracles_verdict(result->oracles, oracle, &verdict);
+        cr_expect_neq(verdict.held, TRUTH_FALSE, "%s: %s\n%s", verdict.name, verdict.what, rest);
+    }
+    const char *how = "";
+    cr_expect_neq(judge_action_end(result->judge, scenario_find(run.scenario, "it").index, &how),
+                  SIM_NEVER, "it never ends, %s a cluster:\n%s",
+                  order->world == alone ? "without" : "in", rest);
+    if (order->effect != NULL && !trouble->lasts && has_succeeded(how)) {
+        scenario_run_verdicts(&run, rest, "p");
+    } else if (order->is_all_or_none && !trouble->lasts && !starts_with(how, ORDER_IN_DOUBT)) {
+        scenario_run_verdicts(&run, rest, "f");
+    }
+    scenario_run_close(&run);
+}
+
+Test(troubles, every_order_ends_and_tells_the_truth)
+{
+    bool is_long = getenv("ORRERY_TEST_LONG") != NULL;
+    uint32_t number = 0;
+    for (const struct order *order = orders; order < orders + COUNT(orders); order++) {
+        for (const struct trouble *trouble = troubles; trouble < troubles + COUNT(troubles);
+             trouble++) {
+            for (size_t i = 0; i < COUNT(moments); i++) {
+                if ((is_long || number++ % SAMPLE_STRIDE == 0) &&
+                    (order->world != alone || !trouble->needs_cluster)) {
+                    run_trial(order, trouble, moments[i]);
+                }
+            }
+        }
+    }
+}
