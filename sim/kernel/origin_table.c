@@ -17,6 +17,8 @@ void origin_table_close(struct origin_table *table)
     free(table->paths);
     free(table->ranks);
     free(table->sorted);
+    free(table->tied);
+    free(table->draws);
     *table = (struct origin_table){0};
 }
 
@@ -71,36 +73,43 @@ static void origin_sift(const struct origin_order *order, uint32_t root, uint32_
     }
 }
 
-/* Heapsort of all origins: the C library's sort has no place for the table. */
-static uint32_t *origin_sort(const struct origin_table *table, const uint64_t *draws)
+/* Heapsort: the C library's sort has no place for the table. */
+static void origin_sort(const struct origin_order *order, uint32_t count)
 {
-    uint32_t *origins = calloc(table->count + 1u, sizeof(*origins));
-    SIM_ASSERT(origins != NULL);
-    struct origin_order order = {.table = table, .draws = draws, .origins = origins};
-    for (uint32_t i = 0; i < table->count; i++) {
+    uint32_t *origins = order->origins;
+    for (uint32_t i = 0; i < count; i++) {
         origins[i] = i;
     }
-    for (uint32_t root = table->count / 2; root-- > 0;) {
-        origin_sift(&order, root, table->count);
+    for (uint32_t root = count / 2; root-- > 0;) {
+        origin_sift(order, root, count);
     }
-    for (uint32_t end = table->count; end-- > 1;) {
+    for (uint32_t end = count; end-- > 1;) {
         origin_swap(&origins[0], &origins[end]);
-        origin_sift(&order, 0, end);
+        origin_sift(order, 0, end);
     }
-    return origins;
+    for (uint32_t i = 1; i < count; i++) {
+        bool unique = origin_less(order, origins[i - 1], origins[i]);
+        SIM_ASSERT(unique);
+    }
 }
 
-/* Ranks by a draw for each path, and not by a shuffle of the list. */
-static uint32_t *origin_sort_shuffled(const struct origin_table *table, uint64_t seed)
+/* Sorts an origin in among all that have a lower number, and returns its place. */
+static uint32_t origin_insert(const struct origin_order *order, uint32_t origin)
 {
-    uint64_t *draws = calloc(table->count + 1u, sizeof(*draws));
-    SIM_ASSERT(draws != NULL);
-    for (uint32_t i = 0; i < table->count; i++) {
-        draws[i] = chance_at(chance_key(seed, "sim.ties", table->paths[i]), 0);
+    uint32_t low = 0;
+    for (uint32_t high = origin; low < high;) {
+        uint32_t middle = low + ((high - low) / 2);
+        if (origin_less(order, order->origins[middle], origin)) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
     }
-    uint32_t *order = origin_sort(table, draws);
-    free(draws);
-    return order;
+    bool unique = low == origin || origin_less(order, origin, order->origins[low]);
+    SIM_ASSERT(unique);
+    memmove(&order->origins[low + 1], &order->origins[low], (origin - low) * sizeof(uint32_t));
+    order->origins[low] = origin;
+    return low;
 }
 
 /* The distance between the ranks of two early origins. */
@@ -114,31 +123,53 @@ uint32_t origin_table_room(const struct origin_table *table)
     return origin_stride(table) - 1 - (table->count - table->early_count);
 }
 
+static void *origin_resize(const struct origin_table *table, void *array, size_t element_bytes)
+{
+    array = realloc(array, ((size_t)table->capacity + 1) * element_bytes);
+    SIM_ASSERT(array != NULL);
+    return array;
+}
+
+/* A late origin follows the one before it, and pushes the other late ones of its gap on. */
+static void origin_rank_late(struct origin_table *table, uint32_t place, uint32_t count)
+{
+    uint32_t rank = place > 0 ? table->ranks[table->tied[place - 1]] : 0;
+    for (; place < count && table->tied[place] >= table->early_count; place++) {
+        table->ranks[table->tied[place]] = ++rank;
+    }
+}
+
 void origin_table_seal(struct origin_table *table, uint64_t seed, bool shuffle)
 {
-    if (table->sorted == NULL) {
-        table->early_count = table->count;
+    bool is_first = table->sorted == NULL;
+    table->ranks = origin_resize(table, table->ranks, sizeof *table->ranks);
+    table->sorted = origin_resize(table, table->sorted, sizeof *table->sorted);
+    table->tied = origin_resize(table, table->tied, sizeof *table->tied);
+    if (shuffle) { /* by a draw for each path, and not by a shuffle of the list */
+        table->draws = origin_resize(table, table->draws, sizeof *table->draws);
+        for (uint32_t i = table->sealed_count; i < table->count; i++) {
+            table->draws[i] = chance_at(chance_key(seed, "sim.ties", table->paths[i]), 0);
+        }
+    }
+    const struct origin_order by_path = {table, NULL, table->sorted};
+    const struct origin_order in_ties = {table, table->draws, table->tied};
+    if (is_first) {
+        table->early_count = table->sealed_count = table->count;
+        origin_sort(&by_path, table->count);
+        if (shuffle) {
+            origin_sort(&in_ties, table->count);
+        } else {
+            memcpy(table->tied, table->sorted, table->count * sizeof *table->tied);
+        }
+        for (uint32_t i = 0; i < table->count; i++) {
+            table->ranks[table->tied[i]] = (i + 1) * origin_stride(table);
+        }
     }
     SIM_ASSERT(table->count - table->early_count < origin_stride(table));
-    free(table->sorted);
-    free(table->ranks);
-    table->sorted = origin_sort(table, NULL);
-    for (uint32_t i = 1; i < table->count; i++) {
-        int order = strcmp(table->paths[table->sorted[i - 1]], table->paths[table->sorted[i]]);
-        bool unique = order != 0;
-        SIM_ASSERT(unique);
-        SIM_ASSERT(order < 0);
-    }
-    table->ranks = calloc(table->count + 1u, sizeof(*table->ranks));
-    SIM_ASSERT(table->ranks != NULL);
-    uint32_t *order = shuffle ? origin_sort_shuffled(table, seed) : table->sorted;
-    uint32_t stride = origin_stride(table);
-    for (uint32_t i = 0, rank = 0; i < table->count; i++) {
-        rank += order[i] < table->early_count ? stride - (rank % stride) : 1;
-        table->ranks[order[i]] = rank;
-    }
-    if (shuffle) {
-        free(order);
+    while (table->sealed_count < table->count) {
+        uint32_t origin = table->sealed_count++;
+        (void)origin_insert(&by_path, origin);
+        origin_rank_late(table, origin_insert(&in_ties, origin), table->sealed_count);
     }
 }
 

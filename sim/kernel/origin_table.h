@@ -14,9 +14,12 @@ struct origin_table {
     char **paths;
     uint32_t count;
     uint32_t capacity;
-    uint32_t early_count; /* at the first seal */
-    uint32_t *ranks;      /* of each origin; NULL before the seal */
-    uint32_t *sorted;     /* origins in the order of their paths; NULL before the seal */
+    uint32_t early_count;  /* at the first seal */
+    uint32_t *ranks;       /* of each origin; NULL before the seal */
+    uint32_t *sorted;      /* origins in the order of their paths; NULL before the seal */
+    uint32_t *tied;        /* the same in the order of their ranks */
+    uint64_t *draws;       /* of each origin; NULL unless ties are shuffled */
+    uint32_t sealed_count; /* those that have a rank */
 };
 
 /* A table of zeroes is an empty one. */

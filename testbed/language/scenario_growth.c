@@ -5,6 +5,7 @@
 #include "testbed/language/expression.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/timeline_expand.h"
 
 #include <string.h>
 
@@ -18,6 +19,10 @@ void scenario_make_room(struct scenario *scenario, uint32_t items)
     scenario->timeline =
         arena_alloc(&scenario->arena, scenario_item_capacity(scenario) * sizeof *before);
     memcpy(scenario->timeline, before, scenario->item_count * sizeof *before);
+    const struct scenario_name *names = scenario->names;
+    size_t name_room = scenario->name_count + (2 * (size_t)items); /* repetitions have two */
+    scenario->names = arena_alloc(&scenario->arena, name_room * sizeof *names);
+    memcpy(scenario->names, names, scenario->name_count * sizeof *names);
 }
 
 /* ---- what would have changed the past (G2) ---------------------------------------------------- */
@@ -69,21 +74,59 @@ static bool can_be_added(const struct scenario_item *item, enum scenario_growth 
            (action_of(item)->create == NULL || growth == GROWTH_REAL);
 }
 
-bool scenario_can_grow(const struct scenario *scenario, const struct scenario *longer,
+/* The number that an item of a load has, or will have, in the running scenario. */
+static uint32_t number_of(const struct scenario *scenario, const struct scenario *load,
+                          uint32_t first, uint32_t item)
+{
+    return item >= first ? scenario->item_count + (item - first)
+                         : scenario_find(scenario, load->timeline[item].name).index;
+}
+
+static bool is_new_name(const struct scenario_name *name, uint32_t first)
+{
+    return name->part.kind == SCENARIO_ACTION && name->part.index >= first;
+}
+
+/* What the loader cannot see in an excerpt: names that are taken, the limits of a timeline, and
+ * where earlier items have left disks. */
+static bool is_enough(const struct scenario *scenario, const struct scenario *excerpt,
+                      uint32_t first)
+{
+    bool is = scenario->item_count + (excerpt->item_count - first) <= TIMELINE_MOVES_MAX;
+    bool has_layouts = false;
+    for (uint32_t i = 0; i < excerpt->name_count && is; i++) {
+        is = !is_new_name(&excerpt->names[i], first) ||
+             scenario_find(scenario, excerpt->names[i].name).kind == SCENARIO_NO_PART;
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        has_layouts = has_layouts || scenario->vms[i].layout != NULL;
+    }
+    for (uint32_t i = first; i < excerpt->item_count && is; i++) {
+        is = !has_layouts || action_of(&excerpt->timeline[i])->declare == NULL;
+    }
+    return is;
+}
+
+bool scenario_can_grow(const struct scenario *scenario, const struct scenario *load, uint32_t first,
                        enum scenario_growth growth)
 {
-    SIM_ASSERT(longer->item_count > scenario->item_count);
-    bool can = longer->item_count <= scenario_item_capacity(scenario);
-    for (uint32_t i = 0; i < longer->item_count && can; i++) {
-        can = i < scenario->item_count
-                  ? reads_same_parts(scenario->timeline[i].when, longer->timeline[i].when)
-                  : can_be_added(&longer->timeline[i], growth);
+    SIM_ASSERT(first <= scenario->item_count && first <= load->item_count);
+    bool can = load->item_count - first <= scenario->item_room &&
+               (first == scenario->item_count || is_enough(scenario, load, first));
+    for (uint32_t i = 0; i < load->item_count && can; i++) {
+        const struct scenario_item *item = &load->timeline[i];
+        if (i >= first) {
+            can = can_be_added(item, growth);
+        } else if (item->when != NULL) {
+            can = reads_same_parts(scenario->timeline[number_of(scenario, load, first, i)].when,
+                                   item->when);
+        }
     }
     for (uint32_t i = 0; i < scenario->vm_count && can; i++) {
-        can = is_same_vm(&scenario->vms[i], &longer->vms[i]);
+        can = is_same_vm(&scenario->vms[i], &load->vms[i]);
     }
     for (uint32_t i = 0; i < scenario->expect_count && can; i++) {
-        can = watches_same_parts(&scenario->expect[i], &longer->expect[i]);
+        can = watches_same_parts(&scenario->expect[i], &load->expect[i]);
     }
     return can;
 }
@@ -124,26 +167,91 @@ static void return_items(struct scenario *scenario,
     take_items(scenario, newest, scenario->first_lent, end);
 }
 
-void scenario_grow(struct scenario *scenario, struct scenario *longer,
+static void take_whole(struct scenario *scenario, const struct scenario *whole)
+{
+    scenario->written = whole->written;
+    scenario->written_count = whole->written_count;
+    scenario->name_count = whole->name_count;
+    memcpy(scenario->names, whole->names, whole->name_count * sizeof *whole->names);
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        if (scenario->expect[i].kind == SCENARIO_EXPECT_THAT) {
+            scenario->expect[i].holds = whole->expect[i].holds;
+        }
+    }
+}
+
+/* An item of an excerpt, with the numbers that items have in the running scenario. */
+static struct scenario_item renumbered(const struct scenario *scenario,
+                                       const struct scenario *excerpt, uint32_t first,
+                                       struct scenario_item item)
+{
+    if (item.of_drain) {
+        item.drain = number_of(scenario, excerpt, first, item.drain);
+    }
+    if (scenario_action_moves_many(item.kind)) {
+        item.action.drain.first_move += scenario->item_count - first;
+    }
+    const struct schema_map *map = action_of(&item)->map;
+    for (uint32_t i = 0; i < schema_key_count(map); i++) {
+        const struct schema_key *key = schema_key_at(map, i);
+        if ((key->parts & UINT32_C(1) << SCENARIO_ACTION) != 0) {
+            SIM_ASSERT(key->type == SCHEMA_INDEX);
+            uint32_t *named = (uint32_t *)(void *)((char *)&item.action + key->offset);
+            *named = *named != SIM_NONE ? number_of(scenario, excerpt, first, *named) : SIM_NONE;
+        }
+    }
+    return item;
+}
+
+static void insert_name(struct scenario *scenario, struct scenario_name name)
+{
+    uint32_t low = 0;
+    for (uint32_t high = scenario->name_count; low < high;) {
+        uint32_t middle = low + ((high - low) / 2);
+        if (strcmp(scenario->names[middle].name, name.name) < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    memmove(&scenario->names[low + 1], &scenario->names[low],
+            (scenario->name_count++ - low) * sizeof name);
+    scenario->names[low] = name;
+}
+
+static void take_excerpt(struct scenario *scenario, const struct scenario *excerpt, uint32_t first)
+{
+    for (uint32_t i = first; i < excerpt->item_count; i++) {
+        scenario->timeline[number_of(scenario, excerpt, first, i)] =
+            renumbered(scenario, excerpt, first, excerpt->timeline[i]);
+    }
+    for (uint32_t i = 0; i < excerpt->name_count; i++) {
+        struct scenario_name name = excerpt->names[i];
+        if (is_new_name(&name, first)) {
+            name.part.index = number_of(scenario, excerpt, first, name.part.index);
+            insert_name(scenario, name);
+        }
+    }
+}
+
+void scenario_grow(struct scenario *scenario, struct scenario *load, uint32_t first,
                    bool (*is_under_way)(const void *context, uint32_t item), const void *context)
 {
-    SIM_ASSERT(longer->item_count <= scenario_item_capacity(scenario));
+    uint32_t added = load->item_count - first;
+    SIM_ASSERT(added <= scenario->item_room);
     if (scenario->lenders == NULL) {
         scenario->first_lent = scenario->item_count;
     }
-    longer->first_lent = scenario->item_count;
-    longer->lenders = scenario->lenders;
-    scenario->lenders = longer;
-    return_items(scenario, is_under_way, context);
-    scenario->item_room -= longer->item_count - scenario->item_count;
-    scenario->item_count = longer->item_count;
-    scenario->written = longer->written;
-    scenario->written_count = longer->written_count;
-    scenario->names = longer->names;
-    scenario->name_count = longer->name_count;
-    for (uint32_t i = 0; i < scenario->expect_count; i++) {
-        if (scenario->expect[i].kind == SCENARIO_EXPECT_THAT) {
-            scenario->expect[i].holds = longer->expect[i].holds;
-        }
+    load->first_lent = scenario->item_count;
+    load->lenders = scenario->lenders;
+    scenario->lenders = load;
+    if (first == scenario->item_count) {
+        return_items(scenario, is_under_way, context);
+        take_whole(scenario, load);
+    } else {
+        take_excerpt(scenario, load, first);
     }
+    scenario->item_room -= added;
+    scenario->item_count += added;
+    load->item_count = scenario->item_count; /* of a lender: the end of what it has lent */
 }

@@ -90,8 +90,8 @@ void growth_follow(struct process *process)
     if (process->plan->growth->item_count <= first) {
         return;
     }
-    scenario_grow((struct scenario *)world->scenario, load_in_thread(process->plan), is_under_way,
-                  timeline);
+    scenario_grow((struct scenario *)world->scenario, load_in_thread(process->plan), first,
+                  is_under_way, timeline);
     world_add_items(world, first);
     judge_add_items(timeline->judge, first);
     timeline_add_items(timeline, first);

@@ -401,27 +401,27 @@ static bool is_under_way(const void *judge, uint32_t item)
            (!own->of_drain || judge_action_start(judge, item) != SIM_NEVER);
 }
 
-static bool can_grow(const struct run *run, const struct scenario *longer,
+static bool can_grow(const struct run *run, const struct scenario *load, uint32_t first_new,
                      enum scenario_growth growth)
 {
-    const struct scenario *scenario = run->options.scenario;
-    return scenario_can_grow(scenario, longer, growth) &&
-           longer->item_count - scenario->item_count <= sim_origin_room(run->world->sim);
+    return scenario_can_grow(run->options.scenario, load, first_new, growth) &&
+           load->item_count - first_new <= sim_origin_room(run->world->sim);
 }
 
-static bool grow(struct run *run, struct scenario *scenario, struct scenario *longer)
+static bool grow(struct run *run, struct scenario *scenario, struct scenario *load,
+                 uint32_t first_new)
 {
     SIM_ASSERT(scenario == run->options.scenario);
     uint32_t first = scenario->item_count;
     if (run->divided != NULL) {
         char ignored[256]; /* a new run says it again */
-        struct scenario *divided = scenario_divided(longer, ignored, sizeof ignored);
+        struct scenario *divided = scenario_divided(load, ignored, sizeof ignored);
         if (divided == NULL) {
             return false;
         }
-        scenario_grow(run->divided, divided, is_under_way, run->judge);
+        scenario_grow(run->divided, divided, first_new, is_under_way, run->judge);
     }
-    scenario_grow(scenario, longer, is_under_way, run->judge);
+    scenario_grow(scenario, load, first_new, is_under_way, run->judge);
     world_add_items(run->world, first);
     judge_add_items(run->judge, first);
     oracles_add_items(run->oracles, first);
@@ -429,23 +429,25 @@ static bool grow(struct run *run, struct scenario *scenario, struct scenario *lo
     return true;
 }
 
-bool run_grow(struct run *run, struct scenario *scenario, struct scenario *longer, char *why,
-              size_t why_capacity)
+bool run_grow(struct run *run, struct scenario *scenario, struct scenario *load, uint32_t first_new,
+              char *why, size_t why_capacity)
 {
-    return can_grow(run, longer, run->driven != NULL ? GROWTH_REAL : GROWTH_SIMULATED) &&
+    SIM_ASSERT(run->driven == NULL || first_new == scenario->item_count);
+    return can_grow(run, load, first_new, run->driven != NULL ? GROWTH_REAL : GROWTH_SIMULATED) &&
            (run->driven == NULL ||
-            run->options.driver->admit(run->driven, longer, why, why_capacity)) &&
-           grow(run, scenario, longer);
+            run->options.driver->admit(run->driven, load, why, why_capacity)) &&
+           grow(run, scenario, load, first_new);
 }
 
 bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer)
 {
     SIM_ASSERT(run->driven == NULL);
-    bool can = longer->item_count > scenario->item_count && can_grow(run, longer, GROWTH_LAST);
+    bool can = longer->item_count > scenario->item_count &&
+               can_grow(run, longer, scenario->item_count, GROWTH_LAST);
     for (uint32_t i = scenario->item_count; i < longer->item_count && can; i++) {
         can = timeline_can_add(run->timeline, &longer->timeline[i]);
     }
-    if (!can || !grow(run, scenario, longer)) {
+    if (!can || !grow(run, scenario, longer, scenario->item_count)) {
         return false;
     }
     scenario->end = longer->end;

@@ -92,11 +92,11 @@ void run_interrupt(struct run *run);
 /* For a listener or a watch: run_go returns at the end of the present instant, and the run goes on afterwards. */
 void run_halt(struct run *run);
 
-/* Between two calls of run_go: the run gets the items that `longer` has beyond its own scenario, which is `scenario`, and goes on as if
- * it had always had them. That scenario then owns `longer`. False, with nothing changed, where only a new run can have them
- * (testbed/language/scenario_growth.h), or with a message where its driver refuses them. */
-SIM_CHECKED bool run_grow(struct run *run, struct scenario *scenario, struct scenario *longer,
-                          char *why, size_t why_capacity);
+/* Between two calls of run_go: the run, whose scenario is `scenario`, gets the items of `load` from `first_new` on, and goes on as if
+ * it had always had them. That scenario then owns `load`. False, with nothing changed, where this load cannot give them
+ * (testbed/language/scenario_growth.h), or with a message where its driver refuses them. A driver takes only whole loads. */
+SIM_CHECKED bool run_grow(struct run *run, struct scenario *scenario, struct scenario *load,
+                          uint32_t first_new, char *why, size_t why_capacity);
 /* As run_grow, but for the last time, and to the fixed end of `longer`. Its items may wait for conditions and calls. */
 SIM_CHECKED bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer);
 /* Counts the calls of node software from now on; run_branch needs them from time 0. Borrowed. */

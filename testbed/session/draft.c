@@ -6,6 +6,7 @@
 #include "testbed/language/load/portable.h"
 #include "testbed/language/load/scenario_tree.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/scenario_timeline.h"
 #include "words/text_file.h"
 #include "words/whole_file.h"
 
@@ -22,6 +23,12 @@ struct draft {
     struct scenario_tree tree;
     struct diagnostics *sources; /* the text that the tree's places point into */
     json_t *orders;
+    /* For excerpts, each an object of orders: all by their names, the same of those that are kept,
+     * and the first migration by the name of its VM. */
+    json_t *named, *kept, *first_moves;
+    uint32_t indexed_count; /* of the orders */
+    /* How many items of each kind there are among the first so many of the present scenario. */
+    uint32_t kind_counts[SCENARIO_ACTIONS_MAX], counted;
 };
 
 /* ---- JSON as YAML ----------------------------------------------------------------------------- */
@@ -97,6 +104,9 @@ struct draft *draft_new(const struct scenario *scenario, bool ignore_files, stru
     SIM_ASSERT(draft != NULL);
     draft->sources = diagnostics_new();
     draft->orders = json_array();
+    draft->named = json_object();
+    draft->kept = json_object();
+    draft->first_moves = json_object();
     struct arena arena;
     arena_init(&arena);
     struct yaml_node *root = portable_tree(&arena, scenario, scenario->directory);
@@ -120,6 +130,9 @@ void draft_free(struct draft *draft)
         scenario_tree_close(&draft->tree);
         diagnostics_free(draft->sources);
         json_decref(draft->orders);
+        json_decref(draft->named);
+        json_decref(draft->kept);
+        json_decref(draft->first_moves);
         free(draft);
     }
 }
@@ -147,9 +160,10 @@ static void add_to_tree(const void *context, struct arena *arena, struct yaml_no
     }
 }
 
-struct scenario *draft_scenario(const struct draft *draft, sim_time end, struct report_text *why)
+static struct scenario *load(const struct draft *draft, json_t *orders, sim_time end,
+                             struct report_text *why)
 {
-    const struct additions additions = {draft->orders, end};
+    const struct additions additions = {orders, end};
     const struct scenario_edit edit = {.change = add_to_tree, .context = &additions};
     struct diagnostics *diagnostics = diagnostics_new();
     diagnostics_mute_warnings(diagnostics);
@@ -163,10 +177,108 @@ struct scenario *draft_scenario(const struct draft *draft, sim_time end, struct 
     return scenario;
 }
 
+struct scenario *draft_scenario(const struct draft *draft, sim_time end, struct report_text *why)
+{
+    return load(draft, draft->orders, end, why);
+}
+
+/* ---- excerpts --------------------------------------------------------------------------------- */
+
+static const char *name_of(const json_t *order)
+{
+    const char *name = json_string_value(json_object_get(order, "as"));
+    return name != NULL ? name : "";
+}
+
+static json_t *last_order(const struct draft *draft)
+{
+    return json_array_get(draft->orders, json_array_size(draft->orders) - 1);
+}
+
+/* The loader checks where the first migration of a VM leads. NULL for another order. */
+static const char *moved_vm(const json_t *order)
+{
+    const json_t *live = json_object_get(order, scenario_action_word(SCENARIO_MIGRATE));
+    const json_t *quick = json_object_get(order, scenario_action_word(SCENARIO_QUICK_MIGRATE));
+    return json_string_value(json_object_get(live != NULL ? live : quick, "vm"));
+}
+
+/* All but the last, which may yet be dropped. */
+static void index_orders(struct draft *draft)
+{
+    while (draft->indexed_count + 1 < json_array_size(draft->orders)) {
+        json_t *order = json_array_get(draft->orders, draft->indexed_count++);
+        json_object_set(draft->named, name_of(order), order);
+        if (moved_vm(order) != NULL &&
+            json_object_get(draft->first_moves, moved_vm(order)) == NULL) {
+            json_object_set(draft->first_moves, moved_vm(order), order);
+        }
+    }
+}
+
+static void pick(const struct draft *draft, json_t *order, json_t *picked);
+
+static void pick_named(const struct draft *draft, json_t *value, json_t *picked)
+{
+    if (json_is_string(value)) {
+        pick(draft, json_object_get(draft->named, json_string_value(value)), picked);
+    }
+    for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
+        if (strcmp(json_object_iter_key(at), "as") != 0) {
+            pick_named(draft, json_object_iter_value(at), picked);
+        }
+    }
+}
+
+/* Adds an order, which may be NULL, and then the orders that it may name. */
+static void pick(const struct draft *draft, json_t *order, json_t *picked)
+{
+    if (order != NULL && json_object_get(picked, name_of(order)) == NULL) {
+        json_object_set(picked, name_of(order), order);
+        pick_named(draft, order, picked);
+    }
+}
+
+void draft_keep_last(struct draft *draft)
+{
+    index_orders(draft);
+    bool reads_others = json_object_get(last_order(draft), "when") != NULL;
+    for (uint32_t i = reads_others ? 0 : draft->indexed_count; i <= draft->indexed_count; i++) {
+        pick(draft, json_array_get(draft->orders, i), draft->kept);
+    }
+}
+
+struct scenario *draft_excerpt(struct draft *draft, sim_time end, uint32_t *first_new)
+{
+    json_t *order = last_order(draft);
+    struct report_text ignored = {0};
+    index_orders(draft);
+    json_t *picked = json_copy(draft->kept);
+    pick_named(draft, order, picked);
+    if (moved_vm(order) != NULL) {
+        pick(draft, json_object_get(draft->first_moves, moved_vm(order)), picked);
+    }
+    json_t *orders = json_array();
+    for (void *at = json_object_iter(picked); at != NULL; at = json_object_iter_next(picked, at)) {
+        json_array_append(orders, json_object_iter_value(at));
+    }
+    json_array_append(orders, order);
+    bool is_shorter = json_array_size(orders) < json_array_size(draft->orders);
+    struct scenario *excerpt = is_shorter ? load(draft, orders, end, &ignored) : NULL;
+    json_decref(orders);
+    json_decref(picked);
+    *first_new = excerpt != NULL ? scenario_find(excerpt, name_of(order)).index : SIM_NONE;
+    if (*first_new == SIM_NONE) { /* its name is a range */
+        scenario_free(excerpt);
+        return NULL;
+    }
+    return excerpt;
+}
+
 /* ---- orders ----------------------------------------------------------------------------------- */
 
 /* As the loader would name it, unless that name is taken. NULL for an item without an action. */
-static json_t *free_name(const json_t *item, const struct scenario *present)
+static json_t *free_name(struct draft *draft, const json_t *item, const struct scenario *present)
 {
     uint32_t kind = 1;
     while (kind < action_count && json_object_get(item, action_table[kind]->word) == NULL) {
@@ -175,10 +287,11 @@ static json_t *free_name(const json_t *item, const struct scenario *present)
     if (kind == action_count) {
         return NULL;
     }
-    uint32_t number = 0;
-    for (uint32_t i = 0; i < present->written_count; i++) {
-        number += present->written[i].kind == kind;
+    for (; draft->counted < present->item_count; draft->counted++) {
+        const struct scenario_item *earlier = &present->timeline[draft->counted];
+        draft->kind_counts[earlier->kind] += !earlier->of_drain && earlier->repetition == 1;
     }
+    uint32_t number = draft->kind_counts[kind];
     char name[64];
     do {
         snprintf(name, sizeof name, "%s%u", action_table[kind]->word, ++number);
@@ -213,7 +326,7 @@ bool draft_add(struct draft *draft, const json_t *item, sim_time now,
         json_object_set_new(order, "at", time_of(now + 1));
     }
     json_object_update_new(order, json_deep_copy(item));
-    json_t *name = json_object_get(item, "as") == NULL ? free_name(item, present) : NULL;
+    json_t *name = json_object_get(item, "as") == NULL ? free_name(draft, item, present) : NULL;
     if (name != NULL) {
         json_object_set_new(order, "as", name);
     }
@@ -235,6 +348,11 @@ void draft_set_orders(struct draft *draft, json_t *orders)
 {
     json_decref(draft->orders);
     draft->orders = json_copy(orders);
+    json_object_clear(draft->named);
+    json_object_clear(draft->kept);
+    json_object_clear(draft->first_moves);
+    memset(draft->kind_counts, 0, sizeof draft->kind_counts);
+    draft->indexed_count = draft->counted = 0;
 }
 
 /* ---- saving ----------------------------------------------------------------------------------- */

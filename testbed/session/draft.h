@@ -33,6 +33,11 @@ SIM_CHECKED struct scenario *draft_scenario(const struct draft *draft, sim_time 
 SIM_CHECKED bool draft_add(struct draft *draft, const json_t *item, sim_time now,
                            const struct scenario *present, struct report_text *why);
 void draft_drop_last(struct draft *draft);
+/* The last order shapes the world, so every later excerpt has it. */
+void draft_keep_last(struct draft *draft);
+/* As draft_scenario, but with only the last order, those that it names and those that are kept
+ * (scenario_growth.h). Its items begin at `*first_new`. NULL if only the whole will do. */
+SIM_CHECKED struct scenario *draft_excerpt(struct draft *draft, sim_time end, uint32_t *first_new);
 /* A new array of all orders; and a return to such an array, which is not kept. */
 json_t *draft_orders(const struct draft *draft);
 void draft_set_orders(struct draft *draft, json_t *orders);

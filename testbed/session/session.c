@@ -16,6 +16,9 @@
 #define SLICE_NS  (100 * SIM_MS)
 #define IDLE_NS   (10 * SIM_MS) /* a request to a real run waits at most so long */
 #define SLICES    16384         /* a slice is also this fraction of the age of the run */
+/* Excerpts stay in memory until the next whole load, which comes when they have so many times its
+ * size. So whole loads cost a fixed share of all loads, however many orders there are. */
+#define EXCERPTS_PER_WHOLE 4U
 
 /* A scenario and its run. */
 struct take {
@@ -30,6 +33,8 @@ struct session {
     uint32_t first_order;
     sim_time now;
     uint64_t records_left;
+    uint64_t items_loaded;
+    size_t whole_bytes, excerpt_bytes; /* of the last whole load, and of all excerpts since */
     bool is_met;
     bool is_finished;
 };
@@ -179,6 +184,11 @@ uint32_t session_first_order(const struct session *session)
     return session->first_order;
 }
 
+uint64_t session_items_loaded(const struct session *session)
+{
+    return session->items_loaded;
+}
+
 /* ---- time ------------------------------------------------------------------------------------- */
 
 static void go_to(struct session *session, sim_time until)
@@ -261,20 +271,71 @@ static bool replay(struct session *session, struct scenario *longer, bool rewrit
     take_close(&dropped);
     session->options = options;
     if (is_taken) {
+        draft_keep_last(session->draft);
+        session->excerpt_bytes = 0;
         adopt(session, take);
     }
     *way = is_same ? SESSION_REPLAYED : SESSION_REWRITTEN;
     return is_taken;
 }
 
-/* Owns `longer`. */
-static bool take_order(struct session *session, struct scenario *longer, bool rewrites,
-                       enum session_way *way, struct report_text *why)
+/* Owns the load if it succeeds. */
+static bool grow(struct session *session, struct scenario *load, uint32_t first_new, char *why,
+                 size_t capacity)
+{
+    struct take *take = &session->take;
+    bool is_whole = first_new == take->scenario->item_count;
+    session->items_loaded += load->item_count;
+    if (!run_grow(take->run, take->scenario, load, first_new, why, capacity)) {
+        return false;
+    }
+    session->whole_bytes = is_whole ? load->arena.total_bytes : session->whole_bytes;
+    session->excerpt_bytes = is_whole ? 0 : session->excerpt_bytes + load->arena.total_bytes;
+    return true;
+}
+
+/* The quick way for the last order. Where it fails, a whole load decides. */
+static bool grow_by_excerpt(struct session *session)
+{
+    char ignored[256];
+    uint32_t first_new = 0;
+    if (session->options.replays || session->options.driver != NULL ||
+        session->excerpt_bytes >= EXCERPTS_PER_WHOLE * session->whole_bytes) {
+        return false;
+    }
+    struct scenario *excerpt = draft_excerpt(session->draft, SESSION_LAST_NS + 1, &first_new);
+    if (excerpt == NULL || !grow(session, excerpt, first_new, ignored, sizeof ignored)) {
+        scenario_free(excerpt);
+        return false;
+    }
+    return true;
+}
+
+/* G4 of scenario_growth.h. */
+static void catch_up(struct session *session)
+{
+    struct report_text why = {0};
+    if (session->excerpt_bytes > 0) {
+        struct scenario *whole = draft_scenario(session->draft, SESSION_LAST_NS + 1, &why);
+        bool is_taken =
+            whole != NULL && grow(session, whole, whole->item_count, why.bytes, sizeof why.bytes);
+        SIM_ASSERT(is_taken);
+    }
+}
+
+static bool take_order(struct session *session, bool rewrites, enum session_way *way,
+                       struct report_text *why)
 {
     char message[1024] = "";
-    struct take *take = &session->take;
+    if (grow_by_excerpt(session)) {
+        return true;
+    }
+    struct scenario *longer = draft_scenario(session->draft, SESSION_LAST_NS + 1, why);
+    if (longer == NULL) {
+        return false;
+    }
     if (!session->options.replays &&
-        run_grow(take->run, take->scenario, longer, message, sizeof message)) {
+        grow(session, longer, session->take.scenario->item_count, message, sizeof message)) {
         return true;
     }
     if (session->options.driver == NULL) {
@@ -303,8 +364,7 @@ bool session_do(struct session *session, const json_t *item, bool rewrites,
         return false;
     }
     *out = (struct session_order){take->scenario->item_count, SESSION_IN_PLACE};
-    struct scenario *longer = draft_scenario(session->draft, SESSION_LAST_NS + 1, why);
-    if (longer == NULL || !take_order(session, longer, rewrites, &out->way, why)) {
+    if (!take_order(session, rewrites, &out->way, why)) {
         draft_drop_last(session->draft);
         return false;
     }
@@ -321,6 +381,7 @@ const struct run_result *session_finish(struct session *session)
     struct run *run = session->take.run;
     SIM_ASSERT(!session->is_finished);
     session->is_finished = true;
+    catch_up(session);
     run_move_end(run, session->now + 1);
     while (run_go(run, SIM_NEVER) == RUN_GOES_ON) {
     }

@@ -9,7 +9,8 @@
  *  S3. Running in pieces, waiting for conditions and reading values leave the hash alone.
  *  S4. A call that fails changes nothing.
  *  S5. With a driver the run is real. Its time passes between calls too, it has no hash, and it
- *      takes only the orders that need no replay. */
+ *      takes only the orders that need no replay.
+ *  S6. What an order costs that needs no replay does not grow with the orders before it. */
 #ifndef ORRERY_TESTBED_SESSION_H
 #define ORRERY_TESTBED_SESSION_H
 
@@ -47,6 +48,8 @@ const struct judge *session_judge(const struct session *session);
 struct world *session_world(const struct session *session);
 /* The items of the timeline from this one on came from orders. */
 uint32_t session_first_order(const struct session *session);
+/* How many items the loader has read for its orders: what they have cost. */
+uint64_t session_items_loaded(const struct session *session);
 
 enum session_stop {
     SESSION_REACHED, /* the instant */

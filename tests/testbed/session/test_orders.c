@@ -199,16 +199,68 @@ Test(orders, what_a_patch_script_does_takes_effect_in_place)
     rig_close(&rig);
 }
 
-Test(orders, only_loads_with_an_order_under_way_are_kept)
+static uint32_t lender_count(const struct rig *rig)
+{
+    uint32_t count = 0;
+    for (const struct scenario *one = session_scenario(rig->server.session)->lenders; one != NULL;
+         one = one->lenders) {
+        count++;
+    }
+    return count;
+}
+
+Test(orders, a_whole_load_frees_all_that_have_no_order_under_way)
 {
     struct rig rig;
     rig_open(&rig, NULL, false);
     (void)rig_result(&rig, "do", "'item':{'ping':{'from':'desk','to':'db'}}", "name");
-    for (uint32_t i = 0; i < 10; i++) {
+    uint32_t whole_loads = 0;
+    for (uint32_t i = 0; i < 30; i++) {
+        uint32_t before = lender_count(&rig);
         (void)rig_result(&rig, "do", "'item':{'power':{'machine':'desk','do':'reboot'}}", "name");
+        bool was_whole = lender_count(&rig) <= before;
+        cr_expect(!was_whole || lender_count(&rig) == 2);
+        whole_loads += was_whole;
     }
-    const struct scenario *newest = session_scenario(rig.server.session)->lenders;
-    cr_expect(newest->lenders != NULL && newest->lenders->lenders == NULL);
+    cr_expect(whole_loads >= 3);
+    rig_close(&rig);
+}
+
+/* The items that were loaded for so many rounds of orders, some of which name earlier ones. */
+static uint64_t cost_of(uint32_t rounds)
+{
+    struct rig rig;
+    rig_open(&rig, NULL, false);
+    for (uint32_t round = 1; round <= rounds; round++) {
+        char stop[64]; /* the file has the first fault */
+        snprintf(stop, sizeof stop, "'item':{'stop':'fault%u'}", round + 1);
+        (void)rig_result(&rig, "do", "'item':{'fault':{'link':'desk/lan','loss':'1%'}}", "name");
+        (void)rig_result(&rig, "do", "'item':{'live-migrate':{'vm':'web1','to':'node1'}}", "name");
+        (void)rig_result(&rig, "do", stop, "name");
+    }
+    uint64_t cost = session_items_loaded(rig.server.session);
+    expect_saved_run(&rig, rounds);
+    rig_close(&rig);
+    return cost;
+}
+
+Test(orders, their_cost_grows_with_their_number_and_no_faster)
+{
+    uint64_t few = cost_of(20);
+    uint64_t many = cost_of(200);
+    cr_expect(many < 25 * few, "%llu items for 60 orders, and %llu for 600",
+              (unsigned long long)few, (unsigned long long)many);
+}
+
+Test(orders, an_excerpt_does_not_hide_that_a_name_is_taken)
+{
+    struct rig rig;
+    rig_open(&rig, NULL, false);
+    (void)rig_result(&rig, "do", "'item':{'restart':'web1','as':'a-web2'}", "name");
+    (void)rig_result(&rig, "do", "'item':{'restart':'web1','as':'b'}", "name");
+    cr_expect(rig_error(rig_ask(&rig, "do", "'item':{'drain':'node1','as':'a'}")) == RPC_REFUSED);
+    cr_expect(rig_error(rig_ask(&rig, "do", "'item':{'restart':'web2','as':'b'}")) == RPC_REFUSED);
+    expect_saved_run(&rig, 0);
     rig_close(&rig);
 }
 
