@@ -517,7 +517,7 @@ static int run_scenario(struct run_arguments *a, struct recording *recording)
     }
     const struct run_result *result = run_result_of(run);
     good = say(a, result) && good;
-    int status = status_of(run_result_exit_status(result), good);
+    int status = status_of(run_real_status(&a->real, result), good);
     run_free(run);
     run_real_close(&a->real);
     return state == RUN_INTERRUPTED ? 128 + signal_seen : status;

@@ -1,6 +1,7 @@
 /* cli/run/run_real.c - --real, and --compare. */
 #include "cli/run/run_real.h"
 
+#include "testbed/campaign/command_status.h"
 #include "testbed/campaign/output_write.h"
 #include "words/terminal.h"
 
@@ -80,6 +81,16 @@ bool run_real_compare(const struct run_real *real, const struct run_result *resu
     }
     const struct run_result *const results[] = {run_result_of(real->simulated), result};
     return output_write("-", print_comparison, (const void *)results);
+}
+
+int run_real_status(const struct run_real *real, const struct run_result *result)
+{
+    int status = run_result_exit_status(result);
+    if (real->simulated == NULL || run_result_of(real->simulated)->verdict == result->verdict) {
+        return status;
+    }
+    terminal_complain("the simulated run and the real one have different verdicts");
+    return status != COMMAND_HELD ? status : run_result_exit_status(run_result_of(real->simulated));
 }
 
 void run_real_close(struct run_real *real)

@@ -18,6 +18,8 @@ extern const struct argp run_real_parser;
 SIM_CHECKED bool run_real_prepare(struct run_real *real, struct run_options *options);
 /* Prints the table of --compare, if that was given. False where writing failed. */
 bool run_real_compare(const struct run_real *real, const struct run_result *result);
+/* That of the run; where it has passed and the simulated one has not, that of the latter. */
+int run_real_status(const struct run_real *real, const struct run_result *result);
 void run_real_close(struct run_real *real);
 
 #endif

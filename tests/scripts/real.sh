@@ -16,6 +16,18 @@ for said in 'node1 was drained' 'oracles could not judge' 'busy: not measured' '
     grep -q "$said" "$scratch/drain.html" || fail "the page does not say '$said'"
 done
 
+# Only the simulated move takes this very time, so only the real run passes.
+cat >"$scratch/move.yaml" <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {a1..a2: {memory: 1GiB, nics: [lan]}}
+vms: {web: {node: a1, memory: 64KiB}}
+timeline: [{at: 100ms, live-migrate: {vm: web, to: a2}, as: move}]
+end: {when: move.end, at-most: 2min}
+END
+took=$("$orrery" run "$scratch/move.yaml" --json - | sed -n 's/.*"move.total-time_ns": \([0-9]*\).*/\1/p')
+expect_exit 1 "$orrery" run "$scratch/move.yaml" --set "expect=[move.total-time != ${took}ns]" --real --compare
+expect_said 'have different verdicts'
+
 # The recording is read like any other, but nothing pretends to repeat it.
 expect_exit 0 "$orrery" explain "$recording"
 expect_said 'drain node1'
