@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <jansson.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -17,9 +16,45 @@
 #include "sim/assert.h"
 #include "words/terminal.h"
 
-#define OWN_ID "\"orrery script\"" /* of our requests; the script's are numbers */
+#define OWN_ID "orrery script" /* of our requests; the script's are numbers */
 
-/* As fork. A terminal's Ctrl-C is for PowerShell alone, so that a report can still follow. */
+/* For the handler. The last two are 0 unless we wait for PowerShell, or for time to pass. */
+static volatile sig_atomic_t signal_seen, powershell, waiting_socket;
+
+/* A terminal sends its Ctrl-C to PowerShell too, which then runs the script's `finally` blocks. */
+static void on_signal(int number)
+{
+    static const char pause_request[] = "{\"jsonrpc\":\"2.0\",\"method\":\"pause\"}\n";
+    int error = errno;
+    if (powershell != 0 && (number != SIGINT || signal_seen != 0)) {
+        kill(powershell, SIGKILL);
+    }
+    if (waiting_socket != 0) {
+        (void)send(waiting_socket, pause_request, sizeof pause_request - 1, MSG_NOSIGNAL);
+    }
+    signal_seen = number;
+    errno = error;
+}
+
+void children_catch_signals(void)
+{
+    static const int numbers[] = {SIGINT, SIGTERM, SIGHUP};
+    struct sigaction action = {.sa_handler = on_signal, .sa_flags = SA_RESTART};
+    sigemptyset(&action.sa_mask);
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
+        struct sigaction before;
+        if (sigaction(numbers[i], NULL, &before) == 0 && before.sa_handler != SIG_IGN) {
+            sigaction(numbers[i], &action, NULL);
+        }
+    }
+}
+
+int children_signal(void)
+{
+    return signal_seen;
+}
+
+/* As fork. */
 static pid_t start_child(void)
 {
     pid_t parent = getpid();
@@ -41,29 +76,73 @@ static int wait_for(pid_t child)
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-/* The result, or NULL if the session has ended. A script that was killed may have left half a
- * request or half an answer behind; both are skipped. */
-static json_t *call(const struct children *children, const char *method)
+/* A script that was killed may have left half a request behind, which the first line feed ends. */
+static bool send_request(int socket, const char *method, json_t *params)
 {
-    char request[128], *line = NULL;
+    json_t *request = json_pack("{ssssssso*}", "jsonrpc", "2.0", "id", OWN_ID, "method", method,
+                                "params", params);
+    char *text = json_dumps(request, JSON_COMPACT);
+    SIM_ASSERT(text != NULL);
+    size_t length = strlen(text);
+    text[length++] = '\n';
+    bool is_sent = send(socket, "\n", 1, MSG_NOSIGNAL) == 1;
+    for (size_t done = 0; is_sent && done < length;) {
+        ssize_t sent = send(socket, text + done, length - done, MSG_NOSIGNAL);
+        is_sent = sent > 0;
+        done += is_sent ? (size_t)sent : 0;
+    }
+    free(text);
+    json_decref(request);
+    return is_sent;
+}
+
+/* Skips the answers that were for the script. NULL if the session has ended. */
+static json_t *read_answer(int socket)
+{
+    char *line = NULL;
     size_t capacity = 0;
-    json_t *result = NULL;
-    int length = snprintf(request, sizeof request,
-                          "\n{\"jsonrpc\":\"2.0\",\"id\":" OWN_ID ",\"method\":\"%s\"}\n", method);
-    FILE *answers = fdopen(dup(children->socket), "r");
+    json_t *answer = NULL;
+    FILE *answers = fdopen(dup(socket), "r");
     SIM_ASSERT(answers != NULL);
-    bool sent = send(children->socket, request, (size_t)length, MSG_NOSIGNAL) == length;
-    while (sent && result == NULL && getline(&line, &capacity, answers) > 0) {
-        json_t *answer = json_loads(line, 0, NULL);
-        if (json_is_string(json_object_get(answer, "id"))) {
-            result = json_incref(json_object_get(answer, "result"));
-            sent = false;
+    while (answer == NULL && getline(&line, &capacity, answers) > 0) {
+        answer = json_loads(line, 0, NULL);
+        if (!json_is_string(json_object_get(answer, "id"))) {
+            json_decref(answer);
+            answer = NULL;
         }
-        json_decref(answer);
     }
     free(line);
     fclose(answers);
+    return answer;
+}
+
+json_t *children_call(const struct children *children, const char *method, json_t *params,
+                      struct report_text *why)
+{
+    json_t *answer = NULL;
+    if (send_request(children->socket, method, params)) {
+        waiting_socket = children->socket;
+        answer = read_answer(children->socket);
+        waiting_socket = 0;
+    }
+    json_t *result = json_incref(json_object_get(answer, "result"));
+    if (result == NULL) {
+        const json_t *message = json_object_get(json_object_get(answer, "error"), "message");
+        report_add(why, "%s",
+                   message != NULL ? json_string_value(message) : "the session has ended");
+    }
+    json_decref(answer);
     return result;
+}
+
+/* Also stops a request that a killed script has left running. False if the session has ended. */
+static bool is_ready(const struct children *children)
+{
+    struct report_text ignored = {0};
+    json_t *result = children_call(children, "pause", NULL, &ignored);
+    bool is = result != NULL;
+    json_decref(result);
+    return is;
 }
 
 int children_start_session(struct children *children, const struct session_arguments *arguments)
@@ -83,13 +162,11 @@ int children_start_session(struct children *children, const struct session_argum
     }
     close(ends[1]);
     children->socket = ends[0];
-    json_t *answer = call(children, "pause");
-    if (answer == NULL) {
+    if (!is_ready(children)) {
         close(children->socket);
         int status = wait_for(children->session);
         return status != COMMAND_HELD ? status : COMMAND_WRONG_INPUT;
     }
-    json_decref(answer);
     return COMMAND_HELD;
 }
 
@@ -152,9 +229,13 @@ int children_run_powershell(struct children *children, const char *file, char **
     close(failure[1]);
     (void)!read(failure[0], &error, sizeof error);
     close(failure[0]);
-    void (*before)(int) = signal(SIGINT, SIG_IGN);
+    powershell = child;
+    if (signal_seen != 0) {
+        kill(child, SIGKILL);
+    }
     int status = wait_for(child);
-    signal(SIGINT, before);
+    powershell = 0;
+    (void)is_ready(children);
     if (error != 0) {
         terminal_complain("pwsh: %s; scripts need PowerShell 7.4 or later (docs/powershell.md)",
                           strerror(error));
@@ -162,10 +243,10 @@ int children_run_powershell(struct children *children, const char *file, char **
     return error != 0 ? -1 : status;
 }
 
-int children_finish(struct children *children)
+int children_finish(struct children *children, json_t *params)
 {
-    json_decref(call(children, "pause"));
-    json_t *result = call(children, "finish");
+    struct report_text ignored = {0};
+    json_t *result = children_call(children, "finish", json_incref(params), &ignored);
     if (result != NULL) {
         printf("\n%s", json_string_value(json_object_get(result, "report")));
         fflush(stdout);

@@ -195,7 +195,7 @@ int connections_serve(struct rpc_server *server, int listener, const char *path)
         /* A recording takes as long as the session did, and nobody waits for it. */
         bool is_abandoned = signal_seen != 0 || standard->is_dead;
         server->files.record = is_abandoned ? NULL : server->files.record;
-        free(rpc_finish(server).report);
+        free(rpc_finish(server, NULL).report);
     }
     if (listener >= 0) {
         unlink(path);

@@ -38,6 +38,12 @@ const struct scenario_vm_disk *judge_disk_location(const struct judge *judge, ui
     return state->disks[vm][disk].location;
 }
 
+bool judge_disk_is_attached(const struct judge *judge, uint32_t vm, uint32_t disk)
+{
+    const struct state *state = judge_facts(judge, &facts_layouts);
+    return state->disks[vm][disk].attached;
+}
+
 int64_t judge_disk_bytes(const struct judge *judge, uint32_t vm, uint32_t disk, uint32_t site)
 {
     const struct state *state = judge_facts(judge, &facts_layouts);

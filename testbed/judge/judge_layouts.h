@@ -17,6 +17,7 @@ const struct judge_storage_move *judge_storage_move(const struct judge *judge, u
 /* Where a disk is now. */
 const struct scenario_vm_disk *judge_disk_location(const struct judge *judge, uint32_t vm,
                                                    uint32_t disk);
+bool judge_disk_is_attached(const struct judge *judge, uint32_t vm, uint32_t disk);
 /* How large a disk is now at one of the VM's sites. */
 int64_t judge_disk_bytes(const struct judge *judge, uint32_t vm, uint32_t disk, uint32_t site);
 /* Those of `move-storage`; a `live-migrate` has the same. */

@@ -9,6 +9,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/contention.h"
 #include "testbed/report/report_private.h"
+#include "testbed/report/report_script.h"
 #include "testbed/report/report_validated.h"
 #include "testbed/report/report_versions.h"
 #include "testbed/report/sections.h"
@@ -84,6 +85,9 @@ int run_result_exit_status(const struct run_result *result)
         return 4;
     case RUN_FAIL:
         break;
+    }
+    if (strcmp(result->failed_by, "script") == 0) {
+        return result->script->status;
     }
     return strcmp(result->failed_by, "oracle") == 0 ? 5 : 1;
 }

@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 struct json_t;
+struct report_script; /* report_script.h */
 
 enum run_verdict { RUN_PASS, RUN_FAIL, RUN_UNKNOWN };
 
@@ -19,7 +20,7 @@ struct run_result {
     const struct judge *judge;
     const struct oracles *oracles;
     enum run_verdict verdict;
-    const char *failed_by; /* "", "expectation", "oracle" */
+    const char *failed_by; /* "", "expectation", "oracle", "script" */
     const char *ended;     /* why the run ended, in words */
     bool interrupted;      /* by a signal */
     const char *repeat;    /* the command */
@@ -33,6 +34,7 @@ struct run_result {
         draws; /* of chance, as sim/chance.h counts them; 0: another seed decides nothing else */
     const char *version;
     const char *real; /* of a run as real processes: what it cannot show; else NULL */
+    const struct report_script *script; /* that drove the run, or NULL */
 };
 
 /* Between an expectation that failed and what was there instead. */
@@ -42,7 +44,7 @@ struct run_result {
 uint32_t run_result_missed_call(const struct run_result *result);
 /* Sets verdict and failed_by from judge and oracles. */
 void run_result_decide(struct run_result *result);
-/* The exit status of DESIGN section 5: 0, 1, 4 or 5. */
+/* The exit status of DESIGN section 5: 0, 1, 4 or 5; or that of a script which made the run fail. */
 int run_result_exit_status(const struct run_result *result);
 /* "PASS: " and the report's first sentence, shortened between words if it does not fit. */
 void report_headline(const struct run_result *result, char *out, size_t capacity);

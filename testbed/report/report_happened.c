@@ -8,6 +8,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema.h"
 #include "testbed/report/report_private.h"
+#include "testbed/report/report_script.h"
 #include "testbed/report/sections.h"
 #include "testbed/report/teller.h"
 
@@ -718,7 +719,9 @@ void report_happened(const struct run_result *result, bool brief,
         teller_say(&teller, &text);
     }
     tell_failed_oracle(&teller);
+    report_script_tell(result, true, line, context);
     sentences_tell(&sentences, brief, line, context);
+    report_script_tell(result, false, line, context);
 }
 
 bool report_asks(const struct run_result *result, const char *text)

@@ -19,6 +19,7 @@
     ROW(empty_disks) \
     ROW(memory) \
     ROW(labels) \
+    ROW(script) \
     ROW(versions) \
     /* end of the table */
 /* clang-format on */

@@ -2,12 +2,19 @@
 
 #include "nic/link/link.h"
 #include "sim/machine/machine.h"
+#include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_layouts.h"
+#include "testbed/judge/judge_owners.h"
+#include "testbed/judge/judge_replica.h"
 #include "testbed/judge/judge_snapshots.h"
+#include "testbed/judge/judge_volumes.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/language/yaml/yaml_tree.h"
 #include "testbed/world/world.h"
 #include "words/json_output.h"
 
@@ -58,29 +65,151 @@ static bool is_migrating(const struct session *session, uint32_t vm)
     return false;
 }
 
-static json_t *disks_of(const struct session *session, uint32_t vm)
+static json_t *disk_of(const struct session *session, uint32_t vm, uint32_t index)
 {
     const struct scenario *scenario = session_scenario(session);
+    const struct judge *judge = session_judge(session);
     const struct scenario_vm *own = &scenario->vms[vm];
+    const struct scenario_vm_disk *disk =
+        own->layout != NULL ? judge_disk_location(judge, vm, index) : &own->disks[index];
+    const char *volume = NULL;
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        volume = scenario->volumes[i]->lun == disk->lun ? scenario->volumes[i]->name : volume;
+    }
+    json_t *details = json_pack(
+        "{sIsIsbsbss?}", "size", (json_int_t)judge_disk_bytes(judge, vm, index, 0), "used",
+        (json_int_t)own->disks[index].used_bytes, "dynamic",
+        disk->as == SCENARIO_AS_VHD || disk->as == SCENARIO_AS_VHDX, "vhd",
+        disk->as == SCENARIO_AS_VHD || disk->as == SCENARIO_AS_FIXED_VHD, "volume", volume);
+    const char *place = disk->lun != SIM_NONE    ? scenario->luns[disk->lun]->name
+                        : disk->disk != SIM_NONE ? scenario->disks[disk->disk]->name
+                                                 : NULL;
+    json_object_update_new(details, json_pack("{sbss?ss?ss?sbsb}", "attached",
+                                              judge_disk_is_attached(judge, vm, index), "place",
+                                              place, "file", disk->path, "parent", disk->parent,
+                                              "scsi", own->disks[index].bus == SCENARIO_SCSI,
+                                              "pass_through", disk->as == SCENARIO_AS_WHOLE));
+    return details;
+}
+
+static json_t *disks_of(const struct session *session, uint32_t vm)
+{
     json_t *disks = json_array();
-    for (uint32_t i = 0; i < own->disk_count; i++) {
-        const struct scenario_vm_disk *disk =
-            own->layout != NULL ? judge_disk_location(session_judge(session), vm, i)
-                                : &own->disks[i];
-        const char *volume = NULL;
-        for (uint32_t j = 0; j < scenario->volume_count; j++) {
-            volume = scenario->volumes[j]->lun == disk->lun ? scenario->volumes[j]->name : volume;
-        }
-        json_array_append_new(
-            disks, json_pack("{sIsIsbsbss?}", "size",
-                             (json_int_t)judge_disk_bytes(session_judge(session), vm, i, 0), "used",
-                             (json_int_t)own->disks[i].used_bytes, "dynamic",
-                             disk->as == SCENARIO_AS_VHD || disk->as == SCENARIO_AS_VHDX, "vhd",
-                             disk->as == SCENARIO_AS_VHD || disk->as == SCENARIO_AS_FIXED_VHD,
-                             "volume", volume));
+    for (uint32_t i = 0; i < session_scenario(session)->vms[vm].disk_count; i++) {
+        json_array_append_new(disks, disk_of(session, vm, i));
     }
     return disks;
 }
+
+/* Why it does not run although nobody has switched it off. */
+static void add_holds(json_t *details, const struct session *session, uint32_t vm)
+{
+    const struct scenario *scenario = session_scenario(session);
+    const struct judge *judge = session_judge(session);
+    const struct judge_owned_vm *owned = judge_owned_vm(judge, vm);
+    bool lacks_room = owned->full_pauses > 0 && owned->room_at == SIM_NEVER;
+    bool lacks_volume = scenario->volume_count > 0 && judge_held_vm(judge, vm)->pauses > 0 &&
+                        judge_held_vm(judge, vm)->since != SIM_NEVER;
+    json_object_update_new(details, json_pack("{sbsb}", "lacks_storage", lacks_room || lacks_volume,
+                                              "saved", owned->saves > owned->restores));
+}
+
+/* The node of each site, which of them has the VM, and which had it before the last failover. */
+static json_t *replica_of(const struct session *session, uint32_t vm)
+{
+    const struct scenario *scenario = session_scenario(session);
+    const struct judge_replica *replica = judge_replica(session_judge(session), vm);
+    if (replica == NULL) {
+        return json_null();
+    }
+    json_t *sites = json_array();
+    for (uint32_t i = 0; i < scenario->vms[vm].replica.site_count; i++) {
+        uint32_t node = replica->sites[i].node;
+        json_array_append_new(sites, node < scenario->node_count
+                                         ? json_string(scenario->nodes[node].name)
+                                         : json_null());
+    }
+    bool was_planned = replica->failover != NULL && replica->failover->how == REPLICA_HOW_PLANNED;
+    const struct judge_status status = judge_replica_status(replica, 0, session_now(session));
+    return json_pack("{sosisisbso}", "sites", sites, "primary", (int)replica->primary, "former",
+                     (int)replica->former, "planned", was_planned, "why",
+                     json_output_text(status.why));
+}
+
+/* ---- clusters ---- */
+
+/* For each network: the nodes whose heartbeats this one misses there, while it hears them elsewhere. */
+static json_t *missed_of(const struct session *session, uint32_t node)
+{
+    const struct scenario *scenario = session_scenario(session);
+    uint32_t index = scenario->nodes[node].cluster;
+    json_t *missed = json_object();
+    if (index == SIM_NONE) {
+        return missed;
+    }
+    const struct judge_cluster *cluster = judge_cluster(session_judge(session), index);
+    const struct scenario_parts *nodes = &scenario->clusters[index].nodes;
+    uint32_t member = 0;
+    while (nodes->items[member].index != node) {
+        member++;
+    }
+    for (uint32_t i = 0; i < MEMBERS_NETWORKS_MAX; i++) {
+        if (cluster->networks[i] == NULL) {
+            continue;
+        }
+        json_t *names = json_array();
+        for (uint32_t other = 0; other < nodes->count; other++) {
+            if ((cluster->members[member].missed[i] >> other & 1U) != 0) {
+                json_array_append_new(
+                    names, json_string(scenario_part_name(scenario, nodes->items[other])));
+            }
+        }
+        json_object_set_new(missed, cluster->networks[i], names);
+    }
+    return missed;
+}
+
+/* The networks whose metric is not automatic. */
+static json_t *given_metrics_of(const struct scenario *scenario, uint32_t index)
+{
+    const struct scenario_cluster *cluster = &scenario->clusters[index];
+    json_t *names = json_array();
+    for (uint32_t i = 0; i < cluster->network_count; i++) {
+        const struct yaml_node *source = cluster->networks[i].source;
+        if (source != NULL && source->kind == YAML_NODE_MAPPING &&
+            yaml_tree_get(source, "metric") != NULL) {
+            json_array_append_new(
+                names, json_string(scenario->networks[cluster->networks[i].network].name));
+        }
+    }
+    return names;
+}
+
+/* For each node of its cluster: how that reaches the volume, and why not directly. */
+static json_t *access_of(const struct session *session, uint32_t index)
+{
+    static const char *const ways[] = {[CSV_DIRECT] = "direct",
+                                       [CSV_REDIRECTED] = "redirected",
+                                       [CSV_PAUSED] = "paused",
+                                       [CSV_OFFLINE] = "offline",
+                                       [CSV_MAINTENANCE] = "maintenance"};
+    const struct scenario *scenario = session_scenario(session);
+    const struct judge_volume *volume = judge_volume(session_judge(session), index);
+    const struct scenario_parts *nodes =
+        &scenario->clusters[scenario->volumes[index]->cluster].nodes;
+    json_t *all = json_object();
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        const struct judge_access *access = &volume->access[i];
+        const char *reason = access->reason == CSV_ADMINISTRATOR ? "administrator"
+                             : access->reason == CSV_BACKUP      ? "backup"
+                                                                 : "path";
+        json_object_set_new(all, scenario_part_name(scenario, nodes->items[i]),
+                            json_pack("{ss?ss}", "way", ways[access->state], "reason", reason));
+    }
+    return all;
+}
+
+/* ---- snapshots ---- */
 
 /* The nearest snapshot from this layer down, or null. */
 static json_t *snapshot_below(struct manifest *tree, const struct layer *layer)
@@ -146,13 +275,21 @@ json_t *details_of(const struct session *session, struct scenario_part part)
     switch (part.kind) {
     case SCENARIO_NODE:
     case SCENARIO_CLIENT:
-        return json_pack("{sosI}", "addresses", addresses_of(session, part), "uptime_ns",
-                         (json_int_t)machine_uptime(world_machine(world, part)->machine));
+        return json_pack("{sosIso*}", "addresses", addresses_of(session, part), "uptime_ns",
+                         (json_int_t)machine_uptime(world_machine(world, part)->machine), "missed",
+                         part.kind == SCENARIO_NODE ? missed_of(session, part.index) : NULL);
+    case SCENARIO_CLUSTER:
+        return json_pack("{so}", "given_metrics",
+                         given_metrics_of(session_scenario(session), part.index));
+    case SCENARIO_VOLUME:
+        return json_pack("{so}", "access", access_of(session, part.index));
     case SCENARIO_VM:
         details =
             json_pack("{sosIsbso}", "addresses", addresses_of(session, part), "uptime_ns",
                       (json_int_t)uptime_of(session, part.index), "migrating",
                       is_migrating(session, part.index), "disks", disks_of(session, part.index));
+        json_object_set_new(details, "replica", replica_of(session, part.index));
+        add_holds(details, session, part.index);
         add_snapshots(details, judge_snapshots(session_judge(session), part.index));
         return details;
     case SCENARIO_LINK:

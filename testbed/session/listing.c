@@ -177,6 +177,17 @@ static json_t *settings_of_item(const struct scenario *scenario, const struct sc
                      scenario->timeline[item->drain].name);
 }
 
+/* One that says nothing about its failover still has the defaults of that. */
+static json_t *settings_of_vm(const struct scenario *scenario, const struct scenario_vm *vm)
+{
+    json_t *settings = settings_under(scenario, "vms", NULL, vm);
+    if (vm->cluster != SIM_NONE) {
+        json_object_set_new(settings, "failover",
+                            settings_under(scenario, "vms", "failover", &vm->failover));
+    }
+    return settings;
+}
+
 static json_t *settings_of(const struct scenario *scenario, struct scenario_part part)
 {
     uint32_t i = part.index;
@@ -202,7 +213,7 @@ static json_t *settings_of(const struct scenario *scenario, struct scenario_part
     case SCENARIO_VOLUME:
         return settings_under(scenario, "clusters", "volumes", scenario->volumes[i]);
     case SCENARIO_VM:
-        return settings_under(scenario, "vms", NULL, &scenario->vms[i]);
+        return settings_of_vm(scenario, &scenario->vms[i]);
     case SCENARIO_ACTION:
         return settings_of_item(scenario, &scenario->timeline[i]);
     case SCENARIO_LINK:

@@ -4,6 +4,7 @@
 #include "testbed/language/record_names.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/yaml/name_range.h"
+#include "testbed/session/aftermath.h"
 #include "testbed/session/listing.h"
 #include "words/json_output.h"
 
@@ -126,15 +127,20 @@ static sim_time from_now(const struct method_call *call, sim_time span)
     return span > SESSION_LAST_NS ? SIM_NEVER : session_now(call->server->session) + span;
 }
 
-static void run_to(struct method_call *call, const struct session_goal *goal, const char *reached,
-                   const char *met)
+static void say_stop(struct method_call *call, enum session_stop stop, const char *reached,
+                     const char *met)
 {
     const char *const words[] = {[SESSION_REACHED] = reached,
                                  [SESSION_MET] = met,
                                  [SESSION_PAUSED] = "pause",
                                  [SESSION_AT_END] = "end"};
-    json_object_set_new(call->result, "stopped",
-                        json_string(words[session_run(call->server->session, goal)]));
+    json_object_set_new(call->result, "stopped", json_string(words[stop]));
+}
+
+static void run_to(struct method_call *call, const struct session_goal *goal, const char *reached,
+                   const char *met)
+{
+    say_stop(call, session_run(call->server->session, goal), reached, met);
 }
 
 static enum rpc_error call_run(struct method_call *call)
@@ -181,6 +187,15 @@ static enum rpc_error call_step(struct method_call *call)
     return RPC_OK;
 }
 
+static enum rpc_error call_settle(struct method_call *call)
+{
+    struct report_text open = {0};
+    sim_time at_most = from_now(call, time_param(call, "limit", LIMIT_NS));
+    say_stop(call, aftermath_run(call->server->session, at_most, &open), "limit", "settled");
+    json_object_set_new(call->result, "open", json_output_text(open.bytes));
+    return RPC_OK;
+}
+
 /* Its arrival has stopped the run (rpc_wants_pause). */
 static enum rpc_error call_pause(struct method_call *call)
 {
@@ -218,7 +233,11 @@ static enum rpc_error call_list(struct method_call *call)
     nearest_word_init(&nearest, pattern);
     json_t *parts = json_array();
     json_object_set_new(call->result, "parts", parts);
-    for (uint32_t i = 0; i < scenario_part_count(scenario, kind->part); i++) {
+    struct scenario_part named = scenario_find(scenario, pattern);
+    bool is_named =
+        named.kind == kind->part && strcmp(scenario_part_name(scenario, named), pattern) == 0;
+    uint32_t end = is_named ? named.index + 1 : scenario_part_count(scenario, kind->part);
+    for (uint32_t i = is_named ? named.index : 0; i < end; i++) {
         const struct scenario_part part = {kind->part, i};
         if (kind->includes != NULL && !kind->includes(session, i)) {
             continue;
@@ -317,7 +336,25 @@ static enum rpc_error call_save(struct method_call *call)
 
 static enum rpc_error call_finish(struct method_call *call)
 {
-    struct outcome outcome = rpc_finish(call->server);
+    const json_t *given = param(call, "needs");
+    json_int_t status = json_integer_value(param(call, "status"));
+    if (json_object_size(call->params) > 0 && param(call, "script") == NULL) {
+        return invalid(call, "'status', 'error' and 'needs' go with 'script'");
+    }
+    if (status < 0 || status > UINT8_MAX) {
+        return invalid(call, "status: expected 0 to 255");
+    }
+    const char **needs = (const char **)calloc(json_array_size(given) + 1, sizeof *needs);
+    SIM_ASSERT(needs != NULL);
+    for (size_t i = 0; i < json_array_size(given); i++) {
+        needs[i] = json_string_value(json_array_get(given, i));
+    }
+    const char *error = text_param(call, "error");
+    const struct report_script script = {text_param(call, "script"), (int)status,
+                                         error != NULL ? error : "", needs,
+                                         (uint32_t)json_array_size(given)};
+    struct outcome outcome = rpc_finish(call->server, script.name != NULL ? &script : NULL);
+    free((void *)needs);
     json_object_update_new(call->result,
                            json_pack("{sissso}", "status", outcome.status, "hash", outcome.hash,
                                      "report", json_output_text(outcome.report)));
@@ -367,6 +404,11 @@ const struct method methods[] = {
             FIELD("records", OBJECTS, "The records.", .required = true,
                   .members = methods_record_fields)),
      call_step},
+    {"settle", "Runs until all orders and their consequences have ended.", FIELDS(LIMIT),
+     FIELDS(FIELD("stopped", TEXT, "Why it stopped.", .required = true,
+                  .words = WORDS("settled", "limit", "pause", "end")),
+            FIELD("open", TEXT, "What had not ended by then; or empty.", .required = true)),
+     call_settle},
     {"pause", "Stops the run, step or replay that is under way when this request arrives.", none,
      none, call_pause},
     {"get", "Gives the present value of an expression of the scenario language.",
@@ -379,16 +421,17 @@ const struct method methods[] = {
      FIELDS(FIELD("kind", KIND, "Which parts.", .required = true),
             FIELD("name", TEXT, "Only the one of this name, or those that match * and ?."),
             FIELD("settings", FLAG, "False leaves the settings out.")),
-     FIELDS(FIELD(
-         "parts", OBJECTS, "The parts.", .required = true,
-         .members = FIELDS(
-             FIELD("name", TEXT, "Its name in expressions and orders.", .required = true),
-             FIELD("label", TEXT, "Its label, or else its name.", .required = true),
-             FIELD("settings", ANY, "The keys of the scenario, with defaults and decisions."),
-             FIELD("details", ANY,
-                   "Addresses, uptime, disks, snapshots, a link's state, an item's failure.",
-                   .required = true),
-             FIELD("properties", ANY, "Its properties; null while unknown.", .required = true)))),
+     FIELDS(
+         FIELD("parts", OBJECTS, "The parts.", .required = true,
+               .members = FIELDS(
+                   FIELD("name", TEXT, "Its name in expressions and orders.", .required = true),
+                   FIELD("label", TEXT, "Its label, or else its name.", .required = true),
+                   FIELD("settings", ANY, "The keys of the scenario, with defaults and decisions."),
+                   FIELD("details", ANY,
+                         "Addresses, uptime, disks, snapshots, a link's state, an item's failure.",
+                         .required = true),
+                   FIELD("properties", ANY, "Its properties; null while unknown.",
+                         .required = true)))),
      call_list},
     {"do", "Gives an order. It takes effect 1 ns after now, and that nanosecond passes.",
      FIELDS(FIELD("item", ITEM, "An item of the timeline. With `at` or `when` it waits for that.",
@@ -410,7 +453,12 @@ const struct method methods[] = {
                "Its run hash; null with --real, or if the host could start no process to find it.",
                .required = true)),
      call_save},
-    {"finish", "Ends the run, judges it, writes the outputs and ends the process.", none,
+    {"finish", "Ends the run, judges it, writes the outputs and ends the process.",
+     FIELDS(
+         FIELD("script", TEXT, "The name of the script that has driven the session."),
+         FIELD("status", INTEGER, "Its exit status. Any but 0 makes a run fail that would pass."),
+         FIELD("error", TEXT, "The error that has ended it."),
+         FIELD("needs", TEXTS, "What it needed in vain. That makes such a run unknown.")),
      FIELDS(FIELD("status", INTEGER, "The exit status, as of orrery run.", .required = true),
             FIELD("hash", TEXT, "The run hash; empty with --real.", .required = true),
             FIELD("report", TEXT, "The report.", .required = true)),

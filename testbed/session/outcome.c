@@ -32,29 +32,69 @@ static bool print_json(const void *result, FILE *out)
     return report_json(out, result);
 }
 
-/* One case. As in `orrery test`, a verdict that is unknown counts as an error. */
+/* A case that has passed has no `element`. */
+static void print_case(FILE *out, const char *file, const char *name, const char *element,
+                       const char *type, const char *message, const char *text)
+{
+    junit_open_case(out, file, name, 0);
+    if (element == NULL) {
+        fputs("/>\n", out);
+        return;
+    }
+    fprintf(out, ">\n      <%s", element);
+    junit_attribute(out, "message", message);
+    junit_attribute(out, "type", type);
+    fputc('>', out);
+    junit_text(out, text);
+    fprintf(out, "</%s>\n    </testcase>\n", element);
+}
+
+/* V2 of report_script.h: the failure of a script with needs is not known to be its own. */
+static bool has_failed_alone(const struct run_result *result)
+{
+    return result->script->status != 0 && result->script->need_count == 0 &&
+           result->verdict == RUN_FAIL;
+}
+
+static void print_script_cases(FILE *out, const struct run_result *result)
+{
+    const struct report_script *script = result->script;
+    struct report_text failure = {0};
+    report_script_failure(&failure, script);
+    const char *element = has_failed_alone(result) ? "failure" : "error";
+    print_case(out, script->name, "ends well", script->status != 0 ? element : NULL, "script",
+               failure.bytes, failure.bytes);
+    for (uint32_t i = 0; i < script->need_count; i++) {
+        const char *need = script->needs[i];
+        print_case(out, script->name, need, "error", "unknown", need, need);
+    }
+}
+
+/* A case for the run, one for its script, and one for each need of that. As in `orrery test`, a
+ * verdict that is unknown counts as an error. */
 static bool print_junit(const void *context, FILE *out)
 {
+    static const char *const elements[] = {[RUN_FAIL] = "failure", [RUN_UNKNOWN] = "error"};
     const struct judged *judged = context;
     const struct run_result *result = &judged->result;
-    const struct junit_counts counts = {.tests = 1,
-                                        .failures = result->verdict == RUN_FAIL,
-                                        .errors = result->verdict == RUN_UNKNOWN};
+    const struct report_script *script = result->script;
+    struct junit_counts counts = {.tests = 1,
+                                  .failures = result->verdict == RUN_FAIL,
+                                  .errors = result->verdict == RUN_UNKNOWN};
+    if (script != NULL) {
+        counts.tests += 1 + script->need_count;
+        counts.failures += has_failed_alone(result);
+        counts.errors += script->need_count + (script->status != 0 && !has_failed_alone(result));
+    }
+    char headline[256];
+    report_headline(result, headline, sizeof headline);
     fputs(JUNIT_OPEN, out);
     junit_open_suite(out, 0, result->scenario->file, time(NULL), &counts);
-    junit_open_case(out, result->scenario->file, result->scenario->name, 0);
-    if (result->verdict == RUN_PASS) {
-        fputs("/>\n", out);
-    } else {
-        const char *element = result->verdict == RUN_FAIL ? "failure" : "error";
-        char headline[256];
-        report_headline(result, headline, sizeof headline);
-        fprintf(out, ">\n      <%s", element);
-        junit_attribute(out, "message", headline);
-        junit_attribute(out, "type", result->verdict == RUN_FAIL ? result->failed_by : "unknown");
-        fputc('>', out);
-        junit_text(out, judged->report);
-        fprintf(out, "</%s>\n    </testcase>\n", element);
+    print_case(out, result->scenario->file, result->scenario->name, elements[result->verdict],
+               result->verdict == RUN_FAIL ? result->failed_by : "unknown", headline,
+               judged->report);
+    if (script != NULL) {
+        print_script_cases(out, result);
     }
     fputs(JUNIT_CLOSE_SUITE JUNIT_CLOSE, out);
     return ferror(out) == 0;
@@ -70,7 +110,7 @@ static bool is_written(bool written, struct report_text *why)
 }
 
 struct outcome outcome_write(struct session *session, const struct outcome_files *files,
-                             const char *saved)
+                             const char *saved, const struct report_script *script)
 {
     struct report_text why = {0};
     bool good = true;
@@ -79,6 +119,9 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
         saved = good ? files->save : saved;
     }
     struct judged judged = {*session_finish(session), NULL};
+    if (script != NULL) {
+        report_script_add(&judged.result, script);
+    }
     if (files->record != NULL) {
         bool recorded = is_written(session_record(session, files->record, &why), &why);
         saved = saved == NULL && recorded ? files->record : saved;

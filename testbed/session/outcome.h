@@ -2,6 +2,7 @@
 #ifndef ORRERY_TESTBED_OUTCOME_H
 #define ORRERY_TESTBED_OUTCOME_H
 
+#include "testbed/report/report_script.h"
 #include "testbed/session/session.h"
 
 /* Each is a path, or NULL. */
@@ -17,8 +18,8 @@ struct outcome {
 };
 
 /* Finishes the session and writes the files; one that cannot be written is named on standard error.
- * `saved` is a scenario that has all of the session in it, or NULL. */
+ * `saved` is a scenario that has all of the session in it, or NULL. `script` may be NULL. */
 struct outcome outcome_write(struct session *session, const struct outcome_files *files,
-                             const char *saved);
+                             const char *saved, const struct report_script *script);
 
 #endif

@@ -57,12 +57,12 @@ bool rpc_open(struct rpc_server *server, struct session_options options, struct 
     return server->session != NULL;
 }
 
-struct outcome rpc_finish(struct rpc_server *server)
+struct outcome rpc_finish(struct rpc_server *server, const struct report_script *script)
 {
     bool is_saved = server->saved_at == session_now(server->session);
     server->is_finished = true;
     struct outcome outcome =
-        outcome_write(server->session, &server->files, is_saved ? server->saved : NULL);
+        outcome_write(server->session, &server->files, is_saved ? server->saved : NULL, script);
     server->status = outcome.status;
     return outcome;
 }
@@ -177,6 +177,20 @@ static bool is_blank(const char *line, size_t length)
     return length == 0;
 }
 
+/* RFC 8259 section 9 lets a parser limit numbers and strings. Beyond that a text is JSON still. */
+static const char *limit_met(const json_error_t *error)
+{
+    switch (json_error_code(error)) {
+    case json_error_numeric_overflow:
+        return "an integer is between -2^63 and 2^63 - 1, and another number fits a double";
+    case json_error_null_character:
+    case json_error_null_byte_in_key:
+        return "a string has no \\u0000";
+    default:
+        return NULL;
+    }
+}
+
 /* `*out` stays NULL for a blank line. */
 static enum rpc_error parse(const char *line, size_t length, json_t **out, struct report_text *why)
 {
@@ -195,6 +209,11 @@ static enum rpc_error parse(const char *line, size_t length, json_t **out, struc
     }
     json_error_t error;
     *out = json_loadb(line + mark, length - mark, JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
+    if (*out == NULL && limit_met(&error) != NULL) {
+        report_add(why, "column %d: %s; in a request %s", error.column, error.text,
+                   limit_met(&error));
+        return RPC_INVALID_REQUEST;
+    }
     if (*out == NULL) {
         report_add(why, "column %d: %s; a request is one line of JSON", error.column, error.text);
         return RPC_PARSE_ERROR;

@@ -57,8 +57,8 @@ struct rpc_server {
 /* Starts the session; the hooks in `options` are replaced. False, and why. */
 SIM_CHECKED bool rpc_open(struct rpc_server *server, struct session_options options,
                           struct report_text *why);
-/* Finishes the session and writes its files. The caller frees the report. */
-struct outcome rpc_finish(struct rpc_server *server);
+/* Finishes the session and writes its files; `script` may be NULL. The caller frees the report. */
+struct outcome rpc_finish(struct rpc_server *server, const struct report_script *script);
 /* After all clients have left. */
 void rpc_close(struct rpc_server *server);
 

@@ -1,19 +1,13 @@
 #!/usr/bin/env bash
 # orrery script: the example, the round trip through the export script, gaps, and the limit.
-# With ORRERY_TEST_LONG=1 also every cmdlet of FailoverClusters and Hyper-V.
+# With ORRERY_TEST_LONG=1 also each way in which a script can end.
 # shellcheck disable=SC2016 # PowerShell's variables
-. "${0%/*}/../lib/tools/script-test.sh"
-[[ -n $orrery ]] || skip "there is no program"
-PATH=$PATH:$root/build/powershell/bin
-command -v pwsh >/dev/null || skip "there is no pwsh"
-export XDG_CACHE_HOME=$scratch/cache
+. "${0%/*}/../lib/tools/powershell-test.sh"
 example=$root/scenarios/powershell
-data=$root/tests/data/powershell
-cd "$scratch" || exit 1
 
 expect_exit 1 "$orrery" script "$example/cluster.yaml" "$example/Update-Cluster.ps1"
 expect_said 'Not patching hv2 while hv3 is not up'
-expect_said 'PASS '
+grep -q '^expect .* pass ' out || fail "the careful script lets a VM down"
 expect_exit 1 "$orrery" script "$example/cluster.yaml" "$example/Update-Cluster.ps1" -Naive --save night.yaml
 expect_said 'FAIL '
 hash=$(grep -o 'hash [0-9a-f]\{16\}' out)
@@ -44,8 +38,6 @@ done
 ! grep -q 'not exported' out || fail "the export has warnings"
 
 [[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
-expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Cmdlets.ps1" --reboot-time 10s
-expect_said 'all steps hold'
 
 # However a script ends, its last table is printed, and its status is passed on.
 while IFS='|' read -r status ending said; do
@@ -58,7 +50,8 @@ done <<'CASES'
 3|exit 3|ended with exit status 3
 1|throw 'no'|ended with exit status 1
 0|break|PASS
-4|$ErrorActionPreference = 'Stop'; Get-VM -Colour red|parameter name 'Colour' in the simulation
+1|$ErrorActionPreference = 'Stop'; Get-VM -Colour red|ends.ps1:1: A parameter cannot be found
+4|Get-Disk -Colour red|parameter name 'Colour' in the simulation
 4|Stop-VM web -Save|Stop-VM -Save is not simulated
 4|Test-Path HKLM:/SOFTWARE/Maker|HKLM:\SOFTWARE\Maker is not simulated
 CASES

@@ -21,13 +21,14 @@ expect_end() { # STATUS of the session in the background
     [[ $status -eq $1 ]] || fail "the session exits with $status instead of $1"
 }
 
-# All nine methods through a pipe. The results fit the OpenRPC document, and all outputs are of one run.
+# All methods through a pipe. The results fit the OpenRPC document, and all outputs are of one run.
 {
     request subscribe '{"kinds": ["action.*"]}'
     request run '{"for": "5s"}'
     request pause
     request "do" '{"item": {"drain": "node1"}}'
     request step '{"records": 3}'
+    request settle '{"limit": "1s"}'
     request get '{"expressions": ["db.node", "drain2.end"]}'
     request list '{"kind": "vms"}'
     request save '{"path": "piped.yaml"}'

@@ -1,6 +1,5 @@
 Set-StrictMode -Version Latest
 
-$script:redirected = [Collections.Generic.HashSet[object]]::new() # volumes, by Suspend-ClusterResource
 . $PSScriptRoot/Queries.ps1
 . $PSScriptRoot/Nodes.ps1
 . $PSScriptRoot/Roles.ps1

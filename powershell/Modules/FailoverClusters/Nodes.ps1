@@ -13,8 +13,6 @@ function Start-Drain([Management.Automation.PSCmdlet] $Cmdlet, [ClusterNode] $No
     if ($Target) { $item.to = @($Target[0].Part.Key) }
     $order = [Orrery.Order]::new(@{ drain = $item })
     if (-not $order.Name) { return $order.Complete($Cmdlet, "drain $Node") }
-    $Node.Drain = $order
-    $Node.Failback = $null
     [void] [Orrery.Session]::WaitUntil("$($Node.Part.Key).paused", 10)
     $others = @($Node.Cluster.Part.Texts('nodes').ForEach{ [Find]::Node($_) }.Where{ $_.State -eq 'Up' -and $_ -ne $Node })
     $turn = 0
@@ -50,12 +48,10 @@ function Suspend-ClusterNode {
                 continue
             }
             if ($node.DrainStatus -ne 'InProgress' -and -not (Start-Drain $PSCmdlet $node $target)) { continue }
-            if ($Wait -or $ForceDrain) { [void] $node.Drain.Wait(-1) }
-            foreach ($group in $node.BusyGroups.Where{ $ForceDrain }) {
-                [void] (Invoke-OrreryOrder $PSCmdlet "move $group" @{ 'fail-over' = $group.Part.Key })
-            }
+            if ($ForceDrain -and $node.Drain) { $node.Force() }
+            if ($Wait) { $node.WaitForDrain() }
             if ($Wait -and $node.DrainStatus -eq 'Failed') {
-                [Orrery.Session]::Fail($PSCmdlet, "Could not drain ${node}: it still has $($node.BusyGroups -join ', ').", $node)
+                [Orrery.Session]::Fail($PSCmdlet, "Could not drain ${node}: $($node.BusyGroups ? "it still has $($node.BusyGroups -join ', ')" : $node.Drain.Failure ?? 'not all VMs have moved').", $node)
             } else {
                 $node
             }
@@ -83,9 +79,9 @@ function Resume-ClusterNode {
                 [Orrery.Session]::Fail($PSCmdlet, "Could not resume ${node}: the node is $($node.State -eq 'Up' ? 'not paused' : 'down').", $node)
                 continue
             }
+            $drain = $node.Drain
             if (-not (Invoke-OrreryOrder $PSCmdlet "resume $node" @{ 'resume-node' = $node.Part.Key })) { continue }
-            if ($Failback -eq 'Immediate' -and $node.Drain) { $node.Failback = [Orrery.Order]::new(@{ return = $node.Drain.Name }) }
-            $node.Drain = $null
+            if ($Failback -eq 'Immediate' -and $drain) { [void] [Orrery.Order]::new(@{ return = $drain.GivenName }) }
             $node
         }
     }
@@ -95,7 +91,8 @@ function Resume-ClusterNode {
 .SYNOPSIS
 Stops the cluster service of a node. Its VMs shut down and boot on other nodes.
 .DESCRIPTION
-The simulation switches the node off, but it still answers the script.
+It is refused if the other nodes would lose their quorum. The simulation switches the node off, but it
+still answers the script.
 #>
 function Stop-ClusterNode {
     [CmdletBinding(SupportsShouldProcess)]
@@ -103,16 +100,12 @@ function Stop-ClusterNode {
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
         foreach ($node in (Find-Subject $PSCmdlet | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
-            if (Invoke-OrreryOrder $PSCmdlet "stop $node" @{ 'shut-down' = @{ machine = $node.Part.Key; vms = 'fail-over' } } $Wait) {
-                [void] [Orrery.World]::Stopped.Add($node.Part)
-                $node
-            }
+            $why = if ($node.State -eq 'Down' -and -not [Orrery.World]::Answers($node.Part)) { 'the node is down' }
+            elseif ($node.State -ne 'Down' -and -not $node.CanLeave) { 'the cluster would lose its quorum' }
+            if ($why) { [Orrery.Session]::Fail($PSCmdlet, "Could not stop ${node}: $why.", $node) }
+            elseif ($node.StopService($PSCmdlet, $Wait)) { $node }
         }
     }
-}
-
-function Start-Member([Orrery.Part] $Part) {
-    if ([Orrery.World]::Stopped.Remove($Part)) { [void] [Orrery.Order]::new(@{ power = @{ machine = $Part.Key; do = 'power-on' } }) }
 }
 
 <#
@@ -135,7 +128,10 @@ function Start-ClusterNode {
                 continue
             }
             if ($PreventQuorum -and -not (Invoke-OrreryOrder $PSCmdlet "start $part" @{ 'prevent-quorum' = $part.Key })) { continue }
-            Start-Member $part
+            if ($part.Word('cluster-service') -eq 'stopped' -and -not [Orrery.World]::IsStopped($part)) {
+                [Orrery.Session]::Lack($PSCmdlet, "starting the cluster service of $part, which a fault has stopped, is not simulated")
+            }
+            [Orrery.World]::StartService($part)
             $action = $ForceQuorum ? 'force-quorum' : $ClearQuarantine ? 'join' : $null
             if ($action -and -not (Invoke-OrreryOrder $PSCmdlet "start $part" @{ $action = $part.Key })) { continue }
             [void] [Orrery.Session]::WaitUntil("$($part.Key).quorum and $($part.Key).membership == up", $Wait)
@@ -190,9 +186,9 @@ function Stop-Cluster {
     process {
         foreach ($found in [Find]::Clusters($PSCmdlet).Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
             $running = $found.Part.Texts('nodes').ForEach{ [Orrery.World]::Get($_) }.Where{ [Orrery.World]::Answers($_) }
-            if (Invoke-OrreryOrder $PSCmdlet "stop $found" @{ 'shut-down' = @{ machine = $found.Part.Key } } $Wait) {
-                $running.ForEach{ [void] [Orrery.World]::Stopped.Add($_) }
-            }
+            $order = [Orrery.Order]::new(@{ 'shut-down' = @{ machine = $found.Part.Key } })
+            $running.ForEach{ [Orrery.World]::StopService($_, $order) }
+            [void] $order.Complete($PSCmdlet, "stop $found", $Wait)
         }
     }
 }
@@ -208,7 +204,7 @@ function Start-Cluster {
     [Orrery.Session]::Refuse($PSCmdlet)
     $part = [Orrery.World]::Named([Orrery.World]::Clusters, $Name) ?? ([Orrery.World]::Computer($Name))?.Cluster
     if ($part) {
-        $part.Texts('nodes').ForEach{ Start-Member ([Orrery.World]::Get($_)) }
+        $part.Texts('nodes').ForEach{ [Orrery.World]::StartService([Orrery.World]::Get($_)) }
         [void] [Orrery.Session]::WaitUntil("$($part.Key).quorum", $Wait)
     }
     [Find]::Clusters($PSCmdlet, 'Name')

@@ -112,18 +112,17 @@ function Get-ClusterSharedVolumeState {
     process {
         foreach ($volume in [Find]::Volumes($PSCmdlet)) {
             foreach ($member in [Find]::Members($PSCmdlet, $volume.Cluster, 'Node').Where{ $_.State -ne 'Down' }) {
-                $state = switch ($volume.Part.Word('state')) {
-                    direct { 'Direct' }
-                    redirected {
-                        if ($script:redirected.Contains($volume.Part)) { 'FileSystemRedirected' }
-                        elseif ($member.Part.Word('io.way') -eq 'redirected') { 'BlockRedirected' } else { 'Direct' }
-                    }
+                $reason = $volume.ReasonOf($member.Part)
+                $isAsked = $volume.Cluster.Part.Texts('nodes').Where{ $volume.ReasonOf([Orrery.World]::Get($_)) -eq 'administrator' }
+                $state = switch ($volume.WayOf($member.Part)) {
+                    direct { $isAsked ? 'FileSystemRedirected' : 'Direct' }
+                    redirected { $reason -eq 'path' ? 'BlockRedirected' : 'FileSystemRedirected' }
                     paused { 'Paused' }
                     default { 'Unavailable' }
                 }
                 New-OrreryRecord Microsoft.FailoverClusters.PowerShell.ClusterSharedVolumeStateInfo $volume.Name ([ordered]@{
                         BlockRedirectedIOReason      = $state -eq 'BlockRedirected' ? 'NoDiskConnectivity' : 'NotBlockRedirected'
-                        FileSystemRedirectedIOReason = $state -eq 'FileSystemRedirected' ? 'UserRequest' : 'NotFileSystemRedirected'
+                        FileSystemRedirectedIOReason = $state -ne 'FileSystemRedirected' ? 'NotFileSystemRedirected' : $isAsked ? 'UserRequest' : 'IncompatibleVolumeFilter'
                         Name                         = $volume.Name
                         Node                         = $member.Name
                         StateInfo                    = $state
@@ -203,15 +202,25 @@ function Get-PrivateProperty([ClusterObject] $Object) {
         $others = [Find]::NetworksOf($Object.Cluster).Where{ $chosen -and $chosen -notcontains $_.Id }.ForEach{ $_.Id }
         return [ordered]@{ MigrationExcludeNetworks = $others -join ';'; MigrationNetworkOrder = $chosen -join ';' }
     }
+    if ($Object -is [ClusterSharedVolume]) {
+        $id = [Orrery.World]::Get($Object.Part.Text('lun')).Id.ToString('B')
+        return [ordered]@{ DiskIdGuid = $id; DiskGuid = $id }
+    }
     if ($Object -isnot [ClusterResource]) { return }
     switch ($Object.ResourceType.Name) {
-        'Virtual Machine' { [ordered]@{ VmId = $Object.Part.Id.ToString(); OfflineAction = 2; ShutdownAction = 0; CheckHeartbeat = 1 } }
+        'Virtual Machine' {
+            [ordered]@{
+                VmId = $Object.Part.Id.ToString(); OfflineAction = @{ 'turn-off' = 0; save = 1; 'shut-down' = 2 }[$Object.Part.Text('failover.offline-action')]
+                ShutdownAction = 0; CheckHeartbeat = [int] ($Object.Part.Number('failover.heartbeat-timeout') -gt 0)
+            }
+        }
+        'Physical Disk' { [ordered]@{ DiskIdGuid = $Object.Lun.Id.ToString('B'); DiskGuid = $Object.Lun.Id.ToString('B') } }
         'Virtual Machine Configuration' {
-            [ordered]@{ VmId = $Object.Part.Id.ToString(); VmStoreRootPath = [Microsoft.HyperV.PowerShell.VirtualMachine]::new($Object.Part).Path }
+            [ordered]@{ VmId = $Object.Part.Id.ToString(); VmStoreRootPath = [Microsoft.HyperV.PowerShell.VirtualMachine]::new($Object.Part, 0).Path }
         }
         'IP Address' {
-            $network = [Find]::NetworksOf($Object.Cluster) | Sort-Object Role -Descending -Top 1
-            [ordered]@{ Network = $network.Name; Address = $network.Address -replace '\d+$', '254'; SubnetMask = $network.AddressMask; EnableDhcp = 0 }
+            $network = $Object.Cluster.ClientNetwork
+            [ordered]@{ Network = $network.Name; Address = $Object.Cluster.Address; SubnetMask = $network.AddressMask; EnableDhcp = 0 }
         }
         'Network Name' { [ordered]@{ Name = $Object.Cluster.Name; DnsName = $Object.Cluster.Name } }
         'File Share Witness' { [ordered]@{ SharePath = "\\$([Orrery.World]::Get($Object.Part.Text('witness')))\witness" } }
@@ -228,7 +237,7 @@ function Get-ClusterParameter {
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $Name,
         [Parameter(Mandatory, ValueFromPipeline)] [ClusterObject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
-        [Orrery.Session]::Charge()
+        [Orrery.Session]::Charge($PSCmdlet)
         $values = Get-PrivateProperty $InputObject
         if (-not $values) { [Orrery.Session]::Lack($PSCmdlet, "the parameters of '$InputObject' are not simulated") }
         foreach ($pattern in $Name ?? '*') {

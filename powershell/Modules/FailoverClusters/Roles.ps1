@@ -24,7 +24,11 @@ function Move-Group([Management.Automation.PSCmdlet] $Cmdlet, [ClusterGroup] $Gr
     $isNamed = [bool] [Orrery.Given]::Value($Cmdlet, 'Node')
     $targets = @([Find]::Members($Cmdlet, $Group.Cluster, 'Node').Where{ $isNamed -or ($_.State -eq 'Up' -and $_ -ne $Group.OwnerNode) })
     if ($isNamed -and -not $targets) { return }
+    $owners = $Group.IsCoreGroup ? @() : $Group.Part.Texts('failover.possible-owners')
+    $targets = @($targets.Where{ $isNamed -or -not $owners -or $owners -contains $_.Part.Key })
     $why = if (-not $targets) { 'no other node is up' }
+    elseif ($Group.Move) { 'it is moving already' }
+    elseif ($owners -and $owners -notcontains $targets[0].Part.Key) { "$($targets[0]) is no possible owner" }
     elseif ($targets[0] -eq $Group.OwnerNode) { if ($Type -eq 'Live') { "it is on $($targets[0]) already" } else { return $Group } }
     elseif ($targets[0].State -ne 'Up') { "$($targets[0]) is $("$($targets[0].State)".ToLower())" }
     if ($why) { return [Orrery.Session]::Fail($Cmdlet, "Could not move ${Group}: $why.", $Group) }
@@ -34,7 +38,6 @@ function Move-Group([Management.Automation.PSCmdlet] $Cmdlet, [ClusterGroup] $Gr
     }
     $target = if ($isNamed -or $Type -eq 'Quick') { $targets | Sort-Object { $_.Part.Amount('memory.free') } -Descending -Top 1 }
     $order = [Orrery.Order]::new((Get-MoveItem $Group $target $Type))
-    $Group.Move = $order
     if ($order.Complete($Cmdlet, "move $Group", $Wait)) {
         if ($order.HasEnded) { [Orrery.Session]::Sleep([timespan]::FromMilliseconds(100)) } # until all nodes know
         $Group
@@ -59,16 +62,17 @@ function Move-ClusterVirtualMachineRole {
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
         if (-not (Test-Subject $PSCmdlet)) { return }
-        if ($MigrationType -eq 'TurnOff') { [Orrery.Session]::Differ('-MigrationType TurnOff shuts the guest down here, so that it loses no writes') }
         foreach ($group in [Find]::Groups($PSCmdlet)) {
             if ($group.IsCoreGroup) {
                 [Orrery.Session]::Fail($PSCmdlet, "Could not move ${group}: it has no virtual machine.", $group)
             } elseif (-not $Cancel) {
+                if ($MigrationType -eq 'TurnOff') { [Microsoft.HyperV.PowerShell.VirtualMachine]::Of($group.Part).CheckTurnOff() }
                 Move-Group $PSCmdlet $group $MigrationType $Wait
-            } elseif (-not $group.Move -or $group.Move.HasEnded) {
-                [Orrery.Session]::Fail($PSCmdlet, "Could not cancel: the script has no move of $group under way.", $group)
-            } elseif (Invoke-OrreryOrder $PSCmdlet "cancel the move of $group" @{ cancel = $group.Move.Name }) {
-                [void] $group.Move.Wait($Wait)
+            } elseif (-not ($move = $group.Move)) {
+                if ($group.State -eq 'Pending') { [Orrery.Session]::Lack($PSCmdlet, "cancelling a move of $group that a drain or the cluster has begun is not simulated") }
+                [Orrery.Session]::Fail($PSCmdlet, "Could not cancel: no move of $group is under way.", $group)
+            } elseif (Invoke-OrreryOrder $PSCmdlet "cancel the move of $group" @{ cancel = $move.GivenName }) {
+                [void] $move.Wait($Wait)
                 $group
             }
         }
@@ -100,7 +104,14 @@ function Switch-Role([Management.Automation.PSCmdlet] $Cmdlet, [ClusterObject[]]
         }
         $goal = $On ? 'online' : 'offline'
         $item = @{ power = @{ machine = $vm.Key; do = $On ? 'power-on' : 'power-off' } }
-        if ($vm.Word('group') -ne $goal -and -not (Invoke-OrreryOrder $Cmdlet "bring $role $goal" $item $Wait)) { continue }
+        $machine = [Microsoft.HyperV.PowerShell.VirtualMachine]::new($vm, 0)
+        if ($On -and -not $machine.MayStart) { [Orrery.Session]::Fail($Cmdlet, "Could not bring $role online: its replication does not allow that.", $role); continue }
+        if (-not $machine.IsActive) { $role; continue }
+        [void] [Microsoft.HyperV.PowerShell.Replica]::Unstarted.Remove($vm)
+        if ($vm.Word('group') -ne $goal) {
+            if (-not ($order = Invoke-OrreryOrder $Cmdlet "bring $role $goal" $item $Wait)) { continue }
+            if (-not $On) { $machine.TakeOffline($order) }
+        }
         $limit = $Wait -ge 0 ? $Wait : 600
         if ([Orrery.Session]::WaitUntil("$($vm.Key).group == $goal", $limit) -or $Wait -ge 0) { $role }
         else { [Orrery.Session]::Fail($Cmdlet, "Could not bring $role ${goal}: it is still $($vm.Word('group')).", $role) }
@@ -121,7 +132,7 @@ function Start-ClusterGroup {
 
 <#
 .SYNOPSIS
-Shuts the VM of a group down. Windows would save it by default; the simulation has no saved state.
+Takes the VM of a group offline. One whose `offline-action` is `save` then shows as Saved, but it will boot anew.
 #>
 function Stop-ClusterGroup {
     [CmdletBinding()]
@@ -168,9 +179,7 @@ function Set-ClusterOwnerNode {
                 [Orrery.Session]::Lack($PSCmdlet, "changing the owners of '$owned' is not simulated")
             }
             $keys = @($Owners.Where{ $_ }.ForEach{ ([Orrery.World]::Computer($_))?.Key ?? $_ })
-            if (Invoke-OrreryOrder $PSCmdlet "set the owners of $owned" @{ prefer = @{ vm = $owned.Part.Key; owners = $keys } }) {
-                $owned.PreferredOwners = $keys
-            }
+            [void] (Invoke-OrreryOrder $PSCmdlet "set the owners of $owned" @{ prefer = @{ vm = $owned.Part.Key; owners = $keys } })
         }
     }
 }
@@ -221,10 +230,7 @@ function Suspend-ClusterResource {
     process {
         foreach ($volume in @(Find-Volume $PSCmdlet).Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
             $action = $RedirectedAccess ? 'redirect' : 'maintenance'
-            if (Invoke-OrreryOrder $PSCmdlet "suspend $volume" @{ $action = @{ volume = $volume.Part.Key } }) {
-                if ($RedirectedAccess) { [void] $script:redirected.Add($volume.Part) }
-                $volume
-            }
+            if (Invoke-OrreryOrder $PSCmdlet "suspend $volume" @{ $action = @{ volume = $volume.Part.Key } }) { $volume }
         }
     }
 }
@@ -240,7 +246,6 @@ function Resume-ClusterResource {
     process {
         foreach ($volume in Find-Volume $PSCmdlet) {
             $action = $volume.Part.Word('state') -eq 'maintenance' ? 'maintenance' : 'redirect'
-            [void] $script:redirected.Remove($volume.Part)
             if (Invoke-OrreryOrder $PSCmdlet "resume $volume" @{ $action = @{ volume = $volume.Part.Key; enable = $false } }) { $volume }
         }
     }

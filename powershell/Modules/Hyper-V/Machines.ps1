@@ -23,19 +23,28 @@ function Get-VM {
 # Gives a `power` order to each VM of the cmdlet. One that is in the state -Goal gets a warning.
 function Switch-Machine([Management.Automation.PSCmdlet] $Cmdlet, [string] $Do, [VMState] $Goal) {
     foreach ($vm in [FindVM]::All($Cmdlet, 'Name').Where{ [Orrery.Session]::Should($Cmdlet, $_.Name) }) {
-        if ($vm.State -eq $Goal) {
+        $state = $vm.State
+        $why = if ($Goal -eq 'Running' -and -not $vm.IsTest -and -not $vm.MayStart) { 'its replication does not allow that' }
+        elseif ($Do -in 'pause', 'resume' -and $state -in 'Off', 'Saved') { "it is $("$state".ToLower())" }
+        if ($state -eq $Goal) {
             $Cmdlet.WriteWarning("$vm is $("$Goal".ToLower()) already.")
             if ([Orrery.Given]::Value($Cmdlet, 'Passthru')) { $vm }
+        } elseif ($why) {
+            [Orrery.Session]::Fail($Cmdlet, "Could not $($Do -replace 'power-on', 'start') $vm on $($vm.ComputerName): $why.", $vm)
         } elseif ($vm.IsTest) {
-            [Orrery.Session]::Lack($Cmdlet, 'the power of a test copy is not simulated; Stop-VMFailover ends it')
-        } elseif (-not $vm.IsActive -or [VirtualMachine]::Prepared.Contains($vm.Part)) {
-            [Orrery.Session]::Fail($Cmdlet, "Could not start $vm on $($vm.ComputerName): its replication does not allow that.", $vm)
+            if ($Do -notlike 'power-*') { [Orrery.Session]::Lack($Cmdlet, 'pausing a test copy is not simulated') }
+            [void] ($Goal -eq 'Off' ? [Replica]::UnstartedTests.Add($vm.Part) : [Replica]::UnstartedTests.Remove($vm.Part))
+            Complete-OrreryOrder $Cmdlet "$Do $vm" $null $vm
+        } elseif ([Replica]::Unstarted.Remove($vm.Part) -and $vm.State -eq 'Running') {
+            Complete-OrreryOrder $Cmdlet "$Do $vm" $null $vm
         } else {
-            $verb = $Goal -eq 'Running' -and $vm.State -eq 'Paused' ? 'resume' : $Do
-            [void] ($Goal -eq 'Paused' ? [VirtualMachine]::Paused.Add($vm.Part) : [VirtualMachine]::Paused.Remove($vm.Part))
+            if ([Orrery.Given]::Value($Cmdlet, 'TurnOff')) { $vm.CheckTurnOff() }
+            $verb = $Goal -eq 'Running' -and $state -like 'Paused*' ? 'resume' : $Do
             $order = [Orrery.Order]::new(@{ power = @{ machine = $vm.Part.Key; do = $verb } })
-            if ($order.Name -and -not [Orrery.Given]::Value($Cmdlet, 'AsJob') -and $order.Wait(-1) -and -not $order.Failure) {
-                [void] [Orrery.Session]::WaitUntil("$($vm.Part.Key).state $($Goal -eq 'Running' ? '==' : '!=') running", 600)
+            if ($order.Name -and -not [Orrery.Given]::Value($Cmdlet, 'AsJob') -and $order.Wait(-1) -and -not $order.Failure -and
+                -not [Orrery.Session]::WaitUntil("$($vm.Part.Key).state $($Goal -eq 'Running' ? '==' : '!=') running", 600 + $vm.Part.Number('failover.boot-time', 0) / 1e9)) {
+                [Orrery.Session]::Fail($Cmdlet, "Could not $verb ${vm}: it is still $($vm.State).", $vm)
+                continue
             }
             Complete-OrreryOrder $Cmdlet "$verb $vm" $order $vm
         }
@@ -65,7 +74,6 @@ function Stop-VM {
         [Parameter(ParameterSetName = 'VM', Mandatory, Position = 0, ValueFromPipeline)] [VirtualMachine[]] $VM,
         [switch] $Force, [switch] $TurnOff, [Orrery.NotSimulated()] [switch] $Save, [switch] $AsJob, [switch] $Passthru,
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
-    begin { if ($TurnOff) { [Orrery.Session]::Differ('Stop-VM -TurnOff shuts the guest down here, so that it loses no writes') } }
     process { Switch-Machine $PSCmdlet power-off Off }
 }
 
@@ -166,12 +174,14 @@ function Move-VM {
         [string[]] $CimSession, [pscredential[]] $Credential)
     process {
         foreach ($one in [FindVM]::All($PSCmdlet, 'Name').Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
+            if (-not $one.IsActive) { [Orrery.Session]::Lack($PSCmdlet, 'moving a replica is not simulated') }
             $item = @{ vm = $one.Part.Key; to = ([Orrery.World]::Computer($DestinationHost))?.Key ?? $DestinationHost }
             $action = $one.IsClustered -and $one.State -eq 'Off' ? 'fail-over' : 'live-migrate'
             if ($IncludeStorage -or $DestinationStoragePath) { $item.storage = Get-Place $one $DestinationStoragePath }
             $order = [Orrery.Order]::new(@{ $action = $item }, $item.ContainsKey('storage'))
             Complete-OrreryOrder $PSCmdlet "move $one" $order $one
-            [Orrery.Session]::Sleep([timespan]::FromMilliseconds(100)) # until all nodes know
+            if (-not $AsJob) { [Orrery.Session]::Sleep([timespan]::FromMilliseconds(100)) } # until all nodes know
+            if ($item.ContainsKey('storage')) { [Orrery.Drive]::Update() }
         }
     }
 }
@@ -193,6 +203,7 @@ function Move-VMStorage {
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process {
         foreach ($one in [FindVM]::All($PSCmdlet, 'Name').Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
+            if (-not $one.IsActive) { [Orrery.Session]::Lack($PSCmdlet, 'moving the disks of a replica is not simulated') }
             if (-not $Vhds -and -not $DestinationStoragePath) { [Orrery.Session]::Lack($PSCmdlet, 'Move-VMStorage is only simulated with -DestinationStoragePath or -Vhds') }
             foreach ($pair in $Vhds ?? @{ DestinationFilePath = $DestinationStoragePath }) {
                 $item = @{ vm = $one.Part.Key; to = Get-Place $one $pair['DestinationFilePath'] }
@@ -203,6 +214,7 @@ function Move-VMStorage {
                 }
                 Complete-OrreryOrder $PSCmdlet "move the disks of $one" ([Orrery.Order]::new(@{ 'move-storage' = $item }, $true)) $one
             }
+            [Orrery.Drive]::Update()
         }
     }
 }
@@ -222,14 +234,14 @@ function Get-VMHost {
             New-OrreryRecord Microsoft.HyperV.PowerShell.VMHost $node.Name ([ordered]@{
                     Name                                      = $node.Name
                     ComputerName                              = $node.Name
-                    FullyQualifiedDomainName                  = 'orrery.test'
+                    FullyQualifiedDomainName                  = [Orrery.World]::Domain
                     LogicalProcessorCount                     = $node.Number('cores')
                     MemoryCapacity                            = $node.Number('memory')
                     VirtualMachineMigrationEnabled            = $true
-                    MaximumVirtualMachineMigrations           = $node.Number('migration.max-per-pair')
-                    MaximumStorageMigrations                  = 2
+                    MaximumVirtualMachineMigrations           = $node.Migrations
+                    MaximumStorageMigrations                  = $node.Number('migration.max-storage-moves') ? $node.Number('migration.max-storage-moves') : [Orrery.Record]::Unknown
                     VirtualMachineMigrationAuthenticationType = 'Kerberos'
-                    VirtualMachineMigrationPerformanceOption  = 'TCPIP'
+                    VirtualMachineMigrationPerformanceOption  = $node.Number('migration.compress') -gt 0 ? 'Compression' : 'TCPIP'
                     UseAnyNetworkForMigration                 = -not ($node.Cluster -and $node.Cluster.Texts('migration-networks'))
                     MacAddressMinimum                         = '00155D000000'
                     MacAddressMaximum                         = '00155DFFFFFF'
@@ -254,6 +266,7 @@ function Get-VMHostNumaNode {
     foreach ($node in [Orrery.Given]::Computers($PSCmdlet).Where{ $Id -eq 0 }) {
         $free = $node.Number('memory')
         [FindVM]::On($node).ForEach{ $free -= $_.MemoryAssigned }
+        $free = $node.Figure('memory.free') ?? $free
         New-OrreryRecord Microsoft.HyperV.PowerShell.VMHostNumaNode $node.Name ([ordered]@{
                 NodeId = 0; MemoryAvailable = [int] ($free / 1MB); MemoryTotal = [int] ($node.Number('memory') / 1MB); ComputerName = $node.Name
             })
@@ -302,13 +315,14 @@ function Get-VMNetworkAdapter {
 
 <#
 .SYNOPSIS
-Gets the VLAN settings of a VM's NICs, which are all untagged.
+Gets the VLAN settings of a VM's NICs.
 #>
 function Get-VMNetworkAdapterVlan {
     [CmdletBinding(DefaultParameterSetName = 'Name')]
     param([Parameter(ParameterSetName = 'Name', Position = 0, ValueFromPipeline)] [ValidateNotNullOrEmpty()] [string[]] $VMName,
         [Parameter(ParameterSetName = 'VM', Mandatory, Position = 0, ValueFromPipeline)] [VirtualMachine[]] $VM,
         [Parameter(ParameterSetName = 'Adapter', Mandatory, Position = 0, ValueFromPipeline)] [VMNetworkAdapter[]] $VMNetworkAdapter,
+        [Parameter(ParameterSetName = 'Checkpoint', Mandatory, Position = 0, ValueFromPipeline)] [Alias('VMCheckpoint')] [VMSnapshot] $VMSnapshot,
         [string] $VMNetworkAdapterName = '*', [switch] $ManagementOS,
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process {
@@ -354,9 +368,9 @@ function Get-VMDvdDrive {
 
 <#
 .SYNOPSIS
-Gets the size and the type of a VM's disk. It shows no differencing disks of checkpoints.
+Gets the size and the type of a VM's disk. The differencing disks of checkpoints are not simulated.
 .DESCRIPTION
-The FileSize of a dynamic disk is what it held at the start.
+The FileSize of a dynamic disk is known only while its guest has written nothing.
 #>
 function Get-VHD {
     [CmdletBinding(DefaultParameterSetName = 'Path')]
@@ -374,21 +388,27 @@ function Get-VHD {
             $drives = $InputObject.HardDrives
         } elseif ($InputObject -is [HardDiskDrive]) {
             $drives = $InputObject
-        } elseif ([Orrery.Given]::Computers($PSCmdlet)) {
+        } elseif ($computers = [Orrery.Given]::Computers($PSCmdlet)) {
             $drives = foreach ($one in $InputObject ? $InputObject.Path : $Path) {
-                $folder = ($one -split '[\\/]')[-2]
-                $found = [Orrery.World]::Vms.Where{ $_.Key -eq $folder }.ForEach{ [VirtualMachine]::new($_).HardDrives }.Where{
-                    ($one -replace '/', '\').EndsWith($_.Path.Substring(2), 'OrdinalIgnoreCase') }
+                $file = $one.Replace([Orrery.Drive]::Root, 'C:').Replace('/', '\')
+                $found = ($computers.ForEach{ [FindVM]::On($_) } + [Orrery.World]::Vms.ForEach{ [VirtualMachine]::Of($_) }).ForEach{ $_.HardDrives }.Where({
+                        $file.EndsWith($_.Path.Substring(2), 'OrdinalIgnoreCase') }, 'First')
+                if (-not $found -and $file -match '\.a?vhdx?$' -and [Orrery.World]::Vms.ForEach{ [VirtualMachine]::Of($_).HardDrives.ForEach{ $_.ParentPath } } -contains $file) {
+                    [Orrery.Session]::Lack($PSCmdlet, "the parent disk $one is not simulated")
+                }
                 if ($found) { $found } else { [Orrery.Session]::Fail($PSCmdlet, "'$one' is no disk of a VM.", $one) }
             }
         } else { return }
         foreach ($drive in $drives) {
+            if ($drive.IsPassThrough) { [Orrery.Session]::Fail($PSCmdlet, "'$($drive.Path)' is no virtual hard disk.", $drive); continue }
+            if ($drive.VM.Snapshots) { [void] [Orrery.Needs]::Add("the differencing disks of the checkpoints of $($drive.VM) are not simulated") }
             New-OrreryRecord Microsoft.Vhd.PowerShell.VirtualHardDisk $drive.Path ([ordered]@{
                     ComputerName = $drive.ComputerName; Path = $drive.Path; VhdFormat = $drive.Path.Split('.')[-1].ToUpper()
-                    VhdType = $drive.IsDynamic ? 'Dynamic' : 'Fixed'; FileSize = $drive.FileSize
-                    Size = $drive.Size; MinimumSize = $null; LogicalSectorSize = 512; PhysicalSectorSize = 4096
-                    BlockSize = $drive.IsDynamic ? 32MB : 0; ParentPath = ''; DiskIdentifier = [Orrery.World]::IdOf($drive.Id).ToString()
-                    FragmentationPercentage = 0; Alignment = 1; Attached = $drive.VM.State -ne 'Off'; DiskNumber = $null
+                    VhdType = $drive.ParentPath ? 'Differencing' : $drive.IsDynamic ? 'Dynamic' : 'Fixed'; FileSize = $drive.FileSize ?? [Orrery.Record]::Unknown
+                    Size = $drive.Size; MinimumSize = $null; LogicalSectorSize = 512; PhysicalSectorSize = $drive.Path -like '*x' ? 4096 : 512
+                    BlockSize = -not $drive.IsDynamic ? 0 : $drive.Path -like '*x' ? 32MB : 2MB; ParentPath = $drive.ParentPath
+                    DiskIdentifier = [Orrery.World]::IdOf($drive.Id).ToString(); FragmentationPercentage = $drive.IsDynamic -and $null -eq $drive.FileSize ? [Orrery.Record]::Unknown : 0
+                    Alignment = 1; Attached = $drive.VM.State -notin 'Off', 'Saved'; DiskNumber = $null
                 })
         }
     }
@@ -419,7 +439,7 @@ function Get-VMProcessor {
 
 <#
 .SYNOPSIS
-Gets the memory settings of a VM, as the scenario has them.
+Gets the memory settings of a VM.
 #>
 function Get-VMMemory {
     [CmdletBinding(DefaultParameterSetName = 'Name')]
@@ -433,8 +453,8 @@ function Get-VMMemory {
             New-OrreryRecord Microsoft.HyperV.PowerShell.VMMemory Memory ([ordered]@{
                     VMName = $one.Name; VMId = $one.Id; ComputerName = $one.ComputerName; DynamicMemoryEnabled = $one.DynamicMemoryEnabled
                     Minimum = $one.MemoryMinimum; Startup = $one.MemoryStartup; Maximum = $one.MemoryMaximum
-                    Buffer = $one.DynamicMemoryEnabled ? $one.Part.Number('dynamic-memory.buffer') / 10000000 : 20
-                    Priority = $one.DynamicMemoryEnabled ? $one.Part.Number('dynamic-memory.priority') : 50
+                    Buffer = $one.MemorySetting('buffer', 200000000) / 10000000
+                    Priority = $one.MemorySetting('priority', 50)
                 })
         }
     }

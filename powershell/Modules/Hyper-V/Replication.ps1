@@ -69,6 +69,9 @@ function Invoke-Replicate([Management.Automation.PSCmdlet] $Cmdlet, [string] $Do
         if ($server -and [Orrery.World]::Computer($server) -notin $vm.OtherHost, $null -and [Orrery.World]::Computer($server).Cluster -notin @($vm.OtherHost.Cluster).Where{ $_ }) {
             [Orrery.Session]::Lack($Cmdlet, "replication to $server is not in the scenario")
         }
+        if ($vm.IsThird) { [Orrery.Session]::Lack($Cmdlet, 'orders to an extended replica are not simulated') }
+        if ($Do -eq 'reverse' -and -not $vm.IsActive) { [Orrery.Session]::Fail($Cmdlet, "Could not reverse the replication of ${vm}: it has not failed over to $($vm.ComputerName).", $vm); continue }
+        if ($Do -eq 'reverse') { [void] [Replica]::Uncompleted.Remove($vm.Part) }
         if ($Do -eq 'resync') {
             # By itself it would wait for the hours of automatic resynchronisation.
             if ($vm.ReplicationState -notlike '*Resynchroniz*' -and -not (Invoke-OrreryOrder $Cmdlet "resynchronise $vm" @{ replicate = $item })) { continue }
@@ -119,7 +122,7 @@ function Reset-VMReplicationStatistics {
         foreach ($one in (Find-Replicated $PSCmdlet | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
             $replication = [VMReplication]::new($one)
             $replication.ResetCounts()
-            if ($replication.Health -eq 'Warning') { [Orrery.Session]::Differ('Reset-VMReplicationStatistics does not clear a warning here') }
+            if ($replication.Health -eq 'Warning') { [void] [Orrery.Needs]::Add('clearing the warning of a replication is not simulated') }
             if ($Passthru) { $replication }
         }
     }
@@ -131,16 +134,18 @@ Tells whether a host accepts replicas: it does if it takes part in a replication
 #>
 function Get-VMReplicationServer {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession,
+    param([Parameter(Position = 0, ValueFromPipeline)] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession,
         [pscredential[]] $Credential)
-    foreach ($node in [Orrery.Given]::Computers($PSCmdlet)) {
-        $hosts = $node.Cluster ? $node.Cluster.Texts('nodes').ForEach{ [Orrery.World]::Get($_) } : @($node)
-        $enabled = [bool] $hosts.ForEach{ [FindVM]::On($_) }.Where{ $_.ReplicationMode -ne 'None' }
-        New-OrreryRecord Microsoft.HyperV.PowerShell.VMReplicationServer $node.Name ([ordered]@{
-                ComputerName = $node.Name; ReplicationEnabled = $enabled; RepEnabled = $enabled; ReplicationAllowedFromAnyServer = $enabled
-                AllowedAuthenticationType = 'Kerberos'; KerberosAuthenticationPort = 80; CertificateAuthenticationPort = 443
-                DefaultStorageLocation = 'C:\Hyper-V'; MonitoringInterval = [timespan]::FromHours(12); OperationalStatus = @('Ok')
-            })
+    process {
+        foreach ($node in [Orrery.Given]::Computers($PSCmdlet)) {
+            $hosts = $node.Cluster ? $node.Cluster.Texts('nodes').ForEach{ [Orrery.World]::Get($_) } : @($node)
+            $enabled = [bool] $hosts.ForEach{ [FindVM]::On($_) }.Where{ $_.ReplicationMode -ne 'None' }
+            New-OrreryRecord Microsoft.HyperV.PowerShell.VMReplicationServer $node.Name ([ordered]@{
+                    ComputerName = $node.Name; ReplicationEnabled = $enabled; RepEnabled = $enabled; ReplicationAllowedFromAnyServer = $enabled
+                    AllowedAuthenticationType = 'Kerberos'; KerberosAuthenticationPort = 80; CertificateAuthenticationPort = 443
+                    DefaultStorageLocation = 'C:\Hyper-V'; MonitoringInterval = [timespan]::FromHours(12); OperationalStatus = @('Ok')
+                })
+        }
     }
 }
 
@@ -181,8 +186,8 @@ function Set-VMReplication {
         [Alias('IRTime')] [Orrery.NotSimulated()] [datetime] $InitialReplicationStartTime,
         [Alias('RecHist')] [Orrery.NotSimulated()] [int] $RecoveryHistory, [Orrery.NotSimulated()] [bool] $ReplicateHostKvpItems,
         [Orrery.NotSimulated()] [string[]] $ReplicatedDiskPaths, [Orrery.NotSimulated()] [HardDiskDrive[]] $ReplicatedDisks,
-        [Orrery.NotSimulated()] [int] $ReplicationFrequencySec, [Orrery.NotSimulated()] [switch] $UseBackup,
-        [Orrery.NotSimulated()] [int] $VSSSnapshotFrequencyHour, [switch] $AsJob, [switch] $Passthru,
+        [Alias('RepFreq')] [Orrery.NotSimulated()] [int] $ReplicationFrequencySec, [Orrery.NotSimulated()] [switch] $UseBackup,
+        [Alias('VSSFreq')] [Orrery.NotSimulated()] [int] $VSSSnapshotFrequencyHour, [switch] $AsJob, [switch] $Passthru,
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process {
         [Orrery.Session]::Refuse($PSCmdlet)
@@ -196,7 +201,7 @@ function Start-Preparation([Management.Automation.PSCmdlet] $Cmdlet, [VirtualMac
         return [Orrery.Session]::Fail($Cmdlet, "Could not prepare the failover of ${VM}: that takes the primary VM, shut down.", $VM)
     }
     $order = [Orrery.Order]::new(@{ replicate = @{ vm = $VM.Part.Key; do = 'now' } })
-    if ($order.Wait(-1) -and -not $order.Failure) { [void] [VirtualMachine]::Prepared.Add($VM.Part) }
+    if ($order.Wait(-1) -and -not $order.Failure) { [void] [Replica]::Prepared.Add($VM.Part) }
     Complete-OrreryOrder $Cmdlet "prepare the failover of $VM" $order $VM
 }
 
@@ -205,8 +210,8 @@ function Start-Preparation([Management.Automation.PSCmdlet] $Cmdlet, [VirtualMac
 Fails a VM over to its replica, or prepares or tests that.
 .DESCRIPTION
 -Prepare, on the primary, sends the last changes of a VM that is off. On the replica the cmdlet then
-makes a planned failover, and without -Prepare an unplanned one. Unlike in Windows, the failover also
-starts the VM, so that Start-VM only warns. So does -AsTest with its copy, which runs for ten minutes.
+makes a planned failover, and without -Prepare an unplanned one. The VM then shows as Off until Start-VM,
+although in the simulation it runs already. The same holds for the copy of -AsTest, which lasts ten minutes.
 .EXAMPLE
 Stop-VM db; Start-VMFailover db -Prepare; Start-VMFailover db -ComputerName dr1; Set-VMReplication db -Reverse -ComputerName dr1
 #>
@@ -221,18 +226,21 @@ function Start-VMFailover {
     process {
         foreach ($one in (Find-Replicated $PSCmdlet | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
             if ($Prepare) { Start-Preparation $PSCmdlet $one; continue }
-            if ($one.ReplicationMode -ne 'Replica') {
-                [Orrery.Session]::Fail($PSCmdlet, "Could not fail $one over: on $($one.ComputerName) it is the primary VM.", $one)
+            if ($one.IsThird) { [Orrery.Session]::Lack($PSCmdlet, 'a failover to an extended replica is not simulated') }
+            if ($one.ReplicationMode -ne 'Replica' -or $one.IsActive) {
+                [Orrery.Session]::Fail($PSCmdlet, "Could not fail $one over: on $($one.ComputerName) it $($one.ReplicationMode -eq 'Replica' ? 'has failed over already' : 'is the primary VM').", $one)
                 continue
             }
-            $item = @{ vm = $one.Part.Key; how = $AsTest ? 'test' : [VirtualMachine]::Prepared.Remove($one.Part) ? 'planned' : 'unplanned' }
+            $item = @{ vm = $one.Part.Key; how = $AsTest ? 'test' : [Replica]::Prepared.Contains($one.Part) ? 'planned' : 'unplanned' }
             if ($item.how -eq 'planned') { $item.reverse = $false }
             if ($one.Host.Cluster -eq $one.Part.Cluster -and $one.Part.Cluster) { $item.to = $one.Part.Cluster.Key }
             elseif ($one.Host.Key -eq $one.Part.Text('node')) { $item.to = $one.Host.Key }
             $order = [Orrery.Order]::new(@{ 'fail-over' = $item })
-            if (-not $AsTest) { Complete-OrreryOrder $PSCmdlet "fail $one over" $order $one }
-            elseif ($order.Complete($PSCmdlet, "test the failover of $one", 5)) {
-                [VirtualMachine]::Tests[$one.Part] = $order
+            if (-not $AsTest) {
+                [Replica]::Follow($one.Part, $order)
+                Complete-OrreryOrder $PSCmdlet "fail $one over" $order $one
+            } elseif ($order.Complete($PSCmdlet, "test the failover of $one", 5)) {
+                [void] [Replica]::UnstartedTests.Add($one.Part)
                 $one.TestCopy
             }
         }
@@ -250,6 +258,8 @@ function Complete-VMFailover {
         [switch] $Passthru, [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process {
         foreach ($one in (Find-Replicated $PSCmdlet | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
+            if (-not $one.IsActive) { [Orrery.Session]::Fail($PSCmdlet, "Could not complete the failover of ${one}: it has not failed over to $($one.ComputerName).", $one); continue }
+            [void] [Replica]::Uncompleted.Remove($one.Part)
             if ($one.ReplicationState -eq 'FailedOver') { if ($Passthru) { $one }; continue }
             $order = [Orrery.Order]::new(@{ 'fail-over' = @{ vm = $one.Part.Key; how = 'complete' } })
             Complete-OrreryOrder $PSCmdlet "complete the failover of $one" $order $one
@@ -269,9 +279,9 @@ function Stop-VMFailover {
         [pscredential[]] $Credential)
     process {
         foreach ($one in (Find-Replicated $PSCmdlet | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
-            if ([VirtualMachine]::Prepared.Remove($one.Part)) { if ($Passthru) { $one }; continue }
-            $order = [VirtualMachine]::Tests[$one.Part] ?? [Orrery.Order]::new(@{ 'fail-over' = @{ vm = $one.Part.Key; how = 'cancel' } })
-            [void] [VirtualMachine]::Tests.Remove($one.Part)
+            if ([Replica]::Prepared.Remove($one.Part)) { if ($Passthru) { $one }; continue }
+            $order = $one.TestCopy ? [Replica]::TestOf($one.Part) : [Orrery.Order]::new(@{ 'fail-over' = @{ vm = $one.Part.Key; how = 'cancel' } })
+            [void] [Replica]::Unstarted.Remove($one.Part)
             Complete-OrreryOrder $PSCmdlet "stop the failover of $one" $order $one
         }
     }

@@ -37,24 +37,18 @@ public abstract class ClusterObject(Part part) : Shown
 
 public sealed class Cluster(Part part) : ClusterObject(part)
 {
-    internal static readonly Dictionary<string, (int Build, int Level)> Versions = new()
-    {
-        ["none"] = (20348, 11), ["2008-r2"] = (7601, 6), ["2012"] = (9200, 7), ["2012-r2"] = (9600, 8), ["2016"] = (14393, 9),
-        ["2019"] = (17763, 10), ["2022"] = (20348, 11), ["2025"] = (26100, 12),
-    };
-
     public string Id => Part.Id.ToString();
-    public string Domain => "orrery.test";
+    public string Domain => World.Domain;
     public string Description => "";
     public string SharedVolumesRoot => @"C:\ClusterStorage";
-    public int ClusterFunctionalLevel => Versions[Part.Text("version")].Level;
+    public int ClusterFunctionalLevel => Part.Windows.ClusterLevel;
     public int DynamicQuorum => Part.Text("quorum").StartsWith("dynamic") ? 1 : 0;
     public long WitnessDynamicWeight => Part.Amount("witness.votes");
     public int FixQuorum => Part.Is("forced") ? 1 : 0;
     public long SameSubnetDelay => Part.Number("heartbeat.interval") / 1_000_000;
     public long SameSubnetThreshold => Part.Number("heartbeat.threshold");
     public long CrossSubnetDelay => SameSubnetDelay;
-    public long CrossSubnetThreshold => Part.Number("heartbeat.cross-subnet-threshold");
+    public long CrossSubnetThreshold => Part.Number("heartbeat.cross-subnet-threshold", SameSubnetThreshold);
     public long CrossSiteDelay => SameSubnetDelay;
     public long CrossSiteThreshold => CrossSubnetThreshold;
     public long ResiliencyDefaultPeriod => Part.Number("isolation") / 1_000_000_000;
@@ -62,20 +56,25 @@ public sealed class Cluster(Part part) : ClusterObject(part)
     public long QuarantineDuration => Part.Number("quarantine.duration") / 1_000_000_000;
     public string PreferredSite => Part.Text("preferred-site");
     public int AutoBalancerMode => Part.Text("balance.mode") == "move" ? 2 : 0;
-    public int DrainOnShutdown => 1;
+    public int DrainOnShutdown => Part.Text("on-shutdown") is "migrate" or "conditional" ? 1 : 0;
+    public long MaximumParallelMigrations => World.Get(Part.Texts("nodes")[0]).Migrations;
     public int S2DEnabled => 0;
     public int BlockCacheSize => 0;
     public int ClusterEnforcedAntiAffinity => Part.Text("failover.strict-anti-affinity") == "true" ? 1 : 0;
     public int LowerQuorumPriorityNodeId => Array.IndexOf(Part.Texts("nodes"), Part.Texts("loses-ties").FirstOrDefault()) + 1;
-    public int AutoBalancerLevel => Part.Number("balance.above") switch { >= 800_000_000 => 1, >= 700_000_000 => 2, _ => 3 };
+    public int AutoBalancerLevel => Part.Number("balance.above", 800_000_000) switch { >= 800_000_000 => 1, >= 700_000_000 => 2, _ => 3 };
     public int CsvBalancer => Part.Text("spread-volumes") == "true" ? 1 : 0;
-    public string ResiliencyLevel => "AlwaysIsolate";
+    public string ResiliencyLevel => ResiliencyDefaultPeriod > 0 ? "AlwaysIsolate" : "IsolateOnSpecialHeartbeat";
     public string EnableSharedVolumes => "Enabled";
     public string AdministrativeAccessPoint => "ActiveDirectoryAndDns";
     public int BackupInProgress => 0;
     public int IgnorePersistentStateOnStartup => 0;
-    public int PreventQuorum => 0;
+    public int PreventQuorum => Nodes.Any(node => node.Part.Word("cluster-service") == "joining") ? 1 : 0;
     public int ClusterLogLevel => 3;
+
+    /// The network of its name, and its address there.
+    [Hidden, JsonIgnore] public ClusterNetwork ClientNetwork => Networks.MaxBy(network => network.Role);
+    [Hidden, JsonIgnore] public string Address => ClientNetwork.Address[..(ClientNetwork.Address.LastIndexOf('.') + 1)] + (254 - Array.IndexOf(World.Clusters, Part));
 
     internal IEnumerable<ClusterNode> Nodes => Part.Texts("nodes").Select(World.Get)
         .Where(node => node.Word("membership") is not ("absent" or "evicted")).Select(node => new ClusterNode(node));
@@ -90,13 +89,15 @@ public sealed class Cluster(Part part) : ClusterObject(part)
 
 public sealed class ClusterNode(Part part) : ClusterObject(part)
 {
-    static readonly Dictionary<Part, Order> drains = [], failbacks = [];
     static readonly Dictionary<Order, ClusterNodeDrainStatus> results = [];
+    static readonly Dictionary<Order, Strand> helpers = [];
 
     internal static ClusterNode Of(Part node) => node == null ? null : new(node);
-    /// The drain since which it is paused.
-    [Hidden, JsonIgnore] public Order Drain { get => drains.GetValueOrDefault(Part); set => drains[Part] = value; }
-    [Hidden, JsonIgnore] public Order Failback { get => failbacks.GetValueOrDefault(Part); set => failbacks[Part] = value; }
+    Order LastDrain => Order.Last("drain", "node", Part.Key);
+    /// The return of the VMs of its last drain.
+    Order Failback => LastDrain is Order drain && Order.Last("return", "drain", drain.GivenName) is Order back && back.IsAfter(drain) ? back : null;
+    /// The drain since which it is paused, whoever gave the order.
+    [Hidden, JsonIgnore] public Order Drain => LastDrain is Order drain && Failback == null && drain.IsAfter(Order.Last("resume-node", "node", Part.Key)) ? drain : null;
     [Hidden, JsonIgnore] public ClusterGroup[] BusyGroups => Cluster.Groups.Where(group =>
         !group.IsCoreGroup && group.State != ClusterGroupState.Offline && Equals(group.OwnerNode)).ToArray();
 
@@ -105,36 +106,82 @@ public sealed class ClusterNode(Part part) : ClusterObject(part)
     public string Id => (Array.IndexOf(Part.Cluster.Texts("nodes"), Part.Key) + 1).ToString();
     public string Type => "Node";
     public string Description => "";
-    public ClusterNodeState State => Part.Word("membership") != "up" || !Part.Cluster.Is("quorum") ? ClusterNodeState.Down
+    public ClusterNodeState State => Part.Word("state") == "running" && Part.Word("cluster-service") == "joining" ? ClusterNodeState.Joining
+        : Part.Word("membership") != "up" || !Part.Cluster.Is("quorum") ? ClusterNodeState.Down
         : Part.Is("paused") ? ClusterNodeState.Paused : ClusterNodeState.Up;
     public ClusterNodeStatusInformation StatusInformation =>
         Enum.TryParse(Part.Word("membership"), true, out ClusterNodeStatusInformation status) ? status : default;
     public string NodeInstanceID => $"00000000-0000-0000-0000-{int.Parse(Id):x12}";
     public string CSDVersion => "";
-    public int NeedsPreventQuorum => 0;
+    public int NeedsPreventQuorum => State == ClusterNodeState.Joining ? 1 : 0;
     public string[] FaultDomain => [.. Part.Has("site") ? new[] { "Site:" + Part.Text("site") } : [], "Node:" + Name];
     public ClusterNodeFailbackStatus FailbackStatus => Failback == null ? ClusterNodeFailbackStatus.NotInitiated
         : !Failback.HasEnded ? ClusterNodeFailbackStatus.InProgress
-        : Failback.Failure == null ? ClusterNodeFailbackStatus.Completed : ClusterNodeFailbackStatus.Failed;
+        : Failback.Failure == null && !Failback.HasLeftVms ? ClusterNodeFailbackStatus.Completed : ClusterNodeFailbackStatus.Failed;
     public int NodeWeight => Part.Cluster.Texts("no-vote").Contains(Part.Key) ? 0 : 1;
     public long DynamicWeight => Part.Amount("votes");
-    public int BuildNumber => Cluster.Versions[Part.Cluster.Text("version")].Build;
-    public int MajorVersion => BuildNumber > 9600 ? 10 : 6;
-    public int MinorVersion => BuildNumber switch { 7601 => 1, 9200 => 2, 9600 => 3, _ => 0 };
+    public int BuildNumber => Part.Windows.Version.Build;
+    public int MajorVersion => Part.Windows.Version.Major;
+    public int MinorVersion => Part.Windows.Version.Minor;
     public string Manufacturer => "Orrery";
     public string Model => "Simulated host";
     public string SerialNumber => Part.Key;
-    public uint DrainTarget => uint.MaxValue;
+    public uint DrainTarget => Drain?.Texts("drain", "to") is [string only] ? uint.Parse(Of(World.Get(only)).Id) : uint.MaxValue;
 
     public ClusterNodeDrainStatus DrainStatus
     {
         get
         {
-            if (Drain == null || !Drain.HasEnded)
-                return Drain == null ? ClusterNodeDrainStatus.NotInitiated : ClusterNodeDrainStatus.InProgress;
-            if (!results.ContainsKey(Drain))
-                results[Drain] = BusyGroups.Length == 0 ? ClusterNodeDrainStatus.Completed : ClusterNodeDrainStatus.Failed;
-            return results[Drain];
+            if (Drain is not Order drain)
+                return ClusterNodeDrainStatus.NotInitiated;
+            if (!drain.HasEnded || helpers.GetValueOrDefault(drain)?.HasEnded == false)
+                return ClusterNodeDrainStatus.InProgress;
+            if (!results.ContainsKey(drain))
+                results[drain] = (drain.Failure != null || drain.HasLeftVms) && !(helpers.ContainsKey(drain) && BusyGroups.Length == 0)
+                    ? ClusterNodeDrainStatus.Failed : ClusterNodeDrainStatus.Completed;
+            return results[drain];
+        }
+    }
+
+    /// Behind its drain, the VMs that are left shut down and boot on other nodes.
+    public void Force()
+    {
+        Order drain = Drain;
+        helpers[drain] = Strand.Start(World.Local, () =>
+        {
+            drain.Wait(-1);
+            foreach (ClusterGroup group in BusyGroups)
+                new Order(new Dictionary<string, object> { ["fail-over"] = group.Part.Key }).Wait(-1);
+        });
+    }
+
+    public void WaitForDrain()
+    {
+        Order drain = Drain;
+        drain?.Wait(-1);
+        Strand.WaitFor(() => drain == null || helpers.GetValueOrDefault(drain)?.HasEnded != false);
+    }
+
+    /// False after a failure, which it reports.
+    public bool StopService(PSCmdlet cmdlet, double seconds)
+    {
+        if (World.IsStopped(Part))
+            return true;
+        var item = new Dictionary<string, object> { ["shut-down"] = new Dictionary<string, object> { ["machine"] = Part.Key, ["vms"] = "fail-over" } };
+        var order = new Order(item);
+        World.StopService(Part, order);
+        return order.Complete(cmdlet, $"stop {this}", seconds);
+    }
+
+    /// Whether the others would keep their quorum. A dynamic one takes the node's vote away first.
+    [Hidden, JsonIgnore] public bool CanLeave
+    {
+        get
+        {
+            ClusterNode[] others = [.. Cluster.Nodes.Where(node => node.Part != Part && node.State != ClusterNodeState.Down && !World.IsStopped(node.Part))];
+            Part cluster = Part.Cluster;
+            long votes = others.Sum(node => node.DynamicWeight) + (cluster.Word("witness.state") == "online" ? cluster.Amount("witness.votes") : 0);
+            return others.Length > 0 && (cluster.Text("quorum") != "static" || cluster.Is("forced") || 2 * votes > cluster.Amount("votes"));
         }
     }
 }
@@ -143,20 +190,18 @@ public sealed class ClusterNode(Part part) : ClusterObject(part)
 public sealed class ClusterGroup(Part part, GroupType type) : ClusterObject(part)
 {
     static readonly Dictionary<(Part, GroupType), Part> coreOwners = [];
-    static readonly Dictionary<Part, string[]> preferred = [];
-    static readonly Dictionary<Part, Order> moves = [];
+    static readonly string[] moves = ["live-migrate", "quick-migrate", "move-vm", "fail-over"];
     bool IsVm => type == GroupType.VirtualMachine;
     Part Home => IsVm ? Part.Cluster : Part;
 
     public static Part CoreOwner(Part cluster) => new ClusterGroup(cluster, GroupType.Cluster).OwnerNode?.Part;
     public void GiveTo(ClusterNode node) => coreOwners[(Part, type)] = node.Part;
-    /// The last move that the script ordered.
-    [Hidden, JsonIgnore] public Order Move { get => moves.GetValueOrDefault(Part); set => moves[Part] = value; }
-    [Hidden, JsonIgnore] public string[] PreferredOwners
-    {
-        get => preferred.GetValueOrDefault(Part) ?? (IsVm ? Part.Texts("failover.preferred-owners") : []);
-        set => preferred[Part] = value;
-    }
+    /// The move that is under way, whoever gave the order.
+    [Hidden, JsonIgnore] public Order Move => moves.SelectMany(action => Order.Begun(action, "vm", Part.Key))
+        .LastOrDefault(move => !move.HasEnded && move.Argument("fail-over", "how")?.ToString() != "test");
+    [Hidden, JsonIgnore] public string[] PreferredOwners => !IsVm ? []
+        : Order.Begun("prefer", "vm", Part.Key).LastOrDefault(order => order.HasEnded && order.Failure == null)?.Texts("prefer", "owners")
+          ?? Part.Texts("failover.preferred-owners");
 
     public override string Name => IsVm ? Part.Name : type == GroupType.Cluster ? "Cluster Group" : "Available Storage";
     public Cluster Cluster => new(Home);
@@ -164,27 +209,33 @@ public sealed class ClusterGroup(Part part, GroupType type) : ClusterObject(part
     public string Description => "";
     public GroupType GroupType => type;
     public bool IsCoreGroup => !IsVm;
-    public int StatusInformation => 0;
+    public int StatusInformation => State is ClusterGroupState.Online or ClusterGroupState.Offline && OwnerNode.State != ClusterNodeState.Down ? 0
+        : throw Needs.Add("the StatusInformation of a group that moves, waits or has failed is not simulated");
     public int PersistentState => State == ClusterGroupState.Offline ? 0 : 1;
     public int Priority => !IsVm ? 13000 : Part.Text("failover.priority") switch { "high" => 3000, "medium" => 2000, "low" => 1000, _ => 0 };
     public string[] AntiAffinityClassNames => IsVm && Part.Has("failover.anti-affinity") ? [Part.Text("failover.anti-affinity")] : [];
     public int AutoFailbackType => IsVm && Part.Has("failover.failback") ? 1 : 0;
     public uint DefaultOwner => PreferredOwners.Length == 0 ? uint.MaxValue : uint.Parse(ClusterNode.Of(World.Get(PreferredOwners[0])).Id);
-    public uint ResiliencyPeriod => uint.MaxValue;
+    public uint ResiliencyPeriod => IsVm && Part.Has("failover.isolation") ? (uint)(Part.Number("failover.isolation") / Session.Second) : uint.MaxValue;
     public int LockedFromMoving => 0;
     public int ColdStartSetting => 0;
-    public uint FailbackWindowStart => uint.MaxValue;
-    public uint FailbackWindowEnd => uint.MaxValue;
-    public long FailoverThreshold => IsVm ? Part.Number("failover.threshold") : uint.MaxValue;
-    public long FailoverPeriod => IsVm ? Part.Number("failover.period") / 3_600_000_000_000 : 6;
+    bool HasWindow => AutoFailbackType == 1 && Part.Number("failover.failback-for") < 24 * Session.Hour;
+    public uint FailbackWindowStart => HasWindow ? (uint)(Part.Number("failover.failback-from") / Session.Hour % 24) : uint.MaxValue;
+    public uint FailbackWindowEnd => HasWindow ? (uint)((Part.Number("failover.failback-from") + Part.Number("failover.failback-for")) / Session.Hour % 24) : uint.MaxValue;
+    public long FailoverThreshold => IsVm ? Part.Number("failover.threshold", Home.Texts("nodes").Length - 1) : uint.MaxValue;
+    public long FailoverPeriod => IsVm ? Part.Number("failover.period") / Session.Hour : 6;
 
-    public ClusterGroupState State => !IsVm ? (type == GroupType.Cluster ? ClusterGroupState.Online : ClusterGroupState.Offline)
-        : Move?.HasEnded == false ? ClusterGroupState.Pending
-        : Enum.Parse<ClusterGroupState>(VmState, true);
+    public ClusterGroupState State => type switch
+    {
+        GroupType.VirtualMachine => Move != null || (bool)Part.Details["migrating"] ? ClusterGroupState.Pending : Enum.Parse<ClusterGroupState>(VmState, true),
+        GroupType.Cluster => !Home.Is("quorum") ? ClusterGroupState.Offline
+            : Witness.Any(witness => witness.State == ClusterResourceState.Failed) ? ClusterGroupState.Failed : ClusterGroupState.Online,
+        _ => ClusterGroupState.Offline,
+    };
 
     /// A VM that has failed over to its replica is off in this cluster.
-    internal string VmState => Part.Has("replica") && World.Get(Part.Word("node")) is Part host && host.Cluster != Home
-        ? "offline" : Part.Word("group") ?? "pending";
+    internal string VmState => HyperV.PowerShell.Replica.Unstarted.ContainsKey(Part) ||
+        (Part.Has("replica") && World.Get(Part.Word("node")) is Part host && host.Cluster != Home) ? "offline" : Part.Word("group") ?? "pending";
 
     public ClusterNode OwnerNode
     {
@@ -203,13 +254,14 @@ public sealed class ClusterGroup(Part part, GroupType type) : ClusterObject(part
     internal IEnumerable<ClusterResource> Resources => type switch
     {
         GroupType.VirtualMachine => [new(this, "Virtual Machine", "Virtual Machine " + Name),
-                                     new(this, "Virtual Machine Configuration", "Virtual Machine Configuration " + Name)],
+                                     new(this, "Virtual Machine Configuration", "Virtual Machine Configuration " + Name),
+                                     .. World.Luns.Where(lun => Disk.GroupOf(lun) == Part).Select(lun => new ClusterResource(this, "Physical Disk", Disk.ResourceName(lun), lun))],
         GroupType.Cluster => [new(this, "IP Address", "Cluster IP Address"), new(this, "Network Name", "Cluster Name"), .. Witness],
         _ => [],
     };
 
     [Hidden, JsonIgnore] public ClusterResource[] Witness => Home.Text("witness") is null or "none" ? []
-        : Home.Text("witness").Contains('/') ? [new(this, "Physical Disk", "Cluster Disk Witness")]
+        : Home.Text("witness").Contains('/') ? [new(this, "Physical Disk", "Cluster Disk Witness", World.Get(Home.Text("witness")))]
         : [new(this, "File Share Witness", "File Share Witness")];
 }
 
@@ -222,11 +274,12 @@ public sealed class ClusterResourceType(Part cluster, string name) : ClusterObje
     public Cluster Cluster => new(Part);
 }
 
-public sealed class ClusterResource(ClusterGroup group, string type, string name) : ClusterObject(group.Part)
+public sealed class ClusterResource(ClusterGroup group, string type, string name, Part lun = null) : ClusterObject(group.Part)
 {
+    [Hidden, JsonIgnore] public Part Lun => lun;
     public override string Name => name;
     public Cluster Cluster => group.Cluster;
-    public string Id => World.IdOf($"resource {Part.Key} {type}").ToString();
+    public string Id => World.IdOf($"resource {Part.Key} {type}{lun?.Key}").ToString();
     public string Description => "";
     public ClusterGroup OwnerGroup => group;
     public ClusterNode OwnerNode => group.OwnerNode;
@@ -237,15 +290,20 @@ public sealed class ClusterResource(ClusterGroup group, string type, string name
     public bool IsStorageClassResource => type == "Physical Disk";
     public string ResourceSpecificStatus => "";
     public int RestartAction => 2;
-    public int StatusInformation => 0;
+    public int StatusInformation => group.StatusInformation;
     public int PersistentState => group.PersistentState;
-    public long RestartThreshold => Part.Number("failover.restarts");
-    public long RestartPeriod => Part.Number("failover.restart-period") / 1_000_000;
+    public long RestartThreshold => group.IsCoreGroup ? 1 : Part.Number("failover.restarts");
+    public long RestartPeriod => (group.IsCoreGroup ? 900 * Session.Second : Part.Number("failover.restart-period")) / Session.Millisecond;
+    public long RetryPeriodOnFailure => group.IsCoreGroup ? 3_600_000
+        : Part.Number("failover.retry-after") is > 0 and long time ? time / Session.Millisecond : uint.MaxValue;
 
     public ClusterResourceState State => type switch
     {
         "Virtual Machine" => Enum.Parse<ClusterResourceState>(group.VmState.Replace("pending", "OnlinePending"), true),
-        "Physical Disk" or "File Share Witness" when Part.Word("witness.state") != "online" => ClusterResourceState.Failed,
+        _ when !Cluster.Part.Is("quorum") => ClusterResourceState.Offline,
+        "Physical Disk" or "File Share Witness" when group.IsCoreGroup =>
+            Part.Word("witness.state") == "online" ? ClusterResourceState.Online : ClusterResourceState.Failed,
+        "Physical Disk" when !Disk.IsReached(lun, OwnerNode.Part) => ClusterResourceState.Failed,
         _ => ClusterResourceState.Online,
     };
 }
@@ -256,6 +314,9 @@ public sealed class ClusterSharedVolume(Part part) : ClusterObject(part)
     [Hidden, JsonIgnore] public Cluster Cluster => new(Part.Cluster);
     public ClusterNode OwnerNode => ClusterNode.Of(World.Get(Part.Word("coordinator")));
     public ClusterSharedVolumeInfo[] SharedVolumeInfo => [new(Part)];
+    /// How a node reaches it: as the property `io.way` says, and why not directly.
+    public string WayOf(Part node) => (string)Part.Details["access"][node.Key]["way"];
+    public string ReasonOf(Part node) => (string)Part.Details["access"][node.Key]["reason"];
     public ClusterResourceState State => Part.Word("state") switch
     {
         "offline" => ClusterResourceState.Failed,
@@ -283,10 +344,11 @@ public sealed class ClusterDiskPartitionInfo(Part volume) : Shown
     protected override Shown Holder => new ClusterSharedVolumeInfo(volume);
     public string Name => $@"\\?\Volume{{{volume.Id}}}\";
     public string FileSystem => "CSVFS";
-    public long Size => volume.Amount("size");
-    public long FreeSpace => volume.Amount("free");
+    public long Size => Figure("size");
+    public long FreeSpace => Figure("free");
+    long Figure(string name) => volume.Amount("size") > 0 ? volume.Amount(name) : throw Needs.Add($"the space of {volume}, which has never been mounted, is not simulated");
     public long UsedSpace => Size - FreeSpace;
-    public float PercentFree => Size > 0 ? 100f * FreeSpace / Size : 0;
+    public float PercentFree => 100f * FreeSpace / Size;
     public bool HasDriveLetter => false;
     public string DriveLetter => "";
     public int PartitionNumber => 2;
@@ -306,9 +368,17 @@ public sealed class ClusterNetwork(Part part, Part cluster) : ClusterObject(part
     public int[] Ipv6PrefixLengths => [];
     public ClusterNetworkRole Role => Enum.Parse<ClusterNetworkRole>(cluster.Text($"networks.{Part.Key}.role").Replace("-", ""), true);
     public long Metric => cluster.Number($"networks.{Part.Key}.metric");
-    public bool AutoMetric => true;
-    public ClusterNetworkState State =>
-        Interfaces.Any(nic => nic.State == ClusterNetworkInterfaceState.Up) ? ClusterNetworkState.Up : ClusterNetworkState.Down;
+    public bool AutoMetric => !cluster.Details["given_metrics"].AsArray().Any(name => (string)name == Part.Key);
+
+    public ClusterNetworkState State
+    {
+        get
+        {
+            ClusterNetworkInterface[] up = [.. Interfaces.Where(nic => nic.State == ClusterNetworkInterfaceState.Up)];
+            return up.Length == 0 ? (Interfaces.All(nic => nic.State == ClusterNetworkInterfaceState.Unavailable) ? ClusterNetworkState.Unavailable : ClusterNetworkState.Down)
+                : up.Any(nic => up.Any(nic.Misses)) ? ClusterNetworkState.Partitioned : ClusterNetworkState.Up;
+        }
+    }
 
     internal IEnumerable<ClusterNetworkInterface> Interfaces =>
         Cluster.Nodes.Where(node => node.Part.Texts("nics").Contains(Part.Key)).Select(node => new ClusterNetworkInterface(node, this));
@@ -327,8 +397,14 @@ public sealed class ClusterNetworkInterface(ClusterNode node, ClusterNetwork net
     public string[] Ipv4Addresses => [Address];
     public string[] Ipv6Addresses => [];
     public int DhcpEnabled => 0;
+    bool HasLink => node.State != ClusterNodeState.Down && World.IsLinked(Part, network.Part.Key);
+    internal bool Misses(ClusterNetworkInterface other) =>
+        Part.Details["missed"][network.Part.Key]?.AsArray().Any(name => (string)name == other.Part.Key) == true;
+
     public ClusterNetworkInterfaceState State => node.State == ClusterNodeState.Down ? ClusterNetworkInterfaceState.Unavailable
-        : World.IsLinked(Part, network.Part.Key) ? ClusterNetworkInterfaceState.Up : ClusterNetworkInterfaceState.Failed;
+        : !HasLink ? ClusterNetworkInterfaceState.Failed
+        : network.Interfaces.Where(other => other.Part != Part && other.HasLink).ToArray() is { Length: > 0 } others && others.All(Misses)
+            ? ClusterNetworkInterfaceState.Unreachable : ClusterNetworkInterfaceState.Up;
 }
 
 /// Finds what a cmdlet means by its parameters -Cluster, -InputObject, -VMId and -Name.
@@ -337,7 +413,7 @@ public static class Find
     public static Cluster[] Clusters(PSCmdlet cmdlet, string parameter = "Cluster")
     {
         Session.Refuse(cmdlet);
-        Session.Charge();
+        Session.Charge(cmdlet);
         var found = new List<Cluster>();
         foreach (string name in Given.Texts(cmdlet, parameter).DefaultIfEmpty("."))
         {
@@ -347,10 +423,20 @@ public static class Find
                 if (part == null)
                     Session.Fail(cmdlet, name == "." ? $"{World.Local} is in no cluster; name one with -Cluster."
                         : $"The scenario has no cluster '{name}', only: {string.Join(", ", (object[])World.Clusters)}.", name);
-                else if (HasQuorum(cmdlet, part))
+                else if (HasQuorum(cmdlet, part) && IsServed(cmdlet, name))
                     found.Add(new Cluster(part));
         }
         return found.ToArray();
+    }
+
+    /// A cluster that is named by one of its nodes is asked through the service of that node.
+    static bool IsServed(PSCmdlet cmdlet, string name)
+    {
+        Part node = name.Contains('*') || World.Named(World.Clusters, name) != null || (name == "." && !World.IsReallyLocal) ? null : World.Computer(name);
+        bool isServed = node?.Kind != "nodes" || (World.Answers(node) && !World.IsStopped(node) && node.Is("quorum"));
+        if (!isServed)
+            Session.Fail(cmdlet, $"The cluster service of '{node}' is not running.", name);
+        return isServed;
     }
 
     static bool HasQuorum(PSCmdlet cmdlet, Part cluster)
@@ -370,7 +456,7 @@ public static class Find
         var candidates = new List<T>();
         bool isAnswered = false;
         if (inputs.Length > 0)
-            Session.Charge();
+            Session.Charge(cmdlet);
         foreach (object given in inputs.Length > 0 ? inputs : Clusters(cmdlet))
         {
             object input = given is HyperV.PowerShell.VirtualMachine { IsClustered: true } vm ? new ClusterGroup(vm.Part, GroupType.VirtualMachine) : given;

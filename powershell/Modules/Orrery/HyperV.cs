@@ -45,41 +45,88 @@ public abstract class VMObject(VirtualMachine vm) : Shown
     public bool IsDeleted => false;
 }
 
-public sealed class VirtualMachine(Part part, Part site = null, bool isTest = false) : Shown
+/// The sites of a replicated VM, and what the script has done there that the simulation has no state for.
+public static class Replica
 {
-    /// The test failovers that the script has begun and not stopped.
-    public static readonly Dictionary<Part, Order> Tests = [];
-    /// Those whose planned failover the script has prepared.
-    public static readonly HashSet<Part> Prepared = [];
+    /// Those whose planned failover the script has prepared, and those whose failover it has not completed.
+    public static readonly HashSet<Part> Prepared = [], Uncompleted = [];
+    /// A failover starts the VM, which Windows leaves to Start-VM. Until then it counts as off. The value is the place of the failover.
+    public static readonly Dictionary<Part, string> Unstarted = [];
+    /// The same for test copies.
+    public static readonly HashSet<Part> UnstartedTests = [];
 
-    /// Where the VM runs, or would start.
-    static Part ActiveHost(Part vm)
+    /// Keeps all this in step with a failover, also if the script does not wait for it.
+    public static void Follow(Part vm, Order failover)
     {
-        Part last = World.Get(vm.Word("node"));
-        return vm.Cluster != null && (last == null || last.Cluster == vm.Cluster) ? HomeHost(vm) : last ?? HomeHost(vm);
+        Unstarted[vm] = Needs.Place();
+        Uncompleted.Add(vm);
+        Strand.Start(World.Local, () =>
+        {
+            failover.Wait(-1);
+            _ = failover.Failure == null ? Prepared.Remove(vm) : Unstarted.Remove(vm) & Uncompleted.Remove(vm);
+        });
     }
-    static Part HomeHost(Part vm) => World.Get(vm.Word("owner") ?? vm.Text("node"));
-    static bool AreTogether(Part a, Part b) => a == b || (a.Cluster != null && a.Cluster == b.Cluster);
 
-    static Part PassiveHost(Part vm)
+    public static Order TestOf(Part vm) => Order.Begun("fail-over", "vm", vm.Key).LastOrDefault(order => order.Argument("fail-over", "how")?.ToString() == "test");
+    internal static int SiteCount(Part vm) => vm.Has("replica") ? vm.Details["replica"]["sites"].AsArray().Count : 1;
+    /// The site where it runs, or would start.
+    internal static int ActiveSite(Part vm) => vm.Has("replica") ? (int)vm.Details["replica"]["primary"] : 0;
+    internal static bool HasFailedOver(Part vm) => vm.Word("replica.state") is "failover-pending" or "failed-over";
+    /// After a failover the sites keep their modes until the replication is reversed.
+    internal static int PrimarySite(Part vm) => HasFailedOver(vm) ? (int)vm.Details["replica"]["former"] : ActiveSite(vm);
+
+    internal static Part HostAt(Part vm, int site)
     {
-        Part target = vm.Has("replica") ? World.Get(vm.Word("replica.to")) : null;
-        return target == null || !AreTogether(target, ActiveHost(vm)) ? target : HomeHost(vm);
+        if (site == 0 && vm.Cluster != null)
+            return World.Get(vm.Word("owner") ?? vm.Text("node"));
+        Part acting = vm.Has("replica") ? World.Get((string)vm.Details["replica"]["sites"][site]) : null;
+        Part last = site == ActiveSite(vm) ? World.Get(vm.Word("node")) : null;
+        return acting == null || (last?.Cluster != null && last.Cluster == acting.Cluster) ? last ?? World.Get(vm.Text("node")) : acting;
     }
+}
 
-    internal static IEnumerable<VirtualMachine> On(Part host) =>
-        World.Vms.Where(vm => ActiveHost(vm) == host || PassiveHost(vm) == host).Select(vm => At(vm, host))
-            .SelectMany(vm => new[] { vm, vm.TestCopy }).Where(vm => vm != null).Order();
-    internal static VirtualMachine At(Part vm, Part host) => new(vm, vm.Has("replica") ? host : null);
+public sealed class VirtualMachine(Part part, int site, bool isTest = false) : Shown
+{
+    /// Those that Stop-ClusterGroup would have saved, with the order that shut them down instead.
+    static readonly Dictionary<Part, Order> saved = [];
+
+    /// At the site where it runs.
+    public static VirtualMachine Of(Part vm) => new(vm, Replica.ActiveSite(vm));
+    internal static IEnumerable<VirtualMachine> On(Part host) => World.Vms
+        .SelectMany(vm => Enumerable.Range(0, Replica.SiteCount(vm)).Select(site => new VirtualMachine(vm, site))).Where(vm => vm.Host == host)
+        .SelectMany(vm => new[] { vm, vm.TestCopy }).Where(vm => vm != null).Order();
 
     [Hidden, JsonIgnore] public Part Part => part;
-    /// False for the copy at the site where the VM does not run.
-    [Hidden, JsonIgnore] public bool IsActive => site == null || PassiveHost(part) is not Part passive || !AreTogether(site, passive);
-    [Hidden, JsonIgnore] public Part Host => IsActive ? ActiveHost(part) : PassiveHost(part);
-    [Hidden, JsonIgnore] public Part OtherHost => IsActive ? PassiveHost(part) : ActiveHost(part);
+    /// False for the copy at a site where the VM does not run.
+    [Hidden, JsonIgnore] public bool IsActive => site == Replica.ActiveSite(part);
+    [Hidden, JsonIgnore] public Part Host => Replica.HostAt(part, site);
+    /// The other end of its replication.
+    [Hidden, JsonIgnore] public Part OtherHost => site != Replica.PrimarySite(part) ? Replica.HostAt(part, IsThird ? 1 : Replica.PrimarySite(part))
+        : !IsActive ? Replica.HostAt(part, Replica.ActiveSite(part)) : World.Get(part.Word("replica.to")) ?? Replica.HostAt(part, site == 0 ? 1 : 0);
     [Hidden, JsonIgnore] public bool IsTest => isTest;
-    [Hidden, JsonIgnore] public VirtualMachine TestCopy => !IsActive && Tests.ContainsKey(part) ? new(part, site, true) : null;
-    bool IsOn => State is VMState.Running or VMState.Paused;
+    [Hidden, JsonIgnore] public bool IsThird => site == 2 && !IsActive && site != Replica.PrimarySite(part);
+    [Hidden, JsonIgnore] public VirtualMachine TestCopy => !IsActive && !IsThird && Replica.TestOf(part)?.HasEnded == false ? new(part, site, true) : null;
+    [Hidden, JsonIgnore] public bool MayStart => IsActive && !(Replica.Prepared.Contains(part) && ReplicationMode == VMReplicationMode.Primary);
+
+    /// The simulation can only shut a guest down, which loses none of its writes.
+    public void CheckTurnOff()
+    {
+        if (part.Amount("io.written") > 0)
+            Needs.Add($"turning {this} off while it writes is not simulated; it was shut down");
+    }
+
+    /// The order has shut it down, whatever its `offline-action` is.
+    public void TakeOffline(Order order)
+    {
+        if (part.Text("failover.offline-action") == "turn-off")
+            CheckTurnOff();
+        if (part.Text("failover.offline-action") != "save")
+            return;
+        saved[part] = order;
+        Needs.Assume("a VM that Windows would save is shut down, and will boot anew");
+    }
+
+    bool IsOn => State is VMState.Running or VMState.Paused or VMState.PausedCritical or VMState.Stopping;
     public override string ToString() => Name;
 
     public string Name => isTest ? part.Name + " - Test" : part.Name;
@@ -88,48 +135,69 @@ public sealed class VirtualMachine(Part part, Part site = null, bool isTest = fa
     public Guid VMId => Id;
     public string ComputerName => Host.Name;
     public string CimSession => ComputerName;
-    public VMState State => isTest && Tests.GetValueOrDefault(part)?.HasEnded == false ? VMState.Running : !IsActive ? VMState.Off : part.Word("state") switch
+    public VMState State => isTest ? (Replica.UnstartedTests.Contains(part) || Replica.TestOf(part).HasEnded ? VMState.Off : VMState.Running)
+        : !IsActive || Replica.Unstarted.ContainsKey(part) ? VMState.Off : part.Word("state") switch
     {
-        "running" or "frozen" => VMState.Running,
-        "paused" => part.Amount("paused-for") < 1_000_000_000 && !Paused.Contains(part) ? VMState.Running : VMState.Paused,
-        _ => part.Word("group") == "pending" ? VMState.Starting : VMState.Off,
+        "running" or "frozen" => Power?.HasEnded == false && PowerIs("power-off") ? VMState.Stopping : VMState.Running,
+        "paused" => PowerIs("pause") ? VMState.Paused : IsCutOff ? VMState.PausedCritical
+            : Order.Last("quick-migrate", "vm", part.Key)?.HasEnded == false ? VMState.Saving
+            : IsMigrating || part.Amount("paused-for") < Session.Second ? VMState.Running : VMState.Paused,
+        _ when (bool)part.Details["saved"] || (saved.TryGetValue(part, out Order stop) && stop == Power) => VMState.Saved,
+        _ => IsMigrating ? VMState.Saved : part.Word("group") == "pending" ? VMState.Starting : VMState.Off,
     };
-    /// Those that the script has paused. A short pause of a migration does not show.
-    public static readonly HashSet<Part> Paused = [];
+    Order Power => Order.Last("power", "machine", part.Key);
+    bool PowerIs(string verb) => Power?.Argument("power", "do").ToString() == verb;
+    bool IsMigrating => (bool)part.Details["migrating"];
+    bool IsCutOff => (bool)part.Details["lacks_storage"] || (part.Cluster != null && !Host.Is("quorum"));
+    bool Undergoes(string action) => Order.Last(action, "vm", part.Key)?.HasEnded == false;
+
     (string Code, string Text) Activity => !IsActive ? default
-        : (bool)part.Details["migrating"] ? ("MigratingVirtualMachine", "Migrating virtual machine")
+        : State == VMState.PausedCritical ? ("CannotConnectToStorage", "Cannot connect to virtual machine storage")
+        : IsMigrating ? ("MigratingVirtualMachine", "Migrating virtual machine")
+        : Undergoes("move-storage") ? ("StorageMigrationPhaseOne", "Moving storage")
+        : Undergoes("snapshot") ? ("CreatingSnapshot", "Creating checkpoint")
+        : Undergoes("apply-snapshot") ? ("ApplyingSnapshot", "Applying checkpoint")
+        : Undergoes("export") ? ("ExportingVirtualMachine", "Exporting virtual machine")
         : part.Details.AsObject().ContainsKey("snapshot") && part.Is("snapshots.merging") ? ("MergingDisks", "Merging disks") : default;
     public string Status => Activity.Text ?? "Operating normally";
-    public string[] OperationalStatus => Activity.Code == null ? ["Ok"] : ["InService", Activity.Code];
+    public string[] OperationalStatus => Activity.Code == null ? ["Ok"] : [State == VMState.PausedCritical ? "Degraded" : "InService", Activity.Code];
     public string PrimaryOperationalStatus => OperationalStatus[0];
     public string SecondaryOperationalStatus => Activity.Code;
     public string PrimaryStatusDescription => Status;
     public string SecondaryStatusDescription => Activity.Text;
     public string[] StatusDescriptions => [Status];
-    public VMHeartbeatStatus? Heartbeat => State == VMState.Paused ? VMHeartbeatStatus.Paused : !IsOn ? null
+    public VMHeartbeatStatus? Heartbeat => State is VMState.Paused or VMState.PausedCritical ? VMHeartbeatStatus.Paused : !IsOn ? null
         : !isTest && part.Word("state") == "frozen" ? VMHeartbeatStatus.LostCommunication : VMHeartbeatStatus.OkApplicationsHealthy;
     public VMIntegrationComponent[] VMIntegrationService =>
         VMIntegrationComponent.Names.Select(name => new VMIntegrationComponent(this, name)).ToArray();
     public TimeSpan Uptime => IsOn ? part.Uptime : TimeSpan.Zero;
-    public int CPUUsage => State == VMState.Running ? (int)(part.Number("guest.load") / 10_000_000) : 0;
+    /// The cores that it keeps busy. CPUUsage is their share of those of its host.
+    [Hidden, JsonIgnore] public double BusyCores => Heartbeat == VMHeartbeatStatus.OkApplicationsHealthy ? part.Number("guest.load", 0) / 1e9 * ProcessorCount : 0;
+    public int CPUUsage => (int)Math.Min(100, 100 * BusyCores / Host.Cores);
     public long ProcessorCount => part.Number("vcpus");
 
     public bool DynamicMemoryEnabled => part.Has("dynamic-memory");
     public long MemoryStartup => part.Number("memory");
-    public long MemoryMinimum => DynamicMemoryEnabled ? part.Number("dynamic-memory.minimum") : MemoryStartup;
-    public long MemoryMaximum => DynamicMemoryEnabled ? part.Number("dynamic-memory.maximum") : MemoryStartup;
-    public long MemoryAssigned => !IsOn ? 0 : DynamicMemoryEnabled ? part.Amount("memory.assigned") : MemoryStartup;
-    public long MemoryDemand => IsOn ? part.Amount("memory.demand") : 0;
-    public string MemoryStatus => !IsOn || !DynamicMemoryEnabled ? "" : MemoryDemand > MemoryAssigned ? "Warning" : "OK";
+    public long MemoryMinimum => MemorySetting("minimum", MemoryStartup);
+    public long MemoryMaximum => MemorySetting("maximum", MemoryStartup);
+    /// As the last `set-memory` has left it.
+    public long MemorySetting(string key, long otherwise) => !DynamicMemoryEnabled ? otherwise
+        : Order.Begun("set-memory", "vm", part.Key).Where(order => order.HasEnded && order.Failure == null)
+            .Select(order => Session.IntegerOf(order.Argument("set-memory", key))).LastOrDefault(value => value != null) ?? part.Number("dynamic-memory." + key);
+    public long MemoryAssigned => !IsOn ? 0 : DynamicMemoryEnabled && !isTest ? part.Amount("memory.assigned") : MemoryStartup;
+    public long MemoryDemand => IsOn && !isTest ? part.Amount("memory.demand") : 0;
+    public string MemoryStatus => !IsOn || !DynamicMemoryEnabled ? "" : MemoryDemand > MemoryAssigned ? "Warning"
+        : MemoryDemand * (1 + MemorySetting("buffer", 0) / 1e9) > MemoryAssigned * 1.05 ? "Low" : "OK";
 
-    public bool IsClustered => Host.Cluster != null && (part.Cluster != null || site != null);
-    public int Generation => 2;
-    public string Version => "9.0";
+    public bool IsClustered => Host.Cluster != null && (part.Cluster != null || site != 0);
+    /// One of generation 2 has no IDE controller.
+    public int Generation => Host.Windows.ClusterLevel < 8 || HardDrives.Any(drive => drive.ControllerType == "IDE") ? 1 : 2;
+    public string Version => Replica.HostAt(part, 0).Windows.VMVersion;
     public string Notes => "";
     public DateTime CreationTime => Session.Epoch.AddYears(-1);
-    public string AutomaticStartAction => IsClustered ? "Nothing" : "StartIfRunning";
+    public string AutomaticStartAction => !IsClustered && part.Text("starts-with-node") == "true" ? "StartIfRunning" : "Nothing";
     public int AutomaticStartDelay => 0;
-    public string AutomaticStopAction => "ShutDown";
+    public string AutomaticStopAction => part.Text("stop-action") switch { "save" => "Save", "shut-down" => "ShutDown", _ => "TurnOff" };
     public string CheckpointType => "Standard";
     public bool AutomaticCheckpointsEnabled => false;
     public bool ResourceMeteringEnabled => false;
@@ -137,8 +205,9 @@ public sealed class VirtualMachine(Part part, Part site = null, bool isTest = fa
     public string IntegrationServicesState => "";
     public bool IsDeleted => false;
     public string VirtualMachineType => "RealizedVirtualMachine";
-    public string VirtualMachineSubType => "Generation2";
-    public string AutomaticCriticalErrorAction => "Pause";
+    public string VirtualMachineSubType => $"Generation{Generation}";
+    long PauseLimit => HardDrives.FirstOrDefault()?.Volume?.Number("pause-limit", long.MaxValue) ?? (part.Text("when-full") == "pause" ? long.MaxValue : 0);
+    public string AutomaticCriticalErrorAction => PauseLimit > 0 ? "Pause" : "None";
     public int NumaNodesCount => 1;
     public int NumaSocketCount => 1;
     public bool? NumaAligned => IsOn ? true : null;
@@ -151,7 +220,7 @@ public sealed class VirtualMachine(Part part, Part site = null, bool isTest = fa
     public string CheckpointFileLocation => Path;
     public string SmartPagingFilePath => Path;
     public HardDiskDrive[] HardDrives => part.Details["disks"].AsArray()
-        .Select((disk, index) => disk == null ? null : new HardDiskDrive(this, index, disk)).Where(drive => drive != null).ToArray();
+        .Select((disk, index) => (bool)disk["attached"] ? new HardDiskDrive(this, index, disk) : null).OfType<HardDiskDrive>().ToArray();
     public VMNetworkAdapter[] NetworkAdapters => part.Texts("nics").Select(network => new VMNetworkAdapter(this, World.Get(network))).ToArray();
     public object[] DVDDrives => [];
     public object[] FibreChannelHostBusAdapters => [];
@@ -162,14 +231,19 @@ public sealed class VirtualMachine(Part part, Part site = null, bool isTest = fa
     public Guid? ParentSnapshotId => Snapshots.FirstOrDefault(snapshot => snapshot.Name == ParentSnapshotName)?.Id;
     public Guid? ParentCheckpointId => ParentSnapshotId;
 
+    /// The way by which its site gets changes, as the properties of the scenario begin.
+    internal string Leg => IsThird ? "replica.extended." : "replica.";
     public VMReplicationMode ReplicationMode => !part.Has("replica") ? VMReplicationMode.None : isTest ? VMReplicationMode.TestReplica
-        : World.Get(part.Word("replica.to")) is Part target && AreTogether(target, Host) ? VMReplicationMode.Replica : VMReplicationMode.Primary;
-    public VMReplicationHealthState ReplicationHealth => Enum.Parse<VMReplicationHealthState>(part.Word("replica.health") ?? "NotApplicable", true);
-    public VMReplicationState ReplicationState => part.Word("replica.state") switch
+        : site == Replica.PrimarySite(part) ? VMReplicationMode.Primary : IsThird ? VMReplicationMode.ExtendedReplica : VMReplicationMode.Replica;
+    public VMReplicationHealthState ReplicationHealth => Enum.Parse<VMReplicationHealthState>(part.Word(Leg + "health") ?? "NotApplicable", true);
+    public VMReplicationState ReplicationState => part.Word(Leg + "state") switch
     {
-        null => VMReplicationState.Disabled,
-        _ when Prepared.Contains(part) && ReplicationMode == VMReplicationMode.Primary => VMReplicationState.PreparedForFailover,
-        "waiting" => VMReplicationState.ReadyForInitialReplication,
+        null => part.Has("replica") ? VMReplicationState.Error : VMReplicationState.Disabled,
+        "failover-pending" or "failed-over" when !IsActive =>
+            (bool)part.Details["replica"]["planned"] && ReplicationMode == VMReplicationMode.Primary ? VMReplicationState.PreparedForFailover : VMReplicationState.Error,
+        "failed-over" when Replica.Uncompleted.Contains(part) => VMReplicationState.FailedOverWaitingCompletion,
+        _ when Replica.Prepared.Contains(part) && ReplicationMode == VMReplicationMode.Primary => VMReplicationState.PreparedForFailover,
+        "waiting" => IsActive ? VMReplicationState.ReadyForInitialReplication : VMReplicationState.WaitingForInitialReplication,
         "copying" => VMReplicationState.InitialReplicationInProgress,
         "replicating" => VMReplicationState.Replicating,
         "paused" => VMReplicationState.Suspended,
@@ -188,18 +262,31 @@ public sealed class HardDiskDrive(VirtualMachine vm, int index, JsonNode disk) :
     protected override Shown Holder => VM;
     [Hidden, JsonIgnore] public int Number => index + 1;
     [Hidden, JsonIgnore] public long Size => (long)disk["size"];
-    [Hidden, JsonIgnore] public long FileSize => IsDynamic ? Math.Max((long)disk["used"], 4 << 20) : Size;
+    /// Null once the guest may have made the file grow.
+    [Hidden, JsonIgnore] public long? FileSize => !IsDynamic ? Size : VM.Part.Amount("io.written") > 0 ? null : Math.Max((long)disk["used"], 4 << 20);
     [Hidden, JsonIgnore] public bool IsDynamic => (bool)disk["dynamic"];
-    [Hidden, JsonIgnore] public string Folder => (disk["volume"] != null && VM.Host.Cluster == World.Get((string)disk["volume"]).Cluster
-        ? ClusterSharedVolumeInfo.PathOf((string)disk["volume"]) : @"C:\Hyper-V") + @"\" + VM.Part.Key;
+    [Hidden, JsonIgnore] public bool IsPassThrough => (bool)disk["pass_through"];
+    /// The shared volume, or else the LUN or the disk of a host, that it lies on. A replica has its host's first.
+    [Hidden, JsonIgnore] public Part Volume => IsAtHome ? World.Get((string)disk["volume"])
+        : World.Volumes.FirstOrDefault(volume => volume.Cluster == VM.Host.Cluster && (VM.Part.Text("replica.place") ?? volume.Key) == volume.Key);
+    [Hidden, JsonIgnore] public Part Place => Volume != null ? World.Get(Volume.Text("lun"))
+        : World.Get(IsAtHome ? (string)disk["place"] : VM.Part.Text("replica.place")) ?? World.Get(VM.Host.Key + "/disk1");
+    bool IsAtHome => !VM.Part.Has("replica") || VM.Host == Replica.HostAt(VM.Part, 0);
+    string Root => Volume != null ? ClusterSharedVolumeInfo.PathOf(Volume.Key) : $@"{Disk.LetterOf(Place)}:\Hyper-V";
+    string PathOf(JsonNode file) => $@"{Root}\{((string)file).Replace('/', '\\')}";
+    [Hidden, JsonIgnore] public string Folder => $@"{Root}\{VM.Part.Key}";
+    [Hidden, JsonIgnore] public string ParentPath => IsAtHome && disk["parent"] != null ? PathOf(disk["parent"]) : "";
 
-    public string Name => $"Hard Drive on SCSI controller number {ControllerNumber} at location {ControllerLocation}";
+    public string Name => $"Hard Drive on {ControllerType} controller number {ControllerNumber} at location {ControllerLocation}";
     public string Id => $@"Microsoft:{VMId}\{index}";
-    public string Path => $@"{Folder}\disk{Number}.{((bool)disk["vhd"] ? "vhd" : "vhdx")}";
-    public string ControllerType => "SCSI";
-    public int ControllerNumber => index / 64;
-    public int ControllerLocation => index % 64;
-    public int? DiskNumber => null;
+    public string Path => IsPassThrough ? $"Disk {DiskNumber}" : IsAtHome && disk["file"] != null ? PathOf(disk["file"])
+        : $@"{Folder}\disk{Number}.{((bool)disk["vhd"] ? "vhd" : "vhdx")}";
+    public string ControllerType => (bool)disk["scsi"] ? "SCSI" : "IDE";
+    int Slot => disk.Parent.AsArray().Take(index).Count(other => (bool)other["scsi"] == (bool)disk["scsi"]);
+    int Slots => (bool)disk["scsi"] ? 64 : 2;
+    public int ControllerNumber => Slot / Slots;
+    public int ControllerLocation => Slot % Slots;
+    public int? DiskNumber => IsPassThrough ? Disk.On(VM.Host).FirstOrDefault(one => one.Part == Place)?.Number : null;
     public string PoolName => "Primordial";
     public Guid QoSPolicyID => Guid.Empty;
     public int MinimumIOPS => 0;
@@ -212,10 +299,11 @@ public sealed class VMIntegrationComponent(VirtualMachine vm, string name) : VMO
 {
     internal static readonly string[] Names = ["Guest Service Interface", "Heartbeat", "Key-Value Pair Exchange", "Shutdown", "Time Synchronization", "VSS"];
     public string Name => name;
-    public bool Enabled => true;
+    public bool Enabled => name != "VSS" || VM.Part.Text("backup-service") == "true";
     public string PrimaryStatusDescription => VM.Heartbeat switch
     {
         null => null,
+        _ when !Enabled => "No Contact",
         VMHeartbeatStatus.OkApplicationsHealthy => "OK",
         VMHeartbeatStatus.LostCommunication => "Lost Communication",
         _ => "No Contact",
@@ -247,15 +335,16 @@ public sealed class VMNetworkAdapter(VirtualMachine vm, Part network) : VMObject
     public bool DynamicMacAddressEnabled => true;
     public string MacAddress => "00155D" + World.IdOf(Id).ToString("N")[..6].ToUpperInvariant();
     public string[] IPAddresses => VM.State == VMState.Running ? [VM.Part.AddressOn(network.Key)] : [];
-    public string[] Status => VM.State == VMState.Running ? ["Ok"] : [];
+    public string[] Status => VM.State != VMState.Running ? [] : [World.IsLinked(VM.Host, network.Key) ? "Ok" : "LostCommunication"];
+    public bool ClusterMonitored => VM.Part.Text("failover.protected-networks") == "true";
     public override string ToString() => Name;
 }
 
 public sealed class VMNetworkAdapterVlanSetting(VMNetworkAdapter adapter) : VMObject(adapter.VM)
 {
     public VMNetworkAdapter ParentAdapter => adapter;
-    public string OperationMode => "Untagged";
-    public int AccessVlanId => 0;
+    public string OperationMode => AccessVlanId > 0 ? "Access" : "Untagged";
+    public long AccessVlanId => VM.Part.Number("qos.vlan", 0);
     public int NativeVlanId => 0;
     public int[] AllowedVlanIdList => [];
     public string AllowedVlanIdListString => "";
@@ -268,9 +357,9 @@ public sealed class VMSnapshot(VirtualMachine vm, JsonNode listed) : VMObject(vm
     public Guid Id => World.IdOf($"{VM.Part.Key} {Name}");
     public string ParentSnapshotName => (string)listed["parent"];
     public string ParentCheckpointName => ParentSnapshotName;
-    public DateTime CreationTime => Session.Epoch + Session.Span(Session.Call("list", new { kind = "timeline" })["parts"].AsArray()
-        .Where(item => (string)item["settings"]["snapshot"]?["vm"] == VM.Part.Key && (string)(item["settings"]["snapshot"]["name"] ?? item["name"]) == Name)
-        .Max(item => (long?)item["properties"]["start"]) ?? 0);
+    /// One that the VM had from the start is a day old.
+    public DateTime CreationTime => Order.Begun("snapshot", "vm", VM.Part.Key).LastOrDefault(order => order.Title == Name)?.Start is long start
+        ? Session.Epoch + Session.Span(start) : Session.Epoch.AddDays(-1);
     public Guid? ParentSnapshotId => ParentSnapshotName == null ? null : World.IdOf($"{VM.Part.Key} {ParentSnapshotName}");
     public Guid? ParentCheckpointId => ParentSnapshotId;
     public SnapshotType SnapshotType => SnapshotType.Standard;
@@ -293,7 +382,8 @@ public sealed class VMReplication(VirtualMachine vm) : VMObject(vm)
     static readonly string[] counters = ["cycles", "missed", "errors"];
     static readonly Dictionary<Part, (DateTime Time, long[] Counts)> resets = [];
     Part Part => VM.Part;
-    long Count(int counter) => Part.Amount("replica." + counters[counter]) - (resets.TryGetValue(Part, out var reset) ? reset.Counts[counter] : 0);
+    long Count(int counter) => Figure(counters[counter]) - (resets.TryGetValue(Part, out var reset) ? reset.Counts[counter] : 0);
+    long Figure(string name) => !VM.IsThird || name == "cycles" ? Part.Amount(VM.Leg + name) : throw Needs.Add("the statistics of an extended replica are not simulated");
     public void ResetCounts() => resets[Part] = (Session.Now, counters.Select(name => Part.Amount("replica." + name)).ToArray());
 
     public string Name => VMName;
@@ -313,42 +403,42 @@ public sealed class VMReplication(VirtualMachine vm) : VMObject(vm)
     public int ReplicaServerPort => ReplicaPort;
     public string AuthType => "Kerberos";
     public string AuthenticationType => AuthType;
-    public VMReplicationRelationshipType RelationshipType => VMReplicationRelationshipType.Simple;
+    public VMReplicationRelationshipType RelationshipType => VM.IsThird ? VMReplicationRelationshipType.Extended : VMReplicationRelationshipType.Simple;
     public VMReplicationRelationshipType ReplicationRelationshipType => RelationshipType;
     public string CertificateThumbprint => null;
     public bool VSSSnapshotReplicationEnabled => VSSSnapshotFrequencyHour > 0;
     public long VSSSnapshotFrequencyHour => Part.Has("replica.consistent-every") ? Part.Number("replica.consistent-every") / 3_600_000_000_000 : 0;
     public VirtualMachine TestVirtualMachine => VM.TestCopy;
-    public long FrequencySec => Part.Number("replica.every") / 1_000_000_000;
+    public long FrequencySec => Part.Number(VM.IsThird ? "replica.extend.every" : "replica.every") / Session.Second;
     public long ReplicationFrequencySec => FrequencySec;
-    public long RecoveryHistory => Part.Number("replica.points");
+    public long RecoveryHistory => Part.Number(VM.IsThird ? "replica.extend.points" : "replica.points");
     public bool CompressionEnabled => Part.Text("replica.compress") == "true";
     public bool AutoResynchronizeEnabled => Part.Text("replica.resync.start") == "auto";
     public TimeSpan AutoResynchronizeIntervalStart => Session.Span(Part.Number("replica.resync.from"));
     public TimeSpan AutoResynchronizeIntervalEnd =>
         Session.Span((Part.Number("replica.resync.from") + Part.Number("replica.resync.for")) % (TimeSpan.TicksPerDay * 100));
     public HardDiskDrive[] ReplicatedDisks => VM.HardDrives.Where(drive => (bool?)Part.Node("disks")[drive.Number - 1]?["replicate"] == true).ToArray();
-    public HardDiskDrive[] ExcludedDisks => VM.HardDrives.Except(ReplicatedDisks).ToArray();
+    public HardDiskDrive[] ExcludedDisks => VM.HardDrives.ExceptBy(ReplicatedDisks.Select(drive => drive.Number), drive => drive.Number).ToArray();
 
-    public DateTime? LastReplicationTime =>
-        Session.Value(Part.Key + ".replica.age") == null ? null : Session.Now - Session.Span(Part.Amount("replica.age"));
+    public DateTime? LastReplicationTime => Part.Figure(VM.Leg + "age") is long age ? Session.Now - Session.Span(age) : null;
     public DateTime? LastAppliedLogTime => LastReplicationTime;
-    public long InitialReplicationSize => Part.Amount("replica.first-copy.sent");
+    public long InitialReplicationSize => Figure("first-copy.sent");
     public DateTime? LReplTime => LastReplicationTime;
-    public long PendingReplicationSize => Part.Amount("replica.log");
+    public long PendingReplicationSize => Figure("log");
     public long PReplSize => PendingReplicationSize;
-    public long AverageReplicationSize => Part.Amount("replica.size.mean");
+    public long AverageReplicationSize => Figure("size.mean");
     public long AvgReplSize => AverageReplicationSize;
-    public long MaximumReplicationSize => Part.Amount("replica.size.max");
+    public long MaximumReplicationSize => Figure("size.max");
     public long MaxReplSize => MaximumReplicationSize;
-    public TimeSpan AverageReplicationLatency => Session.Span(Part.Amount("replica.latency.mean"));
+    public TimeSpan AverageReplicationLatency => Session.Span(Figure("latency.mean"));
     public TimeSpan AvgLatency => AverageReplicationLatency;
-    public TimeSpan MaximumReplicationLatency => Session.Span(Part.Amount("replica.latency.max"));
+    public TimeSpan MaximumReplicationLatency => Session.Span(Figure("latency.max"));
     public long SuccessfulReplicationCount => Count(0);
     public long SuccReplCount => SuccessfulReplicationCount;
     public long MissedReplicationCount => Count(1);
     public long ReplicationErrors => Count(2);
-    public string[] ReplicationHealthDetails => Health == VMReplicationHealthState.Normal ? [] : [$"Replication of {Name} is in the state {State}."];
+    public string[] ReplicationHealthDetails => Health == VMReplicationHealthState.Normal ? []
+        : [$"Replication of {Name} is in the state {State}.", .. new[] { (string)Part.Details["replica"]["why"] }.Where(why => why != "")];
     public DateTime MonitoringStartTime => resets.TryGetValue(Part, out var reset) ? reset.Time : Session.Epoch;
     public DateTime MonitoringEndTime => Session.Now;
     public override string ToString() => Name;
@@ -364,7 +454,7 @@ public static class FindVM
         if (given.Length == 0)
             return Named(cmdlet, nameParameter);
         Session.Refuse(cmdlet);
-        Session.Charge();
+        Session.Charge(cmdlet);
         var found = new List<VirtualMachine>();
         foreach (object input in given)
         {
@@ -372,7 +462,7 @@ public static class FindVM
             {
                 VirtualMachine same => same,
                 VMObject member => member.VM,
-                ClusterObject { Part.Kind: "vms" } role => VirtualMachine.At(role.Part, World.Get(role.Part.Text("node"))),
+                ClusterObject { Part.Kind: "vms" } role => new VirtualMachine(role.Part, 0),
                 _ => null,
             };
             if (vm == null || !World.Answers(vm.Host))

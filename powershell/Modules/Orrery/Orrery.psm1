@@ -42,13 +42,13 @@ function Invoke-OrreryOrder([Management.Automation.PSCmdlet] $Cmdlet, [string] $
     if ($order.Complete($Cmdlet, $What, $Wait)) { $order }
 }
 
-# The same for a cmdlet with -AsJob and -Passthru, whose output it writes.
+# The same for a cmdlet with -AsJob and -Passthru, whose output it writes. Without an order there is nothing to wait for.
 function Complete-OrreryOrder([Management.Automation.PSCmdlet] $Cmdlet, [string] $What, $Order, $Result) {
     if ([Orrery.Given]::Value($Cmdlet, 'AsJob')) {
-        $job = [Orrery.SimulatedJob]::new($Cmdlet.MyInvocation.MyCommand.Name, $What, $Order)
+        $job = [Orrery.SimulatedJob]::new($Cmdlet.MyInvocation.MyCommand.Name, $What, [Orrery.Order] $Order)
         $Cmdlet.JobRepository.Add($job)
         $job
-    } elseif ($Order.Complete($Cmdlet, $What) -and [Orrery.Given]::Value($Cmdlet, 'Passthru')) {
+    } elseif ((-not $Order -or $Order.Complete($Cmdlet, $What)) -and [Orrery.Given]::Value($Cmdlet, 'Passthru')) {
         $Result
     }
 }

@@ -1,12 +1,10 @@
-// The connection to `orrery session`, simulated time, and orders. `orrery script` describes its
-// run in environment variables (cli/script/script.c).
+// The connection to `orrery session`, simulated time, and how cmdlets fail. `orrery script`
+// describes its run in environment variables (cli/script/script_run.c).
 using System;
-using System.Collections;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
-using System.Management.Automation.Runspaces;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -22,16 +20,15 @@ public sealed class NotSimulatedAttribute : Attribute;
 
 public static class Session
 {
-    const long Millisecond = 1_000_000, Second = 1000 * Millisecond;
+    internal const long Millisecond = 1_000_000, Second = 1000 * Millisecond, Hour = 3600 * Second, Never = long.MaxValue;
     public static readonly DateTime Epoch = new(2026, 1, 10, 22, 0, 0, DateTimeKind.Local);
     public static readonly TimeSpan RebootTime = Span(long.Parse(Setting("REBOOT_NS")));
-    static readonly long limit = long.Parse(Setting("LIMIT_NS"));
     static readonly FileStream socket =
         new(new SafeFileHandle(int.Parse(Setting("SOCKET")), false), FileAccess.ReadWrite, 0);
     static readonly StreamReader answers = new(socket);
     static readonly Dictionary<string, JsonNode> known = []; // at this instant
-    static readonly HashSet<string> gaps = [], differences = [];
-    static int requests, queries, reads;
+    static readonly HashSet<string> asked = [];
+    static int requests, reads;
 
     public static long Nanoseconds { get; private set; }
     public static DateTime Now => Epoch + Span(Nanoseconds);
@@ -48,22 +45,31 @@ public static class Session
         JsonNode answer = JsonNode.Parse(answers.ReadLine() ?? Stop("the simulation has ended"));
         if (answer["error"] != null)
             throw new ClusterException((string)answer["error"]["message"]);
-        if ((long)answer["result"]["now_ns"] != Nanoseconds)
+        if (IntegerOf(answer["result"]["now_ns"]) != Nanoseconds)
         {
-            Nanoseconds = (long)answer["result"]["now_ns"];
+            Nanoseconds = IntegerOf(answer["result"]["now_ns"]).Value;
             known.Clear();
             reads = 0;
         }
         return answer["result"];
     }
 
-    static JsonNode Remember(string key, Func<JsonNode> ask)
+    /// The protocol writes one beyond 2^53 as a string.
+    internal static long? IntegerOf(JsonNode value) => value?.GetValueKind() == JsonValueKind.String ? long.Parse((string)value) : (long?)value;
+
+    /// Counts the reading of a property, so that time passes in a loop that calls no cmdlet.
+    internal static void Read()
     {
-        if (++reads > 200_000) // a loop that waits for a property, and calls no cmdlet
+        if (++reads > 200_000)
         {
-            Run(Second << Math.Min(queries++ / 4, 10));
+            Strand.Wait(Nanoseconds + (Second << Math.Min(Strand.Current.Repeats++ / 4, 10)));
             reads = 199_000;
         }
+    }
+
+    static JsonNode Remember(string key, Func<JsonNode> ask)
+    {
+        Read();
         if (!known.TryGetValue(key, out JsonNode value))
             known[key] = value = ask();
         return value;
@@ -78,64 +84,33 @@ public static class Session
 
     // ---- time ----
 
-    /// False if the time was up before the condition held.
-    static bool Run(long nanoseconds, string until = null)
-    {
-        bool reachesLimit = nanoseconds >= limit - Nanoseconds;
-        string time = Math.Max(0, reachesLimit ? limit - Nanoseconds : nanoseconds) + "ns";
-        JsonNode result = Call("run", until == null ? new { @for = time } : new { until, limit = time });
-        bool held = (string)result["stopped"] == "condition";
-        if (reachesLimit && !held)
-            Stop($"the script was still waiting after {Span(limit):c} of simulated time; --limit allows more");
-        return held;
-    }
+    /// The instant so many seconds from now; never, if they are negative.
+    internal static long After(double seconds) => seconds is < 0 or > 1e8 ? Never : Nanoseconds + (long)(seconds * Second);
 
-    static long NanosecondsOf(TimeSpan time) => time.TotalDays > 1000 ? long.MaxValue : time.Ticks * 100;
-
-    /// What a query costs: 10 ms, and more in a long series, so that a loop without a sleep ends.
-    public static void Charge()
+    /// What a query costs: 10 ms, and more in a long series that asks nothing new, so that a loop
+    /// without a sleep ends.
+    public static void Charge(PSCmdlet cmdlet = null)
     {
-        Run(10 * Millisecond << Math.Min(queries++ / 250, 14));
-        if (World.IsRemote && !World.Answers(World.Local))
-            throw new ClusterException($"The connection to '{World.Local}' is lost.");
+        if (cmdlet != null && asked.Add($"{cmdlet.MyInvocation.MyCommand.Name} {string.Join(' ', cmdlet.MyInvocation.BoundParameters.Keys.SelectMany(name => Given.Texts(cmdlet, name)))}"))
+            Strand.Current.Repeats = 0;
+        Needs.Review();
+        Strand.Wait(Nanoseconds + (10 * Millisecond << Math.Min(Strand.Current.Repeats++ / 250, 14)));
     }
 
     public static void Sleep(TimeSpan time)
     {
-        queries = time.TotalSeconds < 1 ? queries : 0;
-        Charge();
-        Run(Math.Max(0, NanosecondsOf(time) - 10 * Millisecond));
+        long end = After(Math.Max(0, time.TotalSeconds));
+        if (time.TotalSeconds >= 1)
+            Strand.Current.Repeats = 0;
+        else
+            Charge();
+        Strand.Wait(end);
     }
 
-    /// Without a time-out if `seconds` is negative.
-    public static bool WaitUntil(string condition, double seconds) =>
-        Run(seconds < 0 ? long.MaxValue : NanosecondsOf(TimeSpan.FromSeconds(seconds)), condition);
+    /// False if the time was up first. There is no time-out if `seconds` is negative.
+    public static bool WaitUntil(string condition, double seconds) => Strand.Wait(After(seconds), condition);
 
     // ---- the script ----
-
-    /// The innermost place that is not in Orrery's own files.
-    static string Place()
-    {
-        string home = Setting("HOME");
-        CallStackFrame frame = Runspace.DefaultRunspace?.Debugger.GetCallStack()
-            .FirstOrDefault(f => !string.IsNullOrEmpty(f.ScriptName) && !f.ScriptName.StartsWith(home));
-        return frame == null ? Path.GetFileName(Setting("FILE"))
-                             : $"{Path.GetFileName(frame.ScriptName)}:{frame.ScriptLineNumber}";
-    }
-
-    /// Whether a statement that is being run has this text.
-    public static bool IsWritten(string text) => Runspace.DefaultRunspace.Debugger.GetCallStack().Any(frame => frame.Position.Text.Contains(text));
-
-    static string Plain(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '\ufffd' : c));
-
-    public static void Note(string message, string place = null) => Console.Error.WriteLine(Plain($"orrery: {place ?? Place()}: {message}"));
-
-    /// Says once that something has a similar effect here, but not the same as in Windows.
-    public static void Differ(string message, string place = null)
-    {
-        if (differences.Add(message))
-            Note(message, place);
-    }
 
     /// Prints what the script has put out so far.
     public static ScriptBlock BeforeStop { get; set; }
@@ -143,20 +118,11 @@ public static class Session
     /// Ends the script in a way that it cannot catch.
     public static string Stop(string why)
     {
-        BeforeStop?.Invoke();
-        Note(why);
+        if (Strand.Current == Strand.Main)
+            BeforeStop?.Invoke();
+        Needs.EndWith(why);
         Environment.Exit(1);
         return null;
-    }
-
-    /// Notes that the script needs something that is not simulated. The note outlives any `catch`,
-    /// and makes the result of the run unknown.
-    public static NotSupportedException Gap(string what, string place = null)
-    {
-        string line = Plain($"{place ?? Place()}: {what}");
-        if (gaps.Add(line))
-            File.AppendAllText(Setting("GAPS"), line + "\n");
-        return new NotSupportedException($"Orrery: {what}.");
     }
 
     /// A function in a module does not see its caller's $ErrorActionPreference, as a cmdlet would.
@@ -176,7 +142,7 @@ public static class Session
     {
         if (Given.Value(cmdlet, "WhatIf") != null || !LanguagePrimitives.IsTrue(cmdlet.GetVariableValue("WhatIfPreference")))
             return cmdlet.ShouldProcess(target);
-        Console.WriteLine(Plain($"What if: {cmdlet.MyInvocation.MyCommand.Name} on {target}."));
+        Console.WriteLine(Needs.Plain($"What if: {cmdlet.MyInvocation.MyCommand.Name} on {target}."));
         return false;
     }
 
@@ -203,89 +169,5 @@ public static class Session
     }
 
     public static void Lack(PSCmdlet cmdlet, string what) =>
-        cmdlet.ThrowTerminatingError(new ErrorRecord(Gap(what), "NotSimulated", ErrorCategory.NotImplemented, null));
-}
-
-/// An item of the timeline that the script has added.
-public sealed class Order
-{
-    readonly string refusal;
-    public string Name { get; }
-
-    /// `item` is as in a scenario: @{ drain = @{ node = 'hv1' } }.
-    public Order(IDictionary item, bool rewrite = false)
-    {
-        try
-        {
-            JsonNode result = Session.Call("do", new { item = Plain(item), rewrite });
-            Name = (string)result["name"];
-            if ((string)result["way"] == "rewritten")
-                Session.Note("this order changes how the VM's disks are stored, so the past was simulated again");
-        }
-        catch (ClusterException exception)
-        {
-            refusal = exception.Message;
-        }
-    }
-
-    static object Plain(object value) => value switch
-    {
-        PSObject wrapped => Plain(wrapped.BaseObject),
-        IDictionary map => map.Keys.Cast<object>().OrderBy(key => $"{key}", StringComparer.Ordinal)
-                              .ToDictionary(key => $"{key}", key => Plain(map[key])),
-        IEnumerable list and not string => list.Cast<object>().Select(Plain).ToArray(),
-        _ => value,
-    };
-
-    public bool HasEnded => refusal != null || Session.Value(Name + ".end") != null;
-
-    /// Null while it goes on, and if it has succeeded.
-    public string Failure => refusal ?? (HasEnded ? (string)Session.Details("timeline", Name)["failure"] : null);
-
-    /// Waits for its end, without a time-out if `seconds` is negative.
-    public bool Wait(double seconds) => refusal != null || Session.WaitUntil(Name + ".end", seconds);
-
-    /// Waits, and reports a failure as "Could not WHAT: why". False after one.
-    public bool Complete(PSCmdlet cmdlet, string what, double seconds = -1)
-    {
-        Wait(seconds == 0 ? 0.01 : seconds);
-        if (Failure != null)
-            Session.Fail(cmdlet, $"Could not {what}: {Failure}.");
-        return Failure == null;
-    }
-}
-
-/// A job whose work was done when it was started, or that waits for an order.
-public sealed class SimulatedJob : Job
-{
-    readonly Order order;
-
-    public SimulatedJob(string command, string name, Order order) : base(command, name)
-    {
-        this.order = order;
-        PSJobTypeName = "BackgroundJob";
-        SetJobState(JobState.Running);
-    }
-
-    public override string StatusMessage => "";
-    public override string Location => "localhost";
-    public override bool HasMoreData => Output.Count + Error.Count > 0;
-    public override void StopJob() => End(JobState.Stopped);
-    public bool IsRunning => JobStateInfo.State == JobState.Running;
-
-    public void End(JobState state)
-    {
-        if (IsRunning)
-            SetJobState(state);
-    }
-
-    /// Lets up to so many seconds pass for its order; a negative number means any time.
-    public void Update(double seconds)
-    {
-        if (!IsRunning || order == null || !(order.HasEnded || (seconds != 0 && order.Wait(seconds))))
-            return;
-        if (order.Failure != null)
-            Error.Add(new ErrorRecord(new ClusterException(order.Failure), "OperationFailed", ErrorCategory.OperationStopped, null));
-        End(order.Failure == null ? JobState.Completed : JobState.Failed);
-    }
+        cmdlet.ThrowTerminatingError(new ErrorRecord(Needs.Add(what), "NotSimulated", ErrorCategory.NotImplemented, null));
 }

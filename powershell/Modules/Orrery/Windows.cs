@@ -1,74 +1,125 @@
-// What scripts expect of Windows, besides cmdlets: an identity, a stopwatch, and the registry.
+// What scripts expect of Windows, besides cmdlets: its variables, the drive C:, and the registry.
 using System;
 using System.Collections.Generic;
 using System.Collections.ObjectModel;
+using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Provider;
-using System.Reflection;
 using System.Text.RegularExpressions;
+using Microsoft.FailoverClusters.PowerShell;
+using Microsoft.HyperV.PowerShell;
 
 namespace Orrery;
 
-public static class Substitutes
+/// Windows finds $env:computername in any case, and Linux does not. So each spelling that a script
+/// uses becomes a variable of its own.
+public static class Variables
 {
-    /// Lets the names of .NET's classes mean those below. Only PowerShell's own table of short names
-    /// is searched before .NET.
-    public static void Install()
+    static readonly HashSet<string> spellings = [];
+    static readonly Dictionary<string, string> values = new(StringComparer.OrdinalIgnoreCase)
     {
-        var names = typeof(PSObject).Assembly.GetType("System.Management.Automation.TypeAccelerators")
-            ?.GetField("builtinTypeAccelerators", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null) as IDictionary<string, Type>;
-        if (names == null)
-            Session.Note("in this version of PowerShell, a Stopwatch measures real time");
-        foreach ((string space, Type type) in new[] { ("Security.Principal", typeof(WindowsIdentity)),
-                     ("Security.Principal", typeof(WindowsPrincipal)), ("Diagnostics", typeof(Stopwatch)) }.Where(_ => names != null))
-            names[$"{space}.{type.Name}"] = names[$"System.{space}.{type.Name}"] = type;
+        ["TEMP"] = Drive.Root + "/Temp", ["TMP"] = Drive.Root + "/Temp", ["SystemDrive"] = "C:", ["SystemRoot"] = @"C:\Windows",
+        ["windir"] = @"C:\Windows", ["ProgramData"] = @"C:\ProgramData", ["ALLUSERSPROFILE"] = @"C:\ProgramData",
+        ["ProgramFiles"] = @"C:\Program Files", ["USERPROFILE"] = @"C:\Users\Administrator", ["PUBLIC"] = @"C:\Users\Public",
+        ["APPDATA"] = @"C:\Users\Administrator\AppData\Roaming", ["LOCALAPPDATA"] = @"C:\Users\Administrator\AppData\Local",
+        ["USERNAME"] = "Administrator", ["USERDOMAIN"] = "ORRERY", ["USERDNSDOMAIN"] = World.Domain, ["OS"] = "Windows_NT",
+        ["PROCESSOR_ARCHITECTURE"] = "AMD64", ["PATH"] = "", ["COMPUTERNAME"] = null,
+    };
+
+    internal static string Get(string name) => values.GetValueOrDefault(name) ?? Environment.GetEnvironmentVariable(name);
+    internal static void Install() => values.Keys.ToList().ForEach(AddSpelling);
+
+    internal static void AddSpelling(string name)
+    {
+        if (values.TryGetValue(name, out string value) && spellings.Add(name))
+            Environment.SetEnvironmentVariable(name, value);
     }
 
-    /// Of a file. One that stands for the disk of a VM has the length of that.
-    public static long Length(PSObject item)
+    internal static void SetComputer(Part computer)
     {
-        var file = (System.IO.FileInfo)item.BaseObject;
-        Part vm = file.Extension.StartsWith(".vhd") ? World.Get(file.Directory.Name) : null;
-        return vm?.Kind != "vms" ? file.Length : new Microsoft.HyperV.PowerShell.VirtualMachine(vm).HardDrives
-            .FirstOrDefault(drive => drive.Path.EndsWith('\\' + file.Name))?.FileSize ?? file.Length;
+        values["COMPUTERNAME"] = computer.Name;
+        foreach (string name in spellings.Where(name => World.Same(name, "COMPUTERNAME")))
+            Environment.SetEnvironmentVariable(name, computer.Name);
     }
 }
 
-public sealed class WindowsIdentity
+/// The drive C:, which all computers share. It has a folder for each shared volume and VM, and a file
+/// for each disk. That is empty, but has the Length of the disk.
+public static class Drive
 {
-    public static WindowsIdentity GetCurrent() => new();
-    public string Name => @"ORRERY\Administrator";
-    public string[] Groups => ["S-1-5-32-544"];
-}
+    public static readonly string Root = Directory.CreateDirectory(Session.Setting("DRIVE")).FullName.TrimEnd('/');
+    /// By letter: also those of the other drives on which VMs lie.
+    public static readonly Dictionary<string, string> Roots = new(StringComparer.OrdinalIgnoreCase) { ["C"] = Root };
+    static Dictionary<string, HardDiskDrive> disks = [];
 
-public sealed class WindowsPrincipal(WindowsIdentity identity)
-{
-    public WindowsIdentity Identity => identity;
-    public bool IsInRole(object role) => true;
-}
-
-public sealed class Stopwatch
-{
-    TimeSpan before;
-    DateTime? since;
-
-    public static Stopwatch StartNew() => new() { since = Session.Now };
-    public bool IsRunning => since != null;
-    public long ElapsedMilliseconds => (long)Elapsed.TotalMilliseconds;
-    public TimeSpan Elapsed
+    internal static void Install()
     {
-        get
+        string[] folders = ["Temp", "Logs", "Scripts", "Reports", "ProgramData", "Windows/Temp", "Windows/Logs", "Users/Public",
+            .. new[] { "Desktop", "Documents", "AppData/Local", "AppData/Roaming" }.Select(name => "Users/Administrator/" + name),
+            .. World.Volumes.Select(volume => ClusterSharedVolumeInfo.PathOf(volume.Key)[3..].Replace('\\', '/'))];
+        foreach (string folder in folders)
+            Directory.CreateDirectory($"{Root}/{folder}");
+        foreach (string name in new[] { "FailoverClusters", "Hyper-V" }) // for scripts that import them by their paths
         {
-            Session.Charge();
-            return before + (Session.Now - since ?? TimeSpan.Zero);
+            string file = $"{Directory.CreateDirectory($"{Root}/Windows/System32/WindowsPowerShell/v1.0/Modules/{name}").FullName}/{name}.psd1";
+            if (!File.Exists(file))
+                File.WriteAllText(file, "@{ ModuleVersion = '2.0.0.0' }");
+        }
+        Update();
+    }
+
+    /// Lets the files follow the disks.
+    public static void Update()
+    {
+        Dictionary<string, HardDiskDrive> before = disks;
+        HardDiskDrive[] drives = [.. World.Vms.SelectMany(vm => VirtualMachine.Of(vm).HardDrives).Where(drive => !drive.IsPassThrough && !drive.Path.Contains(".."))];
+        foreach (string letter in drives.Select(drive => drive.Path[..1]).Where(letter => !Roots.ContainsKey(letter)))
+            Roots[letter] = Directory.CreateDirectory($"{Path.GetDirectoryName(Session.Setting("NOTES"))}/{letter}").FullName;
+        disks = drives.DistinctBy(drive => drive.Path).ToDictionary(drive => RealPath(drive.Path));
+        foreach (string file in before.Keys.Except(disks.Keys).Where(file => File.Exists(file) && new FileInfo(file).Length == 0))
+            File.Delete(file);
+        foreach (string file in disks.Keys.Except(before.Keys))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(file));
+            File.AppendAllText(file, "");
         }
     }
 
-    public void Start() => since ??= Session.Now;
-    public void Stop() => (before, since) = (Elapsed, null);
-    public void Reset() => (before, since) = (TimeSpan.Zero, null);
-    public void Restart() => (before, since) = (TimeSpan.Zero, Session.Now);
+    public static long Length(PSObject item)
+    {
+        var file = (FileInfo)item.BaseObject;
+        HardDiskDrive drive = !file.Extension.StartsWith(".vhd") ? null : disks.FirstOrDefault(disk => World.Same(disk.Key, file.FullName)).Value;
+        return drive == null ? file.Length : drive.FileSize ?? throw Needs.Add($"the size of {drive.Path}, which grows, is not simulated");
+    }
+
+    /// Whether it lies on a share, on an unknown drive, or among the files of Windows and its programs.
+    public static bool IsForeign(string path) => path.StartsWith(@"\\") || path.StartsWith("//") || (path is [_, ':', ..] && !Roots.ContainsKey(path[..1])) ||
+        Regex.IsMatch(path.Replace(Root, "C:").Replace('/', '\\'), @"^C:\\(Program Files|Windows\\(?!Temp|Logs))", RegexOptions.IgnoreCase);
+
+    /// Where .NET finds a file that a script names.
+    internal static string RealPath(string path)
+    {
+        string real = (path is [_, ':', ..] && Roots.TryGetValue(path[..1], out string root) ? root + path[2..] : path).Replace('\\', '/');
+        return IsForeign(path) && !Path.Exists(real) ? throw Needs.Add($"{path} is not simulated") : real;
+    }
+
+    /// Links each folder of a path on C: that exists only in another case.
+    internal static void AddSpelling(string text)
+    {
+        string folder = Root, path = Regex.Match(text, @"(?<=^.?C:\\)[\w\\. -]*", RegexOptions.IgnoreCase).Value;
+        foreach (string name in path.Contains("..") ? [] : path.Split('\\', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (!Directory.Exists($"{folder}/{name}"))
+            {
+                string other = Directory.GetDirectories(folder).FirstOrDefault(other => World.Same(Path.GetFileName(other), name));
+                if (other == null || Path.Exists($"{folder}/{name}"))
+                    return;
+                Directory.CreateSymbolicLink($"{folder}/{name}", Path.GetFileName(other));
+            }
+            folder += "/" + name;
+        }
+    }
 }
 
 /// The drives HKLM:, HKCU: and Cert:. They know only whether the computer needs a restart.
@@ -83,7 +134,7 @@ public sealed class Registry : NavigationCmdletProvider, IPropertyCmdletProvider
         [.. new[] { "HKLM", "HKCU", "Cert" }.Select(name => new PSDriveInfo(name, ProviderInfo, name, "", null))];
 
     static bool Is(string path, string pattern) => Regex.IsMatch(path.Replace('/', '\\').TrimEnd('\\'), pattern, RegexOptions.IgnoreCase);
-    static Exception Gap(string path) => Session.Gap($"{new Regex("/|$").Replace(path, ":/", 1).Replace('/', '\\')} is not simulated");
+    static Exception Gap(string path) => Needs.Add($"{new Regex("/|$").Replace(path, ":/", 1).Replace('/', '\\')} is not simulated");
     protected override bool IsValidPath(string path) => true;
     protected override bool IsItemContainer(string path) => true;
 
@@ -114,7 +165,7 @@ public sealed class Registry : NavigationCmdletProvider, IPropertyCmdletProvider
             else
                 throw Gap($"{path}/{name}");
         if (names is not { Count: > 0 })
-            WritePropertyObject(new PSObject(), path);
+            WritePropertyObject(Is(path, @"\\(Session Manager|Reboot\w+|Auto Update|Component Based Servicing)$") ? new PSObject() : throw Gap(path), path);
     }
 
     public void SetProperty(string path, PSObject value) => throw Gap(path);

@@ -9,6 +9,7 @@ using System.Management.Automation;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.FailoverClusters.PowerShell;
 
 namespace Orrery;
 
@@ -23,42 +24,107 @@ public sealed class Part(string kind, JsonNode listed)
     internal JsonNode Node(string path) => path.Split('.').Aggregate(listed["settings"], (node, key) => node?[key]);
     public bool Has(string path) => Node(path) != null;
     public string Text(string path) => Node(path)?.ToString();
-    public long Number(string path) => (long?)Node(path) ?? 0;
+    public long Number(string path) => Session.IntegerOf(Node(path)) ?? throw Needs.Add($"the scenario has no {path} for {Name}");
+    public long Number(string path, long otherwise) => Session.IntegerOf(Node(path)) ?? otherwise;
     public string[] Texts(string path) => Node(path)?.AsArray().Select(item => (string)item).ToArray() ?? [];
 
-    /// A property, now. Null, 0 or false while it is unknown.
+    /// A property, now. A word is null while it is unknown, a flag false, and a counter 0.
     public string Word(string property) => (string)Session.Value($"{Key}.{property}");
-    public long Amount(string property) => (long?)Session.Value($"{Key}.{property}") ?? 0;
     public bool Is(string property) => (bool?)Session.Value($"{Key}.{property}") ?? false;
+    public long Amount(string property) => Figure(property) ?? 0;
+    public long? Figure(string property) => Session.IntegerOf(Session.Value($"{Key}.{property}"));
     internal JsonNode Details => Session.Details(kind, Key);
 
     public string AddressOn(string network) => (string)Details["addresses"]?[network];
-    public string[] Addresses => Texts("nics").Select(AddressOn).ToArray();
+    public string[] Addresses => kind == "clusters" ? [new Cluster(this).Address] : Texts("nics").Select(AddressOn).ToArray();
     /// What has run since the start of the scenario has run for 45 days before it.
-    public TimeSpan Uptime => (long?)Details["uptime_ns"] is not long time ? TimeSpan.Zero
+    public TimeSpan Uptime => Session.IntegerOf(Details["uptime_ns"]) is not long time ? TimeSpan.Zero
         : Session.Span(time) + TimeSpan.FromDays(time == Session.Nanoseconds ? 45 : 0);
+    public DateTime BootTime => World.BootTimeOf(this);
+    public long Cores => Number(kind == "vms" ? "vcpus" : "cores");
+    /// How many live migrations a host allows at once.
+    public long Migrations => Number("migration.max-at-once") is > 0 and long most ? most : Number("migration.max-per-pair");
+    public Windows Windows => Windows.Of(Text("version") ?? "none");
     public Guid Id => World.IdOf(Key);
-    public string FullName => Name.Contains('.') ? Name : Name + ".orrery.test";
+    public string FullName => Name.Contains('.') ? Name : $"{Name}.{World.Domain}";
     public Part Cluster => kind == "nodes" ? World.Clusters.FirstOrDefault(cluster => cluster.Texts("nodes").Contains(Key))
                          : kind == "volumes" ? World.Get(Key.Split('/')[0]) : World.Get(Text("cluster"));
     public override string ToString() => Name;
 }
 
+/// A version of Windows Server. A scenario that names none has 2022.
+public sealed record Windows(string Title, Version Version, int ClusterLevel, string VMVersion)
+{
+    internal static Windows Of(string version) => version switch
+    {
+        "2008-r2" => new("2008 R2", new(6, 1, 7601), 6, "3.0"),
+        "2012" => new("2012", new(6, 2, 9200), 7, "4.0"),
+        "2012-r2" => new("2012 R2", new(6, 3, 9600), 8, "5.0"),
+        "2016" => new("2016", new(10, 0, 14393), 9, "8.0"),
+        "2019" => new("2019", new(10, 0, 17763), 10, "9.0"),
+        "2022" or "none" => new("2022", new(10, 0, 20348), 11, "10.0"),
+        "2025" => new("2025", new(10, 0, 26100), 12, "12.0"),
+        _ => throw Needs.Add($"the build of Windows Server {version} is not simulated"),
+    };
+}
+
 public static class World
 {
+    public const string Domain = "orrery.test";
     static readonly Dictionary<string, Part> byKey = [];
-    public static readonly Part[] Clusters = List("clusters"), Nodes = List("nodes"), Vms = List("vms"),
-        Networks = List("networks"), Volumes = List("volumes"), Clients = List("clients"), Links = List("links");
+    public static readonly Part[] Clusters = List("clusters"), Nodes = List("nodes"), Vms = List("vms"), Networks = List("networks"),
+        Volumes = List("volumes"), Clients = List("clients"), Links = List("links"), Luns = List("luns"), Disks = List("disks"), Arrays = List("sans");
 
     /// Where the script runs, or the block of an Invoke-Command.
-    public static Part Local { get; set; }
-    /// Whether a block runs over a connection, which ends when its computer goes down.
-    public static bool IsRemote { get; set; }
+    public static Part Local => Strand.Current.Computer;
+    /// Without --on, the script only borrows the name of the first node: it stands for one on a desk,
+    /// and neither goes down with that node nor is cut off with it.
+    static readonly bool isPlaced = Session.Setting("COMPUTER") != "";
+    internal static bool IsReallyLocal => isPlaced || Strand.Current.IsRemote;
+    static DateTime ownBoot;
+
     /// When a computer has installed its update.
     public static readonly Dictionary<Part, DateTime> Updated = [];
-    public static bool NeedsRestart(Part computer) => Updated.TryGetValue(computer, out DateTime time) && Session.Now - computer.Uptime < time;
+    public static bool NeedsRestart(Part computer) => Updated.TryGetValue(computer, out DateTime time) && computer.BootTime < time;
+
     /// Nodes that count as on, with a cluster service that is stopped. In the simulation they are off.
-    public static readonly HashSet<Part> Stopped = [];
+    static readonly Dictionary<Part, (DateTime Boot, Order Order, long Until)> stopped = [];
+    static readonly Dictionary<Part, (DateTime Boot, long At)> started = [];
+    public static bool IsStopped(Part node) => stopped.TryGetValue(node, out var stop) && Session.Nanoseconds < stop.Until && stop.Order.Failure == null;
+    /// The order switches it off.
+    public static void StopService(Part node, Order order) => stopped[node] = (node.BootTime, order, Session.Never);
+    /// For the script it goes down after so many seconds.
+    public static void EndStopped(Part node, double seconds) => stopped[node] = stopped[node] with { Until = Session.After(seconds) };
+
+    /// Gives it power, which for the script is no restart.
+    public static void StartService(Part node)
+    {
+        if (!IsStopped(node))
+            return;
+        stopped[node].Order.Wait(-1);
+        started[node] = (node.BootTime, Session.Nanoseconds);
+        new Order(new Dictionary<string, object> { ["power"] = new Dictionary<string, object> { ["machine"] = node.Key, ["do"] = "power-on" } }).Wait(-1);
+        stopped.Remove(node);
+    }
+
+    internal static DateTime BootTimeOf(Part computer)
+    {
+        DateTime boot = Session.Now - computer.Uptime;
+        return IsStopped(computer) ? stopped[computer].Boot
+            : started.TryGetValue(computer, out var start) && boot < Session.Epoch + Session.Span(start.At + Session.Second) ? start.Boot : boot;
+    }
+
+    /// Before each order.
+    internal static void CheckOwnComputer()
+    {
+        Part own = Strand.Main.Computer;
+        if (Strand.Current.IsRemote || (Runs(own) && (own.BootTime - ownBoot).TotalSeconds < 1))
+            return;
+        if (isPlaced)
+            Needs.Add($"the script goes on although {own}, on which it runs, has gone down");
+        else
+            Needs.Assume($"the script goes on although {own} has gone down, as if it ran on another computer; --on says where it runs");
+    }
 
     static Part[] List(string kind) => Session.Call("list", new { kind })["parts"].AsArray()
         .Select(listed => byKey[(string)listed["name"]] = new Part(kind, listed)).ToArray();
@@ -93,33 +159,67 @@ public static class World
                      (char.IsDigit(name[0]) ? all.FirstOrDefault(part => part.Addresses.Contains(name)) : null);
         if (found == null && Same(name.Split('.')[0], Environment.MachineName)) // the script has asked .NET where it runs
             return Local;
-        return found?.Kind == "clusters" ? Microsoft.FailoverClusters.PowerShell.ClusterGroup.CoreOwner(found) : found;
+        found ??= char.IsDigit(name[0]) ? Clusters.FirstOrDefault(cluster => cluster.Addresses.Contains(name)) : null;
+        return found?.Kind == "clusters" ? ClusterGroup.CoreOwner(found) : found;
     }
 
     public static bool IsLinked(Part machine, string network) =>
         Links.Any(link => link.Text("machine") == machine.Key && link.Text("network") == network && (bool)link.Details["up"]);
 
-    /// Whether it runs, and has a link on a network that is not just for the cluster or the storage.
-    public static bool Answers(Part computer)
+    static bool Runs(Part computer) => IsStopped(computer) || computer.Word("state") == "running";
+    static Part MachineOf(Part computer) => computer.Kind == "vms" ? Get(computer.Word("node")) : computer;
+
+    /// Those of its networks that are not just for the cluster or the storage, and on which it has a link.
+    static string[] WaysTo(Part computer)
     {
-        if (computer == null || Stopped.Contains(computer) || computer.Word("state") != "running")
-            return computer != null && Stopped.Contains(computer);
         string[] all = computer.Texts("nics");
-        string[] open = all.Where(network => computer.Cluster?.Text($"networks.{network}.role") is null or "cluster-and-client").ToArray();
-        return computer.Kind != "nodes" || all.Length == 0 || (open.Length > 0 ? open : all).Any(network => IsLinked(computer, network));
+        string[] open = all.Where(network => computer.Kind != "nodes" || computer.Cluster?.Text($"networks.{network}.role") is null or "cluster-and-client").ToArray();
+        return all.Length == 0 ? [""] : (open.Length > 0 ? open : all).Where(network => IsStopped(computer) || IsLinked(MachineOf(computer), network)).ToArray();
     }
 
-    /// Lets the clusters form and mount their volumes, as they have when somebody logs in.
-    public static void Begin(string computer)
+    static bool AreApart(Part a, Part b, string network) => Order.Faults.Any(fault =>
     {
-        Local = computer != "" ? Named([.. Nodes, .. Clients], computer)
-                               : Get(Clusters.FirstOrDefault()?.Texts("nodes")[0]) ?? Nodes.FirstOrDefault();
-        if (Local == null)
-            Session.Stop(computer != "" ? $"--on: the scenario has no node or client '{computer}'" : "the scenario has no node");
-        foreach (string condition in Clusters.Select(cluster => $"{cluster.Key}.quorum")
-                     .Concat(Volumes.Select(volume => $"{volume.Key}.size > 0B")))
-            Session.WaitUntil(condition, Math.Max(0, 60 - Session.Nanoseconds / 1e9));
-        Session.Sleep(TimeSpan.FromSeconds(2));
+        bool IsNear(Part one) => fault.Texts("fault", "between").Contains(one.Key) || fault.Texts("fault", "site").Contains(one.Text("site"));
+        bool IsFar(Part one) => fault.Texts("fault", "and") is { Length: > 0 } others ? others.Contains(one.Key) : !IsNear(one);
+        if (fault.Argument("fault", "line") != null && fault.Argument("fault", "down") != null && !a.Texts("nics").Contains(network))
+            Needs.Add($"whether {a} reaches {b} while a line is down is not simulated");
+        return fault.Argument("fault", "partition") != null && fault.Texts("fault", "over").All(over => over == network) &&
+               ((IsNear(a) && IsFar(b)) || (IsNear(b) && IsFar(a)));
+    });
+
+    /// Whether it runs, and the script reaches it.
+    public static bool Answers(Part computer) => Answers(computer, Local);
+
+    internal static bool Answers(Part computer, Part from)
+    {
+        if (computer == null || !Runs(computer))
+            return false;
+        if (from == Strand.Main.Computer && !isPlaced && (!Runs(from) || WaysTo(from).Length == 0))
+            return WaysTo(computer).Length > 0;
+        return computer == from || (Runs(from) && WaysTo(from).Length > 0 && WaysTo(computer).Any(network => !AreApart(MachineOf(from), MachineOf(computer), network)));
+    }
+
+    public static string WhySilent(string name) => Computer(name) == null ? $"The scenario has no computer '{name}'." : $"The computer '{name}' does not answer.";
+
+    /// Without --start, lets the clusters form and mount their volumes, as they have when somebody logs in.
+    public static void Begin()
+    {
+        string name = Session.Setting("COMPUTER");
+        Part own = isPlaced ? Named([.. Nodes, .. Clients], name) : Get(Clusters.FirstOrDefault()?.Texts("nodes")[0]) ?? Nodes.FirstOrDefault();
+        if (own == null)
+            Session.Stop(isPlaced ? $"--on: the scenario has no node or client '{name}'" : "the scenario has no node");
+        Strand.Begin(own);
+        if (Session.Setting("START") == "")
+        {
+            foreach (string condition in Clusters.Select(cluster => $"{cluster.Key}.quorum").Concat(Volumes.Select(volume => $"{volume.Key}.size > 0B")))
+                Session.WaitUntil(condition, Math.Max(0, 60 - Session.Nanoseconds / 1e9));
+            Session.Sleep(TimeSpan.FromSeconds(2));
+        }
+        ownBoot = own.BootTime;
+        Variables.SetComputer(own);
+        Variables.Install();
+        Drive.Install();
+        Substitutes.Install();
     }
 }
 
@@ -144,8 +244,11 @@ public abstract class Shown : DynamicObject, IComparable
             result = lent.Value;
             return true;
         }
-        throw Session.Gap($"a {Title} has no property '{binder.Name}' in the simulation");
+        throw Needs.Add($"a {Title} has no property '{binder.Name}' in the simulation");
     }
+
+    public override bool TrySetMember(SetMemberBinder binder, object value) =>
+        throw Needs.Add($"setting the property '{binder.Name}' of a {Title} is not simulated");
 
     /// Output that a script has not formatted may be printed with the columns of an earlier object.
     static bool IsBeingPrinted => new StackTrace().GetFrames().Any(frame => frame.GetMethod()?.DeclaringType?.Name == "OutputManagerInner");
@@ -155,19 +258,23 @@ public abstract class Shown : DynamicObject, IComparable
     public override int GetHashCode() => StringComparer.OrdinalIgnoreCase.GetHashCode(ToString());
 }
 
-/// An object whose properties do not change.
+/// An object whose properties do not change. One whose value is Unknown is left out, and so is a need if the script reads it.
 public sealed class Record : Shown
 {
+    public static readonly object Unknown = new();
     string title, text;
+    /// What it shows.
+    [Hidden, Newtonsoft.Json.JsonIgnore] public object Source { get; private init; }
     protected override string Title => title;
     public override string ToString() => text;
 
-    public static PSObject Of(string type, string text, IDictionary properties)
+    public static PSObject Of(string type, string text, IDictionary properties, object source = null)
     {
-        var record = new PSObject(new Record { title = type.Split('.')[^1], text = text });
+        var record = new PSObject(new Record { title = type.Split('.')[^1], text = text, Source = source });
         record.TypeNames.Insert(0, type);
         foreach (DictionaryEntry property in properties)
-            record.Properties.Add(new PSNoteProperty((string)property.Key, property.Value));
+            if (((property.Value as PSObject)?.BaseObject ?? property.Value) != Unknown)
+                record.Properties.Add(new PSNoteProperty((string)property.Key, property.Value));
         return record;
     }
 }
@@ -210,7 +317,7 @@ public static class Given
     public static Part[] Computers(PSCmdlet cmdlet)
     {
         Session.Refuse(cmdlet);
-        Session.Charge();
+        Session.Charge(cmdlet);
         string[] names = [.. Texts(cmdlet, "ComputerName"), .. Texts(cmdlet, "CimSession"), .. Texts(cmdlet, "Session")];
         var found = new List<Part>(names.Length == 0 ? [World.Local] : []);
         foreach (string name in names)
@@ -218,12 +325,10 @@ public static class Given
             Part computer = World.Computer(name);
             if (World.Answers(computer))
                 found.Add(computer);
-            else if (computer == null)
-                Session.Fail(cmdlet, $"The scenario has no computer '{name}'.", name);
             else
             {
-                Session.Sleep(TimeSpan.FromSeconds(20)); // until a connection is given up
-                Session.Fail(cmdlet, $"The computer '{name}' does not answer.", name);
+                Session.Sleep(TimeSpan.FromSeconds(computer == null ? 0 : 20)); // until a connection is given up
+                Session.Fail(cmdlet, World.WhySilent(name), name);
             }
         }
         return found.ToArray();

@@ -3,91 +3,10 @@
 # Cmdlets that would act on the real machine or network, or run code where nothing is simulated.
 $script:refused = 'Enter-PSSession', 'Import-PSSession', 'Export-PSSession', 'Invoke-WebRequest', 'Invoke-RestMethod',
     'Start-Process', 'Stop-Process', 'Get-Process', 'Wait-Process', 'Invoke-Item', 'Set-Date', 'Switch-Process', 'Update-Help', 'Save-Help',
-    'Install-Module', 'Find-Module', 'Install-Package', 'Install-PackageProvider', 'Install-PSResource', 'Find-PSResource', 'Start-ThreadJob'
+    'Install-Module', 'Find-Module', 'Install-Package', 'Install-PackageProvider', 'Install-PSResource', 'Find-PSResource',
+    'Get-Uptime', 'Debug-Job'
 $script:replacements = @{}
-$script:readFunctions = [Collections.Generic.HashSet[object]]::new() # of the script's own modules
-
-function Set-Computer([Orrery.Part] $Part) {
-    [Orrery.World]::Local = $Part
-    $env:COMPUTERNAME = $Part.Name
-}
-
-# The drive C:, with a folder for each shared volume and VM, and a file for each disk. That is
-# empty, but has the Length of the disk.
-function New-Drive {
-    $root = [IO.Directory]::CreateDirectory($env:ORRERY_SCRIPT_DRIVE).FullName
-    $drives = [Orrery.World]::Vms.ForEach{ [Microsoft.HyperV.PowerShell.VirtualMachine]::new($_).HardDrives }
-    $folders = @('Temp', 'Logs', 'Scripts', 'Reports', 'ProgramData', 'Windows/Temp', 'Windows/Logs', 'Users/Administrator/Desktop') +
-        [Orrery.World]::Volumes.ForEach{ 'ClusterStorage/' + $_.Key.Split('/')[1] } + $drives.ForEach{ $_.Folder.Substring(3) }
-    foreach ($folder in $folders) { [void] [IO.Directory]::CreateDirectory("$root/$($folder -replace '\\', '/')") }
-    foreach ($drive in $drives) { [IO.File]::AppendAllText("$root/$($drive.Path.Substring(3) -replace '\\', '/')", '') }
-    Update-TypeData -TypeName System.IO.FileInfo -MemberName Length -MemberType CodeProperty -Value ([Orrery.Substitutes].GetMethod('Length')) -Force
-    foreach ($name in 'FailoverClusters', 'Hyper-V') { # for scripts that import them by their paths
-        $folder = [IO.Directory]::CreateDirectory("$root/Windows/System32/WindowsPowerShell/v1.0/Modules/$name")
-        if (-not [IO.File]::Exists("$folder/$name.psd1")) { [IO.File]::WriteAllText("$folder/$name.psd1", "@{ ModuleVersion = '2.0.0.0' }") }
-    }
-    $script:root = $root
-    [void] (New-PSDrive -Name C -PSProvider FileSystem -Root $root -Scope Global)
-    $variables = @{
-        TEMP = "$root/Temp"; TMP = "$root/Temp"; SystemDrive = 'C:'; SystemRoot = 'C:\Windows'; windir = 'C:\Windows'
-        ProgramData = 'C:\ProgramData'; USERPROFILE = 'C:\Users\Administrator'; USERNAME = 'Administrator'
-        USERDOMAIN = 'ORRERY'; USERDNSDOMAIN = 'orrery.test'; OS = 'Windows_NT'; PATH = ''
-    }
-    foreach ($name in $variables.Keys) { [Environment]::SetEnvironmentVariable($name, $variables[$name]) }
-}
-
-# Links each folder of a path on C: that exists only in another case.
-function Add-PathSpelling([string] $Path) {
-    $folder = $script:root
-    foreach ($name in $Path.Substring(3).Split('\', [StringSplitOptions]::RemoveEmptyEntries)) {
-        if (-not [IO.Directory]::Exists("$folder/$name")) {
-            $other = @([IO.Directory]::GetDirectories($folder)) -eq "$folder/$name"
-            if (-not $other -or [IO.File]::Exists("$folder/$name")) { return }
-            [void] [IO.Directory]::CreateSymbolicLink("$folder/$name", [IO.Path]::GetFileName($other[0]))
-        }
-        $folder += "/$name"
-    }
-}
-
-function Get-Place([Management.Automation.Language.Ast] $Node) { "$([IO.Path]::GetFileName($Node.Extent.File)):$($Node.Extent.StartLineNumber)" }
-
-function Stop-Script([Management.Automation.Language.Ast] $Node, [string] $What) {
-    [void] [Orrery.Session]::Gap("$What is not simulated", (Get-Place $Node))
-    Complete-Script
-    [Environment]::Exit(1)
-}
-
-# Windows finds $env:computername in any case, and Linux does not. So each spelling that a script
-# uses becomes a variable of its own, and likewise for folders. Code that would run outside of the simulation ends the script.
-function Read-Script([Management.Automation.Language.Ast] $Ast) {
-    $nodes = $Ast.FindAll({ $args[0] -is [Management.Automation.Language.VariableExpressionAst] -or
-            $args[0] -is [Management.Automation.Language.CommandParameterAst] -or
-            $args[0] -is [Management.Automation.Language.MemberExpressionAst] -or $args[0].Extent.Text -match '^.?C:\\' }, $true)
-    foreach ($node in $nodes) {
-        if ($node -is [Management.Automation.Language.VariableExpressionAst]) {
-            if ($node.VariablePath.DriveName -eq 'env') { [void] $script:spellings.Add($node.VariablePath.UserPath.Substring(4)) }
-        } elseif ($node -is [Management.Automation.Language.MemberExpressionAst]) {
-            switch -Regex ($node.Static ? "$($node.Expression)::$($node.Member)" : '') {
-                '^\[([\w.]+\.)?(powershell|runspacefactory)\]::Create' { Stop-Script $node 'a further runspace' }
-                'datetime(offset)?\]::(Now|UtcNow|Today)$|Thread\]::Sleep$' {
-                    [Orrery.Session]::Differ("$_ uses the real clock; Get-Date and Start-Sleep use the simulated one", (Get-Place $node))
-                }
-            }
-        } elseif ($node -isnot [Management.Automation.Language.CommandParameterAst]) {
-            if ($node.Extent.Text -match '^.?(C:\\[\w\\. -]*)' -and $Matches[1] -notlike '*..*') { Add-PathSpelling $Matches[1] }
-        } elseif ($node.ParameterName -like 'par*' -and $node.Parent.GetCommandName() -match '^(%|foreach|(.*\\)?ForEach-Object)$') {
-            Stop-Script $node 'ForEach-Object -Parallel'
-        }
-    }
-    Sync-Spelling
-}
-
-$script:spellings = [Collections.Generic.HashSet[string]]::new()
-function Sync-Spelling {
-    foreach ($name in 'COMPUTERNAME', 'TEMP', 'TMP', 'SystemDrive', 'SystemRoot', 'windir', 'ProgramData', 'USERPROFILE', 'USERNAME', 'USERDOMAIN', 'USERDNSDOMAIN', 'OS') {
-        foreach ($spelling in @($script:spellings) -eq $name) { [Environment]::SetEnvironmentVariable($spelling, [Environment]::GetEnvironmentVariable($name)) }
-    }
-}
+$script:testPath = Get-Command Microsoft.PowerShell.Management\Test-Path
 
 # What runs in place of a command that the simulation lacks.
 function New-Refusal([string] $Name, [string] $Message) {
@@ -95,10 +14,10 @@ function New-Refusal([string] $Name, [string] $Message) {
     if ($Name -match '^\w+-\w+$') {
         return {
             [CmdletBinding()] param([Parameter(ValueFromRemainingArguments)] $Rest, [Parameter(ValueFromPipeline)] $Piped)
-            begin { $PSCmdlet.ThrowTerminatingError([Management.Automation.ErrorRecord]::new([Orrery.Session]::Gap($Message), 'NotSimulated', 'NotImplemented', $null)) }
+            begin { $PSCmdlet.ThrowTerminatingError([Management.Automation.ErrorRecord]::new([Orrery.Needs]::Add($Message), 'NotSimulated', 'NotImplemented', $null)) }
         }.GetNewClosure()
     }
-    { $failure = [Orrery.Session]::Gap($Message); Stop-OrreryCommand $failure }.GetNewClosure()
+    { $failure = [Orrery.Needs]::Add($Message); Stop-OrreryCommand $failure }.GetNewClosure()
 }
 
 # Ends the statement that called a refusal, as a command that is not found does.
@@ -115,13 +34,11 @@ function Watch-Lookup([Management.Automation.CommandInvocationIntrinsics] $Invok
         if ($command -and $command.Name -in 'Write-Host', 'Read-Host', 'Write-Warning', 'Write-Error') {
             Sync-Output
         } elseif ($command -is [Management.Automation.ExternalScriptInfo]) {
-            if (-not $command.Path.StartsWith($env:ORRERY_SCRIPT_HOME)) { try { Read-Script $command.ScriptBlock.Ast } catch { <# PowerShell reports it. #> } }
+            if ([Orrery.Needs]::IsScripts($command.Path)) { try { [Orrery.Substitutes]::Adapt($command.ScriptBlock.Ast) } catch { <# PowerShell reports it. #> } }
         } elseif ($command -and $script:refused -contains $command.Name -and $command.ModuleName) {
             $args[1].CommandScriptBlock = New-Refusal $command.Name "$($command.Name) is not simulated"
-        } elseif ($command -is [Management.Automation.FunctionInfo] -and $command.ScriptBlock.File -like '*.psm1') {
-            if (-not $command.ScriptBlock.File.StartsWith($env:ORRERY_SCRIPT_HOME) -and $script:readFunctions.Add($command.ScriptBlock.Ast)) {
-                Read-Script $command.ScriptBlock.Ast
-            }
+        } elseif ($command -is [Management.Automation.FunctionInfo]) {
+            if (-not "$($command.ScriptBlock.File)".StartsWith($env:ORRERY_SCRIPT_HOME)) { [Orrery.Substitutes]::Adapt($command.ScriptBlock.Ast) }
         } elseif ($command -is [Management.Automation.ApplicationInfo]) {
             $args[1].CommandScriptBlock = New-Refusal $command.Name "the program $($command.Name) is not run"
         } elseif ($command -is [Management.Automation.CmdletInfo] -and $script:replacements.ContainsKey($command.Name)) {
@@ -131,7 +48,7 @@ function Watch-Lookup([Management.Automation.CommandInvocationIntrinsics] $Invok
     $Invoke.CommandNotFoundAction = {
         $name = $args[0]
         $isShortForGet = $name -notlike '*-*' -and (Microsoft.PowerShell.Core\Get-Command "Get-$name*").Where{ $_.Name -eq "Get-$name" }
-        $isTried = $name -clike 'get-*' -and -not [Orrery.Session]::IsWritten($name) # PowerShell asks for get-ping before ping
+        $isTried = $name -clike 'get-*' -and -not [Orrery.Needs]::IsWritten($name) # PowerShell asks for get-ping before ping
         if (-not $isShortForGet -and -not $isTried -and $name -notmatch '\.ps1$|^prompt$|^PSConsoleHost|^TabExpansion') {
             $args[1].CommandScriptBlock = New-Refusal $name "the command $name is not simulated"
         }
@@ -140,17 +57,18 @@ function Watch-Lookup([Management.Automation.CommandInvocationIntrinsics] $Invok
 
 <#
 .SYNOPSIS
-Prepares the session for the user's script. `orrery script` calls it.
+Prepares a runspace: that of the user's script, of a job or of a remote block. Orrery calls it.
 #>
-function Enter-OrreryComputer {
-    [Orrery.World]::Begin("$env:ORRERY_SCRIPT_COMPUTER")
-    Set-Computer ([Orrery.World]::Local)
-    New-Drive
-    [Orrery.Substitutes]::Install()
+function Enter-OrreryShell {
+    Import-Module "$PSScriptRoot/../FailoverClusters", "$PSScriptRoot/../Hyper-V" -DisableNameChecking -Global
     Import-Module -Assembly ([Orrery.Registry].Assembly) -Global
-    [Orrery.Session]::BeforeStop = { Complete-Script }
+    foreach ($root in [Orrery.Drive]::Roots.GetEnumerator()) { [void] (New-PSDrive -Name $root.Key -PSProvider FileSystem -Root $root.Value -Scope Global) }
+    Update-TypeData -TypeName System.IO.FileInfo -MemberName Length -MemberType CodeProperty -Value ([Orrery.Drive].GetMethod('Length')) -Force
+    foreach ($name in 'Free', 'Used') {
+        Update-TypeData -TypeName System.Management.Automation.PSDriveInfo -MemberName $name -MemberType CodeProperty -Value ([Orrery.Disk].GetMethod("${name}Of")) -Force
+    }
     $global:PSDefaultParameterValues['Out-File:Width'] = $global:PSDefaultParameterValues['Out-String:Width'] = $script:width
-    [void] (Get-Random -SetSeed ([decimal] $env:ORRERY_SCRIPT_SEED % 2147483647))
+    [void] (Get-Random -SetSeed (([decimal] $env:ORRERY_SCRIPT_SEED + [runspace]::DefaultRunspace.Id - 1) % 2147483647))
     $aliases = @{
         sleep = 'Start-Sleep'; sort = 'Sort-Object'; ls = 'Get-ChildItem'; cat = 'Get-Content'; cp = 'Copy-Item'; mv = 'Move-Item'
         rm = 'Remove-Item'; rmdir = 'Remove-Item'; tee = 'Tee-Object'; write = 'Write-Output'; diff = 'Compare-Object'
@@ -159,26 +77,32 @@ function Enter-OrreryComputer {
         'Start-ThreadJob' = 'Start-Job'; 'Add-PSSnapin' = 'Clear-Host'; ImportSystemModules = 'Clear-Host'
     }
     foreach ($name in $aliases.Keys) { Set-Alias $name $aliases[$name] -Scope Global -Force }
-    $script:replacements = @{}
     $MyInvocation.MyCommand.Module.ExportedFunctions.Values.ForEach{ $script:replacements[$_.Name] = $_ }
     Watch-Lookup $ExecutionContext.InvokeCommand
     $global:Error.Clear()
 }
 
-# Prints the rest of the output, and notes what PowerShell itself has refused for want of a simulation.
-function Complete-Script {
-    $script:isFormatting = $false
-    Sync-Output
-    foreach ($record in $global:Error.ToArray().Where{ $_ -is [Management.Automation.ErrorRecord] -and $_.InvocationInfo }) {
-        $call = $record.InvocationInfo
-        $isUnknown = $record.FullyQualifiedErrorId -match '^((Named|Positional)ParameterNotFound|InputObjectNotBound)' -and $call.MyCommand -and
-            $call.MyCommand.ModuleName -in 'FailoverClusters', 'Hyper-V', 'OrreryWindows', 'PSWindowsUpdate'
-        $isUnchanged = $record.FullyQualifiedErrorId -match '^(PropertyAssignmentException$|CommandNotFoundException$|DriveNotFound)' -or
-            ($record.FullyQualifiedErrorId -eq 'MethodNotFound' -and "$record" -match 'Orrery|Microsoft\.(HyperV|FailoverClusters)')
-        if ($isUnknown -or $isUnchanged) {
-            [void] [Orrery.Session]::Gap("$("$record".TrimEnd('.')) in the simulation", "$([IO.Path]::GetFileName($call.ScriptName)):$($call.ScriptLineNumber)")
-        }
-    }
+<#
+.SYNOPSIS
+Prepares the simulated computer for the user's script. `orrery script` calls it.
+#>
+function Enter-OrreryComputer {
+    [Orrery.World]::Begin()
+    Enter-OrreryShell
+    [Orrery.Session]::BeforeStop = { Complete-Output }
+    [Orrery.Strand]::Main.Errors = $global:Error
+    [Orrery.Needs]::Watch()
+}
+
+<#
+.SYNOPSIS
+Tells whether a path exists. One on a share, or among the files of Windows, is not simulated.
+#>
+function Test-Path {
+    $answers = if ($MyInvocation.ExpectingInput) { $paths = @($input); $paths | & $script:testPath @args } else { $paths = $args; & $script:testPath @args }
+    $foreign = @($paths | ForEach-Object { $_ }).Where{ $_ -is [string] -and [Orrery.Drive]::IsForeign($_) }
+    if ($foreign -and $answers -contains $false) { [void] [Orrery.Needs]::Add("$($foreign[0]) is not simulated") }
+    $answers
 }
 
 <#
@@ -232,7 +156,7 @@ function Send-MailMessage {
         [Parameter(Position = 3)] [string] $SmtpServer, [string] $From, [string[]] $Cc, [string[]] $Bcc, [string[]] $ReplyTo,
         [Parameter(ValueFromPipeline)] [string[]] $Attachments, [switch] $BodyAsHtml, [switch] $UseSsl, [int] $Port, [string] $Priority,
         [object] $Encoding, [string] $DeliveryNotificationOption, [pscredential] $Credential)
-    [Orrery.Session]::Note("a mail to $($To -join ', ') is not sent: $Subject")
+    [Orrery.Needs]::Note("a mail to $($To -join ', ') is not sent: $Subject")
 }
 
 <#
@@ -243,7 +167,7 @@ function Write-EventLog {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [string] $LogName, [Parameter(Position = 1)] [string] $Source, [Parameter(Position = 2)] [int] $EventId,
         [Parameter(Position = 3)] [string] $EntryType, [Parameter(Position = 4)] [string] $Message, [int] $Category, [string] $ComputerName)
-    [Orrery.Session]::Note("event $EventId of ${Source}: $Message")
+    [Orrery.Needs]::Note("event $EventId of ${Source}: $Message")
 }
 
 <#

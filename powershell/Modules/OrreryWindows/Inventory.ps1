@@ -1,67 +1,4 @@
-# What Windows tells about a computer: WMI, counters, adapters, features and Storage Spaces.
-
-function Get-Usage([Orrery.Part] $Computer) {
-    $vms = [Microsoft.HyperV.PowerShell.FindVM]::On($Computer)
-    $busy = 0.0
-    $assigned = [long] 0
-    foreach ($vm in $vms) { $busy += $vm.CPUUsage * $vm.ProcessorCount; $assigned += $vm.MemoryAssigned }
-    $cores = [Math]::Max([long] 1, $Computer.Number('cores') + $Computer.Number('vcpus'))
-    @{ Cores = $cores; Load = [Math]::Min(100.0, $busy / $cores); Memory = $Computer.Number('memory'); Free = $Computer.Number('memory') - $assigned }
-}
-
-# The properties of an instance of a class, or nothing if that is not simulated.
-function Get-Instance([string] $Class, [Orrery.Part] $Computer) {
-    $usage = Get-Usage $Computer
-    $build = $Computer.Kind -eq 'nodes' -and $Computer.Cluster ? [Microsoft.FailoverClusters.PowerShell.Find]::Node($Computer.Key).BuildNumber : 20348
-    $version = (($Computer.Cluster)?.Text('version') ?? 'none').Replace('none', '2022').Replace('-r', ' R')
-    switch ($Class) {
-        Win32_OperatingSystem {
-            [ordered]@{
-                CSName = $Computer.Name; Caption = "Microsoft Windows Server $version Datacenter"; BuildNumber = "$build"
-                Version = "$($build -gt 9600 ? '10.0' : $build -eq 9600 ? '6.3' : $build -eq 9200 ? '6.2' : '6.1').$build"; OSArchitecture = '64-bit'; ProductType = 3
-                TotalVisibleMemorySize = [long] ($usage.Memory / 1KB); FreePhysicalMemory = [long] ($usage.Free / 1KB)
-                LastBootUpTime = [Orrery.Session]::Now - $Computer.Uptime; LocalDateTime = [Orrery.Session]::Now
-            }
-        }
-        Win32_ComputerSystem {
-            [ordered]@{
-                Name = $Computer.Name; DNSHostName = $Computer.Name; Domain = 'orrery.test'; PartOfDomain = $true; Manufacturer = 'Orrery'
-                Model = $Computer.Kind -eq 'vms' ? 'Virtual Machine' : 'Simulated host'; TotalPhysicalMemory = $usage.Memory
-                NumberOfProcessors = 1; NumberOfLogicalProcessors = $usage.Cores; HypervisorPresent = $true
-            }
-        }
-        Win32_Processor {
-            [ordered]@{
-                DeviceID = 'CPU0'; Name = $Computer.Text('cpu'); SystemName = $Computer.Name; NumberOfCores = $usage.Cores
-                NumberOfLogicalProcessors = $usage.Cores; LoadPercentage = [int] $usage.Load
-            }
-        }
-        Win32_PhysicalMemory { [ordered]@{ Tag = 'Physical Memory 0'; Capacity = $usage.Memory } }
-    }
-}
-
-<#
-.SYNOPSIS
-Gets Win32_OperatingSystem, Win32_ComputerSystem, Win32_Processor or Win32_PhysicalMemory. Get-WmiObject does the same.
-#>
-function Get-CimInstance {
-    [CmdletBinding()]
-    param([Parameter(Position = 0)] [Alias('Class')] [string] $ClassName, [Parameter(Position = 1)] [string[]] $Property, [string] $Query,
-        [Orrery.NotSimulated()] [string] $Filter, [Alias('NS')] [string] $Namespace,
-        [Alias('Cn')] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [Parameter(ValueFromPipeline)] [string[]] $CimSession,
-        [object] $Credential, [string] $Authentication, [int] $OperationTimeoutSec)
-    process {
-        if ($Query) { $ClassName = $Query -replace '^\s*select\s.*\sfrom\s+(\w+)\s*$', '$1' }
-        foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
-            $values = Get-Instance ($ClassName -replace '^CIM_', 'Win32_') $computer
-            if (-not $values) { [Orrery.Session]::Lack($PSCmdlet, "the WMI class $ClassName is not simulated") }
-            $values.__SERVER = $values.PSComputerName = $computer.Name
-            $instance = New-OrreryRecord "Orrery.$ClassName" $computer.Name $values
-            $instance.PSObject.Methods.Add([psscriptmethod]::new('ConvertToDateTime', { $args[0] }))
-            $instance
-        }
-    }
-}
+# What Windows tells about a computer: counters, adapters, features and updates.
 
 <#
 .SYNOPSIS
@@ -80,11 +17,11 @@ function Get-Counter {
                     if (-not [Orrery.World]::Answers($source)) { [Orrery.Session]::Fail($PSCmdlet, "The computer of $path does not answer.", $path); continue }
                     $usage = Get-Usage $source
                     $value = switch -Regex ($path) {
-                        'Memory\\Available MBytes$|Balancer\(.*\)\\Available Memory$' { $usage.Free / 1MB }
-                        'Memory\\Available Bytes$' { $usage.Free }
+                        'Memory\\Available MBytes$|Balancer\(.*\)\\Available Memory$' { ConvertTo-Unit $usage.Free 1MB }
+                        'Memory\\Available Bytes$' { ConvertTo-Unit $usage.Free 1 }
                         'Processor\(_Total\)\\% (Processor|Total Run|Guest Run) Time$' { $usage.Load }
-                        default { [Orrery.Session]::Lack($PSCmdlet, "the counter $path is not simulated") }
                     }
+                    if ($value -isnot [ValueType]) { [Orrery.Session]::Lack($PSCmdlet, "the counter $path of $source is not simulated") }
                     $full = "\\$source$($path -replace '^\\\\[^\\]+')".ToLower()
                     New-OrreryRecord Orrery.CounterSample $full ([ordered]@{ Path = $full; InstanceName = '_total'; CookedValue = [double] $value })
                 }
@@ -104,10 +41,11 @@ function Get-NetAdapter {
     foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
         $networks = [Orrery.Part[]] $computer.Texts('nics').ForEach{ [Orrery.World]::Get($_) }
         foreach ($network in [Orrery.Given]::Pick[Orrery.Part]($PSCmdlet, 'Name', 'adapter', $networks, $null)) {
+            $rate = $network.Number('rate')
             New-OrreryRecord Orrery.NetAdapter $network.Name ([ordered]@{
                     Name = $network.Name; InterfaceDescription = "Orrery NIC $($network.Key)"
                     Status = $computer.Kind -eq 'vms' -or [Orrery.World]::IsLinked($computer, $network.Key) ? 'Up' : 'Disconnected'
-                    LinkSpeed = "$($network.Number('rate') / 1e9) Gbps"; Speed = $network.Number('rate'); MtuSize = $network.Number('mtu')
+                    LinkSpeed = $rate -ge 1e9 ? "$($rate / 1e9) Gbps" : "$($rate / 1e6) Mbps"; Speed = $rate; MtuSize = $network.Number('mtu')
                 })
         }
     }
@@ -119,7 +57,7 @@ Tells whether Hyper-V, Failover-Clustering and their tools are installed.
 #>
 function Get-WindowsFeature {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [string[]] $Name = '*', [Alias('Cn')] [string] $ComputerName)
+    param([Parameter(Position = 0)] [string[]] $Name = '*', [Alias('Cn')] [string] $ComputerName, [object] $Credential)
     foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
         $features = [ordered]@{
             'Hyper-V' = $computer.Kind -eq 'nodes'; 'Failover-Clustering' = $computer.Kind -eq 'nodes' -and $computer.Cluster
@@ -154,18 +92,3 @@ function Get-HotFix {
         }
     }
 }
-
-<#
-.SYNOPSIS
-Gets nothing, as on any cluster whose storage is a SAN: it has no Storage Spaces, and no jobs that repair them.
-#>
-function Get-StorageJob {
-    [CmdletBinding()]
-    param([Parameter(Position = 0)] [Alias('FriendlyName')] [string[]] $Name, [string[]] $CimSession, [bool] $IsPrimordial,
-        [Parameter(ValueFromPipeline)] [psobject] $InputObject)
-    process { [void] [Orrery.Given]::Computers($PSCmdlet) }
-}
-
-Set-Alias Get-VirtualDisk Get-StorageJob
-Set-Alias Get-StoragePool Get-StorageJob
-Set-Alias Get-StorageSubSystem Get-StorageJob

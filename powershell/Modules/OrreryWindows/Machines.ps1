@@ -5,11 +5,13 @@ function Stop-Machine([Orrery.Part] $Computer, [bool] $Restarts, [double] $Delay
     $time = "$([long] [Orrery.Session]::RebootTime.TotalMilliseconds)ms"
     $item = if ($Computer.Kind -eq 'vms') {
         $Restarts ? @{ restart = @{ vm = $Computer.Key } } : @{ power = @{ machine = $Computer.Key; do = 'power-off' } }
-    } elseif ([Orrery.World]::Stopped.Remove($Computer)) {
+    } elseif ([Orrery.World]::IsStopped($Computer)) {
+        [Orrery.World]::EndStopped($Computer, $Delay)
         $Delay += [Orrery.Session]::RebootTime.TotalSeconds
         @{ power = @{ machine = $Computer.Key; do = $Restarts ? 'power-on' : 'crash' } }
-    } elseif ($Computer.Cluster) {
-        @{ 'shut-down' = @{ machine = $Computer.Key; vms = 'migrate' } + ($Restarts ? @{ for = $time } : @{}) }
+    } elseif ($Computer.Kind -eq 'nodes') {
+        $vms = $Computer.Cluster -and $Computer.Cluster.Text('on-shutdown') -eq 'conditional' ? 'migrate' : 'as-cluster'
+        @{ 'shut-down' = @{ machine = $Computer.Key; vms = $vms } + ($Restarts ? @{ for = $time } : @{}) }
     } else {
         $Restarts ? @{ fault = @{ machine = $Computer.Key; reboot = $true; for = $time } } : @{ power = @{ machine = $Computer.Key; do = 'power-off' } }
     }
@@ -19,10 +21,10 @@ function Stop-Machine([Orrery.Part] $Computer, [bool] $Restarts, [double] $Delay
 
 <#
 .SYNOPSIS
-Restarts computers of the scenario. A node of a cluster first migrates its VMs away.
+Restarts computers of the scenario. The VMs of a node follow the `on-shutdown` of its cluster, or their `stop-action`.
 .DESCRIPTION
 The computer goes down two seconds later, and stays off for the --reboot-time of `orrery script`.
-With -Wait the cmdlet returns when the node has rejoined. The script goes on even if its own computer restarts.
+With -Wait the cmdlet returns when the node has rejoined.
 #>
 function Restart-Computer {
     [CmdletBinding(SupportsShouldProcess)]
@@ -30,14 +32,16 @@ function Restart-Computer {
         [Alias('CN', 'Server', 'IPAddress')] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [object] $Credential,
         [Alias('f')] [switch] $Force, [switch] $Wait, [Alias('TimeoutSec')] [int] $Timeout = -1,
         [ValidateSet('Wmi', 'WinRM', 'PowerShell')] [string] $For, [int] $Delay, [string] $Protocol, [string] $WsmanAuthentication,
+        [Alias('Authentication')] [string] $DcomAuthentication, [string] $Impersonation, [int] $ThrottleLimit,
         [switch] $AsJob)
     process {
         $computers = [Orrery.Given]::Computers($PSCmdlet).Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }
         $orders = @($computers.ForEach{ Stop-Machine $_ $true })
+        $began = [Orrery.Session]::Now
         for ($i = 0; $i -lt $orders.Count; $i++) {
             $what = "restart $($computers[$i])"
-            if ($AsJob) { Complete-OrreryOrder $PSCmdlet $what $orders[$i] $null; continue }
-            if ($orders[$i].Complete($PSCmdlet, $what, $Wait ? $Timeout : 0) -and $Wait -and -not $orders[$i].HasEnded) {
+            if ($AsJob) { Complete-OrreryOrder $PSCmdlet $what ($orders[$i].Name ? $null : $orders[$i]) $null; continue } # the job only asks for it
+            if ($orders[$i].Complete($PSCmdlet, $what, $Wait ? ($Timeout -lt 0 ? -1 : [Math]::Max(0, $Timeout - ([Orrery.Session]::Now - $began).TotalSeconds)) : 0) -and $Wait -and -not $orders[$i].HasEnded) {
                 [Orrery.Session]::Fail($PSCmdlet, "Could not ${what}: it was not back within $Timeout seconds.", $computers[$i])
             }
         }
@@ -46,12 +50,13 @@ function Restart-Computer {
 
 <#
 .SYNOPSIS
-Shuts computers of the scenario down. A node of a cluster first migrates its VMs away.
+Shuts computers of the scenario down. The VMs of a node follow the `on-shutdown` of its cluster, or their `stop-action`.
 #>
 function Stop-Computer {
     [CmdletBinding(SupportsShouldProcess)]
     param([Parameter(Position = 0, ValueFromPipeline)]
-        [Alias('CN', 'Server', 'IPAddress')] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [object] $Credential, [switch] $Force)
+        [Alias('CN', 'Server', 'IPAddress')] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [object] $Credential, [switch] $Force,
+        [string] $Protocol, [string] $WsmanAuthentication, [Alias('Authentication')] [string] $DcomAuthentication, [int] $ThrottleLimit)
     process {
         foreach ($computer in [Orrery.Given]::Computers($PSCmdlet).Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
             [void] (Stop-Machine $computer $false).Complete($PSCmdlet, "stop $computer", 0)
@@ -65,7 +70,7 @@ Stands for shutdown.exe with /r or /s, /m and /t.
 #>
 function shutdown {
     $line = " $args "
-    if ($line -notmatch ' [-/][rs] ') { Stop-OrreryCommand ([Orrery.Session]::Gap('shutdown is only simulated with /r or /s')) }
+    if ($line -notmatch ' [-/][rs] ') { Stop-OrreryCommand ([Orrery.Needs]::Add('shutdown is only simulated with /r or /s')) }
     $computer = [Orrery.World]::Computer($line -match ' [-/]m +(\S+)' ? $Matches[1] : '.')
     $global:LASTEXITCODE = [Orrery.World]::Answers($computer) ? 0 : 53
     if ($global:LASTEXITCODE) { return Write-Error 'The computer does not answer.' }
@@ -158,7 +163,7 @@ function Get-Service {
                 if (-not $keys) { [Orrery.Session]::Fail($PSCmdlet, "$computer has no service '$pattern'.", $pattern) }
                 foreach ($key in $keys) {
                     $service = New-OrreryRecord Orrery.Service $key ([ordered]@{
-                            Status = $key -eq 'ClusSvc' -and [Orrery.World]::Stopped.Contains($computer) ? 'Stopped' : 'Running'
+                            Status = $key -eq 'ClusSvc' -and ([Orrery.World]::IsStopped($computer) -or $computer.Word('cluster-service') -eq 'stopped') ? 'Stopped' : 'Running'
                             Name = $key; DisplayName = $titles[$key]; ServiceName = $key; MachineName = $computer.Name; StartType = 'Automatic'
                         })
                     $service.PSObject.Methods.Add([psscriptmethod]::new('Refresh', { Update-Service $this }))
@@ -184,7 +189,7 @@ function Switch-Service([Management.Automation.PSCmdlet] $Cmdlet, [object[]] $Se
     foreach ($service in $Services.ForEach{ $_ -is [string] ? (Get-Service $_) : $_ }.Where{ [Orrery.Session]::Should($Cmdlet, $_.Name) }) {
         if ($Stops -and $service.Name -ne 'ClusSvc') { [Orrery.Session]::Lack($Cmdlet, "stopping the service $service is not simulated") }
         if ($service.Name -ne 'ClusSvc') { continue }
-        if ($Stops) { [void] (Stop-ClusterNode -Name $service.MachineName -Cluster $service.MachineName) }
+        if ($Stops) { [void] [Microsoft.FailoverClusters.PowerShell.Find]::Node([Orrery.World]::Computer($service.MachineName).Key).StopService($Cmdlet, -1) }
         if ($Starts) { [void] (Start-ClusterNode -Name $service.MachineName) }
         Update-Service $service
     }

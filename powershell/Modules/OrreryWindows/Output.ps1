@@ -1,7 +1,7 @@
 # What the script puts out. PowerShell holds a table back until it knows the widths of its columns, and
 # drops it if the process exits meanwhile. So the output goes through a pipeline that we can end.
 
-$script:width = [Console]::IsOutputRedirected ? 120 : $Host.UI.RawUI.BufferSize.Width # 120 as in Windows
+$script:width = [Console]::IsOutputRedirected ? 120 : [Console]::WindowWidth # 120 as in Windows
 $script:output = $null
 $script:isFormatting = $false # in the middle of a Format-Table or Format-List
 
@@ -13,11 +13,19 @@ function Sync-Output {
     }
 }
 
+function Complete-Output {
+    $script:isFormatting = $false
+    Sync-Output
+}
+
 <#
 .SYNOPSIS
-Prints the output of the user's script, however that ends. `orrery script` calls it.
+Prints the output of the user's script, however that ends, and then lets its jobs end.
+.DESCRIPTION
+`orrery script` calls it.
 #>
 function Out-OrreryHost {
+    begin {} # without it, `clean` is skipped for a script that puts out nothing
     process {
         if ($null -eq $_) { return }
         if (-not $script:output) {
@@ -27,7 +35,10 @@ function Out-OrreryHost {
         $script:isFormatting = $_.PSObject.TypeNames[0] -match '\.Internal\.Format\.(?!FormatEndData)'
         $script:output.Process($_)
     }
-    clean { Complete-Script }
+    clean {
+        Complete-Output
+        [Orrery.Strand]::Finish()
+    }
 }
 
 <#

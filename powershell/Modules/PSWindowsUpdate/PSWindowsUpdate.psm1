@@ -17,9 +17,9 @@ function Get-WindowsUpdate {
         foreach ($computer in [Orrery.Given]::Computers($PSCmdlet).Where{ -not [Orrery.World]::Updated.ContainsKey($_) }) {
             $result = 'Available'
             if ($installs -and [Orrery.Session]::Should($PSCmdlet, $computer.Name)) {
-                $booted = [Orrery.Session]::Now - $computer.Uptime
+                $booted = $computer.BootTime
                 Start-Sleep 300
-                if (-not [Orrery.World]::Answers($computer) -or ([Orrery.Session]::Now - $computer.Uptime - $booted).TotalSeconds -gt 5) {
+                if (-not [Orrery.World]::Answers($computer) -or ($computer.BootTime - $booted).TotalSeconds -gt 5) {
                     [Orrery.Session]::Fail($PSCmdlet, "Could not install the update: $computer went down.", $computer)
                     continue
                 }

@@ -1,13 +1,5 @@
 # Calls each cmdlet of FailoverClusters and Hyper-V on cluster.yaml, and compares its effect.
-$called = [Collections.Generic.HashSet[string]]::new()
-$failures = 0
-
-function Test-Step([string] $Expected, [scriptblock] $Step) {
-    foreach ($word in "$Step" -split '[^\w-]+') { [void] $called.Add($word) }
-    $ErrorActionPreference = 'Stop'
-    $got = try { "$(& $Step)" } catch { "error: $_" }
-    if ($got -cnotlike $Expected) { "line $($Step.StartPosition.StartLine): '$got' instead of '$Expected'"; $script:failures++ }
-}
+. $PSScriptRoot/Test-Step.ps1
 
 function Find-VM([string] $Name) { Get-ClusterGroup $Name | Get-VM }
 
@@ -65,7 +57,7 @@ Test-Step 'Paused Running' { (Suspend-VM web -Passthru).State; (Resume-VM web -P
 Test-Step 'Off Running' { (Stop-VM web -Passthru).State; (Start-VM web -Passthru).State }
 Test-Step 'Running' { (Wait-VM web -Passthru).State }
 Test-Step 'Running True' { Start-Sleep 3; $up = (Get-VM web).Uptime; Restart-VM web -Force -Wait; (Get-VM web).State; (Get-VM web).Uptime -lt $up }
-Test-Step 'Offline Online' { (Stop-ClusterGroup web).State; (Start-ClusterGroup web).State }
+Test-Step 'Offline Saved Online' { (Stop-ClusterGroup web).State; (Get-VM web).State; (Start-ClusterGroup web).State }
 Test-Step 'Offline Online' { (Stop-ClusterResource 'Virtual Machine web').State; (Start-ClusterResource 'Virtual Machine web').State }
 
 # Checkpoints
@@ -98,18 +90,23 @@ Test-Step 'ReadyForInitialReplication Replicating' { (Get-VMReplication mail).St
 Test-Step 'True' { (Measure-VMReplication db).SuccessfulReplicationCount -gt 0 }
 Test-Step '0' { Reset-VMReplicationStatistics db; (Measure-VMReplication db).SuccessfulReplicationCount }
 Test-Step 'Replicating' { Resume-VMReplication db -Resynchronize; Start-Sleep 40; (Get-VMReplication db).State }
-Test-Step 'SQL Server - Test Running mail SQL Server' {
+Test-Step 'SQL Server - Test Off Running mail SQL Server' {
     Start-VMFailover db -AsTest -ComputerName dr1
     (Get-VM 'SQL Server - Test' -ComputerName dr1).State
+    (Start-VM 'SQL Server - Test' -ComputerName dr1 -Passthru).State
     Stop-VMFailover db -ComputerName dr1
     Get-VM -ComputerName dr1
 }
 Test-Step 'PreparedForFailover' { Stop-VM db; Start-VMFailover db -Prepare; (Get-VMReplication db).State }
 Test-Step 'Replicating Running' { Stop-VMFailover db; (Get-VMReplication db).State; (Start-VM db -Passthru).State }
-Test-Step 'Running' { Stop-VM db; Start-VMFailover db -Prepare; Start-VMFailover db -ComputerName dr1; (Get-VM db -ComputerName dr1).State }
+Test-Step 'PreparedForFailover Primary FailedOverWaitingCompletion Replica' {
+    Stop-VM db; Start-VMFailover db -Prepare; Start-VMFailover db -ComputerName dr1
+    (Get-VMReplication db -ComputerName hv1, dr1).ForEach{ $_.State, $_.Mode }
+}
+Test-Step 'Off Running' { (Get-VM db -ComputerName dr1).State; (Start-VM db -ComputerName dr1 -Passthru).State }
 Test-Step 'Primary Replica' { Set-VMReplication db -Reverse -ComputerName dr1; (Get-VMReplication db -ComputerName dr1, hv1).Mode }
 Test-Step 'FailedOverWaitingCompletion' { Stop-VM mail; Start-VMFailover mail -ComputerName dr1; (Get-VMReplication mail -ComputerName dr1).State }
-Test-Step 'FailedOver' { Complete-VMFailover mail -ComputerName dr1; (Get-VMReplication mail -ComputerName dr1).State }
+Test-Step 'FailedOver' { Complete-VMFailover mail -ComputerName dr1; Start-VM mail -ComputerName dr1; (Get-VMReplication mail -ComputerName dr1).State }
 Test-Step 'Offline Offline' { (Get-ClusterGroup mail).State; (Get-ClusterResource 'Virtual Machine mail').State }
 
 # Nodes

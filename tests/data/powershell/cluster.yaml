@@ -1,4 +1,4 @@
-# For Test-Cmdlets.ps1.
+# For Test-Cmdlets.ps1 and Test-Windows.ps1.
 networks: {lan: 10Gbit/s, storage: 10Gbit/s}
 sans:
   array: {portals: [storage], disks: [1TiB], luns: {a: 10GiB, b: 10GiB}}

@@ -1,0 +1,187 @@
+// What the script needed in vain, and the error that ended it. Both go into the file of notes, from
+// which `orrery script` makes the verdict. A need outlives any `catch`.
+using System;
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Management.Automation;
+using System.Management.Automation.Runspaces;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+
+namespace Orrery;
+
+public static class Needs
+{
+    const int NeedsMax = 100, LettersMax = 400;
+    static readonly HashSet<string> told = [];
+    static readonly ConcurrentQueue<RuntimeException> thrown = [];
+    static readonly ConditionalWeakTable<object, object> reviewed = [];
+    static int count;
+    static bool isExplained;
+    [ThreadStatic] static bool isMuted;
+
+    // ---- notes ----
+
+    /// The innermost place that is not in Orrery's own files.
+    public static string Place()
+    {
+        CallStackFrame frame = Runspace.DefaultRunspace?.Debugger?.GetCallStack().FirstOrDefault(frame => IsScripts(frame.ScriptName));
+        return frame == null ? Path.GetFileName(Session.Setting("FILE")) : $"{Path.GetFileName(frame.ScriptName)}:{frame.ScriptLineNumber}";
+    }
+
+    public static bool IsScripts(string file) => !string.IsNullOrEmpty(file) && !file.StartsWith(Session.Setting("HOME"));
+
+    static string PlaceOf(ErrorRecord failure) => IsScripts(failure.InvocationInfo?.ScriptName)
+        ? $"{Path.GetFileName(failure.InvocationInfo.ScriptName)}:{failure.InvocationInfo.ScriptLineNumber}" : Path.GetFileName(Session.Setting("FILE"));
+
+    /// Whether a statement that is being run has this text.
+    public static bool IsWritten(string text) => Runspace.DefaultRunspace.Debugger.GetCallStack().Any(frame => frame.Position.Text.Contains(text));
+
+    internal static string Plain(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '\ufffd' : c));
+
+    static void Write(string kind, string text)
+    {
+        string line = Plain(Regex.Replace(text, @"\s*\n\s*", " "));
+        line = line.Length <= LettersMax ? line : line[..(LettersMax - (char.IsHighSurrogate(line[LettersMax - 1]) ? 1 : 0))] + " ...";
+        File.AppendAllText(Session.Setting("NOTES"), $"{kind} {line}\n");
+    }
+
+    public static void Note(string message, string place = null) => Console.Error.WriteLine(Plain($"orrery: {place ?? Place()}: {message}"));
+
+    /// Says once what the simulation has assumed in the scenario's stead.
+    public static void Assume(string message)
+    {
+        if (told.Add(message))
+            Note(message);
+    }
+
+    /// Makes the verdict unknown, and returns the error for the script.
+    public static NotSupportedException Add(string what, string place = null)
+    {
+        if (!isMuted && Runspace.DefaultRunspace != null)
+            ReviewThrown(); // so that needs stay in the order in which they came
+        lock (told)
+        {
+            string line = isMuted ? null : $"{place ?? Place()}: {what}";
+            if (line != null && told.Add(line) && ++count <= NeedsMax)
+                Write("need", line);
+        }
+        return new NotSupportedException($"Orrery: {what}.");
+    }
+
+    /// For values that the script has not asked for.
+    internal static void Muted(Action action)
+    {
+        bool before = isMuted;
+        isMuted = true;
+        try
+        {
+            action();
+        }
+        finally
+        {
+            isMuted = before;
+        }
+    }
+
+    // ---- what PowerShell and .NET have refused ----
+
+    /// From now on, errors are examined.
+    public static void Watch()
+    {
+        AppDomain.CurrentDomain.FirstChanceException += (_, news) => Notice(news.Exception);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => End();
+    }
+
+    /// PowerShell turns the exception of a property into null, and a script may clear $Error.
+    static void Notice(Exception exception)
+    {
+        if (exception is RuntimeException failure and not PipelineStoppedException)
+            thrown.Enqueue(failure); // it gets its place later
+        else if (exception is SocketException { SocketErrorCode: not SocketError.OperationAborted }) // as PowerShell closes its own pipe
+            Add("the network is not simulated for .NET");
+        else if (exception is PlatformNotSupportedException or DllNotFoundException && !isMuted && Runspace.DefaultRunspace != null)
+        {
+            string place = null;
+            Muted(() => place = Place());
+            Add($".NET on Linux refuses this: {exception.Message.Split('\n')[0].TrimEnd('.')}", place);
+        }
+    }
+
+    /// These modules have all parameters that those of Windows have, so a further one is the script's mistake.
+    static bool IsComplete(CommandInfo command) => command.ModuleName is "FailoverClusters" or "Hyper-V";
+    static bool IsOurs(CommandInfo command) => command?.Module?.Path?.StartsWith(Session.Setting("HOME")) == true;
+
+    static bool IsNeed(ErrorRecord failure)
+    {
+        CommandInfo command = failure.InvocationInfo?.MyCommand;
+        return failure.FullyQualifiedErrorId.Split(',')[0] switch
+        {
+            "NamedParameterNotFound" => IsOurs(command) ? !IsComplete(command) : Regex.IsMatch($"{failure}", "'(Com|ComObject|ComputerName)'", RegexOptions.IgnoreCase) && command is CmdletInfo,
+            "PositionalParameterNotFound" or "InputObjectNotBound" => IsOurs(command),
+            "MethodNotFound" or "MethodCountCouldNotFindBest" => Regex.IsMatch($"{failure}", @"Orrery|Microsoft\.(HyperV|FailoverClusters)"),
+            "PropertyAssignmentException" or "DriveNotFound" or "TypeNotFound" or "Modules_ModuleNotFound" or "ASSEMBLY_NOT_FOUND" or
+                "WorkflowNotSupportedInPowerShellCore" => true,
+            "CommandNotFoundException" => command == null,
+            "PathNotFound" => command?.Name == "Add-Type" || Drive.IsForeign($"{failure.TargetObject}"),
+            string id => id.StartsWith("ScriptRequires"),
+        };
+    }
+
+    /// False if it was examined before.
+    static bool Examine(object error)
+    {
+        ErrorRecord failure = error as ErrorRecord ?? (error as IContainsErrorRecord)?.ErrorRecord;
+        if (failure == null || !reviewed.TryAdd(failure, null))
+            return false;
+        if (IsNeed(failure))
+            Add($"{$"{failure}".TrimEnd('.')} in the simulation", PlaceOf(failure));
+        return true;
+    }
+
+    static void ReviewThrown()
+    {
+        RuntimeException[] all = [.. thrown];
+        thrown.Clear();
+        foreach (RuntimeException failure in all.Where(failure => IsScripts(failure.ErrorRecord.InvocationInfo?.ScriptName)))
+            Examine(failure);
+    }
+
+    internal static void Review()
+    {
+        ReviewThrown();
+        ArrayList errors = Strand.Current.Errors;
+        if (errors is { Count: > 0 } && errors[0] != Strand.Current.LastError)
+        {
+            Strand.Current.LastError = errors[0];
+            foreach (object error in errors.ToArray().Reverse())
+                Examine(error);
+        }
+    }
+
+    // ---- the end ----
+
+    /// The script has ended by `exit`, or at its last line.
+    public static void EndWithoutError() => isExplained = true;
+
+    internal static void EndWith(string why)
+    {
+        Note(why);
+        Write("error", $"{Place()}: {why}");
+        isExplained = true;
+    }
+
+    static void End()
+    {
+        Review();
+        object last = Strand.Main.Errors?.Count > 0 ? Strand.Main.Errors[0] : null;
+        if (!isExplained && (last as ErrorRecord ?? (last as IContainsErrorRecord)?.ErrorRecord) is ErrorRecord failure)
+            Write("error", $"{PlaceOf(failure)}: {(last is ParseException wrong ? wrong.Errors[0].Message : failure)}");
+        foreach ((Part vm, string place) in Microsoft.HyperV.PowerShell.Replica.Unstarted)
+            Add($"the failover has started {vm}, which Windows would have left off until Start-VM", place);
+    }
+}

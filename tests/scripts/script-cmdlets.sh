@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# The cmdlets of orrery script: every property of every object, jobs, remoting, disks and .NET.
+# With ORRERY_TEST_LONG=1 also the effect of every cmdlet of FailoverClusters and Hyper-V.
+. "${0%/*}/../lib/tools/powershell-test.sh"
+
+# It also reads a property that is unknown in a broken cluster.
+expect_exit 4 "$orrery" script "$data/contrasts.yaml" "$data/Show-Properties.ps1" properties.txt
+diff "$data/properties.txt" properties.txt >changes || fail "other properties: $(head -n 20 changes)"
+
+expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Windows.ps1" --reboot-time 10s \
+    --set clusters.prod.quorum=static --set clusters.prod.witness=none
+expect_said 'all steps hold'
+
+[[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
+expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Cmdlets.ps1" --reboot-time 10s
+expect_said 'all steps hold'

@@ -1,0 +1,62 @@
+#!/usr/bin/env bash
+# orrery script: the aftermath, needs, failures, signals and the start, each with its verdict.
+# shellcheck disable=SC2016 # PowerShell's variables
+. "${0%/*}/../lib/tools/powershell-test.sh"
+cat >c.yaml <<'END'
+networks: {lan: 10Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
+clusters: {prod: {nodes: hv*, version: 2012-r2}}
+vms: {web1..web3: {cluster: prod, node: hv1..hv3, memory: 16MiB, nics: [lan]}}
+timeline: [{at: 5min, pause-node: hv3, as: rest}]
+expect: [each(web*.away < 1s)]
+END
+
+# The last line of a script, here that of a job which outlives it, has its effects.
+echo '$null = Start-Job { Start-Sleep 60; Restart-Computer hv1, hv2, hv3 -Force }' >outage.ps1
+expect_exit 1 "$orrery" script c.yaml outage.ps1 --json out.json
+expect_said 'FAIL '
+grep -q '"failed_by": "expectation"' out.json || fail "the outage is not in the JSON"
+
+# A script that prints nothing, catches all and clears $Error still has its needs.
+cat >quiet.ps1 <<'END'
+try { (Get-ClusterGroup web1).Priority = 3000 } catch { $Error.Clear() }
+try { [Diagnostics.EventLog]::GetEventLogs() } catch { $Error.Clear() }
+try { $null = New-Object -ComObject Microsoft.Update.Session } catch { $Error.Clear() }
+$null = [Microsoft.Win32.Registry]::LocalMachine
+$null = Test-Path \\files\logs
+Import-Module ActiveDirectory -ErrorAction SilentlyContinue
+$null = Invoke-Command hv2 { try { Get-WinEvent System } catch {} }
+try { [Windows.Forms.MessageBox]::Show('done') } catch {}
+try { Resume-ClusterNode -TargetNode hv2 } catch {}
+Restart-Computer hv3 -Wait; $null = Resume-ClusterNode hv3
+END
+expect_exit 4 "$orrery" script c.yaml quiet.ps1 --on hv3 --start rest.end --junit out.xml
+grep -q '^UNKNOWN  quiet.ps1:1: ' out || fail "the headline does not name the first need"
+for line in 1 2 3 4 5 6 7 8 10; do
+    grep -q "<error message=\"quiet.ps1:$line: " out.xml || fail "line $line of quiet.ps1 is no need"
+done
+! grep -q 'quiet.ps1:9: ' out.xml || fail "a parameter that Windows lacks too counts as a need"
+
+echo 'Get-Date -Format HH:mm; throw "the check has failed"' >throws.ps1
+expect_exit 1 "$orrery" script c.yaml throws.ps1 --start 90min --junit out.xml
+expect_said '23:30'
+expect_said 'FAIL  throws.ps1 ended with exit status 1: throws.ps1:1: the check has failed'
+grep -q '<failure message="throws.ps1 ended' out.xml || fail "the failure is not in the JUnit file"
+
+# These need no PowerShell.
+expect_exit 2 "$orrery" script c.yaml throws.ps1 --start 'hv9.paused'
+expect_said "--start: 'hv9.paused'"
+expect_exit 4 "$orrery" script c.yaml throws.ps1 --start hv1.paused --limit 1min
+expect_said 'it never started'
+
+mkdir temporary
+mkfifo ready
+echo '[IO.File]::WriteAllText("ready", "`n"); while ($true) { Start-Sleep -Milliseconds 1 }' >endless.ps1
+TMPDIR=$PWD/temporary "$orrery" script c.yaml endless.ps1 --limit 8000h >out 2>&1 &
+timeout 300 cat ready >/dev/null
+kill -TERM $!
+wait $!
+status=$?
+[[ $status == 143 ]] || fail "exit $status after SIGTERM"
+expect_said 'UNKNOWN  endless.ps1: it was interrupted'
+[[ -z $(ls -A temporary) ]] || fail "SIGTERM leaves $(ls temporary) behind"
