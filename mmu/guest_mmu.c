@@ -56,9 +56,17 @@ static struct guest_tlb_entry *entry_at(struct guest_mmu *mmu, uint32_t slot)
                                     : &mmu->tlb.user[slot - GUEST_TLB_ENTRIES];
 }
 
-static void entry_clear(struct guest_tlb_entry *entry)
+static void entry_clear(struct guest_mmu *mmu, uint32_t slot)
 {
-    entry->read = entry->write = entry->execute = entry->stores = GUEST_TLB_NONE;
+    struct guest_tlb_entry *entry = entry_at(mmu, slot);
+    entry->read = entry->write = GUEST_TLB_NONE;
+    entry->execute = GUEST_PLACE_NONE;
+    mmu->states[slot] &= TLB_LISTS;
+}
+
+static uint32_t large_region(uint64_t linear)
+{
+    return (linear >> 22 ^ linear >> 34) % LARGE_REGIONS;
 }
 
 /* Remembers which slots let the processor store to a frame, so that they are found when that ends. */
@@ -72,9 +80,9 @@ static inline void note_writer(struct guest_mmu *mmu, uint32_t frame, uint32_t s
 static void withdraw_at(struct guest_mmu *mmu, uint32_t slot, uint32_t frame, bool entirely)
 {
     struct guest_tlb_entry *entry = entry_at(mmu, slot);
-    if (entry->frame == frame) {
+    if (guest_place_frame(entry->execute) == frame) {
         entry->write = GUEST_TLB_NONE;
-        entry->stores = entirely ? GUEST_TLB_NONE : entry->stores;
+        mmu->states[slot] &= entirely ? (uint8_t)~TLB_STORES : UINT8_MAX;
     }
 }
 
@@ -86,8 +94,10 @@ static void withdraw(struct guest_mmu *mmu, uint32_t frame, bool entirely)
         return;
     }
     if (writers == WRITERS_MANY) {
-        for (uint32_t i = 0; i < mmu->used_count; i++) {
-            withdraw_at(mmu, mmu->used[i], frame, entirely);
+        for (const struct guest_slots *used = mmu->used; used < mmu->used + 2; used++) {
+            for (uint32_t i = 0; i < used->count; i++) {
+                withdraw_at(mmu, used->slots[i], frame, entirely);
+            }
         }
     } else {
         withdraw_at(mmu, writers - 1, frame, entirely);
@@ -142,49 +152,55 @@ bool guest_guard_covers(const struct guest_mmu *mmu, struct gpa gpa)
     return gpa.v >> MMU_PAGE_SHIFT == mmu->siblings->guarded;
 }
 
-void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global)
+static void flush_list(struct guest_mmu *mmu, uint32_t list, bool keep_global)
 {
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < mmu->used_count; i++) {
-        struct guest_tlb_entry *entry = entry_at(mmu, mmu->used[i]);
-        if (keep_global && (entry->state & TLB_GLOBAL) != 0) {
-            mmu->used[kept++] = mmu->used[i];
+    struct guest_slots *used = &mmu->used[list];
+    for (uint32_t i = 0; i < used->count; i++) {
+        uint32_t slot = used->slots[i];
+        uint8_t state = mmu->states[slot] &= (uint8_t) ~(TLB_LISTED << list);
+        if (keep_global && (state & TLB_GLOBAL) != 0) {
             continue;
         }
-        /* Of several writers a global one may remain. */
-        if (entry->stores != GUEST_TLB_NONE &&
-            (!keep_global || mmu->writers[entry->frame] != WRITERS_MANY)) {
-            mmu->writers[entry->frame] = WRITERS_NONE;
+        if ((state & TLB_STORES) != 0) {
+            uint16_t *writers = &mmu->writers[guest_place_frame(entry_at(mmu, slot)->execute)];
+            /* Of several writers a global one may remain. */
+            *writers = keep_global && *writers == WRITERS_MANY ? WRITERS_MANY : WRITERS_NONE;
         }
-        entry_clear(entry);
-        entry->state = 0;
+        entry_clear(mmu, slot);
     }
-    mmu->used_count = kept;
+    used->count = 0;
+}
+
+void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global)
+{
+    flush_list(mmu, 0, keep_global);
     if (!keep_global) {
+        flush_list(mmu, 1, false);
         memset(mmu->large_regions, 0, sizeof mmu->large_regions);
     }
     mmu->statistics.flushes++;
 }
 
 /* Takes a translation up. `stores`: it may be stored through, for all that tables and log say. */
-static inline void fill(struct guest_mmu *mmu, struct guest_tlb_entry *entry, uint32_t at,
+static inline void fill(struct guest_mmu *mmu, struct guest_tlb_entry *entry, uint64_t at,
                         uint32_t frame, uint32_t state, bool stores, const uint8_t *page)
 {
     uint32_t slot = (uint32_t)(entry - mmu->tlb.supervisor); /* `user` follows */
-    entry->read = entry->execute = at;
-    entry->frame = frame;
+    uint32_t list = (state & TLB_GLOBAL) != 0, lists = mmu->states[slot] & TLB_LISTS;
+    entry->read = at;
+    entry->execute = guest_place((state & TLB_NO_EXECUTE) != 0 ? at ^ MMU_PAGE_BYTES : at, frame);
     entry->host = (uintptr_t)page - at;
-    entry->stores = stores ? at : GUEST_TLB_NONE;
     entry->write = stores && (mmu->frames[frame] & FRAME_CODE) == 0 ? at : GUEST_TLB_NONE;
     if (stores) {
         note_writer(mmu, frame, slot);
     }
-    if ((entry->state & TLB_LISTED) == 0) {
-        mmu->used[mmu->used_count++] = slot;
+    if ((lists & (uint32_t)TLB_LISTED << list) == 0) {
+        mmu->used[list].slots[mmu->used[list].count++] = (uint16_t)slot;
     }
-    entry->state = TLB_LISTED | state;
+    mmu->states[slot] =
+        (uint8_t)(lists | (uint32_t)TLB_LISTED << list | state | (stores ? TLB_STORES : 0));
     if (SIM_UNLIKELY((state & TLB_LARGE) != 0)) {
-        mmu->large_regions[at >> 28] |= UINT64_C(1) << (at >> 22 & 63);
+        mmu->large_regions[large_region(at) / 64] |= UINT64_C(1) << large_region(at) % 64;
     }
 }
 
@@ -264,18 +280,19 @@ struct guest_mmu *guest_mmu_new(const struct guest_mmu_options *options)
     mmu->memory = options->memory;
     mmu->second_level = vm_memory_tables(options->memory);
     mmu->frame_count = vm_memory_page_count(options->memory);
-    SIM_ASSERT(mmu->frame_count <= UINT32_MAX);
+    SIM_ASSERT(mmu->frame_count < 1u << GUEST_FRAME_BITS);
     join_siblings(mmu, options->first);
     mmu->writers = zeroed(mmu->frame_count, sizeof *mmu->writers);
     mmu->depths = zeroed(range_count(mmu), sizeof *mmu->depths);
     mmu->costs = options->costs != NULL ? *options->costs : guest_mmu_costs_default;
     mmu->pse36 = options->pse36;
     mmu->pat = options->pat;
+    mmu->wide = options->wide;
     mmu->code_changed = options->code_changed;
     mmu->context = options->context;
     memset(mmu->ones, 0xff, sizeof mmu->ones);
     for (uint32_t slot = 0; slot < 2 * GUEST_TLB_ENTRIES; slot++) {
-        entry_clear(entry_at(mmu, slot));
+        entry_clear(mmu, slot);
     }
     mmu->epoch = vm_memory_epoch(mmu->memory);
     if (options->paging == GUEST_PAGING_SHADOW) {
@@ -313,7 +330,7 @@ struct guest_tlb *guest_mmu_tlb(struct guest_mmu *mmu)
 /* The four entries of the pointer table (SDM Vol. 3, "PDPTE Registers"). False: one has a reserved bit set. */
 static bool load_pointers(struct guest_mmu *mmu, uint32_t cr3, uint64_t out[4])
 {
-    const uint64_t reserved = ~((UINT64_C(1) << 36) - 1) | 0x1e6;
+    const uint64_t reserved = UINT64_MAX << (mmu->wide ? GUEST_ADDRESS_BITS : 36) | 0x1e6;
     const uint8_t *table = guest_table(mmu, cr3 >> MMU_PAGE_SHIFT);
     for (uint32_t i = 0; i < 4; i++) {
         out[i] = guest_entry(table, (cr3 & PAGE_MASK) / 32 * 4 + i, true);
@@ -330,19 +347,27 @@ bool guest_mmu_set_registers(struct guest_mmu *mmu, const struct guest_paging_re
     const struct guest_paging_registers old = mmu->registers;
     bool paging = (registers->cr0 & CR0_PG) != 0;
     bool pae = (registers->cr4 & CR4_PAE) != 0;
+    bool four = paging && pae && (registers->efer & GUEST_EFER_LMA) != 0;
+    bool no_execute = pae && (registers->efer & GUEST_EFER_NXE) != 0;
     uint64_t pointers[4] = {0};
-    if (paging && pae && !load_pointers(mmu, registers->cr3, pointers)) {
+    if ((mmu->shadow != NULL && (four || no_execute)) ||
+        (paging && pae && !four && !load_pointers(mmu, (uint32_t)registers->cr3, pointers))) {
         return false;
     }
     memcpy(mmu->pdpte, pointers, sizeof pointers);
     mmu->registers = *registers;
-    mmu->format = !paging ? GUEST_FORMAT_OFF : pae ? GUEST_FORMAT_PAE : GUEST_FORMAT_TWO_LEVEL;
+    mmu->format = !paging ? GUEST_FORMAT_OFF
+                  : four  ? GUEST_FORMAT_FOUR_LEVEL
+                  : pae   ? GUEST_FORMAT_PAE
+                          : GUEST_FORMAT_TWO_LEVEL;
+    mmu->fetch_error = no_execute ? ERROR_FETCH : 0;
     mmu->directory = NULL;
     mmu->reserved = guest_reserved_bits(mmu, pae);
     mmu->large_bit = pae || (registers->cr4 & CR4_PSE) != 0 ? ENTRY_LARGE : 0;
     mmu->global_bit = (registers->cr4 & CR4_PGE) != 0 ? ENTRY_GLOBAL : 0;
     bool all = ((old.cr0 ^ registers->cr0) & (CR0_PG | CR0_WP)) != 0 ||
-               ((old.cr4 ^ registers->cr4) & CR4_OF_PAGING) != 0;
+               ((old.cr4 ^ registers->cr4) & CR4_OF_PAGING) != 0 ||
+               ((old.efer ^ registers->efer) & (GUEST_EFER_LMA | GUEST_EFER_NXE)) != 0;
     guest_tlb_flush(mmu, !all && mmu->global_bit != 0);
     if (mmu->shadow != NULL) {
         /* Neither WP nor global pages show in shadow tables. Kernels turn PGE off and on to flush. */
@@ -355,20 +380,19 @@ bool guest_mmu_set_registers(struct guest_mmu *mmu, const struct guest_paging_re
 
 /* Whatever the TLB holds of a large page goes with any address in it (SDM Vol. 3, "Operations that Invalidate TLBs and Paging-Structure
  * Caches": small entries made of a large page). */
-void guest_mmu_invalidate(struct guest_mmu *mmu, uint32_t linear, sim_time *host_ns)
+void guest_mmu_invalidate(struct guest_mmu *mmu, uint64_t linear, sim_time *host_ns)
 {
-    uint32_t large = mmu->format == GUEST_FORMAT_PAE ? 0xffe00000u : 0xffc00000u;
-    uint32_t pages = (~large >> MMU_PAGE_SHIFT) + 1;
-    entry_clear(&mmu->tlb.supervisor[guest_tlb_index(linear)]);
-    entry_clear(&mmu->tlb.user[guest_tlb_index(linear)]);
-    bool any = (mmu->large_regions[linear >> 28] >> (linear >> 22 & 63) & 1) != 0;
-    for (uint32_t i = 0; i < pages && any; i++) {
-        uint32_t at = (linear & large) + (i << MMU_PAGE_SHIFT);
+    uint64_t large = mmu->format >= GUEST_FORMAT_PAE ? MMU_LARGE_BYTES : 2 * MMU_LARGE_BYTES;
+    entry_clear(mmu, guest_tlb_slot(linear, false));
+    entry_clear(mmu, guest_tlb_slot(linear, true));
+    bool any =
+        (mmu->large_regions[large_region(linear) / 64] >> large_region(linear) % 64 & 1) != 0;
+    for (uint64_t offset = 0; offset < large && any; offset += MMU_PAGE_BYTES) {
+        uint64_t at = (linear & ~(large - 1)) + offset;
         for (uint32_t half = 0; half < 2; half++) {
-            struct guest_tlb_entry *entry =
-                entry_at(mmu, guest_tlb_index(at) + half * GUEST_TLB_ENTRIES);
-            if (entry->read == at && (entry->state & TLB_LARGE) != 0) {
-                entry_clear(entry);
+            uint32_t slot = guest_tlb_slot(at, half != 0);
+            if ((mmu->states[slot] & TLB_LARGE) != 0 && entry_at(mmu, slot)->read == at) {
+                entry_clear(mmu, slot);
             }
         }
     }
@@ -411,11 +435,11 @@ static inline uint32_t count_references(struct guest_mmu *mmu, const struct gues
 }
 
 /* The page is known: bytes, flags of the second level, a place in the TLB. */
-static inline enum guest_mmu_answer reach(struct guest_mmu *mmu, uint32_t linear, bool write,
+static inline enum guest_mmu_answer reach(struct guest_mmu *mmu, uint64_t linear, bool write,
                                           bool user, const struct guest_leaf *leaf,
                                           struct guest_mmu_result *out)
 {
-    uint32_t at = linear & ~PAGE_MASK;
+    uint64_t at = linear & ~(uint64_t)PAGE_MASK;
     out->gpa.v = leaf->frame << MMU_PAGE_SHIFT | (linear & PAGE_MASK);
     if (SIM_UNLIKELY(!guest_reaches_ram(mmu, leaf->frame, write))) {
         return GUEST_MMU_DEVICE;
@@ -447,33 +471,36 @@ static inline enum guest_mmu_answer reach(struct guest_mmu *mmu, uint32_t linear
 
 /* A store that only decoded instructions kept from the TLB (T2). */
 static enum guest_mmu_answer store_near_code(struct guest_mmu *mmu, struct guest_tlb_entry *entry,
-                                             uint32_t linear, struct guest_mmu_result *out)
+                                             uint64_t linear, struct guest_mmu_result *out)
 {
-    out->gpa.v = (uint64_t)entry->frame << MMU_PAGE_SHIFT | (linear & PAGE_MASK);
+    uint32_t frame = guest_place_frame(entry->execute);
+    out->gpa.v = (uint64_t)frame << MMU_PAGE_SHIFT | (linear & PAGE_MASK);
     out->host = (uint8_t *)(entry->host + linear);
-    out->code = (mmu->frames[entry->frame] & FRAME_CODE) != 0;
+    out->code = (mmu->frames[frame] & FRAME_CODE) != 0;
     if (out->code) {
         return GUEST_MMU_ONCE;
     }
-    entry->write = entry->stores;
+    entry->write = entry->read;
     return GUEST_MMU_READY;
 }
 
-static enum guest_mmu_answer access_physical(struct guest_mmu *mmu, uint32_t linear, bool write,
+static enum guest_mmu_answer access_physical(struct guest_mmu *mmu, uint64_t linear, bool write,
                                              bool user, struct guest_mmu_result *out)
 {
-    struct guest_leaf leaf = guest_leaf_physical(linear);
+    struct guest_leaf leaf = guest_leaf_physical((uint32_t)linear);
     out->references = count_references(mmu, &leaf, true);
     mmu->statistics.references += out->references;
     return reach(mmu, linear, write, user, &leaf, out);
 }
 
 static inline __attribute__((always_inline)) enum guest_mmu_answer access_paged(
-    struct guest_mmu *mmu, bool pae, uint32_t linear, enum guest_access access, bool user,
+    struct guest_mmu *mmu, bool pae, uint64_t linear, enum guest_access access, bool user,
     struct guest_mmu_result *out)
 {
     struct guest_leaf leaf;
-    bool found = guest_tables_walk(mmu, pae, linear, access, user, &leaf, out);
+    bool found = mmu->format == GUEST_FORMAT_FOUR_LEVEL && pae
+                     ? guest_tables_walk_four(mmu, linear, access, user, &leaf, out)
+                     : guest_tables_walk(mmu, pae, (uint32_t)linear, access, user, &leaf, out);
     if (!pae && SIM_UNLIKELY(mmu->directory == NULL) && guest_is_ram(mmu, leaf.tables[0])) {
         mmu->directory = (const uint32_t *)(const void *)guest_frame_bytes(mmu, leaf.tables[0]);
     }
@@ -490,13 +517,15 @@ static __attribute__((noinline)) uint32_t count_two_level(struct guest_mmu *mmu,
                                                           uint32_t frame)
 {
     const struct guest_leaf leaf = {
-        .frame = frame, .count = 2, .tables = {mmu->registers.cr3 >> MMU_PAGE_SHIFT, table}};
+        .frame = frame,
+        .count = 2,
+        .tables = {(uint32_t)mmu->registers.cr3 >> MMU_PAGE_SHIFT, table}};
     return count_references(mmu, &leaf, true);
 }
 
 /* Nearly all misses: two-level tables, all flags set that the access would set, a page of plain RAM that is known already. Whatever is not so goes
  * the general way. */
-static inline bool miss_plainly(struct guest_mmu *mmu, uint32_t linear, bool write, bool user,
+static inline bool miss_plainly(struct guest_mmu *mmu, uint64_t linear, bool write, bool user,
                                 struct guest_mmu_result *out)
 {
     uint32_t rights = (user ? ENTRY_USER : 0) |
@@ -528,8 +557,8 @@ static inline bool miss_plainly(struct guest_mmu *mmu, uint32_t linear, bool wri
                   guest_allows(mmu, pde & pte, true, user);
     struct guest_tlb_entry *entry =
         &(user ? mmu->tlb.user : mmu->tlb.supervisor)[guest_tlb_index(linear)];
-    fill(mmu, entry, linear & ~PAGE_MASK, frame, (pte & mmu->global_bit) != 0 ? TLB_GLOBAL : 0,
-         stores, guest_frame_bytes(mmu, frame));
+    fill(mmu, entry, linear & ~(uint64_t)PAGE_MASK, frame,
+         (pte & mmu->global_bit) != 0 ? TLB_GLOBAL : 0, stores, guest_frame_bytes(mmu, frame));
     out->host = (uint8_t *)(entry->host + linear);
     out->gpa.v = (uint64_t)frame << MMU_PAGE_SHIFT | (linear & PAGE_MASK);
     /* Three walks of three entries through large leaves, and the guest's two entries. */
@@ -540,14 +569,14 @@ static inline bool miss_plainly(struct guest_mmu *mmu, uint32_t linear, bool wri
 }
 
 static __attribute__((noinline)) enum guest_mmu_answer miss_generally(struct guest_mmu *mmu,
-                                                                      uint32_t linear,
+                                                                      uint64_t linear,
                                                                       enum guest_access access,
                                                                       bool user,
                                                                       struct guest_mmu_result *out)
 {
     if (mmu->shadow != NULL) {
         struct guest_leaf leaf;
-        return shadow_paging_access(mmu, linear, access, user, &leaf, out)
+        return shadow_paging_access(mmu, (uint32_t)linear, access, user, &leaf, out)
                    ? reach(mmu, linear, access == GUEST_WRITE, user, &leaf, out)
                    : GUEST_MMU_FAULT;
     }
@@ -555,6 +584,7 @@ static __attribute__((noinline)) enum guest_mmu_answer miss_generally(struct gue
     case GUEST_FORMAT_TWO_LEVEL:
         return access_paged(mmu, false, linear, access, user, out);
     case GUEST_FORMAT_PAE:
+    case GUEST_FORMAT_FOUR_LEVEL:
         return access_paged(mmu, true, linear, access, user, out);
     case GUEST_FORMAT_OFF:
         break;
@@ -562,7 +592,7 @@ static __attribute__((noinline)) enum guest_mmu_answer miss_generally(struct gue
     return access_physical(mmu, linear, access == GUEST_WRITE, user, out);
 }
 
-static inline enum guest_mmu_answer miss(struct guest_mmu *mmu, uint32_t linear,
+static inline enum guest_mmu_answer miss(struct guest_mmu *mmu, uint64_t linear,
                                          enum guest_access access, bool user,
                                          struct guest_mmu_result *out)
 {
@@ -573,7 +603,7 @@ static inline enum guest_mmu_answer miss(struct guest_mmu *mmu, uint32_t linear,
 
 /* The same beside a plain walk: whatever is remembered here, both must come to one answer. */
 static __attribute__((noinline)) enum guest_mmu_answer miss_compared(struct guest_mmu *mmu,
-                                                                     uint32_t linear,
+                                                                     uint64_t linear,
                                                                      enum guest_access access,
                                                                      bool user,
                                                                      struct guest_mmu_result *out)
@@ -591,14 +621,17 @@ static __attribute__((noinline)) enum guest_mmu_answer miss_compared(struct gues
     return answer;
 }
 
-enum guest_mmu_answer guest_mmu_access(struct guest_mmu *mmu, uint32_t linear,
+enum guest_mmu_answer guest_mmu_access(struct guest_mmu *mmu, uint64_t linear,
                                        enum guest_access access, bool user,
                                        struct guest_mmu_result *out)
 {
     struct guest_tlb_entry *entry =
         &(user ? mmu->tlb.user : mmu->tlb.supervisor)[guest_tlb_index(linear)];
     *out = (struct guest_mmu_result){0};
-    if (access == GUEST_WRITE && entry->stores == (linear & ~PAGE_MASK)) {
+    SIM_ASSERT_SLOW(mmu->format == GUEST_FORMAT_FOUR_LEVEL ? guest_is_canonical(linear)
+                                                           : linear <= UINT32_MAX);
+    if (access == GUEST_WRITE && entry->read == (linear & ~(uint64_t)PAGE_MASK) &&
+        (mmu->states[guest_tlb_slot(linear, user)] & TLB_STORES) != 0) {
         return store_near_code(mmu, entry, linear, out);
     }
     uint64_t misses = mmu->statistics.misses[access]++;
@@ -666,8 +699,11 @@ struct guest_mmu *guest_mmu_copy(const struct guest_mmu *mmu, struct vm_memory *
                                  enum guest_paging paging)
 {
     SIM_ASSERT(vm_memory_page_count(memory) == mmu->frame_count);
-    struct guest_mmu *copy = guest_mmu_new(&(struct guest_mmu_options){
-        .memory = memory, .paging = paging, .pse36 = mmu->pse36, .pat = mmu->pat});
+    struct guest_mmu *copy = guest_mmu_new(&(struct guest_mmu_options){.memory = memory,
+                                                                       .paging = paging,
+                                                                       .pse36 = mmu->pse36,
+                                                                       .pat = mmu->pat,
+                                                                       .wide = mmu->wide});
     for (uint64_t frame = 0; frame < mmu->frame_count; frame++) {
         copy->frames[frame] = mmu->frames[frame] & (FRAME_ROM | FRAME_HOLE);
     }
@@ -679,6 +715,7 @@ struct guest_mmu *guest_mmu_copy(const struct guest_mmu *mmu, struct vm_memory *
     copy->registers = mmu->registers;
     copy->format = mmu->format;
     copy->reserved = mmu->reserved;
+    copy->fetch_error = mmu->fetch_error;
     copy->large_bit = mmu->large_bit;
     copy->global_bit = mmu->global_bit;
     memcpy(copy->pdpte, mmu->pdpte, sizeof copy->pdpte);

@@ -3,7 +3,7 @@
  *     linear ──► TLB ───────────────────────────────────────────────► host address of the byte     (the processor does this by itself)
  *       │ miss
  *       ▼
- *     guest tables: 10-10-12, 4 MiB pages, or PAE ──► GPA ──► EPT or NPT ──► resident frame
+ *     guest tables: 32-bit, PAE or four levels ──► GPA ──► EPT or NPT ──► resident frame
  *                          └───────── shadow tables, where the host has no second level ─────┘
  *
  * A processor has RAM in bytes: the frames of its VM are *resident* (mmu/host_memory.h). The TLB below holds their addresses, so that a load or store
@@ -22,7 +22,9 @@
  *      share what is known of frames. T2 holds for all of them together, and DMA through any of
  *      them reaches all.
  *
- * Spec: Intel SDM Vol. 3, chapter "Paging" (32-bit and PAE paging, access rights, accessed and dirty flags, page-fault exceptions, caching of
+ * Shadow tables have neither four levels nor execute-disable.
+ *
+ * Spec: Intel SDM Vol. 3, chapter "Paging" (32-bit, PAE and 4-level paging, access rights, accessed and dirty flags, page-fault exceptions, caching of
  * translations) and "VMX Support for Address Translation"; AMD APM Vol. 2, "Nested Paging". */
 #ifndef ORRERY_MMU_GUEST_MMU_H
 #define ORRERY_MMU_GUEST_MMU_H
@@ -34,17 +36,43 @@
 #define GUEST_TLB_ENTRIES 4096u
 #define GUEST_TLB_NONE    0x800u /* equals no page address, even with alignment bits added */
 
-/* Half a cache line; the processor compares `execute` and `frame` as one 64-bit word. */
+/* Of a processor with 64-bit mode; others have 36. */
+#define GUEST_ADDRESS_BITS 40u
+#define GUEST_FRAME_BITS   (GUEST_ADDRESS_BITS - MMU_PAGE_SHIFT)
+#define GUEST_PLACE_NONE   UINT64_MAX
+
+/* A canonical linear page and its frame, in one word. */
+static inline uint64_t guest_place(uint64_t linear, uint32_t frame)
+{
+    return linear >> MMU_PAGE_SHIFT << GUEST_FRAME_BITS | frame;
+}
+static inline uint32_t guest_place_frame(uint64_t place)
+{
+    return (uint32_t)place & ((1u << GUEST_FRAME_BITS) - 1);
+}
+static inline uint64_t guest_place_page(uint64_t place)
+{
+    return (uint64_t)((int64_t)place >> GUEST_FRAME_BITS) << MMU_PAGE_SHIFT;
+}
+static inline bool guest_place_holds(uint64_t place, uint64_t linear)
+{
+    return place != GUEST_PLACE_NONE && (guest_place_page(place) ^ linear) < MMU_PAGE_BYTES;
+}
+/* Bits 63:48 repeat bit 47. */
+static inline bool guest_is_canonical(uint64_t linear)
+{
+    return (linear + (UINT64_C(1) << 47)) >> 48 == 0;
+}
+
+/* Half a cache line. */
 struct guest_tlb_entry {
     /* The linear address of the page where that is allowed, or GUEST_TLB_NONE. */
-    _Alignas(32) uint32_t read;
-    uint32_t write, execute;
-    uint32_t frame; /* guest-physical page number */
+    _Alignas(32) uint64_t read;
+    uint64_t write;
+    /* Its place. If it may not be executed, the place names a page that belongs to another entry. */
+    uint64_t execute;
     /* What to add to a linear address of the page for the host's address of that byte. */
     uintptr_t host;
-    /* guest_mmu.c's: as `write`, but for decoded instructions in the page, and what a flush asks for. */
-    uint32_t stores;
-    uint32_t state;
 };
 
 /* First member of struct guest_mmu, so that the processor reaches it without a call. */
@@ -52,10 +80,11 @@ struct guest_tlb {
     struct guest_tlb_entry supervisor[GUEST_TLB_ENTRIES];
     struct guest_tlb_entry user[GUEST_TLB_ENTRIES];
 };
-/* High bits are mixed in, so that a copy between addresses that lie a power of two apart does not evict its own source. */
-static inline uint32_t guest_tlb_index(uint32_t linear)
+/* High bits are mixed in, so that a copy between addresses that lie a power of two apart does not evict its own source.
+ * Neighbouring pages never share an entry, so the tag of an access's last byte also tells that it stays in its page. */
+static inline uint32_t guest_tlb_index(uint64_t linear)
 {
-    return (linear >> MMU_PAGE_SHIFT ^ linear >> 24) & (GUEST_TLB_ENTRIES - 1);
+    return ((uint32_t)linear >> MMU_PAGE_SHIFT ^ (uint32_t)linear >> 24) & (GUEST_TLB_ENTRIES - 1);
 }
 
 struct guest_mmu;
@@ -67,8 +96,12 @@ enum guest_paging { GUEST_PAGING_SECOND_LEVEL, GUEST_PAGING_SHADOW };
 
 /* What the processor's registers say about paging. */
 struct guest_paging_registers {
-    uint32_t cr0, cr3, cr4;
+    uint32_t cr0;
+    uint64_t cr3;
+    uint32_t cr4, efer;
 };
+#define GUEST_EFER_LMA (1u << 10) /* long mode is active */
+#define GUEST_EFER_NXE (1u << 11)
 
 /* What an exit costs where tables are shadowed; docs/models.md cites the sources. */
 struct guest_mmu_costs {
@@ -86,6 +119,7 @@ struct guest_mmu_options {
     const struct guest_mmu_costs *costs; /* NULL: default */
     /* What the processor's pages can have: 4 MiB pages above 4 GiB, and bit 12 or 7 of a leaf for PAT. Elsewhere these bits are reserved. */
     bool pse36, pat;
+    bool wide; /* physical addresses have GUEST_ADDRESS_BITS */
     /* Bytes in which decoded instructions may lie have been changed by somebody else than the processor. */
     void (*code_changed)(void *context, struct gpa gpa, uint32_t bytes);
     void *context;
@@ -99,13 +133,13 @@ struct guest_tlb *guest_mmu_tlb(struct guest_mmu *mmu);
 
 /* ---- what instructions do ----------------------------------------------------------------------------------------------------------- */
 
-/* Takes over changed control registers and drops what the processor would drop: with CR3 all but global pages, with PG, WP, PSE, PGE and PAE
- * everything. False, and nothing has changed: reserved bits in the PAE pointer table (#GP). Adds what the exit costs. */
+/* Takes over changed control registers and drops what the processor would drop: with CR3 all but global pages, with PG, WP, PSE, PGE, PAE and NXE
+ * everything. False, and nothing has changed: reserved bits in the PAE pointer table, or what shadow tables do not have (#GP). Adds what the exit costs. */
 SIM_CHECKED bool guest_mmu_set_registers(struct guest_mmu *mmu,
                                          const struct guest_paging_registers *registers,
                                          sim_time *host_ns);
 /* INVLPG. */
-void guest_mmu_invalidate(struct guest_mmu *mmu, uint32_t linear, sim_time *host_ns);
+void guest_mmu_invalidate(struct guest_mmu *mmu, uint64_t linear, sim_time *host_ns);
 
 enum guest_mmu_answer {
     GUEST_MMU_READY, /* the TLB has it now: `host` is the byte */
@@ -122,8 +156,8 @@ struct guest_mmu_result {
     bool code;  /* write: decoded instructions lie in this page; the processor sees to its own */
     bool table; /* write: a traced page table: call guest_mmu_table_written after the store */
 };
-/* Translates one address as the processor does: sets accessed and dirty flags in both levels, logs, fills the TLB. */
-enum guest_mmu_answer guest_mmu_access(struct guest_mmu *mmu, uint32_t linear,
+/* Translates one canonical address as the processor does: sets accessed and dirty flags in both levels, logs, fills the TLB. */
+enum guest_mmu_answer guest_mmu_access(struct guest_mmu *mmu, uint64_t linear,
                                        enum guest_access access, bool user,
                                        struct guest_mmu_result *out);
 void guest_mmu_table_written(struct guest_mmu *mmu, struct gpa gpa, uint32_t bytes);
@@ -166,11 +200,12 @@ void guest_mmu_set_hole(struct guest_mmu *mmu, uint32_t first, uint32_t last);
 /* One memory reference of a translation. */
 struct guest_walk_step {
     enum guest_walk_table {
-        GUEST_WALK_PDPT, /* the guest's, of PAE: kept in the processor since CR3 was loaded, so no reference */
+        GUEST_WALK_PDPT, /* the guest's; that of PAE is kept in the processor since CR3 was loaded, so no reference */
         GUEST_WALK_PD,     /* the guest's */
         GUEST_WALK_PT,     /* the guest's */
         GUEST_WALK_SECOND, /* EPT or NPT; `level` says which */
         GUEST_WALK_SHADOW, /* shadow directory or table; `level` 2 or 1 */
+        GUEST_WALK_PML4,   /* the guest's */
     } table;
     uint8_t level;
     /* Of a guest entry; of a second-level one the address that is being translated. */
@@ -189,7 +224,7 @@ struct guest_walk {
     struct guest_walk_step steps[GUEST_WALK_STEPS_MAX];
     uint32_t count;
     uint32_t
-        references; /* a two-level guest under four-level EPT: 14; with large leaves throughout: 11 */
+        references; /* under four-level EPT, 14 for a guest with two levels and 24 for one with four */
     /* The processor leaves the guest at the last reference, for the hypervisor to log a page or to fill a shadow table, and then tries again;
      * `exit_reason` is the EPT violation's qualification, or the error code of the nested or shadow page fault. */
     bool exits;
@@ -203,12 +238,12 @@ struct guest_walk {
     bool in_tlb;
 };
 /* What the hardware would do for this access with an empty TLB; changes nothing. */
-void guest_mmu_walk(const struct guest_mmu *mmu, uint32_t linear, enum guest_access access,
+void guest_mmu_walk(const struct guest_mmu *mmu, uint64_t linear, enum guest_access access,
                     bool user, struct guest_walk *out);
 
 /* Shows one TLB miss in GUEST_MMU_SHOWN of each sibling, as it is about to be seen to; NULL ends it. Changes nothing. */
 #define GUEST_MMU_SHOWN 4096u
-typedef void guest_mmu_observer(void *context, uint32_t linear, enum guest_access access, bool user,
+typedef void guest_mmu_observer(void *context, uint64_t linear, enum guest_access access, bool user,
                                 const struct guest_walk *walk);
 void guest_mmu_observe(struct guest_mmu *mmu, guest_mmu_observer *observer, void *context);
 /* guest_mmu_walk for a guest without a processor, whose addresses are physical ones. */

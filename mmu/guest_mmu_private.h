@@ -25,19 +25,22 @@
 #define CR4_OF_PAGING (CR4_PSE | CR4_PAE | CR4_PGE)
 
 /* Flags of guest entries of both formats (SDM Vol. 3, "32-Bit Paging" and "PAE Paging"). */
-#define ENTRY_PRESENT  (1u << 0)
-#define ENTRY_WRITE    (1u << 1)
-#define ENTRY_USER     (1u << 2)
-#define ENTRY_ACCESSED (1u << 5)
-#define ENTRY_DIRTY    (1u << 6)
-#define ENTRY_LARGE    (1u << 7) /* of a directory */
-#define ENTRY_GLOBAL   (1u << 8)
+#define ENTRY_PRESENT    (1u << 0)
+#define ENTRY_WRITE      (1u << 1)
+#define ENTRY_USER       (1u << 2)
+#define ENTRY_ACCESSED   (1u << 5)
+#define ENTRY_DIRTY      (1u << 6)
+#define ENTRY_LARGE      (1u << 7) /* of a directory */
+#define ENTRY_GLOBAL     (1u << 8)
+#define ENTRY_NO_EXECUTE (UINT64_C(1) << 63)
+#define ENTRY_ADDRESS    UINT64_C(0x000ffffffffff000)
 
 /* Error codes of page faults (SDM Vol. 3, "Page-Fault Exceptions"). */
 #define ERROR_PRESENT  (1u << 0)
 #define ERROR_WRITE    (1u << 1)
 #define ERROR_USER     (1u << 2)
 #define ERROR_RESERVED (1u << 3)
+#define ERROR_FETCH    (1u << 4)
 
 /* What is known of a guest-physical page. */
 enum {
@@ -66,12 +69,23 @@ struct guest_siblings {
 
 /* States of TLB entries. */
 enum {
-    TLB_LISTED = 1 << 0, /* stands in `used` */
-    TLB_GLOBAL = 1 << 1,
-    TLB_LARGE = 1 << 2, /* part of a 2 or 4 MiB page: INVLPG of any address in it takes it away */
+    TLB_GLOBAL = 1 << 0,
+    TLB_LARGE = 1 << 1, /* part of a 2 or 4 MiB page: INVLPG of any address in it takes it away */
+    TLB_NO_EXECUTE = 1 << 2,
+    TLB_STORES =
+        1 << 3, /* only decoded instructions in the page can keep `write` from allowing it */
+    TLB_LISTED = 1 << 4, /* stands in used[0]; the next bit: in used[1] */
+    TLB_LISTS = 3 * TLB_LISTED,
 };
 
-enum guest_format { GUEST_FORMAT_OFF, GUEST_FORMAT_TWO_LEVEL, GUEST_FORMAT_PAE };
+#define LARGE_REGIONS 4096u
+
+enum guest_format {
+    GUEST_FORMAT_OFF,
+    GUEST_FORMAT_TWO_LEVEL,
+    GUEST_FORMAT_PAE,
+    GUEST_FORMAT_FOUR_LEVEL
+};
 
 struct shadow_paging;
 
@@ -92,16 +106,17 @@ struct guest_mmu {
     struct second_level *second_level;
     struct vm_memory *memory;
     uint64_t pdpte[4]; /* PAE: loaded with CR3 */
-    bool pse36, pat;
+    bool pse36, pat, wide;
     /* What follows from the registers: bits that entries must not have, and those that mean something now. */
     struct guest_reserved {
         uint64_t table, large, small;
     } reserved;
     uint32_t large_bit, global_bit;
+    uint32_t fetch_error; /* ERROR_FETCH with execute-disable, else 0 */
     const uint32_t
         *directory; /* of two-level tables, once a walk has found it in RAM; NULL: not yet */
-    uint64_t large_regions
-        [16]; /* by 4 MiB of linear addresses: the TLB may hold parts of a large page there */
+    /* By a hash of 4 MiB of linear addresses: the TLB may hold parts of a large page there. */
+    uint64_t large_regions[LARGE_REGIONS / 64];
     struct shadow_paging *shadow; /* NULL: the host has a second level */
     struct guest_mmu_statistics statistics;
     struct guest_mmu_costs costs;
@@ -109,10 +124,14 @@ struct guest_mmu {
     void *context;
     guest_mmu_observer *observer;
     void *observer_context;
-    uint32_t used_count;
-    uint32_t used[2 * GUEST_TLB_ENTRIES]; /* slots that hold something: what a flush looks at */
-    uint8_t ones[MMU_PAGE_BYTES];         /* what tables outside of RAM read as */
-    uint8_t ignored[MMU_PAGE_BYTES];      /* where stores to ROM go */
+    uint8_t states[2 * GUEST_TLB_ENTRIES]; /* by slot */
+    /* What a flush looks at: slots that were filled with a page of one address space, and with a global one. */
+    struct guest_slots {
+        uint32_t count;
+        uint16_t slots[2 * GUEST_TLB_ENTRIES];
+    } used[2];
+    uint8_t ones[MMU_PAGE_BYTES];    /* what tables outside of RAM read as */
+    uint8_t ignored[MMU_PAGE_BYTES]; /* where stores to ROM go */
 };
 
 /* ---- frames ------------------------------------------------------------------------------------------------------------------------- */
@@ -153,6 +172,10 @@ void guest_frame_release(struct guest_mmu *mmu, uint32_t frame, enum guest_claim
 
 /* ---- the TLB ------------------------------------------------------------------------------------------------------------------------ */
 
+static inline uint32_t guest_tlb_slot(uint64_t linear, bool user)
+{
+    return guest_tlb_index(linear) + (user ? GUEST_TLB_ENTRIES : 0);
+}
 void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global);
 
 #endif

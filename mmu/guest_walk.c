@@ -89,11 +89,13 @@ static void note_second_level(struct walker *walker, uint64_t gpa, bool write, b
 }
 
 /* An entry of the guest's, with the references that lead to it. A mark that it gets makes a store of the read. */
-static void note_entry(struct walker *walker, enum guest_walk_table table, uint64_t gpa,
-                       uint64_t before, uint64_t after)
+static void note_entry(struct walker *walker, uint32_t level, uint64_t gpa, uint64_t before,
+                       uint64_t after)
 {
+    static const enum guest_walk_table tables[] = {GUEST_WALK_PT, GUEST_WALK_PD, GUEST_WALK_PDPT,
+                                                   GUEST_WALK_PML4};
     const struct guest_mmu *mmu = walker->mmu;
-    uint32_t width = mmu->format == GUEST_FORMAT_PAE ? 8 : 4;
+    uint32_t width = mmu->format == GUEST_FORMAT_TWO_LEVEL ? 4 : 8;
     bool ram = guest_is_ram(mmu, gpa >> MMU_PAGE_SHIFT);
     if (ram) {
         note_second_level(walker, gpa, before != after, false);
@@ -103,8 +105,8 @@ static void note_entry(struct walker *walker, enum guest_walk_table table, uint6
     }
     add(walker,
         &(struct guest_walk_step){
-            .table = table,
-            .level = table == GUEST_WALK_PT ? 1 : 2,
+            .table = tables[level - 1],
+            .level = (uint8_t)level,
             .gpa = {gpa},
             .spa = {ram ? vm_memory_frame(mmu->memory, gpa >> MMU_PAGE_SHIFT).v + (gpa & PAGE_MASK)
                         : 0},
@@ -118,75 +120,94 @@ static void note_entry(struct walker *walker, enum guest_walk_table table, uint6
 
 static bool refuse(struct walker *walker, uint32_t error)
 {
-    walker->out->error_code =
-        error | (walker->access == GUEST_WRITE ? ERROR_WRITE : 0) | (walker->user ? ERROR_USER : 0);
+    walker->out->error_code = error | (walker->access == GUEST_WRITE ? ERROR_WRITE : 0) |
+                              (walker->user ? ERROR_USER : 0) |
+                              (walker->access == GUEST_EXECUTE ? walker->mmu->fetch_error : 0);
     return false;
 }
 
-/* What the leaf says of the access: false with an error code, or the address. */
-static bool judge_leaf(struct walker *walker, uint64_t leaf, uint64_t way, uint64_t reserved)
+/* The entries that lead to a page, from the top. */
+struct way {
+    uint32_t count;
+    uint64_t at[4], entries[4];
+};
+
+/* Whether the rights of all entries allow the access. */
+static bool judge_rights(struct walker *walker, const struct way *way)
 {
-    bool write = walker->access == GUEST_WRITE;
-    if ((leaf & ENTRY_PRESENT) == 0) {
-        return refuse(walker, 0);
+    bool checks_write = walker->access == GUEST_WRITE &&
+                        (walker->user || (walker->mmu->registers.cr0 & CR0_WP) != 0);
+    for (uint32_t i = 0; i < way->count; i++) {
+        uint64_t entry = way->entries[i];
+        if ((walker->user && (entry & ENTRY_USER) == 0) ||
+            (checks_write && (entry & ENTRY_WRITE) == 0) ||
+            (walker->access == GUEST_EXECUTE && (entry & ENTRY_NO_EXECUTE) != 0)) {
+            return refuse(walker, ERROR_PRESENT);
+        }
     }
-    if ((leaf & reserved) != 0) {
-        return refuse(walker, ERROR_PRESENT | ERROR_RESERVED);
-    }
-    if (walker->user && (leaf & way & ENTRY_USER) == 0) {
-        return refuse(walker, ERROR_PRESENT);
-    }
-    bool writable = (leaf & way & ENTRY_WRITE) != 0 ||
-                    (!walker->user && (walker->mmu->registers.cr0 & CR0_WP) == 0);
-    return !write || writable || refuse(walker, ERROR_PRESENT);
+    return true;
 }
 
-static bool walk_tables(struct walker *walker, uint32_t linear)
+/* Reads from the table of level `top` down to the leaf. False: an entry ends the walk. */
+static bool descend(struct walker *walker, uint64_t linear, uint32_t top, uint64_t table,
+                    struct way *way)
 {
     const struct guest_mmu *mmu = walker->mmu;
-    struct guest_walk *out = walker->out;
-    bool pae = mmu->format == GUEST_FORMAT_PAE;
-    uint32_t width = pae ? 8 : 4;
-    uint32_t marks = ENTRY_ACCESSED | (walker->access == GUEST_WRITE ? ENTRY_DIRTY : 0);
-    uint64_t directory = mmu->registers.cr3 & ~(uint64_t)PAGE_MASK;
-    if (pae) {
-        uint64_t pointer = mmu->pdpte[linear >> 30];
-        uint64_t at = (mmu->registers.cr3 & ~31u) + (linear >> 30) * 8;
+    bool narrow = mmu->format == GUEST_FORMAT_TWO_LEVEL;
+    uint32_t width = narrow ? 4 : 8, bits = narrow ? 10 : 9;
+    for (uint32_t level = top;; level--) {
+        uint32_t shift = MMU_PAGE_SHIFT + bits * (level - 1);
+        uint64_t at = (table & ENTRY_ADDRESS) + (linear >> shift & ((1u << bits) - 1)) * width;
+        uint64_t entry = read_entry(mmu, at, width), page_bytes = UINT64_C(1) << shift;
+        bool large = level == 2 && (entry & mmu->large_bit) != 0;
+        uint64_t reserved = level == 1 ? mmu->reserved.small
+                            : large    ? mmu->reserved.large
+                                       : mmu->reserved.table | (level > 2 ? ENTRY_LARGE : 0);
+        way->at[way->count] = at;
+        way->entries[way->count++] = table = entry;
+        if (large || level == 1) {
+            uint64_t high = large && narrow ? (entry >> 13 & 0xff) << 32 : 0;
+            walker->out->page_bytes = page_bytes;
+            walker->out->gpa.v =
+                high | (entry & ENTRY_ADDRESS & ~(page_bytes - 1)) | (linear & (page_bytes - 1));
+        }
+        if ((entry & ENTRY_PRESENT) == 0 || (entry & reserved) != 0) {
+            return refuse(walker,
+                          (entry & ENTRY_PRESENT) != 0 ? ERROR_PRESENT | ERROR_RESERVED : 0);
+        }
+        if (large || level == 1) {
+            return true;
+        }
+    }
+}
+
+static bool walk_tables(struct walker *walker, uint64_t linear)
+{
+    const struct guest_mmu *mmu = walker->mmu;
+    uint32_t top = mmu->format == GUEST_FORMAT_FOUR_LEVEL ? 4 : 2;
+    uint64_t table = top == 4 ? mmu->registers.cr3 : (uint32_t)mmu->registers.cr3;
+    if (mmu->format == GUEST_FORMAT_PAE) {
+        uint32_t index = linear >> 30 & 3;
+        uint64_t at = (table & ~31u) + index * 8;
+        table = mmu->pdpte[index];
         add(walker, &(struct guest_walk_step){.table = GUEST_WALK_PDPT,
                                               .level = 3,
                                               .gpa = {at},
-                                              .index = linear >> 30,
+                                              .index = index,
                                               .reader = GUEST_WALK_KEPT,
-                                              .before = pointer,
-                                              .after = pointer});
-        if ((pointer & ENTRY_PRESENT) == 0) {
+                                              .before = table,
+                                              .after = table});
+        if ((table & ENTRY_PRESENT) == 0) {
             return refuse(walker, 0);
         }
-        directory = pointer & ~(uint64_t)PAGE_MASK;
     }
-    uint64_t at = directory + (pae ? linear >> 21 & 511 : linear >> 22) * width;
-    uint64_t pde = read_entry(mmu, at, width);
-    if ((pde & mmu->large_bit) != 0) {
-        bool allowed = judge_leaf(walker, pde, pde, mmu->reserved.large);
-        note_entry(walker, GUEST_WALK_PD, at, pde, allowed ? pde | marks : pde);
-        out->page_bytes = pae ? MMU_LARGE_BYTES : 2 * MMU_LARGE_BYTES;
-        uint64_t high =
-            pae ? pde & ~(MMU_LARGE_BYTES - 1) : (pde & 0xffc00000u) | (pde >> 13 & 15) << 32;
-        out->gpa.v = high | (linear & (out->page_bytes - 1));
-        return allowed;
+    struct way way = {0};
+    bool allowed = descend(walker, linear, top, table, &way) && judge_rights(walker, &way);
+    for (uint32_t i = 0; i < way.count; i++) {
+        bool dirties = i + 1 == way.count && walker->access == GUEST_WRITE;
+        uint32_t marks = allowed ? ENTRY_ACCESSED | (dirties ? ENTRY_DIRTY : 0) : 0;
+        note_entry(walker, top - i, way.at[i], way.entries[i], way.entries[i] | marks);
     }
-    if ((pde & ENTRY_PRESENT) == 0 || (pde & mmu->reserved.table) != 0) {
-        note_entry(walker, GUEST_WALK_PD, at, pde, pde);
-        return refuse(walker, (pde & ENTRY_PRESENT) != 0 ? ERROR_PRESENT | ERROR_RESERVED : 0);
-    }
-    uint64_t pde_at = at;
-    at = (pde & ~(uint64_t)PAGE_MASK) + (linear >> MMU_PAGE_SHIFT & (pae ? 511 : 1023)) * width;
-    uint64_t pte = read_entry(mmu, at, width);
-    bool allowed = judge_leaf(walker, pte, pde, mmu->reserved.small);
-    note_entry(walker, GUEST_WALK_PD, pde_at, pde, allowed ? pde | ENTRY_ACCESSED : pde);
-    note_entry(walker, GUEST_WALK_PT, at, pte, allowed ? pte | marks : pte);
-    out->page_bytes = MMU_PAGE_BYTES;
-    out->gpa.v = (pte & ~(uint64_t)PAGE_MASK) | (linear & PAGE_MASK);
     return allowed;
 }
 
@@ -225,7 +246,7 @@ static bool note_shadow(struct walker *walker, uint32_t linear)
 
 /* ---- the whole ---------------------------------------------------------------------------------------------------------------------------- */
 
-void guest_mmu_walk(const struct guest_mmu *mmu, uint32_t linear, enum guest_access access,
+void guest_mmu_walk(const struct guest_mmu *mmu, uint64_t linear, enum guest_access access,
                     bool user, struct guest_walk *out)
 {
     *out = (struct guest_walk){.page_bytes = MMU_PAGE_BYTES, .gpa = {linear}};
@@ -236,9 +257,12 @@ void guest_mmu_walk(const struct guest_mmu *mmu, uint32_t linear, enum guest_acc
                             .user = user};
     const struct guest_tlb_entry *entry =
         &(user ? mmu->tlb.user : mmu->tlb.supervisor)[guest_tlb_index(linear)];
-    out->in_tlb = (access == GUEST_WRITE ? entry->stores : entry->read) == (linear & ~PAGE_MASK);
+    uint8_t state = mmu->states[guest_tlb_slot(linear, user)];
+    out->in_tlb = entry->read == (linear & ~(uint64_t)PAGE_MASK) &&
+                  (access != GUEST_WRITE || (state & TLB_STORES) != 0) &&
+                  (access != GUEST_EXECUTE || (state & TLB_NO_EXECUTE) == 0);
     uint32_t hardware = 0;
-    bool shadowed = mmu->shadow != NULL && note_shadow(&walker, linear);
+    bool shadowed = mmu->shadow != NULL && note_shadow(&walker, (uint32_t)linear);
     hardware = out->count;
     out->answer = GUEST_MMU_FAULT;
     if (mmu->format != GUEST_FORMAT_OFF && !walk_tables(&walker, linear)) {
@@ -275,28 +299,30 @@ void guest_mmu_walk_physical(struct vm_memory *memory, struct gpa gpa, enum gues
 
 /* ---- check -------------------------------------------------------------------------------------------------------------------------------- */
 
-static void check_entry(const struct guest_mmu *mmu, const struct guest_tlb_entry *entry)
+static void check_entry(const struct guest_mmu *mmu, const struct guest_tlb_entry *entry,
+                        uint8_t state)
 {
+    uint32_t frame = guest_place_frame(entry->execute);
     if (entry->read == GUEST_TLB_NONE) {
         SIM_ASSERT(entry->write == GUEST_TLB_NONE);
-        SIM_ASSERT(entry->stores == GUEST_TLB_NONE);
+        SIM_ASSERT((state & TLB_STORES) == 0);
         return;
     }
-    uint8_t known = mmu->frames[entry->frame];
-    SIM_ASSERT((entry->state & TLB_LISTED) != 0);
+    uint8_t known = mmu->frames[frame];
+    SIM_ASSERT((state & TLB_LISTS) != 0);
     SIM_ASSERT((known & FRAME_READ) != 0);
-    SIM_ASSERT((uint8_t *)(entry->host + entry->read) == guest_frame_bytes(mmu, entry->frame));
-    if (entry->stores == GUEST_TLB_NONE) {
+    SIM_ASSERT((uint8_t *)(entry->host + entry->read) == guest_frame_bytes(mmu, frame));
+    if ((state & TLB_STORES) == 0) {
         SIM_ASSERT(entry->write == GUEST_TLB_NONE);
         return;
     }
-    SIM_ASSERT(entry->stores == entry->read);
+
     SIM_ASSERT(entry->write == GUEST_TLB_NONE || (known & FRAME_CODE) == 0);
     SIM_ASSERT((known & (FRAME_OPEN | FRAME_TABLE | FRAME_ROM | FRAME_HOLE)) == FRAME_OPEN);
     SIM_ASSERT((known & FRAME_GUARDED) == 0);
     bool large;
     const uint64_t *leaf = second_level_leaf(
-        mmu->second_level, (struct gpa){(uint64_t)entry->frame << MMU_PAGE_SHIFT}, &large);
+        mmu->second_level, (struct gpa){(uint64_t)frame << MMU_PAGE_SHIFT}, &large);
     SIM_ASSERT(second_level_leaf_writable(mmu->second_level, *leaf));
     SIM_ASSERT(second_level_leaf_dirty(mmu->second_level, *leaf));
 }
@@ -307,8 +333,8 @@ void guest_mmu_check(const struct guest_mmu *mmu)
         return; /* guest_mmu_begin has to come first */
     }
     for (uint32_t i = 0; i < GUEST_TLB_ENTRIES; i++) {
-        check_entry(mmu, &mmu->tlb.supervisor[i]);
-        check_entry(mmu, &mmu->tlb.user[i]);
+        check_entry(mmu, &mmu->tlb.supervisor[i], mmu->states[i]);
+        check_entry(mmu, &mmu->tlb.user[i], mmu->states[GUEST_TLB_ENTRIES + i]);
     }
     if (mmu->shadow != NULL) {
         shadow_paging_check(mmu);

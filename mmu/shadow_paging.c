@@ -311,9 +311,10 @@ static uint32_t directory_behind(const struct guest_mmu *mmu, uint32_t gib, uint
     *quadrant = mmu->format == GUEST_FORMAT_PAE ? 0 : gib;
     switch (mmu->format) {
     case GUEST_FORMAT_TWO_LEVEL:
-        return mmu->registers.cr3 >> MMU_PAGE_SHIFT;
+        return (uint32_t)mmu->registers.cr3 >> MMU_PAGE_SHIFT;
     case GUEST_FORMAT_PAE:
         return (uint32_t)(mmu->pdpte[gib] >> MMU_PAGE_SHIFT);
+    case GUEST_FORMAT_FOUR_LEVEL: /* guest_mmu_set_registers refuses it */
     case GUEST_FORMAT_OFF:
         break;
     }
@@ -406,6 +407,7 @@ static bool walk_guest(struct guest_mmu *mmu, uint32_t linear, enum guest_access
         return guest_tables_walk(mmu, false, linear, access, user, leaf, out);
     case GUEST_FORMAT_PAE:
         return guest_tables_walk(mmu, true, linear, access, user, leaf, out);
+    case GUEST_FORMAT_FOUR_LEVEL: /* guest_mmu_set_registers refuses it */
     case GUEST_FORMAT_OFF:
         break;
     }

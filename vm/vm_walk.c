@@ -65,7 +65,7 @@ static void walk_elsewhere(const struct vm_walk_request *request, struct guest_w
 
 /* ---- the walk ----------------------------------------------------------------------------------------------------------------- */
 
-static enum vm_walk_guest guest_of(const struct guest_mmu *mmu, uint32_t *cr3)
+static enum vm_walk_guest guest_of(const struct guest_mmu *mmu, uint64_t *cr3)
 {
     struct guest_paging_registers registers;
     if (mmu == NULL) {
@@ -75,6 +75,9 @@ static enum vm_walk_guest guest_of(const struct guest_mmu *mmu, uint32_t *cr3)
     *cr3 = registers.cr3;
     if (registers.cr0 >> 31 == 0) {
         return VM_WALK_OFF;
+    }
+    if ((registers.efer & GUEST_EFER_LMA) != 0) {
+        return VM_WALK_FOUR_LEVEL;
     }
     return (registers.cr4 >> 5 & 1) != 0 ? VM_WALK_PAE : VM_WALK_TWO_LEVEL;
 }
@@ -93,7 +96,7 @@ static sim_time exit_cost(const struct vm_walk *walk)
     return dirty_log_costs_default.write_fault_ns + (large ? dirty_log_costs_default.split_ns : 0);
 }
 
-void vm_walk_of(const struct guest_mmu *mmu, enum vm_walk_paging paging, uint32_t linear,
+void vm_walk_of(const struct guest_mmu *mmu, enum vm_walk_paging paging, uint64_t linear,
                 enum guest_access access, bool user, const struct guest_walk *walk,
                 struct vm_walk *out)
 {
@@ -102,6 +105,24 @@ void vm_walk_of(const struct guest_mmu *mmu, enum vm_walk_paging paging, uint32_
     out->guest = guest_of(mmu, &out->cr3);
     out->cycles = (uint64_t)walk->references * x86_costs_default.walk_reference_cycles;
     out->exit_ns = exit_cost(out);
+}
+
+const char *vm_walk_refuses(const struct vm_walk_request *request)
+{
+    struct guest_paging_registers registers = {0};
+    if (request->mmu != NULL) {
+        guest_mmu_get_registers(request->mmu, &registers);
+    }
+    if (request->paging == VM_WALK_SHADOW &&
+        (registers.efer & (GUEST_EFER_LMA | GUEST_EFER_NXE)) != 0) {
+        return "the guest uses long mode or execute-disable, and shadow tables have neither";
+    }
+    if ((registers.efer & GUEST_EFER_LMA) == 0) {
+        return request->linear > UINT32_MAX ? "the guest's addresses have 32 bits then" : NULL;
+    }
+    return guest_is_canonical(request->linear)
+               ? NULL
+               : "the address is not canonical, so the processor raises #GP without a walk";
 }
 
 void vm_walk_take(const struct vm_walk_request *request, struct vm_walk *out)
@@ -124,8 +145,9 @@ void vm_walk_record(const struct vm_walk *walk, struct recorder *recorder, uint3
                     uint32_t origin)
 {
     const struct guest_walk *w = &walk->walk;
-    RECORD(recorder, record_base + VM_WALK_BEGINS, origin, 0, NULL, walk->linear, walk->access,
-           walk->user, walk->paging, walk->guest, walk->cr3, w->in_tlb, w->references);
+    RECORD(recorder, record_base + VM_WALK_BEGINS, origin, 0, NULL, (int64_t)walk->linear,
+           walk->access, walk->user, walk->paging, walk->guest, (int64_t)walk->cr3, w->in_tlb,
+           w->references);
     for (uint32_t i = 0; i < w->count; i++) {
         const struct guest_walk_step *step = &w->steps[i];
         RECORD(recorder, record_base + VM_WALK_STEP, origin, 0, NULL, step->table, step->level,

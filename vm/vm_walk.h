@@ -17,6 +17,7 @@ enum vm_walk_guest {
     VM_WALK_OFF,   /* paging is off */
     VM_WALK_TWO_LEVEL,
     VM_WALK_PAE,
+    VM_WALK_FOUR_LEVEL,
 };
 
 struct vm_walk_request {
@@ -24,15 +25,15 @@ struct vm_walk_request {
     const struct guest_mmu *mmu; /* NULL: a model guest */
     enum vm_walk_paging host;    /* what its host has */
     enum vm_walk_paging paging;  /* what is asked for */
-    uint32_t linear;
+    uint64_t linear;
     enum guest_access access;
     bool user;
 };
 struct vm_walk {
     enum vm_walk_paging paging;
     enum vm_walk_guest guest;
-    uint32_t cr3;
-    uint32_t linear;
+    uint64_t cr3;
+    uint64_t linear;
     enum guest_access access;
     bool user;
     struct guest_walk walk;
@@ -41,9 +42,11 @@ struct vm_walk {
 };
 
 /* The same of a translation that has been looked at already. */
-void vm_walk_of(const struct guest_mmu *mmu, enum vm_walk_paging paging, uint32_t linear,
+void vm_walk_of(const struct guest_mmu *mmu, enum vm_walk_paging paging, uint64_t linear,
                 enum guest_access access, bool user, const struct guest_walk *walk,
                 struct vm_walk *out);
+/* Why there is no such translation; NULL: there is one, and vm_walk_take may be asked. */
+const char *vm_walk_refuses(const struct vm_walk_request *request);
 void vm_walk_take(const struct vm_walk_request *request, struct vm_walk *out);
 /* As records of detail, VM_WALK_BEGINS to VM_WALK_ENDS; `record_base` is that of vm_record_kinds. The recorder has been asked for them. */
 void vm_walk_record(const struct vm_walk *walk, struct recorder *recorder, uint32_t record_base,

@@ -49,7 +49,7 @@ static const char *word_of(const char *const *words, size_t count, uint32_t numb
 
 bool walk_step_is_guests(const struct walk_step *step)
 {
-    return step->table <= GUEST_WALK_PT;
+    return step->table <= GUEST_WALK_PT || step->table == GUEST_WALK_PML4;
 }
 
 const char *walk_table_word(const struct walk_facts *walk, const struct walk_step *step)
@@ -62,6 +62,8 @@ const char *walk_table_word(const struct walk_facts *walk, const struct walk_ste
     switch (step->table) {
     case GUEST_WALK_SECOND:
         return word_of(walk->paging == VM_WALK_NPT ? npt : ept, COUNT(ept), level);
+    case GUEST_WALK_PML4:
+        return "guest PML4";
     case GUEST_WALK_SHADOW:
         return word_of(shadow, COUNT(shadow), level);
     default:
@@ -78,7 +80,8 @@ const char *walk_paging_word(const struct walk_facts *walk)
 const char *walk_guest_word(const struct walk_facts *walk)
 {
     static const char *const words[] = {"a model guest, without page tables of its own",
-                                        "paging is off", "32-bit paging", "PAE paging"};
+                                        "paging is off", "32-bit paging", "PAE paging",
+                                        "4-level paging"};
     return word_of(words, COUNT(words), walk->guest);
 }
 
@@ -99,7 +102,8 @@ struct flag {
     const char *letter;
 };
 /* A large page is told by its table: it is the last one. */
-static const struct flag x86_flags[] = {{0, "P"}, {1, "W"}, {2, "U"}, {5, "A"}, {6, "D"}, {8, "G"}};
+static const struct flag x86_flags[] = {{0, "P"}, {1, "W"}, {2, "U"},  {5, "A"},
+                                        {6, "D"}, {8, "G"}, {63, "XD"}};
 static const struct flag ept_flags[] = {{0, "R"}, {1, "W"}, {2, "X"}, {8, "A"}, {9, "D"}};
 
 static const char *letters(const struct walk_facts *walk, const struct walk_step *step,
@@ -142,7 +146,9 @@ static void add_fault(struct report_text *text, uint64_t code)
                (code & 8) != 0   ? "a reserved bit is set"
                : (code & 1) != 0 ? "not allowed"
                                  : "not present",
-               (code & 2) != 0 ? "write" : "read",
+               (code & 2) != 0    ? "write"
+               : (code & 16) != 0 ? "fetch"
+                                  : "read",
                (code & 4) != 0 ? "user mode" : "supervisor mode");
 }
 

@@ -16,7 +16,8 @@ struct walk_step {
     uint64_t gpa, spa, before, after;
 };
 struct walk_facts {
-    uint32_t linear, access, paging, guest, cr3, references;
+    uint64_t linear, cr3;
+    uint32_t access, paging, guest, references;
     bool user, in_tlb;
     uint32_t count;
     struct walk_step steps[WALK_STEPS_MAX];

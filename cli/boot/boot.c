@@ -16,6 +16,7 @@
 #include "cli/boot/boot_folder.h"
 #include "cli/boot/guest_disk.h"
 #include "cli/boot/guest_terminal.h"
+#include "cpu/board/rtc.h"
 #include "cpu/boot/boot.h"
 #include "cpu/boot/guest_programs.h"
 #include "cpu/boot/post_mortem.h"
@@ -30,7 +31,7 @@
 
 #define MIB        (UINT64_C(1) << 20)
 #define MEMORY_MIN MIB
-#define MEMORY_MAX (2048 * MIB)
+#define MEMORY_MAX (65536 * MIB)
 #define SLICE_NS   SIM_MS /* how often the terminal is looked at, in the guest's time */
 #define PANIC      "Kernel panic - not syncing"
 #define NO_INSTANT INT64_C(-1)
@@ -50,6 +51,8 @@ enum {
     OPTION_REALTIME,
     OPTION_BOARD,
     OPTION_VCPUS,
+    OPTION_DATE,
+    OPTION_SEED,
     OPTION_SYMBOLS,
 };
 
@@ -63,14 +66,16 @@ struct boot_arguments {
     const struct x86_model *model;
     enum board_kind board;
     uint32_t processors;
-    uint64_t memory_bytes, clock_hz;
+    uint64_t memory_bytes, clock_hz, seed;
+    int64_t date_s;
     sim_time until_ns;
     bool in_real_time;
 };
 
 static const struct argp_option options[] = {
     {"kernel", OPTION_KERNEL, "FILE", 0,
-     "a Linux kernel for i386: vmlinuz, vmlinux as ELF, or an image such as ipxe.lkrn", 0},
+     "a Linux kernel for i386 or x86-64: vmlinuz, vmlinux as ELF, or an image such as ipxe.lkrn",
+     0},
     {"multiboot", OPTION_MULTIBOOT, "FILE", 0, "a Multiboot image", 0},
     {"rom", OPTION_ROM, "FILE", 0, "a ROM of up to 256 KiB, where the processor starts", 0},
     {"disk", OPTION_DISK, "FILE", 0,
@@ -87,11 +92,15 @@ static const struct argp_option options[] = {
      "kernel, or the image itself)",
      0},
     {"memory", OPTION_MEMORY, "SIZE", 0, "RAM (128MiB)", 0},
-    {"cpu", OPTION_CPU, "MODEL", 0, "the processor (intel/pentium3)", 0},
+    {"cpu", OPTION_CPU, "MODEL", 0,
+     "the processor (intel/pentium3, or intel/nehalem-64 for a 64-bit image)", 0},
     {"clock", OPTION_CLOCK, "MHZ", 0, "its clock, in MHz (1000)", 0},
     {"board", OPTION_BOARD, "KIND", 0,
      "legacy, acpi or hyper-v (legacy; acpi with several processors)", 0},
     {"vcpus", OPTION_VCPUS, "N", 0, "processors, up to 32 (1)", 0},
+    {"date", OPTION_DATE, "DAY", 0,
+     "what its clock shows at first (1970-01-01, or " RTC_DATE_OF_64_BITS " with 64-bit mode)", 0},
+    {"seed", OPTION_SEED, "N", 0, "for RDRAND and the random numbers of Linux (1)", 0},
     {"until", OPTION_UNTIL, "TIME", 0, "end at this instant of the guest's time, such as 10s", 0},
     {"realtime", OPTION_REALTIME, NULL, 0, "do not run the guest faster than real time", 0},
     {0}};
@@ -143,7 +152,7 @@ static uint64_t take_memory(struct argp_state *state, const char *text)
 {
     uint64_t bytes = command_line_size(state, "memory", text);
     if (bytes < MEMORY_MIN || bytes > MEMORY_MAX || bytes % MMU_PAGE_BYTES != 0) {
-        argp_error(state, "--memory %s: 1MiB to 2GiB, in whole pages", text);
+        argp_error(state, "--memory %s: 1MiB to 64GiB, in whole pages", text);
     }
     return bytes;
 }
@@ -223,6 +232,14 @@ static error_t take_option(int key, const char *arg, struct argp_state *state)
     case OPTION_UNTIL:
         a->until_ns = command_line_time(state, "until", arg);
         return 0;
+    case OPTION_DATE:
+        if (!rtc_parse_date(arg, &a->date_s)) {
+            argp_error(state, "--date %s: a day of the years 1970 to 2099, as in 2026-03-31", arg);
+        }
+        return 0;
+    case OPTION_SEED:
+        a->seed = command_line_count(state, "seed", arg);
+        return 0;
     case OPTION_SYMBOLS:
         a->symbols = arg;
         return 0;
@@ -249,6 +266,7 @@ static void take_from_folder(void *context, const char *name, const char *value)
     if (a->given[key] || (is_image && a->image != NULL)) {
         return;
     }
+    a->given[key] = key == OPTION_CPU;
     if (key != OPTION_DISK) {
         take_option(key, value, state);
     } else if (a->disk_count < BOARD_DISKS_MAX) {
@@ -505,6 +523,10 @@ static int conclude(const struct boot_run *run, int status)
         clearerr(stdout);
         return COMMAND_WRONG_INPUT;
     }
+    char missed[POST_MORTEM_LINE_BYTES];
+    if (post_mortem_missed(run->board, missed)) {
+        fprintf(stderr, "orrery boot: %s\n", missed);
+    }
     if (run->result != 0) {
         fprintf(stderr, "orrery boot: the guest wrote %u to port 0xF4\n", run->result);
     }
@@ -530,6 +552,8 @@ static int boot_guest(const struct boot_arguments *a)
                                   .processors = a->processors,
                                   .model = a->model,
                                   .clock_hz = a->clock_hz,
+                                  .wall_clock_s = a->date_s,
+                                  .entropy = chance_key(a->seed, "pc.entropy", "boot"),
                                   .disk_count = a->disk_count,
                                   .ports = &ports,
                                   .context = &run};
@@ -542,7 +566,8 @@ static int boot_guest(const struct boot_arguments *a)
     }
     command_line_catch_signals(on_signal);
     struct page_pool *pages = page_pool_new();
-    struct host_memory *host = host_memory_new(pages, a->memory_bytes + 64 * MIB);
+    struct host_memory *host =
+        host_memory_new(pages, a->memory_bytes + a->memory_bytes / 256 + 64 * MIB);
     struct vm_memory *memory = vm_memory_new(&(struct vm_memory_options){
         .host = host, .page_count = a->memory_bytes / MMU_PAGE_BYTES, .resident = true});
     board.memory = memory;
@@ -596,18 +621,38 @@ static bool map_symbols(struct boot_arguments *a)
            access(path, R_OK) != 0 || read_symbols(path, &a->boot.symbols);
 }
 
+/* A 64-bit image gets the same processor with 64-bit mode. False, and a message: the memory is too large for it. */
+static bool choose_model(struct boot_arguments *a)
+{
+    const struct x86_model *wide =
+        x86_model_64(a->given[OPTION_CPU] ? a->model : x86_model_find("intel/nehalem"));
+    if (wide != NULL && boot_needs_64_bits(&a->boot)) {
+        a->model = wide;
+    }
+    if (a->memory_bytes > board_memory_max(a->model)) {
+        fputs("orrery boot: --memory: more than 3584MiB need a 64-bit processor, such as --cpu "
+              "intel/nehalem-64\n",
+              stderr);
+        return false;
+    }
+    return a->given[OPTION_DATE] || (a->model->features & X86_HAS_64) == 0 ||
+           rtc_parse_date(RTC_DATE_OF_64_BITS, &a->date_s);
+}
+
 int cmd_boot(int argc, char **argv)
 {
     struct boot_arguments a = {
         .model = x86_model_find("intel/pentium3"),
         .memory_bytes = 128 * MIB,
         .clock_hz = 1000000000,
+        .seed = 1,
         .until_ns = NO_INSTANT,
     };
     arena_init(&a.arena);
     if (argp_parse(&parser, argc, argv, 0, NULL, &a) != 0 ||
         (a.boot.image.bytes == NULL && !map_file(a.image, &a.boot.image)) ||
-        (a.initrd != NULL && !map_file(a.initrd, &a.boot.initrd)) || !map_symbols(&a)) {
+        (a.initrd != NULL && !map_file(a.initrd, &a.boot.initrd)) || !choose_model(&a) ||
+        !map_symbols(&a)) {
         arena_close(&a.arena);
         return COMMAND_WRONG_INPUT;
     }

@@ -30,7 +30,7 @@ struct walk_arguments {
     char *end;        /* that condition, as a value to set */
     const char **set; /* what --set gave, and `end` */
     uint32_t set_count;
-    uint32_t linear;
+    uint64_t linear;
     bool has_linear, user, json;
     int32_t paging; /* enum vm_walk_paging; -1: what the host has */
     enum guest_access access;
@@ -107,8 +107,8 @@ static void parse_address(struct walk_arguments *a, struct argp_state *state, co
     char *end;
     errno = 0;
     unsigned long long value = strtoull(text, &end, 0);
-    if (end == text || *end != 0 || *text == '-' || errno != 0 || value > UINT32_MAX) {
-        argp_error(state, "--gva %s: an address of 32 bits is expected, as in 0xc0100000", text);
+    if (end == text || *end != 0 || *text == '-' || errno != 0) {
+        argp_error(state, "--gva %s: an address is expected, as in 0xc0100000", text);
     }
     if (text[0] == '0' && text[1] >= '0' && text[1] <= '9' && value > 7) {
         argp_error(state,
@@ -116,7 +116,7 @@ static void parse_address(struct walk_arguments *a, struct argp_state *state, co
                    "leading zeros if it is decimal",
                    text, text);
     }
-    a->linear = (uint32_t)value;
+    a->linear = value;
     a->has_linear = true;
 }
 
@@ -257,7 +257,7 @@ static void print_outcome(const struct walk_facts *walk)
 static void print_walk(const struct walk_facts *walk, const char *vm, const char *node, sim_time at)
 {
     char instant[REPORT_FIGURE_BYTES], access[WALK_WORDS_BYTES];
-    printf("%s on %s at %s: %s of 0x%08" PRIx32 "\n", vm, node, report_moment(at, instant),
+    printf("%s on %s at %s: %s of 0x%08" PRIx64 "\n", vm, node, report_moment(at, instant),
            walk_access_words(walk, access), walk->linear);
     printf("guest: %s; host: %s\n\n", walk_guest_word(walk), walk_paging_word(walk));
     print_steps(walk);
@@ -289,7 +289,7 @@ static void print_json(const struct walk_facts *walk, const char *vm, const char
     static const char *const outcomes[] = {"translated", "translated", "no-memory", "page-fault"};
     static const char *const accesses[] = {"read", "write", "execute"};
     static const char *const pagings[] = {"ept", "npt", "shadow"};
-    static const char *const guests[] = {"model", "off", "32-bit", "pae"};
+    static const char *const guests[] = {"model", "off", "32-bit", "pae", "4-level"};
     json_t *steps = json_array();
     for (uint32_t i = 0; i < walk->count; i++) {
         json_array_append_new(steps, step_document(walk, &walk->steps[i]));
@@ -338,14 +338,14 @@ static enum vm_walk_paging paging_of(const struct world *world, uint32_t origin)
                                            : VM_WALK_EPT;
 }
 
-/* Looks, prints, and records it where a recording is written. False: the VM is nowhere. */
-static bool look(const struct walk_arguments *a, struct world *world)
+/* Looks, prints, and records it where a recording is written. Returns the exit status. */
+static int look(const struct walk_arguments *a, struct world *world)
 {
     const struct vm_spec *spec = vm_world_spec(&world->vms, a->vm);
     struct vm_instance *instance = vm_world_current(&world->vms, spec);
     if (instance == NULL) {
         terminal_complain("%s runs nowhere then", a->vm);
-        return false;
+        return COMMAND_UNKNOWN;
     }
     uint32_t host = vm_instance_host(instance)->origin;
     struct vm_walk_request request = {.memory = vm_instance_memory(instance),
@@ -356,6 +356,11 @@ static bool look(const struct walk_arguments *a, struct world *world)
     struct pc *pc = vm_instance_pc(instance);
     request.mmu = pc != NULL ? board_memory(pc_board(pc)) : NULL;
     request.paging = a->paging < 0 ? request.host : (enum vm_walk_paging)a->paging;
+    const char *refused = vm_walk_refuses(&request);
+    if (refused != NULL) {
+        terminal_complain("%s: %s", a->vm, refused);
+        return COMMAND_WRONG_INPUT;
+    }
     struct vm_walk walk;
     struct walk_facts facts;
     vm_walk_take(&request, &walk);
@@ -368,7 +373,7 @@ static bool look(const struct walk_arguments *a, struct world *world)
         }
         vm_walk_record(&walk, world->recorder, world->vms.record_base, spec->origin);
     }
-    return true;
+    return COMMAND_HELD;
 }
 
 static int walk_there(const struct walk_arguments *a, struct run *run)
@@ -387,7 +392,7 @@ static int walk_there(const struct walk_arguments *a, struct run *run)
                           report_moment(run_now(run), instant));
         return COMMAND_UNKNOWN;
     }
-    return look(a, world) ? COMMAND_HELD : COMMAND_UNKNOWN;
+    return look(a, world);
 }
 
 static int run_there(const struct walk_arguments *a, const struct run_input *input)

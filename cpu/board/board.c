@@ -6,6 +6,7 @@
 #include "cpu/board/ne2000.h"
 #include "cpu/board/virtio_balloon.h"
 #include "cpu/board/virtio_scsi.h"
+#include "cpu/x86/x86_model.h"
 #include "sim/assert.h"
 
 /* ---- time ---------------------------------------------------------------------------------------------------------------------- */
@@ -247,12 +248,18 @@ static void code_changed(void *context, struct gpa gpa, uint32_t bytes)
 
 static void add_processors(struct board *board, const struct board_options *options)
 {
+    bool has_64 = (options->model->features & X86_HAS_64) != 0;
+    board->has_long_mode = has_64 && options->paging != GUEST_PAGING_SHADOW;
+    board->entropy = options->entropy;
     for (uint32_t i = 0; i < board->processor_count; i++) {
         struct board_processor *processor = &board->processors[i];
         processor->memory = guest_mmu_new(&(struct guest_mmu_options){
             .memory = options->memory,
             .first = board->processors[0].memory,
             .paging = options->paging,
+            .pse36 = has_64,
+            .pat = has_64,
+            .wide = has_64,
             .code_changed = code_changed,
             .context = processor,
         });
@@ -263,11 +270,16 @@ static void add_processors(struct board *board, const struct board_options *opti
             .bus = &board_bus,
             .bus_context = board,
             .platform = options->kind != BOARD_LEGACY ? &board_platform : NULL,
+            .entropy = {chance_identifier(options->entropy, UINT64_MAX - i)},
         });
     }
     board->cpu = board->processors[0].cpu;
     board->memory = board->processors[0].memory;
     board->processors_due = UINT64_MAX;
+    if (guest_mmu_ram_bytes(board->memory) > BOARD_DEVICES_AT) {
+        guest_mmu_set_hole(board->memory, BOARD_DEVICES_AT >> MMU_PAGE_SHIFT,
+                           (BOARD_DEVICES_END >> MMU_PAGE_SHIFT) - 1);
+    }
 }
 
 static void add_devices(struct board *board, const struct board_options *options)
@@ -361,6 +373,32 @@ void board_free(struct board *board)
         guest_mmu_free(board->processors[i].memory);
     }
     free(board);
+}
+
+uint64_t board_memory_max(const struct x86_model *model)
+{
+    return (model->features & X86_HAS_64) != 0 ? UINT64_C(64) << 30 : UINT64_C(3584) << 20;
+}
+
+bool board_has_long_mode(const struct board *board)
+{
+    return board->has_long_mode;
+}
+
+uint64_t board_random(const struct board *board, uint32_t ordinal)
+{
+    return chance_at(board->entropy, ordinal);
+}
+
+struct x86_missed board_missed(const struct board *board)
+{
+    struct x86_missed all = {0};
+    for (uint32_t i = 0; i < board->processor_count; i++) {
+        struct x86_missed one = x86_missed(board->processors[i].cpu);
+        one.count += all.count;
+        all = one.extension != NULL ? one : all;
+    }
+    return all;
 }
 
 struct x86 *board_processor(struct board *board)

@@ -23,6 +23,10 @@
 
 #define BOARD_PROCESSORS_MAX GUEST_MMU_SIBLINGS_MAX
 
+/* From here to 4 GiB devices answer, and RAM that lies there is out of reach. */
+#define BOARD_DEVICES_AT  UINT64_C(0xfe000000)
+#define BOARD_DEVICES_END UINT64_C(0x100000000)
+
 /* Each includes the one before. */
 enum board_kind { BOARD_LEGACY, BOARD_ACPI, BOARD_HYPER_V };
 enum board_nic { BOARD_VIRTIO_NET, BOARD_NE2000, BOARD_VMBUS_NET };
@@ -47,7 +51,8 @@ struct board_options {
     } disks[BOARD_DISKS_MAX];
     const struct board_balloon_host *balloon; /* NULL: it has none */
     bool vmbus_disks, vmbus_balloon;          /* instead of virtio; they need a Hyper-V board */
-    int64_t wall_clock_s; /* what the RTC shows at cycle 0: seconds since 1970 */
+    int64_t wall_clock_s;  /* what the RTC shows at cycle 0: seconds since 1970 */
+    struct chance entropy; /* of RDRAND and board_random */
     const struct board_ports *ports;
     void *context;
 };
@@ -83,6 +88,15 @@ bool board_receive(struct board *board, uint32_t nic, const uint8_t *frame, uint
 void board_disk_done(struct board *board, uint32_t disk, struct board_disk_request *request);
 /* A byte for a serial port; false: its buffer is full. */
 SIM_CHECKED bool board_type(struct board *board, uint32_t port, uint8_t byte);
+
+/* The most memory that a PC with this processor can have. */
+uint64_t board_memory_max(const struct x86_model *model);
+/* Whether its guest can enter long mode: the processor has it, and tables are not shadowed. */
+bool board_has_long_mode(const struct board *board);
+/* Random bits for a loader. */
+uint64_t board_random(const struct board *board, uint32_t ordinal);
+/* What any of its processors missed last; `count` is of all. */
+struct x86_missed board_missed(const struct board *board);
 
 bool board_has_acpi(const struct board *board);
 /* Of a board with ACPI. */

@@ -18,6 +18,8 @@ static const struct chip_kind *const kinds[CHIPS] = {
     [CHIP_TEST_DEVICE] = &test_device_kind,
 };
 
+#define USUAL_DEVICES_AT 0xe0000000u /* unless RAM needs the room */
+
 #define ISA_LINES    16u
 #define CASCADE_LINE 2u
 #define CLOCK_LINE   8u
@@ -187,10 +189,14 @@ void board_free_chipset(struct board *board)
 bool board_acpi_tables(const struct board *board, struct acpi_tables *out)
 {
     if (board->chipset != NULL) {
-        acpi_tables_make(&(struct acpi_board){.processors = board->processor_count,
-                                              .has_vmbus = board->hyperv != NULL,
-                                              .pci_line = pci_line},
-                         out);
+        acpi_tables_make(
+            &(struct acpi_board){.processors = board->processor_count,
+                                 .devices_at = board->chipset->wires.ram_bytes > USUAL_DEVICES_AT
+                                                   ? BOARD_DEVICES_AT
+                                                   : USUAL_DEVICES_AT,
+                                 .has_vmbus = board->hyperv != NULL,
+                                 .pci_line = pci_line},
+            out);
     }
     return board->chipset != NULL;
 }

@@ -271,6 +271,18 @@ static bool is_awaited(void *context)
     return board_is_awaited(context);
 }
 
+static uint8_t priority(void *context)
+{
+    return current_apic(context)->task_priority >> 4;
+}
+
+static void set_priority(void *context, uint8_t value)
+{
+    struct board *board = context;
+    current_apic(board)->task_priority = (uint8_t)(value << 4);
+    retime(board, board->turns.current);
+}
+
 const struct x86_platform board_platform = {
     .cpuid = cpuid,
     .read_msr = read_msr,
@@ -278,6 +290,8 @@ const struct x86_platform board_platform = {
     .hypercall = hypercall,
     .stamp = stamp,
     .is_awaited = is_awaited,
+    .priority = priority,
+    .set_priority = set_priority,
 };
 
 /* ---- state ---- */

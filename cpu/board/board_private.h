@@ -57,7 +57,9 @@ struct board {
     struct hyperv *hyperv;         /* or NULL */
     struct vmbus *vmbus;           /* with `hyperv` */
     bool has_vmbus_disks;          /* and so no others */
+    bool has_long_mode;
     uint64_t clock_hz;
+    struct chance entropy;
     const struct board_ports *ports;
     void *context;
 

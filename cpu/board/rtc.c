@@ -78,6 +78,32 @@ static int64_t month_days(int64_t year, uint32_t month)
     return days[month - 1] + (month == 2 && leap(year) ? 1 : 0);
 }
 
+bool rtc_parse_date(const char *text, int64_t *out_s)
+{
+    static const char form[] = "0000-00-00";
+    uint32_t fields[3] = {0}, field = 0;
+    for (size_t i = 0; i < sizeof form; i++) {
+        if (form[i] == '0' && text[i] >= '0' && text[i] <= '9') {
+            fields[field] = fields[field] * 10 + (uint32_t)(text[i] - '0');
+        } else if (text[i] == form[i]) {
+            field++;
+        } else {
+            return false;
+        }
+    }
+    uint32_t year = fields[0], month = fields[1], day = fields[2];
+    if (year < 1970 || year > 2099 || month < 1 || month > 12 || day < 1 ||
+        day > month_days(year, month)) {
+        return false;
+    }
+    int64_t days = day - 1;
+    for (uint32_t i = 1970 * 12; i < year * 12 + month - 1; i++) {
+        days += month_days(i / 12, i % 12 + 1);
+    }
+    *out_s = days * 86400;
+    return true;
+}
+
 static uint8_t encode(const struct rtc *rtc, int64_t value)
 {
     bool binary = (rtc->bytes[CONTROL_B] & BINARY) != 0;

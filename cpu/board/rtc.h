@@ -24,6 +24,10 @@ struct rtc {
 
 void rtc_reset(struct rtc *rtc, int64_t wall_clock_s);
 /* Firmware reads in its memory how much the machine has: KiB in bytes 15h, 17h and 30h, blocks of 64 KiB above 16 MiB in 34h. */
+/* "2026-01-01", of the years 1970 to 2099, as seconds since 1970. */
+SIM_CHECKED bool rtc_parse_date(const char *text, int64_t *out_s);
+/* That of a PC with 64-bit mode, unless it is given one: its software has certificates. */
+#define RTC_DATE_OF_64_BITS "2026-01-01"
 void rtc_set_memory(struct rtc *rtc, uint64_t bytes);
 bool rtc_raised(const struct rtc *rtc);
 /* The next tick in which an enabled interrupt comes; RTC_NEVER: none. */

@@ -1,5 +1,6 @@
 #include "cpu/boot/boot_plan.h"
 
+#include "cpu/boot/elf.h"
 #include "cpu/boot/guest_programs.h"
 #include "cpu/chipset/acpi_tables.h"
 #include "sim/assert.h"
@@ -67,10 +68,24 @@ static bool boot_rom(struct board *board, const struct boot_options *options, ch
     return true;
 }
 
+bool boot_needs_64_bits(const struct boot_options *options)
+{
+    return options->kind != BOOT_ROM &&
+           (boot_is_elf(&options->image)
+                ? elf_is_64(&options->image)
+                : options->kind == BOOT_LINUX && boot_linux_is_64(&options->image));
+}
+
 static bool load_image(struct board *board, const struct boot_options *options, char *why)
 {
     if (options->image.length == 0) {
         return boot_refuse(why, "the image is empty");
+    }
+    if (boot_needs_64_bits(options) && !board_has_long_mode(board)) {
+        return boot_refuse(
+            why,
+            "the %s is 64-bit, and the processor is not; choose a model such as intel/nehalem-64",
+            options->kind == BOOT_LINUX ? "kernel" : "image");
     }
     if (options->kind == BOOT_ROM) {
         return boot_rom(board, options, why);

@@ -1,7 +1,7 @@
 /* cpu/boot/boot.h - puts a kernel or image into a board's memory, and its processor where the boot protocol says.
  *
  *   Linux       a bzImage, entered by the 32-bit boot protocol (Documentation/arch/x86/boot.rst); an ELF vmlinux, entered at its own address with the same
- *               boot parameters, which saves its decompression
+ *               boot parameters, which saves its decompression; one for x86-64 in 64-bit mode. Both get a seed for their random numbers
  *               An image of protocol 2.00 to 2.09 (MEMDISK, iPXE) is entered in real mode, by the firmware
  *   Multiboot   version 1 (the Multiboot Specification 0.6.96), ELF or with its own addresses; one module. Arguments follow the word "kernel"
  *   ROM         an image of up to 256 KiB at the end of the first megabyte, read-only; the processor starts at its reset vector. The board shows it under
@@ -38,6 +38,8 @@ SIM_CHECKED bool boot_load(struct board *board, const struct boot_options *optio
                            char why[BOOT_WHY_BYTES]);
 /* On a board that goes on with the state of one that has booted (board_load): what was read-only there is it here. */
 void boot_protect(struct board *board, const struct boot_options *options);
+/* Whether the image says that it is for x86-64. */
+bool boot_needs_64_bits(const struct boot_options *options);
 /* One of cpu/boot/guest_programs.h, which has to exist. */
 struct boot_file boot_program(const char *name);
 /* The firmware of a PC that boots from its first disk (scenarios/guests/bios/bios.h): an image for BOOT_ROM. */

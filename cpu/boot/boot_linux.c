@@ -1,7 +1,7 @@
-/* Documentation/arch/x86/boot.rst: "32-bit Boot Protocol"; Documentation/arch/x86/zero-page.rst. */
+/* Documentation/arch/x86/boot.rst: "32-bit Boot Protocol", "64-bit Boot Protocol"; Documentation/arch/x86/zero-page.rst. */
 #include "cpu/boot/boot_plan.h"
 
-#include "cpu/little_endian.h"
+#include "cpu/boot/elf.h"
 #include "sim/assert.h"
 
 #include <string.h>
@@ -27,6 +27,7 @@ enum {
     RAMDISK_LAST = 0x22c, /* the highest address that the initial RAM disk may take */
     XLOAD_FLAGS = 0x236,
     COMMAND_LINE_BYTES = 0x238,
+    SETUP_DATA = 0x250, /* a list of further data */
     PREFERRED_AT = 0x258,
     INIT_BYTES = 0x260, /* what the kernel needs from its place on, until it knows memory */
     MAP = 0x2d0,        /* entries of 20 bytes */
@@ -39,8 +40,14 @@ enum {
 #define RAMDISK_LAST_USUAL 0x37ffffffu
 #define COMMAND_LINE_USUAL 2047u
 
+/* One item of SETUP_DATA: a link, a type, a length, and the bytes. */
+#define SETUP_RNG_SEED   9u
+#define SETUP_HEAD_BYTES 16u
+#define SEED_BYTES       32u
+
 struct linux_image {
     uint8_t parameters[PARAMETERS_BYTES];
+    uint8_t seed[SETUP_HEAD_BYTES + SEED_BYTES];
     uint32_t entry;
     uint64_t end; /* of what it takes before it knows memory */
 };
@@ -57,6 +64,12 @@ bool boot_linux_needs_firmware(const struct boot_file *file)
                                 !(file->bytes[LOAD_FLAGS] & LOADED_HIGH));
 }
 
+bool boot_linux_is_64(const struct boot_file *file)
+{
+    return has_header(file) && !boot_linux_needs_firmware(file) &&
+           (get_le16(file->bytes + XLOAD_FLAGS) & XLOAD_64) != 0;
+}
+
 static uint32_t setup_bytes_of(const struct boot_file *file)
 {
     return (file->bytes[HEADER] != 0 ? file->bytes[HEADER] + 1u : 5u) * 512u;
@@ -70,9 +83,6 @@ static bool add_bzimage(struct boot_plan *plan, const struct boot_file *file,
     uint8_t *parameters = image->parameters;
     if (!has_header(file)) {
         return boot_refuse(plan->why, "the kernel is neither a bzImage nor an ELF file");
-    }
-    if (get_le16(bytes + XLOAD_FLAGS) & XLOAD_64) {
-        return boot_refuse(plan->why, "the kernel is 64-bit, and the processor is not");
     }
     uint64_t setup_bytes = setup_bytes_of(file);
     if (setup_bytes >= file->length) {
@@ -106,7 +116,7 @@ static bool add_vmlinux(struct boot_plan *plan, const struct boot_file *file,
     put_le32(parameters + RAMDISK_LAST, RAMDISK_LAST_USUAL);
     put_le32(parameters + COMMAND_LINE_BYTES, COMMAND_LINE_USUAL);
     image->end = boot_plan_end(plan);
-    return true;
+    return !elf_is_64(file) || boot_plan_reserve_tables(plan);
 }
 
 /* As high as the kernel allows, so that it is out of the way of what is unpacked. */
@@ -143,18 +153,35 @@ static bool add_command_line(struct boot_plan *plan, const char *text, uint32_t 
                          length + 1);
 }
 
+/* Without it, Linux spins for a second to gather entropy, and does the same with every seed. */
+static bool add_seed(struct boot_plan *plan, const struct board *board, struct linux_image *image)
+{
+    uint32_t at = PARAMETERS_AT - MMU_PAGE_BYTES;
+    put_le32(image->seed + 8, SETUP_RNG_SEED);
+    put_le32(image->seed + 12, SEED_BYTES);
+    for (uint32_t i = 0; i < SEED_BYTES / 8; i++) {
+        put_le64(image->seed + SETUP_HEAD_BYTES + 8 * i, board_random(board, i));
+    }
+    if (!boot_plan_reserve(plan, sizeof image->seed, &at)) {
+        return false;
+    }
+    put_le64(image->parameters + SETUP_DATA, at);
+    return boot_plan_add(plan, "the kernel", at, image->seed, sizeof image->seed,
+                         sizeof image->seed);
+}
+
 static void fill_map(const struct boot_plan *plan, uint8_t *parameters)
 {
     struct boot_range ranges[BOOT_RANGES];
-    boot_plan_map(plan, ranges);
-    parameters[MAP_COUNT] = BOOT_RANGES;
-    for (uint32_t i = 0; i < BOOT_RANGES; i++) {
+    uint32_t count = boot_plan_map(plan, ranges);
+    parameters[MAP_COUNT] = (uint8_t)count;
+    for (uint32_t i = 0; i < count; i++) {
         uint8_t *entry = parameters + MAP + 20 * i;
         put_le64(entry, ranges[i].base);
         put_le64(entry + 8, ranges[i].bytes);
         put_le32(entry + 16, ranges[i].usable ? 1 : 2);
     }
-    put_le32(parameters + HIGH_MEMORY_KIB, (uint32_t)(ranges[BOOT_RANGES - 1].bytes >> 10));
+    put_le32(parameters + HIGH_MEMORY_KIB, (uint32_t)(ranges[BOOT_RANGE_EXTENDED].bytes >> 10));
 }
 
 /* The 16-bit protocol. Setup code, heap, stack and command line share a segment; the firmware
@@ -229,7 +256,7 @@ bool boot_linux(struct board *board, const struct boot_options *options, char *w
                                        : add_bzimage(&plan, &options->image, &image)) ||
         !add_ramdisk(&plan, &options->initrd, &image) ||
         !boot_plan_reserve(&plan, PARAMETERS_BYTES + strlen(command_line) + 1, &at) ||
-        !boot_plan_reserve_gdt(&plan) ||
+        !boot_plan_reserve_gdt(&plan) || !add_seed(&plan, board, &image) ||
         !add_command_line(&plan, command_line, at + PARAMETERS_BYTES, &image) ||
         !boot_plan_add(&plan, "the kernel", at, image.parameters, PARAMETERS_BYTES,
                        PARAMETERS_BYTES)) {

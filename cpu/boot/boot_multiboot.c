@@ -24,8 +24,8 @@ enum {
     INFORMATION_BYTES = 120,
     MAP_ENTRY_BYTES = 24,
     MODULE_BYTES = 16,
-    MAP_OFFSET = INFORMATION_BYTES,
-    MODULE_OFFSET = MAP_OFFSET + BOOT_RANGES * MAP_ENTRY_BYTES,
+    /* The map ends here. A fifth range takes the place of the fields for a frame buffer. */
+    MODULE_OFFSET = INFORMATION_BYTES + 4 * MAP_ENTRY_BYTES,
     TEXT_OFFSET = MODULE_OFFSET + MODULE_BYTES,
     TEXT_BYTES = 4096 - TEXT_OFFSET,
     NAME_OFFSET = 4096,
@@ -112,13 +112,13 @@ static bool add_image(struct boot_plan *plan, const struct boot_file *file, uint
 static void fill_map(const struct boot_plan *plan, struct information *information)
 {
     struct boot_range ranges[BOOT_RANGES];
-    boot_plan_map(plan, ranges);
+    uint32_t count = boot_plan_map(plan, ranges), offset = MODULE_OFFSET - count * MAP_ENTRY_BYTES;
     put_le32(information->bytes + 4, BOOT_LOW_BYTES >> 10);
-    put_le32(information->bytes + 8, (uint32_t)(ranges[BOOT_RANGES - 1].bytes >> 10));
-    put_le32(information->bytes + 44, BOOT_RANGES * MAP_ENTRY_BYTES);
-    put_le32(information->bytes + 48, information->at + MAP_OFFSET);
-    for (uint32_t i = 0; i < BOOT_RANGES; i++) {
-        uint8_t *entry = information->bytes + MAP_OFFSET + i * MAP_ENTRY_BYTES;
+    put_le32(information->bytes + 8, (uint32_t)(ranges[BOOT_RANGE_EXTENDED].bytes >> 10));
+    put_le32(information->bytes + 44, count * MAP_ENTRY_BYTES);
+    put_le32(information->bytes + 48, information->at + offset);
+    for (uint32_t i = 0; i < count; i++) {
+        uint8_t *entry = information->bytes + offset + i * MAP_ENTRY_BYTES;
         put_le32(entry, MAP_ENTRY_BYTES - 4);
         put_le64(entry + 4, ranges[i].base);
         put_le64(entry + 12, ranges[i].bytes);

@@ -1,6 +1,6 @@
 #include "cpu/boot/boot_plan.h"
 
-#include "cpu/little_endian.h"
+#include "cpu/boot/elf.h"
 #include "cpu/x86/x86_private.h"
 #include "sim/assert.h"
 
@@ -28,7 +28,9 @@ bool boot_refuse(char *why, const char *format, ...)
 void boot_plan_init(struct boot_plan *plan, struct board *board, char *why)
 {
     uint64_t ram_bytes = guest_mmu_ram_bytes(board_memory(board));
-    plan->ram_bytes = ram_bytes < BOOT_DEVICES_AT ? ram_bytes : BOOT_DEVICES_AT;
+    plan->ram_bytes = ram_bytes < BOARD_DEVICES_AT ? ram_bytes : BOARD_DEVICES_AT;
+    plan->high_bytes = ram_bytes > BOARD_DEVICES_END ? ram_bytes - BOARD_DEVICES_END : 0;
+    plan->tables_at = 0;
     plan->piece_count = 0;
     plan->reserved_count = 0;
     plan->why = why;
@@ -112,21 +114,21 @@ void boot_plan_write(const struct boot_plan *plan, struct board *board)
     }
 }
 
-void boot_plan_map(const struct boot_plan *plan, struct boot_range ranges[BOOT_RANGES])
+uint32_t boot_plan_map(const struct boot_plan *plan, struct boot_range ranges[BOOT_RANGES])
 {
     uint64_t high = plan->ram_bytes > BOOT_HIGH ? plan->ram_bytes - BOOT_HIGH : 0;
     ranges[0] = (struct boot_range){0, BOOT_LOW_BYTES, true};
     ranges[1] = (struct boot_range){BOOT_LOW_BYTES, 0xa0000 - BOOT_LOW_BYTES, false};
     ranges[2] = (struct boot_range){0xf0000, 0x10000, false};
     ranges[3] = (struct boot_range){BOOT_HIGH, high, true};
+    ranges[4] = (struct boot_range){BOARD_DEVICES_END, plan->high_bytes, true};
+    return BOOT_RANGES - (plan->high_bytes == 0);
 }
 
 /* ---- ELF --------------------------------------------------------------------------------------------------------------------- */
 
-/* System V ABI, "Object Files": the header of 52 bytes, program headers of 32. */
-#define ELF_HEADER_BYTES  52u
-#define ELF_SEGMENT_BYTES 32u
-#define ELF_LOAD          1u
+#define ELF_HEADER_BYTES 52u /* at least */
+#define ELF_LOAD         1u
 
 bool boot_is_elf(const struct boot_file *file)
 {
@@ -134,10 +136,12 @@ bool boot_is_elf(const struct boot_file *file)
 }
 
 /* Entries of kernels are physical already, or virtual like their segment: then they are translated once one that holds them comes by. */
-static void find_entry(uint32_t named, const uint8_t *segment, uint32_t *entry)
+static void find_entry(const struct elf_layout *elf, uint64_t named, const uint8_t *segment,
+                       uint64_t *entry)
 {
-    uint32_t virtual_at = get_le32(segment + 8), physical_at = get_le32(segment + 12);
-    uint32_t memory_length = get_le32(segment + 20);
+    uint64_t virtual_at = elf_word(elf, segment + elf->segment.virtual_at),
+             physical_at = elf_word(elf, segment + elf->segment.physical_at);
+    uint64_t memory_length = elf_word(elf, segment + elf->segment.memory_length);
     if (named - physical_at < memory_length) {
         *entry = named;
     } else if (*entry == named && named - virtual_at < memory_length) {
@@ -148,48 +152,55 @@ static void find_entry(uint32_t named, const uint8_t *segment, uint32_t *entry)
 static bool add_segment(struct boot_plan *plan, const struct boot_file *file,
                         const uint8_t *segment)
 {
-    uint64_t offset = get_le32(segment + 4), length = get_le32(segment + 16);
-    uint64_t memory_length = get_le32(segment + 20);
-    if (offset + length > file->length) {
+    const struct elf_layout *elf = elf_layout(file);
+    uint64_t offset = elf_word(elf, segment + elf->segment.offset),
+             length = elf_word(elf, segment + elf->segment.length);
+    uint64_t memory_length = elf_word(elf, segment + elf->segment.memory_length);
+    if (!elf_holds(file, offset, length)) {
         return boot_refuse(plan->why, "the image is cut short");
     }
     if (length > memory_length) {
         return boot_refuse(plan->why, "the image has a segment that is longer than its memory");
     }
-    return boot_plan_add(plan, "the image", get_le32(segment + 12), file->bytes + offset, length,
-                         memory_length);
+    return boot_plan_add(plan, "the image", elf_word(elf, segment + elf->segment.physical_at),
+                         file->bytes + offset, length, memory_length);
 }
 
 bool boot_elf_add(struct boot_plan *plan, const struct boot_file *file, uint32_t *entry)
 {
     SIM_ASSERT(boot_is_elf(file));
+    const struct elf_layout *elf = elf_layout(file);
     const uint8_t *header = file->bytes;
-    uint64_t table = get_le32(header + 28), count = get_le16(header + 44);
-    if (header[4] != 1) {
-        return boot_refuse(plan->why, "the image is for 64-bit processors");
-    }
     /* ET_EXEC; or ET_DYN, which compilers make by default, at the addresses it was linked for. */
     bool is_program = get_le16(header + 16) == 2 || get_le16(header + 16) == 3;
-    if (header[5] != 1 || get_le16(header + 18) != 3 || !is_program) {
-        return boot_refuse(plan->why, "the image is no program for i386");
+    if (header[4] != elf->word_bytes / 4 || header[5] != 1 ||
+        get_le16(header + 18) != elf->machine || !is_program) {
+        return boot_refuse(plan->why, "the image is no program for %s",
+                           elf_is_64(file) ? "x86-64" : "i386");
     }
-    if (get_le16(header + 42) != ELF_SEGMENT_BYTES ||
-        table + count * ELF_SEGMENT_BYTES > file->length) {
+    uint64_t table = elf_word(elf, header + elf->header.segments);
+    uint64_t count =
+        file->length >= elf->header.bytes ? get_le16(header + elf->header.segment_count) : 0;
+    if (file->length < elf->header.bytes ||
+        get_le16(header + elf->header.segment_bytes) != elf->segment.bytes ||
+        !elf_holds(file, table, count * elf->segment.bytes)) {
         return boot_refuse(plan->why, "the image is cut short");
     }
     bool loaded = false;
-    *entry = get_le32(header + 24);
+    uint64_t named = elf_word(elf, header + elf->header.entry), found = named;
     for (uint64_t i = 0; i < count; i++) {
-        const uint8_t *segment = file->bytes + table + i * ELF_SEGMENT_BYTES;
-        if (get_le32(segment) != ELF_LOAD || get_le32(segment + 20) == 0) {
+        const uint8_t *segment = file->bytes + table + i * elf->segment.bytes;
+        if (get_le32(segment) != ELF_LOAD ||
+            elf_word(elf, segment + elf->segment.memory_length) == 0) {
             continue;
         }
         if (!add_segment(plan, file, segment)) {
             return false;
         }
-        find_entry(get_le32(header + 24), segment, entry);
+        find_entry(elf, named, segment, &found);
         loaded = true;
     }
+    *entry = (uint32_t)found;
     return loaded || boot_refuse(plan->why, "the image has nothing to load");
 }
 
@@ -206,6 +217,31 @@ bool boot_plan_reserve_gdt(struct boot_plan *plan)
     return boot_plan_reserve(plan, GDT_BYTES, &plan->gdt_at);
 }
 
+/* A PML4, a PDPT, and a directory of large pages for each GiB. */
+#define TABLES_AT   0x2000u
+#define DIRECTORIES 4u
+#define TABLE_ENTRY 3u /* present and writable */
+#define LARGE_ENTRY 0x83u
+
+bool boot_plan_reserve_tables(struct boot_plan *plan)
+{
+    plan->tables_at = TABLES_AT;
+    return boot_plan_reserve(plan, (2 + DIRECTORIES) * MMU_PAGE_BYTES, &plan->tables_at);
+}
+
+static void leave_tables(struct board *board, uint32_t at)
+{
+    uint8_t tables[(2 + DIRECTORIES) * MMU_PAGE_BYTES] = {0};
+    put_le64(tables, (at + MMU_PAGE_BYTES) | TABLE_ENTRY);
+    for (uint32_t i = 0; i < DIRECTORIES; i++) {
+        put_le64(tables + MMU_PAGE_BYTES + 8 * i, (at + (2 + i) * MMU_PAGE_BYTES) | TABLE_ENTRY);
+    }
+    for (uint32_t i = 0; i < DIRECTORIES * MMU_LARGE_PAGES; i++) {
+        put_le64(tables + 2 * MMU_PAGE_BYTES + 8 * i, i * MMU_LARGE_BYTES | LARGE_ENTRY);
+    }
+    write_bytes(board, at, tables, sizeof tables);
+}
+
 static void leave_bios_data(struct board *board)
 {
     static const uint8_t segment[2] = {BOOT_LOW_BYTES >> 4 & 0xff, BOOT_LOW_BYTES >> 12};
@@ -219,8 +255,10 @@ static void leave_bios_data(struct board *board)
 void boot_enter(const struct boot_plan *plan, struct board *board, uint32_t eip,
                 const uint32_t general[8])
 {
-    static const uint64_t gdt[] = {0, 0, UINT64_C(0x00cf9b000000ffff),
-                                   UINT64_C(0x00cf93000000ffff)};
+    bool is_64 = plan->tables_at != 0;
+    const uint64_t gdt[] = {0, 0,
+                            is_64 ? UINT64_C(0x00af9b000000ffff) : UINT64_C(0x00cf9b000000ffff),
+                            UINT64_C(0x00cf93000000ffff)};
     struct x86_registers registers;
     uint8_t bytes[GDT_BYTES];
     for (uint32_t i = 0; i < 4; i++) {
@@ -231,13 +269,22 @@ void boot_enter(const struct boot_plan *plan, struct board *board, uint32_t eip,
     write_bytes(board, plan->gdt_at, bytes, sizeof bytes);
     x86_reset(board_processor(board));
     x86_get_registers(board_processor(board), &registers);
-    memcpy(registers.general, general, sizeof registers.general);
+    for (uint32_t i = 0; i < 8; i++) {
+        registers.general[i] = general[i];
+    }
     registers.eip = eip;
     registers.cr0 = X86_CR0_PE | X86_CR0_ET;
     registers.gdt = (struct x86_table_register){plan->gdt_at, sizeof gdt - 1};
     for (uint32_t i = X86_ES; i <= X86_GS; i++) {
         registers.segments[i] = flat_segment(0x18, 0xc093);
     }
-    registers.segments[X86_CS] = flat_segment(0x10, 0xc09b);
+    registers.segments[X86_CS] = flat_segment(0x10, is_64 ? 0xa09b : 0xc09b);
+    if (is_64) {
+        leave_tables(board, plan->tables_at);
+        registers.cr0 |= X86_CR0_PG;
+        registers.cr3 = plan->tables_at;
+        registers.cr4 = X86_CR4_PAE;
+        registers.efer = X86_EFER_LME;
+    }
     x86_set_registers(board_processor(board), &registers);
 }

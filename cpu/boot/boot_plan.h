@@ -8,14 +8,14 @@
 
 #include "cpu/boot/boot.h"
 
-#define BOOT_PIECES     40u
-#define BOOT_RESERVED   3u
-#define BOOT_LOW_BYTES  0x9fc00u /* of the first 640 KiB, what the BIOS leaves */
-#define BOOT_HIGH       0x100000u
-#define BOOT_DEVICES_AT 0xe0000000u /* devices answer from here on, whatever memory there is */
+#define BOOT_PIECES    40u
+#define BOOT_RESERVED  4u
+#define BOOT_LOW_BYTES 0x9fc00u /* of the first 640 KiB, what the BIOS leaves */
+#define BOOT_HIGH      0x100000u
 
 struct boot_plan {
-    uint64_t ram_bytes; /* below the devices */
+    uint64_t ram_bytes;  /* below the devices */
+    uint64_t high_bytes; /* from 4 GiB on */
     uint32_t piece_count;
     struct boot_piece {
         uint64_t at, length, memory_length; /* zeros follow the bytes */
@@ -26,6 +26,7 @@ struct boot_plan {
         uint64_t at, length;
     } reserved[BOOT_RESERVED];
     uint32_t gdt_at;
+    uint32_t tables_at; /* 0: the image is not entered in 64-bit mode */
     char *why;
 };
 
@@ -47,16 +48,20 @@ struct boot_range {
     uint64_t base, bytes;
     bool usable;
 };
-#define BOOT_RANGES 4u
-void boot_plan_map(const struct boot_plan *plan, struct boot_range ranges[BOOT_RANGES]);
+#define BOOT_RANGES         5u
+#define BOOT_RANGE_EXTENDED 3u /* from 1 MiB on */
+/* Returns how many there are. */
+uint32_t boot_plan_map(const struct boot_plan *plan, struct boot_range ranges[BOOT_RANGES]);
 
-/* Adds the segments of an ELF file for i386 at their physical addresses; its entry, physical too. */
+/* Adds the segments of an ELF file for i386 or x86-64 at their physical addresses; its entry, physical too. */
 SIM_CHECKED bool boot_elf_add(struct boot_plan *plan, const struct boot_file *file,
                               uint32_t *entry);
 bool boot_is_elf(const struct boot_file *file);
 
 /* Finds room for the GDT that boot_enter needs. */
 SIM_CHECKED bool boot_plan_reserve_gdt(struct boot_plan *plan);
+/* Finds room for page tables that map the first 4 GiB to themselves. boot_enter then enters 64-bit mode with them. */
+SIM_CHECKED bool boot_plan_reserve_tables(struct boot_plan *plan);
 /* Writes the plan, over the data that a BIOS would have left. Then the processor is in flat 32-bit protected mode at `eip`, interrupts and paging off; the
  * general registers are the caller's. CS and data segments have the selectors that Linux asks for, 0x10 and 0x18, with a GDT to match. */
 void boot_enter(const struct boot_plan *plan, struct board *board, uint32_t eip,
@@ -65,6 +70,8 @@ void boot_enter(const struct boot_plan *plan, struct board *board, uint32_t eip,
 bool boot_is_multiboot(const struct boot_file *file);
 /* A kernel of a boot protocol before 2.10. boot_linux leaves it in memory for the firmware. */
 bool boot_linux_needs_firmware(const struct boot_file *file);
+
+bool boot_linux_is_64(const struct boot_file *file);
 
 /* The kinds of images, each a loader. */
 SIM_CHECKED bool boot_linux(struct board *board, const struct boot_options *options, char *why);

@@ -6,13 +6,13 @@
  *     #DF at 0010:c0101234, in start_kernel+0x12
  *     called from c0100f00, in i386_start_kernel+0x40
  *
- * Callers are what the stack has of them: 32-bit words behind an instruction that calls. One that returned long ago may still be among them. */
+ * Callers are what the stack has of them: words of 32 or 64 bits behind an instruction that calls. One that returned long ago may still be among them. */
 #ifndef ORRERY_CPU_POST_MORTEM_H
 #define ORRERY_CPU_POST_MORTEM_H
 
 #include "cpu/boot/boot.h"
 
-#define POST_MORTEM_LINE_BYTES 128u
+#define POST_MORTEM_LINE_BYTES 160u
 
 typedef void post_mortem_line(void *context, const char *line);
 
@@ -23,6 +23,8 @@ void post_mortem_place(struct board *board, const struct boot_options *booted,
 const char *post_mortem_cause(struct board *board);
 /* "; it had just asked for 64-bit mode, ...", or "". */
 const char *post_mortem_hint(struct board *board);
+/* "a program needs AVX, ...". False: no instruction was refused for lack of an extension. */
+SIM_CHECKED bool post_mortem_missed(const struct board *board, char out[POST_MORTEM_LINE_BYTES]);
 /* All lines but the first. Changes nothing of the guest. */
 void post_mortem_tell(struct board *board, const struct boot_options *booted, post_mortem_line *say,
                       void *context);

@@ -1,6 +1,6 @@
 #include "cpu/boot/symbols.h"
 
-#include "cpu/little_endian.h"
+#include "cpu/boot/elf.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -9,14 +9,14 @@
 
 /* The nearest symbol at or below an address, so far. */
 struct nearest {
-    uint32_t address;
-    uint32_t at;
+    uint64_t address;
+    uint64_t at;
     const char *name; /* no string: it ends with `length` */
     size_t length;
     bool is_code;
 };
 
-static void offer(struct nearest *nearest, uint32_t at, const char *name, size_t length,
+static void offer(struct nearest *nearest, uint64_t at, const char *name, size_t length,
                   bool is_code)
 {
     if (length > 0 && at <= nearest->address && (nearest->name == NULL || at > nearest->at)) {
@@ -29,9 +29,6 @@ static void offer(struct nearest *nearest, uint32_t at, const char *name, size_t
 
 /* ---- ELF --------------------------------------------------------------------------------------------------------------------- */
 
-#define HEADER_BYTES   52u
-#define SECTION_BYTES  40u
-#define SYMBOL_BYTES   16u
 #define SECTION_TABLE  2u /* SHT_SYMTAB */
 #define SECTION_CODE   4u /* SHF_EXECINSTR */
 #define SYMBOL_SECTION 3u /* STT_SECTION; files come behind it */
@@ -39,54 +36,64 @@ static void offer(struct nearest *nearest, uint32_t at, const char *name, size_t
 /* Section `index`, or NULL: there is none, or its bytes are not all there. */
 static const uint8_t *section_of(const struct boot_file *file, uint32_t index)
 {
-    uint64_t at = get_le32(file->bytes + 32) + (uint64_t)index * SECTION_BYTES;
-    if (index >= get_le16(file->bytes + 48) || at + SECTION_BYTES > file->length) {
+    const struct elf_layout *elf = elf_layout(file);
+    uint64_t table = elf_word(elf, file->bytes + elf->header.sections),
+             offset = (uint64_t)index * elf->section.bytes;
+    if (index >= get_le16(file->bytes + elf->header.section_count) ||
+        !elf_holds(file, table, offset + elf->section.bytes)) {
         return NULL;
     }
-    return file->bytes + at;
+    return file->bytes + table + offset;
 }
 
 /* The section's bytes in the file; none where it is cut short. */
 static struct boot_file content_of(const struct boot_file *file, const uint8_t *section)
 {
-    uint64_t offset = get_le32(section + 16), length = get_le32(section + 20);
-    return offset + length <= file->length ? (struct boot_file){file->bytes + offset, length}
+    const struct elf_layout *elf = elf_layout(file);
+    uint64_t offset = elf_word(elf, section + elf->section.offset),
+             length = elf_word(elf, section + elf->section.length);
+    return elf_holds(file, offset, length) ? (struct boot_file){file->bytes + offset, length}
                                            : (struct boot_file){0};
 }
 
 /* Code has names only within its own section. */
-static bool holds_code(const uint8_t *section, uint32_t address)
+static bool holds_code(const struct elf_layout *elf, const uint8_t *section, uint64_t address)
 {
     return section != NULL && (get_le32(section + 8) & SECTION_CODE) != 0 &&
-           address - get_le32(section + 12) < get_le32(section + 20);
+           address - elf_word(elf, section + elf->section.at) <
+               elf_word(elf, section + elf->section.length);
 }
 
 static void look_in_table(const struct boot_file *file, const uint8_t *table,
                           struct nearest *nearest)
 {
-    const uint8_t *strings = section_of(file, get_le32(table + 24));
+    const struct elf_layout *elf = elf_layout(file);
+    const uint8_t *strings = section_of(file, get_le32(table + elf->section.link));
     if (strings == NULL) {
         return;
     }
     struct boot_file symbols = content_of(file, table), names = content_of(file, strings);
-    for (uint64_t at = 0; at + SYMBOL_BYTES <= symbols.length; at += SYMBOL_BYTES) {
+    for (uint64_t at = 0; at + elf->symbol.bytes <= symbols.length; at += elf->symbol.bytes) {
         const uint8_t *symbol = symbols.bytes + at;
         uint32_t name = get_le32(symbol);
-        if ((symbol[12] & 15) < SYMBOL_SECTION && name < names.length &&
-            holds_code(section_of(file, get_le16(symbol + 14)), nearest->address)) {
+        if ((symbol[elf->symbol.info] & 15) < SYMBOL_SECTION && name < names.length &&
+            holds_code(elf, section_of(file, get_le16(symbol + elf->symbol.section)),
+                       nearest->address)) {
             const char *text = (const char *)names.bytes + name;
-            offer(nearest, get_le32(symbol + 4), text, strnlen(text, names.length - name), true);
+            offer(nearest, elf_word(elf, symbol + elf->symbol.value), text,
+                  strnlen(text, names.length - name), true);
         }
     }
 }
 
 static void look_in_elf(const struct boot_file *file, struct nearest *nearest)
 {
-    bool is_i386 = file->length >= HEADER_BYTES && file->bytes[4] == 1 && file->bytes[5] == 1;
-    if (!is_i386 || get_le16(file->bytes + 46) != SECTION_BYTES) {
+    const struct elf_layout *elf = file->length > 5 ? elf_layout(file) : NULL;
+    if (elf == NULL || file->length < elf->header.bytes || file->bytes[5] != 1 ||
+        get_le16(file->bytes + elf->header.section_bytes) != elf->section.bytes) {
         return;
     }
-    for (uint32_t i = 0; i < get_le16(file->bytes + 48); i++) {
+    for (uint32_t i = 0; i < get_le16(file->bytes + elf->header.section_count); i++) {
         const uint8_t *section = section_of(file, i);
         if (section != NULL && get_le32(section + 4) == SECTION_TABLE) {
             look_in_table(file, section, nearest);
@@ -109,22 +116,23 @@ static size_t next_field(const char **at, const char *end)
     return length;
 }
 
-/* "c1000000 T _text". Other lines than those of a map for 32 bits are passed over. */
+/* "c1000000 T _text". Lines without an address of 32 or 64 bits are passed over. */
 static void look_in_line(const char *at, const char *end, struct nearest *nearest)
 {
-    char digits[9] = "";
-    if (next_field(&at, end) != 8) {
+    char digits[17] = "";
+    size_t count = next_field(&at, end);
+    if (count != 8 && count != 16) {
         return;
     }
-    memcpy(digits, at, 8);
-    at += 8;
-    if (strspn(digits, "0123456789abcdefABCDEF") != 8 || next_field(&at, end) != 1) {
+    memcpy(digits, at, count);
+    at += count;
+    if (strspn(digits, "0123456789abcdefABCDEF") != count || next_field(&at, end) != 1) {
         return;
     }
     bool is_code = strchr("tTwW", *at++) != NULL;
     size_t length = next_field(&at, end);
     if (length > 0) {
-        offer(nearest, (uint32_t)strtoul(digits, NULL, 16), at, length, is_code);
+        offer(nearest, strtoull(digits, NULL, 16), at, length, is_code);
     }
 }
 
@@ -146,7 +154,7 @@ bool symbols_are_elf(const struct boot_file *file)
     return file->length >= 4 && memcmp(file->bytes, "\177ELF", 4) == 0;
 }
 
-bool symbols_find(const struct boot_file *file, uint32_t address, char out[SYMBOLS_NAME_BYTES])
+bool symbols_find(const struct boot_file *file, uint64_t address, char out[SYMBOLS_NAME_BYTES])
 {
     struct nearest nearest = {.address = address};
     if (symbols_are_elf(file)) {
@@ -154,7 +162,7 @@ bool symbols_find(const struct boot_file *file, uint32_t address, char out[SYMBO
     } else if (file->length > 0) {
         look_in_map(file, &nearest);
     }
-    if (nearest.name == NULL || !nearest.is_code) {
+    if (nearest.name == NULL || !nearest.is_code || address - nearest.at > UINT32_MAX) {
         return false;
     }
     size_t most = SYMBOLS_NAME_BYTES - sizeof "+0xffffffff";
@@ -164,7 +172,8 @@ bool symbols_find(const struct boot_file *file, uint32_t address, char out[SYMBO
             return false;
         }
     }
-    snprintf(out, SYMBOLS_NAME_BYTES, "%.*s+0x%x", length, nearest.name, address - nearest.at);
+    snprintf(out, SYMBOLS_NAME_BYTES, "%.*s+0x%x", length, nearest.name,
+             (uint32_t)(address - nearest.at));
     return true;
 }
 

@@ -203,7 +203,7 @@ static void put_pci_root(struct pen *pen, const struct acpi_board *board)
     put_window(pen, WINDOW_BUSES, 0, 0xff);
     put_window(pen, WINDOW_PORTS, 0, 0xcf7);
     put_window(pen, WINDOW_PORTS, 0xd00, 0xffff);
-    put_window(pen, WINDOW_MEMORY, 0xe0000000, IO_APIC_AT - 1);
+    put_window(pen, WINDOW_MEMORY, board->devices_at, IO_APIC_AT - 1);
     end_resources(pen, resources);
     /* Pin A of each slot has a fixed line, which software takes for a level. */
     put_name(pen, "_PRT");

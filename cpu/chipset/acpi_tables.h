@@ -17,6 +17,7 @@
 
 struct acpi_board {
     uint32_t processors;
+    uint32_t devices_at; /* where the memory of PCI devices may begin */
     bool has_vmbus;
     uint32_t (*pci_line)(uint32_t slot);
 };

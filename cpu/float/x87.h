@@ -21,7 +21,7 @@ struct x87 {
     uint8_t valid;               /* a bit for each physical register that is not empty */
     uint16_t opcode;             /* of the last operation: 11 bits */
     uint16_t code_selector, data_selector;
-    uint32_t code_offset, data_offset;
+    uint64_t code_offset, data_offset; /* only FXSAVE64 and FXRSTOR64 have the upper halves */
     uint16_t
         status_after; /* between x87_execute_memory and x87_commit: the status word that the store leaves */
 };
@@ -32,13 +32,13 @@ void x87_init(struct x87 *unit); /* FNINIT; registers keep their contents */
  * there is an operand in memory. */
 bool x87_is_noted(uint8_t opcode, uint8_t modrm);
 static inline void x87_note_code(struct x87 *unit, uint8_t opcode, uint8_t modrm, uint16_t selector,
-                                 uint32_t offset)
+                                 uint64_t offset)
 {
     unit->opcode = (uint16_t)((opcode & 7) << 8 | modrm);
     unit->code_selector = selector;
     unit->code_offset = offset;
 }
-static inline void x87_note_data(struct x87 *unit, uint16_t selector, uint32_t offset)
+static inline void x87_note_data(struct x87 *unit, uint16_t selector, uint64_t offset)
 {
     unit->data_selector = selector;
     unit->data_offset = offset;
@@ -49,7 +49,7 @@ static inline bool x87_pending(const struct x87 *unit)
 {
     return (unit->status & 0x80) != 0;
 }
-/* Is there such an instruction? Of an i686: FISTTP came later. */
+/* Is there such an instruction? FISTTP is not among them: the processor makes an FISTP of it. */
 bool x87_is_defined(uint8_t opcode, uint8_t modrm);
 /* Does the instruction look for one before it runs? FNINIT, FNSTSW, FNCLEX and such do not. `modrm` >= 0xc0: register forms. */
 bool x87_waits(uint8_t opcode, uint8_t modrm);

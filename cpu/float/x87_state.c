@@ -77,14 +77,14 @@ void x87_store_environment(const struct x87 *unit, struct x87_mode mode, uint8_t
     put_field(out, 1, wide, unused | unit->status);
     put_field(out, 2, wide, unused | tag_word(unit));
     if (mode.protected_mode) {
-        put_field(out, 3, wide, unit->code_offset);
+        put_field(out, 3, wide, (uint32_t)unit->code_offset);
         put_field(out, 4, wide, unit->code_selector | (uint32_t)unit->opcode << 16);
-        put_field(out, 5, wide, unit->data_offset);
+        put_field(out, 5, wide, (uint32_t)unit->data_offset);
         put_field(out, 6, wide, unused | unit->data_selector);
         return;
     }
-    uint32_t code = unit->code_offset + ((uint32_t)unit->code_selector << 4);
-    uint32_t data = unit->data_offset + ((uint32_t)unit->data_selector << 4);
+    uint32_t code = (uint32_t)unit->code_offset + ((uint32_t)unit->code_selector << 4);
+    uint32_t data = (uint32_t)unit->data_offset + ((uint32_t)unit->data_selector << 4);
     put_field(out, 3, wide, unused | (code & 0xffff));
     put_field(out, 4, wide, (code >> 16 << 12) | unit->opcode);
     put_field(out, 5, wide, unused | (data & 0xffff));
@@ -144,10 +144,10 @@ void x87_fxsave(const struct x87 *unit, uint8_t area[512])
     area[4] = unit->valid;
     area[5] = 0;
     put_le16(area + 6, unit->opcode);
-    put_le32(area + 8, unit->code_offset);
+    put_le32(area + 8, (uint32_t)unit->code_offset);
     put_le16(area + 12, unit->code_selector);
     put_le16(area + 14, 0);
-    put_le32(area + 16, unit->data_offset);
+    put_le32(area + 16, (uint32_t)unit->data_offset);
     put_le16(area + 20, unit->data_selector);
     put_le16(area + 22, 0);
     for (uint32_t i = 0; i < 8; i++) {
@@ -195,8 +195,8 @@ void x87_save(const struct x87 *unit, struct state_writer *writer)
     state_put_u16(writer, unit->opcode);
     state_put_u16(writer, unit->code_selector);
     state_put_u16(writer, unit->data_selector);
-    state_put_u32(writer, unit->code_offset);
-    state_put_u32(writer, unit->data_offset);
+    state_put_u32(writer, (uint32_t)unit->code_offset);
+    state_put_u32(writer, (uint32_t)unit->data_offset);
     state_end_section(writer, place);
 }
 

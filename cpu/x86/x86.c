@@ -26,6 +26,7 @@ struct x86 *x86_new(const struct x86_options *options)
     cpu->platform = options->platform;
     cpu->features = cpu->model->features | (cpu->platform != NULL ? X86_HAS_APIC : 0);
     cpu->clock_hz = options->clock_hz;
+    cpu->entropy = options->entropy;
     cpu->memory = options->memory;
     cpu->bus = options->bus;
     cpu->bus_context = options->bus_context;
@@ -184,6 +185,12 @@ void x86_update_mode(struct x86 *cpu)
         is_flat(&s[X86_SS], false) && is_flat(&s[X86_DS], false) && is_flat(&s[X86_ES], false)) {
         mode |= X86_MODE_FLAT;
     }
+    if (x86_in_long_mode(cpu) && (s[X86_CS].attributes & X86_SEGMENT_LONG) != 0) {
+        mode |= X86_MODE_64 | X86_MODE_CODE32 | X86_MODE_STACK32 | X86_MODE_FLAT | X86_MODE_CS_ZERO;
+    }
+    cpu->linear_mask = x86_in_long_mode(cpu) ? UINT64_MAX : UINT32_MAX;
+    cpu->r[X86_FS_BASE] = s[X86_FS].base;
+    cpu->r[X86_GS_BASE] = s[X86_GS].base;
     cpu->attention |= mode != cpu->mode;
     cpu->mode = mode;
     struct guest_tlb *tlb = guest_mmu_tlb(cpu->memory);
@@ -241,12 +248,17 @@ uint32_t x86_trail(const struct x86 *cpu, struct x86_trail *out, uint32_t max)
     return (uint32_t)count;
 }
 
+struct x86_missed x86_missed(const struct x86 *cpu)
+{
+    return cpu->missed;
+}
+
 void x86_check(const struct x86 *cpu)
 {
     SIM_ASSERT(cpu->r[X86_ZERO] == 0);
     SIM_ASSERT(cpu->cpl <= 3);
     SIM_ASSERT((cpu->eflags & X86_ARITHMETIC) == 0);
-    SIM_ASSERT(x86_lazy_kind(cpu) <= X86_LAZY_DEC32);
+    SIM_ASSERT(x86_lazy_kind(cpu) <= X86_LAZY_DEC64);
     SIM_ASSERT(cpu->current == NULL);
     x86_blocks_check(cpu->blocks);
 }

@@ -1,4 +1,4 @@
-/* cpu/x86/x86.h - an i686 processor: executes guest instructions out of resident memory, to the bit and to the cycle.
+/* cpu/x86/x86.h - an x86 processor: executes guest instructions out of resident memory, to the bit and to the cycle.
  *
  *     cpu/x86_*        the processor: decoding, blocks, integer instructions, segments, gates, tasks
  *     cpu/x87*         its floating-point unit
@@ -19,6 +19,7 @@
 #define ORRERY_CPU_X86_H
 
 #include "mmu/guest_mmu.h"
+#include "sim/chance.h"
 #include "sim/pages/state.h"
 
 struct x86;
@@ -60,6 +61,9 @@ struct x86_platform {
     uint64_t (*stamp)(void *context, uint64_t cycle);
     /* PAUSE. True: another processor waits for its turn, and this one spins until its limit. */
     bool (*is_awaited)(void *context);
+    /* CR8: the upper four bits of the local APIC's task priority. */
+    uint8_t (*priority)(void *context);
+    void (*set_priority)(void *context, uint8_t priority);
 };
 
 /* Cycles of what is not plain execution; docs/models.md has the table and its sources. */
@@ -79,6 +83,7 @@ struct x86_options {
     void *bus_context;
     const struct x86_platform *platform; /* NULL: it is alone, and has no local APIC */
     const struct x86_costs *costs;       /* NULL: default */
+    struct chance entropy;               /* what RDRAND draws from */
 };
 /* After power-on: x86_reset. */
 struct x86 *x86_new(const struct x86_options *options);
@@ -122,30 +127,44 @@ void x86_code_changed(struct x86 *cpu, struct gpa gpa, uint32_t bytes);
 
 /* ---- state: of loaders, tests, reports, and migration ----------------------------------------------------------------------------- */
 
-enum x86_register { X86_EAX, X86_ECX, X86_EDX, X86_EBX, X86_ESP, X86_EBP, X86_ESI, X86_EDI };
+enum x86_register {
+    X86_EAX,
+    X86_ECX,
+    X86_EDX,
+    X86_EBX,
+    X86_ESP,
+    X86_EBP,
+    X86_ESI,
+    X86_EDI,
+    X86_R8,
+    X86_R11 = 11
+};
+#define X86_REGISTERS 16u
 enum x86_segment_register { X86_ES, X86_CS, X86_SS, X86_DS, X86_FS, X86_GS, X86_LDTR, X86_TR };
 #define X86_SEGMENTS 8u
 
 /* A segment register with what the descriptor said. */
 struct x86_segment {
-    uint32_t base;
+    uint64_t base;
     uint32_t limit; /* in bytes: granularity is in it */
     uint16_t selector;
     uint16_t
-        attributes; /* bits 23:8 of the descriptor's second doubleword: type 3:0, S 4, DPL 6:5, P 7, AVL 12, D/B 14, G 15 */
+        attributes; /* bits 23:8 of the descriptor's second doubleword: type 3:0, S 4, DPL 6:5, P 7, AVL 12, L 13, D/B 14, G 15 */
 };
 struct x86_table_register {
-    uint32_t base;
+    uint64_t base;
     uint16_t limit;
 };
-/* All that software can see, without x87 and MSRs. */
+/* All that software can see, without x87, SSE and most MSRs. Registers have the names of their 32-bit parts. */
 struct x86_registers {
-    uint32_t general[8];
-    uint32_t eip, eflags;
+    uint64_t general[X86_REGISTERS];
+    uint64_t eip;
+    uint32_t eflags, efer;
     struct x86_segment segments[X86_SEGMENTS];
     struct x86_table_register gdt, idt;
-    uint32_t cr0, cr2, cr3, cr4;
-    uint32_t dr[8];
+    uint32_t cr0, cr4;
+    uint64_t cr2, cr3;
+    uint64_t dr[8];
 };
 void x86_get_registers(const struct x86 *cpu, struct x86_registers *out);
 /* Taken as they are, unchecked by privilege; reserved bits are forced. For loaders (the state in which a boot protocol hands over) and tests. */
@@ -161,11 +180,18 @@ SIM_CHECKED bool x86_load(struct x86 *cpu, struct state_reader *reader);
 struct x86_trail {
     uint8_t vector;
     uint16_t selector; /* of CS */
-    uint32_t eip;      /* with CS, where the instruction is */
+    uint64_t eip;      /* with CS, where the instruction is */
     uint32_t code;     /* error code, or 0 */
-    uint32_t cr2;      /* of a page fault: the address asked for */
+    uint64_t cr2;      /* of a page fault: the address asked for */
 };
 uint32_t x86_trail(const struct x86 *cpu, struct x86_trail *out, uint32_t max);
+
+/* The last instruction that was #UD because it belongs to an extension that this processor lacks. No part of the saved state. */
+struct x86_missed {
+    const char *extension; /* "AVX"; NULL: there was none */
+    uint64_t eip, count;
+};
+struct x86_missed x86_missed(const struct x86 *cpu);
 
 /* What takes the processor from its guest, and for how long. */
 enum x86_exit {

@@ -4,14 +4,14 @@
 /* Each makes `result` of `a` and `b`, and leaves the flags. */
 #define SUM(bits)                                                                                  \
     uint##bits##_t result = (uint##bits##_t)(a + b);                                               \
-    x86_lazy_set(cpu, X86_LAZY_ADD##bits, X86_SIGNED(bits, result), a)
+    x86_lazy_set(cpu, X86_LAZY_ADD##bits, result, a)
 #define DIFFERENCE(bits)                                                                           \
     uint##bits##_t result = (uint##bits##_t)(a - b);                                               \
-    x86_lazy_set(cpu, X86_LAZY_SUB##bits, X86_SIGNED(bits, result), a)
+    x86_lazy_set(cpu, X86_LAZY_SUB##bits, result, a)
 #define LOGIC(bits, expression)                                                                    \
     uint##bits##_t result = (uint##bits##_t)(expression);                                          \
-    cpu->lazy_result = X86_SIGNED(bits, result);                                                   \
-    cpu->lazy_kind = X86_LAZY_LOGIC
+    cpu->lazy_result = result;                                                                     \
+    cpu->lazy_kind = X86_LAZY_LOGIC##bits
 #define DISJUNCTION(bits) LOGIC(bits, a | b)
 #define CONJUNCTION(bits) LOGIC(bits, a &b)
 #define EXCLUSIVE(bits)   LOGIC(bits, a ^ b)
@@ -20,7 +20,7 @@
     uint64_t wide = (expression);                                                                  \
     uint##bits##_t result = (uint##bits##_t)wide;                                                  \
     bool overflow = x86_overflow_of(a, b, result, difference, 1u << ((bits)-1));                   \
-    x86_lazy_set(cpu, X86_LAZY_SET, X86_SIGNED(bits, result),                                      \
+    x86_lazy_set(cpu, X86_LAZY_SET##bits, result,                                                  \
                  (uint32_t)(wide >> (bits)&X86_CF) | ((uint32_t)(a ^ b ^ result) & X86_AF) |       \
                      overflow * X86_OF)
 #define SUM_CARRY(bits)        WITH_CARRY(bits, (uint64_t)a + b + x86_carry(cpu), false)
@@ -36,14 +36,14 @@
 #define REGISTER_FORMS(name, bits, operation, access)                                              \
     static X86_OP(name##bits##_reg_reg)                                                            \
     {                                                                                              \
-        uint##bits##_t a = X86_REG##bits(b), b = X86_REG##bits(a);                                 \
+        uint##bits##_t a = X86_GET(bits, b), b = X86_GET(bits, a);                                 \
         operation(bits);                                                                           \
         access##_REG(bits);                                                                        \
         X86_NEXT;                                                                                  \
     }                                                                                              \
     static X86_OP(name##bits##_reg_imm)                                                            \
     {                                                                                              \
-        uint##bits##_t a = X86_REG##bits(b), b = (uint##bits##_t)op->immediate;                    \
+        uint##bits##_t a = X86_GET(bits, b), b = (uint##bits##_t)op->immediate;                    \
         operation(bits);                                                                           \
         access##_REG(bits);                                                                        \
         X86_NEXT;                                                                                  \
@@ -53,7 +53,7 @@
     {                                                                                              \
         X86_READ(bits, by);                                                                        \
         uint##bits##_t b = X86_RM(bits);                                                           \
-        uint##bits##_t a = X86_REG##bits(b);                                                       \
+        uint##bits##_t a = X86_GET(bits, b);                                                       \
         operation(bits);                                                                           \
         access##_REG(bits);                                                                        \
         X86_NEXT;                                                                                  \
@@ -62,7 +62,7 @@
     {                                                                                              \
         X86_##access(bits, by);                                                                    \
         uint##bits##_t a = X86_RM(bits);                                                           \
-        uint##bits##_t b = X86_REG##bits(b);                                                       \
+        uint##bits##_t b = X86_GET(bits, b);                                                       \
         operation(bits);                                                                           \
         access##_END(bits);                                                                        \
         X86_NEXT;                                                                                  \

@@ -1,46 +1,31 @@
 /* cpu/x86/x86_arithmetic.c - sums, products and quotients, whatever their size and place. */
 #include "cpu/x86/x86_functions.h"
 
-/* Kinds of lazy flags stand in the order of sizes. */
-static enum x86_lazy sized(enum x86_lazy kind, uint32_t bytes)
-{
-    return kind + (bytes >> 1);
-}
-
-static uint32_t mask_of(uint32_t bytes)
-{
-    return bytes == 4 ? UINT32_MAX : (1u << bytes * 8) - 1;
-}
-
-static uint32_t extended(uint32_t value, uint32_t bytes)
-{
-    return bytes == 1   ? (uint32_t)(int32_t)(int8_t)value
-           : bytes == 2 ? (uint32_t)(int32_t)(int16_t)value
-                        : value;
-}
+__extension__ typedef unsigned __int128 wide;
+__extension__ typedef __int128 signed_wide;
 
 /* ADC and SBB with a carry: the flags of the three-part sum. */
-static uint32_t with_carry(struct x86 *cpu, uint32_t a, uint32_t b, uint32_t bytes, bool difference)
+static uint64_t with_carry(struct x86 *cpu, uint64_t a, uint64_t b, uint32_t bytes, bool difference)
 {
-    uint32_t mask = mask_of(bytes), sign = (mask >> 1) + 1;
-    uint32_t result = (difference ? a - b - 1 : a + b + 1) & mask;
+    uint64_t mask = x86_mask(bytes), sign = (mask >> 1) + 1;
+    uint64_t result = (difference ? a - b - 1 : a + b + 1) & mask;
     bool carry = difference ? a <= b : result <= a;
-    uint32_t flags = (carry ? X86_CF : 0) | ((a ^ b ^ result) & X86_AF) |
+    uint32_t flags = (carry ? X86_CF : 0) | ((uint32_t)(a ^ b ^ result) & X86_AF) |
                      (x86_overflow_of(a, b, result, difference, sign) ? X86_OF : 0);
-    x86_lazy_set(cpu, X86_LAZY_SET, extended(result, bytes), flags);
+    x86_lazy_set(cpu, x86_lazy_sized(X86_LAZY_SET8, bytes), result, flags);
     return result;
 }
 
-uint32_t x86_alu(struct x86 *cpu, uint32_t operation, uint32_t a, uint32_t b, uint32_t bytes)
+uint64_t x86_alu(struct x86 *cpu, uint32_t operation, uint64_t a, uint64_t b, uint32_t bytes)
 {
-    uint32_t result;
+    uint64_t result;
     bool carry = (operation == 2 || operation == 3) && x86_carry(cpu);
     switch (operation) {
     case 1:
     case 4:
     case 6:
         result = operation == 1 ? a | b : operation == 4 ? a & b : a ^ b;
-        x86_lazy_set(cpu, X86_LAZY_LOGIC, extended(result, bytes), 0);
+        x86_lazy_set(cpu, x86_lazy_sized(X86_LAZY_LOGIC8, bytes), result, 0);
         return result;
     case 0:
     case 2:
@@ -48,23 +33,24 @@ uint32_t x86_alu(struct x86 *cpu, uint32_t operation, uint32_t a, uint32_t b, ui
             return with_carry(cpu, a, b, bytes, false);
         }
         result = a + b;
-        x86_lazy_set(cpu, sized(X86_LAZY_ADD8, bytes), extended(result, bytes), a);
+        x86_lazy_set(cpu, x86_lazy_sized(X86_LAZY_ADD8, bytes), result & x86_mask(bytes), a);
         break;
     default:
         if (carry) {
             return with_carry(cpu, a, b, bytes, true);
         }
         result = a - b;
-        x86_lazy_set(cpu, sized(X86_LAZY_SUB8, bytes), extended(result, bytes), a);
+        x86_lazy_set(cpu, x86_lazy_sized(X86_LAZY_SUB8, bytes), result & x86_mask(bytes), a);
         break;
     }
-    return result & mask_of(bytes);
+    return result & x86_mask(bytes);
 }
 
 /* On a register or memory; CMP (7) writes nothing back. */
-static bool alu_on_rm(struct x86 *cpu, const struct x86_op *op, uint32_t operation, uint32_t b)
+static bool alu_on_rm(struct x86 *cpu, const struct x86_op *op, uint32_t operation, uint64_t b)
 {
-    uint32_t bytes = x86_operand_bytes(op), a;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t a;
     if (operation == 7) {
         if (!x86_get_rm(cpu, op, bytes, &a)) {
             return false;
@@ -81,18 +67,19 @@ static bool alu_on_rm(struct x86 *cpu, const struct x86_op *op, uint32_t operati
 
 bool x86_alu_rm_reg(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t b = x86_get(cpu, x86_reg(op), x86_operand_bytes(op));
+    uint64_t b = x86_get(cpu, x86_reg(op), x86_operand_bytes(op));
     return alu_on_rm(cpu, op, x86_variant(op), b);
 }
 
 bool x86_alu_reg_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), b;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t b;
     if (!x86_get_rm(cpu, op, bytes, &b)) {
         return false;
     }
     uint32_t operation = x86_variant(op);
-    uint32_t result = x86_alu(cpu, operation, x86_get(cpu, x86_reg(op), bytes), b, bytes);
+    uint64_t result = x86_alu(cpu, operation, x86_get(cpu, x86_reg(op), bytes), b, bytes);
     if (operation != 7) {
         x86_put(cpu, x86_reg(op), bytes, result);
     }
@@ -101,9 +88,9 @@ bool x86_alu_reg_rm(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_alu_a_imm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), operation = x86_variant(op);
-    uint32_t result = x86_alu(cpu, operation, x86_get(cpu, X86_EAX, bytes),
-                              op->immediate & mask_of(bytes), bytes);
+    uint32_t operation = x86_variant(op), bytes = x86_operand_bytes(op);
+    uint64_t result = x86_alu(cpu, operation, x86_get(cpu, X86_EAX, bytes),
+                              x86_immediate(op) & x86_mask(bytes), bytes);
     if (operation != 7) {
         x86_put(cpu, X86_EAX, bytes, result);
     }
@@ -112,14 +99,15 @@ bool x86_alu_a_imm(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_alu_rm_imm(struct x86 *cpu, const struct x86_op *op)
 {
-    return alu_on_rm(cpu, op, x86_reg(op), op->immediate & mask_of(x86_operand_bytes(op)));
+    return alu_on_rm(cpu, op, x86_digit(op), x86_immediate(op) & x86_mask(x86_operand_bytes(op)));
 }
 
 /* ---- TEST ----------------------------------------------------------------------------------------------------------------------------- */
 
 bool x86_test_rm_reg(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), a;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t a;
     if (!x86_get_rm(cpu, op, bytes, &a)) {
         return false;
     }
@@ -130,48 +118,50 @@ bool x86_test_rm_reg(struct x86 *cpu, const struct x86_op *op)
 bool x86_test_a_imm(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t bytes = x86_operand_bytes(op);
-    (void)x86_alu(cpu, 4, x86_get(cpu, X86_EAX, bytes), op->immediate & mask_of(bytes), bytes);
+    (void)x86_alu(cpu, 4, x86_get(cpu, X86_EAX, bytes), x86_immediate(op) & x86_mask(bytes), bytes);
     return true;
 }
 
 bool x86_test_rm_imm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), a;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t a;
     if (!x86_get_rm(cpu, op, bytes, &a)) {
         return false;
     }
-    (void)x86_alu(cpu, 4, a, op->immediate & mask_of(bytes), bytes);
+    (void)x86_alu(cpu, 4, a, x86_immediate(op) & x86_mask(bytes), bytes);
     return true;
 }
 
 /* ---- one operand ------------------------------------------------------------------------------------------------------------------------ */
 
 /* INC and DEC leave CF alone. */
-static uint32_t step(struct x86 *cpu, uint32_t value, uint32_t bytes, bool down)
+static uint64_t step(struct x86 *cpu, uint64_t value, uint32_t bytes, bool down)
 {
-    uint32_t result = down ? value - 1 : value + 1;
-    x86_lazy_set(cpu, sized(down ? X86_LAZY_DEC8 : X86_LAZY_INC8, bytes), extended(result, bytes),
-                 x86_carry(cpu) ? X86_CF : 0);
+    uint64_t result = down ? value - 1 : value + 1;
+    x86_lazy_set(cpu, x86_lazy_sized(down ? X86_LAZY_DEC8 : X86_LAZY_INC8, bytes),
+                 result & x86_mask(bytes), x86_carry(cpu) ? X86_CF : 0);
     return result;
 }
 
 bool x86_inc_reg(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t bytes = x86_operand_bytes(op);
-    x86_put(cpu, op->b, bytes, step(cpu, x86_get(cpu, op->b, bytes), bytes, false));
+    x86_put(cpu, x86_rm(op), bytes, step(cpu, x86_get(cpu, x86_rm(op), bytes), bytes, false));
     return true;
 }
 
 bool x86_dec_reg(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t bytes = x86_operand_bytes(op);
-    x86_put(cpu, op->b, bytes, step(cpu, x86_get(cpu, op->b, bytes), bytes, true));
+    x86_put(cpu, x86_rm(op), bytes, step(cpu, x86_get(cpu, x86_rm(op), bytes), bytes, true));
     return true;
 }
 
 bool x86_inc_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (!x86_modify_rm(cpu, op, bytes, &value)) {
         return false;
     }
@@ -181,7 +171,8 @@ bool x86_inc_rm(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_dec_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (!x86_modify_rm(cpu, op, bytes, &value)) {
         return false;
     }
@@ -191,7 +182,8 @@ bool x86_dec_rm(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_not_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (!x86_modify_rm(cpu, op, bytes, &value)) {
         return false;
     }
@@ -201,7 +193,8 @@ bool x86_not_rm(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_neg_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (!x86_modify_rm(cpu, op, bytes, &value)) {
         return false;
     }
@@ -212,134 +205,117 @@ bool x86_neg_rm(struct x86 *cpu, const struct x86_op *op)
 /* ---- products ----------------------------------------------------------------------------------------------------------------------------- */
 
 /* CF and OF: the upper half says something that the lower one does not. SF, ZF, AF and PF are undefined; see docs/internals/cpu.md. */
-void x86_product_flags(struct x86 *cpu, uint32_t low, uint32_t bytes, bool too_long)
+static bool put_product(struct x86 *cpu, wide product, uint32_t bytes, bool too_long)
 {
-    x86_set_product_flags(cpu, extended(low, bytes), too_long);
-}
-
-static void put_product(struct x86 *cpu, uint64_t product, uint32_t bytes)
-{
-    if (bytes == 1) {
-        x86_put(cpu, X86_EAX, 2, (uint32_t)product);
-        return;
+    x86_put(cpu, X86_EAX, bytes == 1 ? 2 : bytes, (uint64_t)product);
+    if (bytes > 1) {
+        x86_put(cpu, X86_EDX, bytes, (uint64_t)(product >> bytes * 8));
     }
-    x86_put(cpu, X86_EAX, bytes, (uint32_t)product);
-    x86_put(cpu, X86_EDX, bytes, (uint32_t)(product >> bytes * 8));
+    x86_set_product_flags(cpu, (uint64_t)product, bytes, too_long);
+    return true;
 }
 
 bool x86_mul_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (!x86_get_rm(cpu, op, bytes, &value)) {
         return false;
     }
-    uint64_t product = (uint64_t)value * x86_get(cpu, X86_EAX, bytes);
-    put_product(cpu, product, bytes);
-    x86_product_flags(cpu, (uint32_t)product, bytes, product >> bytes * 8 != 0);
-    return true;
+    wide product = (wide)value * x86_get(cpu, X86_EAX, bytes);
+    return put_product(cpu, product, bytes, product > x86_mask(bytes));
 }
 
-static int64_t signed_of(uint32_t value, uint32_t bytes)
+static bool is_too_long(signed_wide product, uint32_t bytes)
 {
-    return (int32_t)extended(value, bytes);
-}
-
-static bool is_too_long(int64_t product, uint32_t bytes)
-{
-    return signed_of((uint32_t)product, bytes) != product;
+    return x86_signed((uint64_t)product, bytes) != product;
 }
 
 bool x86_imul_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (!x86_get_rm(cpu, op, bytes, &value)) {
         return false;
     }
-    int64_t product = signed_of(value, bytes) * signed_of(x86_get(cpu, X86_EAX, bytes), bytes);
-    put_product(cpu, (uint64_t)product, bytes);
-    x86_product_flags(cpu, (uint32_t)product, bytes, is_too_long(product, bytes));
-    return true;
+    signed_wide product =
+        (signed_wide)x86_signed(value, bytes) * x86_signed(cpu->r[X86_EAX], bytes);
+    return put_product(cpu, (wide)product, bytes, is_too_long(product, bytes));
 }
 
-static bool multiply_into(struct x86 *cpu, const struct x86_op *op, uint32_t a, uint32_t b)
+static bool multiply_into(struct x86 *cpu, const struct x86_op *op, uint64_t a, uint64_t b)
 {
     uint32_t bytes = x86_operand_bytes(op);
-    int64_t product = signed_of(a, bytes) * signed_of(b, bytes);
-    x86_put(cpu, x86_reg(op), bytes, (uint32_t)product);
-    x86_product_flags(cpu, (uint32_t)product, bytes, is_too_long(product, bytes));
+    signed_wide product = (signed_wide)x86_signed(a, bytes) * x86_signed(b, bytes);
+    x86_put(cpu, x86_reg(op), bytes, (uint64_t)product);
+    x86_set_product_flags(cpu, (uint64_t)product, bytes, is_too_long(product, bytes));
     return true;
 }
 
 bool x86_imul_reg_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     return x86_get_rm(cpu, op, bytes, &value) &&
            multiply_into(cpu, op, x86_get(cpu, x86_reg(op), bytes), value);
 }
 
 bool x86_imul_reg_rm_imm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t value;
+    uint64_t value;
     return x86_get_rm(cpu, op, x86_operand_bytes(op), &value) &&
-           multiply_into(cpu, op, value, op->immediate);
+           multiply_into(cpu, op, value, x86_immediate(op));
 }
 
 /* ---- quotients ------------------------------------------------------------------------------------------------------------------------------ */
 
-static uint64_t dividend_of(const struct x86 *cpu, uint32_t bytes)
+/* Signed numbers are divided as their magnitudes. */
+static bool divide(struct x86 *cpu, const struct x86_op *op, bool is_signed)
 {
-    return bytes == 1
-               ? x86_get(cpu, X86_EAX, 2)
-               : (uint64_t)x86_get(cpu, X86_EDX, bytes) << bytes * 8 | x86_get(cpu, X86_EAX, bytes);
-}
-
-static void put_quotient(struct x86 *cpu, uint32_t quotient, uint32_t remainder, uint32_t bytes)
-{
-    x86_put(cpu, X86_EAX, bytes, quotient);
-    x86_put(cpu, bytes == 1 ? 4 /* AH */ : X86_EDX, bytes, remainder);
+    uint32_t bytes = x86_operand_bytes(op), high = bytes == 1 ? 4 /* AH */ : X86_EDX;
+    uint64_t divisor, most = x86_mask(bytes);
+    if (!x86_get_rm(cpu, op, bytes, &divisor)) {
+        return false;
+    }
+    uint64_t upper = x86_get(cpu, high, bytes);
+    bool negative = is_signed && x86_signed(upper, bytes) < 0, flips = negative;
+    wide dividend = (negative ? (wide)x86_signed(upper, bytes) : upper) << bytes * 8 |
+                    x86_get(cpu, X86_EAX, bytes);
+    dividend = negative ? 0 - dividend : dividend;
+    if (is_signed && x86_signed(divisor, bytes) < 0) {
+        divisor = (0 - divisor) & most;
+        flips = !flips;
+    }
+    wide quotient = divisor != 0 ? dividend / divisor : 0;
+    if (divisor == 0 || quotient > (is_signed ? most / 2 + flips : most)) {
+        return x86_fault(cpu, X86_DE);
+    }
+    uint64_t remainder = (uint64_t)dividend - (uint64_t)quotient * divisor;
+    x86_put(cpu, X86_EAX, bytes, (uint64_t)(flips ? 0 - quotient : quotient));
+    x86_put(cpu, high, bytes, negative ? 0 - remainder : remainder);
+    return true;
 }
 
 bool x86_div_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), divisor;
-    if (!x86_get_rm(cpu, op, bytes, &divisor)) {
-        return false;
-    }
-    uint64_t dividend = dividend_of(cpu, bytes);
-    if (divisor == 0 || dividend / divisor > mask_of(bytes)) {
-        return x86_fault(cpu, X86_DE);
-    }
-    put_quotient(cpu, (uint32_t)(dividend / divisor), (uint32_t)(dividend % divisor), bytes);
-    return true;
+    return divide(cpu, op, false);
 }
 
 bool x86_idiv_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
-    if (!x86_get_rm(cpu, op, bytes, &value)) {
-        return false;
-    }
-    uint32_t unused = 64 - bytes * 16;
-    int64_t divisor = signed_of(value, bytes);
-    int64_t dividend = (int64_t)(dividend_of(cpu, bytes) << unused) >> unused;
-    /* The smallest number divided by -1 would overflow here, too. */
-    if (divisor == 0 || (divisor == -1 && dividend == INT64_MIN) ||
-        is_too_long(dividend / divisor, bytes)) {
-        return x86_fault(cpu, X86_DE);
-    }
-    put_quotient(cpu, (uint32_t)(dividend / divisor), (uint32_t)(dividend % divisor), bytes);
-    return true;
+    return divide(cpu, op, true);
 }
 
 /* ---- exchange and add, compare and exchange ----------------------------------------------------------------------------------------------------- */
 
 bool x86_xadd(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), a, b = x86_get(cpu, x86_reg(op), bytes);
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t a, b = x86_get(cpu, x86_reg(op), bytes);
     if (!x86_modify_rm(cpu, op, bytes, &a)) {
         return false;
     }
-    uint32_t sum = x86_alu(cpu, 0, a, b, bytes);
+    uint64_t sum = x86_alu(cpu, 0, a, b, bytes);
     x86_put(cpu, x86_reg(op), bytes, a);
     x86_put_modified(cpu, op, bytes, sum);
     return true;
@@ -347,35 +323,45 @@ bool x86_xadd(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_cmpxchg(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), found;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t found;
     if (!x86_modify_rm(cpu, op, bytes, &found)) {
         return false;
     }
-    uint32_t expected = x86_get(cpu, X86_EAX, bytes);
+    uint64_t expected = x86_get(cpu, X86_EAX, bytes);
     (void)x86_alu(cpu, 7, expected, found, bytes);
     if (expected == found) {
         x86_put_modified(cpu, op, bytes, x86_get(cpu, x86_reg(op), bytes));
     } else {
-        /* The destination is written whatever the outcome (SDM Vol. 2, CMPXCHG). */
-        x86_put_modified(cpu, op, bytes, found);
+        /* Memory is written whatever the outcome (SDM Vol. 2, CMPXCHG). */
+        if ((op->form & X86_FORM_MEMORY) != 0) {
+            x86_put_modified(cpu, op, bytes, found);
+        }
         x86_put(cpu, X86_EAX, bytes, found);
     }
     return true;
 }
 
+/* And CMPXCHG16B. */
 bool x86_cmpxchg8b(struct x86 *cpu, const struct x86_op *op)
 {
     bool user = cpu->cpl == 3;
-    uint32_t low, high;
-    if (!x86_address(cpu, op, 8, GUEST_WRITE) ||
-        !x86_probe(cpu, cpu->linear, 8, GUEST_WRITE, user) ||
-        !x86_read(cpu, cpu->linear, 4, user, &low) ||
-        !x86_read(cpu, cpu->linear + 4, 4, user, &high)) {
+    uint32_t half = (op->form & X86_FORM_QUAD) != 0 ? 8 : 4;
+    uint64_t low, high;
+    if (!x86_address(cpu, op, 2 * half, GUEST_WRITE)) {
         return false;
     }
-    bool equal = low == cpu->r[X86_EAX] && high == cpu->r[X86_EDX];
-    if (!x86_write(cpu, cpu->linear, 4, user, equal ? cpu->r[X86_EBX] : low) ||
-        !x86_write(cpu, cpu->linear + 4, 4, user, equal ? cpu->r[X86_ECX] : high)) {
+    if (half == 8 && cpu->linear % 16 != 0) {
+        return x86_fault_code(cpu, X86_GP, 0);
+    }
+    if (!x86_probe(cpu, cpu->linear, 2 * half, GUEST_WRITE, user) ||
+        !x86_read(cpu, cpu->linear, half, user, &low) ||
+        !x86_read(cpu, cpu->linear + half, half, user, &high)) {
+        return false;
+    }
+    bool equal = low == x86_get(cpu, X86_EAX, half) && high == x86_get(cpu, X86_EDX, half);
+    if (!x86_write(cpu, cpu->linear, half, user, equal ? cpu->r[X86_EBX] : low) ||
+        !x86_write(cpu, cpu->linear + half, half, user, equal ? cpu->r[X86_ECX] : high)) {
         return false;
     }
     cpu->r[X86_EAX] = equal ? cpu->r[X86_EAX] : low;

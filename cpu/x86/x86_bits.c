@@ -3,7 +3,7 @@
 
 enum { BT, BTS, BTR, BTC };
 
-static uint32_t changed(uint32_t value, uint32_t bit, uint32_t variant)
+static uint64_t changed(uint64_t value, uint64_t bit, uint32_t variant)
 {
     return variant == BTS   ? value | bit
            : variant == BTR ? value & ~bit
@@ -13,8 +13,8 @@ static uint32_t changed(uint32_t value, uint32_t bit, uint32_t variant)
 
 bool x86_bit_rm_imm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), variant = x86_variant(op), value;
-    uint32_t bit = 1u << (op->immediate & (bytes * 8 - 1));
+    uint32_t variant = x86_variant(op), bytes = x86_operand_bytes(op);
+    uint64_t value, bit = UINT64_C(1) << (op->immediate & (bytes * 8 - 1));
     if (variant == BT ? !x86_get_rm(cpu, op, bytes, &value)
                       : !x86_modify_rm(cpu, op, bytes, &value)) {
         return false;
@@ -29,20 +29,22 @@ bool x86_bit_rm_imm(struct x86 *cpu, const struct x86_op *op)
 /* In memory the number is signed and goes beyond the operand: the word that holds the bit is meant. */
 bool x86_bit_rm_reg(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), number = x86_get(cpu, x86_reg(op), bytes);
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t number = x86_get(cpu, x86_reg(op), bytes);
     struct x86_op word = *op;
-    word.immediate = number;
     if ((op->form & X86_FORM_MEMORY) != 0) {
-        int32_t words = bytes == 4 ? (int32_t)number >> 5 : (int16_t)number >> 4;
-        word.displacement += (uint32_t)words * bytes;
+        uint64_t distance = (uint64_t)(x86_signed(number, bytes) >> 3) & ~(uint64_t)(bytes - 1);
+        word = x86_operand_at(cpu, op, x86_offset(cpu, op) + distance);
     }
+    word.immediate = (uint32_t)number;
     return x86_bit_rm_imm(cpu, &word);
 }
 
 /* Nothing found: ZF, and the destination stays. The other flags, which manuals leave undefined, are as Intel's processors set them: PF for the number. */
 static bool search(struct x86 *cpu, const struct x86_op *op, bool reverse)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (!x86_get_rm(cpu, op, bytes, &value)) {
         return false;
     }
@@ -50,7 +52,7 @@ static bool search(struct x86 *cpu, const struct x86_op *op, bool reverse)
         x86_set_arithmetic_flags(cpu, X86_ZF | X86_PF);
         return true;
     }
-    uint32_t found = (uint32_t)(reverse ? 31 - __builtin_clz(value) : __builtin_ctz(value));
+    uint32_t found = (uint32_t)(reverse ? 63 - __builtin_clzll(value) : __builtin_ctzll(value));
     x86_put(cpu, x86_reg(op), bytes, found);
     x86_set_arithmetic_flags(cpu, __builtin_parity(found) ? 0 : X86_PF);
     return true;
@@ -68,24 +70,26 @@ bool x86_bsr(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_popcnt(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (!x86_get_rm(cpu, op, bytes, &value)) {
         return false;
     }
-    x86_put(cpu, x86_reg(op), bytes, (uint32_t)__builtin_popcount(value));
+    x86_put(cpu, x86_reg(op), bytes, (uint32_t)__builtin_popcountll(value));
     x86_set_arithmetic_flags(cpu, value == 0 ? X86_ZF : 0);
     return true;
 }
 
-static uint32_t turned(uint32_t value, uint32_t bytes)
+static uint64_t turned(uint64_t value, uint32_t bytes)
 {
-    return bytes == 4 ? __builtin_bswap32(value) : __builtin_bswap16((uint16_t)value);
+    return __builtin_bswap64(value) >> (64 - 8 * bytes);
 }
 
 /* MOVBE; the variant says whether it stores. */
 bool x86_movbe(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), value;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t value;
     if (x86_variant(op) != 0) {
         return x86_put_rm(cpu, op, bytes, turned(x86_get(cpu, x86_reg(op), bytes), bytes));
     }

@@ -6,13 +6,15 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
-#define ARENA_BYTES   ((size_t)48 << 20)
-#define BUCKETS       32768u
-#define LEVEL_BITS    12u
-#define LEVEL_SIZE    (1u << LEVEL_BITS)
-#define DROPPED_OFTEN 256u
-#define BLOCK_ALIGN   64u
-#define OPS_MAX_SIZE  (X86_BLOCK_OPS * (sizeof(struct x86_op) + sizeof(struct x86_op_place)))
+#define ARENA_BYTES    ((size_t)48 << 20)
+#define BUCKET_BITS    12u /* at first */
+#define LEVEL_BITS     13u /* two levels hold the frames of 256 GiB */
+#define LEVEL_SIZE     (1u << LEVEL_BITS)
+#define DROPPED_OFTEN  256u
+#define BLOCK_ALIGN    64u
+#define FIRST_BLOCK_AT 32u /* see struct x86_block */
+#define BLOCK_ANCHORS  3u  /* that one block can need */
+#define OPS_MAX_SIZE   (X86_BLOCK_OPS * (sizeof(struct x86_op) + sizeof(struct x86_op_place)))
 
 /* The blocks that hold bytes of one frame. */
 struct x86_code_page {
@@ -29,18 +31,32 @@ static size_t size_of(const struct x86_block *block)
 }
 
 static struct x86_block **bucket_of(struct x86_blocks *blocks, uint64_t page, uint32_t offset,
-                                    uint64_t key)
+                                    uint32_t mode)
 {
-    uint64_t mixed = (page ^ page >> 20 ^ (uint64_t)offset << 12 ^ key ^ key >> 32) *
+    uint64_t mixed = ((page ^ page >> 29) + ((uint64_t)offset << 20) + ((uint64_t)mode << 32)) *
                      UINT64_C(0x9e3779b97f4a7c15);
-    return &blocks->buckets[mixed >> 49];
+    return &blocks->buckets[mixed >> (64 - blocks->bucket_bits)];
 }
-_Static_assert(BUCKETS == 1u << (64 - 49), "the hash has as many values");
+
+static size_t bucket_count(const struct x86_blocks *blocks)
+{
+    return (size_t)1 << blocks->bucket_bits;
+}
 
 /* ---- life ------------------------------------------------------------------------------------------------------------------------- */
 
+static void forget_returns(struct x86_blocks *blocks)
+{
+    blocks->has_loose = false;
+    blocks->no_return = blocks->none;
+    for (uint32_t i = 0; i < X86_RETURNS; i++) {
+        blocks->returns[i] = &blocks->no_return;
+    }
+}
+
 static void forget_jumps(struct x86_blocks *blocks)
 {
+    forget_returns(blocks);
     for (uint32_t i = 0; i < X86_JUMPS; i++) {
         blocks->jumps[i] = blocks->none;
     }
@@ -52,7 +68,8 @@ struct x86_blocks *x86_blocks_new(struct x86 *cpu)
     SIM_ASSERT(blocks != NULL);
     blocks->cpu = cpu;
     blocks->none = calloc(1, sizeof *blocks->none + OPS_MAX_SIZE);
-    blocks->buckets = calloc(BUCKETS, sizeof(struct x86_block *));
+    blocks->bucket_bits = BUCKET_BITS;
+    blocks->buckets = calloc(bucket_count(blocks), sizeof(struct x86_block *));
     blocks->pages = calloc(LEVEL_SIZE, sizeof(struct x86_code_page *));
     blocks->arena = aligned_alloc(MMU_LARGE_BYTES, ARENA_BYTES);
     SIM_ASSERT(blocks->none != NULL && blocks->buckets != NULL && blocks->pages != NULL &&
@@ -60,7 +77,9 @@ struct x86_blocks *x86_blocks_new(struct x86 *cpu)
     /* Only speed depends on it. A small guest stays within the first part, and takes no huge page. */
     (void)madvise(blocks->arena + MMU_LARGE_BYTES, ARENA_BYTES - MMU_LARGE_BYTES, MADV_HUGEPAGE);
     blocks->none->cost = X86_COST_NEVER;
-    blocks->none->key = blocks->none->place = UINT64_MAX;
+    blocks->none->place = GUEST_PLACE_NONE;
+    blocks->used = FIRST_BLOCK_AT;
+    blocks->anchors_end = X86_ANCHORS;
     forget_jumps(blocks);
     return blocks;
 }
@@ -95,11 +114,11 @@ static struct x86_code_page *page_of(struct x86_blocks *blocks, uint32_t frame)
 
 struct x86_block *x86_blocks_find(struct x86_blocks *blocks, const struct x86_code *at)
 {
-    uint64_t key = (uint64_t)at->mode << 32 | at->eip;
+
     uint32_t offset = at->linear & ~X86_PAGE_MASK;
-    struct x86_block *block = *bucket_of(blocks, at->page, offset, key);
-    while (block != NULL &&
-           (block->key != key || block->place != at->page || block->offset != offset)) {
+    struct x86_block *block = *bucket_of(blocks, at->page, offset, at->mode);
+    while (block != NULL && (block->eip != at->eip || block->mode != at->mode ||
+                             block->place != at->page || block->offset != offset)) {
         block = block->hash_next;
     }
     return block;
@@ -118,9 +137,11 @@ void x86_drop_blocks(struct x86 *cpu)
             }
         }
     }
-    memset(blocks->buckets, 0, BUCKETS * sizeof(struct x86_block *));
+    memset(blocks->buckets, 0, bucket_count(blocks) * sizeof(struct x86_block *));
     forget_jumps(blocks);
-    blocks->used = 0;
+    blocks->used = FIRST_BLOCK_AT;
+    blocks->anchors_end = X86_ANCHORS;
+    blocks->count = 0;
     cpu->link = NULL;
 }
 
@@ -131,10 +152,31 @@ uint32_t x86_blocks_length(struct x86_blocks *blocks, uint32_t frame)
 
 struct x86_block *x86_blocks_room(struct x86_blocks *blocks)
 {
-    if (blocks->used + sizeof(struct x86_block) + OPS_MAX_SIZE + BLOCK_ALIGN > ARENA_BYTES) {
+    if (blocks->used + sizeof(struct x86_block) + OPS_MAX_SIZE + BLOCK_ALIGN > ARENA_BYTES ||
+        blocks->anchors_end + BLOCK_ANCHORS > X86_NAMES) {
         x86_drop_blocks(blocks->cpu);
     }
+    if (blocks->has_loose) {
+        forget_returns(blocks);
+    }
     return (struct x86_block *)(void *)(blocks->arena + blocks->used);
+}
+
+void x86_blocks_anchor(struct x86_blocks *blocks, struct x86_op *op, uint64_t address)
+{
+    uint64_t *names = blocks->cpu->r;
+    op->displacement = (uint32_t)address;
+    uint64_t anchor = address - x86_displacement(op);
+    uint32_t name = anchor == 0 ? X86_ZERO : blocks->anchors_end - 1;
+    while (name >= X86_ANCHORS && names[name] != anchor) {
+        name--;
+    }
+    if (anchor != 0 && name < X86_ANCHORS) {
+        SIM_ASSERT(blocks->anchors_end < X86_NAMES);
+        name = blocks->anchors_end++;
+        names[name] = anchor;
+    }
+    op->base = (uint8_t)name;
 }
 
 /* The bytes of a frame that belong to a block: [from, to). */
@@ -157,15 +199,40 @@ static inline bool set_held(uint64_t *held, uint32_t from, uint32_t to, bool val
     return before != 0;
 }
 
+static void add_to_bucket(struct x86_blocks *blocks, struct x86_block *block)
+{
+    struct x86_block **bucket = bucket_of(blocks, block->place, block->offset, block->mode);
+    block->hash_next = *bucket;
+    *bucket = block;
+}
+
+/* Each further block of a bucket would cost a miss of the host's caches. */
+static void grow_buckets(struct x86_blocks *blocks)
+{
+    struct x86_block **old = blocks->buckets, *next;
+    size_t count = bucket_count(blocks);
+    blocks->bucket_bits += 2;
+    blocks->buckets = calloc(bucket_count(blocks), sizeof(struct x86_block *));
+    SIM_ASSERT(blocks->buckets != NULL);
+    for (size_t i = 0; i < count; i++) {
+        for (struct x86_block *block = old[i]; block != NULL; block = next) {
+            next = block->hash_next;
+            add_to_bucket(blocks, block);
+        }
+    }
+    free(old);
+}
+
 void x86_blocks_keep(struct x86_blocks *blocks, struct x86_block *block)
 {
     SIM_ASSERT((char *)block == blocks->arena + blocks->used);
     SIM_ASSERT(block->count >= 1 && block->count <= X86_BLOCK_OPS);
     blocks->used += size_of(block);
     blocks->cpu->statistics.blocks_decoded++;
-    struct x86_block **bucket = bucket_of(blocks, block->place, block->offset, block->key);
-    block->hash_next = *bucket;
-    *bucket = block;
+    if (++blocks->count > bucket_count(blocks)) {
+        grow_buckets(blocks);
+    }
+    add_to_bucket(blocks, block);
     for (uint32_t part = 0; part < 2 && block->frame[part] != SIM_NONE; part++) {
         struct x86_code_page *page = page_of(blocks, block->frame[part]);
         uint32_t from, to;
@@ -197,10 +264,10 @@ static void unlink_page(struct x86_code_page *page, const struct x86_block *bloc
     *at = block->page_next[block->frame[0] == frame ? 0 : 1];
 }
 
-/* Jumps to it find that it cannot be paid (x86_op.h O3), look-ups that no mode is like its own. Its eip and operations stay, for it may be running. */
+/* Jumps to it find that it cannot be paid (x86_op.h O3). Its eip and operations stay, for it may be running. */
 static void drop(struct x86_blocks *blocks, struct x86_block *block)
 {
-    struct x86_block **at = bucket_of(blocks, block->place, block->offset, block->key);
+    struct x86_block **at = bucket_of(blocks, block->place, block->offset, block->mode);
     while (*at != block) {
         SIM_ASSERT(*at != NULL);
         at = &(*at)->hash_next;
@@ -215,7 +282,7 @@ static void drop(struct x86_blocks *blocks, struct x86_block *block)
         }
     }
     block->cost = X86_COST_NEVER;
-    block->key |= UINT64_C(0xffffffff) << 32;
+
     blocks->cpu->statistics.blocks_dropped++;
     blocks->cpu->attention = true;
 }
@@ -252,11 +319,11 @@ void x86_code_changed(struct x86 *cpu, struct gpa gpa, uint32_t bytes)
 
 void x86_blocks_check(const struct x86_blocks *blocks)
 {
-    for (uint32_t i = 0; i < BUCKETS; i++) {
+    for (uint32_t i = 0; i < bucket_count(blocks); i++) {
         for (const struct x86_block *block = blocks->buckets[i]; block != NULL;
              block = block->hash_next) {
             SIM_ASSERT(block->cost >= 0 && block->cost < X86_COST_NEVER);
-            SIM_ASSERT(block->frame[0] == (uint32_t)(block->place >> 32));
+            SIM_ASSERT(block->frame[0] == guest_place_frame(block->place));
         }
     }
 }

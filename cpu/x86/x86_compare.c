@@ -6,7 +6,7 @@
 /* Conditions from operands and result, for what sets the flags of a difference; the others by x86_condition. */
 #define CMP(bits)                                                                                  \
     uint##bits##_t result = (uint##bits##_t)(a - b);                                               \
-    x86_lazy_set(cpu, X86_LAZY_SUB##bits, X86_SIGNED(bits, result), a)
+    x86_lazy_set(cpu, X86_LAZY_SUB##bits, result, a)
 #define CMP_HOLDS(bits, code)                                                                      \
     ((code) >> 1 == 1   ? (a < b) != ((code)&1)                                                    \
      : (code) >> 1 == 2 ? (a == b) != ((code)&1)                                                   \
@@ -16,8 +16,8 @@
                         : x86_condition(cpu, (code)))
 #define TEST(bits)                                                                                 \
     uint##bits##_t result = (uint##bits##_t)(a & b);                                               \
-    cpu->lazy_result = X86_SIGNED(bits, result);                                                   \
-    cpu->lazy_kind = X86_LAZY_LOGIC
+    cpu->lazy_result = result;                                                                     \
+    cpu->lazy_kind = X86_LAZY_LOGIC##bits
 #define TEST_HOLDS(bits, code) x86_condition(cpu, (code))
 
 #define BRANCH(kind, bits, code)                                                                   \
@@ -31,12 +31,12 @@
 #define REGISTERS(kind, bits, code)                                                                \
     static X86_OP(kind##bits##_reg_reg_##code)                                                     \
     {                                                                                              \
-        uint##bits##_t a = X86_REG##bits(b), b = X86_REG##bits(a);                                 \
+        uint##bits##_t a = X86_GET(bits, b), b = X86_GET(bits, a);                                 \
         BRANCH(kind, bits, code);                                                                  \
     }                                                                                              \
     static X86_OP(kind##bits##_reg_imm_##code)                                                     \
     {                                                                                              \
-        uint##bits##_t a = X86_REG##bits(b), b = (uint##bits##_t)op->immediate;                    \
+        uint##bits##_t a = X86_GET(bits, b), b = (uint##bits##_t)op->immediate;                    \
         BRANCH(kind, bits, code);                                                                  \
     }
 #define MEMORY(kind, bits, code, by)                                                               \
@@ -44,14 +44,14 @@
     {                                                                                              \
         X86_READ(bits, by);                                                                        \
         uint##bits##_t b = X86_RM(bits);                                                           \
-        uint##bits##_t a = X86_REG##bits(b);                                                       \
+        uint##bits##_t a = X86_GET(bits, b);                                                       \
         BRANCH(kind, bits, code);                                                                  \
     }                                                                                              \
     static X86_OP(kind##bits##_##by##_reg_##code)                                                  \
     {                                                                                              \
         X86_READ(bits, by);                                                                        \
         uint##bits##_t a = X86_RM(bits);                                                           \
-        uint##bits##_t b = X86_REG##bits(b);                                                       \
+        uint##bits##_t b = X86_GET(bits, b);                                                       \
         BRANCH(kind, bits, code);                                                                  \
     }                                                                                              \
     static X86_OP(kind##bits##_##by##_imm_##code)                                                  \

@@ -111,6 +111,7 @@ static uint32_t cr4_defined(const struct x86 *cpu)
         {X86_HAS_MCE, X86_CR4_MCE},
         {X86_HAS_PGE, X86_CR4_PGE},
         {X86_HAS_FXSR, X86_CR4_OSFXSR},
+        {X86_HAS_SSE, X86_CR4_OSXMMEXCPT},
     };
     uint32_t defined = 0;
     for (uint32_t i = 0; i < sizeof bits / sizeof *bits; i++) {
@@ -119,15 +120,21 @@ static uint32_t cr4_defined(const struct x86 *cpu)
     return defined;
 }
 
-/* Takes over new values if the tables of PAE paging allow it. */
-static bool set_paging(struct x86 *cpu, uint32_t cr0, uint32_t cr3, uint32_t cr4)
+/* Takes over new values if the tables of PAE paging allow it. Long mode is active while it is enabled and paging is on. */
+static bool set_paging(struct x86 *cpu, uint32_t cr0, uint64_t cr3, uint32_t cr4, uint64_t efer)
 {
-    struct guest_paging_registers registers = {cr0, cr3, cr4};
+    bool is_long = (efer & X86_EFER_LME) && (cr0 & X86_CR0_PG);
+    if (is_long ? !(cr4 & X86_CR4_PAE) : x86_in_64_bit_mode(cpu)) {
+        return x86_fault_code(cpu, X86_GP, 0);
+    }
+    efer = (efer & ~X86_EFER_LMA) | (is_long ? X86_EFER_LMA : 0);
+    struct guest_paging_registers registers = {cr0, cr3, cr4, (uint32_t)efer};
     sim_time host_ns = 0;
     if (!guest_mmu_set_registers(cpu->memory, &registers, &host_ns)) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
     x86_charge_ns(cpu, host_ns);
+    cpu->msr_efer = efer;
     cpu->cr0 = cr0;
     cpu->cr3 = cr3;
     cpu->cr4 = cr4;
@@ -150,11 +157,15 @@ static bool write_cr0(struct x86 *cpu, uint32_t value)
     value = (value & CR0_DEFINED) | X86_CR0_ET;
     bool paging_alone = (value & X86_CR0_PG) && !(value & X86_CR0_PE);
     bool write_through_alone = (value & X86_CR0_NW) && !(value & X86_CR0_CD);
-    if (paging_alone || write_through_alone) {
+    /* SDM Vol. 3, "Initializing IA-32e Mode": it begins in compatibility mode, without a TSS of 16 bits. */
+    bool begins_long = (value & ~cpu->cr0 & X86_CR0_PG) && (cpu->msr_efer & X86_EFER_LME);
+    bool is_unfit = (cpu->segments[X86_CS].attributes & X86_SEGMENT_LONG) ||
+                    !(cpu->segments[X86_TR].attributes & X86_TYPE_32);
+    if (paging_alone || write_through_alone || (begins_long && is_unfit)) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
     if ((value ^ cpu->cr0) & (X86_CR0_PE | X86_CR0_PG | X86_CR0_WP)) {
-        return set_paging(cpu, value, cpu->cr3, cpu->cr4);
+        return set_paging(cpu, value, cpu->cr3, cpu->cr4, cpu->msr_efer);
     }
     cpu->cr0 = value;
     x86_update_mode(cpu);
@@ -167,45 +178,77 @@ static bool write_cr4(struct x86 *cpu, uint32_t value)
         return x86_fault_code(cpu, X86_GP, 0);
     }
     if ((value ^ cpu->cr4) & (X86_CR4_PAE | X86_CR4_PSE | X86_CR4_PGE)) {
-        return set_paging(cpu, cpu->cr0, cpu->cr3, value);
+        return set_paging(cpu, cpu->cr0, cpu->cr3, value, cpu->msr_efer);
     }
     cpu->cr4 = value;
     x86_update_mode(cpu);
     return true;
 }
 
-bool x86_read_control(struct x86 *cpu, uint32_t number, uint32_t *out)
+static bool reaches_control(struct x86 *cpu, uint32_t number)
 {
-    const uint32_t *registers[] = {&cpu->cr0, NULL, &cpu->cr2, &cpu->cr3, &cpu->cr4};
-    if (number > 4 || registers[number] == NULL) {
-        return x86_fault(cpu, X86_UD);
-    }
-    if (!in_ring_0(cpu)) {
+    return (number != 1 && number <= 4) || number == 8 ? in_ring_0(cpu) : x86_fault(cpu, X86_UD);
+}
+
+bool x86_read_control(struct x86 *cpu, uint32_t number, uint64_t *out)
+{
+    if (!reaches_control(cpu, number)) {
         return false;
     }
-    *out = *registers[number];
+    const uint64_t values[] = {cpu->cr0, 0, cpu->cr2, cpu->cr3, cpu->cr4, [8] = cpu->cr8};
+    *out = number == 8 && cpu->platform != NULL ? cpu->platform->priority(cpu->bus_context)
+                                                : values[number];
     return true;
 }
 
-bool x86_write_control(struct x86 *cpu, uint32_t number, uint32_t value)
+bool x86_write_control(struct x86 *cpu, uint32_t number, uint64_t value)
 {
-    if (number > 4 || number == 1) {
-        return x86_fault(cpu, X86_UD);
-    }
-    if (!in_ring_0(cpu)) {
+    static const uint64_t most[] = {
+        UINT32_MAX, 0, UINT64_MAX, (UINT64_C(1) << GUEST_ADDRESS_BITS) - 1, UINT32_MAX, [8] = 15};
+    if (!reaches_control(cpu, number)) {
         return false;
+    }
+    if (value > most[number]) {
+        return x86_fault_code(cpu, X86_GP, 0);
     }
     switch (number) {
     case 0:
-        return write_cr0(cpu, value);
+        return write_cr0(cpu, (uint32_t)value);
     case 2:
         cpu->cr2 = value;
         return true;
     case 3:
-        return set_paging(cpu, cpu->cr0, value, cpu->cr4);
+        return set_paging(cpu, cpu->cr0, value, cpu->cr4, cpu->msr_efer);
+    case 4:
+        return write_cr4(cpu, (uint32_t)value);
     default:
-        return write_cr4(cpu, value);
+        if (cpu->platform != NULL) {
+            cpu->platform->set_priority(cpu->bus_context, (uint8_t)value);
+        } else {
+            cpu->cr8 = (uint8_t)value;
+        }
+        return true;
     }
+}
+
+uint32_t x86_efer_bits(const struct x86 *cpu)
+{
+    return X86_EFER_SCE | (cpu->features & X86_HAS_64 ? X86_EFER_LME | X86_EFER_NXE : 0);
+}
+
+bool x86_write_efer(struct x86 *cpu, uint64_t value)
+{
+    uint64_t ignored = cpu->features & X86_HAS_64 ? X86_EFER_LMA : 0;
+    uint64_t changed = (value ^ cpu->msr_efer) & ~ignored;
+    if ((changed & ~(uint64_t)x86_efer_bits(cpu)) ||
+        ((changed & X86_EFER_LME) && (cpu->cr0 & X86_CR0_PG))) {
+        return false;
+    }
+    if (changed & X86_EFER_NXE) {
+        return set_paging(cpu, cpu->cr0, cpu->cr3, cpu->cr4, value);
+    }
+    cpu->msr_efer ^= changed;
+    return true;
 }
 
 /* LMSW reaches PE, MP, EM and TS, and can set PE but not clear it. */
@@ -225,7 +268,7 @@ bool x86_clts(struct x86 *cpu)
     return true;
 }
 
-bool x86_invlpg(struct x86 *cpu, uint32_t linear)
+bool x86_invlpg(struct x86 *cpu, uint64_t linear)
 {
     if (!in_ring_0(cpu)) {
         return false;
@@ -275,15 +318,15 @@ static bool map_allows(struct x86 *cpu, uint16_t port, uint32_t bytes)
     if ((task->attributes & usable) != usable || task->limit < 103) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
-    if (!x86_read(cpu, task->base + 102, 2, false, &map)) {
+    if (!x86_read32(cpu, task->base + 102, 2, false, &map)) {
         return false;
     }
     uint32_t offset = map + port / 8u;
     if (offset + 1 > task->limit) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
-    if (!x86_read(cpu, task->base + offset, 1, false, &low) ||
-        !x86_read(cpu, task->base + offset + 1, 1, false, &high)) {
+    if (!x86_read32(cpu, task->base + offset, 1, false, &low) ||
+        !x86_read32(cpu, task->base + offset + 1, 1, false, &high)) {
         return false;
     }
     uint32_t denied = (low | high << 8) >> (port & 7) & ((1u << bytes) - 1);

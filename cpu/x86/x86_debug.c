@@ -17,7 +17,7 @@ static bool fault_debug(struct x86 *cpu, uint32_t dr6)
 /* ---- breakpoints ------------------------------------------------------------------------------------------------------------- */
 
 /* The breakpoints of this kind that one of the bytes meets, as DR6 has them. SDM Vol. 3, "Breakpoint Field Recognition". */
-static uint32_t met(const struct x86 *cpu, enum x86_break kind, uint32_t address, uint32_t bytes)
+static uint32_t met(const struct x86 *cpu, enum x86_break kind, uint64_t address, uint32_t bytes)
 {
     /* Kinds that each R/W field asks for: execution, writes, ports, reads and writes. */
     static const uint32_t wanted[] = {1u << X86_BREAK_EXECUTE, 1u << X86_BREAK_WRITE,
@@ -27,9 +27,9 @@ static uint32_t met(const struct x86 *cpu, enum x86_break kind, uint32_t address
     uint32_t hits = 0;
     for (uint32_t i = 0; i < 4; i++) {
         bool enabled = (cpu->dr[7] >> 2 * i & 3) != 0;
-        uint32_t field = cpu->dr[7] >> (16 + 4 * i);
-        uint32_t length = lengths[field >> 2 & 3];
-        uint32_t first = cpu->dr[i] & ~(length - 1);
+        uint32_t field = (uint32_t)cpu->dr[7] >> (16 + 4 * i);
+        uint64_t length = lengths[field >> 2 & 3];
+        uint64_t first = cpu->dr[i] & ~(length - 1);
         bool overlap = address - first < length || first - address < bytes;
         if (enabled && overlap && (wanted[field & 3] >> kind & 1)) {
             hits |= 1u << i;
@@ -38,7 +38,7 @@ static uint32_t met(const struct x86 *cpu, enum x86_break kind, uint32_t address
     return hits;
 }
 
-void x86_break_on(struct x86 *cpu, enum x86_break kind, uint32_t address, uint32_t bytes)
+void x86_break_on(struct x86 *cpu, enum x86_break kind, uint64_t address, uint32_t bytes)
 {
     cpu->breakpoints |= met(cpu, kind, address, bytes);
 }
@@ -59,7 +59,7 @@ bool x86_break_before(struct x86 *cpu)
     /* SDM Vol. 3, "Masking Exceptions and Interrupts When Switching Stacks". AMD's do not wait. */
     bool is_masked = cpu->shadow && cpu->stack_loaded && cpu->model->maker == X86_INTEL;
     if ((cpu->dr[7] & X86_DR7_ENABLED) && !(cpu->eflags & X86_RF) && !is_masked) {
-        hits = met(cpu, X86_BREAK_EXECUTE, cpu->segments[X86_CS].base + cpu->eip, 1);
+        hits = met(cpu, X86_BREAK_EXECUTE, x86_linear(cpu, X86_CS, cpu->eip), 1);
     }
     if (hits != 0) {
         cpu->eip_start = cpu->eip;
@@ -88,8 +88,10 @@ bool x86_break_after(struct x86 *cpu)
 /* DR4 and DR5 are other names of DR6 and DR7, unless CR4.DE takes them away. GD guards all of them. */
 static bool find_register(struct x86 *cpu, uint32_t number, uint32_t *found)
 {
-    SIM_ASSERT(number < 8);
     *found = number;
+    if (number >= 8) {
+        return x86_fault(cpu, X86_UD);
+    }
     if (number == 4 || number == 5) {
         if (cpu->cr4 & X86_CR4_DE) {
             return x86_fault(cpu, X86_UD);
@@ -102,7 +104,7 @@ static bool find_register(struct x86 *cpu, uint32_t number, uint32_t *found)
     return !(cpu->dr[7] & X86_DR7_GD) || fault_debug(cpu, X86_DR6_BD);
 }
 
-bool x86_read_debug(struct x86 *cpu, uint32_t number, uint32_t *out)
+bool x86_read_debug(struct x86 *cpu, uint32_t number, uint64_t *out)
 {
     uint32_t found;
     if (!find_register(cpu, number, &found)) {
@@ -112,7 +114,7 @@ bool x86_read_debug(struct x86 *cpu, uint32_t number, uint32_t *out)
     return true;
 }
 
-void x86_set_debug(struct x86 *cpu, uint32_t number, uint32_t value)
+void x86_set_debug(struct x86 *cpu, uint32_t number, uint64_t value)
 {
     SIM_ASSERT(number != 4 && number != 5);
     if (number == 6) {
@@ -124,11 +126,14 @@ void x86_set_debug(struct x86 *cpu, uint32_t number, uint32_t value)
     x86_update_mode(cpu);
 }
 
-bool x86_write_debug(struct x86 *cpu, uint32_t number, uint32_t value)
+bool x86_write_debug(struct x86 *cpu, uint32_t number, uint64_t value)
 {
     uint32_t found;
     if (!find_register(cpu, number, &found)) {
         return false;
+    }
+    if (found >= 6 && value > UINT32_MAX) {
+        return x86_fault_code(cpu, X86_GP, 0);
     }
     x86_set_debug(cpu, found, value);
     return true;

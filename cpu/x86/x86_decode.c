@@ -25,7 +25,7 @@ static bool read_code(struct x86 *cpu, struct gpa gpa, uint8_t *to, uint32_t byt
 static void read_first_page(struct x86 *cpu, const struct x86_code *code, struct source *source)
 {
     uint32_t offset = code->linear & ~X86_PAGE_MASK, room = MMU_PAGE_BYTES - offset;
-    uint64_t frame = code->page >> 32;
+    uint64_t frame = guest_place_frame(code->page);
     bool single = (code->mode & X86_MODE_SINGLE) != 0;
     uint32_t most = single ? X86_INSTRUCTION_BYTES : X86_BLOCK_BYTES;
     source->available = room < most ? room : most;
@@ -37,12 +37,13 @@ static void read_first_page(struct x86 *cpu, const struct x86_code *code, struct
 static bool read_second_page(struct x86 *cpu, const struct x86_code *code, struct source *source)
 {
     uint64_t page;
-    if (!x86_fetch(cpu, (code->linear | ~X86_PAGE_MASK) + 1, &page)) {
+    if (!x86_fetch(cpu, x86_linear(cpu, X86_CS, code->eip + source->available), &page)) {
         return false;
     }
-    source->second_frame = (uint32_t)(page >> 32);
-    source->device |= !read_code(cpu, (struct gpa){page >> 32 << MMU_PAGE_SHIFT},
-                                 source->code + source->available, X86_INSTRUCTION_BYTES);
+    source->second_frame = guest_place_frame(page);
+    source->device |=
+        !read_code(cpu, (struct gpa){(uint64_t)source->second_frame << MMU_PAGE_SHIFT},
+                   source->code + source->available, X86_INSTRUCTION_BYTES);
     source->available += X86_INSTRUCTION_BYTES;
     return true;
 }
@@ -63,7 +64,7 @@ struct builder {
     bool returns_rest[X86_BLOCK_OPS]; /* conditional jumps in the middle */
     uint8_t steps[X86_BLOCK_OPS];     /* enum x86_step */
     struct x86_comparison comparison; /* if the last operation is one */
-    bool ended;
+    bool ended, is_64;
 };
 
 /* As cpu->budget counts: cycles, and one instruction. String instructions charge themselves. */
@@ -96,7 +97,7 @@ static bool is_jcc(const struct x86_instruction *i)
 static bool aim(struct builder *b, struct x86_op *op, uint32_t distance)
 {
     op->next = b->cpu->blocks->none;
-    b->places[op->number].target = (uint32_t)b->block->key + b->bytes + distance;
+    b->places[op->number].target = x86_eip_in(b->block, b->bytes + (uint64_t)(int32_t)distance);
     return b->block->offset + b->bytes + distance < MMU_PAGE_BYTES;
 }
 
@@ -113,7 +114,9 @@ static void append_jcc(struct builder *b, const struct x86_instruction *i)
     }
     op->run = x86_jcc_handlers[condition];
     b->steps[op->number] = (uint8_t)x86_jcc_step(condition);
-    if (comparison.with_jump != NULL) {
+    if (b->is_64 && op->number > 0) {
+        x86_long_fuse(op - 1, &b->steps[op->number - 1], condition);
+    } else if (comparison.with_jump != NULL) {
         b->steps[op->number - 1] = (uint8_t)x86_fuse(&comparison, op - 1, condition);
     }
 }
@@ -132,9 +135,9 @@ static void append_call(struct builder *b, const struct x86_instruction *i)
     struct x86_op *op = append(b, &i->op, cost_of(i->row));
     b->bytes += i->bytes;
     (void)aim(b, op, i->op.immediate);
-    op->displacement = (uint32_t)b->block->key + b->bytes;
+    x86_blocks_anchor(b->cpu->blocks, op, x86_eip_in(b->block, b->bytes));
     b->places[op->number].plain = i->row->execute;
-    b->steps[op->number] = X86_STEP_call;
+    b->steps[op->number] = b->is_64 ? X86_STEP_long_call : X86_STEP_call;
     b->ended = true;
 }
 
@@ -144,14 +147,15 @@ static bool append_fast(struct builder *b, const struct x86_instruction *i)
     struct x86_op fast = i->op;
     struct x86_comparison comparison = {0};
     fast.hint = b->cpu->tlb;
-    enum x86_step step = x86_select_step(i, &fast);
-    if (step == X86_STEP_NONE && !x86_select_fast(i, &fast, &comparison)) {
+    enum x86_step step = b->is_64 ? x86_long_select(i, &fast) : x86_select_step(i, &fast);
+    if (step == X86_STEP_NONE &&
+        (b->is_64 ? fast.run == NULL : !x86_select_fast(i, &fast, &comparison))) {
         return false;
     }
     struct x86_op *op = append(b, &fast, cost_of(i->row));
     b->bytes += i->bytes;
     if (i->row->execute == x86_call_rm) { /* where it comes back to */
-        op->immediate = (uint32_t)b->block->key + b->bytes;
+        op->immediate = (uint32_t)x86_eip_in(b->block, b->bytes);
     }
     b->places[op->number].plain = i->row->execute;
     b->steps[op->number] = (uint8_t)step;
@@ -174,10 +178,21 @@ static void append_plain(struct builder *b, const struct x86_instruction *instru
     b->bytes += instruction->bytes;
 }
 
-static void append_instruction(struct builder *b, const struct x86_instruction *i, uint32_t mode)
+/* A direct jump to an address that is not canonical is left to its plain function. */
+static bool jumps_astray(const struct builder *b, const struct x86_instruction *i)
 {
+    return (i->row->flags & X86_ROW_NEAR) != 0 &&
+           !guest_is_canonical(x86_eip_in(b->block, b->bytes + i->bytes + x86_immediate(&i->op)));
+}
+
+static void append_instruction(struct builder *b, struct x86_instruction *i, uint32_t mode)
+{
+    if (i->is_relative) {
+        x86_blocks_anchor(b->cpu->blocks, &i->op,
+                          x86_eip_in(b->block, b->bytes + i->bytes + x86_displacement(&i->op)));
+    }
     bool wide = (i->op.form & X86_FORM_WIDE) != 0;
-    bool flat = (mode & X86_MODE_FLAT) != 0;
+    bool flat = (mode & X86_MODE_FLAT) != 0 && !jumps_astray(b, i);
     if (flat && is_jcc(i)) {
         append_jcc(b, i);
     } else if (flat && wide && i->row->execute == x86_jump_near) {
@@ -190,10 +205,13 @@ static void append_instruction(struct builder *b, const struct x86_instruction *
 }
 
 /* An instruction that is none. */
-static void append_fault(struct builder *b, x86_execute *execute)
+static void append_fault(struct builder *b, x86_execute *execute, uint64_t lacks)
 {
-    struct x86_op *op =
-        append(b, &(struct x86_op){.run = x86_op_call_jump}, 1u << X86_BUDGET_SHIFT | 1);
+    struct x86_op *op = append(b,
+                               &(struct x86_op){.run = x86_op_call_jump,
+                                                .immediate = (uint32_t)lacks,
+                                                .displacement = (uint32_t)(lacks >> 32)},
+                               1u << X86_BUDGET_SHIFT | 1);
     op->execute = execute;
     b->ended = true;
     b->bytes++;
@@ -204,7 +222,7 @@ static void finish(struct builder *b, const struct source *source)
 {
     struct x86_block *block = b->block;
     append_jump(b, 0, 0, 0);
-    x86_join_steps(block->ops, b->steps, block->count);
+    (b->is_64 ? x86_long_join_steps : x86_join_steps)(block->ops, b->steps, block->count);
     block->bytes = (uint8_t)b->bytes;
     block->frame[1] = block->offset + b->bytes > MMU_PAGE_BYTES ? source->second_frame : SIM_NONE;
     uint32_t cost = 0;
@@ -234,10 +252,10 @@ static bool decode_next(struct x86 *cpu, struct builder *b, const struct source 
     case X86_PARSE_SHORT:
         return false;
     case X86_PARSE_LONG:
-        append_fault(b, too_long);
+        append_fault(b, too_long, 0);
         return true;
     case X86_PARSE_UNDEFINED:
-        append_fault(b, x86_undefined);
+        append_fault(b, x86_undefined, instruction.lacks);
         return true;
     }
     return true;
@@ -246,13 +264,14 @@ static bool decode_next(struct x86 *cpu, struct builder *b, const struct source 
 bool x86_decode_block(struct x86 *cpu, const struct x86_code *code, struct x86_block **out)
 {
     struct source source;
-    struct builder b = {.cpu = cpu};
+    struct builder b = {.cpu = cpu, .is_64 = (code->mode & X86_MODE_64) != 0};
     read_first_page(cpu, code, &source);
     b.block = x86_blocks_room(cpu->blocks);
     *b.block = (struct x86_block){
         .place = code->page,
-        .key = (uint64_t)code->mode << 32 | code->eip,
-        .frame = {(uint32_t)(code->page >> 32), SIM_NONE},
+        .eip = code->eip,
+        .mode = (uint16_t)code->mode,
+        .frame = {guest_place_frame(code->page), SIM_NONE},
         .offset = (uint16_t)(code->linear & ~X86_PAGE_MASK),
         .tlb_index = (uint16_t)guest_tlb_index(code->linear),
     };
@@ -265,9 +284,8 @@ bool x86_decode_block(struct x86 *cpu, const struct x86_code *code, struct x86_b
         b.ended = true;
     }
     bool single = (code->mode & X86_MODE_SINGLE) != 0 || source.device;
-    uint32_t most = x86_blocks_length(cpu->blocks, b.block->frame[0]);
-    while (!single && !b.ended && b.block->count < most &&
-           b.bytes < X86_BLOCK_BYTES - X86_INSTRUCTION_BYTES) {
+    uint32_t most = single ? 1 : x86_blocks_length(cpu->blocks, b.block->frame[0]);
+    while (!b.ended && b.block->count < most && b.bytes < X86_BLOCK_BYTES - X86_INSTRUCTION_BYTES) {
         if (!decode_next(cpu, &b, &source, code->mode)) {
             break;
         }
@@ -277,7 +295,8 @@ bool x86_decode_block(struct x86 *cpu, const struct x86_code *code, struct x86_b
         x86_blocks_keep(cpu->blocks, b.block);
     } else {
         /* Nothing may lead to it: its room is free again. */
-        b.block->key |= (uint64_t)X86_MODE_SINGLE << 32;
+        b.block->mode |= X86_MODE_SINGLE;
+        cpu->blocks->has_loose = b.is_64;
     }
     *out = b.block;
     return true;

@@ -1,6 +1,7 @@
 #include "cpu/x86/x86_descriptor.h"
 
 #include "cpu/little_endian.h"
+#include "cpu/x86/x86_op.h"
 #include "sim/assert.h"
 
 bool x86_fault_selector(struct x86 *cpu, enum x86_vector vector, uint16_t selector,
@@ -12,19 +13,21 @@ bool x86_fault_selector(struct x86 *cpu, enum x86_vector vector, uint16_t select
 bool x86_descriptor_fetch(struct x86 *cpu, struct x86_descriptor *descriptor)
 {
     const uint8_t *known = x86_known(cpu, descriptor->linear, 8, GUEST_READ, false);
+    descriptor->upper = 0;
     if (known != NULL) {
         descriptor->low = get_le32(known);
         descriptor->high = get_le32(known + 4);
         return true;
     }
-    return x86_read(cpu, descriptor->linear, 4, false, &descriptor->low) &&
-           x86_read(cpu, descriptor->linear + 4, 4, false, &descriptor->high);
+    return x86_read32(cpu, descriptor->linear, 4, false, &descriptor->low) &&
+           x86_read32(cpu, descriptor->linear + 4, 4, false, &descriptor->high);
 }
 
 bool x86_descriptor_find(struct x86 *cpu, uint16_t selector, bool *inside,
                          struct x86_descriptor *out)
 {
-    uint32_t base = cpu->gdt.base, limit = cpu->gdt.limit;
+    uint64_t base = cpu->gdt.base;
+    uint32_t limit = cpu->gdt.limit;
     bool usable = true;
     if (x86_selector_local(selector)) {
         const struct x86_segment *ldt = &cpu->segments[X86_LDTR];
@@ -38,7 +41,7 @@ bool x86_descriptor_find(struct x86 *cpu, uint16_t selector, bool *inside,
         return true;
     }
     out->selector = selector;
-    out->linear = base + offset;
+    out->linear = (base + offset) & cpu->linear_mask;
     return x86_descriptor_fetch(cpu, out);
 }
 
@@ -50,6 +53,25 @@ bool x86_descriptor_read(struct x86 *cpu, uint16_t selector, enum x86_vector vec
         return false;
     }
     return inside || x86_fault_selector(cpu, vector, selector, external);
+}
+
+bool x86_descriptor_read_upper(struct x86 *cpu, struct x86_descriptor *descriptor)
+{
+    struct x86_descriptor second;
+    bool inside = false;
+    if (!x86_in_long_mode(cpu)) {
+        return true;
+    }
+    if (descriptor->selector < 0xfff8 &&
+        !x86_descriptor_find(cpu, descriptor->selector + 8, &inside, &second)) {
+        return false;
+    }
+    if (!inside || x86_descriptor_type(&second) != 0 ||
+        !guest_is_canonical((uint64_t)second.low << 32)) {
+        return x86_fault_selector(cpu, X86_GP, descriptor->selector, 0);
+    }
+    descriptor->upper = second.low;
+    return true;
 }
 
 bool x86_descriptor_can_mark(struct x86 *cpu, const struct x86_descriptor *descriptor)
@@ -87,8 +109,8 @@ void x86_descriptor_expand(const struct x86_descriptor *descriptor, uint16_t sel
                            struct x86_segment *out)
 {
     uint32_t attributes = x86_descriptor_attributes(descriptor);
-    out->base =
-        descriptor->low >> 16 | (descriptor->high & 0xff) << 16 | (descriptor->high & 0xff000000);
+    out->base = (uint64_t)descriptor->upper << 32 | descriptor->low >> 16 |
+                (descriptor->high & 0xff) << 16 | (descriptor->high & 0xff000000);
     out->limit = x86_descriptor_limit(descriptor);
     out->selector = selector;
     out->attributes = (uint16_t)(attributes & X86_SEGMENT_MEMORY ? attributes | X86_SEGMENT_ACCESSED
@@ -122,6 +144,13 @@ void x86_segment_set_null(struct x86 *cpu, enum x86_segment_register segment, ui
     cpu->segments[segment].attributes = 0;
 }
 
+struct x86_segment x86_segment_flat(uint32_t selector, uint32_t kind)
+{
+    uint32_t attributes = X86_SEGMENT_PRESENT | X86_SEGMENT_MEMORY | X86_SEGMENT_ACCESSED |
+                          X86_SEGMENT_WRITABLE | X86_SEGMENT_GRANULAR | kind | (selector & 3) << 5;
+    return (struct x86_segment){0, UINT32_MAX, (uint16_t)selector, (uint16_t)attributes};
+}
+
 bool x86_segment_holds(const struct x86_segment *segment, uint32_t offset, uint32_t bytes)
 {
     uint32_t last = offset + bytes - 1;
@@ -136,7 +165,7 @@ bool x86_segment_holds(const struct x86_segment *segment, uint32_t offset, uint3
            last <= (segment->attributes & X86_SEGMENT_BIG ? UINT32_MAX : 0xffff);
 }
 
-void x86_enter_paragraph(struct x86 *cpu, uint16_t selector, uint32_t eip)
+void x86_enter_paragraph(struct x86 *cpu, uint16_t selector, uint64_t eip)
 {
     if (cpu->eflags & X86_VM) {
         x86_segment_set_vm86(cpu, X86_CS, selector);
@@ -149,15 +178,16 @@ void x86_enter_paragraph(struct x86 *cpu, uint16_t selector, uint32_t eip)
 
 /* ---- stacks ------------------------------------------------------------------------------------------------------------ */
 
-/* Alignment and breakpoints are looked at by x86_segment_address, for each value. */
-static bool checks_accesses(const struct x86 *cpu)
+static uint64_t stack_mask(const struct x86_stack *stack)
 {
-    return (cpu->eflags & X86_AC) || (cpu->dr[7] & X86_DR7_ENABLED);
+    return stack->is_64                                  ? UINT64_MAX
+           : stack->segment.attributes & X86_SEGMENT_BIG ? UINT32_MAX
+                                                         : 0xffff;
 }
 
-static uint32_t stack_mask(const struct x86_segment *segment)
+static uint64_t stack_linear(const struct x86_stack *stack, uint64_t offset)
 {
-    return segment->attributes & X86_SEGMENT_BIG ? UINT32_MAX : 0xffff;
+    return stack->is_64 ? offset : (uint32_t)(stack->segment.base + offset);
 }
 
 struct x86_stack x86_stack_present(const struct x86 *cpu, uint32_t external)
@@ -165,13 +195,48 @@ struct x86_stack x86_stack_present(const struct x86 *cpu, uint32_t external)
     return (struct x86_stack){
         .segment = cpu->segments[X86_SS],
         .esp = cpu->r[X86_ESP],
+        .is_64 = x86_in_64_bit_mode(cpu),
         .cpl = cpu->cpl,
         .code = external,
     };
 }
 
+struct x86_segment x86_stack_null(uint32_t cpl)
+{
+    return (struct x86_segment){.selector = (uint16_t)cpl, .attributes = (uint16_t)(cpl << 5)};
+}
+
+void x86_stack_switch(struct x86 *cpu, struct x86_stack *stack)
+{
+    if (!x86_selector_null(stack->segment.selector)) {
+        x86_descriptor_mark(cpu, &stack->descriptor);
+    }
+    cpu->segments[X86_SS] = stack->segment;
+}
+
+/* SDM Vol. 3, "Task Management in 64-bit Mode": RSP0 is at offset 4, IST1 at 36. */
+bool x86_stack_of_long_gate(struct x86 *cpu, uint32_t cpl, uint32_t ist, uint32_t external,
+                            struct x86_stack *out)
+{
+    const struct x86_segment *task = &cpu->segments[X86_TR];
+    uint32_t offset = ist != 0 ? 28 + 8 * ist : 4 + 8 * cpl;
+    *out = x86_stack_present(cpu, external);
+    out->is_64 = true;
+    if (cpl < cpu->cpl) {
+        out->segment = x86_stack_null(cpl);
+        out->cpl = cpl;
+    } else if (ist == 0) {
+        out->esp &= x86_in_64_bit_mode(cpu) ? UINT64_MAX : UINT32_MAX;
+        return true;
+    }
+    if (!(task->attributes & X86_SEGMENT_PRESENT) || offset + 7 > task->limit) {
+        return x86_fault_selector(cpu, X86_TS, task->selector, external);
+    }
+    return x86_read(cpu, task->base + offset, 8, false, &out->esp);
+}
+
 /* ESP and SS of the ring: of 32 bits from offset 4 on, of 16 bits from offset 2 on. */
-static bool read_stack_pointer(struct x86 *cpu, uint32_t cpl, uint32_t external, uint32_t *esp,
+static bool read_stack_pointer(struct x86 *cpu, uint32_t cpl, uint32_t external, uint64_t *esp,
                                uint32_t *selector)
 {
     const struct x86_segment *task = &cpu->segments[X86_TR];
@@ -181,7 +246,7 @@ static bool read_stack_pointer(struct x86 *cpu, uint32_t cpl, uint32_t external,
         return x86_fault_selector(cpu, X86_TS, task->selector, external);
     }
     return x86_read(cpu, task->base + offset, bytes, false, esp) &&
-           x86_read(cpu, task->base + offset + bytes, 2, false, selector);
+           x86_read32(cpu, task->base + offset + bytes, 2, false, selector);
 }
 
 bool x86_stack_of_ring(struct x86 *cpu, uint32_t cpl, uint32_t external, struct x86_stack *out)
@@ -210,21 +275,22 @@ bool x86_stack_of_ring(struct x86 *cpu, uint32_t cpl, uint32_t external, struct 
     return x86_descriptor_can_mark(cpu, &out->descriptor);
 }
 
-static bool has_room(struct x86 *cpu, const struct x86_stack *stack, uint32_t offset,
+static bool has_room(struct x86 *cpu, const struct x86_stack *stack, uint64_t offset,
                      uint32_t bytes)
 {
-    if (!x86_segment_holds(&stack->segment, offset, bytes)) {
+    if (stack->is_64 ? !guest_is_canonical(offset) || !guest_is_canonical(offset + bytes - 1)
+                     : !x86_segment_holds(&stack->segment, (uint32_t)offset, bytes)) {
         return x86_fault_code(cpu, X86_SS_FAULT, stack->code);
     }
-    return x86_probe(cpu, stack->segment.base + offset, bytes, GUEST_WRITE, stack->cpl == 3);
+    return x86_probe(cpu, stack_linear(stack, offset), bytes, GUEST_WRITE, stack->cpl == 3);
 }
 
 bool x86_frame_fits(struct x86 *cpu, const struct x86_stack *stack, const struct x86_frame *frame)
 {
     SIM_ASSERT(frame->count > 0 && frame->count <= X86_FRAME_VALUES);
-    uint32_t mask = stack_mask(&stack->segment);
     uint32_t bytes = frame->count * frame->bytes;
-    uint32_t last = (stack->esp - 1) & mask, first = (stack->esp - bytes) & mask;
+    uint64_t mask = stack_mask(stack);
+    uint64_t last = (stack->esp - 1) & mask, first = (stack->esp - bytes) & mask;
     if (last - first == bytes - 1) {
         return has_room(cpu, stack, first, bytes);
     }
@@ -237,71 +303,38 @@ bool x86_frame_fits(struct x86 *cpu, const struct x86_stack *stack, const struct
     return true;
 }
 
-/* The frame's values as they lie in memory, the last one first. */
-static void store_frame(uint8_t *to, const struct x86_frame *frame)
-{
-    for (uint32_t i = frame->count; i > 0; i--, to += frame->bytes) {
-        if (frame->bytes == 4) {
-            put_le32(to, frame->values[i - 1]);
-        } else {
-            put_le16(to, (uint16_t)frame->values[i - 1]);
-        }
-    }
-}
-
 void x86_frame_push(struct x86 *cpu, struct x86_stack *stack, const struct x86_frame *frame)
 {
-    uint32_t mask = stack_mask(&stack->segment), bytes = frame->count * frame->bytes;
-    uint32_t top = stack->esp & mask, bottom = (top - bytes) & mask;
-    uint8_t *known = top >= bytes ? x86_known(cpu, stack->segment.base + bottom, bytes, GUEST_WRITE,
-                                              stack->cpl == 3)
-                                  : NULL;
-    if (known != NULL) {
-        store_frame(known, frame);
-    }
-    for (uint32_t i = 0; known == NULL && i < frame->count; i++) {
+    uint64_t mask = stack_mask(stack), top = stack->esp & mask;
+    for (uint32_t i = 0; i < frame->count; i++) {
         top = (top - frame->bytes) & mask;
-        x86_write_probed(cpu, stack->segment.base + top, frame->bytes, stack->cpl == 3,
-                         frame->bytes == 2 ? frame->values[i] & 0xffff : frame->values[i]);
+        x86_write_probed(cpu, stack_linear(stack, top), frame->bytes, stack->cpl == 3,
+                         frame->values[i]);
     }
-    stack->esp = (stack->esp & ~mask) | bottom;
+    stack->esp = (stack->esp & ~mask) | top;
 }
 
 bool x86_stack_peek(struct x86 *cpu, uint32_t above, uint32_t bytes, uint32_t count,
-                    uint32_t *values)
+                    uint64_t *values)
 {
-    uint32_t mask = stack_mask(&cpu->segments[X86_SS]), linear;
-    uint32_t offset = (cpu->r[X86_ESP] + above) & mask;
-    const uint8_t *known = NULL;
-    if (bytes == 4 && x86_segment_holds(&cpu->segments[X86_SS], offset, 4 * count) &&
-        !checks_accesses(cpu)) {
-        known = x86_known(cpu, cpu->segments[X86_SS].base + offset, 4 * count, GUEST_READ,
-                          cpu->cpl == 3);
-    }
     for (uint32_t i = 0; i < count; i++) {
-        if (known != NULL) {
-            values[i] = get_le32(known + 4 * i);
-        } else if (!x86_segment_address(cpu, X86_SS, (offset + i * bytes) & mask, bytes, GUEST_READ,
-                                        &linear) ||
-                   !x86_read(cpu, linear, bytes, cpu->cpl == 3, &values[i])) {
+        if (!x86_pop(cpu, above + i * bytes, bytes, &values[i])) {
             return false;
         }
     }
     return true;
 }
 
-void x86_stack_release(struct x86 *cpu, uint32_t bytes)
-{
-    uint32_t mask = stack_mask(&cpu->segments[X86_SS]);
-    uint32_t esp = cpu->r[X86_ESP];
-    cpu->r[X86_ESP] = (esp & ~mask) | ((esp + bytes) & mask);
-}
-
 /* ---- code -------------------------------------------------------------------------------------------------------------- */
 
 bool x86_target_ready(struct x86 *cpu, const struct x86_target *target, uint32_t external)
 {
-    if (target->eip > x86_descriptor_limit(&target->descriptor)) {
+    const struct x86_descriptor *code = &target->descriptor;
+    bool is_64 = x86_descriptor_is_64(cpu, code);
+    if (x86_in_long_mode(cpu) && x86_descriptor_has(code, X86_SEGMENT_LONG) && !is_64) {
+        return x86_fault_selector(cpu, X86_GP, code->selector, external);
+    }
+    if (is_64 ? !guest_is_canonical(target->eip) : target->eip > x86_descriptor_limit(code)) {
         return x86_fault_code(cpu, X86_GP, external);
     }
     return x86_descriptor_can_mark(cpu, &target->descriptor);

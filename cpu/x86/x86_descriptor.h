@@ -7,6 +7,8 @@
  *     │ base 15:0                             │ limit 15:0                       │  low   of a gate: selector, offset 15:0
  *     └───────────────────────────────────────┴──────────────────────────────────┘
  *
+ * In long mode, gates and the descriptors of LDT and TSS have 16 bytes; the third doubleword has bits 63:32 of the offset or base.
+ *
  * Each operation has two halves. The first checks, reads and probes, and may fault; the second writes and cannot (cpu/x86/x86.h P3). Names say which: what
  * returns bool belongs to the first, what returns nothing to the second.
  *
@@ -38,7 +40,8 @@ enum x86_system_type {
 
 struct x86_descriptor {
     uint32_t low, high;
-    uint32_t linear; /* where it stands */
+    uint32_t upper;  /* the third doubleword, or 0 */
+    uint64_t linear; /* where it stands */
     uint16_t selector;
 };
 
@@ -92,10 +95,19 @@ static inline uint16_t x86_gate_selector(const struct x86_descriptor *gate)
 {
     return (uint16_t)(gate->low >> 16);
 }
-static inline uint32_t x86_gate_offset(const struct x86_descriptor *gate)
+static inline uint64_t x86_gate_offset(const struct x86_descriptor *gate)
 {
     uint32_t offset = gate->low & 0xffff;
-    return x86_descriptor_has(gate, X86_TYPE_32) ? offset | (gate->high & 0xffff0000) : offset;
+    return x86_descriptor_has(gate, X86_TYPE_32)
+               ? (uint64_t)gate->upper << 32 | offset | (gate->high & 0xffff0000)
+               : offset;
+}
+
+/* Code of 64-bit mode. L and D together are reserved. */
+static inline bool x86_descriptor_is_64(const struct x86 *cpu, const struct x86_descriptor *code)
+{
+    return x86_in_long_mode(cpu) && (x86_descriptor_attributes(code) &
+                                     (X86_SEGMENT_LONG | X86_SEGMENT_BIG)) == X86_SEGMENT_LONG;
 }
 
 /* Reads a descriptor from the GDT or LDT. `inside`: the table is that long. False: a page fault. */
@@ -104,6 +116,8 @@ SIM_CHECKED bool x86_descriptor_find(struct x86 *cpu, uint16_t selector, bool *i
 /* The same; outside of its table is a fault with the selector as error code. */
 SIM_CHECKED bool x86_descriptor_read(struct x86 *cpu, uint16_t selector, enum x86_vector vector,
                                      uint32_t external, struct x86_descriptor *out);
+/* In long mode, reads the second half of a system descriptor that was read so, and checks it. */
+SIM_CHECKED bool x86_descriptor_read_upper(struct x86 *cpu, struct x86_descriptor *descriptor);
 /* The fault that names a selector. */
 SIM_CHECKED bool x86_fault_selector(struct x86 *cpu, enum x86_vector vector, uint16_t selector,
                                     uint32_t external);
@@ -124,21 +138,23 @@ SIM_CHECKED bool x86_segment_load(struct x86 *cpu, enum x86_segment_register seg
 void x86_segment_set_real(struct x86 *cpu, enum x86_segment_register segment, uint16_t selector);
 void x86_segment_set_vm86(struct x86 *cpu, enum x86_segment_register segment, uint16_t selector);
 /* CS and EIP there. */
-void x86_enter_paragraph(struct x86 *cpu, uint16_t selector, uint32_t eip);
+void x86_enter_paragraph(struct x86 *cpu, uint16_t selector, uint64_t eip);
 /* Cannot be used until it is loaded. Base and limit stay. */
 void x86_segment_set_null(struct x86 *cpu, enum x86_segment_register segment, uint16_t selector);
+/* What SYSENTER, SYSCALL and their returns load without looking at any descriptor. `kind`: CODE, and BIG or LONG. */
+struct x86_segment x86_segment_flat(uint32_t selector, uint32_t kind);
 /* Do all the bytes lie within the segment? */
 bool x86_segment_holds(const struct x86_segment *segment, uint32_t offset, uint32_t bytes);
 
 /* Where bytes are that the TLB knows, all of them in one page. NULL: x86_read or x86_write has to be asked. */
-static inline uint8_t *x86_known(const struct x86 *cpu, uint32_t linear, uint32_t bytes,
+static inline uint8_t *x86_known(const struct x86 *cpu, uint64_t linear, uint32_t bytes,
                                  enum guest_access access, bool user)
 {
     const struct guest_tlb *tlb = (const struct guest_tlb *)(const void *)cpu->memory;
     const struct guest_tlb_entry *entry =
         &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(linear)];
-    uint32_t page = access == GUEST_WRITE ? entry->write : entry->read;
-    bool known = page == ((linear + bytes - 1) & ~(MMU_PAGE_BYTES - 1));
+    uint64_t page = access == GUEST_WRITE ? entry->write : entry->read;
+    bool known = page == ((linear + bytes - 1) & ~(uint64_t)(MMU_PAGE_BYTES - 1));
     return known ? (uint8_t *)(entry->host + linear) : NULL;
 }
 /* The two doublewords of a descriptor. */
@@ -146,8 +162,8 @@ SIM_CHECKED bool x86_descriptor_fetch(struct x86 *cpu, struct x86_descriptor *de
 
 /* Stores what x86_probe has allowed. Where the store before has changed the very page tables that lead here, nothing may be stored; hardware would
  * have gone on with its old translation, or not. */
-static inline void x86_write_probed(struct x86 *cpu, uint32_t linear, uint32_t bytes, bool user,
-                                    uint32_t value)
+static inline void x86_write_probed(struct x86 *cpu, uint64_t linear, uint32_t bytes, bool user,
+                                    uint64_t value)
 {
     bool stored = x86_write(cpu, linear, bytes, user, value);
     (void)stored;
@@ -158,7 +174,8 @@ static inline void x86_write_probed(struct x86 *cpu, uint32_t linear, uint32_t b
 /* Where a frame goes: the present stack, or that of another ring. */
 struct x86_stack {
     struct x86_segment segment;
-    uint32_t esp;
+    uint64_t esp;
+    bool is_64;                       /* its segment has neither base nor limit, and may be null */
     uint32_t cpl;                     /* the ring that it belongs to */
     uint32_t code;                    /* error code of #SS if it has no room */
     struct x86_descriptor descriptor; /* of an inner ring's */
@@ -167,20 +184,27 @@ struct x86_stack {
 SIM_CHECKED bool x86_stack_of_ring(struct x86 *cpu, uint32_t cpl, uint32_t external,
                                    struct x86_stack *out);
 struct x86_stack x86_stack_present(const struct x86 *cpu, uint32_t external);
+/* Where a gate of long mode leads: to entry `ist` of the interrupt stack table, or with 0 to the stack of the ring. */
+SIM_CHECKED bool x86_stack_of_long_gate(struct x86 *cpu, uint32_t cpl, uint32_t ist,
+                                        uint32_t external, struct x86_stack *out);
+/* The null selector as SS of a ring. */
+struct x86_segment x86_stack_null(uint32_t cpl);
+/* Loads SS with it. */
+void x86_stack_switch(struct x86 *cpu, struct x86_stack *stack);
 
 /* Values in the order in which they are pushed. The longest frame: a call gate's, 31 parameters and 4. */
 #define X86_FRAME_VALUES 36u
 struct x86_frame {
     uint32_t count;
-    uint32_t bytes; /* of each: 2 or 4 */
-    uint32_t values[X86_FRAME_VALUES];
+    uint32_t bytes; /* of each: 2, 4 or 8 */
+    uint64_t values[X86_FRAME_VALUES];
 };
 static inline void x86_frame_begin(struct x86_frame *frame, uint32_t bytes)
 {
     frame->count = 0;
     frame->bytes = bytes;
 }
-static inline void x86_frame_add(struct x86_frame *frame, uint32_t value)
+static inline void x86_frame_add(struct x86_frame *frame, uint64_t value)
 {
     frame->values[frame->count++] = value;
 }
@@ -188,18 +212,16 @@ SIM_CHECKED bool x86_frame_fits(struct x86 *cpu, const struct x86_stack *stack,
                                 const struct x86_frame *frame);
 /* Writes the frame and moves stack->esp. */
 void x86_frame_push(struct x86 *cpu, struct x86_stack *stack, const struct x86_frame *frame);
-/* Reads `count` values of 2 or 4 bytes that lie `above` bytes over the top of the present stack. */
+/* Reads `count` values of 2, 4 or 8 bytes that lie `above` bytes over the top of the present stack. */
 SIM_CHECKED bool x86_stack_peek(struct x86 *cpu, uint32_t above, uint32_t bytes, uint32_t count,
-                                uint32_t *values);
-/* Moves ESP, or SP alone. */
-void x86_stack_release(struct x86 *cpu, uint32_t bytes);
+                                uint64_t *values);
 
 /* ---- code ---- */
 
 /* A ring's code that a transfer goes to, checked and ready. */
 struct x86_target {
     struct x86_descriptor descriptor;
-    uint32_t eip;
+    uint64_t eip;
     uint32_t cpl;
 };
 /* The offset lies within the segment, and the segment can be marked as accessed: the last checks of every transfer. */
@@ -211,14 +233,15 @@ void x86_target_enter(struct x86 *cpu, struct x86_target *target);
 /* RETF and IRET to protected mode: the same ring or an outer one (x86_transfer.c). */
 struct x86_return {
     struct x86_target target;
-    uint32_t bytes; /* of each value on the stack: 2 or 4 */
+    uint32_t bytes; /* of each value on the stack: 2, 4 or 8 */
     uint32_t above; /* where the outer ring's ESP and SS stand, over the top of the stack */
     bool outer;
+    bool pops_stack;        /* within a ring, too: IRET in 64-bit mode */
     struct x86_stack stack; /* the outer ring's */
 };
 /* With `bytes` and `above` filled in. */
 SIM_CHECKED bool x86_return_check(struct x86 *cpu, struct x86_return *back, uint16_t selector,
-                                  uint32_t eip);
+                                  uint64_t eip);
 /* `release_bytes`: parameters on the outer stack. */
 void x86_return_enter(struct x86 *cpu, struct x86_return *back, uint32_t release_bytes);
 

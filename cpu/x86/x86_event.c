@@ -1,4 +1,5 @@
 #include "cpu/x86/x86_descriptor.h"
+#include "cpu/x86/x86_op.h"
 #include "cpu/x86/x86_same_ring.h"
 #include "cpu/x86/x86_system.h"
 
@@ -22,7 +23,7 @@ static bool by_software(const struct delivery *delivery)
 /* ---- real mode, and VM86 mode's own handlers ----------------------------------------------------------------------------- */
 
 /* Through a table of far pointers at `table`. SDM Vol. 2, INT n, REAL-ADDRESS-MODE. */
-static bool through_pointer(struct x86 *cpu, struct delivery *delivery, uint32_t table,
+static bool through_pointer(struct x86 *cpu, struct delivery *delivery, uint64_t table,
                             uint32_t cleared)
 {
     uint32_t pointer;
@@ -32,7 +33,7 @@ static bool through_pointer(struct x86 *cpu, struct delivery *delivery, uint32_t
     x86_frame_add(&frame, delivery->flags);
     x86_frame_add(&frame, cpu->segments[X86_CS].selector);
     x86_frame_add(&frame, cpu->eip);
-    if (!x86_read(cpu, table + delivery->vector * 4u, 4, cpu->cpl == 3, &pointer) ||
+    if (!x86_read32(cpu, table + delivery->vector * 4u, 4, cpu->cpl == 3, &pointer) ||
         !x86_frame_fits(cpu, &stack, &frame)) {
         return false;
     }
@@ -61,14 +62,14 @@ static bool is_redirected(struct x86 *cpu, uint8_t vector, bool *redirected)
     if (!(task->attributes & X86_TYPE_32) || task->limit < 103) {
         return true;
     }
-    if (!x86_read(cpu, task->base + 102, 2, false, &ports)) {
+    if (!x86_read32(cpu, task->base + 102, 2, false, &ports)) {
         return false;
     }
     uint32_t offset = ports - 32 + vector / 8u;
     if (ports < 32 || offset > task->limit) {
         return true;
     }
-    if (!x86_read(cpu, task->base + offset, 1, false, &byte)) {
+    if (!x86_read32(cpu, task->base + offset, 1, false, &byte)) {
         return false;
     }
     *redirected = !(byte >> (vector & 7) & 1);
@@ -104,14 +105,18 @@ static bool fault_vector(struct x86 *cpu, enum x86_vector fault, const struct de
 /* SDM Vol. 2, INT n, PROTECTED-MODE. */
 static bool read_gate(struct x86 *cpu, const struct delivery *delivery, struct x86_descriptor *gate)
 {
-    static const uint32_t gates = 1u << X86_TYPE_TASK_GATE | 1u << X86_TYPE_INTERRUPT16 |
-                                  1u << X86_TYPE_TRAP16 | 1u << X86_TYPE_INTERRUPT32 |
-                                  1u << X86_TYPE_TRAP32;
-    if (delivery->vector * 8u + 7 > cpu->idt.limit) {
+    bool is_long = x86_in_long_mode(cpu);
+    uint32_t bytes = is_long ? 16 : 8;
+    uint32_t gates =
+        1u << X86_TYPE_INTERRUPT32 | 1u << X86_TYPE_TRAP32 |
+        (is_long ? 0
+                 : 1u << X86_TYPE_TASK_GATE | 1u << X86_TYPE_INTERRUPT16 | 1u << X86_TYPE_TRAP16);
+    if ((delivery->vector + 1u) * bytes - 1 > cpu->idt.limit) {
         return fault_vector(cpu, X86_GP, delivery);
     }
-    gate->linear = cpu->idt.base + delivery->vector * 8u;
-    if (!x86_descriptor_fetch(cpu, gate)) {
+    gate->linear = (cpu->idt.base + delivery->vector * bytes) & cpu->linear_mask;
+    if (!x86_descriptor_fetch(cpu, gate) ||
+        (is_long && !x86_read32(cpu, gate->linear + 8, 4, false, &gate->upper))) {
         return false;
     }
     if (!(gates >> x86_descriptor_type(gate) & 1) ||
@@ -141,6 +146,9 @@ static bool check_handler(struct x86 *cpu, const struct delivery *delivery,
     if (!x86_descriptor_has(code, X86_SEGMENT_PRESENT)) {
         return x86_fault_selector(cpu, X86_NP, selector, external);
     }
+    if (x86_in_long_mode(cpu) && !x86_descriptor_is_64(cpu, code)) {
+        return x86_fault_selector(cpu, X86_GP, selector, external);
+    }
     target->eip = x86_gate_offset(gate);
     target->cpl = x86_descriptor_has(code, X86_SEGMENT_CONFORMING) ? cpu->cpl : dpl;
     /* INTERRUPT-FROM-VIRTUAL-8086-MODE: only ring 0 takes over from an 8086 program. */
@@ -160,7 +168,7 @@ static void fill_frame(const struct x86 *cpu, const struct delivery *delivery, b
         x86_frame_add(frame, cpu->segments[X86_DS].selector);
         x86_frame_add(frame, cpu->segments[X86_ES].selector);
     }
-    if (inner) {
+    if (inner || x86_in_long_mode(cpu)) {
         x86_frame_add(frame, cpu->segments[X86_SS].selector);
         x86_frame_add(frame, cpu->r[X86_ESP]);
     }
@@ -181,11 +189,14 @@ static bool through_gate(struct x86 *cpu, const struct delivery *delivery,
     }
     struct x86_stack stack = x86_stack_present(cpu, delivery->external);
     struct x86_frame frame;
-    bool inner = target.cpl < cpu->cpl;
-    if (inner && !x86_stack_of_ring(cpu, target.cpl, delivery->external, &stack)) {
+    bool inner = target.cpl < cpu->cpl, is_long = x86_in_long_mode(cpu);
+    if (is_long
+            ? !x86_stack_of_long_gate(cpu, target.cpl, gate->high & 7, delivery->external, &stack)
+            : inner && !x86_stack_of_ring(cpu, target.cpl, delivery->external, &stack)) {
         return false;
     }
-    x86_frame_begin(&frame, x86_descriptor_has(gate, X86_TYPE_32) ? 4 : 2);
+    stack.esp -= is_long ? stack.esp % 16 : 0;
+    x86_frame_begin(&frame, is_long ? 8 : x86_descriptor_has(gate, X86_TYPE_32) ? 4 : 2);
     fill_frame(cpu, delivery, inner, &frame);
     if (!x86_frame_fits(cpu, &stack, &frame) ||
         !x86_target_ready(cpu, &target, delivery->external)) {
@@ -193,8 +204,7 @@ static bool through_gate(struct x86 *cpu, const struct delivery *delivery,
     }
     x86_frame_push(cpu, &stack, &frame);
     if (inner) {
-        x86_descriptor_mark(cpu, &stack.descriptor);
-        cpu->segments[X86_SS] = stack.segment;
+        x86_stack_switch(cpu, &stack);
     }
     cpu->r[X86_ESP] = stack.esp;
     if (cpu->eflags & X86_VM) {
@@ -285,7 +295,7 @@ static enum outcome outcome_of(const struct delivery *first, uint8_t second)
 }
 
 /* An exception's registers change even if a double fault follows. Returns what is delivered. */
-static void note(struct x86 *cpu, uint8_t vector, uint32_t code, uint32_t cr2)
+static void note(struct x86 *cpu, uint8_t vector, uint32_t code, uint64_t cr2)
 {
     cpu->statistics.exceptions[vector & 31]++;
     cpu->trail[cpu->trail_count++ % X86_TRAIL] =
@@ -300,7 +310,7 @@ static struct delivery take_fault(struct x86 *cpu)
     if (fault->vector == X86_PAGE) {
         cpu->cr2 = fault->cr2;
     } else if (fault->vector == X86_DB) {
-        cpu->dr[6] = (cpu->dr[6] & ~15u) | fault->dr6;
+        cpu->dr[6] = (cpu->dr[6] & ~UINT64_C(15)) | fault->dr6;
         cpu->dr[7] &= ~X86_DR7_GD;
     }
     note(cpu, fault->vector, fault->has_code ? fault->code : 0,
@@ -364,17 +374,17 @@ void x86_deliver(struct x86 *cpu, enum x86_event event, uint8_t vector)
 /* What IRET pops first. */
 struct popped {
     uint32_t bytes; /* of each value */
-    uint32_t eip, selector, flags;
+    uint64_t eip;
+    uint32_t selector, flags;
 };
 
-static bool pop(struct x86 *cpu, bool wide, struct popped *popped)
+static bool pop(struct x86 *cpu, uint32_t bytes, struct popped *popped)
 {
-    uint32_t values[3];
-    uint32_t bytes = wide ? 4 : 2;
+    uint64_t values[3];
     if (!x86_stack_peek(cpu, 0, bytes, 3, values)) {
         return false;
     }
-    *popped = (struct popped){bytes, values[0], values[1], values[2]};
+    *popped = (struct popped){bytes, values[0], (uint32_t)values[1], (uint32_t)values[2]};
     return true;
 }
 
@@ -384,7 +394,7 @@ static bool return_to_paragraph(struct x86 *cpu, const struct popped *popped, ui
     if (popped->eip > cpu->segments[X86_CS].limit) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
-    x86_stack_release(cpu, 3 * popped->bytes);
+    x86_release(cpu, 3 * popped->bytes);
     x86_set_flags(cpu, flags, mask);
     x86_enter_paragraph(cpu, (uint16_t)popped->selector, popped->eip);
     return true;
@@ -399,7 +409,7 @@ static bool return_within_vm86(struct x86 *cpu, bool wide)
     if (!trusted && (wide || !(cpu->cr4 & X86_CR4_VME))) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
-    if (!pop(cpu, wide, &popped)) {
+    if (!pop(cpu, wide ? 4 : 2, &popped)) {
         return false;
     }
     if (trusted) {
@@ -416,7 +426,7 @@ static bool return_within_vm86(struct x86 *cpu, bool wide)
 static bool return_to_vm86(struct x86 *cpu, const struct popped *popped)
 {
     static const enum x86_segment_register order[] = {X86_SS, X86_ES, X86_DS, X86_FS, X86_GS};
-    uint32_t values[6];
+    uint64_t values[6];
     if (!x86_stack_peek(cpu, 12, 4, 6, values)) {
         return false;
     }
@@ -438,11 +448,12 @@ static bool return_to_vm86(struct x86 *cpu, const struct popped *popped)
 /* To the same ring or an outer one. Which flags change is up to the ring that returns. */
 static bool return_to_ring(struct x86 *cpu, const struct popped *popped)
 {
-    bool wide = popped->bytes == 4;
+    bool wide = popped->bytes >= 4;
     uint32_t mask = wide ? X86_FLAGS_32 : X86_FLAGS_16;
     mask |= cpu->cpl <= (cpu->eflags >> 12 & 3) ? X86_IF : 0;
     mask |= cpu->cpl == 0 ? X86_IOPL | (wide ? X86_VIF | X86_VIP : 0) : 0;
-    struct x86_return back = {.bytes = popped->bytes, .above = 3 * popped->bytes};
+    struct x86_return back = {
+        .bytes = popped->bytes, .above = 3 * popped->bytes, .pops_stack = x86_in_64_bit_mode(cpu)};
     if (!x86_return_check(cpu, &back, (uint16_t)popped->selector, popped->eip)) {
         return false;
     }
@@ -454,12 +465,13 @@ static bool return_to_ring(struct x86 *cpu, const struct popped *popped)
 static bool return_to_task(struct x86 *cpu)
 {
     uint32_t link;
-    return x86_read(cpu, cpu->segments[X86_TR].base, 2, false, &link) &&
+    return x86_read32(cpu, cpu->segments[X86_TR].base, 2, false, &link) &&
            x86_switch_task(cpu, (uint16_t)link, X86_TASK_RETURN, false, 0);
 }
 
-bool x86_iret(struct x86 *cpu, bool wide)
+bool x86_iret(struct x86 *cpu, uint32_t bytes)
 {
+    bool wide = bytes >= 4;
     struct popped popped;
     /* SDM Vol. 3, "Handling Multiple NMIs": even an IRET that faults lets the next one in. */
     cpu->nmi_blocked = false;
@@ -471,15 +483,15 @@ bool x86_iret(struct x86 *cpu, bool wide)
     }
     if (!(cpu->cr0 & X86_CR0_PE)) {
         uint32_t mask = (wide ? X86_FLAGS_32 : X86_FLAGS_16) | X86_IF | X86_IOPL;
-        return pop(cpu, wide, &popped) && return_to_paragraph(cpu, &popped, mask, popped.flags);
+        return pop(cpu, bytes, &popped) && return_to_paragraph(cpu, &popped, mask, popped.flags);
     }
     if (cpu->eflags & X86_NT) {
-        return return_to_task(cpu);
+        return x86_in_long_mode(cpu) ? x86_fault_code(cpu, X86_GP, 0) : return_to_task(cpu);
     }
-    if (!pop(cpu, wide, &popped)) {
+    if (!pop(cpu, bytes, &popped)) {
         return false;
     }
-    if (wide && (popped.flags & X86_VM) && cpu->cpl == 0) {
+    if (wide && (popped.flags & X86_VM) && cpu->cpl == 0 && !x86_in_long_mode(cpu)) {
         return return_to_vm86(cpu, &popped);
     }
     return return_to_ring(cpu, &popped);

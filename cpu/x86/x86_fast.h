@@ -74,11 +74,12 @@ x86_handler x86_jump_across;
 x86_handler *x86_select_float(struct x86_op *op);
 
 /* ---- registers by size ---- */
-#define X86_REG8(field)  (*x86_byte(cpu, op->field))
-#define X86_REG16(field) (*(uint16_t *)(void *)&cpu->r[op->field])
-#define X86_REG32(field) (cpu->r[op->field])
+#define X86_REG8(field)      (*x86_byte(cpu, op->field))
+#define X86_REG16(field)     (*(uint16_t *)(void *)&cpu->r[op->field])
+#define X86_REG32(field)     (cpu->r[op->field]) /* whole, so that writing it clears the upper half */
+#define X86_GET(bits, field) ((uint##bits##_t)X86_REG##bits(field))
 
-#define X86_SIGNED(bits, value) ((uint32_t)(int32_t)(int##bits##_t)(value))
+#define X86_SIGNED(bits, value) ((uint64_t)x86_signed(value, (bits) / 8) & UINT32_MAX)
 
 #define X86_EACH_CONDITION(X)                                                                      \
     X(0) X(1) X(2) X(3) X(4) X(5) X(6) X(7) X(8) X(9) X(10) X(11) X(12) X(13) X(14) X(15)
@@ -88,10 +89,10 @@ x86_handler *x86_select_float(struct x86_op *op);
 /* Does `*hint` allow the access (x86_op.h O6)? If it does not, or the operand is not aligned, and
  * `search` is set, the entry of the address becomes the hint and decides. */
 static X86_INLINE bool x86_hits(const struct x86 *cpu, const struct guest_tlb_entry **hint,
-                                uint32_t linear, uint32_t bytes, enum guest_access access,
+                                uint64_t linear, uint32_t bytes, enum guest_access access,
                                 bool search)
 {
-    uint32_t tag = access == GUEST_WRITE ? (*hint)->write : (*hint)->read;
+    uint64_t tag = access == GUEST_WRITE ? (*hint)->write : (*hint)->read;
     if (SIM_LIKELY(tag == (linear & (X86_PAGE_MASK | (bytes - 1))))) {
         return true;
     }
@@ -107,8 +108,9 @@ union __attribute__((packed, may_alias)) x86_cell {
     uint8_t bits8;
     uint16_t bits16;
     uint32_t bits32;
+    uint64_t bits64;
 };
-static X86_INLINE union x86_cell *x86_cell_at(const struct guest_tlb_entry *entry, uint32_t linear)
+static X86_INLINE union x86_cell *x86_cell_at(const struct guest_tlb_entry *entry, uint64_t linear)
 {
     /* NOLINTNEXTLINE(performance-no-int-to-ptr): `host` alone is no valid pointer. */
     return (union x86_cell *)(entry->host + linear);
@@ -142,7 +144,7 @@ static X86_INLINE bool x86_is_unlimited(const struct x86_segment *segment)
     const struct x86_segment *segment = &cpu->segments[op->scale >> X86_SEGMENT_SHIFT];            \
     X86_UNLESS(x86_is_unlimited(segment), miss);                                                   \
     X86_LINEAR_INDEX;                                                                              \
-    linear += segment->base;                                                                       \
+    linear += (uint32_t)segment->base;                                                             \
     X86_CELL(bits, access, miss)
 #define X86_READ(bits, by)  X86_CELL_##by(bits, GUEST_READ, x86_op_miss)
 #define X86_WRITE(bits, by) X86_CELL_##by(bits, GUEST_WRITE, x86_op_miss)
@@ -154,7 +156,7 @@ static X86_INLINE bool x86_is_unlimited(const struct x86_segment *segment)
 
 static X86_INLINE bool x86_try_push(struct x86 *cpu, uint32_t value, bool search)
 {
-    uint32_t top = cpu->r[X86_ESP] - 4;
+    uint32_t top = X86_R32(X86_ESP) - 4;
     if (!x86_hits(cpu, &cpu->stack_hint, top, 4, GUEST_WRITE, search)) {
         return false;
     }
@@ -170,7 +172,7 @@ static X86_INLINE uint32_t x86_shifted_left(struct x86 *cpu, uint32_t value, uin
 {
     uint64_t wide = (uint64_t)value << count;
     if (flags) {
-        x86_lazy_set(cpu, X86_LAZY_SET, (uint32_t)wide,
+        x86_lazy_set(cpu, X86_LAZY_SET32, (uint32_t)wide,
                      (uint32_t)(wide >> 32 & X86_CF) | ((value ^ value << 1) >> 20 & X86_OF));
     }
     return (uint32_t)wide;
@@ -181,7 +183,7 @@ static X86_INLINE uint32_t x86_shifted_right(struct x86 *cpu, uint32_t value, ui
 {
     uint32_t last = value >> (count - 1);
     if (flags) {
-        x86_lazy_set(cpu, X86_LAZY_SET, last >> 1, (last & X86_CF) | (value >> 20 & X86_OF));
+        x86_lazy_set(cpu, X86_LAZY_SET32, last >> 1, (last & X86_CF) | (value >> 20 & X86_OF));
     }
     return last >> 1;
 }
@@ -190,7 +192,7 @@ static X86_INLINE uint32_t x86_multiplied(struct x86 *cpu, uint32_t a, uint32_t 
 {
     int64_t product = (int64_t)(int32_t)a * (int32_t)b;
     if (flags) {
-        x86_set_product_flags(cpu, (uint32_t)product, (int32_t)product != product);
+        x86_set_product_flags(cpu, (uint32_t)product, 4, (int32_t)product != product);
     }
     return (uint32_t)product;
 }

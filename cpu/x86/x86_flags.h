@@ -10,9 +10,9 @@
  *     SET           bits of a, in the places of EFLAGS
  *     EXPLICIT      all six flags are bits of a
  *
- *  L1. lazy_result is sign-extended from the operand's size, and is 0 if and only if ZF is set, whatever the kind. ZF never needs the kind.
- *  L2. But for EXPLICIT, SF is the result's sign and PF the parity of its low byte.
- *  L3. `a` is zero-extended from the operand's size.
+ *  L1. lazy_result is 0 if and only if ZF is set, whatever the kind. ZF never needs the kind.
+ *  L2. But for EXPLICIT, SF is the highest bit of the result, by the kind's size, and PF the parity of its low byte.
+ *  L3. Of sums and differences, the result and `a` are zero-extended from the operand's size.
  *  L4. An instruction that changes only CF sets X86_LAZY_CARRY_GIVEN beside the kind. */
 #ifndef ORRERY_CPU_X86_FLAGS_H
 #define ORRERY_CPU_X86_FLAGS_H
@@ -26,25 +26,25 @@
 #define X86_INLINE inline
 #endif
 
+/* The lowest two bits are the size. */
+#define X86_LAZY_SIZES(name) name##8, name##16, name##32, name##64
 enum x86_lazy {
-    X86_LAZY_EXPLICIT,
-    X86_LAZY_SET,
-    X86_LAZY_LOGIC,
-    X86_LAZY_ADD8,
-    X86_LAZY_ADD16,
-    X86_LAZY_ADD32,
-    X86_LAZY_SUB8,
-    X86_LAZY_SUB16,
-    X86_LAZY_SUB32,
-    X86_LAZY_INC8,
-    X86_LAZY_INC16,
-    X86_LAZY_INC32,
-    X86_LAZY_DEC8,
-    X86_LAZY_DEC16,
-    X86_LAZY_DEC32,
+    X86_LAZY_EXPLICIT = 3,
+    X86_LAZY_SIZES(X86_LAZY_SET),
+    X86_LAZY_SIZES(X86_LAZY_LOGIC),
+    X86_LAZY_SIZES(X86_LAZY_ADD),
+    X86_LAZY_SIZES(X86_LAZY_SUB),
+    X86_LAZY_SIZES(X86_LAZY_INC),
+    X86_LAZY_SIZES(X86_LAZY_DEC),
 };
 
-static inline void x86_lazy_set(struct x86 *cpu, enum x86_lazy kind, uint32_t result, uint32_t a)
+/* `kind` is that of 8 bits. */
+static inline enum x86_lazy x86_lazy_sized(enum x86_lazy kind, uint32_t bytes)
+{
+    return kind + (uint32_t)__builtin_ctz(bytes);
+}
+
+static inline void x86_lazy_set(struct x86 *cpu, enum x86_lazy kind, uint64_t result, uint64_t a)
 {
     cpu->lazy_result = result;
     cpu->lazy_a = a;
@@ -65,30 +65,33 @@ static inline void x86_set_carry(struct x86 *cpu, bool carry)
         x86_lazy_kind(cpu) | X86_LAZY_CARRY_GIVEN | (uint32_t)carry << X86_LAZY_CARRY_SHIFT;
 }
 
-/* `low` is sign-extended. A product clears ZF even if it is 0; 0x100 has the same SF and PF. */
-static inline void x86_set_product_flags(struct x86 *cpu, uint32_t low, bool too_long)
+/* A product clears ZF even if it is 0; 0x100 has the same SF and PF. */
+static inline void x86_set_product_flags(struct x86 *cpu, uint64_t low, uint32_t bytes,
+                                         bool too_long)
 {
-    x86_lazy_set(cpu, X86_LAZY_SET, low | 0x100, too_long ? X86_CF | X86_OF : 0);
+    x86_lazy_set(cpu, x86_lazy_sized(X86_LAZY_SET8, bytes), low | 0x100,
+                 too_long ? X86_CF | X86_OF : 0);
 }
 
 /* This is no switch, because hosts predict these branches better than a jump through a table. */
 static inline bool x86_carry(const struct x86 *cpu)
 {
-    uint32_t result = cpu->lazy_result, a = cpu->lazy_a, kind = cpu->lazy_kind;
-    if (kind == X86_LAZY_SUB32) {
-        return result > a;
+    uint32_t kind = cpu->lazy_kind & ~3u;
+    if (kind == X86_LAZY_SUB8) {
+        return cpu->lazy_result > cpu->lazy_a;
     }
-    if (kind == X86_LAZY_ADD32) {
-        return result < a;
+    if (kind == X86_LAZY_ADD8) {
+        return cpu->lazy_result < cpu->lazy_a;
     }
     if ((kind & X86_LAZY_CARRY_GIVEN) != 0) {
         return kind >> X86_LAZY_CARRY_SHIFT != 0;
     }
-    if (kind < X86_LAZY_ADD8 || kind > X86_LAZY_SUB32) {
-        return kind != X86_LAZY_LOGIC && (a & X86_CF) != 0;
-    }
-    result &= kind == X86_LAZY_ADD8 || kind == X86_LAZY_SUB8 ? 0xff : 0xffff;
-    return kind >= X86_LAZY_SUB8 ? result > a : result < a;
+    return kind != X86_LAZY_LOGIC8 && (cpu->lazy_a & X86_CF) != 0;
+}
+
+static inline uint64_t x86_lazy_sign_bit(const struct x86 *cpu)
+{
+    return UINT64_C(1) << ((8u << (cpu->lazy_kind & 3)) - 1);
 }
 
 static inline bool x86_zero(const struct x86 *cpu)
@@ -98,88 +101,58 @@ static inline bool x86_zero(const struct x86 *cpu)
 
 static inline bool x86_sign(const struct x86 *cpu)
 {
-    return x86_lazy_kind(cpu) == X86_LAZY_EXPLICIT ? (cpu->lazy_a & X86_SF) != 0
-                                                   : cpu->lazy_result >> 31 != 0;
+    return x86_lazy_kind(cpu) == X86_LAZY_EXPLICIT
+               ? (cpu->lazy_a & X86_SF) != 0
+               : (cpu->lazy_result & x86_lazy_sign_bit(cpu)) != 0;
 }
 
 static inline bool x86_parity(const struct x86 *cpu)
 {
     return x86_lazy_kind(cpu) == X86_LAZY_EXPLICIT ? (cpu->lazy_a & X86_PF) != 0
-                                                   : !__builtin_parity(cpu->lazy_result & 0xff);
+                                                   : !__builtin_parity((uint8_t)cpu->lazy_result);
 }
 
 /* OF of a sum or difference: the operands' signs say that the result's is wrong. */
-static inline bool x86_overflow_of(uint32_t a, uint32_t b, uint32_t result, bool difference,
-                                   uint32_t sign_bit)
+static inline bool x86_overflow_of(uint64_t a, uint64_t b, uint64_t result, bool difference,
+                                   uint64_t sign_bit)
 {
-    uint32_t wrong = difference ? (a ^ b) & (a ^ result) : ~(a ^ b) & (a ^ result);
+    uint64_t wrong = difference ? (a ^ b) & (a ^ result) : ~(a ^ b) & (a ^ result);
     return (wrong & sign_bit) != 0;
 }
 
 static inline bool x86_overflow(const struct x86 *cpu)
 {
-    uint32_t result = cpu->lazy_result, a = cpu->lazy_a;
-    switch (x86_lazy_kind(cpu)) {
-    case X86_LAZY_SUB32:
-        return x86_overflow_of(a, a - result, result, true, 1u << 31);
-    case X86_LAZY_ADD32:
-        return x86_overflow_of(a, result - a, result, false, 1u << 31);
-    case X86_LAZY_LOGIC:
-        return false;
-    case X86_LAZY_SUB8:
-        return x86_overflow_of(a, a - result, result, true, 1u << 7);
-    case X86_LAZY_SUB16:
-        return x86_overflow_of(a, a - result, result, true, 1u << 15);
-    case X86_LAZY_ADD8:
-        return x86_overflow_of(a, result - a, result, false, 1u << 7);
-    case X86_LAZY_ADD16:
-        return x86_overflow_of(a, result - a, result, false, 1u << 15);
-    case X86_LAZY_INC8:
-        return (uint8_t)result == 0x80;
-    case X86_LAZY_INC16:
-        return (uint16_t)result == 0x8000;
-    case X86_LAZY_INC32:
-        return result == 0x80000000u;
-    case X86_LAZY_DEC8:
-        return (uint8_t)result == 0x7f;
-    case X86_LAZY_DEC16:
-        return (uint16_t)result == 0x7fff;
-    case X86_LAZY_DEC32:
-        return result == 0x7fffffffu;
-    case X86_LAZY_SET:
-    case X86_LAZY_EXPLICIT:
-        break;
+    uint64_t result = cpu->lazy_result, a = cpu->lazy_a, sign = x86_lazy_sign_bit(cpu);
+    uint32_t kind = x86_lazy_kind(cpu) & ~3u;
+    if (kind == X86_LAZY_SUB8) {
+        return x86_overflow_of(a, a - result, result, true, sign);
     }
-    return (a & X86_OF) != 0;
+    if (kind == X86_LAZY_ADD8) {
+        return x86_overflow_of(a, result - a, result, false, sign);
+    }
+    if (kind >= X86_LAZY_INC8) {
+        return result == (kind == X86_LAZY_INC8 ? sign : sign - 1);
+    }
+    return kind != X86_LAZY_LOGIC8 && (a & X86_OF) != 0;
 }
 
 static inline bool x86_adjust(const struct x86 *cpu)
 {
-    uint32_t result = cpu->lazy_result, a = cpu->lazy_a;
-    switch (x86_lazy_kind(cpu)) {
+    uint64_t result = cpu->lazy_result, a = cpu->lazy_a;
+    switch (x86_lazy_kind(cpu) & ~3u) {
     case X86_LAZY_SUB8:
-    case X86_LAZY_SUB16:
-    case X86_LAZY_SUB32:
         return ((a ^ (a - result) ^ result) & 0x10) != 0;
     case X86_LAZY_ADD8:
-    case X86_LAZY_ADD16:
-    case X86_LAZY_ADD32:
         return ((a ^ (result - a) ^ result) & 0x10) != 0;
     case X86_LAZY_INC8:
-    case X86_LAZY_INC16:
-    case X86_LAZY_INC32:
         return (result & 0xf) == 0;
     case X86_LAZY_DEC8:
-    case X86_LAZY_DEC16:
-    case X86_LAZY_DEC32:
         return (result & 0xf) == 0xf;
-    case X86_LAZY_LOGIC:
+    case X86_LAZY_LOGIC8:
         return false;
-    case X86_LAZY_SET:
-    case X86_LAZY_EXPLICIT:
-        break;
+    default:
+        return (a & X86_AF) != 0;
     }
-    return (a & X86_AF) != 0;
 }
 
 /* The six arithmetic flags as bits of EFLAGS. */

@@ -16,7 +16,7 @@ static inline uint8_t opcode_of(const struct x86_op *op)
 static inline void note(struct x86 *cpu, struct x86_op *op)
 {
     x87_note_code(&cpu->x87, opcode_of(op), (uint8_t)op->immediate, cpu->segments[X86_CS].selector,
-                  (uint32_t)x86_block_of(op)->key + op->start);
+                  x86_eip_in(x86_block_of(op), op->start));
 }
 
 static inline void note_memory(struct x86 *cpu, struct x86_op *op, uint32_t offset)

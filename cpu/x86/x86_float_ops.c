@@ -1,7 +1,7 @@
 /* cpu/x86/x86_float_ops.c - what the processor does for its floating-point unit: operands, exceptions, where the last operation was. */
 #include "cpu/x86/x86_functions.h"
 
-#include "sim/assert.h"
+#include "cpu/little_endian.h"
 
 #define OPERAND_BYTES_MAX 512u /* FXSAVE */
 
@@ -12,7 +12,7 @@ static bool is_available(struct x86 *cpu, uint32_t bits)
 }
 
 /* An exception of an earlier operation: #MF, or the board's affair. */
-static bool is_quiet(struct x86 *cpu)
+bool x86_float_is_quiet(struct x86 *cpu)
 {
     if (!x87_pending(&cpu->x87)) {
         return true;
@@ -30,36 +30,10 @@ bool x86_fwait(struct x86 *cpu, const struct x86_op *op)
 {
     (void)op;
     bool both = (cpu->cr0 & (X86_CR0_MP | X86_CR0_TS)) == (X86_CR0_MP | X86_CR0_TS);
-    return (!both || x86_fault(cpu, X86_NM)) && is_quiet(cpu);
+    return (!both || x86_fault(cpu, X86_NM)) && x86_float_is_quiet(cpu);
 }
 
 /* ---- operands in memory ------------------------------------------------------------------------------------------------------------- */
-
-/* `at` is in the segment that x86_address has checked. */
-static bool read_bytes(struct x86 *cpu, uint32_t at, uint8_t *out, uint32_t bytes)
-{
-    for (uint32_t i = 0; i < bytes;) {
-        uint32_t part = bytes - i >= 4 ? 4 : 2, value;
-        if (!x86_read(cpu, at + i, part, cpu->cpl == 3, &value)) {
-            return false;
-        }
-        memcpy(out + i, &value, part);
-        i += part;
-    }
-    return true;
-}
-
-/* After x86_probe. */
-static void write_bytes(struct x86 *cpu, uint32_t at, const uint8_t *from, uint32_t bytes)
-{
-    for (uint32_t i = 0; i < bytes;) {
-        uint32_t part = bytes - i >= 4 ? 4 : 2, value = 0;
-        memcpy(&value, from + i, part);
-        bool done = x86_write(cpu, at + i, part, cpu->cpl == 3, value);
-        SIM_ASSERT(done);
-        i += part;
-    }
-}
 
 static void note(struct x86 *cpu, const struct x86_op *op, uint8_t opcode, uint8_t modrm)
 {
@@ -81,21 +55,30 @@ static bool float_memory(struct x86 *cpu, const struct x86_op *op, uint8_t opcod
     struct x87_operand wanted = x87_memory_operand(opcode, modrm, wide);
     if (!wanted.stored) {
         if (!x86_address(cpu, op, wanted.bytes, GUEST_READ) ||
-            !read_bytes(cpu, cpu->linear, operand, wanted.bytes)) {
+            !x86_read_bytes(cpu, cpu->linear, operand, wanted.bytes)) {
             return false;
         }
         (void)!x87_execute_memory(&cpu->x87, opcode, modrm, mode, operand);
     } else if (x87_execute_memory(&cpu->x87, opcode, modrm, mode, operand)) {
         /* Memory is touched only where there is something to store. */
         if (!x86_address(cpu, op, wanted.bytes, GUEST_WRITE) ||
-            !x86_probe(cpu, cpu->linear, wanted.bytes, GUEST_WRITE, cpu->cpl == 3)) {
+            !x86_write_bytes(cpu, cpu->linear, operand, wanted.bytes)) {
             return false;
         }
-        write_bytes(cpu, cpu->linear, operand, wanted.bytes);
         x87_commit(&cpu->x87, opcode, modrm);
     }
-    note(cpu, op, opcode, modrm);
     return true;
+}
+
+/* FISTTP is FISTP of the same size, rounding towards zero. */
+static bool store_truncated(struct x86 *cpu, const struct x86_op *op, uint8_t opcode)
+{
+    uint16_t control = cpu->x87.control;
+    cpu->x87.control |= 3u << 10;
+    bool done = opcode == 0xdd ? float_memory(cpu, op, 0xdf, 7 << 3)
+                               : float_memory(cpu, op, opcode, 3 << 3);
+    cpu->x87.control = control;
+    return done;
 }
 
 /* ---- operands in registers ------------------------------------------------------------------------------------------------------------ */
@@ -110,7 +93,7 @@ static bool float_condition(const struct x86 *cpu, uint32_t condition)
     return holds != ((condition & 4) != 0);
 }
 
-static void float_register(struct x86 *cpu, const struct x86_op *op, uint8_t opcode, uint8_t modrm)
+static void float_register(struct x86 *cpu, uint8_t opcode, uint8_t modrm)
 {
     uint32_t value = 0;
     switch (x87_execute_register(&cpu->x87, opcode, modrm, &value)) {
@@ -128,24 +111,28 @@ static void float_register(struct x86 *cpu, const struct x86_op *op, uint8_t opc
     case X87_DONE:
         break;
     }
-    note(cpu, op, opcode, modrm);
 }
 
 /* D8 to DF; the immediate is opcode and ModRM. */
 bool x86_float(struct x86 *cpu, const struct x86_op *op)
 {
     uint8_t opcode = (uint8_t)(op->immediate >> 8), modrm = (uint8_t)op->immediate;
-    if (!x87_is_defined(opcode, modrm)) {
+    bool truncates = (cpu->features & X86_HAS_SSE3) != 0 && modrm < 0xc0 && x86_digit(op) == 1 &&
+                     (opcode == 0xdb || opcode == 0xdd || opcode == 0xdf);
+    if (!truncates && !x87_is_defined(opcode, modrm)) {
         return x86_fault(cpu, X86_UD);
     }
     if (!is_available(cpu, X86_CR0_EM | X86_CR0_TS) ||
-        (x87_waits(opcode, modrm) && !is_quiet(cpu))) {
+        ((truncates || x87_waits(opcode, modrm)) && !x86_float_is_quiet(cpu))) {
         return false;
     }
-    if ((op->form & X86_FORM_MEMORY) != 0) {
-        return float_memory(cpu, op, opcode, modrm);
+    if ((op->form & X86_FORM_MEMORY) == 0) {
+        float_register(cpu, opcode, modrm);
+    } else if (truncates ? !store_truncated(cpu, op, opcode)
+                         : !float_memory(cpu, op, opcode, modrm)) {
+        return false;
     }
-    float_register(cpu, op, opcode, modrm);
+    note(cpu, op, opcode, modrm);
     return true;
 }
 
@@ -159,28 +146,53 @@ static bool fx_address(struct x86 *cpu, const struct x86_op *op, enum guest_acce
     return (cpu->linear & 15) == 0 || x86_fault_code(cpu, X86_GP, 0);
 }
 
+/* Places in the area, beside those of the x87. */
+enum { CODE_POINTER_AT = 8, DATA_POINTER_AT = 16, MXCSR_AT = 24, MXCSR_MASK_AT = 28, XMM_AT = 160 };
+
+static size_t xmm_bytes(const struct x86 *cpu)
+{
+    return x86_in_64_bit_mode(cpu) ? sizeof cpu->xmm : sizeof cpu->xmm / 2;
+}
+
 bool x86_fxsave(struct x86 *cpu, const struct x86_op *op)
 {
     uint8_t area[512];
-    if (!fx_address(cpu, op, GUEST_WRITE)) {
-        return false;
-    }
-    uint32_t at = cpu->linear;
-    if (!x86_probe(cpu, at, sizeof area, GUEST_WRITE, cpu->cpl == 3) ||
-        !read_bytes(cpu, at, area, sizeof area)) {
+    if (!fx_address(cpu, op, GUEST_WRITE) ||
+        !x86_probe(cpu, cpu->linear, sizeof area, GUEST_WRITE, cpu->cpl == 3) ||
+        !x86_read_bytes(cpu, cpu->linear, area, sizeof area)) {
         return false;
     }
     x87_fxsave(&cpu->x87, area);
-    write_bytes(cpu, at, area, sizeof area);
-    return true;
+    if ((op->form & X86_FORM_QUAD) != 0) {
+        put_le64(area + CODE_POINTER_AT, cpu->x87.code_offset);
+        put_le64(area + DATA_POINTER_AT, cpu->x87.data_offset);
+    }
+    if ((cpu->features & X86_HAS_SSE) != 0) {
+        put_le32(area + MXCSR_AT, cpu->mxcsr);
+        put_le32(area + MXCSR_MASK_AT, X86_MXCSR_BITS);
+        memcpy(area + XMM_AT, cpu->xmm, xmm_bytes(cpu));
+    }
+    return x86_write_bytes(cpu, cpu->linear, area, sizeof area);
 }
 
 bool x86_fxrstor(struct x86 *cpu, const struct x86_op *op)
 {
     uint8_t area[512];
-    if (!fx_address(cpu, op, GUEST_READ) || !read_bytes(cpu, cpu->linear, area, sizeof area)) {
+    if (!fx_address(cpu, op, GUEST_READ) || !x86_read_bytes(cpu, cpu->linear, area, sizeof area)) {
         return false;
     }
+    if ((cpu->features & X86_HAS_SSE) != 0) {
+        if (get_le32(area + MXCSR_AT) > X86_MXCSR_BITS) {
+            return x86_fault_code(cpu, X86_GP, 0);
+        }
+        cpu->mxcsr = get_le32(area + MXCSR_AT);
+        memcpy(cpu->xmm, area + XMM_AT, xmm_bytes(cpu));
+    }
     x87_fxrstor(&cpu->x87, area);
+    if ((op->form & X86_FORM_QUAD) != 0) {
+        cpu->x87.code_offset = get_le64(area + CODE_POINTER_AT);
+        cpu->x87.data_offset = get_le64(area + DATA_POINTER_AT);
+        cpu->x87.code_selector = cpu->x87.data_selector = 0;
+    }
     return true;
 }

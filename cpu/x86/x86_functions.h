@@ -16,9 +16,7 @@ x86_execute x86_inc_reg, x86_dec_reg, x86_inc_rm, x86_dec_rm, x86_not_rm, x86_ne
 x86_execute x86_mul_rm, x86_imul_rm, x86_div_rm, x86_idiv_rm, x86_imul_reg_rm, x86_imul_reg_rm_imm;
 x86_execute x86_xadd, x86_cmpxchg, x86_cmpxchg8b;
 /* Result and flags of one of the eight operations on zero-extended operands. */
-uint32_t x86_alu(struct x86 *cpu, uint32_t operation, uint32_t a, uint32_t b, uint32_t bytes);
-/* The flags of a product by its lower half, and whether the upper one says more. */
-void x86_product_flags(struct x86 *cpu, uint32_t low, uint32_t bytes, bool too_long);
+uint64_t x86_alu(struct x86 *cpu, uint32_t operation, uint64_t a, uint64_t b, uint32_t bytes);
 
 /* x86_plain.c */
 x86_execute x86_mov_rm_reg, x86_mov_reg_rm, x86_mov_rm_imm, x86_mov_reg_imm, x86_mov_a_offset,
@@ -28,6 +26,7 @@ x86_execute x86_lea, x86_xchg_rm_reg, x86_xchg_a, x86_nop, x86_movzx,
     x86_movsx; /* variant: bytes */
 x86_execute x86_cbw, x86_cwd, x86_xlat, x86_cmov, x86_set, x86_bswap, x86_lahf, x86_sahf, x86_salc;
 x86_execute x86_clc, x86_stc, x86_cmc, x86_cld, x86_std, x86_bound, x86_undefined;
+x86_execute x86_movsxd, x86_flush_line, x86_rdrand;
 
 /* x86_stack.c */
 x86_execute x86_push_reg, x86_push_imm, x86_push_rm, x86_push_segment, x86_pop_reg, x86_pop_rm,
@@ -62,6 +61,11 @@ x86_execute x86_daa, x86_das, x86_aaa, x86_aas, x86_aam, x86_aad;
 x86_execute x86_movs, x86_cmps, x86_stos, x86_lods, x86_scas, x86_ins, x86_outs;
 
 /* x86_system_ops.c */
+/* REX.W means nothing to ports. */
+static inline uint32_t x86_port_bytes(const struct x86_op *op)
+{
+    return x86_operand_bytes(op) < 4 ? x86_operand_bytes(op) : 4;
+}
 uint32_t x86_port_read(struct x86 *cpu, uint16_t port, uint32_t bytes);
 void x86_port_write(struct x86 *cpu, uint16_t port, uint32_t bytes, uint32_t value);
 x86_execute x86_in_imm, x86_out_imm, x86_in_dx, x86_out_dx;
@@ -73,7 +77,15 @@ x86_execute x86_pause, x86_vmcall;
 x86_execute x86_wrmsr_op, x86_rdmsr_op, x86_rdtsc_op, x86_rdpmc_op, x86_cpuid_op, x86_sysenter_op,
     x86_sysexit_op, x86_arpl;
 
+/* vector/x86_vector.c; the first one is all other instructions of MMX and SSE */
+x86_execute x86_vector, x86_emms, x86_ldmxcsr, x86_stmxcsr, x86_crc32;
+
+/* long/x86_syscall.c */
+x86_execute x86_syscall, x86_sysret, x86_swapgs;
+
 /* x86_float_ops.c */
 x86_execute x86_float, x86_fwait, x86_fxsave, x86_fxrstor;
+/* False: an exception of an earlier x87 operation is raised now. */
+SIM_CHECKED bool x86_float_is_quiet(struct x86 *cpu);
 
 #endif

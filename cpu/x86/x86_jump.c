@@ -3,12 +3,10 @@
 #include "cpu/x86/x86_system.h"
 
 /* SDM Vol. 2, JMP: with 16-bit operands the upper half is cleared; beyond the limit is #GP(0). */
-static bool go(struct x86 *cpu, uint32_t eip, const struct x86_op *op)
+static bool go(struct x86 *cpu, uint64_t eip, const struct x86_op *op)
 {
-    if ((op->form & X86_FORM_WIDE) == 0) {
-        eip = (uint16_t)eip;
-    }
-    if (eip > cpu->segments[X86_CS].limit) {
+    eip &= x86_mask(x86_operand_bytes(op));
+    if (x86_in_64_bit_mode(cpu) ? !guest_is_canonical(eip) : eip > cpu->segments[X86_CS].limit) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
     cpu->eip = eip;
@@ -17,7 +15,7 @@ static bool go(struct x86 *cpu, uint32_t eip, const struct x86_op *op)
 
 bool x86_jump_near(struct x86 *cpu, const struct x86_op *op)
 {
-    return go(cpu, cpu->eip + op->immediate, op);
+    return go(cpu, cpu->eip + x86_immediate(op), op);
 }
 
 bool x86_jump_if(struct x86 *cpu, const struct x86_op *op)
@@ -27,14 +25,14 @@ bool x86_jump_if(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_jump_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t target;
+    uint64_t target;
     return x86_get_rm(cpu, op, x86_operand_bytes(op), &target) && go(cpu, target, op);
 }
 
 /* Processors push first, and then look where they go. */
-static bool call(struct x86 *cpu, const struct x86_op *op, uint32_t target)
+static bool call(struct x86 *cpu, const struct x86_op *op, uint64_t target)
 {
-    uint32_t stack = cpu->r[X86_ESP];
+    uint64_t stack = cpu->r[X86_ESP];
     if (!x86_push(cpu, x86_operand_bytes(op), cpu->eip)) {
         return false;
     }
@@ -47,18 +45,19 @@ static bool call(struct x86 *cpu, const struct x86_op *op, uint32_t target)
 
 bool x86_call_near(struct x86 *cpu, const struct x86_op *op)
 {
-    return call(cpu, op, cpu->eip + op->immediate);
+    return call(cpu, op, cpu->eip + x86_immediate(op));
 }
 
 bool x86_call_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t target;
+    uint64_t target;
     return x86_get_rm(cpu, op, x86_operand_bytes(op), &target) && call(cpu, op, target);
 }
 
 bool x86_return_near(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = x86_operand_bytes(op), target;
+    uint32_t bytes = x86_operand_bytes(op);
+    uint64_t target;
     if (!x86_pop(cpu, 0, bytes, &target) || !go(cpu, target, op)) {
         return false;
     }
@@ -70,9 +69,9 @@ bool x86_return_near(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_loop(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = (op->form & X86_FORM_ADDRESS32) != 0 ? 4 : 2;
-    uint32_t count = x86_get(cpu, X86_ECX, bytes) - 1;
-    bool more = bytes == 4 ? count != 0 : (uint16_t)count != 0;
+    uint32_t bytes = x86_address_bytes(cpu, op);
+    uint64_t count = x86_get(cpu, X86_ECX, bytes) - 1;
+    bool more = count != 0;
     bool taken = more && (x86_variant(op) == 2 || x86_zero(cpu) == (x86_variant(op) == 1));
     if (taken && !x86_jump_near(cpu, op)) {
         return false;
@@ -83,29 +82,24 @@ bool x86_loop(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_jump_if_cx_zero(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t bytes = (op->form & X86_FORM_ADDRESS32) != 0 ? 4 : 2;
+    uint32_t bytes = x86_address_bytes(cpu, op);
     return x86_get(cpu, X86_ECX, bytes) == 0 ? x86_jump_near(cpu, op) : true;
 }
 
 /* ---- far ------------------------------------------------------------------------------------------------------------------------------- */
 
-static bool is_wide(const struct x86_op *op)
-{
-    return (op->form & X86_FORM_WIDE) != 0;
-}
-
 /* The immediate is the offset, the displacement the selector. */
 bool x86_jump_far_imm(struct x86 *cpu, const struct x86_op *op)
 {
-    return x86_jump_far(cpu, (uint16_t)op->displacement, op->immediate, is_wide(op));
+    return x86_jump_far(cpu, (uint16_t)op->displacement, op->immediate, x86_operand_bytes(op));
 }
 
 bool x86_call_far_imm(struct x86 *cpu, const struct x86_op *op)
 {
-    return x86_call_far(cpu, (uint16_t)op->displacement, op->immediate, is_wide(op));
+    return x86_call_far(cpu, (uint16_t)op->displacement, op->immediate, x86_operand_bytes(op));
 }
 
-static bool read_far(struct x86 *cpu, const struct x86_op *op, uint32_t *selector, uint32_t *offset)
+static bool read_far(struct x86 *cpu, const struct x86_op *op, uint64_t *selector, uint64_t *offset)
 {
     uint32_t bytes = x86_operand_bytes(op);
     return x86_get_rm(cpu, op, bytes, offset) && x86_get_behind(cpu, op, bytes, 2, selector);
@@ -113,21 +107,21 @@ static bool read_far(struct x86 *cpu, const struct x86_op *op, uint32_t *selecto
 
 bool x86_jump_far_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t selector, offset;
+    uint64_t selector, offset;
     return read_far(cpu, op, &selector, &offset) &&
-           x86_jump_far(cpu, (uint16_t)selector, offset, is_wide(op));
+           x86_jump_far(cpu, (uint16_t)selector, offset, x86_operand_bytes(op));
 }
 
 bool x86_call_far_rm(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t selector, offset;
+    uint64_t selector, offset;
     return read_far(cpu, op, &selector, &offset) &&
-           x86_call_far(cpu, (uint16_t)selector, offset, is_wide(op));
+           x86_call_far(cpu, (uint16_t)selector, offset, x86_operand_bytes(op));
 }
 
 bool x86_return_far_op(struct x86 *cpu, const struct x86_op *op)
 {
-    return x86_return_far(cpu, is_wide(op), (uint16_t)op->immediate);
+    return x86_return_far(cpu, x86_operand_bytes(op), (uint16_t)op->immediate);
 }
 
 /* ---- interrupts -------------------------------------------------------------------------------------------------------------------------- */
@@ -165,7 +159,7 @@ bool x86_int1(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_iret_op(struct x86 *cpu, const struct x86_op *op)
 {
-    bool done = x86_iret(cpu, is_wide(op));
+    bool done = x86_iret(cpu, x86_operand_bytes(op));
     x86_flags_loaded(cpu);
     return done;
 }

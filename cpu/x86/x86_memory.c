@@ -2,10 +2,13 @@
 #include "cpu/x86/x86_system.h"
 
 #include "cpu/little_endian.h"
+#include "cpu/x86/x86_descriptor.h"
 #include "mmu/guest_guard.h"
 #include "sim/assert.h"
 
-#define PAGE_MASK (~(MMU_PAGE_BYTES - 1))
+#include <string.h>
+
+#define PAGE_MASK (~(uint64_t)(MMU_PAGE_BYTES - 1))
 
 /* ---- faults --------------------------------------------------------------------------------------------------------------------- */
 
@@ -24,9 +27,12 @@ bool x86_fault_code(struct x86 *cpu, enum x86_vector vector, uint32_t code)
 /* ---- within one page ------------------------------------------------------------------------------------------------------------ */
 
 /* Sizes are told apart first: a copy of so many bytes as a variable says is a call, and what it leaves is read with a delay. */
-static uint32_t take_bytes(const uint8_t *from, uint32_t bytes)
+static uint64_t take_bytes(const uint8_t *from, uint32_t bytes)
 {
+    uint64_t value = 0;
     switch (bytes) {
+    case 8:
+        return get_le64(from);
     case 4:
         return get_le32(from);
     case 2:
@@ -34,33 +40,37 @@ static uint32_t take_bytes(const uint8_t *from, uint32_t bytes)
     case 1:
         return *from;
     default:
-        return get_le16(from) | (uint32_t)from[2] << 16;
+        memcpy(&value, from, bytes);
+        return value;
     }
 }
 
-static void give_bytes(uint8_t *to, uint32_t bytes, uint32_t value)
+static void give_bytes(uint8_t *to, uint32_t bytes, uint64_t value)
 {
     switch (bytes) {
-    case 4:
-        put_le32(to, value);
+    case 8:
+        memcpy(to, &value, 8);
         break;
-    case 2:
-        put_le16(to, (uint16_t)value);
+    case 4:
+        memcpy(to, &value, 4);
         break;
     case 1:
         *to = (uint8_t)value;
         break;
     default:
-        put_le16(to, (uint16_t)value);
-        to[2] = (uint8_t)(value >> 16);
+        memcpy(to, &value, bytes);
         break;
     }
 }
 
-/* Where `bytes` of one page lie, with what the way there costs. False: #PF, or #GP for a guarded page. `out->host` is NULL where a device answers. */
-static inline bool translate(struct x86 *cpu, uint32_t linear, enum guest_access access, bool user,
+/* Where `bytes` of one page lie, with what the way there costs. False: #PF, or #GP for a guarded page or an address that is not canonical. `out->host` is NULL where a device answers. */
+static inline bool translate(struct x86 *cpu, uint64_t linear, enum guest_access access, bool user,
                              struct guest_mmu_result *out)
 {
+    linear &= cpu->linear_mask;
+    if (SIM_UNLIKELY(!guest_is_canonical(linear))) {
+        return x86_fault_code(cpu, X86_GP, 0);
+    }
     enum guest_mmu_answer answer = guest_mmu_access(cpu->memory, linear, access, user, out);
     if (out->references != 0) {
         x86_charge(cpu, (uint64_t)out->references * cpu->costs.walk_reference_cycles);
@@ -107,16 +117,25 @@ static void device_write(struct x86 *cpu, struct gpa gpa, uint32_t bytes, uint32
     cpu->bus->memory_write(cpu->bus_context, (struct gpa){gpa.v + 1}, 2, value >> 8);
 }
 
-static uint32_t page_read(struct x86 *cpu, const struct guest_mmu_result *at, uint32_t bytes)
+static uint64_t page_read(struct x86 *cpu, const struct guest_mmu_result *at, uint32_t bytes)
 {
-    return at->host != NULL ? take_bytes(at->host, bytes) : device_read(cpu, at->gpa, bytes);
+    if (at->host != NULL) {
+        return take_bytes(at->host, bytes);
+    }
+    uint64_t low = device_read(cpu, at->gpa, bytes < 4 ? bytes : 4);
+    return bytes <= 4
+               ? low
+               : low | (uint64_t)device_read(cpu, (struct gpa){at->gpa.v + 4}, bytes - 4) << 32;
 }
 
 static void page_write(struct x86 *cpu, const struct guest_mmu_result *at, uint32_t bytes,
-                       uint32_t value)
+                       uint64_t value)
 {
     if (at->host == NULL) {
-        device_write(cpu, at->gpa, bytes, value);
+        device_write(cpu, at->gpa, bytes < 4 ? bytes : 4, (uint32_t)value);
+        if (bytes > 4) {
+            device_write(cpu, (struct gpa){at->gpa.v + 4}, bytes - 4, (uint32_t)(value >> 32));
+        }
         return;
     }
     give_bytes(at->host, bytes, value);
@@ -129,22 +148,17 @@ static void page_write(struct x86 *cpu, const struct guest_mmu_result *at, uint3
     }
 }
 
-static uint32_t low_mask(uint32_t bytes)
-{
-    return bytes == 4 ? UINT32_MAX : (1u << bytes * 8) - 1;
-}
-
 /* ---- what instructions and the rest of the processor use ------------------------------------------------------------------------- */
 
-static struct guest_tlb_entry *entry_of(const struct x86 *cpu, uint32_t linear, bool user)
+static struct guest_tlb_entry *entry_of(const struct x86 *cpu, uint64_t linear, bool user)
 {
     struct guest_tlb *tlb = (struct guest_tlb *)(void *)cpu->memory; /* its first member */
     return &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(linear)];
 }
 
-bool x86_read(struct x86 *cpu, uint32_t linear, uint32_t bytes, bool user, uint32_t *out)
+bool x86_read(struct x86 *cpu, uint64_t linear, uint32_t bytes, bool user, uint64_t *out)
 {
-    SIM_ASSERT(bytes == 1 || bytes == 2 || bytes == 4);
+    SIM_ASSERT(bytes >= 1 && bytes <= 8);
     const struct guest_tlb_entry *entry = entry_of(cpu, linear, user);
     if (entry->read == ((linear + bytes - 1) & PAGE_MASK)) {
         *out = take_bytes((const uint8_t *)(entry->host + linear), bytes);
@@ -154,22 +168,22 @@ bool x86_read(struct x86 *cpu, uint32_t linear, uint32_t bytes, bool user, uint3
     if (!translate(cpu, linear, GUEST_READ, user, &first)) {
         return false;
     }
-    uint32_t here = MMU_PAGE_BYTES - (linear & ~PAGE_MASK);
+    uint32_t here = MMU_PAGE_BYTES - (uint32_t)(linear & ~PAGE_MASK);
     if (here >= bytes) {
-        *out = page_read(cpu, &first, bytes) & low_mask(bytes);
+        *out = page_read(cpu, &first, bytes) & x86_mask(bytes);
         return true;
     }
     if (!translate(cpu, linear + here, GUEST_READ, user, &second)) {
         return false;
     }
-    uint32_t low = page_read(cpu, &first, here) & low_mask(here);
-    *out = (low | page_read(cpu, &second, bytes - here) << here * 8) & low_mask(bytes);
+    uint64_t low = page_read(cpu, &first, here) & x86_mask(here);
+    *out = (low | page_read(cpu, &second, bytes - here) << here * 8) & x86_mask(bytes);
     return true;
 }
 
-bool x86_write(struct x86 *cpu, uint32_t linear, uint32_t bytes, bool user, uint32_t value)
+bool x86_write(struct x86 *cpu, uint64_t linear, uint32_t bytes, bool user, uint64_t value)
 {
-    SIM_ASSERT(bytes == 1 || bytes == 2 || bytes == 4);
+    SIM_ASSERT(bytes >= 1 && bytes <= 8);
     const struct guest_tlb_entry *entry = entry_of(cpu, linear, user);
     if (entry->write == ((linear + bytes - 1) & PAGE_MASK)) {
         give_bytes((uint8_t *)(entry->host + linear), bytes, value);
@@ -179,29 +193,28 @@ bool x86_write(struct x86 *cpu, uint32_t linear, uint32_t bytes, bool user, uint
     if (!translate(cpu, linear, GUEST_WRITE, user, &first)) {
         return false;
     }
-    uint32_t here = MMU_PAGE_BYTES - (linear & ~PAGE_MASK);
+    uint32_t here = MMU_PAGE_BYTES - (uint32_t)(linear & ~PAGE_MASK);
     if (here >= bytes) {
-        page_write(cpu, &first, bytes, value & low_mask(bytes));
+        page_write(cpu, &first, bytes, value & x86_mask(bytes));
         return true;
     }
     if (!translate(cpu, linear + here, GUEST_WRITE, user, &second)) {
         return false;
     }
-    page_write(cpu, &first, here, value & low_mask(here));
-    page_write(cpu, &second, bytes - here, (value & low_mask(bytes)) >> here * 8);
+    page_write(cpu, &first, here, value & x86_mask(here));
+    page_write(cpu, &second, bytes - here, (value & x86_mask(bytes)) >> here * 8);
     return true;
 }
 
-bool x86_probe(struct x86 *cpu, uint32_t linear, uint32_t bytes, enum guest_access access,
+bool x86_probe(struct x86 *cpu, uint64_t linear, uint32_t bytes, enum guest_access access,
                bool user)
 {
     SIM_ASSERT(bytes >= 1 && bytes <= MMU_PAGE_BYTES);
-    uint32_t last = linear + bytes - 1;
-    for (uint32_t at = linear;; at = (at & PAGE_MASK) + MMU_PAGE_BYTES) {
+    SIM_ASSERT(access != GUEST_EXECUTE);
+    uint64_t last = linear + bytes - 1;
+    for (uint64_t at = linear;; at = (at & PAGE_MASK) + MMU_PAGE_BYTES) {
         const struct guest_tlb_entry *entry = entry_of(cpu, at, user);
-        uint32_t tag = access == GUEST_READ    ? entry->read
-                       : access == GUEST_WRITE ? entry->write
-                                               : entry->execute;
+        uint64_t tag = access == GUEST_READ ? entry->read : entry->write;
         struct guest_mmu_result result;
         if (tag != (at & PAGE_MASK) && !translate(cpu, at, access, user, &result)) {
             return false;
@@ -212,18 +225,64 @@ bool x86_probe(struct x86 *cpu, uint32_t linear, uint32_t bytes, enum guest_acce
     }
 }
 
-bool x86_fetch(struct x86 *cpu, uint32_t linear, uint64_t *page)
+bool x86_read32(struct x86 *cpu, uint64_t linear, uint32_t bytes, bool user, uint32_t *out)
+{
+    uint64_t value;
+    if (!x86_read(cpu, linear, bytes, user, &value)) {
+        return false;
+    }
+    *out = (uint32_t)value;
+    return true;
+}
+
+bool x86_read_bytes(struct x86 *cpu, uint64_t linear, void *out, uint32_t bytes)
+{
+    const uint8_t *known = x86_known(cpu, linear, bytes, GUEST_READ, cpu->cpl == 3);
+    if (known != NULL) {
+        memcpy(out, known, bytes);
+        return true;
+    }
+    for (uint32_t i = 0; i < bytes; i += 4) {
+        uint32_t part = bytes - i < 4 ? bytes - i : 4;
+        uint64_t value;
+        if (!x86_read(cpu, linear + i, part, cpu->cpl == 3, &value)) {
+            return false;
+        }
+        give_bytes((uint8_t *)out + i, part, value);
+    }
+    return true;
+}
+
+bool x86_write_bytes(struct x86 *cpu, uint64_t linear, const void *from, uint32_t bytes)
+{
+    uint8_t *known = x86_known(cpu, linear, bytes, GUEST_WRITE, cpu->cpl == 3);
+    if (known != NULL) {
+        memcpy(known, from, bytes);
+        return true;
+    }
+    if (!x86_probe(cpu, linear, bytes, GUEST_WRITE, cpu->cpl == 3)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < bytes; i += 4) {
+        uint32_t part = bytes - i < 4 ? bytes - i : 4;
+        x86_write_probed(cpu, linear + i, part, cpu->cpl == 3,
+                         take_bytes((const uint8_t *)from + i, part));
+    }
+    return true;
+}
+
+bool x86_fetch(struct x86 *cpu, uint64_t linear, uint64_t *page)
 {
     const struct guest_tlb_entry *entry = entry_of(cpu, linear, cpu->cpl == 3);
-    if (entry->execute == (linear & PAGE_MASK)) {
-        *page = (uint64_t)entry->frame << 32 | entry->execute;
+    if (guest_place_holds(entry->execute, linear)) {
+        *page = entry->execute;
         return true;
     }
     struct guest_mmu_result result;
     if (!translate(cpu, linear, GUEST_EXECUTE, cpu->cpl == 3, &result)) {
         return false;
     }
-    *page = result.gpa.v >> MMU_PAGE_SHIFT << 32 | (linear & PAGE_MASK);
+    *page = guest_place(linear, (uint32_t)(result.gpa.v >> MMU_PAGE_SHIFT));
     return true;
 }
 
@@ -275,14 +334,19 @@ static uint32_t alignment_of(uint32_t bytes)
     }
 }
 
-bool x86_segment_address(struct x86 *cpu, enum x86_segment_register segment, uint32_t offset,
-                         uint32_t bytes, enum guest_access access, uint32_t *linear)
+bool x86_segment_address(struct x86 *cpu, enum x86_segment_register segment, uint64_t offset,
+                         uint32_t bytes, enum guest_access access, uint64_t *linear)
 {
     const struct x86_segment *s = &cpu->segments[segment];
-    if (!type_allows(s->attributes, access) || !limit_allows(s, offset, bytes)) {
+    *linear = x86_linear(cpu, segment, offset);
+    bool allowed =
+        x86_in_64_bit_mode(cpu)
+            ? guest_is_canonical(*linear) && guest_is_canonical(*linear + bytes - 1)
+            : type_allows(s->attributes, access) && limit_allows(s, (uint32_t)offset, bytes);
+    if (!allowed) {
         return x86_fault_code(cpu, segment == X86_SS ? X86_SS_FAULT : X86_GP, 0);
     }
-    *linear = s->base + offset;
+
     if (x86_checks_alignment(cpu) && (*linear & (alignment_of(bytes) - 1)) != 0) {
         return x86_fault_code(cpu, X86_AC_FAULT, 0);
     }

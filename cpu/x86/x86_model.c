@@ -1,5 +1,6 @@
 #include "cpu/x86/x86_model.h"
 
+#include "mmu/guest_mmu.h"
 #include "sim/assert.h"
 
 #include <string.h>
@@ -9,12 +10,21 @@
      X86_HAS_MCE | X86_HAS_CX8)
 #define PENTIUM_PRO                                                                                \
     (PENTIUM | X86_HAS_PAE | X86_HAS_MTRR | X86_HAS_PGE | X86_HAS_MCA | X86_HAS_CMOV)
-#define PENTIUM2 (PENTIUM_PRO | X86_HAS_SEP | X86_HAS_PAT | X86_HAS_PSE36 | X86_HAS_FXSR)
-#define NEHALEM  (PENTIUM2 | X86_HAS_POPCNT)
-#define HASWELL  (NEHALEM | X86_HAS_MOVBE)
+#define PENTIUM2                                                                                   \
+    (PENTIUM_PRO | X86_HAS_SEP | X86_HAS_PAT | X86_HAS_PSE36 | X86_HAS_FXSR | X86_HAS_MMX)
+#define NEHALEM (PENTIUM2 | X86_HAS_POPCNT)
+#define HASWELL (NEHALEM | X86_HAS_MOVBE | X86_HAS_RDRAND)
 
-/* What processor compatibility mode hides: all that came after the oldest host of the scenario language. */
-#define NEWER (X86_HAS_POPCNT | X86_HAS_MOVBE)
+#define K10_64                                                                                     \
+    (NEHALEM | X86_HAS_64 | X86_HAS_CLFLUSH | X86_HAS_SSE | X86_HAS_SSE2 | X86_HAS_SSE3 |          \
+     X86_HAS_CX16)
+#define AFTER_K10     (X86_HAS_SSSE3 | X86_HAS_SSE41 | X86_HAS_SSE42)
+#define NEHALEM_64    (K10_64 | AFTER_K10)
+#define AFTER_NEHALEM (X86_HAS_MOVBE | X86_HAS_RDRAND)
+
+/* What processor compatibility mode hides: all that came after the oldest host of the scenario language. For 64-bit mode
+ * that is its maker's first one with second-level tables. */
+#define NEWER (X86_HAS_POPCNT | AFTER_NEHALEM)
 
 /* clang-format off */
 #define MODELS(SUFFIX, HIDDEN)                                                                                                              \
@@ -23,16 +33,25 @@
     {"intel/pentium2"    SUFFIX, X86_INTEL, 0x652,    PENTIUM2,                 {0x03020101, 0x0c040843}, NULL},                              \
     {"intel/pentium3"    SUFFIX, X86_INTEL, 0x68a,    PENTIUM2,                 {0x03020101, 0x0c040882}, NULL},                              \
     {"intel/core2"       SUFFIX, X86_INTEL, 0x6fb,    PENTIUM2,                 {0x03020101, 0x2c30007d}, "Intel(R) Core(TM)2 CPU"},          \
-    {"intel/nehalem"     SUFFIX, X86_INTEL, 0x106a5,  NEHALEM & ~(HIDDEN),      {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Nehalem)"},  \
-    {"intel/westmere"    SUFFIX, X86_INTEL, 0x206c2,  NEHALEM & ~(HIDDEN),      {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Westmere)"}, \
-    {"intel/haswell"     SUFFIX, X86_INTEL, 0x306f2,  HASWELL & ~(HIDDEN),      {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Haswell)"},  \
-    {"intel/broadwell"   SUFFIX, X86_INTEL, 0x406f1,  HASWELL & ~(HIDDEN),      {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Broadwell)"},\
+    {"intel/nehalem"     SUFFIX, X86_INTEL, 0x106a5,  NEHALEM & ~(uint64_t)(HIDDEN),      {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Nehalem)"},  \
+    {"intel/westmere"    SUFFIX, X86_INTEL, 0x206c2,  NEHALEM & ~(uint64_t)(HIDDEN),      {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Westmere)"}, \
+    {"intel/haswell"     SUFFIX, X86_INTEL, 0x306f2,  HASWELL & ~(uint64_t)(HIDDEN),      {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Haswell)"},  \
+    {"intel/broadwell"   SUFFIX, X86_INTEL, 0x406f1,  HASWELL & ~(uint64_t)(HIDDEN),      {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Broadwell)"},\
     {"amd/k8"            SUFFIX, X86_AMD,   0x20f32,  PENTIUM2,                 {0x40020140, 0x04008140}, "AMD Opteron(tm) Processor"},       \
-    {"amd/k10"           SUFFIX, X86_AMD,   0x100f42, NEHALEM & ~(HIDDEN),      {0x40020140, 0x02008140}, "AMD Opteron(tm) Processor (K10)"}, \
-    {"amd/zen"           SUFFIX, X86_AMD,   0x800f12, HASWELL & ~(HIDDEN),      {0x20080140, 0x02006140}, "AMD EPYC Processor"}
+    {"amd/k10"           SUFFIX, X86_AMD,   0x100f42, NEHALEM & ~(uint64_t)(HIDDEN),      {0x40020140, 0x02008140}, "AMD Opteron(tm) Processor (K10)"}, \
+    {"amd/zen"           SUFFIX, X86_AMD,   0x800f12, HASWELL & ~(uint64_t)(HIDDEN),      {0x20080140, 0x02006140}, "AMD EPYC Processor"}
+#define MODELS_64(SUFFIX, OF_INTEL, OF_AMD)                                                                                                       \
+    {"intel/nehalem-64"   SUFFIX, X86_INTEL, 0x106a5,  NEHALEM_64,              {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Nehalem)"},      \
+    {"intel/westmere-64"  SUFFIX, X86_INTEL, 0x206c2,  NEHALEM_64,              {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Westmere)"},     \
+    {"intel/haswell-64"   SUFFIX, X86_INTEL, 0x306f2,  NEHALEM_64 | (OF_INTEL), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Haswell)"},      \
+    {"intel/broadwell-64" SUFFIX, X86_INTEL, 0x406f1,  NEHALEM_64 | (OF_INTEL), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Broadwell)"},    \
+    {"amd/k10-64"         SUFFIX, X86_AMD,   0x100f42, K10_64,                  {0x40020140, 0x02008140}, "AMD Opteron(tm) Processor (K10)"},     \
+    {"amd/zen-64"         SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD),       {0x20080140, 0x02006140}, "AMD EPYC Processor"}
 /* clang-format on */
 
-static const struct x86_model models[] = {MODELS("", 0u), MODELS("/compatible", NEWER)};
+static const struct x86_model models[] = {
+    MODELS("", 0u), MODELS_64("", AFTER_NEHALEM, AFTER_K10 | AFTER_NEHALEM),
+    MODELS("/compatible", NEWER), MODELS_64("/compatible", 0u, 0u)};
 #define MODEL_COUNT (sizeof models / sizeof *models)
 
 const struct x86_model *x86_model_find(const char *name)
@@ -63,28 +82,51 @@ const struct x86_model *x86_model_compatible(const struct x86_model *model)
     return &models[index % (MODEL_COUNT / 2) + MODEL_COUNT / 2];
 }
 
-const char *x86_model_lacks(const struct x86_model *shown, const struct x86_model *target)
+const struct x86_model *x86_model_64(const struct x86_model *model)
+{
+    const struct x86_model *end =
+        models + (model < models + MODEL_COUNT / 2 ? MODEL_COUNT / 2 : MODEL_COUNT);
+    for (const struct x86_model *other = model; other < end; other++) {
+        if (other->signature == model->signature && (other->features & X86_HAS_64) != 0) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
+const char *x86_feature_name(uint64_t features)
 {
     static const struct {
-        uint32_t feature;
+        uint64_t feature;
         const char *name;
     } names[] = {
-        {X86_HAS_FPU, "x87"},      {X86_HAS_VME, "VME"},      {X86_HAS_DE, "DE"},
-        {X86_HAS_PSE, "PSE"},      {X86_HAS_TSC, "TSC"},      {X86_HAS_MSR, "MSR"},
-        {X86_HAS_PAE, "PAE"},      {X86_HAS_MCE, "MCE"},      {X86_HAS_CX8, "CMPXCHG8B"},
-        {X86_HAS_SEP, "SYSENTER"}, {X86_HAS_MTRR, "MTRR"},    {X86_HAS_PGE, "PGE"},
-        {X86_HAS_MCA, "MCA"},      {X86_HAS_CMOV, "CMOV"},    {X86_HAS_PAT, "PAT"},
-        {X86_HAS_FXSR, "FXSAVE"},  {X86_HAS_PSE36, "PSE-36"}, {X86_HAS_POPCNT, "POPCNT"},
-        {X86_HAS_MOVBE, "MOVBE"},
+        {X86_HAS_64, "64-bit mode"},  {X86_HAS_FPU, "x87"},         {X86_HAS_VME, "VME"},
+        {X86_HAS_DE, "DE"},           {X86_HAS_PSE, "PSE"},         {X86_HAS_TSC, "TSC"},
+        {X86_HAS_MSR, "MSR"},         {X86_HAS_PAE, "PAE"},         {X86_HAS_MCE, "MCE"},
+        {X86_HAS_CX8, "CMPXCHG8B"},   {X86_HAS_SEP, "SYSENTER"},    {X86_HAS_MTRR, "MTRR"},
+        {X86_HAS_PGE, "PGE"},         {X86_HAS_MCA, "MCA"},         {X86_HAS_CMOV, "CMOV"},
+        {X86_HAS_PAT, "PAT"},         {X86_HAS_FXSR, "FXSAVE"},     {X86_HAS_PSE36, "PSE-36"},
+        {X86_HAS_POPCNT, "POPCNT"},   {X86_HAS_MOVBE, "MOVBE"},     {X86_HAS_MMX, "MMX"},
+        {X86_HAS_SSE, "SSE"},         {X86_HAS_SSE2, "SSE2"},       {X86_HAS_SSE3, "SSE3"},
+        {X86_HAS_SSSE3, "SSSE3"},     {X86_HAS_SSE41, "SSE4.1"},    {X86_HAS_SSE42, "SSE4.2"},
+        {X86_HAS_CLFLUSH, "CLFLUSH"}, {X86_HAS_CX16, "CMPXCHG16B"}, {X86_HAS_RDRAND, "RDRAND"},
+        {X86_HAS_AES, "AES-NI"},      {X86_HAS_XSAVE, "XSAVE"},     {X86_HAS_BMI, "BMI"},
+        {X86_HAS_AVX, "AVX"},         {X86_HAS_AVX512, "AVX-512"},
     };
-    uint32_t missing = shown->features & ~target->features;
+
     for (uint32_t i = 0; i < sizeof names / sizeof *names; i++) {
-        if (missing & names[i].feature) {
+        if (features & names[i].feature) {
             return names[i].name;
         }
     }
-    SIM_ASSERT(missing == 0);
     return NULL;
+}
+
+const char *x86_model_lacks(const struct x86_model *shown, const struct x86_model *target)
+{
+    uint64_t missing = shown->features & ~target->features;
+    SIM_ASSERT(missing == 0 || x86_feature_name(missing) != NULL);
+    return x86_feature_name(missing);
 }
 
 /* ---- CPUID ----------------------------------------------------------------------------------------------------------------- */
@@ -111,30 +153,47 @@ static struct x86_cpuid basic_leaf(const struct x86_model *model, uint32_t leaf)
     case 1:
         return (struct x86_cpuid){
             .eax = model->signature,
-            .ecx = (model->features & X86_HAS_POPCNT ? 1u << 23 : 0) |
+            .ebx = model->features & X86_HAS_CLFLUSH ? 8u << 8 : 0, /* lines of 64 bytes */
+            .ecx = (uint32_t)((model->features & ~X86_HAS_64) >> 32) |
+                   (model->features & X86_HAS_POPCNT ? 1u << 23 : 0) |
                    (model->features & X86_HAS_MOVBE ? 1u << 22 : 0),
-            .edx = model->features & ~elsewhere,
+            .edx = (uint32_t)model->features & ~elsewhere,
         };
     default:
         return (struct x86_cpuid){.eax = model->caches[0], .edx = model->caches[1]};
     }
 }
 
+#define HAS_LAHF      (1u << 0)
+#define HAS_SYSCALL   (1u << 11)
+#define HAS_NX        (1u << 20)
+#define HAS_LONG_MODE (1u << 29)
+#define INTEL_LEVEL_2 0x01006040u /* 256 KiB in 8 ways, with lines of 64 bytes */
+
 static struct x86_cpuid extended_leaf(const struct x86_model *model, uint32_t leaf)
 {
     bool amd = model->maker == X86_AMD;
-    uint32_t shared = model->features & ~(X86_HAS_SEP | X86_HAS_POPCNT | X86_HAS_MOVBE);
+    bool has_64 = (model->features & X86_HAS_64) != 0;
+    uint32_t shared = (uint32_t)model->features & ~(X86_HAS_SEP | X86_HAS_CLFLUSH | X86_HAS_SSE |
+                                                    X86_HAS_SSE2 | X86_HAS_POPCNT | X86_HAS_MOVBE);
     size_t at = (leaf - 0x80000002) * 16;
     switch (leaf) {
     case 0x80000000:
-        return (struct x86_cpuid){.eax = amd ? 0x80000006 : 0x80000004};
+        return (struct x86_cpuid){.eax = has_64 ? 0x80000008 : amd ? 0x80000006 : 0x80000004};
     case 0x80000001: /* AMD repeats what leaf 1 says */
-        return amd ? (struct x86_cpuid){.eax = model->signature, .edx = shared}
-                   : (struct x86_cpuid){0};
+        return (struct x86_cpuid){.eax = amd ? model->signature : 0,
+                                  .ecx = has_64 ? HAS_LAHF : 0,
+                                  .edx = (amd ? shared : 0) |
+                                         (has_64 ? HAS_SYSCALL | HAS_NX | HAS_LONG_MODE : 0)};
     case 0x80000005:
-        return (struct x86_cpuid){.ecx = model->caches[0], .edx = model->caches[0]};
+        return amd ? (struct x86_cpuid){.ecx = model->caches[0], .edx = model->caches[0]}
+                   : (struct x86_cpuid){0};
     case 0x80000006:
-        return (struct x86_cpuid){.ecx = model->caches[1]};
+        return (struct x86_cpuid){.ecx = amd ? model->caches[1] : INTEL_LEVEL_2};
+    case 0x80000007:
+        return (struct x86_cpuid){0};
+    case 0x80000008: /* bits of linear and of physical addresses */
+        return (struct x86_cpuid){.eax = 48u << 8 | GUEST_ADDRESS_BITS};
     default:
         return (struct x86_cpuid){text_at(model->brand, at), text_at(model->brand, at + 4),
                                   text_at(model->brand, at + 8), text_at(model->brand, at + 12)};

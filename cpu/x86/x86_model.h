@@ -4,7 +4,8 @@
  *  that the processor lacks is #UD.
  *
  *  The table has the processors of the scenario language (testbed/language/cpu_table.h) as a 32-bit guest sees them, and the generations before them. Each is there
- *  twice: whole, and as processor compatibility mode shows it, "intel/haswell/compatible". What is shown is what cpu/ executes: no MMX and SSE. The local APIC is the board's.
+ *  twice: whole, and as processor compatibility mode shows it, "intel/haswell/compatible". Such a model has neither SSE nor 64-bit mode;
+ *  "intel/haswell-64" is the same processor with both, up to x86-64-v2. What is shown is what cpu/ executes. The local APIC is the board's.
  *
  * Spec: Intel SDM Vol. 2, CPUID; AMD's "CPUID Specification"; Intel AP-485 for signatures and cache descriptors. */
 #ifndef ORRERY_CPU_X86_MODEL_H
@@ -13,27 +14,46 @@
 #include "sim/types.h"
 
 /* Features in the places of CPUID leaf 1, EDX. */
-#define X86_HAS_FPU   (1u << 0)
-#define X86_HAS_VME   (1u << 1)
-#define X86_HAS_DE    (1u << 2)
-#define X86_HAS_PSE   (1u << 3)
-#define X86_HAS_TSC   (1u << 4)
-#define X86_HAS_MSR   (1u << 5)
-#define X86_HAS_PAE   (1u << 6)
-#define X86_HAS_MCE   (1u << 7)
-#define X86_HAS_CX8   (1u << 8)
-#define X86_HAS_APIC  (1u << 9) /* of no model: it comes with the board */
-#define X86_HAS_SEP   (1u << 11)
-#define X86_HAS_MTRR  (1u << 12)
-#define X86_HAS_PGE   (1u << 13)
-#define X86_HAS_MCA   (1u << 14)
-#define X86_HAS_CMOV  (1u << 15)
-#define X86_HAS_PAT   (1u << 16)
-#define X86_HAS_PSE36 (1u << 17)
-#define X86_HAS_FXSR  (1u << 24)
+#define X86_HAS_FPU     (1u << 0)
+#define X86_HAS_VME     (1u << 1)
+#define X86_HAS_DE      (1u << 2)
+#define X86_HAS_PSE     (1u << 3)
+#define X86_HAS_TSC     (1u << 4)
+#define X86_HAS_MSR     (1u << 5)
+#define X86_HAS_PAE     (1u << 6)
+#define X86_HAS_MCE     (1u << 7)
+#define X86_HAS_CX8     (1u << 8)
+#define X86_HAS_APIC    (1u << 9) /* of no model: it comes with the board */
+#define X86_HAS_SEP     (1u << 11)
+#define X86_HAS_MTRR    (1u << 12)
+#define X86_HAS_PGE     (1u << 13)
+#define X86_HAS_MCA     (1u << 14)
+#define X86_HAS_CMOV    (1u << 15)
+#define X86_HAS_PAT     (1u << 16)
+#define X86_HAS_PSE36   (1u << 17)
+#define X86_HAS_CLFLUSH (1u << 19)
+#define X86_HAS_MMX     (1u << 23)
+#define X86_HAS_FXSR    (1u << 24)
+#define X86_HAS_SSE     (1u << 25)
+#define X86_HAS_SSE2    (1u << 26)
 /* Two of leaf 1, ECX, take places that EDX reserves. */
 #define X86_HAS_POPCNT (1u << 10)
 #define X86_HAS_MOVBE  (1u << 20)
+/* The others of ECX, 32 places higher. */
+#define X86_HAS_SSE3   (UINT64_C(1) << 32)
+#define X86_HAS_SSSE3  (UINT64_C(1) << 41)
+#define X86_HAS_CX16   (UINT64_C(1) << 45)
+#define X86_HAS_SSE41  (UINT64_C(1) << 51)
+#define X86_HAS_SSE42  (UINT64_C(1) << 52)
+#define X86_HAS_RDRAND (UINT64_C(1) << 62)
+/* Long mode, with SYSCALL, execute-disable, LAHF and PREFETCHW. CPUID has it in another leaf. */
+#define X86_HAS_64 (UINT64_C(1) << 63)
+/* No model has these. */
+#define X86_HAS_BMI    (UINT64_C(1) << 48)
+#define X86_HAS_AES    (UINT64_C(1) << 57)
+#define X86_HAS_XSAVE  (UINT64_C(1) << 58)
+#define X86_HAS_AVX    (UINT64_C(1) << 60)
+#define X86_HAS_AVX512 (UINT64_C(1) << 61)
 
 enum x86_maker { X86_INTEL, X86_AMD };
 
@@ -41,7 +61,7 @@ struct x86_model {
     const char *name; /* "intel/pentium3" */
     enum x86_maker maker;
     uint32_t signature; /* family, model and stepping, as leaf 1 and EDX after a reset have them */
-    uint32_t features;
+    uint64_t features;
     uint32_t caches[2]; /* Intel: EAX and EDX of leaf 2; AMD: ECX of leaves 80000005 and 80000006 */
     const char *brand;  /* leaves 80000002 to 80000004; NULL: there are none */
 };
@@ -51,6 +71,10 @@ uint32_t x86_model_count(void);
 const struct x86_model *x86_model_at(uint32_t index);
 /* The same processor in processor compatibility mode: without what not every generation of its maker has. */
 const struct x86_model *x86_model_compatible(const struct x86_model *model);
+/* The same processor with 64-bit mode; NULL: there is none. */
+const struct x86_model *x86_model_64(const struct x86_model *model);
+/* The name of the first of some features. */
+const char *x86_feature_name(uint64_t features);
 /* Why a guest that was shown one processor cannot go on on another: the first feature that it would miss; NULL if it can. */
 const char *x86_model_lacks(const struct x86_model *shown, const struct x86_model *target);
 

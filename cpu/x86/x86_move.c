@@ -6,7 +6,7 @@
 #define MOV_REGISTERS(bits)                                                                        \
     static X86_OP(mov##bits##_reg_reg)                                                             \
     {                                                                                              \
-        X86_REG##bits(b) = X86_REG##bits(a);                                                       \
+        X86_REG##bits(b) = X86_GET(bits, a);                                                       \
         X86_NEXT;                                                                                  \
     }                                                                                              \
     static X86_OP(mov##bits##_reg_imm)                                                             \
@@ -24,7 +24,7 @@
     static X86_OP(mov##bits##_##by##_reg)                                                          \
     {                                                                                              \
         X86_WRITE(bits, by);                                                                       \
-        X86_RM(bits) = X86_REG##bits(b);                                                           \
+        X86_RM(bits) = X86_GET(bits, b);                                                           \
         X86_NEXT;                                                                                  \
     }                                                                                              \
     static X86_OP(mov##bits##_##by##_imm)                                                          \
@@ -52,10 +52,15 @@ x86_handler *const x86_mov_handlers[X86_SIZES][X86_FORM_KINDS] = {MOV_ROW(8), MO
 
 /* ---- with an operand in a register or in memory ---- */
 
+#define IS_REGISTER_reg     true
+#define IS_REGISTER_flat    false
+#define IS_REGISTER_segment false
+#define PUT(value)          (is_register ? (void)(cell->bits64 = (value)) : (void)(cell->bits32 = (value)))
 #define RM_FORM(name, bits, access, by, statement)                                                 \
     static X86_OP(name##_##by)                                                                     \
     {                                                                                              \
         X86_##access(bits, by);                                                                    \
+        __attribute__((unused)) const bool is_register = IS_REGISTER_##by;                         \
         statement;                                                                                 \
         X86_NEXT;                                                                                  \
     }
@@ -72,10 +77,10 @@ static X86_INLINE uint32_t counted(struct x86 *cpu, enum x86_lazy kind, uint32_t
 
 static X86_INLINE void multiply_eax(struct x86 *cpu, uint32_t factor)
 {
-    uint64_t product = (uint64_t)cpu->r[X86_EAX] * factor;
+    uint64_t product = (uint64_t)X86_R32(X86_EAX) * factor;
     cpu->r[X86_EAX] = (uint32_t)product;
     cpu->r[X86_EDX] = (uint32_t)(product >> 32);
-    x86_set_product_flags(cpu, (uint32_t)product, product >> 32 != 0);
+    x86_set_product_flags(cpu, (uint32_t)product, 4, product >> 32 != 0);
 }
 
 RM_FORMS(movzx8, 8, READ, cpu->r[op->b] = X86_RM(8))
@@ -83,10 +88,10 @@ RM_FORMS(movzx16, 16, READ, cpu->r[op->b] = X86_RM(16))
 RM_FORMS(movsx8, 8, READ, cpu->r[op->b] = X86_SIGNED(8, X86_RM(8)))
 RM_FORMS(movsx16, 16, READ, cpu->r[op->b] = X86_SIGNED(16, X86_RM(16)))
 RM_FORMS(push, 32, READ, X86_UNLESS(x86_try_push(cpu, X86_RM(32), true), x86_op_miss))
-RM_FORMS(inc, 32, WRITE, X86_RM(32) = counted(cpu, X86_LAZY_INC32, X86_RM(32) + 1))
-RM_FORMS(dec, 32, WRITE, X86_RM(32) = counted(cpu, X86_LAZY_DEC32, X86_RM(32) - 1))
+RM_FORMS(inc, 32, WRITE, PUT(counted(cpu, X86_LAZY_INC32, X86_RM(32) + 1)))
+RM_FORMS(dec, 32, WRITE, PUT(counted(cpu, X86_LAZY_DEC32, X86_RM(32) - 1)))
 RM_FORMS(mul, 32, READ, multiply_eax(cpu, X86_RM(32)))
-RM_FORMS(imul, 32, READ, cpu->r[op->b] = x86_multiplied(cpu, cpu->r[op->b], X86_RM(32), true))
+RM_FORMS(imul, 32, READ, cpu->r[op->b] = x86_multiplied(cpu, X86_R32(op->b), X86_RM(32), true))
 RM_FORMS(imul_imm, 32, READ, cpu->r[op->b] = x86_multiplied(cpu, X86_RM(32), op->immediate, true))
 
 x86_handler *const x86_extend_handlers[2][2][X86_RM_KINDS] = {
@@ -110,7 +115,7 @@ X86_OP(x86_push32_imm)
 
 X86_OP(x86_leave32)
 {
-    uint32_t linear = cpu->r[X86_EBP];
+    uint32_t linear = X86_R32(X86_EBP);
     X86_CELL(32, GUEST_READ, x86_op_miss);
     cpu->r[X86_EBP] = X86_RM(32);
     cpu->r[X86_ESP] = linear + 4;
@@ -121,7 +126,7 @@ X86_OP(x86_leave32)
 
 X86_OP(x86_neg32)
 {
-    uint32_t result = 0 - cpu->r[op->b];
+    uint32_t result = 0 - X86_R32(op->b);
     cpu->r[op->b] = result;
     x86_lazy_set(cpu, X86_LAZY_SUB32, result, 0);
     X86_NEXT;
@@ -129,28 +134,28 @@ X86_OP(x86_neg32)
 
 X86_OP(x86_not32)
 {
-    cpu->r[op->b] = ~cpu->r[op->b];
+    cpu->r[op->b] = ~X86_R32(op->b);
     X86_NEXT;
 }
 
 X86_OP(x86_cdq)
 {
-    cpu->r[X86_EDX] = 0 - (cpu->r[X86_EAX] >> 31);
+    cpu->r[X86_EDX] = 0 - (X86_R32(X86_EAX) >> 31);
     X86_NEXT;
 }
 
 X86_OP(x86_bswap32)
 {
-    cpu->r[op->b] = __builtin_bswap32(cpu->r[op->b]);
+    cpu->r[op->b] = __builtin_bswap32(X86_R32(op->b));
     X86_NEXT;
 }
 
 /* ---- SETcc, CMOVcc ---- */
 
 /* By a mask: programs use CMOVcc where a branch would be mispredicted. */
-static X86_INLINE void move_if(uint32_t *to, uint32_t value, bool holds)
+static X86_INLINE void move_if(uint64_t *to, uint32_t value, bool holds)
 {
-    *to ^= (*to ^ value) & (0u - holds);
+    *to = (uint32_t)*to ^ (((uint32_t)*to ^ value) & (0u - holds));
 }
 
 #define CONDITIONAL(code)                                                                          \
@@ -171,20 +176,20 @@ x86_handler *const x86_cmov_handlers[16][X86_RM_KINDS] = {X86_EACH_CONDITION(CMO
 static X86_INLINE uint32_t shifted_signed(struct x86 *cpu, uint32_t value, uint32_t count)
 {
     int32_t last = (int32_t)value >> (count - 1);
-    x86_lazy_set(cpu, X86_LAZY_SET, (uint32_t)(last >> 1), (uint32_t)last & X86_CF);
+    x86_lazy_set(cpu, X86_LAZY_SET32, (uint32_t)(last >> 1), (uint32_t)last & X86_CF);
     return (uint32_t)(last >> 1);
 }
 
 #define SHIFT(name, shifted, by)                                                                   \
     X86_OP(name)                                                                                   \
     {                                                                                              \
-        uint32_t value = cpu->r[op->b], count = (by) % 32;                                         \
+        uint32_t value = X86_R32(op->b), count = (by) % 32;                                        \
         if (count != 0) {                                                                          \
             cpu->r[op->b] = (shifted);                                                             \
         }                                                                                          \
         X86_NEXT;                                                                                  \
     }
-#define SHIFT_BY_CL(name, shifted) static SHIFT(name, shifted, cpu->r[X86_ECX])
+#define SHIFT_BY_CL(name, shifted) static SHIFT(name, shifted, X86_R32(X86_ECX))
 SHIFT(x86_sar32, shifted_signed(cpu, value, count), op->immediate)
 SHIFT_BY_CL(shl_cl, x86_shifted_left(cpu, value, count, true))
 SHIFT_BY_CL(shr_cl, x86_shifted_right(cpu, value, count, true))
@@ -193,7 +198,7 @@ x86_handler *const x86_shift_cl_handlers[8] = {[4] = shl_cl, shr_cl, shl_cl, sar
 
 X86_OP(x86_rol32_once)
 {
-    uint32_t value = cpu->r[op->b];
+    uint32_t value = X86_R32(op->b);
     cpu->r[op->b] = value << 1 | value >> 31;
     x86_set_rotated(cpu, value >> 31, (value >> 31) ^ (value >> 30 & 1));
     X86_NEXT;
@@ -201,7 +206,7 @@ X86_OP(x86_rol32_once)
 
 X86_OP(x86_ror32_once)
 {
-    uint32_t value = cpu->r[op->b];
+    uint32_t value = X86_R32(op->b);
     cpu->r[op->b] = value >> 1 | value << 31;
     x86_set_rotated(cpu, value & 1, (value >> 31) ^ (value & 1));
     X86_NEXT;
@@ -212,7 +217,7 @@ X86_OP(x86_ror32_once)
 static X86_INLINE void compare_al(struct x86 *cpu, uint8_t value)
 {
     uint8_t al = *x86_byte(cpu, 0);
-    x86_lazy_set(cpu, X86_LAZY_SUB8, X86_SIGNED(8, al - value), al);
+    x86_lazy_set(cpu, X86_LAZY_SUB8, (uint8_t)(al - value), al);
 }
 
 /* Each charges its own cycle, and then takes the jump that ends its block. The budget's last cycle
@@ -220,7 +225,7 @@ static X86_INLINE void compare_al(struct x86 *cpu, uint8_t value)
 #define STRING(name, pointer, access, statement)                                                   \
     X86_OP(name)                                                                                   \
     {                                                                                              \
-        uint32_t linear = cpu->r[pointer];                                                         \
+        uint32_t linear = X86_R32(pointer);                                                        \
         X86_UNLESS((cpu->eflags & X86_DF) == 0 && cpu->budget >= 2 << X86_BUDGET_SHIFT,            \
                    x86_op_miss_jump);                                                              \
         X86_CELL(8, access, x86_op_miss_jump);                                                     \

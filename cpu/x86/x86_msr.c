@@ -1,6 +1,7 @@
 #include "cpu/x86/x86_system.h"
 
 #include "cpu/x86/x86_long_mode.h"
+#include "cpu/x86/x86_op.h"
 #include "sim/assert.h"
 
 /* Registers that software looks at on these processors. SDM Vol. 4; AMD's "BIOS and Kernel Developer's Guide". */
@@ -19,7 +20,8 @@ enum {
 /* Eight variable ranges; fixed ranges; write combining. */
 #define MTRR_CAPABILITY 0x508u
 #define MSR_EFER        0xc0000080u
-#define EFER_SYSCALL    1u /* the only bit that can be set; SYSCALL itself is for 64-bit mode */
+#define MSR_STAR        0xc0000081u /* LSTAR, CSTAR and FMASK follow */
+#define MSR_FS_BASE     0xc0000100u /* that of GS, and the one that SWAPGS takes, follow */
 
 /* What is there and reads as a constant; what is written has no effect. */
 static const struct {
@@ -83,7 +85,7 @@ static uint64_t *find_memory_type(struct x86 *cpu, uint32_t number)
     return NULL;
 }
 
-static uint32_t *find_sysenter(struct x86 *cpu, uint32_t number)
+static uint64_t *find_sysenter(struct x86 *cpu, uint32_t number)
 {
     if (!(cpu->model->features & X86_HAS_SEP)) {
         return NULL;
@@ -94,15 +96,39 @@ static uint32_t *find_sysenter(struct x86 *cpu, uint32_t number)
                                         : NULL;
 }
 
-/* Registers that are kept and given back where there is a platform. */
+/* Registers that are kept and given back where there is a platform or 64-bit mode. */
 static uint64_t *find_feature_control(struct x86 *cpu, uint32_t number)
 {
-    if (cpu->platform == NULL) {
+    if (cpu->platform == NULL && !(cpu->features & X86_HAS_64)) {
         return NULL;
     }
     return number == MSR_MISC_ENABLE ? &cpu->msr_misc_enable
            : number == MSR_EFER      ? &cpu->msr_efer
                                      : NULL;
+}
+
+static uint64_t *find_long(struct x86 *cpu, uint32_t number)
+{
+    if (!(cpu->features & X86_HAS_64)) {
+        return NULL;
+    }
+    return number - MSR_STAR <= X86_FMASK ? &cpu->msr_long[number - MSR_STAR]
+           : number - MSR_FS_BASE < 2     ? &cpu->segments[X86_FS + number - MSR_FS_BASE].base
+           : number == MSR_FS_BASE + 2    ? &cpu->msr_long[X86_KERNEL_GS_BASE]
+                                          : NULL;
+}
+
+/* All but STAR and FMASK hold addresses. */
+static bool write_long(struct x86 *cpu, uint64_t *to, uint64_t value)
+{
+    bool fits = to == &cpu->msr_long[X86_FMASK]
+                    ? value <= UINT32_MAX
+                    : to == &cpu->msr_long[X86_STAR] || guest_is_canonical(value);
+    if (fits) {
+        *to = value;
+        x86_update_mode(cpu);
+    }
+    return fits;
 }
 
 uint64_t x86_time_stamp(const struct x86 *cpu)
@@ -136,9 +162,11 @@ static bool read_register(struct x86 *cpu, uint32_t number, uint64_t *value)
         return answer == X86_MSR_DONE;
     }
     const uint64_t *control = find_feature_control(cpu, number);
-    const uint32_t *sysenter = find_sysenter(cpu, number);
+    const uint64_t *sysenter = find_sysenter(cpu, number);
     const uint64_t *memory_type = find_memory_type(cpu, number);
-    if (sysenter != NULL) {
+    if (find_long(cpu, number) != NULL) {
+        *value = *find_long(cpu, number);
+    } else if (sysenter != NULL) {
         *value = *sysenter;
     } else if (memory_type != NULL) {
         *value = *memory_type;
@@ -177,9 +205,15 @@ static bool write_register(struct x86 *cpu, uint32_t number, uint64_t value)
         return answer == X86_MSR_DONE;
     }
     uint64_t *control = find_feature_control(cpu, number);
-    uint32_t *sysenter = find_sysenter(cpu, number);
+    uint64_t *sysenter = find_sysenter(cpu, number);
     uint64_t *memory_type = find_memory_type(cpu, number);
     uint64_t ignored;
+    if (find_long(cpu, number) != NULL) {
+        return write_long(cpu, find_long(cpu, number), value);
+    }
+    if (sysenter != NULL && number != MSR_SYSENTER_CS && (cpu->features & X86_HAS_64)) {
+        return write_long(cpu, sysenter, value);
+    }
     if (sysenter != NULL) {
         *sysenter = (uint32_t)value;
     } else if (memory_type != NULL) {
@@ -188,8 +222,8 @@ static bool write_register(struct x86 *cpu, uint32_t number, uint64_t value)
         }
         *memory_type = value;
     } else if (control != NULL) {
-        if (number == MSR_EFER && (value & ~(uint64_t)EFER_SYSCALL) != 0) {
-            return false;
+        if (number == MSR_EFER) {
+            return x86_write_efer(cpu, value);
         }
         *control = value;
     } else if (number == MSR_TSC) {
@@ -229,13 +263,13 @@ static uint64_t instructions_so_far(const struct x86 *cpu)
 
 bool x86_just_asked_for_long_mode(const struct x86 *cpu)
 {
-    return cpu->long_mode_asked != 0 &&
+    return cpu->long_mode_asked != 0 && !(cpu->features & X86_HAS_64) &&
            instructions_so_far(cpu) < cpu->long_mode_asked + JUST_INSTRUCTIONS;
 }
 
 static void note_efer(struct x86 *cpu)
 {
-    if (cpu->r[X86_ECX] == MSR_EFER) {
+    if (X86_R32(X86_ECX) == MSR_EFER) {
         cpu->long_mode_asked = instructions_so_far(cpu) + 1;
     }
 }
@@ -247,7 +281,7 @@ bool x86_rdmsr(struct x86 *cpu)
     if (!has_registers(cpu)) {
         return false;
     }
-    if (!read_register(cpu, cpu->r[X86_ECX], &value)) {
+    if (!read_register(cpu, X86_R32(X86_ECX), &value)) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
     return_pair(cpu, value);
@@ -256,10 +290,10 @@ bool x86_rdmsr(struct x86 *cpu)
 
 bool x86_wrmsr(struct x86 *cpu)
 {
-    uint64_t value = cpu->r[X86_EAX] | (uint64_t)cpu->r[X86_EDX] << 32;
+    uint64_t value = X86_R32(X86_EAX) | (uint64_t)cpu->r[X86_EDX] << 32;
     note_efer(cpu);
     return has_registers(cpu) &&
-           (write_register(cpu, cpu->r[X86_ECX], value) || x86_fault_code(cpu, X86_GP, 0));
+           (write_register(cpu, X86_R32(X86_ECX), value) || x86_fault_code(cpu, X86_GP, 0));
 }
 
 bool x86_rdtsc(struct x86 *cpu)
@@ -282,14 +316,14 @@ bool x86_rdpmc(struct x86 *cpu)
 
 void x86_cpuid(struct x86 *cpu)
 {
-    struct x86_cpuid leaf = x86_model_cpuid(cpu->model, cpu->r[X86_EAX]);
+    struct x86_cpuid leaf = x86_model_cpuid(cpu->model, X86_R32(X86_EAX));
     if (cpu->platform != NULL) {
-        cpu->platform->cpuid(cpu->bus_context, cpu->r[X86_EAX], &leaf);
+        cpu->platform->cpuid(cpu->bus_context, X86_R32(X86_EAX), &leaf);
     }
-    if (cpu->r[X86_EAX] >= EXTENDED_LEAVES) {
+    if (X86_R32(X86_EAX) >= EXTENDED_LEAVES) {
         /* Who goes on to further leaves, such as the brand, takes stock of the processor. */
         cpu->long_mode_asked =
-            cpu->r[X86_EAX] <= EXTENDED_FEATURES ? instructions_so_far(cpu) + 1 : 0;
+            X86_R32(X86_EAX) <= EXTENDED_FEATURES ? instructions_so_far(cpu) + 1 : 0;
     }
     cpu->r[X86_EAX] = leaf.eax;
     cpu->r[X86_EBX] = leaf.ebx;

@@ -1,51 +1,65 @@
 /* cpu/x86/x86_operand.c - registers, addresses and the stack, for plain functions and for whatever is not flat. */
 #include "cpu/x86/x86_op.h"
 
-#include "sim/assert.h"
+#include "cpu/x86/x86_descriptor.h"
 
-uint32_t x86_get(const struct x86 *cpu, uint32_t number, uint32_t bytes)
+uint64_t x86_get(const struct x86 *cpu, uint32_t number, uint32_t bytes)
 {
     if (bytes == 1) {
         return ((const uint8_t *)cpu->r)[x86_byte_offset(number)];
     }
-    return bytes == 2 ? (uint16_t)cpu->r[number] : cpu->r[number];
+    return cpu->r[number % X86_REGISTERS] & x86_mask(bytes);
 }
 
-void x86_put(struct x86 *cpu, uint32_t number, uint32_t bytes, uint32_t value)
+void x86_put(struct x86 *cpu, uint32_t number, uint32_t bytes, uint64_t value)
 {
-    if (bytes == 1) {
-        *x86_byte(cpu, x86_byte_offset(number)) = (uint8_t)value;
+    uint64_t *to = &cpu->r[number % X86_REGISTERS];
+    if (bytes >= 4) {
+        *to = bytes == 4 ? (uint32_t)value : value;
     } else if (bytes == 2) {
-        cpu->r[number] = (cpu->r[number] & 0xffff0000u) | (uint16_t)value;
+        *to = *to >> 16 << 16 | (uint16_t)value;
     } else {
-        cpu->r[number] = value;
+        *x86_byte(cpu, x86_byte_offset(number)) = (uint8_t)value;
     }
 }
 
 /* ---- memory ------------------------------------------------------------------------------------------------------------------------ */
 
-uint32_t x86_offset(const struct x86 *cpu, const struct x86_op *op)
+uint64_t x86_offset(const struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t offset = cpu->r[op->base] + (cpu->r[op->index] << (op->scale & 31)) + op->displacement;
-    return (op->form & X86_FORM_ADDRESS32) != 0 ? offset : (uint16_t)offset;
+    uint64_t offset =
+        cpu->r[op->base] + (cpu->r[op->index] << (op->scale & 3)) + x86_displacement(op);
+    return offset & x86_mask(x86_address_bytes(cpu, op));
+}
+
+struct x86_op x86_operand_at(struct x86 *cpu, const struct x86_op *op, uint64_t offset)
+{
+    struct x86_op moved = *op;
+    cpu->r[X86_SCRATCH] = offset;
+    moved.form |= X86_FORM_MEMORY;
+    moved.base = X86_SCRATCH;
+    moved.index = X86_ZERO;
+    moved.displacement = 0;
+    return moved;
 }
 
 inline bool x86_address(struct x86 *cpu, const struct x86_op *op, uint32_t bytes,
                         enum guest_access access)
 {
     enum x86_segment_register segment = (enum x86_segment_register)(op->scale >> X86_SEGMENT_SHIFT);
-    /* A flat block runs without breakpoints and alignment checks, so nothing can fail here. */
-    if ((cpu->key >> 32 & X86_MODE_FLAT) != 0 && (segment == X86_DS || segment == X86_SS)) {
-        cpu->linear = x86_offset(cpu, op);
+    cpu->linear = x86_offset(cpu, op);
+    /* A flat block runs without breakpoints and alignment checks, so only an address that is not canonical can fail here. */
+    if ((cpu->run_mode & X86_MODE_FLAT) != 0 && (segment == X86_DS || segment == X86_SS) &&
+        guest_is_canonical(cpu->linear) && guest_is_canonical(cpu->linear + bytes)) {
         return true;
     }
-    return x86_segment_address(cpu, segment, x86_offset(cpu, op), bytes, access, &cpu->linear);
+    return x86_segment_address(cpu, segment, cpu->linear, bytes, access, &cpu->linear);
 }
 
-bool x86_get_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32_t *out)
+bool x86_get_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint64_t *out)
 {
     if ((op->form & X86_FORM_MEMORY) == 0) {
-        *out = x86_get(cpu, op->b, bytes);
+        *out = x86_get(cpu, x86_rm(op), bytes);
         return true;
     }
     return x86_address(cpu, op, bytes, GUEST_READ) &&
@@ -53,27 +67,26 @@ bool x86_get_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32
 }
 
 bool x86_get_behind(struct x86 *cpu, const struct x86_op *op, uint32_t first, uint32_t bytes,
-                    uint32_t *out)
+                    uint64_t *out)
 {
-    struct x86_op second = *op;
-    second.displacement += first;
+    struct x86_op second = x86_operand_at(cpu, op, x86_offset(cpu, op) + first);
     return x86_get_rm(cpu, &second, bytes, out);
 }
 
-bool x86_put_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32_t value)
+bool x86_put_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint64_t value)
 {
     if ((op->form & X86_FORM_MEMORY) == 0) {
-        x86_put(cpu, op->b, bytes, value);
+        x86_put(cpu, x86_rm(op), bytes, value);
         return true;
     }
     return x86_address(cpu, op, bytes, GUEST_WRITE) &&
            x86_write(cpu, cpu->linear, bytes, cpu->cpl == 3, value);
 }
 
-bool x86_modify_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32_t *out)
+bool x86_modify_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint64_t *out)
 {
     if ((op->form & X86_FORM_MEMORY) == 0) {
-        *out = x86_get(cpu, op->b, bytes);
+        *out = x86_get(cpu, x86_rm(op), bytes);
         return true;
     }
     bool user = cpu->cpl == 3;
@@ -82,31 +95,30 @@ bool x86_modify_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uin
            x86_read(cpu, cpu->linear, bytes, user, out);
 }
 
-void x86_put_modified(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32_t value)
+void x86_put_modified(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint64_t value)
 {
     if ((op->form & X86_FORM_MEMORY) == 0) {
-        x86_put(cpu, op->b, bytes, value);
+        x86_put(cpu, x86_rm(op), bytes, value);
         return;
     }
-    bool done = x86_write(cpu, cpu->linear, bytes, cpu->cpl == 3, value);
-    SIM_ASSERT(done); /* it was probed */
+    x86_write_probed(cpu, cpu->linear, bytes, cpu->cpl == 3, value);
 }
 
 /* ---- the stack ----------------------------------------------------------------------------------------------------------------------- */
 
-static uint32_t stack_offset(const struct x86 *cpu, uint32_t offset)
+static uint64_t stack_offset(const struct x86 *cpu, uint64_t offset)
 {
-    return (cpu->mode & X86_MODE_STACK32) != 0 ? offset : (uint16_t)offset;
+    return offset & x86_mask(x86_stack_bytes(cpu));
 }
 
-static void set_stack_pointer(struct x86 *cpu, uint32_t offset)
+static void set_stack_pointer(struct x86 *cpu, uint64_t offset)
 {
-    x86_put(cpu, X86_ESP, (cpu->mode & X86_MODE_STACK32) != 0 ? 4 : 2, offset);
+    x86_put(cpu, X86_ESP, x86_stack_bytes(cpu), offset);
 }
 
-bool x86_push(struct x86 *cpu, uint32_t bytes, uint32_t value)
+bool x86_push(struct x86 *cpu, uint32_t bytes, uint64_t value)
 {
-    uint32_t offset = stack_offset(cpu, cpu->r[X86_ESP] - bytes), linear;
+    uint64_t offset = stack_offset(cpu, cpu->r[X86_ESP] - bytes), linear;
     if (!x86_segment_address(cpu, X86_SS, offset, bytes, GUEST_WRITE, &linear) ||
         !x86_write(cpu, linear, bytes, cpu->cpl == 3, value)) {
         return false;
@@ -115,14 +127,14 @@ bool x86_push(struct x86 *cpu, uint32_t bytes, uint32_t value)
     return true;
 }
 
-bool x86_pop(struct x86 *cpu, uint32_t at, uint32_t bytes, uint32_t *out)
+bool x86_pop(struct x86 *cpu, uint32_t at, uint32_t bytes, uint64_t *out)
 {
-    uint32_t offset = stack_offset(cpu, cpu->r[X86_ESP] + at), linear;
+    uint64_t offset = stack_offset(cpu, cpu->r[X86_ESP] + at), linear;
     return x86_segment_address(cpu, X86_SS, offset, bytes, GUEST_READ, &linear) &&
            x86_read(cpu, linear, bytes, cpu->cpl == 3, out);
 }
 
-void x86_release(struct x86 *cpu, uint32_t bytes)
+void x86_release(struct x86 *cpu, uint64_t bytes)
 {
     set_stack_pointer(cpu, cpu->r[X86_ESP] + bytes);
 }

@@ -1,13 +1,18 @@
 #include "cpu/x86/x86_parse.h"
 
+enum { REX_B = 1, REX_X = 2, REX_R = 4, REX_W = 8 };
+
 struct reader {
     const uint8_t *code;
     uint32_t available, position;
     bool ended, too_long;
+    bool is_64; /* 64-bit mode */
+    uint64_t features;
 };
 
 struct prefixes {
     bool operand, address, lock;
+    uint8_t rex;     /* or 0 */
     uint8_t repeat;  /* F2, F3 or 0 */
     uint8_t segment; /* X86_SEGMENTS: none */
 };
@@ -32,14 +37,14 @@ static uint32_t take_signed8(struct reader *reader)
 }
 
 /* False: the byte is no prefix. */
-static bool take_prefix(uint8_t byte, struct prefixes *prefixes)
+static bool take_prefix(uint8_t byte, bool is_64, struct prefixes *prefixes)
 {
     switch (byte) {
     case 0x26:
     case 0x2e:
     case 0x36:
     case 0x3e:
-        prefixes->segment = byte >> 3 & 3;
+        prefixes->segment = is_64 ? prefixes->segment : byte >> 3 & 3;
         return true;
     case 0x64:
     case 0x65:
@@ -61,6 +66,25 @@ static bool take_prefix(uint8_t byte, struct prefixes *prefixes)
     default:
         return false;
     }
+}
+
+/* Returns the byte behind them. REX counts only if it is the last one. */
+static uint8_t take_prefixes(struct reader *reader, struct prefixes *prefixes)
+{
+    for (;;) {
+        uint8_t byte = (uint8_t)take(reader, 1);
+        bool is_rex = reader->is_64 && byte >> 4 == 4;
+        if (!is_rex && !take_prefix(byte, reader->is_64, prefixes)) {
+            return byte;
+        }
+        prefixes->rex = is_rex ? byte : 0;
+    }
+}
+
+/* A register's number of three bits, with its fourth from REX. */
+static uint8_t extended(uint32_t number, const struct prefixes *prefixes, uint32_t bit)
+{
+    return (uint8_t)((number & 7) | ((prefixes->rex & bit) != 0 ? 8 : 0));
 }
 
 /* ---- addresses ------------------------------------------------------------------------------------------------------------------------ */
@@ -86,17 +110,22 @@ static uint32_t take_address16(struct reader *reader, uint8_t modrm, struct x86_
     return op->base == X86_EBP ? X86_SS : X86_DS;
 }
 
-static uint32_t take_address32(struct reader *reader, uint8_t modrm, struct x86_op *op)
+/* And of 64 bits. */
+static uint32_t take_address32(struct reader *reader, const struct prefixes *prefixes,
+                               struct x86_instruction *out)
 {
-    uint32_t mod = modrm >> 6, rm = modrm & 7;
-    op->base = (uint8_t)rm;
+    struct x86_op *op = &out->op;
+    uint32_t mod = out->modrm >> 6, rm = out->modrm & 7;
+    op->base = op->b;
     if (rm == 4) {
         uint32_t sib = take(reader, 1);
-        op->base = sib & 7;
-        op->index = (sib >> 3 & 7) == 4 ? X86_ZERO : sib >> 3 & 7;
-        op->scale = op->index == X86_ZERO ? 0 : (uint8_t)(sib >> 6);
+        uint8_t index = extended(sib >> 3, prefixes, REX_X);
+        op->base = extended(sib, prefixes, REX_B);
+        op->index = index == X86_ESP ? X86_ZERO : index;
+        op->scale = index == X86_ESP ? 0 : (uint8_t)(sib >> 6);
     }
-    if (mod == 0 && op->base == X86_EBP) {
+    if (mod == 0 && (op->base & 7) == X86_EBP) {
+        out->is_relative = reader->is_64 && rm != 4;
         op->base = X86_ZERO;
         op->displacement = take(reader, 4);
     } else if (mod == 1) {
@@ -131,10 +160,14 @@ static void take_immediate(struct reader *reader, uint32_t format, struct x86_in
         op->immediate = take(reader, operand_bytes);
         if (operand_bytes == 2) {
             op->immediate = (uint32_t)(int32_t)(int16_t)op->immediate;
+        } else if ((op->form & X86_FORM_QUAD) != 0 && (out->row->flags & X86_ROW_OPCODE) != 0) {
+            op->displacement = take(reader, 4);
         }
         break;
     case X86_OFFSET:
-        op->displacement = take(reader, (op->form & X86_FORM_ADDRESS32) != 0 ? 4 : 2);
+        op->displacement =
+            take(reader, (op->form & X86_FORM_ADDRESS32) != 0 || reader->is_64 ? 4 : 2);
+        op->immediate = take(reader, (op->form & X86_FORM_ADDRESS32) == 0 && reader->is_64 ? 4 : 0);
         break;
     case X86_FAR:
         op->immediate = take(reader, operand_bytes);
@@ -149,22 +182,67 @@ static void take_immediate(struct reader *reader, uint32_t format, struct x86_in
 
 /* ---- the whole ---------------------------------------------------------------------------------------------------------------------------- */
 
-/* The row of an opcode, with what prefixes and a third byte make of it. */
-static const struct x86_row *take_opcode(struct reader *reader, uint8_t first,
-                                         const struct prefixes *prefixes, uint16_t *opcode)
+static const struct x86_row no_row;
+
+static uint8_t peek(const struct reader *reader, uint32_t ahead)
 {
-    *opcode = first;
+    return reader->position + ahead < reader->available ? reader->code[reader->position + ahead]
+                                                        : 0;
+}
+
+/* The extension that a VEX or EVEX prefix announces; 0: the byte is none. */
+static uint64_t announced(const struct reader *reader, uint8_t first)
+{
+    if ((first != 0xc4 && first != 0xc5 && first != 0x62) ||
+        (!reader->is_64 && peek(reader, 0) < 0xc0)) {
+        return 0;
+    }
+    bool is_scalar = first == 0xc4 && (peek(reader, 0) & 31) >= 2 && peek(reader, 2) >= 0xf0;
+    return first == 0x62 ? X86_HAS_AVX512 : is_scalar ? X86_HAS_BMI : X86_HAS_AVX;
+}
+
+/* Behind 0F. `opcode` has its map in bits 9:8: 1 for 0F, 2 for 0F 38, 3 for 0F 3A. */
+static const struct x86_row *escaped_row(const struct reader *reader, uint32_t opcode,
+                                         const struct prefixes *prefixes)
+{
+    const struct x86_row *row = opcode < 0x200 ? x86_row(opcode) : &no_row;
+    uint8_t prefix = prefixes->repeat != 0 ? prefixes->repeat : prefixes->operand ? 0x66 : 0;
+    if ((opcode & ~1u) == 0x2f0) {
+        return prefix == 0xf3   ? &no_row
+               : prefix == 0xf2 ? &x86_row_crc32[opcode & 1]
+                                : &x86_row_movbe[opcode & 1];
+    }
+    if (opcode == 0x1b8 && prefix == 0xf3) {
+        return &x86_row_popcnt;
+    }
+    if (row->execute != NULL || row->group != NULL) {
+        return prefix != 0 && (opcode == 0x177 || opcode == 0x1c3) ? &no_row : row;
+    }
+    row = x86_vector_find(prefix, opcode, peek(reader, 0) >> 3 & 7);
+    return row != NULL ? row : &no_row;
+}
+
+/* The row of an opcode, with what prefixes and further bytes make of it. */
+static const struct x86_row *take_opcode(struct reader *reader, uint8_t first,
+                                         const struct prefixes *prefixes,
+                                         struct x86_instruction *out)
+{
+    out->opcode = first;
+    if (first == 0x90 && prefixes->repeat == 0xf3 && (reader->features & X86_HAS_APIC) != 0) {
+        out->opcode = prefixes->repeat; /* no fast form takes it for a NOP */
+        return &x86_row_pause;
+    }
     if (first != 0x0f) {
-        return x86_row(first);
+        out->lacks = announced(reader, first);
+        return first == 0x63 && reader->is_64 ? &x86_row_movsxd : x86_row(first);
     }
     uint32_t second = take(reader, 1);
-    *opcode = (uint16_t)(0x100 | second);
-    if (second == 0x38) {
-        uint32_t third = take(reader, 1);
-        bool is_movbe = (third & 0xfe) == 0xf0 && prefixes->repeat == 0;
-        return is_movbe ? &x86_row_movbe[third & 1] : x86_row(*opcode);
-    }
-    return second == 0xb8 && prefixes->repeat == 0xf3 ? &x86_row_popcnt : x86_row(*opcode);
+    out->opcode = (uint16_t)(0x100 | second);
+    uint32_t opcode = second == 0x38   ? 0x200 | take(reader, 1)
+                      : second == 0x3a ? 0x300 | take(reader, 1)
+                                       : out->opcode;
+    out->lacks = opcode >= 0x2db && opcode <= 0x2df ? X86_HAS_AES : 0;
+    return escaped_row(reader, opcode, prefixes);
 }
 
 static bool has_modrm(const struct x86_row *row)
@@ -173,84 +251,116 @@ static bool has_modrm(const struct x86_row *row)
            row->format == X86_MODRM_IMM;
 }
 
-static const struct x86_row *row_in_group(const struct x86_instruction *i)
+static const struct x86_row *row_in_group(const struct reader *reader,
+                                          const struct prefixes *prefixes,
+                                          struct x86_instruction *i)
 {
+    uint32_t digit = x86_digit(&i->op);
     if (i->opcode == 0x101 && (i->modrm == 0xc1 || i->modrm == 0xd9)) {
         return &x86_row_vmcall;
     }
-    return i->opcode == 0x1ae && i->modrm >= 0xe8 ? &x86_row_fence : &i->row->group[i->op.a];
+    if (i->opcode == 0x101 && i->modrm == 0xf8 && reader->is_64) {
+        return &x86_row_swapgs;
+    }
+    if (i->opcode == 0x1c7 && digit == 1 && (prefixes->rex & REX_W) != 0) {
+        return &x86_row_cmpxchg16b;
+    }
+    bool has_sse2 = (reader->features & X86_HAS_SSE2) != 0;
+    if (i->opcode == 0x1ae && digit >= 2 && has_sse2 &&
+        (prefixes->operand || prefixes->repeat != 0)) {
+        return &no_row;
+    }
+    if (i->opcode == 0x1ae && i->modrm >= 0xe8) {
+        return (reader->features & (X86_HAS_APIC | X86_HAS_SSE2)) != 0 ? &x86_row_fence : &no_row;
+    }
+    i->lacks = i->opcode == 0x101 && i->modrm == 0xd0 ? X86_HAS_XSAVE : 0;
+    return &i->row->group[digit];
 }
 
 /* ModRM with its address; picks the row of a group. Returns the default segment. */
-static uint32_t take_modrm(struct reader *reader, struct x86_instruction *out)
+static uint32_t take_modrm(struct reader *reader, const struct prefixes *prefixes,
+                           struct x86_instruction *out)
 {
     struct x86_op *op = &out->op;
     out->modrm = (uint8_t)take(reader, 1);
-    op->a = out->modrm >> 3 & 7;
-    op->b = out->modrm & 7;
+    op->a = extended(out->modrm >> 3, prefixes, REX_R);
+    op->b = extended(out->modrm, prefixes, REX_B);
     if (out->row->group != NULL) {
-        out->row = row_in_group(out);
+        out->row = row_in_group(reader, prefixes, out);
     }
     if (out->modrm >= 0xc0 || (out->row->flags & X86_ROW_REGISTER) != 0) {
         return X86_DS;
     }
     op->form |= X86_FORM_MEMORY;
-    return (op->form & X86_FORM_ADDRESS32) != 0 ? take_address32(reader, out->modrm, op)
-                                                : take_address16(reader, out->modrm, op);
+    return (op->form & X86_FORM_ADDRESS32) != 0 || reader->is_64
+               ? take_address32(reader, prefixes, out)
+               : take_address16(reader, out->modrm, op);
+}
+
+static uint8_t operand_size(const struct x86_row *row, const struct prefixes *prefixes,
+                            uint32_t mode)
+{
+    bool wide = ((mode & X86_MODE_CODE32) != 0) != prefixes->operand;
+    bool by_default =
+        (row->flags & X86_ROW_NEAR) != 0 || ((row->flags & X86_ROW_STACK) != 0 && wide);
+    bool quad = (prefixes->rex & REX_W) != 0 || ((mode & X86_MODE_64) != 0 && by_default);
+    return (quad   ? X86_FORM_QUAD | X86_FORM_WIDE
+            : wide ? X86_FORM_WIDE
+                   : 0) |
+           ((row->flags & X86_ROW_BYTE) != 0 ? X86_FORM_BYTE : 0);
 }
 
 /* SDM Vol. 2, LOCK: only with a destination in memory, and only for some. */
 static bool is_defined(const struct x86_instruction *i, const struct prefixes *prefixes,
-                       uint32_t features)
+                       const struct reader *reader)
 {
     bool memory = (i->op.form & X86_FORM_MEMORY) != 0;
-    if (i->row->execute == NULL || (i->row->feature & ~features) != 0) {
+    if (i->row->execute == NULL || (i->row->feature & ~reader->features) != 0 ||
+        (reader->is_64 && (i->row->flags & X86_ROW_LEGACY) != 0)) {
         return false;
     }
     if (prefixes->lock && (!memory || (i->row->flags & X86_ROW_LOCK) == 0)) {
         return false;
     }
-    return memory || (i->row->flags & X86_ROW_MEMORY) == 0;
+    return (i->row->flags & (memory ? X86_ROW_NO_MEMORY : X86_ROW_MEMORY)) == 0;
 }
 
-enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode, uint32_t features,
+enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode, uint64_t features,
                           struct x86_instruction *out)
 {
-    struct reader reader = {.code = code, .available = available};
+    struct reader reader = {.code = code,
+                            .available = available,
+                            .is_64 = (mode & X86_MODE_64) != 0,
+                            .features = features};
     struct prefixes prefixes = {.segment = X86_SEGMENTS};
     *out = (struct x86_instruction){.op = {.base = X86_ZERO, .index = X86_ZERO}};
-    uint8_t byte = (uint8_t)take(&reader, 1);
-    while (!reader.ended && !reader.too_long && take_prefix(byte, &prefixes)) {
-        byte = (uint8_t)take(&reader, 1);
-    }
+    uint8_t first = take_prefixes(&reader, &prefixes);
     struct x86_op *op = &out->op;
-    bool code32 = (mode & X86_MODE_CODE32) != 0;
-    op->form = (uint8_t)((code32 != prefixes.operand ? X86_FORM_WIDE : 0) |
-                         (code32 != prefixes.address ? X86_FORM_ADDRESS32 : 0) |
+    bool address32 = (mode & (X86_MODE_CODE32 | X86_MODE_64)) == X86_MODE_CODE32;
+    op->form = (uint8_t)((address32 != prefixes.address ? X86_FORM_ADDRESS32 : 0) |
+                         (prefixes.rex != 0 ? X86_FORM_REX : 0) |
                          (prefixes.repeat == 0xf3   ? X86_FORM_REP
                           : prefixes.repeat == 0xf2 ? X86_FORM_REPNE
                                                     : 0));
-    out->row = take_opcode(&reader, byte, &prefixes, &out->opcode);
-    if (out->opcode == 0x90 && prefixes.repeat == 0xf3 && (features & X86_HAS_APIC) != 0) {
-        out->row = &x86_row_pause;
-        out->opcode = prefixes.repeat; /* no fast form takes it for a NOP */
-    }
-    uint32_t segment = has_modrm(out->row) ? take_modrm(&reader, out) : X86_DS;
+    out->row = take_opcode(&reader, first, &prefixes, out);
+    uint32_t segment = has_modrm(out->row) ? take_modrm(&reader, &prefixes, out) : X86_DS;
+    op->form |= operand_size(out->row, &prefixes, mode);
     take_immediate(&reader, out->row->format, out);
     if (reader.too_long || reader.ended) {
         return reader.too_long ? X86_PARSE_LONG : X86_PARSE_SHORT;
     }
-    if (!is_defined(out, &prefixes, features)) {
+    if (!is_defined(out, &prefixes, &reader)) {
+        out->lacks |= out->row->feature & ~features;
         return X86_PARSE_UNDEFINED;
     }
     segment = prefixes.segment != X86_SEGMENTS ? prefixes.segment : segment;
     op->scale = (uint8_t)(op->scale | segment << X86_SEGMENT_SHIFT);
-    op->a = (uint8_t)(op->a | out->row->variant << 3);
+    op->a = (uint8_t)(op->a | out->row->variant << X86_VARIANT_SHIFT);
     if ((out->row->flags & X86_ROW_OPCODE) != 0) {
-        op->b = out->opcode & 7;
+        op->b = extended(out->opcode, &prefixes, REX_B);
     }
-    if ((out->row->flags & X86_ROW_BYTE) != 0) {
-        op->form |= X86_FORM_BYTE;
+    if (out->row->execute == x86_vector) {
+        x86_vector_note(out->row, op);
     }
     out->bytes = (uint8_t)reader.position;
     return X86_PARSED;

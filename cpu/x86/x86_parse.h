@@ -14,6 +14,8 @@ struct x86_instruction {
     uint16_t opcode;  /* as x86_row has it */
     uint8_t modrm;
     uint8_t bytes;
+    bool is_relative; /* its displacement counts from the next instruction */
+    uint64_t lacks;   /* of one that is undefined: the features that it would need, if known */
 };
 
 enum x86_parsed {
@@ -23,7 +25,7 @@ enum x86_parsed {
     X86_PARSE_UNDEFINED, /* #UD */
 };
 /* `mode`: X86_MODE_*; `features`: what the processor has. */
-enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode, uint32_t features,
+enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode, uint64_t features,
                           struct x86_instruction *out);
 
 #endif

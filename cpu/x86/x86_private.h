@@ -60,16 +60,22 @@
 #define X86_CR0_CD (1u << 30)
 #define X86_CR0_PG (1u << 31)
 
-#define X86_CR4_VME    (1u << 0)
-#define X86_CR4_PVI    (1u << 1)
-#define X86_CR4_TSD    (1u << 2)
-#define X86_CR4_DE     (1u << 3)
-#define X86_CR4_PSE    (1u << 4)
-#define X86_CR4_PAE    (1u << 5)
-#define X86_CR4_MCE    (1u << 6)
-#define X86_CR4_PGE    (1u << 7)
-#define X86_CR4_PCE    (1u << 8)
-#define X86_CR4_OSFXSR (1u << 9)
+#define X86_CR4_VME        (1u << 0)
+#define X86_CR4_PVI        (1u << 1)
+#define X86_CR4_TSD        (1u << 2)
+#define X86_CR4_DE         (1u << 3)
+#define X86_CR4_PSE        (1u << 4)
+#define X86_CR4_PAE        (1u << 5)
+#define X86_CR4_MCE        (1u << 6)
+#define X86_CR4_PGE        (1u << 7)
+#define X86_CR4_PCE        (1u << 8)
+#define X86_CR4_OSFXSR     (1u << 9)
+#define X86_CR4_OSXMMEXCPT (1u << 10)
+
+#define X86_EFER_SCE (1u << 0)
+#define X86_EFER_LME (1u << 8)
+#define X86_EFER_LMA GUEST_EFER_LMA
+#define X86_EFER_NXE GUEST_EFER_NXE
 
 /* ---- DR6, DR7 ---- */
 #define X86_DR6_BD      (1u << 13) /* debug registers were touched */
@@ -88,6 +94,7 @@
 #define X86_SEGMENT_MEMORY      (1u << 4) /* S: code or data, no system segment */
 #define X86_SEGMENT_DPL         (3u << 5)
 #define X86_SEGMENT_PRESENT     (1u << 7)
+#define X86_SEGMENT_LONG        (1u << 13) /* L */
 #define X86_SEGMENT_BIG         (1u << 14) /* D/B */
 #define X86_SEGMENT_GRANULAR    (1u << 15)
 
@@ -109,12 +116,13 @@ enum x86_vector {
     X86_PAGE = 14,
     X86_MF = 16,
     X86_AC_FAULT = 17,
+    X86_XM = 19,
 };
 struct x86_fault {
     uint8_t vector;
     bool has_code;
     uint32_t code;
-    uint32_t cr2; /* of a page fault */
+    uint64_t cr2; /* of a page fault */
     uint32_t dr6; /* of a debug exception: bits to set */
 };
 
@@ -127,6 +135,7 @@ struct x86_fault {
 #define X86_MODE_FLAT                                                                              \
     (1u << 5) /* CS, DS, ES and SS have base 0 and end at 4 GiB: no segment checks */
 #define X86_MODE_CS_ZERO (1u << 6) /* CS has base 0: linear address and offset are one */
+#define X86_MODE_64      (1u << 7) /* 64-bit mode; it has CODE32, STACK32, FLAT and CS_ZERO too */
 
 #define X86_MTRR_VARIABLE 16u /* bases and masks */
 #define X86_MTRR_FIXED    11u
@@ -134,17 +143,38 @@ struct x86_fault {
 struct x86_blocks; /* x86_blocks.c */
 struct x86_op;     /* x86_op.h */
 
-#define X86_ZERO 8u /* the register that is always 0 */
+/* What operations can name in cpu->r, behind the guest's registers. */
+enum {
+    X86_ZERO = X86_REGISTERS,
+    X86_FS_BASE, /* copies, for 64-bit mode */
+    X86_GS_BASE,
+    X86_SCRATCH, /* x86_operand_at */
+    X86_ANCHORS, /* and all from here on: x86_blocks.h B4 */
+    X86_NAMES = 256,
+};
+
+/* An XMM register, or in its lower half an MMX register. */
+union x86_vector_value {
+    uint8_t bytes[16];
+    uint16_t words[8];
+    uint32_t doublewords[4];
+    uint64_t halves[2];
+};
+#define X86_MXCSR_RESET 0x1f80u
+#define X86_MXCSR_BITS  0xffffu
+
+/* The registers of SYSCALL and SWAPGS. */
+enum { X86_STAR, X86_LSTAR, X86_CSTAR, X86_FMASK, X86_KERNEL_GS_BASE, X86_LONG_MSRS };
 
 #define X86_BUDGET_SHIFT        16u
 #define X86_BUDGET_INSTRUCTIONS 0xffffu
 
 struct x86 {
-    uint32_t r[9]; /* enum x86_register, and X86_ZERO */
-    uint32_t eip, eip_start;
+    uint64_t eip, eip_start;
     uint32_t mode;
     /* Arithmetic flags as x86_flags.h keeps them: the last result and what else is needed to work them out. */
-    uint32_t lazy_result, lazy_a, lazy_kind;
+    uint32_t lazy_kind;
+    uint64_t lazy_result, lazy_a;
     /* Time (C4). Bits 63:16 are cycles until `armed`; bits 15:0 count instructions down from X86_BUDGET_INSTRUCTIONS, so that one subtraction charges
      * both. A block that does not fit makes it negative. */
     int64_t budget;
@@ -153,8 +183,8 @@ struct x86 {
     struct x86_op *current; /* the operation that has called out; its block is charged beyond it */
     struct x86_op *link;    /* the jump that found no block; NULL: none */
     uint64_t fetch;         /* the page that instructions come from, as struct x86_block has it */
-    uint64_t key;           /* run mode in bits 63:32, for look-ups of blocks */
-    uint32_t linear;        /* the result of x86_address */
+    uint64_t linear;        /* the result of x86_address */
+    uint16_t run_mode;      /* of the blocks that run */
     bool
         attention; /* something has happened that the loop must look at before the next instruction */
     bool faulted;                /* the last instruction ended in `fault` */
@@ -172,22 +202,30 @@ struct x86 {
     uint32_t
         breakpoints; /* DR6's B0 to B3 of data and I/O breakpoints that the instruction has met */
     struct x86_fault fault;
+    uint64_t linear_mask; /* linear addresses have 32 bits, but in long mode */
+    struct x86_blocks *blocks;
+    uint64_t r[X86_NAMES];
 
     struct x86_segment segments[X86_SEGMENTS];
     struct x86_table_register gdt, idt;
-    uint32_t cr0, cr2, cr3, cr4;
-    uint32_t dr[8];
+    uint32_t cr0, cr4;
+    uint64_t cr2, cr3;
+    uint8_t cr8; /* without a platform */
+    uint64_t dr[8];
     uint64_t tsc_offset; /* time-stamp counter minus cycles */
-    uint32_t sysenter_cs, sysenter_esp, sysenter_eip;
+    uint64_t sysenter_cs, sysenter_esp, sysenter_eip;
     uint64_t msr_apic_base, msr_pat, msr_mtrr_default;
     uint64_t msr_mtrr_variable[X86_MTRR_VARIABLE],
         msr_mtrr_fixed[X86_MTRR_FIXED]; /* kept, without effect on caching */
 
-    uint64_t msr_misc_enable, msr_efer; /* with a platform */
+    uint64_t msr_misc_enable, msr_efer; /* with a platform, or with 64-bit mode */
+    uint64_t msr_long[X86_LONG_MSRS];
 
     struct x87 x87;
+    union x86_vector_value xmm[X86_REGISTERS];
+    uint32_t mxcsr;
 
-    uint32_t features; /* the model's, and X86_HAS_APIC with a platform */
+    uint64_t features; /* the model's, and X86_HAS_APIC with a platform */
     const struct x86_platform *platform;
     const struct x86_model *model;
     const struct x86_bus *bus;
@@ -195,7 +233,8 @@ struct x86 {
     struct guest_mmu *memory;
     struct x86_costs costs;
     uint64_t clock_hz;
-    struct x86_blocks *blocks;
+    struct chance entropy;
+    struct x86_missed missed;
     /* Host address of a code descriptor in ROM, whose accessed bit stays clear (x86_same_ring.c); NULL: none was met. */
     const uint8_t *fixed_descriptor;
     struct x86_statistics statistics;
@@ -212,22 +251,53 @@ void x86_set_flags(struct x86 *cpu, uint32_t value, uint32_t mask); /* those in 
 SIM_CHECKED bool x86_fault(struct x86 *cpu, enum x86_vector vector); /* without an error code */
 SIM_CHECKED bool x86_fault_code(struct x86 *cpu, enum x86_vector vector, uint32_t code);
 
-/* ---- memory by linear address, for all but the fastest paths; `bytes` is 1, 2 or 4; may cross a page; page faults and devices included. `user` is the
+/* ---- memory by linear address, for all but the fastest paths; `bytes` is 1, 2, 4 or 8; may cross a page; page faults and devices included. `user` is the
  * privilege: descriptor tables and TSS are read as supervisor, whatever the CPL ---- */
-SIM_CHECKED bool x86_read(struct x86 *cpu, uint32_t linear, uint32_t bytes, bool user,
-                          uint32_t *out);
-SIM_CHECKED bool x86_write(struct x86 *cpu, uint32_t linear, uint32_t bytes, bool user,
-                           uint32_t value);
+SIM_CHECKED bool x86_read(struct x86 *cpu, uint64_t linear, uint32_t bytes, bool user,
+                          uint64_t *out);
+SIM_CHECKED bool x86_write(struct x86 *cpu, uint64_t linear, uint32_t bytes, bool user,
+                           uint64_t value);
+SIM_CHECKED bool x86_read32(struct x86 *cpu, uint64_t linear, uint32_t bytes, bool user,
+                            uint32_t *out);
+/* Up to a page of bytes, with the present privilege. Nothing is written unless all can be. */
+SIM_CHECKED bool x86_read_bytes(struct x86 *cpu, uint64_t linear, void *out, uint32_t bytes);
+SIM_CHECKED bool x86_write_bytes(struct x86 *cpu, uint64_t linear, const void *from,
+                                 uint32_t bytes);
 /* Would an access to these bytes fault? Nothing is read or written, accessed and dirty flags are set. Before several writes of which none may be
  * done alone. */
-SIM_CHECKED bool x86_probe(struct x86 *cpu, uint32_t linear, uint32_t bytes,
+SIM_CHECKED bool x86_probe(struct x86 *cpu, uint64_t linear, uint32_t bytes,
                            enum guest_access access, bool user);
-/* The page of an instruction: linear page in bits 31:0 of `*page`, frame in bits 63:32. */
-SIM_CHECKED bool x86_fetch(struct x86 *cpu, uint32_t linear, uint64_t *page);
+/* The page of an instruction, as guest_place has it. */
+SIM_CHECKED bool x86_fetch(struct x86 *cpu, uint64_t linear, uint64_t *page);
 /* Within a segment: limit, type and presence are checked first (#GP, or #SS for the stack segment), alignment where AC asks for it. */
 SIM_CHECKED bool x86_segment_address(struct x86 *cpu, enum x86_segment_register segment,
-                                     uint32_t offset, uint32_t bytes, enum guest_access access,
-                                     uint32_t *linear);
+                                     uint64_t offset, uint32_t bytes, enum guest_access access,
+                                     uint64_t *linear);
+
+/* Long mode is 64-bit mode or compatibility mode. */
+static inline bool x86_in_long_mode(const struct x86 *cpu)
+{
+    return (cpu->msr_efer & X86_EFER_LMA) != 0;
+}
+static inline bool x86_in_64_bit_mode(const struct x86 *cpu)
+{
+    return (cpu->mode & X86_MODE_64) != 0;
+}
+/* An offset in a segment as a linear address. In 64-bit mode only FS and GS have a base. */
+static inline uint64_t x86_linear(const struct x86 *cpu, uint32_t segment, uint64_t offset)
+{
+    uint64_t linear = cpu->segments[segment].base + offset;
+    return !x86_in_64_bit_mode(cpu) ? (uint32_t)linear : segment >= X86_FS ? linear : offset;
+}
+/* The lowest 1 to 8 bytes of a value: which bits they are, and as a signed number. */
+static inline uint64_t x86_mask(uint32_t bytes)
+{
+    return UINT64_MAX >> (64 - 8 * bytes);
+}
+static inline int64_t x86_signed(uint64_t value, uint32_t bytes)
+{
+    return (int64_t)(value << (64 - 8 * bytes)) >> (64 - 8 * bytes);
+}
 
 /* SDM Vol. 3, "Interrupt 17": only at privilege level 3, with both AC and AM. */
 static inline bool x86_checks_alignment(const struct x86 *cpu)

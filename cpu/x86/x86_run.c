@@ -16,7 +16,7 @@
 
 /* ---- leaving a block ---------------------------------------------------------------------------------------------------------------- */
 
-static struct x86_op *leave(struct x86 *cpu, struct x86_op *op, uint32_t eip)
+static struct x86_op *leave(struct x86 *cpu, struct x86_op *op, uint64_t eip)
 {
     cpu->budget += x86_cost_behind(op);
     cpu->eip = eip;
@@ -24,13 +24,13 @@ static struct x86_op *leave(struct x86 *cpu, struct x86_op *op, uint32_t eip)
     return NULL;
 }
 
-struct x86_op *x86_leave(struct x86 *cpu, struct x86_op *op, uint32_t eip)
+struct x86_op *x86_leave(struct x86 *cpu, struct x86_op *op, uint64_t eip)
 {
     return leave(cpu, op, eip);
 }
 
 /* An instruction that faults has taken its time, but does not count as carried out. */
-static struct x86_op *leave_at_fault(struct x86 *cpu, struct x86_op *op, uint32_t eip)
+static struct x86_op *leave_at_fault(struct x86 *cpu, struct x86_op *op, uint64_t eip)
 {
     const struct x86_op_place *place = x86_place(x86_block_of(op), op->number);
     cpu->faulted = true;
@@ -48,10 +48,10 @@ X86_OP(x86_leave_jump)
 
 static inline bool call(struct x86 *cpu, struct x86_op *op, x86_execute *execute)
 {
-    uint32_t first = (uint32_t)x86_block_of(op)->key;
+    const struct x86_block *block = x86_block_of(op);
     cpu->current = op;
-    cpu->eip_start = first + op->start;
-    cpu->eip = first + op[1].start;
+    cpu->eip_start = x86_eip_in(block, op->start);
+    cpu->eip = x86_eip_in(block, op[1].start);
     return execute(cpu, op);
 }
 
@@ -88,10 +88,10 @@ X86_OP(x86_op_call_system)
 /* ---- the block at eip ------------------------------------------------------------------------------------------------------------------- */
 
 /* Takes the page that `linear` lies in as that of the next instruction (R2). */
-static bool fetch_page(struct x86 *cpu, uint32_t linear, struct x86_code *code)
+static bool fetch_page(struct x86 *cpu, uint64_t linear, struct x86_code *code)
 {
     code->linear = linear;
-    if ((uint32_t)cpu->fetch != (linear & X86_PAGE_MASK) && !x86_fetch(cpu, linear, &cpu->fetch)) {
+    if (!guest_place_holds(cpu->fetch, linear) && !x86_fetch(cpu, linear, &cpu->fetch)) {
         return false;
     }
     code->page = cpu->fetch;
@@ -105,20 +105,26 @@ static bool is_current(struct x86 *cpu, const struct x86_block *block, bool *fau
         return true;
     }
     uint64_t page;
-    uint32_t linear = ((uint32_t)block->place | ~X86_PAGE_MASK) + 1;
+    uint64_t linear = x86_linear(cpu, X86_CS, block->eip + MMU_PAGE_BYTES - block->offset);
     *fault = !x86_fetch(cpu, linear, &page);
-    return !*fault && (uint32_t)(page >> 32) == block->frame[1];
+    return !*fault && guest_place_frame(page) == block->frame[1];
 }
 
 /* False: a fetch or the decoder has found a fault. */
 static bool find_block(struct x86 *cpu, uint32_t mode, struct x86_block **out)
 {
     struct x86_code code = {.eip = cpu->eip, .mode = mode};
-    if ((mode & X86_MODE_FLAT) == 0 && cpu->eip > cpu->segments[X86_CS].limit) {
+    if ((mode & (X86_MODE_FLAT | X86_MODE_64)) == 0 && cpu->eip > cpu->segments[X86_CS].limit) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
-    if (!fetch_page(cpu, cpu->segments[X86_CS].base + cpu->eip, &code)) {
+    if (!fetch_page(cpu, x86_linear(cpu, X86_CS, cpu->eip), &code)) {
         return false;
+    }
+    /* After a flush of the TLB, the jump that led here mostly knows the block. */
+    *out = cpu->link != NULL ? cpu->link->next : X86_RECALL(cpu->eip);
+    if ((*out)->eip == cpu->eip && (*out)->mode == mode && (*out)->place == code.page &&
+        (*out)->cost < X86_COST_NEVER) {
+        return true;
     }
     bool fault = false;
     *out = x86_blocks_find(cpu->blocks, &code);
@@ -131,13 +137,12 @@ static bool find_block(struct x86 *cpu, uint32_t mode, struct x86_block **out)
 /* SDM Vol. 3, "Limit Checking": no byte of an instruction lies beyond CS's limit. */
 static bool within_code_segment(const struct x86 *cpu, const struct x86_block *block)
 {
-    uint32_t last = cpu->eip + block->bytes - 1u;
-    return last >= cpu->eip && last <= cpu->segments[X86_CS].limit;
+    return x86_in_64_bit_mode(cpu) || cpu->eip + block->bytes - 1u <= cpu->segments[X86_CS].limit;
 }
 
 static bool is_linkable(const struct x86_block *block)
 {
-    uint32_t mode = (uint32_t)(block->key >> 32);
+    uint32_t mode = block->mode;
     return (mode & X86_MODE_FLAT) != 0 && (mode & X86_MODE_SINGLE) == 0 &&
            block->frame[1] == SIM_NONE && block->cost < X86_COST_NEVER;
 }
@@ -147,11 +152,11 @@ static void link_jump(struct x86_op *from, struct x86_block *to)
 {
     struct x86_block *source = x86_block_of(from);
     /* An interrupt may have come between the jump and its target. */
-    if (x86_place(source, from->number)->target != (uint32_t)to->key) {
+    if (x86_place(source, from->number)->target != to->eip || source->mode != to->mode) {
         return;
     }
     /* Only a jump into another page checks the mapping when it is taken. */
-    bool across = (uint32_t)source->place != (uint32_t)to->place;
+    bool across = guest_place_page(source->place) != guest_place_page(to->place);
     if (is_linkable(source) && (across || source->place == to->place)) {
         from->next = to;
     }
@@ -162,10 +167,10 @@ static struct x86_block *recall_block(const struct x86 *cpu, uint32_t mode)
 {
     struct x86_block *block = cpu->blocks->jumps[x86_jump_index(cpu->eip)];
     uint64_t page = cpu->fetch;
-    if ((uint32_t)page != (cpu->eip & X86_PAGE_MASK)) {
-        memcpy(&page, &cpu->tlb[guest_tlb_index(cpu->eip)].execute, sizeof page);
+    if (!guest_place_holds(page, cpu->eip)) {
+        page = cpu->tlb[guest_tlb_index(cpu->eip)].execute;
     }
-    bool same = block->key == ((uint64_t)mode << 32 | cpu->eip) && block->place == page;
+    bool same = block->eip == cpu->eip && block->mode == mode && block->place == page;
     return same && cpu->link == NULL && block->cost <= cpu->budget ? block : NULL;
 }
 
@@ -210,7 +215,7 @@ static bool choose_block(struct x86 *cpu, uint32_t mode, struct x86_block **out)
 
 static void run_block(struct x86 *cpu, struct x86_block *block)
 {
-    cpu->key = block->key & ~(uint64_t)UINT32_MAX;
+    cpu->run_mode = block->mode;
     cpu->repeating = false;
     cpu->budget -= block->cost;
     for (struct x86_op *op = block->ops; op != NULL;) {
@@ -233,7 +238,9 @@ static void run_carefully(struct x86 *cpu, uint32_t mode)
     struct x86_block *block;
     cpu->eip_start = cpu->eip;
     cpu->attention = true;
-    bool goes_on = x86_break_before(cpu);
+    /* A SYSRET that has set TF in a block like any other is still owed its trap. */
+    bool is_owed = cpu->stepping && x86_in_long_mode(cpu);
+    bool goes_on = (!is_owed || x86_break_after(cpu)) && x86_break_before(cpu);
     cpu->shadow = cpu->stack_loaded = false;
     if (!goes_on || !choose_block(cpu, mode | X86_MODE_SINGLE, &block)) {
         deliver_fault(cpu);

@@ -15,7 +15,7 @@
 
 static bool is_plain(const struct x86 *cpu)
 {
-    return (cpu->mode & X86_MODE_FLAT) != 0 &&
+    return (cpu->mode & X86_MODE_FLAT) != 0 && !x86_in_long_mode(cpu) &&
            (cpu->eflags & (X86_AC | X86_NT | X86_TF | X86_VM)) == 0 &&
            (cpu->dr[7] & X86_DR7_ENABLED) == 0;
 }
@@ -39,7 +39,7 @@ static bool names_this_ring(const struct x86 *cpu, uint32_t selector)
 
 bool x86_interrupt_same_ring(struct x86 *cpu, const struct x86_same_ring_event *event)
 {
-    uint32_t bytes = event->has_code ? 16 : 12, esp = cpu->r[X86_ESP] - bytes;
+    uint32_t bytes = event->has_code ? 16 : 12, esp = (uint32_t)cpu->r[X86_ESP] - bytes;
     if (!is_plain(cpu) || event->vector * 8u + 7 > cpu->idt.limit) {
         return false;
     }
@@ -57,7 +57,7 @@ bool x86_interrupt_same_ring(struct x86 *cpu, const struct x86_same_ring_event *
         put_le32(frame, event->code);
         frame += 4;
     }
-    put_le32(frame, cpu->eip);
+    put_le32(frame, (uint32_t)cpu->eip);
     put_le32(frame + 4, cpu->segments[X86_CS].selector);
     put_le32(frame + 8, event->flags);
     cpu->r[X86_ESP] = esp;
@@ -69,7 +69,7 @@ bool x86_interrupt_same_ring(struct x86 *cpu, const struct x86_same_ring_event *
 
 bool x86_iret_same_ring(struct x86 *cpu)
 {
-    uint32_t esp = cpu->r[X86_ESP];
+    uint32_t esp = (uint32_t)cpu->r[X86_ESP];
     const uint8_t *frame = x86_known(cpu, esp, 12, GUEST_READ, cpu->cpl == 3);
     if (!is_plain(cpu) || frame == NULL) {
         return false;

@@ -73,6 +73,10 @@ bool x86_load_segment(struct x86 *cpu, enum x86_segment_register segment, uint16
         x86_segment_set_real(cpu, segment, selector);
     } else if (segment != X86_SS && x86_selector_null(selector)) {
         x86_segment_set_null(cpu, segment, selector);
+        /* As on Intel's processors; in 64-bit mode a null FS or GS can still be used. */
+        cpu->segments[segment].base = x86_in_long_mode(cpu) ? 0 : cpu->segments[segment].base;
+    } else if (x86_in_64_bit_mode(cpu) && cpu->cpl != 3 && selector == cpu->cpl) {
+        cpu->segments[X86_SS] = x86_stack_null(cpu->cpl);
     } else if (!x86_segment_load(cpu, segment, selector, X86_GP, 0)) {
         return false;
     }
@@ -107,8 +111,9 @@ static bool read_system(struct x86 *cpu, uint16_t selector, uint32_t types,
     if (!(types >> x86_descriptor_type(descriptor) & 1)) {
         return x86_fault_selector(cpu, X86_GP, selector, 0);
     }
-    return x86_descriptor_has(descriptor, X86_SEGMENT_PRESENT) ||
-           x86_fault_selector(cpu, X86_NP, selector, 0);
+    return x86_descriptor_has(descriptor, X86_SEGMENT_PRESENT)
+               ? x86_descriptor_read_upper(cpu, descriptor)
+               : x86_fault_selector(cpu, X86_NP, selector, 0);
 }
 
 bool x86_lldt(struct x86 *cpu, uint16_t selector)
@@ -137,7 +142,9 @@ bool x86_ltr(struct x86 *cpu, uint16_t selector)
     if (x86_selector_null(selector)) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
-    if (!read_system(cpu, selector, 1u << X86_TYPE_TSS16 | 1u << X86_TYPE_TSS32, &descriptor) ||
+    if (!read_system(cpu, selector,
+                     (x86_in_long_mode(cpu) ? 0 : 1u << X86_TYPE_TSS16) | 1u << X86_TYPE_TSS32,
+                     &descriptor) ||
         !x86_descriptor_can_mark(cpu, &descriptor)) {
         return false;
     }
@@ -159,17 +166,19 @@ static const uint32_t known_types[] = {
     [X86_VERW] = 0,
 };
 
-static bool answers(enum x86_query query, const struct x86_descriptor *descriptor, uint32_t cpl)
+static bool answers(enum x86_query query, const struct x86_descriptor *descriptor,
+                    const struct x86 *cpu)
 {
     uint32_t type = x86_descriptor_type(descriptor);
-    if (type < X86_SEGMENT_MEMORY && !(known_types[query] >> type & 1)) {
+    bool is_gone = x86_in_long_mode(cpu) && type < X86_TYPE_32 && type != X86_TYPE_LDT;
+    if (type < X86_SEGMENT_MEMORY && (is_gone || !(known_types[query] >> type & 1))) {
         return false;
     }
     if ((query == X86_VERR && !is_readable(descriptor)) ||
         (query == X86_VERW && !x86_descriptor_is_writable(descriptor))) {
         return false;
     }
-    return is_allowed(descriptor, cpl);
+    return is_allowed(descriptor, cpu->cpl);
 }
 
 bool x86_query_selector(struct x86 *cpu, enum x86_query query, uint16_t selector, bool *found,
@@ -187,7 +196,7 @@ bool x86_query_selector(struct x86 *cpu, enum x86_query query, uint16_t selector
     if (!x86_descriptor_find(cpu, selector, &inside, &descriptor)) {
         return false;
     }
-    *found = inside && answers(query, &descriptor, cpu->cpl);
+    *found = inside && answers(query, &descriptor, cpu);
     if (*found && query == X86_LAR) {
         *out = descriptor.high & 0xf0ff00;
     } else if (*found && query == X86_LSL) {

@@ -21,14 +21,14 @@ static enum x86_size size_of(const struct x86_op *op)
 /* Register numbers as fast operations have them. */
 static uint8_t place_of(enum x86_size size, uint32_t number)
 {
-    return size == X86_SIZE8 ? x86_byte_offset(number) : (uint8_t)number;
+    return size == X86_SIZE8 ? x86_byte_offset(number) : (uint8_t)(number % X86_REGISTERS);
 }
 
 /* `reg` and `rm` are operands, `to_reg` says which is the destination. */
 static x86_handler *two_operands(struct choice *c, x86_handler *const handlers[X86_FORM_KINDS],
                                  bool to_reg)
 {
-    uint8_t reg = place_of(c->size, x86_reg(c->op)), rm = place_of(c->size, c->op->b);
+    uint8_t reg = place_of(c->size, x86_reg(c->op)), rm = place_of(c->size, x86_rm(c->op));
     if (c->memory) {
         c->op->b = reg;
         c->form = (to_reg ? X86_REG_MEM : X86_MEM_REG) + c->segment;
@@ -42,7 +42,7 @@ static x86_handler *two_operands(struct choice *c, x86_handler *const handlers[X
 
 static x86_handler *with_immediate(struct choice *c, x86_handler *const handlers[X86_FORM_KINDS])
 {
-    c->op->b = place_of(c->size, c->op->b);
+    c->op->b = place_of(c->size, x86_rm(c->op));
     c->form = c->memory ? X86_MEM_IMM + c->segment : X86_REG_IMM;
     return handlers[c->form];
 }
@@ -60,7 +60,7 @@ static x86_handler *on_rm(struct choice *c, enum x86_size size,
     if (c->memory) {
         return handlers[X86_RM_FLAT + c->segment];
     }
-    c->op->a = place_of(size, c->op->b);
+    c->op->a = place_of(size, x86_rm(c->op));
     return handlers[X86_RM_REG];
 }
 
@@ -68,7 +68,7 @@ static x86_handler *on_rm(struct choice *c, enum x86_size size,
 static x86_handler *from_rm(struct choice *c, enum x86_size size,
                             x86_handler *const handlers[X86_RM_KINDS])
 {
-    uint8_t reg = (uint8_t)x86_reg(c->op);
+    uint8_t reg = place_of(X86_SIZE32, x86_reg(c->op));
     x86_handler *handler = on_rm(c, size, handlers);
     c->op->b = reg;
     return c->size == X86_SIZE32 ? handler : NULL;
@@ -113,7 +113,7 @@ static x86_handler *select_extend(struct choice *c)
 /* Groups F6, F7 and FF: by ModRM.reg. */
 static x86_handler *select_unary(struct choice *c)
 {
-    uint32_t opcode = c->instruction->opcode, reg = x86_reg(c->op);
+    uint32_t opcode = c->instruction->opcode, reg = x86_digit(c->op);
     if (opcode != 0xff && reg <= 1) {
         return with_immediate(c, alu_forms(c, X86_TEST));
     }
@@ -139,14 +139,14 @@ static x86_handler *select_shift(struct choice *c)
         return NULL;
     }
     if (opcode == 0xd3) {
-        return x86_shift_cl_handlers[x86_reg(c->op)];
+        return x86_shift_cl_handlers[x86_digit(c->op)];
     }
     if (opcode == 0xd1) {
         static x86_handler *const once[8] = {x86_rol32_once, x86_ror32_once, [7] = x86_sar32};
         c->op->immediate = 1;
-        return once[x86_reg(c->op)];
+        return once[x86_digit(c->op)];
     }
-    return x86_reg(c->op) == 7 ? x86_sar32 : NULL;
+    return x86_digit(c->op) == 7 ? x86_sar32 : NULL;
 }
 
 static x86_handler *select_string(const struct choice *c)
@@ -167,7 +167,7 @@ static x86_handler *select_one_byte(struct choice *c)
     case 0x81:
     case 0x82:
     case 0x83:
-        return with_immediate(c, alu_forms(c, x86_reg(c->op)));
+        return with_immediate(c, alu_forms(c, x86_digit(c->op)));
     case 0x84:
     case 0x85:
         return two_operands(c, alu_forms(c, X86_TEST), false);
@@ -231,7 +231,7 @@ static x86_handler *select_two_bytes(struct choice *c)
         return select_extend(c);
     }
     if (opcode >= 0x90 && opcode <= 0x9f && !c->memory) {
-        c->op->b = x86_byte_offset(c->op->b);
+        c->op->b = x86_byte_offset(x86_rm(c->op));
         return x86_set_handlers[opcode & 15];
     }
     if (opcode >= 0x40 && opcode <= 0x4f) {

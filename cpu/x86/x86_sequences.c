@@ -1,17 +1,14 @@
 /* cpu/x86/x86_sequences.c - what each step does, and the functions that run sequences of them. */
-#include "cpu/x86/x86_sequences.h"
+#include "cpu/x86/x86_joining.h"
+
+#define EACH_STEP X86_EACH_STEP
 
 /* ---- straight steps; false: a miss, and nothing has changed. `search` is that of x86_hits. ---- */
-
-#define STEP(name)                                                                                 \
-    static X86_INLINE bool try_##name(struct x86 *cpu, struct x86_op *op,                          \
-                                      __attribute__((unused)) bool search,                         \
-                                      __attribute__((unused)) bool flags)
 
 /* MOV of a register or a constant, LEA without an index, NOP. */
 STEP(move)
 {
-    cpu->r[op->b] = cpu->r[op->base] + op->displacement;
+    cpu->r[op->b] = X86_R32(op->base) + op->displacement;
     return true;
 }
 
@@ -25,18 +22,18 @@ STEP(address)
 /* MOVZX of a register. */
 STEP(extend)
 {
-    cpu->r[op->b] = cpu->r[op->a] & op->immediate;
+    cpu->r[op->b] = X86_R32(op->a) & op->immediate;
     return true;
 }
 
 STEP(push)
 {
-    return x86_try_push(cpu, cpu->r[op->b], search);
+    return x86_try_push(cpu, X86_R32(op->b), search);
 }
 
 STEP(pop)
 {
-    uint32_t top = cpu->r[X86_ESP];
+    uint32_t top = X86_R32(X86_ESP);
     if (!x86_hits(cpu, &cpu->stack_hint, top, 4, GUEST_READ, search)) {
         return false;
     }
@@ -62,7 +59,7 @@ STEP(pop)
         if (!x86_hits(cpu, &op->hint, linear, (bits) / 8, GUEST_WRITE, search)) {                  \
             return false;                                                                          \
         }                                                                                          \
-        X86_AT(bits, op->hint, linear) = (uint##bits##_t)(cpu->r[op->b] + op->immediate);          \
+        X86_AT(bits, op->hint, linear) = (uint##bits##_t)(X86_R32(op->b) + op->immediate);         \
         return true;                                                                               \
     }
 LOAD_AND_STORE(load, store, 32, X86_LINEAR_BASE)
@@ -72,7 +69,7 @@ LOAD_AND_STORE(load_byte, store_byte, 8, X86_LINEAR_INDEX)
 static X86_INLINE bool put_result(struct x86 *cpu, const struct x86_op *op, uint32_t result,
                                   enum x86_lazy kind, bool flags)
 {
-    uint32_t before = cpu->r[op->b];
+    uint32_t before = X86_R32(op->b);
     cpu->r[op->b] = result;
     if (flags) {
         x86_lazy_set(cpu, kind, result, before);
@@ -82,58 +79,59 @@ static X86_INLINE bool put_result(struct x86 *cpu, const struct x86_op *op, uint
 
 STEP(add)
 {
-    return put_result(cpu, op, cpu->r[op->b] + cpu->r[op->a], X86_LAZY_ADD32, flags);
+    return put_result(cpu, op, X86_R32(op->b) + X86_R32(op->a), X86_LAZY_ADD32, flags);
 }
 
 /* ADD and SUB of a constant. The displacement is the kind of flags. */
 STEP(advance)
 {
-    return put_result(cpu, op, cpu->r[op->b] + op->immediate, (enum x86_lazy)op->displacement,
+    return put_result(cpu, op, X86_R32(op->b) + op->immediate, (enum x86_lazy)op->displacement,
                       flags);
 }
 
 STEP(subtract)
 {
-    return put_result(cpu, op, cpu->r[op->b] - cpu->r[op->a], X86_LAZY_SUB32, flags);
+    return put_result(cpu, op, X86_R32(op->b) - X86_R32(op->a), X86_LAZY_SUB32, flags);
 }
 
 STEP(exclusive)
 {
-    return put_result(cpu, op, cpu->r[op->b] ^ cpu->r[op->a], X86_LAZY_LOGIC, flags);
+    return put_result(cpu, op, X86_R32(op->b) ^ X86_R32(op->a), X86_LAZY_LOGIC32, flags);
 }
 
 /* AND, OR and XOR with a constant. */
 STEP(mask)
 {
-    return put_result(cpu, op, (cpu->r[op->b] & op->immediate) ^ op->displacement, X86_LAZY_LOGIC,
-                      flags);
+    return put_result(cpu, op, (X86_R32(op->b) & op->immediate) ^ op->displacement,
+                      X86_LAZY_LOGIC32, flags);
 }
 
 STEP(multiply)
 {
     uint32_t to = op->b;
-    cpu->r[to] = x86_multiplied(cpu, cpu->r[to], cpu->r[op->a], flags);
+    cpu->r[to] = x86_multiplied(cpu, X86_R32(to), X86_R32(op->a), flags);
     return true;
 }
 
 STEP(shift_left)
 {
     uint32_t to = op->b;
-    cpu->r[to] = x86_shifted_left(cpu, cpu->r[to], op->immediate, flags);
+    cpu->r[to] = x86_shifted_left(cpu, X86_R32(to), op->immediate, flags);
     return true;
 }
 
 STEP(shift_right)
 {
     uint32_t to = op->b;
-    cpu->r[to] = x86_shifted_right(cpu, cpu->r[to], op->immediate, flags);
+    cpu->r[to] = x86_shifted_right(cpu, X86_R32(to), op->immediate, flags);
     return true;
 }
 
 /* ROL and ROR by more than 1, as a rotation to the left. The displacement is the bit that CF takes. */
 STEP(rotate)
 {
-    uint32_t value = cpu->r[op->b], result = value << op->immediate | value >> (32 - op->immediate);
+    uint32_t value = X86_R32(op->b),
+             result = value << op->immediate | value >> (32 - op->immediate);
     cpu->r[op->b] = result;
     if (flags) {
         x86_set_carry(cpu, (result & op->displacement) != 0);
@@ -143,39 +141,21 @@ STEP(rotate)
 
 /* ---- steps as the last one of a sequence, and alone ---- */
 
-#define LAST(name)  static X86_INLINE X86_OP(last_##name)
-#define ALONE(name) static __attribute__((noinline)) X86_OP(alone_##name)
-
 /* Q3 */
-#define BIT(name) (UINT64_C(1) << X86_STEP_##name)
+
 static const uint64_t replace_flags =
     BIT(add) | BIT(advance) | BIT(subtract) | BIT(exclusive) | BIT(mask) | BIT(multiply) |
     BIT(shift_left) | BIT(shift_right) | BIT(if_range) | BIT(if_equal) | BIT(if_unequal) |
     BIT(if_below) | BIT(if_not_below) | BIT(loop_if_range) | BIT(loop_if_unequal) |
     BIT(loop_if_not_zero);
 
-#define RUN(name, next)                                                                            \
-    X86_UNLESS(try_##name(cpu, op, false, (replace_flags & BIT(next)) == 0), alone_##name);        \
-    op++
-
-#define STRAIGHT(unused, name)                                                                     \
-    ALONE(name)                                                                                    \
-    {                                                                                              \
-        X86_UNLESS(try_##name(cpu, op, true, true), x86_op_miss);                                  \
-        X86_NEXT;                                                                                  \
-    }                                                                                              \
-    LAST(name)                                                                                     \
-    {                                                                                              \
-        RUN(name, NONE);                                                                           \
-        X86_GO(op);                                                                                \
-    }
 X86_STRAIGHT_STEPS(STRAIGHT, _)
 
 /* CMP and the jump behind it, which are two operations. x86_fuse explains the conditions. */
 #define COMPARE(name, right, holds)                                                                \
     LAST(name)                                                                                     \
     {                                                                                              \
-        uint32_t a = cpu->r[op->b], b = (right);                                                   \
+        uint32_t a = X86_R32(op->b), b = (right);                                                  \
         bool taken = (holds);                                                                      \
         x86_lazy_set(cpu, X86_LAZY_SUB32, a - b, a);                                               \
         op++;                                                                                      \
@@ -185,26 +165,10 @@ X86_STRAIGHT_STEPS(STRAIGHT, _)
         X86_NEXT;                                                                                  \
     }
 COMPARE(if_range, op->immediate, a - op->displacement < op[1].immediate)
-COMPARE(if_equal, cpu->r[op->a], a == b)
-COMPARE(if_unequal, cpu->r[op->a], a != b)
-COMPARE(if_below, cpu->r[op->a], (a ^ op->immediate) < (b ^ op->immediate))
-COMPARE(if_not_below, cpu->r[op->a], (a ^ op->immediate) >= (b ^ op->immediate))
-
-LAST(if_zero)
-{
-    if (x86_zero(cpu)) {
-        X86_JUMP;
-    }
-    X86_NEXT;
-}
-
-LAST(if_not_zero)
-{
-    if (!x86_zero(cpu)) {
-        X86_JUMP;
-    }
-    X86_NEXT;
-}
+COMPARE(if_equal, X86_R32(op->a), a == b)
+COMPARE(if_unequal, X86_R32(op->a), a != b)
+COMPARE(if_below, X86_R32(op->a), (a ^ op->immediate) < (b ^ op->immediate))
+COMPARE(if_not_below, X86_R32(op->a), (a ^ op->immediate) >= (b ^ op->immediate))
 
 /* The usual ends of loops count as one step, so that more of a short loop fits into one sequence. */
 #define LOOP(test)                                                                                 \
@@ -222,11 +186,6 @@ static const uint8_t loops[X86_STEPS] = {
     [X86_STEP_if_not_zero] = X86_STEP_loop_if_not_zero,
 };
 
-LAST(jump)
-{
-    X86_JUMP_END;
-}
-
 /* The displacement is the return address. */
 LAST(call)
 {
@@ -237,32 +196,16 @@ LAST(call)
 /* The immediate is the number of bytes to release beside the address. */
 LAST(ret)
 {
-    uint32_t top = cpu->r[X86_ESP];
+    uint32_t top = X86_R32(X86_ESP);
     X86_UNLESS(x86_hits(cpu, &cpu->stack_hint, top, 4, GUEST_READ, true), x86_op_miss_jump);
     cpu->r[X86_ESP] = top + 4 + op->immediate;
     X86_GOTO(X86_AT(32, cpu->stack_hint, top));
 }
 
-#define JUMPING(unused, name)                                                                      \
-    ALONE(name)                                                                                    \
-    {                                                                                              \
-        X86_TAIL return last_##name(cpu, op);                                                      \
-    }
 X86_JUMPING_STEPS(JUMPING, _)
 
 /* ---- sequences: for each beginning, a row with a function for each last step ---- */
 
-#define ENTRY(beginning, last) [X86_STEP_##last] = beginning##_##last,
-#define ROW(beginning)                                                                             \
-    static x86_handler *const after_##beginning[X86_STEPS] = {X86_EACH_STEP(ENTRY, beginning)};
-
-#define PAIR(first, last)                                                                          \
-    static X86_OP(first##_##last)                                                                  \
-    {                                                                                              \
-        RUN(first, last);                                                                          \
-        X86_TAIL return last_##last(cpu, op);                                                      \
-    }
-#define PAIRS(first) X86_EACH_STEP(PAIR, first) ROW(first)
 /* A macro cannot be expanded within itself, so the straight steps are listed again. */
 PAIRS(move)
 PAIRS(address)
@@ -295,37 +238,9 @@ PAIRS(rotate)
     X(push, push)  X(push, move)  X(pop, pop)
 /* clang-format on */
 
-#define JOINED(first, second) first##_##second##_
-#define FIRST(first, second)  first
-#define SECOND(first, second) second
-#define RUN_BOTH(first, second, last)                                                              \
-    RUN(first, second);                                                                            \
-    RUN(second, last)
-#define PASTE(a, b) a##b
-#define NAME(a, b)  PASTE(a, b)
-#define TRIPLE(both, last)                                                                         \
-    static X86_OP(NAME(JOINED both, last))                                                         \
-    {                                                                                              \
-        RUN_BOTH(FIRST both, SECOND both, last);                                                   \
-        X86_TAIL return last_##last(cpu, op);                                                      \
-    }
-#define TRIPLES(first, second) X86_EACH_STEP(TRIPLE, (first, second)) ROW(first##_##second)
 EACH_BEGINNING(TRIPLES)
 
-#define TRIPLE_ROW(first, second) [X86_STEP_##first][X86_STEP_##second] = after_##first##_##second,
-static x86_handler *const singles[X86_STEPS] = {X86_EACH_STEP(ENTRY, alone)};
-static x86_handler *const *const pairs[X86_STEPS] = {X86_STRAIGHT_STEPS(ENTRY, after)};
-static x86_handler *const *const triples[X86_STEPS][X86_STEPS] = {EACH_BEGINNING(TRIPLE_ROW)};
-
-/* A straight step is never the last of its block, so this reads nothing beyond it. */
-static x86_handler *longest_sequence(const uint8_t *steps)
-{
-    if (pairs[steps[0]] == NULL || steps[1] == X86_STEP_NONE) {
-        return singles[steps[0]];
-    }
-    x86_handler *const *row = triples[steps[0]][steps[1]];
-    return row != NULL && steps[2] != X86_STEP_NONE ? row[steps[2]] : pairs[steps[0]][steps[1]];
-}
+SEQUENCE_TABLES(X86_STRAIGHT_STEPS, EACH_BEGINNING);
 
 void x86_join_steps(struct x86_op *ops, uint8_t *steps, uint32_t count)
 {
@@ -334,7 +249,7 @@ void x86_join_steps(struct x86_op *ops, uint8_t *steps, uint32_t count)
             steps[i] = loops[steps[i + 1]];
         }
         if (steps[i] != X86_STEP_NONE) {
-            ops[i].run = longest_sequence(&steps[i]);
+            ops[i].run = longest_sequence(&sequences, &steps[i]);
         }
     }
 }

@@ -29,10 +29,22 @@
     X(p, if_zero) X(p, if_not_zero) X(p, jump) X(p, call) X(p, ret) \
     X(p, loop_if_range) X(p, loop_if_unequal) X(p, loop_if_not_zero)
 #define X86_EACH_STEP(X, p) X86_STRAIGHT_STEPS(X, p) X86_JUMPING_STEPS(X, p)
+
+/* Those of 64-bit mode (cpu/x86/long/x86_long.h). It shares three jumps with the others. */
+#define X86_LONG_STRAIGHT_STEPS(X, p) \
+    X(p, long_move) X(p, long_address) X(p, long_push) X(p, long_pop) \
+    X(p, long_load) X(p, long_load_indexed) X(p, long_load32) X(p, long_load_byte) X(p, long_store) X(p, long_store32) \
+    X(p, long_add) X(p, long_subtract) X(p, long_and) X(p, long_exclusive)
+#define X86_LONG_JUMPING_STEPS(X, p) \
+    X(p, long_if_equal) X(p, long_if_order) X(p, long_if_bits) X(p, long_call) X(p, long_ret)
 /* clang-format on */
 
 #define X86_STEP_NAME(prefix, name) prefix##name,
-enum x86_step { X86_STEP_NONE, X86_EACH_STEP(X86_STEP_NAME, X86_STEP_) X86_STEPS };
+enum x86_step {
+    X86_STEP_NONE,
+    X86_EACH_STEP(X86_STEP_NAME, X86_STEP_) X86_LONG_STRAIGHT_STEPS(X86_STEP_NAME, X86_STEP_)
+        X86_LONG_JUMPING_STEPS(X86_STEP_NAME, X86_STEP_) X86_STEPS
+};
 
 /* ---- x86_steps.c ---- */
 
@@ -48,5 +60,16 @@ enum x86_step x86_fuse(const struct x86_comparison *comparison, struct x86_op *o
 
 /* Sets `run` of each operation that is a step. The last operation is a jump. */
 void x86_join_steps(struct x86_op *ops, uint8_t *steps, uint32_t count);
+
+/* ---- the same for 64-bit mode: long/x86_long_select.c ---- */
+
+/* Gives the operation the operands of a step, or else those of `run`. With neither, it has no fast form. */
+enum x86_step x86_long_select(const struct x86_instruction *instruction, struct x86_op *op);
+/* If `op` is a comparison, joins it with the conditional jump behind it, which stays within its page. */
+void x86_long_fuse(struct x86_op *op, uint8_t *step, uint32_t condition);
+
+/* ---- long/x86_long_sequences.c ---- */
+
+void x86_long_join_steps(struct x86_op *ops, uint8_t *steps, uint32_t count);
 
 #endif

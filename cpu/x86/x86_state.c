@@ -6,8 +6,10 @@
 
 #include <string.h>
 
-#define STATE_TAG     UINT32_C(0x58383653) /* "X86S" */
-#define STATE_VERSION 1u
+#define STATE_TAG UINT32_C(0x58383653) /* "X86S" */
+/* Version 2 is that of models with 64-bit mode. It adds the upper halves, and the registers that only they have. */
+#define VERSION_32 1u
+#define VERSION_64 2u
 
 #define EFLAGS_FIXED 2u /* bit 1 is always set */
 
@@ -46,12 +48,16 @@ void x86_reset(struct x86 *cpu)
     cpu->sysenter_cs = cpu->sysenter_esp = cpu->sysenter_eip = 0;
     cpu->msr_apic_base = 0xfee00100; /* the boot processor; no local APIC */
     cpu->msr_pat = UINT64_C(0x0007040600070406);
-    cpu->msr_mtrr_default = cpu->msr_efer = 0;
+    cpu->msr_mtrr_default = 0;
     cpu->msr_misc_enable = 1; /* fast strings */
     memset(cpu->msr_mtrr_variable, 0, sizeof cpu->msr_mtrr_variable);
     memset(cpu->msr_mtrr_fixed, 0, sizeof cpu->msr_mtrr_fixed);
     cpu->tsc_offset = 0 - x86_cycles(cpu);
     x87_init(&cpu->x87);
+    memset(cpu->msr_long, 0, sizeof cpu->msr_long);
+    memset(cpu->xmm, 0, sizeof cpu->xmm);
+    cpu->mxcsr = X86_MXCSR_RESET;
+    cpu->cr8 = 0;
     x86_set_registers(cpu, &registers);
 }
 
@@ -64,7 +70,7 @@ void x86_await_start_up(struct x86 *cpu)
     cpu->shutdown = false;
     cpu->halted = true;
     cpu->breakpoints = 0;
-    cpu->msr_efer = 0;
+
     x86_set_registers(cpu, &registers);
 }
 
@@ -87,6 +93,7 @@ void x86_get_registers(const struct x86 *cpu, struct x86_registers *out)
     *out = (struct x86_registers){
         .eip = cpu->eip,
         .eflags = x86_flags(cpu),
+        .efer = (uint32_t)cpu->msr_efer,
         .gdt = cpu->gdt,
         .idt = cpu->idt,
         .cr0 = cpu->cr0,
@@ -108,7 +115,7 @@ static uint8_t ring_of(const struct x86_registers *registers)
     return registers->eflags & X86_VM ? 3 : registers->segments[X86_SS].attributes >> 5 & 3;
 }
 
-/* False: the page tables of PAE that CR3 names cannot be; paging is off then. */
+/* False: there cannot be such paging, or not on this host; paging is off then. */
 static bool set_registers(struct x86 *cpu, const struct x86_registers *registers)
 {
     memcpy(cpu->r, registers->general, sizeof registers->general);
@@ -128,15 +135,26 @@ static bool set_registers(struct x86 *cpu, const struct x86_registers *registers
             x86_set_debug(cpu, i, registers->dr[i]);
         }
     }
-    struct guest_paging_registers paging = {cpu->cr0, cpu->cr3, cpu->cr4};
+    uint32_t efer = registers->efer & x86_efer_bits(cpu);
+    bool is_long = (efer & X86_EFER_LME) && (cpu->cr0 & X86_CR0_PG);
+    struct guest_paging_registers paging = {cpu->cr0, cpu->cr3, cpu->cr4,
+                                            efer | (is_long ? X86_EFER_LMA : 0)};
     sim_time host_ns = 0;
-    bool possible = guest_mmu_set_registers(cpu->memory, &paging, &host_ns);
+    bool possible = (!is_long || ((cpu->cr4 & X86_CR4_PAE) && !(cpu->eflags & X86_VM))) &&
+                    cpu->cr3 >> GUEST_ADDRESS_BITS == 0 &&
+                    guest_mmu_set_registers(cpu->memory, &paging, &host_ns);
     if (!possible) {
         paging.cr0 = cpu->cr0 &= ~X86_CR0_PG;
+        paging.cr3 = cpu->cr3 = (uint32_t)cpu->cr3;
+        paging.efer = 0;
         bool off = guest_mmu_set_registers(cpu->memory, &paging, &host_ns);
         SIM_ASSERT(off);
     }
+    cpu->msr_efer = paging.efer;
     x86_update_mode(cpu);
+    if (!x86_in_64_bit_mode(cpu)) {
+        cpu->eip = cpu->eip_start = (uint32_t)cpu->eip;
+    }
     return possible;
 }
 
@@ -151,25 +169,25 @@ void x86_set_registers(struct x86 *cpu, const struct x86_registers *registers)
 static void save_registers(const struct x86_registers *registers, struct state_writer *writer)
 {
     for (uint32_t i = 0; i < 8; i++) {
-        state_put_u32(writer, registers->general[i]);
-        state_put_u32(writer, registers->dr[i]);
+        state_put_u32(writer, (uint32_t)registers->general[i]);
+        state_put_u32(writer, (uint32_t)registers->dr[i]);
     }
-    state_put_u32(writer, registers->eip);
+    state_put_u32(writer, (uint32_t)registers->eip);
     state_put_u32(writer, registers->eflags);
     for (uint32_t i = 0; i < X86_SEGMENTS; i++) {
         const struct x86_segment *segment = &registers->segments[i];
-        state_put_u32(writer, segment->base);
+        state_put_u32(writer, (uint32_t)segment->base);
         state_put_u32(writer, segment->limit);
         state_put_u16(writer, segment->selector);
         state_put_u16(writer, segment->attributes);
     }
-    state_put_u32(writer, registers->gdt.base);
+    state_put_u32(writer, (uint32_t)registers->gdt.base);
     state_put_u16(writer, registers->gdt.limit);
-    state_put_u32(writer, registers->idt.base);
+    state_put_u32(writer, (uint32_t)registers->idt.base);
     state_put_u16(writer, registers->idt.limit);
     state_put_u32(writer, registers->cr0);
-    state_put_u32(writer, registers->cr2);
-    state_put_u32(writer, registers->cr3);
+    state_put_u32(writer, (uint32_t)registers->cr2);
+    state_put_u32(writer, (uint32_t)registers->cr3);
     state_put_u32(writer, registers->cr4);
 }
 
@@ -200,9 +218,9 @@ static void load_registers(struct x86_registers *registers, struct state_reader 
 
 static void save_msrs(const struct x86 *cpu, struct state_writer *writer)
 {
-    state_put_u32(writer, cpu->sysenter_cs);
-    state_put_u32(writer, cpu->sysenter_esp);
-    state_put_u32(writer, cpu->sysenter_eip);
+    state_put_u32(writer, (uint32_t)cpu->sysenter_cs);
+    state_put_u32(writer, (uint32_t)cpu->sysenter_esp);
+    state_put_u32(writer, (uint32_t)cpu->sysenter_eip);
     state_put_u64(writer, cpu->tsc_offset);
     state_put_u64(writer, cpu->msr_apic_base);
     state_put_u64(writer, cpu->msr_pat);
@@ -219,7 +237,7 @@ static void save_msrs(const struct x86 *cpu, struct state_writer *writer)
     }
 }
 
-static void load_msrs(struct x86 *cpu, struct state_reader *reader)
+static void load_msrs(struct x86 *cpu, struct x86_registers *registers, struct state_reader *reader)
 {
     cpu->sysenter_cs = state_get_u32(reader);
     cpu->sysenter_esp = state_get_u32(reader);
@@ -236,8 +254,81 @@ static void load_msrs(struct x86 *cpu, struct state_reader *reader)
     }
     if (cpu->platform != NULL) {
         cpu->msr_misc_enable = state_get_u64(reader);
-        cpu->msr_efer = state_get_u64(reader);
+        registers->efer = (uint32_t)state_get_u64(reader);
     }
+}
+
+/* The registers whose lower halves version 1 has. */
+#define WIDENED (8 + 8 + X86_SEGMENTS + 5)
+static void list_widened(struct x86_registers *r, uint64_t *out[WIDENED])
+{
+    uint64_t *const single[] = {&r->eip, &r->gdt.base, &r->idt.base, &r->cr2, &r->cr3};
+    for (uint32_t i = 0; i < 8; i++) {
+        out[i] = &r->general[i];
+        out[8 + i] = &r->dr[i];
+        out[16 + i] = &r->segments[i].base;
+    }
+    memcpy(out + 16 + X86_SEGMENTS, single, sizeof single);
+}
+
+static void save_64(const struct x86 *cpu, struct x86_registers *registers,
+                    struct state_writer *writer)
+{
+    uint64_t *widened[WIDENED];
+    const uint64_t others[] = {cpu->features,        cpu->sysenter_esp,    cpu->sysenter_eip,
+                               cpu->msr_misc_enable, cpu->x87.code_offset, cpu->x87.data_offset};
+    list_widened(registers, widened);
+    for (uint32_t i = 0; i < sizeof others / sizeof *others; i++) {
+        state_put_u64(writer, others[i]);
+    }
+    for (uint32_t i = 0; i < WIDENED; i++) {
+        state_put_u32(writer, (uint32_t)(*widened[i] >> 32));
+    }
+    for (uint32_t i = X86_R8; i < X86_REGISTERS; i++) {
+        state_put_u64(writer, registers->general[i]);
+    }
+    for (uint32_t i = 0; i < X86_LONG_MSRS; i++) {
+        state_put_u64(writer, cpu->msr_long[i]);
+    }
+    for (uint32_t i = 0; i < 2 * X86_REGISTERS; i++) {
+        state_put_u64(writer, cpu->xmm[i / 2].halves[i % 2]);
+    }
+    state_put_u32(writer, registers->efer);
+    state_put_u16(writer, (uint16_t)cpu->mxcsr);
+    state_put_u8(writer, cpu->cr8);
+}
+
+/* Returns the features that the guest was shown. */
+static uint64_t load_64(struct x86 *cpu, struct x86_registers *registers,
+                        struct state_reader *reader)
+{
+    uint64_t *widened[WIDENED], features;
+    uint64_t *const others[] = {&features,
+                                &cpu->sysenter_esp,
+                                &cpu->sysenter_eip,
+                                &cpu->msr_misc_enable,
+                                &cpu->x87.code_offset,
+                                &cpu->x87.data_offset};
+    list_widened(registers, widened);
+    for (uint32_t i = 0; i < sizeof others / sizeof *others; i++) {
+        *others[i] = state_get_u64(reader);
+    }
+    for (uint32_t i = 0; i < WIDENED; i++) {
+        *widened[i] |= (uint64_t)state_get_u32(reader) << 32;
+    }
+    for (uint32_t i = X86_R8; i < X86_REGISTERS; i++) {
+        registers->general[i] = state_get_u64(reader);
+    }
+    for (uint32_t i = 0; i < X86_LONG_MSRS; i++) {
+        cpu->msr_long[i] = state_get_u64(reader);
+    }
+    for (uint32_t i = 0; i < 2 * X86_REGISTERS; i++) {
+        cpu->xmm[i / 2].halves[i % 2] = state_get_u64(reader);
+    }
+    registers->efer = state_get_u32(reader);
+    cpu->mxcsr = state_get_u16(reader);
+    cpu->cr8 = state_get_u8(reader) & 15;
+    return features | X86_HAS_64;
 }
 
 /* Pins, and what stands between two instructions. */
@@ -271,27 +362,36 @@ void x86_save(const struct x86 *cpu, struct state_writer *writer)
 {
     struct x86_registers registers;
     x86_get_registers(cpu, &registers);
-    size_t section = state_begin_section(writer, STATE_TAG, STATE_VERSION);
-    state_put_u32(writer, cpu->features);
+    bool has_64 = (cpu->features & X86_HAS_64) != 0;
+    size_t section = state_begin_section(writer, STATE_TAG, has_64 ? VERSION_64 : VERSION_32);
+    state_put_u32(writer, (uint32_t)cpu->features);
     state_put_u64(writer, SIM_PLANTED(cycles_go_back) ? x86_cycles(cpu) & ~UINT64_C(1023)
                                                       : x86_cycles(cpu));
     state_put_u32(writer, save_conditions(cpu));
     save_registers(&registers, writer);
     save_msrs(cpu, writer);
     x87_save(&cpu->x87, writer);
+    if (has_64) {
+        save_64(cpu, &registers, writer);
+    }
     state_end_section(writer, section);
 }
 
 bool x86_load(struct x86 *cpu, struct state_reader *reader)
 {
-    struct x86_registers registers;
-    struct state_reader section = state_get_section(reader, STATE_TAG, STATE_VERSION);
-    bool rich_enough = !(state_get_u32(&section) & ~cpu->features);
+    struct x86_registers registers = {0};
+    struct state_reader trial = *reader;
+    bool has_64 = !state_get_section(&trial, STATE_TAG, VERSION_64).failed;
+    struct state_reader section =
+        state_get_section(reader, STATE_TAG, has_64 ? VERSION_64 : VERSION_32);
+    uint64_t features = state_get_u32(&section);
     uint64_t cycles = state_get_u64(&section);
     uint32_t conditions = state_get_u32(&section);
     load_registers(&registers, &section);
-    load_msrs(cpu, &section);
-    bool loaded = x87_load(&cpu->x87, &section) && state_reader_done(&section) && rich_enough;
+    load_msrs(cpu, &registers, &section);
+    bool loaded = x87_load(&cpu->x87, &section);
+    features |= has_64 ? load_64(cpu, &registers, &section) : 0;
+    loaded = loaded && state_reader_done(&section) && (features & ~cpu->features) == 0;
     if (loaded) {
         x86_set_cycles(cpu, cycles);
         load_conditions(cpu, conditions);

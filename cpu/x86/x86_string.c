@@ -11,11 +11,6 @@ typedef bool x86_iteration(struct x86 *cpu, const struct x86_op *op, uint32_t by
 typedef uint32_t x86_stretch(struct x86 *cpu, const struct x86_op *op, uint32_t bytes,
                              uint32_t count);
 
-static uint32_t address_bytes(const struct x86_op *op)
-{
-    return (op->form & X86_FORM_ADDRESS32) != 0 ? 4 : 2;
-}
-
 static enum x86_segment_register source_segment(const struct x86_op *op)
 {
     return (enum x86_segment_register)(op->scale >> X86_SEGMENT_SHIFT);
@@ -24,39 +19,39 @@ static enum x86_segment_register source_segment(const struct x86_op *op)
 static void advance(struct x86 *cpu, const struct x86_op *op, enum x86_register index,
                     uint32_t bytes)
 {
-    uint32_t size = address_bytes(op);
-    uint32_t by = (cpu->eflags & X86_DF) != 0 ? 0 - bytes : bytes;
+    uint32_t size = x86_address_bytes(cpu, op);
+    uint64_t by = (cpu->eflags & X86_DF) != 0 ? UINT64_C(0) - bytes : bytes;
     x86_put(cpu, index, size, x86_get(cpu, index, size) + by);
 }
 
 /* ---- one iteration --------------------------------------------------------------------------------------------------------------- */
 
 static bool locate(struct x86 *cpu, const struct x86_op *op, bool source, uint32_t bytes,
-                   enum guest_access access, uint32_t *linear)
+                   enum guest_access access, uint64_t *linear)
 {
-    uint32_t offset = x86_get(cpu, source ? X86_ESI : X86_EDI, address_bytes(op));
+    uint64_t offset = x86_get(cpu, source ? X86_ESI : X86_EDI, x86_address_bytes(cpu, op));
     return x86_segment_address(cpu, source ? source_segment(op) : X86_ES, offset, bytes, access,
                                linear);
 }
 
 static bool load(struct x86 *cpu, const struct x86_op *op, bool source, uint32_t bytes,
-                 uint32_t *value)
+                 uint64_t *value)
 {
-    uint32_t linear;
+    uint64_t linear;
     return locate(cpu, op, source, bytes, GUEST_READ, &linear) &&
            x86_read(cpu, linear, bytes, cpu->cpl == 3, value);
 }
 
-static bool store(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32_t value)
+static bool store(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint64_t value)
 {
-    uint32_t linear;
+    uint64_t linear;
     return locate(cpu, op, false, bytes, GUEST_WRITE, &linear) &&
            x86_write(cpu, linear, bytes, cpu->cpl == 3, value);
 }
 
 static bool movs_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 {
-    uint32_t value;
+    uint64_t value;
     if (!load(cpu, op, true, bytes, &value) || !store(cpu, op, bytes, value)) {
         return false;
     }
@@ -76,7 +71,7 @@ static bool stos_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 
 static bool lods_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 {
-    uint32_t value;
+    uint64_t value;
     if (!load(cpu, op, true, bytes, &value)) {
         return false;
     }
@@ -87,7 +82,7 @@ static bool lods_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 
 static bool cmps_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 {
-    uint32_t a, b;
+    uint64_t a, b;
     if (!load(cpu, op, false, bytes, &b) || !load(cpu, op, true, bytes, &a)) {
         return false;
     }
@@ -99,7 +94,7 @@ static bool cmps_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 
 static bool scas_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 {
-    uint32_t value;
+    uint64_t value;
     if (!load(cpu, op, false, bytes, &value)) {
         return false;
     }
@@ -110,7 +105,7 @@ static bool scas_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 
 static bool ins_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 {
-    uint32_t linear;
+    uint64_t linear;
     uint16_t port = (uint16_t)cpu->r[X86_EDX];
     if (!x86_port_allowed(cpu, port, bytes) ||
         !locate(cpu, op, false, bytes, GUEST_WRITE, &linear) ||
@@ -126,25 +121,27 @@ static bool ins_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 
 static bool outs_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 {
-    uint32_t value;
+    uint64_t value;
     uint16_t port = (uint16_t)cpu->r[X86_EDX];
     if (!x86_port_allowed(cpu, port, bytes) || !load(cpu, op, true, bytes, &value)) {
         return false;
     }
-    x86_port_write(cpu, port, bytes, value);
+    x86_port_write(cpu, port, bytes, (uint32_t)value);
     advance(cpu, op, X86_ESI, bytes);
     return true;
 }
 
 /* ---- many at once ------------------------------------------------------------------------------------------------------------------- */
 
-/* How many of `count` elements from `offset` on lie in this page, in this segment, and need nobody's attention; the first one's host address. */
-static uint32_t within_page(struct x86 *cpu, enum x86_segment_register segment, uint32_t offset,
+/* How many of `count` elements from the index register on lie in this page, in this segment, and need nobody's attention; the first one's host address. */
+static uint32_t within_page(struct x86 *cpu, const struct x86_op *op, enum x86_register index,
                             uint32_t bytes, uint32_t count, bool write, uint8_t **host)
 {
-    uint32_t room =
-        (MMU_PAGE_BYTES - ((cpu->segments[segment].base + offset) & ~X86_PAGE_MASK)) / bytes;
-    uint32_t linear, fit = count < room ? count : room;
+    enum x86_segment_register segment = index == X86_ESI ? source_segment(op) : X86_ES;
+    uint64_t offset = x86_get(cpu, index, x86_address_bytes(cpu, op));
+    uint64_t linear = x86_linear(cpu, segment, offset);
+    uint32_t room = (MMU_PAGE_BYTES - (uint32_t)(linear & ~X86_PAGE_MASK)) / bytes;
+    uint32_t fit = count < room ? count : room;
     if (fit == 0 || !x86_segment_address(cpu, segment, offset, fit * bytes,
                                          write ? GUEST_WRITE : GUEST_READ, &linear)) {
         return 0;
@@ -159,13 +156,13 @@ static uint32_t within_page(struct x86 *cpu, enum x86_segment_register segment, 
 
 static bool can_stretch(const struct x86 *cpu, const struct x86_op *op)
 {
-    return (cpu->eflags & X86_DF) == 0 && (op->form & X86_FORM_ADDRESS32) != 0 &&
+    return (cpu->eflags & X86_DF) == 0 && x86_address_bytes(cpu, op) >= 4 &&
            (cpu->dr[7] & X86_DR7_ENABLED) == 0 && !x86_checks_alignment(cpu);
 }
 
-static void fill(uint8_t *to, uint32_t value, uint32_t bytes, uint32_t count)
+static void fill(uint8_t *to, uint64_t value, uint32_t bytes, uint32_t count)
 {
-    if (bytes == 1 || value == (value & 0xff) * 0x01010101u) {
+    if (bytes == 1 || ((value ^ (value & 0xff) * (UINT64_MAX / 0xff)) & x86_mask(bytes)) == 0) {
         memset(to, (int)(value & 0xff), (size_t)count * bytes);
         return;
     }
@@ -177,12 +174,11 @@ static void fill(uint8_t *to, uint32_t value, uint32_t bytes, uint32_t count)
 static uint32_t stos_many(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32_t count)
 {
     uint8_t *to;
-    uint32_t fit = !can_stretch(cpu, op)
-                       ? 0
-                       : within_page(cpu, X86_ES, cpu->r[X86_EDI], bytes, count, true, &to);
+    uint32_t fit =
+        !can_stretch(cpu, op) ? 0 : within_page(cpu, op, X86_EDI, bytes, count, true, &to);
     if (fit != 0) {
         fill(to, cpu->r[X86_EAX], bytes, fit);
-        cpu->r[X86_EDI] += fit * bytes;
+        advance(cpu, op, X86_EDI, fit * bytes);
     }
     return fit;
 }
@@ -193,9 +189,8 @@ static uint32_t movs_many(struct x86 *cpu, const struct x86_op *op, uint32_t byt
     if (!can_stretch(cpu, op)) {
         return 0;
     }
-    uint32_t fit =
-        within_page(cpu, source_segment(op), cpu->r[X86_ESI], bytes, count, false, &from);
-    fit = fit == 0 ? 0 : within_page(cpu, X86_ES, cpu->r[X86_EDI], bytes, fit, true, &to);
+    uint32_t fit = within_page(cpu, op, X86_ESI, bytes, count, false, &from);
+    fit = fit == 0 ? 0 : within_page(cpu, op, X86_EDI, bytes, fit, true, &to);
     if (fit == 0) {
         return 0;
     }
@@ -205,13 +200,13 @@ static uint32_t movs_many(struct x86 *cpu, const struct x86_op *op, uint32_t byt
     } else {
         /* Each element is read after those before it were written: what overlaps repeats itself. */
         for (uint32_t i = 0; i < fit; i++) {
-            uint32_t value = 0;
+            uint64_t value = 0;
             memcpy(&value, from + (size_t)i * bytes, bytes);
             memcpy(to + (size_t)i * bytes, &value, bytes);
         }
     }
-    cpu->r[X86_ESI] += fit * bytes;
-    cpu->r[X86_EDI] += fit * bytes;
+    advance(cpu, op, X86_ESI, fit * bytes);
+    advance(cpu, op, X86_EDI, fit * bytes);
     return fit;
 }
 
@@ -222,14 +217,14 @@ static uint32_t scas_many(struct x86 *cpu, const struct x86_op *op, uint32_t byt
     if (bytes != 1 || (op->form & X86_FORM_REPNE) == 0 || !can_stretch(cpu, op)) {
         return 0;
     }
-    uint32_t fit = within_page(cpu, X86_ES, cpu->r[X86_EDI], 1, count, false, &from);
+    uint32_t fit = within_page(cpu, op, X86_EDI, 1, count, false, &from);
     if (fit == 0) {
         return 0;
     }
     const uint8_t *found = memchr(from, wanted, fit);
     uint32_t done = found != NULL ? (uint32_t)(found - from) + 1 : fit;
     (void)x86_alu(cpu, 7, wanted, from[done - 1], 1);
-    cpu->r[X86_EDI] += done;
+    advance(cpu, op, X86_EDI, done);
     return done;
 }
 
@@ -248,10 +243,10 @@ static bool fault_iteration(struct x86 *cpu)
     return false;
 }
 
-static uint32_t affordable(const struct x86 *cpu, uint32_t count)
+static uint32_t affordable(const struct x86 *cpu, uint64_t count)
 {
     int64_t cycles = cpu->budget >> X86_BUDGET_SHIFT;
-    return cycles <= 0 ? 0 : cycles < count ? (uint32_t)cycles : count;
+    return cycles <= 0 ? 0 : (uint32_t)((uint64_t)cycles < count ? (uint64_t)cycles : count);
 }
 
 /* REPE and REPNE end where ZF says so; `compares`: it does. Until its end an instruction leaves flags as they were before
@@ -259,18 +254,21 @@ static uint32_t affordable(const struct x86 *cpu, uint32_t count)
 static bool repeat(struct x86 *cpu, const struct x86_op *op, x86_iteration *once,
                    x86_stretch *stretch, bool compares)
 {
-    uint32_t bytes = x86_operand_bytes(op), size = address_bytes(op);
+    uint32_t bytes =
+        once == ins_once || once == outs_once ? x86_port_bytes(op) : x86_operand_bytes(op);
+    uint32_t size = x86_address_bytes(cpu, op);
     if ((op->form & (X86_FORM_REP | X86_FORM_REPNE)) == 0) {
         charge(cpu, 1);
         return once(cpu, op, bytes) || fault_iteration(cpu);
     }
     bool while_zero = (op->form & X86_FORM_REP) != 0;
-    uint32_t count = x86_get(cpu, X86_ECX, size);
+    uint64_t count = x86_get(cpu, X86_ECX, size);
     if (count == 0) {
         charge(cpu, 1);
         return true;
     }
-    uint32_t result = cpu->lazy_result, a = cpu->lazy_a, kind = cpu->lazy_kind;
+    uint64_t result = cpu->lazy_result, a = cpu->lazy_a;
+    uint32_t kind = cpu->lazy_kind;
     for (;;) {
         bool stepwise = (cpu->eflags & X86_TF) != 0;
         uint32_t most = stretch != NULL && !stepwise ? affordable(cpu, count) : 0;
@@ -328,8 +326,8 @@ bool x86_scas(struct x86 *cpu, const struct x86_op *op)
 static bool port_allowed(struct x86 *cpu, const struct x86_op *op)
 {
     bool repeats = (op->form & (X86_FORM_REP | X86_FORM_REPNE)) != 0;
-    if (!repeats || x86_get(cpu, X86_ECX, address_bytes(op)) != 0 ||
-        x86_port_allowed(cpu, (uint16_t)cpu->r[X86_EDX], x86_operand_bytes(op))) {
+    if (!repeats || x86_get(cpu, X86_ECX, x86_address_bytes(cpu, op)) != 0 ||
+        x86_port_allowed(cpu, (uint16_t)cpu->r[X86_EDX], x86_port_bytes(op))) {
         return true;
     }
     charge(cpu, 1);

@@ -1,7 +1,7 @@
 /* cpu/x86/x86_system.h - what instructions do beyond registers and plain memory: segments, gates, tasks, control registers.
  *
  * The loop (x86_run.c) decodes, works out operands, and calls these. All obey cpu/x86/x86_private.h C1: false means a fault that is in cpu->fault, with nothing
- * changed. After each that returns true the loop goes on at cpu->eip in cpu->mode. `wide` is the operand size: 32 bits instead of 16.
+ * changed. After each that returns true the loop goes on at cpu->eip in cpu->mode. `wide` is the operand size: 32 bits instead of 16; so is `bytes`: 2, 4 or 8.
  *
  * Spec: Intel SDM Vol. 2, the pseudo-code of each instruction; Vol. 3, "Protection", "Interrupt and Exception Handling", "Task Management",
  * "8086 Emulation". */
@@ -22,11 +22,11 @@ SIM_CHECKED bool x86_query_selector(struct x86 *cpu, enum x86_query query, uint1
                                     bool *found, uint32_t *out);
 
 /* ---- far transfers (x86_transfer.c) ---- */
-SIM_CHECKED bool x86_jump_far(struct x86 *cpu, uint16_t selector, uint32_t offset, bool wide);
-SIM_CHECKED bool x86_call_far(struct x86 *cpu, uint16_t selector, uint32_t offset, bool wide);
-SIM_CHECKED bool x86_return_far(struct x86 *cpu, bool wide, uint16_t release_bytes);
+SIM_CHECKED bool x86_jump_far(struct x86 *cpu, uint16_t selector, uint64_t offset, uint32_t bytes);
+SIM_CHECKED bool x86_call_far(struct x86 *cpu, uint16_t selector, uint64_t offset, uint32_t bytes);
+SIM_CHECKED bool x86_return_far(struct x86 *cpu, uint32_t bytes, uint16_t release_bytes);
 SIM_CHECKED bool x86_sysenter(struct x86 *cpu);
-SIM_CHECKED bool x86_sysexit(struct x86 *cpu);
+SIM_CHECKED bool x86_sysexit(struct x86 *cpu, bool to_64_bits);
 
 /* ---- interrupts and exceptions (x86_event.c) ---- */
 enum x86_event {
@@ -39,7 +39,7 @@ enum x86_event {
 /* Goes through the IDT, or the table of real mode. A fault on the way becomes a double fault by the rules of SDM Vol. 3, "Interrupt 8"; one more is a
  * shutdown. So it always succeeds, as hardware does. cpu->eip is what the handler returns to. */
 void x86_deliver(struct x86 *cpu, enum x86_event event, uint8_t vector);
-SIM_CHECKED bool x86_iret(struct x86 *cpu, bool wide);
+SIM_CHECKED bool x86_iret(struct x86 *cpu, uint32_t bytes);
 
 /* ---- tasks (x86_task.c) ---- */
 enum x86_task_switch {
@@ -63,13 +63,17 @@ SIM_CHECKED bool x86_cli(struct x86 *cpu);
 SIM_CHECKED bool x86_sti(struct x86 *cpu);
 SIM_CHECKED bool x86_port_allowed(struct x86 *cpu, uint16_t port,
                                   uint32_t bytes); /* IOPL, or the TSS's bitmap */
-SIM_CHECKED bool x86_read_control(struct x86 *cpu, uint32_t number, uint32_t *out);
-SIM_CHECKED bool x86_write_control(struct x86 *cpu, uint32_t number, uint32_t value);
+SIM_CHECKED bool x86_read_control(struct x86 *cpu, uint32_t number, uint64_t *out);
+SIM_CHECKED bool x86_write_control(struct x86 *cpu, uint32_t number, uint64_t value);
 /* What CR0 or CR4 holds where `value` is set from outside: reserved bits are as they have to be. */
 uint32_t x86_control_forced(const struct x86 *cpu, uint32_t number, uint32_t value);
+/* False: #GP, which the caller raises. */
+SIM_CHECKED bool x86_write_efer(struct x86 *cpu, uint64_t value);
+/* The bits of EFER that software can change. */
+uint32_t x86_efer_bits(const struct x86 *cpu);
 SIM_CHECKED bool x86_lmsw(struct x86 *cpu, uint16_t value);
 SIM_CHECKED bool x86_clts(struct x86 *cpu);
-SIM_CHECKED bool x86_invlpg(struct x86 *cpu, uint32_t linear);
+SIM_CHECKED bool x86_invlpg(struct x86 *cpu, uint64_t linear);
 SIM_CHECKED bool x86_wbinvd(struct x86 *cpu);
 SIM_CHECKED bool x86_halt(struct x86 *cpu);
 SIM_CHECKED bool x86_load_table(struct x86 *cpu, bool interrupts,
@@ -89,11 +93,11 @@ SIM_CHECKED bool x86_break_before(struct x86 *cpu);
 SIM_CHECKED bool x86_break_after(struct x86 *cpu);
 /* An instruction touches memory or ports. While x86_breaks_on_data, every access has to say so. */
 enum x86_break { X86_BREAK_EXECUTE, X86_BREAK_WRITE, X86_BREAK_PORT, X86_BREAK_READ };
-void x86_break_on(struct x86 *cpu, enum x86_break kind, uint32_t address, uint32_t bytes);
+void x86_break_on(struct x86 *cpu, enum x86_break kind, uint64_t address, uint32_t bytes);
 bool x86_breaks_on_data(const struct x86 *cpu);
-SIM_CHECKED bool x86_read_debug(struct x86 *cpu, uint32_t number, uint32_t *out);
-SIM_CHECKED bool x86_write_debug(struct x86 *cpu, uint32_t number, uint32_t value);
+SIM_CHECKED bool x86_read_debug(struct x86 *cpu, uint32_t number, uint64_t *out);
+SIM_CHECKED bool x86_write_debug(struct x86 *cpu, uint32_t number, uint64_t value);
 /* Without checks, reserved bits forced. Not 4 and 5, which are names of 6 and 7. */
-void x86_set_debug(struct x86 *cpu, uint32_t number, uint32_t value);
+void x86_set_debug(struct x86 *cpu, uint32_t number, uint64_t value);
 
 #endif

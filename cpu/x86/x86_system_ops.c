@@ -20,7 +20,7 @@ void x86_port_write(struct x86 *cpu, uint16_t port, uint32_t bytes, uint32_t val
 
 static bool in(struct x86 *cpu, const struct x86_op *op, uint16_t port)
 {
-    uint32_t bytes = x86_operand_bytes(op);
+    uint32_t bytes = x86_port_bytes(op);
     if (!x86_port_allowed(cpu, port, bytes)) {
         return false;
     }
@@ -30,11 +30,11 @@ static bool in(struct x86 *cpu, const struct x86_op *op, uint16_t port)
 
 static bool out(struct x86 *cpu, const struct x86_op *op, uint16_t port)
 {
-    uint32_t bytes = x86_operand_bytes(op);
+    uint32_t bytes = x86_port_bytes(op);
     if (!x86_port_allowed(cpu, port, bytes)) {
         return false;
     }
-    x86_port_write(cpu, port, bytes, x86_get(cpu, X86_EAX, bytes));
+    x86_port_write(cpu, port, bytes, (uint32_t)x86_get(cpu, X86_EAX, bytes));
     return true;
 }
 
@@ -74,7 +74,11 @@ WITHOUT_OPERANDS(x86_wrmsr_op, x86_wrmsr)
 WITHOUT_OPERANDS(x86_rdtsc_op, x86_rdtsc)
 WITHOUT_OPERANDS(x86_rdpmc_op, x86_rdpmc)
 WITHOUT_OPERANDS(x86_sysenter_op, x86_sysenter)
-WITHOUT_OPERANDS(x86_sysexit_op, x86_sysexit)
+
+bool x86_sysexit_op(struct x86 *cpu, const struct x86_op *op)
+{
+    return x86_sysexit(cpu, (op->form & X86_FORM_QUAD) != 0);
+}
 
 bool x86_cpuid_op(struct x86 *cpu, const struct x86_op *op)
 {
@@ -113,47 +117,64 @@ bool x86_pause(struct x86 *cpu, const struct x86_op *op)
 
 static uint64_t pair(const struct x86 *cpu, enum x86_register high, enum x86_register low)
 {
-    return (uint64_t)cpu->r[high] << 32 | cpu->r[low];
+    return cpu->r[high] << 32 | X86_R32(low);
 }
 
-/* VMCALL and VMMCALL, with the registers that Hyper-V's hypercalls have outside of 64-bit mode. */
+/* VMCALL and VMMCALL, with the registers that Hyper-V's hypercalls have. */
 bool x86_vmcall(struct x86 *cpu, const struct x86_op *op)
 {
     (void)op;
     if (cpu->cpl != 0 || (cpu->mode & X86_MODE_PROTECTED) == 0) {
         return x86_fault(cpu, X86_UD);
     }
-    const struct x86_hypercall call = {.control = pair(cpu, X86_EDX, X86_EAX),
+    bool is_64 = x86_in_64_bit_mode(cpu);
+    const struct x86_hypercall call =
+        is_64 ? (struct x86_hypercall){cpu->r[X86_ECX], cpu->r[X86_EDX], cpu->r[X86_R8]}
+              : (struct x86_hypercall){.control = pair(cpu, X86_EDX, X86_EAX),
                                        .input = pair(cpu, X86_EBX, X86_ECX),
                                        .output = pair(cpu, X86_EDI, X86_ESI)};
     cpu->statistics.hypercalls++;
     x86_charge(cpu, cpu->costs.port_exit_cycles);
     uint64_t result = cpu->platform->hypercall(cpu->bus_context, &call);
-    cpu->r[X86_EAX] = (uint32_t)result;
-    cpu->r[X86_EDX] = (uint32_t)(result >> 32);
+    cpu->r[X86_EAX] = is_64 ? result : (uint32_t)result;
+    cpu->r[X86_EDX] = is_64 ? cpu->r[X86_EDX] : result >> 32;
     return true;
 }
 
 /* ---- control and debug registers: ModRM.mod is ignored -------------------------------------------------------------------------------- */
 
+/* Whatever prefixes say, registers and the bases of tables have the size of the mode. */
+static uint32_t native_bytes(const struct x86 *cpu)
+{
+    return x86_in_64_bit_mode(cpu) ? 8 : 4;
+}
+
+static bool put_native(struct x86 *cpu, const struct x86_op *op, uint64_t value)
+{
+    x86_put(cpu, op->b, native_bytes(cpu), value);
+    return true;
+}
+
 bool x86_mov_r_cr(struct x86 *cpu, const struct x86_op *op)
 {
-    return x86_read_control(cpu, x86_reg(op), &cpu->r[op->b]);
+    uint64_t value;
+    return x86_read_control(cpu, op->a, &value) && put_native(cpu, op, value);
 }
 
 bool x86_mov_cr_r(struct x86 *cpu, const struct x86_op *op)
 {
-    return x86_write_control(cpu, x86_reg(op), cpu->r[op->b]);
+    return x86_write_control(cpu, op->a, x86_get(cpu, op->b, native_bytes(cpu)));
 }
 
 bool x86_mov_r_dr(struct x86 *cpu, const struct x86_op *op)
 {
-    return x86_read_debug(cpu, x86_reg(op), &cpu->r[op->b]);
+    uint64_t value;
+    return x86_read_debug(cpu, op->a, &value) && put_native(cpu, op, value);
 }
 
 bool x86_mov_dr_r(struct x86 *cpu, const struct x86_op *op)
 {
-    return x86_write_debug(cpu, x86_reg(op), cpu->r[op->b]);
+    return x86_write_debug(cpu, op->a, x86_get(cpu, op->b, native_bytes(cpu)));
 }
 
 /* CR0's lower half; a register gets as much as the operand size says. */
@@ -170,36 +191,39 @@ static bool is_supervisor(struct x86 *cpu)
 
 bool x86_lmsw_op(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t value;
+    uint64_t value;
     return is_supervisor(cpu) && x86_get_rm(cpu, op, 2, &value) && x86_lmsw(cpu, (uint16_t)value);
 }
 
 bool x86_invlpg_op(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t segment = op->scale >> X86_SEGMENT_SHIFT;
-    return x86_invlpg(cpu, cpu->segments[segment].base + x86_offset(cpu, op));
+    return x86_invlpg(cpu, x86_linear(cpu, segment, x86_offset(cpu, op)));
 }
 
-/* ---- descriptor tables: a limit of 16 bits, then a base of 32 ---------------------------------------------------------------------------- */
+/* ---- descriptor tables: a limit of 16 bits, then a base of 32 or 64 ---------------------------------------------------------------------------- */
 
 static bool store_table(struct x86 *cpu, const struct x86_op *op, struct x86_table_register table)
 {
     bool user = cpu->cpl == 3;
-    return x86_address(cpu, op, 6, GUEST_WRITE) &&
-           x86_probe(cpu, cpu->linear, 6, GUEST_WRITE, user) &&
+    return x86_address(cpu, op, 2 + native_bytes(cpu), GUEST_WRITE) &&
+           x86_probe(cpu, cpu->linear, 2 + native_bytes(cpu), GUEST_WRITE, user) &&
            x86_write(cpu, cpu->linear, 2, user, table.limit) &&
-           x86_write(cpu, cpu->linear + 2, 4, user, table.base);
+           x86_write(cpu, cpu->linear + 2, native_bytes(cpu), user, table.base);
 }
 
 static bool load_table(struct x86 *cpu, const struct x86_op *op, bool interrupts)
 {
-    uint32_t limit, base;
-    if (!is_supervisor(cpu) || !x86_address(cpu, op, 6, GUEST_READ) ||
+    uint64_t limit, base;
+    if (!is_supervisor(cpu) || !x86_address(cpu, op, 2 + native_bytes(cpu), GUEST_READ) ||
         !x86_read(cpu, cpu->linear, 2, false, &limit) ||
-        !x86_read(cpu, cpu->linear + 2, 4, false, &base)) {
+        !x86_read(cpu, cpu->linear + 2, native_bytes(cpu), false, &base)) {
         return false;
     }
-    if ((op->form & X86_FORM_WIDE) == 0) {
+    if (!guest_is_canonical(base)) {
+        return x86_fault_code(cpu, X86_GP, 0);
+    }
+    if ((op->form & X86_FORM_WIDE) == 0 && !x86_in_64_bit_mode(cpu)) {
         base &= 0xffffff;
     }
     return x86_load_table(cpu, interrupts, (struct x86_table_register){base, (uint16_t)limit});
@@ -251,14 +275,14 @@ bool x86_str(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_lldt_op(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t selector;
+    uint64_t selector;
     return is_protected(cpu) && is_supervisor(cpu) && x86_get_rm(cpu, op, 2, &selector) &&
            x86_lldt(cpu, (uint16_t)selector);
 }
 
 bool x86_ltr_op(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t selector;
+    uint64_t selector;
     return is_protected(cpu) && is_supervisor(cpu) && x86_get_rm(cpu, op, 2, &selector) &&
            x86_ltr(cpu, (uint16_t)selector);
 }
@@ -266,7 +290,7 @@ bool x86_ltr_op(struct x86 *cpu, const struct x86_op *op)
 static bool query(struct x86 *cpu, const struct x86_op *op, enum x86_query kind, bool *found,
                   uint32_t *out)
 {
-    uint32_t selector;
+    uint64_t selector;
     if (!is_protected(cpu) || !x86_get_rm(cpu, op, 2, &selector) ||
         !x86_query_selector(cpu, kind, (uint16_t)selector, found, out)) {
         return false;
@@ -315,7 +339,7 @@ bool x86_lsl(struct x86 *cpu, const struct x86_op *op)
 /* The destination's RPL becomes at least the source's. */
 bool x86_arpl(struct x86 *cpu, const struct x86_op *op)
 {
-    uint32_t selector, ring = x86_get(cpu, x86_reg(op), 2) & 3;
+    uint64_t selector, ring = x86_get(cpu, x86_reg(op), 2) & 3;
     if (!is_protected(cpu) || !x86_get_rm(cpu, op, 2, &selector)) {
         return false;
     }

@@ -20,23 +20,27 @@ enum x86_format {
     X86_ENTER,  /* 16 bits and 8 bits */
 };
 
-#define X86_ROW_BYTE     0x01u /* operand size 8 */
-#define X86_ROW_LOCK     0x02u /* LOCK is allowed where the destination is memory */
-#define X86_ROW_JUMP     0x04u /* goes on at cpu->eip */
-#define X86_ROW_SYSTEM   0x08u /* the same, and may change mode or translations */
-#define X86_ROW_MEMORY   0x10u /* there is no form with a register */
-#define X86_ROW_REGISTER 0x20u /* ModRM.mod is ignored: a register is meant */
-#define X86_ROW_OPCODE   0x40u /* the lowest 3 bits of the opcode are a register */
-#define X86_ROW_TIME     0x80u /* charges its time itself */
+#define X86_ROW_BYTE      0x01u  /* operand size 8 */
+#define X86_ROW_LOCK      0x02u  /* LOCK is allowed where the destination is memory */
+#define X86_ROW_JUMP      0x04u  /* goes on at cpu->eip */
+#define X86_ROW_SYSTEM    0x08u  /* the same, and may change mode or translations */
+#define X86_ROW_MEMORY    0x10u  /* there is no form with a register */
+#define X86_ROW_REGISTER  0x20u  /* ModRM.mod is ignored: a register is meant */
+#define X86_ROW_OPCODE    0x40u  /* the lowest 3 bits of the opcode are a register */
+#define X86_ROW_TIME      0x80u  /* charges its time itself */
+#define X86_ROW_LEGACY    0x100u /* #UD in 64-bit mode */
+#define X86_ROW_STACK     0x200u /* in 64-bit mode its operand size is 64, or 16 */
+#define X86_ROW_NEAR      0x400u /* in 64-bit mode its operand size is 64, whatever prefixes say */
+#define X86_ROW_NO_MEMORY 0x800u /* there is no form with memory */
 
 struct x86_row {
     x86_execute *execute;        /* NULL: there is no such instruction */
     const struct x86_row *group; /* by ModRM.reg, instead */
-    uint8_t format;              /* enum x86_format */
-    uint8_t flags;
-    uint8_t variant;  /* below 32 */
+    uint16_t flags;
+    uint8_t format;   /* enum x86_format */
+    uint8_t variant;  /* below 16 */
     uint8_t cycles;   /* docs/models.md */
-    uint32_t feature; /* X86_HAS_*, 0: every processor has it */
+    uint64_t feature; /* X86_HAS_*, 0: every processor has it */
 };
 
 /* 0 to 0xff: one byte; 0x100 to 0x1ff: behind 0F. NULL: #UD. */
@@ -49,5 +53,15 @@ extern const struct x86_row x86_row_popcnt;
 extern const struct x86_row x86_row_pause, x86_row_vmcall;
 /* 0F AE E8 to FF. Software for several processors uses them without asking for SSE2. */
 extern const struct x86_row x86_row_fence;
+/* 63, 0F 01 F8 and REX.W 0F C7 /1 in 64-bit mode */
+extern const struct x86_row x86_row_movsxd, x86_row_swapgs, x86_row_cmpxchg16b;
+/* F2 0F 38 F0 and F1 */
+extern const struct x86_row x86_row_crc32[2];
+
+/* ---- vector/x86_vector_table.c: MMX and SSE ---- */
+/* `prefix` is 0, 66, F2 or F3; `opcode` has its map in bits 9:8; `digit` is ModRM.reg. NULL: there is none. */
+const struct x86_row *x86_vector_find(uint8_t prefix, uint32_t opcode, uint32_t digit);
+/* An operation has the number of its row in the immediate, above the byte that belongs there. */
+void x86_vector_note(const struct x86_row *row, struct x86_op *op);
 
 #endif

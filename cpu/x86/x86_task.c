@@ -68,7 +68,7 @@ static bool read_selector(struct x86 *cpu, const struct task *task, uint32_t off
                           uint16_t *selector)
 {
     uint32_t value;
-    if (!x86_read(cpu, task->segment.base + offset, 2, false, &value)) {
+    if (!x86_read32(cpu, task->segment.base + offset, 2, false, &value)) {
         return false;
     }
     *selector = (uint16_t)value;
@@ -78,19 +78,19 @@ static bool read_selector(struct x86 *cpu, const struct task *task, uint32_t off
 static bool read_task(struct x86 *cpu, struct task *task)
 {
     const struct layout *layout = task->layout;
-    uint32_t base = task->segment.base, bytes = layout->bytes, trap = 0;
-    bool ok = x86_read(cpu, base + layout->eip, bytes, false, &task->eip) &&
-              x86_read(cpu, base + layout->eip + bytes, bytes, false, &task->flags) &&
+    uint32_t base = (uint32_t)task->segment.base, bytes = layout->bytes, trap = 0;
+    bool ok = x86_read32(cpu, base + layout->eip, bytes, false, &task->eip) &&
+              x86_read32(cpu, base + layout->eip + bytes, bytes, false, &task->flags) &&
               read_selector(cpu, task, layout->ldt, &task->ldt);
     for (uint32_t i = 0; ok && i < 8; i++) {
-        ok = x86_read(cpu, base + layout->eip + (2 + i) * bytes, bytes, false, &task->general[i]);
+        ok = x86_read32(cpu, base + layout->eip + (2 + i) * bytes, bytes, false, &task->general[i]);
     }
     for (uint32_t i = 0; ok && i < layout->segment_count; i++) {
         ok = read_selector(cpu, task, layout->segments + i * bytes, &task->segments[i]);
     }
     if (ok && bytes == 4) {
-        ok = x86_read(cpu, base + TSS_CR3, 4, false, &task->cr3) &&
-             x86_read(cpu, base + TSS_TRAP, 2, false, &trap);
+        ok = x86_read32(cpu, base + TSS_CR3, 4, false, &task->cr3) &&
+             x86_read32(cpu, base + TSS_TRAP, 2, false, &trap);
     }
     task->trap = (trap & 1) != 0;
     return ok;
@@ -117,7 +117,7 @@ static bool can_switch(struct x86 *cpu, const struct task *task, const struct x8
 static void save_present(struct x86 *cpu, uint32_t flags)
 {
     const struct layout *layout = layout_of(cpu->segments[X86_TR].attributes);
-    uint32_t base = cpu->segments[X86_TR].base, bytes = layout->bytes;
+    uint32_t base = (uint32_t)cpu->segments[X86_TR].base, bytes = layout->bytes;
     uint32_t mask = bytes == 2 ? 0xffff : UINT32_MAX;
     x86_write_probed(cpu, base + layout->eip, bytes, false, cpu->eip & mask);
     x86_write_probed(cpu, base + layout->eip + bytes, bytes, false, flags & mask);
@@ -175,7 +175,8 @@ static void load_registers(struct x86 *cpu, const struct task *task)
 static bool load_tables(struct x86 *cpu, const struct task *task, uint32_t external)
 {
     if (task->layout->bytes == 4 && (cpu->cr0 & X86_CR0_PG)) {
-        struct guest_paging_registers paging = {cpu->cr0, task->cr3, cpu->cr4};
+        struct guest_paging_registers paging = {cpu->cr0, task->cr3, cpu->cr4,
+                                                (uint32_t)cpu->msr_efer};
         sim_time host_ns = 0;
         if (!guest_mmu_set_registers(cpu->memory, &paging, &host_ns)) {
             return x86_fault_code(cpu, X86_GP, external);

@@ -1,4 +1,5 @@
 #include "cpu/x86/x86_descriptor.h"
+#include "cpu/x86/x86_op.h"
 #include "cpu/x86/x86_system.h"
 
 #include "sim/assert.h"
@@ -10,7 +11,7 @@ static bool has_descriptors(const struct x86 *cpu)
 
 /* ---- real and VM86 mode -------------------------------------------------------------------------------------------------- */
 
-static bool paragraph_target(struct x86 *cpu, uint32_t eip)
+static bool paragraph_target(struct x86 *cpu, uint64_t eip)
 {
     return eip <= cpu->segments[X86_CS].limit || x86_fault_code(cpu, X86_GP, 0);
 }
@@ -19,7 +20,7 @@ static bool paragraph_target(struct x86 *cpu, uint32_t eip)
 
 /* What a far jump or call is about to do. */
 struct far_transfer {
-    bool call;
+    bool call, by_long_gate;
     uint32_t bytes;      /* of what is pushed */
     uint32_t parameters; /* a call gate's count */
     struct x86_target target;
@@ -64,16 +65,19 @@ static bool check_behind_gate(struct x86 *cpu, struct far_transfer *transfer,
         return false;
     }
     uint32_t dpl = x86_descriptor_dpl(code);
-    bool conforming = x86_descriptor_has(code, X86_SEGMENT_CONFORMING);
+    bool is_long = x86_in_long_mode(cpu),
+         conforming = x86_descriptor_has(code, X86_SEGMENT_CONFORMING);
     bool allowed = transfer->call || conforming ? dpl <= cpu->cpl : dpl == cpu->cpl;
-    if (!x86_descriptor_is_code(code) || !allowed) {
+    if (!x86_descriptor_is_code(code) || !allowed ||
+        (is_long && !x86_descriptor_is_64(cpu, code))) {
         return x86_fault_selector(cpu, X86_GP, selector, 0);
     }
     if (!x86_descriptor_has(code, X86_SEGMENT_PRESENT)) {
         return x86_fault_selector(cpu, X86_NP, selector, 0);
     }
-    transfer->bytes = x86_descriptor_has(gate, X86_TYPE_32) ? 4 : 2;
-    transfer->parameters = gate->high & 31;
+    transfer->by_long_gate = is_long;
+    transfer->bytes = is_long ? 8 : x86_descriptor_has(gate, X86_TYPE_32) ? 4 : 2;
+    transfer->parameters = is_long ? 0 : gate->high & 31;
     transfer->target.eip = x86_gate_offset(gate);
     transfer->target.cpl = conforming ? cpu->cpl : dpl;
     return true;
@@ -86,7 +90,7 @@ static bool add_parameters(struct x86 *cpu, const struct far_transfer *transfer,
     x86_frame_add(frame, cpu->segments[X86_SS].selector);
     x86_frame_add(frame, cpu->r[X86_ESP]);
     for (uint32_t i = transfer->parameters; i > 0; i--) {
-        uint32_t value;
+        uint64_t value;
         if (!x86_stack_peek(cpu, (i - 1) * transfer->bytes, transfer->bytes, 1, &value)) {
             return false;
         }
@@ -109,8 +113,10 @@ static bool enter_code(struct x86 *cpu, struct far_transfer *transfer)
     x86_frame_begin(&frame, transfer->bytes);
     struct x86_stack stack = x86_stack_present(cpu, 0);
     bool inner = target->cpl < cpu->cpl;
-    if (inner && (!x86_stack_of_ring(cpu, target->cpl, 0, &stack) ||
-                  !add_parameters(cpu, transfer, &frame))) {
+    bool has_stack = transfer->by_long_gate
+                         ? x86_stack_of_long_gate(cpu, target->cpl, 0, 0, &stack)
+                         : !inner || x86_stack_of_ring(cpu, target->cpl, 0, &stack);
+    if (!has_stack || (inner && !add_parameters(cpu, transfer, &frame))) {
         return false;
     }
     x86_frame_add(&frame, cpu->segments[X86_CS].selector);
@@ -120,8 +126,7 @@ static bool enter_code(struct x86 *cpu, struct far_transfer *transfer)
     }
     x86_frame_push(cpu, &stack, &frame);
     if (inner) {
-        x86_descriptor_mark(cpu, &stack.descriptor);
-        cpu->segments[X86_SS] = stack.segment;
+        x86_stack_switch(cpu, &stack);
     }
     cpu->r[X86_ESP] = stack.esp;
     x86_target_enter(cpu, target);
@@ -133,7 +138,8 @@ static bool switch_task(struct x86 *cpu, uint16_t selector, bool call)
     return x86_switch_task(cpu, selector, call ? X86_TASK_CALL : X86_TASK_JUMP, false, 0);
 }
 
-static bool transfer_far(struct x86 *cpu, uint16_t selector, uint32_t offset, bool wide, bool call)
+static bool transfer_far(struct x86 *cpu, uint16_t selector, uint64_t offset, uint32_t bytes,
+                         bool call)
 {
     struct x86_descriptor named;
     if (x86_selector_null(selector)) {
@@ -143,28 +149,32 @@ static bool transfer_far(struct x86 *cpu, uint16_t selector, uint32_t offset, bo
         return false;
     }
     struct far_transfer transfer = {.call = call};
-    switch (x86_descriptor_type(&named)) {
+    uint32_t type = x86_descriptor_type(&named);
+    if (x86_in_long_mode(cpu) && type < X86_SEGMENT_MEMORY && type != X86_TYPE_CALL32) {
+        return x86_fault_selector(cpu, X86_GP, selector, 0);
+    }
+    switch (type) {
     case X86_TYPE_CALL16:
     case X86_TYPE_CALL32:
-        return check_gate(cpu, &named) && check_behind_gate(cpu, &transfer, &named) &&
-               enter_code(cpu, &transfer);
+        return check_gate(cpu, &named) && x86_descriptor_read_upper(cpu, &named) &&
+               check_behind_gate(cpu, &transfer, &named) && enter_code(cpu, &transfer);
     case X86_TYPE_TASK_GATE:
         return check_gate(cpu, &named) && switch_task(cpu, x86_gate_selector(&named), call);
     case X86_TYPE_TSS16:
     case X86_TYPE_TSS32:
         return check_gate(cpu, &named) && switch_task(cpu, selector, call);
     default:
-        transfer.bytes = wide ? 4 : 2;
+        transfer.bytes = bytes;
         transfer.target = (struct x86_target){named, offset, cpu->cpl};
         return check_direct(cpu, &named) && enter_code(cpu, &transfer);
     }
 }
 
-bool x86_jump_far(struct x86 *cpu, uint16_t selector, uint32_t offset, bool wide)
+bool x86_jump_far(struct x86 *cpu, uint16_t selector, uint64_t offset, uint32_t bytes)
 {
-    uint32_t eip = wide ? offset : offset & 0xffff;
+    uint64_t eip = offset & x86_mask(bytes);
     if (has_descriptors(cpu)) {
-        return transfer_far(cpu, selector, eip, wide, false);
+        return transfer_far(cpu, selector, eip, bytes, false);
     }
     if (!paragraph_target(cpu, eip)) {
         return false;
@@ -173,15 +183,15 @@ bool x86_jump_far(struct x86 *cpu, uint16_t selector, uint32_t offset, bool wide
     return true;
 }
 
-bool x86_call_far(struct x86 *cpu, uint16_t selector, uint32_t offset, bool wide)
+bool x86_call_far(struct x86 *cpu, uint16_t selector, uint64_t offset, uint32_t bytes)
 {
-    uint32_t eip = wide ? offset : offset & 0xffff;
+    uint64_t eip = offset & x86_mask(bytes);
     if (has_descriptors(cpu)) {
-        return transfer_far(cpu, selector, eip, wide, true);
+        return transfer_far(cpu, selector, eip, bytes, true);
     }
     struct x86_stack stack = x86_stack_present(cpu, 0);
     struct x86_frame frame;
-    x86_frame_begin(&frame, wide ? 4 : 2);
+    x86_frame_begin(&frame, bytes);
     x86_frame_add(&frame, cpu->segments[X86_CS].selector);
     x86_frame_add(&frame, cpu->eip);
     if (!x86_frame_fits(cpu, &stack, &frame) || !paragraph_target(cpu, eip)) {
@@ -216,7 +226,8 @@ static bool check_return_code(struct x86 *cpu, uint16_t selector, struct x86_des
 /* The same, RETURN-TO-OUTER-PRIVILEGE-LEVEL: the stack that is returned to. */
 static bool check_return_stack(struct x86 *cpu, struct x86_return *back)
 {
-    uint32_t values[2], rpl = back->target.cpl;
+    uint64_t values[2];
+    uint32_t rpl = back->target.cpl;
     struct x86_stack *stack = &back->stack;
     struct x86_descriptor *descriptor = &stack->descriptor;
     if (!x86_stack_peek(cpu, back->above, back->bytes, 2, values)) {
@@ -224,8 +235,10 @@ static bool check_return_stack(struct x86 *cpu, struct x86_return *back)
     }
     uint16_t ss = (uint16_t)values[1];
     stack->esp = values[0];
+    stack->is_64 = x86_descriptor_is_64(cpu, &back->target.descriptor);
     if (x86_selector_null(ss)) {
-        return x86_fault_code(cpu, X86_GP, 0);
+        stack->segment = x86_stack_null(rpl);
+        return (stack->is_64 && rpl != 3 && ss == rpl) || x86_fault_code(cpu, X86_GP, 0);
     }
     if (!x86_descriptor_read(cpu, ss, X86_GP, 0, descriptor)) {
         return false;
@@ -241,7 +254,7 @@ static bool check_return_stack(struct x86 *cpu, struct x86_return *back)
     return x86_descriptor_can_mark(cpu, descriptor);
 }
 
-bool x86_return_check(struct x86 *cpu, struct x86_return *back, uint16_t selector, uint32_t eip)
+bool x86_return_check(struct x86 *cpu, struct x86_return *back, uint16_t selector, uint64_t eip)
 {
     if (!check_return_code(cpu, selector, &back->target.descriptor)) {
         return false;
@@ -249,7 +262,8 @@ bool x86_return_check(struct x86 *cpu, struct x86_return *back, uint16_t selecto
     back->target.eip = eip;
     back->target.cpl = x86_selector_rpl(selector);
     back->outer = back->target.cpl > cpu->cpl;
-    return (!back->outer || check_return_stack(cpu, back)) &&
+    back->pops_stack |= back->outer;
+    return (!back->pops_stack || check_return_stack(cpu, back)) &&
            x86_target_ready(cpu, &back->target, 0);
 }
 
@@ -268,30 +282,33 @@ static void drop_inner_segments(struct x86 *cpu)
 
 void x86_return_enter(struct x86 *cpu, struct x86_return *back, uint32_t release_bytes)
 {
-    if (!back->outer) {
-        x86_stack_release(cpu, back->above);
+    if (!back->pops_stack) {
+        x86_release(cpu, back->above);
         x86_target_enter(cpu, &back->target);
         return;
     }
-    x86_descriptor_mark(cpu, &back->stack.descriptor);
-    cpu->segments[X86_SS] = back->stack.segment;
-    uint32_t esp = back->stack.esp + release_bytes;
+    x86_stack_switch(cpu, &back->stack);
+    uint64_t esp = back->stack.esp + release_bytes;
     /* To a 16-bit stack only SP returns; the rest of ESP stays the inner ring's. */
-    cpu->r[X86_ESP] = back->stack.segment.attributes & X86_SEGMENT_BIG
-                          ? esp
-                          : (cpu->r[X86_ESP] & 0xffff0000) | (esp & 0xffff);
+    x86_put(cpu, X86_ESP,
+            back->stack.is_64                                  ? 8
+            : back->stack.segment.attributes & X86_SEGMENT_BIG ? 4
+                                                               : 2,
+            esp);
     cpu->cpl = (uint8_t)back->target.cpl;
-    drop_inner_segments(cpu);
+    if (back->outer) {
+        drop_inner_segments(cpu);
+    }
     x86_target_enter(cpu, &back->target);
 }
 
-bool x86_return_far(struct x86 *cpu, bool wide, uint16_t release_bytes)
+bool x86_return_far(struct x86 *cpu, uint32_t bytes, uint16_t release_bytes)
 {
-    uint32_t bytes = wide ? 4 : 2, values[2];
+    uint64_t values[2];
     if (!x86_stack_peek(cpu, 0, bytes, 2, values)) {
         return false;
     }
-    uint32_t eip = values[0];
+    uint64_t eip = values[0];
     uint16_t selector = (uint16_t)values[1];
     uint32_t above = 2 * bytes + release_bytes;
     if (has_descriptors(cpu)) {
@@ -305,55 +322,56 @@ bool x86_return_far(struct x86 *cpu, bool wide, uint16_t release_bytes)
     if (!paragraph_target(cpu, eip)) {
         return false;
     }
-    x86_stack_release(cpu, above);
+    x86_release(cpu, above);
     x86_enter_paragraph(cpu, selector, eip);
     return true;
 }
 
 /* ---- SYSENTER and SYSEXIT ------------------------------------------------------------------------------------------------ */
 
-/* Both load flat segments without looking at any descriptor. */
-static struct x86_segment flat_segment(uint32_t selector, uint32_t kind)
+static void enter_flat(struct x86 *cpu, uint32_t code, bool is_64, uint64_t eip, uint64_t esp)
 {
-    uint32_t attributes = X86_SEGMENT_PRESENT | X86_SEGMENT_MEMORY | X86_SEGMENT_ACCESSED |
-                          X86_SEGMENT_WRITABLE | X86_SEGMENT_BIG | X86_SEGMENT_GRANULAR | kind |
-                          (selector & 3) << 5;
-    return (struct x86_segment){0, UINT32_MAX, (uint16_t)selector, (uint16_t)attributes};
+    cpu->segments[X86_CS] =
+        x86_segment_flat(code, X86_SEGMENT_CODE | (is_64 ? X86_SEGMENT_LONG : X86_SEGMENT_BIG));
+    cpu->segments[X86_SS] = x86_segment_flat(code + 8, X86_SEGMENT_BIG);
+    cpu->cpl = (uint8_t)(code & 3);
+    cpu->eip = is_64 ? eip : (uint32_t)eip;
+    cpu->r[X86_ESP] = is_64 ? esp : (uint32_t)esp;
+    x86_update_mode(cpu);
 }
 
-static void enter_flat(struct x86 *cpu, uint32_t code, uint32_t stack, uint32_t eip, uint32_t esp)
+/* AMD's processors have neither of them in long mode. */
+static bool has_sysenter(struct x86 *cpu)
 {
-    cpu->segments[X86_CS] = flat_segment(code, X86_SEGMENT_CODE);
-    cpu->segments[X86_SS] = flat_segment(stack, 0);
-    cpu->cpl = (uint8_t)(code & 3);
-    cpu->eip = eip;
-    cpu->r[X86_ESP] = esp;
-    x86_update_mode(cpu);
+    if (!(cpu->model->features & X86_HAS_SEP) ||
+        (x86_in_long_mode(cpu) && cpu->model->maker == X86_AMD)) {
+        return x86_fault(cpu, X86_UD);
+    }
+    return ((cpu->cr0 & X86_CR0_PE) && !x86_selector_null((uint32_t)cpu->sysenter_cs)) ||
+           x86_fault_code(cpu, X86_GP, 0);
 }
 
 bool x86_sysenter(struct x86 *cpu)
 {
-    if (!(cpu->model->features & X86_HAS_SEP)) {
-        return x86_fault(cpu, X86_UD);
-    }
-    if (!(cpu->cr0 & X86_CR0_PE) || x86_selector_null(cpu->sysenter_cs)) {
-        return x86_fault_code(cpu, X86_GP, 0);
+    if (!has_sysenter(cpu)) {
+        return false;
     }
     x86_set_flags(cpu, 0, X86_VM | X86_IF | X86_RF);
-    uint32_t code = cpu->sysenter_cs & 0xfffc;
-    enter_flat(cpu, code, code + 8, cpu->sysenter_eip, cpu->sysenter_esp);
+    enter_flat(cpu, cpu->sysenter_cs & 0xfffc, x86_in_long_mode(cpu), cpu->sysenter_eip,
+               cpu->sysenter_esp);
     return true;
 }
 
-bool x86_sysexit(struct x86 *cpu)
+bool x86_sysexit(struct x86 *cpu, bool to_64_bits)
 {
-    if (!(cpu->model->features & X86_HAS_SEP)) {
-        return x86_fault(cpu, X86_UD);
+    uint64_t eip = cpu->r[X86_EDX], esp = cpu->r[X86_ECX];
+    if (!has_sysenter(cpu)) {
+        return false;
     }
-    if (!(cpu->cr0 & X86_CR0_PE) || cpu->cpl != 0 || x86_selector_null(cpu->sysenter_cs)) {
+    if (cpu->cpl != 0 || (to_64_bits && !(guest_is_canonical(eip) && guest_is_canonical(esp)))) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
-    uint32_t code = (cpu->sysenter_cs + 16) | 3;
-    enter_flat(cpu, code, code + 8, cpu->r[X86_EDX], cpu->r[X86_ECX]);
+    enter_flat(cpu, ((uint32_t)cpu->sysenter_cs + (to_64_bits ? 32 : 16)) | 3, to_64_bits, eip,
+               esp);
     return true;
 }

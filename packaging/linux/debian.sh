@@ -1,6 +1,8 @@
 # shellcheck shell=bash
-# Functions that fetch Debian 12's packages for i386, and make a guest's kernel and initrd of them.
+# Functions that fetch Debian 12's packages for i386 or amd64, and make a guest's kernel and initrd of them.
 # Neither the system's architectures nor its package lists change, and no special rights are needed.
+
+architecture=i386 # a caller may change it
 
 fail() { # MESSAGE
     local name=${0##*/}
@@ -8,11 +10,11 @@ fail() { # MESSAGE
     exit 1
 }
 
-apt_i386() { # FOLDER PROGRAM [ARGUMENT...]
+apt_in() { # FOLDER PROGRAM [ARGUMENT...]
     local folder=$1 program=$2 sources=()
     shift 2
     [[ ! -e $folder/sources.list ]] || sources=(-o Dir::Etc::SourceList="$folder/sources.list" -o Dir::Etc::SourceParts=/dev/null)
-    "$program" -qq -o APT::Architecture=i386 -o APT::Architectures=i386 -o APT::Sandbox::User=root -o Acquire::Languages=none \
+    "$program" -qq -o APT::Architecture="$architecture" -o APT::Architectures="$architecture" -o APT::Sandbox::User=root -o Acquire::Languages=none \
         -o Acquire::Retries=3 -o Dir::State="$folder/state" -o Dir::State::Lists="$folder/lists" -o Dir::State::status="$folder/status" \
         -o Dir::Cache="$folder/cache" "${sources[@]}" "$@"
 }
@@ -31,10 +33,10 @@ fetch_packages() { # FOLDER FLAVOUR PACKAGE...
     # shellcheck disable=SC2016
     apt-get indextargets --format '$(RELEASE)/$(COMPONENT)' 'Created-By: Packages' 2>/dev/null | grep -x bookworm/main >/dev/null ||
         echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian bookworm main" >"$folder/sources.list"
-    apt_i386 "$folder" apt-get update >&2 || echo "some package lists could not be fetched" >&2
-    kernel=$(apt_i386 "$folder" apt-cache depends --important "linux-image-$flavour" | sed -n 's/.*Depends: \(linux-image-[^ ]*\)$/\1/p' | head -n 1)
+    apt_in "$folder" apt-get update >&2 || echo "some package lists could not be fetched" >&2
+    kernel=$(apt_in "$folder" apt-cache depends --important "linux-image-$flavour" | sed -n 's/.*Depends: \(linux-image-[^ ]*\)$/\1/p' | head -n 1)
     [[ -n $kernel ]] || fail "apt does not find linux-image-$flavour of Debian 12"
-    (cd "$folder/files" && apt_i386 "$folder" apt-get download "$kernel" "$@" >&2) || fail "apt could not fetch $kernel $*"
+    (cd "$folder/files" && apt_in "$folder" apt-get download "$kernel" "$@" >&2) || fail "apt could not fetch $kernel $*"
     for package in "$folder"/files/*.deb; do
         dpkg-deb --fsys-tarfile "$package" | tar -x -C "$folder/root" --no-same-owner || fail "cannot unpack $package"
     done
@@ -47,7 +49,7 @@ copy_modules() { # ROOT FOLDER MODULE...
     mkdir -p "$folder" || exit 1
     for module in "$@"; do
         find "$root/lib/modules" -name "$module.ko" -exec cp {} "$folder/" \;
-        [[ -e $folder/$module.ko ]] || fail "the kernel has no module $module"
+        [[ -e $folder/$module.ko ]] || grep -qs "/$module.ko\$" "$root"/lib/modules/*/modules.builtin || fail "the kernel has no module $module"
     done
 }
 
@@ -58,7 +60,12 @@ header_number() { # VMLINUZ OFFSET BYTES; see Linux's Documentation/x86/boot.rst
 # The kernel lies compressed in its own loader, from payload_offset behind the real-mode sectors on.
 unpack_kernel() { # VMLINUZ VMLINUX
     local at=$((($(header_number "$1" 0x1f1 1) + 1) * 512 + $(header_number "$1" 0x248 4)))
-    xz -dc --single-stream < <(tail -c "+$((at + 1))" "$1") >"$2" || fail "the payload of $1 is not xz"
+    if [[ $(header_number "$1" "$at" 4) == $((0x184c2102)) ]]; then # its last four bytes are the unpacked size
+        type -P lz4 >/dev/null || fail "there is no lz4, which the kernel is packed with"
+        lz4 -dc < <(tail -c "+$((at + 1))" "$1" | head -c "$(($(header_number "$1" 0x24c 4) - 4))") >"$2" || fail "cannot unpack $1"
+    else
+        xz -dc --single-stream < <(tail -c "+$((at + 1))" "$1") >"$2" || fail "the payload of $1 is neither xz nor LZ4"
+    fi
 }
 
 # The same files make the same bytes. It is not compressed, for the guest would spend its time on that.

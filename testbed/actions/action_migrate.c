@@ -201,6 +201,12 @@ static complaint *complaint_about(const struct scenario_node *unfit)
                                                                    : diagnostics_error;
 }
 
+static bool compatibility_helps(struct scenario_guest guest, const struct scenario_node *to)
+{
+    guest.compatible = true;
+    return pc_rules_lacks(&guest, to) == NULL;
+}
+
 /* A VM never comes to a processor that lacks what it was booted on at first: neither later, nor by way of other nodes, each of which would
  * have to be of that maker and no older. Where it was booted again on a newer one, only the run knows. */
 static void check_processor(const struct scenario *scenario, const struct scenario_migrate *migrate,
@@ -212,13 +218,13 @@ static void check_processor(const struct scenario *scenario, const struct scenar
         return;
     }
     if (vm->guest.machine == SCENARIO_PC) {
-        const char *lacks = pc_rules_lacks(&vm->guest, to->cpu);
+        const char *lacks = pc_rules_lacks(&vm->guest, to);
         if (lacks != NULL) {
-            diagnostics_error(diagnostics, loader_place(migrate->source, "to"),
-                              "'%s' cannot run on '%s': its guest sees %s (%s), which %s lacks; "
-                              "`compatible: true` hides it",
-                              vm->name, to->name, lacks, scenario_pc_cpu(&vm->guest),
-                              scenario_cpu_word(to->cpu));
+            diagnostics_error(
+                diagnostics, loader_place(migrate->source, "to"),
+                "'%s' cannot run on '%s': its guest sees %s (%s), which %s lacks%s", vm->name,
+                to->name, lacks, scenario_pc_cpu(&vm->guest), scenario_cpu_word(to->cpu),
+                compatibility_helps(vm->guest, to) ? "; `compatible: true` hides it" : "");
         }
         return;
     }

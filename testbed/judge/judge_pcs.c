@@ -37,6 +37,12 @@ static void judge_pc_state(void *context, const struct record *record)
     }
 }
 
+static void judge_pc_missed(void *context, const struct record *record)
+{
+    struct judge_pc *pc = context;
+    snprintf(pc->missed, sizeof pc->missed, "%s", record->text != NULL ? record->text : "");
+}
+
 static void judge_pc_totals(void *context, const struct record *record)
 {
     struct judge_pc *pc = context;
@@ -176,5 +182,6 @@ const struct reading judge_pc_readings[] = {
     READS_INTO(pc_record_kinds[PC_EXITS], find_pc, judge_pc_exits),
     READS_INTO(pc_record_kinds[PC_VMBUS], find_pc, judge_pc_vmbus),
     READS_INTO(pc_record_kinds[PC_HEARTBEAT], find_pc, judge_pc_heartbeat),
+    READS_INTO(pc_record_kinds[PC_MISSED], find_pc, judge_pc_missed),
     {0},
 };

@@ -10,7 +10,7 @@
 #define JUDGE_PC_LINES      5u
 #define JUDGE_PC_LINE_BYTES 100u
 #define JUDGE_PC_WHY_BYTES  200u
-#define JUDGE_PC_STATE      16u /* lines of a guest that died: registers, exceptions, callers */
+#define JUDGE_PC_STATE      17u /* lines of a guest that died: registers, exceptions, callers */
 
 /* What its processor did, on all hosts that it ran on. */
 struct judge_pc_totals {
@@ -37,6 +37,7 @@ struct judge_pc {
     char why[JUDGE_PC_WHY_BYTES];
     char state[JUDGE_PC_STATE][JUDGE_PC_LINE_BYTES];
     uint32_t state_count;
+    char missed[JUDGE_PC_WHY_BYTES]; /* an extension that a program needed; or empty */
     struct judge_pc_totals totals;
     struct judge_vmbus vmbus;
 };

@@ -130,6 +130,7 @@ struct scenario_guest {
     /* Of a PC. */
     int cpu; /* into the processor models: x86_model_at */
     int64_t clock_hz;
+    const char *date; /* or NULL */
     enum scenario_pc_board board;
     enum scenario_pc_nic nic;
     enum scenario_pc_bus disk_controller, balloon_device;

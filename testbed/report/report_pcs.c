@@ -18,6 +18,16 @@ static void tell_death(const struct teller *teller, uint32_t vm)
     }
 }
 
+static void tell_missed(const struct teller *teller, uint32_t vm)
+{
+    const struct judge_pc *pc = judge_pc(teller->judge, vm);
+    struct report_text text = {0};
+    if (pc->missed[0] != 0) {
+        report_add(&text, "in %s %s", teller->scenario->vms[vm].label.shown, pc->missed);
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
+    }
+}
+
 static void tell_vmbus(const struct teller *teller, uint32_t index)
 {
     const struct scenario_vm *vm = &teller->scenario->vms[index];
@@ -65,6 +75,7 @@ void report_tell_pcs(const struct teller *teller)
 {
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         tell_death(teller, i);
+        tell_missed(teller, i);
         tell_vmbus(teller, i);
     }
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {

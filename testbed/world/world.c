@@ -54,7 +54,7 @@ const char *world_refuses_vm(const struct world *world, uint32_t vm, uint32_t no
 {
     const struct scenario_node *nodes = world->scenario->nodes;
     if (world->scenario->vms[vm].guest.machine == SCENARIO_PC) {
-        return pc_rules_lacks(&world->scenario->vms[vm].guest, nodes[node].cpu) != NULL
+        return pc_rules_lacks(&world->scenario->vms[vm].guest, &nodes[node]) != NULL
                    ? "an older processor"
                    : NULL;
     }

@@ -1,5 +1,7 @@
 #include "testbed/world/world_private.h"
 
+#include "cpu/board/rtc.h"
+#include "cpu/x86/x86_model.h"
 #include "sim/assert.h"
 #include "testbed/language/files/boot_files.h"
 #include "testbed/language/rules/pc_rules.h"
@@ -104,6 +106,15 @@ static void expand_command_line(const char *text, const struct vm_spec *spec, ch
     out[length] = 0;
 }
 
+static sim_time date_of(const struct scenario_guest *guest)
+{
+    bool has_64 = (boot_files_model(guest)->features & X86_HAS_64) != 0;
+    const char *date = guest->date != NULL ? guest->date : has_64 ? RTC_DATE_OF_64_BITS : NULL;
+    int64_t date_s;
+    return date != NULL && rtc_parse_date(date, &date_s) ? date_s * SIM_S - SIM_WALL_CLOCK_START
+                                                         : 0;
+}
+
 const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const struct vm_spec *spec)
 {
     static const enum board_nic nics[] = {[SCENARIO_VIRTIO] = BOARD_VIRTIO_NET,
@@ -126,6 +137,7 @@ const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const s
         .heartbeat_timeout_ns = guest->heartbeat_timeout_ns != QUANTITY_ABSENT
                                     ? guest->heartbeat_timeout_ns
                                     : 30 * SIM_S,
+        .date_ns = date_of(guest),
         .boot = world->boots[index],
     };
     pc->spec.boot.command_line = pc->command_line;

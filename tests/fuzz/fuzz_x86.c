@@ -1,4 +1,4 @@
-/* Fuzzes the processor: any bytes as code, in real, VM86 and protected mode, with 16 and 32 bits, with and without paging, for a few thousand cycles.
+/* Fuzzes the processor: any bytes as code, in real, VM86 and protected mode, with 16, 32 and 64 bits, with and without paging, for a few thousand cycles.
  *
  * Whatever it executes: no crash, no assertion, a state that hardware could be in (cpu/x86/x86.h P5); and the same end in one run as in slices (P1). */
 #include "cpu/x86/x86_private.h"
@@ -24,6 +24,8 @@ enum {
     SMALL = 64,
     FLAGS = 128
 };
+
+#define LONG_MODE 0x80u /* in the second byte; compatibility mode with SMALL */
 
 struct outcome {
     struct x86_registers registers;
@@ -67,6 +69,15 @@ static void set_registers(struct x86 *cpu, const uint8_t *header)
     for (uint32_t i = 0; i < 8; i++) {
         memcpy(&r.general[i], header + 2 + i * 3, 3);
     }
+    if ((header[1] & LONG_MODE) != 0) {
+        set_segments(&r, (uint8_t)((kind | PROTECTED | WIDE) & ~VM86));
+        r.segments[X86_CS].attributes ^= kind & SMALL ? 0 : X86_SEGMENT_BIG | X86_SEGMENT_LONG;
+        r.cr0 |= X86_CR0_PE | X86_CR0_PG;
+        r.cr3 = DIRECTORY - 2 * MMU_PAGE_BYTES;
+        r.cr4 |= X86_CR4_PAE | X86_CR4_OSFXSR;
+        r.efer = X86_EFER_LME | X86_EFER_NXE | X86_EFER_SCE;
+        r.eflags &= ~X86_VM;
+    }
     bool based = r.segments[X86_CS].base != 0;
     r.eip = based ? 0 : CODE;
     x86_set_registers(cpu, &r);
@@ -76,15 +87,19 @@ static struct outcome execute(const uint8_t *data, size_t size, uint64_t slice)
 {
     struct machine m;
     struct outcome outcome = {0};
-    machine_open(&m, MEMORY_MIB, "intel/haswell");
+    bool is_long = (data[1] & LONG_MODE) != 0;
+    machine_open(&m, MEMORY_MIB, is_long ? "intel/haswell-64" : "intel/haswell");
     uint32_t code = size - HEADER < CODE_BYTES ? (uint32_t)(size - HEADER) : CODE_BYTES;
-    uint32_t directory = TABLE | 7;
-    machine_write(&m, DIRECTORY, &directory, sizeof directory);
+    for (uint32_t at = DIRECTORY - (is_long ? 2 * MMU_PAGE_BYTES : 0); at < TABLE;
+         at += MMU_PAGE_BYTES) {
+        uint32_t next = (at + MMU_PAGE_BYTES) | 7;
+        machine_write(&m, at, &next, sizeof next);
+    }
     for (uint32_t i = 0; i < 256; i++) {
         /* Rights that the input chooses, and some pages that are elsewhere. */
         uint32_t entry = (i ^ (data[i % size] & 0x80 ? 1 : 0)) << 12 | (data[(i * 7) % size] & 7) |
                          (i >= 0x10 && i < 0x12 ? 7 : 0);
-        machine_write(&m, TABLE + i * 4, &entry, sizeof entry);
+        machine_write(&m, TABLE + i * (is_long ? 8 : 4), &entry, sizeof entry);
     }
     machine_write(&m, 0, data, code); /* vectors, descriptors */
     machine_write(&m, CODE, data + HEADER, code);

@@ -137,13 +137,14 @@ static enum guest_mmu_answer reach(struct machine *machine, uint32_t linear,
     struct guest_tlb *tlb = guest_mmu_tlb(machine->mmu);
     const struct guest_tlb_entry *entry =
         &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(linear)];
-    uint32_t tag = access == GUEST_WRITE     ? entry->write
-                   : access == GUEST_EXECUTE ? entry->execute
+    uint64_t tag = access == GUEST_WRITE     ? entry->write
+                   : access == GUEST_EXECUTE ? guest_place_page(entry->execute)
                                              : entry->read;
     if (tag == (linear & ~4095u)) {
         *out = (struct guest_mmu_result){
             .host = (uint8_t *)(entry->host + linear),
-            .gpa = {(uint64_t)entry->frame << MMU_PAGE_SHIFT | (linear & 4095)}};
+            .gpa = {(uint64_t)guest_place_frame(entry->execute) << MMU_PAGE_SHIFT |
+                    (linear & 4095)}};
         return GUEST_MMU_READY;
     }
     enum guest_mmu_answer answer = guest_mmu_access(machine->mmu, linear, access, user, out);

@@ -379,7 +379,7 @@ Test(guest_walk, global_pages_outlive_cr3_and_large_ones_go_at_once)
     close(&f);
 }
 
-static void count_shown(void *context, uint32_t linear, enum guest_access access, bool user,
+static void count_shown(void *context, uint64_t linear, enum guest_access access, bool user,
                         const struct guest_walk *walk)
 {
     uint32_t *shown = context;
@@ -402,4 +402,75 @@ Test(guest_walk, one_miss_in_so_many_is_shown)
     cr_assert_eq(shown, 3);
     guest_mmu_observe(f.mmu, NULL, NULL);
     close(&f);
+}
+
+/* ---- four levels ---- */
+
+#define HIGH UINT64_C(0xffff800040403000) /* entries 256, 1, 2 and 3 */
+#define PML4 0x20000u
+
+/* Each table has one entry. `extra` is added to that of one level, from the top. */
+static void make_four(struct fixture *f, enum second_level_format format, uint32_t level,
+                      uint64_t extra)
+{
+    static const uint32_t indices[4] = {256, 1, 2, 3};
+    sim_time ns = 0;
+    make(f, format, GUEST_PAGING_SECOND_LEVEL);
+    for (uint32_t i = 0; i < 4; i++) {
+        uint64_t entry =
+            ((i < 3 ? PML4 + (i + 1) * 4096 : DATA) | P | W | U) ^ (i == level ? extra : 0);
+        cr_assert(
+            guest_mmu_dma_write(f->mmu, (struct gpa){PML4 + i * 4096 + indices[i] * 8}, &entry, 8));
+    }
+    const struct guest_paging_registers registers = {
+        .cr0 = 0x80010001, .cr3 = PML4, .cr4 = 0x20, .efer = GUEST_EFER_LMA | GUEST_EFER_NXE};
+    cr_assert(guest_mmu_set_registers(f->mmu, &registers, &ns));
+}
+
+Test(guest_walk, each_of_four_levels_can_refuse)
+{
+    static const struct {
+        uint64_t flipped;
+        enum guest_access access;
+        uint32_t error_code;
+    } cases[] = {{P, GUEST_READ, 4},
+                 {W, GUEST_WRITE, 7},
+                 {U, GUEST_READ, 5},
+                 {UINT64_C(1) << 63, GUEST_EXECUTE, 0x15},
+                 {UINT64_C(1) << 51, GUEST_READ, 0xd}};
+    for (uint32_t i = 0; i < 4 * sizeof cases / sizeof *cases; i++) {
+        struct fixture f;
+        struct guest_walk walk;
+        struct guest_mmu_result out;
+        make_four(&f, SECOND_LEVEL_EPT, i % 4, cases[i / 4].flipped);
+        guest_mmu_walk(f.mmu, HIGH, cases[i / 4].access, true, &walk);
+        cr_assert_eq(guest_mmu_access(f.mmu, HIGH, cases[i / 4].access, true, &out),
+                     GUEST_MMU_FAULT, "case %u", i);
+        cr_assert(out.error_code == cases[i / 4].error_code && walk.error_code == out.error_code,
+                  "case %u", i);
+        cr_assert_eq(walk.references, out.references);
+        cr_assert_eq(peek(&f, PML4 + 256 * 8) & A, 0);
+        close(&f);
+    }
+}
+
+Test(guest_walk, four_levels_cost_19_references_and_15_with_a_large_page)
+{
+    for (uint32_t i = 0; i < 4; i++) {
+        struct fixture f;
+        struct guest_walk walk;
+        struct guest_mmu_result out;
+        bool large = i / 2 != 0;
+        make_four(&f, i % 2 == 0 ? SECOND_LEVEL_EPT : SECOND_LEVEL_NPT, 2,
+                  large ? (PML4 + 3 * 4096) ^ 0x600080 : 0);
+        guest_mmu_walk(f.mmu, HIGH + 5, GUEST_WRITE, true, &walk);
+        cr_assert_eq(guest_mmu_access(f.mmu, HIGH + 5, GUEST_WRITE, true, &out), GUEST_MMU_READY);
+        cr_assert(out.gpa.v == (large ? 0x603005 : DATA + 5) && walk.gpa.v == out.gpa.v);
+        cr_assert(out.references == (large ? 15 : 19) && walk.references == out.references);
+        cr_assert_eq(peek(&f, PML4 + 256 * 8) & (A | D), A);
+        cr_assert_eq(peek(&f, large ? PML4 + 2 * 4096 + 16 : PML4 + 3 * 4096 + 24) & (A | D),
+                     A | D);
+        guest_mmu_check(f.mmu);
+        close(&f);
+    }
 }

@@ -26,7 +26,9 @@ zeros|'zeros': is it a --kernel, a --multiboot image, a --rom or a --disk?
 --program worc|there is no program 'worc'; did you mean 'work'?
 --program work --cpu intel/pentium4|there is no processor 'intel/pentium4'; did you mean
 --program work --memory 100|--memory 100: needs a unit
---program work --memory 4GiB|1MiB to 2GiB
+--program work --memory 4GiB|more than 3584MiB need a 64-bit processor
+--program work --memory 65GiB|1MiB to 64GiB
+--program work --date 2026-13-01|a day of the years
 --program work --clock 0|1 to 10000 MHz
 --program work --until 5|--until 5: needs a unit
 CASES

@@ -46,8 +46,8 @@ done <<CASES
 |which scenario?
 $scenario --vm web --at 1s|--vm, --at and --gva say what is translated
 $scenario --vm wb --at 1s --gva 1|there is no VM 'wb'; did you mean 'web'?
-$scenario --vm web --at 1s --gva 0x100000000|an address of 32 bits is expected
-$scenario --vm web --at 1s --gva 1x|an address of 32 bits is expected
+$scenario --vm web --at 1s --gva 0x100000000|the guest's addresses have 32 bits then
+$scenario --vm web --at 1s --gva 1x|an address is expected
 $scenario --vm web --at soon --gva 1|--at
 $scenario --vm web --at when:move.nds>1 --gva 1|has no property 'nds'
 $scenario --vm web --at 1s --gva 1 --mmu tlb|ept, npt or shadow is expected

@@ -221,25 +221,26 @@ static void draw_address(struct display *display, const struct view *view, struc
     static const struct {
         const char *word;
         uint32_t bits;
-    } splits[4][4] = {
+    } splits[5][5] = {
         {{"page", 20}, {"offset", 12}},
         {{"page", 20}, {"offset", 12}},
         {{"directory", 10}, {"table", 10}, {"offset", 12}},
         {{"", 2}, {"directory", 9}, {"table", 9}, {"offset", 12}},
+        {{"PML4", 9}, {"PDPT", 9}, {"directory", 9}, {"table", 9}, {"offset", 12}},
     };
     struct text_style plain = parts_aligned(view, PARTS_SMALL, INK_TEXT, DISPLAY_MIDDLE);
-    uint32_t split = walk->guest < 4 ? walk->guest : 0, left = 32;
+    uint32_t split = walk->guest < 5 ? walk->guest : 0, all = split == 4 ? 48 : 32, left = all;
     int32_t whole = box.width;
-    for (uint32_t i = 0; i < 4 && left > 0; i++) {
+    for (uint32_t i = 0; i < 5 && left > 0; i++) {
         uint32_t bits = splits[split][i].bits;
         const char *word = splits[split][i].word;
         if (split >= 2 && left - bits == PAGE_SHIFT && walk->page_bytes > 1u << PAGE_SHIFT) {
             bits = left; /* a large page has no table: the rest is its offset */
             word = "offset";
         }
-        struct box piece = parts_cut_left(&box, whole * (int32_t)bits / 32);
+        struct box piece = parts_cut_left(&box, whole * (int32_t)bits / (int32_t)all);
         left -= bits;
-        uint32_t value = walk->linear >> left & (uint32_t)((UINT64_C(1) << bits) - 1);
+        uint32_t value = (uint32_t)(walk->linear >> left) & (uint32_t)((UINT64_C(1) << bits) - 1);
         piece.width -= parts_em(view, 2);
         display_fill(display, piece, parts_em(view, 2), INK_RAISED);
         parts_print(display, piece, &plain,
@@ -306,7 +307,7 @@ void view_walk(struct display *display, const struct view *view, struct box box)
     char access[WALK_WORDS_BYTES], instant[REPORT_FIGURE_BYTES];
     struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     parts_cut_right(&line, used + parts_em(view, 8));
-    parts_print(display, line, &dim, "%s: %s of 0x%08" PRIx32 " · %s",
+    parts_print(display, line, &dim, "%s: %s of 0x%08" PRIx64 " · %s",
                 report_moment(found->at, instant), walk_access_words(walk, access), walk->linear,
                 walk_paging_word(walk));
     draw_address(display, view, parts_cut_top(&rest, parts_em(view, 16)), walk);

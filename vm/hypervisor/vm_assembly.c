@@ -95,7 +95,7 @@ static void attach_guest(struct vm_instance *instance)
 
 /* A translation of the PC, for the recording that asked for them. It is written within the slice: whoever runs slices of several VMs at the same
  * time has to collect them. */
-static void on_walk(void *context, uint32_t linear, enum guest_access access, bool user,
+static void on_walk(void *context, uint64_t linear, enum guest_access access, bool user,
                     const struct guest_walk *shown)
 {
     const struct vm_instance *instance = context;

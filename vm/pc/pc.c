@@ -77,8 +77,8 @@ static void stop(struct pc *pc, bool dead)
     snprintf(why, sizeof why, "%s at %s%s",
              dead ? post_mortem_cause(pc->board) : "it switched itself off", place,
              dead ? post_mortem_hint(pc->board) : "");
-    const int64_t values[] = {pc->with.instance, pc->exit_value, registers.eip,
-                              registers.general[X86_ESP]};
+    const int64_t values[] = {pc->with.instance, pc->exit_value, (int64_t)registers.eip,
+                              (int64_t)registers.general[X86_ESP]};
     (void)pc_say(pc, PC_STOPPED, values, why);
     if (dead) {
         post_mortem_tell(pc->board, &pc->with.spec->boot, say_state, pc);
@@ -169,6 +169,15 @@ static void mac_bytes(struct mac mac, uint8_t out[6])
     }
 }
 
+/* Each instance of a VM has its own, so that no two boots are alike. */
+static struct chance entropy_of(const struct pc_options *options)
+{
+    const struct sim *sim = options->net->sim;
+    struct chance vm = chance_key(sim_seed(sim), "pc.entropy",
+                                  sim_origin_path(sim, machine_origin(options->machine)));
+    return (struct chance){chance_identifier(vm, options->instance)};
+}
+
 struct pc *pc_new(const struct pc_options *options)
 {
     const struct pc_spec *spec = options->spec;
@@ -187,7 +196,8 @@ struct pc *pc_new(const struct pc_options *options)
         .vmbus_balloon = spec->vmbus_balloon,
         .nic_count = options->nic_count,
         .disk_count = options->disk_count,
-        .wall_clock_s = SIM_WALL_CLOCK_START / SIM_S,
+        .wall_clock_s = (SIM_WALL_CLOCK_START + spec->date_ns) / SIM_S,
+        .entropy = entropy_of(options),
         .ports = &pc_ports,
         .context = pc,
     };

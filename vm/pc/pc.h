@@ -32,6 +32,7 @@ struct pc_spec {
     enum board_nic nic;
     bool vmbus_disks, vmbus_balloon;
     sim_time heartbeat_timeout_ns; /* 0: it is never taken to hang */
+    sim_time date_ns;              /* how far its clocks are ahead of those of the hosts */
     struct boot_options boot;
 };
 
@@ -120,6 +121,7 @@ enum pc_record {
     PC_DIFFERS, /* oracle: it runs on what came over the wire, and is not what was sent {instance}; text: the first part that differs */
     PC_VMBUS,   /* struct vmbus_news {instance, channel, device, event, fault}; text: the device */
     PC_HEARTBEAT, /* it is lost, or back {instance, lost, silent} */
+    PC_MISSED, /* with its totals: instructions of an extension that its processor lacks {instance, count}; text: post_mortem_missed */
     PC_RECORD_KINDS
 };
 extern const struct record_kind pc_record_kinds[PC_RECORD_KINDS];

@@ -1,5 +1,7 @@
 #include "vm/pc/pc_private.h"
 
+#include "cpu/boot/post_mortem.h"
+
 const struct record_kind pc_record_kinds[PC_RECORD_KINDS] = {
     [PC_LINE] = {.name = "pc.line",
                  .meaning = "The guest wrote a line to a serial port (0, 1) or to port E9 (2); the "
@@ -70,6 +72,11 @@ const struct record_kind pc_record_kinds[PC_RECORD_KINDS] = {
         {.name = "pc.heartbeat",
          .meaning = "The guest has not answered its heartbeat for too long, or answers again.",
          .fields = {{"instance", RECORD_NUMBER}, {"lost", RECORD_FLAG}, {"silent", RECORD_NS}}},
+    [PC_MISSED] = {.name = "pc.missed",
+                   .meaning = "The guest tried instructions of an extension that its processor "
+                              "does not have, such as AVX.",
+                   .fields = {{"instance", RECORD_NUMBER}, {"count", RECORD_COUNT}},
+                   .text = "why"},
 };
 
 const char *pc_exit_word(enum x86_exit cause)
@@ -124,5 +131,10 @@ void pc_record_totals(struct pc *pc)
         if (did.exits[i].count > 0) {
             (void)pc_say(pc, PC_EXITS, values, pc_exit_word(i));
         }
+    }
+    char why[POST_MORTEM_LINE_BYTES];
+    if (post_mortem_missed(pc->board, why)) {
+        const int64_t values[] = {pc->with.instance, (int64_t)board_missed(pc->board).count};
+        (void)pc_say(pc, PC_MISSED, values, why);
     }
 }

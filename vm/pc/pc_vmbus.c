@@ -33,7 +33,8 @@ void pc_vmbus_news(void *context, const struct vmbus_news *news)
 sim_time pc_wall_clock(void *context)
 {
     const struct pc *pc = context;
-    return machine_wall_clock(pc->with.host) + board_now(pc->board) - machine_now(pc->with.machine);
+    return machine_wall_clock(pc->with.host) + pc->with.spec->date_ns + board_now(pc->board) -
+           machine_now(pc->with.machine);
 }
 
 static void watch_heartbeat(struct pc *pc, sim_time silent_ns)

@@ -16,6 +16,7 @@ const struct record_words vms_rows[] = {
      STEPS({"lost=1", STEP_MAJOR, "{part} has not answered its heartbeat for {silent}"},
            {NULL, STEP_MAJOR, "{part} answers its heartbeat again"})},
     {"pc.line", NULL, STEP(STEP_MINOR, "{part} prints \"{text}\"")},
+    {"pc.missed", NULL, STEP(STEP_MAJOR, "In {part}, {text}")},
     {"pc.post", NULL, ROUTINE},
     {"pc.state", NULL, ROUTINE},
     {"pc.stopped", NULL, STEP(STEP_MAJOR, "The guest of {part} stops: {text}")},

@@ -1,5 +1,6 @@
 #include "testbed/language/rules/pc_rules.h"
 
+#include "cpu/board/rtc.h"
 #include "cpu/x86/x86_model.h"
 #include "testbed/language/cpu_table.h"
 #include "testbed/language/files/boot_files.h"
@@ -9,14 +10,19 @@
 #include <string.h>
 
 #define MEMORY_MIN INT64_C(1048576)
-#define MEMORY_MAX (INT64_C(3584) * 1048576) /* above it lie devices */
 
 /* Room is left for addresses, which are longer than what stands for them. */
 #define COMMAND_LINE_MAX (PC_COMMAND_LINE_BYTES / 2)
 
-const char *pc_rules_lacks(const struct scenario_guest *guest, enum scenario_cpu cpu)
+const char *pc_rules_lacks(const struct scenario_guest *guest, const struct scenario_node *node)
 {
-    return x86_model_lacks(boot_files_model(guest), x86_model_find(cpu_table_pc_model(cpu)));
+    const struct x86_model *shown = boot_files_model(guest),
+                           *host = x86_model_find(cpu_table_pc_model(node->cpu));
+    if ((shown->features & X86_HAS_64) != 0 &&
+        (node->paging == SCENARIO_SHADOW || x86_model_64(host) == NULL)) {
+        return "64-bit mode over EPT or NPT";
+    }
+    return x86_model_lacks(shown, x86_model_64(host) != NULL ? x86_model_64(host) : host);
 }
 
 /* A VM begins only where its guest's processor can be shown to it. */
@@ -24,7 +30,7 @@ static void check_node(const struct scenario *scenario, const struct scenario_vm
                        struct diagnostics *diagnostics)
 {
     const struct scenario_node *node = vm->node != SIM_NONE ? &scenario->nodes[vm->node] : NULL;
-    const char *lacks = node != NULL ? pc_rules_lacks(&vm->guest, node->cpu) : NULL;
+    const char *lacks = node != NULL ? pc_rules_lacks(&vm->guest, node) : NULL;
     if (lacks != NULL) {
         diagnostics_error(diagnostics, loader_place(vm->guest.source, "cpu"),
                           "%s has %s, and the processor of '%s' (%s) has not",
@@ -110,10 +116,17 @@ static void check_vm(const struct scenario_vm *vm, struct diagnostics *diagnosti
     }
     check_processors(vm, diagnostics);
     check_vmbus(guest, diagnostics);
+    int64_t date_s;
+    if (guest->date != NULL && !rtc_parse_date(guest->date, &date_s)) {
+        diagnostics_error(diagnostics, loader_place(guest->source, "date"),
+                          "a day of the years 1970 to 2099 is expected, as in 2026-03-31");
+    }
     if (vm->memory_bytes != QUANTITY_ABSENT &&
-        (vm->memory_bytes < MEMORY_MIN || vm->memory_bytes > MEMORY_MAX)) {
-        diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
-                          "a PC has 1MiB to 3584MiB of memory");
+        (vm->memory_bytes < MEMORY_MIN ||
+         (uint64_t)vm->memory_bytes > board_memory_max(boot_files_model(guest)))) {
+        diagnostics_error(
+            diagnostics, loader_place(vm->source, "memory"),
+            "a PC has 1MiB to 3584MiB of memory, or up to 64GiB with a 64-bit processor");
     }
 }
 

@@ -9,7 +9,7 @@
 #define PC_COMMAND_LINE_BYTES 2048u
 
 /* The first feature that the guest was shown and the processor lacks; NULL: it runs there. */
-const char *pc_rules_lacks(const struct scenario_guest *guest, enum scenario_cpu cpu);
+const char *pc_rules_lacks(const struct scenario_guest *guest, const struct scenario_node *node);
 
 void pc_rules_check(const struct scenario *scenario, struct diagnostics *diagnostics);
 

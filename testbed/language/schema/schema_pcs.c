@@ -9,16 +9,22 @@ const struct schema_choice schema_machines[] = {
 const struct schema_choice schema_pc_cpus[] = {
     {"intel/pentium", 0, "without CMOV: Debian's kernel does not run on it"},
     {"intel/pentium-pro", 1, "the first with CMOV and PAE"},
-    {"intel/pentium2", 2, "SYSENTER, FXSAVE"},
+    {"intel/pentium2", 2, "SYSENTER, FXSAVE, MMX"},
     {"intel/pentium3", 3, "no further features for a 32-bit guest"},
     {"intel/core2", 4, "no further features for a 32-bit guest"},
     {"intel/nehalem", 5, "POPCNT"},
     {"intel/westmere", 6, "no further features for a 32-bit guest"},
-    {"intel/haswell", 7, "POPCNT, MOVBE"},
+    {"intel/haswell", 7, "POPCNT, MOVBE, RDRAND"},
     {"intel/broadwell", 8, "no further features for a 32-bit guest"},
-    {"amd/k8", 9, "SYSENTER, FXSAVE"},
+    {"amd/k8", 9, "SYSENTER, FXSAVE, MMX"},
     {"amd/k10", 10, "POPCNT"},
-    {"amd/zen", 11, "POPCNT, MOVBE"},
+    {"amd/zen", 11, "POPCNT, MOVBE, RDRAND"},
+    {"intel/nehalem-64", 12, "64-bit mode and SSE up to 4.2: x86-64-v2"},
+    {"intel/westmere-64", 13, "x86-64-v2"},
+    {"intel/haswell-64", 14, "x86-64-v2, MOVBE, RDRAND"},
+    {"intel/broadwell-64", 15, "x86-64-v2, MOVBE, RDRAND"},
+    {"amd/k10-64", 16, "64-bit mode and SSE up to 3"},
+    {"amd/zen-64", 17, "x86-64-v2, MOVBE, RDRAND"},
     {0}};
 
 const struct schema_choice schema_pc_boards[] = {

@@ -82,7 +82,7 @@ static struct x86_registers registers_of(const struct fixture *f)
 static void check_flat(const struct fixture *f, uint32_t eip)
 {
     struct x86_registers r = registers_of(f);
-    cr_assert_eq(r.eip, eip, "%#x", r.eip);
+    cr_assert_eq(r.eip, eip, "%#lx", r.eip);
     cr_assert_eq(r.cr0 & 0x80000001, 1);
     cr_assert_eq(r.eflags & 0x20200, 0);
     for (uint32_t i = X86_ES; i <= X86_GS; i++) {
@@ -156,7 +156,7 @@ Test(boot, bzimage_finds_parameters_command_line_and_initrd)
     cr_assert(boot_load(f.board, &f.options, f.why), "%s", f.why);
     check_flat(&f, 0x100000);
     cr_assert_eq(peek(&f, 0x100000), 0x12345678);
-    uint32_t at = registers_of(&f).general[X86_ESI];
+    uint32_t at = (uint32_t)registers_of(&f).general[X86_ESI];
     cr_assert_eq(peek(&f, at + 0x202), 0x53726448);
     cr_assert_eq(peek(&f, at + 0x210) & 0xff, 0xff);
     cr_assert_eq(peek(&f, peek(&f, at + 0x228)), get_le32((const uint8_t *)"cons"));
@@ -179,7 +179,7 @@ Test(boot, vmlinux_is_entered_where_it_says)
     check_flat(&f, 0x1000010);
     cr_assert_eq(peek(&f, 0x1000000), 0x12345678);
     cr_assert_eq(peek(&f, 0x1001000), 0);
-    uint32_t at = registers_of(&f).general[X86_ESI];
+    uint32_t at = (uint32_t)registers_of(&f).general[X86_ESI];
     cr_assert_eq(peek(&f, at + 0x202), 0x53726448);
     put_le32(f.image + 24, 0xc1000020); /* a virtual entry is found, too */
     cr_assert(boot_load(f.board, &f.options, f.why));
@@ -202,7 +202,7 @@ Test(boot, multiboot_elf_gets_memory_map_and_module)
     cr_assert(boot_load(f.board, &f.options, f.why), "%s", f.why);
     check_flat(&f, 0x400004);
     struct x86_registers r = registers_of(&f);
-    uint32_t at = r.general[X86_EBX];
+    uint32_t at = (uint32_t)r.general[X86_EBX];
     cr_assert_eq(r.general[X86_EAX], 0x2badb002);
     cr_assert_eq(peek(&f, at), 0x24d);
     cr_assert_eq(peek(&f, at + 8), 15 * 1024);
@@ -268,10 +268,12 @@ static const struct {
     {"the image is empty", ROM, 0, 0, 0},
     {"the ROM is larger than 256 KiB", ROM, 0, 0, 0x40001},
     {"the kernel is neither a bzImage nor an ELF file", BZIMAGE, 0x202, 0, 0x10000},
-    {"the kernel is 64-bit, and the processor is not", BZIMAGE, 0x236, 1, 0x10000},
+    {"the kernel is 64-bit, and the processor is not; choose a model such as intel/nehalem-64",
+     BZIMAGE, 0x236, 1, 0x10000},
     {"the kernel is cut short", BZIMAGE, 0x1ef, 0xff0000, 0x10000},
     {"the kernel needs 24 MiB of memory and there are 16", BZIMAGE, 0x1000, 0, 0x10000},
-    {"the image is for 64-bit processors", VMLINUX, 4, 0x010102, 0x10000},
+    {"the kernel is 64-bit, and the processor is not; choose a model such as intel/nehalem-64",
+     VMLINUX, 4, 0x010102, 0x10000},
     {"the image is no program for i386", VMLINUX, 18, 62, 0x10000},
     {"the image is cut short", VMLINUX, 28, 0xfffffff0, 0x10000},
     {"the image is cut short", VMLINUX, 56, 0xfffffff0, 0x10000},

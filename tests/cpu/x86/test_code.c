@@ -55,7 +55,7 @@ Test(x86_code, changed_bytes_are_what_is_executed_next)
         program_open(&m, &changing[i].program);
         cr_expect_eq(x86_run(m.cpu, 1000000), X86_HALTED, "%s: it does not end", changing[i].name);
         x86_get_registers(m.cpu, &registers);
-        cr_expect_eq(registers.general[X86_EAX], changing[i].eax, "%s: eax %x", changing[i].name,
+        cr_expect_eq(registers.general[X86_EAX], changing[i].eax, "%s: eax %lx", changing[i].name,
                      registers.general[X86_EAX]);
         machine_close(&m);
     }
@@ -97,7 +97,7 @@ Test(x86_code, instructions_may_cross_into_the_next_page)
         machine_enter_flat(&m, 0x20000 - before, PROGRAM_STACK);
         cr_assert_eq(x86_run(m.cpu, 1000000), X86_HALTED);
         x86_get_registers(m.cpu, &registers);
-        expected = before == 0 ? registers.general[X86_EAX] : expected;
+        expected = before == 0 ? (uint32_t)registers.general[X86_EAX] : expected;
         cr_assert_eq(registers.general[X86_EAX], expected, "%u bytes before the page", before);
         machine_close(&m);
     }
@@ -195,13 +195,13 @@ Test(x86_code, interrupts_leave_jumps_as_they_are)
             x86_get_registers(m.cpu, &registers);
             /* Not again where the last one returned to, or the loop would never get on. */
             if ((registers.eflags & X86_IF) != 0 && registers.eip != last) {
-                last = registers.eip;
+                last = (uint32_t)registers.eip;
                 x86_set_interrupt(m.cpu, true);
                 raised++;
             }
         }
         x86_get_registers(m.cpu, &registers);
-        cr_assert_eq(registers.general[X86_EAX], 800, "slices of %lu: eax %u", slice,
+        cr_assert_eq(registers.general[X86_EAX], 800, "slices of %lu: eax %lu", slice,
                      registers.general[X86_EAX]);
         /* The last one may have come too late. */
         cr_assert(registers.general[X86_EBP] + 1 >= raised && registers.general[X86_EBP] <= raised);

@@ -254,13 +254,13 @@ static const char *difference(struct machine machines[2])
         x86_statistics(machines[i].cpu, &counts[i]);
     }
     const struct x86 *a = machines[0].cpu, *b = machines[1].cpu;
-    return a->eip != b->eip                                   ? "EIP"
-           : memcmp(a->r, b->r, sizeof a->r) != 0             ? "registers"
-           : x86_flags(a) != x86_flags(b)                     ? "flags"
-           : x86_cycles(a) != x86_cycles(b)                   ? "time"
-           : counts[0].instructions != counts[1].instructions ? "instruction count"
-           : memcmp(data[0], data[1], DATA_BYTES) != 0        ? "memory"
-                                                              : NULL;
+    return a->eip != b->eip                                        ? "EIP"
+           : memcmp(a->r, b->r, X86_REGISTERS * sizeof *a->r) != 0 ? "registers"
+           : x86_flags(a) != x86_flags(b)                          ? "flags"
+           : x86_cycles(a) != x86_cycles(b)                        ? "time"
+           : counts[0].instructions != counts[1].instructions      ? "instruction count"
+           : memcmp(data[0], data[1], DATA_BYTES) != 0             ? "memory"
+                                                                   : NULL;
 }
 
 static void compare_loop(struct machine machines[2], struct writer *w, uint32_t number)
@@ -273,7 +273,7 @@ static void compare_loop(struct machine machines[2], struct writer *w, uint32_t 
         (void)x86_run(machines[0].cpu, until);
         (void)x86_run(machines[1].cpu, until);
         const char *what = difference(machines);
-        cr_assert_null(what, "loop %u, slice %u: different %s at EIP %x", number, slice, what,
+        cr_assert_null(what, "loop %u, slice %u: different %s at EIP %lx", number, slice, what,
                        machines[0].cpu->eip);
     }
 }

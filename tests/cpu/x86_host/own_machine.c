@@ -187,14 +187,16 @@ static void take_registers(struct own_machine *m, struct host_outcome *outcome)
 {
     struct x86_registers now;
     x86_get_registers(m->cpu, &now);
-    uint32_t frame[6], at = now.general[X86_ESP] - SYSTEM_AT;
+    uint32_t frame[6], at = (uint32_t)now.general[X86_ESP] - SYSTEM_AT;
     uint32_t words = (STACK_AT - at) / 4;
     cr_assert(words == 5 || words == 6, "a frame of %u words", words);
     get(m, at, frame + (6 - words), words * 4);
-    outcome->vector = now.eip - (SYSTEM_AT + HANDLERS_AT) - 1;
+    outcome->vector = (uint32_t)now.eip - (SYSTEM_AT + HANDLERS_AT) - 1;
     outcome->error_code = words == 6 ? frame[0] : 0;
-    outcome->cr2 = now.cr2;
-    memcpy(outcome->registers.general, now.general, sizeof now.general);
+    outcome->cr2 = (uint32_t)now.cr2;
+    for (uint32_t i = 0; i < 8; i++) {
+        outcome->registers.general[i] = (uint32_t)now.general[i];
+    }
     outcome->registers.general[X86_ESP] = frame[4];
     outcome->registers.eip = frame[1];
     outcome->registers.eflags = frame[3];
@@ -207,7 +209,9 @@ static void take_registers(struct own_machine *m, struct host_outcome *outcome)
 bool own_machine_run(struct own_machine *m, struct host_case *c)
 {
     const struct x87_mode mode = {.wide = true, .protected_mode = true};
-    memcpy(m->registers.general, c->registers.general, sizeof m->registers.general);
+    for (uint32_t i = 0; i < 8; i++) {
+        m->registers.general[i] = c->registers.general[i];
+    }
     m->registers.eip = c->registers.eip;
     m->registers.eflags = c->registers.eflags;
     for (uint32_t i = X86_ES; i <= X86_GS; i++)

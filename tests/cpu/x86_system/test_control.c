@@ -40,7 +40,7 @@ Test(x86_control, control_registers_refuse_what_cannot_be)
     for (uint32_t i = 0; i < COUNT(controls); i++) {
         struct machine m;
         struct x86_registers before;
-        uint32_t value;
+        uint64_t value;
         machine_open(&m, controls[i].model);
         machine_protect(&m, controls[i].ring);
         x86_get_registers(m.cpu, &before);
@@ -48,7 +48,7 @@ Test(x86_control, control_registers_refuse_what_cannot_be)
         machine_expect(&m, controls[i].name, done, &before, controls[i].outcome);
         if (done) {
             cr_assert(x86_read_control(m.cpu, controls[i].number, &value));
-            cr_assert_eq(value, controls[i].after, "%s: %#x", controls[i].name, value);
+            cr_assert_eq(value, controls[i].after, "%s: %#lx", controls[i].name, value);
         }
         machine_close(&m);
     }
@@ -241,7 +241,7 @@ Test(x86_control, a_load_of_ss_masks_the_next_breakpoint_on_intel_processors)
 Test(x86_control, debug_registers_have_two_names_without_de)
 {
     struct machine m;
-    uint32_t value;
+    uint64_t value;
     machine_open(&m, "intel/pentium3");
     cr_assert(x86_write_debug(m.cpu, 4, 0));
     cr_assert(x86_read_debug(m.cpu, 6, &value));

@@ -58,10 +58,10 @@ Test(x86_events, gates_are_checked_in_order)
         m.cpu->eip = CODE_AT + 2;
         x86_deliver(m.cpu, gates[i].event, 0x30);
         cr_assert(!m.cpu->shutdown, "%s", name);
-        cr_assert_eq(m.cpu->eip, handler_of(gates[i].vector), "%s: vector %u", name,
+        cr_assert_eq(m.cpu->eip, handler_of(gates[i].vector), "%s: vector %lu", name,
                      (m.cpu->eip - handler_of(0)) / 16);
         cr_assert_eq(m.cpu->cpl, gates[i].new_ring, "%s", name);
-        uint32_t esp = m.cpu->r[X86_ESP];
+        uint32_t esp = (uint32_t)m.cpu->r[X86_ESP];
         if (gates[i].vector != SERVED) {
             cr_assert_eq(machine_get32(&m, esp), gates[i].code, "%s: code %#x", name,
                          machine_get32(&m, esp));
@@ -82,7 +82,7 @@ Test(x86_events, idt_limit_is_heeded)
     m.cpu->idt.limit = 0x40 * 8 - 2;
     x86_deliver(m.cpu, X86_INT_N, 0x3f);
     cr_assert_eq(m.cpu->eip, handler_of(X86_GP));
-    cr_assert_eq(machine_get32(&m, m.cpu->r[X86_ESP]), 0x3f * 8 + 2);
+    cr_assert_eq(machine_get32(&m, (uint32_t)m.cpu->r[X86_ESP]), 0x3f * 8 + 2);
     machine_close(&m);
 }
 
@@ -94,18 +94,19 @@ Test(x86_events, frame_of_an_outer_ring_and_back)
     machine_open(&m, "intel/pentium3");
     machine_protect(&m, 3);
     x86_set_flags(m.cpu, X86_IF | X86_TF | X86_CF | X86_NT, X86_FLAGS_ALL);
-    uint32_t flags = x86_flags(m.cpu), esp = m.cpu->r[X86_ESP];
+    uint32_t flags = x86_flags(m.cpu), esp = (uint32_t)m.cpu->r[X86_ESP];
     cr_assert(!x86_fault_code(m.cpu, X86_GP, 0x1234));
     x86_deliver(m.cpu, X86_EXCEPTION, X86_GP);
     const uint32_t wanted[] = {0x1234, CODE_AT, CODE3 | 3, flags | X86_RF, esp, DATA3 | 3};
     cr_assert_eq(m.cpu->r[X86_ESP], STACK0_AT - sizeof wanted);
     for (uint32_t i = 0; i < COUNT(wanted); i++) {
-        cr_assert_eq(machine_get32(&m, m.cpu->r[X86_ESP] + 4 * i), wanted[i], "value %u", i);
+        cr_assert_eq(machine_get32(&m, (uint32_t)m.cpu->r[X86_ESP] + 4 * i), wanted[i], "value %u",
+                     i);
     }
     cr_assert_eq(x86_flags(m.cpu) & (X86_IF | X86_TF | X86_NT | X86_RF), 0);
     cr_assert_eq(m.cpu->statistics.exceptions[X86_GP], 1);
     m.cpu->r[X86_ESP] += 4;
-    cr_assert(x86_iret(m.cpu, true));
+    cr_assert(x86_iret(m.cpu, 4));
     cr_assert_eq(x86_flags(m.cpu), flags | X86_RF);
     cr_assert_eq(m.cpu->r[X86_ESP], esp);
     cr_assert_eq(m.cpu->eip, CODE_AT);
@@ -119,14 +120,14 @@ Test(x86_events, gates_of_16_bits_push_words)
     machine_open(&m, "intel/pentium3");
     machine_protect(&m, 0);
     machine_vector(&m, 0x30, 0x87, CODE0, 0xffff1234);
-    uint32_t esp = m.cpu->r[X86_ESP];
+    uint32_t esp = (uint32_t)m.cpu->r[X86_ESP];
     x86_set_flags(m.cpu, X86_IF, X86_IF);
     x86_deliver(m.cpu, X86_INT_N, 0x30);
     cr_assert_eq(m.cpu->r[X86_ESP], esp - 6);
     cr_assert_eq(m.cpu->eip, 0x1234);
     cr_assert(x86_flags(m.cpu) & X86_IF, "a trap gate leaves IF");
     cr_assert_eq(machine_get16(&m, esp - 6), CODE_AT);
-    cr_assert(x86_iret(m.cpu, false));
+    cr_assert(x86_iret(m.cpu, 2));
     cr_assert_eq(m.cpu->eip, CODE_AT);
     cr_assert_eq(m.cpu->r[X86_ESP], esp);
     machine_close(&m);
@@ -146,7 +147,7 @@ Test(x86_events, real_mode_uses_its_table)
     cr_assert_eq(machine_get32(&m, 0x7ffa), 0xf000fff0);
     cr_assert_eq(machine_get16(&m, 0x7ffe), X86_IF | X86_TF | 2);
     cr_assert_eq(x86_flags(m.cpu) & (X86_IF | X86_TF), 0);
-    cr_assert(x86_iret(m.cpu, false));
+    cr_assert(x86_iret(m.cpu, 2));
     cr_assert_eq(m.cpu->eip, 0xfff0);
     cr_assert_eq(x86_flags(m.cpu), X86_IF | X86_TF | 2);
     machine_close(&m);
@@ -184,10 +185,10 @@ Test(x86_events, second_faults_are_served_or_doubled)
         m.cpu->fault = (struct x86_fault){.vector = (uint8_t)doubles[i].first, .cr2 = 0x1234};
         x86_deliver(m.cpu, X86_EXCEPTION, (uint8_t)doubles[i].first);
         cr_assert(!m.cpu->shutdown);
-        cr_assert_eq(m.cpu->eip, handler_of(doubles[i].served), "%s: vector %u", doubles[i].name,
+        cr_assert_eq(m.cpu->eip, handler_of(doubles[i].served), "%s: vector %lu", doubles[i].name,
                      (m.cpu->eip - handler_of(0)) / 16);
         if (doubles[i].served == X86_DF_FAULT) {
-            cr_assert_eq(machine_get32(&m, m.cpu->r[X86_ESP]), 0);
+            cr_assert_eq(machine_get32(&m, (uint32_t)m.cpu->r[X86_ESP]), 0);
         }
         if (doubles[i].page) {
             cr_assert_eq(m.cpu->cr2, 0x50008);
@@ -226,7 +227,7 @@ Test(x86_events, nmi_waits_for_iret)
     cr_assert(m.cpu->nmi_blocked);
     cr_assert(!m.cpu->halted);
     x86_deliver(m.cpu, X86_EXCEPTION, X86_UD);
-    cr_assert(x86_iret(m.cpu, true));
+    cr_assert(x86_iret(m.cpu, 4));
     cr_assert(!m.cpu->nmi_blocked);
     x86_deliver(m.cpu, X86_INT_N, X86_NMI);
     cr_assert(!m.cpu->nmi_blocked);
@@ -254,14 +255,14 @@ Test(x86_events, iret_sets_what_its_ring_may)
     machine_open(&m, "intel/pentium3");
     for (uint32_t i = 0; i < COUNT(irets); i++) {
         machine_protect(&m, irets[i].ring);
-        uint32_t esp = m.cpu->r[X86_ESP], size = irets[i].wide ? 4 : 2;
+        uint32_t esp = (uint32_t)m.cpu->r[X86_ESP], size = irets[i].wide ? 4 : 2;
         uint32_t flags = irets[i].wide ? ~X86_VM : UINT32_MAX;
         x86_set_flags(m.cpu, irets[i].iopl << 12, X86_FLAGS_ALL);
         uint32_t before = x86_flags(m.cpu);
         machine_put32(&m, esp, 0x1234);
         machine_put32(&m, esp + size, irets[i].ring == 0 ? CODE0 : CODE3 | 3);
         machine_put32(&m, esp + 2 * size, flags);
-        cr_assert(x86_iret(m.cpu, irets[i].wide));
+        cr_assert(x86_iret(m.cpu, irets[i].wide ? 4 : 2));
         cr_assert_eq(x86_flags(m.cpu), before | irets[i].changed, "%s: %#x", irets[i].name,
                      x86_flags(m.cpu));
     }
@@ -273,7 +274,7 @@ Test(x86_events, iret_sets_what_its_ring_may)
 Test(x86_events, debug_exceptions_set_dr6_and_disarm_general_detect)
 {
     struct machine m;
-    uint32_t value;
+    uint64_t value;
     machine_open(&m, "intel/pentium3");
     machine_protect(&m, 0);
     cr_assert(x86_write_debug(m.cpu, 6, X86_DR6_BS | 2));
@@ -283,6 +284,7 @@ Test(x86_events, debug_exceptions_set_dr6_and_disarm_general_detect)
     x86_deliver(m.cpu, X86_EXCEPTION, X86_DB);
     cr_assert_eq(m.cpu->dr[6], 0xffff0ff0 | X86_DR6_BS | X86_DR6_BD);
     cr_assert_eq(m.cpu->dr[7], 0x400);
-    cr_assert(machine_get32(&m, m.cpu->r[X86_ESP] + 8) & X86_RF, "a fault returns with RF");
+    cr_assert(machine_get32(&m, (uint32_t)m.cpu->r[X86_ESP] + 8) & X86_RF,
+              "a fault returns with RF");
     machine_close(&m);
 }

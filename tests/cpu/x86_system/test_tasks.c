@@ -63,7 +63,7 @@ Test(x86_tasks, jump_leaves_its_task_idle)
     machine_open(&m, "intel/pentium3");
     begin(&m, 0);
     x86_get_registers(m.cpu, &before);
-    cr_assert(x86_jump_far(m.cpu, OTHER_TSS, 0x12345678, true));
+    cr_assert(x86_jump_far(m.cpu, OTHER_TSS, 0x12345678, 4));
     check_saved(&m, &before, before.eflags);
     check_loaded(&m, 2 | X86_CF);
     cr_assert_eq(machine_attributes(&m, TSS), 0x89);
@@ -80,7 +80,7 @@ Test(x86_tasks, call_nests_and_iret_returns)
     begin(&m, 0);
     x86_get_registers(m.cpu, &before);
     machine_gate(&m, SCRATCH, 0x85, OTHER_TSS, 0, 0);
-    cr_assert(x86_call_far(m.cpu, SCRATCH, 0, true));
+    cr_assert(x86_call_far(m.cpu, SCRATCH, 0, 4));
     check_saved(&m, &before, before.eflags);
     check_loaded(&m, 2 | X86_CF | X86_NT);
     cr_assert_eq(machine_attributes(&m, TSS), 0x8b);
@@ -91,7 +91,7 @@ Test(x86_tasks, call_nests_and_iret_returns)
     machine_put32(&m, TSS_AT + 28, 0);
     machine_put32(&m, TSS_AT + 96, 0);
     machine_put32(&m, TSS_AT + 100, 0x680000);
-    cr_assert(x86_iret(m.cpu, true));
+    cr_assert(x86_iret(m.cpu, 4));
     x86_get_registers(m.cpu, &after);
     cr_assert_eq(after.eip, before.eip);
     cr_assert_eq(after.eflags, before.eflags);
@@ -123,7 +123,7 @@ Test(x86_tasks, tasks_of_16_bits_have_halves)
     struct machine m;
     machine_open(&m, "intel/pentium3");
     begin(&m, 0);
-    cr_assert(x86_call_far(m.cpu, TSS16, 0, true));
+    cr_assert(x86_call_far(m.cpu, TSS16, 0, 4));
     cr_assert_eq(m.cpu->eip, 0x4321);
     cr_assert_eq(m.cpu->r[X86_EBX], 0xffff00a3);
     cr_assert_eq(m.cpu->r[X86_ESP], 0xffff7000);
@@ -132,7 +132,7 @@ Test(x86_tasks, tasks_of_16_bits_have_halves)
     cr_assert_eq(m.cpu->segments[X86_FS].selector, 0);
     cr_assert_eq(m.cpu->segments[X86_TR].attributes, 0x83);
     m.cpu->r[X86_EBX] = 0x12345678;
-    cr_assert(x86_jump_far(m.cpu, OTHER_TSS, 0, true));
+    cr_assert(x86_jump_far(m.cpu, OTHER_TSS, 0, 4));
     cr_assert_eq(machine_get32(&m, TSS16_AT + 24), 0x70005678);
     cr_assert_eq(machine_attributes(&m, TSS16), 0x81);
     machine_close(&m);
@@ -147,7 +147,7 @@ Test(x86_tasks, vm86_tasks_have_paragraphs)
     machine_put32(&m, OTHER_TSS_AT + 36, 2 | X86_VM);
     machine_put32(&m, OTHER_TSS_AT + 76, 0x4200);
     machine_put32(&m, OTHER_TSS_AT + 80, 0);
-    cr_assert(x86_jump_far(m.cpu, OTHER_TSS, 0, true));
+    cr_assert(x86_jump_far(m.cpu, OTHER_TSS, 0, 4));
     cr_assert_eq(m.cpu->cpl, 3);
     cr_assert_eq(m.cpu->segments[X86_CS].base, 0x42000);
     cr_assert_eq(m.cpu->segments[X86_SS].attributes, 0xf3);
@@ -161,7 +161,7 @@ Test(x86_tasks, trap_flag_stops_the_new_task_at_its_first_instruction)
     begin(&m, 0);
     machine_put16(&m, OTHER_TSS_AT + 100, 1);
     cr_assert(x86_write_debug(m.cpu, 7, 0x3ff));
-    cr_assert(!x86_jump_far(m.cpu, OTHER_TSS, 0, true));
+    cr_assert(!x86_jump_far(m.cpu, OTHER_TSS, 0, 4));
     cr_assert_eq(m.cpu->fault.vector, X86_DB);
     cr_assert_eq(m.cpu->fault.dr6, X86_DR6_BT);
     check_loaded(&m, 2 | X86_CF);
@@ -178,7 +178,7 @@ Test(x86_tasks, address_space_comes_with_the_task)
     machine_paging(&m);
     machine_put32(&m, 0x40000, TABLE_AT | 7);
     machine_put32(&m, OTHER_TSS_AT + 28, 0x40000);
-    cr_assert(x86_jump_far(m.cpu, OTHER_TSS, 0, true));
+    cr_assert(x86_jump_far(m.cpu, OTHER_TSS, 0, 4));
     cr_assert_eq(m.cpu->cr3, 0x40000);
     machine_close(&m);
 }
@@ -238,7 +238,7 @@ Test(x86_tasks, page_faults_come_before_anything_is_saved)
         machine_segment(&m, SCRATCH, 0x50fc0, 0x67, 0x89); /* the new TSS crosses a page */
         machine_page(&m, pages[i], 0);
         x86_get_registers(m.cpu, &before);
-        machine_expect(&m, "page", x86_jump_far(m.cpu, SCRATCH, 0, true), &before,
+        machine_expect(&m, "page", x86_jump_far(m.cpu, SCRATCH, 0, 4), &before,
                        (struct outcome){X86_PAGE, 0});
         cr_assert_eq(machine_get32(&m, TSS_AT + 32), 0x5a5a5a5a);
         cr_assert_eq(machine_attributes(&m, TSS), 0x8b);
@@ -281,7 +281,7 @@ Test(x86_tasks, bad_fields_are_the_new_task_s_faults)
         begin(&m, 0);
         machine_segment(&m, SCRATCH, 0, 0xff, broken[i].attributes);
         machine_put32(&m, OTHER_TSS_AT + broken[i].field, broken[i].selector);
-        bool done = x86_jump_far(m.cpu, OTHER_TSS, 0, true);
+        bool done = x86_jump_far(m.cpu, OTHER_TSS, 0, 4);
         cr_assert_eq(done, broken[i].outcome.vector == NO_FAULT, "%s", broken[i].name);
         if (!done) {
             cr_assert_eq(m.cpu->fault.vector, broken[i].outcome.vector, "%s: vector %u",
@@ -307,7 +307,7 @@ Test(x86_tasks, conforming_code_may_have_a_weaker_ring)
             machine_put32(&m, OTHER_TSS_AT + field, DATA3 | 3);
         }
     }
-    cr_assert(x86_call_far(m.cpu, OTHER_TSS, 0, true));
+    cr_assert(x86_call_far(m.cpu, OTHER_TSS, 0, 4));
     cr_assert_eq(m.cpu->cpl, 3);
     cr_assert_eq(m.cpu->segments[X86_CS].selector, CONFORMING | 3);
     machine_close(&m);

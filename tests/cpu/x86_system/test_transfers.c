@@ -45,8 +45,8 @@ Test(x86_transfers, direct_ones_stay_in_their_ring)
         machine_segment(&m, SCRATCH, 0, 0xffff, direct[row].attributes);
         x86_get_registers(m.cpu, &before);
         uint16_t selector = (uint16_t)direct[row].selector;
-        bool done = call ? x86_call_far(m.cpu, selector, direct[row].offset, true)
-                         : x86_jump_far(m.cpu, selector, direct[row].offset, true);
+        bool done = call ? x86_call_far(m.cpu, selector, direct[row].offset, 4)
+                         : x86_jump_far(m.cpu, selector, direct[row].offset, 4);
         machine_expect(&m, direct[row].name, done, &before, direct[row].outcome);
         if (!done) {
             continue;
@@ -56,8 +56,8 @@ Test(x86_transfers, direct_ones_stay_in_their_ring)
         cr_assert_eq(m.cpu->segments[X86_CS].selector, (selector & ~3u) | direct[row].ring);
         cr_assert_eq(before.general[X86_ESP] - m.cpu->r[X86_ESP], call ? 8 : 0);
         if (call) {
-            cr_assert_eq(machine_get32(&m, m.cpu->r[X86_ESP]), CODE_AT);
-            cr_assert_eq(machine_get32(&m, m.cpu->r[X86_ESP] + 4),
+            cr_assert_eq(machine_get32(&m, (uint32_t)m.cpu->r[X86_ESP]), CODE_AT);
+            cr_assert_eq(machine_get32(&m, (uint32_t)m.cpu->r[X86_ESP] + 4),
                          before.segments[X86_CS].selector);
         }
     }
@@ -110,8 +110,8 @@ Test(x86_transfers, gates_lead_inwards)
         machine_segment(&m, SCRATCH2, 0, 0xffff, gates[row].code);
         x86_get_registers(m.cpu, &before);
         uint16_t selector = (uint16_t)(SCRATCH | gates[row].rpl);
-        bool done = call ? x86_call_far(m.cpu, selector, 0xdeadbeef, true)
-                         : x86_jump_far(m.cpu, selector, 0xdeadbeef, true);
+        bool done = call ? x86_call_far(m.cpu, selector, 0xdeadbeef, 4)
+                         : x86_jump_far(m.cpu, selector, 0xdeadbeef, 4);
         machine_expect(&m, gates[row].name, done, &before,
                        call ? gates[row].call : gates[row].jump);
         if (done) {
@@ -131,12 +131,12 @@ static void call_with_parameters(bool wide)
     machine_open(&m, "intel/pentium3");
     machine_protect(&m, 3);
     machine_gate(&m, SCRATCH, wide ? 0xec : 0xe4, CODE0, 0x5678, 3);
-    uint32_t esp = m.cpu->r[X86_ESP];
+    uint32_t esp = (uint32_t)m.cpu->r[X86_ESP];
     for (uint32_t i = 0; i < 3; i++) {
         machine_put32(&m, esp + i * size, 0x11110000 * (i + 1) + 0xa0 + i);
     }
-    cr_assert(x86_call_far(m.cpu, SCRATCH | 3, 0, wide));
-    uint32_t inner = m.cpu->r[X86_ESP];
+    cr_assert(x86_call_far(m.cpu, SCRATCH | 3, 0, wide ? 4 : 2));
+    uint32_t inner = (uint32_t)m.cpu->r[X86_ESP];
     cr_assert_eq(inner, STACK0_AT - 7 * size);
     cr_assert_eq(m.cpu->segments[X86_SS].selector, DATA0);
     const uint32_t wanted[7] = {CODE_AT,
@@ -150,7 +150,7 @@ static void call_with_parameters(bool wide)
         cr_assert_eq(machine_get32(&m, inner + i * size) & mask, wanted[i], "value %u", i);
     }
     if (wide) {
-        cr_assert(x86_return_far(m.cpu, wide, 12));
+        cr_assert(x86_return_far(m.cpu, wide ? 4 : 2, 12));
         cr_assert_eq(m.cpu->r[X86_ESP], esp + 12);
         cr_assert_eq(m.cpu->eip, CODE_AT);
         cr_assert_eq(m.cpu->cpl, 3);
@@ -203,7 +203,7 @@ Test(x86_transfers, inner_stacks_are_checked)
         machine_put32(&m, TSS_AT + 4, stacks[i].esp);
         machine_put32(&m, TSS_AT + 8, stacks[i].selector);
         x86_get_registers(m.cpu, &before);
-        bool done = x86_call_far(m.cpu, SCRATCH | 3, 0, true);
+        bool done = x86_call_far(m.cpu, SCRATCH | 3, 0, 4);
         machine_expect(&m, stacks[i].name, done, &before, stacks[i].outcome);
     }
     machine_close(&m);
@@ -218,10 +218,10 @@ Test(x86_transfers, tss_must_be_long_enough_for_the_stack_it_is_asked_for)
     machine_gate(&m, SCRATCH, 0xec, CODE0, 0x5678, 0);
     m.cpu->segments[X86_TR].limit = 8;
     x86_get_registers(m.cpu, &before);
-    machine_expect(&m, "short", x86_call_far(m.cpu, SCRATCH | 3, 0, true), &before,
+    machine_expect(&m, "short", x86_call_far(m.cpu, SCRATCH | 3, 0, 4), &before,
                    (struct outcome){X86_TS, TSS});
     m.cpu->segments[X86_TR].limit = 9;
-    cr_assert(x86_call_far(m.cpu, SCRATCH | 3, 0, true));
+    cr_assert(x86_call_far(m.cpu, SCRATCH | 3, 0, 4));
     machine_close(&m);
 }
 
@@ -238,11 +238,11 @@ Test(x86_transfers, frames_are_pushed_whole_or_not_at_all)
     machine_put32(&m, 0x25004, 0x5a5a5a5a);
     machine_page(&m, 0x24000, 0);
     x86_get_registers(m.cpu, &before);
-    machine_expect(&m, "page", x86_call_far(m.cpu, SCRATCH | 3, 0, true), &before,
+    machine_expect(&m, "page", x86_call_far(m.cpu, SCRATCH | 3, 0, 4), &before,
                    (struct outcome){X86_PAGE, 2});
     cr_assert_eq(machine_get32(&m, 0x25004), 0x5a5a5a5a);
     machine_page(&m, 0x24000, 3);
-    cr_assert(x86_call_far(m.cpu, SCRATCH | 3, 0, true));
+    cr_assert(x86_call_far(m.cpu, SCRATCH | 3, 0, 4));
     cr_assert_eq(machine_get32(&m, 0x25004), DATA3 | 3);
     machine_close(&m);
 }
@@ -291,13 +291,13 @@ Test(x86_transfers, returns_go_outwards)
         machine_protect(&m, returns[i].ring);
         machine_segment(&m, SCRATCH, 0, 0xffff, returns[i].code);
         machine_segment(&m, SCRATCH2, 0, 0xfffff, returns[i].stack | A_FLAT);
-        uint32_t esp = m.cpu->r[X86_ESP];
+        uint32_t esp = (uint32_t)m.cpu->r[X86_ESP];
         machine_put32(&m, esp, returns[i].eip);
         machine_put32(&m, esp + 4, returns[i].cs);
         machine_put32(&m, esp + 8, 0x7654);
         machine_put32(&m, esp + 12, returns[i].ss);
         x86_get_registers(m.cpu, &before);
-        bool done = x86_return_far(m.cpu, true, 0);
+        bool done = x86_return_far(m.cpu, 4, 0);
         machine_expect(&m, returns[i].name, done, &before, returns[i].outcome);
         if (done) {
             bool outer = (returns[i].cs & 3) > returns[i].ring;
@@ -316,12 +316,12 @@ Test(x86_transfers, return_to_a_16_bit_stack_leaves_the_upper_half_of_esp)
     machine_open(&m, "intel/pentium3");
     machine_protect(&m, 0);
     machine_segment(&m, SCRATCH2, 0, 0xffff, 0xf2);
-    uint32_t esp = m.cpu->r[X86_ESP];
+    uint32_t esp = (uint32_t)m.cpu->r[X86_ESP];
     machine_put32(&m, esp, 0x1000);
     machine_put32(&m, esp + 4, CODE3 | 3);
     machine_put32(&m, esp + 8, 0xabcd7654);
     machine_put32(&m, esp + 12, SCRATCH2 | 3);
-    cr_assert(x86_return_far(m.cpu, true, 0));
+    cr_assert(x86_return_far(m.cpu, 4, 0));
     cr_assert_eq(m.cpu->r[X86_ESP], (esp & 0xffff0000) | 0x7654);
     machine_close(&m);
 }
@@ -333,25 +333,25 @@ Test(x86_transfers, real_mode_calls_paragraphs)
     struct machine m;
     struct x86_registers before;
     machine_open(&m, "intel/pentium3");
-    cr_assert(x86_jump_far(m.cpu, 0x1000, 0xffff0123, false));
+    cr_assert(x86_jump_far(m.cpu, 0x1000, 0xffff0123, 2));
     cr_assert_eq(m.cpu->segments[X86_CS].base, 0x10000);
     cr_assert_eq(m.cpu->eip, 0x123);
     m.cpu->r[X86_ESP] = 0x8000;
-    cr_assert(x86_call_far(m.cpu, 0x2000, 0x456, false));
+    cr_assert(x86_call_far(m.cpu, 0x2000, 0x456, 2));
     cr_assert_eq(machine_get32(&m, 0x7ffc), 0x10000123);
-    cr_assert(x86_return_far(m.cpu, false, 6));
+    cr_assert(x86_return_far(m.cpu, 2, 6));
     cr_assert_eq(m.cpu->r[X86_ESP], 0x8006);
     cr_assert_eq(m.cpu->eip, 0x123);
     x86_get_registers(m.cpu, &before);
-    machine_expect(&m, "beyond 64 KiB", x86_jump_far(m.cpu, 0x1000, 0x10000, true), &before,
+    machine_expect(&m, "beyond 64 KiB", x86_jump_far(m.cpu, 0x1000, 0x10000, 4), &before,
                    (struct outcome){X86_GP, 0});
     /* The stack wraps between two values, never within one. */
     m.cpu->r[X86_ESP] = 2;
-    cr_assert(x86_call_far(m.cpu, 0x2000, 0x456, false));
+    cr_assert(x86_call_far(m.cpu, 0x2000, 0x456, 2));
     cr_assert_eq(m.cpu->r[X86_ESP], 0xfffe);
     m.cpu->r[X86_ESP] = 1;
     x86_get_registers(m.cpu, &before);
-    machine_expect(&m, "odd stack", x86_call_far(m.cpu, 0x2000, 0x456, false), &before,
+    machine_expect(&m, "odd stack", x86_call_far(m.cpu, 0x2000, 0x456, 2), &before,
                    (struct outcome){X86_SS_FAULT, 0});
     machine_close(&m);
 }
@@ -378,13 +378,13 @@ Test(x86_transfers, sysenter_and_sysexit_load_flat_segments)
     cr_assert_eq(x86_flags(m.cpu) & X86_IF, 0);
     m.cpu->r[X86_ECX] = 0x8000;
     m.cpu->r[X86_EDX] = 0x08040000;
-    cr_assert(x86_sysexit(m.cpu));
+    cr_assert(x86_sysexit(m.cpu, false));
     cr_assert_eq(m.cpu->segments[X86_CS].selector, 0x113);
     cr_assert_eq(m.cpu->segments[X86_SS].selector, 0x11b);
     cr_assert_eq(m.cpu->eip, 0x08040000);
     cr_assert_eq(m.cpu->r[X86_ESP], 0x8000);
     cr_assert_eq(m.cpu->cpl, 3);
-    cr_assert(!x86_sysexit(m.cpu));
+    cr_assert(!x86_sysexit(m.cpu, false));
     cr_assert_eq(m.cpu->fault.vector, X86_GP);
     machine_close(&m);
     machine_open(&m, "intel/pentium-pro");

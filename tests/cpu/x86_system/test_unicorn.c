@@ -241,13 +241,13 @@ static void prepare(struct machine *m, struct reference *r, const struct example
     cr_assert(r->vector == NO_FAULT && x86_ltr(m->cpu, TSS));
     if (e->ring == 3) {
         reference_step(r);
-        cr_assert(r->vector == NO_FAULT && x86_iret(m->cpu, true));
+        cr_assert(r->vector == NO_FAULT && x86_iret(m->cpu, 4));
     }
     m->cpu->r[X86_ESP] = e->ring == 3 ? STACK3_AT - 0x100 : STACK0_AT - 0x100;
     m->cpu->r[X86_EAX] = e->selector;
     m->cpu->r[X86_EBX] = 0x12345678;
     for (uint32_t i = 0; i < 8; i++) {
-        write_register(r, general[i], m->cpu->r[i]);
+        write_register(r, general[i], (uint32_t)m->cpu->r[i]);
     }
     write_register(r, UC_X86_REG_EIP, CASE_AT);
     m->cpu->eip_start = CASE_AT;
@@ -257,7 +257,7 @@ static void prepare(struct machine *m, struct reference *r, const struct example
 static bool query(struct machine *m, enum x86_query query, uint32_t selector)
 {
     bool found;
-    uint32_t out = m->cpu->r[X86_EBX];
+    uint32_t out = (uint32_t)m->cpu->r[X86_EBX];
     if (!x86_query_selector(m->cpu, query, (uint16_t)selector, &found, &out)) {
         return false;
     }
@@ -285,15 +285,15 @@ static bool execute(struct machine *m, const struct example *e)
     case VERW:
         return query(m, X86_VERW, selector);
     case JUMP_FAR:
-        return x86_jump_far(m->cpu, selector, e->offset, true);
+        return x86_jump_far(m->cpu, selector, e->offset, 4);
     case CALL_FAR:
-        return x86_call_far(m->cpu, selector, e->offset, true);
+        return x86_call_far(m->cpu, selector, e->offset, 4);
     case RETURN_FAR:
-        return x86_return_far(m->cpu, true, 0);
+        return x86_return_far(m->cpu, 4, 0);
     case RETURN_FAR_N:
-        return x86_return_far(m->cpu, true, 8);
+        return x86_return_far(m->cpu, 4, 8);
     default:
-        return x86_iret(m->cpu, true);
+        return x86_iret(m->cpu, 4);
     }
 }
 
@@ -346,7 +346,9 @@ static bool differs(struct machine *m, struct reference *r, const struct example
         }
     }
     for (uint32_t i = 0; done && i < 10; i++) {
-        uint32_t here = i < 8 ? m->cpu->r[i] : i == 8 ? m->cpu->eip : x86_flags(m->cpu);
+        uint32_t here = i < 8    ? (uint32_t)m->cpu->r[i]
+                        : i == 8 ? (uint32_t)m->cpu->eip
+                                 : x86_flags(m->cpu);
         uint32_t there = read_register(r, i < 8    ? general[i]
                                           : i == 8 ? UC_X86_REG_EIP
                                                    : UC_X86_REG_EFLAGS);

@@ -15,7 +15,7 @@ Test(x86_vm86, interrupts_leave_it_and_iret_enters_it)
     uint32_t flags = x86_flags(m.cpu);
     x86_deliver(m.cpu, X86_INT_N, 0x30);
     const uint32_t wanted[] = {0x12, 0x800, flags, 0x1000, 0x1800, 0x1000, 0x1000, 0x1000, 0x1000};
-    uint32_t esp = m.cpu->r[X86_ESP];
+    uint32_t esp = (uint32_t)m.cpu->r[X86_ESP];
     cr_assert_eq(esp, STACK0_AT - sizeof wanted);
     for (uint32_t i = 0; i < COUNT(wanted); i++) {
         cr_assert_eq(machine_get32(&m, esp + 4 * i), wanted[i], "value %u", i);
@@ -27,7 +27,7 @@ Test(x86_vm86, interrupts_leave_it_and_iret_enters_it)
 
     machine_put32(&m, esp + 20, 0x1111);
     machine_put32(&m, esp + 32, 0x4444);
-    cr_assert(x86_iret(m.cpu, true));
+    cr_assert(x86_iret(m.cpu, 4));
     cr_assert_eq(m.cpu->cpl, 3);
     cr_assert_eq(x86_flags(m.cpu), flags);
     cr_assert_eq(m.cpu->segments[X86_ES].base, 0x11110);
@@ -51,7 +51,7 @@ Test(x86_vm86, only_ring_0_takes_over)
         machine_vector(&m, 0x30, 0xee, rows[i].selector, 0x5678);
         x86_deliver(m.cpu, X86_INT_N, 0x30);
         cr_assert_eq(m.cpu->eip, CODE_AT + 0x1000 + X86_GP * 16);
-        cr_assert_eq(machine_get32(&m, m.cpu->r[X86_ESP]), rows[i].selector);
+        cr_assert_eq(machine_get32(&m, (uint32_t)m.cpu->r[X86_ESP]), rows[i].selector);
     }
     machine_close(&m);
 }
@@ -77,12 +77,12 @@ static bool execute(struct machine *m, enum instruction instruction, uint32_t fl
     case STI:
         return x86_sti(m->cpu);
     case IRET:
-        return x86_iret(m->cpu, false);
+        return x86_iret(m->cpu, 2);
     case IRETD:
         machine_put32(m, 0x19000, 0);
         machine_put32(m, 0x19004, 0x800);
         machine_put32(m, 0x19008, flags);
-        return x86_iret(m->cpu, true);
+        return x86_iret(m->cpu, 4);
     case HLT:
         return x86_halt(m->cpu);
     default:

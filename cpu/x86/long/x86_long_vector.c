@@ -1,0 +1,121 @@
+/* cpu/x86/long/x86_long_vector.c - fast operations for the SSE instructions that copy, clear and search memory.
+ *
+ * They keep all fields for x86_vector, which also raises #UD and #NM for them. */
+#include "cpu/x86/long/x86_long.h"
+
+#include "cpu/x86/vector/x86_vector.h"
+
+typedef uint8_t bytes16 __attribute__((vector_size(16), aligned(1), may_alias));
+
+#define XMM(number) (*(bytes16 *)cpu->xmm[(number) % X86_REGISTERS].bytes)
+#define AVAILABLE                                                                                  \
+    X86_UNLESS((cpu->cr0 & (X86_CR0_EM | X86_CR0_TS)) == 0 && (cpu->cr4 & X86_CR4_OSFXSR) != 0,    \
+               x86_op_miss)
+
+/* With memory, `b` has the bits of the address that must be clear. */
+#define CELL(bits, access)                                                                         \
+    AVAILABLE;                                                                                     \
+    uint64_t linear = x86_long_linear(cpu, op);                                                    \
+    X86_UNLESS((linear & op->b) == 0, x86_op_miss);                                                \
+    X86_CELL(bits, access, x86_op_miss)
+
+#define BOTH_FORMS(name, result)                                                                   \
+    static X86_INLINE bytes16 name(__attribute__((unused)) bytes16 a, bytes16 b)                   \
+    {                                                                                              \
+        return (bytes16)(result);                                                                  \
+    }                                                                                              \
+    static X86_OP(name##_register)                                                                 \
+    {                                                                                              \
+        AVAILABLE;                                                                                 \
+        XMM(op->a) = name(XMM(op->a), XMM(op->b));                                                 \
+        X86_NEXT;                                                                                  \
+    }                                                                                              \
+    static X86_OP(name##_memory)                                                                   \
+    {                                                                                              \
+        CELL(128, GUEST_READ);                                                                     \
+        XMM(op->a) = name(XMM(op->a), *(const bytes16 *)cell);                                     \
+        X86_NEXT;                                                                                  \
+    }
+BOTH_FORMS(copy, b)
+BOTH_FORMS(conjoin, a &b)
+BOTH_FORMS(disjoin, a | b)
+BOTH_FORMS(exclude, a ^ b)
+BOTH_FORMS(equal_bytes, a == b)
+BOTH_FORMS(least_bytes, b ^ ((a ^ b) & (bytes16)(a < b)))
+
+static X86_OP(store)
+{
+    CELL(128, GUEST_WRITE);
+    *(bytes16 *)cell = XMM(op->a);
+    X86_NEXT;
+}
+
+static X86_OP(load_half)
+{
+    CELL(64, GUEST_READ);
+    cpu->xmm[op->a] = (union x86_vector_value){.halves = {X86_RM(64), 0}};
+    X86_NEXT;
+}
+
+static X86_OP(store_half)
+{
+    CELL(64, GUEST_WRITE);
+    X86_RM(64) = cpu->xmm[op->a].halves[0];
+    X86_NEXT;
+}
+
+/* The product gathers the highest bit of each byte in its own highest byte. */
+static X86_INLINE uint64_t signs_of(uint64_t bytes)
+{
+    return (bytes & UINT64_C(0x8080808080808080)) * UINT64_C(0x0002040810204081) >> 56;
+}
+
+static X86_OP(byte_signs)
+{
+    AVAILABLE;
+    cpu->r[op->a] = signs_of(cpu->xmm[op->b].halves[0]) | signs_of(cpu->xmm[op->b].halves[1]) << 8;
+    X86_NEXT;
+}
+
+#define FORM(name) (memory ? name##_memory : name##_register)
+
+static x86_handler *select_lanes(const struct x86_vector_row *row, bool memory)
+{
+    switch (row->variant) {
+    case X86_LANE_AND:
+        return FORM(conjoin);
+    case X86_LANE_OR:
+        return FORM(disjoin);
+    case X86_LANE_XOR:
+        return FORM(exclude);
+    case X86_LANE_EQUAL:
+        return row->lane == 1 ? FORM(equal_bytes) : NULL;
+    case X86_LANE_MIN_UNSIGNED:
+        return row->lane == 1 ? FORM(least_bytes) : NULL;
+    default:
+        return NULL;
+    }
+}
+
+x86_handler *x86_long_select_vector(const struct x86_instruction *instruction, struct x86_op *op)
+{
+    const struct x86_vector_row *row = (const struct x86_vector_row *)instruction->row;
+    bool memory = (op->form & X86_FORM_MEMORY) != 0, stores = (row->flags & X86_VECTOR_STORES) != 0;
+    if (row->compute == x86_vector_signs && row->rm == X86_XMM && row->lane == 1) {
+        return byte_signs;
+    }
+    if (row->reg != X86_XMM || row->rm != X86_XMM) {
+        return NULL;
+    }
+    if (memory) {
+        op->b = x86_vector_is_aligned(row) ? 15 : 0;
+    }
+    bool moves = row->compute == x86_vector_move || row->compute == x86_vector_move_scalar;
+    if (moves && row->bytes == 16) {
+        return !stores ? FORM(copy) : memory ? store : NULL;
+    }
+    if (moves && row->bytes == 8 && memory) {
+        return stores ? store_half : load_half;
+    }
+    return row->compute == x86_vector_lanes ? select_lanes(row, memory) : NULL;
+}

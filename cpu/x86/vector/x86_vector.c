@@ -1,0 +1,207 @@
+#include "cpu/x86/vector/x86_vector.h"
+
+#include "sim/crc32c.h"
+
+#define X87_TOP 0x3800u
+
+uint64_t x86_lane(const union x86_vector_value *value, uint32_t bytes, uint32_t index)
+{
+    return bytes == 1   ? value->bytes[index]
+           : bytes == 2 ? value->words[index]
+           : bytes == 4 ? value->doublewords[index]
+                        : value->halves[index];
+}
+
+void x86_set_lane(union x86_vector_value *value, uint32_t bytes, uint32_t index, uint64_t bits)
+{
+    if (bytes == 1) {
+        value->bytes[index] = (uint8_t)bits;
+    } else if (bytes == 2) {
+        value->words[index] = (uint16_t)bits;
+    } else if (bytes == 4) {
+        value->doublewords[index] = (uint32_t)bits;
+    } else {
+        value->halves[index] = bits;
+    }
+}
+
+/* ---- the units ---- */
+
+static bool is_available(struct x86 *cpu, bool uses_xmm, bool uses_mmx)
+{
+    if ((cpu->cr0 & X86_CR0_EM) != 0 || (uses_xmm && (cpu->cr4 & X86_CR4_OSFXSR) == 0)) {
+        return x86_fault(cpu, X86_UD);
+    }
+    return (cpu->cr0 & X86_CR0_TS) != 0 ? x86_fault(cpu, X86_NM)
+                                        : !uses_mmx || x86_float_is_quiet(cpu);
+}
+
+/* MMX registers are the significands of the x87's. */
+static void set_x87_tags(struct x86 *cpu, uint8_t valid)
+{
+    cpu->x87.status &= (uint16_t)~X87_TOP;
+    cpu->x87.valid = valid;
+}
+
+/* Exceptions that are found before anything is computed keep the others from being found. */
+static bool conclude(struct x86 *cpu, uint32_t raised)
+{
+    uint32_t unmasked = ~cpu->mxcsr >> IEEE_MASKS_SHIFT,
+             early = raised & (IEEE_INVALID | IEEE_DENORMAL | IEEE_BY_ZERO);
+    cpu->mxcsr |= (early & unmasked) != 0 ? early : raised;
+    return (raised & unmasked) == 0 ||
+           x86_fault(cpu, (cpu->cr4 & X86_CR4_OSXMMEXCPT) != 0 ? X86_XM : X86_UD);
+}
+
+/* ---- operands ---- */
+
+static union x86_vector_value get(const struct x86 *cpu, enum x86_vector_place place,
+                                  uint32_t number)
+{
+    if (place == X86_XMM) {
+        return cpu->xmm[number];
+    }
+    return (union x86_vector_value){
+        .halves = {place == X86_MMX ? cpu->x87.registers[number & 7].significand : cpu->r[number],
+                   0}};
+}
+
+static void put(struct x86 *cpu, enum x86_vector_place place, uint32_t number,
+                const struct x86_vector_work *w)
+{
+    if (place == X86_XMM) {
+        cpu->xmm[number] = w->a;
+    } else if (place == X86_MMX) {
+        cpu->x87.registers[number & 7] = (struct float80){w->a.halves[0], 0xffff};
+    } else {
+        x86_put(cpu, number, w->quad ? 8 : 4, w->a.halves[0]);
+    }
+}
+
+static bool locate(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_row *row,
+                   uint32_t bytes, enum guest_access access)
+{
+    if (x86_vector_is_aligned(row) &&
+        x86_linear(cpu, op->scale >> X86_SEGMENT_SHIFT, x86_offset(cpu, op)) % 16 != 0) {
+        return x86_fault_code(cpu, X86_GP, 0);
+    }
+    return x86_address(cpu, op, bytes, access);
+}
+
+/* Stores at DS:rDI those bytes of `a` whose byte in `b` is negative. */
+static bool store_masked(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_work *w)
+{
+    struct x86_op at = x86_operand_at(cpu, op, cpu->r[X86_EDI]);
+    bool done = x86_address(cpu, &at, w->width, GUEST_WRITE) &&
+                x86_probe(cpu, cpu->linear, w->width, GUEST_WRITE, cpu->cpl == 3);
+    for (uint32_t i = 0; done && i < w->width; i++) {
+        done = w->b.bytes[i] < 0x80 ||
+               x86_write(cpu, cpu->linear + i, 1, cpu->cpl == 3, w->a.bytes[i]);
+    }
+    return done;
+}
+
+static bool to_reg(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_row *row,
+                   struct x86_vector_work *w)
+{
+    w->a = get(cpu, row->reg, op->a);
+    if (!w->memory) {
+        w->b = get(cpu, row->rm, op->b);
+    } else if (!locate(cpu, op, row, w->bytes, GUEST_READ) ||
+               !x86_read_bytes(cpu, cpu->linear, &w->b, w->bytes)) {
+        return false;
+    }
+    if ((row->flags & X86_VECTOR_MASKED) != 0) {
+        return store_masked(cpu, op, w);
+    }
+    row->compute(w);
+    if (w->ieee.raised != 0 && !conclude(cpu, w->ieee.raised)) {
+        return false;
+    }
+    if ((row->flags & X86_VECTOR_ONLY_LOOKS) == 0) {
+        put(cpu, row->reg, op->a, w);
+    }
+    return true;
+}
+
+static bool to_rm(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_row *row,
+                  struct x86_vector_work *w)
+{
+    w->a = get(cpu, row->rm, op->b % X86_REGISTERS);
+    w->b = get(cpu, row->reg, op->a);
+    row->compute(w);
+    if (w->memory) {
+        return locate(cpu, op, row, w->bytes, GUEST_WRITE) &&
+               x86_write_bytes(cpu, cpu->linear, &w->a, w->bytes);
+    }
+    put(cpu, row->rm, op->b, w);
+    return true;
+}
+
+/* ---- instructions ---- */
+
+bool x86_vector(struct x86 *cpu, const struct x86_op *op)
+{
+    const struct x86_vector_row *row = x86_vector_row(op);
+    bool memory = (op->form & X86_FORM_MEMORY) != 0, quad = (op->form & X86_FORM_QUAD) != 0;
+    bool uses_xmm = row->reg == X86_XMM || row->rm == X86_XMM;
+    bool uses_mmx = row->reg == X86_MMX || (row->rm == X86_MMX && !memory);
+    bool doubles = quad && (row->flags & X86_VECTOR_SIZED) != 0;
+    struct x86_vector_work w = {.width = uses_xmm ? 16 : 8,
+                                .bytes = doubles ? 8 : row->bytes,
+                                .lane = doubles ? 8 : row->lane,
+                                .variant = row->variant,
+                                .immediate = op->immediate & 0xff,
+                                .memory = memory,
+                                .quad = quad,
+                                .ieee = {.control = cpu->mxcsr},
+                                .cpu = cpu};
+    if (!is_available(cpu, uses_xmm, uses_mmx)) {
+        return false;
+    }
+    bool done =
+        (row->flags & X86_VECTOR_STORES) != 0 ? to_rm(cpu, op, row, &w) : to_reg(cpu, op, row, &w);
+    if (uses_mmx && (done || w.ieee.raised != 0)) {
+        set_x87_tags(cpu, 0xff);
+    }
+    return done;
+}
+
+bool x86_emms(struct x86 *cpu, const struct x86_op *op)
+{
+    (void)op;
+    if (!is_available(cpu, false, true)) {
+        return false;
+    }
+    set_x87_tags(cpu, 0);
+    return true;
+}
+
+bool x86_ldmxcsr(struct x86 *cpu, const struct x86_op *op)
+{
+    uint64_t value;
+    if (!is_available(cpu, true, false) || !x86_get_rm(cpu, op, 4, &value)) {
+        return false;
+    }
+    if (value > X86_MXCSR_BITS) {
+        return x86_fault_code(cpu, X86_GP, 0);
+    }
+    cpu->mxcsr = (uint32_t)value;
+    return true;
+}
+
+bool x86_stmxcsr(struct x86 *cpu, const struct x86_op *op)
+{
+    return is_available(cpu, true, false) && x86_put_rm(cpu, op, 4, cpu->mxcsr);
+}
+
+/* The instruction does not invert its sum before and after, as crc32c does. */
+bool x86_crc32(struct x86 *cpu, const struct x86_op *op)
+{
+    uint64_t value;
+    if (!x86_get_rm(cpu, op, x86_operand_bytes(op), &value)) {
+        return false;
+    }
+    cpu->r[op->a] = ~crc32c(~X86_R32(op->a), &value, x86_operand_bytes(op));
+    return true;
+}

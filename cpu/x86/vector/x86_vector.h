@@ -1,0 +1,138 @@
+/* cpu/x86/vector/x86_vector.h - MMX, and SSE up to 4.2.
+ *
+ *     x86_vector_table.c    a row for each instruction: where its operands are, and what computes it
+ *     x86_vector.c          their one plain function: checks, fetches, computes, raises exceptions, stores
+ *     x86_vector_lanes.c    integer arithmetic       x86_vector_moves.c     what rearranges lanes
+ *     x86_vector_float.c    floating point           x86_vector_strings.c   PCMPxSTRx
+ *
+ *  V1. What computes sees values, never registers or memory. So it is the same for MMX and XMM registers, and a fault changes nothing.
+ *
+ * Spec: Intel SDM Vol. 2, each instruction; Vol. 3, "Intel MMX Technology System Programming". */
+#ifndef ORRERY_CPU_X86_VECTOR_H
+#define ORRERY_CPU_X86_VECTOR_H
+
+#include "cpu/float/ieee.h"
+#include "cpu/x86/x86_table.h"
+
+struct x86_vector_work {
+    union x86_vector_value a; /* the destination as it was, and the result */
+    union x86_vector_value b; /* the source; what memory or a general register does not fill is 0 */
+    uint32_t width;           /* of the registers: 8 for MMX, else 16 */
+    uint32_t bytes;           /* of the operand of ModRM.rm, were it in memory */
+    uint32_t lane, variant, immediate;
+    bool memory, quad; /* ModRM.rm is in memory; there is REX.W */
+    struct ieee ieee;
+    struct x86 *cpu; /* for the few that set flags or have implicit operands */
+};
+typedef void x86_vector_compute(struct x86_vector_work *w);
+
+enum x86_vector_place { X86_XMM, X86_MMX, X86_GENERAL };
+
+#define X86_VECTOR_STORES     0x01u /* ModRM.rm is the destination */
+#define X86_VECTOR_UNALIGNED  0x02u /* 16 bytes may lie anywhere */
+#define X86_VECTOR_SIZED      0x04u /* with REX.W the operand of ModRM.rm has 8 bytes instead of 4 */
+#define X86_VECTOR_ONLY_LOOKS 0x08u /* the destination stays as it is */
+#define X86_VECTOR_MASKED     0x10u /* MASKMOVQ and MASKMOVDQU */
+
+struct x86_vector_row {
+    struct x86_row row;
+    x86_vector_compute *compute;
+    uint8_t reg, rm; /* enum x86_vector_place */
+    uint8_t bytes, lane, variant, flags;
+};
+
+/* Of an operation that x86_vector_note has seen. */
+const struct x86_vector_row *x86_vector_row(const struct x86_op *op);
+
+static inline bool x86_vector_is_aligned(const struct x86_vector_row *row)
+{
+    return row->bytes == 16 && (row->flags & X86_VECTOR_UNALIGNED) == 0;
+}
+
+/* ---- lanes of 1, 2, 4 or 8 bytes ---- */
+
+uint64_t x86_lane(const union x86_vector_value *value, uint32_t bytes, uint32_t index);
+void x86_set_lane(union x86_vector_value *value, uint32_t bytes, uint32_t index, uint64_t bits);
+
+/* ---- x86_vector_lanes.c; the variant is one of these ---- */
+enum x86_lane_operation {
+    X86_LANE_ADD,
+    X86_LANE_SUB,
+    X86_LANE_ADD_SIGNED,
+    X86_LANE_SUB_SIGNED,
+    X86_LANE_ADD_UNSIGNED,
+    X86_LANE_SUB_UNSIGNED,
+    X86_LANE_AND,
+    X86_LANE_AND_NOT,
+    X86_LANE_OR,
+    X86_LANE_XOR,
+    X86_LANE_EQUAL,
+    X86_LANE_GREATER,
+    X86_LANE_MIN_SIGNED,
+    X86_LANE_MAX_SIGNED,
+    X86_LANE_MIN_UNSIGNED,
+    X86_LANE_MAX_UNSIGNED,
+    X86_LANE_AVERAGE,
+    X86_LANE_MUL_LOW,
+    X86_LANE_MUL_HIGH_SIGNED,
+    X86_LANE_MUL_HIGH_UNSIGNED,
+    X86_LANE_MUL_ROUND,
+    X86_LANE_MUL_WIDE_SIGNED,
+    X86_LANE_MUL_WIDE_UNSIGNED,
+    X86_LANE_MADD_WORDS,
+    X86_LANE_MADD_BYTES,
+    X86_LANE_DISTANCES,
+    X86_LANE_SIGN,
+    X86_LANE_ABSOLUTE,
+    X86_LANE_LEFT,
+    X86_LANE_RIGHT,
+    X86_LANE_RIGHT_SIGNED,
+};
+/* Lane with lane; neighbours with each other; each lane by one count, from the source or the immediate. */
+x86_vector_compute x86_vector_lanes, x86_vector_pairs, x86_vector_shift, x86_vector_shift_by;
+/* The variant of packing is 1 for unsigned results. */
+x86_vector_compute x86_vector_pack, x86_vector_distances, x86_vector_least, x86_vector_test;
+/* Moves the first lane of each pair of neighbours, of both operands, to `a`, and the second one to `b`. */
+void x86_vector_split_pairs(struct x86_vector_work *w);
+
+/* ---- x86_vector_moves.c, which says what their variants are ---- */
+x86_vector_compute x86_vector_move, x86_vector_move_scalar, x86_vector_move_low,
+    x86_vector_move_high, x86_vector_take_high, x86_vector_unpack, x86_vector_shuffle,
+    x86_vector_repeat, x86_vector_shuffle_two, x86_vector_shuffle_bytes, x86_vector_align,
+    x86_vector_shift_bytes, x86_vector_signs, x86_vector_extend, x86_vector_blend,
+    x86_vector_extract, x86_vector_insert, x86_vector_insert_single;
+#define X86_EXTEND_SIGNED 0x10u
+
+/* ---- x86_vector_float.c ---- */
+enum x86_float_operation {
+    X86_FLOAT_ADD,
+    X86_FLOAT_SUB,
+    X86_FLOAT_MUL,
+    X86_FLOAT_DIV,
+    X86_FLOAT_MIN,
+    X86_FLOAT_MAX,
+    X86_FLOAT_ROOT,
+    X86_FLOAT_RECIPROCAL,
+    X86_FLOAT_RECIPROCAL_ROOT,
+    X86_FLOAT_COMPARE,
+    X86_FLOAT_ROUND,
+    X86_FLOAT_SUB_ADD,
+};
+/* As many lanes as the source has; neighbours with each other. The variant of ordering is 1 if a quiet NaN is invalid. */
+x86_vector_compute x86_vector_float, x86_vector_float_pairs, x86_vector_order, x86_vector_dot;
+/* The variant of a conversion: what it makes of each lane of the source, and these flags. */
+enum x86_conversion {
+    X86_TO_OTHER_PRECISION,
+    X86_TO_SINGLE,
+    X86_TO_DOUBLE,
+    X86_TO_INTEGER,
+    X86_TO_SIZED_INTEGER
+};
+#define X86_CONVERT_TRUNCATES 0x10u
+#define X86_CONVERT_MERGES    0x20u /* the other lanes stay, instead of becoming 0 */
+x86_vector_compute x86_vector_convert;
+
+/* ---- x86_vector_strings.c; the variant is the opcode's lowest two bits ---- */
+x86_vector_compute x86_vector_strings;
+
+#endif

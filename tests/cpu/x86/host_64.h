@@ -1,0 +1,31 @@
+/* tests/cpu/x86/host_64.h - instructions of 64-bit mode, run on this machine's own processor until their first exception.
+ *
+ * The window has the same address here as in the guest:   nothing | code | nothing | data, data | nothing */
+#ifndef ORRERY_TESTS_X86_HOST_64_H
+#define ORRERY_TESTS_X86_HOST_64_H
+
+#include "tests/cpu/x86/long_machine.h"
+
+#define WINDOW_CODE  (LONG_WINDOW + MMU_PAGE_BYTES)
+#define WINDOW_DATA  (LONG_WINDOW + 3 * MMU_PAGE_BYTES)
+#define WINDOW_BYTES (6 * MMU_PAGE_BYTES)
+
+struct case_64 {
+    uint64_t general[X86_REGISTERS], eip;
+    uint32_t flags, vector;
+    uint64_t cr2;
+    struct { /* as FXSAVE has it */
+        uint16_t control, status;
+        uint8_t tags, pointers[19];
+        uint32_t mxcsr, mask;
+        union x86_vector_value x87[8], xmm[X86_REGISTERS];
+        uint8_t rest[96];
+    } units;
+    uint8_t code[MMU_PAGE_BYTES], data[2 * MMU_PAGE_BYTES];
+};
+
+/* False: this is no processor with x86-64-v2. */
+bool host_64_open(void);
+void host_64_run(struct case_64 *c);
+
+#endif

@@ -1,0 +1,17 @@
+/* tests/cpu/x86/long_machine.h - a machine in 64-bit mode. Its first 2 MiB are mapped to themselves, for all rings. */
+#ifndef ORRERY_TESTS_X86_LONG_MACHINE_H
+#define ORRERY_TESTS_X86_LONG_MACHINE_H
+
+#include "cpu/x86/x86_private.h"
+#include "tests/cpu/x86/machine.h"
+
+/* Physical addresses. A second way to its memory leads through the window, which is not mapped at first. */
+#define LONG_TABLES 0x1000u
+#define LONG_WINDOW UINT64_C(0x200000000000)
+
+/* `ring` is 0 or 3. There is no IDT, so an exception shuts the processor down. */
+void long_machine_open(struct machine *machine, const char *model, uint16_t ring);
+void long_machine_map(struct machine *machine, uint32_t page_of_window, uint64_t entry);
+void long_machine_poke(struct machine *machine, uint32_t gpa, uint64_t value);
+
+#endif

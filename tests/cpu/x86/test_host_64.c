@@ -1,0 +1,400 @@
+/* Random instructions of 64-bit mode in ring 3: the plain functions against this machine's processor, and fast operations against the plain
+ * functions. Opcodes are drawn from the whole maps, so one that Orrery lacks or invents shows, too. */
+#include "cpu/x86/vector/x86_vector.h"
+#include "cpu/x86/x86_parse.h"
+#include "tests/cpu/x86/host_64.h"
+
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define COUNT(array) ((uint32_t)(sizeof(array) / sizeof *(array)))
+
+#define MODEL   "intel/haswell-64"
+#define CODE_AT 0x10000u
+#define DATA_AT 0x20000u
+#define START   0x800u
+#define HLT     0xf4 /* in ring 3, a #GP of one byte */
+
+/* ---- cases ---- */
+
+static uint64_t drawn;
+
+static uint64_t bits(void)
+{
+    return chance_identifier((struct chance){1}, drawn++);
+}
+
+static uint32_t draw(uint32_t bound)
+{
+    return (uint32_t)(bits() % bound);
+}
+
+static uint64_t draw_integer(void)
+{
+    uint64_t power = UINT64_C(1) << (draw(2) == 0 ? (8u << draw(4)) - 1 + draw(2) : draw(64)) % 64;
+    const uint64_t kinds[] = {bits(),   bits() >> draw(64),    power, power - 1, 0 - power,
+                              draw(20), 0 - (uint64_t)draw(20)};
+    return kinds[draw(COUNT(kinds))];
+}
+
+/* Of any class, often at the ends of a range or halfway between two others. */
+static uint64_t draw_float(uint32_t places, uint32_t bias)
+{
+    const uint64_t exponents[] = {0,
+                                  2 * bias + 1,
+                                  draw(3),
+                                  2 * bias - draw(2),
+                                  bias - 2 + draw(5),
+                                  bias + draw(66),
+                                  bias / 2 + draw(3),
+                                  bias - 150 + draw(280),
+                                  bits()};
+    const uint64_t fractions[] = {0, 1, UINT64_MAX, bits(), bits() << draw(places), draw_integer()};
+    return ((uint64_t)draw(2) * (2 * bias + 2) |
+            (exponents[draw(COUNT(exponents))] & (2 * bias + 1)))
+               << places |
+           (fractions[draw(COUNT(fractions))] & ((UINT64_C(1) << places) - 1));
+}
+
+static uint64_t draw_half(uint32_t kind)
+{
+    return kind == 0   ? draw_float(52, 1023)
+           : kind == 1 ? draw_float(23, 127) << 32 | draw_float(23, 127)
+           : kind == 2 ? bits() & UINT64_C(0x8103000301810303)
+                       : draw_integer();
+}
+
+/* Near the ends of the data's pages. */
+static uint64_t draw_pointer(void)
+{
+    uint64_t pointer =
+        WINDOW_DATA + (draw(16) == 0 ? draw(3) : 1) * MMU_PAGE_BYTES - 128 + draw(256);
+    return draw(3) == 0 ? pointer : pointer & ~UINT64_C(15);
+}
+
+static void draw_state(struct case_64 *c, uint32_t pointers_in_8)
+{
+    uint32_t kind = draw(4);
+    for (uint32_t i = 0; i < X86_REGISTERS; i++) {
+        c->general[i] = i == X86_ESP || draw(8) < pointers_in_8 ? draw_pointer() : draw_integer();
+        c->units.xmm[i] = (union x86_vector_value){.halves = {draw_half(kind), draw_half(kind)}};
+        c->units.x87[i / 2] = (union x86_vector_value){
+            .halves = {draw_half(kind), draw(2) == 0 ? 0xffff : 0x3ff0 + draw(90)}};
+    }
+    for (uint32_t at = MMU_PAGE_BYTES - 256; at < MMU_PAGE_BYTES + 256; at += 8) {
+        memcpy(c->data + at, &(uint64_t){draw_half(kind)}, 8);
+    }
+    c->eip = WINDOW_CODE + START;
+    c->flags = (uint32_t)bits() & (X86_ARITHMETIC | X86_DF);
+    c->units.control = 0x37f;
+    c->units.status = (uint16_t)(draw(8) << 11);
+    c->units.tags = (uint8_t)bits();
+    c->units.mxcsr = (draw(2) == 0 ? (uint32_t)bits() & 0xe040 : 0) |
+                     (draw(4) == 0 ? (uint32_t)bits() & 0x1f80 : 0x1f80);
+    memset(c->code, HLT, sizeof c->code);
+}
+
+static bool is_in(const char *ranges, uint32_t opcode)
+{
+    for (char *end; *ranges != 0; ranges = end) {
+        unsigned long first = strtoul(ranges, &end, 16),
+                      last = *end == '-' ? strtoul(end + 1, &end, 16) : first;
+        if (opcode >= first && opcode <= last) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Left out: prefixes, segments, the system, the x87 but for FISTTP, and extensions beyond x86-64-v2. */
+static const char general_opcodes[] =
+    "0-e 10-25 27-2d 2f-35 37-3d 3f 50-61 63 68-6b 70-8b 8d 8f-99 9c 9e-c3 c6-c9 d0-d4 d6-d7 db dd "
+    "df e0-e3 e8-e9 eb f5-f9 fc-ff "
+    "10d 118-119 11f 140-14f 180-19f 1a3-1a5 1ab-1b1 1b3 1b6-1b8 1ba-1c1 1c3 1c7-1cf 2f0-2f1";
+static const char vector_opcodes[] =
+    "110-117 128-12f 150-177 17c-17f 1ae 1c2 1c4-1c6 1d0-1fe 200-241 308-322 340-342 360-363";
+
+/* What processors of different makers and ages do differently, or what leaves the test. */
+static bool is_left_out(uint32_t opcode, uint8_t prefix, uint8_t modrm)
+{
+    uint32_t digit = modrm >> 3 & 7;
+    bool repeats = prefix >= 0xf2, memory = modrm < 0xc0;
+    return (prefix == 0x66 &&
+            is_in("63 70-7f c2-c3 c8 e0-eb ff 180-18f 1a4-1a5 1ac-1ad 1c8-1cf", opcode)) ||
+           (repeats && is_in("e0-e1 12b 1bc-1bd 1c7", opcode)) ||
+           (opcode == 0xff && (digit == 3 || digit == 5)) ||
+           (is_in("8f c6-c7", opcode) && digit != 0) ||
+           (is_in("db dd df", opcode) && (digit != 1 || !memory)) ||
+           (opcode == 0x1c7 && digit != 1) || (opcode == 0x10d && !memory) ||
+           (opcode == 0x1ae && (prefix != 0 || (memory && digit != 2 && digit != 3 && digit != 7)));
+}
+
+struct instruction {
+    uint32_t opcode, bytes;
+    struct x86_instruction parsed;
+};
+
+static uint32_t write_operands(uint8_t *at, uint8_t modrm)
+{
+    uint64_t displacement = modrm >> 6 == 0 && (modrm & 7) == 5
+                                ? draw_pointer() - WINDOW_CODE - START
+                                : (uint64_t)draw(4) * 16 - 32;
+    uint32_t length = 0;
+    at[length++] = modrm;
+    if (modrm < 0xc0 && (modrm & 7) == 4) {
+        at[length++] = (uint8_t)bits();
+    }
+    memcpy(at + length, &displacement, 4);
+    return length + (modrm >> 6 == 1 ? 1 : modrm >> 6 == 2 || (modrm & 0xc7) == 5 ? 4 : 0);
+}
+
+static struct instruction write_instruction(uint8_t *code, const char *opcodes, uint8_t segment)
+{
+    static const uint8_t prefixes[] = {0, 0, 0x66, 0x66, 0xf2, 0xf3, 0,   0,
+                                       0, 0, 0,    0,    0,    0x67, 0xf0};
+    struct instruction i;
+    uint8_t prefix, modrm, text[40];
+    do {
+        i.opcode = draw(0x364);
+        prefix = prefixes[draw(opcodes == vector_opcodes ? 6 : COUNT(prefixes))];
+        modrm = (uint8_t)(bits() | (draw(3) == 0 ? 0xc0 : 0));
+    } while (!is_in(opcodes, i.opcode) || is_left_out(i.opcode, prefix, modrm));
+    const uint8_t parts[] = {segment, prefix, draw(3) != 0 ? (uint8_t)(0x40 + draw(16)) : 0,
+                             i.opcode >= 0x100 ? 0x0f : 0,
+                             i.opcode >= 0x300   ? 0x3a
+                             : i.opcode >= 0x200 ? 0x38
+                                                 : 0};
+    uint32_t length = 0;
+    for (uint32_t part = 0; part < COUNT(parts); part++) {
+        text[length] = parts[part];
+        length += parts[part] != 0;
+    }
+    text[length++] = (uint8_t)i.opcode;
+    if (is_in("a0-a3", i.opcode)) {
+        memcpy(text + length, &(uint64_t){draw_pointer()}, 8);
+    } else {
+        length +=
+            is_in("70-7f b0-bf e0-eb 180-18f", i.opcode) ? 0 : write_operands(text + length, modrm);
+        memcpy(text + length, &(uint64_t){draw_integer()}, 8);
+    }
+    bool is_defined = x86_parse(text, length + 8, X86_MODE_64 | X86_MODE_CODE32,
+                                x86_model_find(MODEL)->features, &i.parsed) == X86_PARSED;
+    i.bytes = is_defined ? i.parsed.bytes : length + 8;
+    memcpy(code, text, i.bytes);
+    return i;
+}
+
+/* ---- running ---- */
+
+static void open_machine(struct machine *m, bool fast)
+{
+    long_machine_open(m, MODEL, 3);
+    long_machine_poke(m, LONG_TABLES, 0); /* only the window is there */
+    long_machine_map(m, 1, CODE_AT | 7);
+    long_machine_map(m, 3, UINT64_C(1) << 63 | DATA_AT | 7);
+    long_machine_map(m, 4, UINT64_C(1) << 63 | (DATA_AT + MMU_PAGE_BYTES) | 7);
+    m->cpu->dr[7] |= fast ? 0 : 1; /* a breakpoint keeps it from fast operations */
+    m->cpu->dr[0] = LONG_WINDOW * 2 + 12345;
+    m->cpu->segments[X86_FS].base = 48;
+    x86_update_mode(m->cpu);
+}
+
+/* The TLB stays as it is, for fast operations need it. Returns the cycles. */
+static uint64_t run(struct machine *m, struct case_64 *c, uint32_t slice)
+{
+    struct x86 *cpu = m->cpu;
+    uint64_t exceptions = cpu->trail_count, start = x86_cycles(cpu), end = start + 600;
+    machine_write(m, CODE_AT, c->code, sizeof c->code);
+    machine_write(m, DATA_AT, c->data, sizeof c->data);
+    memcpy(cpu->r, c->general, sizeof c->general);
+    memcpy(cpu->xmm, c->units.xmm, sizeof cpu->xmm);
+    x87_fxrstor(&cpu->x87, (const uint8_t *)&c->units);
+    cpu->mxcsr = c->units.mxcsr;
+    cpu->eip = c->eip;
+    cpu->shutdown = false;
+    x86_set_flags(cpu, c->flags | X86_IF, X86_FLAGS_ALL);
+    x86_update_mode(cpu);
+    while (!cpu->shutdown && x86_cycles(cpu) < end) {
+        (void)x86_run(cpu, x86_cycles(cpu) + slice < end ? x86_cycles(cpu) + slice : end);
+    }
+    memcpy(c->general, cpu->r, sizeof c->general);
+    memcpy(c->units.xmm, cpu->xmm, sizeof cpu->xmm);
+    x87_fxsave(&cpu->x87, (uint8_t *)&c->units);
+    c->units.mxcsr = cpu->mxcsr;
+    c->eip = cpu->eip;
+    c->flags = x86_flags(cpu) & (X86_ARITHMETIC | X86_DF);
+    c->vector = cpu->shutdown ? cpu->trail[exceptions % X86_TRAIL].vector : UINT32_MAX;
+    c->cr2 = cpu->cr2;
+    machine_read(m, DATA_AT, c->data, sizeof c->data);
+    return x86_cycles(cpu) - start;
+}
+
+/* NULL: there is none. */
+static const char *difference(const struct case_64 *a, const struct case_64 *b,
+                              uint32_t undefined_flags)
+{
+    return a->vector != b->vector || a->eip != b->eip               ? "exception"
+           : memcmp(a->general, b->general, sizeof a->general) != 0 ? "general registers"
+           : ((a->flags ^ b->flags) & ~undefined_flags) != 0        ? "flags"
+           : a->units.mxcsr != b->units.mxcsr                       ? "MXCSR"
+           : memcmp(a->units.xmm->bytes, b->units.xmm->bytes, sizeof a->units.xmm) != 0
+               ? "XMM registers"
+           : memcmp(&a->units, &b->units, 5) != 0 ? "x87 status"
+           : memcmp(a->units.x87->bytes, b->units.x87->bytes, sizeof a->units.x87) != 0
+               ? "MMX registers"
+           : memcmp(a->data, b->data, sizeof a->data) != 0 ? "memory"
+                                                           : NULL;
+}
+
+static void complain(const char *what, uint32_t bytes, const struct case_64 *const cases[3])
+{
+    char code[200] = "";
+    for (uint32_t i = 0; i < bytes && i < sizeof code / 3; i++) {
+        snprintf(code + 3 * i, 4, "%02x ", cases[0]->code[START + i]);
+    }
+    cr_expect_fail(
+        "%s: different %s; exceptions %d and %d; flags %x to %x and %x; MXCSR %x to %x and %x",
+        code, what, cases[1]->vector, cases[2]->vector, cases[0]->flags, cases[1]->flags,
+        cases[2]->flags, cases[0]->units.mxcsr, cases[1]->units.mxcsr, cases[2]->units.mxcsr);
+}
+
+/* ---- against the host ---- */
+
+static uint32_t undefined_flags(const struct instruction *i)
+{
+    x86_execute *plain = i->parsed.row->execute;
+    if (plain == x86_shift_rm || plain == x86_shld || plain == x86_shrd) {
+        bool may_outgrow = x86_operand_bytes(&i->parsed.op) < 4 && x86_digit(&i->parsed.op) >= 4;
+        return x86_variant(&i->parsed.op) == 1 ? X86_AF
+                                               : X86_AF | X86_OF | (may_outgrow ? X86_CF : 0);
+    }
+    return plain == x86_div_rm || plain == x86_idiv_rm          ? X86_ARITHMETIC
+           : plain == x86_bsf || plain == x86_bsr               ? X86_ARITHMETIC & ~X86_ZF
+           : plain == x86_bit_rm_imm || plain == x86_bit_rm_reg ? X86_OF | X86_SF | X86_AF | X86_PF
+           : plain == x86_mul_rm || plain == x86_imul_rm || is_in("69 6b 1af", i->opcode)
+               ? X86_SF | X86_ZF | X86_AF | X86_PF
+               : 0;
+}
+
+/* Takes over from the host what processors may choose: the last bits of estimates, and which NaN a dot product gives. */
+static void allow_for_choices(const struct instruction *i, struct case_64 *own,
+                              const struct case_64 *host)
+{
+    uint32_t number = i->parsed.op.a % X86_REGISTERS, lane = i->opcode == 0x341 ? 8 : 4;
+    uint64_t infinity = lane == 8 ? UINT64_C(0x7ff) << 52 : 0xffu << 23,
+             magnitude = x86_mask(lane) >> 1;
+    for (uint32_t at = 0; at < 16 / lane; at++) {
+        uint64_t a = x86_lane(&own->units.xmm[number], lane, at),
+                 b = x86_lane(&host->units.xmm[number], lane, at);
+        bool is_near = (a - b + 0x2000 <= 0x4000 && (a & infinity) != infinity) ||
+                       ((a | b) & magnitude) <= 0x802000;
+        if (is_in("152-153", i->opcode)
+                ? is_near
+                : is_in("340-341", i->opcode) && (a & magnitude) > infinity &&
+                      (b & magnitude) > infinity) {
+            x86_set_lane(&own->units.xmm[number], lane, at, b);
+        }
+    }
+}
+
+/* The host must not be led to memory of this process. Long instructions may fault at different points. */
+static bool is_comparable(const struct instruction *i, const struct case_64 *own)
+{
+    bool ended = own->vector == X86_GP && own->eip != WINDOW_CODE + START;
+    return own->vector != UINT32_MAX &&
+           (own->vector != X86_PAGE || own->cr2 - LONG_WINDOW < WINDOW_BYTES) &&
+           (ended || own->vector == X86_UD || !is_in("a4-a7 aa-af c8 1f7 340-341", i->opcode));
+}
+
+static void compare_with_host(const char *opcodes, uint32_t count)
+{
+    static struct case_64 given, own, host;
+    struct machine m;
+    uint32_t compared = 0, failures = 0;
+    if (!host_64_open()) {
+        cr_skip_test("this machine has no processor with x86-64-v2");
+    }
+    open_machine(&m, false);
+    count *= getenv("ORRERY_TEST_LONG") != NULL ? 20 : 1;
+    for (uint32_t n = 0; n < count && failures < 30; n++) {
+        draw_state(&given, 1 + draw(7));
+        struct instruction i = write_instruction(given.code + START, opcodes, 0);
+        own = host = given;
+        (void)run(&m, &own, 600);
+        if (!is_comparable(&i, &own)) {
+            continue;
+        }
+        host_64_run(&host);
+        compared += own.vector != X86_UD;
+        allow_for_choices(&i, &own, &host);
+        /* An address that is not canonical is one with five levels of tables. */
+        host.vector =
+            host.vector == X86_PAGE && !guest_is_canonical(host.cr2) ? own.vector : host.vector;
+        const char *what = difference(&own, &host, undefined_flags(&i));
+        if (what != NULL) {
+            complain(what, i.bytes, (const struct case_64 *const[]){&given, &own, &host});
+            failures++;
+        }
+    }
+    cr_expect(failures > 0 || compared > count / 4, "only %u cases were compared", compared);
+    machine_close(&m);
+}
+
+Test(x86_64, general_instructions_do_what_the_host_does)
+{
+    compare_with_host(general_opcodes, 15000);
+}
+
+Test(x86_64, vector_instructions_do_what_the_host_does)
+{
+    compare_with_host(vector_opcodes, 30000);
+}
+
+/* ---- fast operations ---- */
+
+Test(x86_64, fast_operations_do_what_plain_functions_do_however_a_run_is_cut)
+{
+    static const char *const kinds[] = {general_opcodes, "1 3 21 29 31 50-5f 81 83 89 8b 8d c7 1b6",
+                                        "38-3d 80 83-85 f6-f7",
+                                        "110-111 128-129 154-157 16f 174 17e-17f 1d6-1da 1ef"};
+    static struct case_64 given, plain, fast;
+    uint32_t rounds = getenv("ORRERY_TEST_LONG") != NULL ? 4000 : 200, failures = 0;
+    for (uint32_t round = 0; round < rounds && failures < 30; round++) {
+        /* New machines, because pages whose code changes often get only short blocks. */
+        struct machine machines[2];
+        open_machine(&machines[0], false);
+        open_machine(&machines[1], true);
+        for (uint32_t n = 0; n < 50; n++) {
+            uint32_t bytes = 0;
+            draw_state(&given, 3 + draw(5));
+            for (uint32_t left = 1 + draw(4); left > 0; left--) {
+                uint32_t kind = draw(6) % COUNT(kinds);
+                bytes += write_instruction(given.code + START + bytes, kinds[kind],
+                                           draw(16) == 0 ? 0x64 : 0)
+                             .bytes;
+                if (kind == 2) { /* Jcc over a CMC */
+                    memcpy(given.code + START + bytes,
+                           (uint8_t[]){(uint8_t)(0x70 + draw(16)), 1, 0xf5}, 3);
+                    bytes += 3;
+                }
+            }
+            /* Unless PF is set it goes round again, and finds its hints. */
+            memcpy(given.code + START + bytes, (uint8_t[]){0x7a, 2, 0xeb, (uint8_t)(0 - bytes - 4)},
+                   4);
+            plain = fast = given;
+            uint64_t cycles = run(&machines[0], &plain, 600);
+            bool is_on_time = run(&machines[1], &fast, draw(4) == 0 ? 1 + draw(9) : 600) == cycles;
+            if (plain.vector == UINT32_MAX) {
+                break; /* a string instruction may have gone on by one, and filled the TLB */
+            }
+            const char *what = is_on_time ? difference(&plain, &fast, 0) : "time";
+            if (what != NULL) {
+                complain(what, bytes, (const struct case_64 *const[]){&given, &plain, &fast});
+                failures++;
+            }
+        }
+        machine_close(&machines[0]);
+        machine_close(&machines[1]);
+    }
+}

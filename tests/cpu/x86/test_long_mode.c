@@ -1,0 +1,148 @@
+/* What a kernel does in long mode, as small programs that end in an exception. */
+#include "tests/cpu/x86/long_machine.h"
+#include "tests/cpu/x86/program.h"
+
+#include <criterion/criterion.h>
+#include <string.h>
+
+#define GDT          0x8000u
+#define TSS          0x8100u
+#define IDT          0x9000u
+#define HANDLER      0xa000u
+#define STACK        0xb008u
+#define RING_0_STACK 0xc000u
+#define OWN_STACK    0xd000u /* of #DE */
+#define FRAME        40u     /* without an error code */
+
+#define LONG_PROGRAM(name, text) PROGRAM(name, ".code64\n" text "\n ud2")
+#define WRMSR(number, high, low)                                                                   \
+    "mov $" #number ", %ecx; mov $" #high ", %edx; mov $" #low ", %eax; wrmsr;"
+#define TO_RING_3(code)                                                                            \
+    "pushq $0x23; pushq $0xb008; pushq $2; pushq $" #code "; pushq $1f-0b+AT; iretq; 1:"
+#define ASTRAY "movabs $0x800000000000, %rbp;"
+
+LONG_PROGRAM(ring_3, TO_RING_3(0x2b) "mov %cs, %eax");
+LONG_PROGRAM(compatibility, TO_RING_3(0x1b) ".code32; mov $6, %eax; inc %eax; .code64");
+LONG_PROGRAM(own_stack, "xor %eax, %eax; div %eax");
+LONG_PROGRAM(system_call,
+             WRMSR(0xc0000081, 0x180008, 0) WRMSR(0xc0000082, 0, 2f - 0b + AT) TO_RING_3(
+                 0x2b) "syscall; mov %cs, %ebx; add %ebx, %eax; ud2; 2: mov %ss, %eax; sysretq");
+LONG_PROGRAM(return_astray, ASTRAY "mov %rbp, %rcx; sysretq");
+LONG_PROGRAM(swapped_gs, WRMSR(0xc0000102, 0x2000, 0) "swapgs; movq $9, 0x20008; mov %gs:8, %rax");
+LONG_PROGRAM(base_astray, WRMSR(0xc0000100, 0x8000, 0));
+LONG_PROGRAM(stack_astray, ASTRAY "mov (%rbp), %rax");
+LONG_PROGRAM(jump_astray, ASTRAY "push %rbp; ret");
+LONG_PROGRAM(no_execute, "movabs $0x200000000000, %rbx; mov (%rbx), %rax; jmp *%rbx");
+LONG_PROGRAM(paging_stays, "mov %cr0, %rbx; btr $31, %rbx; mov %rbx, %cr0");
+LONG_PROGRAM(priority,
+             "mov $5, %ebx; mov %rbx, %cr8; mov %cr8, %rax; mov $16, %ebx; mov %rbx, %cr8");
+LONG_PROGRAM(call_gate, TO_RING_3(0x2b) "movw $0x43, 0x20004; lcall *0x20000");
+LONG_PROGRAM(null_stack, "xor %eax, %eax; mov %eax, %ss; push $3; pop %rax");
+LONG_PROGRAM(task_switched, "mov %cr0, %rbx; or $8, %rbx; mov %rbx, %cr0; pxor %xmm0, %xmm0");
+LONG_PROGRAM(saved_units, "mov $7, %ebx; movq %rbx, %xmm15; fxsave64 0x20000; pxor %xmm15, %xmm15; "
+                          "fxrstor64 0x20000; movq %xmm15, %rax");
+LONG_PROGRAM(before_page_0, "mov 0, %rbx; xor %ebx, %ebx; mov -1(%rbx), %ax");
+LONG_PROGRAM(needs_avx, "vpxor %ymm0, %ymm0, %ymm0");
+LONG_PROGRAM(random_bits, "rdrand %rbx; rdrand %rcx; setc %al; cmp %rbx, %rcx; setne %ah");
+
+static const struct row {
+    const char *name;
+    struct program program;
+    int vector; /* -1: it reaches the handler without one */
+    uint32_t code;
+    uint64_t rax, rsp;
+} rows[] = {
+#define ROW(name, vector, code, rax, rsp)                                                          \
+    {                                                                                              \
+#name, PROGRAM_OF(name), vector, code, rax, rsp                                            \
+    }
+    ROW(ring_3, X86_UD, 0, 0x2b, RING_0_STACK - FRAME),
+    ROW(compatibility, X86_UD, 0, 7, RING_0_STACK - FRAME),
+    ROW(own_stack, X86_DE, 0, 0, OWN_STACK - FRAME),
+    ROW(system_call, X86_UD, 0, 0x10 + 0x2b, RING_0_STACK - FRAME),
+    ROW(return_astray, X86_GP, 0, 0, STACK - 16 - FRAME),
+    ROW(swapped_gs, X86_UD, 0, 9, STACK - 8 - FRAME),
+    ROW(base_astray, X86_GP, 0, 0, STACK - 16 - FRAME),
+    ROW(stack_astray, X86_SS_FAULT, 0, 0, STACK - 16 - FRAME),
+    ROW(jump_astray, X86_GP, 0, 0, STACK - 16 - FRAME),
+    ROW(no_execute, X86_PAGE, 0x11, 0, STACK - 16 - FRAME),
+    ROW(paging_stays, X86_GP, 0, 0, STACK - 16 - FRAME),
+    ROW(priority, X86_GP, 0, 5, STACK - 16 - FRAME),
+    ROW(call_gate, -1, 0, 0, RING_0_STACK - 32),
+    ROW(null_stack, X86_UD, 0, 3, STACK - 8 - FRAME),
+    ROW(task_switched, X86_NM, 0, 0, STACK - 8 - FRAME),
+    ROW(saved_units, X86_UD, 0, 7, STACK - 8 - FRAME),
+    ROW(before_page_0, X86_PAGE, 0, 0, STACK - 16 - FRAME),
+    ROW(needs_avx, X86_UD, 0, 0, STACK - 8 - FRAME),
+    ROW(random_bits, X86_UD, 0, 0x101, STACK - 8 - FRAME),
+};
+
+static void start(struct machine *m, const struct program *program)
+{
+    static const uint64_t gdt[] = {0,
+                                   0x00af9b000000ffff,
+                                   0x00cf93000000ffff,
+                                   0x00cffb000000ffff,
+                                   0x00cff3000000ffff,
+                                   0x00affb000000ffff,
+                                   0,
+                                   0,
+                                   0x0000ec0000080000 | HANDLER,
+                                   0};
+    struct x86_registers r;
+    long_machine_open(m, "intel/haswell-64", 0);
+    long_machine_map(m, 0, UINT64_C(1) << 63 | 0x20003);
+    machine_write(m, GDT, gdt, sizeof gdt);
+    long_machine_poke(m, TSS + 4, RING_0_STACK);
+    long_machine_poke(m, TSS + 36, OWN_STACK);
+    long_machine_poke(m, HANDLER, 0xf4);
+    for (uint32_t vector = 0; vector < 32; vector++) {
+        long_machine_poke(m, IDT + 16 * vector,
+                          0x8e0000080000 | HANDLER | (uint64_t)(vector == X86_DE) << 32);
+    }
+    machine_write(m, PROGRAM_AT, program->start, (uint32_t)(program->end - program->start));
+    x86_get_registers(m->cpu, &r);
+    r.gdt = (struct x86_table_register){GDT, sizeof gdt - 1};
+    r.idt = (struct x86_table_register){IDT, 32 * 16 - 1};
+    r.segments[X86_TR] = (struct x86_segment){TSS, 103, 0x30, 0x8b};
+    r.eip = PROGRAM_AT;
+    r.general[X86_ESP] = STACK;
+    x86_set_registers(m->cpu, &r);
+}
+
+/* Its registers are lost, and then loaded. */
+static void save_and_load(struct x86 *cpu)
+{
+    struct state_writer writer;
+    struct state_reader reader;
+    state_writer_init(&writer);
+    x86_save(cpu, &writer);
+    x86_reset(cpu);
+    state_reader_init(&reader, writer.bytes, writer.length);
+    cr_assert(x86_load(cpu, &reader));
+    state_writer_close(&writer);
+}
+
+Test(x86_long_mode, programs_end_as_the_manual_says_also_when_saved_after_each_instruction)
+{
+    for (size_t i = 0; i < 2 * sizeof rows / sizeof *rows; i++) {
+        const struct row *row = &rows[i / 2];
+        struct machine m;
+        struct x86_trail trail[2];
+        start(&m, &row->program);
+        while (x86_run(m.cpu, x86_cycles(m.cpu) + (i % 2 == 0 ? 100000 : 1)) == X86_LIMIT &&
+               x86_cycles(m.cpu) < 100000) {
+            save_and_load(m.cpu);
+        }
+        cr_expect_eq(m.cpu->eip, HANDLER + 1, "%s", row->name);
+        cr_assert_eq(x86_trail(m.cpu, trail, 2), row->vector >= 0, "%s", row->name);
+        cr_expect(row->vector < 0 || (trail[0].vector == row->vector && trail[0].code == row->code),
+                  "%s: exception %u", row->name, trail[0].vector);
+        cr_expect_eq(m.cpu->r[X86_EAX], row->rax, "%s", row->name);
+        cr_expect_eq(m.cpu->r[X86_ESP], row->rsp, "%s", row->name);
+        const char *missed = x86_missed(m.cpu).extension;
+        cr_expect_str_eq(missed != NULL ? missed : "",
+                         row->program.start == needs_avx_start ? "AVX" : "");
+        machine_close(&m);
+    }
+}

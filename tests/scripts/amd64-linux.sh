@@ -1,0 +1,23 @@
+#!/usr/bin/env bash
+# Debian's unmodified cloud kernel for amd64 runs the scenarios that orrery-linux ships; all of them with ORRERY_TEST_LONG.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+
+packaging/linux/orrery-linux --amd64 build/linux-amd64 >"$scratch/fetched" 2>&1
+case $? in
+0) ;;
+77) skip "$(tail -n 1 "$scratch/fetched")" ;;
+*)
+    fail "$(tail -n 3 "$scratch/fetched" | tr '\n' '|')"
+    exit 1
+    ;;
+esac
+
+# Scenarios that are there already would be kept.
+mkdir "$scratch/linux"
+ln -s "$PWD/build/linux-amd64/debian-12-amd64" "$scratch/linux/"
+expect_exit 0 packaging/linux/orrery-linux --amd64 "$scratch/linux"
+for name in changes ${ORRERY_TEST_LONG:+migrates services recovery-point}; do
+    expect_exit 0 "$orrery" run "$scratch/linux/$name.yaml"
+done
