@@ -50,7 +50,7 @@ inline bool x86_address(struct x86 *cpu, const struct x86_op *op, uint32_t bytes
     cpu->linear = x86_offset(cpu, op);
     /* A flat block runs without breakpoints and alignment checks, so only an address that is not canonical can fail here. */
     if ((cpu->run_mode & X86_MODE_FLAT) != 0 && (segment == X86_DS || segment == X86_SS) &&
-        guest_is_canonical(cpu->linear) && guest_is_canonical(cpu->linear + bytes)) {
+        cpu->linear + (UINT64_C(1) << 47) <= (UINT64_C(1) << 48) - bytes) {
         return true;
     }
     return x86_segment_address(cpu, segment, cpu->linear, bytes, access, &cpu->linear);
