@@ -9,6 +9,7 @@
 #  W4. Only cluster/vms creates, boots, pauses, resumes, shuts down or destroys a VM. In the testbed, world_guests.c alone may
 #      begin a run with VMs that are on, and crash a guest. testbed/real/hypervisor.c implements these calls, and
 #      passes them on, as testbed/calls/call_tap.c does.
+#  W5. Only cluster/vms and cluster/snapshots read or write the saved memory of a VM.
 #
 # Prints a line for each breach; exit 1 if there is one.
 set -u
@@ -88,5 +89,11 @@ if [[ ${#objects[@]} -gt 0 ]]; then
         $NF ~ /^vm_instance_(create|create_with|boot|pause|resume|destroy)$/ &&
             !($1 ~ /testbed\/world\/world_guests[.]o$/ && $NF !~ /pause|resume/) { print $1, $NF }')
 fi
+
+# W5.
+while IFS=: read -r file line call; do
+    breach "$file:$line: only cluster/vms and cluster/snapshots may call ${call%%[ (]*}"
+done < <(cd "$tree" && grep -rsnoE --include='*.[ch]' \
+    '\bsaved_vm_(write|mark|find|build|read) *\(' cluster san testbed cli | grep -vE '^cluster/(vms|snapshots)/')
 
 [[ $breaches -eq 0 ]]

@@ -61,7 +61,9 @@ enum rt_error disk_order_begin(struct disk_order *order, struct vms_service *vms
 enum rt_error disk_order_commit(struct disk_order *order)
 {
     RT_ASSERT(order->vm->rt, order->next != NULL && !order->refused);
-    vms_drop_saved(order->record);
+    if (order->operation.vm != NULL) { /* else it is a part of a migration, whose VM runs */
+        vms_change_disks(&order->operation);
+    }
     enum rt_error err = layout_commit(order->vm, order->tenure, order->next);
     if (err == RT_DENIED) {
         format_text(order->why, sizeof order->why, "the VM failed over meanwhile");

@@ -73,7 +73,6 @@ enum rt_error disk_order_add(struct disk_order *order, uint32_t disk, uint32_t c
     }
     enum rt_error err = choose_slot(order, disk, controller);
     if (err == RT_OK) {
-        vms_drop_saved(order->record); /* a start may come while this waits */
         err = open_disk(order, location);
     }
     if (err == RT_OK) {
@@ -125,7 +124,6 @@ enum rt_error disk_order_remove(struct disk_order *order, uint32_t disk)
     if (order->next->slots[disk] == RT_SCSI_DETACHED) {
         return disk_order_refuse(order, "the disk is not attached");
     }
-    vms_drop_saved(order->record); /* a start may come while this waits */
     order->next->slots[disk] = RT_SCSI_DETACHED;
     record(order, DISKS_CHANGING, disk);
     vm->shown = order->next;

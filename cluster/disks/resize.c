@@ -43,8 +43,7 @@ static enum rt_error check(struct disk_order *order, const struct resize_options
     } else if (options->online == RESIZE_ONLINE_VHDX && is_vhd) {
         why = "by its `online-resize` a VHD grows only while the VM is off; store it as a VHDX";
     }
-    return why != NULL && vms_state(order->record) != VMS_OFF ? disk_order_refuse(order, "%s", why)
-                                                              : RT_OK;
+    return why != NULL && !vms_is_off(order->record) ? disk_order_refuse(order, "%s", why) : RT_OK;
 }
 
 /* What is opened after the node was fenced would not know of it. */
@@ -91,7 +90,7 @@ enum rt_error disk_order_resize(struct disk_order *order, const struct resize_op
 {
     struct vm_layout *vm = order->vm;
     uint32_t disk = options->disk;
-    bool resyncs = options->is_replicated && vms_state(order->record) == VMS_OFF;
+    bool resyncs = options->is_replicated && vms_is_off(order->record);
     RT_ASSERT(vm->rt, order->operation.kind == VMS_RESIZE);
     RT_ASSERT(vm->rt, options->bytes <= vm->settings->sizes_max[disk]);
     enum rt_error err = options->bytes != vm->current->sizes[disk] ? check(order, options) : RT_OK;

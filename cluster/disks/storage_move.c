@@ -72,7 +72,6 @@ enum rt_error disk_order_move(struct disk_order *order, const struct move_option
         err = await_turn(order, options);
     }
     if (err == RT_OK) {
-        vms_drop_saved(order->record); /* a start must not read it while its area moves */
         err = destination_prepare(&move, order->tenure, order->why);
         if (err == RT_OK) {
             err = copy_and_switch(order, &move, options);

@@ -209,7 +209,7 @@ static void reset(struct group *group)
 {
     group->request.resets = false;
     if (group->vm != NULL && (group_vm_is_current(group) || group_is_unclaimed_here(group)) &&
-        vms_state(group->record) == VMS_OFF) {
+        vms_is_off(group->record)) {
         group_destroy_vm(group);
     }
     if (group->vm == NULL) {
@@ -340,7 +340,7 @@ RT_BLOCKS static void boot_vm(struct group *group)
     RT_ASSERT(group->groups->rt,
               group->entry.state == GROUP_ONLINE && !group->leave.wanted); /* G5 */
     const char *why = "";
-    if (vms_state(group->record) != VMS_OFF) {
+    if (!vms_is_off(group->record)) {
         RT_REACHED("a boot finds the remains of a migration");
         vms_turn_off(group->record); /* half filled by a migration whose source is lost */
     }
@@ -583,6 +583,7 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
         RT_ASSERT(rt, group->working);
         next(group);
     }
+    group_follow_mark(group);
     group->working = false;
     groups_notify(group->groups);
 }
@@ -600,6 +601,7 @@ static bool spawn(struct group *group, const char *name, void (*body)(struct rt 
 void group_wake(struct group *group)
 {
     group_record_news(group);
+    group_follow_mark(group);
     if (!group->requesting && group_request_is_due(group)) {
         group->requesting = spawn(group, "group-power", group_request_task);
     }

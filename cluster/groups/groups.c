@@ -286,7 +286,7 @@ RT_BLOCKS static void manage(struct rt *rt, void *context)
         if (groups->status.leads && groups_have_lease(groups)) {
             again = groups_fail_over(groups) || again;
         }
-        if (!groups->news) {
+        if (!groups->news) { /* it is idle until groups_notify */
             (void)groups_wait(groups,
                               again || groups->lacks_worker ? rt_now(rt) + GROUPS_S : RT_FOREVER);
         }

@@ -113,7 +113,7 @@ RT_BLOCKS static bool expect(struct group *group, uint64_t ticket, char *why)
             return false;
         }
     }
-    if (vms_state(group->record) != VMS_OFF) {
+    if (!vms_is_off(group->record)) {
         RT_REACHED("a migration finds the remains of an earlier one");
         vms_turn_off(group->record); /* half filled by an earlier migration */
     }

@@ -124,7 +124,7 @@ static void take_back(void *context)
 {
     struct group *group = context;
     RT_ASSERT(group->groups->rt, group->working);
-    if (vms_state(group->record) == VMS_OFF && group->end == GUEST_LIVES) {
+    if (vms_is_off(group->record) && group->end == GUEST_LIVES) {
         group_destroy_vm(group);
     }
     group->working = false;

@@ -237,7 +237,7 @@ void groups_monitor(struct rt *rt, void *context)
     }
     for (;;) {
         while (!groups_have_lease(groups)) {
-            (void)groups_wait(groups, RT_FOREVER);
+            (void)groups_wait(groups, RT_FOREVER); /* nobody waits for this task */
         }
         find_domain(groups);
         publish_foreign_memory(groups);

@@ -239,7 +239,7 @@ RT_BLOCKS static bool evacuate(struct evacuation evacuation)
     }
     evacuate_in_turn(&evacuation);
     while (evacuation.helpers > 0) {
-        (void)groups_wait(groups, RT_FOREVER);
+        (void)groups_wait(groups, RT_FOREVER); /* each ends with its migrations */
     }
     return evacuation.empty;
 }

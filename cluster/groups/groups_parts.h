@@ -253,6 +253,8 @@ RT_BLOCKS void groups_balance(struct rt *rt, void *context);
 
 /* ---- groups_saved.c: for the worker ---- */
 
+/* Tells cluster/vms whether this node owns a VM that is saved. */
+void group_follow_mark(const struct group *group);
 /* If its settings and the reason call for it. After true the instance is paused for good, and has
  * to be destroyed; after false it runs as before. */
 RT_BLOCKS bool group_save(struct group *group, enum group_reason reason);

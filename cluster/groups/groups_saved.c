@@ -16,8 +16,7 @@
 
 #include "cluster/storage/layout.h"
 #include "cluster/storage/lun_keys.h"
-#include "cluster/storage/storage_moves.h"
-#include "cluster/vms/saved_vm.h"
+#include "cluster/vms/vms_memory.h"
 
 #define ID_ERA_SHIFT 56u
 
@@ -32,10 +31,9 @@ static uint64_t era_of(const struct group *group)
     return group->entry.incarnation >> FENCE_ERA_SHIFT;
 }
 
-static bool find_area(const struct group *group, struct scsi_medium *area)
+void group_follow_mark(const struct group *group)
 {
-    struct storage_service *storage = group->groups->with.storage;
-    return storage != NULL && storage_saved_area(storage, group->settings->name, area);
+    vms_follow_mark(group->record, group->entry.saved && group_is_mine(group));
 }
 
 /* ---- saving ---- */
@@ -50,17 +48,12 @@ static bool is_to_be_saved(const struct group *group, enum group_reason reason)
            (vms_pauses(group->record) & ~(uint32_t)VMS_FOR_ADMINISTRATOR) == 0;
 }
 
-/* An array that has restarted meanwhile may have lost a part of it, which the checksums will show. */
-RT_BLOCKS static bool write_state(struct group *group, const struct scsi_medium *area, uint64_t id)
+RT_BLOCKS static bool write_state(struct group *group, uint64_t id)
 {
-    struct rt *rt = group->groups->rt;
     const struct saved_vm_options options = {.id = id, .skips_zeroes = true};
     struct saved_vm saved;
-    return saved_vm_secure_disks(rt, group->groups->with.storage, group->vm,
-                                 rt_now(rt) + GROUPS_DISK_NS) == RT_OK &&
-           storage_settle(group->groups->with.storage, group->settings->name,
-                          rt_now(rt) + GROUPS_DISK_NS) == RT_OK &&
-           saved_vm_write(rt, area, group->vm, &options, &saved) == RT_OK;
+    return vms_secure_disks(group->record, group->vm) == RT_OK &&
+           vms_save(group->record, group->vm, &options, &saved) == RT_OK;
 }
 
 RT_BLOCKS static void mark(struct group *group, uint64_t id)
@@ -82,15 +75,13 @@ bool group_save(struct group *group, enum group_reason reason)
     struct vms_operation operation = {
         .kind = VMS_MIGRATION, .doing = "the VM is being saved", .patience_ns = GROUPS_S};
     uint64_t id = era_of(group) << ID_ERA_SHIFT | group->vm_epoch;
-    struct scsi_medium area;
     if (!is_to_be_saved(group, reason) || vms_begin(group->record, &operation) != NULL) {
         return false;
     }
     bool is_saved = false;
     groups->saving++;
-    if (find_area(group, &area) &&
-        vms_pause(group->record, group->vm, VMS_FOR_MIGRATION) == RT_OK) {
-        is_saved = write_state(group, &area, id);
+    if (vms_pause(group->record, group->vm, VMS_FOR_MIGRATION) == RT_OK) {
+        is_saved = write_state(group, id);
         if (is_saved) {
             RT_REACHED("a cluster saves a VM that it stops");
             mark(group, id); /* S1 */
@@ -116,19 +107,15 @@ static bool suits_this_node(const struct group *group)
             (takers[group->entry.booted_on] >> group->groups->status.self & 1) != 0);
 }
 
-/* `*instance` may be set after a failure, too. */
 RT_BLOCKS static enum rt_error read_state(struct group *group, struct rt_vm **instance,
                                           const char **why)
 {
-    struct rt *rt = group->groups->rt;
-    struct scsi_medium area;
     struct saved_vm saved;
-    if (!suits_this_node(group) || !find_area(group, &area) ||
-        saved_vm_find(rt, &area, &saved) != RT_OK || saved.id != group->entry.ticket) {
+    if (!suits_this_node(group) ||
+        vms_find_saved(group->record, group->entry.ticket, &saved) != RT_OK) {
         return RT_INVALID;
     }
-    enum rt_error err = saved_vm_build(rt, &area, &saved, group->record, instance, why);
-    return err != RT_OK ? err : saved_vm_read(rt, &area, &saved, *instance);
+    return vms_load(group->record, &saved, instance, why);
 }
 
 /* G1, S2: the run gets an epoch of its own. False if the entry has changed in another way. A commit
@@ -183,8 +170,9 @@ void group_restore(struct group *group)
         return;
     }
     const char *why = "";
+    group_follow_mark(group);
     enum rt_error err = read_state(group, &instance, &why);
-    if (err == RT_NO_MEMORY && instance == NULL) {
+    if (err == RT_NO_MEMORY) {
         RT_REACHED("a saved VM stays saved because its owner lacks memory");
         vms_end(&operation);
         group_fail_start(group, why);

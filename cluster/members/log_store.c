@@ -1,4 +1,7 @@
-/* cluster/members/log_store.c - keeps Raft's durable state in rt_store. */
+/* cluster/members/log_store.c - keeps Raft's durable state in rt_store.
+ *
+ * No write has a deadline, for Raft must not go on before it knows the result. Only the store's answer
+ * ends such a wait. Meanwhile the others remove this member, as one that hangs. */
 #include "cluster/members/log_store.h"
 
 #include "cluster/base/format.h"

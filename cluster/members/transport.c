@@ -133,6 +133,7 @@ void transport_receive(struct rt *rt, void *context)
     struct rt_slices slices = {0};
     struct rt_address from = {0};
     enum rt_error err;
+    /* It listens for as long as the node runs. */
     while ((err = rt_receive(rt, m->socket, RT_FOREVER, &from, &slices)) != RT_CANCELLED) {
         struct members_datagram datagram;
         uint32_t length = slices_take(rt, &slices, m->incoming, sizeof m->incoming);

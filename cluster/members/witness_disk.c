@@ -253,7 +253,7 @@ RT_BLOCKS static void run(struct rt *rt, void *context)
 {
     struct witness_disk *disk = context;
     while (disk->request.type != RAFT_NO_MESSAGE ||
-           rt_wait(rt, &disk->asked, RT_FOREVER) == RT_OK) {
+           rt_wait(rt, &disk->asked, RT_FOREVER) == RT_OK) { /* idle until it is asked */
         struct raft_message request = disk->request;
         disk->request.type = RAFT_NO_MESSAGE;
         disk->deadline = rt_now(rt) + 4 * disk->m->silence_ns;

@@ -104,6 +104,7 @@ RT_BLOCKS static void run(struct rt *rt, void *context)
     struct witness_share *server = context;
     struct rt_slices slices = {0};
     struct rt_address from = {0};
+    /* It listens for as long as the machine runs. */
     while (rt_receive(rt, server->socket, RT_FOREVER, &from, &slices) != RT_CANCELLED) {
         uint32_t length = slices_take(rt, &slices, server->bytes, sizeof server->bytes);
         enum refusal refusal = serve(rt, server, length, from);

@@ -8,7 +8,7 @@
 #include "cluster/migration/migration_packer.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/migration/migration_service.h"
-#include "cluster/vms/saved_vm.h"
+#include "cluster/vms/vms_memory.h"
 
 /* Patience with an address. The first connection outlives the loss of any one frame: ARP requests and SYNs are repeated after a
  * second. Later ones are tried again and again anyway: each longer than the one before, for the peer may be far away, but not so long that a

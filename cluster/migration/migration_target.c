@@ -659,7 +659,7 @@ void migration_target_ask(struct rt *rt, struct migration_service *service, uint
         if (err == RT_CANCELLED) {
             return;
         }
-        if (err != RT_OK && incoming != NULL && quick_migration_is_given(rt, incoming)) { /* H6 */
+        if (err != RT_OK && incoming != NULL && quick_migration_is_given(incoming)) { /* H6 */
             migration_target_go(rt, service, NULL, id);
         }
         incoming = migration_incoming_find(service, id);

@@ -7,9 +7,8 @@
 #include <string.h>
 
 #define GATHER_NS    INT64_C(100000000) /* orders that are given together arrive within this */
-#define SAVES_MAX    3u
-#define READS_MAX    5u  /* of a saved VM with a bad sector */
-#define RESTORES_MAX 60u /* the same at the source, whose attempt is the last */
+#define READS_MAX    5u                 /* of a saved VM with a bad sector */
+#define RESTORES_MAX 60u                /* the same at the source, whose attempt is the last */
 
 /* ---- neighbours (Q3) ------------------------------------------------------------------------------------------------------------ */
 
@@ -172,8 +171,8 @@ enum rt_error quick_migration_join(struct migration_source *m, enum quick_migrat
 
 /* The VM is written on a task of its own, so that this one keeps in touch with the target. It outlives whoever does not wait for it. */
 struct saving {
+    struct vms_vm *record;
     struct rt_vm *vm;
-    struct scsi_medium area;
     struct saved_vm_options options;
     struct saved_vm saved;
     bool given_up, done;
@@ -189,24 +188,10 @@ static void leave(struct rt *rt, struct saving *saving)
     }
 }
 
-/* An array that has restarted meanwhile has lost its cache, so the VM is saved again. */
-RT_BLOCKS static enum rt_error write_durably(struct rt *rt, struct saving *saving)
-{
-    for (uint32_t i = 0; i < SAVES_MAX; i++) {
-        uint32_t logins = storage_saved_logins(&saving->area);
-        enum rt_error err =
-            saved_vm_write(rt, &saving->area, saving->vm, &saving->options, &saving->saved);
-        if (err != RT_OK || logins == storage_saved_logins(&saving->area)) {
-            return err;
-        }
-    }
-    return RT_RESET;
-}
-
 static void write_vm(struct rt *rt, void *context)
 {
     struct saving *saving = context;
-    saving->err = write_durably(rt, saving);
+    saving->err = vms_save(saving->record, saving->vm, &saving->options, &saving->saved);
     saving->done = true;
     rt_signal_all(rt, saving->changed);
     leave(rt, saving);
@@ -220,11 +205,11 @@ static struct saving *begin_saving(struct migration_source *m)
     if (saving == NULL) {
         return NULL;
     }
-    *saving = (struct saving){.vm = m->vm, .users = 2, .changed = &m->service->changed};
+    *saving = (struct saving){
+        .record = m->record, .vm = m->vm, .users = 2, .changed = &m->service->changed};
     saving->options = (struct saved_vm_options){
         .id = m->id, .skips_zeroes = m->order.skips_zeroes, .given_up = &saving->given_up};
-    if (!storage_saved_area(m->service->settings.storage, m->order.vm, &saving->area) ||
-        rt_spawn(rt, "quick-save", write_vm, saving, &task) != RT_OK) {
+    if (rt_spawn(rt, "quick-save", write_vm, saving, &task) != RT_OK) {
         rt_free(rt, saving);
         return NULL;
     }
@@ -303,20 +288,17 @@ void quick_migration_say_given(struct migration_source *m)
     RT_ASSERT(m->service->rt, !m->order.quick || m->saved.stage == SAVED_VM_WHOLE); /* Q1 */
     RT_ASSERT(m->service->rt, !m->order.quick || m->saved.id == m->id);             /* H6 */
     RT_ASSERT(m->service->rt, m->paused && m->released);                            /* V3 */
-    struct scsi_medium area;
-    if (m->order.quick && storage_saved_area(m->service->settings.storage, m->order.vm, &area)) {
-        (void)!saved_vm_mark(m->service->rt, &area, &m->saved, SAVED_VM_GIVEN);
+    if (m->order.quick) {
+        (void)!vms_stamp_saved(m->record, &m->saved, SAVED_VM_GIVEN);
     }
 }
 
 void quick_migration_forget(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
-    struct scsi_medium area;
     while (m->noted && migration_journal_remove(rt, m->id) != RT_OK) {
         /* Where neither store nor LUN can be told, the VM must not run on: what was saved would count after a reboot. */
-        if (storage_saved_area(m->service->settings.storage, m->order.vm, &area) &&
-            saved_vm_mark(rt, &area, &m->saved, SAVED_VM_NOTHING) == RT_OK) {
+        if (vms_stamp_saved(m->record, &m->saved, SAVED_VM_NOTHING) == RT_OK) {
             break;
         }
         if (rt_sleep_until(rt, rt_now(rt) + m->service->settings.retry_ns) != RT_OK) {
@@ -342,23 +324,17 @@ RT_BLOCKS static enum rt_error restore(struct migration_source *m, const char **
         return RT_NOT_FOUND;
     }
     *why = ", and it had not been saved";
-    enum rt_error err = saved_vm_find(rt, &area, &m->saved);
-    if (err == RT_OK) {
-        err =
-            m->saved.id == m->id ? storage_arrive(storage, m->order.vm, RT_FOREVER) : RT_NOT_FOUND;
+    enum rt_error err = vms_find_saved(m->record, m->id, &m->saved);
+    if (err == RT_OK) { /* it waits until the array is back */
+        err = storage_arrive(storage, m->order.vm, RT_FOREVER);
     }
-    if (err == RT_OK) {
-        *why = ", and what had been saved of it is damaged";
-        err = saved_vm_build(rt, &area, &m->saved, m->record, &m->vm, &refused);
+    if (err != RT_OK) {
+        return err;
     }
-    if (err == RT_OK) {
-        err = saved_vm_read(rt, &area, &m->saved, m->vm);
-        if (err != RT_OK) {
-            vms_destroy(m->record, m->vm);
-            m->vm = NULL;
-        }
-    }
-    return err;
+    err = vms_load(m->record, &m->saved, &m->vm, &refused);
+    *why = err == RT_CANCELLED ? ", and it was turned off before it was restored"
+                               : ", and what had been saved of it is damaged";
+    return err == RT_CANCELLED ? RT_INVALID : err;
 }
 
 const char *quick_migration_restore(struct migration_source *m)
@@ -366,18 +342,21 @@ const char *quick_migration_restore(struct migration_source *m)
     struct rt *rt = m->service->rt;
     const struct rt_announcement announcement = {.count = 3, .spacing_ns = 500000000};
     const char *why = NULL;
+    vms_follow_mark(m->record, m->operation.ended == NULL);
     enum rt_error err = restore(m, &why);
     uint32_t bad_reads = 0;
     while (err != RT_OK && err != RT_INVALID && err != RT_NOT_FOUND) {
         if (err == RT_MEDIUM && ++bad_reads == RESTORES_MAX) {
-            return ", and what had been saved of it cannot be read";
+            why = ", and what had been saved of it cannot be read";
+            break;
         }
         if (rt_sleep_until(rt, rt_now(rt) + m->service->settings.retry_ns) != RT_OK) {
-            return why;
+            break;
         }
         err = restore(m, &why);
     }
     if (err != RT_OK) {
+        vms_follow_mark(m->record, false);
         return why;
     }
     m->noted = true; /* GIVEN, too, would have this memory restored once more */
@@ -385,6 +364,7 @@ const char *quick_migration_restore(struct migration_source *m)
     migration_record_handover(rt, m->order.request, m->id, "restored");
     migration_source_why(m, "the source rebooted and restored it", "");
     vms_acquire(m->record);
+    /* It waits until the array is back. */
     if (rt_vm_disks_acquire(rt, m->vm, RT_FOREVER) == RT_OK && vms_run(m->record, m->vm) == RT_OK) {
         rt_vm_announce(rt, m->vm, &announcement);
     }
@@ -423,19 +403,16 @@ static bool has_neighbour_at(const struct migration_service *service,
 RT_BLOCKS static bool came_by_disk(const struct migration_service *service,
                                    const struct migration_entry *entry)
 {
-    struct scsi_medium area;
-    struct saved_vm saved;
-    if (!storage_saved_area(service->settings.storage, entry->vm, &area)) {
-        return false;
-    }
+    struct vms_vm *record = vms_find(service->settings.vms, entry->vm);
     struct rt *rt = service->rt;
-    enum rt_error err = saved_vm_find(rt, &area, &saved);
+    struct saved_vm saved;
+    enum rt_error err = record != NULL ? vms_find_saved(record, entry->id, &saved) : RT_NOT_FOUND;
     for (uint32_t bad = 0; err != RT_OK && err != RT_NOT_FOUND && bad < READS_MAX &&
                            rt_sleep_until(rt, rt_now(rt) + service->settings.retry_ns) == RT_OK;) {
         bad += err == RT_MEDIUM || err == RT_INVALID;
-        err = saved_vm_find(rt, &area, &saved);
+        err = vms_find_saved(record, entry->id, &saved);
     }
-    return err == RT_OK && saved.id == entry->id;
+    return err == RT_OK;
 }
 
 /* True if the entry has moved on. */
@@ -476,19 +453,15 @@ void quick_migration_align(struct migration_service *service)
 
 enum rt_error quick_migration_fill(struct rt *rt, struct migration_incoming *incoming)
 {
-    struct scsi_medium area;
     struct saved_vm saved;
     const int64_t values[] = {(int64_t)incoming->entry.request, LIVE_MIGRATION_RESTORE};
     rt_record(rt, &migration_record_kinds[MIGRATION_STEP], values,
               live_migration_step_name(LIVE_MIGRATION_RESTORE));
-    if (!storage_saved_area(incoming->service->settings.storage, incoming->entry.vm, &area)) {
+    enum rt_error err = vms_find_saved(incoming->record, incoming->entry.id, &saved);
+    if (err == RT_NOT_FOUND) {
         return RT_INVALID;
     }
-    enum rt_error err = saved_vm_find(rt, &area, &saved);
-    if (err == RT_NOT_FOUND || (err == RT_OK && saved.id != incoming->entry.id)) {
-        return RT_INVALID;
-    }
-    err = err == RT_OK ? saved_vm_read(rt, &area, &saved, incoming->vm) : err;
+    err = err == RT_OK ? vms_fill_arrival(incoming->record, &saved, incoming->vm) : err;
     return err == RT_MEDIUM && ++incoming->bad_reads >= READS_MAX ? RT_INVALID : err;
 }
 
@@ -558,7 +531,7 @@ enum rt_error quick_migration_await_neighbours(struct migration_incoming *incomi
     if (!is_first && all_were_read(incoming)) {
         rt_signal_all(service->rt, &service->changed);
     }
-    while (!all_were_read(incoming)) {
+    while (!all_were_read(incoming)) { /* each read ends, or gives up after READS_MAX */
         if (rt_wait(service->rt, &service->changed, RT_FOREVER) != RT_OK) {
             return RT_CANCELLED;
         }
@@ -575,16 +548,13 @@ bool quick_migration_is_ahead(const struct migration_incoming *incoming)
     return i != NULL;
 }
 
-bool quick_migration_is_given(struct rt *rt, const struct migration_incoming *incoming)
+bool quick_migration_is_given(const struct migration_incoming *incoming)
 {
-    struct scsi_medium area;
     struct saved_vm saved;
-    uint64_t id = incoming->entry.id; /* it may be gone when the disk has answered */
     if (!incoming->by_disk || incoming->state != MIGRATION_INCOMING_PREPARED) {
         return false;
     }
     return incoming->is_given ||
-           (storage_saved_area(incoming->service->settings.storage, incoming->entry.vm, &area) &&
-            saved_vm_find(rt, &area, &saved) == RT_OK && saved.id == id &&
+           (vms_find_saved(incoming->record, incoming->entry.id, &saved) == RT_OK &&
             saved.stage == SAVED_VM_GIVEN);
 }

@@ -74,6 +74,6 @@ RT_CHECKED RT_BLOCKS enum rt_error quick_migration_await_neighbours(
 /* Q5: whether OWNED is yet to be stored for a neighbour. */
 bool quick_migration_is_ahead(const struct migration_incoming *incoming);
 /* Q1 */
-RT_BLOCKS bool quick_migration_is_given(struct rt *rt, const struct migration_incoming *incoming);
+RT_BLOCKS bool quick_migration_is_given(const struct migration_incoming *incoming);
 
 #endif

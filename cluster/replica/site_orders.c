@@ -131,7 +131,7 @@ RT_BLOCKS static const char *change_role(struct job *job)
     if (check_can_hand_over(site) != NULL) {
         return check_can_hand_over(site);
     }
-    if ((site_log_bytes(site) > 0 || vms_state(job->relation->record) != VMS_OFF) &&
+    if ((site_log_bytes(site) > 0 || !vms_is_off(job->relation->record)) &&
         !RT_PLANTED(replica_skips_last_changes) && !RT_PLANTED(replica_source_runs_on)) {
         return "the VM was started again";
     }

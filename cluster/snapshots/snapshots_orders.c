@@ -154,11 +154,7 @@ enum rt_error keeper_prepare_revert(struct keeper *keeper, struct snapshot_order
 {
     RT_ASSERT(keeper->rt, keeper_is_drained(keeper)); /* S2 */
     const char *why = vms_prepare_revert(keeper->record, cause);
-    if (why != NULL) {
-        return snapshot_refuse(order, "%s", why);
-    }
-    vms_drop_saved(keeper->record);
-    return RT_OK;
+    return why != NULL ? snapshot_refuse(order, "%s", why) : RT_OK;
 }
 
 RT_BLOCKS static enum rt_error apply(struct keeper *keeper, struct snapshot_order *order)

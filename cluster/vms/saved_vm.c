@@ -333,6 +333,7 @@ RT_BLOCKS static enum rt_error copy_memory(struct rt *rt, struct copying *copyin
         return RT_NO_MEMORY;
     }
     while (copying->at_work > 0) {
+        /* The requests of each task have deadlines. */
         if (rt_wait(rt, &copying->over, RT_FOREVER) == RT_CANCELLED) {
             copying->err = RT_CANCELLED;
             copying->given_up = NULL; /* whose it is goes on */

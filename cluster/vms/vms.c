@@ -73,13 +73,19 @@ void vms_notify(struct vms_service *service)
 #define TO(state) (1u << (state))
 
 static const uint32_t legal_moves[VMS_STATES] = {
-    [VMS_OFF] = TO(VMS_STARTING) | TO(VMS_ARRIVING),
+    [VMS_OFF] = TO(VMS_SAVED) | TO(VMS_STARTING) | TO(VMS_ARRIVING),
+    [VMS_SAVED] = TO(VMS_OFF) | TO(VMS_STARTING) | TO(VMS_ARRIVING),
     [VMS_STARTING] = TO(VMS_OFF) | TO(VMS_RUNNING),
-    [VMS_ARRIVING] = TO(VMS_OFF) | TO(VMS_RUNNING),
+    [VMS_ARRIVING] = TO(VMS_OFF) | TO(VMS_SAVED) | TO(VMS_RUNNING),
     [VMS_RUNNING] = TO(VMS_OFF) | TO(VMS_PAUSED) | TO(VMS_STOPPING),
     [VMS_PAUSED] = TO(VMS_OFF) | TO(VMS_RUNNING),
     [VMS_STOPPING] = TO(VMS_OFF) | TO(VMS_RUNNING) | TO(VMS_PAUSED),
 };
+
+static bool is_off(enum vms_state state)
+{
+    return state == VMS_OFF || state == VMS_SAVED;
+}
 
 static bool has_run(enum vms_state state)
 {
@@ -95,13 +101,12 @@ void vms_move(struct vms_vm *vm, enum vms_state to)
     RT_ASSERT(service->rt, (legal_moves[vm->state] & TO(to)) != 0); /* V2 */
     RT_ASSERT(service->rt, vm->instance != NULL || !has_run(to));
     RT_ASSERT(service->rt,
-              vm->state != VMS_OFF || (vm->instance == NULL && vm->pauses == 0)); /* V1 */
+              !is_off(vm->state) || (vm->instance == NULL && vm->pauses == 0)); /* V1 */
+    RT_ASSERT(service->rt, to != VMS_SAVED || vm->instance == NULL);
     RT_ASSERT(service->rt, vm->state != VMS_STARTING || service->starting > 0);
     service->starting += to == VMS_STARTING;
     service->starting -= vm->state == VMS_STARTING;
     vm->state = to;
-    /* V9. A restore that gets no instance has changed nothing. */
-    vm->is_saved &= vm->instance == NULL && to != VMS_STARTING && vms_has(vm, VMS_POWER_ON);
     if (to == VMS_OFF) {
         vm->instance = NULL;
         vm->pauses = 0;
@@ -123,7 +128,7 @@ static void follow_pauses(struct vms_vm *vm, const struct rt_vm_info *info)
 static void follow(struct vms_vm *vm)
 {
     struct rt_vm_info info;
-    RT_ASSERT(vm->service->rt, vm->state != VMS_OFF); /* V2 */
+    RT_ASSERT(vm->service->rt, !is_off(vm->state)); /* V2 */
     rt_vm_info(vm->service->rt, vm->instance, &info);
     if (info.state == RT_VM_FAILED) {
         vm->keeps_memory = true;
@@ -146,7 +151,7 @@ void vms_look(struct vms_vm *vm)
     if (vm->instance != NULL) {
         follow(vm);
     }
-    if (vm->state == VMS_OFF && rt_vm_find(vm->service->rt, vm->settings->name, &found) == RT_OK) {
+    if (is_off(vm->state) && rt_vm_find(vm->service->rt, vm->settings->name, &found) == RT_OK) {
         vms_move(vm, VMS_ARRIVING);
         vm->instance = found;
         follow(vm);
@@ -161,7 +166,7 @@ enum vms_state vms_state(struct vms_vm *vm)
 
 bool vms_is_off(struct vms_vm *vm)
 {
-    return vms_state(vm) == VMS_OFF;
+    return is_off(vms_state(vm));
 }
 
 struct rt_vm *vms_instance(struct vms_vm *vm)
@@ -209,6 +214,7 @@ RT_BLOCKS static void hear_hypervisor(struct rt *rt, void *service)
                                          [RT_VM_ON] = VMS_SWITCHED_ON};
     struct rt_vm_event event;
     uint64_t cursor = 0;
+    /* It listens for as long as the node runs. */
     while (rt_vm_event_next(rt, &cursor, RT_FOREVER, &event) == RT_OK) {
         tell_all(service, &(struct vms_event){news[event.what], event.vm, event.handle, event.at});
     }

@@ -9,16 +9,19 @@
  *
  *              ┌──► starting ──┐                 ┌──► paused ◄──┐
  *        off ──┤               ├──► running ◄────┤              │
- *         ▲    └──► arriving ──┘                 └──► stopping ─┘
- *         └──────────── from every state
+ *       ▲ ▲    ├──► arriving ──┘                 └──► stopping ─┘
+ *       │ ▼    │
+ *       │ saved┘
+ *       └────────────── from every state
  *
- *     from \ to   off   starting   arriving   running   paused   stopping
- *     off                  x          x
- *     starting     x                             x
- *     arriving     x                             x
- *     running      x                                       x        x
- *     paused       x                             x
- *     stopping     x                             x         x
+ *     from \ to   off   saved   starting   arriving   running   paused   stopping
+ *     off                x         x          x
+ *     saved        x               x          x
+ *     starting     x                                     x
+ *     arriving     x     x                               x
+ *     running      x                                               x        x
+ *     paused       x                                     x
+ *     stopping     x                                     x         x
  *
  *  V1. Only this service creates, boots, pauses, resumes, shuts down and destroys instances, and a
  *      VM has at most one here. A call that names an instance which is gone does nothing.
@@ -34,11 +37,11 @@
  *  V7. Every boot is vms_boot: create, ask veto and authority, apply the layout, boot, announce.
  *  V8. A VM that has lost its storage for too long is given up: its authority turns it off, and
  *      does not start it on this node before the storage is back.
- *  V9. Memory that is older than the disks would corrupt them. So a VM that was saved with its host
- *      goes on from there only by an administrator's start in the host's next boot, and only if
- *      nothing has run it, turned it off or changed its disks since. Else it boots.
+ *  V9. Memory that is older than the disks would corrupt them. So only a VM that is VMS_SAVED goes on
+ *      from saved memory (vms_memory.h), and it leaves that state when it is run in another way, is
+ *      turned off, or its disks change.
  *
- * But for the mark of V9, records are in memory only: a crash of the node ends its operations, too. */
+ * But for the marks of V9, records are in memory only: a crash of the node ends its operations, too. */
 #ifndef ORRERY_CLUSTER_VMS_VMS_H
 #define ORRERY_CLUSTER_VMS_VMS_H
 
@@ -86,6 +89,7 @@ struct vms_vm *vms_find(struct vms_service *service, const char *name);
 
 enum vms_state {
     VMS_OFF,
+    VMS_SAVED, /* it is off, and has memory to go on from */
     VMS_STARTING,
     VMS_ARRIVING, /* it is being filled from a migration, a saved state or a snapshot */
     VMS_RUNNING,
@@ -209,6 +213,9 @@ void vms_refuse(struct vms_operation *operation, enum vms_kind kind, const char 
  * Otherwise it waits for news, at most a second, and returns TIMED_OUT. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_await_storage_move(struct vms_operation *operation,
                                                           uint32_t limit);
+/* The point at which an operation changes the disks or their layout, and can no longer be refused (V9).
+ * vms_prepare_revert includes it. */
+void vms_change_disks(struct vms_operation *operation);
 /* Does nothing if it is not under way. */
 void vms_end(struct vms_operation *operation);
 /* Whether an operation of this kind is under way, or waits. */
@@ -223,9 +230,6 @@ bool vms_has_stop_actions(struct vms_service *service);
 /* The host is about to lose power. Applies the stop action of each VM, and admits no further
  * operation on those VMs. A VM that cannot be saved is shut down. */
 RT_BLOCKS void vms_stop_host(struct vms_service *service);
-
-/* An operation has passed its checks, and is about to change the VM's disks or their layout. */
-void vms_drop_saved(struct vms_vm *vm);
 
 /* Whether a backup may ask its guest to quiesce. */
 bool vms_has_backup_service(const struct vms_vm *vm);
@@ -285,7 +289,7 @@ RT_CHECKED RT_BLOCKS enum rt_error vms_await_commit(struct vms_vm *vm, rt_time d
 /* Within VMS_REVERT: runs an instance that was filled, as a new run of the VM. */
 RT_CHECKED RT_BLOCKS bool vms_replace(struct vms_vm *vm, struct rt_vm *instance);
 
-/* ---- the veto (V6) ---- */
+/* ---- the veto (V6): a replica's right to forbid a start ---- */
 
 /* The sentences say why it must not happen; NULL allows it. */
 struct vms_veto {

@@ -51,7 +51,11 @@ void vms_set_veto(struct vms_vm *vm, const struct vms_veto *veto, void *context)
 const char *vms_prepare_revert(struct vms_vm *vm, const char *cause)
 {
     RT_ASSERT(vm->service->rt, vms_has(vm, VMS_REVERT) || vms_has(vm, VMS_RESIZE)); /* V6 */
-    return vm->veto != NULL ? vm->veto->prepare_revert(vm->veto_context, cause) : NULL;
+    const char *why = vm->veto != NULL ? vm->veto->prepare_revert(vm->veto_context, cause) : NULL;
+    if (why == NULL) {
+        vms_void_memory(vm);
+    }
+    return why;
 }
 
 /* ---- the node itself ---- */

@@ -23,7 +23,6 @@ void vms_turn_off(struct vms_vm *vm)
         vm->keeps_memory = false;
     }
     vm->life += vm->state == VMS_OFF; /* a start may be waiting for memory */
-    vm->is_saved = false;             /* V9 */
     vms_move(vm, VMS_OFF);
 }
 
@@ -58,10 +57,12 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
     struct rt *rt = vm->service->rt;
     struct rt_vm *instance = NULL;
     struct rt_vm_info info;
-    if (vms_state(vm) != VMS_OFF) {
+    if (!vms_is_off(vm)) {
         *why = "a VM of that name is on this host";
         return RT_IN_USE;
     }
+    /* A saved VM for which no instance can be made has lost nothing. */
+    enum vms_state before = as == VMS_ARRIVING ? vm->state : VMS_OFF;
     vms_move(vm, as);
     uint32_t life = vm->life;
     vm->service->promised_pages += vm->settings->pages;
@@ -80,7 +81,7 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
         err = vm->life != life ? RT_CANCELLED : RT_INVALID;
     }
     if (vm->life == life) {
-        vms_move(vm, VMS_OFF);
+        vms_move(vm, before);
     }
     return err;
 }
@@ -176,7 +177,7 @@ RT_BLOCKS static enum rt_error obey_reasons(struct vms_vm *vm, struct rt_vm *ins
     enum rt_error err = RT_OK;
     vm->switchers++;
     while (vm->is_switching) {
-        if (!vms_wait(vm->service, RT_FOREVER)) {
+        if (!vms_wait(vm->service, RT_FOREVER)) { /* until the hypervisor's call returns */
             vm->switchers--;
             return RT_CANCELLED;
         }

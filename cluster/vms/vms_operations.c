@@ -8,6 +8,7 @@
 static const struct {
     const char *name;
     bool uses_disks;
+    bool changes_disks; /* it passes vms_change_disks, unless it is refused */
     bool needs_owner;
     bool borrows; /* the authority has to leave the VM alone meanwhile */
 } kinds[VMS_KINDS] = {
@@ -19,11 +20,21 @@ static const struct {
     [VMS_ARRIVAL] = {.name = "arrival"},
     [VMS_DISK_ARRIVAL] = {.name = "disk-arrival", .uses_disks = true},
     [VMS_SNAPSHOT] = {.name = "snapshot", .uses_disks = true, .needs_owner = true},
-    [VMS_REVERT] = {.name = "revert", .uses_disks = true, .needs_owner = true, .borrows = true},
-    [VMS_DISK_CHANGE] = {.name = "disk-change", .uses_disks = true, .needs_owner = true},
+    [VMS_REVERT] = {.name = "revert",
+                    .uses_disks = true,
+                    .changes_disks = true,
+                    .needs_owner = true,
+                    .borrows = true},
+    [VMS_DISK_CHANGE] = {.name = "disk-change",
+                         .uses_disks = true,
+                         .changes_disks = true,
+                         .needs_owner = true},
     [VMS_FAILOVER] = {.name = "failover"},
     [VMS_UNDO_FAILOVER] = {.name = "undo-failover", .uses_disks = true},
-    [VMS_RESIZE] = {.name = "resize", .uses_disks = true, .needs_owner = true},
+    [VMS_RESIZE] = {.name = "resize",
+                    .uses_disks = true,
+                    .changes_disks = true,
+                    .needs_owner = true},
 };
 
 #define GO   VMS_PROCEEDS
@@ -76,6 +87,15 @@ bool vms_disks_are_busy(const struct vms_vm *vm)
 {
     const struct vms_operation *operation = vm->operations;
     while (operation != NULL && !(operation->begun && kinds[operation->kind].uses_disks)) {
+        operation = operation->next;
+    }
+    return operation != NULL;
+}
+
+bool vms_disks_may_change(const struct vms_vm *vm)
+{
+    const struct vms_operation *operation = vm->operations;
+    while (operation != NULL && !(operation->begun && kinds[operation->kind].changes_disks)) {
         operation = operation->next;
     }
     return operation != NULL;
@@ -156,9 +176,9 @@ static void begin(struct vms_operation *operation)
             vms_notify(vm->service);
         }
     }
-    /* V9. The others that use the disks may yet be refused. They call vms_drop_saved, or have an
-     * instance. */
-    vm->is_saved &= operation->kind != VMS_UNDO_FAILOVER;
+    if (operation->kind == VMS_UNDO_FAILOVER) { /* it has made its checks before */
+        vms_void_memory(vm);
+    }
     operation->begun = true;
     tell_storage(operation);
 }
@@ -215,12 +235,15 @@ void vms_continue(struct vms_vm *vm, struct vms_operation *operation)
     RT_ASSERT(vm->service->rt, !kinds[operation->kind].borrows);
     vms_enlist(vm, operation);
     begin(operation);
-    vm->is_saved &= !kinds[operation->kind].uses_disks; /* V9 */
+    if (kinds[operation->kind].uses_disks) {
+        vms_void_memory(vm);
+    }
 }
 
-void vms_drop_saved(struct vms_vm *vm)
+void vms_change_disks(struct vms_operation *operation)
 {
-    vm->is_saved = false;
+    RT_ASSERT(operation->vm->service->rt, operation->begun && kinds[operation->kind].changes_disks);
+    vms_void_memory(operation->vm);
 }
 
 enum rt_error vms_await_storage_move(struct vms_operation *operation, uint32_t limit)

@@ -6,6 +6,8 @@
 
 #include "cluster/base/tasks.h"
 
+#define RESTART_NS (300 * VMS_S) /* for a cluster to boot the VM again */
+
 struct outcome {
     enum rt_error err;
     const char *why;
@@ -24,6 +26,12 @@ static struct outcome failed_if(const char *why)
 
 /* ---- power ---- */
 
+/* An authority that `places` restores the VM itself. */
+static bool is_saved_here(const struct vms_vm *vm)
+{
+    return vm->state == VMS_SAVED && !vm->authority->places;
+}
+
 /* An authority that `places` gets the order itself, in `conclude`. */
 RT_BLOCKS static const char *set_power_here(struct vms_vm *vm, enum vms_power power)
 {
@@ -39,7 +47,7 @@ RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *or
     if (why != NULL) {
         return refused(why);
     }
-    enum rt_error err = vm->is_saved ? vms_restore(vm, &why) : RT_NOT_FOUND;
+    enum rt_error err = is_saved_here(vm) ? vms_restore(vm, &order->operation, &why) : RT_NOT_FOUND;
     if (err == RT_NO_MEMORY) {
         return failed_if(why);
     }
@@ -51,7 +59,7 @@ RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *or
 
 static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
 {
-    bool stops_here = !vm->authority->places && vms_state(vm) != VMS_OFF && vm->instance != NULL;
+    bool stops_here = !vm->authority->places && !vms_is_off(vm) && vm->instance != NULL;
     if (stops_here) {
         order->stops(order, vm->instance);
     }
@@ -102,7 +110,7 @@ RT_BLOCKS static struct outcome restart(struct vms_vm *vm, struct vms_order *ord
     vm->keeps_memory = true;
     why = vms_set_power(vm, VMS_START, RT_FOREVER);
     vms_end(&order->operation); /* a cluster may never start it, and then others go first */
-    why = why != NULL ? why : vms_await_power(vm, VMS_START, RT_FOREVER);
+    why = why != NULL ? why : vms_await_power(vm, VMS_START, rt_now(vm->service->rt) + RESTART_NS);
     return failed_if(why != NULL ? "the VM did not boot again" : NULL);
 }
 
@@ -112,7 +120,7 @@ RT_BLOCKS static struct outcome restart(struct vms_vm *vm, struct vms_order *ord
 RT_BLOCKS static struct outcome pause_vm(struct vms_vm *vm, struct vms_order *order)
 {
     (void)order;
-    if (vms_state(vm) == VMS_OFF) {
+    if (vms_is_off(vm)) {
         return refused("the VM is off");
     }
     return (vm->pauses & VMS_FOR_MIGRATION) != 0 ||
@@ -125,7 +133,7 @@ RT_BLOCKS static struct outcome resume_vm(struct vms_vm *vm, struct vms_order *o
 {
     (void)order;
     if (vms_state(vm) != VMS_PAUSED) {
-        return refused(vm->state == VMS_OFF ? "the VM is off" : "the VM is not paused");
+        return refused(vms_is_off(vm) ? "the VM is off" : "the VM is not paused");
     }
     if ((vm->pauses & VMS_FOR_ADMINISTRATOR) == 0) {
         return refused("the VM is paused, but not by an administrator");
@@ -182,7 +190,7 @@ static bool has_to_wait(const struct vms_vm *vm, const struct vms_order *order)
         return true;
     }
     if (order->verb == VMS_ORDER_ON) {
-        return vm->is_saved || (vm->veto != NULL && !vm->veto->knows(vm->veto_context)) ||
+        return is_saved_here(vm) || (vm->veto != NULL && !vm->veto->knows(vm->veto_context)) ||
                (!vm->authority->places && vms_lacks_free_memory(vm));
     }
     return order->verb != VMS_ORDER_OFF && vm->switchers > 0;

@@ -6,7 +6,8 @@
  *   vms_authority.c   the node as the authority; questions to any authority, and to the veto
  *   vms_orders.c      what an administrator asks for
  *   vms_health.c      guests that hang, and storage that is lost or full
- *   vms_saved.c       saves a VM with its host or for a backup, as saved_vm.h lays it out */
+ *   vms_memory.c      saves and loads the memory of a VM, as saved_vm.h lays it out
+ *   vms_saved.c       saves a VM with its host or for a backup */
 #ifndef ORRERY_CLUSTER_VMS_VMS_PARTS_H
 #define ORRERY_CLUSTER_VMS_VMS_PARTS_H
 
@@ -14,7 +15,8 @@
 #include "cluster/vms/vms.h"
 #include "cluster/vms/vms_records.h"
 
-#define VMS_S INT64_C(1000000000)
+#define VMS_S       INT64_C(1000000000)
+#define VMS_DISK_NS (60 * VMS_S)
 
 struct vms_vm {
     struct vms_service *service;
@@ -28,8 +30,7 @@ struct vms_vm {
     uint32_t switchers;     /* tasks that do that, or wait for their turn */
     bool storage_lost;
     const char *saved_disk;           /* of vms_settings */
-    bool is_saved;                    /* V9: a start would go on from its saved state */
-    bool is_marked;                   /* the store may say so to the next boot */
+    bool is_marked;                   /* the store may tell the next boot that it is saved */
     struct vms_operation marking;     /* holds all others off while it does */
     rt_time silent_since;             /* 0: its guest was well when it was last looked at */
     struct vms_operation *operations; /* under way or waiting, the earliest first */
@@ -67,7 +68,9 @@ RT_BLOCKS bool vms_wait(struct vms_service *service, rt_time deadline);
 
 void vms_enlist(struct vms_vm *vm, struct vms_operation *operation);
 RT_CHECKED RT_BLOCKS const char *vms_await_turn(struct vms_operation *operation);
-/* Whether that would block. */
+/* Whether an operation is under way that may yet call vms_change_disks. */
+bool vms_disks_may_change(const struct vms_vm *vm);
+/* Whether vms_await_turn would block. */
 bool vms_has_to_wait(const struct vms_operation *operation);
 
 /* ---- vms_health.c ---- */
@@ -76,13 +79,20 @@ bool vms_has_to_wait(const struct vms_operation *operation);
 RT_BLOCKS enum rt_error vms_await_room(void *service, const struct storage_volume *volume,
                                        enum rt_error (*retry)(void *request), void *request);
 
+/* ---- vms_memory.c ---- */
+
+bool vms_saves_to_lun(const struct vms_vm *vm);
+/* V9: the one place where a change of the disks ends VMS_SAVED. */
+void vms_void_memory(struct vms_vm *vm);
+
 /* ---- vms_saved.c ---- */
 
 /* At the start: takes over the mark that the last boot has left. */
 void vms_recall_saved(struct vms_vm *vm);
-/* Within a start of a VM that `is_saved`. CANCELLED: it was turned off meanwhile. NO_MEMORY: it
+/* Within a start of a VM that is saved. CANCELLED: it was turned off meanwhile. NO_MEMORY: it
  * stays saved, and `why` is set. After any other failure it has to boot. */
-RT_CHECKED RT_BLOCKS enum rt_error vms_restore(struct vms_vm *vm, const char **why);
+RT_CHECKED RT_BLOCKS enum rt_error vms_restore(struct vms_vm *vm, const struct vms_operation *start,
+                                               const char **why);
 
 /* ---- vms_authority.c ---- */
 

@@ -12,11 +12,11 @@
 #include "cluster/base/tasks.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
-#include "cluster/vms/saved_vm.h"
+#include "cluster/vms/vms_memory.h"
 
 #define SAVED_ID     UINT64_MAX /* no migration and no cluster uses it */
 #define BACKUP_ID    (UINT64_MAX - 1)
-#define DISK_NS      (60 * VMS_S)
+#define CHANGE_NS    VMS_S
 #define SHUT_DOWN_NS (30 * VMS_S)
 #define PATIENCE_NS  (30 * VMS_S)
 #define KEY_BYTES    32u
@@ -24,36 +24,6 @@
 static rt_time in(const struct vms_vm *vm, rt_time ns)
 {
     return rt_now(vm->service->rt) + ns;
-}
-
-/* ---- where it is saved ---- */
-
-struct area {
-    struct scsi_medium medium;
-    struct rt_disk *disk; /* NULL: it is on a LUN */
-};
-
-/* After true, close_area follows. */
-RT_BLOCKS static bool open_area(const struct vms_vm *vm, struct area *area)
-{
-    struct rt *rt = vm->service->rt;
-    struct storage_service *storage = vm->service->storage;
-    area->disk = NULL;
-    if (storage != NULL && storage_saved_area(storage, vm->settings->name, &area->medium)) {
-        return true;
-    }
-    if (vm->saved_disk == NULL || rt_disk_open(rt, vm->saved_disk, &area->disk) != RT_OK) {
-        return false;
-    }
-    area->medium = scsi_medium_of_disk(rt, area->disk, true);
-    return true;
-}
-
-static void close_area(const struct vms_vm *vm, const struct area *area)
-{
-    if (area->disk != NULL) {
-        rt_disk_close(vm->service->rt, area->disk);
-    }
 }
 
 /* ---- the mark ---- */
@@ -68,14 +38,14 @@ RT_BLOCKS static void remove_mark(struct rt *rt, void *context)
 {
     struct vms_vm *vm = context;
     char key[KEY_BYTES];
-    while (rt_store_remove(rt, key_of(vm, key), RT_FOREVER) != RT_OK) {
+    while (rt_store_remove(rt, key_of(vm, key), in(vm, VMS_DISK_NS)) != RT_OK) {
         if (rt_sleep_until(rt, in(vm, VMS_S)) != RT_OK) {
             return;
         }
     }
     vm->is_marked = false;
     if (vm->veto != NULL && vm->veto->may_start(vm->veto_context) != NULL) {
-        vm->is_saved = false;
+        vms_void_memory(vm);
     }
     vms_end(&vm->marking);
 }
@@ -93,7 +63,7 @@ void vms_recall_saved(struct vms_vm *vm)
             (struct vms_operation){.kind = VMS_POWER_OFF, .doing = "its host is starting"};
         vms_continue(vm, &vm->marking);
         vm->is_marked = true;
-        vm->is_saved = err == RT_OK;
+        vms_follow_mark(vm, err == RT_OK);
         (void)spawn_detached(rt, "vm-mark", remove_mark, vm); /* else it stays off in this boot */
     }
 }
@@ -103,21 +73,18 @@ void vms_recall_saved(struct vms_vm *vm)
 RT_BLOCKS static bool settle(const struct vms_vm *vm)
 {
     struct storage_service *storage = vm->service->storage;
-    return storage == NULL || storage_settle(storage, vm->settings->name, in(vm, DISK_NS)) == RT_OK;
+    return storage == NULL ||
+           storage_settle(storage, vm->settings->name, in(vm, VMS_DISK_NS)) == RT_OK;
 }
 
-RT_BLOCKS static bool write_state(struct vms_vm *vm, struct rt_vm *instance,
-                                  const struct area *area)
+RT_BLOCKS static bool write_state(struct vms_vm *vm, struct rt_vm *instance)
 {
-    struct rt *rt = vm->service->rt;
     const struct saved_vm_options options = {.id = SAVED_ID, .skips_zeroes = true};
     struct saved_vm saved;
-    return (area->disk != NULL ||
-            storage_hold(vm->service->storage, vm->settings->name, in(vm, DISK_NS)) == RT_OK) &&
-           saved_vm_secure_disks(rt, vm->service->storage, instance, in(vm, DISK_NS)) == RT_OK &&
-           settle(vm) && vms_instance(vm) == instance &&
-           saved_vm_write(rt, &area->medium, instance, &options, &saved) == RT_OK &&
-           vms_instance(vm) == instance;
+    return (!vms_saves_to_lun(vm) ||
+            storage_hold(vm->service->storage, vm->settings->name, in(vm, VMS_DISK_NS)) == RT_OK) &&
+           vms_secure_disks(vm, instance) == RT_OK && vms_instance(vm) == instance &&
+           vms_save(vm, instance, &options, &saved) == RT_OK && vms_instance(vm) == instance;
 }
 
 /* After false it is as it was. */
@@ -125,20 +92,18 @@ RT_BLOCKS static bool save(struct vms_vm *vm, struct rt_vm *instance)
 {
     struct rt *rt = vm->service->rt;
     rt_time began = rt_now(rt);
-    struct area area;
-    if ((vms_pauses(vm) & ~(uint32_t)VMS_FOR_ADMINISTRATOR) != 0 || !open_area(vm, &area)) {
+    if ((vms_pauses(vm) & ~(uint32_t)VMS_FOR_ADMINISTRATOR) != 0 ||
+        (!vms_saves_to_lun(vm) && vm->saved_disk == NULL)) {
         return false;
     }
-    bool is_saved =
-        vms_pause(vm, instance, VMS_FOR_SNAPSHOT) == RT_OK && write_state(vm, instance, &area);
-    close_area(vm, &area);
+    bool is_saved = vms_pause(vm, instance, VMS_FOR_SNAPSHOT) == RT_OK && write_state(vm, instance);
     if (is_saved) {
         RT_REACHED("a host that shuts down saves a VM");
         vms_record(vm, VMS_RECORD_SAVED, rt_now(rt) - began);
         vms_destroy(vm, instance);
-        vm->is_saved = true;
+        vms_follow_mark(vm, true);
     } else if (vms_instance(vm) == instance) {
-        (void)!rt_vm_disks_acquire(rt, instance, in(vm, DISK_NS));
+        (void)!rt_vm_disks_acquire(rt, instance, in(vm, VMS_DISK_NS));
         (void)vms_resume(vm, instance, VMS_FOR_SNAPSHOT);
     }
     return is_saved;
@@ -193,10 +158,9 @@ RT_BLOCKS static void stop_with_host(struct rt *rt, void *context)
         vms_record(vm, VMS_RECORD_STOPS, VMS_STOP_SHUT_DOWN);
         (void)!vms_shut_down(vm, vm->instance, in(vm, SHUT_DOWN_NS));
     }
-    if (has_turn && vm->is_saved) {
-        RT_ASSERT(rt, vm->state == VMS_OFF); /* V9 */
+    if (has_turn && vm->state == VMS_SAVED) {
         vm->is_marked = true;
-        (void)!rt_store_put(rt, key_of(vm, key), &mark, sizeof mark, in(vm, DISK_NS));
+        (void)!rt_store_put(rt, key_of(vm, key), &mark, sizeof mark, in(vm, VMS_DISK_NS));
     }
     vm->service->stopping--;
     vms_notify(vm->service);
@@ -205,7 +169,7 @@ RT_BLOCKS static void stop_with_host(struct rt *rt, void *context)
 static bool has_stop_action(struct vms_vm *vm)
 {
     return vm->settings->stop_action != VMS_STOP_TURN_OFF && !vm->authority->places &&
-           (vms_state(vm) != VMS_OFF || vm->is_saved);
+           vms_state(vm) != VMS_OFF;
 }
 
 bool vms_has_stop_actions(struct vms_service *service)
@@ -224,51 +188,59 @@ void vms_stop_host(struct vms_service *service)
             service->stopping += spawn_detached(service->rt, "vm-stop", stop_with_host, vm);
         }
     }
+    /* Each step of a stop has a deadline. */
     while (service->stopping > 0 && vms_wait(service, RT_FOREVER)) {
     }
 }
 
 /* ---- the next start ---- */
 
-/* `*instance` may be set after a failure, too. */
-RT_BLOCKS static enum rt_error read_state(struct vms_vm *vm, const struct area *area,
-                                          struct rt_vm **instance, const char **why)
+RT_BLOCKS static enum rt_error read_state(struct vms_vm *vm, struct rt_vm **instance,
+                                          const char **why)
 {
-    struct rt *rt = vm->service->rt;
     struct saved_vm saved;
-    enum rt_error err = area->disk != NULL ? RT_OK
-                                           : storage_arrive(vm->service->storage,
-                                                            vm->settings->name, in(vm, DISK_NS));
-    if (err != RT_OK || saved_vm_find(rt, &area->medium, &saved) != RT_OK || saved.id != SAVED_ID) {
+    enum rt_error err =
+        vms_saves_to_lun(vm)
+            ? storage_arrive(vm->service->storage, vm->settings->name, in(vm, VMS_DISK_NS))
+            : RT_OK;
+    if (err != RT_OK || vms_find_saved(vm, SAVED_ID, &saved) != RT_OK) {
         return RT_INVALID;
     }
-    err = saved_vm_build(rt, &area->medium, &saved, vm, instance, why);
-    err = err != RT_OK ? err : saved_vm_read(rt, &area->medium, &saved, *instance);
-    return err != RT_OK ? err : rt_vm_disks_acquire(rt, *instance, in(vm, DISK_NS));
+    err = vms_load(vm, &saved, instance, why);
+    return err != RT_OK ? err
+                        : rt_vm_disks_acquire(vm->service->rt, *instance, in(vm, VMS_DISK_NS));
 }
 
-enum rt_error vms_restore(struct vms_vm *vm, const char **why)
+/* A change of the disks that is refused is so within a moment. One that goes on may take long, and
+ * will void the memory, so the VM boots without waiting for it. */
+RT_BLOCKS static bool outlasts_changes(struct vms_vm *vm)
+{
+    rt_time deadline = in(vm, CHANGE_NS);
+    while (vm->state == VMS_SAVED && vms_disks_may_change(vm) && in(vm, 0) < deadline &&
+           vms_wait(vm->service, deadline)) {
+    }
+    if (vms_disks_may_change(vm)) {
+        vms_void_memory(vm);
+    }
+    return vm->state == VMS_SAVED;
+}
+
+enum rt_error vms_restore(struct vms_vm *vm, const struct vms_operation *start, const char **why)
 {
     struct rt *rt = vm->service->rt;
-    RT_ASSERT(rt, vm->is_saved && !vm->is_marked && vms_has(vm, VMS_POWER_ON)); /* V9 */
+    RT_ASSERT(rt, vm->state == VMS_SAVED && !vm->is_marked && start->begun); /* V9 */
     rt_time began = rt_now(rt);
-    uint32_t life = vm->life;
     struct rt_vm *instance = NULL;
-    struct area area;
-    enum rt_error err = RT_INVALID;
-    if (open_area(vm, &area)) {
-        err = read_state(vm, &area, &instance, why);
-        close_area(vm, &area);
-    }
-    if (err == RT_NO_MEMORY && instance == NULL && vm->is_saved) {
+    enum rt_error err = outlasts_changes(vm) ? read_state(vm, &instance, why) : RT_INVALID;
+    if (err == RT_NO_MEMORY && vm->state == VMS_SAVED) {
         RT_REACHED("a saved VM stays saved because its host lacks memory");
         return RT_NO_MEMORY;
     }
-    vm->is_saved = false;
-    /* An instance that could not be made has cost a life, too, and a boot would fail likewise. */
-    bool is_wanted = vm->life == life;
+    bool is_wanted = start->ended == NULL && err != RT_CANCELLED &&
+                     (instance == NULL || vms_state(vm) == VMS_ARRIVING);
     if (!is_wanted || err != RT_OK || vms_run(vm, instance) != RT_OK) {
         vms_destroy(vm, instance);
+        vms_follow_mark(vm, false);
         return is_wanted ? RT_INVALID : RT_CANCELLED;
     }
     RT_REACHED("a VM goes on from the state that its host has saved");

@@ -197,10 +197,16 @@ static void follow_node(struct given_order *given)
         end_by(given, given->node, "failed", "lost power");
         return;
     }
-    bool is_fenced = given->order.leaves_cluster && lost_nodes_has(world, given->node);
-    if (count_silence(given, world->nodes[given->node].frozen) >=
-        (is_fenced ? ORDER_SILENCE_NS : ORDER_PATIENCE_NS)) {
-        end_by(given, given->node, ORDER_IN_DOUBT, "hung, and may still carry the order out");
+    bool hangs = world->nodes[given->node].frozen;
+    bool is_member = given->order.leaves_cluster;
+    /* A member without quorum gives up a shutdown by itself, unless it is handing a VM over. */
+    sim_time limit = !hangs ? ORDER_PATIENCE_NS + ORDER_SILENCE_NS
+                     : is_member && lost_nodes_has(world, given->node) ? ORDER_SILENCE_NS
+                                                                       : ORDER_PATIENCE_NS;
+    if (count_silence(given, hangs || (is_member && !world_has_quorum(world, given->node))) >=
+        limit) {
+        end_by(given, given->node, ORDER_IN_DOUBT,
+               hangs ? "hung, and may still carry the order out" : "lost quorum");
     }
 }
 

@@ -61,6 +61,19 @@ for call in rt_vm_{create,boot,pause,resume,shut_down,destroy} 'vms->pause'; do
     done
 done
 
+# Saved memory.
+for folder in cluster/vms cluster/snapshots cluster/groups cluster/migration; do
+    rm -rf "$scratch/tree"
+    mkdir -p "$scratch/tree/$folder"
+    echo 'void f(void) { saved_vm_read(rt, area, saved, vm); }' >"$scratch/tree/$folder/a.c"
+    if [[ $folder == cluster/vms || $folder == cluster/snapshots ]]; then
+        expect_exit 0 scripts/check-walls.sh "$scratch/build" "$scratch/tree"
+    else
+        expect_exit 1 scripts/check-walls.sh "$scratch/build" "$scratch/tree"
+        expect_said "$folder/a.c:1: only cluster/vms and cluster/snapshots may call saved_vm_read"
+    fi
+done
+
 # SDL: a program that is linked with a library of that name.
 rm -rf "$scratch/build"
 mkdir -p "$scratch/build"

@@ -1,7 +1,9 @@
 /* Every pair of orders for one VM, the second at each step of the first, with and without a cluster.
  *
  * All oracles have to hold, both orders have to end, and the second has to fare as the table of
- * cluster/vms says. Without ORRERY_TEST_LONG a sample is run, which has every order on both sides. */
+ * cluster/vms says. Without ORRERY_TEST_LONG a sample is run, which has every order on both sides.
+ *
+ * Every order also meets a VM that is saved, in each of the three ways. */
 #include "cluster/disks/disks_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
@@ -32,9 +34,9 @@
     "  node1..node2: {memory: 64MiB, nics: [lan], disks: [{size: 1GiB, model: flash}]}\n"          \
     "  branch: {memory: 64MiB, nics: [lan], disks: [{size: 1GiB, model: flash}]}\n"
 
-#define VM(where, place)                                                                           \
-    "vms:\n"                                                                                       \
-    "  db:\n"                                                                                      \
+#define VM(where, place) VM_BESIDE("", where, place)
+#define VM_BESIDE(others, where, place)                                                            \
+    "vms:\n" others "  db:\n"                                                                      \
     "    " where "\n"                                                                              \
     "    node: node1\n"                                                                            \
     "    memory: 256KiB\n"                                                                         \
@@ -196,15 +198,20 @@ static void judge_second(const struct trial *trial, const char *name)
     cr_expect(rule != VMS_WAITS || !trial->overtook, "it did not wait:\n%s", name);
 }
 
+static void expect_oracles(const struct scenario_run *run, const char *name)
+{
+    for (enum oracle oracle = 0; oracle < ORACLES; oracle++) {
+        struct oracle_verdict verdict;
+        oracles_verdict(run_result_of(run->run)->oracles, oracle, &verdict);
+        cr_expect_neq(verdict.held, TRUTH_FALSE, "%s: %s\n%s", verdict.name, verdict.what, name);
+    }
+}
+
 static void judge_run(const struct trial *trial, const char *name)
 {
     const struct run_result *result = run_result_of(trial->run.run);
     const char *how = "";
-    for (enum oracle oracle = 0; oracle < ORACLES; oracle++) {
-        struct oracle_verdict verdict;
-        oracles_verdict(result->oracles, oracle, &verdict);
-        cr_expect_neq(verdict.held, TRUTH_FALSE, "%s: %s\n%s", verdict.name, verdict.what, name);
-    }
+    expect_oracles(&trial->run, name);
     cr_expect_neq(judge_action_end(result->judge, trial->first_item, &how), SIM_NEVER,
                   "the first order never ends:\n%s", name);
     const struct judge_vm *vm = judge_vm(result->judge, 0);
@@ -268,4 +275,101 @@ Test(pairs, without_a_cluster)
 Test(pairs, in_a_cluster)
 {
     run_pairs(1);
+}
+
+/* ---- a VM that is saved ---- */
+
+#define CLUSTER "clusters: {hall: {nodes: node*, volumes: {One: array/one, Two: array/two}}}\n"
+
+/* Each has the VM saved on node1 at 12 s. */
+static const struct way {
+    const char *world, *before;
+    uint32_t in_cluster;
+} ways[] = {
+    {HARDWARE VM("stop-action: save", "array/one"),
+     "  - {at: 4s, shut-down: {machine: node1, for: 1s}}\n", 0},
+    /* It waits for a VM that stays off. */
+    {HARDWARE CLUSTER VM_BESIDE("  gate: {cluster: hall, node: node2, memory: 256KiB}\n",
+                                "cluster: hall\n"
+                                "    failover: {offline-action: save, start-after: [gate]}",
+                                "hall/One"),
+     "  - {at: 4s, power: {machine: gate, do: power-off}}\n"
+     "  - {at: 4500ms, shut-down: {machine: hall, for: 1s}}\n",
+     1},
+    /* The source has rebooted, and the array is away for a while. */
+    {HARDWARE VM("vcpus: 1", "array/one"),
+     "  - {at: 4s, quick-migrate: {vm: db, to: node2}, as: hop}\n"
+     "  - {when: hop.step == disks, fault: {machine: [node1, node2], crash: true, for: 1s}}\n"
+     "  - {at: 4900ms, fault: {machine: array, freeze: true, for: 7200ms}}\n",
+     0},
+};
+
+struct saved_trial {
+    struct scenario_run run;
+    uint32_t item;
+    enum vms_state before, after; /* on node1 */
+};
+
+static enum vms_state state_of(const struct saved_trial *trial)
+{
+    uint32_t db = scenario_find(trial->run.scenario, "db").index;
+    uint32_t node1 = scenario_find(trial->run.scenario, "node1").index;
+    return vms_state(world_vm_record(run_world(trial->run.run), node1, db));
+}
+
+static void take_state_before(void *context, const struct record *record)
+{
+    struct saved_trial *trial = context;
+    trial->before = record->values[0] == trial->item + 1 ? state_of(trial) : trial->before;
+}
+
+static void take_state_after(void *context, const struct record *record)
+{
+    struct saved_trial *trial = context;
+    trial->after = record->values[0] == trial->item + 1 ? state_of(trial) : trial->after;
+}
+
+static void run_on_saved(const struct way *way, const struct order *order)
+{
+    static const struct reading states[] = {
+        READS(run_record_kinds[RUN_ACTION_STARTS], take_state_before),
+        READS(run_record_kinds[RUN_ACTION_ENDS], take_state_after),
+        {0},
+    };
+    char rest[1024];
+    struct arena arena = {0};
+    struct saved_trial trial = {0};
+    (void)snprintf(rest, sizeof rest,
+                   "%s  - {at: 12s, %s, as: it}\n"
+                   "  - {when: it.end, power: {machine: db, do: power-on}}\n"
+                   "end: {when: it.end, then: 2s, at-most: 2min}\n",
+                   way->before, text_of(order, way->in_cluster));
+    scenario_run_make(&trial.run, "saved", way->world, rest);
+    trial.item = scenario_find(trial.run.scenario, "it").index;
+    struct readings *all = readings_new(&arena, run_world(trial.run.run)->recorder);
+    readings_add(all, states, &trial, NULL);
+    readings_listen(all);
+    scenario_run_go(&trial.run, rest);
+    const char *how = "";
+    expect_oracles(&trial.run, rest);
+    cr_expect_eq(trial.before, VMS_SAVED, "it was not saved:\n%s", rest);
+    cr_expect_neq(judge_action_end(run_judge(trial.run.run), trial.item, &how), SIM_NEVER,
+                  "the order never ends:\n%s", rest);
+    bool voids = order->kind == VMS_REVERT || order->kind == VMS_DISK_CHANGE ||
+                 order->kind == VMS_RESIZE || order->kind == VMS_POWER_OFF;
+    cr_expect(!voids || !has_succeeded(how) || trial.after != VMS_SAVED, "it stays saved:\n%s",
+              rest);
+    cr_expect(strncmp(how, "refused", 7) != 0 || trial.after != VMS_OFF,
+              "a refusal has cost the memory:\n%s", rest);
+    scenario_run_close(&trial.run);
+    arena_close(&arena);
+}
+
+Test(pairs, with_a_saved_vm)
+{
+    for (const struct way *way = ways; way < ways + (sizeof ways / sizeof *ways); way++) {
+        for (const struct order *order = orders; order < orders + ORDERS; order++) {
+            run_on_saved(way, order);
+        }
+    }
 }

@@ -1,0 +1,145 @@
+/* cluster/vms/vms_memory.c - a VM's area for saved memory, and the state VMS_SAVED. */
+#include "cluster/vms/vms_memory.h"
+
+#include "cluster/storage/storage_moves.h"
+#include "cluster/vms/vms_parts.h"
+
+#define SAVES_MAX 3U
+
+/* ---- the area ---- */
+
+struct area {
+    struct scsi_medium medium;
+    struct rt_disk *disk; /* NULL: it is on a LUN */
+};
+
+bool vms_saves_to_lun(const struct vms_vm *vm)
+{
+    struct scsi_medium medium;
+    return vm->service->storage != NULL &&
+           storage_saved_area(vm->service->storage, vm->settings->name, &medium);
+}
+
+/* After RT_OK, close_area follows. */
+RT_BLOCKS static enum rt_error open_area(const struct vms_vm *vm, struct area *area)
+{
+    struct rt *rt = vm->service->rt;
+    struct storage_service *storage = vm->service->storage;
+    area->disk = NULL;
+    if (storage != NULL && storage_saved_area(storage, vm->settings->name, &area->medium)) {
+        return RT_OK;
+    }
+    if (vm->saved_disk == NULL || rt_disk_open(rt, vm->saved_disk, &area->disk) != RT_OK) {
+        return RT_NOT_FOUND;
+    }
+    area->medium = scsi_medium_of_disk(rt, area->disk, true);
+    return RT_OK;
+}
+
+/* Returns `err`. */
+static enum rt_error close_area(const struct vms_vm *vm, const struct area *area, enum rt_error err)
+{
+    if (area->disk != NULL) {
+        rt_disk_close(vm->service->rt, area->disk);
+    }
+    return err;
+}
+
+/* ---- saving ---- */
+
+enum rt_error vms_secure_disks(struct vms_vm *vm, struct rt_vm *instance)
+{
+    struct rt *rt = vm->service->rt;
+    struct storage_service *storage = vm->service->storage;
+    enum rt_error err = saved_vm_secure_disks(rt, storage, instance, rt_now(rt) + VMS_DISK_NS);
+    return err != RT_OK || storage == NULL
+               ? err
+               : storage_settle(storage, vm->settings->name, rt_now(rt) + VMS_DISK_NS);
+}
+
+static uint32_t logins_of(const struct area *area)
+{
+    return area->disk == NULL ? storage_saved_logins(&area->medium) : 0;
+}
+
+/* An array that has restarted meanwhile has lost its cache, so the VM is saved again. */
+enum rt_error vms_save(struct vms_vm *vm, struct rt_vm *instance,
+                       const struct saved_vm_options *options, struct saved_vm *out)
+{
+    struct area area;
+    enum rt_error err = open_area(vm, &area);
+    bool is_whole = false;
+    for (uint32_t i = 0; i < SAVES_MAX && err == RT_OK && !is_whole; i++) {
+        uint32_t logins = logins_of(&area);
+        err = saved_vm_write(vm->service->rt, &area.medium, instance, options, out);
+        is_whole = logins == logins_of(&area);
+    }
+    return close_area(vm, &area, err == RT_OK && !is_whole ? RT_RESET : err);
+}
+
+enum rt_error vms_stamp_saved(struct vms_vm *vm, struct saved_vm *saved, enum saved_vm_stage stage)
+{
+    struct area area;
+    enum rt_error err = open_area(vm, &area);
+    err = err != RT_OK ? err : saved_vm_mark(vm->service->rt, &area.medium, saved, stage);
+    return close_area(vm, &area, err);
+}
+
+/* ---- the state ---- */
+
+void vms_follow_mark(struct vms_vm *vm, bool is_marked)
+{
+    if (vm->state == (is_marked ? VMS_OFF : VMS_SAVED)) {
+        vms_move(vm, is_marked ? VMS_SAVED : VMS_OFF);
+    }
+}
+
+void vms_void_memory(struct vms_vm *vm)
+{
+    if (vm->state == VMS_SAVED) {
+        RT_REACHED("a change of its disks voids the saved memory of a VM");
+        vms_move(vm, VMS_OFF);
+    }
+}
+
+/* ---- going on ---- */
+
+enum rt_error vms_find_saved(struct vms_vm *vm, uint64_t id, struct saved_vm *out)
+{
+    struct area area;
+    enum rt_error err = open_area(vm, &area);
+    err = err != RT_OK ? err : saved_vm_find(vm->service->rt, &area.medium, out);
+    return close_area(vm, &area, err == RT_OK && out->id != id ? RT_NOT_FOUND : err);
+}
+
+enum rt_error vms_fill_arrival(struct vms_vm *vm, const struct saved_vm *saved,
+                               struct rt_vm *instance)
+{
+    struct area area;
+    enum rt_error err = open_area(vm, &area);
+    err = err != RT_OK ? err : saved_vm_read(vm->service->rt, &area.medium, saved, instance);
+    return close_area(vm, &area, err);
+}
+
+/* Each blocking step may void the memory, so the last check is that nothing has (V9). */
+enum rt_error vms_load(struct vms_vm *vm, const struct saved_vm *saved, struct rt_vm **out,
+                       const char **why)
+{
+    struct rt *rt = vm->service->rt;
+    struct rt_vm *instance = NULL;
+    struct area area = {0};
+    uint32_t life = vm->life;
+    enum rt_error err = vm->state == VMS_SAVED ? open_area(vm, &area) : RT_CANCELLED;
+    err = err != RT_OK ? err : saved_vm_build(rt, &area.medium, saved, vm, &instance, why);
+    err = err != RT_OK ? err : saved_vm_read(rt, &area.medium, saved, instance);
+    err = close_area(vm, &area, err);
+    vms_look(vm);
+    err = vm->life != life ? RT_CANCELLED : err;
+    if (err == RT_OK) {
+        *out = instance;
+        return RT_OK;
+    }
+    vms_destroy(vm, instance);
+    vms_follow_mark(vm, err != RT_CANCELLED);
+    return err;
+}
