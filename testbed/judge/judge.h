@@ -73,8 +73,9 @@ struct judge_migration {
         sim_time busy;
     } packed[2]; /* at the source, at the target */
     uint32_t handover_given, handover_owned, handover_taken_back;
-    bool made_good; /* it failed, and the cluster then migrated the VM within the same drain */
-    bool arrived;   /* the VM went on at the target, with its memory */
+    bool source_let_go; /* its copy is gone, after it was given */
+    bool made_good;     /* it failed, and the cluster then migrated the VM within the same drain */
+    bool arrived;       /* the VM went on at the target, with its memory */
     bool
         is_presumed; /* its source is gone, and it counts as completed unless the VM fails to arrive */
     bool lost_at_target; /* that rebooted as the owner, before the VM had arrived */

@@ -191,6 +191,17 @@ static void settle_presumed(struct judge *judge, uint32_t item)
     m->is_presumed = false;
 }
 
+/* Whether the source of a migration has it in its journal, and so goes on with it after a reboot. In
+ * a cluster the target goes on without the source, which keeps none. */
+static bool may_hear_again(const struct judge *judge, uint32_t item)
+{
+    const struct judge_migration *m = &judge->items[item].migration;
+    uint32_t vm = judge->scenario->timeline[item].action.migrate.vm;
+    bool is_freed = m->arrived && m->source_let_go;
+    return m->handover_given > m->handover_taken_back && !is_freed &&
+           scenario_vm_on(judge->scenario, vm, m->from_node)->cluster == SIM_NONE;
+}
+
 /* A node lost power. If it was the source of a migration, nobody is left to say that it ended. */
 void judge_end_with_node(struct judge *judge, uint32_t node, sim_time now)
 {
@@ -199,11 +210,7 @@ void judge_end_with_node(struct judge *judge, uint32_t node, sim_time now)
         struct judge_migration *m = &judge->items[i].migration;
         if (m->to_node == node) {
             settle_presumed(judge, i);
-        } else if (!m->ended && m->from_node == node &&
-                   (m->handover_given == 0 ||
-                    judge->scenario->vms[judge->scenario->timeline[i].action.migrate.vm].cluster !=
-                        SIM_NONE)) {
-            /* In a cluster the target goes on without the source, which keeps no journal. */
+        } else if (!m->ended && m->from_node == node && !may_hear_again(judge, i)) {
             m->is_presumed = m->handover_given > m->handover_taken_back && !m->running_known &&
                              judge->nodes[m->to_node] != JUDGE_POWERED_DOWN;
             bool completed = m->arrived || m->is_presumed;
@@ -416,6 +423,13 @@ static void take_vm_gone(void *context, const struct record *record)
     struct judge_vm *v = &judge->vms[part.index];
     SIM_ASSERT(v->instances > 0);
     v->instances--;
+    uint32_t node = judge_part_of(judge, (uint32_t)record->values[1]).index;
+    for (uint32_t n = 0; n < judge->move_count; n++) {
+        struct judge_migration *m = &judge->items[judge->moves[n]].migration;
+        m->source_let_go |=
+            judge->scenario->timeline[judge->moves[n]].action.migrate.vm == part.index &&
+            m->from_node == node && m->handover_given > 0;
+    }
     if (judge_replica_is_outdated(judge, record)) {
         v->asked_off = false;
         return;
