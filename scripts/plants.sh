@@ -4,7 +4,7 @@
 # usage: scripts/plants.sh
 #
 # tests/data/plants.txt has a line for each: the name in RT_PLANTED or SIM_PLANTED, a scenario that holds without it, and the oracles that
-# must fail with it, all of them and no others, comma-separated. Where no scenario reaches the code yet, "suite NAME" stands in their place:
+# must fail with it, all of them and no others, comma-separated; one that fails only with a part of it is not named. Where no scenario reaches the code yet, "suite NAME" stands in their place:
 # that suite passes without the bug and fails with it. A bug planted in the code without a line is a failure.
 # Ends with a line "N passed, N failed". PLANTS_ORRERY=PROGRAM is run instead of build/planted/orrery, which has the bugs in it.
 set -u
@@ -40,7 +40,8 @@ run() { # FILE; leaves $code and $found, the oracles that failed
 import json
 import sys
 oracles = json.load(open(sys.argv[1]))["oracles"]
-print(",".join(sorted(oracle["name"] for oracle in oracles if oracle["verdict"] == "fail")))' "$scratch/json" 2>&1)
+failed = [oracle for oracle in oracles if oracle["verdict"] == "fail"]
+print(",".join(sorted({oracle["name"] for oracle in failed} - {oracle.get("part_of") for oracle in failed})))' "$scratch/json" 2>&1)
 }
 
 # A suite of the same build; what it says is of no interest.

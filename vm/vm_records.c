@@ -162,4 +162,23 @@ const struct record_kind vm_record_kinds[VM_RECORD_KINDS] = {
                                  {"cycles", RECORD_COUNT},
                                  {"exit", RECORD_NS}},
                       .detail = true},
+    [VM_MEMORY_RESUMED] =
+        {.name = "vm.memory-resumed",
+         .meaning = "A VM goes on, and its memory and its disks were compared with what it left.",
+         .fields = {{"instance", RECORD_NUMBER},
+                    {"differs", RECORD_FLAG},
+                    {"disks_differ", RECORD_FLAG},
+                    {"overtaken", RECORD_FLAG},
+                    {"host", RECORD_ORIGIN}},
+         .detail = true},
+    [VM_DISKS_WENT_BACK] =
+        {.name = "vm.disks-went-back",
+         .meaning = "The disks of a VM were replaced by a snapshot, an export or a backup.",
+         .text = "snapshot",
+         .detail = true},
+    [VM_SNAPSHOTS_FOUND] =
+        {.name = "vm.snapshots-found",
+         .meaning = "The snapshots of a VM that lie on its storage at the end of the run.",
+         .fields = {{"count", RECORD_COUNT}},
+         .detail = true},
 };

@@ -40,6 +40,10 @@ enum vm_record {
     VM_WALK_BEGINS, /* detail: a translation that somebody asked for (vm/vm_walk.h) {linear, access, user, paging, guest, cr3, in_tlb, references} */
     VM_WALK_STEP, /* detail: one entry that was read {table, level, gpa, spa, index, before, after, reader} */
     VM_WALK_ENDS, /* detail: {outcome, error_code, exit_reason, gpa, spa, page_bytes, cycles, exit}; exit_reason -1: no exit */
+    /* Details that oracles read (vm/hypervisor/memory_witness.h). */
+    VM_MEMORY_RESUMED, /* {instance, differs, disks_differ, overtaken, host}; overtaken: since it was paused the VM has run on `host` */
+    VM_DISKS_WENT_BACK, /* text: the snapshot, if it was one */
+    VM_SNAPSHOTS_FOUND, /* at the end, on the media of its first site {count} */
     VM_RECORD_KINDS
 };
 extern const struct record_kind vm_record_kinds[VM_RECORD_KINDS];

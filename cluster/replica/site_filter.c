@@ -165,6 +165,9 @@ static enum rt_error run_disk(struct rt *rt, struct place *place, struct rt_disk
         .first = filter->first_page + request->sector / BATCH_PAGE_SECTORS,
         .end = filter->first_page + (end_sector + BATCH_PAGE_SECTORS - 1) / BATCH_PAGE_SECTORS,
     };
+    if (RT_PLANTED(replica_misses_last_sectors)) {
+        write.end = filter->first_page + end_sector / BATCH_PAGE_SECTORS;
+    }
     enum rt_error err =
         is_own(relation, request) ? admit_own(relation) : admit_guest(relation, &write, deadline);
     if (err != RT_OK) {

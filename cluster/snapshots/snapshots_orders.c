@@ -45,7 +45,9 @@ RT_BLOCKS static enum rt_error capture(struct keeper *keeper, struct saved_vm_ca
     if (err == RT_OK) {
         keeper_show(keeper, SNAPSHOT_SEES_FROZEN, keeper->tree->manifest.next);
     }
-    (void)vms_resume(keeper->record, vm, VMS_FOR_SNAPSHOT);
+    if (!RT_PLANTED(snapshot_leaves_paused)) {
+        (void)vms_resume(keeper->record, vm, VMS_FOR_SNAPSHOT);
+    }
     return err;
 }
 
@@ -109,7 +111,7 @@ RT_BLOCKS static enum rt_error take(struct keeper *keeper, struct snapshot_order
     keeper_step(keeper, "name");
     RT_ASSERT(keeper->rt, layer->state != 0 && layer->number != manifest->active); /* S1 */
     format_text(layer->name, sizeof layer->name, "%s", order->name);
-    return tree_save(keeper->tree);
+    return RT_PLANTED(snapshot_name_not_saved) ? RT_OK : tree_save(keeper->tree);
 }
 
 /* ---- apply and delete ---- */
@@ -117,8 +119,9 @@ RT_BLOCKS static enum rt_error take(struct keeper *keeper, struct snapshot_order
 /* NULL, with a note, if there is none. */
 static struct layer *find_snapshot(struct manifest *manifest, struct snapshot_order *order)
 {
-    struct layer *layer =
-        order->name != NULL ? manifest_named(manifest, order->name) : manifest_latest(manifest);
+    struct layer *layer = order->name != NULL && !RT_PLANTED(snapshot_name_ignored)
+                              ? manifest_named(manifest, order->name)
+                              : manifest_latest(manifest);
     if (layer == NULL && order->name != NULL) {
         snapshot_refuse(order, "the VM has no snapshot '%s'", order->name);
     } else if (layer == NULL) {
@@ -185,6 +188,7 @@ RT_BLOCKS static enum rt_error apply(struct keeper *keeper, struct snapshot_orde
     }
     keeper_open_gate(keeper);
     uint32_t state = err == RT_OK && snapshot->memory_bytes > 0 ? snapshot->state : 0;
+    state += RT_PLANTED(apply_resumes_newer_memory);
     enum rt_error restarted = keeper_restart(keeper, order, state, vm != NULL);
     return err != RT_OK ? err : restarted;
 }

@@ -229,6 +229,7 @@ RT_BLOCKS static enum rt_error carry_out(struct storage_service *service,
         (RT_PLANTED(flush_not_done) && io->op == RT_DISK_FLUSH)) {
         return RT_OK;
     }
+    io->fua &= !RT_PLANTED(fua_not_done);
     if ((RT_PLANTED(write_done_late) || RT_PLANTED(nobody_is_fenced)) && io->op == RT_DISK_WRITE) {
         do_late(service, job->volume, io);
     }

@@ -201,6 +201,7 @@ RT_BLOCKS static enum rt_error run_on_whole(const struct call *call,
             return err;
         }
         if (!may_be_lost(call)) {
+            covered = RT_PLANTED(flush_covers_later_writes) ? call->list->serial : covered;
             drop_up_to(call->rt, call->list, request->op == RT_DISK_FLUSH ? covered : 0);
             return RT_OK;
         }

@@ -210,7 +210,8 @@ static bool take_batch(struct rt *rt, struct copying *copying, struct batch *bat
             struct rt_page page = copying->capture != NULL
                                       ? rt_page_ref(rt, copying->capture->pages[index])
                                       : rt_vm_page_get(rt, copying->vm, index);
-            if (copying->skips_zeroes && rt_page_is_zero(rt, page)) {
+            if ((copying->skips_zeroes && rt_page_is_zero(rt, page)) ||
+                RT_PLANTED(saves_no_pages)) {
                 rt_page_unref(rt, page);
                 continue;
             }

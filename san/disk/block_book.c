@@ -7,9 +7,9 @@
 #include <string.h>
 
 /* A slot has a number + 1 in its low bits, and above them bits of the hash that save most looks. */
-#define NUMBER_BITS 20u
+#define NUMBER_BITS 23u
 #define NUMBER_MASK ((UINT32_C(1) << NUMBER_BITS) - 1)
-_Static_assert(BLOCK_WITNESS_PAGES_MAX < NUMBER_MASK, "a slot holds any number");
+_Static_assert(BLOCK_BOOK_MAX < NUMBER_MASK, "a slot holds any number");
 
 enum entry_flag { IS_LISTED = 1, IS_LONG = 2, HAS_FIRST = 4, IS_DURABLE = 8 };
 
@@ -114,7 +114,7 @@ void block_book_expect(const struct block_book *book, uint64_t page)
 
 uint32_t block_book_add(struct block_book *book, uint64_t page, uint32_t crc)
 {
-    SIM_ASSERT(book->count < BLOCK_WITNESS_PAGES_MAX);
+    SIM_ASSERT(book->count < BLOCK_BOOK_MAX);
     SIM_ASSERT(page >> 40 == 0);
     if (book->count == book->capacity) {
         book->capacity = 2 * book->capacity + 64;

@@ -1,5 +1,6 @@
 /* san/disk/block_book.h - where a block witness keeps what it knows of each page.
  *
+ * To the book every block is a page, also where the witness judges sectors.
  * Pages are numbered from 0 in the order in which they were added. The witness loads one, changes it
  * and stores it again. Most pages of a large disk are written once and never read, so that case is
  * packed into 32 bytes; any other takes as much more as it has versions. */
@@ -7,6 +8,8 @@
 #define ORRERY_SAN_DISK_BLOCK_BOOK_H
 
 #include "san/disk/block_witness.h"
+
+#define BLOCK_BOOK_MAX (BLOCK_WITNESS_PAGES_MAX * DISK_PAGE_SECTORS)
 
 enum block_state { BLOCK_UNDER_WAY, BLOCK_DONE, BLOCK_MAY_BE };
 
@@ -23,7 +26,7 @@ static inline struct block_version block_first_version(uint32_t crc)
     return (struct block_version){.ended = 1, .crc = crc, .state = BLOCK_DONE, .durable = true};
 }
 
-/* The rules W1 to W5 are those of block_witness.h. */
+/* The rules W1 to W7 are those of block_witness.h. */
 struct block_page {
     uint64_t gone;       /* versions that a durable one followed: a bit for each, by its CRC */
     uint64_t changed_at; /* when a version was last taken away */
@@ -53,7 +56,7 @@ struct block_book {
 void block_book_close(struct block_book *book);
 struct block_book block_book_copy(const struct block_book *book);
 
-/* A page that it does not have, with its first version. There are fewer than BLOCK_WITNESS_PAGES_MAX. */
+/* A page that it does not have, with its first version. There are fewer than BLOCK_BOOK_MAX. */
 uint32_t block_book_add(struct block_book *book, uint64_t page, uint32_t crc);
 /* The number of a page, or SIM_NONE. */
 uint32_t block_book_find(const struct block_book *book, uint64_t page);

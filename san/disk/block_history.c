@@ -1,4 +1,4 @@
-/* san/disk/block_history.c - a list of versions for each page, by mark. */
+/* san/disk/block_history.c - a list of versions for each block, by mark. */
 #include "san/disk/block_history.h"
 
 #include "san/disk/page_index.h"
@@ -6,19 +6,17 @@
 
 #include <stdlib.h>
 
-#define SAMPLE_PAGES 4096u
-
-/* One content that a page may have from a mark on. Several of one mark lie next to each other. */
+/* One content that a block may have from a mark on. Several of one mark lie next to each other. */
 struct entry {
     uint32_t place;
-    uint32_t older; /* entry of the same page, or SIM_NONE */
+    uint32_t older; /* entry of the same block, or SIM_NONE */
     uint32_t crc;
     unsigned mark : 31, unknown : 1;
 };
 
-/* Numbered as the witness numbers its pages. */
+/* Numbered as the witness numbers its blocks. */
 struct place {
-    uint64_t page;
+    uint64_t block;
     uint32_t newest; /* entry, or SIM_NONE */
 };
 
@@ -26,6 +24,7 @@ struct block_history {
     struct block_witness *witness;
     bool attached;
     struct block_fill fill;
+    uint32_t per_page; /* blocks */
     uint32_t marks;
     struct page_index index; /* filled when it is detached; until then the witness has one */
     struct place *places;
@@ -51,6 +50,7 @@ struct block_history *block_history_new(struct block_witness *witness)
     SIM_ASSERT(history != NULL);
     history->witness = witness;
     history->attached = true;
+    history->per_page = block_witness_per_page(witness);
     history->fill = block_witness_fill(witness);
     return history;
 }
@@ -69,11 +69,14 @@ void block_history_free(struct block_history *history)
 
 static void take_new_places(struct block_history *history)
 {
-    while (history->attached && history->place_count < block_witness_count(history->witness)) {
+    while (history->attached &&
+           history->place_count < block_witness_count(history->witness) * history->per_page) {
+        uint64_t page =
+            block_witness_page(history->witness, history->place_count / history->per_page);
         history->places = with_room(history->places, history->place_count, &history->place_capacity,
                                     sizeof *history->places);
-        history->places[history->place_count] =
-            (struct place){block_witness_page(history->witness, history->place_count), SIM_NONE};
+        history->places[history->place_count] = (struct place){
+            page * history->per_page + history->place_count % history->per_page, SIM_NONE};
         history->place_count++;
     }
 }
@@ -104,7 +107,7 @@ void block_history_detach(struct block_history *history)
     take_new_places(history);
     history->attached = false;
     for (uint32_t i = 0; i < history->place_count; i++) {
-        page_index_set(&history->index, history->places[i].page, i);
+        page_index_set(&history->index, history->places[i].block, i);
     }
 }
 
@@ -120,8 +123,8 @@ static struct block_contents contents_at(const struct block_history *history, st
         at = entries[at].older;
     }
     if (at == SIM_NONE && !history->fill.unknown) {
-        contents.crcs[contents.count++] =
-            block_witness_first_crc(history->witness, history->fill, place.page);
+        struct page first = block_fill_page(&history->fill, place.block / history->per_page);
+        contents.crcs[contents.count++] = block_witness_crc(history->witness, place.block, first);
         return contents;
     }
     for (uint32_t i = at;
@@ -132,51 +135,83 @@ static struct block_contents contents_at(const struct block_history *history, st
     return contents;
 }
 
-static void compare(const struct block_history *history, struct place place, uint32_t mark,
-                    struct block_comparison *comparison)
+/* `first` is the place of the page's first block; SIM_NONE if it was never written. */
+static void compare(const struct block_history *history, uint64_t page, uint32_t first,
+                    uint32_t mark, struct block_comparison *comparison)
 {
-    struct block_contents contents = contents_at(history, place, mark);
-    uint32_t crc = comparison->read(comparison->context, place.page);
-    bool fits = contents.count == 0;
-    for (uint32_t i = 0; i < contents.count; i++) {
-        fits = fits || contents.crcs[i] == crc;
+    struct page content = comparison->read(comparison->context, page);
+    bool is_known = false, is_wrong = false;
+    for (uint32_t i = 0; i < history->per_page; i++) {
+        struct place place = first != SIM_NONE
+                                 ? history->places[first + i]
+                                 : (struct place){page * history->per_page + i, SIM_NONE};
+        struct block_contents contents = contents_at(history, place, mark);
+        uint32_t crc = block_witness_crc(history->witness, place.block, content);
+        bool fits = contents.count == 0;
+        for (uint32_t k = 0; k < contents.count; k++) {
+            fits = fits || contents.crcs[k] == crc;
+        }
+        is_known |= contents.count > 0;
+        is_wrong |= !fits;
     }
-    comparison->pages += contents.count > 0;
-    if (!fits && comparison->wrong++ == 0) {
-        comparison->first_wrong = place.page;
+    comparison->pages += is_known;
+    if (is_wrong && comparison->wrong++ == 0) {
+        comparison->first_wrong = page;
     }
+}
+
+static uint32_t first_place_of(const struct block_history *history, uint64_t page)
+{
+    uint64_t block = page * history->per_page;
+    uint32_t number = history->attached ? block_witness_number(history->witness, block)
+                                        : page_index_get(&history->index, block);
+    return number < history->place_count ? number : SIM_NONE;
+}
+
+bool block_history_watches(const struct block_history *history, uint64_t page)
+{
+    return first_place_of(history, page) != SIM_NONE;
+}
+
+struct block_fill block_history_fill(const struct block_history *history)
+{
+    return history->fill;
 }
 
 void block_history_compare_page(const struct block_history *history, uint32_t mark, uint64_t page,
                                 struct block_comparison *comparison)
 {
-    uint32_t number = history->attached ? block_witness_number(history->witness, page)
-                                        : page_index_get(&history->index, page);
-    if (number < history->place_count) {
-        compare(history, history->places[number], mark, comparison);
-    } else if (history->place_count < BLOCK_WITNESS_PAGES) {
-        compare(history, (struct place){page, SIM_NONE}, mark, comparison);
+    uint32_t first = first_place_of(history, page);
+    if (first != SIM_NONE || history->place_count / history->per_page < BLOCK_WITNESS_PAGES) {
+        compare(history, page, first, mark, comparison);
     }
+}
+
+/* Whether the entry is the newest of all blocks of its page. */
+static bool is_newest(const struct block_history *history, uint32_t first, uint32_t entry)
+{
+    for (uint32_t i = first; i < first + history->per_page; i++) {
+        if (history->places[i].newest != SIM_NONE && history->places[i].newest > entry) {
+            return false;
+        }
+    }
+    return true;
 }
 
 void block_history_compare(struct block_history *history, uint32_t mark, uint32_t since,
                            struct block_comparison *comparison)
 {
-    uint32_t first = since > 0 ? history->place_count : 0;
+    uint32_t per_page = history->per_page, first = since > 0 ? history->place_count : 0;
     take_new_places(history);
-    for (uint32_t i = first; i < history->place_count; i++) {
-        compare(history, history->places[i], mark, comparison);
+    for (; first < history->place_count; first += per_page) {
+        compare(history, history->places[first].block / per_page, first, mark, comparison);
     }
     for (uint32_t i = history->entry_count;
          since > 0 && i > 0 && history->entries[i - 1].mark > since; i--) {
-        struct place place = history->places[history->entries[i - 1].place];
-        if (place.newest == i - 1) {
-            compare(history, place, mark, comparison);
+        first = history->entries[i - 1].place / per_page * per_page;
+        if (is_newest(history, first, i - 1)) {
+            compare(history, history->places[first].block / per_page, first, mark, comparison);
         }
-    }
-    const struct block_fill *fill = &history->fill;
-    for (uint64_t i = 0; since == 0 && i < fill->count; i += fill->count / SAMPLE_PAGES | 1) {
-        block_history_compare_page(history, mark, fill->first + i, comparison);
     }
 }
 
@@ -184,9 +219,10 @@ void block_history_seed(const struct block_history *history, uint32_t mark,
                         struct block_witness *witness)
 {
     SIM_ASSERT(witness != history->witness || !history->attached);
+    SIM_ASSERT(block_witness_per_page(witness) == history->per_page);
     block_witness_reset(witness, history->fill);
     for (uint32_t i = 0; i < history->place_count; i++) {
-        block_witness_assume(witness, history->places[i].page,
+        block_witness_assume(witness, history->places[i].block,
                              contents_at(history, history->places[i], mark));
     }
 }

@@ -18,17 +18,20 @@ void block_history_detach(struct block_history *history);
 
 /* Start with {read, context}. */
 struct block_comparison {
-    uint32_t (*read)(void *context, uint64_t page); /* the CRC32C of a page of the copy */
+    /* A page of the copy, borrowed until the next call. */
+    struct page (*read)(void *context, uint64_t page);
     void *context;
     uint64_t pages, wrong, first_wrong;
 };
 /* Compares a copy with a mark, in the pages that were written after mark `since`, up to now. With
- * `since` 0: in all that were written, and a sample of the disk's initial data. */
+ * `since` 0: in all that were written. */
 void block_history_compare(struct block_history *history, uint32_t mark, uint32_t since,
                            struct block_comparison *comparison);
 void block_history_compare_page(const struct block_history *history, uint32_t mark, uint64_t page,
                                 struct block_comparison *comparison);
-/* Makes `witness` that of a disk which holds what the mark has. */
+bool block_history_watches(const struct block_history *history, uint64_t page);
+struct block_fill block_history_fill(const struct block_history *history);
+/* Makes `witness`, whose blocks have the same size, that of a disk which holds what the mark has. */
 void block_history_seed(const struct block_history *history, uint32_t mark,
                         struct block_witness *witness);
 

@@ -13,12 +13,15 @@
  *      late, and nothing happens twice.
  *  W3. A flush that is done makes all durable that was done when it began; so does FUA its own write. After a loss of power W1 and W2 forget what
  *      followed what, but nothing comes back that a durable version follows.
- *  W4. It judges whole pages. Of a page that was ever written in part, or unmapped, it says nothing. A disk begins as zeroes.
+ *  W4. It judges *blocks*: whole pages, or single sectors if it was made for a user that writes less than a page. What is said of pages here
+ *      holds for blocks. Of one that was ever written in part, or unmapped, it says nothing. A disk begins as zeroes.
  *  W5. Of a page that is written again and again without a flush it remembers the last versions; after a loss of power it does not hold against it
  *      what it has forgotten.
  *  W6. On a disk that tears pages, one that was not durable at a loss of power may hold anything until it is written again.
+ *  W7. Only a loss of the user's own power excuses anything. When a cache below it is lost, reads and flushes are judged as before: somebody has to
+ *      write again what was in it. Until then the medium and its copies may lack that, and it is gone for good if the user goes first.
  *
- * Pages are known by their CRC32C, so it does not matter whether they came back as handles or as bytes. It watches the first
+ * Blocks are known by their CRC32C, so it does not matter whether they came back as handles or as bytes. It watches the first
  * BLOCK_WITNESS_PAGES pages that are written, and of later ones a sample that gets thinner as it grows. */
 #ifndef ORRERY_SAN_BLOCK_WITNESS_H
 #define ORRERY_SAN_BLOCK_WITNESS_H
@@ -40,7 +43,8 @@ enum block_verdict {
 };
 const char *block_verdict_text(enum block_verdict verdict);
 
-struct block_witness *block_witness_new(struct page_pool *pages);
+enum block_size { BLOCK_IS_PAGE, BLOCK_IS_SECTOR }; /* W4 */
+struct block_witness *block_witness_new(struct page_pool *pages, enum block_size size);
 void block_witness_free(struct block_witness *witness);
 /* The disk does not begin as zeroes: a page is judged once a write has replaced what it held. */
 void block_witness_begin_unknown(struct block_witness *witness);
@@ -56,11 +60,17 @@ void block_witness_abandon(struct block_witness *witness, uint64_t ticket,
 /* Another user begins, while the old one may still exist somewhere, fenced. The writes that are under
  * way may have happened, but must not happen any more (W2). */
 void block_witness_new_user(struct block_witness *witness);
-/* What lies under the disk has lost power. */
+/* The user has lost power, and so may all that lies below it. */
 void block_witness_lose_power(struct block_witness *witness);
-/* After that, W6: it writes less than a page at once. */
-void block_witness_tear(struct block_witness *witness);
-/* Whether a page could be read now as this. */
+/* W7. `tears`: the disk of that cache writes less than a page at once (W6). */
+void block_witness_lose_cache(struct block_witness *witness, bool tears);
+/* The user was saved and goes on. So no cache that was lost meanwhile had a write of it. */
+void block_witness_resume(struct block_witness *witness);
+/* Asked after each request that has ended: whether to look at the medium now, before new writes hide
+ * what may be wrong there. That is at the first flush after a cache was lost, and whenever most of the watched
+ * pages have been written once more; the more is written in all, the more rarely. */
+bool block_witness_wants_look(struct block_witness *witness, const struct disk_request *request);
+/* Whether the medium may hold this in a page now. */
 enum block_verdict block_witness_judge(const struct block_witness *witness, uint64_t page,
                                        struct page content);
 /* The same for block_witness_page(number), without looking it up. */
@@ -69,10 +79,11 @@ enum block_verdict block_witness_judge_at(const struct block_witness *witness, u
 /* The pages that it watches, numbered from 0 in the order in which they were first written. */
 uint32_t block_witness_count(const struct block_witness *witness);
 uint64_t block_witness_page(const struct block_witness *witness, uint32_t number);
-/* Pages of reads that were judged so far. */
+bool block_witness_watches(const struct block_witness *witness, uint64_t page);
+/* Blocks of reads that were judged so far. */
 uint64_t block_witness_judged(const struct block_witness *witness);
 
-/* ---- for disks that begin with data, and for san/disk/block_history.h ---- */
+/* ---- for disks that begin with data ---- */
 
 /* Pages that hold consecutive patterns from the start. `unknown`: any page may hold anything. */
 struct block_fill {
@@ -80,29 +91,41 @@ struct block_fill {
     struct page base;
     bool unknown;
 };
-/* The CRC32Cs of what a page may hold; none: anything. */
+/* What a page held before anybody wrote it. */
+static inline struct page block_fill_page(const struct block_fill *fill, uint64_t page)
+{
+    return page - fill->first < fill->count ? (struct page){fill->base.v + (page - fill->first)}
+                                            : page_zero();
+}
+
+/* Forgets all pages. No request is under way. */
+void block_witness_reset(struct block_witness *witness, struct block_fill fill);
+struct block_fill block_witness_fill(const struct block_witness *witness);
+/* Bytes of all writes that succeeded; a reset does not clear it. */
+uint64_t block_witness_written(const struct block_witness *witness);
+
+/* ---- for san/disk/block_history.h, which goes by blocks ---- */
+
+/* The CRC32Cs of what a block may hold; none: anything. */
 struct block_contents {
     uint32_t count;
     uint32_t crcs[BLOCK_WITNESS_VERSIONS];
 };
 
-/* Forgets all pages. No request is under way. */
-void block_witness_reset(struct block_witness *witness, struct block_fill fill);
-/* After a reset: the page holds one of these. */
-void block_witness_assume(struct block_witness *witness, uint64_t page,
-                          struct block_contents contents);
-struct block_fill block_witness_fill(const struct block_witness *witness);
-/* Of a page that was never written. */
-uint32_t block_witness_first_crc(const struct block_witness *witness, struct block_fill fill,
-                                 uint64_t page);
-/* The number of a page, or SIM_NONE. */
-uint32_t block_witness_number(const struct block_witness *witness, uint64_t page);
-/* The number of a page whose contents have changed since it was last taken, or SIM_NONE. */
+/* Blocks in a page. Those of one page have consecutive numbers. */
+uint32_t block_witness_per_page(const struct block_witness *witness);
+/* Of a block, if its page holds `content`. */
+uint32_t block_witness_crc(const struct block_witness *witness, uint64_t block,
+                           struct page content);
+/* The number of a block, or SIM_NONE. */
+uint32_t block_witness_number(const struct block_witness *witness, uint64_t block);
+/* The number of a block whose contents have changed since it was last taken, or SIM_NONE. */
 uint32_t block_witness_take_changed(struct block_witness *witness);
-/* By W1 and W3 alone: a copy of the disk has not seen the reads that W2 is about. */
+/* On the medium, by W1 and W3 alone: a copy of the disk has not seen the reads that W2 is about. */
 struct block_contents block_witness_contents(const struct block_witness *witness, uint32_t number);
-/* Bytes of all writes that succeeded; a reset does not clear it. */
-uint64_t block_witness_written(const struct block_witness *witness);
+/* After a reset: the block holds one of these. */
+void block_witness_assume(struct block_witness *witness, uint64_t block,
+                          struct block_contents contents);
 
 /* ---- for a user in another process ---- */
 
@@ -117,7 +140,8 @@ void block_witness_relay(struct block_witness *witness, block_relay *relay, void
 
 /* The disk as it is now: the writes that are under way may or may not be in it. */
 struct block_witness *block_witness_copy(const struct block_witness *witness);
-/* The disk holds again what such a copy describes. Writes that are under way come after that. */
+/* The disk holds again what such a copy describes. Writes that are under way come after that. Nothing
+ * is known of it if `copy` is NULL, or has blocks of another size. */
 void block_witness_go_back(struct block_witness *witness, const struct block_witness *copy);
 
 #endif

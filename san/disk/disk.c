@@ -667,6 +667,13 @@ struct page disk_page_seen(const struct disk *disk, uint64_t page)
     return disk_content_page(&disk->content, page);
 }
 
+struct page disk_page_durable(const struct disk *disk, uint64_t page)
+{
+    return disk->options.model->loss == DISK_KEEPS_ALL
+               ? disk_page_seen(disk, page)
+               : extent_map_get(&disk->content.medium, page);
+}
+
 void disk_check(const struct disk *disk)
 {
     uint32_t busy = 0, waiting = 0, room = 0;

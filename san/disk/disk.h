@@ -163,6 +163,8 @@ extern const struct record_kind disk_record_kinds[DISK_RECORD_KINDS];
 
 /* What a read would give now. Borrowed until the next event. */
 struct page disk_page_seen(const struct disk *disk, uint64_t page);
+/* The same after a loss of power that keeps as little as this disk may. */
+struct page disk_page_durable(const struct disk *disk, uint64_t page);
 /* What reads of these pages would give now, into a map of the same pool, from its page 0 on. */
 void disk_copy_pages(const struct disk *disk, uint64_t first, uint64_t count,
                      struct extent_map *out);

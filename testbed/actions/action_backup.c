@@ -10,6 +10,7 @@
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/world/disk_witness.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_snapshots.h"
@@ -117,6 +118,7 @@ static void see_snapshot(void *context)
     struct copy *copy = context;
     const struct world *world = copy->node->world;
     struct memory_disk lun;
+    world_witness_backup(copy->node->world, copy->lun);
     copy->kept = note_vms(copy) ? &world_export_of(world, copy->item->number)->volume : NULL;
     if (!copy->is_read && copy->kept == NULL) {
         return;

@@ -100,6 +100,7 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
         world_note_file(node->world, file->volume, to, path);
         err = csv_rename_file(call.service, call.number, path, to, call.deadline);
     } else {
+        world_note_file(node->world, file->volume, path, NULL);
         err = csv_delete_file(call.service, call.number, path, call.deadline);
     }
     if (err == RT_IN_USE) {

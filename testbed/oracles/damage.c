@@ -3,14 +3,12 @@
 
 #include "nic/link/link_fault.h"
 #include "nic/net.h"
-#include "san/disk/block_witness.h"
 #include "san/disk/disk.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #define DAMAGED_FLOWS 64u
@@ -55,61 +53,24 @@ bool damage_on_any_disk(const struct oracle_run *oracle)
 }
 
 /* The array that a disk of a VM lies on, or SIM_NONE. */
-static uint32_t array_of(const struct oracle_run *oracle, uint32_t vm, int64_t disk)
+static uint32_t array_of(const struct oracle_run *oracle, uint32_t vm, uint32_t disk)
 {
     uint32_t lun = oracle->scenario->vms[vm].disks[disk].lun;
     return lun != SIM_NONE ? oracle->scenario->luns[lun]->san : SIM_NONE;
 }
 
-/* The oracle that judges pages of the record's disk that were never written there; ORACLES if
- * nothing of that disk can be judged. */
-static enum oracle judge_of(const struct oracle_run *oracle, uint32_t vm,
-                            const struct record *record)
+enum oracle damage_judge_of(const struct oracle_run *oracle, uint32_t vm, uint32_t disk)
 {
     const struct state *state = oracle_state_of(oracle, &damage_tracker);
     if (state->disk_lied || vm == SIM_NONE ||
-        (scenario_disk_moves(&oracle->scenario->vms[vm], (uint32_t)record->values[0]) &&
-         damage_on_any_disk(oracle))) {
+        (scenario_disk_moves(&oracle->scenario->vms[vm], disk) && damage_on_any_disk(oracle))) {
         return ORACLES;
     }
-    uint32_t array = array_of(oracle, vm, record->values[0]);
+    uint32_t array = array_of(oracle, vm, disk);
     if (array == SIM_NONE || !state->changed[array]) {
         return ORACLE_BLOCKS;
     }
     return oracle->scenario->sans[array].digests ? ORACLE_DIGESTS : ORACLES;
-}
-
-void damage_check_read(struct oracle_run *oracle, enum oracle who, const struct record *record)
-{
-    uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
-    enum oracle of_foreign = judge_of(oracle, vm, record);
-    const int64_t *v = record->values;
-    bool foreign = strcmp(record->text, block_verdict_text(BLOCK_FOREIGN)) == 0;
-    enum oracle whose = v[2] != 0 ? ORACLE_DURABLE : foreign ? of_foreign : ORACLE_BLOCKS;
-    if (of_foreign != ORACLES && who == whose) {
-        oracle_check(oracle, record->time, false,
-                     "%s read page %" PRId64 " of disk %" PRId64 ": %s", oracle_vm_name(oracle, vm),
-                     v[1], v[0] + 1, record->text);
-    }
-}
-
-void damage_check_disk(struct oracle_run *oracle, enum oracle who, const struct record *record)
-{
-    uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
-    enum oracle of_foreign = judge_of(oracle, vm, record);
-    const int64_t *v = record->values;
-    if (of_foreign == ORACLES || v[1] + v[2] <= 0) {
-        return;
-    }
-    if (who == of_foreign) {
-        oracle_check(oracle, record->time, v[3] == v[4],
-                     "disk %" PRId64 " of %s has %" PRId64 " pages that cannot be there", v[0] + 1,
-                     oracle_vm_name(oracle, vm), v[3] - v[4]);
-    } else if (who == ORACLE_DURABLE) {
-        oracle_check(oracle, record->time, v[4] == 0,
-                     "disk %" PRId64 " of %s lacks %" PRId64 " durable pages", v[0] + 1,
-                     oracle_vm_name(oracle, vm), v[4]);
-    }
 }
 
 /* ---- records --------------------------------------------------------------------------------- */

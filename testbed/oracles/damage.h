@@ -11,9 +11,8 @@ bool damage_in_any_flow(const struct oracle_run *oracle);
 /* Whether an array may hold something else than was written to it. */
 bool damage_on_array(const struct oracle_run *oracle, uint32_t array);
 
-/* The readings of blocks, durable and digests, for io.wrong and io.witnessed. Each oracle says
- * who it is, and judges its own share of what the witness of a disk found. */
-void damage_check_read(struct oracle_run *oracle, enum oracle who, const struct record *record);
-void damage_check_disk(struct oracle_run *oracle, enum oracle who, const struct record *record);
+/* The oracle that judges pages of a VM's disk that were never written there; ORACLES if nothing of
+ * that disk can be judged. */
+enum oracle damage_judge_of(const struct oracle_run *oracle, uint32_t vm, uint32_t disk);
 
 #endif

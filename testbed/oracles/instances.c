@@ -26,6 +26,16 @@ const struct vm_instances *instances_of(const struct oracle_run *oracle, uint32_
     return &state->vms[vm];
 }
 
+bool instances_running(const struct oracle_run *oracle, uint32_t vm)
+{
+    const struct vm_instances *all = instances_of(oracle, vm);
+    uint32_t i = 0;
+    while (i < all->count && !all->items[i].running) {
+        i++;
+    }
+    return i < all->count;
+}
+
 uint32_t instances_target(const struct oracle_run *oracle, uint32_t item)
 {
     const struct state *state = oracle_state_of(oracle, &instances_tracker);
@@ -116,6 +126,7 @@ static void take_gone(void *context, const struct record *record)
 static void take_compared(void *context, const struct record *record)
 {
     struct instance *instance = context;
+    instance->is_loaded = true;
     if (record->values[5] != 0) {
         instance->from = record->values[1];
     }

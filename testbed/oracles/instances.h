@@ -11,6 +11,7 @@ struct instance {
     uint32_t vm, node;
     sim_time created_at;
     bool running, ran;
+    bool is_loaded; /* it goes on from the memory of another */
     bool boots;     /* its cluster has switched it on */
     bool given;     /* its node has passed the commit point with it */
     bool prepared;  /* its node holds it for its source's word */
@@ -29,6 +30,7 @@ struct vm_instances {
 };
 
 const struct vm_instances *instances_of(const struct oracle_run *oracle, uint32_t vm);
+bool instances_running(const struct oracle_run *oracle, uint32_t vm);
 int64_t instance_life(const struct oracle_run *oracle, const struct instance *instance);
 /* NULL if there is none, as in a recording that begins later. */
 const struct instance *instances_find(const struct oracle_run *oracle, uint32_t vm, int64_t number);

@@ -18,12 +18,14 @@ struct oracle_run {
     void *state;         /* what `open` returned */
     struct oracles *all;
     struct oracle_verdict verdict;
+    struct oracle_run *whole; /* that it is a part of, or NULL */
     bool is_blind;
 };
 
 struct oracle_row {
     const char *name;
-    const char *meaning; /* what must hold, without a full stop */
+    const char *meaning;              /* what must hold, without a full stop */
+    const struct oracle_row *part_of; /* optional: its judgements are also those of this one */
     const struct reading *readings;
     /* Optional: makes its state; judges at the end of the run; frees what is not in the arena. */
     void *(*open)(struct oracle_run *oracle);
@@ -45,6 +47,9 @@ __attribute__((format(printf, 4, 5))) void oracle_check(struct oracle_run *oracl
                                                         bool holds, const char *format, ...);
 /* Counts a judgement only if it holds, and returns that. For a text whose figures cost time. */
 bool oracle_passes(struct oracle_run *oracle, bool holds);
+/* It turns out that it could not judge: it says unknown, whatever it has found. */
+void oracle_withdraw(struct oracle_run *oracle);
+bool oracle_is(const struct oracle_run *oracle, enum oracle which);
 /* The state of a tracker, or of another oracle. Not from `open`. */
 const void *oracle_state_of(const struct oracle_run *oracle, const struct oracle_row *row);
 

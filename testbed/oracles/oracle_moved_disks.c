@@ -78,6 +78,7 @@ static const struct reading readings[] = {
 const struct oracle_row moved_disks_oracle = {
     .name = "moved-disks",
     .meaning = "when a disk switches to a new place, that holds exactly what the old one holds",
+    .part_of = &disk_oracle,
     .readings = readings,
     .open = open_state,
 };

@@ -86,6 +86,7 @@ static void *open_state(struct oracle_run *oracle)
 const struct oracle_row replica_durable_oracle = {
     .name = "replica-durable",
     .meaning = "what a replica has acknowledged survives any crash, and no cut is applied in part",
+    .part_of = &disk_oracle,
     .readings = readings,
     .open = open_state,
 };

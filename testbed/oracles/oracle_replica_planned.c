@@ -22,5 +22,6 @@ static const struct reading readings[] = {
 const struct oracle_row replica_planned_oracle = {
     .name = "replica-planned",
     .meaning = "a planned failover loses no write",
+    .part_of = &disk_oracle,
     .readings = readings,
 };

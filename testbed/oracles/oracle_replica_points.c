@@ -81,6 +81,7 @@ const struct oracle_row replica_points_oracle = {
     .name = "replica-points",
     .meaning = "each recovery point holds what the guest had written up to one instant, on all its "
                "disks at once",
+    .part_of = &disk_oracle,
     .readings = readings,
     .open = open_state,
 };

@@ -15,5 +15,6 @@ static const struct reading readings[] = {
 const struct oracle_row replica_test_oracle = {
     .name = "replica-test",
     .meaning = "a test failover does not change the replica's disks",
+    .part_of = &disk_oracle,
     .readings = readings,
 };

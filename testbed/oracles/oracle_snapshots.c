@@ -67,6 +67,7 @@ static const struct reading identity_readings[] = {
 const struct oracle_row snapshots_oracle = {
     .name = "snapshots",
     .meaning = "a snapshot holds what the disks held when it was taken, until it is deleted",
+    .part_of = &disk_oracle,
     .readings = snapshot_readings,
 };
 
@@ -74,6 +75,7 @@ const struct oracle_row merges_oracle = {
     .name = "merges",
     .meaning =
         "a merge leaves the content of a chain of VHDs as it was, wherever it is interrupted",
+    .part_of = &disk_oracle,
     .readings = merge_readings,
 };
 

@@ -1,7 +1,8 @@
 /* testbed/oracles/oracle_table.h - all oracles, in the order of reports.
  *
- * The row (NAME, name) is ORACLE_NAME, and `name_oracle` of oracle_name.c. docs/metrics.md is
- * printed from the table, and a test checks that tests/data/plants.txt has a planted bug for each row. */
+ * The row (NAME, name) is ORACLE_NAME, and `name_oracle` of one of the files. docs/metrics.md is
+ * printed from the table, and a test checks that tests/data/plants.txt has a planted bug for each
+ * row, or for one of its parts. */
 #ifndef ORRERY_TESTBED_ORACLE_TABLE_H
 #define ORRERY_TESTBED_ORACLE_TABLE_H
 
@@ -44,10 +45,18 @@
     ROW(MERGES, merges) \
     ROW(IDENTITIES, identities) \
     ROW(ASSIGNED, assigned) \
+    ROW(DISK, disk) \
+    ROW(BYSTANDER, bystander) \
+    ROW(ORDERS, orders) \
     /* end of the table */
 
-/* Trackers keep what several oracles need, and have no verdict. A row is `name_tracker`. */
+/* Trackers keep what several oracles need, and have no verdict of their own. A row is `name_tracker`.
+ * Each hears a record before those below it. */
 #define ORACLE_TRACKERS(ROW) \
+    ROW(standing_orders) \
+    ROW(standing_replicas) \
+    ROW(touches) \
+    ROW(calm) \
     ROW(instances) \
     ROW(damage) \
     ROW(clusters) \

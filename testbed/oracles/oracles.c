@@ -10,6 +10,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define ORACLE(upper, lower) &lower##_oracle,
 #define TRACKER(name)        &name##_tracker,
@@ -36,26 +37,64 @@ const char *oracle_meaning(enum oracle oracle)
     return table[oracle]->meaning;
 }
 
+static enum oracle whole_of(const struct oracle_row *row)
+{
+    enum oracle whole = 0;
+    while (whole < ORACLES && table[whole] != row->part_of) {
+        whole++;
+    }
+    return whole;
+}
+
+enum oracle oracle_whole(enum oracle oracle)
+{
+    SIM_ASSERT(oracle < ORACLES);
+    return whole_of(table[oracle]);
+}
+
 /* ---- for the oracles ------------------------------------------------------------------------- */
+
+/* Returns whether this is the first violation. */
+static bool count(struct oracle_run *oracle, sim_time now, bool holds)
+{
+    struct oracle_verdict *verdict = &oracle->verdict;
+    if (oracle->is_blind) {
+        return false;
+    }
+    verdict->judged++;
+    if (verdict->held == TRUTH_FALSE) {
+        return false;
+    }
+    verdict->held = holds ? TRUTH_TRUE : TRUTH_FALSE;
+    verdict->at = holds ? 0 : now;
+    return !holds;
+}
 
 void oracle_check(struct oracle_run *oracle, sim_time now, bool holds, const char *format, ...)
 {
     struct oracle_verdict *verdict = &oracle->verdict;
-    if (oracle->is_blind) {
-        return;
-    }
-    verdict->judged++;
-    if (verdict->held == TRUTH_FALSE) {
-        return;
-    }
-    verdict->held = holds ? TRUTH_TRUE : TRUTH_FALSE;
-    if (!holds) {
+    if (count(oracle, now, holds)) {
         va_list arguments;
         va_start(arguments, format);
         (void)vsnprintf(verdict->what, sizeof verdict->what, format, arguments);
         va_end(arguments);
-        verdict->at = now;
     }
+    if (oracle->whole != NULL && !oracle->is_blind && count(oracle->whole, now, holds)) {
+        memcpy(oracle->whole->verdict.what, verdict->what, sizeof verdict->what);
+        oracle->whole->verdict.is_told_by_part = verdict->name != NULL;
+    }
+}
+
+void oracle_withdraw(struct oracle_run *oracle)
+{
+    oracle->verdict.held = TRUTH_UNKNOWN;
+    oracle->verdict.judged = 0;
+    oracle->verdict.what[0] = '\0';
+}
+
+bool oracle_is(const struct oracle_run *oracle, enum oracle which)
+{
+    return oracle == &oracle->all->runs[which];
 }
 
 bool oracle_passes(struct oracle_run *oracle, bool holds)
@@ -155,6 +194,10 @@ struct oracles *oracles_new(const struct scenario *scenario, struct recorder *re
             .all = oracles,
             .verdict = {.name = row->name, .meaning = row->meaning, .held = TRUTH_UNKNOWN},
         };
+        if (row->part_of != NULL) {
+            run->whole = &oracles->runs[whole_of(row)];
+            run->verdict.part_of = row->part_of->name;
+        }
         run->state = row->open != NULL ? row->open(run) : NULL;
         readings_add(oracles->readings, row->readings, run, NULL);
     }
@@ -179,8 +222,7 @@ void oracles_blind(struct oracles *oracles, enum oracle oracle)
     struct oracle_run *run = &oracles->runs[oracle];
     run->is_blind = true;
     if (run->verdict.held == TRUTH_TRUE) {
-        run->verdict.held = TRUTH_UNKNOWN;
-        run->verdict.judged = 0;
+        oracle_withdraw(run);
     }
 }
 

@@ -6,7 +6,7 @@
  *  O2. The first violation of each is kept, with its instant and words.
  *  O3. A stream into whose payload a fault put another byte behind all checksums (corrupt-repaired) is not judged by `streams`: TCP cannot
  *      know. Who uses the stream must notice, and `memory` and `state` judge whether it did.
- *  O4. Once a disk has done other than it said (disk.lied), `blocks` and `durable` judge nothing more: nobody above it can know. A ledger in the guest
+ *  O4. Once a disk has done other than it said (disk.lied), `disk` and `bystander` judge nothing more: nobody above it can know. A ledger in the guest
  *      must notice.
  *  O5. The same holds of disks on an array without digests, once such a fault (O3) has changed what went to it or came from it. Where it has digests, `digests`
  *      judges what the guest reads that was never written.
@@ -26,14 +26,18 @@ enum oracle { ORACLE_TABLE(ORACLE_NUMBER) ORACLES };
 struct oracle_verdict {
     const char *name;
     const char *meaning;
-    enum truth held; /* unknown: judged nothing */
-    uint64_t judged; /* how often */
-    sim_time at;     /* of the first violation */
+    const char *part_of;  /* the name of the oracle that sums it up with others, or NULL */
+    bool is_told_by_part; /* its violation is that of another oracle, which is a part of it */
+    enum truth held;      /* unknown: judged nothing */
+    uint64_t judged;      /* how often */
+    sim_time at;          /* of the first violation */
     char what[160];
 };
 
 const char *oracle_name(enum oracle oracle);
 const char *oracle_meaning(enum oracle oracle);
+/* The oracle that it is a part of, or ORACLES. */
+enum oracle oracle_whole(enum oracle oracle);
 
 struct oracles;
 

@@ -411,6 +411,8 @@ static void attach(void *context, struct timeline *timeline, struct oracles *ora
     blind(supervisor, ORACLE_STREAMS);
     blind(supervisor, ORACLE_FRAMES);
     blind(supervisor, ORACLE_LEAKS);
+    blind(supervisor, ORACLE_BYSTANDER);
+    blind(supervisor, ORACLE_ORDERS);
     if (supervisor->plan.options->tgt) {
         blind_to_arrays(supervisor);
     }

@@ -553,7 +553,7 @@ static void print_oracles(const struct text_page *page)
         struct oracle_verdict verdict;
         oracles_verdict(page->result->oracles, (enum oracle)i, &verdict);
         judged = judged || verdict.held != TRUTH_UNKNOWN;
-        if (verdict.held != TRUTH_FALSE) {
+        if (verdict.held != TRUTH_FALSE || verdict.is_told_by_part) {
             continue;
         }
         if (!space) {

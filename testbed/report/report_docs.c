@@ -59,6 +59,7 @@ static const struct report_field expectation_fields[] = {
 };
 static const struct report_field oracle_fields[] = {
     {"name", FIELD_TEXT, "see below", NULL, false},
+    {"part_of", FIELD_TEXT, "the oracle that counts its checks too, and fails with it", NULL, true},
     {"verdict", FIELD_VERDICT, "`unknown` if it had nothing to check", NULL, false},
     {"judged", FIELD_INTEGER, "number of checks made", NULL, false},
     {"at_ns", FIELD_INTEGER, "time of the first violation", NULL, true},
@@ -367,10 +368,11 @@ static void print_limits(FILE *out)
 
 static void print_oracles(FILE *out)
 {
-    fputs("\n### Oracles\n\n| name | what must hold |\n|---|---|\n", out);
+    fputs("\n### Oracles\n\n| name | what must hold | part of |\n|---|---|---|\n", out);
     for (uint32_t i = 0; i < ORACLES; i++) {
-        fprintf(out, "| `%s` | %s |\n", oracle_name((enum oracle)i),
-                oracle_meaning((enum oracle)i));
+        enum oracle whole = oracle_whole((enum oracle)i);
+        fprintf(out, "| `%s` | %s | %s |\n", oracle_name((enum oracle)i),
+                oracle_meaning((enum oracle)i), whole < ORACLES ? oracle_name(whole) : "");
     }
 }
 

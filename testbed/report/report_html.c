@@ -141,7 +141,7 @@ static void print_oracles(const struct html_page *page)
         struct oracle_verdict verdict;
         struct report_text text = {0};
         oracles_verdict(page->result->oracles, (enum oracle)i, &verdict);
-        if (verdict.held == TRUTH_FALSE) {
+        if (verdict.held == TRUTH_FALSE && !verdict.is_told_by_part) {
             report_add_oracle(&text, &verdict);
             fprintf(page->out, "<p class=\"judged fail\"><b>%s oracle</b> ", sign_of(TRUTH_FALSE));
             html_text(page->out, text.bytes);

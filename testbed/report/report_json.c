@@ -224,6 +224,9 @@ static json_t *oracles_json(const struct run_result *result)
         json_t *object = json_object();
         oracles_verdict(result->oracles, (enum oracle)i, &verdict);
         set_text(object, "name", verdict.name);
+        if (verdict.part_of != NULL) {
+            set_text(object, "part_of", verdict.part_of);
+        }
         set_text(object, "verdict", verdict_word(verdict.held));
         set_integer(object, "judged", verdict.judged);
         if (verdict.held == TRUTH_FALSE) {

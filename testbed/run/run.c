@@ -460,7 +460,7 @@ struct call_census *run_calls(struct run *run)
     return timeline_calls_census(run->timeline);
 }
 
-const struct oracles *run_oracles(const struct run *run)
+struct oracles *run_oracles(const struct run *run)
 {
     return run->oracles;
 }

@@ -3,15 +3,17 @@
  * At each cut it marks what the guest had written to all its disks. When a site claims to hold that
  * cut, its medium is compared with the mark. When a VM boots from it, the mark becomes the start of
  * that VM's block witnesses and ledger receipts, so every later read is judged too. That also covers
- * test copies, and disks whose pages cannot be found on the medium. */
+ * test copies. */
 #include "testbed/world/world_replicas.h"
 
 #include "san/disk/block_history.h"
 #include "sim/assert.h"
 #include "testbed/language/scenario_replica.h"
+#include "testbed/world/disk_witness.h"
 #include "testbed/world/stored_vm.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_private.h"
+#include "vm/hypervisor/memory_witness.h"
 
 #include <string.h>
 
@@ -43,6 +45,7 @@ struct replica_witness {
         uint64_t written_offset;
         uint64_t written_before[VM_DISKS_MAX]; /* its last failover, by disk */
         const struct cut *checked;             /* last, after a merge */
+        uint32_t merges;                       /* in a row up to that */
         bool intact;                           /* its disks should still hold that */
         int64_t test;                          /* the request of its test copy */
     } sites[REPLICA_SITES_MAX];
@@ -159,7 +162,9 @@ void replica_witness_end_era(struct replica_witness *witness, uint32_t site)
 /* Others write the site's disks from now on. */
 static void forget_content(struct replica_witness *witness, uint32_t site)
 {
+    struct world *world = witness->world;
     replica_witness_end_era(witness, site);
+    memory_witness_overwrite(&world->vms, &world->vm_specs[witness->vm->replica.presences[site]]);
     for (uint32_t i = 0; i < witness->vm->disk_count; i++) {
         if (witness->vm->disks[i].replicate) {
             block_witness_reset(disk_witness(witness, witness->vm->replica.presences[site], i),
@@ -182,88 +187,100 @@ static void lose_host_cache(const struct replica_witness *witness, uint32_t pres
 
 /* ---- comparing ---- */
 
-/* A disk of a site: the active layer of its snapshots, or else a part of a simulated disk. */
-struct medium {
-    struct world *world;
-    struct tree *tree;
-    struct open_layer *active;
-    uint32_t number;
-    const struct disk *disk;
-    uint64_t first_page;
+struct comparing {
+    struct block_history *history;
+    uint32_t mark;
+    struct disk_reader reader;
+    struct block_comparison found;
 };
 
-static uint32_t read_medium(void *context, uint64_t number)
+static void compare_unwatched(void *context, uint64_t page)
 {
-    const struct medium *medium = context;
-    struct page_pool *pool = medium->world->pages;
-    struct page page = page_zero();
-    if (medium->active == NULL) {
-        return page_crc32c(pool, disk_page_seen(medium->disk, medium->first_page + number));
+    struct comparing *c = context;
+    if (!block_history_watches(c->history, page)) {
+        uint64_t pages = c->found.pages, wrong = c->found.wrong;
+        block_history_compare_page(c->history, c->mark, page, &c->found);
+        c->found.pages = pages + (c->found.wrong - wrong); /* so it depends on no handle */
     }
-    uint32_t crc =
-        stored_vm_read(medium->tree, medium->active->disks[medium->number].vhd, number, &page)
-            ? page_crc32c(pool, page)
-            : 0;
-    page_unref(pool, page);
-    return crc;
 }
 
-static struct medium open_medium(struct world *world, uint32_t presence)
+/* In the pages that were written after mark `since`, or in all. `test` may be NULL. */
+static void compare_disk(struct comparing *c, uint32_t since, const struct block_witness *test)
 {
-    struct medium medium = {.world = world};
-    if (scenario_presence(world->scenario, presence)->folder.name != NULL) {
-        medium.tree = stored_vm_open(world, presence, false);
+    c->found = (struct block_comparison){.read = disk_reader_page, .context = &c->reader};
+    block_history_compare(c->history, c->mark, since, &c->found);
+    for (uint32_t i = 0; test != NULL && i < block_witness_count(test); i++) {
+        block_history_compare_page(c->history, c->mark, block_witness_page(test, i), &c->found);
     }
-    if (medium.tree != NULL &&
-        medium.tree->loaded) { /* the oracle `merges` reports broken chains */
-        (void)!tree_open(medium.tree, medium.tree->manifest.active, RT_FOREVER, &medium.active);
+    if (since == 0 && c->found.wrong == 0) {
+        c->found.pages += block_history_fill(c->history).count > 0;
+        disk_reader_changes(&c->reader, block_history_fill(c->history), compare_unwatched, c);
     }
-    return medium;
+    disk_reader_close(&c->reader);
 }
 
-/* False if its pages cannot be found. */
-static bool choose_disk(struct medium *medium, const struct scenario_vm *vm, uint32_t number)
+/* The active layer of a site's snapshots, or NULL: the oracle `merges` reports broken chains. */
+static const struct open_layer *open_active(struct tree *tree)
 {
-    const struct scenario_vm_disk *disk = world_disk_location(medium->world, vm, number);
-    medium->number = number;
-    medium->disk = medium->world->disks[disk->disk].disk;
-    return vm->folder.name != NULL ? medium->active != NULL
-                                   : world_disk_start(disk, &medium->first_page);
+    struct open_layer *active = NULL;
+    if (tree != NULL && tree->loaded) {
+        (void)!tree_open(tree, tree->manifest.active, RT_FOREVER, &active);
+    }
+    return active;
+}
+
+/* A long series of merges is compared whole ever more rarely. */
+static uint32_t checked_up_to(struct site *site, const struct cut *cut,
+                              enum replica_occasion occasion)
+{
+    const struct cut *before = site->checked;
+    bool follows = occasion == REPLICA_AFTER_MERGE && before != NULL && before->era == cut->era &&
+                   before->mark < cut->mark;
+    site->merges = follows ? site->merges + 1 : 0;
+    return (site->merges & (site->merges + 1)) != 0 ? before->mark : 0;
 }
 
 static void check(struct replica_witness *witness, uint32_t site, const struct cut *cut,
                   enum replica_occasion occasion)
 {
-    const struct scenario_vm *there =
-        scenario_presence(witness->world->scenario, witness->vm->replica.presences[site]);
-    const struct cut *before = witness->sites[site].checked;
-    bool follows = occasion == REPLICA_AFTER_MERGE && before != NULL && before->era == cut->era &&
-                   before->mark < cut->mark;
+    struct world *world = witness->world;
+    uint32_t presence = witness->vm->replica.presences[site];
+    const struct scenario_vm *there = scenario_presence(world->scenario, presence);
+    uint32_t since = checked_up_to(&witness->sites[site], cut, occasion);
     int64_t values[RECORD_VALUES_MAX] = {witness->replica->vm, site, cut->id, occasion};
-    struct medium medium = open_medium(witness->world, witness->vm->replica.presences[site]);
+    struct tree *tree =
+        there->folder.name != NULL ? stored_vm_open(world, presence, STORED_SEEN) : NULL;
+    const struct open_layer *active = open_active(tree);
     const bool *lacking = lacking_at(witness, site);
     for (uint32_t i = there->disk_count; i-- > 0;) {
-        struct block_history *history = cut->era->disks[i];
-        struct block_comparison comparison = {.read = read_medium, .context = &medium};
-        if (history == NULL || is_left_out(cut, lacking, i) || !choose_disk(&medium, there, i)) {
+        struct comparing c = {cut->era->disks[i], cut->mark, .reader = {.pool = world->pages}};
+        struct tree *plain = NULL;
+        if (c.history == NULL || is_left_out(cut, lacking, i)) {
             continue;
         }
-        block_history_compare(history, cut->mark, follows ? before->mark : 0, &comparison);
-        const struct block_witness *test =
-            disk_witness(witness, witness->replica->first_test + site, i);
-        for (uint32_t n = 0; occasion == REPLICA_AFTER_TEST && n < block_witness_count(test); n++) {
-            block_history_compare_page(history, cut->mark, block_witness_page(test, n),
-                                       &comparison);
+        if (active != NULL) {
+            c.reader.medium = vhd_medium(active->disks[i].vhd);
+        } else if (there->folder.name != NULL ||
+                   (plain = stored_vm_open_disk(world, presence, i, STORED_SEEN,
+                                                &c.reader.medium)) == NULL) {
+            continue;
         }
-        values[4] += (int64_t)comparison.pages;
-        values[5] += (int64_t)comparison.wrong;
-        if (comparison.wrong > 0) {
+        c.reader.rt = (plain != NULL ? plain : tree)->rt;
+        uint32_t test = witness->replica->first_test + site;
+        compare_disk(&c, since,
+                     occasion == REPLICA_AFTER_TEST ? disk_witness(witness, test, i) : NULL);
+        if (plain != NULL) {
+            stored_vm_close(plain);
+        }
+        values[4] += (int64_t)c.found.pages;
+        values[5] += (int64_t)c.found.wrong;
+        if (c.found.wrong > 0) {
             values[6] = i;
-            values[7] = (int64_t)comparison.first_wrong;
+            values[7] = (int64_t)c.found.first_wrong;
         }
     }
-    if (medium.tree != NULL) {
-        stored_vm_close(medium.tree);
+    if (tree != NULL) {
+        stored_vm_close(tree);
     }
     witness->sites[site].checked = cut;
     witness->sites[site].intact = occasion != REPLICA_BEFORE_BOOT;

@@ -147,7 +147,7 @@ struct world_export *world_export_of(const struct world *world, uint32_t item)
 static bool put_in_place(struct world *world, uint32_t index, char *why, size_t why_capacity)
 {
     const struct scenario_vm *vm = &world->scenario->vms[index];
-    struct tree_copy copy = {.to = stored_vm_open(world, index, true)};
+    struct tree_copy copy = {.to = stored_vm_open(world, index, STORED_WRITABLE)};
     copy.from = vm_folder_tree(copy.to->rt, world_folder_of(world, index), vm);
     enum rt_error err = copy.to->loaded ? tree_load(copy.from, RT_FOREVER) : RT_INVALID;
     copy.present = copy.from->manifest.active;

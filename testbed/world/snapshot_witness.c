@@ -2,10 +2,13 @@
  *
  * When a VM's disks are frozen, their witnesses and the receipts of its ledgers are copied. Applying
  * the snapshot puts the copies back, so from then on anything newer that the guest reads is wrong.
- * The files are compared with the copies before a snapshot is deleted, after a merge, and at the end. */
+ * The files are compared with the copies before a snapshot is deleted, after a merge, and
+ * at the end, when those of exports and backups are compared too. */
 #include "cluster/snapshots/snapshots_records.h"
+#include "testbed/images/offline_node.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/service_records.h"
+#include "testbed/world/disk_witness.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_vms.h"
 #include "testbed/world/snapshots_private.h"
@@ -14,6 +17,7 @@
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_private.h"
 #include "testbed/world/world_replicas.h"
+#include "vm/hypervisor/memory_witness.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -25,6 +29,8 @@
 /* Shared by a VM, its exports and its clones. */
 struct known_state {
     uint32_t users, disk_count;
+    uint32_t vm;          /* that had it */
+    uint64_t disks_state; /* vm/hypervisor/memory_witness.h */
     struct guest_receipt receipts[GUEST_DISK_LOADS_MAX];
     struct block_witness *disks[];
 };
@@ -64,6 +70,8 @@ static struct known_state *copy_present(const struct world *world, uint32_t vm)
     struct known_state *state =
         world_take(1, sizeof *state + count * sizeof(struct block_witness *));
     state->disk_count = count;
+    state->vm = vm;
+    state->disks_state = memory_witness_disks(&world->vms, &world->vm_specs[vm]);
     memcpy(state->receipts, receipts_of(world, vm), sizeof state->receipts);
     for (uint32_t i = 0; i < GUEST_DISK_LOADS_MAX; i++) {
         state->receipts[i].author = state->receipts[i].author != 0
@@ -147,21 +155,21 @@ static void forget_deleted(struct known_states **list, const struct manifest *ma
     }
 }
 
-static void go_back(struct world *world, uint32_t vm, const struct known_state *state)
+static void go_back(struct world *world, uint32_t vm, const struct known_state *state,
+                    const char *name)
 {
     struct guest_receipt *receipts = receipts_of(world, vm);
-    struct block_witness *unknown = block_witness_new(world->pages);
     uint32_t original = scenario_vm_original(world->scenario, vm);
     const struct scenario_replica *replica = &scenario_presence(world->scenario, vm)->replica;
     if (replica->site_count > 0) {
         replica_witness_end_era(world->replicas[original].witness, replica->site);
     }
-    block_witness_begin_unknown(unknown);
+    memory_witness_go_back(&world->vms, &world->vm_specs[vm],
+                           state != NULL ? state->disks_state : DISKS_STATE_UNKNOWN, name);
     for (uint32_t i = 0; i < world->vm_specs[vm].disk_count; i++) {
         block_witness_go_back(witness_of(world, vm, i),
-                              state != NULL && i < state->disk_count ? state->disks[i] : unknown);
+                              state != NULL && i < state->disk_count ? state->disks[i] : NULL);
     }
-    block_witness_free(unknown);
     for (uint32_t i = 0; i < scenario_presence(world->scenario, vm)->guest.ledger_count; i++) {
         bool is_known = state != NULL &&
                         guest_ledgers_agree(&world->guest_disks[original],
@@ -211,7 +219,7 @@ void world_note_import(struct world *world, uint32_t vm, const struct world_expo
     const struct known_states *known = export != NULL ? export->known : NULL;
     known_states_free(watched->known);
     watched->known = known != NULL ? share(known->next) : NULL;
-    go_back(world, vm, known != NULL ? known->state : NULL);
+    go_back(world, vm, known != NULL ? known->state : NULL, "");
 }
 
 /* ---- checks ---- */
@@ -220,63 +228,54 @@ struct check {
     struct world *world;
     uint32_t vm;
     struct tree *tree;
+    const struct known_states *copied; /* of an export or a backup; NULL: the VM's own files */
+    const char *copy_name;             /* "export" or "backup" */
     bool of_merge;
     bool may_lack_unflushed; /* in the active layer */
-    int64_t pages;
+    struct disk_findings found;
     char wrong[RECORD_TEXT_MAX + 1];
 };
 
-/* Judges the pages that `pages` watches, but for those that the judge does if it is another. */
-static void compare(struct check *check, struct vhd *vhd, uint32_t disk,
-                    const struct block_witness *judge, const struct block_witness *pages)
-{
-    for (uint32_t i = 0; i < block_witness_count(pages) && check->wrong[0] == 0; i++) {
-        uint64_t number = block_witness_page(pages, i);
-        struct page page;
-        if (pages != judge && block_witness_number(judge, number) != SIM_NONE) {
-            continue;
-        }
-        enum block_verdict verdict = BLOCK_LOST;
-        if (stored_vm_read(check->tree, vhd, number, &page)) {
-            verdict = pages == judge ? block_witness_judge_at(judge, i, page)
-                                     : block_witness_judge(judge, number, page);
-        }
-        page_unref(check->world->pages, page);
-        check->pages += verdict != BLOCK_UNKNOWN;
-        if (verdict > BLOCK_UNKNOWN) {
-            snprintf(check->wrong, sizeof check->wrong, "page %" PRIu64 " of disk %u is wrong: %s",
-                     number, disk + 1, block_verdict_text(verdict));
-        }
-    }
-}
-
-/* The lenient judge is a copy, so it is made only if the strict one objects. */
-static void compare_present(struct check *check, struct vhd *vhd, uint32_t disk,
-                            const struct block_witness *present)
-{
-    const struct check before = *check;
-    compare(check, vhd, disk, present, present);
-    if (check->wrong[0] != 0 && check->may_lack_unflushed) {
-        struct block_witness *lenient = block_witness_copy(present);
-        block_witness_lose_power(lenient);
-        *check = before;
-        compare(check, vhd, disk, lenient, lenient);
-        block_witness_free(lenient);
-    }
-}
-
+/* `state` NULL: the present. */
 static void compare_layer(struct check *check, const struct open_layer *open,
                           const struct known_state *state)
 {
-    for (uint32_t i = 0; i < (state != NULL ? state->disk_count : check->tree->disk_count); i++) {
+    uint32_t count = state != NULL ? state->disk_count : check->tree->disk_count;
+    for (uint32_t i = 0; i < count && check->found.wrong == 0; i++) {
         const struct block_witness *present = witness_of(check->world, check->vm, i);
-        if (state != NULL) {
-            compare(check, open->disks[i].vhd, i, state->disks[i], state->disks[i]);
-            compare(check, open->disks[i].vhd, i, state->disks[i], present);
-        } else if (check->wrong[0] == 0) {
-            compare_present(check, open->disks[i].vhd, i, present);
+        struct disk_reader reader = {.pool = check->world->pages,
+                                     .rt = check->tree->rt,
+                                     .medium = vhd_medium(open->disks[i].vhd)};
+        const struct disk_comparison comparison = {
+            .judge = state != NULL ? state->disks[i] : present,
+            .later = state != NULL ? present : NULL,
+            .may_lack_unflushed = state == NULL && check->may_lack_unflushed};
+        disk_witness_compare(&reader, comparison, &check->found);
+        disk_reader_close(&reader);
+        if (check->found.wrong > 0) {
+            snprintf(check->wrong, sizeof check->wrong, "page %" PRIu64 " of disk %u is wrong: %s",
+                     check->found.first_page, i + 1,
+                     block_verdict_text(check->found.first_verdict));
         }
     }
+}
+
+/* Of an export or a backup, only what is wrong. */
+static void say_checked(const struct check *check, const struct layer *layer)
+{
+    char text[3 * RECORD_TEXT_MAX] = "";
+    bool has_name = layer != NULL && layer->name[0] != 0;
+    if (check->wrong[0] != 0) {
+        snprintf(text, sizeof text, "in %s%s%s%s, %s", has_name ? "snapshot " : "its present state",
+                 has_name ? layer->name : "", check->copied != NULL ? " in the " : "",
+                 check->copied != NULL ? check->copy_name : "", check->wrong);
+        text[RECORD_TEXT_MAX] = 0;
+    } else if (check->copied != NULL) {
+        return;
+    }
+    uint32_t vm = check->world->snapshots->vms[check->vm].settings->number;
+    say(check->world, SNAPSHOT_CHECKED, (const int64_t[]){vm, check->of_merge, check->found.pages},
+        text);
 }
 
 static void check_layer(struct check check, uint32_t number)
@@ -284,9 +283,9 @@ static void check_layer(struct check check, uint32_t number)
     const struct watched_vm *watched = &check.world->snapshots->vms[check.vm];
     struct manifest *manifest = &check.tree->manifest;
     const struct layer *layer = manifest_layer(manifest, number);
-    const struct known_state *state = layer != NULL ? recall(watched->known, layer->state) : NULL;
+    const struct known_states *known = check.copied != NULL ? check.copied : watched->known;
+    const struct known_state *state = layer != NULL ? recall(known, layer->state) : NULL;
     struct open_layer *open = NULL;
-    char text[2 * RECORD_TEXT_MAX] = "";
     if (check.tree->loaded && (layer == NULL || manifest->incomplete)) {
         return; /* the node that asks has lost the VM, or an import is under way */
     }
@@ -297,27 +296,38 @@ static void check_layer(struct check check, uint32_t number)
     }
     if (err != RT_OK) {
         snprintf(check.wrong, sizeof check.wrong, "%s", tree_explain(check.tree, RT_INVALID));
-    } else if (number == manifest->active ? manifest->applies == watched->applies
-                                          : state != NULL && layer->name[0] != 0) {
+    } else if (number == manifest->active
+                   ? check.copied != NULL ||
+                         snapshot_witness_follows(check.world, check.vm, manifest)
+                   : state != NULL && layer->name[0] != 0) {
         compare_layer(&check, open, state);
     }
-    if (check.wrong[0] != 0) {
-        bool has_name = layer != NULL && layer->name[0] != 0;
-        snprintf(text, sizeof text, "in %s%s, %s", has_name ? "snapshot " : "its present state",
-                 has_name ? layer->name : "", check.wrong);
-        text[RECORD_TEXT_MAX] = 0;
+    say_checked(&check, layer);
+}
+
+static void check_snapshots(struct check check)
+{
+    const struct manifest *manifest = &check.tree->manifest;
+    for (uint32_t i = 0; check.tree->loaded && i < manifest->count; i++) {
+        if (manifest->layers[i].name[0] != 0) {
+            check_layer(check, manifest->layers[i].number);
+        }
     }
-    say(check.world, SNAPSHOT_CHECKED,
-        (const int64_t[]){watched->settings->number, check.of_merge, check.pages}, text);
+}
+
+bool snapshot_witness_follows(const struct world *world, uint32_t vm,
+                              const struct manifest *manifest)
+{
+    return !manifest->incomplete && manifest->applies == world->snapshots->vms[vm].applies;
 }
 
 static void check_now(struct world *world, uint32_t vm, uint32_t number, bool of_merge)
 {
-    struct tree *tree = stored_vm_open(world, vm, false);
+    struct tree *tree = stored_vm_open(world, vm, STORED_SEEN);
     if (tree == NULL) {
         return;
     }
-    check_layer((struct check){world, vm, tree, of_merge,
+    check_layer((struct check){world, vm, tree, .of_merge = of_merge,
                                .may_lack_unflushed = !world_is_on_at_site(world, vm)},
                 number);
     stored_vm_close(tree);
@@ -338,7 +348,10 @@ static void take_sighting(struct world *world, const void *data)
     } else if (seen->sight == SNAPSHOT_SEES_COMMITTED) {
         if (seen->manifest.applies > watched->applies) {
             watched->applies = seen->manifest.applies;
-            go_back(world, seen->vm, recall(watched->known, seen->manifest.last_applied));
+            const struct layer *layer =
+                layer_in_state(&seen->manifest, seen->manifest.last_applied);
+            go_back(world, seen->vm, recall(watched->known, seen->manifest.last_applied),
+                    layer != NULL ? layer->name : "");
         }
         forget_deleted(&watched->known, &seen->manifest);
     } else {
@@ -396,23 +409,53 @@ static void record_identities(struct world *world, uint32_t vm, const struct tre
 
 static void record_vm(struct world *world, uint32_t vm)
 {
-    struct tree *tree = stored_vm_open(world, vm, false);
+    struct tree *tree = stored_vm_open(world, vm, STORED_SEEN);
     if (tree == NULL) {
         return;
     }
     const struct manifest *manifest = &tree->manifest;
     check_layer((struct check){world, vm, tree, .of_merge = true, .may_lack_unflushed = true},
                 manifest->active);
-    for (uint32_t i = 0; tree->loaded && i < manifest->count; i++) {
-        if (manifest->layers[i].name[0] != 0) {
-            check_layer((struct check){world, vm, tree, .of_merge = false},
-                        manifest->layers[i].number);
-        }
-    }
+    check_snapshots((struct check){world, vm, tree, .of_merge = false});
     if (tree->loaded && vm < world->scenario->vm_count) {
         record_identities(world, vm, tree);
+        RECORD(world->recorder, world->vms.record_base + VM_SNAPSHOTS_FOUND,
+               world->vm_specs[vm].origin, 0, "", manifest_snapshots(manifest));
     }
     stored_vm_close(tree);
+}
+
+static void check_copy(struct world *world, struct tree *tree, const struct known_states *known,
+                       const char *name)
+{
+    const struct check check = {world, known->state->vm, tree, known, name, .of_merge = false};
+    check_layer(check, tree->manifest.active);
+    check_snapshots(check);
+}
+
+static void record_export(struct world *world, struct world_export *export)
+{
+    struct offline_node node = offline_node_of(world->pages);
+    struct tree *tree = vm_folder_tree(
+        &node.rt, &export->folder, scenario_presence(world->scenario, export->known->state->vm));
+    (void)!tree_load(tree, RT_FOREVER);
+    check_copy(world, tree, export->known, "export");
+    tree_close(tree, 0);
+    free(tree);
+}
+
+static void record_backup(struct world *world, const struct world_export *backup)
+{
+    for (const struct backed_up_vm *vm = backup->vms; vm != NULL; vm = vm->next) {
+        if (vm->files.known != NULL) {
+            struct memory_disk scratch; /* opening replays journals */
+            memory_disk_copy(&scratch, &backup->volume);
+            struct tree *tree = stored_vm_open_copy(world, vm->vm, vm->parts, &scratch);
+            check_copy(world, tree, vm->files.known, "backup");
+            stored_vm_close(tree);
+            memory_disk_close(&scratch);
+        }
+    }
 }
 
 void world_record_snapshots(struct world *world)
@@ -421,6 +464,14 @@ void world_record_snapshots(struct world *world)
          i++) {
         if (world->snapshots->vms[i].settings != NULL) {
             record_vm(world, i);
+        }
+    }
+    for (uint32_t i = 0; world->snapshots != NULL && i < world->snapshots->export_count; i++) {
+        struct world_export *made = &world->snapshots->exports[i];
+        if (made->is_complete && made->known != NULL) {
+            record_export(world, made);
+        } else if (made->is_complete) {
+            record_backup(world, made);
         }
     }
 }

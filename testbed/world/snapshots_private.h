@@ -20,6 +20,9 @@ struct world_snapshots {
 /* The `observe` of the settings; the context is the world. */
 void snapshot_witness_observe(void *context, uint32_t vm, enum snapshot_sight sight, uint32_t value,
                               const struct manifest *manifest);
+/* Whether the witnesses of the VM's disks describe the active layer of this manifest. */
+bool snapshot_witness_follows(const struct world *world, uint32_t vm,
+                              const struct manifest *manifest);
 void known_states_free(struct known_states *known);
 
 #endif

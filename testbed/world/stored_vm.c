@@ -13,6 +13,7 @@
 #include "testbed/world/snapshots_private.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_private.h"
+#include "testbed/world/world_volumes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,8 +24,9 @@ struct view {
     struct page_pool *pool;
     struct disk *disk;
     uint64_t first_sector;
-    bool writes;
-    struct page_index written; /* otherwise the pages that were written are kept here */
+    enum stored_view how;
+    struct page_index
+        written; /* unless it is writable, the pages that were written are kept here */
     struct page *pages;
     struct folder *root; /* of a shared volume */
     struct vhd_chain *chain;
@@ -45,10 +47,9 @@ struct stored_vm {
     struct offline_node node;
     struct tree_disk *disks;
     struct directory directory;
-    struct rt_disk_request read; /* keeps the room for its slices */
-    struct folder *own_root;     /* of a folder that is no directory of a shared volume */
-    bool lacks_room;             /* for a file that no node has made yet */
-    struct view views[];         /* of each disk, then of the folder */
+    struct folder *own_root; /* of a folder that is no directory of a shared volume */
+    bool lacks_room;         /* for a file that no node has made yet */
+    struct view views[];     /* of each disk, then of the folder */
 };
 
 /* ---- the medium ---- */
@@ -56,14 +57,18 @@ struct stored_vm {
 static struct page page_at(const struct view *view, uint64_t number)
 {
     uint32_t kept = page_index_get(&view->written, number);
-    return kept != SIM_NONE ? view->pages[kept] : disk_page_seen(view->disk, number);
+    if (kept != SIM_NONE) {
+        return view->pages[kept];
+    }
+    return view->how == STORED_DURABLE ? disk_page_durable(view->disk, number)
+                                       : disk_page_seen(view->disk, number);
 }
 
 /* Takes over the reference. */
 static void put_page(struct view *view, uint64_t number, struct page page)
 {
     uint32_t kept = page_index_get(&view->written, number), count = view->written.count;
-    if (view->writes) {
+    if (view->how == STORED_WRITABLE) {
         struct rope data;
         rope_init(&data);
         rope_push(&data, view->pool, (struct slice){page, 0, PAGE_BYTES});
@@ -305,7 +310,7 @@ static const struct scenario_vm_disk **find_parts(const struct world *world, uin
 }
 
 static struct tree *open_parts(struct world *world, uint32_t vm,
-                               const struct scenario_vm_disk *const *parts, bool writes,
+                               const struct scenario_vm_disk *const *parts, enum stored_view how,
                                struct memory_disk *copy)
 {
     static const struct folder_kind kind = {.open = open_below, .remove = remove_below};
@@ -323,29 +328,30 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
     stored->tree.identity = settings->identity;
     stored->tree.hardware = settings->hardware;
     for (uint32_t i = 0; i < count && good; i++) {
-        stored->views[i].writes = writes;
+        stored->views[i].how = how;
         stored->disks[i].file = settings->disks[i].file;
         stored->disks[i].format = settings->disks[i].format;
         good = open_disk(stored, &stored->views[i], parts[i], &stored->disks[i].base);
-        if (good && !writes && parts[i]->grown_bytes > 0) {
+        if (good && how != STORED_WRITABLE && parts[i]->grown_bytes > 0) {
             struct layout_view view;
             find_size(stored, &stored->views[i], parts[i],
                       find_layout(world, vm, &view) ? view.parts[i].bytes : 0, &stored->disks[i]);
         }
     }
-    stored->views[count].writes = writes;
+    stored->views[count].how = how;
     if (good && open_folder(stored, &stored->views[count], parts[count])) {
         (void)!tree_load(&stored->tree, RT_FOREVER);
     }
     return &stored->tree;
 }
 
-struct tree *stored_vm_open(struct world *world, uint32_t vm, bool writes)
+struct tree *stored_vm_open(struct world *world, uint32_t vm, enum stored_view how)
 {
+    bool writes = how == STORED_WRITABLE;
     const struct scenario_vm *of = scenario_presence(world->scenario, vm);
     const struct scenario_vm_disk **parts =
         find_parts(world, vm, !writes && scenario_folder_moves(of));
-    struct tree *tree = parts != NULL ? open_parts(world, vm, parts, writes, NULL) : NULL;
+    struct tree *tree = parts != NULL ? open_parts(world, vm, parts, how, NULL) : NULL;
     free((void *)parts);
     if (tree != NULL && !writes && ((struct stored_vm *)tree)->lacks_room) {
         stored_vm_close(tree);
@@ -374,31 +380,42 @@ struct tree *stored_vm_open_copy(struct world *world, uint32_t vm,
                                  const struct scenario_vm_disk *const *parts,
                                  struct memory_disk *copy)
 {
-    return open_parts(world, vm, parts, false, copy);
+    return open_parts(world, vm, parts, STORED_SEEN, copy);
 }
 
-bool stored_vm_read(struct tree *tree, struct vhd *vhd, uint64_t number, struct page *out)
+struct tree *stored_vm_open_disk(struct world *world, uint32_t vm, uint32_t number,
+                                 enum stored_view how, struct scsi_medium *out)
 {
-    struct rt_disk_request *read = &((struct stored_vm *)tree)->read;
-    struct rt_page page = {0};
-    if (number >= vhd_medium(vhd).info.sectors / DISK_PAGE_SECTORS) { /* it has not grown yet */
-        *out = page_zero();
-        return true;
+    const struct scenario_vm *of = scenario_presence(world->scenario, vm);
+    bool moves = scenario_disk_moves(of, number);
+    struct layout_view layout;
+    bool is_known = moves && find_layout(world, vm, &layout);
+    const struct scenario_vm_disk *disk = locate(of, is_known ? &layout : NULL, number);
+    if ((moves && !is_known) || (disk->path != NULL && world_has_noted_file(world, disk->path))) {
+        return NULL;
     }
-    read->op = RT_DISK_READ;
-    read->sector = number * DISK_PAGE_SECTORS;
-    read->sectors = DISK_PAGE_SECTORS;
-    bool is_read = vhd_run(tree->rt, vhd, read, RT_FOREVER) == RT_OK &&
-                   rt_page_make(tree->rt, read->slices.items, read->slices.count, &page) == RT_OK;
-    rt_release(tree->rt, &read->slices);
-    *out = rt_pages_of(page);
-    return is_read;
+    struct stored_vm *stored = world_take(1, sizeof *stored + sizeof *stored->views);
+    struct tree_disk found = {0};
+    stored->world = world;
+    stored->node = offline_node_of(world->pages);
+    stored->views[0].how = how;
+    tree_init(&stored->tree, &stored->node.rt, NULL, NULL, 0);
+    if (!open_disk(stored, stored->views, disk, &found.base)) {
+        found.base.run = NULL;
+    } else if (disk->grown_bytes > 0) {
+        find_size(stored, stored->views, disk, 0, &found);
+    }
+    if (stored->lacks_room) {
+        stored_vm_close(&stored->tree);
+        return NULL;
+    }
+    *out = found.base;
+    return &stored->tree;
 }
 
 void stored_vm_close(struct tree *tree)
 {
     struct stored_vm *stored = (struct stored_vm *)tree;
-    rt_release_all(tree->rt, &stored->read.slices);
     tree_close(tree, 0);
     if (stored->own_root != NULL) {
         stored->own_root->kind->close(stored->own_root);

@@ -10,10 +10,15 @@
 struct memory_disk;
 struct scenario_lun;
 
-/* Its tree, which is not `loaded` and has a `why` if something does not open. Writes reach the
- * media only if `writes`, which is for the time before the run. NULL if its disks move, and no
+enum stored_view {
+    STORED_SEEN,     /* what reads would give */
+    STORED_DURABLE,  /* what they would give after the worst loss of power */
+    STORED_WRITABLE, /* before the run: only then do writes reach the media */
+};
+
+/* Its tree, which is not `loaded` and has a `why` if something does not open. NULL if its disks move, and no
  * node knows for certain where they are now; or if the file of one has no room to be made. */
-struct tree *stored_vm_open(struct world *world, uint32_t vm, bool writes);
+struct tree *stored_vm_open(struct world *world, uint32_t vm, enum stored_view how);
 /* Where its disks and then its folder are now; NULL unless all are files on the volume of `lun`. */
 const struct scenario_vm_disk **stored_vm_parts_on(struct world *world, uint32_t vm,
                                                    const struct scenario_lun *lun);
@@ -21,8 +26,10 @@ const struct scenario_vm_disk **stored_vm_parts_on(struct world *world, uint32_t
 struct tree *stored_vm_open_copy(struct world *world, uint32_t vm,
                                  const struct scenario_vm_disk *const *parts,
                                  struct memory_disk *copy);
-/* A page of one of its open VHDs; the caller owns the reference. */
-bool stored_vm_read(struct tree *tree, struct vhd *vhd, uint64_t number, struct page *out);
+/* One disk of a VM without a folder, in a tree that has nothing else. A medium without `run` did not
+ * open. NULL as above, and if an administrator has touched its file. */
+struct tree *stored_vm_open_disk(struct world *world, uint32_t vm, uint32_t number,
+                                 enum stored_view how, struct scsi_medium *out);
 void stored_vm_close(struct tree *tree);
 
 #endif

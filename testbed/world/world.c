@@ -8,6 +8,7 @@
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/world/bindings.h"
+#include "testbed/world/disk_witness.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_snapshots.h"
@@ -16,6 +17,7 @@
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_replicas.h"
 #include "testbed/world/world_volumes.h"
+#include "vm/hypervisor/memory_witness.h"
 
 #include <stdio.h>
 
@@ -26,6 +28,8 @@ void world_power_on(struct world *world)
     world_say_replicas(world);
     if (world->stand_in == NULL) { /* else the processes of the nodes do */
         world_witness_moves(world);
+        world_witness_disks(world);
+        memory_witness_open(&world->vms);
     }
     for (uint32_t i = 0; i < world->scenario->san_count; i++) {
         world_set_power(world, (struct scenario_part){SCENARIO_SAN, i}, true, 0);

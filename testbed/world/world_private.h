@@ -40,9 +40,6 @@ struct vm_nic_spec world_new_nic(struct world *world, uint32_t network);
 const struct pc_spec *world_fill_pc(struct world *world, uint32_t vm, const struct vm_spec *spec);
 /* The disks in the spec of a presence. */
 void world_fill_disk_specs(struct world *world, uint32_t entry);
-/* Where the first page of a VM's disk lies on its medium; false if only a file system or a VHD's
- * tables know where its pages are. */
-bool world_disk_start(const struct scenario_vm_disk *disk, uint64_t *page);
 /* Order and page class of loads, as guests call them. */
 enum guest_order world_order(enum scenario_order order);
 enum page_class world_page_class(enum scenario_page_class page_class);
@@ -61,8 +58,6 @@ void world_record_luns(struct world *world);
 void world_free_witnesses(struct world *world);
 /* Says what the witnesses of VMs' disks know, and compares it with what lies on the disks. */
 void world_record_disks(struct world *world);
-/* The same of one disk, without its totals. */
-void world_record_lodgers(struct world *world, uint32_t disk);
 /* Frees a machine's disks, before it loses power for the last time: that is no part of the run. */
 void world_free_disks(struct world *world, struct scenario_part machine);
 

@@ -7,6 +7,7 @@
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/used_data.h"
+#include "testbed/world/disk_witness.h"
 #include "testbed/world/world_costs.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_replicas.h"
@@ -167,26 +168,6 @@ static const struct disk_model *model_of(const struct scenario_disk *disk, int64
     return own;
 }
 
-/* What VMs have on a disk. */
-struct lodger {
-    uint32_t vm, number;
-};
-
-/* The next one, from `*at` on, which starts as {0}. */
-static bool next_lodger(const struct world *world, uint32_t disk, struct lodger *at)
-{
-    const struct scenario *scenario = world->scenario;
-    for (; at->vm < scenario_presence_count(scenario); at->vm++, at->number = 0) {
-        const struct scenario_vm *vm = scenario_presence(scenario, at->vm);
-        for (; at->number < vm->disk_count; at->number++) {
-            if (vm->disks[at->number].disk == disk) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 static bool may_hold_snapshots(const struct scenario_vm *vm, uint32_t disk)
 {
     bool holds = vm->folder.name != NULL && vm->folder.disk == disk;
@@ -197,7 +178,7 @@ static bool may_hold_snapshots(const struct scenario_vm *vm, uint32_t disk)
     return holds;
 }
 
-/* Witnesses are told: what was not flushed may be gone. */
+/* Witnesses are told: what was not flushed may be gone from the medium. */
 static void on_lost_power(void *context)
 {
     const struct world_disk *disk = context;
@@ -208,49 +189,12 @@ static void on_lost_power(void *context)
              (on = scenario_next_location(scenario_presence(world->scenario, vm), &at, &i));) {
             if (on->disk == disk->index ||
                 may_hold_snapshots(scenario_presence(world->scenario, vm), disk->index)) {
-                struct block_witness *witness =
-                    vm_world_witness(&world->vms, &world->vm_specs[vm], i);
-                block_witness_lose_power(witness);
-                if (world->scenario->disks[disk->index]->atomic_bytes == DISK_SECTOR_BYTES) {
-                    block_witness_tear(witness);
-                }
+                block_witness_lose_cache(vm_world_witness(&world->vms, &world->vm_specs[vm], i),
+                                         world->scenario->disks[disk->index]->atomic_bytes ==
+                                             DISK_SECTOR_BYTES);
             }
         }
     }
-}
-
-/* In a fixed VHD it lies a page further on, behind the length of the file. */
-bool world_disk_start(const struct scenario_vm_disk *disk, uint64_t *page)
-{
-    *page = (uint64_t)disk->start_bytes / PAGE_BYTES + (disk->as == SCENARIO_AS_FIXED_VHD);
-    return disk->as != SCENARIO_AS_VHD && !scenario_as_is_vhdx(disk->as) && disk->path == NULL;
-}
-
-/* Everything that was written to a VM's disk, as it lies on the medium now. */
-static void look_at(struct world *world, const struct lodger *lodger, const struct disk *disk)
-{
-    const struct block_witness *witness =
-        vm_world_witness(&world->vms, &world->vm_specs[lodger->vm], lodger->number);
-    int64_t values[] = {lodger->number, (int64_t)block_witness_judged(witness), 0, 0, 0};
-    uint64_t first_page = 0;
-    bool is_flat =
-        !scenario_disk_moves(scenario_presence(world->scenario, lodger->vm), lodger->number) &&
-        world_disk_start(&scenario_presence(world->scenario, lodger->vm)->disks[lodger->number],
-                         &first_page);
-    /* snapshot_witness.c looks at the disks of a VM that can have snapshots. */
-    uint32_t count = is_flat && scenario_presence(world->scenario, lodger->vm)->folder.name == NULL
-                         ? block_witness_count(witness)
-                         : 0;
-    for (uint32_t i = 0; i < count; i++) {
-        uint64_t page = block_witness_page(witness, i);
-        enum block_verdict verdict =
-            block_witness_judge(witness, page, disk_page_seen(disk, first_page + page));
-        values[2] += verdict != BLOCK_UNKNOWN;
-        values[3] += verdict > BLOCK_UNKNOWN;
-        values[4] += verdict == BLOCK_LOST;
-    }
-    recorder_record(world->recorder, world->vms.io_record_base + IO_WITNESSED,
-                    world->vm_specs[lodger->vm].origin, 0, values, "");
 }
 
 static void say_disk_totals(struct world *world, const struct disk *disk)
@@ -260,13 +204,6 @@ static void say_disk_totals(struct world *world, const struct disk *disk)
                               (int64_t)s.read_bytes, (int64_t)s.written_bytes, s.busy_ns,
                               (int64_t)s.deepest,    (int64_t)s.failed};
     world_say(world, RUN_DISK_TOTALS, disk_origin(disk), 0, values, "");
-}
-
-void world_record_lodgers(struct world *world, uint32_t disk)
-{
-    for (struct lodger l = {0}; next_lodger(world, disk, &l); l.number++) {
-        look_at(world, &l, world->disks[disk].disk);
-    }
 }
 
 void world_record_disks(struct world *world)

@@ -97,10 +97,18 @@ static struct plain_file *file_named(struct world *world, uint32_t volume, const
 
 void world_note_file(struct world *world, uint32_t volume, const char *path, const char *from)
 {
-    if (world->scenario->volumes[volume]->image == NULL) {
-        struct plain_file *file = file_named(world, volume, path);
-        file->has_data |= from != NULL && file_named(world, volume, from)->has_data;
+    struct plain_file *file = file_named(world, volume, path);
+    file->has_data |= from != NULL && file_named(world, volume, from)->has_data;
+    file->has_data |= world->scenario->volumes[volume]->image != NULL;
+}
+
+bool world_has_noted_file(const struct world *world, const char *path)
+{
+    const struct plain_file *file = world->plain_files;
+    while (file != NULL && !is_path(path, file->path)) {
+        file = file->next;
     }
+    return file != NULL;
 }
 
 static bool check_files(const struct world *world, uint32_t volume, struct volume_image *image)

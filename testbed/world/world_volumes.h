@@ -14,9 +14,11 @@ void world_copy_volume(const struct world *world, uint32_t volume, struct memory
 /* The same for any part of a disk of the scenario. */
 void world_copy_area(const struct world *world, uint32_t index, int64_t start_bytes, int64_t bytes,
                      struct memory_disk *out);
-/* An administrator puts a file, or renames it from `from` (else NULL). Nothing writes to a file that
+/* An administrator puts or deletes a file, or renames it from `from` (else NULL). Nothing writes to a file that
  * no VM has, so it must hold zeroes. */
 void world_note_file(struct world *world, uint32_t volume, const char *path, const char *from);
+/* Whether that has happened to a file of this path. */
+bool world_has_noted_file(const struct world *world, const char *path);
 /* Checks a copy of each volume's file system and those files, and records the result. */
 void world_record_volumes(struct world *world);
 

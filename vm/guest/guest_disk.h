@@ -111,6 +111,8 @@ enum io_record {
     IO_DRAINED,   /* the host has ended a request to a disk that is detached {disk} */
     IO_MOVE_COMPARED, /* oracle: a disk and its copy, on their media {disk, readable, equal, page} */
     IO_DISK_SIZE,     /* as IO_SCSI_DISK, of a disk that can grow {disk, bytes, site} */
+    IO_REFUSED, /* detail: a request of any guest failed for another reason than the medium {disk, lacks_room} */
+    IO_MEDIUM_WRONG, /* detail: a look at the medium found what cannot be there {disk, page, durable, foreign}; text: when, and what */
     IO_RECORD_KINDS
 };
 extern const struct record_kind io_record_kinds[IO_RECORD_KINDS];

@@ -348,12 +348,20 @@ static void witness(struct virtual_disks *disks, uint32_t disk, const struct dis
         recorder_record(disks->with.recorder, disks->with.record_base + IO_WRONG,
                         machine_origin(disks->machine), 0, values, block_verdict_text(verdict));
     }
+    if (asked->op != DISK_READ && disks->with.look != NULL &&
+        block_witness_wants_look(disks->with.witnesses[disk], asked)) {
+        disks->with.look(disks->with.context, disk, asked->op == DISK_FLUSH || asked->fua);
+    }
 }
 
 static void count_answer(struct virtual_disks *disks, const struct disk_request *asked)
 {
     struct port *port = &disks->ports[asked->disk];
     struct disk_stall_report stall;
+    if (SIM_UNLIKELY(asked->error != DISK_OK && asked->error != DISK_MEDIUM_ERROR)) {
+        RECORD(disks->with.recorder, disks->with.record_base + IO_REFUSED,
+               machine_origin(disks->machine), 0, "", port->number, asked->error == DISK_NO_SPACE);
+    }
     if (disk_stall_answered(&port->stall, running_time(disks), asked->error == DISK_OK, &stall)) {
         say_stalled(port, &stall, false);
     }

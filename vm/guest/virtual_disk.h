@@ -80,6 +80,9 @@ struct virtual_disks_options {
     uint32_t count;
     uint32_t controllers;             /* SCSI, at first */
     struct block_witness **witnesses; /* of each disk */
+    /* Optional: a witness wants a look at the medium, perhaps just after a flush or FUA. */
+    void (*look)(void *context, uint32_t disk, bool is_flushed);
+    void *context;
     struct recorder *recorder;
     uint32_t record_base; /* of io_record_kinds */
 };

@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "sim/planted.h"
 #include "vm/hypervisor/balloon.h"
+#include "vm/hypervisor/memory_witness.h"
 #include "vm/vm_walk.h"
 
 #include <stdlib.h>
@@ -41,6 +42,14 @@ static void attach_nic(struct vm_instance *instance, uint32_t index)
     instance->nics[index].port = port;
 }
 
+static void look_at_disk(void *context, uint32_t disk, bool is_flushed)
+{
+    const struct vm_instance *instance = context;
+    const struct vm_world *world = instance->host->world;
+    world->look(world->look_context, instance->spec, disk,
+                is_flushed ? VM_LOOK_AFTER_FLUSH : VM_LOOK_AFTER_WRITE);
+}
+
 static void attach_disks(struct vm_instance *instance)
 {
     const struct vm_spec *spec = instance->spec;
@@ -56,6 +65,8 @@ static void attach_disks(struct vm_instance *instance)
         .count = spec->disk_count,
         .controllers = spec->scsi_controllers,
         .witnesses = world->witnesses[spec - world->specs],
+        .look = world->look != NULL ? look_at_disk : NULL,
+        .context = instance,
         .recorder = world->net->recorder,
         .record_base = world->io_record_base,
     });
@@ -296,6 +307,7 @@ void vm_instance_check(const struct vm_instance *instance)
 void vm_instance_destroy(struct vm_instance *instance)
 {
     struct vm_world *world = instance->host->world;
+    memory_witness_goes(instance);
     vm_world_delist(instance);
     uint64_t stores = vm_memory_stores(instance->memory);
     bool ran = instance->state == VM_RUNNING;

@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "sim/planted.h"
 #include "vm/hypervisor/balloon.h"
+#include "vm/hypervisor/memory_witness.h"
 #include "vm/hypervisor/vm_scsi.h"
 #include "vm/hypervisor/vm_sizes.h"
 
@@ -58,6 +59,7 @@ static void say_runs(struct vm_instance *instance)
     if (instance->pc != NULL) {
         pc_record_clocks(instance->pc);
     }
+    memory_witness_runs(instance);
     instance->state = VM_RUNNING;
     world->ran_last[vm_world_number_of(world, instance->spec)] = instance->host;
     (void)vm_instance_say_step(instance, VM_RUNS, values);
@@ -119,6 +121,7 @@ enum vm_error vm_instance_pause(struct vm_instance *instance)
     }
     (void)vm_instance_say_step(instance, VM_PAUSED, values);
     machine_pause(instance->machine);
+    memory_witness_pauses(instance);
     instance->state = VM_PAUSED_STATE;
     instance->stores_at_pause = vm_memory_stores(instance->memory);
     if (SIM_PLANTED(store_after_pause)) { /* one that was on its way to memory */
@@ -180,6 +183,7 @@ enum vm_error vm_instance_save(const struct vm_instance *instance, struct state_
     if (instance->state != VM_PAUSED_STATE && instance->state != VM_LOADED) {
         return VM_WRONG_STATE;
     }
+    memory_witness_saves(instance);
     size_t section = state_begin_section(writer, STATE_TAG, STATE_VERSION);
     state_put_bytes(writer, instance->spec->name, (uint32_t)strlen(instance->spec->name));
     state_put_u64(writer, instance->spec->guest.page_count);
@@ -230,6 +234,7 @@ enum vm_error vm_instance_load(struct vm_instance *instance, const void *bytes, 
         machine_crash(instance->machine);
         return VM_BAD_STATE;
     }
+    memory_witness_loads(instance, from);
     instance->from = from;
     instance->state = VM_LOADED;
     return VM_OK;

@@ -54,6 +54,12 @@ struct vm_spec {
     uint32_t scsi_controllers;        /* at first */
 };
 
+enum vm_look {
+    VM_LOOK_AFTER_WRITE,
+    VM_LOOK_AFTER_FLUSH,
+    VM_LOOK_AT_RESUME, /* from memory that was saved */
+};
+
 /* All VMs of a run, and all their instances, wherever they are: what the hardware side knows and no node sees. */
 struct vm_world {
     struct net *net;
@@ -69,6 +75,10 @@ struct vm_world {
     /* Where VMs have disks: of their ledgers, GUEST_DISK_LOADS_MAX for each spec; of their disks, a list for each. */
     struct guest_receipt *receipts;
     struct block_witness ***witnesses;
+    /* Optional: looks at the medium of a disk (vm/guest/virtual_disk.h). */
+    void (*look)(void *context, const struct vm_spec *spec, uint32_t disk, enum vm_look occasion);
+    void *look_context;
+    struct memory_witness *memory_witness; /* vm/hypervisor/memory_witness.h; or NULL */
     struct vm_host **ran_last; /* by spec: the host that ran it last; NULL before it ever ran */
     /* By spec: the origin of the host whose processor it has met, wherever it moved since. */
     uint32_t *booted_on;

@@ -32,6 +32,8 @@ struct vm_instance {
         uint32_t port;
     } nics[VM_NICS_MAX];
     uint64_t stores_at_pause;
+    uint64_t disks_state;       /* memory_witness.h: that its memory belongs to */
+    struct memory_image *image; /* that it has made in this pause, or was loaded from; or NULL */
     int64_t share[GUEST_CPU_TAKERS];
     struct page_states pages;
 };

@@ -3,6 +3,7 @@
 
 #include "sim/assert.h"
 #include "vm/hypervisor/memory_records.h"
+#include "vm/hypervisor/memory_witness.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -36,6 +37,19 @@ void vm_world_init(struct vm_world *world, struct net *net, const struct vm_spec
     SIM_ASSERT(world->ran_last != NULL && world->booted_on != NULL);
 }
 
+/* The least that its guest may write. */
+static enum block_size block_size_of(const struct vm_spec *spec, uint32_t disk)
+{
+    const struct guest_disk_spec *use = spec->guest.disks;
+    bool writes_sectors = spec->pc != NULL;
+    for (uint32_t i = 0; use != NULL && i < use->load_count; i++) {
+        const struct guest_disk_load *load = &use->loads[i];
+        writes_sectors |= load->disk == disk &&
+                          (load->request_sectors | load->step_sectors) % DISK_PAGE_SECTORS != 0;
+    }
+    return writes_sectors ? BLOCK_IS_SECTOR : BLOCK_IS_PAGE;
+}
+
 void vm_world_add_disks(struct vm_world *world)
 {
     SIM_ASSERT(world->instances == NULL && world->receipts == NULL);
@@ -48,7 +62,8 @@ void vm_world_add_disks(struct vm_world *world)
             calloc(world->specs[i].disk_count + 1, sizeof(struct block_witness *));
         SIM_ASSERT(world->witnesses[i] != NULL);
         for (uint32_t disk = 0; disk < world->specs[i].disk_count; disk++) {
-            world->witnesses[i][disk] = block_witness_new(world->net->pages);
+            world->witnesses[i][disk] =
+                block_witness_new(world->net->pages, block_size_of(&world->specs[i], disk));
         }
     }
 }
@@ -74,6 +89,7 @@ void vm_world_close(struct vm_world *world)
         free(world->witnesses[i]);
     }
     free(world->witnesses);
+    memory_witness_close(world);
     free(world->receipts);
     for (uint32_t i = 0; world->page_writers != NULL && i < world->spec_count; i++) {
         free(world->page_writers[i]);

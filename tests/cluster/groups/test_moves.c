@@ -71,6 +71,7 @@ static void strike(void *context)
     } else if (t->blow == FREEZE) {
         world_set_frozen(world, node, begins, 0);
     } else {
+        oracles_blind(run_oracles(t->run), ORACLE_BYSTANDER); /* no fault tells it of this */
         for (uint32_t nic = t->blow == CUT_ALL ? 0 : 1; nic < 2; nic++) {
             link_set_down(world->nodes[t->role].links[nic]->from, begins, 0);
             link_set_down(world->nodes[t->role].links[nic]->to, begins, 0);

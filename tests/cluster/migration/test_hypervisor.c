@@ -45,6 +45,7 @@ static void try_out(void (*body)(struct trial *), const char *timeline)
         run_new(&(struct run_options){.scenario = scenario, .until = SIM_NEVER, .version = "test"},
                 why, sizeof why);
     struct trial t = {.world = run_world(run), .body = body};
+    oracles_blind(run_oracles(run), ORACLE_BYSTANDER); /* no order tells it of the trial */
     t.rt = &t.world->nodes[0].side->rt;
     cr_assert_neq(run_go(run, SIM_S), RUN_OVER);
     cr_assert_eq(rt_spawn(t.rt, "trial", run_body, &t, &task), RT_OK);

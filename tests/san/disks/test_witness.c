@@ -7,9 +7,10 @@
 
 #include <stdio.h>
 
-#define PAGES    40u
-#define DEPTH    12u
-#define REQUESTS 4000u
+#define PAGES          40u
+#define DEPTH          12u
+#define REQUESTS       4000u
+#define SEEDS_OF_PAGES 12u /* later ones write sectors */
 
 struct user {
     struct rig rig;
@@ -21,6 +22,7 @@ struct user {
         uint64_t ticket;
         bool busy;
     } flights[DEPTH];
+    enum block_size size;
     uint32_t begun;
     uint32_t found[BLOCK_FOREIGN + 1];
     sim_time lose_at[4];
@@ -77,9 +79,15 @@ static void begin(struct user *user, struct flight *flight)
         request->sectors = DISK_PAGE_SECTORS * (1 + random_below(&user->random, 4));
         request->sector = DISK_PAGE_SECTORS * random_below(&user->random, PAGES - 4);
     }
+    if (request->op != DISK_FLUSH && user->size == BLOCK_IS_SECTOR) {
+        request->sector += random_below(&user->random, DISK_PAGE_SECTORS);
+        request->sectors -= random_below(&user->random, DISK_PAGE_SECTORS);
+    }
     for (uint64_t i = 0; request->op == DISK_WRITE && i < request->sectors; i += 8) {
+        uint64_t sectors = request->sectors - i < 8 ? request->sectors - i : 8;
         rope_push(&request->data, user->rig.pages,
-                  (struct slice){page_pattern(PAGE_RANDOM, ++user->pattern), 0, PAGE_BYTES});
+                  (struct slice){page_pattern(PAGE_RANDOM, ++user->pattern), 0,
+                                 (uint32_t)sectors * DISK_SECTOR_BYTES});
     }
     flight->busy = true;
     flight->ticket = block_witness_begin(user->witness, request);
@@ -109,10 +117,11 @@ static void on_loss(void *context)
 static void run_user(struct user *user, const struct disk_model *model, uint64_t seed,
                      enum disk_fault fault, sim_time losses_every)
 {
-    *user = (struct user){.random = seed};
+    *user = (struct user){.random = seed,
+                          .size = seed > SEEDS_OF_PAGES ? BLOCK_IS_SECTOR : BLOCK_IS_PAGE};
     rig_open(&user->rig, seed,
              &(struct disk_options){.model = model, .sectors = PAGES * DISK_PAGE_SECTORS});
-    user->witness = block_witness_new(user->rig.pages);
+    user->witness = block_witness_new(user->rig.pages, user->size);
     for (uint32_t i = 0; i < DEPTH; i++) {
         user->flights[i].user = user;
     }
@@ -143,7 +152,7 @@ Test(block_witness, believes_a_disk_that_keeps_its_word)
                                             DISK_KEEPS_ALL};
     static struct user user;
     for (uint32_t i = 0; i < 4; i++) {
-        for (uint64_t seed = 1; seed <= 12; seed++) {
+        for (uint64_t seed = 1; seed <= SEEDS_OF_PAGES + 4; seed++) {
             struct disk_model model = rig_model(seed % 4 == 0 ? "sas-15k" : "flash", losses[i]);
             run_user(&user, &model, seed, DISK_FAULTS, seed % 3 == 0 ? 0 : 15 * SIM_MS);
             for (uint32_t wrong = BLOCK_STALE; wrong <= BLOCK_FOREIGN; wrong++) {
@@ -171,8 +180,10 @@ Test(block_witness, believes_no_other)
     };
     static struct user user;
     struct disk_model model = rig_model("sas-15k", DISK_KEEPS_NONE);
-    for (uint32_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        run_user(&user, &model, 5, rows[i].fault, rows[i].loses_power ? 300 * SIM_MS : 0);
+    for (uint32_t n = 0; n < 2 * sizeof rows / sizeof *rows; n++) {
+        uint32_t i = n / 2;
+        run_user(&user, &model, 5 + n % 2 * SEEDS_OF_PAGES, rows[i].fault,
+                 rows[i].loses_power ? 300 * SIM_MS : 0);
         cr_expect(user.found[rows[i].verdict] > 0, "fault %u: %u stale, %u lost, %u foreign",
                   rows[i].fault, user.found[BLOCK_STALE], user.found[BLOCK_LOST],
                   user.found[BLOCK_FOREIGN]);
@@ -199,7 +210,7 @@ Test(block_witness, watches_a_sample_of_what_is_written_late)
 {
     struct rig rig;
     rig_open(&rig, 1, &(struct disk_options){.model = &disk_models[0], .sectors = 8});
-    struct block_witness *witness = block_witness_new(rig.pages);
+    struct block_witness *witness = block_witness_new(rig.pages, BLOCK_IS_PAGE);
     const uint64_t end = 2 * (uint64_t)BLOCK_WITNESS_PAGES;
     uint32_t found = 0;
     for (uint64_t at = 0; at < end; at++) {
@@ -212,4 +223,57 @@ Test(block_witness, watches_a_sample_of_what_is_written_late)
     cr_expect_gt(found, 100);
     block_witness_free(witness);
     rig_close(&rig);
+}
+
+enum step { END, WRITE, FLUSH, LOSE_CACHE, NEW_USER, RESUME };
+
+static enum block_verdict do_at_once(struct block_witness *witness, struct page_pool *pages,
+                                     enum disk_op op, struct page content)
+{
+    struct disk_request request = {.op = op, .sectors = op == DISK_FLUSH ? 0 : DISK_PAGE_SECTORS};
+    uint64_t page = 0;
+    rope_init(&request.data);
+    rope_push(&request.data, pages, (struct slice){content, 0, PAGE_BYTES});
+    enum block_verdict verdict =
+        block_witness_end(witness, block_witness_begin(witness, &request), &request, &page);
+    rope_close(&request.data, pages);
+    return verdict;
+}
+
+/* W7: one write, and then the page is as if that had never been. */
+Test(block_witness, excuses_only_the_users_own_loss)
+{
+    static const struct {
+        const char *name;
+        enum step steps[5];
+        enum block_verdict on_medium, read;
+    } rows[] = {
+        {"nothing is lost", {WRITE}, BLOCK_STALE, BLOCK_STALE},
+        {"it may be written again yet", {WRITE, LOSE_CACHE}, BLOCK_RIGHT, BLOCK_STALE},
+        {"a later flush covers it", {WRITE, LOSE_CACHE, FLUSH}, BLOCK_LOST, BLOCK_LOST},
+        {"the user goes first", {WRITE, LOSE_CACHE, NEW_USER, FLUSH}, BLOCK_RIGHT, BLOCK_RIGHT},
+        {"the user was gone", {WRITE, NEW_USER, LOSE_CACHE, FLUSH}, BLOCK_RIGHT, BLOCK_RIGHT},
+        {"the next user flushed", {WRITE, NEW_USER, FLUSH, LOSE_CACHE}, BLOCK_LOST, BLOCK_LOST},
+        {"the user was saved", {WRITE, LOSE_CACHE, RESUME}, BLOCK_STALE, BLOCK_STALE},
+    };
+    struct page_pool *pages = page_pool_new();
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct block_witness *witness = block_witness_new(pages, BLOCK_IS_PAGE);
+        for (const enum step *step = rows[i].steps; *step != END; step++) {
+            if (*step == WRITE || *step == FLUSH) {
+                (void)do_at_once(witness, pages, *step == WRITE ? DISK_WRITE : DISK_FLUSH,
+                                 page_pattern(PAGE_RANDOM, 1));
+            } else if (*step == LOSE_CACHE) {
+                block_witness_lose_cache(witness, false);
+            } else {
+                (*step == NEW_USER ? block_witness_new_user : block_witness_resume)(witness);
+            }
+        }
+        cr_expect_eq(block_witness_judge(witness, 0, page_zero()), rows[i].on_medium, "%s",
+                     rows[i].name);
+        cr_expect_eq(do_at_once(witness, pages, DISK_READ, page_zero()), rows[i].read, "%s",
+                     rows[i].name);
+        block_witness_free(witness);
+    }
+    page_pool_close(pages);
 }

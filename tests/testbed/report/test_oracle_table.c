@@ -29,6 +29,8 @@ Test(oracle_table, each_oracle_has_a_planted_bug)
             const char *name = strsep(&rest, ",");
             cr_expect_lt(oracle_named(name), ORACLES, "there is no oracle '%s'", name);
             planted[oracle_named(name)] = true;
+            planted[oracle_named(name) < ORACLES ? oracle_whole(oracle_named(name)) : ORACLES] =
+                true;
         }
     }
     cr_assert_eq(fclose(file), 0);

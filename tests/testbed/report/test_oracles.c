@@ -366,10 +366,16 @@ static void check_row(const struct row *row, const char *yaml)
 {
     struct report_world world;
     report_world_open(&world, row->name, yaml, row->records);
+    struct oracle_verdict bystander; /* these records leave out why VMs stop: see test_promises.c */
+    oracles_verdict(world.oracles, ORACLE_BYSTANDER, &bystander);
     for (uint32_t i = 0; i < ORACLES; i++) {
+        if (i == ORACLE_BYSTANDER) {
+            continue;
+        }
         struct oracle_verdict verdict;
         oracles_verdict(world.oracles, (enum oracle)i, &verdict);
-        bool fires = is_to_fire(row, verdict.name, (enum oracle)i);
+        bool fires = is_to_fire(row, verdict.name, (enum oracle)i) ||
+                     (row->fires != ORACLES && oracle_whole(row->fires) == i);
         cr_expect_eq(verdict.held == TRUTH_FALSE, fires, "%s: %s %s at %lld: %s", row->name,
                      verdict.name, truth_word(verdict.held), (long long)verdict.at, verdict.what);
         cr_expect_eq(verdict.held == TRUTH_UNKNOWN, verdict.judged == 0, "%s: %s", row->name,
@@ -380,7 +386,7 @@ static void check_row(const struct row *row, const char *yaml)
             cr_expect_not_null(strstr(verdict.what, row->what), "%s: %s", row->name, verdict.what);
         }
     }
-    bool any = row->fires != ORACLES || row->what != NULL;
+    bool any = row->fires != ORACLES || row->what != NULL || bystander.held == TRUTH_FALSE;
     cr_expect_eq(run_result_exit_status(&world.result) == 5, any, "%s: exit status", row->name);
     report_world_close(&world);
 }

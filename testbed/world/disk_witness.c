@@ -1,0 +1,283 @@
+/* testbed/world/disk_witness.c - reads stored disks, and compares them with block witnesses. */
+#include "testbed/world/disk_witness.h"
+
+#include "testbed/language/scenario_replica.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/world/snapshots_private.h"
+#include "testbed/world/stored_vm.h"
+#include "testbed/world/world_layouts.h"
+
+#include <stdio.h>
+
+#define CHUNK_PAGES 64u /* a bit for each in a word */
+#define CHUNKS_MAX  (DISK_WITNESS_WHOLE_BYTES / PAGE_BYTES / CHUNK_PAGES)
+
+/* ---- reading ---- */
+
+static uint64_t pages_of(const struct disk_reader *reader)
+{
+    return reader->medium.info.sectors / DISK_PAGE_SECTORS;
+}
+
+/* The caller releases the slices. */
+static bool read_pages(struct disk_reader *reader, uint64_t first, uint64_t count)
+{
+    reader->request.op = RT_DISK_READ;
+    reader->request.sector = first * DISK_PAGE_SECTORS;
+    reader->request.sectors = count * DISK_PAGE_SECTORS;
+    return reader->medium.run != NULL && reader->medium.run(reader->rt, reader->medium.context,
+                                                            &reader->request, RT_FOREVER) == RT_OK;
+}
+
+struct page disk_reader_page(void *context, uint64_t number)
+{
+    struct disk_reader *reader = context;
+    struct rt_slices *slices = &reader->request.slices;
+    struct rt_page made = {0};
+    page_unref(reader->pool, reader->page);
+    bool is_read = number >= pages_of(reader) ||
+                   (read_pages(reader, number, 1) &&
+                    rt_page_make(reader->rt, slices->items, slices->count, &made) == RT_OK);
+    rt_release(reader->rt, slices);
+    reader->page = is_read ? rt_pages_of(made) : page_pattern(PAGE_RANDOM, PAGE_PATTERN_NUMBER_MAX);
+    return reader->page;
+}
+
+/* A bit for each page that does not have the handle which it began with. */
+static uint64_t changes_in_chunk(struct disk_reader *reader, const struct block_fill *fill,
+                                 uint64_t first, uint64_t count)
+{
+    struct rt_slices *slices = &reader->request.slices;
+    uint64_t changes = read_pages(reader, first, count) ? 0 : UINT64_MAX, at = 0;
+    for (uint32_t i = 0; i < slices->count; at += slices->items[i++].length) {
+        const struct rt_slice *slice = &slices->items[i];
+        uint64_t page = at / PAGE_BYTES, last = (at + slice->length - 1) / PAGE_BYTES;
+        bool is_as_before = slice->bytes == NULL &&
+                            (slice->page.v == 0 || slice->offset == at % PAGE_BYTES) &&
+                            slice->page.v == block_fill_page(fill, first + page).v;
+        for (; !is_as_before && page <= last; page++) {
+            changes |= UINT64_C(1) << page;
+        }
+    }
+    rt_release(reader->rt, slices);
+    return changes;
+}
+
+void disk_reader_changes(struct disk_reader *reader, struct block_fill fill,
+                         void (*visit)(void *context, uint64_t page), void *context)
+{
+    const uint64_t borders[] = {0, fill.first, fill.first + fill.count, UINT64_MAX};
+    for (size_t range = 1; range < sizeof borders / sizeof *borders && !fill.unknown; range++) {
+        uint64_t first = borders[range - 1];
+        uint64_t end = borders[range] < pages_of(reader) ? borders[range] : pages_of(reader);
+        uint64_t chunks = end > first ? (end - first + CHUNK_PAGES - 1) / CHUNK_PAGES : 0;
+        for (uint64_t i = 0; i < chunks && i < CHUNKS_MAX; i++) {
+            uint64_t chunk = chunks > CHUNKS_MAX ? i * (chunks - 1) / (CHUNKS_MAX - 1) : i;
+            uint64_t at = first + chunk * CHUNK_PAGES;
+            uint64_t count = end - at < CHUNK_PAGES ? end - at : CHUNK_PAGES;
+            uint64_t changes = changes_in_chunk(reader, &fill, at, count);
+            for (uint64_t k = 0; k < count && changes >> k != 0; k++) {
+                if ((changes >> k & 1) != 0) {
+                    visit(context, at + k);
+                }
+            }
+        }
+    }
+}
+
+void disk_reader_close(struct disk_reader *reader)
+{
+    page_unref(reader->pool, reader->page);
+    rt_release_all(reader->rt, &reader->request.slices);
+}
+
+/* ---- comparing ---- */
+
+struct comparing {
+    struct disk_reader *reader;
+    const struct block_witness *judge;
+    struct disk_findings *findings;
+};
+
+static void note(struct disk_findings *findings, uint64_t page, enum block_verdict verdict)
+{
+    findings->pages += verdict != BLOCK_UNKNOWN;
+    findings->lost += verdict == BLOCK_LOST;
+    if (verdict > BLOCK_UNKNOWN && findings->wrong++ == 0) {
+        findings->first_page = page;
+        findings->first_verdict = verdict;
+    }
+}
+
+static void compare_unwatched(void *context, uint64_t page)
+{
+    const struct comparing *c = context;
+    if (!block_witness_watches(c->judge, page)) {
+        note(c->findings, page,
+             block_witness_judge(c->judge, page, disk_reader_page(c->reader, page)));
+    }
+}
+
+static void compare(struct disk_reader *reader, struct disk_comparison with,
+                    struct disk_findings *findings)
+{
+    struct comparing comparing = {reader, with.judge, findings};
+    for (uint32_t i = 0; i < block_witness_count(with.judge); i++) {
+        uint64_t page = block_witness_page(with.judge, i);
+        note(findings, page, block_witness_judge_at(with.judge, i, disk_reader_page(reader, page)));
+    }
+    for (uint32_t i = 0; with.later != NULL && i < block_witness_count(with.later); i++) {
+        compare_unwatched(&comparing, block_witness_page(with.later, i));
+    }
+    if (findings->wrong == 0 && !with.skips_unwritten &&
+        block_witness_count(with.judge) < BLOCK_WITNESS_PAGES) {
+        int64_t pages = findings->pages; /* which depends on no handle */
+        disk_reader_changes(reader, block_witness_fill(with.judge), compare_unwatched, &comparing);
+        findings->pages = pages + findings->wrong;
+    }
+}
+
+/* The lenient judge is a copy, so it is made only if the strict one objects. */
+void disk_witness_compare(struct disk_reader *reader, struct disk_comparison comparison,
+                          struct disk_findings *findings)
+{
+    const struct disk_findings before = *findings;
+    compare(reader, comparison, findings);
+    if (findings->wrong > before.wrong && comparison.may_lack_unflushed) {
+        struct block_witness *lenient = block_witness_copy(comparison.judge);
+        block_witness_lose_power(lenient);
+        comparison.judge = lenient;
+        *findings = before;
+        compare(reader, comparison, findings);
+        block_witness_free(lenient);
+    }
+}
+
+/* ---- the present disks of VMs ---- */
+
+/* The active layer of a VM with snapshots, as stored_vm_open_disk gives the disk of another. */
+static struct tree *open_active(struct world *world, uint32_t presence, uint32_t number,
+                                enum stored_view how, struct scsi_medium *out)
+{
+    struct tree *tree = stored_vm_open(world, presence, how);
+    struct open_layer *active = NULL;
+    if (tree != NULL && tree->loaded &&
+        (!snapshot_witness_follows(world, presence, &tree->manifest) ||
+         tree_open(tree, tree->manifest.active, RT_FOREVER, &active) == RT_NO_SPACE)) {
+        stored_vm_close(tree);
+        return NULL;
+    }
+    if (active != NULL) {
+        *out = vhd_medium(active->disks[number].vhd);
+    } else {
+        out->info.sectors = UINT64_MAX; /* none of them can be read */
+    }
+    return tree;
+}
+
+static struct disk_findings look_at(struct world *world, uint32_t presence, uint32_t number,
+                                    enum stored_view how, struct disk_comparison comparison)
+{
+    struct disk_findings found = {0};
+    struct disk_reader reader = {.pool = world->pages};
+    const struct block_witness *judge =
+        vm_world_witness(&world->vms, &world->vm_specs[presence], number);
+    if (block_witness_count(judge) == 0 && block_witness_fill(judge).count == 0) {
+        return found; /* its file may not even have been made */
+    }
+    struct tree *stored = scenario_presence(world->scenario, presence)->folder.name != NULL
+                              ? open_active(world, presence, number, how, &reader.medium)
+                              : stored_vm_open_disk(world, presence, number, how, &reader.medium);
+    if (stored != NULL) {
+        reader.rt = stored->rt;
+        comparison.judge = judge;
+        disk_witness_compare(&reader, comparison, &found);
+        disk_reader_close(&reader);
+        stored_vm_close(stored);
+    }
+    return found;
+}
+
+static void say_wrong(struct world *world, uint32_t presence, uint32_t number,
+                      struct disk_findings found, const char *when)
+{
+    char text[RECORD_TEXT_MAX + 1];
+    if (found.wrong > 0) {
+        snprintf(text, sizeof text, "%s: %s", when, block_verdict_text(found.first_verdict));
+        RECORD(world->recorder, world->vms.io_record_base + IO_MEDIUM_WRONG,
+               world->vm_specs[presence].origin, 0, text, number, (int64_t)found.first_page,
+               found.first_verdict == BLOCK_LOST, found.first_verdict == BLOCK_FOREIGN);
+    }
+}
+
+static void on_look(void *context, const struct vm_spec *spec, uint32_t disk, enum vm_look occasion)
+{
+    static const char *const when[] = {
+        [VM_LOOK_AFTER_WRITE] = "on its storage",
+        [VM_LOOK_AFTER_FLUSH] = "after a flush, in what a loss of power would leave",
+        [VM_LOOK_AT_RESUME] = "as it goes on from saved memory",
+    };
+    struct world *world = context;
+    uint32_t presence = (uint32_t)(spec - world->vm_specs);
+    if (presence >= scenario_presence_count(world->scenario)) {
+        return; /* a test copy has no disks of its own */
+    }
+    bool is_flushed = occasion == VM_LOOK_AFTER_FLUSH;
+    const struct disk_comparison comparison = {
+        .may_lack_unflushed =
+            is_flushed || (occasion == VM_LOOK_AFTER_WRITE && spec->disks[disk].has_host_cache),
+        .skips_unwritten = true};
+    enum stored_view how = is_flushed ? STORED_DURABLE : STORED_SEEN;
+    say_wrong(world, presence, disk, look_at(world, presence, disk, how, comparison),
+              when[occasion]);
+}
+
+void world_witness_disks(struct world *world)
+{
+    world->vms.look = on_look;
+    world->vms.look_context = world;
+}
+
+/* snapshot_witness.c looks at the disks of a VM with a folder, here and in a backup. */
+static struct disk_findings look_at_whole(struct world *world, uint32_t presence, uint32_t number)
+{
+    bool has_host_cache = world->vm_specs[presence].disks[number].has_host_cache;
+    return scenario_presence(world->scenario, presence)->folder.name == NULL
+               ? look_at(world, presence, number, STORED_SEEN,
+                         (struct disk_comparison){.may_lack_unflushed = has_host_cache})
+               : (struct disk_findings){0};
+}
+
+static void record_disk(struct world *world, uint32_t presence, uint32_t number)
+{
+    const struct vm_spec *spec = &world->vm_specs[presence];
+    const struct disk_findings found = look_at_whole(world, presence, number);
+    int64_t judged = (int64_t)block_witness_judged(vm_world_witness(&world->vms, spec, number));
+    RECORD(world->recorder, world->vms.io_record_base + IO_WITNESSED, spec->origin, 0, "", number,
+           judged, found.pages, found.wrong, found.lost);
+}
+
+void world_record_lodgers(struct world *world, uint32_t disk)
+{
+    for (uint32_t presence = 0; presence < scenario_presence_count(world->scenario); presence++) {
+        const struct scenario_vm *vm = scenario_presence(world->scenario, presence);
+        for (uint32_t i = 0; i < vm->disk_count; i++) {
+            if (vm->disks[i].disk == disk) {
+                record_disk(world, presence, i);
+            }
+        }
+    }
+}
+
+void world_witness_backup(struct world *world, const struct scenario_lun *lun)
+{
+    for (uint32_t presence = 0; presence < scenario_presence_count(world->scenario); presence++) {
+        const struct scenario_vm *vm = scenario_presence(world->scenario, presence);
+        for (uint32_t i = 0; i < vm->disk_count; i++) {
+            uint32_t on = world_disk_location(world, vm, i)->lun;
+            if (on != SIM_NONE && world->scenario->luns[on] == lun) {
+                say_wrong(world, presence, i, look_at_whole(world, presence, i), "in a backup");
+            }
+        }
+    }
+}

@@ -1,0 +1,205 @@
+/* vm/hypervisor/memory_witness.c - the states of disks, and the images of memory. */
+#include "vm/hypervisor/memory_witness.h"
+
+#include "vm/hypervisor/vm_instance_private.h"
+
+#include <stdlib.h>
+
+#define WORD_PAGES 64u
+
+struct memory_image {
+    struct memory_image *older;
+    uint32_t instance;
+    sim_time paused_at; /* on its own clock */
+    uint64_t disks;
+    bool has_run; /* somewhere else */
+    bool has_digest;
+    uint32_t digest;
+};
+
+struct watched_disks {
+    uint64_t state;
+    const struct vm_host *user;  /* that put them into it; NULL: they were replaced */
+    struct memory_image *images; /* of the VM, at whichever site: its first spec has them */
+};
+
+struct memory_witness {
+    uint64_t last_state;
+    struct watched_disks specs[];
+};
+
+void memory_witness_open(struct vm_world *world)
+{
+    struct memory_witness *witness =
+        calloc(1, sizeof *witness + world->spec_count * sizeof *witness->specs);
+    SIM_ASSERT(witness != NULL && world->instances == NULL);
+    world->memory_witness = witness;
+}
+
+void memory_witness_close(struct vm_world *world)
+{
+    struct memory_witness *witness = world->memory_witness;
+    for (uint32_t i = 0; witness != NULL && i < world->spec_count; i++) {
+        for (struct memory_image *image; (image = witness->specs[i].images) != NULL;) {
+            witness->specs[i].images = image->older;
+            free(image);
+        }
+    }
+    free(witness);
+    world->memory_witness = NULL;
+}
+
+/* ---- disks ---- */
+
+static struct watched_disks *disks_of(const struct vm_world *world, const struct vm_spec *spec)
+{
+    return &world->memory_witness->specs[spec - world->specs];
+}
+
+static uint64_t change(struct vm_world *world, const struct vm_spec *spec,
+                       const struct vm_host *user)
+{
+    if (world->memory_witness == NULL) {
+        return DISKS_STATE_UNKNOWN;
+    }
+    disks_of(world, spec)->user = user;
+    return disks_of(world, spec)->state = ++world->memory_witness->last_state;
+}
+
+uint64_t memory_witness_disks(const struct vm_world *world, const struct vm_spec *spec)
+{
+    return world->memory_witness != NULL ? disks_of(world, spec)->state : DISKS_STATE_UNKNOWN;
+}
+
+void memory_witness_go_back(struct vm_world *world, const struct vm_spec *spec, uint64_t state,
+                            const char *name)
+{
+    if (world->memory_witness != NULL) {
+        disks_of(world, spec)->user = NULL;
+        disks_of(world, spec)->state = state;
+    }
+    recorder_record(world->net->recorder, world->record_base + VM_DISKS_WENT_BACK, spec->origin, 0,
+                    NULL, name);
+}
+
+void memory_witness_overwrite(struct vm_world *world, const struct vm_spec *spec)
+{
+    (void)change(world, spec, NULL);
+}
+
+/* ---- images ---- */
+
+static struct memory_image **images_of(const struct vm_instance *instance)
+{
+    const struct vm_world *world = instance->host->world;
+    return &world->memory_witness->specs[vm_world_number_of(world, instance->spec)].images;
+}
+
+/* That instance `number` made at the time which the clock of `instance` shows. */
+static struct memory_image *find_image(const struct vm_instance *instance, uint32_t number)
+{
+    struct memory_image *image =
+        instance->host->world->memory_witness != NULL ? *images_of(instance) : NULL;
+    while (image != NULL &&
+           (image->instance != number || image->paused_at != machine_now(instance->machine))) {
+        image = image->older;
+    }
+    return image;
+}
+
+static uint32_t digest_of(const struct vm_instance *instance)
+{
+    const struct page_pool *pool = instance->host->world->net->pages;
+    struct page pages[WORD_PAGES];
+    uint32_t crc = 0, count = 0;
+    for (uint64_t at = 0; at < instance->spec->guest.page_count; at += count) {
+        if (vm_memory_word_is_plain(instance->memory, at / WORD_PAGES)) {
+            count = vm_memory_peek_word(instance->memory, at / WORD_PAGES, UINT64_MAX, pages);
+        } else {
+            count = 1;
+            pages[0] = vm_memory_peek(instance->memory, at);
+        }
+        crc = page_crc32c_many(pool, crc, pages, count);
+    }
+    return crc;
+}
+
+void memory_witness_saves(const struct vm_instance *instance)
+{
+    if (instance->host->world->memory_witness == NULL || instance->state != VM_PAUSED_STATE ||
+        instance->image != NULL) {
+        return;
+    }
+    struct memory_image *image = malloc(sizeof *image);
+    SIM_ASSERT(image != NULL);
+    *image = (struct memory_image){.older = *images_of(instance),
+                                   .instance = instance->number,
+                                   .paused_at = machine_now(instance->machine),
+                                   .disks = instance->disks_state};
+    *images_of(instance) = image;
+    vm_world_instance(instance->host->world, instance->number)->image = image;
+}
+
+void memory_witness_loads(struct vm_instance *instance, uint32_t from)
+{
+    instance->image = find_image(instance, from);
+}
+
+/* M2 */
+void memory_witness_goes(const struct vm_instance *instance)
+{
+    struct memory_image *image = instance->image;
+    if (instance->state == VM_PAUSED_STATE && image != NULL && !image->has_run) {
+        image->digest = digest_of(instance);
+        image->has_digest = true;
+    }
+}
+
+/* ---- running ---- */
+
+static void say_resumed(const struct vm_instance *instance, uint64_t state, bool differs)
+{
+    const struct watched_disks *disks = disks_of(instance->host->world, instance->spec);
+    bool is_overtaken = state != disks->state && disks->user != NULL;
+    const int64_t values[] = {instance->number, differs, state != disks->state, is_overtaken,
+                              (is_overtaken ? disks->user : instance->host)->origin};
+    vm_instance_say(instance, VM_MEMORY_RESUMED, values);
+}
+
+static void resume_image(const struct vm_instance *instance, struct memory_image *image)
+{
+    const struct vm_world *world = instance->host->world;
+    const struct watched_disks *disks = disks_of(world, instance->spec);
+    image->has_run = true;
+    say_resumed(instance, image->disks, image->has_digest && image->digest != digest_of(instance));
+    bool was_saved = image->disks == disks->state && disks->user != NULL &&
+                     vm_world_instance(world, image->instance) == NULL;
+    for (uint32_t i = 0; was_saved && world->look != NULL && i < instance->spec->disk_count; i++) {
+        block_witness_resume(vm_world_witness(world, instance->spec, i));
+        world->look(world->look_context, instance->spec, i, VM_LOOK_AT_RESUME);
+    }
+}
+
+void memory_witness_runs(struct vm_instance *instance)
+{
+    struct vm_world *world = instance->host->world;
+    bool is_known = memory_witness_disks(world, instance->spec) != DISKS_STATE_UNKNOWN;
+    if (is_known && instance->state == VM_LOADED && instance->image != NULL) {
+        resume_image(instance, instance->image);
+    } else if (is_known && instance->state == VM_PAUSED_STATE) {
+        say_resumed(instance, instance->disks_state, false);
+    }
+    memory_witness_goes(instance);
+    instance->image = NULL;
+    (void)change(world, instance->spec, instance->host);
+    instance->disks_state = memory_witness_disks(world, instance->spec);
+}
+
+/* One that others have overtaken while it seemed to run leaves their disks as they are. */
+void memory_witness_pauses(struct vm_instance *instance)
+{
+    struct vm_world *world = instance->host->world;
+    if (instance->disks_state == memory_witness_disks(world, instance->spec)) {
+        instance->disks_state = change(world, instance->spec, instance->host);
+    }
+}
