@@ -70,7 +70,7 @@ _orrery() {
             --view --vm --zoom
             --cell --keep-running --point --record --scale --seed --set --help'
         ;;
-    script) options='--seed --set --scale --cell --on --start --limit --reboot-time --drive --save --json --junit --record --real --keep --tgt --help' ;;
+    script) options='--seed --set --scale --cell --on --start --to-end --limit --reboot-time --drive --save --json --junit --record --real --keep --tgt --help' ;;
     session) options='--seed --set --scale --cell --socket --replay --save --json --junit --record --real --keep --tgt --help' ;;
     ctl) options='--json --help' ;;
     walk) options='--vm --at --gva --access --user --mmu --set --json --record --help' ;;

@@ -13,9 +13,10 @@ struct arguments {
     struct script_options script;
 };
 
-enum { OPTION_DRIVE = 256 };
+enum { OPTION_DRIVE = 256, OPTION_TO_END };
 
 static const struct argp_option options[] = {
+    {"to-end", OPTION_TO_END, NULL, 0, "go on at least to the fixed end of the scenario", 1},
     {"drive", OPTION_DRIVE, "FOLDER", 0, "keep the script's drive C: in this folder", 3},
     {NULL, 0, NULL, 0, "Help:", -1},
     {0},
@@ -28,6 +29,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     case ARGP_KEY_INIT:
         state->child_inputs[0] = &a->session;
         state->child_inputs[1] = &a->script;
+        return 0;
+    case OPTION_TO_END:
+        a->script.runs_to_end = true;
         return 0;
     case OPTION_DRIVE:
         a->script.drive = arg;
@@ -62,6 +66,12 @@ static const struct argp parser = {
            "not simulated, else the script's own.",
 };
 
+static bool takes_value(const char *option)
+{
+    return strchr(option, '=') == NULL && strcmp(option, "--real") != 0 &&
+           strcmp(option, "--tgt") != 0 && strcmp(option, "--to-end") != 0;
+}
+
 /* Leaves in `argv` what is for argp, and returns how many these are. */
 static int take_script_arguments(struct arguments *a, int argc, char **argv)
 {
@@ -72,8 +82,7 @@ static int take_script_arguments(struct arguments *a, int argc, char **argv)
         if (is_option && argv[i][2] == '\0') {
             are_own = true;
         } else if (is_option || names < 2) {
-            bool has_value = is_option && strchr(argv[i], '=') == NULL && i + 1 < argc &&
-                             strcmp(argv[i], "--real") != 0 && strcmp(argv[i], "--tgt") != 0;
+            bool has_value = is_option && takes_value(argv[i]) && i + 1 < argc;
             names += !is_option;
             argv[ours++] = argv[i];
             if (has_value) {

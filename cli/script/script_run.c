@@ -222,8 +222,10 @@ static bool wait_for_start(struct attempt *attempt)
 static void wait_for_aftermath(struct attempt *attempt)
 {
     struct report_text ignored = {0};
-    json_t *result = children_call(&attempt->children, "settle",
-                                   json_pack("{so}", "limit", limit_of(attempt)), &ignored);
+    json_t *result = children_call(
+        &attempt->children, "settle",
+        json_pack("{sosb}", "limit", limit_of(attempt), "whole", attempt->script->runs_to_end),
+        &ignored);
     const char *open = json_string_value(json_object_get(result, "open"));
     if (open != NULL && open[0] != '\0' && !has_stopped_at(result, "pause")) {
         add_need(attempt, "when the --limit had passed behind it, ", open);

@@ -16,6 +16,7 @@ struct script_options {
     const char *name; /* as it was given */
     const char *computer, *drive, *start;
     sim_time limit_ns, reboot_ns;
+    bool runs_to_end;                      /* at least to the fixed end of the scenario */
     char **arguments;                      /* the script's own; the list ends with NULL */
     char path[PATH_MAX], runner[PATH_MAX]; /* set by script_find */
 };

@@ -190,8 +190,15 @@ static enum rpc_error call_step(struct method_call *call)
 static enum rpc_error call_settle(struct method_call *call)
 {
     struct report_text open = {0};
-    sim_time at_most = from_now(call, time_param(call, "limit", LIMIT_NS));
-    say_stop(call, aftermath_run(call->server->session, at_most, &open), "limit", "settled");
+    struct session *session = call->server->session;
+    enum session_stop stop = SESSION_REACHED;
+    if (json_is_true(param(call, "whole"))) {
+        stop = session_run(session, &(struct session_goal){.at_most = session_own_end(session)});
+    }
+    if (stop == SESSION_REACHED) {
+        stop = aftermath_run(session, from_now(call, time_param(call, "limit", LIMIT_NS)), &open);
+    }
+    say_stop(call, stop, "limit", "settled");
     json_object_set_new(call->result, "open", json_output_text(open.bytes));
     return RPC_OK;
 }
@@ -404,7 +411,8 @@ const struct method methods[] = {
             FIELD("records", OBJECTS, "The records.", .required = true,
                   .members = methods_record_fields)),
      call_step},
-    {"settle", "Runs until all orders and their consequences have ended.", FIELDS(LIMIT),
+    {"settle", "Runs until all orders and their consequences have ended.",
+     FIELDS(FIELD("whole", FLAG, "First runs to the fixed end that the file has."), LIMIT),
      FIELDS(FIELD("stopped", TEXT, "Why it stopped.", .required = true,
                   .words = WORDS("settled", "limit", "pause", "end")),
             FIELD("open", TEXT, "What had not ended by then; or empty.", .required = true)),

@@ -31,6 +31,7 @@ struct session {
     struct draft *draft;
     struct take take;
     uint32_t first_order;
+    sim_time own_end;
     sim_time now;
     uint64_t records_left;
     uint64_t items_loaded;
@@ -142,6 +143,8 @@ struct session *session_new(const struct session_options *options, struct report
         free(session);
         return NULL;
     }
+    const struct scenario_end *end = &options->scenario->end;
+    session->own_end = end->kind == SCENARIO_END_AT ? end->at_ns : 0;
     session->first_order = scenario->item_count;
     (void)run_go(take.run, 0);
     adopt(session, take);
@@ -182,6 +185,11 @@ const struct judge *session_judge(const struct session *session)
 uint32_t session_first_order(const struct session *session)
 {
     return session->first_order;
+}
+
+sim_time session_own_end(const struct session *session)
+{
+    return session->own_end;
 }
 
 uint64_t session_items_loaded(const struct session *session)

@@ -48,6 +48,8 @@ const struct judge *session_judge(const struct session *session);
 struct world *session_world(const struct session *session);
 /* The items of the timeline from this one on came from orders. */
 uint32_t session_first_order(const struct session *session);
+/* The fixed end that the file has, or else 0. */
+sim_time session_own_end(const struct session *session);
 /* How many items the loader has read for its orders: what they have cost. */
 uint64_t session_items_loaded(const struct session *session);
 

@@ -2,8 +2,10 @@
 using System;
 using System.Collections;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Management.Automation;
+using System.Management.Automation.Host;
 using System.Management.Automation.Language;
 using System.Management.Automation.Runspaces;
 using System.Reflection;
@@ -117,12 +119,30 @@ public sealed class Block
     }
 }
 
+/// The script's own console, except that `exit` in a block does not end the script.
+sealed class BlockHost(PSHost own) : PSHost
+{
+    public override string Name => "ServerRemoteHost";
+    public override Version Version => own.Version;
+    public override Guid InstanceId => own.InstanceId;
+    public override PSHostUserInterface UI => own.UI;
+    public override CultureInfo CurrentCulture => own.CurrentCulture;
+    public override CultureInfo CurrentUICulture => own.CurrentUICulture;
+    public override void SetShouldExit(int exitCode) { }
+    public override void EnterNestedPrompt() => throw Needs.Add("a nested prompt is not simulated");
+    public override void ExitNestedPrompt() { }
+    public override void NotifyBeginApplication() { }
+    public override void NotifyEndApplication() { }
+}
+
 /// A runspace with the simulated cmdlets. That of a session keeps its variables from block to block.
 public sealed class Shell
 {
     static readonly Stack<Shell> idle = [];
     Runspace runspace;
 
+    /// That of the script.
+    public static PSHost Host { get; set; }
     internal bool IsBusy { get; private set; }
     internal static Shell Borrow() => idle.TryPop(out Shell shell) ? shell : new();
 
@@ -136,7 +156,7 @@ public sealed class Shell
     {
         if (runspace == null)
         {
-            runspace = RunspaceFactory.CreateRunspace(InitialSessionState.CreateDefault2());
+            runspace = RunspaceFactory.CreateRunspace(new BlockHost(Host), InitialSessionState.CreateDefault2());
             runspace.ThreadOptions = PSThreadOptions.UseCurrentThread;
             Needs.Muted(() =>
             {
@@ -149,7 +169,7 @@ public sealed class Shell
         return PowerShell.Create(runspace);
     }
 
-    /// Hands on all that the block writes, to any stream. Throws the error that ends it.
+    /// Hands on its output and its errors; all else goes to the console at once. Throws the error that ends it.
     internal void Run(Block block, Action<object> take)
     {
         using PowerShell shell = Open();
@@ -157,9 +177,6 @@ public sealed class Shell
         void Listen<T>(PSDataCollection<T> stream) => stream.DataAdded += (_, news) => take(stream[news.Index]);
         Listen(output);
         Listen(shell.Streams.Error);
-        Listen(shell.Streams.Warning);
-        Listen(shell.Streams.Verbose);
-        Listen(shell.Streams.Information);
         block.AddTo(shell);
         IsBusy = true;
         try

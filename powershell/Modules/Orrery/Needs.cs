@@ -20,6 +20,7 @@ public static class Needs
     static readonly HashSet<string> told = [];
     static readonly ConcurrentQueue<RuntimeException> thrown = [];
     static readonly ConditionalWeakTable<object, object> reviewed = [];
+    static readonly DateTime began = DateTime.UtcNow;
     static int count;
     static bool isExplained;
     [ThreadStatic] static bool isMuted;
@@ -181,6 +182,8 @@ public static class Needs
         object last = Strand.Main.Errors?.Count > 0 ? Strand.Main.Errors[0] : null;
         if (!isExplained && (last as ErrorRecord ?? (last as IContainsErrorRecord)?.ErrorRecord) is ErrorRecord failure)
             Write("error", $"{PlaceOf(failure)}: {(last is ParseException wrong ? wrong.Errors[0].Message : failure)}");
+        foreach (string file in Directory.GetFiles(".").Where(file => Regex.IsMatch(file, @"^\./(.:|\\)\\") && File.GetLastWriteTimeUtc(file) >= began))
+            Add($".NET on Linux has taken the path {file[2..]} for a name in the working folder");
         foreach ((Part vm, string place) in Microsoft.HyperV.PowerShell.Replica.Unstarted)
             Add($"the failover has started {vm}, which Windows would have left off until Start-VM", place);
     }

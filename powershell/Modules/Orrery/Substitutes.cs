@@ -24,7 +24,7 @@ public static class Substitutes
         ["DateTime"] = typeof(Clock), ["DateTimeOffset"] = typeof(ClockWithOffset), ["Threading.Thread"] = typeof(Threads),
         ["Environment"] = typeof(Surroundings), ["Net.Dns"] = typeof(Names), ["IO.Path"] = typeof(Paths), ["IO.File"] = typeof(Files),
         ["IO.Directory"] = typeof(Folders), ["Diagnostics.EventLog"] = typeof(EventSources),
-        ["Management.ManagementDateTimeConverter"] = typeof(WmiTimes),
+        ["Management.ManagementDateTimeConverter"] = typeof(WmiTimes), ["Management.Automation.ScriptBlock"] = typeof(Blocks),
     };
     /// These would answer for the real computer, or run code where nothing is simulated.
     static readonly Regex unsimulated = new(@"^((Microsoft\.Win32\.Registry(Key)?|IO\.DriveInfo|Net\.NetworkInformation\.(IPGlobalProperties|NetworkInterface))::|Diagnostics\.Process::(Start|GetProcess))",
@@ -40,7 +40,7 @@ public static class Substitutes
         if (names == null || resolved == null)
             Needs.Add("in this version of PowerShell, .NET has the real clock and the real computer");
         foreach ((string space, Type type) in new[] { ("Security.Principal", typeof(WindowsIdentity)), ("Security.Principal", typeof(WindowsPrincipal)),
-                     ("Diagnostics", typeof(Stopwatch)), ("Net.Mail", typeof(SmtpClient)) }.Where(_ => names != null))
+                     ("Diagnostics", typeof(Stopwatch)), ("Net.Mail", typeof(SmtpClient)), ("Threading", typeof(Mutex)) }.Where(_ => names != null))
             names[$"{space}.{type.Name}"] = names[$"System.{space}.{type.Name}"] = type;
     }
 
@@ -99,6 +99,16 @@ public static class Substitutes
         public static object CurrentUser => Need;
         public static object Users => Need;
         public static object ClassesRoot => Need;
+    }
+
+    public static class Blocks
+    {
+        public static ScriptBlock Create(string text)
+        {
+            var block = ScriptBlock.Create(text);
+            Adapt(block.Ast);
+            return block;
+        }
     }
 
     public static class Clock
@@ -169,6 +179,7 @@ public static class Substitutes
     {
         static readonly Encoding plain = new UTF8Encoding(false);
         public static bool Exists(string path) => Real.File.Exists(Drive.RealPath(path));
+        public static void Copy(string from, string to, bool replaces = false) => Real.File.Copy(Drive.RealPath(from), Drive.RealPath(to), replaces);
         public static void Delete(string path) => Real.File.Delete(Drive.RealPath(path));
         public static string ReadAllText(string path, Encoding encoding = null) => Real.File.ReadAllText(Drive.RealPath(path), encoding ?? plain);
         public static string[] ReadAllLines(string path, Encoding encoding = null) => Real.File.ReadAllLines(Drive.RealPath(path), encoding ?? plain);
@@ -224,6 +235,46 @@ public sealed class Stopwatch
     public void Stop() => (before, since) = (Elapsed, null);
     public void Reset() => (before, since) = (TimeSpan.Zero, null);
     public void Restart() => (before, since) = (TimeSpan.Zero, Session.Now);
+}
+
+/// Among the script and its jobs. A real one would block the only thread that runs.
+public sealed class Mutex : IDisposable
+{
+    static readonly Dictionary<object, (Strand Owner, int Depth)> held = [];
+    readonly object key;
+
+    public Mutex(bool isOwned = false, string name = null)
+    {
+        key = name ?? new object();
+        if (isOwned)
+            WaitOne(0);
+    }
+
+    public Mutex(bool isOwned, string name, out bool isNew) : this(false, name) => isNew = !held.ContainsKey(key) && (!isOwned || WaitOne(0));
+
+    bool IsFree(Strand asking) => !held.TryGetValue(key, out var hold) || hold.Owner == asking || hold.Owner.HasEnded;
+    public bool WaitOne(TimeSpan time, bool leavesContext = false) => WaitOne((int)time.TotalMilliseconds);
+
+    public bool WaitOne(int milliseconds = -1, bool leavesContext = false)
+    {
+        Strand asking = Strand.Current;
+        if (!Strand.WaitFor(() => IsFree(asking), Session.After(milliseconds / 1000.0)))
+            return false;
+        held[key] = (asking, held.TryGetValue(key, out var hold) && hold.Owner == asking ? hold.Depth + 1 : 1);
+        return true;
+    }
+
+    public void ReleaseMutex()
+    {
+        if (!held.TryGetValue(key, out var hold) || hold.Owner != Strand.Current)
+            throw new ApplicationException("The mutex is not held.");
+        held[key] = (hold.Owner, hold.Depth - 1);
+        if (hold.Depth == 1)
+            held.Remove(key);
+    }
+
+    public void Close() { }
+    public void Dispose() { }
 }
 
 /// Sends nothing, as Send-MailMessage.

@@ -90,6 +90,7 @@ function Enter-OrreryComputer {
     [Orrery.World]::Begin()
     Enter-OrreryShell
     [Orrery.Session]::BeforeStop = { Complete-Output }
+    [Orrery.Shell]::Host = $Host
     [Orrery.Strand]::Main.Errors = $global:Error
     [Orrery.Needs]::Watch()
 }

@@ -1,22 +1,9 @@
 # Jobs. They run beside the script, in simulated time.
 
-# Writes what a job or a remote block has written, each item to its stream.
+# Writes the output and the errors of a job or a remote block.
 function Write-Received([Management.Automation.PSCmdlet] $Cmdlet, [object[]] $Items) {
     foreach ($item in $Items) {
-        if ($item -is [Management.Automation.ErrorRecord]) {
-            [Orrery.Session]::Report($Cmdlet, $item)
-        } elseif ($item -is [Management.Automation.WarningRecord]) {
-            Sync-Output
-            $Cmdlet.WriteWarning($item.Message)
-        } elseif ($item -is [Management.Automation.VerboseRecord]) {
-            Write-Verbose $item.Message -Verbose
-        } elseif ($item -isnot [Management.Automation.InformationRecord]) {
-            $Cmdlet.WriteObject($item)
-        } elseif ($item.MessageData -is [Management.Automation.HostInformationMessage]) {
-            Write-Host $item.MessageData.Message -NoNewline:([bool] $item.MessageData.NoNewLine)
-        } else {
-            $Cmdlet.WriteInformation($item)
-        }
+        if ($item -is [Management.Automation.ErrorRecord]) { [Orrery.Session]::Report($Cmdlet, $item) } else { $Cmdlet.WriteObject($item) }
     }
 }
 

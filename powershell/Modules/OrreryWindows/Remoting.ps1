@@ -41,6 +41,7 @@ function Invoke-Command {
         $PSCmdlet.JobRepository.Add($job)
         return $job
     }
+    Sync-Output
     try {
         while ($job.HasMoreData) {
             $job.WaitForNews()

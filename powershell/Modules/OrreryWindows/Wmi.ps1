@@ -49,6 +49,7 @@ $script:classes = @{
         }
     }
     Win32_PhysicalMemory      = { [ordered]@{ Tag = 'Physical Memory 0'; Capacity = ConvertTo-Unit (Get-Usage $args[0]).Memory 1 } }
+    Win32_TimeZone            = { [ordered]@{ Bias = [int] [TimeZoneInfo]::Local.BaseUtcOffset.TotalMinutes; Caption = [TimeZoneInfo]::Local.DisplayName; StandardName = [TimeZoneInfo]::Local.StandardName } }
     Win32_QuickFixEngineering = {
         foreach ($fix in Get-HotFix -ComputerName $args[0].Key) { [ordered]@{ CSName = $fix.CSName; HotFixID = $fix.HotFixID; Description = $fix.Description; InstalledOn = $fix.InstalledOn } }
     }
@@ -73,7 +74,7 @@ foreach ($class in 'Win32_LogicalDisk', 'Win32_Volume', 'Win32_DiskDrive') {
 Gets the instances of a WMI class. Get-WmiObject does the same.
 .DESCRIPTION
 The classes are Win32_OperatingSystem, Win32_ComputerSystem, Win32_Processor, Win32_PhysicalMemory, Win32_LogicalDisk,
-Win32_Volume, Win32_DiskDrive, Win32_QuickFixEngineering, MSCluster_Cluster, MSCluster_Node and MSCluster_ResourceGroup.
+Win32_Volume, Win32_DiskDrive, Win32_TimeZone, Win32_QuickFixEngineering, MSCluster_Cluster, MSCluster_Node and MSCluster_ResourceGroup.
 #>
 function Get-CimInstance {
     [CmdletBinding()]

@@ -31,6 +31,10 @@ Test-Step 'Running Completed hv2' {
 }
 Test-Step 'error: no' { Invoke-Command hv2 { throw 'no' } -ErrorAction Continue; 'goes on' }
 Test-Step 'a b 7 helper' { 'a', 'b' | Invoke-Command hv2 { $input }; Start-Job { Get-Seven; 'helper' } { function Get-Seven { 7 } } | Receive-Job -Wait -AutoRemoveJob }
+Test-Step '20' {
+    $block = [scriptblock]::Create('$lock = [Threading.Mutex]::new($false, "log"); $null = $lock.WaitOne(); [Threading.Thread]::Sleep(10000); $lock.ReleaseMutex(); exit 3')
+    Measure-Step { Invoke-Command hv2, hv3 $block }
+}
 
 # What crosses a connection is a copy
 Test-Step '1 True' { $table = @{ n = 1 }; $global:mine = 1; $sees = Invoke-Command hv2 { ($using:table).n = 2; $null -eq $global:mine }; $table.n; $sees }
