@@ -28,7 +28,7 @@ Import-Module ActiveDirectory -ErrorAction SilentlyContinue
 $null = Invoke-Command hv2 { try { Get-WinEvent System } catch {} }
 try { [Windows.Forms.MessageBox]::Show('done') } catch {}
 try { Resume-ClusterNode -TargetNode hv2 } catch {}
-Restart-Computer hv3 -Wait; $null = Resume-ClusterNode hv3
+Restart-Computer hv3; Start-Sleep 400; $null = Resume-ClusterNode hv3
 END
 expect_exit 4 "$orrery" script c.yaml quiet.ps1 --on hv3 --start rest.end --junit out.xml
 grep -q '^UNKNOWN  quiet.ps1:1: ' out || fail "the headline does not name the first need"
@@ -48,6 +48,8 @@ expect_exit 2 "$orrery" script c.yaml throws.ps1 --start 'hv9.paused'
 expect_said "--start: 'hv9.paused'"
 expect_exit 4 "$orrery" script c.yaml throws.ps1 --start hv1.paused --limit 1min
 expect_said 'it never started'
+expect_exit 4 "$orrery" script c.yaml throws.ps1 --start hv1.paused --limit 1min --to-end --set end.at=20min --save long.yaml
+grep -q '^end: {at: 1200' long.yaml || fail "--to-end does not reach the scenario's end"
 
 mkdir temporary
 mkfifo ready

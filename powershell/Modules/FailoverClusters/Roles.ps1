@@ -229,6 +229,9 @@ function Suspend-ClusterResource {
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
         foreach ($volume in @(Find-Volume $PSCmdlet).Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
+            if (-not $RedirectedAccess -and $volume.HasRunningVm()) {
+                [Orrery.Session]::Lack($PSCmdlet, "it is not simulated that the maintenance of '$volume' takes its running VMs offline")
+            }
             $action = $RedirectedAccess ? 'redirect' : 'maintenance'
             if (Invoke-OrreryOrder $PSCmdlet "suspend $volume" @{ $action = @{ volume = $volume.Part.Key } }) { $volume }
         }

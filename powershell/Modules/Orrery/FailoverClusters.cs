@@ -314,6 +314,7 @@ public sealed class ClusterSharedVolume(Part part) : ClusterObject(part)
     [Hidden, JsonIgnore] public Cluster Cluster => new(Part.Cluster);
     public ClusterNode OwnerNode => ClusterNode.Of(World.Get(Part.Word("coordinator")));
     public ClusterSharedVolumeInfo[] SharedVolumeInfo => [new(Part)];
+    public bool HasRunningVm() => World.Vms.Any(vm => vm.Word("state") == "running" && vm.Details["disks"].AsArray().Any(disk => (string)disk["volume"] == Part.Key));
     /// How a node reaches it: as the property `io.way` says, and why not directly.
     public string WayOf(Part node) => (string)Part.Details["access"][node.Key]["way"];
     public string ReasonOf(Part node) => (string)Part.Details["access"][node.Key]["reason"];

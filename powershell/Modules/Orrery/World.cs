@@ -80,7 +80,7 @@ public static class World
     /// Without --on, the script only borrows the name of the first node: it stands for one on a desk,
     /// and neither goes down with that node nor is cut off with it.
     static readonly bool isPlaced = Session.Setting("COMPUTER") != "";
-    internal static bool IsReallyLocal => isPlaced || Strand.Current.IsRemote;
+    public static bool IsReallyLocal => isPlaced || Strand.Current.IsRemote;
     static DateTime ownBoot;
 
     /// When a computer has installed its update.

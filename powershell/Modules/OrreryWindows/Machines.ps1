@@ -36,6 +36,10 @@ function Restart-Computer {
         [switch] $AsJob)
     process {
         $computers = [Orrery.Given]::Computers($PSCmdlet).Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }
+        if ($Wait -and [Orrery.World]::IsReallyLocal -and [Orrery.World]::Local -in $computers) {
+            [Orrery.Session]::Fail($PSCmdlet, 'Cannot wait for the local computer to restart. It is ignored when -Wait is given.', [Orrery.World]::Local)
+            $computers = $computers.Where{ $_ -ne [Orrery.World]::Local }
+        }
         $orders = @($computers.ForEach{ Stop-Machine $_ $true })
         $began = [Orrery.Session]::Now
         for ($i = 0; $i -lt $orders.Count; $i++) {

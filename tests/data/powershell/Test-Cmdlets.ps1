@@ -80,8 +80,9 @@ Test-Step 'hv2 hv1' { Set-ClusterOwnerNode -Group web -Owners hv2, hv1; (Get-Clu
 Test-Step 'hv3 hv2' { (Move-ClusterSharedVolume Volume1 hv3).OwnerNode; (Move-ClusterSharedVolume Volume1 hv2).OwnerNode }
 Test-Step 'True' { (Suspend-ClusterResource Volume1 -RedirectedAccess).SharedVolumeInfo.RedirectedAccess }
 Test-Step 'False' { (Resume-ClusterResource Volume1).SharedVolumeInfo.RedirectedAccess }
-Test-Step 'True' { (Suspend-ClusterResource Volume1).SharedVolumeInfo.MaintenanceMode }
+Test-Step 'True' { Stop-VM web -ComputerName (Get-ClusterGroup web).OwnerNode; (Suspend-ClusterResource Volume1).SharedVolumeInfo.MaintenanceMode }
 Test-Step 'False' { (Resume-ClusterResource -VolumeName C:\ClusterStorage\Volume1).SharedVolumeInfo.MaintenanceMode }
+Test-Step 'Online' { (Start-ClusterGroup web).State }
 
 # Replication
 Test-Step 'Replicating Primary dr1.orrery.test' { (Get-VMReplication db).ForEach{ $_.State, $_.Mode, $_.ReplicaServer } }

@@ -45,6 +45,7 @@ Test-Step '7 7 Broken error: *broken.' {
     Restart-Computer hv3 -Wait; $sessions[1].State
     try { Invoke-Command $sessions[1] { 1 } } catch { "error: $_" }
 }
+Test-Step 'error: Cannot wait for the local computer*' { Import-Module Storage, CimCmdlets; Invoke-Command hv3 { Restart-Computer -Wait } }
 Test-Step "The connection to 'hv3' is lost. True" {
     $took = Measure-Step { try { Invoke-Command hv3 { Restart-Computer; Start-Sleep 600 } } catch { $script:why = "$_" } }
     $why; $took -lt 30; Start-Sleep 60
