@@ -328,6 +328,7 @@ RIGS_guests    := guests/fixture guests/shared_disk
 RIGS_linux     := guests/fixture guests/shared_disk
 RIGS_groups    := migration/rig
 RIGS_migration := migration/rig
+RIGS_luns      := scenario_run
 RIGS_members   := scenario_run
 RIGS_orders    := scenario_run
 RIGS_plans     := scenario_run

@@ -17,7 +17,7 @@ bool move_copies_any(const struct move *move)
 }
 
 RT_BLOCKS static enum rt_error make_empty(const struct move *move, uint32_t location,
-                                          uint64_t tenure)
+                                          uint64_t incarnation)
 {
     struct vm_layout *vm = move->vm;
     struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
@@ -26,12 +26,12 @@ RT_BLOCKS static enum rt_error make_empty(const struct move *move, uint32_t loca
         err = location_revoke_permits(vm, location, disks_deadline(vm));
     }
     if (err == RT_OK) {
-        err = location_erase(vm, location, tenure, disks_deadline(vm));
+        err = location_erase(vm, location, incarnation, disks_deadline(vm));
     }
     return err != RT_OK ? err : location_run(vm, location, &flush, disks_deadline(vm));
 }
 
-enum rt_error destination_prepare(const struct move *move, uint64_t tenure,
+enum rt_error destination_prepare(const struct move *move, uint64_t incarnation,
                                   char why[DISKS_WHY_BYTES])
 {
     enum rt_error err = RT_OK;
@@ -39,7 +39,7 @@ enum rt_error destination_prepare(const struct move *move, uint64_t tenure,
         uint32_t location = move->to->locations[part];
         if (move_copies(move, part)) {
             location_set_size(move->vm, location, layout_size(move->to, part));
-            err = disks_blame(move->vm, location, make_empty(move, location, tenure), why);
+            err = disks_blame(move->vm, location, make_empty(move, location, incarnation), why);
         }
     }
     return err;
@@ -83,14 +83,14 @@ static bool may_erase(const struct move *move, uint32_t location)
     return !move->between_nodes || (volume != NULL && volume->disk != NULL);
 }
 
-void move_clean_up(const struct move *move, const struct layout *side, uint64_t tenure)
+void move_clean_up(const struct move *move, const struct layout *side, uint64_t incarnation)
 {
     struct vm_layout *vm = move->vm;
     for (uint32_t part = 0; part < side->part_count; part++) {
         uint32_t location = side->locations[part];
         if (move->from->locations[part] != move->to->locations[part] &&
             location != vm->current->locations[part] && may_erase(move, location)) {
-            (void)!location_erase(vm, location, tenure, rt_now(vm->rt) + ERASE_NS);
+            (void)!location_erase(vm, location, incarnation, rt_now(vm->rt) + ERASE_NS);
         }
     }
     for (uint32_t part = 0; part < side->part_count; part++) {

@@ -32,9 +32,10 @@ static inline bool move_copies(const struct move *move, uint32_t part)
 }
 bool move_copies_any(const struct move *move);
 
-/* Claims the new locations and makes empty disks there, as long as `tenure` lasts. move_clean_up
+/* Claims the new locations and makes empty disks there, as long as `incarnation` lasts. move_clean_up
  * follows, whatever the result; at the target of a migration layout_return_permits comes before it. */
-RT_CHECKED RT_BLOCKS enum rt_error destination_prepare(const struct move *move, uint64_t tenure,
+RT_CHECKED RT_BLOCKS enum rt_error destination_prepare(const struct move *move,
+                                                       uint64_t incarnation,
                                                        char why[DISKS_WHY_BYTES]);
 /* The pages are durable after RT_OK: a cache that loses power later would not report their loss. */
 RT_CHECKED RT_BLOCKS enum rt_error destination_write(const struct move *move,
@@ -44,9 +45,10 @@ RT_CHECKED RT_BLOCKS enum rt_error destination_settle(const struct move *move,
                                                       char why[DISKS_WHY_BYTES]);
 
 /* Releases the locations of one of the two layouts where they differ. Those that are not current
- * are erased first, as long as `tenure` lasts. After a move between nodes only those on this node's
+ * are erased first, as long as `incarnation` lasts. After a move between nodes only those on this node's
  * own disks are: the other node may have the VM, and may have moved it to a shared one meanwhile. */
-RT_BLOCKS void move_clean_up(const struct move *move, const struct layout *side, uint64_t tenure);
+RT_BLOCKS void move_clean_up(const struct move *move, const struct layout *side,
+                             uint64_t incarnation);
 /* Records that the locations are equal. */
 void move_record_equal(const struct move *move);
 

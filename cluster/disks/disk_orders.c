@@ -23,7 +23,8 @@ enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt
         [RT_IN_USE] = "is in use by a migration or a backup",
         [RT_DENIED] = "is reserved by another node",
     };
-    if (err == RT_OK) {
+    if (err == RT_OK ||
+        (err == RT_DENIED && location_explain(vm, location, why, DISKS_WHY_BYTES))) {
         return err;
     }
     const char *place = vm->settings->locations[location].place;
@@ -35,6 +36,13 @@ enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt
     return err;
 }
 
+enum rt_error disk_order_check_place(struct disk_order *order, uint32_t location)
+{
+    enum rt_error err = location_check(order->vm, location, disks_deadline(order->vm));
+    order->refused = err == RT_DENIED;
+    return disks_blame(order->vm, location, err, order->why);
+}
+
 enum rt_error disk_order_begin(struct disk_order *order, struct vms_service *vms)
 {
     struct vm_layout *vm = order->vm;
@@ -44,11 +52,11 @@ enum rt_error disk_order_begin(struct disk_order *order, struct vms_service *vms
         RT_REACHED("a disk change finds the VM locked");
         return disk_order_refuse(order, "%s", why);
     }
-    if (vm->keeper != NULL && vm->keeper->is_saved(vm->keeper_context)) {
+    if (vm->database != NULL && vm->database->is_saved(vm->database_context)) {
         vms_end(&order->operation);
         return disk_order_refuse(order, "the VM is saved; start it or turn it off first");
     }
-    order->tenure = layout_tenure(vm);
+    order->incarnation = layout_incarnation(vm);
     order->next = layout_copy(vm->rt, vm->current);
     layout_pin(vm, true);
     if (order->next == NULL) {
@@ -64,7 +72,7 @@ enum rt_error disk_order_commit(struct disk_order *order)
     if (order->operation.vm != NULL) { /* else it is a part of a migration, whose VM runs */
         vms_change_disks(&order->operation);
     }
-    enum rt_error err = layout_commit(order->vm, order->tenure, order->next);
+    enum rt_error err = layout_commit(order->vm, order->incarnation, order->next);
     if (err == RT_DENIED) {
         format_text(order->why, sizeof order->why, "the VM failed over meanwhile");
     } else if (err != RT_OK) {

@@ -25,7 +25,7 @@ struct disk_order {
     /* From disk_order_begin to disk_order_end. */
     struct vms_vm *record;
     struct layout *next;
-    uint64_t tenure;
+    uint64_t incarnation;
 };
 
 /* Begins the operation, and copies the layout to `next`. After RT_OK one of the orders below
@@ -72,6 +72,9 @@ RT_CHECKED RT_BLOCKS enum rt_error disk_order_move(struct disk_order *order,
 /* ---- for the files of this folder ---- */
 
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_commit(struct disk_order *order);
+/* Refuses the order if another node has the LUN of that location. */
+RT_CHECKED RT_BLOCKS enum rt_error disk_order_check_place(struct disk_order *order,
+                                                          uint32_t location);
 /* Unless `err` is RT_OK, says in `why` what is wrong with the location. Returns `err`. */
 enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt_error err,
                           char why[DISKS_WHY_BYTES]);

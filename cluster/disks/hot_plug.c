@@ -72,6 +72,7 @@ enum rt_error disk_order_add(struct disk_order *order, uint32_t disk, uint32_t c
                                  vm->settings->locations[location].place, rt_id(vm->rt));
     }
     enum rt_error err = choose_slot(order, disk, controller);
+    err = err != RT_OK ? err : disk_order_check_place(order, location);
     if (err == RT_OK) {
         err = open_disk(order, location);
     }

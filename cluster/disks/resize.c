@@ -47,9 +47,9 @@ static enum rt_error check(struct disk_order *order, const struct resize_options
 }
 
 /* What is opened after the node was fenced would not know of it. */
-static enum rt_error check_tenure(const struct disk_order *order)
+static enum rt_error check_incarnation(const struct disk_order *order)
 {
-    bool holds = order->tenure != 0 && layout_tenure(order->vm) == order->tenure;
+    bool holds = order->incarnation != 0 && layout_incarnation(order->vm) == order->incarnation;
     return holds && !layout_is_closing(order->vm) ? RT_OK : RT_DENIED;
 }
 
@@ -59,13 +59,13 @@ RT_BLOCKS static enum rt_error reopen(struct disk_order *order, uint32_t disk, u
     struct vm_layout *vm = order->vm;
     struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
     enum rt_error err = location_settle(vm, location, disks_deadline(vm));
-    err = err != RT_OK ? err : check_tenure(order);
+    err = err != RT_OK ? err : check_incarnation(order);
     if (err != RT_OK) {
         return err;
     }
     location_close(vm, location);
     location_set_size(vm, location, order->next->sizes[disk]);
-    err = check_tenure(order);
+    err = check_incarnation(order);
     err = err != RT_OK ? err : location_run(vm, location, &flush, rt_now(vm->rt) + ENLARGE_NS);
     location_set_size(vm, location, vm->current->sizes[disk]);
     return err;

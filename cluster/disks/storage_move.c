@@ -34,7 +34,7 @@ RT_BLOCKS static enum rt_error copy_and_switch(struct disk_order *order, const s
     return err;
 }
 
-static enum rt_error check(struct disk_order *order, const struct move *move)
+RT_BLOCKS static enum rt_error check(struct disk_order *order, const struct move *move)
 {
     if (move->from == NULL) {
         return disk_order_refuse(order, "%s", format_error(RT_NO_MEMORY));
@@ -44,8 +44,15 @@ static enum rt_error check(struct disk_order *order, const struct move *move)
     if (far != NULL) {
         return disk_order_refuse(order, "%s does not reach %s", rt_id(move->vm->rt), far->place);
     }
-    return move_copies_any(move) ? RT_OK
-                                 : disk_order_refuse(order, "no attached disk has to move there");
+    enum rt_error err = move_copies_any(move)
+                            ? RT_OK
+                            : disk_order_refuse(order, "no attached disk has to move there");
+    for (uint32_t part = 0; part < move->to->part_count && err == RT_OK; part++) {
+        if (move_copies(move, part)) {
+            err = disk_order_check_place(order, move->to->locations[part]);
+        }
+    }
+    return err;
 }
 
 /* The order keeps the VM's disks open, so it ends when they are to be closed. */
@@ -72,12 +79,12 @@ enum rt_error disk_order_move(struct disk_order *order, const struct move_option
         err = await_turn(order, options);
     }
     if (err == RT_OK) {
-        err = destination_prepare(&move, order->tenure, order->why);
+        err = destination_prepare(&move, order->incarnation, order->why);
         if (err == RT_OK) {
             err = copy_and_switch(order, &move, options);
         }
-        move_clean_up(&move, move.to, order->tenure);
-        move_clean_up(&move, move.from, order->tenure);
+        move_clean_up(&move, move.to, order->incarnation);
+        move_clean_up(&move, move.from, order->incarnation);
     }
     rt_free(vm->rt, from);
     return err;

@@ -9,7 +9,7 @@
 
 #define LAYOUT_PREFIX "layout/"
 
-static uint64_t tenure_of(void *context)
+static uint64_t incarnation_of(void *context)
 {
     const struct group *group = context;
     return group_is_mine(group) && group->holds_disks &&
@@ -26,7 +26,7 @@ static uint64_t version_of(const struct groups *groups, const char *key)
 
 /* A proposal that timed out may still take effect. So it is repeated until the layout has changed,
  * or the group's entry, on which it depends, names another owner. */
-RT_BLOCKS static enum rt_error commit(void *context, uint64_t tenure, const uint8_t *bytes,
+RT_BLOCKS static enum rt_error commit(void *context, uint64_t incarnation, const uint8_t *bytes,
                                       uint32_t length)
 {
     const struct group *group = context;
@@ -38,7 +38,7 @@ RT_BLOCKS static enum rt_error commit(void *context, uint64_t tenure, const uint
     while (version_of(groups, key) == version) {
         const struct db_change changes[] = {{DB_CHECK, group_key, group->version, NULL, 0},
                                             {DB_PUT, key, version, bytes, length}};
-        if (group->entry.owner != groups->status.self || group->entry.incarnation != tenure) {
+        if (group->entry.owner != groups->status.self || group->entry.incarnation != incarnation) {
             return RT_DENIED;
         }
         if (db_commit(groups->db, changes, 2, rt_now(groups->rt) + GROUPS_S) != RT_OK) {
@@ -75,14 +75,14 @@ static bool is_saved(void *context)
 
 void groups_keep_layouts(struct groups *groups)
 {
-    static const struct layout_keeper keeper = {tenure_of, commit, is_saved};
+    static const struct layout_database database = {incarnation_of, commit, is_saved};
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         const char *name = groups->settings->groups[i].name;
         struct vm_layout *vm = layout_find(groups->with.storage, name);
         char key[DB_KEY_BYTES];
         if (vm != NULL) {
-            vm->keeper = &keeper;
-            vm->keeper_context = &groups->all[i];
+            vm->database = &database;
+            vm->database_context = &groups->all[i];
             on_layout(groups, format_text(key, sizeof key, LAYOUT_PREFIX "%s", name));
         }
     }

@@ -155,14 +155,16 @@ RT_BLOCKS static void move_at_source(struct rt *rt, void *context)
 {
     struct migration_disks *disks = context;
     struct vm_layout *vm = disks->move.vm;
-    struct disk_order order = {
-        .vm = vm, .record = disks->source->record, .next = disks->to, .tenure = layout_tenure(vm)};
+    struct disk_order order = {.vm = vm,
+                               .record = disks->source->record,
+                               .next = disks->to,
+                               .incarnation = layout_incarnation(vm)};
     const struct move_options options = {.request = disks->source->order.request,
                                          .cancelled = &disks->stopped};
     layout_pin(vm, true);
     fail(disks,
-         order.tenure != 0 ? disk_order_move(&order, &options)
-                           : disk_order_refuse(&order, "the source has no quorum"),
+         order.incarnation != 0 ? disk_order_move(&order, &options)
+                                : disk_order_refuse(&order, "the source has no quorum"),
          order.why);
     layout_pin(vm, false);
     disks->copied = true;
@@ -295,11 +297,11 @@ void migration_disks_end(struct migration_source *m, bool has_left)
         return; /* the copier still refers to it: it ends with the node */
     }
     if (disks->mirror != NULL) {
-        uint64_t tenure = layout_tenure(disks->move.vm);
+        uint64_t incarnation = layout_incarnation(disks->move.vm);
         mirror_free(disks->mirror);
         if (has_left) { /* S2 */
-            (void)!layout_commit(disks->move.vm, tenure, disks->to);
-            move_clean_up(&disks->move, disks->from, tenure);
+            (void)!layout_commit(disks->move.vm, incarnation, disks->to);
+            move_clean_up(&disks->move, disks->from, incarnation);
         }
     }
     rt_free(rt, disks->from);

@@ -119,9 +119,9 @@ RT_BLOCKS static enum rt_error take_disks(struct session *session)
 {
     const struct move *move = &session->move;
     struct disk_order *order = &session->order;
-    enum rt_error err = destination_prepare(move, order->tenure, order->why);
+    enum rt_error err = destination_prepare(move, order->incarnation, order->why);
     if (err == RT_OK) {
-        err = layout_commit(move->vm, order->tenure, move->to); /* S1 */
+        err = layout_commit(move->vm, order->incarnation, move->to); /* S1 */
     }
     if (err == RT_OK) {
         storage_expect(move->vm->service, move->vm->settings->vm);
@@ -134,7 +134,7 @@ RT_BLOCKS static enum rt_error take_disks(struct session *session)
         layout_return_permits(move->vm);
         layout_adopt(move->vm, move->from);
     }
-    move_clean_up(move, move->to, order->tenure);
+    move_clean_up(move, move->to, order->incarnation);
     return err;
 }
 

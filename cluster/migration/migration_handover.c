@@ -2,6 +2,7 @@
 #include "cluster/migration/quick_migration.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
+#include "cluster/storage/storage_vms.h"
 
 #include <string.h>
 
@@ -17,6 +18,7 @@ static rt_time disk_deadline(const struct migration_source *m)
 void migration_source_bind(struct migration_source *m)
 {
     m->given = true;
+    storage_tell(m->service->settings.storage, m->order.vm, STORAGE_COMMITS);
     if (m->order.quick && m->group == NULL) {
         vms_refuse(&m->operation, VMS_POWER_OFF, QUICK_MIGRATION_HANDS_OVER);
     }
@@ -164,6 +166,12 @@ RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
         m->vm = NULL;
     }
     vms_part(m->record);
+    struct storage_service *storage = m->service->settings.storage;
+    while (storage != NULL && storage_part(storage, m->order.vm) != RT_OK) {
+        if (rt_sleep_until(rt, rt_now(rt) + m->service->settings.retry_ns) != RT_OK) {
+            return;
+        }
+    }
     if (!migration_journal_purge(rt, m->id, m->service->settings.retry_ns)) {
         return; /* a target that has forgotten would answer GO with DISCARDED (H4) */
     }

@@ -59,6 +59,7 @@ enum rt_error quick_migration_gather(struct migration_source *m)
     struct rt *rt = m->service->rt;
     struct scsi_medium area;
     rt_time until = rt_now(rt) + GATHER_NS;
+    storage_plan_departure(m->service->settings.storage, m->order.vm, m->order.locations);
     const char *stays = who_stays(m);
     while (stays != NULL && m->order.quick && rt_now(rt) < until) {
         if (rt_wait(rt, &m->service->changed, until) == RT_CANCELLED) {

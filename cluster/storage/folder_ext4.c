@@ -1,5 +1,6 @@
 /* cluster/storage/folder_ext4.c - a folder in a file system that this node has mounted itself. */
 #include "cluster/base/mutex.h"
+#include "cluster/base/requests.h"
 #include "cluster/ext4/ext4.h"
 #include "cluster/storage/file_map.h"
 #include "cluster/storage/folder.h"
@@ -33,7 +34,7 @@ static enum rt_error run_metadata(struct rt *rt, void *context, struct rt_disk_r
                                   rt_time deadline)
 {
     const struct mounted *in = context;
-    request->fua |= in->is_remote && request->op == RT_DISK_WRITE;
+    request->fua |= in->is_remote && request_changes_blocks(request);
     return in->medium.run(rt, in->medium.context, request, deadline);
 }
 

@@ -227,9 +227,9 @@ bool layout_adopt_stored(struct vm_layout *vm, const uint8_t *bytes, uint32_t le
     return true;
 }
 
-uint64_t layout_tenure(const struct vm_layout *vm)
+uint64_t layout_incarnation(const struct vm_layout *vm)
 {
-    return vm->keeper != NULL ? vm->keeper->tenure(vm->keeper_context) : 1;
+    return vm->database != NULL ? vm->database->incarnation(vm->database_context) : 1;
 }
 
 static uint32_t stored_bytes(const struct layout *layout)
@@ -246,14 +246,14 @@ static const char *key_of(const struct vm_layout *vm, char key[KEY_BYTES])
     return format_text(key, KEY_BYTES, "layout/%u", vm->settings->number);
 }
 
-enum rt_error layout_commit(struct vm_layout *vm, uint64_t tenure, const struct layout *layout)
+enum rt_error layout_commit(struct vm_layout *vm, uint64_t incarnation, const struct layout *layout)
 {
     uint8_t bytes[LAYOUT_BYTES_MAX];
     char key[KEY_BYTES];
     uint32_t length = layout_encode(layout, bytes);
     RT_ASSERT(vm->rt, length == stored_bytes(vm->current)); /* Y1: one write has all of it */
-    if (vm->keeper != NULL) {
-        return vm->keeper->commit(vm->keeper_context, tenure, bytes, length);
+    if (vm->database != NULL) {
+        return vm->database->commit(vm->database_context, incarnation, bytes, length);
     }
     /* A deadline would leave the outcome open. */
     enum rt_error err = rt_store_put(vm->rt, key_of(vm, key), bytes, length, RT_FOREVER);
@@ -283,8 +283,11 @@ static bool add_locations(struct vm_layout *vm)
             vm->growing[i] = *volume;
             volume = &vm->growing[i];
         }
-        vm->locations[i] = (struct volume){
-            .settings = volume, .source = source, .service = vm->service, .is_location = true};
+        vm->locations[i] = (struct volume){.settings = volume,
+                                           .source = source,
+                                           .vm = vm->parts[0].volume->vm,
+                                           .service = vm->service,
+                                           .is_location = true};
     }
     return true;
 }

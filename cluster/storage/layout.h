@@ -41,7 +41,7 @@ struct layout_location {
 
 struct layout_settings {
     const char *vm;
-    uint32_t number; /* by which records and keys name the VM */
+    uint32_t number; /* by which records and the store name the VM */
     uint32_t disk_count;
     uint32_t scratch_part; /* the area for saved state, whose content need not move */
     /* By part. Each is a volume of the storage settings with `no_medium`. */
@@ -61,8 +61,8 @@ struct vm_layout {
     /* Not NULL: a layout that is about to be committed, with which the VM boots meanwhile. */
     const struct layout *shown;
     /* NULL: the node's store keeps it. Set before the node first blocks. */
-    const struct layout_keeper *keeper;
-    void *keeper_context;
+    const struct layout_database *database;
+    void *database_context;
 
     /* The rest is private. */
     struct layout_part *parts;
@@ -73,11 +73,11 @@ struct vm_layout {
     struct rt_condition changed;
 };
 
-struct layout_keeper {
+struct layout_database {
     /* 0 unless this node may change the layout. It differs after the node was fenced. */
-    uint64_t (*tenure)(void *context);
+    uint64_t (*incarnation)(void *context);
     /* Returns when the outcome is known. After RT_OK it has called layout_adopt. */
-    RT_BLOCKS enum rt_error (*commit)(void *context, uint64_t tenure, const uint8_t *bytes,
+    RT_BLOCKS enum rt_error (*commit)(void *context, uint64_t incarnation, const uint8_t *bytes,
                                       uint32_t length);
     /* The VM's memory is saved, and will expect the disks that it had. */
     bool (*is_saved)(void *context);
@@ -117,10 +117,10 @@ uint32_t layout_encode(const struct layout *layout, uint8_t out[LAYOUT_BYTES_MAX
 /* rt_free it. NULL unless the bytes are a layout of this VM and there is memory. */
 struct layout *layout_decode(const struct vm_layout *vm, const uint8_t *bytes, uint32_t length);
 
-/* As layout_keeper.tenure. */
-uint64_t layout_tenure(const struct vm_layout *vm);
-/* Makes it durable and current. After a failure it never will be. DENIED: the tenure is over. */
-RT_CHECKED RT_BLOCKS enum rt_error layout_commit(struct vm_layout *vm, uint64_t tenure,
+/* As layout_database.incarnation. */
+uint64_t layout_incarnation(const struct vm_layout *vm);
+/* Makes it durable and current. After a failure it never will be. DENIED: the incarnation is over. */
+RT_CHECKED RT_BLOCKS enum rt_error layout_commit(struct vm_layout *vm, uint64_t incarnation,
                                                  const struct layout *layout);
 /* Makes it current, in memory only. */
 void layout_adopt(struct vm_layout *vm, const struct layout *layout);
@@ -138,11 +138,16 @@ RT_BLOCKS void location_close(struct vm_layout *vm, uint32_t location);
 /* From its next opening on, it holds a disk of at least this size (Y4). */
 void location_set_size(struct vm_layout *vm, uint32_t location, uint64_t bytes);
 /* Closes it and frees its space, so that it is an empty disk when it is next opened. DENIED if
- * the tenure is over, or its LUN needs an owner and this node is not. */
+ * the incarnation is over, or its LUN needs an owner and this node is not. */
 RT_CHECKED RT_BLOCKS enum rt_error location_erase(struct vm_layout *vm, uint32_t location,
-                                                  uint64_t tenure, rt_time deadline);
+                                                  uint64_t incarnation, rt_time deadline);
 /* Whether it is on a LUN that has one owner at a time. */
 bool location_needs_owner(const struct vm_layout *vm, uint32_t location);
+/* Whether location_claim could get its LUN now, outside of a cluster. DENIED: another node has it. */
+RT_CHECKED RT_BLOCKS enum rt_error location_check(struct vm_layout *vm, uint32_t location,
+                                                  rt_time deadline);
+/* After DENIED: who has its LUN, as a sentence. False if that is not known. */
+bool location_explain(const struct vm_layout *vm, uint32_t location, char *out, uint32_t capacity);
 /* Takes its LUN, and keeps other VMs from taking that along to another node. A part has one claim
  * at a time. IN_USE: such a VM is migrating. location_release follows, whatever the result.
  * `giver` is NULL but at the target of a migration. There requests to a LUN go under a permit

@@ -1,6 +1,7 @@
 /* cluster/storage/layout_places.c - leads the requests to a part to its current location. */
 #include "cluster/storage/layout.h"
 
+#include "cluster/storage/lun_owner.h"
 #include "cluster/storage/storage_parts.h"
 
 /* ---- locations ---- */
@@ -60,9 +61,9 @@ RT_BLOCKS static enum rt_error unmap_and_flush(struct rt *rt, const struct volum
     return err;
 }
 
-/* The tenure is looked at after each wait. After a new login the array may have lost its cache, and
+/* The incarnation is looked at after each wait. After a new login the array may have lost its cache, and
  * the UNMAP with it. */
-enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t tenure,
+enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t incarnation,
                              rt_time deadline)
 {
     if (!is_reached(vm, location)) {
@@ -70,7 +71,7 @@ enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t t
     }
     struct volume *volume = &vm->locations[location];
     storage_close_volume(vm->service, volume);
-    if (layout_tenure(vm) != tenure) {
+    if (layout_incarnation(vm) != incarnation) {
         return RT_DENIED;
     }
     if (volume->settings->path != NULL) {
@@ -80,10 +81,11 @@ enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t t
         (volume->source->lun == NULL || lun_state(volume->source->lun) != LUN_OWNED)) {
         return RT_DENIED;
     }
-    enum rt_error err = storage_open_source(vm->rt, volume->source, deadline);
+    enum rt_error err = volume_open_source(volume, deadline);
     for (bool again = true; again && err == RT_OK;) {
         uint32_t logins = volume_logins(volume);
-        err = layout_tenure(vm) == tenure ? unmap_and_flush(vm->rt, volume, deadline) : RT_DENIED;
+        err = layout_incarnation(vm) == incarnation ? unmap_and_flush(vm->rt, volume, deadline)
+                                                    : RT_DENIED;
         again = logins != volume_logins(volume);
     }
     return err;
@@ -101,11 +103,11 @@ bool location_needs_owner(const struct vm_layout *vm, uint32_t location)
     return lun != NULL && !lun->shared;
 }
 
-static bool is_leaving(const struct vm_layout *vm, const struct source *source)
+static bool may_leave(const struct vm_layout *vm, const struct source *source)
 {
-    for (uint32_t i = 0; i < vm->service->settings.volume_count; i++) {
-        const struct volume *volume = &vm->service->volumes[i];
-        if (volume->source == source && volume->is_leaving) {
+    for (uint32_t i = 0; i < vm->service->settings.vm_count; i++) {
+        const struct storage_vm *other = &vm->service->vms[i];
+        if (vm_is_departing(other) && vm_lies_on(other, source)) {
             return true;
         }
     }
@@ -115,7 +117,26 @@ static bool is_leaving(const struct vm_layout *vm, const struct source *source)
 static bool has_permits(const struct vm_layout *vm, uint32_t location)
 {
     const struct lun_settings *lun = lun_under(vm, location);
-    return lun != NULL && lun->has_permits;
+    return lun != NULL && !lun->clustered;
+}
+
+/* NULL unless it is on a LUN that has one. */
+static struct lun_owner *owner_of(const struct vm_layout *vm, uint32_t location)
+{
+    return is_reached(vm, location) ? vm->locations[location].source->owner : NULL;
+}
+
+enum rt_error location_check(struct vm_layout *vm, uint32_t location, rt_time deadline)
+{
+    struct lun_owner *owner = owner_of(vm, location);
+    return owner != NULL ? lun_owner_check_move(owner, vm->locations[location].vm, deadline)
+                         : RT_OK;
+}
+
+bool location_explain(const struct vm_layout *vm, uint32_t location, char *out, uint32_t capacity)
+{
+    const struct lun_owner *owner = owner_of(vm, location);
+    return owner != NULL && lun_owner_explain(owner, out, capacity);
 }
 
 /* The locations of a VM on one LUN share it. */
@@ -133,9 +154,9 @@ RT_BLOCKS static enum rt_error get_permit(struct vm_layout *vm, uint32_t locatio
         }
     }
     struct lun *lun = storage_lun(vm->rt, volume->source);
-    return lun != NULL
-               ? lun_permit_get(vm->rt, lun, vm->settings->number, giver, deadline, &volume->permit)
-               : RT_NO_MEMORY;
+    return lun != NULL ? lun_permit_get(vm->rt, lun, vm_number(volume->vm), giver, deadline,
+                                        &volume->permit)
+                       : RT_NO_MEMORY;
 }
 
 enum rt_error location_claim(struct vm_layout *vm, uint32_t location,
@@ -145,20 +166,21 @@ enum rt_error location_claim(struct vm_layout *vm, uint32_t location,
         return get_permit(vm, location, giver, deadline);
     }
     struct source *source = vm->locations[location].source;
-    if (is_leaving(vm, source)) {
+    if (may_leave(vm, source)) {
         return RT_IN_USE;
     }
     struct volume *volume = vm->parts[vm->settings->locations[location].part].volume;
     volume->claimed = source;
-    volume->is_at_home |= giver == NULL;
-    if (!has_permits(vm, location)) {
+    if (source->owner == NULL) {
         return volume_take_lun(volume, source, deadline);
     }
-    struct lun *lun = storage_lun(vm->rt, source);
-    enum rt_error err = lun != NULL ? get_permit(vm, location, giver, deadline) : RT_NO_MEMORY;
+    if (giver == NULL) {
+        vm_hear(volume->vm, STORAGE_HAS); /* it may have been off since the node booted */
+    }
+    enum rt_error err = get_permit(vm, location, giver, deadline);
     return err != RT_OK ? err
-                        : lun_ask_for(vm->rt, lun, vm->settings->number,
-                                      vm->locations[location].permit, deadline);
+                        : lun_owner_claim(source->owner, volume->vm, vm->locations[location].permit,
+                                          deadline);
 }
 
 void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
@@ -169,14 +191,16 @@ void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
     struct source *source = vm->locations[location].source;
     struct volume *volume = vm->parts[vm->settings->locations[location].part].volume;
     volume->claimed = NULL;
+    lun_owner_wake(source->owner);
     if (volume->settings == vm->locations[location].settings) {
         return;
     }
     location_close(vm, location);
-    if (location_needs_owner(vm, location) && source->lun != NULL &&
-        storage_is_unused(vm->service, source) &&
-        !(has_permits(vm, location) && storage_is_needed(vm->service, source))) {
-        (void)!lun_vacate(vm->rt, source->lun, deadline); /* or its next owner takes it by force */
+    if (source->owner != NULL) {
+        (void)!lun_owner_tend(source->owner, deadline); /* or it does so later by itself */
+    } else if (location_needs_owner(vm, location) && source->lun != NULL &&
+               lun_state(source->lun) != LUN_AWAY && storage_is_unused(vm->service, source)) {
+        (void)!lun_give(vm->rt, source->lun, NULL, deadline); /* or its next owner preempts it */
     }
 }
 
@@ -206,9 +230,9 @@ enum rt_error location_revoke_permits(struct vm_layout *vm, uint32_t location, r
         return RT_OK;
     }
     const struct volume *volume = &vm->locations[location];
-    enum rt_error err = storage_own(vm->rt, volume->source, deadline);
+    enum rt_error err = volume_open_source(volume, deadline);
     return err != RT_OK ? err
-                        : lun_revoke_permits(vm->rt, volume->source->lun, vm->settings->number,
+                        : lun_revoke_permits(vm->rt, volume->source->lun, vm_number(volume->vm),
                                              volume->permit, deadline);
 }
 
@@ -262,9 +286,9 @@ static enum rt_error run_part(struct rt *rt, struct place *place, struct rt_disk
     struct vm_layout *vm = part->vm;
     while (vm->held) {
         const struct source *source = part->volume->source;
-        uint64_t tenure = source->tenure;
+        uint64_t generation = source->generation;
         enum rt_error err = rt_wait(rt, &vm->changed, deadline);
-        if (err != RT_OK || source->tenure != tenure) {
+        if (err != RT_OK || source->generation != generation) {
             return err != RT_OK ? err : RT_DENIED; /* a place that is opened now would not know */
         }
     }

@@ -38,9 +38,10 @@ void fence_admit(struct storage_service *service, struct fence_identity self)
     bool is_first = service->host.self.incarnation == 0;
     service->host.self = self;
     for (uint32_t i = 0; i < service->settings.volume_count && !is_first; i++) {
-        const struct lun_settings *lun = service->volumes[i].source->settings;
-        if (lun != NULL && lun->clustered) {
-            volume_abandon(&service->volumes[i]);
+        const struct volume *volume = &service->volumes[i];
+        const struct lun_settings *lun = volume->source->settings;
+        if (lun != NULL && lun->clustered && (volume->users > 0 || volume->place != NULL)) {
+            vm_abandon(volume->vm);
         }
     }
     for (uint32_t i = 0; i < service->settings.lun_count; i++) {
@@ -48,8 +49,7 @@ void fence_admit(struct storage_service *service, struct fence_identity self)
         struct lun *lun =
             service->settings.luns[i].clustered ? storage_lun(rt, &service->sources[i]) : NULL;
         if (lun != NULL && !is_first) {
-            service->sources[i].tenure++;
-            lun_cancel_takes(lun);
+            service->sources[i].generation++;
         }
         if (lun != NULL) {
             lun_readmit(rt, lun);

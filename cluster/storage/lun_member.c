@@ -43,7 +43,7 @@ void lun_readmit(struct rt *rt, struct lun *lun)
 {
     lun_retire(rt, lun, lun->key);
     lun->key_count = 0;
-    if (lun->state != LUN_AWAY && lun->state != LUN_TAKING) {
+    if (lun->state != LUN_AWAY && lun->state != LUN_GIVEN && lun->state != LUN_TAKING) {
         lun_move(rt, lun, LUN_AWAY);
     }
     rt_signal_all(rt, &lun->changed);
@@ -58,9 +58,9 @@ RT_BLOCKS static enum rt_error look(struct rt *rt, struct lun *lun, struct iscsi
     err = err != RT_OK ? err : iscsi_disk_reservation(rt, lun->disk, now, deadline);
     /* An array that has lost its reservation with its power refuses nobody. */
     if (err == RT_OK && key != 0 && key == lun->key && !iscsi_reservation_has(now, key) &&
-        (now->type != 0 || lun->settings->shared || lun->state != LUN_OWNED)) {
+        (now->type != 0 || !lun_has_one_owner(lun) || lun->state != LUN_OWNED)) {
         lun_retire(rt, lun, key);
-        if (!lun->settings->shared) {
+        if (lun_has_one_owner(lun)) {
             lun_lose(rt, lun);
         }
     }
@@ -122,7 +122,7 @@ RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
         err = host->authority.confirm(host->authority.context, self.incarnation, deadline);
         host->fenced = err == RT_DENIED ? self.incarnation : host->fenced;
     }
-    if (err == RT_OK && now.type == 0 && lun->settings->shared) {
+    if (err == RT_OK && now.type == 0 && !lun_has_one_owner(lun)) {
         err = iscsi_disk_reserve(rt, lun->disk, ISCSI_RESERVE, key, 0, LUN_RESERVATION_TYPE,
                                  deadline);
         err = err == RT_DENIED ? RT_OK : err; /* another member was faster */
@@ -139,7 +139,7 @@ RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
 
 enum rt_error lun_register(struct rt *rt, struct lun *lun, rt_time deadline)
 {
-    RT_ASSERT(rt, lun->settings->clustered);
+    RT_ASSERT(rt, lun->protocol->is_for_members);
     enum rt_error err = RT_OK;
     while ((lun->registering || lun->host->self.incarnation == 0) && err == RT_OK) {
         err = rt_wait(rt, &lun->changed, deadline);
@@ -171,16 +171,17 @@ static uint64_t find_victim(const struct lun *lun, const struct iscsi_reservatio
 
 /* Each step is followed by another look, for other members change the reservation, too. A LUN with
  * one owner that is not reserved is left so: its next owner reserves it before it reads. */
-enum rt_error lun_preempt(struct rt *rt, struct lun *lun, uint64_t last, rt_time deadline)
+RT_BLOCKS static enum rt_error preempt(struct rt *rt, struct lun *lun, uint64_t last,
+                                       const struct lun_taker *taker, rt_time deadline)
 {
-    bool reserves = lun->settings->shared || last == ALL_OTHERS;
+    bool reserves = !lun_has_one_owner(lun) || last == ALL_OTHERS;
     for (uint32_t registrations = 0;;) {
         struct iscsi_reservation now;
         enum rt_error err = look(rt, lun, &now, deadline);
         if (err != RT_OK) {
             return err;
         }
-        if (last == ALL_OTHERS && lun->cancellations != lun->cancellations_then) {
+        if (taker != NULL && !lun_is_wanted(taker)) {
             RT_REACHED("a node loses a VM while it waits to take its LUN");
             return RT_DENIED;
         }
@@ -204,10 +205,9 @@ enum rt_error lun_preempt(struct rt *rt, struct lun *lun, uint64_t last, rt_time
     }
 }
 
-enum rt_error lun_take_as_member(struct rt *rt, struct lun *lun, rt_time deadline)
+enum rt_error lun_preempt(struct rt *rt, struct lun *lun, uint64_t last, rt_time deadline)
 {
-    return lun->settings->shared ? lun_register(rt, lun, deadline)
-                                 : lun_preempt(rt, lun, ALL_OTHERS, deadline);
+    return preempt(rt, lun, last, NULL, deadline);
 }
 
 static uint64_t unfenced_of(const struct lun *lun, uint32_t member)
@@ -284,14 +284,22 @@ enum rt_error lun_send(struct rt *rt, struct lun *lun, uint64_t key,
     return (err == RT_DENIED || err == RT_RESET) && key != lun->key ? RT_WRONG_STATE : err;
 }
 
+/* ---- the protocols of plain LUNs ------------------------------------------------------------ */
+
+RT_BLOCKS static enum rt_error take_shared(struct rt *rt, struct lun *lun,
+                                           const struct lun_taker *taker, rt_time deadline)
+{
+    (void)taker;
+    return lun_register(rt, lun, deadline);
+}
+
 /* A member loses its key on a shared LUN without being fenced if the array forgets registrations. */
-enum rt_error lun_run_as_member(struct rt *rt, struct lun *lun, struct rt_disk_request *request,
-                                rt_time deadline)
+RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
+                                          struct rt_disk_request *request, rt_time deadline)
 {
     uint64_t incarnation = lun->host->self.incarnation;
-    bool shared = lun->settings->shared;
     enum rt_error err = lun_send(rt, lun, lun->key, request, deadline);
-    while (err == RT_WRONG_STATE && shared) {
+    while (err == RT_WRONG_STATE) {
         err = lun_register(rt, lun, deadline);
         if (lun->host->self.incarnation != incarnation) {
             RT_REACHED("a request outlives its node's membership");
@@ -299,9 +307,35 @@ enum rt_error lun_run_as_member(struct rt *rt, struct lun *lun, struct rt_disk_r
         }
         err = err != RT_OK ? err : lun_send(rt, lun, lun->key, request, deadline);
     }
-    if (shared && (err == RT_RESET || err == RT_TIMED_OUT)) {
+    if (err == RT_RESET || err == RT_TIMED_OUT) {
         RT_REACHED("a member's request to a shared LUN is in doubt");
         (void)!iscsi_disk_settle(rt, lun->disk, RT_FOREVER); /* L5 */
     }
+    return err;
+}
+
+RT_BLOCKS static enum rt_error take_owned(struct rt *rt, struct lun *lun,
+                                          const struct lun_taker *taker, rt_time deadline)
+{
+    return preempt(rt, lun, ALL_OTHERS, taker, deadline); /* L2 */
+}
+
+RT_BLOCKS static enum rt_error run_owned(struct rt *rt, struct lun *lun,
+                                         struct rt_disk_request *request, rt_time deadline)
+{
+    enum rt_error err = lun_send(rt, lun, lun->key, request, deadline);
     return err == RT_WRONG_STATE ? RT_DENIED : err;
 }
+
+/* F3 */
+static enum rt_error stay_registered(struct rt *rt, struct lun *lun,
+                                     const struct lun_record *parting, rt_time deadline)
+{
+    (void)rt, (void)lun, (void)parting, (void)deadline;
+    return RT_OK;
+}
+
+const struct lun_protocol lun_shared_member_protocol = {
+    .take = take_shared, .run = run_shared, .is_for_members = true};
+const struct lun_protocol lun_owned_member_protocol = {
+    .take = take_owned, .run = run_owned, .release = stay_registered, .is_for_members = true};

@@ -6,21 +6,20 @@
  *
  *                   take: register, reserve or preempt, mount
  *          ┌────────────────────────────────────────────────────► OWNED ── requests go through
- *        AWAY                                                      │  │
+ *    AWAY, GIVEN                                                   │  │
  *          ▲ ◄─────────────────────────────────────────────────────┘  │ the array refused a request:
  *          │    give: wait for requests, flush, unmount, release      ▼ another node has taken it
  *          └───────────────────────────── take ───────────────────── LOST
  *
+ * Who may take it is decided elsewhere: by the cluster (lun_fence.h), or by the record of its owner (lun_record.h).
+ *
  *  L1. A request is sent only while the LUN is OWNED, so nothing is written before it was taken, and nothing after it was given.
  *  L2. Whoever takes a LUN ends all other registrations (PREEMPT AND ABORT), and what they had sent (san/scsi/scsi.h S6). A node that crashed, hung or was
  *      cut off while it was the owner never changes the medium afterwards, whatever it has in its queues.
- *  L3. A node that has lost it does not take it back by itself, for two nodes that do so would never stop. Only an order does: somebody runs a VM here.
+ *  L3. A node that has lost it does not take it back for a request, for two nodes that do so would never stop.
  *  L4. A crash or failure at any point of taking or giving leaves at worst a registration that the next owner ends.
  *  L5. A *shared* LUN is the door to Cluster Shared Volumes: each node that uses it registers and stays registered; nobody mounts it anew, and it is never
  *      given. Which node writes where is not decided here; so a request whose outcome nobody knows is kept until nothing of it can land any more.
- *  L6. A node that wants the LUN only for a new disk does not take it from a VM on another node. It registers and waits. An owner that needs the LUN
- *      preempts such keys every 3 s; one that is done with it has marked its key as vacant, and nobody waits. An owner that hangs or is cut off for the whole
- *      time loses it, as by L2. This holds for LUNs with permits.
  *
  * Times of mounting and unmounting are those of the file system and the cluster software around it, which this does not have: they pass. docs/models.md
  * has their sources.
@@ -30,19 +29,24 @@
 #define ORRERY_CLUSTER_LUN_OWNERSHIP_H
 
 #include "cluster/storage/lun_keys.h"
+#include "cluster/storage/lun_record.h"
 #include "san/iscsi/iscsi_paths.h"
 
 /* Borrowed, with all that it points to, as long as the node runs. */
 struct lun_settings {
     const char *name; /* "san1/lun1" */
     struct iscsi_disk_options target;
-    uint64_t key;     /* of this node, not 0, another for each node */
-    bool shared;      /* L5 */
-    bool clustered;   /* cluster/storage/lun_fence.h */
-    bool has_permits; /* cluster/storage/lun_permit.h: then its owner never releases it */
-    bool keeps_cache; /* through a loss of power */
-    uint32_t number;  /* among the LUNs of its cluster */
+    uint64_t key;    /* the number of this node, from 1 */
+    bool shared;     /* L5 */
+    bool clustered;  /* cluster/storage/lun_fence.h */
+    uint32_t number; /* among the LUNs of its cluster */
     rt_time mount_ns, unmount_ns;
+    /* Of a LUN with one owner outside of a cluster. */
+    bool keeps_reservations; /* through a loss of power */
+    uint32_t first_owner;    /* as `key`; 0: at first nothing lives on it */
+    /* The VMs that may come to lie on it, by their numbers. The first of them do so at first. */
+    const uint32_t *vms;
+    uint32_t vm_count, first_vm_count;
 };
 
 /* What all LUNs of a node have in common. Start with {0}. */
@@ -54,33 +58,51 @@ struct lun_host {
     uint32_t unfenced; /* a bit for each member that some LUN has not fenced yet */
 };
 
-enum lun_state { LUN_AWAY, LUN_TAKING, LUN_OWNED, LUN_GIVING, LUN_LOST };
+enum lun_state { LUN_AWAY, LUN_TAKING, LUN_OWNED, LUN_GIVING, LUN_GIVEN, LUN_LOST };
 
-#define LUN_DEFENCE_NS INT64_C(3000000000)
+#define LUN_WATCH_NS INT64_C(3000000000) /* how often an owner looks at the array, if it has to */
 
 struct lun;
 struct lun_permit;
 
+/* What a look at the array has found. */
+struct lun_finding {
+    struct lun_record record;
+    uint32_t asked_for; /* the VM for which another node asks (lun_record.h R2), or LUN_NO_VM */
+};
+
+/* For whom a LUN is taken. The functions do not block. */
+struct lun_taker {
+    bool mounts; /* not for a VM that already runs here, which was booted from there */
+    /* Asked again after each wait: false ends the take before it preempts anybody. May be NULL. */
+    bool (*is_wanted)(void *context);
+    /* With one owner outside of a cluster: asked after each look. Sets `next` unless it refuses. */
+    enum lun_decision (*judge)(void *context, const struct lun_finding *found,
+                               struct lun_record *next);
+    const struct lun_permit *permit; /* lun_permit.h K5; may be NULL */
+    void *context;
+};
+
 /* Logs in on a task of its own, and tries again until that succeeds. NULL where the node has no memory for it. */
 struct lun *lun_new(struct rt *rt, const struct lun_settings *settings, struct lun_host *host);
 enum lun_state lun_state(const struct lun *lun);
-/* Makes this node the owner; RT_OK at once where it is. `mounts`: its volume is mounted for that; a VM that already runs here says false, for it was
- * booted from there. On failure it is as it was (L4). TIMED_OUT, CANCELLED, DENIED (others take it, too), and errors of iscsi_disk_reserve. */
-RT_CHECKED RT_BLOCKS enum rt_error lun_take(struct rt *rt, struct lun *lun, bool mounts,
-                                            rt_time deadline);
-/* As lun_take with mounting, for a new disk of that VM (L6). DENIED also if `permit` is revoked; it may be NULL. */
-RT_CHECKED RT_BLOCKS enum rt_error lun_ask_for(struct rt *rt, struct lun *lun, uint32_t vm,
-                                               const struct lun_permit *permit, rt_time deadline);
-/* L6, if this node has it. To be called every LUN_DEFENCE_NS. `is_in_use`: by a VM, and not only by a move that may have been given up;
- * then it is also reserved again where the array has forgotten that. */
-RT_BLOCKS void lun_defend(struct rt *rt, struct lun *lun, bool is_in_use, rt_time deadline);
-/* As lun_take without mounting, for a request and not an order: DENIED if it is lost (L3). */
-RT_CHECKED RT_BLOCKS enum rt_error lun_hold(struct rt *rt, struct lun *lun, rt_time deadline);
-/* Gives it up. Once it has begun, no new request is let through. RT_OK where this node is not the owner, or no longer: nothing will be written. On
- * failure it is given all the same, but what it had written may not be flushed, and its registration stays (L4). */
-RT_CHECKED RT_BLOCKS enum rt_error lun_give(struct rt *rt, struct lun *lun, rt_time deadline);
-/* As lun_give, where no VM takes the LUN along (L6). */
-RT_CHECKED RT_BLOCKS enum rt_error lun_vacate(struct rt *rt, struct lun *lun, rt_time deadline);
+/* Makes this node the owner; RT_OK at once where it is. On failure it is as it was (L4). TIMED_OUT, CANCELLED, DENIED (it is not wanted any more, or not
+ * to be had), and errors of iscsi_disk_reserve. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_take(struct rt *rt, struct lun *lun,
+                                            const struct lun_taker *taker, rt_time deadline);
+/* As lun_take on a LUN that is OWNED outside of a cluster: checks and changes its record while requests go on. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_revise(struct rt *rt, struct lun *lun,
+                                              const struct lun_taker *taker, rt_time deadline);
+/* Waits for the login, and changes nothing. */
+RT_CHECKED RT_BLOCKS enum rt_error lun_read_record(struct rt *rt, struct lun *lun,
+                                                   struct lun_record *out, rt_time deadline);
+/* Gives it up, and leaves `parting` as its record; that is NULL in a cluster. Once it has begun, no new request is let through. RT_OK where this node is not
+ * the owner, or no longer: nothing will be written. On failure it is given all the same, but what it had written may not be flushed, and its
+ * registration stays (L4). */
+RT_CHECKED RT_BLOCKS enum rt_error lun_give(struct rt *rt, struct lun *lun,
+                                            const struct lun_record *parting, rt_time deadline);
+/* Another node has taken the LUN. */
+void lun_lose(struct rt *rt, struct lun *lun);
 /* As iscsi_disk_run. DENIED where this node is not the owner. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_run(struct rt *rt, struct lun *lun,
                                            struct rt_disk_request *request, rt_time deadline);

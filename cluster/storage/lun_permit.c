@@ -7,11 +7,11 @@
 
 #define RETURN_NS INT64_C(5000000000)
 
-/*      58       39 38          24   23    22       0
- *     │  VM + 1   │ node's key   │ TAKES │ attempt  │      The key of a node has 0 in the first field. */
-#define TAKES      (UINT64_C(1) << 23) /* the node did not have the LUN before */
+/*      57       39 38    24 23        0
+ *     │  VM + 1   │  node  │  attempt  │      Other keys have 0 in the first field, or a higher bit. */
 #define VM_SHIFT   39u
 #define NODE_SHIFT 24u
+#define ATTEMPTS   (UINT32_C(1) << NODE_SHIFT)
 #define NODE_MASK  ((UINT64_C(1) << (VM_SHIFT - NODE_SHIFT)) - 1)
 
 struct lun_permit {
@@ -35,30 +35,19 @@ bool lun_has_permit(const struct lun *lun, uint64_t key)
     return permit != NULL;
 }
 
-bool lun_is_held_for_permit(const struct iscsi_reservation *now, uint32_t vm)
-{
-    for (uint32_t i = 0; i < now->key_count; i++) {
-        if (now->keys[i] >> VM_SHIFT == vm + 1 && (now->keys[i] & TAKES) != 0 &&
-            (now->keys[i] >> NODE_SHIFT & NODE_MASK) == now->holder) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static struct lun_permit *new_permit(struct rt *rt, struct lun *lun, uint32_t vm,
                                      uint64_t migration)
 {
     struct lun_permit *permit = rt_alloc(rt, sizeof *permit);
     uint32_t attempt = (uint32_t)(migration ^ migration >> 32);
-    RT_ASSERT(rt, lun->settings->has_permits); /* K4 */
+    RT_ASSERT(rt, !lun->protocol->is_for_members);
     RT_ASSERT(rt, lun->settings->key <= NODE_MASK);
     if (permit == NULL) {
         return NULL;
     }
     *permit = (struct lun_permit){.settings = *lun->settings, .lun = lun, .next = lun->permits};
-    permit->settings.key = (uint64_t)(vm + 1) << VM_SHIFT | lun->settings->key << NODE_SHIFT |
-                           (lun->state != LUN_OWNED ? TAKES : 0) | attempt % TAKES;
+    permit->settings.key =
+        (uint64_t)(vm + 1) << VM_SHIFT | lun->settings->key << NODE_SHIFT | attempt % ATTEMPTS;
     permit->settings.target.needs_key = true;
     put_be32(permit->settings.target.session.isid + 1, attempt); /* the last byte is the path's */
     permit->sessions = lun_new(rt, &permit->settings, lun->host);
@@ -140,8 +129,9 @@ static uint64_t find_other(const struct lun *lun, const struct iscsi_reservation
 {
     for (uint32_t i = 0; i < now->key_count; i++) {
         uint64_t key = now->keys[i];
-        bool is_left_over =
-            (key >> NODE_SHIFT & NODE_MASK) == lun->settings->key && !lun_has_permit(lun, key);
+        bool is_left_over = !lun_is_record_key(key) &&
+                            (key >> NODE_SHIFT & NODE_MASK) == lun->settings->key &&
+                            !lun_has_permit(lun, key);
         if (is_left_over || (key >> VM_SHIFT == vm + 1 && key != own_key)) {
             return key;
         }
@@ -153,7 +143,7 @@ static uint64_t find_other(const struct lun *lun, const struct iscsi_reservation
 enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
                                  const struct lun_permit *own, rt_time deadline)
 {
-    const uint64_t key = lun->settings->key, own_key = own != NULL ? own->settings.key : 0;
+    const uint64_t own_key = own != NULL ? own->settings.key : 0;
     uint64_t last = 0;
     for (uint32_t setbacks = 0; setbacks < LUN_CONTESTS_MAX;) {
         struct iscsi_reservation now;
@@ -161,8 +151,10 @@ enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
         if (err != RT_OK) {
             return err;
         }
+        const uint64_t key = lun->key;
         bool is_registered = iscsi_reservation_has(&now, key);
-        if (!is_registered && now.type != 0 && !lun->settings->shared) {
+        bool is_holder = lun_record_of(now.holder).node == lun->settings->key; /* under any key */
+        if (!is_registered && !is_holder && now.type != 0 && lun_has_one_owner(lun)) {
             lun_lose(rt, lun);
             return RT_DENIED;
         }

@@ -12,8 +12,8 @@
  *  K2. It is used only if the source still wanted the migration after it was registered. A VM has
  *      one move at a time, so each later move finds every permit that is ever used.
  *  K3. Whoever fills a location first revokes the VM's other permits, by PREEMPT AND ABORT.
- *  K4. A revoked permit stays void. It never registers again, and its LUN stays reserved
- *      (lun_settings.has_permits). If the array forgets its registrations, the permit sends no more.
+ *  K4. A revoked permit stays void. It never registers again, and a LUN that was reserved stays
+ *      so. If the array forgets its registrations, the permit sends no more.
  *  K5. A node takes a LUN for a permit only while that is registered. Taking a LUN with one owner
  *      revokes the permits of all other nodes, so a target that wakes takes it from nobody. */
 #ifndef ORRERY_CLUSTER_STORAGE_LUN_PERMIT_H

@@ -3,49 +3,17 @@
 
 #include "cluster/storage/folder.h"
 #include "cluster/storage/layout.h"
-#include "cluster/storage/lun_parts.h"
 #include "cluster/storage/storage_parts.h"
 #include "cluster/storage/unflushed.h"
 
 #include <string.h>
-
-void volume_abandon(struct volume *volume)
-{
-    if ((volume->users > 0 || volume->place != NULL) && !volume->is_stale) {
-        volume->is_stale = true;
-        volume->service->stale_count++;
-        if (volume->source->lun != NULL) {
-            lun_cancel_takes(volume->source->lun);
-        }
-    }
-}
-
-static void forget_if_unused(struct volume *volume)
-{
-    if (volume->is_stale && volume->users == 0 && volume->place == NULL) {
-        volume->is_stale = false;
-        volume->service->stale_count--;
-    }
-}
-
-static bool is_abandoned(const struct volume *volume)
-{
-    const struct storage_service *service = volume->service;
-    for (uint32_t i = 0; service->stale_count > 0 && i < service->settings.volume_count; i++) {
-        const struct volume *other = &service->volumes[i];
-        if (other->is_stale && strcmp(other->settings->vm, volume->settings->vm) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
 
 /* ---- a part of a disk or a LUN, with or without a VHD in it ---- */
 
 struct area {
     struct place place;
     const struct volume *volume;
-    uint64_t tenure;         /* of its source, when it was opened */
+    uint64_t generation;     /* of its source, when it was opened */
     struct storage_vhd *vhd; /* NULL: the guest sees the area itself */
     struct unflushed unflushed;
 };
@@ -55,7 +23,7 @@ static enum rt_error run_on_source(struct rt *rt, void *context, struct rt_disk_
 {
     const struct area *area = context;
     const struct source *source = area->volume->source;
-    if (area->tenure != source->tenure || is_abandoned(area->volume)) {
+    if (area->generation != source->generation || area->volume->vm->is_abandoned) {
         return RT_DENIED;
     }
     return source->disk == NULL ? storage_run_on_lun(rt, area->volume, request, deadline)
@@ -75,7 +43,7 @@ static enum rt_error run_raw(struct rt *rt, void *context, struct rt_disk_reques
     struct area *area = context;
     const struct lun_settings *lun = area->volume->source->settings;
     const struct unflushed_medium medium = {run_on_source, count_logins, area};
-    return lun == NULL || lun->keeps_cache
+    return lun == NULL || lun->target.keeps_cache
                ? run_on_source(rt, area, request, deadline)
                : unflushed_run(rt, &area->unflushed, &medium, request, deadline);
 }
@@ -115,7 +83,8 @@ RT_BLOCKS static enum rt_error open_area(struct rt *rt, const struct volume *vol
     if (area == NULL) {
         return RT_NO_MEMORY;
     }
-    *area = (struct area){.place = {&kind}, .volume = volume, .tenure = volume->source->tenure};
+    *area =
+        (struct area){.place = {&kind}, .volume = volume, .generation = volume->source->generation};
     if (settings->vhd != 0) {
         const struct scsi_medium medium = {.run = run_raw,
                                            .context = area,
@@ -233,7 +202,6 @@ RT_BLOCKS static enum rt_error open_place(struct storage_service *service, struc
     }
     RT_ASSERT(rt, volume->changing && volume->place == NULL); /* P2: one task opens it */
     volume->base = place;
-    volume->is_at_home = true;
     err = volume->is_location ? RT_OK : wrap(volume, deadline, &place);
     if (err != RT_OK) {
         place->kind->close(rt, place);
@@ -256,7 +224,7 @@ RT_BLOCKS static enum rt_error await_open(struct storage_service *service, struc
             return volume->open_error;
         }
     }
-    if (volume->place == NULL && is_abandoned(volume)) {
+    if (volume->place == NULL && volume->vm->is_abandoned) {
         return RT_DENIED; /* opening creates, mends and enlarges files */
     }
     if (volume->place == NULL) {
@@ -274,56 +242,10 @@ void storage_end_use(struct storage_service *service, struct volume *volume)
 {
     RT_ASSERT(service->rt, volume->users > 0);
     volume->users--;
-    forget_if_unused(volume);
+    vm_forget_if_unused(volume->vm);
     if (volume->users == 0 && volume->closers > 0) {
         rt_signal_all(service->rt, &volume->changed);
     }
-}
-
-static uint32_t count_cancellations(const struct source *source)
-{
-    return source->lun != NULL ? source->lun->cancellations : 0;
-}
-
-/* A take that is cancelled for the sake of another VM on the same LUN begins again. */
-RT_BLOCKS static enum rt_error insist(const struct volume *volume, struct source *source,
-                                      enum rt_error (*take)(struct rt *rt, struct source *source,
-                                                            rt_time deadline),
-                                      rt_time deadline)
-{
-    struct rt *rt = volume->service->rt;
-    const uint64_t tenure = source->tenure;
-    RT_ASSERT(rt, volume->users > 0); /* else volume_abandon would pass it over */
-    for (;;) {
-        uint32_t cancellations = count_cancellations(source);
-        enum rt_error err = take(rt, source, deadline);
-        if (err != RT_DENIED || count_cancellations(source) == cancellations ||
-            source->tenure != tenure || is_abandoned(volume)) {
-            return err;
-        }
-    }
-}
-
-enum rt_error volume_open_source(const struct volume *volume, rt_time deadline)
-{
-    return insist(volume, volume->source, storage_open_source, deadline);
-}
-
-RT_BLOCKS static enum rt_error mount(struct rt *rt, struct source *source, rt_time deadline)
-{
-    struct lun *lun = storage_lun(rt, source);
-    return lun != NULL ? lun_take(rt, lun, true, deadline) : RT_NO_MEMORY;
-}
-
-enum rt_error volume_take_lun(struct volume *volume, struct source *source, rt_time deadline)
-{
-    volume->users++;
-    enum rt_error err = insist(volume, source, mount, deadline);
-    if (err == RT_OK && volume->is_stale) {
-        err = RT_DENIED; /* or the caller would go on to the VM's other LUNs */
-    }
-    storage_end_use(volume->service, volume);
-    return err;
 }
 
 /* `place` is the member of the volume that gets the request once it is open. */
@@ -332,8 +254,8 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
                                       rt_time deadline)
 {
     const struct source *source = volume->source;
-    uint64_t tenure = source->tenure;
-    if (is_abandoned(volume)) {
+    uint64_t generation = source->generation;
+    if (volume->vm->is_abandoned) {
         RT_REACHED("work on a VM goes on after the VM is gone");
         return RT_DENIED; /* or it would take the LUN from the VM's next owner */
     }
@@ -342,14 +264,14 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
         volume->part == NULL && volume->settings->path == NULL && !volume->settings->no_medium
             ? volume_open_source(volume, deadline)
             : RT_OK;
-    if (source->tenure != tenure) {
+    if (source->generation != generation) {
         RT_REACHED("a node is fenced while a request waits for its LUN");
         err = RT_DENIED; /* a place that is opened now would not know */
     }
     if (err == RT_OK) {
         err = await_open(service, volume, deadline);
     }
-    if (err == RT_OK && is_abandoned(volume)) {
+    if (err == RT_OK && volume->vm->is_abandoned) {
         RT_REACHED("a request has waited until its VM was gone");
         err = RT_DENIED;
     }
@@ -397,9 +319,9 @@ enum rt_error storage_run_if_here(struct storage_service *service, const char *v
 enum rt_error storage_settle(struct storage_service *service, const char *vm, rt_time deadline)
 {
     enum rt_error err = storage_settle_overlay(service, vm, deadline);
-    for (uint32_t i = 0; i < service->settings.volume_count && err == RT_OK; i++) {
-        struct volume *volume = &service->volumes[i];
-        if (volume->place != NULL && strcmp(volume->settings->vm, vm) == 0) {
+    for (struct volume *volume = storage_volumes_of(service, vm); volume != NULL && err == RT_OK;
+         volume = volume->next) {
+        if (volume->place != NULL) {
             volume->users++;
             err = volume->place->kind->settle(service->rt, volume->place, deadline);
             RT_ASSERT(service->rt, volume->place != NULL); /* P3 */
@@ -481,26 +403,24 @@ void storage_close_volume(struct storage_service *service, struct volume *volume
     place->kind->close(rt, place);
     RT_ASSERT(rt, volume->place == NULL); /* nobody opens it while it closes */
     volume->changing = false;
-    forget_if_unused(volume);
+    vm_forget_if_unused(volume->vm);
     rt_signal_all(rt, &volume->changed);
 }
 
 void storage_close(struct storage_service *service, const char *vm)
 {
     storage_close_overlay(service, vm);
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        if (strcmp(service->volumes[i].settings->vm, vm) == 0) {
-            storage_close_volume(service, &service->volumes[i]);
-        }
+    for (struct volume *volume = storage_volumes_of(service, vm); volume != NULL;
+         volume = volume->next) {
+        storage_close_volume(service, volume);
     }
 }
 
 void storage_abandon(struct storage_service *service, const char *vm)
 {
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        if (strcmp(service->volumes[i].settings->vm, vm) == 0) {
-            volume_abandon(&service->volumes[i]);
-        }
+    struct storage_vm *record = storage_find_vm(service, vm);
+    if (record != NULL) {
+        vm_abandon(record);
     }
     storage_close(service, vm);
 }

@@ -124,8 +124,8 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_remove_file(struct storage_service *s
 /* A request of node software to a volume, by its name, on the same way as a guest's. NOT_FOUND, and the errors of the place. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_run(struct storage_service *service, const char *volume,
                                                struct rt_disk_request *request, rt_time deadline);
-/* To its base, for work in the background. DENIED instead of taking back a LUN that this node has
- * given away, unless the VM runs here. */
+/* To its base, for work in the background. DENIED if the VM or its LUN has left this
+ * node, unless the VM runs here. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_run_if_here(struct storage_service *service,
                                                        const char *volume,
                                                        struct rt_disk_request *request,

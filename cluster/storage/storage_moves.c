@@ -1,28 +1,17 @@
 #include "cluster/storage/storage_moves.h"
 
 #include "cluster/storage/lun_member.h"
+#include "cluster/storage/lun_owner.h"
 #include "cluster/storage/storage_parts.h"
 
 #include <string.h>
 
-#define SAVED "/saved"
+#define SAVED    "/saved"
+#define STORE_NS INT64_C(30000000000)
 
 static bool is_of(const struct volume *volume, const char *vm)
 {
     return strcmp(volume->settings->vm, vm) == 0;
-}
-
-bool volume_is_here(const struct volume *volume)
-{
-    struct storage_service *service = volume->service;
-    struct rt_vm *vm = NULL;
-    struct rt_vm_info info;
-    if (volume->lodging == LODGING_GONE ||
-        rt_vm_find(service->rt, volume->settings->vm, &vm) != RT_OK) {
-        return false;
-    }
-    rt_vm_info(service->rt, vm, &info);
-    return volume->lodging == LODGING_HERE || info.state != RT_VM_EMPTY;
 }
 
 static bool is_part_of_lun(const struct volume *volume)
@@ -92,7 +81,7 @@ static uint32_t mark_vm(struct storage_service *service, uint32_t i, const char 
     bool goes = strcmp(whose, vm) == 0;
     for (; end < service->settings.volume_count && is_of(&service->volumes[end], whose); end++) {
         const struct volume *volume = &service->volumes[end];
-        goes = goes || (volume->source->marked && volume_is_here(volume));
+        goes = goes || (volume->source->marked && vm_is_on_here(volume->vm));
     }
     for (; goes && i < end; i++) {
         struct source *source = service->volumes[i].source;
@@ -120,6 +109,14 @@ static void mark_luns(struct storage_service *service, const char *vm)
     }
 }
 
+/* O3 */
+static bool holds_back(const struct volume *volume, const struct storage_vm *leaver)
+{
+    const struct lun_owner *owner = volume->source->owner;
+    return owner != NULL && vm_takes_along(leaver, volume->source) &&
+           (vm_is_active(volume->vm) || (vm_is_coming(volume->vm) && lun_owner_is_here(owner)));
+}
+
 const char *storage_neighbour(struct storage_service *service, const char *vm, uint32_t *cursor)
 {
     /* A VM's volumes follow one another. */
@@ -133,7 +130,8 @@ const char *storage_neighbour(struct storage_service *service, const char *vm, u
                                    is_owned(volume)); /* O2: a shared LUN makes no neighbours */
         bool claims = volume->claimed != NULL && volume->claimed->marked;
         if ((volume->source->marked || claims) && !is_of(volume, vm) && !is_of(volume, last) &&
-            (claims || volume_is_here(volume))) {
+            (claims || vm_is_on_here(volume->vm) ||
+             holds_back(volume, storage_find_vm(service, vm)))) {
             return volume->settings->vm;
         }
     }
@@ -196,38 +194,13 @@ uint32_t storage_saved_logins(const struct scsi_medium *area)
     return is_part_of_lun(volume) ? volume_logins(volume) : 0;
 }
 
-static void say(struct storage_service *service, const char *vm, enum lodging lodging)
+void storage_plan_departure(struct storage_service *service, const char *vm,
+                            const uint16_t *locations)
 {
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        if (is_of(&service->volumes[i], vm)) {
-            service->volumes[i].lodging = lodging;
-        }
+    struct storage_vm *record = storage_find_vm(service, vm);
+    if (record != NULL && record->state == STORAGE_VM_LEAVING) {
+        record->destinations = locations;
     }
-    rt_signal_all(service->rt, &service->moved);
-}
-
-void storage_set_leaving(struct storage_service *service, const char *vm, bool is_leaving)
-{
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        if (is_of(&service->volumes[i], vm)) {
-            service->volumes[i].is_leaving = is_leaving;
-        }
-    }
-}
-
-bool volume_has_left(const struct volume *volume)
-{
-    struct rt *rt = volume->service->rt;
-    struct rt_vm *vm = NULL;
-    struct rt_vm_info info = {0};
-    if (volume->lodging != LODGING_GONE &&
-        (!volume->source->given || lun_state(volume->source->lun) == LUN_OWNED)) {
-        return false;
-    }
-    if (rt_vm_find(rt, volume->settings->vm, &vm) == RT_OK) {
-        rt_vm_info(rt, vm, &info); /* an administrator may have switched it on here */
-    }
-    return info.state != RT_VM_RUNNING;
 }
 
 bool storage_has_left(struct storage_service *service, const char *volume)
@@ -238,9 +211,10 @@ bool storage_has_left(struct storage_service *service, const char *volume)
 
 void storage_expect(struct storage_service *service, const char *vm)
 {
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        struct volume *volume = &service->volumes[i];
-        if (is_of(volume, vm) && is_part_of_lun(volume)) {
+    storage_tell(service, vm, STORAGE_EXPECTS);
+    for (struct volume *volume = storage_volumes_of(service, vm); volume != NULL;
+         volume = volume->next) {
+        if (is_part_of_lun(volume)) {
             (void)storage_lun(service->rt, volume->source);
         }
     }
@@ -249,33 +223,38 @@ void storage_expect(struct storage_service *service, const char *vm)
 enum rt_error storage_hold(struct storage_service *service, const char *vm, rt_time deadline)
 {
     enum rt_error err = RT_OK;
-    for (uint32_t i = 0; i < service->settings.volume_count && err == RT_OK; i++) {
-        struct volume *volume = &service->volumes[i];
-        if (is_of(volume, vm) && is_part_of_lun(volume)) {
+    for (struct volume *volume = storage_volumes_of(service, vm); volume != NULL && err == RT_OK;
+         volume = volume->next) {
+        if (is_part_of_lun(volume)) {
+            struct lun_owner *owner = volume->source->owner;
             volume->users++;
-            err = volume_open_source(volume, deadline);
+            err = owner != NULL ? lun_owner_hold(owner, deadline)
+                                : volume_open_source(volume, deadline);
             storage_end_use(service, volume);
         }
     }
     return err;
 }
 
-bool storage_is_unused(struct storage_service *service, const struct source *source)
+bool storage_is_unused(const struct storage_service *service, const struct source *source)
 {
-    uint32_t i = 0;
-    while (i < service->settings.volume_count && service->volumes[i].claimed != source &&
-           !(service->volumes[i].source == source && volume_is_here(&service->volumes[i]))) {
-        i++;
+    const struct volume *volume = service->volumes, *end = volume + service->settings.volume_count;
+    while (volume < end && volume->claimed != source &&
+           !(volume->source == source && vm_is_on_here(volume->vm))) {
+        volume++;
     }
-    return i == service->settings.volume_count;
+    return volume == end;
 }
 
-/* Outside of a cluster: a VM that was switched on after the commit point of the others. */
-static bool has_vm_that_stays(struct storage_service *service, const struct source *source)
+/* Outside of a cluster nothing else has begun on the LUN since the commit point (O3). */
+static bool awaits_neighbour(const struct storage_service *service, const struct source *source)
 {
-    for (uint32_t i = 0; !source->settings->clustered && i < service->settings.volume_count; i++) {
-        const struct volume *volume = &service->volumes[i];
-        if (volume->source == source && !volume->is_leaving && volume_is_here(volume)) {
+    if (source->owner == NULL) {
+        return !storage_is_unused(service, source);
+    }
+    for (uint32_t i = 0; i < source->settings->vm_count; i++) {
+        const struct storage_vm *vm = &service->vms[source->settings->vms[i]];
+        if (vm->state == STORAGE_VM_COMMITTED && vm_takes_along(vm, source)) {
             return true;
         }
     }
@@ -283,56 +262,72 @@ static bool has_vm_that_stays(struct storage_service *service, const struct sour
 }
 
 /* The last to go gives it; the others wait until it is given. */
-RT_BLOCKS static enum rt_error give(struct storage_service *service, struct source *source,
-                                    rt_time deadline)
+RT_BLOCKS static enum rt_error give(const struct volume *volume, rt_time deadline)
 {
-    struct rt *rt = service->rt;
+    struct storage_service *service = volume->service;
+    struct source *source = volume->source;
     enum rt_error err = RT_OK;
-    while (!storage_is_unused(service, source) && err == RT_OK) {
-        err =
-            has_vm_that_stays(service, source) ? RT_IN_USE : rt_wait(rt, &service->moved, deadline);
+    if (source->owner != NULL && !vm_takes_along(volume->vm, source)) {
+        return RT_OK;
     }
-    if (err == RT_OK && source->lun != NULL) {
-        RT_ASSERT(rt, !source->settings->shared && storage_is_unused(service, source)); /* O1 */
-        source->given = true;
-        err = lun_give(rt, source->lun, deadline);
+    while (awaits_neighbour(service, source) && err == RT_OK) {
+        err = rt_wait(service->rt, &service->moved, deadline);
     }
-    return err;
+    if (err != RT_OK || source->lun == NULL) {
+        return err;
+    }
+    return source->owner != NULL ? lun_owner_send(source->owner, volume->vm, deadline)
+                                 : lun_give(service->rt, source->lun, NULL, deadline);
 }
 
 enum rt_error storage_leave(struct storage_service *service, const char *vm, rt_time deadline)
 {
     enum rt_error err = RT_OK;
     storage_close(service, vm);
-    say(service, vm, LODGING_GONE);
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        const struct volume *volume = &service->volumes[i];
-        if (is_of(volume, vm) && is_owned(volume)) {
-            enum rt_error given = give(service, volume->source, deadline);
-            err = err == RT_OK ? given : err;
-        }
+    storage_tell(service, vm, STORAGE_LETS_GO);
+    rt_signal_all(service->rt, &service->moved);
+    for (const struct volume *volume = storage_volumes_of(service, vm); volume != NULL;
+         volume = volume->next) {
+        enum rt_error given = is_owned(volume) ? give(volume, deadline) : RT_OK;
+        err = err == RT_OK ? given : err;
+    }
+    return err;
+}
+
+enum rt_error storage_part(struct storage_service *service, const char *vm)
+{
+    enum rt_error err = RT_OK;
+    storage_tell(service, vm, STORAGE_PARTS);
+    for (uint32_t i = 0; i < service->settings.lun_count && err == RT_OK; i++) {
+        struct lun_owner *owner = service->sources[i].owner;
+        err = owner != NULL ? lun_owner_store(owner, rt_now(service->rt) + STORE_NS) : RT_OK;
+    }
+    return err;
+}
+
+RT_BLOCKS static enum rt_error receive(struct volume *volume, rt_time deadline)
+{
+    struct source *source = volume->source;
+    if (source->owner != NULL) {
+        return lun_owner_receive(source->owner, volume->vm, deadline);
+    }
+    enum rt_error err = volume_take_lun(volume, source, deadline);
+    if (err == RT_OK && source->settings->clustered && source->settings->shared) {
+        /* It may have it from before. */
+        err = lun_await_reachable(volume->service->rt, source->lun, true, deadline);
     }
     return err;
 }
 
 enum rt_error storage_arrive(struct storage_service *service, const char *vm, rt_time deadline)
 {
-    struct rt *rt = service->rt;
     enum rt_error err = RT_OK;
     storage_close(service, vm); /* others have written there since */
-    say(service, vm, LODGING_HERE);
-    for (uint32_t i = 0; i < service->settings.volume_count && err == RT_OK; i++) {
-        struct volume *volume = &service->volumes[i];
-        if (is_of(volume, vm) && is_part_of_lun(volume)) {
-            struct source *source = volume->source;
-            source->given = false;
-            err = volume_take_lun(volume, source, deadline);
-            struct lun *lun = source->lun;
-            RT_ASSERT(rt, err != RT_OK || lun_state(lun) == LUN_OWNED); /* O1 */
-            if (err == RT_OK && volume->source->settings->clustered && !is_owned(volume)) {
-                err = lun_await_reachable(rt, lun, true, deadline); /* it may have it from before */
-            }
-        }
+    storage_tell(service, vm, STORAGE_RECEIVES);
+    rt_signal_all(service->rt, &service->moved);
+    for (struct volume *volume = storage_volumes_of(service, vm); volume != NULL && err == RT_OK;
+         volume = volume->next) {
+        err = is_part_of_lun(volume) ? receive(volume, deadline) : RT_OK;
     }
     return err;
 }

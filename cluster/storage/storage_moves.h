@@ -1,7 +1,8 @@
 /* cluster/storage/storage_moves.h - what whoever moves a VM wants of the node's storage service: its LUNs handed over, and a place to save it.
  *
  *  O1. A node owns a LUN as long as a VM with a disk there is on it (cluster/storage/lun_ownership.h). The last that leaves gives it, the first that comes takes it.
- *  O2. VMs on a LUN are *neighbours*, and so are the neighbours of neighbours: where one goes all go, unless their LUNs are shared. */
+ *  O2. VMs on a LUN are *neighbours*, and so are the neighbours of neighbours: where one goes all go, unless their LUNs are shared.
+ *  O3. Outside of a cluster a VM that is off stays behind. But a LUN does not leave a replica, a VM whose disks are being changed, or one that is coming. */
 #ifndef ORRERY_CLUSTER_STORAGE_MOVES_H
 #define ORRERY_CLUSTER_STORAGE_MOVES_H
 
@@ -23,8 +24,9 @@ bool storage_saved_area(struct storage_service *service, const char *vm, struct 
 uint32_t storage_saved_logins(const struct scsi_medium *area);
 /* Whether a volume is out of this node's reach, or has gone away with its VM or its LUN. */
 bool storage_has_left(struct storage_service *service, const char *volume);
-/* While a VM is leaving, no other may claim one of its LUNs (location_claim). */
-void storage_set_leaving(struct storage_service *service, const char *vm, bool is_leaving);
+/* A migration has begun, and takes the VM's parts to these locations, as by layout_relocate. They are borrowed until it ends; NULL: none moves. */
+void storage_plan_departure(struct storage_service *service, const char *vm,
+                            const uint16_t *locations);
 /* The VM may come: the node logs in to its LUNs, so that nobody has to wait for that later. Does not wait. */
 void storage_expect(struct storage_service *service, const char *vm);
 /* The VM runs here and is to go: its LUNs are this node's when it returns RT_OK, also where its guest has not used them yet. Errors of lun_take; DENIED: another
@@ -35,7 +37,9 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_hold(struct storage_service *service,
  * the next owner has to take it by force. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_leave(struct storage_service *service, const char *vm,
                                                  rt_time deadline);
-/* The VM comes, or comes back: its LUNs are this node's when it returns RT_OK. Errors of lun_take. */
+/* Outside of a cluster: the VM runs at the target. After RT_OK the node knows that through a reboot, and the journal may forget it. Errors of the store. */
+RT_CHECKED RT_BLOCKS enum rt_error storage_part(struct storage_service *service, const char *vm);
+/* The VM comes, or comes back: its LUNs are this node's when it returns RT_OK. Errors of lun_take; INVALID: outside of a cluster, other VMs have one. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_arrive(struct storage_service *service, const char *vm,
                                                   rt_time deadline);
 

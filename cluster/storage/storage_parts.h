@@ -4,7 +4,8 @@
  *   place.c             opening, settling and closing what volumes lie on
  *   overlay.c           the way to the snapshots of a VM
  *   layout*.c           volumes that are attached, detached and moved
- *   storage_defence.c   LUNs that other nodes must not take
+ *   storage_vms.c       the record of each VM, and its right to LUNs
+ *   lun_owner*.c        the owner of a LUN outside of a cluster
  *   storage_moves.c     VMs that come and go, and their LUNs with them */
 #ifndef ORRERY_CLUSTER_STORAGE_PARTS_H
 #define ORRERY_CLUSTER_STORAGE_PARTS_H
@@ -13,7 +14,9 @@
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
 #include "cluster/storage/storage_vhd.h"
+#include "cluster/storage/storage_vms.h"
 
+struct lun_owner;
 struct storage_job;
 
 /* What volumes lie on: a disk of the node, or a LUN. */
@@ -23,16 +26,22 @@ struct source {
     struct lun_host *host;
     struct lun *lun; /* NULL before it was needed */
     /* Grows when the node was fenced: places that were opened before fail until they are closed. */
-    uint64_t tenure;
-    bool given;                /* to another node, and not taken back since */
+    uint64_t generation;
+    struct lun_owner *owner;   /* NULL unless it is a LUN with one owner outside of a cluster */
     uint32_t workers, waiters; /* the waiters are workers whose requests wait for room */
     struct storage_job *first_job, *last_job; /* that wait for a worker */
     struct scsi_medium medium;                /* of a disk */
     bool marked;                              /* while VMs are looked for that lie there */
 };
 
-/* Whether the VM that a volume belongs to is on this node, as far as that was said. */
-enum lodging { LODGING_UNSAID, LODGING_HERE, LODGING_GONE };
+struct storage_vm {
+    const struct storage_vm_settings *settings;
+    struct storage_service *service;
+    enum storage_vm_state state;
+    struct volume *volumes;       /* in the order of their names */
+    const uint16_t *destinations; /* by storage_plan_departure */
+    bool is_abandoned;            /* by vm_abandon, in whatever state */
+};
 
 /* A guest's request under way; it lies on the stack of its worker. */
 struct guest_request {
@@ -43,10 +52,8 @@ struct guest_request {
 struct volume {
     const struct storage_volume *settings;
     struct source *source;
-    enum lodging lodging;
-    bool is_at_home; /* this node has had its VM since it booted, unless that is GONE */
-    bool is_leaving; /* its VM migrates */
-    bool is_stale;   /* by volume_abandon */
+    struct storage_vm *vm;
+    struct volume *next; /* of the VM; locations are not among them */
     struct storage_service *service;
     struct place *place; /* NULL while it is not open */
     struct place *base;  /* at the bottom of that */
@@ -82,6 +89,9 @@ struct storage_service {
     struct lun_host host;
     struct source *sources; /* LUNs, then disks */
     struct volume *volumes;
+    struct storage_vm *vms;
+    enum storage_use (*use_of)(void *context, const char *vm);
+    void *use_context;
     const struct place_opener *files;
     storage_room_waiter *room_waiter;
     void *room_context;
@@ -91,7 +101,6 @@ struct storage_service {
     uint32_t idle; /* workers */
     struct storage_job *spare_jobs;
     struct rt_condition moved; /* a VM has come or gone, or a LUN with it */
-    uint32_t stale_count;      /* of volumes */
     /* Where guests' requests went last, by the address of the name. It is a guess that is checked. */
     struct volume *recent[STORAGE_RECENT_VOLUMES];
 };
@@ -101,12 +110,7 @@ struct volume *storage_find_volume(struct storage_service *service, const char *
 struct volume *storage_saved_volume(struct storage_service *service, const char *vm);
 /* The LUN, which the node logs in to from the first time on; NULL: no memory. */
 struct lun *storage_lun(struct rt *rt, struct source *source);
-/* A guest that runs here uses it: so it was booted from there, and nobody else's it can be. */
-RT_CHECKED RT_BLOCKS enum rt_error storage_own(struct rt *rt, struct source *source,
-                                               rt_time deadline);
-/* Opens a disk, or owns a LUN. */
-RT_CHECKED RT_BLOCKS enum rt_error storage_open_source(struct rt *rt, struct source *source,
-                                                       rt_time deadline);
+RT_CHECKED enum rt_error storage_open_disk(struct rt *rt, struct source *source);
 /* A request to a volume's place, which is opened where it has to be. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_run_on_volume(struct storage_service *service,
                                                          struct volume *volume,
@@ -114,28 +118,10 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_run_on_volume(struct storage_service 
                                                          rt_time deadline);
 /* Waits for its requests, and closes its place. */
 RT_BLOCKS void storage_close_volume(struct storage_service *service, struct volume *volume);
-/* Whether its VM is on this node: it runs or stands still there, or its disks came before it. */
-bool volume_is_here(const struct volume *volume);
-/* As storage_has_left. */
-bool volume_has_left(const struct volume *volume);
-/* Whether no VM on this node has anything on it. */
-bool storage_is_unused(struct storage_service *service, const struct source *source);
 /* False: there is no memory, or a stored layout is unreadable. */
 bool storage_start_layouts(struct storage_service *service);
-/* Whether a VM of this node, on or off, has more on it than an area for its saved state. */
-bool storage_is_needed(const struct storage_service *service, const struct source *source);
-/* Defends the LUNs that VMs on this node need (lun_ownership.h L6). False: there is no memory. */
-bool storage_start_defence(struct storage_service *service);
-/* Its VM may run elsewhere by now. Until the volume is closed and its requests have ended, no request
- * of that VM takes a LUN or reaches a disk, however long it has waited and for whatever. */
-void volume_abandon(struct volume *volume);
-/* storage_open_source for one of the volume's users. A take that is cancelled for the sake of another
- * VM on the same LUN begins again. */
-RT_CHECKED RT_BLOCKS enum rt_error volume_open_source(const struct volume *volume,
-                                                      rt_time deadline);
-/* The same for lun_take, which mounts. DENIED if the volume is abandoned meanwhile. */
-RT_CHECKED RT_BLOCKS enum rt_error volume_take_lun(struct volume *volume, struct source *source,
-                                                   rt_time deadline);
+/* Whether no VM that is on here has anything on a clustered LUN, and none has claimed it. */
+bool storage_is_unused(const struct storage_service *service, const struct source *source);
 /* Takes one from the volume's users. */
 void storage_end_use(struct storage_service *service, struct volume *volume);
 /* A request to a volume's part of a LUN, as one to the LUN. What another node owns can be read. */
@@ -144,6 +130,45 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_run_on_lun(struct rt *rt, const struc
                                                       rt_time deadline);
 /* As iscsi_disk_logins, of the sessions that carry such a request; 0 on a disk of the node. */
 uint32_t volume_logins(const struct volume *volume);
+
+/* ---- storage_vms.c ---- */
+/* Fills in the records, and ties the volumes to them. */
+void storage_start_vms(struct storage_service *service);
+/* These return NULL if there is none. */
+struct storage_vm *storage_find_vm(const struct storage_service *service, const char *name);
+struct storage_vm *storage_vm_numbered(const struct storage_service *service, uint32_t number);
+/* The first volume of a VM. */
+struct volume *storage_volumes_of(const struct storage_service *service, const char *name);
+uint32_t vm_number(const struct storage_vm *vm);
+void vm_hear(struct storage_vm *vm, enum storage_news news);
+/* It is this node's, on or off, or may be so again when its hand-over is settled. */
+bool vm_is_resident(const struct storage_vm *vm);
+bool vm_is_coming(const struct storage_vm *vm);
+bool vm_is_departing(const struct storage_vm *vm);
+enum storage_use vm_use(const struct storage_vm *vm);
+/* It runs or stands still here, or its disks came before it. */
+bool vm_is_on_here(const struct storage_vm *vm);
+/* That, or its disks are used here while it is off. */
+bool vm_is_active(const struct storage_vm *vm);
+bool vm_lies_on(const struct storage_vm *vm, const struct source *source);
+bool vm_has_claimed(const struct storage_vm *vm, const struct source *source);
+/* One of these two. */
+bool vm_needs(const struct storage_vm *vm, const struct source *source);
+/* Something of it lies there, and will still do so after its migration. */
+bool vm_takes_along(const struct storage_vm *vm, const struct source *source);
+/* It may run elsewhere by now. Until its volumes are closed and their requests have ended, none of
+ * its requests takes a LUN or reaches a disk, however long it has waited and for whatever. */
+void vm_abandon(struct storage_vm *vm);
+/* Ends that if it is time. */
+void vm_forget_if_unused(struct storage_vm *vm);
+/* As storage_has_left. */
+bool volume_has_left(const struct volume *volume);
+/* For a request: opens a disk, or sees to it that a LUN is OWNED (storage_vms.h W4). */
+RT_CHECKED RT_BLOCKS enum rt_error volume_open_source(const struct volume *volume,
+                                                      rt_time deadline);
+/* For an order: takes and mounts a LUN that has no `owner`. DENIED if the VM is abandoned meanwhile. */
+RT_CHECKED RT_BLOCKS enum rt_error volume_take_lun(struct volume *volume, struct source *source,
+                                                   rt_time deadline);
 
 /* ---- overlay.c ---- */
 /* Puts the overlay around a place, if it covers the volume. NO_MEMORY. */

@@ -1,5 +1,6 @@
 #include "cluster/storage/storage_service.h"
 
+#include "cluster/storage/lun_owner.h"
 #include "cluster/storage/storage_parts.h"
 
 #include <string.h>
@@ -17,20 +18,8 @@ struct lun *storage_lun(struct rt *rt, struct source *source)
     return source->lun;
 }
 
-enum rt_error storage_own(struct rt *rt, struct source *source, rt_time deadline)
+enum rt_error storage_open_disk(struct rt *rt, struct source *source)
 {
-    struct lun *lun = storage_lun(rt, source);
-    if (lun == NULL) {
-        return RT_NO_MEMORY;
-    }
-    return lun_hold(rt, lun, deadline);
-}
-
-enum rt_error storage_open_source(struct rt *rt, struct source *source, rt_time deadline)
-{
-    if (source->disk == NULL) {
-        return storage_own(rt, source, deadline);
-    }
     if (source->medium.run != NULL) {
         return RT_OK;
     }
@@ -147,7 +136,7 @@ struct storage_job {
     struct rt_vm_disk_request *request;
     struct volume *volume;
     struct source *source; /* whose worker it needs; the volume may move meanwhile */
-    uint64_t tenure;       /* of its source, when it was queued */
+    uint64_t generation;   /* of its source, when it was queued */
     rt_time deadline;
     struct storage_job *next; /* at its source, or among the spare ones */
 };
@@ -253,7 +242,7 @@ static void enqueue(struct storage_service *service, const struct storage_job *j
     }
     service->spare_jobs = queued->next;
     *queued = *job;
-    queued->tenure = source->tenure;
+    queued->generation = source->generation;
     *(source->first_job == NULL ? &source->first_job : &source->last_job->next) = queued;
     source->last_job = queued;
     job->volume->users++;
@@ -273,7 +262,7 @@ RT_BLOCKS static void work_off_queue(struct storage_service *service, struct sou
         struct storage_job *job = source->first_job;
         source->first_job = job->next;
         enum rt_error err = volume_of(service, job->request) != job->volume ? RT_NOT_FOUND
-                            : job->tenure != source->tenure                 ? RT_DENIED
+                            : job->generation != source->generation         ? RT_DENIED
                             : rt_now(rt) >= job->deadline                   ? RT_TIMED_OUT
                                                           : carry_out(service, job);
         rt_vm_disk_done(rt, job->request, err);
@@ -354,7 +343,8 @@ static bool add_volumes(struct storage_service *service)
     uint32_t sources = settings->lun_count;
     service->sources =
         rt_alloc(rt, (settings->lun_count + settings->volume_count + 1) * sizeof *service->sources);
-    service->volumes = rt_alloc(rt, (settings->volume_count + 1) * sizeof *service->volumes);
+    service->volumes = rt_alloc(rt, (settings->volume_count + 1) * sizeof *service->volumes +
+                                        settings->vm_count * sizeof *service->vms);
     if (service->sources == NULL || service->volumes == NULL) {
         return false;
     }
@@ -371,6 +361,8 @@ static bool add_volumes(struct storage_service *service)
         service->volumes[i] =
             (struct volume){.settings = volume, .source = source, .service = service};
     }
+    service->vms = (struct storage_vm *)(service->volumes + settings->volume_count + 1);
+    storage_start_vms(service);
     return true;
 }
 
@@ -386,7 +378,7 @@ struct storage_service *storage_service_start(struct rt *rt,
     service->settings.workers_max = settings->workers_max > 0 ? settings->workers_max : WORKERS_MAX;
     service->settings.timeout_ns = settings->timeout_ns > 0 ? settings->timeout_ns : TIMEOUT_NS;
     if (!add_volumes(service) || !storage_start_layouts(service) ||
-        !storage_start_defence(service)) {
+        !storage_start_owners(service)) {
         return NULL;
     }
     add_worker(service);

@@ -32,8 +32,18 @@ struct storage_volume {
     uint64_t grown_bytes;       /* not 0: a smaller VHD is enlarged to this when it is opened */
 };
 
+struct storage_vm_settings {
+    const char *name;
+    bool is_replicated; /* then its disks are in use while it is off, too */
+};
+
 /* Borrowed, with all that it points to, as long as the node runs. */
 struct storage_settings {
+    /* The same on all nodes. A VM's number is its place here. */
+    const struct storage_vm_settings *vms; /* in the order of their names, as by strcmp */
+    uint32_t vm_count;
+    const char *const *node_names; /* by lun_settings.key, less one */
+    uint32_t node_count;
     const struct lun_settings *luns;
     uint32_t lun_count;
     const struct storage_volume *volumes; /* in the order of their names, as by strcmp */

@@ -275,8 +275,9 @@ RT_BLOCKS static enum rt_error run_write(const struct call *call, struct rt_disk
 {
     struct unflushed *list = call->list;
     bool has_data = request->op == RT_DISK_WRITE || request->op == RT_DISK_COMPARE_AND_WRITE;
-    bool is_durable = has_data && (request->fua || request->op != RT_DISK_WRITE ||
-                                   !has_only_pages(&request->slices));
+    bool is_durable =
+        request->fua ||
+        (has_data && (request->op != RT_DISK_WRITE || !has_only_pages(&request->slices)));
     uint32_t count = has_data && !is_durable ? request->slices.count : 0;
     struct kept_write *write = rt_alloc(call->rt, sizeof *write + count * sizeof *write->slices);
     if (write == NULL) {

@@ -10,6 +10,18 @@ size_t vms_bytes(const struct vms_settings *settings)
     return sizeof(struct vms_service) + settings->count * sizeof(struct vms_vm);
 }
 
+static enum storage_use use_of(void *service, const char *name)
+{
+    struct vms_vm *vm = vms_find(service, name);
+    if (vm == NULL) {
+        return STORAGE_IDLE;
+    }
+    if (!vms_is_off(vm)) {
+        return vm->state == VMS_RUNNING || vm->state == VMS_STOPPING ? STORAGE_RUNS : STORAGE_ON;
+    }
+    return vms_has(vm, VMS_POWER_ON) || vms_disks_are_busy(vm) ? STORAGE_BUSY : STORAGE_IDLE;
+}
+
 struct vms_service *vms_start(struct rt *rt, const struct vms_settings *settings,
                               struct storage_service *storage, void *memory)
 {
@@ -31,6 +43,7 @@ struct vms_service *vms_start(struct rt *rt, const struct vms_settings *settings
     }
     if (storage != NULL) {
         storage_set_room_waiter(storage, vms_await_room, service);
+        storage_set_use_teller(storage, use_of, service);
     }
     return service;
 }
@@ -106,6 +119,9 @@ void vms_move(struct vms_vm *vm, enum vms_state to)
     RT_ASSERT(service->rt, vm->state != VMS_STARTING || service->starting > 0);
     service->starting += to == VMS_STARTING;
     service->starting -= vm->state == VMS_STARTING;
+    if (has_run(to) && !has_run(vm->state)) {
+        storage_tell(service->storage, vm->settings->name, STORAGE_HAS);
+    }
     vm->state = to;
     if (to == VMS_OFF) {
         vm->instance = NULL;
@@ -202,6 +218,7 @@ void vms_record(const struct vms_vm *vm, enum vms_record kind, int64_t value)
 
 void vms_acquire(struct vms_vm *vm)
 {
+    storage_tell(vm->service->storage, vm->settings->name, STORAGE_HAS);
     vms_tell(vm, VMS_ACQUIRED);
 }
 

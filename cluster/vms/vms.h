@@ -34,7 +34,7 @@
  *      cluster. Unless it has lent the VM to an operation, it may stop and start it at any time.
  *  V6. A replica can veto a start, and a change of the disks behind its back. It is asked when a
  *      start is ordered, and again at each boot.
- *  V7. Every boot is vms_boot: create, ask veto and authority, apply the layout, boot, announce.
+ *  V7. Every boot is vms_boot: get the LUNs, create, ask veto and authority, apply the layout, boot, announce.
  *  V8. A VM that has lost its storage for too long is given up: its authority turns it off, and
  *      does not start it on this node before the storage is back.
  *  V9. Memory that is older than the disks would corrupt them. So only a VM that is VMS_SAVED goes on
@@ -105,7 +105,7 @@ bool vms_is_off(struct vms_vm *vm);
 struct rt_vm *vms_instance(struct vms_vm *vm);
 
 /* V7. After a failure `why` is a constant sentence. The errors of rt_vm_create; DENIED: the
- * authority has said no; REFUSED: the veto has; CANCELLED: it was turned off meanwhile, or lost its lease. */
+ * authority has said no; REFUSED: the veto has, or the owner of a LUN; CANCELLED: it was turned off meanwhile, or lost its lease. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_boot(struct vms_vm *vm, const char **why);
 /* Makes an empty instance for the caller to fill. As rt_vm_create, and CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_receive(struct vms_vm *vm, const void *config,

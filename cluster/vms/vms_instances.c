@@ -98,6 +98,12 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
     RT_ASSERT(vm->service->rt, vm->authority != &vms_no_authority); /* V5 */
     const struct vms_vm_settings *own = vm->settings;
     struct rt *rt = vm->service->rt;
+    uint32_t life = vm->life;
+    *why = storage_obtain_luns(vm->service->storage, own->name);
+    if (*why != NULL || vm->life != life) {
+        *why = vm->life != life ? TURNED_OFF : *why;
+        return vm->life != life ? RT_CANCELLED : RT_REFUSED;
+    }
     enum rt_error err = create(vm, VMS_STARTING, own->config, own->config_length, why);
     if (err != RT_OK) {
         return err;

@@ -1,8 +1,6 @@
 /* cluster/vms/vms_operations.c - the table of operations, and how they take turns (V3). */
 #include "cluster/vms/vms_parts.h"
 
-#include "cluster/storage/storage_moves.h"
-
 #define AUTHORITY_NS (10 * VMS_S) /* outlasts the first election of a cluster */
 
 static const struct {
@@ -133,9 +131,16 @@ void vms_refuse(struct vms_operation *operation, enum vms_kind kind, const char 
     }
 }
 
+static bool needs_luns(const struct vms_operation *operation)
+{
+    return kinds[operation->kind].needs_owner || operation->kind == VMS_POWER_ON;
+}
+
 bool vms_has_to_wait(const struct vms_operation *operation)
 {
-    return find_earlier(operation, VMS_WAITS) != NULL || kinds[operation->kind].needs_owner;
+    const struct vms_vm *vm = operation->vm;
+    return find_earlier(operation, VMS_WAITS) != NULL || kinds[operation->kind].needs_owner ||
+           (needs_luns(operation) && !storage_has_luns(vm->service->storage, vm->settings->name));
 }
 
 /* ---- beginning and ending ---- */
@@ -154,13 +159,34 @@ void vms_enlist(struct vms_vm *vm, struct vms_operation *operation)
     operation->begun = operation->moves_storage = false;
 }
 
-/* Other VMs must not claim a LUN that may go away with this one. */
-static void tell_storage(const struct vms_operation *operation)
+static void tell_storage(const struct vms_vm *vm, enum storage_news news)
+{
+    storage_tell(vm->service->storage, vm->settings->name, news);
+}
+
+static void tell_storage_of_end(const struct vms_vm *vm, enum vms_kind kind)
+{
+    if (kind == VMS_MIGRATION && !vms_has(vm, VMS_MIGRATION)) {
+        tell_storage(vm, STORAGE_ENDS_DEPARTURE);
+    } else if ((kind == VMS_ARRIVAL || kind == VMS_DISK_ARRIVAL) && !vms_has(vm, VMS_ARRIVAL) &&
+               !vms_has(vm, VMS_DISK_ARRIVAL)) {
+        tell_storage(vm, STORAGE_ENDS_ARRIVAL);
+    }
+}
+
+/* A VM that was left behind by its LUN needs that back. */
+RT_BLOCKS static const char *obtain_luns(struct vms_operation *operation)
 {
     const struct vms_vm *vm = operation->vm;
-    if (operation->kind == VMS_MIGRATION && vm->service->storage != NULL) {
-        storage_set_leaving(vm->service->storage, vm->settings->name, vms_has(vm, VMS_MIGRATION));
+    if (!needs_luns(operation) || storage_has_luns(vm->service->storage, vm->settings->name)) {
+        return NULL;
     }
+    const char *why = storage_obtain_luns(vm->service->storage, vm->settings->name);
+    why = operation->ended != NULL ? operation->ended : why;
+    if (why != NULL) {
+        vms_end(operation);
+    }
+    return why;
 }
 
 static void begin(struct vms_operation *operation)
@@ -180,7 +206,9 @@ static void begin(struct vms_operation *operation)
         vms_void_memory(vm);
     }
     operation->begun = true;
-    tell_storage(operation);
+    if (operation->kind == VMS_MIGRATION) {
+        tell_storage(vm, STORAGE_SENDS);
+    }
 }
 
 /* Why the authority does not let it begin now, or NULL. */
@@ -211,7 +239,7 @@ const char *vms_await_turn(struct vms_operation *operation)
                                                    : ask_authority(operation);
         if (why == NULL) {
             begin(operation);
-            return NULL;
+            return obtain_luns(operation);
         }
         rt_time deadline = ahead != NULL ? patient_until : since + AUTHORITY_NS;
         RT_SOMETIMES(ahead != NULL, "an operation on a VM waits for another");
@@ -235,6 +263,9 @@ void vms_continue(struct vms_vm *vm, struct vms_operation *operation)
     RT_ASSERT(vm->service->rt, !kinds[operation->kind].borrows);
     vms_enlist(vm, operation);
     begin(operation);
+    if (operation->kind == VMS_MIGRATION) {
+        tell_storage(vm, STORAGE_RECALLS);
+    }
     if (kinds[operation->kind].uses_disks) {
         vms_void_memory(vm);
     }
@@ -274,7 +305,7 @@ void vms_end(struct vms_operation *operation)
     if (operation->begun && kinds[operation->kind].borrows) {
         vm->authority->take_back(vm->authority_context);
     }
-    tell_storage(operation);
+    tell_storage_of_end(vm, operation->kind);
     operation->vm = NULL;
     vms_notify(vm->service);
 }

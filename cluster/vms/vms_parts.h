@@ -12,6 +12,7 @@
 #define ORRERY_CLUSTER_VMS_VMS_PARTS_H
 
 #include "cluster/storage/place.h"
+#include "cluster/storage/storage_vms.h"
 #include "cluster/vms/vms.h"
 #include "cluster/vms/vms_records.h"
 

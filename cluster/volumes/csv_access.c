@@ -7,6 +7,7 @@
  * Every change goes through PAUSED, where requests are held until none is under way and none is in
  * doubt (C3). A direct request in doubt is ended by a new registration, which settles the paths, or
  * by the coordinator, which preempts the key. A redirected one is ended by a new link or epoch. */
+#include "cluster/base/requests.h"
 #include "cluster/volumes/csv_parts.h"
 
 #define PATH_GRACE_NS (CSV_SECOND_NS / 4) /* a session that was only reset is back by then */
@@ -342,12 +343,6 @@ RT_BLOCKS static enum rt_error send_redirected(struct csv_hold *hold, struct rt_
     return err;
 }
 
-static bool writes(const struct rt_disk_request *request)
-{
-    return request->op == RT_DISK_WRITE || request->op == RT_DISK_UNMAP ||
-           request->op == RT_DISK_WRITE_ZEROES;
-}
-
 /* During a backup that does not redirect, the coordinator first saves what a direct write is about
  * to overwrite. False: the write has to wait, and to ask again. */
 RT_BLOCKS static bool clear_with_backup(struct csv_hold *hold, const struct rt_disk_request *io)
@@ -356,8 +351,8 @@ RT_BLOCKS static bool clear_with_backup(struct csv_hold *hold, const struct rt_d
     const struct csv_role before = volume->role;
     struct csv_message reply;
     struct csv_message request = {.op = CSV_SAVE, .sector = io->sector, .sectors = io->sectors};
-    if (before.backup == CSV_NO_BACKUP || volume->access.way != CSV_DIRECT || !writes(io) ||
-        volume->settings->backup_redirects) {
+    if (before.backup == CSV_NO_BACKUP || volume->access.way != CSV_DIRECT ||
+        !request_changes_blocks(io) || volume->settings->backup_redirects) {
         return true;
     }
     if (before.backup == CSV_BACKUP_FREEZE && volume->writes_held_for == before.backup_serial) {
@@ -379,7 +374,7 @@ RT_BLOCKS static enum rt_error send_on_way(struct csv_hold *hold, struct rt_disk
     bool direct = access->way == CSV_DIRECT;
     RT_ASSERT(volume->rt, direct || access->way == CSV_REDIRECTED);
     RT_ASSERT(volume->rt, !access->direct_in_doubt && !access->redirected_in_doubt); /* C3 */
-    uint32_t writing = direct && writes(request);
+    uint32_t writing = direct && request_changes_blocks(request);
     access->running++;
     access->writing += writing;
     enum rt_error err =

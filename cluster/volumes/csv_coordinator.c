@@ -5,6 +5,7 @@
  *
  * A coordinator whose key is gone stops without writing anything; its successor replays the journal. */
 #include "cluster/volumes/csv_coordinator.h"
+#include "cluster/base/requests.h"
 
 #include "rt/wire_bytes.h"
 
@@ -23,8 +24,7 @@ enum rt_error csv_coordinator_wait(struct csv_coordinator *coordinator, rt_time 
 enum rt_error csv_coordinator_run(struct csv_coordinator *coordinator,
                                   struct rt_disk_request *request)
 {
-    bool writes = request->op == RT_DISK_WRITE || request->op == RT_DISK_UNMAP ||
-                  request->op == RT_DISK_WRITE_ZEROES;
+    bool writes = request_changes_blocks(request);
     if (writes && coordinator->backup != NULL) {
         csv_backup_before_write(coordinator, request->sector, request->sectors);
     }
@@ -54,7 +54,7 @@ static enum rt_error run_metadata(struct rt *rt, void *context, struct rt_disk_r
                                   rt_time deadline)
 {
     struct csv_coordinator *coordinator = context;
-    request->fua = request->op == RT_DISK_WRITE;
+    request->fua = request_changes_blocks(request);
     enum rt_error err = csv_coordinator_run(coordinator, request);
     (void)deadline;
     while (err == RT_NO_SPACE && keeps_role(coordinator) && csv_back_off(rt, CSV_SECOND_NS)) {

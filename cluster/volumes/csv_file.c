@@ -1,5 +1,6 @@
 /* cluster/volumes/csv_file.c - open files: their maps, and requests that are translated by them. */
 #include "cluster/base/format.h"
+#include "cluster/base/requests.h"
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_parts.h"
 
@@ -225,7 +226,7 @@ static enum rt_error run_on_lun(struct rt *rt, void *context, struct rt_disk_req
 {
     struct csv_hold *hold = context;
     (void)rt, (void)deadline;
-    request->fua |= request->op == RT_DISK_WRITE && hold->volume->settings->writes_through;
+    request->fua |= request_changes_blocks(request) && hold->volume->settings->writes_through;
     return csv_access_run(hold, request);
 }
 

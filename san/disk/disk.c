@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define CLEARS_WAIT_NS (10 * SIM_MS)
+
 /* ---- the end of a request ------------------------------------------------------------------------------------------------------ */
 
 static struct disk_range range_of(const struct disk_request *request)
@@ -95,6 +97,27 @@ static void write_through(struct disk *disk, const struct disk_request *request,
     disk_content_write(&disk->content, sector, sectors, &request->data, offset);
 }
 
+/* Unless the cache is lazy, it gets to its clearings soon after the last. */
+static void age_clears(struct disk *disk)
+{
+    if (!disk->options.model->lazy_cache &&
+        sim_now(disk->sim) - disk->cleared_at > CLEARS_WAIT_NS) {
+        disk_content_commit_clears(&disk->content);
+    }
+}
+
+static void do_clear(struct disk *disk, const struct disk_request *request)
+{
+    bool allocated = request->op == DISK_WRITE_ZEROES;
+    if (request->fua || disk->cache_pages == 0 || disk->options.model->loss == DISK_KEEPS_ALL) {
+        disk_content_clear(&disk->content, request->sector, request->sectors, allocated);
+        return;
+    }
+    age_clears(disk);
+    disk_content_cache_clear(&disk->content, request->sector, request->sectors, allocated);
+    disk->cleared_at = sim_now(disk->sim);
+}
+
 static enum disk_error do_write(struct disk_job *job)
 {
     struct disk *disk = job->disk;
@@ -114,7 +137,7 @@ static enum disk_error do_write(struct disk_job *job)
     }
     uint64_t offset = request->op == DISK_COMPARE_AND_WRITE ? range.sectors * DISK_SECTOR_BYTES : 0;
     if (request->op == DISK_WRITE_ZEROES) {
-        disk_content_clear(&disk->content, range.sector, range.sectors, true);
+        do_clear(disk, request);
     } else if (job->through) {
         write_through(disk, request, offset);
     } else {
@@ -152,7 +175,7 @@ static enum disk_error perform(struct disk_job *job)
     case DISK_FLUSH:
         break;
     case DISK_UNMAP:
-        disk_content_clear(&disk->content, request->sector, request->sectors, false);
+        do_clear(disk, request);
         return DISK_OK;
     case DISK_BLOCK_STATUS:
         do_block_status(disk, request);
@@ -263,8 +286,13 @@ static void begin_flush(struct disk_job *job)
     if (fails(disk, DISK_FLUSH_ERROR, job->request, ordinal)) {
         job->request->error = DISK_MEDIUM_ERROR;
         answer(job, job->ready);
-    } else if (disk->options.model->loss == DISK_KEEPS_ALL || disk->content.live == 0 ||
-               SIM_PLANTED(flush_does_not_wait)) {
+        return;
+    }
+    if (lies == NULL || disk->content.live == 0) { /* clearings take no time to write */
+        disk_content_commit_clears(&disk->content);
+    }
+    if (disk->options.model->loss == DISK_KEEPS_ALL || disk->content.live == 0 ||
+        SIM_PLANTED(flush_does_not_wait)) {
         answer(job, job->ready);
     } else if (lies != NULL) {
         disk_say_lied(disk, lies, all);
@@ -510,6 +538,7 @@ static void drop_requests(struct disk *disk)
 static void lose_power(struct disk *disk)
 {
     enum disk_loss loss = disk->options.model->loss;
+    age_clears(disk);
     struct disk_loss_report report = disk_content_lose_power(
         &disk->content, loss, disk->options.atomic_bytes, disk->power_chance, disk->lost_pages);
     disk->lost_pages += report.unflushed + 1;

@@ -15,7 +15,7 @@
  *  K6. A disk that loses power forgets its requests: `gone` is called for them, `done` never. One whose machine hangs works on.
  *  K7. Nothing is allocated for a request once the disk has been as busy as it gets; bytes that are no pages take literals of the pool.
  *
- * Unmapping and writing zeroes are durable when they are done: a power loss undoes neither. */
+ * Unmapping and writing zeroes go through the cache like a write: K1 holds for them, and a power loss may bring back what they had cleared. */
 #ifndef ORRERY_SAN_DISK_H
 #define ORRERY_SAN_DISK_H
 

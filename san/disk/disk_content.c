@@ -64,6 +64,7 @@ void disk_content_close(struct disk_content *content)
 {
     forget_all(content);
     disk_content_remember(content, false);
+    disk_content_commit_clears(content);
     page_index_close(&content->newest);
     extent_map_close(&content->medium);
     for (uint32_t i = 0; content->shared != NULL && i < SHARED_PAGES; i++) {
@@ -292,6 +293,15 @@ static void forget_page(struct disk_content *content, uint64_t page)
     }
 }
 
+/* V5: these pages are on the medium as they are seen. */
+static void forget_uncleared(struct disk_content *content, uint64_t first, uint64_t count)
+{
+    if (SIM_UNLIKELY(content->uncleared != NULL)) {
+        extent_map_set(content->uncleared,
+                       (struct extent){.first = first, .count = count, .shape = EXTENT_HOLE});
+    }
+}
+
 void disk_content_write(struct disk_content *content, uint64_t sector, uint64_t sectors,
                         const struct rope *data, uint64_t offset)
 {
@@ -302,6 +312,7 @@ void disk_content_write(struct disk_content *content, uint64_t sector, uint64_t 
         struct page page = compose(content, &part, &source);
         forget_page(content, part.page);
         extent_map_put(&content->medium, part.page, page);
+        forget_uncleared(content, part.page, 1);
         sector += part.length / DISK_SECTOR_BYTES;
         sectors -= part.length / DISK_SECTOR_BYTES;
     }
@@ -317,6 +328,7 @@ void disk_content_write_back(struct disk_content *content, uint64_t first, uint3
             struct page data = page_ref(content->pool, version->data);
             forget_versions(content, at);
             extent_map_put(&content->medium, page, data);
+            forget_uncleared(content, page, 1);
         }
     }
     advance_head(content);
@@ -363,8 +375,7 @@ static void clear_pages(struct disk_content *content, uint64_t first, uint64_t c
                                    .shape = allocated ? EXTENT_SAME : EXTENT_HOLE});
 }
 
-void disk_content_clear(struct disk_content *content, uint64_t sector, uint64_t sectors,
-                        bool allocated)
+static void clear(struct disk_content *content, uint64_t sector, uint64_t sectors, bool allocated)
 {
     uint64_t end = sector + sectors;
     while (sector < end) {
@@ -385,6 +396,44 @@ void disk_content_clear(struct disk_content *content, uint64_t sector, uint64_t 
         }
     }
     advance_head(content);
+}
+
+void disk_content_clear(struct disk_content *content, uint64_t sector, uint64_t sectors,
+                        bool allocated)
+{
+    clear(content, sector, sectors, allocated);
+    forget_uncleared(content, sector / DISK_PAGE_SECTORS, pages_of(sector, sectors));
+}
+
+/* Cached writes to the range go to the medium first, for a flush may be waiting for them. */
+void disk_content_cache_clear(struct disk_content *content, uint64_t sector, uint64_t sectors,
+                              bool allocated)
+{
+    uint64_t first = sector / DISK_PAGE_SECTORS, count = pages_of(sector, sectors);
+    for (uint64_t at = content->head; at < content->tail; at++) {
+        const struct cached_page *version = version_at(content, at);
+        if (version != NULL && version->page - first < count) {
+            disk_content_write_back(content, at, 1);
+        }
+    }
+    if (extent_map_count(&content->medium, first, count) > 0) {
+        if (content->uncleared == NULL) {
+            content->uncleared = malloc(sizeof *content->uncleared);
+            SIM_ASSERT(content->uncleared != NULL);
+            extent_map_init(content->uncleared, content->pool);
+        }
+        extent_map_overlay(content->uncleared, first, &content->medium, first, count);
+    }
+    clear(content, sector, sectors, allocated);
+}
+
+void disk_content_commit_clears(struct disk_content *content)
+{
+    if (content->uncleared != NULL) {
+        extent_map_close(content->uncleared);
+        free(content->uncleared);
+        content->uncleared = NULL;
+    }
 }
 
 /* ---- comparing ------------------------------------------------------------------------------------------------------------ */

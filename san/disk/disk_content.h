@@ -9,7 +9,9 @@
  *  V1. What is seen is what was written last, whether in the cache or through it.
  *  V2. Once a page is on the medium, no older version of it is in the cache.
  *  V3. A cached page remembers which of its sectors that write wrote: a power loss keeps those, or not, without their neighbours.
- *  V4. A page is allocated from its first write until it is unmapped. A power loss changes that of none. */
+ *  V4. A page is allocated from its first write until it is unmapped. A power loss changes that only by V5.
+ *  V5. Pages that are cleared in the cache are seen as zeroes, and take no room there. What they held is kept until the clearing is made durable or they are
+ *      written to the medium again, and a power loss may bring it back. */
 #ifndef ORRERY_SAN_DISK_CONTENT_H
 #define ORRERY_SAN_DISK_CONTENT_H
 
@@ -41,6 +43,7 @@ struct disk_content {
     struct page_index newest; /* by page: its place in the ring */
     /* While stale reads can happen: what each page was before it was written last. */
     struct extent_map *before;
+    struct extent_map *uncleared; /* V5; NULL while no clearing is in the cache */
 };
 
 /* `cache_pages` is how many it can hold; 0: none. */
@@ -74,6 +77,11 @@ bool disk_content_has_cached(const struct disk_content *content, uint64_t first,
 /* Zeroes on the medium; whole pages are allocated from now on, or not. */
 void disk_content_clear(struct disk_content *content, uint64_t sector, uint64_t sectors,
                         bool allocated);
+/* The same in the cache (V5). */
+void disk_content_cache_clear(struct disk_content *content, uint64_t sector, uint64_t sectors,
+                              bool allocated);
+/* Makes all such clearings durable. */
+void disk_content_commit_clears(struct disk_content *content);
 /* The range has these bytes. */
 bool disk_content_equals(const struct disk_content *content, uint64_t sector, uint64_t sectors,
                          const struct rope *data);

@@ -40,6 +40,23 @@ static uint8_t draw_sectors(uint8_t written, uint32_t atomic_bytes, uint64_t dra
     return written & (uint8_t)(draw >> 16);
 }
 
+/* V5. Each stretch of cleared pages is lost or kept as a whole. One whose space has gone to other
+ * pages meanwhile is kept. */
+static void undo_clears(struct disk_content *content, bool draws, struct chance chance,
+                        uint64_t ordinal)
+{
+    const struct extent_map *old = content->uncleared;
+    const uint64_t end = (content->sectors + DISK_PAGE_SECTORS - 1) / DISK_PAGE_SECTORS;
+    for (uint64_t first = 0, next; old != NULL && first < end; first = next) {
+        next = extent_map_change(old, first, end);
+        uint64_t missing = next - first - extent_map_count(&content->medium, first, next - first);
+        if (extent_map_has(old, first) && missing <= content->space_pages - content->medium.used &&
+            (!draws || (chance_at(chance, ~(ordinal + first)) >> 8 & 1) != 0)) {
+            extent_map_copy(&content->medium, first, old, first, next - first);
+        }
+    }
+}
+
 struct disk_loss_report disk_content_lose_power(struct disk_content *content, enum disk_loss loss,
                                                 uint32_t atomic_bytes, struct chance chance,
                                                 uint64_t ordinal)
@@ -49,6 +66,12 @@ struct disk_loss_report disk_content_lose_power(struct disk_content *content, en
     if (loss == DISK_KEEPS_PREFIX && content->live > 0) {
         before_cut = chance_below(chance, ordinal, content->live + UINT64_C(1));
     }
+    /* A prefix that has a cached page may have the clearings before that. */
+    if (loss != DISK_KEEPS_ALL &&
+        (loss != DISK_KEEPS_PREFIX || content->live == 0 || before_cut == 0)) {
+        undo_clears(content, loss != DISK_KEEPS_NONE, chance, ordinal);
+    }
+    disk_content_commit_clears(content);
     uint64_t seen = 0;
     for (uint64_t at = content->head; at < content->tail; at++) {
         struct cached_page *version = &content->cached[at & (content->capacity - 1)];

@@ -72,6 +72,7 @@ struct disk {
     uint64_t pages;
     uint32_t cache_pages;
     struct disk_content content;
+    sim_time cleared_at; /* when a clearing last went into the cache */
     struct disk_medium medium;
     struct disk_job *jobs;
     uint32_t jobs_busy;

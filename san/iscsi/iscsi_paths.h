@@ -40,6 +40,8 @@
  *      do meanwhile. A path that was registered repeats REGISTER with its key as the reservation key,
  *      which the target refuses if the key was preempted. A new path registers, and is kept only if
  *      the key list then shows that an older registration of the node is still there.
+ *  M5. UNMAP and WRITE SAME have no FUA bit. Such a request with `fua` is followed by SYNCHRONIZE
+ *      CACHE, and both are repeated if the unit may have lost its cache between them.
  *
  * Spec: SPC-4 (5.15 asymmetric access, 5.13 reservations), SBC-3, SAM-5, RFC 7143. */
 #ifndef ORRERY_SAN_ISCSI_PATHS_H
@@ -64,6 +66,7 @@ struct iscsi_disk_options {
     /* A command with data-out is DENIED on a path that is not registered, even if no reservation
      * would forbid it. */
     bool needs_key;
+    bool keeps_cache; /* through a loss of power: what the unit has answered is durable */
 };
 
 struct iscsi_disk;

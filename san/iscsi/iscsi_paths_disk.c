@@ -179,11 +179,31 @@ RT_BLOCKS static enum rt_error run(struct rt *rt, struct iscsi_disk *disk,
     return err;
 }
 
+/* M5. A target that has lost its power has lost its sessions. */
+RT_BLOCKS static enum rt_error clear_durably(struct rt *rt, struct iscsi_disk *disk,
+                                             struct rt_disk_request *request, rt_time deadline)
+{
+    struct rt_disk_request all = {.op = RT_DISK_FLUSH};
+    for (;;) {
+        uint32_t logins = iscsi_disk_logins(disk);
+        enum rt_error err = run(rt, disk, request, deadline);
+        err = err != RT_OK ? err : run(rt, disk, &all, deadline);
+        if (err != RT_OK || logins == iscsi_disk_logins(disk)) {
+            return err;
+        }
+        RT_REACHED("blocks are cleared again after a new login");
+    }
+}
+
 enum rt_error iscsi_disk_run(struct rt *rt, struct iscsi_disk *disk,
                              struct rt_disk_request *request, rt_time deadline)
 {
+    bool needs_flush = request->fua && !disk->options.keeps_cache &&
+                       (request->op == RT_DISK_UNMAP || request->op == RT_DISK_WRITE_ZEROES);
     disk->users++;
-    request->error = disk->closing ? RT_CANCELLED : run(rt, disk, request, deadline);
+    request->error = disk->closing ? RT_CANCELLED
+                     : needs_flush ? clear_durably(rt, disk, request, deadline)
+                                   : run(rt, disk, request, deadline);
     if (request->op == RT_DISK_READ && request->error != RT_OK) {
         rt_release(rt, &request->slices);
     }

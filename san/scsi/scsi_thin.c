@@ -185,6 +185,7 @@ void scsi_do_unmap(struct rt *rt, struct scsi_task *task)
             return;
         }
         struct rt_disk_request request = scsi_request(task, RT_DISK_UNMAP, task->lba, task->blocks);
+        request.fua = !task->unit->mode.write_cache;
         enum rt_error err = scsi_run(rt, task, &request);
         task->in_range = false;
         scsi_wake(rt, task->unit);

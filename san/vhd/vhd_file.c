@@ -130,6 +130,7 @@ enum rt_error vhd_file_clear(struct rt *rt, const struct vhd_file *file, uint64_
 {
     enum rt_disk_op op = file->medium.thin ? RT_DISK_UNMAP : RT_DISK_WRITE_ZEROES;
     struct rt_disk_request request = request_of(rt, op, offset, length);
+    request.fua = file->is_remote;
     return length > 0 ? run(rt, file, &request, deadline) : RT_OK;
 }
 

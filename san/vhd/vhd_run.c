@@ -328,8 +328,10 @@ static enum rt_error clear_piece(struct rt *rt, struct vhd *vhd, uint64_t sector
     *sectors = piece.sectors < left ? piece.sectors : left;
     err = vhd->driver->allocate(rt, vhd, sector, *sectors, deadline);
     if (err == RT_OK) {
-        struct rt_disk_request part = {
-            .op = op, .sector = vhd->driver->place_of(vhd, sector), .sectors = *sectors};
+        struct rt_disk_request part = {.op = op,
+                                       .fua = vhd->file.is_remote,
+                                       .sector = vhd->driver->place_of(vhd, sector),
+                                       .sectors = *sectors};
         RT_ASSERT(rt, part.sector != VHD_NOWHERE);
         err = vhd->file.medium.run(rt, vhd->file.medium.context, &part, deadline);
     }

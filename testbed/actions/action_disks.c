@@ -7,7 +7,6 @@
 #include "testbed/language/rules/layout_rules.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/report/teller.h"
-#include "testbed/run/lun_conflicts.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/world_layouts.h"
 
@@ -249,11 +248,6 @@ RT_BLOCKS static enum rt_error add(struct timeline_item *item, struct disk_order
         if (++disk == layout->part_count) {
             return disk_order_refuse(order, "all its disks are attached");
         }
-    }
-    const char *conflict =
-        lun_conflict(item->timeline->world, change->vm, layout->locations[disk], item->target);
-    if (conflict != NULL) {
-        return disk_order_refuse(order, "%s", conflict);
     }
     return disk_order_add(order, disk,
                           change->controller != QUANTITY_ABSENT ? (uint32_t)change->controller - 1
@@ -505,12 +499,7 @@ RT_BLOCKS static enum rt_error move(struct timeline_item *item, struct disk_orde
         .at_once = (uint32_t)world->scenario->nodes[item->target].migration.max_storage_moves,
         .cancelled = &item->cancelled,
     };
-    const uint16_t *plan = world_plan_move(world, &to, order->next);
-    const char *conflict = lun_conflict_of_plan(world, change->vm, plan, item->target);
-    if (conflict != NULL) {
-        return disk_order_refuse(order, "%s", conflict);
-    }
-    layout_relocate(order->next, plan);
+    layout_relocate(order->next, world_plan_move(world, &to, order->next));
     return disk_order_move(order, &options);
 }
 

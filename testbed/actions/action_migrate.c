@@ -15,7 +15,6 @@
 #include "testbed/language/rules/timeline_rules.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/schema_maps.h"
-#include "testbed/run/lun_conflicts.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/world/service_orders.h"
 #include "testbed/world/service_vms.h"
@@ -354,11 +353,6 @@ static void start_migration(struct timeline_item *item)
         source == SIM_NONE || world->nodes[source].migration == NULL
             ? "refused: no node has the VM"
             : world_describe_migration(world, item->number, source, migrate->to, &order);
-    const char *conflict =
-        refusal == NULL && order.locations != NULL
-            ? lun_conflict_of_plan(world, migrate->vm, order.locations, migrate->to)
-            : NULL;
-    refusal = conflict != NULL ? arena_print(&world->arena, "refused: %s", conflict) : refusal;
     if (refusal == NULL &&
         migration_service_order(world->nodes[source].migration, &order) != RT_OK) {
         refusal = MIGRATION_NOT_ORDERED;

@@ -156,21 +156,6 @@ static bool keeps_cache(const struct scenario_disk *disk)
                                                   : disk->keeps == SCENARIO_KEEPS_ALL;
 }
 
-/* Whether the LUN has a location of a VM whose disks move, outside of a cluster. */
-static bool has_permits(const struct scenario *scenario, uint32_t lun)
-{
-    for (uint32_t i = 0; scenario->luns[lun]->cluster == SIM_NONE && i < scenario->vm_count; i++) {
-        const struct scenario_layout *layout = scenario->vms[i].layout;
-        bool moves = layout != NULL && layout->location_count > layout->part_count;
-        for (uint32_t at = 0; moves && at < layout->location_count; at++) {
-            if (layout->locations[at].disk != NULL && layout->locations[at].disk->lun == lun) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 /* All LUNs have the same ISID, so those of an array share their sessions. */
 static void fill_lun(struct world *world, uint32_t node, uint32_t lun, struct lun_settings *out)
 {
@@ -183,8 +168,7 @@ static void fill_lun(struct world *world, uint32_t node, uint32_t lun, struct lu
         .key = node + 1,
         .shared = of->shared,
         .clustered = of->cluster != SIM_NONE,
-        .has_permits = has_permits(world->scenario, lun),
-        .keeps_cache = keeps_cache(world->scenario->disks[of->disk]),
+        .keeps_reservations = san->keeps_reservations,
         .mount_ns = of->mount_ns,
         .unmount_ns = of->unmount_ns,
         .target = {.session = {.initiator_name = initiator_of(world, node),
@@ -202,7 +186,8 @@ static void fill_lun(struct world *world, uint32_t node, uint32_t lun, struct lu
                                .ping_timeout_ns = san->path_timeout_ns / 2},
                    .lun = of->number,
                    .policy = (enum iscsi_policy)san->paths,
-                   .failback = true}};
+                   .failback = true,
+                   .keeps_cache = keeps_cache(world->scenario->disks[of->disk])}};
     for (uint32_t i = 0; i < lun; i++) {
         out->number += world->scenario->luns[i]->cluster == of->cluster;
     }

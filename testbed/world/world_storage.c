@@ -10,6 +10,7 @@
 #include "testbed/world/disk_witness.h"
 #include "testbed/world/world_costs.h"
 #include "testbed/world/world_layouts.h"
+#include "testbed/world/world_lun_owners.h"
 #include "testbed/world/world_replicas.h"
 
 #include <stdlib.h>
@@ -403,6 +404,7 @@ void world_add_storage(struct world *world)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         add_volumes(world, i);
     }
+    world_add_lun_owners(world);
 }
 
 void world_free_disks(struct world *world, struct scenario_part machine)

@@ -281,3 +281,44 @@ Test(disk, a_withdrawn_write_leaves_nothing)
         rig_close(&rig);
     }
 }
+
+/* The first byte of a page after it was written durably, cleared, and the power was lost. */
+static uint8_t byte_after_clearing(enum disk_op op, enum disk_loss loss, const char *then)
+{
+    struct rig rig;
+    struct disk_model model = rig_model("flash", loss);
+    uint8_t bytes[PAGE_BYTES] = {1};
+    struct disk_request clear = {.op = op, .fua = *then == 'F', .sectors = 4 * DISK_PAGE_SECTORS};
+    model.lazy_cache = true;
+    rig_open(&rig, 1, &(struct disk_options){.model = &model, .sectors = 1024});
+    cr_assert(rig_write(&rig, 0, bytes, PAGE_BYTES, true) == DISK_OK);
+    cr_assert(rig_do(&rig, &clear) == DISK_OK);
+    cr_assert(rig_read(&rig, 0, bytes, PAGE_BYTES) == DISK_OK && bytes[0] == 0);
+    bytes[0] = 2;
+    cr_assert(*then != 'f' || rig_flush(&rig) == DISK_OK);
+    cr_assert(*then != 'w' || rig_write(&rig, 0, bytes, PAGE_BYTES, true) == DISK_OK);
+    machine_crash(rig.machine);
+    machine_power_on(rig.machine);
+    disk_check(rig.disk);
+    cr_assert(rig_read(&rig, 0, bytes, PAGE_BYTES) == DISK_OK);
+    rig_close(&rig);
+    return bytes[0];
+}
+
+Test(disk, a_clearing_is_cached_like_a_write)
+{
+    static const struct {
+        const char *then;
+        enum disk_loss loss;
+        uint8_t byte;
+    } rows[] = {{"nothing", DISK_KEEPS_NONE, 1},
+                {"nothing", DISK_KEEPS_ALL, 0},
+                {"flush", DISK_KEEPS_NONE, 0},
+                {"FUA", DISK_KEEPS_NONE, 0},
+                {"write", DISK_KEEPS_NONE, 2}};
+    for (uint32_t i = 0; i < 2 * sizeof rows / sizeof *rows; i++) {
+        enum disk_op op = i % 2 == 0 ? DISK_UNMAP : DISK_WRITE_ZEROES;
+        cr_expect_eq(byte_after_clearing(op, rows[i / 2].loss, rows[i / 2].then), rows[i / 2].byte,
+                     "row %u", i);
+    }
+}

@@ -57,9 +57,26 @@ static void open_node(struct node *node, struct client *client)
     node->lun = lun_new(node->rt, &node->settings, &node->host);
 }
 
+/* Whoever has it. */
+static enum lun_decision by_force(void *context, const struct lun_finding *found,
+                                  struct lun_record *next)
+{
+    const struct node *node = context;
+    (void)found;
+    *next = (struct lun_record){LUN_OCCUPIED, (uint32_t)node->number, .epoch = 1};
+    return LUN_TAKE;
+}
+
+static enum rt_error give(struct node *node, rt_time seconds)
+{
+    const struct lun_record vacant = {LUN_VACANT, (uint32_t)node->number, .epoch = 1};
+    return lun_give(node->rt, node->lun, &vacant, user_in(node->client, seconds));
+}
+
 static enum rt_error take(struct node *node, bool mounts)
 {
-    enum rt_error err = lun_take(node->rt, node->lun, mounts, user_in(node->client, 30));
+    const struct lun_taker taker = {.mounts = mounts, .judge = by_force, .context = node};
+    enum rt_error err = lun_take(node->rt, node->lun, &taker, user_in(node->client, 30));
     if (err == RT_OK) {
         node->witness->owner = (uint32_t)node->number;
         node->witness->taken[node->number] = true;
@@ -105,12 +122,12 @@ static void gives(struct client *client)
     until(&node, 5 * RIG_S);
     node.witness->owner = 0;
     uint32_t flushes = client->rig->flushes;
-    CHECK(client, lun_give(node.rt, node.lun, user_in(client, 30)) == RT_OK);
+    CHECK(client, give(&node, 30) == RT_OK);
     CHECK(client, client->rig->flushes == flushes + 1 && rt_now(node.rt) >= 6 * RIG_S);
     CHECK(client, put(&node, 8) == RT_DENIED && look(&node, 0) == 1);
-    CHECK(client, lun_give(node.rt, node.lun, user_in(client, 30)) == RT_OK);
+    CHECK(client, give(&node, 30) == RT_OK);
     until(&node, 15 * RIG_S);
-    CHECK(client, look(&node, 0) == 2 && lun_state(node.lun) == LUN_AWAY);
+    CHECK(client, look(&node, 0) == 2 && lun_state(node.lun) == LUN_GIVEN);
     lun_close(node.rt, node.lun);
 }
 
@@ -138,7 +155,14 @@ Test(ownership, goes_from_node_to_node)
 static void takes_back_in_vain(struct rt *rt, void *context)
 {
     struct node *node = context;
-    CHECK(node->client, lun_take(rt, node->lun, true, user_in(node->client, 30)) == RT_CANCELLED);
+    (void)rt;
+    CHECK(node->client, take(node, true) == RT_CANCELLED);
+}
+
+static bool is_not_lost(void *context)
+{
+    const struct node *node = context;
+    return lun_state(node->lun) != LUN_LOST;
 }
 
 static void holds_what_is_lost(struct client *client)
@@ -153,7 +177,9 @@ static void holds_what_is_lost(struct client *client)
     until(&node, 11 * RIG_S);
     CHECK(client, lun_state(node.lun) == LUN_TAKING);
     rt_cancel(node.rt, order);
-    CHECK(client, lun_hold(node.rt, node.lun, user_in(client, 30)) == RT_DENIED);
+    const struct lun_taker request = {
+        .is_wanted = is_not_lost, .judge = by_force, .context = &node};
+    CHECK(client, lun_take(node.rt, node.lun, &request, user_in(client, 30)) == RT_DENIED);
     CHECK(client, rt_join(node.rt, order, RT_FOREVER) == RT_OK && lun_state(node.lun) == LUN_LOST);
     lun_close(node.rt, node.lun);
 }
@@ -227,7 +253,7 @@ static void is_robbed(struct client *client)
     }
     CHECK(client, put(&node, 0) == RT_DENIED && lun_state(node.lun) == LUN_LOST);
     CHECK(client, put(&node, 0) == RT_DENIED); /* L3 */
-    CHECK(client, lun_give(node.rt, node.lun, user_in(client, 5)) == RT_OK);
+    CHECK(client, give(&node, 5) == RT_OK);
     until(&node, 12 * RIG_S);
     lun_close(node.rt, node.lun);
 }
@@ -268,7 +294,7 @@ static void wants(struct client *client)
     for (uint32_t i = 0; i < 3; i++) {
         if (take(&node, true) == RT_OK && put(&node, 0) == RT_OK) {
             node.witness->owner = 0; /* from here on the other one may take it at any instant */
-            (void)!lun_give(node.rt, node.lun, user_in(client, 30));
+            (void)!give(&node, 30);
         }
     }
     until(&node, (60 + 10 * client->number) * RIG_S);
@@ -296,4 +322,28 @@ Test(ownership, survives_a_cut_at_any_point)
         cr_assert(witness.foreign == 0, "cut at %u us: %u writes of who had lost it", at_us,
                   witness.foreign);
     }
+}
+
+/* ---- clearing (san/iscsi/iscsi_paths.h M5) ---- */
+
+static void clears(struct client *client)
+{
+    struct node node;
+    open_node(&node, client);
+    CHECK(client, take(&node, false) == RT_OK);
+    for (uint32_t i = 0; i < 4; i++) {
+        struct rt_disk_request clear = {
+            .op = i < 2 ? RT_DISK_UNMAP : RT_DISK_WRITE_ZEROES, .fua = i % 2 == 1, .sectors = 8};
+        uint32_t flushes = client->rig->flushes;
+        CHECK(client, lun_run(node.rt, node.lun, &clear, user_in(client, 30)) == RT_OK);
+        CHECK(client, client->rig->flushes == flushes + clear.fua);
+    }
+    lun_close(node.rt, node.lun);
+}
+
+Test(ownership, a_clearing_with_fua_is_flushed)
+{
+    struct witness witness = {0};
+    struct rig rig = {.data = &witness};
+    rig_run(&(struct rig_options){.bodies = {clears}, .thin = true}, &rig);
 }

@@ -1,0 +1,100 @@
+/* cluster/storage/lun_record.h - who owns a LUN outside of a cluster, and who may have it next.
+ *
+ * The record is the key that holds the LUN's reservation. So the array stores it, every node can
+ * read it while the owner is off or hangs, and PREEMPT replaces it only if it is still the one that
+ * was read. Members (lun_keys.h) and permits (lun_permit.c) have keys without bit 58.
+ *
+ *       58  57      55 54    40 39    25 24      0
+ *     │ 1 │ standing │  node  │   VM   │  epoch  │
+ *
+ *                 a migration brings disks                the VM arrives
+ *      VACANT ──────────────────────────────► CLAIMED ──────────────────┐
+ *       ▲  │      a disk is moved or added                              ▼
+ *       │  └──────────────────────────────────────────────────────► OCCUPIED ◄──► IN_TRANSIT
+ *       └───────────────────────────────────────────────────────────────┘    with its VMs, or for
+ *                 the last thing on it has left                              one that was left behind
+ *
+ *  R1. An OCCUPIED or IN_TRANSIT record gives way only to the VM that it names, where a migration has
+ *      brought that. Silence never ends it.
+ *  R2. A VM that is to start asks the owner, who hands the LUN over if nothing uses it there.
+ *  R3. No VM depends on a CLAIMED record. It gives way to a later move of the same VM, and to
+ *      anybody if its node stays silent.
+ *  R4. The epoch grows with each change of node.
+ *  R5. Where the array has forgotten the record, its owner puts it back, and others wait for that.
+ *
+ * All functions are pure. */
+#ifndef ORRERY_CLUSTER_STORAGE_LUN_RECORD_H
+#define ORRERY_CLUSTER_STORAGE_LUN_RECORD_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define LUN_NO_VM 0x7fffu
+
+enum lun_standing {
+    LUN_UNRESERVED, /* the array has no record */
+    LUN_VACANT,
+    LUN_CLAIMED,
+    LUN_OCCUPIED,
+    LUN_IN_TRANSIT,
+    LUN_ASKED_FOR, /* only in a key that does not hold the reservation (R2) */
+    LUN_IN_DOUBT,  /* only in a node's own copy: it may be the owner, and has to look */
+};
+
+struct lun_record {
+    enum lun_standing standing;
+    uint32_t node; /* from 1 */
+    uint32_t vm;   /* the one that it is claimed or in transit for, or one that lives on it */
+    uint32_t epoch;
+};
+
+uint64_t lun_record_key(struct lun_record record);
+bool lun_is_record_key(uint64_t key);
+/* 0 is UNRESERVED. A key of other software counts as OCCUPIED by node 0. */
+struct lun_record lun_record_of(uint64_t key);
+
+enum lun_purpose {
+    LUN_TO_KEEP,   /* no order: the node brings the record into line with what it has */
+    LUN_TO_START,  /* a VM that lives on it, or an operation on its disks */
+    LUN_TO_MOVE,   /* a VM of this node gets a disk there */
+    LUN_TO_FILL,   /* the same for a VM that is migrating to this node */
+    LUN_TO_ARRIVE, /* a migration has passed its commit point */
+    LUN_TO_RETURN, /* ... and its target has discarded the VM */
+};
+
+/* What a VM that has something on the LUN is to a node. */
+enum lun_tie { LUN_TIE_NONE, LUN_TIE_COMING, LUN_TIE_HERE, LUN_TIE_RUNS };
+
+/* What the VMs of a node need of a LUN. */
+struct lun_needs {
+    bool has_residents;  /* VMs of this node, on or off, have something on it or have claimed it */
+    bool has_instance;   /* one of them is on */
+    bool is_in_use;      /* one is on, is being changed, or is replicated */
+    bool is_awaited;     /* by a VM that is migrating to this node */
+    bool is_handed_over; /* with a VM, and it is not known yet where that will run */
+    uint32_t name;       /* the resident that the record should name, or LUN_NO_VM */
+};
+
+/* A node that looks at the record. */
+struct lun_applicant {
+    enum lun_purpose purpose;
+    uint32_t node, vm;
+    struct lun_needs needs;
+    struct lun_record own; /* its copy */
+    enum lun_tie named;    /* of the VM that the record names */
+    bool holds, has_lost;  /* its requests go through; they did until the array refused one */
+    bool is_contested;     /* more than one VM may come to lie on the LUN */
+};
+
+enum lun_decision {
+    LUN_REFUSE,
+    LUN_TAKE,
+    LUN_CHALLENGE, /* take it unless another node objects in time (R3, R5) */
+    LUN_ASK,       /* wait for the owner to hand it over (R2) */
+};
+
+enum lun_decision lun_judge(const struct lun_applicant *applicant, struct lun_record found);
+/* What takes the place of `found`, if the applicant takes the LUN. */
+struct lun_record lun_successor(const struct lun_applicant *applicant, struct lun_record found);
+
+#endif

@@ -1,0 +1,270 @@
+/* cluster/storage/lun_reservation.c - the protocols of LUNs outside of clusters: one that all nodes
+ * share, and one whose reservation is the record of its owner (lun_record.h).
+ *
+ *     look ──► judge ──► register ──► look ──► preempt the holder that was judged ──► look
+ *
+ * The array refuses that preemption if the holder has changed its key, or has preempted this node.
+ * So however long a node hangs between two steps, it replaces no record that it has not judged. */
+#include "cluster/storage/lun_parts.h"
+#include "cluster/storage/lun_permit.h"
+
+#define CHALLENGE_NS     INT64_C(7000000000)
+#define CHALLENGE_NS_MAX INT64_C(20000000000) /* a step of a move has 30 s */
+#define LOOK_NS          INT64_C(250000000)
+#define ROUNDS_MAX       (3 * LUN_CONTESTS_MAX) /* a contest takes up to three */
+
+/* Other commands wait for a path by themselves. */
+enum rt_error lun_register_own_key(struct rt *rt, const struct lun *lun, rt_time deadline)
+{
+    for (;;) {
+        enum rt_error err =
+            iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, lun->key, 0, 0, deadline);
+        if (err != RT_RESET) {
+            return err;
+        }
+        err = iscsi_disk_await_reachable(rt, lun->disk, true, deadline);
+        if (err != RT_OK) {
+            return err;
+        }
+    }
+}
+
+RT_BLOCKS static enum rt_error reserve(struct rt *rt, const struct lun *lun, rt_time deadline)
+{
+    return iscsi_disk_reserve(rt, lun->disk, ISCSI_RESERVE, lun->key, 0, LUN_RESERVATION_TYPE,
+                              deadline);
+}
+
+/* DENIED: whoever holds the reservation, all that are registered may write. */
+enum rt_error lun_reserve_again(struct rt *rt, const struct lun *lun, rt_time deadline)
+{
+    enum rt_error err = lun_register_own_key(rt, lun, deadline);
+    err = err != RT_OK ? err : reserve(rt, lun, deadline);
+    return err == RT_DENIED ? RT_OK : err;
+}
+
+/* ---- a LUN that all share ---- */
+
+RT_BLOCKS static enum rt_error take_shared(struct rt *rt, struct lun *lun,
+                                           const struct lun_taker *taker, rt_time deadline)
+{
+    (void)taker;
+    return lun_reserve_again(rt, lun, deadline);
+}
+
+/* L5. Nobody preempts a node there, so if its key is gone, the array has forgotten it. */
+RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
+                                          struct rt_disk_request *request, rt_time deadline)
+{
+    enum rt_error err = iscsi_disk_run(rt, lun->disk, request, deadline);
+    if (err == RT_DENIED) {
+        RT_REACHED("a node registers again on a shared LUN");
+        err = lun_register_own_key(rt, lun, deadline);
+        err = err != RT_OK ? err : iscsi_disk_run(rt, lun->disk, request, deadline);
+    }
+    if (err == RT_RESET || err == RT_TIMED_OUT) {
+        RT_REACHED("a request to a shared LUN is in doubt");
+        (void)!iscsi_disk_settle(rt, lun->disk, RT_FOREVER);
+    }
+    return err;
+}
+
+const struct lun_protocol lun_shared_protocol = {.take = take_shared, .run = run_shared};
+
+/* ---- a LUN with one owner ---- */
+
+struct contest {
+    struct lun *lun;
+    const struct lun_taker *taker;
+    rt_time deadline;
+    struct iscsi_reservation now;
+    bool has_registered;
+    bool has_outwaited; /* the node that holds it as `silent` */
+    uint64_t silent;
+};
+
+RT_BLOCKS static enum rt_error look(struct rt *rt, struct contest *c)
+{
+    return iscsi_disk_reservation(rt, c->lun->disk, &c->now, c->deadline);
+}
+
+static bool is_foreign(const struct lun *lun, uint64_t key)
+{
+    return key != lun->key && !lun_has_permit(lun, key);
+}
+
+static struct lun_finding finding_of(const struct contest *c)
+{
+    struct lun_finding finding = {.record = lun_record_of(c->now.holder), .asked_for = LUN_NO_VM};
+    for (uint32_t i = 0; i < c->now.key_count; i++) {
+        struct lun_record other = lun_record_of(c->now.keys[i]);
+        if (other.standing == LUN_ASKED_FOR && other.node != c->lun->settings->key) {
+            finding.asked_for = other.vm;
+        }
+    }
+    return finding;
+}
+
+/* DENIED: the node must not go on (lun_permit.h K5). */
+static enum rt_error check_wanted(const struct contest *c)
+{
+    const struct lun_permit *permit = c->taker->permit;
+    if (permit != NULL && !iscsi_reservation_has(&c->now, lun_permit_key(permit))) {
+        RT_REACHED("a permit is revoked while its node takes the LUN");
+        return RT_DENIED;
+    }
+    return lun_is_wanted(c->taker) ? RT_OK : RT_DENIED;
+}
+
+/* An owner with several paths may first have to find that one of them is dead. After a restart of
+ * the array it has logged in anew, like this node. */
+static rt_time patience_ns(const struct contest *c)
+{
+    const struct iscsi_session_options *paths = &c->lun->settings->target.session;
+    bool may_lag = paths->portal_count > 1 && c->now.holder != 0;
+    rt_time ns = CHALLENGE_NS + (may_lag ? paths->ping_interval_ns + paths->ping_timeout_ns : 0);
+    return ns < CHALLENGE_NS_MAX ? ns : CHALLENGE_NS_MAX;
+}
+
+/* Until the record changes, or its node has been silent for long. DENIED: that has objected. */
+RT_BLOCKS static enum rt_error await_answer(struct rt *rt, struct contest *c, uint32_t vm)
+{
+    const uint64_t holder = c->now.holder;
+    rt_time until = rt_now(rt) + patience_ns(c);
+    /* The target of an abandoned migration may be waiting too, and must not win (K5). */
+    enum rt_error err =
+        holder != 0 ? lun_revoke_permits(rt, c->lun, vm, c->taker->permit, c->deadline) : RT_OK;
+    while (err == RT_OK && rt_now(rt) < until) {
+        rt_time began = rt_now(rt);
+        err = rt_sleep_until(rt, began + LOOK_NS);
+        err = err != RT_OK ? err : look(rt, c);
+        if (err != RT_OK || c->now.holder != holder) {
+            return err;
+        }
+        if (holder != 0 && !iscsi_reservation_has(&c->now, c->lun->key)) {
+            RT_REACHED("the owner of a LUN defends it");
+            return RT_DENIED;
+        }
+        /* An array that was silent for long has not answered the owner either. */
+        if (rt_now(rt) - began > LUN_WATCH_NS && until < rt_now(rt) + CHALLENGE_NS) {
+            until = rt_now(rt) + CHALLENGE_NS;
+        }
+        err = check_wanted(c);
+    }
+    c->has_outwaited = true;
+    c->silent = holder;
+    return err;
+}
+
+/* DENIED: that key is gone, or this node's is. */
+RT_BLOCKS static enum rt_error preempt(struct rt *rt, const struct contest *c, uint64_t key)
+{
+    return iscsi_disk_reserve(rt, c->lun->disk, ISCSI_PREEMPT_AND_ABORT, c->lun->key, key,
+                              LUN_RESERVATION_TYPE, c->deadline);
+}
+
+/* The array lets one of several nodes have the reservation, and only that ends the others (L2). What
+ * it refuses, the next look explains. */
+RT_BLOCKS static enum rt_error seize(struct rt *rt, struct contest *c)
+{
+    const struct iscsi_reservation *now = &c->now;
+    enum rt_error err = now->holder == 0             ? reserve(rt, c->lun, c->deadline)
+                        : now->holder != c->lun->key ? preempt(rt, c, now->holder)
+                                                     : RT_OK;
+    for (uint32_t i = 0; i < now->key_count && err == RT_OK; i++) {
+        if (now->keys[i] != now->holder && is_foreign(c->lun, now->keys[i])) {
+            err = preempt(rt, c, now->keys[i]);
+        }
+    }
+    return err == RT_OK || err == RT_DENIED ? look(rt, c) : err;
+}
+
+/* A node that gives the LUN leaves the keys of those who come for it. */
+static bool has_won(const struct contest *c)
+{
+    for (uint32_t i = 0; c->lun->state != LUN_GIVING && i < c->now.key_count; i++) {
+        if (is_foreign(c->lun, c->now.keys[i])) {
+            return false;
+        }
+    }
+    return c->now.holder == c->lun->key;
+}
+
+/* Each round judges what the last look has found, and takes one step. */
+RT_BLOCKS static enum rt_error contend(struct rt *rt, struct contest *c)
+{
+    struct lun *lun = c->lun;
+    enum rt_error err = look(rt, c);
+    /* One that does not hold it may have paths that a preemption has left without a key. */
+    bool needs_key = lun->state == LUN_TAKING;
+    for (uint32_t round = 0; round < ROUNDS_MAX && err == RT_OK; round++) {
+        const struct lun_finding finding = finding_of(c);
+        struct lun_record next = {0};
+        enum lun_decision verdict = c->taker->judge(c->taker->context, &finding, &next);
+        if (c->has_outwaited && c->silent == c->now.holder && verdict != LUN_TAKE) {
+            verdict = verdict == LUN_CHALLENGE ? LUN_TAKE : LUN_REFUSE;
+        }
+        if (verdict == LUN_REFUSE || check_wanted(c) != RT_OK) {
+            return RT_DENIED;
+        }
+        if (verdict != LUN_TAKE) {
+            next.standing = verdict == LUN_ASK ? LUN_ASKED_FOR : LUN_CLAIMED;
+        }
+        uint64_t key = lun_record_key(next);
+        if (needs_key || key != lun->key || !iscsi_reservation_has(&c->now, key)) {
+            needs_key = false;
+            lun->key = key;
+            c->has_registered = true;
+            err = lun_register_own_key(rt, lun, c->deadline);
+            err = err != RT_OK ? err : look(rt, c);
+        } else if (verdict != LUN_TAKE) {
+            err = await_answer(rt, c, next.vm);
+        } else if (has_won(c)) {
+            return RT_OK;
+        } else {
+            err = seize(rt, c);
+        }
+    }
+    return err != RT_OK ? err : RT_DENIED;
+}
+
+RT_BLOCKS static enum rt_error take_owned(struct rt *rt, struct lun *lun,
+                                          const struct lun_taker *taker, rt_time deadline)
+{
+    struct contest c = {.lun = lun, .taker = taker, .deadline = deadline};
+    enum rt_error err = contend(rt, &c);
+    /* The holder stays registered: without it the LUN would have no record. */
+    if (err == RT_DENIED && c.has_registered &&
+        lun_record_of(c.now.holder).node != lun->settings->key) {
+        (void)!iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, 0, 0, 0, deadline);
+    }
+    return err;
+}
+
+RT_BLOCKS static enum rt_error run_owned(struct rt *rt, struct lun *lun,
+                                         struct rt_disk_request *request, rt_time deadline)
+{
+    return iscsi_disk_run(rt, lun->disk, request, deadline);
+}
+
+/* Its successor may come at any instant, and an array that has forgotten the record gets it again. */
+static enum lun_decision judge_parting(void *context, const struct lun_finding *found,
+                                       struct lun_record *next)
+{
+    const struct lun_record *parting = context;
+    *next = *parting;
+    return found->record.node == parting->node || found->record.standing == LUN_UNRESERVED
+               ? LUN_TAKE
+               : LUN_REFUSE;
+}
+
+RT_BLOCKS static enum rt_error release_owned(struct rt *rt, struct lun *lun,
+                                             const struct lun_record *parting, rt_time deadline)
+{
+    struct lun_record record = *parting;
+    const struct lun_taker taker = {.judge = judge_parting, .context = &record};
+    return take_owned(rt, lun, &taker, deadline);
+}
+
+const struct lun_protocol lun_owned_protocol = {
+    .take = take_owned, .run = run_owned, .release = release_owned};
