@@ -138,13 +138,8 @@ PAIRS(long_subtract)
 PAIRS(long_and)
 PAIRS(long_exclusive)
 
-/* clang-format off */
-#define EACH_BEGINNING(X) \
-    X(long_move, long_move)  X(long_move, long_load)  X(long_move, long_store) \
-    X(long_load, long_move)  X(long_load, long_load)  X(long_load, long_store) \
-    X(long_store, long_move) X(long_store, long_load) X(long_store, long_store) \
-    X(long_push, long_push)  X(long_pop, long_pop)
-/* clang-format on */
+/* Triples are dear to compile, so there are only those that save most. */
+#define EACH_BEGINNING(X) X(long_move, long_move) X(long_push, long_push) X(long_pop, long_pop)
 EACH_BEGINNING(TRIPLES)
 
 SEQUENCE_TABLES(X86_LONG_STRAIGHT_STEPS, EACH_BEGINNING);
