@@ -115,7 +115,6 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
     }
     struct job **link = &orders->jobs;
     while (*link != job) {
-        RT_ASSERT(rt, *link != NULL);
         link = &(*link)->next;
     }
     *link = job->next;

@@ -21,6 +21,14 @@ bool lost_nodes_has(const struct world *world, uint32_t node)
     return world->nodes[node].frozen && is_removed(world, node);
 }
 
+static const char *trouble_of(const struct world *world, uint32_t node)
+{
+    if (world->nodes[node].frozen) {
+        return "hung";
+    }
+    return machine_is_on(world->nodes[node].machine) ? "lost quorum" : "lost power";
+}
+
 /* ---- migrations ---- */
 
 struct arrival {
@@ -55,7 +63,7 @@ static void cancel(struct world_machine *node, void *request)
     }
 }
 
-static void end_migration(struct timeline_item *item, uint32_t source, bool is_fenced)
+static void end_migration(struct timeline_item *item, uint32_t node, bool is_fenced)
 {
     struct world *world = item->timeline->world;
     const struct judge_migration *m = judge_migration(item->timeline->judge, item->number);
@@ -64,50 +72,69 @@ static void end_migration(struct timeline_item *item, uint32_t source, bool is_f
         return;
     }
     if (!is_fenced) {
-        world_tell(world, source, cancel, &request, sizeof request);
+        world_tell(world, node, cancel, &request, sizeof request);
     }
     const char *rest = is_fenced                    ? ", and its cluster removed it"
                        : m->step >= JUDGE_STOP_COPY ? ", and the hand-over may still be open"
                                                     : "";
-    timeline_say_end(
-        item, m->arrived ? "completed"
-                         : arena_print(&world->arena, "the source %s%s",
-                                       world->nodes[source].frozen ? "hung" : "lost quorum", rest));
+    timeline_say_end(item, m->arrived ? "completed"
+                                      : arena_print(&world->arena, "the %s %s%s",
+                                                    node == m->to_node ? "target" : "source",
+                                                    trouble_of(world, node), rest));
+}
+
+/* Outside a cluster a hand-over stays open until both of its nodes answer. */
+static uint32_t awaited_by_migration(const struct timeline_item *item,
+                                     const struct judge_migration *m)
+{
+    const struct world *world = item->timeline->world;
+    bool is_open =
+        m->handover_given > m->handover_taken_back &&
+        !world_is_group(world, m->from_node, timeline_vm_of(timeline_scenario_item(item)));
+    return is_open && !machine_runs(world->nodes[m->to_node].machine) ? m->to_node : m->from_node;
 }
 
 /* ---- any item ---- */
 
+/* Fencing stops what a node does to VMs. Other orders it may take up again when it has rejoined. */
 static void end_order(struct timeline_item *item, uint32_t node, bool is_fenced)
 {
     struct world *world = item->timeline->world;
+    bool is_void = is_fenced && timeline_vm_of(timeline_scenario_item(item)) != SIM_NONE;
     timeline_say_end(
-        item,
-        arena_print(&world->arena, "%s: %s %s, and %s", is_fenced ? "failed" : ORDER_IN_DOUBT,
-                    world->nodes[node].name, world->nodes[node].frozen ? "hung" : "lost quorum",
-                    is_fenced ? "its cluster removed it" : "may still carry the order out"));
+        item, arena_print(&world->arena, "%s: %s %s, and %s", is_void ? "failed" : ORDER_IN_DOUBT,
+                          world->nodes[node].name, trouble_of(world, node),
+                          is_void ? "its cluster removed it" : "may still carry the order out"));
 }
 
-/* Returns whether the node is in trouble. */
-static bool look_at(struct timeline_item *item, uint32_t node)
+/* Returns when to look again. */
+static sim_time look_at(struct timeline_item *item, uint32_t node)
 {
     const struct world *world = item->timeline->world;
     const struct scenario_item *own = timeline_scenario_item(item);
     sim_time now = sim_now(world->sim);
     uint32_t vm = timeline_vm_of(own);
     bool hangs = world->nodes[node].frozen;
+    bool migrates = scenario_action_moves_one(own->kind);
     bool is_group = vm != SIM_NONE && world_is_group(world, node, vm);
-    if (!hangs && (!is_group || world_has_quorum(world, node))) {
+    bool is_silent = is_group ? !world_has_quorum(world, node)
+                              : hangs || (migrates && !machine_is_on(world->nodes[node].machine));
+    if (!is_silent) {
         item->unheard_since = SIM_NEVER;
-        return false;
+        return SIM_NEVER;
     }
     item->unheard_since = item->unheard_since != SIM_NEVER ? item->unheard_since : now;
-    bool is_fenced = (is_group || vm == SIM_NONE) && is_removed(world, node);
-    bool migrates = scenario_action_moves_one(own->kind);
-    sim_time limit = !is_fenced ? ORDER_PATIENCE_NS : hangs && migrates ? 0 : ORDER_SILENCE_NS;
-    if (now - item->unheard_since >= limit) {
+    bool needs_membership =
+        is_group || (vm == SIM_NONE && world->scenario->nodes[node].cluster != SIM_NONE);
+    bool is_fenced = needs_membership && is_removed(world, node);
+    sim_time limit = is_fenced ? ORDER_SILENCE_NS : ORDER_PATIENCE_NS;
+    if (now >= item->unheard_since + limit || (is_fenced && hangs && migrates)) {
         (migrates ? end_migration : end_order)(item, node, is_fenced);
     }
-    return true;
+    if (item->ended) {
+        return SIM_NEVER;
+    }
+    return needs_membership ? now + LOOK_NS : item->unheard_since + limit;
 }
 
 sim_time lost_nodes_end_items(struct timeline *timeline)
@@ -118,9 +145,10 @@ sim_time lost_nodes_end_items(struct timeline *timeline)
             scenario_action_moves_one(timeline_scenario_item(item)->kind)
                 ? judge_migration(timeline->judge, item->number)
                 : NULL;
-        uint32_t node = m != NULL && m->ordered ? m->from_node : item->target;
-        if (!item->ended && node != SIM_NONE && (m == NULL || !m->ended) && look_at(item, node)) {
-            next = sim_now(timeline->world->sim) + LOOK_NS;
+        uint32_t node = m != NULL && m->ordered ? awaited_by_migration(item, m) : item->target;
+        if (!item->ended && node != SIM_NONE && (m == NULL || !m->ended)) {
+            sim_time at = look_at(item, node);
+            next = at < next ? at : next;
         }
     }
     return next;

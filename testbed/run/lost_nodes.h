@@ -4,11 +4,12 @@
  * nodes that hang, and for an order about a VM of a cluster also those without quorum:
  *
  *     the node is        the order fails after     may it still take effect?
- *     removed            ORDER_SILENCE_NS          no: the node is fenced
+ *     removed            ORDER_SILENCE_NS          not if it is about a VM: the node is fenced
  *     not removed        ORDER_PATIENCE_NS         yes, and its result says so
  *
  * A migration fails as soon as a source that hangs is removed, for its VM fails over then.
- * A removal means nothing to an order about a VM that is not the cluster's. */
+ * A removal means nothing to an order about a VM that is not the cluster's. The open hand-over of such
+ * a VM waits for both of its nodes, also while one is off. */
 #ifndef ORRERY_TESTBED_RUN_LOST_NODES_H
 #define ORRERY_TESTBED_RUN_LOST_NODES_H
 

@@ -190,8 +190,10 @@ static void look_at_nodes(void *context)
     struct timeline *timeline = context;
     struct sim *sim = timeline->world->sim;
     sim_time at = lost_nodes_end_items(timeline);
-    if (at != SIM_NEVER && !sim_event_queued(sim, timeline->nodes_event)) {
+    if (at != SIM_NEVER) {
         sim_event_arm(sim, timeline->nodes_event, at);
+    } else {
+        sim_event_cancel(sim, timeline->nodes_event);
     }
 }
 
@@ -205,7 +207,7 @@ static void on_quorum(void *context, const struct record *record)
         item = item->next_fired;
     }
     bool has_quorum = record->values[0] != 0;
-    if (!has_quorum && item != NULL && !sim_event_queued(sim, timeline->nodes_event)) {
+    if (!has_quorum && item != NULL) {
         sim_event_arm(sim, timeline->nodes_event, sim_now(sim));
     }
 }
