@@ -56,6 +56,7 @@ struct resize_options {
     uint64_t bytes;
     enum resize_online online; /* which disks may grow while the VM is on */
     bool is_replicated;        /* from this site */
+    bool has_copies;           /* at other sites, whose sizes it has to be able to follow */
 };
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_resize(struct disk_order *order,
                                                      const struct resize_options *options);

@@ -27,8 +27,8 @@ static enum rt_error check(struct disk_order *order, const struct resize_options
     if (options->bytes < layout->sizes[options->disk]) {
         return disk_order_refuse(order, "the disk is larger already, and cannot shrink");
     }
-    if (layout->slots[options->disk] == RT_SCSI_DETACHED) {
-        return disk_order_refuse(order, "the disk is not attached");
+    if (layout->slots[options->disk] == RT_SCSI_DETACHED) { /* its copy elsewhere may be attached */
+        return options->has_copies ? RT_OK : disk_order_refuse(order, "the disk is not attached");
     }
     if (at->volume == NULL) {
         return disk_order_refuse(order, "the disk is on %s, which %s does not reach", at->place,
@@ -75,6 +75,9 @@ RT_BLOCKS static enum rt_error enlarge_file(struct disk_order *order, uint32_t d
 {
     struct vm_layout *vm = order->vm;
     uint32_t location = vm->current->locations[disk];
+    if (layout_lacks(vm, vm->settings->volumes[disk])) {
+        return RT_OK; /* it grows when it is next opened */
+    }
     enum rt_error err = layout_hold(vm, disks_deadline(vm));
     err = err != RT_OK ? err : reopen(order, disk, location);
     layout_resume(vm);

@@ -21,13 +21,13 @@ struct relation *relation_find(struct replica_service *service, const char *vm)
 
 /* ---- asking the supervisor: callers may be cancelled, so they only wait ---- */
 
-RT_BLOCKS static enum rt_error ask(struct relation *relation, bool *wish, rt_time deadline)
+RT_BLOCKS static enum rt_error ask(struct relation *relation, bool *request, rt_time deadline)
 {
     struct rt *rt = relation->service->rt;
     enum rt_error err = RT_OK;
-    *wish = true;
+    *request = true;
     rt_signal(rt, &relation->wake);
-    while (*wish && err == RT_OK) {
+    while (*request && err == RT_OK) {
         err = rt_wait(rt, &relation->changed, deadline);
     }
     return err != RT_OK ? err : relation->error;
@@ -52,7 +52,8 @@ enum rt_error relation_leave(struct relation *relation, rt_time deadline)
 RT_BLOCKS static void await_own_requests(struct relation *relation)
 {
     while (relation->own != NULL) {
-        site_wait(relation->service->rt, &relation->landed, RT_FOREVER);
+        site_wait(relation->service->rt, &relation->landed,
+                  RT_FOREVER); /* SITE_DISK_NS ends each */
     }
 }
 
@@ -105,7 +106,7 @@ static void supervise(struct rt *rt, void *context)
     }
 }
 
-/* A site that follows its VM is opened at once. The keeper looks after all other news. */
+/* A site that follows its VM is opened at once. The role task looks after all other news. */
 static void on_vm(void *context, const struct vms_event *event)
 {
     struct replica_service *service = context;
@@ -135,7 +136,8 @@ RT_BLOCKS static void close_vm(void *service, const char *vm)
     if (relation == NULL) {
         return;
     }
-    do { /* the supervisor may open it again meanwhile */
+    /* The supervisor may open it again meanwhile. Storage ends the requests of a VM that it closes. */
+    do {
         if (relation->site != NULL) {
             site_close(relation->site);
         }

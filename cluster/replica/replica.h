@@ -15,11 +15,12 @@
  *  R3. A cut is acknowledged once all of it is durable in the inbox. Only then is it merged into
  *      the disks, and again after a crash.
  *  R4. Changes name the cut that they follow. A replica with another cut refuses them.
- *  R5. Each failover begins a new life of the VM. A site that learns of a later life stops its VM.
- *      The middle site passes on what it hears of the third. Of two sites that have failed over to
- *      the same life, the one with the higher number keeps the VM.
+ *  R5. Each failover begins a new life of the VM, later than all that its site has heard of. Every
+ *      site tells every other which life each is in, until that has stored it. A site that knows of
+ *      a later life than its own stops its VM, and starts it again when it knows of none any more.
  *  R6. A planned failover locks the old primary durably before it asks the replica to take over.
  *      If an unplanned one comes first, it goes on when that is cancelled, and fails when completed.
+ *      After five minutes without a take-over its order fails, and says what may still happen.
  *  R7. A test copy writes to a scratch file, never to the replica's disks.
  *  R8. Snapshots lie below the filter and belong to their site. The log is given up durably before
  *      one is applied.
@@ -27,7 +28,8 @@
  *      copy, and says how replication is. It says that the VM runs also without the journal.
  * R10. A copy leaves out a disk that was removed and has stayed behind on another node. When that
  *      disk is back, the disks are compared again. A replica that lacks such a disk drops
- *      its pages and says so. Then no planned failover goes there, for it would lose them.
+ *      its pages and says so. Then no planned failover goes there, for it would lose them, until
+ *      the disk is removed at the primary too.
  * R11. Each site enlarges its own disks. A replica refuses a page beyond their end, and a comparison
  *      with disks of other sizes. The sender then keeps its log, and waits to be resumed.
  *

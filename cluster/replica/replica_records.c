@@ -67,8 +67,9 @@ const struct rt_record_kind replica_record_kinds[REPLICA_RECORDS] = {
                              {"how", RT_UNIT_NUMBER}, {"life", RT_UNIT_NUMBER})},
     [REPLICA_LOCKED] =
         {.name = "replica.locked",
-         .meaning = "A former primary no longer lets the VM run, because of this later life.",
-         FIELDS({"request", RT_UNIT_NUMBER}, {"life", RT_UNIT_NUMBER})},
+         .meaning =
+             "A former primary no longer lets the VM run, because of this later life at that site.",
+         FIELDS({"request", RT_UNIT_NUMBER}, {"life", RT_UNIT_NUMBER}, {"at", RT_UNIT_NUMBER})},
     [REPLICA_ENDED] = {.name = "replica.ended",
                        .meaning = "An order has ended. Outcome 0: failed, 1: succeeded, 2: refused "
                                   "before it changed anything.",

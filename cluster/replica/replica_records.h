@@ -20,7 +20,7 @@ enum replica_record {
     REPLICA_ERROR,    /* text: what */
     REPLICA_EXPORTED, /* {bytes} */
     REPLICA_LIFE,     /* {request, cut, how, life} */
-    REPLICA_LOCKED,   /* {request, life} */
+    REPLICA_LOCKED,   /* {request, life, at} */
     REPLICA_ENDED,    /* {request, outcome}; text: why not */
     REPLICA_DAMAGED,  /* {cut} */
     REPLICA_RECORDS

@@ -3,6 +3,8 @@
 
 #include "cluster/base/format.h"
 
+#include <string.h>
+
 #define IDS_PER_ROUND 4u /* the remainder of an identifier is its site */
 _Static_assert(REPLICA_FIRST_CUT == IDS_PER_ROUND, "it is the first identifier of site 0");
 
@@ -18,7 +20,7 @@ void site_lock(struct rt *rt, struct site_lock *lock)
 {
     uint32_t ticket = lock->taken++;
     while (lock->serving != ticket) {
-        site_wait(rt, &lock->released, RT_FOREVER);
+        site_wait(rt, &lock->released, RT_FOREVER); /* each wait of its holder ends */
     }
 }
 
@@ -102,10 +104,12 @@ void site_complain(struct site *site, const char *what, enum rt_error err)
 bool site_commit(struct site *site)
 {
     uint8_t bytes[SPOOL_STATE_BYTES];
+    site_update_claim(site);
     site_lock(site->rt, &site->commit_lock);
     RT_ASSERT(site->rt, site->closed || site->relation->site == site); /* R9 */
     site->state.clock = site_clock(site);
     site_state_encode(&site->state, bytes);
+    memcpy(site->stored_claims, site->state.claims, sizeof site->stored_claims);
     bool is_primary = site->state.role == SITE_PRIMARY;
     enum rt_error err = spool_commit(&site->spool, bytes);
     /* After a failure the journal may hold either state. */
@@ -141,6 +145,7 @@ void site_close(struct site *site)
     site->closed = true;
     site_log_drop(site, NULL);
     rt_signal_all(site->rt, &site->log.filled);
+    rt_signal_all(site->rt, &site->news);
     rt_signal(site->rt, &site->relation->wake);
     site->relation->site = NULL;
     site_unref(site);
@@ -181,7 +186,7 @@ static void begin_anew(struct site *site)
 {
     site->clock_offset = -rt_now(site->rt);
     uint64_t cut = site->vm->first.seed == REPLICA_SEED_DONE ? REPLICA_FIRST_CUT : 0;
-    site->state.life = 1;
+    site->state.life = REPLICA_FIRST_LIFE;
     site->state.last_id = cut;
     if (site->vm->site == 0) {
         site->state.role = SITE_PRIMARY;
@@ -203,6 +208,10 @@ static bool restore(struct site *site, const uint8_t *bytes)
         (state->out.to != REPLICA_NO_SITE && state->out.to >= site->vm->site_count)) {
         return false;
     }
+    if (state->life.site == REPLICA_NO_SITE) {
+        state->life.site = state->role != SITE_REPLICA ? site->vm->site : 0;
+    }
+    memcpy(site->stored_claims, state->claims, sizeof site->stored_claims);
     struct spool_file files[3 + SITE_POINTS_MAX] = {state->out.sealed, state->out.log,
                                                     state->in.inbox};
     for (uint32_t i = 0; i < state->in.point_count; i++) {
@@ -235,13 +244,25 @@ static void announce(struct site *site)
     site_report(site);
 }
 
+static void (*const bodies[])(struct site *) = {site_log_writer, site_play_role, site_sender};
+#define BODIES ((uint32_t)(sizeof bodies / sizeof *bodies))
+
+/* The messengers follow the bodies. */
+static uint32_t task_count(const struct site *site)
+{
+    return BODIES + site->vm->site_count - 1;
+}
+
 static void run_task(struct rt *rt, void *context)
 {
-    static void (*const bodies[SITE_TASKS])(struct site *) = {site_log_writer, site_keeper,
-                                                              site_sender, site_watch_third};
     struct site *site = context;
-    RT_ASSERT(rt, site->tasks_begun < SITE_TASKS);
-    bodies[site->tasks_begun++](site);
+    uint32_t number = site->tasks_begun++;
+    RT_ASSERT(rt, number < task_count(site));
+    if (number < BODIES) {
+        bodies[number](site);
+    } else {
+        site_messenger(site, (site->vm->site + 1 + number - BODIES) % site->vm->site_count);
+    }
     site_unref(site);
 }
 
@@ -280,8 +301,7 @@ enum rt_error site_open(struct relation *relation)
     relation->site = site_ref(site);
     relation->unlogged = false;
     announce(site);
-    bool is_middle = site->vm->site == 1 && site->vm->site_count > 2;
-    for (uint32_t i = 0; i < SITE_TASKS - !is_middle; i++) {
+    for (uint32_t i = 0; i < task_count(site); i++) {
         if (!spawn_detached(rt, "replica", run_task, site)) {
             site_close(site);
             return RT_NO_MEMORY;

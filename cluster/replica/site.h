@@ -1,12 +1,13 @@
 /* cluster/replica/site.h - what the files of the replica service share.
  *
  * A node has a `relation` for each replicated VM that may come to it. While it acts for the VM's
- * site, the relation has a `site`: the journal's state in memory, and three tasks.
+ * site, the relation has a `site`: the journal's state in memory, and its tasks.
  *
  *     supervisor (of the relation)   opens and closes the site; counts the intervals
  *     log writer                     writes full batches to the log
  *     sender                         makes cuts, copies, and talks to the replica
- *     keeper                         merges, rolls back, imports, and boots the VM
+ *     role task                      merges, rolls back, imports, and starts and stops the VM
+ *     a messenger for each peer      tells it of failovers
  *
  * Each connection and each order has a task of its own. No task is ever cancelled.
  *
@@ -25,13 +26,14 @@
 #include "cluster/storage/place.h"
 #include "cluster/vms/vms.h"
 
-#define SITE_TASKS    4u /* the last only at a middle site */
 #define SITE_SECOND   INT64_C(1000000000)
 #define SITE_HOUR     (3600 * SITE_SECOND)
 #define SITE_RETRY_NS (5 * SITE_SECOND)
-#define SITE_DISK_NS  (60 * SITE_SECOND) /* the time-out of a disk request */
+#define SITE_DISK_NS  (60 * SITE_SECOND)  /* the time-out of a disk request */
+#define SITE_POWER_NS (300 * SITE_SECOND) /* for the VM to start or stop, and for a take-over */
 
 #define SITE_FAILING_OVER "the VM is being failed over"
+#define SITE_NOT_OWNER    "its node no longer owns the VM"
 #define SITE_REPLACED     "an unplanned failover replaced it"
 #define SITE_PARTIAL                                                                               \
     "the replica lacks the writes to a disk that was removed there and is out of reach"
@@ -104,7 +106,10 @@ struct site {
     struct spool spool;
     struct site_lock commit_lock;
     struct site_lock disks_lock; /* over state.in, and all writes to a replica's disks */
-    struct rt_condition changed; /* the sender, the keeper and orders wait here */
+    struct rt_condition changed; /* the sender, the role task and orders wait here */
+    uint64_t stored_claims[REPLICA_SITES_MAX];           /* by the last commit that has begun */
+    uint64_t told[REPLICA_SITES_MAX][REPLICA_SITES_MAX]; /* the claims in each peer's last answer */
+    struct rt_condition news;                            /* a claim has changed */
     struct site_log {
         struct site_lock lock;
         bool open; /* state.out.log_open is durable */
@@ -114,12 +119,11 @@ struct site {
         struct rt_condition filled, drained;
     } log;
     struct site_sender {
-        struct site *next;    /* among the service's senders */
-        uint64_t epoch;       /* counts what makes the sender's present attempt pointless */
-        bool due;             /* a cut should be made */
-        bool prompt;          /* the replica should be contacted without delay */
-        bool is_late;         /* a cycle was missed, and none has ended since */
-        bool peer_is_primary; /* at the last contact */
+        struct site *next; /* among the service's senders */
+        uint64_t epoch;    /* counts what makes the sender's present attempt pointless */
+        bool due;          /* a cut should be made */
+        bool prompt;       /* the replica should be contacted without delay */
+        bool is_late;      /* a cycle was missed, and none has ended since */
         uint32_t cuts, delivered, failures;
         uint32_t refusal;                   /* the HTTP status of the last failure, or 0 */
         char trouble[REPLICA_REASON_BYTES]; /* empty: the last attempt succeeded */
@@ -189,6 +193,9 @@ RT_CHECKED RT_BLOCKS enum rt_error site_flush(struct site *site);
 /* R10. Whether the disk with this page is out of reach, and a checksum of all that are; 0: none. */
 bool site_lacks_page(const struct site *site, uint64_t page);
 uint32_t site_lacking_disks(const struct site *site);
+/* replica_message.dropped of a site that has dropped pages; and whether the VM here has any such disk. */
+uint64_t site_dropped_disks(const struct site *site);
+bool site_uses_any(const struct site *site, uint64_t dropped);
 /* R11. The disk whose end a page of the row lies beyond, or NULL. */
 const struct replica_disk *site_too_small_for(const struct site *site, uint64_t page);
 /* How many pages the disks have now, and replica_message.sizes. */
@@ -224,8 +231,8 @@ int64_t site_log_bytes(const struct site *site);
 struct site_call {
     struct site *site;
     uint32_t peer;
-    uint64_t epoch; /* of the sender, when the call began */
-    uint32_t life;  /* of the VM, then */
+    uint64_t epoch;             /* of the sender, when the call began */
+    struct replica_message own; /* what site_tell said then */
     struct replica_line *line;
     struct replica_message answer; /* the last one; status 0: none */
 };
@@ -241,9 +248,31 @@ void site_call_end(struct site_call *call);
 const char *site_call_why(const struct site_call *call, enum rt_error err,
                           char out[REPLICA_REASON_BYTES]);
 
+/* What the other sites say of themselves. */
+struct site_survey {
+    bool answers[REPLICA_SITES_MAX], runs_vm[REPLICA_SITES_MAX];
+};
+/* Asks all nodes of these sites, a bit for each, at once. NO_MEMORY: silence proves nothing. */
+RT_CHECKED RT_BLOCKS enum rt_error site_survey(struct site *site, uint32_t peers,
+                                               struct site_survey *out);
+
+/* ---- site_claims.c: R5 ---- */
+/* The claim of the latest life among those of the other sites. */
+struct replica_claim site_rival(const struct site *site);
+/* The later of that life and its own. */
+struct replica_life site_latest_life(const struct site *site);
+/* Makes its own claim agree with its state. */
+void site_update_claim(struct site *site);
+/* Puts its site, life and claims into a message, and returns when they are durable. */
+RT_BLOCKS void site_tell(struct site *site, struct replica_message *message);
+/* The life that the speaker is in. */
+struct replica_life site_life_of(const struct site *site, const struct replica_message *message);
+/* Takes the news from a message of another site. */
+RT_BLOCKS void site_hear(struct site *site, const struct replica_message *message);
+RT_BLOCKS void site_messenger(struct site *site, uint32_t peer);
+
 /* ---- site_sender.c ---- */
 RT_BLOCKS void site_sender(struct site *site);
-RT_BLOCKS void site_watch_third(struct site *site);
 /* From now on it sends to that site, or to none. `base` 0: it begins with a copy. */
 void site_sender_aim(struct site *site, uint32_t to, uint64_t base);
 /* Ends the present attempt, and begins the next at once. */
@@ -306,16 +335,16 @@ RT_CHECKED RT_BLOCKS enum rt_error site_test_run(struct site *site, uint64_t fir
                                                  struct rt_disk_request *request);
 
 /* ---- site_roles.c ---- */
-RT_BLOCKS void site_keeper(struct site *site);
+RT_BLOCKS void site_play_role(struct site *site);
 /* These two change the state in memory; the caller commits. `cut` 0: the disks hold no cut. */
 void site_become_replica(struct site *site, uint32_t from, uint64_t cut);
 void site_become_primary(struct site *site);
 /* Sends on to the third site, if this one is in the middle; otherwise to none. */
 void site_extend(struct site *site);
-/* R5. Whether this site has to yield to `peer`, which is in `life`; a rival is no replica in it. */
-bool site_is_behind(const struct site *site, uint32_t peer, uint64_t life, bool is_rival);
-/* It has learnt that of `peer`, and yields or takes the VM back. */
-RT_BLOCKS void site_meet_life(struct site *site, uint32_t peer, uint64_t life, bool is_rival);
+/* R5. Yields to a later life, or takes the VM back. Returns whether it did either. */
+RT_BLOCKS bool site_heed_rival(struct site *site);
+/* Fails the order that waits for a start or a hand-over, if there is one. */
+void site_fail_start(struct site *site, const char *why);
 
 /* ---- site_host.c: what a site asks of cluster/vms, and tells it ---- */
 extern const struct vms_veto site_host_veto;

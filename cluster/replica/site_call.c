@@ -1,7 +1,9 @@
-/* cluster/replica/site_call.c - asks another site, at whichever of its nodes acts for it. */
+/* cluster/replica/site_call.c - asks other sites, at whichever of their nodes acts for them. */
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+
+#include <string.h>
 
 #define CONNECT_NS (10 * SITE_SECOND)
 
@@ -23,37 +25,57 @@ enum rt_error site_call_ask(struct site_call *call, struct replica_message reque
         return RT_CANCELLED;
     }
     format_text(request.vm, sizeof request.vm, "%s", site->vm->name);
-    request.site = site->vm->site;
-    request.life = call->life;
+    request.version = call->own.version;
+    request.site = call->own.site;
+    request.life = call->own.life;
+    memcpy(request.claims, call->own.claims, sizeof request.claims);
     request.disks = site->relation->digest;
     enum rt_error err = replica_line_write(call->line, &request, NULL);
     return err == RT_OK ? site_call_hear(call) : err;
 }
 
+RT_BLOCKS static void prepare(struct site_call *call, struct site *site, uint32_t peer)
+{
+    RT_ASSERT(site->rt, peer < REPLICA_SITES_MAX);
+    *call = (struct site_call){.site = site, .peer = peer, .epoch = site->sender.epoch};
+    site_tell(site, &call->own);
+}
+
+static bool has_found_site(const struct site_call *call, enum rt_error err)
+{
+    return err == RT_OK || (err == RT_DENIED && call->answer.status != REPLICA_HTTP_OTHER_NODE);
+}
+
+RT_BLOCKS static enum rt_error ask_node(struct site_call *call, uint32_t node,
+                                        struct replica_message request)
+{
+    struct site *site = call->site;
+    const struct replica_site *other = &site->vm->sites[call->peer];
+    struct rt_stream *stream = NULL;
+    enum rt_error err =
+        rt_connect(site->rt, other->addresses[node], rt_now(site->rt) + CONNECT_NS, &stream);
+    if (err != RT_OK) {
+        return err;
+    }
+    call->line = replica_line_new(site->rt, stream, other->name);
+    err = call->line != NULL ? site_call_ask(call, request) : RT_NO_MEMORY;
+    if (has_found_site(call, err)) {
+        site->relation->last_address[call->peer] = node;
+        site_hear(site, &call->answer);
+    }
+    return err;
+}
+
 enum rt_error site_call_begin(struct site_call *call, struct site *site, uint32_t peer,
                               struct replica_message request)
 {
-    RT_ASSERT(site->rt, peer < REPLICA_SITES_MAX);
-    const struct replica_site *other = &site->vm->sites[peer];
     uint32_t first = site->relation->last_address[peer];
+    uint32_t count = site->vm->sites[peer].address_count;
     enum rt_error err = RT_UNREACHABLE;
-    *call = (struct site_call){
-        .site = site, .peer = peer, .epoch = site->sender.epoch, .life = site->state.life};
-    site_await_commit(site);
-    for (uint32_t i = 0; i < other->address_count; i++) {
-        uint32_t which = (first + i) % other->address_count;
-        struct rt_stream *stream = NULL;
+    prepare(call, site, peer);
+    for (uint32_t i = 0; i < count && !has_found_site(call, err); i++) {
         site_call_end(call);
-        err = rt_connect(site->rt, other->addresses[which], rt_now(site->rt) + CONNECT_NS, &stream);
-        if (err != RT_OK) {
-            continue;
-        }
-        call->line = replica_line_new(site->rt, stream, other->name);
-        err = call->line != NULL ? site_call_ask(call, request) : RT_NO_MEMORY;
-        if (err == RT_OK || (err == RT_DENIED && call->answer.status != REPLICA_HTTP_OTHER_NODE)) {
-            site->relation->last_address[peer] = which;
-            break;
-        }
+        err = ask_node(call, (first + i) % count, request);
     }
     return err;
 }
@@ -76,4 +98,92 @@ const char *site_call_why(const struct site_call *call, enum rt_error err,
     }
     return format_text(out, REPLICA_REASON_BYTES, "sending to %s failed: %s", name,
                        site_error_text(err));
+}
+
+/* ---- all at once ---- */
+
+/* It has a task for each node. Those may outlive the survey, and the last user frees it. */
+struct poll {
+    struct site *site;
+    uint32_t users;
+    uint32_t awaited[REPLICA_SITES_MAX]; /* nodes that may yet answer for the site */
+    enum rt_error error;
+    struct site_survey found;
+    struct rt_condition changed;
+    struct question {
+        struct poll *poll;
+        uint32_t peer, node;
+    } questions[];
+};
+
+static void leave_poll(struct rt *rt, struct poll *poll)
+{
+    if (--poll->users == 0) {
+        site_unref(poll->site);
+        rt_free(rt, poll);
+    }
+}
+
+static void put_question(struct rt *rt, void *context)
+{
+    const struct question *question = context;
+    struct poll *poll = question->poll;
+    struct site_call call;
+    prepare(&call, poll->site, question->peer);
+    enum rt_error err =
+        ask_node(&call, question->node, (struct replica_message){.op = REPLICA_OP_STATUS});
+    site_call_end(&call);
+    poll->awaited[call.peer]--;
+    poll->found.answers[call.peer] |= err == RT_OK;
+    poll->found.runs_vm[call.peer] |= err == RT_OK && call.answer.running != 0;
+    poll->error = err == RT_NO_MEMORY ? err : poll->error;
+    rt_signal(rt, &poll->changed);
+    leave_poll(rt, poll);
+}
+
+static bool is_open(const struct poll *poll)
+{
+    bool is_awaited = false;
+    for (uint32_t peer = 0; peer < REPLICA_SITES_MAX; peer++) {
+        is_awaited |= poll->awaited[peer] > 0 && !poll->found.answers[peer];
+    }
+    return is_awaited;
+}
+
+static uint32_t nodes_of(const struct site *site, uint32_t peers, uint32_t peer)
+{
+    bool is_asked = (peers >> peer & 1) != 0 && peer != site->vm->site;
+    return is_asked ? site->vm->sites[peer].address_count : 0;
+}
+
+enum rt_error site_survey(struct site *site, uint32_t peers, struct site_survey *out)
+{
+    struct rt *rt = site->rt;
+    uint32_t count = 0;
+    for (uint32_t peer = 0; peer < site->vm->site_count; peer++) {
+        count += nodes_of(site, peers, peer);
+    }
+    struct poll *poll = rt_alloc(rt, sizeof *poll + count * sizeof *poll->questions);
+    if (poll == NULL) {
+        return RT_NO_MEMORY;
+    }
+    poll->site = site_ref(site);
+    poll->users = 1;
+    struct question *question = poll->questions;
+    for (uint32_t peer = 0; peer < site->vm->site_count; peer++) {
+        for (uint32_t node = 0; node < nodes_of(site, peers, peer); node++, question++) {
+            *question = (struct question){poll, peer, node};
+            bool is_put = spawn_detached(rt, "replica", put_question, question);
+            poll->users += is_put;
+            poll->awaited[peer] += is_put;
+            poll->error = is_put ? poll->error : RT_NO_MEMORY;
+        }
+    }
+    while (is_open(poll)) {
+        site_wait(rt, &poll->changed, RT_FOREVER); /* CONNECT_NS and the line's time-out end it */
+    }
+    enum rt_error err = poll->error;
+    *out = poll->found;
+    leave_poll(rt, poll);
+    return err;
 }

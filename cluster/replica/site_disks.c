@@ -173,6 +173,33 @@ uint32_t site_lacking_disks(const struct site *site)
     return checksum;
 }
 
+/* Bit 0 stands for any disk. */
+static uint64_t bit_of(uint32_t disk)
+{
+    return disk < 63 ? UINT64_C(2) << disk : 1;
+}
+
+uint64_t site_dropped_disks(const struct site *site)
+{
+    uint64_t dropped = 0;
+    for (uint32_t i = 0; i < site->vm->disk_count; i++) {
+        dropped |= layout_lacks(layout_of(site), site->vm->disks[i].volume) ? bit_of(i) : 0;
+    }
+    return dropped != 0 ? dropped : 1;
+}
+
+bool site_uses_any(const struct site *site, uint64_t dropped)
+{
+    const struct vm_layout *layout = dropped != 0 ? layout_of(site) : NULL;
+    bool uses = (dropped & 1) != 0;
+    for (uint32_t i = 0; i < site->vm->disk_count; i++) {
+        uses |=
+            (dropped & bit_of(i)) != 0 &&
+            (layout == NULL || layout->current->slots[site->vm->disks[i].part] != RT_SCSI_DETACHED);
+    }
+    return uses;
+}
+
 /* How many of `count` pages lie on the disk of the first. */
 static uint64_t on_one_disk(const struct site *site, uint64_t page, uint64_t count)
 {

@@ -62,7 +62,7 @@ RT_BLOCKS static enum rt_error admit_guest(struct relation *relation, const stru
         struct site *site = relation->site;
         if (!site_is_active(site)) {
             RT_REACHED("a guest uses its disk at a site that is not active");
-            rt_signal_all(site->rt, &site->changed); /* the keeper stops the VM */
+            rt_signal_all(site->rt, &site->changed); /* the role task stops the VM */
             return RT_DENIED;
         }
         site_ref(site);
@@ -72,7 +72,7 @@ RT_BLOCKS static enum rt_error admit_guest(struct relation *relation, const stru
             site_unlock(site->rt, &site->disks_lock);
         }
         while (RT_PLANTED(replica_holds_guest) && site->state.out.cut.id != 0) {
-            site_wait(site->rt, &site->changed, RT_FOREVER);
+            site_wait(site->rt, &site->changed, RT_FOREVER); /* until the cycle ends */
         }
         is_ready = site_log_prepare(site) && site_is_active(site);
         site_unref(site);

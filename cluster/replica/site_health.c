@@ -132,7 +132,7 @@ rt_time site_tick(struct site *site)
 {
     struct site_sending *out = &site->state.out;
     if (out->to == REPLICA_NO_SITE) {
-        return RT_FOREVER;
+        return RT_FOREVER; /* site_sender_aim wakes the supervisor */
     }
     rt_time late = site_clock(site) - out->next_cycle, every = site->vm->sites[out->to].every_ns;
     if (late >= 0) {

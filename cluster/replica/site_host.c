@@ -3,7 +3,6 @@
 
 #include "cluster/base/format.h"
 
-#define POWER_NS  (300 * SITE_SECOND)
 #define KEY_BYTES 32u
 
 /* One whose last reason to pause has just gone may still find that its lease is over. */
@@ -85,7 +84,7 @@ enum rt_error site_host_remember(const struct relation *relation, bool holds)
 
 RT_BLOCKS static const char *set_power(const struct relation *relation, enum vms_power power)
 {
-    rt_time deadline = rt_now(relation->service->rt) + POWER_NS;
+    rt_time deadline = rt_now(relation->service->rt) + SITE_POWER_NS;
     const char *why = vms_set_power(relation->record, power, deadline);
     return why != NULL ? why : vms_await_power(relation->record, power, deadline);
 }
@@ -94,7 +93,8 @@ RT_BLOCKS static const char *set_power(const struct relation *relation, enum vms
  * cluster. Nobody has to wait for that, and it may take until quorum is back. */
 const char *site_host_start(const struct relation *relation)
 {
-    return site_host_has_vm(relation) ? vms_set_power(relation->record, VMS_START, RT_FOREVER)
+    return site_host_has_vm(relation) ? vms_set_power(relation->record, VMS_START,
+                                                      rt_now(relation->service->rt) + SITE_POWER_NS)
                                       : set_power(relation, VMS_START);
 }
 
@@ -105,7 +105,7 @@ bool site_host_stop(struct relation *relation, enum vms_power how)
         vms_turn_off(relation->record); /* also if its cluster does not answer */
     }
     while (relation->writes != NULL && is_off) {
-        site_wait(relation->service->rt, &relation->landed, RT_FOREVER);
+        site_wait(relation->service->rt, &relation->landed, RT_FOREVER); /* their disks end them */
     }
     return is_off;
 }

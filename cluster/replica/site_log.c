@@ -150,7 +150,7 @@ void site_log_writer(struct site *site)
     struct site_log *log = &site->log;
     while (!site->closed) {
         if (log->first == log->last) {
-            site_wait(site->rt, &log->filled, RT_FOREVER);
+            site_wait(site->rt, &log->filled, RT_FOREVER); /* until a write, or site_close */
             continue;
         }
         site_lock(site->rt, &log->lock);

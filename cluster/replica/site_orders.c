@@ -8,6 +8,7 @@
 
 #define LOST_SITE   "the node has no access to the journal"
 #define NOT_PRIMARY "this site is not the primary"
+#define NO_SURVEY   "the node has no memory to ask the other sites"
 
 struct job {
     struct replica_order order;
@@ -15,6 +16,7 @@ struct job {
     struct site *site;
     bool begun;          /* so that it fails, rather than is refused */
     bool answered_later; /* when the VM has started, or the test has ended */
+    uint32_t back_to;    /* of a reversal: the site */
     char why[REPLICA_REASON_BYTES];
 };
 
@@ -83,9 +85,12 @@ RT_BLOCKS static const char *send_now(struct job *job)
     if (site->closed) {
         return LOST_SITE;
     }
-    return check_replicates(site) != NULL
-               ? check_replicates(site)
-               : format_text(job->why, sizeof job->why, "%s", site->sender.trouble);
+    if (check_replicates(site) != NULL) {
+        return check_replicates(site);
+    }
+    return site_host_speaks(job->relation)
+               ? format_text(job->why, sizeof job->why, "%s", site->sender.trouble)
+               : SITE_NOT_OWNER;
 }
 
 RT_BLOCKS static const char *steer_sender(struct job *job)
@@ -140,13 +145,15 @@ RT_BLOCKS static const char *change_role(struct job *job)
     uint64_t cut = state->out.base;
     site_become_replica(site, peer, cut);
     site_sender_aim(site, peer, 0);
-    state->life++;
+    state->life.number++;
+    state->life.site = peer;
     state->handing_over = true;
     state->reverse = job->order.reverse;
-    state->start = (struct site_start){.request = job->order.request, .cut = cut};
+    state->start = (struct site_start){
+        .request = job->order.request, .cut = cut, .answer_by = site_clock(site) + SITE_POWER_NS};
     RT_ASSERT(site->rt, !site_is_active(site)); /* R6 */
     job->answered_later = site_commit(site);
-    SITE_SAY(site, REPLICA_LOCKED, "", job->order.request, state->life);
+    SITE_SAY(site, REPLICA_LOCKED, "", job->order.request, state->life.number, peer);
     SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)cut);
     site_step(site, "hand over");
     return job->answered_later ? NULL : LOST_SITE;
@@ -168,7 +175,7 @@ RT_BLOCKS static const char *lock_primary(struct job *job)
     return why;
 }
 
-/* If anything fails from here on, the keeper starts the VM again where it was. */
+/* If anything fails from here on, the role task starts the VM again where it was. */
 RT_BLOCKS static const char *shut_down_and_lock(struct job *job)
 {
     job->site->state.start = (struct site_start){.due = site_host_has_vm(job->relation)};
@@ -356,7 +363,7 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
     site_test_end(site, "the replica's disks were needed");
     site_discard_transfer(site);
     if (state->handing_over) {
-        relation_answer(job->relation, state->start.request, SITE_REPLACED, true);
+        site_fail_start(site, SITE_REPLACED);
         site_extend(site);
     }
     state->start = (struct site_start){.cut = named_cut(job)};
@@ -366,11 +373,15 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
         return site_commit(site) ? finish_work(job) : LOST_SITE;
     }
     site_step(site, "fail over");
-    state->start =
-        (struct site_start){true, REPLICA_HOW_UNPLANNED, job->order.request, state->start.cut};
+    state->start = (struct site_start){.due = true,
+                                       .how = REPLICA_HOW_UNPLANNED,
+                                       .request = job->order.request,
+                                       .cut = state->start.cut};
     state->role = SITE_FAILED_OVER;
     state->can_cancel = true;
-    state->life++;
+    struct replica_life latest = site_latest_life(site);
+    state->life_before = state->life;
+    state->life = (struct replica_life){latest.unplanned + 1, latest.number + 1, site->vm->site};
     site_sender_interrupt(site);
     job->answered_later = site_commit(site);
     return job->answered_later ? NULL : LOST_SITE;
@@ -395,7 +406,7 @@ RT_BLOCKS static const char *undo_failover(struct job *job)
     state->in.work = SITE_CANCELLING;
     rt_signal_all(job->site->rt, &job->site->changed);
     while (job->relation->writes != NULL) {
-        site_wait(job->site->rt, &job->relation->landed, RT_FOREVER);
+        site_wait(job->site->rt, &job->relation->landed, RT_FOREVER); /* their disks end them */
     }
     return site_commit(job->site) ? finish_work(job) : LOST_SITE;
 }
@@ -421,11 +432,12 @@ RT_BLOCKS static const char *cancel(struct job *job)
 RT_BLOCKS static const char *check_nobody_runs(struct job *job)
 {
     const struct replica_vm *vm = job->site->vm;
+    struct site_survey survey;
+    if (site_survey(job->site, UINT32_MAX, &survey) != RT_OK) {
+        return NO_SURVEY;
+    }
     for (uint32_t peer = 0; peer < vm->site_count; peer++) {
-        struct site_call call;
-        if (peer != vm->site &&
-            ask(job, peer, (struct replica_message){.op = REPLICA_OP_STATUS}, &call) == NULL &&
-            call.answer.running) {
+        if (survey.runs_vm[peer]) {
             return format_text(job->why, sizeof job->why, "the VM is still running at %s",
                                vm->sites[peer].name);
         }
@@ -446,6 +458,7 @@ RT_BLOCKS static const char *unplanned(struct job *job)
     }
     why = why != NULL ? why : locked(job, go_to_point);
     job->relation->chooses_again = false;
+    site_update_claim(job->site);
     return why;
 }
 
@@ -471,19 +484,57 @@ RT_BLOCKS static const char *complete(struct job *job)
     return commit(job);
 }
 
-RT_BLOCKS static const char *reverse(struct job *job)
+static const char *check_failed_over(const struct site *site)
+{
+    return site_is_active(site) && site->state.life.number > 1 ? NULL
+                                                               : "the VM has not been failed over";
+}
+
+/* Changes go back where they came from. Ordered again, they turn towards the first site, so that
+ * planned failovers can take the VM home from anywhere. A site that does not answer is passed over
+ * for one that does, but only a second order turns them away from home. */
+RT_BLOCKS static const char *choose_way_back(struct job *job)
 {
     struct site *site = job->site;
-    if (!site_is_active(site) || site->state.life == 1) {
-        return "the VM has not been failed over";
+    uint32_t own = site->vm->site, from = site->state.in.from;
+    bool is_again = site->state.out.to == from;
+    uint32_t first = is_again && own < 2 ? 1 - own : from, second = 0 + 1 + 2 - own - first;
+    struct site_survey survey = {0};
+    enum rt_error err = RT_OK;
+    job->back_to = first;
+    if (second < site->vm->site_count && (second < 2 || is_again)) {
+        err = site_survey(site, 1U << first, &survey);
+        if (err == RT_OK && !survey.answers[first]) {
+            err = site_survey(site, 1U << second, &survey);
+            job->back_to = survey.answers[second] ? second : first;
+        }
     }
-    if (site->state.out.to == site->state.in.from) {
-        return "replication has been reversed already";
+    if (err != RT_OK) {
+        return NO_SURVEY;
+    }
+    return is_again && job->back_to == from ? "replication has been reversed already" : NULL;
+}
+
+RT_BLOCKS static const char *turn_back(struct job *job)
+{
+    struct site *site = job->site;
+    if (check_failed_over(site) != NULL) {
+        return check_failed_over(site);
     }
     site_step(site, "reverse");
     site_become_primary(site);
-    site_sender_aim(site, site->state.in.from, 0);
+    /* A replica takes another sender only in a later life. */
+    site->state.life.number += job->back_to != site->state.in.from;
+    site->state.in.from = job->back_to;
+    site_sender_aim(site, job->back_to, 0);
     return commit(job);
+}
+
+RT_BLOCKS static const char *reverse(struct job *job)
+{
+    const char *why = check_failed_over(job->site);
+    why = why != NULL ? why : choose_way_back(job);
+    return why != NULL ? why : locked(job, turn_back);
 }
 
 /* ---- the task ---- */
@@ -498,24 +549,29 @@ static const struct {
     [REPLICA_RESUME] = {.run = steer_sender},
     [REPLICA_RESYNC] = {.run = steer_sender},
     [REPLICA_SEND_NOW] = {.run = send_now},
-    [REPLICA_UNPLANNED] = {.run = unplanned, .tells_sender = true},
+    [REPLICA_UNPLANNED] = {.run = unplanned},
     [REPLICA_TEST] = {.run = start_test, .locks_disks = true},
     [REPLICA_PAUSE_RECEIVING] = {.run = hold_receiver, .tells_sender = true},
     [REPLICA_RESUME_RECEIVING] = {.run = hold_receiver, .tells_sender = true},
     [REPLICA_REVERT] = {.run = go_to_point, .locks_disks = true, .tells_sender = true},
     [REPLICA_DAMAGE] = {.run = damage, .locks_disks = true},
-    [REPLICA_CANCEL] = {.run = cancel, .tells_sender = true},
+    [REPLICA_CANCEL] = {.run = cancel},
     [REPLICA_COMPLETE] = {.run = complete, .locks_disks = true},
-    [REPLICA_REVERSE] = {.run = reverse, .locks_disks = true},
+    [REPLICA_REVERSE] = {.run = reverse},
 };
 
-/* The start that an earlier order still owes comes first. */
+/* The start that an earlier order still owes comes first. It waits for its cluster's quorum. */
 RT_BLOCKS static const char *await_turn(struct job *job)
 {
+    struct rt *rt = job->relation->service->rt;
+    rt_time deadline = rt_now(rt) + SITE_POWER_NS;
     const char *why = reopen(job);
     while (why == NULL && job->site->state.start.due && job->site->state.role != SITE_SUPERSEDED &&
            job->site->work_error == RT_OK) {
-        site_wait(job->site->rt, &job->site->changed, rt_now(job->site->rt) + SITE_SECOND);
+        if (rt_now(rt) >= deadline && !site_host_speaks(job->relation)) {
+            return SITE_NOT_OWNER;
+        }
+        site_wait(rt, &job->site->changed, rt_now(rt) + SITE_SECOND);
         why = reopen(job);
     }
     return why;

@@ -357,9 +357,9 @@ RT_BLOCKS static enum rt_error cancel(struct site *site)
     empty_undo(site, last);
     state->role = SITE_REPLICA;
     state->can_cancel = false;
-    state->life--;
+    state->life = state->life_before;
     SITE_SAY(site, REPLICA_LIFE, "", state->start.request, (int64_t)state->in.latest.id,
-             REPLICA_HOW_CANCELLED, state->life);
+             REPLICA_HOW_CANCELLED, state->life.number);
     return arrive_at(site, state->in.latest.id);
 }
 
@@ -371,11 +371,10 @@ RT_BLOCKS static enum rt_error give_up_damaged(struct site *site)
     if (state->in.work == SITE_RECEIVED) {
         return arrive_at(site, state->in.merged);
     }
-    if (state->start.due) {
-        relation_answer(site->relation, state->start.request, "the recovery point is damaged",
-                        true);
+    site_fail_start(site, "the recovery point is damaged");
+    if (state->role == SITE_FAILED_OVER) {
+        state->life = state->life_before;
     }
-    state->life -= state->role == SITE_FAILED_OVER;
     site_become_replica(site, state->in.from, 0);
     return arrive_at(site, 0);
 }

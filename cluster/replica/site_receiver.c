@@ -43,23 +43,6 @@ static struct verdict verdict_of(enum rt_error err)
                             site_error_text(err)};
 }
 
-/* replica.h R5. A replica's sender has to yield also to a failover at the third site, and to one
- * that is only choosing another point. */
-static uint32_t life_for(const struct site *site, uint64_t asker)
-{
-    const struct site_state *state = &site->state;
-    return state->life + (state->role == SITE_REPLICA && asker == state->in.from &&
-                          (state->ahead != 0 || site->relation->chooses_again));
-}
-
-/* replica.h R6. A planned failover fails also when the third site has completed its own. */
-static enum site_role role_for(const struct site *site, enum replica_op op)
-{
-    bool is_replaced =
-        op == REPLICA_OP_TAKE_OVER && site->state.ahead != 0 && site->sender.peer_is_primary;
-    return is_replaced ? SITE_PRIMARY : site->state.role;
-}
-
 /* The state that an answer tells is durable before it leaves. */
 RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verdict verdict)
 {
@@ -69,18 +52,16 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
         const struct site_receiving *in = &site->state.in;
         message = (struct replica_message){
             .length = connection->body.length,
-            .site = site->vm->site,
-            .life = life_for(site, connection->request.site),
-            .role = role_for(site, connection->request.op),
+            .role = site->state.role,
             .base = in->latest.id,
             .transfer = in->transfer,
             .position = in->open ? site->position : 0,
             .running =
                 site_is_active(site) && (site->state.start.due || site_host_has_vm(site->relation)),
             .imported = in->imported,
-            .dropped = in->has_dropped,
+            .dropped = in->has_dropped ? site_dropped_disks(site) : 0,
         };
-        site_await_commit(site);
+        site_tell(site, &message);
         bool speaks = site_host_speaks(site->relation); /* R9 */
         if (site->closed || !speaks) {
             message = (struct replica_message){0};
@@ -105,7 +86,7 @@ static struct verdict check_sender(const struct connection *connection)
 {
     const struct site *site = connection->site;
     const struct site_state *state = &site->state;
-    if (state->role != SITE_REPLICA || connection->request.life != state->life ||
+    if (state->role != SITE_REPLICA || connection->request.life != state->life.number ||
         connection->request.site != state->in.from) {
         return CONFLICT("the VM has been failed over");
     }
@@ -141,7 +122,7 @@ static struct verdict check_position(const struct connection *connection, uint64
     return verdict;
 }
 
-/* The keeper turns off a VM that ran when the site was superseded. One that did not may be saved in
+/* The role task turns off a VM that ran when the site was superseded. One that did not may be saved in
  * its cluster, which would later restore that memory on top of other disks. */
 RT_BLOCKS static bool is_off_for_good(struct site *site)
 {
@@ -152,36 +133,44 @@ RT_BLOCKS static bool is_off_for_good(struct site *site)
            (!site->closed && site_host_stop(site->relation, VMS_TURN_OFF) && !site->closed);
 }
 
-static bool is_from_later_life(const struct connection *connection)
+static bool is_from_latest_life(const struct connection *connection)
 {
     const struct site *site = connection->site;
-    return site_is_behind(site, (uint32_t)connection->request.site, connection->request.life,
-                          site->state.role != SITE_REPLICA);
+    struct replica_life life = site_life_of(site, &connection->request);
+    return replica_life_is_later(life, site->state.life) &&
+           !replica_life_is_later(site_rival(site).life, life);
 }
 
-/* replica.h R5: a sender of a later life is followed, whatever this site was before. */
+/* A pause was ordered against the sender before. */
+RT_BLOCKS static void follow(struct site *site, const struct replica_message *request)
+{
+    struct site_state *state = &site->state;
+    struct replica_life life = site_life_of(site, request);
+    if (life.unplanned > state->life.unplanned) {
+        site_fail_start(site, SITE_REPLACED);
+    }
+    if (state->role != SITE_REPLICA) {
+        site_become_replica(site, (uint32_t)request->site, 0);
+    }
+    state->life = life;
+    state->in.from = (uint32_t)request->site;
+    state->in.paused = false;
+    site_extend(site);
+    site_commit(site);
+}
+
+/* replica.h R5: a sender of the latest life is followed, whatever this site was before. */
 RT_BLOCKS static struct verdict serve_open(struct connection *connection)
 {
     struct site *site = connection->site;
-    struct site_state *state = &site->state;
-    const struct replica_message *request = &connection->request;
-    if (is_from_later_life(connection) && state->role != SITE_REPLICA) {
-        site_meet_life(site, (uint32_t)request->site, request->life, true);
-        if (!is_off_for_good(site)) {
-            return (struct verdict){REPLICA_HTTP_BUSY, "it is stopping the VM"};
-        }
+    if (is_from_latest_life(connection) && site->state.role != SITE_REPLICA &&
+        (site_is_active(site) || !is_off_for_good(site))) {
+        return (struct verdict){REPLICA_HTTP_BUSY, "it is stopping the VM"};
     }
-    if (is_from_later_life(connection)) {
+    if (is_from_latest_life(connection)) {
         site_lock(site->rt, &site->disks_lock);
-        if (is_from_later_life(connection)) {
-            state->life = (uint32_t)request->life;
-            state->ahead = 0;
-            if (state->role != SITE_REPLICA) {
-                site_become_replica(site, (uint32_t)request->site, 0);
-            }
-            state->in.from = (uint32_t)request->site;
-            site_extend(site);
-            site_commit(site);
+        if (is_from_latest_life(connection)) {
+            follow(site, &connection->request);
         }
         site_unlock(site->rt, &site->disks_lock);
     }
@@ -449,35 +438,41 @@ RT_BLOCKS static struct verdict serve_check(struct connection *connection)
     return why != NULL ? CONFLICT(why) : ACCEPTED;
 }
 
+/* replica.h R6. Its own claim counts too, for that stays while a failover chooses another point. */
+static bool is_overtaken(const struct site *site, struct replica_life life)
+{
+    return site_latest_life(site).unplanned > life.unplanned ||
+           replica_claim_unpack(site->state.claims[site->vm->site]).life.unplanned > life.unplanned;
+}
+
 RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
 {
     struct site *site = connection->site;
     struct site_state *state = &site->state;
     const struct replica_message *request = &connection->request;
-    bool is_overtaken = state->role == SITE_FAILED_OVER || state->can_cancel ||
-                        (state->start.request != 0 && state->start.request != request->request);
-    if (request->life == state->life && is_overtaken) { /* R6 */
+    struct replica_life life = site_life_of(site, request);
+    life.site = site->vm->site;
+    enum rt_error err = state->role == SITE_REPLICA ? site_work(site) : RT_OK;
+    if (is_overtaken(site, life)) {
         RT_REACHED("an unplanned failover has overtaken a planned one");
         return CONFLICT("an unplanned failover came first");
     }
-    if (request->life <= state->life) {
+    if (!replica_life_is_later(life, state->life)) {
         RT_REACHED("a takeover is requested twice");
         return ACCEPTED; /* it has, already */
     }
-    enum rt_error err = site_work(site);
     if (err != RT_OK) {
         return verdict_of(err);
-    }
-    if (state->ahead != 0) { /* R6 */
-        return CONFLICT("an unplanned failover came first");
     }
     if (state->role != SITE_REPLICA || request->cut == 0 || request->cut != state->in.merged) {
         return CONFLICT("it does not have the last changes");
     }
     site_step(site, "take over");
-    state->life = (uint32_t)request->life;
-    state->start =
-        (struct site_start){true, REPLICA_HOW_PLANNED, (uint32_t)request->request, request->cut};
+    state->life = life;
+    state->start = (struct site_start){.due = true,
+                                       .how = REPLICA_HOW_PLANNED,
+                                       .request = (uint32_t)request->request,
+                                       .cut = request->cut};
     site_become_primary(site);
     if (request->reverse) {
         site_sender_aim(site, (uint32_t)request->site, request->cut);
@@ -528,6 +523,7 @@ RT_BLOCKS static struct verdict serve_request(struct connection *connection)
         return NOT_HERE;
     }
     connection->site = site_ref(relation->site);
+    site_hear(connection->site, request);
     return dispatch(connection);
 }
 
@@ -577,6 +573,7 @@ void site_accept(struct rt *rt, void *context)
     struct replica_service *service = context;
     struct rt_stream *stream = NULL;
     struct rt_address peer;
+    /* It waits for as long as the node runs. */
     while (rt_accept(rt, service->listener, RT_FOREVER, &stream, &peer) == RT_OK) {
         struct replica_line *line = replica_line_new(rt, stream, "");
         struct connection *connection = rt_alloc(rt, sizeof *connection);

@@ -14,8 +14,16 @@ static void forget_cuts(struct site *site, uint64_t cut)
     in->latest = (struct site_cut){.id = cut};
     in->merged = cut;
     site->state.can_cancel = false;
-    site->state.ahead = 0;
     rt_signal_all(site->rt, &site->changed);
+}
+
+void site_fail_start(struct site *site, const char *why)
+{
+    struct site_start *start = &site->state.start;
+    if (start->request != 0 && (start->due || site->state.handing_over)) {
+        relation_answer(site->relation, start->request, why, true);
+    }
+    start->answer_by = 0;
 }
 
 void site_become_replica(struct site *site, uint32_t from, uint64_t cut)
@@ -47,33 +55,29 @@ void site_extend(struct site *site)
     site_sender_aim(site, is_middle ? 2 : REPLICA_NO_SITE, 0);
 }
 
-bool site_is_behind(const struct site *site, uint32_t peer, uint64_t life, bool is_rival)
-{
-    return life > site->state.life ||
-           (life == site->state.life && is_rival && peer > site->vm->site);
-}
-
-void site_meet_life(struct site *site, uint32_t peer, uint64_t life, bool is_rival)
+bool site_heed_rival(struct site *site)
 {
     struct site_state *state = &site->state;
-    uint32_t before = state->ahead, bit = 1U << peer;
-    bool is_behind = site_is_behind(site, peer, life, is_rival);
-    state->ahead = is_behind ? before | bit : before & ~bit;
+    struct replica_life rival = site_rival(site).life;
+    bool is_behind = replica_life_is_later(rival, state->life);
     if (is_behind && site_is_active(site)) {
+        site_fail_start(site, SITE_REPLACED);
         state->role = SITE_SUPERSEDED;
-        /* The VM starts again if that failover is cancelled. */
-        state->start = (struct site_start){.due = site_host_has_vm(site->relation)};
-        SITE_SAY(site, REPLICA_LOCKED, "", 0, (int64_t)life);
-    } else if (state->ahead == 0 && state->role == SITE_SUPERSEDED) {
+        if (!state->start.due) { /* the VM starts again if that failover is cancelled */
+            state->start = (struct site_start){.due = site_host_has_vm(site->relation)};
+        }
+        SITE_SAY(site, REPLICA_LOCKED, "", 0, rival.number, rival.site);
+    } else if (!is_behind && state->role == SITE_SUPERSEDED) {
         state->role = state->can_cancel ? SITE_FAILED_OVER : SITE_PRIMARY;
-    } else if (state->ahead == before) {
-        return;
+    } else {
+        return false;
     }
     site_sender_interrupt(site);
     site_commit(site);
+    return true;
 }
 
-/* ---- the keeper ---- */
+/* ---- the role task ---- */
 
 /* A wish to stop the VM may lie in its cluster's log, so the start is due until the later wish does.
  * False if something else has become of the site meanwhile. */
@@ -91,9 +95,12 @@ RT_BLOCKS static void start_vm(struct site *site)
 {
     struct site_start *start = &site->state.start;
     site_await_commit(site);
+    if (!site_is_active(site)) {
+        return;
+    }
     if (start->how != REPLICA_HOW_NONE) {
         SITE_SAY(site, REPLICA_LIFE, "", start->request, (int64_t)start->cut, start->how,
-                 site->state.life);
+                 site->state.life.number);
         start->how = REPLICA_HOW_NONE;
         site_commit(site);
     }
@@ -102,10 +109,10 @@ RT_BLOCKS static void start_vm(struct site *site)
         site_step(site, "start");
         site_log_close(site);
     }
-    if (!site->closed) {
+    if (!site->closed && site_is_active(site)) {
         why = site_host_start(site->relation);
     }
-    if (start->request != 0 && !site->closed) {
+    if (start->request != 0 && !site->closed && site_is_active(site)) {
         relation_answer(site->relation, start->request, why, true);
     }
     if (!await_wish(site)) {
@@ -143,9 +150,12 @@ RT_BLOCKS static bool adjust_log(struct site *site)
 }
 
 /* Does one thing. Returns how long to rest. */
-RT_BLOCKS static rt_time keep(struct site *site)
+RT_BLOCKS static rt_time do_next(struct site *site)
 {
     const struct site_state *state = &site->state;
+    if (site_heed_rival(site)) {
+        return 0;
+    }
     if (!site_is_active(site) && site_host_has_vm(site->relation) &&
         !RT_PLANTED(replica_source_runs_on)) {
         site_step(site, "turn off");
@@ -162,13 +172,13 @@ RT_BLOCKS static rt_time keep(struct site *site)
     if (site_awaits_media(site)) {
         return locked(site, site_import) == RT_OK ? 0 : MEDIA_POLL_NS;
     }
-    return adjust_log(site) ? 0 : RT_FOREVER;
+    return adjust_log(site) ? 0 : RT_FOREVER; /* until the state or the VM changes */
 }
 
-void site_keeper(struct site *site)
+void site_play_role(struct site *site)
 {
     while (!site->closed) {
-        rt_time rest = keep(site);
+        rt_time rest = do_next(site);
         if (rest > 0 && !site->closed) {
             site_wait(site->rt, &site->changed,
                       rest == RT_FOREVER ? rest : rt_now(site->rt) + rest);

@@ -62,15 +62,21 @@ void site_sender_aim(struct site *site, uint32_t to, uint64_t base)
     rt_signal(site->rt, &site->relation->wake);
 }
 
+/* Each attempt of the sender ends in a delivery or a failure, but it makes none without its VM. */
 bool site_sender_sync(struct site *site)
 {
     struct site_sender *sender = &site->sender;
     uint32_t wanted = sender->cuts + 1, failures = sender->failures;
+    bool may_try = true;
     sender->due = sender->prompt = true;
     rt_signal_all(site->rt, &site->changed);
-    while (sender->delivered < wanted && sender->failures == failures &&
+    rt_time deadline = rt_now(site->rt) + SITE_DISK_NS;
+    while (may_try && sender->delivered < wanted && sender->failures == failures &&
            site->state.out.phase == SITE_TRACKING && site->state.role != SITE_SUPERSEDED) {
-        site_wait(site->rt, &site->changed, RT_FOREVER);
+        if (!site_wait(site->rt, &site->changed, deadline)) {
+            may_try = site_host_speaks(site->relation);
+            deadline += SITE_DISK_NS;
+        }
     }
     return sender->delivered >= wanted && !site->closed;
 }
@@ -80,7 +86,7 @@ bool site_sender_sync(struct site *site)
 /* Whether the settings for the first copy apply. */
 static bool is_seeding(const struct site *site)
 {
-    return site->vm->site == 0 && site->state.life == 1 && !site->state.out.has_copied;
+    return site->vm->site == 0 && site->state.life.number == 1 && !site->state.out.has_copied;
 }
 
 /* How long it is until the disks may be copied or compared. */
@@ -108,6 +114,9 @@ static bool may_send(const struct site *site)
 static bool has_work(const struct site *site)
 {
     const struct site_sending *out = &site->state.out;
+    if (site->state.start.how != REPLICA_HOW_NONE) {
+        return false; /* no cut comes before the record of the life that it belongs to */
+    }
     if (out->phase == SITE_UNTRACKED) {
         return may_send(site) && until_copy(site) == 0;
     }
@@ -198,7 +207,7 @@ RT_BLOCKS static void finish_cycle(const struct site_call *call)
     out->cut = (struct site_cut){0};
     out->delivered = site_clock(site);
     site->sender.is_late = false;
-    out->is_partial = call->answer.dropped != 0;
+    out->is_partial = site_uses_any(site, call->answer.dropped);
     spool_delete(&site->spool, &out->sealed);
     site_sender_succeeds(site);
     site_commit(site);
@@ -321,35 +330,38 @@ RT_BLOCKS static enum rt_error replicate(struct site_call *call)
     return send_cut(call);
 }
 
-/* replica.h R5 */
-RT_BLOCKS static enum rt_error meet(struct site *site, struct site_call *call, uint32_t peer,
-                                    enum replica_op op)
-{
-    enum rt_error err = site_call_begin(call, site, peer, (struct replica_message){.op = op});
-    if (unless_interrupted(call, RT_OK) == RT_OK && call->answer.life != 0) {
-        site->sender.peer_is_primary = call->answer.role == SITE_PRIMARY;
-        site_meet_life(site, peer, call->answer.life, call->answer.role != SITE_REPLICA);
-    }
-    return unless_interrupted(call, err);
-}
-
-/* A middle site does not keep news of the third until its sender's next cycle (R5). */
 RT_BLOCKS static enum rt_error contact(struct site *site, struct site_call *call)
 {
-    enum replica_op op = may_send(site) ? REPLICA_OP_OPEN : REPLICA_OP_STATUS;
-    uint32_t ahead = site->state.ahead;
-    enum rt_error err = meet(site, call, site->state.out.to, op);
-    if (site->state.role == SITE_REPLICA && site->state.ahead != ahead) {
-        struct site_call note;
-        (void)!site_call_begin(&note, site, site->state.in.from,
-                               (struct replica_message){.op = REPLICA_OP_NOTIFY});
-        site_call_end(&note);
-        err = unless_interrupted(call, err);
-    }
-    return err == RT_OK && op == REPLICA_OP_OPEN ? replicate(call) : err;
+    const struct replica_message request = {.op = may_send(site) ? REPLICA_OP_OPEN
+                                                                 : REPLICA_OP_STATUS};
+    enum rt_error err = site_call_begin(call, site, site->state.out.to, request);
+    err = unless_interrupted(call, err);
+    return err == RT_OK && request.op == REPLICA_OP_OPEN ? replicate(call) : err;
 }
 
-/* replica.h R6. It is asked until it is the primary, also after a restart. */
+/* ---- a hand-over: replica.h R6 ---- */
+
+static bool is_replaced(const struct site *site)
+{
+    struct replica_claim rival = site_rival(site);
+    return rival.life.unplanned > site->state.life.unplanned && !rival.is_pending;
+}
+
+/* The request may have arrived, so the VM must not start here again. */
+RT_BLOCKS static void fail_if_overdue(struct site *site)
+{
+    const struct site_state *state = &site->state;
+    char why[REPLICA_REASON_BYTES];
+    if (state->start.answer_by != 0 && site_clock(site) >= state->start.answer_by) {
+        site_fail_start(site, format_text(why, sizeof why,
+                                          "%s has not taken over; the VM stays off here, and "
+                                          "starts there if it still does",
+                                          site->vm->sites[state->out.to].name));
+        site_commit(site);
+    }
+}
+
+/* The replica is asked until it is the primary, also after a restart. */
 RT_BLOCKS static enum rt_error hand_over(struct site *site, struct site_call *call)
 {
     struct site_state *state = &site->state;
@@ -359,19 +371,20 @@ RT_BLOCKS static enum rt_error hand_over(struct site *site, struct site_call *ca
                                             .reverse = state->reverse};
     enum rt_error err = site_call_begin(call, site, state->out.to, request);
     err = unless_interrupted(call, err);
-    bool is_replaced = err == RT_OK ? call->answer.role == SITE_REPLICA
-                                    : err == RT_DENIED && call->answer.role == SITE_PRIMARY &&
-                                          call->answer.life == state->life;
-    if (is_replaced) {
-        relation_answer(site->relation, state->start.request, SITE_REPLACED, true);
-        err = RT_OK;
+    if (err == RT_CANCELLED) {
+        return err;
     }
-    if (err == RT_OK) {
-        site_step(site, "handed over");
-        site_extend(site);
-        site_commit(site);
+    if (err != RT_OK && !is_replaced(site)) {
+        fail_if_overdue(site);
+        return unless_interrupted(call, err);
     }
-    return err;
+    if (err != RT_OK) {
+        site_fail_start(site, SITE_REPLACED);
+    }
+    site_step(site, "handed over");
+    site_extend(site);
+    site_commit(site);
+    return RT_OK;
 }
 
 RT_BLOCKS static enum rt_error attempt(struct site *site, struct site_call *call)
@@ -471,39 +484,6 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
                                        : RETRY_NS_MAX;
 }
 
-/* replica.h R5. A primary that sends to nobody asks the site that it had the VM from, for that may
- * fail over in turn. Silence is no trouble, as nothing is owed to it. */
-RT_BLOCKS static void watch_former_primary(struct site *site)
-{
-    rt_time next = rt_now(site->rt) + RETRY_NS_MAX;
-    site->sender.prompt = false;
-    if (site_host_speaks(site->relation)) {
-        struct site_call call;
-        (void)meet(site, &call, site->state.in.from, REPLICA_OP_STATUS);
-        site_call_end(&call);
-    }
-    while (!site->closed && !site->sender.prompt && rt_now(site->rt) < next) {
-        site_wait(site->rt, &site->changed, next);
-    }
-}
-
-/* replica.h R5. A middle site that has the VM may send to the first, and the third may still fail over. */
-void site_watch_third(struct site *site)
-{
-    while (!site->closed) {
-        rt_time next = rt_now(site->rt) + RETRY_NS_MAX;
-        if (site->state.role != SITE_REPLICA && site->state.out.to != 2 &&
-            site_host_speaks(site->relation)) {
-            struct site_call call;
-            (void)meet(site, &call, 2, REPLICA_OP_STATUS);
-            site_call_end(&call);
-        }
-        while (!site->closed && rt_now(site->rt) < next) {
-            site_wait(site->rt, &site->changed, next);
-        }
-    }
-}
-
 void site_sender(struct site *site)
 {
     struct rt *rt = site->rt;
@@ -516,11 +496,8 @@ void site_sender(struct site *site)
         if (!is_due || !needs_turn(site)) {
             give_turn_up(site);
         }
-        if (!is_aimed &&
-            (site->state.role == SITE_PRIMARY || site->state.role == SITE_SUPERSEDED)) {
-            watch_former_primary(site);
-        } else if (!is_aimed || (is_due && needs_turn(site) && !has_turn(site))) {
-            site_wait(rt, &site->changed, RT_FOREVER);
+        if (!is_aimed || (is_due && needs_turn(site) && !has_turn(site))) {
+            site_wait(rt, &site->changed, RT_FOREVER); /* until site_sender_aim, or give_turn_up */
         } else if (!speaks) {
             site_wait(rt, &site->changed, rt_now(rt) + SITE_SECOND);
         } else if (is_due) {
@@ -534,7 +511,7 @@ void site_sender(struct site *site)
             site_report(site);
             rt_signal_all(rt, &site->changed);
         } else {
-            rt_time until = until_copy(site);
+            rt_time until = until_copy(site); /* at the latest, site_tick ends the wait */
             site_wait(rt, &site->changed,
                       wants       ? rest_until
                       : until > 0 ? rt_now(rt) + until

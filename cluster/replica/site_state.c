@@ -6,9 +6,10 @@
 
 #include <string.h>
 
-/* The last four bytes of the record. A state with 0 there may end before `left_out`, and one with 1
- * ends before `ahead`; all that follows a state is zeroes, so they are read in the same way. */
-#define VERSION    2u
+/* The last four bytes of the record. A state with 0 there may end before `left_out`, one with 1 ends
+ * before `ahead`, and one with 2 before the lives; all that follows a state is zeroes, so they are
+ * read in the same way. */
+#define VERSION    3u
 #define VERSION_AT (SPOOL_STATE_BYTES - 4)
 
 /* Exactly one of the two is there. */
@@ -109,10 +110,17 @@ static void receiving(const struct fields *f, struct site_receiving *in)
     }
 }
 
-static void all(const struct fields *f, struct site_state *state)
+static void life(const struct fields *f, struct replica_life *value)
+{
+    bounded(f, &value->unplanned, UINT32_MAX);
+    bounded(f, &value->site, REPLICA_NO_SITE);
+}
+
+/* Version 2 had, instead of claims, a bit for each site that was `ahead`. */
+static void all(const struct fields *f, struct site_state *state, uint32_t *ahead)
 {
     bounded(f, &state->role, SITE_ROLES - 1);
-    bounded(f, &state->life, UINT32_MAX);
+    bounded(f, &state->life.number, UINT32_MAX);
     wide(f, &state->last_id);
     instant(f, &state->clock);
     flag(f, &state->start.due);
@@ -127,8 +135,26 @@ static void all(const struct fields *f, struct site_state *state)
     bounded(f, &state->out.left_out, UINT32_MAX);
     flag(f, &state->in.has_dropped);
     flag(f, &state->out.is_partial);
-    bounded(f, &state->ahead, (1U << REPLICA_SITES_MAX) - 1);
+    bounded(f, ahead, (1U << REPLICA_SITES_MAX) - 1);
     flag(f, &state->out.resync_ordered);
+    life(f, &state->life);
+    life(f, &state->life_before);
+    bounded(f, &state->life_before.number, UINT32_MAX);
+    for (uint32_t i = 0; i < REPLICA_SITES_MAX; i++) {
+        wide(f, &state->claims[i]);
+    }
+    instant(f, &state->start.answer_by);
+}
+
+static void upgrade(struct site_state *state, uint32_t ahead)
+{
+    state->life.site = REPLICA_NO_SITE;
+    state->life_before = (struct replica_life){.number = state->life.number - 1};
+    for (uint32_t i = 0; i < REPLICA_SITES_MAX; i++) {
+        const struct replica_claim claim = {.life = {.number = state->life.number + 1, .site = i},
+                                            .is_pending = true};
+        state->claims[i] = (ahead >> i & 1) != 0 ? replica_claim_pack(claim) : 0;
+    }
 }
 
 void site_state_encode(const struct site_state *state, uint8_t bytes[SPOOL_STATE_BYTES])
@@ -136,15 +162,19 @@ void site_state_encode(const struct site_state *state, uint8_t bytes[SPOOL_STATE
     struct site_state copy = *state;
     struct encoder out = {.bytes = bytes, .capacity = VERSION_AT};
     memset(bytes, 0, SPOOL_STATE_BYTES);
-    all(&(struct fields){.out = &out}, &copy);
+    all(&(struct fields){.out = &out}, &copy, &(uint32_t){0});
     put_be32(bytes + VERSION_AT, VERSION);
 }
 
 bool site_state_decode(const uint8_t bytes[SPOOL_STATE_BYTES], struct site_state *out)
 {
     struct decoder in = {.bytes = bytes, .length = VERSION_AT};
+    uint32_t ahead = 0;
     *out = (struct site_state){0};
-    all(&(struct fields){.in = &in}, out);
+    all(&(struct fields){.in = &in}, out, &ahead);
+    if (get_be32(bytes + VERSION_AT) < 3) {
+        upgrade(out, ahead);
+    }
     return !in.failed && get_be32(bytes + VERSION_AT) <= VERSION &&
            (!out->can_cancel || out->in.point_count > 0);
 }

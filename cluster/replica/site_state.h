@@ -14,6 +14,7 @@
 
 #include "cluster/replica/replica.h"
 #include "cluster/replica/store/spool.h"
+#include "cluster/replica/wire/replica_claim.h"
 
 /* Tests and failovers add hidden points to those that are offered. */
 #define SITE_POINTS_MAX (2 * REPLICA_POINTS_MAX)
@@ -57,7 +58,7 @@ struct site_sending {
     bool resync_ordered; /* so it does not wait for its time */
     bool exported;
     bool log_open;     /* the disks may have writes that the log on disk lacks */
-    bool is_partial;   /* the replica has dropped pages (replica.h R10) */
+    bool is_partial;   /* the replica has dropped pages of a disk in use (replica.h R10) */
     uint32_t left_out; /* site_lacking_disks, when the last copy began */
     uint64_t base, transfer;
     struct site_cut cut;           /* that is being sent */
@@ -85,8 +86,10 @@ struct site_receiving {
 
 struct site_state {
     uint32_t role; /* enum site_role */
-    uint32_t life;
-    uint32_t ahead; /* a bit for each site that was last heard of in a later life (replica.h R5) */
+    /* A state before version 3 has REPLICA_NO_SITE for the site of its life. */
+    struct replica_life life, life_before; /* the second is what a cancelled failover returns to */
+    uint64_t
+        claims[REPLICA_SITES_MAX]; /* packed: its own, and the last that it heard of the others */
     uint64_t last_id;
     rt_time clock; /* runs while a node acts for the site, and never steps */
     /* A boot that is owed, and the order that it answers. */
@@ -95,6 +98,7 @@ struct site_state {
         uint32_t how; /* enum replica_how */
         uint32_t request;
         uint64_t cut;
+        rt_time answer_by; /* of a hand-over, on the site's clock; 0: the order has been answered */
     } start;
     bool can_cancel;            /* the last point undoes the failover */
     bool handing_over, reverse; /* `out.to` has yet to confirm a planned failover */

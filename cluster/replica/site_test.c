@@ -26,7 +26,8 @@ const char *site_test_start(struct site *site, uint32_t request, uint64_t cut)
     site->test.request = request;
     site->test.cut = cut;
     site_step(site, "start test");
-    SITE_SAY(site, REPLICA_LIFE, "", request, (int64_t)cut, REPLICA_HOW_TEST, site->state.life);
+    SITE_SAY(site, REPLICA_LIFE, "", request, (int64_t)cut, REPLICA_HOW_TEST,
+             site->state.life.number);
     return NULL;
 }
 

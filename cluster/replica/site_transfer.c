@@ -48,7 +48,7 @@ RT_BLOCKS static void take_turn(struct upload *upload)
     RT_ASSERT(upload->site->rt, !upload->in_request && turns->senders > 0);
     uint32_t ticket = turns->taken++;
     while ((int32_t)(ticket - turns->ended) >= (int32_t)TURNS_AT_ONCE) {
-        site_wait(upload->site->rt, &turns->passed, RT_FOREVER);
+        site_wait(upload->site->rt, &turns->passed, RT_FOREVER); /* TURN_NS_MAX, or a time-out */
     }
     upload->in_request = true;
     upload->request_began = rt_now(upload->site->rt);

@@ -208,7 +208,8 @@ void layout_adopt(struct vm_layout *vm, const struct layout *layout)
         RT_ASSERT(vm->rt,
                   strcmp(part->volume->settings->name, part->idle_settings->name) == 0); /* Y2 */
         /* An order that enlarges it may be under way. */
-        if (is_used && layout_size(layout, i) > part->volume->settings->grown_bytes) {
+        if (location != LAYOUT_NOWHERE && vm->locations[location].settings != NULL &&
+            layout_size(layout, i) > vm->locations[location].settings->grown_bytes) {
             location_set_size(vm, location, layout->sizes[i]);
         }
     }

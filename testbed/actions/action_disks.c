@@ -12,7 +12,8 @@
 
 #include <string.h>
 
-extern const struct action action_add_disk, action_move_storage, action_resize_disk;
+extern const struct action action_add_disk, action_remove_disk, action_move_storage,
+    action_resize_disk;
 
 enum side { AT_PRIMARY, AT_REPLICA, AT_THIRD_SITE };
 
@@ -103,6 +104,28 @@ static uint32_t node_of(const struct timeline_item *item)
     return world_keeper_of_vm(item->timeline->world, change->vm);
 }
 
+/* At the site of a replica disks can grow. One that the first site has left behind can be removed,
+ * so that the VM can go home, and be added again. */
+static bool is_possible_there(const struct timeline_item *item)
+{
+    const struct world *world = item->timeline->world;
+    const struct change *change = timeline_arguments(item);
+    const struct action *action = action_of(timeline_scenario_item(item));
+    const struct scenario_vm *vm = &world->scenario->vms[change->vm];
+    struct layout_view home;
+    if (action == &action_resize_disk ||
+        scenario_site_of(world->scenario, change->vm, item->target) == 0) {
+        return true;
+    }
+    if ((action != &action_add_disk && action != &action_remove_disk) ||
+        change->disk == QUANTITY_ABSENT || !vm->disks[change->disk - 1].replicate) {
+        return false;
+    }
+    return action == &action_add_disk ||
+           (world_see_layout(world, world->replicas[change->vm].sites[0].node, change->vm, &home) &&
+            home.parts[change->disk - 1].is_lacking);
+}
+
 RT_BLOCKS static enum rt_error carry_out(struct timeline_item *item,
                                          const struct world_machine *node, const char *reason,
                                          enum rt_error (*body)(struct timeline_item *item,
@@ -111,8 +134,7 @@ RT_BLOCKS static enum rt_error carry_out(struct timeline_item *item,
     const struct change *change = timeline_arguments(item);
     bool resizes = action_of(timeline_scenario_item(item)) == &action_resize_disk;
     struct disk_order order = {
-        .vm = (resizes ? world_layout : world_layout_at_first_site)(node->world, item->target,
-                                                                    change->vm),
+        .vm = is_possible_there(item) ? world_layout(node->world, item->target, change->vm) : NULL,
         .operation = {.kind = resizes ? VMS_RESIZE : VMS_DISK_CHANGE, .doing = reason}};
     enum rt_error err = order.vm != NULL
                             ? disk_order_begin(&order, world_service(node, &node_service_vms))
@@ -358,6 +380,14 @@ RT_BLOCKS static enum rt_error remove_work(struct timeline_item *item, struct wo
     return carry_out(item, node, "a disk is being removed from the VM", take_out);
 }
 
+static void declare_removal(struct scenario *scenario, const struct scenario_item *item,
+                            struct diagnostics *diagnostics)
+{
+    const struct change *change = action_arguments(item);
+    declare_plug(scenario, item, diagnostics);
+    layout_rules_plug_elsewhere(scenario, change->vm, change->source, diagnostics);
+}
+
 static void remove_start(struct timeline_item *item)
 {
     order_run(item, node_of(item), remove_work);
@@ -392,7 +422,7 @@ const struct action action_remove_disk = {
     .meaning = "Detach a SCSI disk from a VM.",
     .map = &remove_map,
     .create = resolve_name,
-    .declare = declare_plug,
+    .declare = declare_removal,
     .start = remove_start,
     .subject = remove_subject,
     ORDER_ACTION,
@@ -640,6 +670,7 @@ RT_BLOCKS static enum rt_error resize(struct timeline_item *item, struct disk_or
         .online = (enum resize_online)world->scenario->vms[change->vm].online_resize,
         .is_replicated = vm->replica.site_count > 0 && vm->disks[disk].replicate &&
                          vm == world_vm_at_primary(world, change->vm),
+        .has_copies = vm->replica.site_count > 0 && vm->disks[disk].replicate,
     };
     return disk_order_resize(order, &options);
 }

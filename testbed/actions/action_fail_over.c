@@ -188,6 +188,16 @@ static void start(struct timeline_item *item)
     order_run(item, world_group_owner(world, contact, order->vm, &info), move);
 }
 
+static void wake(struct timeline_item *item)
+{
+    const struct fail_over *order = timeline_arguments(item);
+    if (order->how != HOW_UNSET) {
+        replica_order_wake(item, order->vm);
+    } else {
+        order_wake(item);
+    }
+}
+
 /* ---- properties and report ---- */
 
 static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
@@ -273,7 +283,7 @@ const struct action action_fail_over = {
     .subject = subject,
     .common_properties = &order_properties,
     .readings = replica_order_readings,
-    .wake = order_wake,
+    .wake = wake,
     .go_on = order_go_on,
     .headline = headline,
     .tell = tell,

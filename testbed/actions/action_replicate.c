@@ -21,7 +21,9 @@ static const struct schema_choice verbs[] = {
      "goes on, and starts a first copy or resynchronisation that is waiting"},
     {"resync", REPLICA_RESYNC,
      "gives up the log and compares the disks, as after a change to them while the VM was off"},
-    {"reverse", REPLICA_REVERSE, "completes a failover, and replicates back to the former primary"},
+    {"reverse", REPLICA_REVERSE,
+     "completes a failover, and replicates back to the former primary; with three sites, a second "
+     "one turns to the next site on the way home"},
     {"revert", REPLICA_REVERT,
      "sets the replica back to a recovery point, as restoring a backup of it would"},
     {"damage", REPLICA_DAMAGE,
@@ -117,6 +119,12 @@ static void start(struct timeline_item *item)
     replica_order_give(item, given->vm, at_receiver ? receiver : sender, order);
 }
 
+static void wake(struct timeline_item *item)
+{
+    const struct replicate *given = timeline_arguments(item);
+    replica_order_wake(item, given->vm);
+}
+
 static void subject(struct report_text *text, const struct scenario *scenario,
                     const struct scenario_item *item)
 {
@@ -143,5 +151,8 @@ const struct action action_replicate = {
     .start = start,
     .readings = replica_order_readings,
     .subject = subject,
-    ORDER_ACTION,
+    .common_properties = &order_properties,
+    .wake = wake,
+    .go_on = order_go_on,
+    .tell = order_tell,
 };

@@ -27,13 +27,11 @@ void snapshot_order_want_folder(struct scenario *scenario, struct scenario_item 
     snapshot_rules_want(scenario, action->vm, action->source);
 }
 
-void snapshot_order_start(struct timeline_item *item,
-                          enum rt_error (*work)(struct timeline_item *item,
-                                                struct world_machine *node))
+static void start_on(struct timeline_item *item, uint32_t node,
+                     enum rt_error (*work)(struct timeline_item *item, struct world_machine *node))
 {
     const struct snapshot_action *action = timeline_arguments(item);
     const struct world *world = item->timeline->world;
-    uint32_t node = world_keeper_of_vm(world, action->vm);
     const struct scenario_vm *vm = scenario_vm_on(world->scenario, action->vm, node);
     if (scenario_folder_moves(vm) || storage_reaches(world->scenario, node, &vm->folder)) {
         order_run(item, node, work);
@@ -41,6 +39,14 @@ void snapshot_order_start(struct timeline_item *item,
         order_end(item, ORDER_REFUSED, "its snapshots lie on %s, which %s does not reach",
                   storage_place_of(world->scenario, &vm->folder), world->nodes[node].name);
     }
+}
+
+void snapshot_order_start(struct timeline_item *item,
+                          enum rt_error (*work)(struct timeline_item *item,
+                                                struct world_machine *node))
+{
+    const struct snapshot_action *action = timeline_arguments(item);
+    start_on(item, world_keeper_of_vm(item->timeline->world, action->vm), work);
 }
 
 enum rt_error snapshot_order_give(struct timeline_item *item, struct world_machine *node,
@@ -257,7 +263,8 @@ static const struct schema_map delete_map = {
     .shorthand = "vm",
     .meaning = "Deletes a snapshot at once, and ends when its disks are merged. The VM may run and "
                "migrate meanwhile. If a crash fails the action, the merge goes on where the VM "
-               "starts next.",
+               "starts next. If a replicated VM has no such snapshot where it runs, the order "
+               "goes to the site at which a failover has left one.",
 };
 
 static void check_delete(struct scenario *scenario, struct scenario_item *item,
@@ -290,9 +297,31 @@ RT_BLOCKS static enum rt_error delete_snapshot(struct timeline_item *item,
     return err;
 }
 
+static bool has_snapshot(const struct timeline_item *item, uint32_t node)
+{
+    const struct snapshot_action *action = timeline_arguments(item);
+    const struct judge_snapshots *facts =
+        judge_snapshots_on(item->timeline->judge, action->vm, node);
+    bool has = false;
+    for (uint32_t i = 0; facts != NULL && i < facts->tree.count; i++) {
+        const char *name = facts->tree.layers[i].name;
+        has |= action->name != NULL ? strcmp(name, action->name) == 0 : name[0] != 0;
+    }
+    return has;
+}
+
+/* A failover leaves snapshots behind, where they keep the disks from growing. */
 static void start_delete(struct timeline_item *item)
 {
-    snapshot_order_start(item, delete_snapshot);
+    const struct snapshot_action *action = timeline_arguments(item);
+    const struct world *world = item->timeline->world;
+    const struct scenario_replica *replica = &world->scenario->vms[action->vm].replica;
+    uint32_t node = world_keeper_of_vm(world, action->vm);
+    for (uint32_t site = 0; site < replica->site_count && !has_snapshot(item, node); site++) {
+        uint32_t other = world_keeper_at_site(world, replica->presences[site]);
+        node = has_snapshot(item, other) ? other : node;
+    }
+    start_on(item, node, delete_snapshot);
 }
 
 static void *find_merging(void *context, const struct record *record)

@@ -146,24 +146,25 @@ void fail_over_sites_subject(struct report_text *text, const struct scenario *sc
 static void add_loss(struct report_text *text, const struct judge_failover *failover)
 {
     char figure[REPORT_FIGURE_BYTES];
-    if (failover->lost_bytes == 0 && failover->lacking_count == 0) {
+    bool lacks = failover->lacking_count > 0 && failover->kept_by == failover->to;
+    if (failover->lost_bytes == 0) {
         report_add(text, "lost nothing");
         return;
     }
-    report_add(text, "lost ");
-    if (failover->lacking_count > 0) {
-        report_add(text, "the writes to disk %u", failover->lacking_disk);
+    if (!lacks) {
+        report_add(text, "lost the last %s of writes", report_time(failover->lost, figure));
+    } else {
+        report_add(text, "lost the writes to disk %u", failover->lacking_disk);
         if (failover->lacking_count > 1) {
             report_add(text, " and %u more", failover->lacking_count - 1);
         }
         report_add(text, ", which the new site lacks");
-        if (failover->lost_bytes == 0) {
-            return;
-        }
-        report_add(text, ", and ");
     }
-    report_add(text, "the last %s of writes", report_time(failover->lost, figure));
-    report_add(text, " (%s", report_size(failover->lost_bytes, figure));
+    if (lacks && failover->lost_bytes > failover->lacking_bytes) {
+        report_add(text, ", and the last %s of the other writes",
+                   report_time(failover->lost_since_cut, figure));
+    }
+    report_add(text, " (%s%s", lacks ? "in all " : "", report_size(failover->lost_bytes, figure));
     if (failover->lost_records > 0) {
         report_add(
             text, ", %s",
@@ -200,12 +201,16 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
             report_add(&text, ", was down for %s", report_time(failover->downtime, figure));
         }
         report_add(&text, " and ");
+        if (failover->kept_by != failover->to) {
+            report_add(&text, "then yielded to %s, so it ",
+                       scenario_site_name(teller->scenario, order->vm, failover->kept_by));
+        }
         add_loss(&text, failover);
         if (failover->both_ran > 0) {
             report_add(&text, "; it ran at both sites for %s",
                        report_time(failover->both_ran, figure));
         }
-        bool lost = failover->lost_bytes > 0 || failover->lacking_count > 0;
+        bool lost = failover->lost_bytes > 0;
         traits =
             (struct sentence_traits){lost ? HARM_LOST_DATA : HARM_INTERRUPTION,
                                      lost ? failover->lost : failover->downtime, "failed over", vm};

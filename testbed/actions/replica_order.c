@@ -1,9 +1,14 @@
 /* testbed/actions/replica_order.c - finds the node that takes an order, and hears its answer. */
 #include "testbed/actions/replica_order.h"
 
+#include "testbed/judge/judge_replica.h"
 #include "testbed/language/loader.h"
+#include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/world/node_services.h"
+
+#define SILENCE_MINUTES 5
+#define MINUTE_NS       (60 * SIM_S)
 
 bool replica_order_check(const struct scenario *scenario, uint32_t vm,
                          const struct yaml_node *source, struct diagnostics *diagnostics)
@@ -23,6 +28,37 @@ uint32_t replica_order_partner(const struct world_replica *replica)
     return to != REPLICA_NO_SITE ? to : replica->former;
 }
 
+/* A durable order is with the old primary until the failover has reached its new site. */
+static uint32_t site_with_order(const struct timeline_item *item, uint32_t vm)
+{
+    const struct world *world = item->timeline->world;
+    const struct judge_failover *failover = judge_failover(item->timeline->judge, item->number);
+    if (item->target != SIM_NONE) {
+        return scenario_site_of(world->scenario, vm, item->target);
+    }
+    return failover->how != REPLICA_HOW_NONE ? failover->to : world->replicas[vm].primary;
+}
+
+void replica_order_wake(struct timeline_item *item, uint32_t vm)
+{
+    const struct world *world = item->timeline->world;
+    order_wake(item);
+    if (item->ended) {
+        return;
+    }
+    const struct judge_site *site =
+        &judge_replica(item->timeline->judge, vm)->sites[site_with_order(item, vm)];
+    const struct world_machine *node = &world->nodes[site->node];
+    bool is_on = machine_is_on(node->machine);
+    sim_event_arm(world->sim, item->event, sim_now(world->sim) + MINUTE_NS);
+    if ((!is_on || machine_is_frozen(node->machine)) &&
+        sim_now(world->sim) - site->off_since >= SILENCE_MINUTES * MINUTE_NS) {
+        order_end(item, ORDER_FAILED,
+                  "%s has %s for %d min; the order may still take effect if it comes back",
+                  node->name, is_on ? "hung" : "been down", SILENCE_MINUTES);
+    }
+}
+
 void replica_order_give(struct timeline_item *item, uint32_t vm, uint32_t site,
                         struct replica_order order)
 {
@@ -30,6 +66,9 @@ void replica_order_give(struct timeline_item *item, uint32_t vm, uint32_t site,
     struct replica_service *service =
         order_service(item, world->replicas[vm].sites[site].node, &node_service_replica);
     order.request = order_request(item);
+    if (service != NULL && world->stand_in == NULL) {
+        sim_event_arm(world->sim, item->event, sim_now(world->sim) + MINUTE_NS);
+    }
     if (service != NULL && replica_order(service, world->scenario->vms[vm].name, &order) != RT_OK) {
         order_end(item, ORDER_REFUSED, "%s has no memory for it", world->nodes[item->target].name);
     }

@@ -470,17 +470,33 @@ static void take_replica_step(void *context, const struct record *record)
     }
 }
 
+static void go_on_at_site(struct judge *judge, const struct record *record, uint32_t site)
+{
+    struct scenario_part part = {SCENARIO_VM, (uint32_t)record->values[0]};
+    const struct judge_site *there = &judge_replica(judge, part.index)->sites[site];
+    if (there->running != 0) {
+        moves_again(judge, part, record->time);
+        judge->vms[part.index].state = JUDGE_VM_RUNNING;
+        judge->vms[part.index].node = there->node;
+        judge_changed(judge, part);
+    }
+}
+
 /* When a failover is cancelled, a former primary that never stopped is the VM again. */
 static void take_replica_life(void *context, const struct record *record)
 {
-    struct judge *judge = context;
-    struct scenario_part part = {SCENARIO_VM, (uint32_t)record->values[0]};
-    const struct judge_replica *replica = judge_replica(judge, part.index);
-    if (record->values[4] == REPLICA_HOW_CANCELLED &&
-        replica->sites[replica->former].running != 0) {
-        moves_again(judge, part, record->time);
-        judge->vms[part.index].state = JUDGE_VM_RUNNING;
-        judge->vms[part.index].node = replica->sites[replica->former].node;
+    const struct judge_replica *replica = judge_replica(context, (uint32_t)record->values[0]);
+    if (record->values[4] == REPLICA_HOW_CANCELLED) {
+        go_on_at_site(context, record,
+                      replica->primary != record->values[1] ? replica->primary : replica->former);
+    }
+}
+
+/* So it is when a failover yields to an earlier one. */
+static void take_replica_locked(void *context, const struct record *record)
+{
+    if (record->values[2] == 0) {
+        go_on_at_site(context, record, (uint32_t)record->values[4]);
     }
 }
 
@@ -590,6 +606,7 @@ const struct reading judge_migration_readings[] = {
     READS(vms_record_kinds[VMS_RECORD_STOPS], take_host_stops),
     READS(replica_record_kinds[REPLICA_STEP], take_replica_step),
     READS(replica_record_kinds[REPLICA_LIFE], take_replica_life),
+    READS(replica_record_kinds[REPLICA_LOCKED], take_replica_locked),
     READS(groups_record_kinds[GROUPS_OFFLINE], take_group_offline),
     READS(groups_record_kinds[GROUPS_OWNED], take_group_owned),
     READS(run_record_kinds[RUN_DRAIN_MOVES], take_drain_move),

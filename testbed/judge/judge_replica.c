@@ -252,6 +252,7 @@ static void take_machine(void *context, const struct record *record)
         for (uint32_t site = 0; entry != NULL && site < REPLICA_SITES_MAX; site++) {
             if (entry->facts.sites[site].node == part.index) {
                 entry->facts.sites[site].is_off = strcmp(record->text, "thawed") != 0;
+                entry->facts.sites[site].off_since = record->time;
                 judge_changed(state->judge, entry->part);
             }
         }
@@ -266,6 +267,40 @@ static void failover_changed(const struct state *state, const struct judge_failo
                   (struct scenario_part){SCENARIO_ACTION, (uint32_t)(failover - state->failovers)});
 }
 
+/* Where another failover has followed, the loss stays. */
+static void take_cancel(struct entry *entry, uint32_t site)
+{
+    struct judge_replica *replica = &entry->facts;
+    const struct judge_failover *cancelled = replica->sites[site].failover;
+    if (site == replica->primary && cancelled != NULL) {
+        replica->lost_records -= cancelled->lost_records;
+    }
+    replica->sites[site].failover = NULL;
+    replica_rank_last(site, entry->state->scenario->vms[entry->part.index].replica.site_count,
+                      &replica->primary, &replica->former);
+    replica->failover = replica->sites[replica->primary].failover;
+    if (replica->failover != NULL) {
+        replica->failover->kept_by = replica->primary;
+    }
+}
+
+static void take_locked(void *context, const struct record *record)
+{
+    struct entry *entry = context;
+    struct judge_replica *replica = &entry->facts;
+    uint32_t winner = (uint32_t)record->values[4];
+    if (record->values[2] != 0 || record->values[1] != replica->primary ||
+        replica->sites[winner].failover == NULL) {
+        return;
+    }
+    before_age_changes(entry, record->time);
+    if (replica->sites[replica->primary].failover != NULL) {
+        replica->sites[replica->primary].failover->kept_by = winner;
+    }
+    replica_rank_first(winner, &replica->primary, &replica->former);
+    after_age_changed(entry);
+}
+
 static void take_life(void *context, const struct record *record)
 {
     struct entry *entry = context;
@@ -274,13 +309,13 @@ static void take_life(void *context, const struct record *record)
     struct judge_failover *failover = &entry->state->failovers[record->values[2] - 1];
     before_age_changes(entry, record->time);
     if (how == REPLICA_HOW_CANCELLED) {
-        replica->lost_records -= replica->failover != NULL ? replica->failover->lost_records : 0;
-        replica->failover = NULL;
-        replica->primary = replica->former;
+        take_cancel(entry, (uint32_t)record->values[1]);
     } else if (failover->how == REPLICA_HOW_NONE) {
         *failover = (struct judge_failover){.how = how,
                                             .from = replica->primary,
                                             .to = (uint32_t)record->values[1],
+                                            .kept_by = (uint32_t)record->values[1],
+                                            .began = record->time,
                                             .cut = time_of_cut(entry, record->values[3]),
                                             .started = SIM_NEVER,
                                             .downtime = SIM_NEVER,
@@ -289,9 +324,8 @@ static void take_life(void *context, const struct record *record)
             replica->test = failover;
             entry->test_ledgers = 0;
         } else {
-            replica->failover = failover;
-            replica->former = replica->primary;
-            replica->primary = failover->to;
+            replica->failover = replica->sites[failover->to].failover = failover;
+            replica_rank_first(failover->to, &replica->primary, &replica->former);
             replica->sites[failover->from].latest =
                 how == REPLICA_HOW_PLANNED ? failover->cut : SIM_NEVER;
         }
@@ -303,15 +337,17 @@ static void take_loss(void *context, const struct record *record)
 {
     struct entry *entry = context;
     struct judge_failover *failover = &entry->state->failovers[record->values[2] - 1];
-    const struct judge_site *from = &entry->facts.sites[failover->from];
-    if (failover == entry->facts.failover) {
+    const struct judge_site *from = &entry->facts.sites[record->values[6]];
+    sim_time until = from->running != 0 ? record->time : from->stopped;
+    if (failover->how != REPLICA_HOW_TEST) {
         entry->facts.lost_records += (uint64_t)record->values[5] - failover->lost_records;
     }
     failover->lost_bytes = (uint64_t)record->values[4];
     failover->lost_records = (uint64_t)record->values[5];
-    failover->lost = 0;
+    failover->lost = failover->lost_since_cut = 0;
     if (failover->lost_bytes > 0) {
-        RAISE(failover->lost, (from->running != 0 ? record->time : from->stopped) - failover->cut);
+        RAISE(failover->lost, until - record->values[7]);
+        RAISE(failover->lost_since_cut, until - failover->cut);
     }
     failover_changed(entry->state, failover);
 }
@@ -320,6 +356,7 @@ static void take_lacking(void *context, const struct record *record)
 {
     const struct entry *entry = context;
     struct judge_failover *failover = &entry->state->failovers[record->values[2] - 1];
+    failover->lacking_bytes += (uint64_t)record->values[4];
     if (failover->lacking_count++ == 0) {
         failover->lacking_disk = (uint32_t)record->values[3];
     }
@@ -334,12 +371,11 @@ static struct judge_site *site_of_host(struct entry *entry, const struct record 
 static void take_runs(void *context, const struct record *record)
 {
     struct entry *entry = context;
-    struct judge_failover *failover = entry->facts.failover;
     struct judge_site *site = site_of_host(entry, record);
+    struct judge_failover *failover = site->failover;
     site->running = record->values[0];
     site->since = record->time;
-    if (failover != NULL && failover->started == SIM_NEVER &&
-        site == &entry->facts.sites[failover->to]) {
+    if (failover != NULL && failover->started == SIM_NEVER) {
         const struct judge_site *from = &entry->facts.sites[failover->from];
         failover->started = record->time;
         failover->downtime = from->running != 0 && from != site ? 0 : record->time - from->stopped;
@@ -347,13 +383,19 @@ static void take_runs(void *context, const struct record *record)
     }
 }
 
-static void note_both_ran(const struct judge_replica *replica, sim_time now)
+/* `stops` NULL: all do. Of two sites that each took the VM from the other, the later one counts. */
+static void note_both_ran(const struct judge_replica *replica, const struct judge_site *stops,
+                          sim_time now)
 {
-    const struct judge_site *one = &replica->sites[replica->former],
-                            *other = &replica->sites[replica->primary];
-    if (replica->failover != NULL && one != other && one->running != 0 && other->running != 0) {
-        replica->failover->both_ran +=
-            now - (one->since > other->since ? one->since : other->since);
+    for (const struct judge_site *to = replica->sites; to < replica->sites + REPLICA_SITES_MAX;
+         to++) {
+        const struct judge_site *from =
+            to->failover != NULL ? &replica->sites[to->failover->from] : to;
+        if (from != to && from->running != 0 && to->running != 0 &&
+            (stops == NULL || stops == from || stops == to) &&
+            (from->failover == NULL || from->failover->began < to->failover->began)) {
+            to->failover->both_ran += now - (from->since > to->since ? from->since : to->since);
+        }
     }
 }
 
@@ -362,7 +404,7 @@ static void take_stops(void *context, const struct record *record)
     struct entry *entry = context;
     struct judge_site *site = site_of_host(entry, record);
     if (site->running == record->values[0]) {
-        note_both_ran(&entry->facts, record->time);
+        note_both_ran(&entry->facts, site, record->time);
         site->running = 0;
         site->stopped = record->time;
     }
@@ -418,6 +460,7 @@ static const struct reading readings[] = {
     READS_INTO(replica_record_kinds[REPLICA_LOG_LOST], by_number, take_log_lost),
     READS_INTO(replica_record_kinds[REPLICA_ERROR], by_number, take_error),
     READS_INTO(replica_record_kinds[REPLICA_LIFE], by_number, take_life),
+    READS_INTO(replica_record_kinds[REPLICA_LOCKED], by_number, take_locked),
     READS_INTO(replica_truth_kinds[REPLICA_LOSS], by_number, take_loss),
     READS_INTO(replica_truth_kinds[REPLICA_LACKS], by_number, take_lacking),
     READS_INTO(vm_record_kinds[VM_RUNS], by_origin, take_runs),
@@ -442,6 +485,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
         }
         struct entry *entry = state->vms[i] = arena_alloc(arena, sizeof *entry);
         entry->state = state;
+        entry->facts.former = 1;
         entry->facts.legs[0].is_usable = entry->facts.legs[1].is_usable =
             settings->first_copy.by == REPLICA_SEED_DONE;
         entry->part = (struct scenario_part){SCENARIO_VM, i};
@@ -461,7 +505,7 @@ static void finish(void *context, sim_time now)
     for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
         if (state->vms[i] != NULL) {
             note_ages(&state->vms[i]->facts, now);
-            note_both_ran(&state->vms[i]->facts, now);
+            note_both_ran(&state->vms[i]->facts, NULL, now);
         }
     }
 }

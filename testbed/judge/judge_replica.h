@@ -35,8 +35,10 @@ struct judge_site {
     uint32_t node;
     sim_time every_ns; /* at which it receives */
     bool is_off;
-    struct judge_status status[2]; /* as the primary, and as the middle site */
-    sim_time latest;               /* when its latest cut was made; SIM_NEVER: it has none */
+    sim_time off_since;              /* when its node last lost power, or began to hang */
+    struct judge_failover *failover; /* that took the VM there last, unless it was cancelled */
+    struct judge_status status[2];   /* as the primary, and as the middle site */
+    sim_time latest;                 /* when its latest cut was made; SIM_NEVER: it has none */
     uint32_t points, consistent_points;
     int64_t running; /* the instance that runs there, or 0 */
     sim_time since, stopped;
@@ -46,9 +48,12 @@ struct judge_site {
 struct judge_failover {
     enum replica_how how; /* REPLICA_HOW_NONE: it did not */
     uint32_t from, to;    /* sites */
-    sim_time cut, started, downtime, lost, both_ran;
+    uint32_t kept_by;     /* `to`, or the site of an earlier failover that it had to yield to */
+    sim_time began, cut, started, downtime, both_ran;
+    sim_time lost, lost_since_cut; /* the first is longer if a disk is lacking */
     uint64_t lost_bytes, lost_records;
-    /* Beyond that, the disks whose writes the new site lacks altogether, and the first of them. */
+    /* Of that, the disks whose writes the new site lacks altogether, and the first of them. */
+    uint64_t lacking_bytes;
     uint32_t lacking_count, lacking_disk;
     uint64_t found, missing; /* by the ledgers of a test copy, when it booted */
 };

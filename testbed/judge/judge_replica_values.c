@@ -155,9 +155,9 @@ struct expression_value judge_replica_value(const struct judge *judge, struct sc
     bool sends = status.known && status.to != REPLICA_NO_SITE;
     /* Until a failover is completed, the points are where the VM runs. */
     bool keeps_own = !sends || status.state == REPLICA_STATE_FAILOVER_PENDING;
-    const struct judge_site *keeper = &replica->sites[leg == 1    ? 2
-                                                      : keeps_own ? replica->primary
-                                                                  : status.to];
+    const struct judge_site *with_points = &replica->sites[leg == 1    ? 2
+                                                           : keeps_own ? replica->primary
+                                                                       : status.to];
     sim_time latest = judge_replica_latest(replica, leg), age_max = replica->legs[leg].age_max;
     sim_time age = latest != SIM_NEVER ? judge_now(judge) - latest : 0;
     switch (property->id % EXTENDED) {
@@ -173,9 +173,9 @@ struct expression_value judge_replica_value(const struct judge *judge, struct sc
     case AGE_MAX:
         return known_if(age + age_max > 0, (uint64_t)(age > age_max ? age : age_max));
     case POINTS:
-        return value_count(keeper->points);
+        return value_count(with_points->points);
     case CONSISTENT_POINTS:
-        return value_count(keeper->consistent_points);
+        return value_count(with_points->consistent_points);
     case LOG:
         return value_count(status.pending);
     case ERRORS:

@@ -1,4 +1,4 @@
-/* testbed/language/replica_truth.c - the table of record kinds. */
+/* testbed/language/replica_truth.c - the table of record kinds, and the ranks of sites. */
 #include "testbed/language/replica_truth.h"
 
 #define FIELDS(...) .fields = {{"vm", RT_UNIT_NUMBER}, {"site", RT_UNIT_NUMBER}, __VA_ARGS__}
@@ -18,13 +18,30 @@ const struct rt_record_kind replica_truth_kinds[REPLICA_TRUTHS] = {
          FIELDS({"cut", RT_UNIT_NUMBER}, {"occasion", RT_UNIT_NUMBER}, {"pages", RT_UNIT_PAGES},
                 {"wrong", RT_UNIT_PAGES}, {"disk", RT_UNIT_NUMBER}, {"page", RT_UNIT_NUMBER})},
     [REPLICA_LOSS] = {.name = "replica.loss",
-                      .meaning = "The writes, and the durable ledger records, that the former "
-                                 "primary has and a failover lacks.",
+                      .meaning =
+                          "The writes, and the durable ledger records, that a failover has lost: "
+                          "those that site `from` has made on all disks since that instant.",
                       FIELDS({"request", RT_UNIT_NUMBER}, {"how", RT_UNIT_NUMBER},
-                             {"bytes", RT_UNIT_BYTES}, {"records", RT_UNIT_COUNT})},
+                             {"bytes", RT_UNIT_BYTES}, {"records", RT_UNIT_COUNT},
+                             {"from", RT_UNIT_NUMBER}, {"since", RT_UNIT_NS})},
     [REPLICA_LACKS] = {.name = "replica.lacks-disk",
                        .meaning = "The former primary has written to a disk that the site of a "
                                   "failover has removed and cannot reach. Disks count from 1.",
                        FIELDS({"request", RT_UNIT_NUMBER}, {"disk", RT_UNIT_NUMBER},
                               {"bytes", RT_UNIT_BYTES})},
 };
+
+void replica_rank_first(uint32_t site, uint32_t *primary, uint32_t *former)
+{
+    *former = site != *primary ? *primary : *former;
+    *primary = site;
+}
+
+void replica_rank_last(uint32_t site, uint32_t site_count, uint32_t *primary, uint32_t *former)
+{
+    uint32_t third = site_count > 2 ? 0 + 1 + 2 - *primary - *former : site;
+    if (site == *primary || site == *former) {
+        *primary = site == *primary ? *former : *primary;
+        *former = third;
+    }
+}

@@ -21,7 +21,7 @@ struct size_promise {
 struct watched {
     uint8_t *promises;          /* by disk */
     struct size_promise *sizes; /* by disk, then by site */
-    /* Of a replicated VM. Changes are made and judged at the first site only. */
+    /* Of a replicated VM. Changes are judged at the first site only. */
     int64_t site, former_site;
 };
 
@@ -60,15 +60,22 @@ static void take_life(void *context, const struct record *record)
     }
 }
 
+static void make_promise(struct oracle_run *oracle, const struct record *record, enum promise what)
+{
+    uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
+    if (scenario_site_of(oracle->scenario, (uint32_t)record->values[0], node) == 0) {
+        *promise_of(oracle, record->values[0], record->values[1]) = (uint8_t)what;
+    }
+}
+
 static void take_changing(void *context, const struct record *record)
 {
-    *promise_of(context, record->values[0], record->values[1]) = EITHER;
+    make_promise(context, record, EITHER);
 }
 
 static void take_changed(void *context, const struct record *record)
 {
-    *promise_of(context, record->values[0], record->values[1]) =
-        record->values[2] != 0 ? ADDED : REMOVED;
+    make_promise(context, record, record->values[2] != 0 ? ADDED : REMOVED);
 }
 
 /* The guest resumes with the disks that it had then, and finishes its requests to them. */

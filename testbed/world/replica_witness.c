@@ -10,6 +10,7 @@
 #include "sim/assert.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/world/disk_witness.h"
+#include "testbed/world/replica_losses.h"
 #include "testbed/world/stored_vm.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_private.h"
@@ -28,7 +29,7 @@ struct cut {
     struct era *era;
     uint32_t mark;
     const bool *left_out; /* by disk, as it was in the site when the cut was made */
-    uint64_t written;     /* bytes, over all lives that led to it */
+    const struct replica_mark *place;
     struct cut *older;
     struct guest_receipt receipts[];
 };
@@ -40,18 +41,13 @@ struct replica_witness {
     struct era *eras;
     struct cut *cuts;
     struct site {
-        struct era *era;      /* NULL: it has made no cut since its witnesses were reset */
-        const bool *left_out; /* by disk: its last copy has (replica.h R10); NULL: none */
-        uint64_t written_offset;
-        uint64_t written_before[VM_DISKS_MAX]; /* its last failover, by disk */
-        const struct cut *checked;             /* last, after a merge */
-        uint32_t merges;                       /* in a row up to that */
-        bool intact;                           /* its disks should still hold that */
-        int64_t test;                          /* the request of its test copy */
+        struct era *era;           /* NULL: it has made no cut since its witnesses were reset */
+        const bool *left_out;      /* by disk: its last copy has (replica.h R10); NULL: none */
+        const struct cut *checked; /* last, after a merge */
+        uint32_t merges;           /* in a row up to that */
+        bool intact;               /* its disks should still hold that */
+        int64_t test;              /* the request of its test copy */
     } sites[REPLICA_SITES_MAX];
-    /* The last failover. */
-    const struct cut *failed_over_to;
-    int64_t life[RECORD_VALUES_MAX];
 };
 
 static struct block_witness *disk_witness(const struct replica_witness *witness, uint32_t spec,
@@ -68,18 +64,6 @@ static struct guest_receipt *receipts_of(const struct replica_witness *witness, 
 static bool is_ledger_replicated(const struct scenario_vm *vm, uint32_t ledger)
 {
     return vm->disks[vm->guest.ledgers[ledger].disk - 1].replicate;
-}
-
-static uint64_t written_at(const struct replica_witness *witness, uint32_t site)
-{
-    uint64_t bytes = witness->sites[site].written_offset;
-    for (uint32_t i = 0; i < witness->vm->disk_count; i++) {
-        if (witness->vm->disks[i].replicate) {
-            bytes += block_witness_written(
-                disk_witness(witness, witness->vm->replica.presences[site], i));
-        }
-    }
-    return bytes;
 }
 
 /* ---- cuts ---- */
@@ -99,7 +83,7 @@ static void take_cut(struct replica_witness *witness, uint32_t site, int64_t id)
     *cut = (struct cut){.id = id,
                         .era = era,
                         .left_out = witness->sites[site].left_out,
-                        .written = written_at(witness, site),
+                        .place = replica_losses_mark(witness->replica->losses, site),
                         .older = witness->cuts};
     witness->cuts = cut;
     memcpy(cut->receipts, receipts_of(witness, vm->replica.presences[site]), receipt_bytes);
@@ -115,7 +99,7 @@ static void take_cut(struct replica_witness *witness, uint32_t site, int64_t id)
 }
 
 /* By disk: whether it was removed and is out of the site's reach. NULL: none is. */
-static const bool *lacking_at(const struct replica_witness *witness, uint32_t site)
+static bool *lacking_at(const struct replica_witness *witness, uint32_t site)
 {
     struct world *world = witness->world;
     struct layout_view view;
@@ -291,41 +275,6 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
 
 /* ---- lives ---- */
 
-/* `life` has the values of a REPLICA_LIFE. */
-static void say_loss(const struct replica_witness *witness, uint32_t former, const struct cut *cut,
-                     const int64_t *life)
-{
-    const struct guest_receipt *now = receipts_of(witness, witness->vm->replica.presences[former]);
-    uint64_t written = written_at(witness, former);
-    int64_t values[] = {life[0],
-                        life[1],
-                        life[2],
-                        life[4],
-                        written > cut->written ? (int64_t)(written - cut->written) : 0,
-                        0};
-    for (uint32_t i = 0; i < witness->vm->guest.ledger_count; i++) {
-        if (is_ledger_replicated(witness->vm, i) && now[i].durable > cut->receipts[i].durable) {
-            values[5] += (int64_t)(now[i].durable - cut->receipts[i].durable);
-        }
-    }
-    world_say_truth(witness->replica, REPLICA_LOSS, values, "");
-}
-
-/* What was written to a disk that the new site lacks is not there, however recent the cut. */
-static void say_lacking(const struct replica_witness *witness, uint32_t former, const int64_t *life)
-{
-    const bool *lacking = lacking_at(witness, (uint32_t)life[1]);
-    for (uint32_t i = 0; lacking != NULL && i < witness->vm->disk_count; i++) {
-        uint64_t bytes = block_witness_written(
-                             disk_witness(witness, witness->vm->replica.presences[former], i)) -
-                         witness->sites[former].written_before[i];
-        if (lacking[i] && witness->vm->disks[i].replicate && bytes > 0) {
-            int64_t values[] = {life[0], life[1], life[2], (int64_t)i + 1, (int64_t)bytes};
-            world_say_truth(witness->replica, REPLICA_LACKS, values, "");
-        }
-    }
-}
-
 /* A disk that is not replicated stays as that site left it; a test copy's begins empty. */
 static void seed(const struct replica_witness *witness, uint32_t site, const struct cut *cut,
                  bool is_test)
@@ -354,36 +303,40 @@ static void seed(const struct replica_witness *witness, uint32_t site, const str
     }
 }
 
+/* By disk: whether the primary's VM has it, and the site lacks it. NULL: no disk is lacking. */
+static const bool *missed_at(const struct replica_witness *witness, uint32_t site)
+{
+    const struct world_replica *replica = witness->replica;
+    bool *lacking = lacking_at(witness, site);
+    struct layout_view view;
+    bool is_known =
+        lacking != NULL &&
+        world_see_layout(witness->world, replica->sites[replica->primary].node, replica->vm, &view);
+    for (uint32_t i = 0; is_known && i < witness->vm->disk_count; i++) {
+        lacking[i] = lacking[i] && view.parts[i].is_attached;
+    }
+    return lacking;
+}
+
 static void take_life(struct replica_witness *witness, uint32_t site, const int64_t *values)
 {
+    struct replica_losses *losses = witness->replica->losses;
     const struct cut *cut = find_cut(witness, values[3]);
     if (values[4] == REPLICA_HOW_CANCELLED) {
         forget_content(witness, site);
-        witness->sites[site].checked = witness->failed_over_to = NULL;
-        return;
-    }
-    if (values[4] == REPLICA_HOW_TEST) {
-        say_loss(witness, witness->replica->primary, cut, values);
-        say_lacking(witness, witness->replica->primary, values);
+        witness->sites[site].checked = NULL;
+        replica_losses_cancel(losses, site);
+    } else if (values[4] == REPLICA_HOW_TEST) {
+        replica_losses_fail_over(losses, values, cut->place, missed_at(witness, site));
         seed(witness, site, cut, true);
         witness->sites[site].test = values[2];
-        return;
+    } else if (!replica_losses_knows(losses, values[2])) { /* else said again after a restart */
+        check(witness, site, cut, REPLICA_BEFORE_BOOT);
+        replica_losses_fail_over(losses, values, cut->place, missed_at(witness, site));
+        forget_content(witness, site);
+        seed(witness, site, cut, false);
+        replica_losses_boot(losses, site);
     }
-    if (witness->life[2] == values[2]) {
-        return; /* said again after a restart */
-    }
-    check(witness, site, cut, REPLICA_BEFORE_BOOT);
-    say_loss(witness, witness->replica->primary, cut, values);
-    say_lacking(witness, witness->replica->primary, values);
-    forget_content(witness, site);
-    seed(witness, site, cut, false);
-    for (uint32_t i = 0; i < witness->vm->disk_count; i++) {
-        witness->sites[site].written_before[i] =
-            block_witness_written(disk_witness(witness, witness->vm->replica.presences[site], i));
-    }
-    witness->sites[site].written_offset += cut->written - written_at(witness, site);
-    witness->failed_over_to = cut;
-    memcpy(witness->life, values, sizeof witness->life);
 }
 
 void replica_witness_hear(struct replica_witness *witness, enum replica_record kind,
@@ -411,9 +364,6 @@ void replica_witness_hear(struct replica_witness *witness, enum replica_record k
         check(witness, number, site->checked, REPLICA_AFTER_TEST);
     } else if (kind == REPLICA_LIFE) {
         take_life(witness, number, values);
-    } else if (kind == REPLICA_LOCKED && values[2] == 0 && witness->failed_over_to != NULL &&
-               number == witness->replica->former) {
-        say_loss(witness, number, witness->failed_over_to, witness->life); /* it has run on */
     }
 }
 

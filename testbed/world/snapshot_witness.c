@@ -10,6 +10,7 @@
 #include "testbed/language/service_records.h"
 #include "testbed/world/disk_witness.h"
 #include "testbed/world/node_services.h"
+#include "testbed/world/replica_losses.h"
 #include "testbed/world/service_vms.h"
 #include "testbed/world/snapshots_private.h"
 #include "testbed/world/stand_in.h"
@@ -161,8 +162,10 @@ static void go_back(struct world *world, uint32_t vm, const struct known_state *
     struct guest_receipt *receipts = receipts_of(world, vm);
     uint32_t original = scenario_vm_original(world->scenario, vm);
     const struct scenario_replica *replica = &scenario_presence(world->scenario, vm)->replica;
+    const struct replica_mark *before = NULL;
     if (replica->site_count > 0) {
         replica_witness_end_era(world->replicas[original].witness, replica->site);
+        before = replica_losses_mark(world->replicas[original].losses, replica->site);
     }
     memory_witness_go_back(&world->vms, &world->vm_specs[vm],
                            state != NULL ? state->disks_state : DISKS_STATE_UNKNOWN, name);
@@ -176,6 +179,9 @@ static void go_back(struct world *world, uint32_t vm, const struct known_state *
                                             &world->guest_disks[state->receipts[i].author - 1], i);
         receipts[i] = is_known ? state->receipts[i] : (struct guest_receipt){.inherited = true};
         receipts[i].went_back = receipts[i].reads_again = !receipts[i].inherited;
+    }
+    if (before != NULL) {
+        replica_losses_go_back(world->replicas[original].losses, replica->site, before);
     }
 }
 

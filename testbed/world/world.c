@@ -352,6 +352,7 @@ void world_record_totals(struct world *world)
     for (uint32_t i = 0; i < world->scenario->node_count; i++) {
         say_node_totals(world, &world->nodes[i]);
     }
+    world_record_losses(world);
     world_record_moves(world);
     world_record_disks(world);
     world_record_snapshots(world);
@@ -369,6 +370,7 @@ void world_record_software(struct world *world, struct scenario_part machine)
 
 void world_record_media(struct world *world)
 {
+    world_record_losses(world);
     world_record_moves(world);
     for (uint32_t i = 0; i < world->scenario->disk_count; i++) {
         world_record_lodgers(world, i);

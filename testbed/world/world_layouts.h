@@ -8,7 +8,7 @@
 
 /* For code that runs on the node. NULL if that is off, or the VM has none there. */
 struct vm_layout *world_layout(const struct world *world, uint32_t node, uint32_t vm);
-/* The same for adding, removing and moving disks: at another site they can only grow. */
+/* The same for moving disks, which is possible only at the first site. */
 struct vm_layout *world_layout_at_first_site(const struct world *world, uint32_t node, uint32_t vm);
 
 /* A layout for an administrator or a witness. */

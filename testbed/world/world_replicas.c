@@ -4,6 +4,7 @@
 #include "testbed/language/rules/replica_rules.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/service_records.h"
+#include "testbed/world/replica_losses.h"
 #include "testbed/world/stand_in.h"
 #include "testbed/world/world_costs.h"
 #include "testbed/world/world_private.h"
@@ -107,7 +108,7 @@ void world_fill_standbys(struct world *world)
     world->replicas = arena_alloc(&world->arena, scenario->vm_count * sizeof *world->replicas);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         world->replicas[i] =
-            (struct world_replica){.world = world, .vm = i, .first_test = next_test};
+            (struct world_replica){.world = world, .vm = i, .first_test = next_test, .former = 1};
         for (uint32_t site = 0; site < scenario->vms[i].replica.site_count; site++, next_test++) {
             fill_site(&world->replicas[i], site);
         }
@@ -176,6 +177,7 @@ void world_add_replicas(struct world *world)
         const struct scenario_replica *settings = &world->scenario->vms[i].replica;
         if (settings->site_count > 0) {
             world->replicas[i].witness = replica_witness_new(&world->replicas[i]);
+            world->replicas[i].losses = replica_losses_new(&world->replicas[i]);
         }
         if (settings->site_count > 0 && settings->first_copy.by == REPLICA_BY_MEDIA) {
             add_media(&world->replicas[i]);
@@ -243,6 +245,15 @@ void world_say_replicas(struct world *world)
     }
 }
 
+void world_record_losses(struct world *world)
+{
+    for (uint32_t vm = 0; world->replicas != NULL && vm < world->scenario->vm_count; vm++) {
+        if (world->replicas[vm].losses != NULL) {
+            replica_losses_record(world->replicas[vm].losses);
+        }
+    }
+}
+
 const struct scenario_vm *world_vm_at_primary(const struct world *world, uint32_t vm)
 {
     const struct scenario_replica *replica = &world->scenario->vms[vm].replica;
@@ -252,17 +263,28 @@ const struct scenario_vm *world_vm_at_primary(const struct world *world, uint32_
 }
 
 /* From now on an administrator switches the VM on at the primary. */
-static void take_life(struct world_replica *replica, uint32_t site, enum replica_how how)
+static void take_life(struct world_replica *replica, uint32_t site, bool is_cancelled)
 {
     struct world *world = replica->world;
-    if (how == REPLICA_HOW_CANCELLED) {
+    replica->sites[site].has_failover = !is_cancelled;
+    if (is_cancelled) {
         replica->sites[site].pending = false;
-        replica->primary = replica->former;
-    } else if (replica->primary != site) {
-        replica->former = replica->primary;
-        replica->primary = site;
+        replica_rank_last(site, vm_of(replica)->replica.site_count, &replica->primary,
+                          &replica->former);
+    } else {
+        replica_rank_first(site, &replica->primary, &replica->former);
     }
     world->vms.ran_last[replica->vm] = &world->nodes[replica->sites[replica->primary].node].vm_host;
+}
+
+/* A primary may also hear late of a failover that has been cancelled. It then soon starts again. */
+static void take_yield(struct world_replica *replica, uint32_t site, uint32_t winner)
+{
+    if (site == replica->primary && replica->sites[winner].has_failover) {
+        replica_losses_yield(replica->losses, site);
+        take_life(replica, winner, false);
+    }
+    replica_losses_record(replica->losses);
 }
 
 struct sighting {
@@ -286,7 +308,9 @@ static void take_sighting(struct world *world, const void *data)
         site->to = (uint32_t)values[2];
         site->pending = values[4] == REPLICA_STATE_FAILOVER_PENDING;
     } else if (kind == REPLICA_LIFE && values[4] != REPLICA_HOW_TEST) {
-        take_life(replica, (uint32_t)values[1], (enum replica_how)values[4]);
+        take_life(replica, (uint32_t)values[1], values[4] == REPLICA_HOW_CANCELLED);
+    } else if (kind == REPLICA_LOCKED && values[2] == 0) {
+        take_yield(replica, (uint32_t)values[1], (uint32_t)values[4]);
     } else if (kind == REPLICA_EXPORTED) {
         machine_timer_arm(&replica->media_arrives, machine_now(replica->media_power) +
                                                        vm_of(replica)->replica.first_copy.takes_ns);

@@ -2,6 +2,7 @@
  *
  *     world_replicas.c    the VM at its other sites, its test copies, and the carried disk
  *     replica_witness.c   what the guest had written at each cut, compared with the replicas
+ *     replica_losses.c    what the failovers have lost
  *     service_replica.c   the settings of the node software */
 #ifndef ORRERY_TESTBED_WORLD_REPLICAS_H
 #define ORRERY_TESTBED_WORLD_REPLICAS_H
@@ -17,14 +18,16 @@ struct world_replica {
     /* As an administrator sees it. */
     uint32_t primary, former;
     struct world_site {
-        uint32_t node; /* that acted for it last */
-        uint32_t to;   /* the site that it sends to, or REPLICA_NO_SITE */
-        bool pending;  /* a failover to it has yet to be completed */
+        uint32_t node;     /* that acted for it last */
+        uint32_t to;       /* the site that it sends to, or REPLICA_NO_SITE */
+        bool pending;      /* a failover to it has yet to be completed */
+        bool has_failover; /* there was one, and the last is not cancelled */
     } sites[REPLICA_SITES_MAX];
     struct machine *media_power;
     struct disk *media;
     struct machine_timer media_arrives;
     struct replica_witness *witness;
+    struct replica_losses *losses;
 };
 
 /* VMs, standbys and test copies. */
@@ -39,6 +42,8 @@ uint32_t world_replica_volumes(struct world *world, uint32_t vm, struct storage_
 void world_add_replicas(struct world *world);
 /* Records the sites. */
 void world_say_replicas(struct world *world);
+/* At the end of a run: what former primaries that still run have written since. */
+void world_record_losses(struct world *world);
 /* Before the nodes. */
 void world_free_replicas(struct world *world);
 /* Any VM, as it is at the site where it should run now. */

@@ -1,17 +1,20 @@
 #!/usr/bin/env bash
-# Replicas: single cases, a fault at every step, random orders, and the HTTP as tshark reads it.
+# Replicas: single cases, tables, a fault at every step, random orders, and the HTTP as tshark reads it.
 . "${0%/*}/../lib/tools/script-test.sh"
 
 sweeps=(tests/cluster/replica/sweeps/planned.yaml)
 seeds=12
+rows=()
 if [[ ${ORRERY_TEST_LONG:-0} == 1 ]]; then
     sweeps=(tests/cluster/replica/sweeps)
     seeds=400
+    rows=(all)
 fi
 expect_exit 0 "$orrery" run tests/cluster/replica/sweeps/array-loses-cache.yaml --cell format=part
-mkdir "$scratch/random"
+mkdir "$scratch/random" "$scratch/tables"
+expect_exit 0 tests/cluster/replica/tables.py "$scratch/tables" "${rows[@]}"
 expect_exit 0 tests/cluster/replica/random-orders.py "$scratch/random" 1 "$seeds"
-expect_exit 0 "$orrery" test tests/cluster/replica/cases "${sweeps[@]}" "$scratch/random"
+expect_exit 0 "$orrery" test tests/cluster/replica/cases "${sweeps[@]}" "$scratch/random" "$scratch/tables"
 
 # A PC that writes single sectors. At each boot it prints the character at 7d00, and stores the next:
 #   xor ax, ax; mov ds, ax; mov es, ax; mov al, [7d00]; mov ah, 0e; int 10; inc byte [7d00]

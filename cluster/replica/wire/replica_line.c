@@ -11,6 +11,8 @@
 /* After so many incompressible pages in a row, only every so-manieth is tried. */
 #define PROBE_EVERY   16u
 #define PACE_SLACK_NS INT64_C(100000000)
+/* A wait on the stream has no deadline. Its patience ends it when nothing moves any more. */
+#define WHILE_IT_MOVES RT_FOREVER
 
 struct replica_line *replica_line_new(struct rt *rt, struct rt_stream *stream, const char *host)
 {
@@ -43,7 +45,7 @@ static struct rt_slice slice_of(const char *text)
 RT_BLOCKS static enum rt_error put(struct replica_line *line, const struct rt_slice *slices,
                                    uint32_t count)
 {
-    enum rt_error err = rt_write(line->rt, line->stream, slices, count, RT_FOREVER);
+    enum rt_error err = rt_write(line->rt, line->stream, slices, count, WHILE_IT_MOVES);
     for (uint32_t i = 0; i < count && err == RT_OK; i++) {
         line->bytes += slices[i].length;
     }
@@ -52,7 +54,7 @@ RT_BLOCKS static enum rt_error put(struct replica_line *line, const struct rt_sl
 
 RT_BLOCKS static enum rt_error get(struct replica_line *line, void *bytes, uint32_t length)
 {
-    return rt_read_bytes(line->rt, line->stream, bytes, length, RT_FOREVER);
+    return rt_read_bytes(line->rt, line->stream, bytes, length, WHILE_IT_MOVES);
 }
 
 /* ---- heads ---- */
@@ -86,7 +88,8 @@ enum rt_error replica_line_read(struct replica_line *line, struct replica_messag
         if (memcmp(line->head + end - 4, "\r\n\r\n", 4) == 0) {
             line->extra_at = end;
             line->extra_end = have;
-            bool is_valid = replica_message_parse(line->head, end, out);
+            bool is_valid =
+                replica_message_parse(line->head, end, out) && out->version <= REPLICA_VERSION;
             return is_valid && have - end <= out->length ? RT_OK : RT_INVALID;
         }
     }
@@ -224,7 +227,7 @@ RT_BLOCKS static enum rt_error read_pages(struct replica_line *line, uint64_t si
             bytes += chunk->pages[end++].length;
         }
         enum rt_error err =
-            rt_read_exact(line->rt, line->stream, bytes, &line->received, RT_FOREVER);
+            rt_read_exact(line->rt, line->stream, bytes, &line->received, WHILE_IT_MOVES);
         if (err == RT_INVALID && size > READ_BYTES) {
             size /= 2;
         } else if (err != RT_OK) {
@@ -278,7 +281,7 @@ enum rt_error replica_line_read_chunk(struct replica_line *line, struct batch *o
 
 void replica_line_drain(struct replica_line *line)
 {
-    while (rt_read_some(line->rt, line->stream, DRAIN_BYTES, &line->received, RT_FOREVER) ==
+    while (rt_read_some(line->rt, line->stream, DRAIN_BYTES, &line->received, WHILE_IT_MOVES) ==
            RT_OK) {
         rt_release(line->rt, &line->received);
     }

@@ -31,7 +31,9 @@ static const struct {
     {"Replica-Request", AT(request)},   {"Replica-Reverse", AT(reverse)},
     {"Replica-Role", AT(role)},         {"Replica-Running", AT(running)},
     {"Replica-Imported", AT(imported)}, {"Replica-Sizes", AT(sizes)},
-    {"Replica-Dropped", AT(dropped)},
+    {"Replica-Dropped", AT(dropped)},   {"Replica-Version", AT(version)},
+    {"Replica-Claim0", AT(claims[0])},  {"Replica-Claim1", AT(claims[1])},
+    {"Replica-Claim2", AT(claims[2])},
 };
 #define HEADERS (sizeof headers / sizeof *headers)
 /* Later ones count for the checksum only if they are there, so a message without them stays one

@@ -18,8 +18,10 @@
 
 #include "cluster/base/codec.h"
 #include "cluster/replica/store/batch.h"
+#include "cluster/replica/wire/replica_claim.h"
 
-#define REPLICA_HEAD_BYTES    1024u
+#define REPLICA_VERSION       2u /* named only by messages that version 1 could not express */
+#define REPLICA_HEAD_BYTES    1152u
 #define REPLICA_NAME_BYTES    64u
 #define REPLICA_REASON_BYTES  128u
 #define REPLICA_CHUNK_HEAD    18u
@@ -62,8 +64,10 @@ struct replica_message {
     char reason[REPLICA_REASON_BYTES]; /* of an answer */
     char vm[REPLICA_NAME_BYTES];       /* of a request */
     uint64_t length;                   /* of the body, unless that is chunked */
-    uint64_t site, life;
-    uint64_t disks; /* a digest of the most that each may grow to */
+    uint64_t version;
+    uint64_t site, life;             /* of the speaker; the number of its life */
+    uint64_t claims[REPLICA_CLAIMS]; /* of all sites, as far as it knows them */
+    uint64_t disks;                  /* a digest of the most that each may grow to */
     uint64_t sizes; /* of a request for digests: one of the sizes now; 0 if no disk can grow */
     uint64_t base;  /* the cut that the replica has, or should have */
     uint64_t transfer, position;

@@ -129,6 +129,18 @@ void layout_rules_plug(struct scenario *scenario, uint32_t vm, int64_t disk,
     }
 }
 
+void layout_rules_plug_elsewhere(struct scenario *scenario, uint32_t vm,
+                                 const struct yaml_node *source, struct diagnostics *diagnostics)
+{
+    for (uint32_t site = 1; vm != SIM_NONE && site < scenario->vms[vm].replica.site_count; site++) {
+        struct scenario_vm *there =
+            scenario_presence(scenario, scenario->vms[vm].replica.presences[site]);
+        if (need_layout(scenario, there, QUANTITY_ABSENT, source, diagnostics)) {
+            there->layout->plugs = true;
+        }
+    }
+}
+
 static void check_buses(struct scenario *scenario, uint32_t index, struct diagnostics *diagnostics)
 {
     struct scenario_vm *vm = &scenario->vms[index];

@@ -22,6 +22,9 @@ void layout_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
  * be QUANTITY_ABSENT. */
 void layout_rules_plug(struct scenario *scenario, uint32_t vm, int64_t disk,
                        const struct yaml_node *source, struct diagnostics *diagnostics);
+/* The same at the other sites of a replicated VM. */
+void layout_rules_plug_elsewhere(struct scenario *scenario, uint32_t vm,
+                                 const struct yaml_node *source, struct diagnostics *diagnostics);
 /* For `declare`, after layout_rules_grow: each of the VM's sites keeps the sizes in a layout. */
 void layout_rules_resize(struct scenario *scenario, uint32_t vm, int64_t number, int64_t bytes,
                          const struct yaml_node *source, struct diagnostics *diagnostics);

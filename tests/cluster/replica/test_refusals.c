@@ -32,6 +32,7 @@ enum flaw {
     CHUNK_TWICE,
     CHUNK_SKIPPED,
     NEVER_COMMITTED,
+    LATER_VERSION,
     FLAWS
 };
 
@@ -39,7 +40,7 @@ static const uint32_t expected[FLAWS] = {
     [OTHER_VM] = 404,        [OTHER_SIZE] = 412,      [OTHER_SITE] = 404,    [EARLIER_LIFE] = 409,
     [OLDER_BASE] = 409,      [OLDER_TRANSFER] = 409,  [IN_THE_MIDDLE] = 409, [EARLY_COMMIT] = 409,
     [WRONG_TAKE_OVER] = 409, [WRONG_CRC] = 400,       [PAGE_BEYOND] = 409,   [CHUNK_TWICE] = 409,
-    [CHUNK_SKIPPED] = 409,   [NEVER_COMMITTED] = 200,
+    [CHUNK_SKIPPED] = 409,   [NEVER_COMMITTED] = 200, [LATER_VERSION] = 400,
 };
 
 struct peer {
@@ -56,6 +57,7 @@ static struct replica_message request_with(enum flaw flaw, const struct relation
               : flaw == WRONG_TAKE_OVER ? REPLICA_OP_TAKE_OVER
                                         : REPLICA_OP_CHANGES,
         .vm = {'d', flaw == OTHER_VM ? 'c' : 'b'},
+        .version = flaw == LATER_VERSION ? REPLICA_VERSION + 1 : 0,
         .site = flaw == OTHER_SITE ? 2 : 0,
         .life = flaw == EARLIER_LIFE      ? 0
                 : flaw == WRONG_TAKE_OVER ? 2
@@ -173,13 +175,66 @@ Test(refusals, states_of_earlier_versions_open_whole)
         cr_assert(file != NULL && fread(bytes, sizeof bytes, 1, file) == 1, "%s", files[i].path);
         cr_assert(fclose(file) == 0);
         cr_assert(site_state_decode(bytes, &state), "%s", files[i].path);
-        cr_expect(state.role == SITE_FAILED_OVER && state.life == 2 && state.can_cancel);
+        cr_expect(state.role == SITE_FAILED_OVER && state.life.number == 2 && state.can_cancel);
         cr_expect(state.out.base == 37 && state.out.missed == 3);
         cr_expect(state.in.point_count == 2 && state.in.points[1].undo.pages == 9);
         cr_expect_eq(state.out.left_out, files[i].left_out);
         site_state_encode(&state, again);
-        cr_expect(memcmp(bytes, again, sizeof bytes - 1) == 0 && again[sizeof again - 1] == 2);
+        size_t old_end = sizeof bytes - 1;
+        while (bytes[old_end - 1] == 0) {
+            old_end--;
+        }
+        cr_expect(memcmp(bytes, again, old_end) == 0 && again[sizeof again - 1] == 3);
+        cr_expect_eq(state.life_before.number, 1, "a cancel returns to the life before");
         again[sizeof again - 1]++;
         cr_expect_not(site_state_decode(again, &state), "a later version is refused");
+    }
+}
+
+/* Release a19df0ce wrote it: a primary in life 3 that has yielded to the third site. */
+Test(refusals, a_state_of_version_2_keeps_its_rival)
+{
+    uint8_t bytes[SPOOL_STATE_BYTES];
+    struct site_state state;
+    FILE *file = fopen("tests/cluster/replica/state-2.bin", "rb");
+    cr_assert(file != NULL && fread(bytes, sizeof bytes, 1, file) == 1);
+    cr_assert(fclose(file) == 0);
+    cr_assert(site_state_decode(bytes, &state));
+    cr_expect(state.role == SITE_SUPERSEDED && state.life.number == 3 && state.out.resync_ordered);
+    cr_expect(state.claims[0] == 0 && state.claims[1] == 0);
+    cr_expect(replica_life_is_later(replica_claim_unpack(state.claims[2]).life, state.life));
+}
+
+/* Release a19df0ce printed both. */
+Test(refusals, heads_of_version_1_keep_their_meaning)
+{
+    static const char *const heads[] = {
+        "POST /replica/db/open HTTP/1.1\r\nHost: branch\r\nContent-Length: 0\r\nReplica-Life: 1\r\n"
+        "Replica-Disks: 77\r\nReplica-Checksum: 991226992\r\n\r\n",
+        "HTTP/1.1 409 the VM has been failed over\r\nContent-Length: 0\r\nReplica-Site: 1\r\n"
+        "Replica-Life: 2\r\nReplica-Base: 4\r\nReplica-Role: 2\r\nReplica-Running: 1\r\n"
+        "Replica-Checksum: 1934438589\r\n\r\n"};
+    static const struct site primary = {.state.life.number = 1};
+    for (size_t i = 0; i < 2; i++) {
+        struct replica_message read;
+        char again[REPLICA_HEAD_BYTES];
+        cr_assert(replica_message_parse(heads[i], (uint32_t)strlen(heads[i]), &read));
+        replica_message_print(&read, "branch", again);
+        cr_expect_str_eq(again, heads[i]);
+        cr_expect_eq(replica_life_is_later(site_life_of(&primary, &read), primary.state.life),
+                     i == 1);
+    }
+}
+
+Test(refusals, lives_keep_their_order_in_a_claim)
+{
+    static const struct replica_life lives[] = {{0, 1, 0}, {0, 2, 1}, {0, 1000000, 0}, {1, 2, 1},
+                                                {1, 2, 2}, {1, 3, 0}, {65535, 2, 0}};
+    const size_t count = sizeof lives / sizeof *lives;
+    for (size_t i = 0; i < count * count; i++) {
+        struct replica_claim claim = replica_claim_unpack(
+            replica_claim_pack((struct replica_claim){16777215, lives[i / count], true}));
+        cr_expect(claim.serial == 16777215 && claim.is_pending);
+        cr_expect_eq(replica_life_is_later(claim.life, lives[i % count]), i / count > i % count);
     }
 }

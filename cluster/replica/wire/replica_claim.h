@@ -1,0 +1,37 @@
+/* cluster/replica/wire/replica_claim.h - the lives of a VM, their order, and what a site claims.
+ *
+ * A claim is one number, in messages and in the journal:
+ *
+ *     63        40 39        24 23        3 2    1     0
+ *     | serial    | unplanned  | number    | site | pending |
+ */
+#ifndef ORRERY_CLUSTER_REPLICA_CLAIM_H
+#define ORRERY_CLUSTER_REPLICA_CLAIM_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define REPLICA_CLAIMS 3u /* one for each site */
+
+/* Lives are ordered by these fields, the first one first. So an unplanned failover outranks any
+ * planned ones that its site has missed, and no two sites begin equal lives. */
+struct replica_life {
+    uint32_t unplanned; /* failovers that led to it */
+    uint32_t number;    /* from 1 */
+    uint32_t site;      /* at which the VM runs in it */
+};
+#define REPLICA_FIRST_LIFE ((struct replica_life){.number = 1})
+
+/* The life that a site is in. Only that site changes it, and counts the changes in `serial`. {0}
+ * is the claim of a site that has never left the first life. */
+struct replica_claim {
+    uint32_t serial;
+    struct replica_life life;
+    bool is_pending; /* its failover has not been completed */
+};
+
+bool replica_life_is_later(struct replica_life a, struct replica_life b);
+uint64_t replica_claim_pack(struct replica_claim claim);
+struct replica_claim replica_claim_unpack(uint64_t packed);
+
+#endif

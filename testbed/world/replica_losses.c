@@ -1,0 +1,328 @@
+/* testbed/world/replica_losses.c - the tree of a VM's histories, and the losses that follow from it. */
+#include "testbed/world/replica_losses.h"
+
+#include "sim/assert.h"
+#include "testbed/language/scenario_replica.h"
+#include "testbed/world/world_private.h"
+
+/* An array of these has one for each disk, and then one for each ledger. */
+struct count {
+    uint64_t value;
+    sim_time at; /* when the VM had come so far */
+};
+
+struct branch {
+    const struct branch *parent;
+    uint32_t site;
+    sim_time began;
+    struct count *start;
+    uint64_t *read_at_start; /* what `read_counter` said then */
+    const struct count *end; /* NULL while its site is on it */
+};
+
+struct replica_mark {
+    const struct branch *branch;
+    const struct count *counts;
+};
+
+struct failover {
+    struct failover *later;
+    int64_t site, request, how;
+    const struct branch *former, *own;
+    struct count *kept;           /* of the former branch */
+    const struct branch *yielded; /* L4: where its own branch had led; else NULL */
+    int64_t said_bytes, said_records;
+};
+
+struct replica_losses {
+    const struct world_replica *replica;
+    struct world *world;
+    const struct scenario_vm *vm;
+    uint32_t counters;
+    struct branch *branches[REPLICA_SITES_MAX]; /* the last of each site; NULL: it has had none */
+    struct failover *failovers;                 /* that are not cancelled, oldest first */
+};
+
+/* ---- counting ---- */
+
+static uint32_t disk_of(const struct scenario_vm *vm, uint32_t counter)
+{
+    return counter < vm->disk_count
+               ? counter
+               : (uint32_t)vm->guest.ledgers[counter - vm->disk_count].disk - 1;
+}
+
+static uint64_t read_counter(const struct replica_losses *losses, uint32_t site, uint32_t counter)
+{
+    const struct scenario_vm *vm = losses->vm;
+    struct world *world = losses->world;
+    size_t spec = vm->replica.presences[site];
+    if (!vm->disks[disk_of(vm, counter)].replicate) { /* L5 */
+        return 0;
+    }
+    return counter < vm->disk_count
+               ? block_witness_written(
+                     vm_world_witness(&world->vms, &world->vm_specs[spec], counter))
+               : world->vms.receipts[spec * GUEST_DISK_LOADS_MAX + counter - vm->disk_count]
+                     .durable;
+}
+
+static struct count tip(const struct replica_losses *losses, const struct branch *branch,
+                        uint32_t counter)
+{
+    if (branch->end != NULL) {
+        return branch->end[counter];
+    }
+    uint64_t now = read_counter(losses, branch->site, counter);
+    uint64_t then = branch->read_at_start[counter];
+    return (struct count){branch->start[counter].value + (now > then ? now - then : 0),
+                          sim_now(losses->world->sim)};
+}
+
+static struct count least(struct count a, struct count b)
+{
+    return (struct count){a.value < b.value ? a.value : b.value, a.at < b.at ? a.at : b.at};
+}
+
+/* How far the history of a branch is also that of a mark. */
+static struct count shared(const struct replica_losses *losses, const struct branch *branch,
+                           const struct replica_mark *mark, uint32_t counter)
+{
+    for (struct count ours = tip(losses, branch, counter);; branch = branch->parent) {
+        SIM_ASSERT(branch != NULL); /* all come from the first */
+        struct count theirs = mark->counts[counter];
+        for (const struct branch *other = mark->branch; other != NULL; other = other->parent) {
+            if (other == branch) {
+                return least(ours, theirs);
+            }
+            theirs = least(theirs, other->start[counter]);
+        }
+        ours = least(ours, branch->start[counter]);
+    }
+}
+
+/* ---- the tree ---- */
+
+static struct count *new_counts(const struct replica_losses *losses)
+{
+    return arena_alloc(&losses->world->arena, losses->counters * sizeof(struct count));
+}
+
+/* The caller fills `start`. */
+static struct branch *new_branch(const struct replica_losses *losses, uint32_t site,
+                                 const struct branch *parent)
+{
+    struct arena *arena = &losses->world->arena;
+    struct branch *branch = arena_alloc(arena, sizeof *branch);
+    *branch =
+        (struct branch){parent, site, sim_now(losses->world->sim), new_counts(losses),
+                        .read_at_start = arena_alloc(arena, losses->counters * sizeof(uint64_t))};
+    return branch;
+}
+
+struct replica_losses *replica_losses_new(const struct world_replica *replica)
+{
+    struct replica_losses *losses = arena_alloc(&replica->world->arena, sizeof *losses);
+    const struct scenario_vm *vm = &replica->world->scenario->vms[replica->vm];
+    *losses = (struct replica_losses){replica, replica->world, vm,
+                                      .counters = vm->disk_count + vm->guest.ledger_count};
+    losses->branches[0] = new_branch(losses, 0, NULL);
+    return losses;
+}
+
+const struct replica_mark *replica_losses_mark(struct replica_losses *losses, uint32_t site)
+{
+    const struct branch *branch = losses->branches[site];
+    if (branch == NULL) {
+        return NULL;
+    }
+    struct replica_mark *mark = arena_alloc(&losses->world->arena, sizeof *mark);
+    struct count *counts = new_counts(losses);
+    for (uint32_t i = 0; i < losses->counters; i++) {
+        counts[i] = tip(losses, branch, i);
+    }
+    *mark = (struct replica_mark){branch, counts};
+    return mark;
+}
+
+void replica_losses_boot(struct replica_losses *losses, uint32_t site)
+{
+    for (uint32_t i = 0; i < losses->counters; i++) {
+        losses->branches[site]->read_at_start[i] = read_counter(losses, site, i);
+    }
+}
+
+/* The records that an administrator has discarded are no failover's loss. */
+void replica_losses_go_back(struct replica_losses *losses, uint32_t site,
+                            const struct replica_mark *before)
+{
+    struct branch *old = losses->branches[site];
+    struct branch *branch = losses->branches[site] = new_branch(losses, site, old);
+    old->end = before->counts;
+    replica_losses_boot(losses, site);
+    for (uint32_t i = 0; i < losses->counters; i++) {
+        struct count *start = &branch->start[i];
+        uint64_t read_before = old->read_at_start[i] + old->end[i].value - old->start[i].value;
+        uint64_t discarded =
+            read_before > branch->read_at_start[i] ? read_before - branch->read_at_start[i] : 0;
+        *start = old->end[i];
+        start->value -= discarded < start->value ? discarded : start->value;
+    }
+}
+
+/* ---- failovers ---- */
+
+/* Of one counter: how much, and from when on. */
+static struct count loss_of(const struct replica_losses *losses, const struct failover *failover,
+                            uint32_t counter)
+{
+    struct count kept = failover->kept[counter];
+    const struct branch *loser = failover->former;
+    if (failover->yielded != NULL) { /* L4 */
+        kept = (struct count){failover->own->start[counter].value, failover->own->began};
+        loser = failover->yielded;
+    }
+    uint64_t reached = tip(losses, loser, counter).value;
+    return (struct count){reached > kept.value ? reached - kept.value : 0, kept.at};
+}
+
+static void say_loss(const struct replica_losses *losses, struct failover *failover)
+{
+    int64_t bytes = 0, records = 0;
+    sim_time since = sim_now(losses->world->sim);
+    for (uint32_t i = 0; i < losses->counters; i++) {
+        struct count lost = loss_of(losses, failover, i);
+        *(i < losses->vm->disk_count ? &bytes : &records) += (int64_t)lost.value;
+        since = lost.value > 0 && lost.at < since ? lost.at : since;
+    }
+    if (bytes != failover->said_bytes || records != failover->said_records) {
+        const struct branch *loser =
+            failover->yielded != NULL ? failover->yielded : failover->former;
+        const int64_t values[] = {losses->replica->vm, failover->site, failover->request,
+                                  failover->how,       bytes,          records,
+                                  loser->site,         since};
+        world_say_truth(losses->replica, REPLICA_LOSS, values, "");
+        failover->said_bytes = bytes;
+        failover->said_records = records;
+    }
+}
+
+void replica_losses_record(struct replica_losses *losses)
+{
+    for (struct failover *failover = losses->failovers; failover != NULL;
+         failover = failover->later) {
+        say_loss(losses, failover);
+    }
+}
+
+static void say_lacking(const struct replica_losses *losses, const struct failover *failover,
+                        const bool *lacking)
+{
+    for (uint32_t i = 0; lacking != NULL && i < losses->vm->disk_count; i++) {
+        const int64_t values[] = {losses->replica->vm, failover->site, failover->request,
+                                  (int64_t)i + 1, (int64_t)loss_of(losses, failover, i).value};
+        if (lacking[i] && values[4] > 0) {
+            world_say_truth(losses->replica, REPLICA_LACKS, values, "");
+        }
+    }
+}
+
+void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life,
+                              const struct replica_mark *cut, const bool *lacking)
+{
+    uint32_t site = (uint32_t)life[1];
+    const struct replica_mark *last_there = replica_losses_mark(losses, site);
+    struct branch *own = new_branch(losses, site, cut->branch);
+    struct failover *failover = arena_alloc(&losses->world->arena, sizeof *failover);
+    *failover = (struct failover){.site = site,
+                                  .request = life[2],
+                                  .how = life[4],
+                                  .former = losses->branches[losses->replica->primary],
+                                  .own = own,
+                                  .kept = new_counts(losses),
+                                  .said_bytes = -1};
+    for (uint32_t i = 0; i < losses->counters; i++) {
+        bool lacks = lacking != NULL && lacking[disk_of(losses->vm, i)] && last_there != NULL;
+        failover->kept[i] = shared(losses, failover->former, lacks ? last_there : cut, i); /* L2 */
+        own->start[i] = lacks ? failover->kept[i] : cut->counts[i];
+    }
+    replica_losses_record(losses);
+    say_loss(losses, failover);
+    say_lacking(losses, failover, lacking);
+    if (failover->how == REPLICA_HOW_TEST) {
+        return;
+    }
+    struct failover **end = &losses->failovers;
+    while (*end != NULL) {
+        end = &(*end)->later;
+    }
+    *end = failover;
+    if (last_there != NULL) {
+        losses->branches[site]->end = last_there->counts;
+    }
+    losses->branches[site] = own;
+}
+
+/* The one that took the VM to this site last, or NULL. */
+static struct failover **last_to(struct replica_losses *losses, uint32_t site)
+{
+    struct failover **last = NULL;
+    for (struct failover **link = &losses->failovers; *link != NULL; link = &(*link)->later) {
+        last = (*link)->site == site ? link : last;
+    }
+    return last;
+}
+
+bool replica_losses_knows(const struct replica_losses *losses, int64_t request)
+{
+    const struct failover *failover = losses->failovers;
+    while (failover != NULL && failover->request != request) {
+        failover = failover->later;
+    }
+    return failover != NULL;
+}
+
+/* Where another failover has followed, the loss stays. One that had yielded to it stands again. */
+void replica_losses_cancel(struct replica_losses *losses, uint32_t site)
+{
+    struct failover **link = last_to(losses, site);
+    if (link == NULL || site != losses->replica->primary) {
+        return;
+    }
+    const struct failover *cancelled = *link;
+    *link = cancelled->later;
+    for (struct failover *next = cancelled->later; next != NULL; next = next->later) {
+        if (next->former != cancelled->own) {
+            continue;
+        }
+        next->yielded = NULL;
+        next->former = cancelled->former;
+        for (uint32_t i = 0; i < losses->counters; i++) {
+            const struct replica_mark start = {next->own, next->own->start};
+            next->kept[i] = shared(losses, next->former, &start, i);
+        }
+    }
+    replica_losses_record(losses);
+}
+
+static bool descends(const struct branch *branch, const struct branch *ancestor)
+{
+    while (branch != NULL && branch != ancestor) {
+        branch = branch->parent;
+    }
+    return branch != NULL;
+}
+
+/* L4. Planned failovers may have taken the VM on since. */
+void replica_losses_yield(struct replica_losses *losses, uint32_t site)
+{
+    struct failover *last = NULL;
+    for (struct failover *each = losses->failovers; each != NULL; each = each->later) {
+        if (each->how == REPLICA_HOW_UNPLANNED && descends(losses->branches[site], each->own)) {
+            last = each;
+        }
+    }
+    if (last != NULL) {
+        last->yielded = losses->branches[site];
+    }
+}
