@@ -15,6 +15,7 @@
 #include "testbed/oracles/touches.h"
 
 #include <stdio.h>
+#include <string.h>
 
 struct sender {
     bool is_known;
@@ -62,13 +63,24 @@ static sim_time limit_of(const struct scenario *scenario, uint32_t vm, bool at_a
     return calm_later(every / 2 * 5, calm_patience(scenario));
 }
 
+/* An error may last if replication has never worked, if a site lacks room, or if the disks of the
+ * sites can differ. */
+static bool may_need_help(const struct oracle_run *oracle, uint32_t vm, const struct sender *sender)
+{
+    bool lacks_room = strstr(sender->why, "full") != NULL || strstr(sender->why, "space") != NULL ||
+                      strstr(sender->why, "room") != NULL;
+    return sender->state == REPLICA_STATE_ERROR &&
+           (sender->cycled_at == 0 || lacks_room || oracle->scenario->vms[vm].layout != NULL);
+}
+
 /* P1: since when the replica is owed a cycle, or SIM_NEVER. */
 static sim_time owed_since(const struct oracle_run *oracle, const struct instance *instance,
                            const struct sender *sender)
 {
     const struct calm *calm = calm_of(oracle);
-    bool says_it_sends = sender->is_known && sends(sender->state);
-    if (!says_it_sends || !calm_has_healed(calm) || calm->orders > 0 ||
+    bool says_it_sends =
+        sender->is_known && sends(sender->state) && !may_need_help(oracle, instance->vm, sender);
+    if (!says_it_sends || !calm_has_healed(calm) || calm->orders > 0 || touches_anything(oracle) ||
         touches_last(oracle, instance->vm) == SIM_NEVER || damage_on_any_disk(oracle)) {
         return SIM_NEVER;
     }

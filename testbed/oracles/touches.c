@@ -133,6 +133,12 @@ sim_time touches_last(const struct oracle_run *oracle, uint32_t index)
                       is_exposed ? last_of(state->any) : CALM_LONG_AGO);
 }
 
+bool touches_anything(const struct oracle_run *oracle)
+{
+    const struct state *state = oracle_state_of(oracle, &touches_tracker);
+    return state->any.count > 0;
+}
+
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm)
 {
     const struct state *state = oracle_state_of(oracle, &touches_tracker);

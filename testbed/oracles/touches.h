@@ -25,6 +25,8 @@
 sim_time touches_last(const struct oracle_run *oracle, uint32_t vm);
 /* The same for any order about it, also one that touches nothing. */
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm);
+/* Whether any trouble acts now, on whatever part. */
+bool touches_anything(const struct oracle_run *oracle);
 /* T4 */
 bool touches_spares(const struct scenario_item *order);
 
