@@ -304,6 +304,9 @@ void run_parts_judged(struct world *world, const struct run_result *result)
         struct oracle_verdict judged;
         char text[RECORD_TEXT_MAX + 1];
         oracles_verdict(result->oracles, (enum oracle)i, &judged);
+        if (judged.is_told_by_part) {
+            continue;
+        }
         bool broken = judged.held == TRUTH_FALSE;
         snprintf(text, sizeof text, "%s%s%s", judged.name, broken ? ": " : "",
                  broken ? judged.what : "");
