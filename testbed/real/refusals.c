@@ -5,6 +5,7 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/language/user_services.h"
 #include "testbed/real/orders.h"
 
 #include <stdarg.h>
@@ -68,6 +69,11 @@ static void check_machines(struct refusal *refusal)
 {
     const struct scenario *s = refusal->scenario;
     refuse_if(refusal, s->thresholds.source != NULL, s->thresholds.source, "`thresholds`");
+    for (uint32_t i = 0; i < s->software_count; i++) {
+        refuse_if(refusal, true, s->software[i].source,
+                  "the software '%s'; the command `node` runs it on real hosts",
+                  s->software[i].service);
+    }
     refuse_if(refusal, s->node_count + s->client_count + s->controller_count > PLAN_MACHINES_MAX,
               NULL, "more than %u nodes, clients and controllers", PLAN_MACHINES_MAX);
     for (uint32_t i = 0; i < s->node_count; i++) {

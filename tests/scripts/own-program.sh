@@ -81,3 +81,5 @@ while read -r command; do
     expect_exit 0 sh -c "$command"
 done < <(grep -oE '\./counter (run|test|fuzz) counter\.yaml[^`]*' "$root/docs/own-software.md" |
     if [[ -n ${ORRERY_TEST_LONG:-} ]]; then cat; else sed 's/1\.\.100/1..5/; s/ fuzz / fuzz --runs 30 /'; fi)
+expect_exit 2 ./counter run counter.yaml --real --until 2s
+expect_said "--real cannot run the software 'counter'"
