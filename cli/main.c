@@ -1,6 +1,5 @@
 /* cli/main.c - the `orrery` command: finds the subcommand and hands over. */
 #include <argp.h>
-#include <fnmatch.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
@@ -9,7 +8,6 @@
 
 #include "cli/base/command.h"
 #include "testbed/judge/judge_user.h"
-#include "testbed/language/shipped_traces.h"
 #include "testbed/language/user_services.h"
 #include "words/diagnostics.h"
 #include "words/json_output.h"
@@ -105,18 +103,6 @@ static void spell_out_help(int argc, char **argv)
     }
 }
 
-/* The manual calls shipped scenarios by their paths in the source tree. Where there is no folder
- * `scenarios`, a command's first argument of that form is the installed file. Folders are not looked up:
- * `orrery test scenarios/` in the wrong place must not pass. */
-static void find_shipped_scenario(char **argument)
-{
-    static char path[PATH_MAX];
-    if (fnmatch("scenarios/*.yaml", *argument, 0) == 0 && access("scenarios", F_OK) != 0 &&
-        shipped_file_path(*argument, path, sizeof path)) {
-        *argument = path;
-    }
-}
-
 int orrery_main(int argc, char **argv, const struct rt_service *services, uint32_t count)
 {
     char why[256];
@@ -136,9 +122,6 @@ int orrery_main(int argc, char **argv, const struct rt_service *services, uint32
         return COMMAND_WRONG_INPUT;
     }
     spell_out_help(argc, argv);
-    if (argc > 2) {
-        find_shipped_scenario(&argv[2]);
-    }
     if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "help") == 0) {
         print_help(stdout);
         return COMMAND_HELD;

@@ -3,6 +3,7 @@
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
 #include "cli/base/output_check.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/campaign/campaign_options.h"
 #include "cli/campaign/fuzz_results.h"
 #include "sim/assert.h"
@@ -216,6 +217,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         a->plan = parse_count(state, "plan", arg, 1, INT64_MAX);
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         a->bad_path |= !scenario_files_add(&a->files, arg);
         return 0;
     case ARGP_KEY_END:

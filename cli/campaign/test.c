@@ -9,6 +9,7 @@
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
 #include "cli/base/output_check.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/campaign/campaign_options.h"
 #include "sim/assert.h"
 #include "testbed/campaign/test_documents.h"
@@ -135,6 +136,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         take_tolerance(state, a, arg);
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         if (!scenario_files_add(&a->files, arg)) {
             a->bad_path = true;
         }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/base/command.h"
+#include "cli/base/shipped_scenario.h"
 #include "testbed/campaign/sweep_command.h"
 #include "testbed/language/files/boot_files.h"
 #include "testbed/language/files/replay_files.h"
@@ -51,6 +52,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         arguments->cell = arg;
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         if (arguments->file != NULL) {
             argp_error(state, "one scenario at a time; '%s' is a second", arg);
         }

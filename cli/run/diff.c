@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "cli/base/command.h"
+#include "cli/base/shipped_scenario.h"
 #include "testbed/export/diff_print.h"
 #include "testbed/run/rerun.h"
 #include "words/terminal.h"
@@ -20,6 +21,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     struct diff_arguments *arguments = state->input;
     switch (key) {
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         if (arguments->path_count == DIFF_SIDES) {
             argp_error(state, "two at a time; '%s' is a third", arg);
         }

@@ -2,6 +2,7 @@
 #include <argp.h>
 
 #include "cli/base/command.h"
+#include "cli/base/shipped_scenario.h"
 #include "testbed/explain/explain_print.h"
 #include "words/finding_files.h"
 #include "words/terminal.h"
@@ -26,6 +27,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         arguments->story_only = true;
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         if (state->arg_num >= 2) {
             argp_error(state, "at most two runs; '%s' is a third", arg);
         }

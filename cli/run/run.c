@@ -13,6 +13,7 @@
 #include "cli/base/command_line.h"
 #include "cli/base/output_check.h"
 #include "cli/base/scenario_arguments.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/run/run_cells.h"
 #include "cli/run/run_exports.h"
 #include "cli/run/run_real.h"
@@ -270,6 +271,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         a->quiet = true;
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         if (a->file != NULL) {
             char quoted[DIAGNOSTICS_QUOTE_BYTES];
             argp_error(state, "one scenario at a time; %s is a second",
@@ -381,10 +383,6 @@ static bool outputs_fit_scale(const struct run_arguments *a)
     if (wrong != NULL && scale_of(a->run.scenario) > 1) {
         fprintf(stderr, "orrery: %s cannot be scaled; it needs a run at full size\n", wrong);
         return false;
-    }
-    if (a->run.record_pages != NULL && scale_of(a->run.scenario) > 1) {
-        fputs("orrery: a scaled run records no page states; the memory map needs the full size\n",
-              stderr);
     }
     return true;
 }

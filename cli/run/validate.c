@@ -6,6 +6,7 @@
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
 #include "cli/base/output_check.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/run/validate_status.h"
 #include "testbed/campaign/output_write.h"
 #include "testbed/language/load/cells.h"
@@ -98,6 +99,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         arguments->quiet = true;
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         if (arguments->options.file != NULL) {
             argp_error(state, "one scenario at a time; '%s' is a second", arg);
         }

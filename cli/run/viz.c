@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "cli/base/command.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/run/viz_orders.h"
 #include "sim/assert.h"
 #include "testbed/campaign/varying.h"
@@ -396,6 +397,7 @@ int cmd_viz(int argc, char **argv)
         fputs(help, argc < 2 ? stderr : stdout);
         return argc < 2 ? COMMAND_WRONG_INPUT : COMMAND_HELD;
     }
+    argv[1] = shipped_scenario(argv[1]);
     if (!is_scenario(argv[1])) {
         static char name[] = "orrery-viz";
         argv[0] = name;

@@ -9,6 +9,7 @@
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
 #include "cli/base/output_check.h"
+#include "cli/base/shipped_scenario.h"
 #include "sim/assert.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_machines.h"
@@ -170,6 +171,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         a->set[a->set_count++] = arg;
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         if (a->file != NULL) {
             argp_error(state, "one scenario at a time; '%s' is a second", arg);
         }

@@ -1,6 +1,7 @@
 /* cli/script/script.c - `orrery script FILE SCRIPT.ps1`: a PowerShell script drives a session. */
 #include "cli/base/command.h"
 #include "cli/base/output_check.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/script/script_run.h"
 #include "sim/assert.h"
 #include "words/terminal.h"
@@ -37,6 +38,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         a->script.drive = arg;
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         *(a->session.file == NULL ? &a->session.file : &a->script.name) = arg;
         return 0;
     case ARGP_KEY_END:

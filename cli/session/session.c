@@ -3,6 +3,7 @@
 
 #include "cli/base/command.h"
 #include "cli/base/output_check.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/session/connections.h"
 #include "cli/session/local_socket.h"
 #include "testbed/language/scenario_load.h"
@@ -178,6 +179,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         a->replays = true;
         return 0;
     case ARGP_KEY_ARG:
+        arg = shipped_scenario(arg);
         if (a->file != NULL) {
             argp_error(state, "one scenario at a time");
         }

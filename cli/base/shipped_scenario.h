@@ -1,0 +1,10 @@
+/* cli/base/shipped_scenario.h - the manual calls shipped scenarios by their paths in the source tree. */
+#ifndef ORRERY_CLI_SHIPPED_SCENARIO_H
+#define ORRERY_CLI_SHIPPED_SCENARIO_H
+
+/* For an argument that names a scenario to read. Where there is no folder `scenarios`, one of the
+ * form scenarios/NAME.yaml becomes the path of the installed file, which is good until the program
+ * ends. Folders are not looked up: `orrery test scenarios/` in the wrong place must not pass. */
+char *shipped_scenario(char *argument);
+
+#endif
