@@ -8,6 +8,7 @@
 #include "testbed/language/files/replay_files.h"
 #include "testbed/language/files/vm_folder.h"
 #include "testbed/language/files/volume_files.h"
+#include "testbed/language/load/alternatives.h"
 #include "testbed/language/load/expect_sentences.h"
 #include "testbed/language/load/yaml_set.h"
 #include "testbed/language/loader.h"
@@ -70,8 +71,10 @@ void scenario_tree_read(struct scenario_tree *tree, const char *name, const char
     tree->directory = arena_copy(arena, directory, strlen(directory));
     tree->root = yaml_tree_read(arena, diagnostics, name, text, length, NULL);
     if (tree->root != NULL) {
-        struct yaml_extends_options extends = {
-            .file = tree->file, .directory = tree->directory, .ignore_files = tree->ignore_files};
+        struct yaml_extends_options extends = {.file = tree->file,
+                                               .directory = tree->directory,
+                                               .ignore_files = tree->ignore_files,
+                                               .make_room = alternatives_make_room};
         tree->root = yaml_extends(arena, diagnostics, tree->root, &extends);
     }
     for (uint32_t i = 0; tree->root != NULL && i < options->set_count; i++) {

@@ -109,6 +109,8 @@ const char schema_prose_extends[] =
     "expect: [move.total-time < 5s]         # timeline and expect are appended\n"
     "```\n"
     "\n"
+    "Where only one of several keys may be given, such as `at` and `when` in `end`, the key of\n"
+    "the extending file replaces that of the base.\n"
     "Any other value replaces that of the base. Paths are relative to the file that contains\n"
     "them. `orrery check FILE --resolved` prints the merged scenario; a recording stores it, and\n"
     "needs none of the base files. A scenario can extend at most 64 files, 16 levels deep, of\n"

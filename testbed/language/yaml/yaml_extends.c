@@ -87,6 +87,14 @@ static void merge(struct extending *extending, struct yaml_node *base, struct ya
     }
 }
 
+static void lay_over(struct extending *extending, struct yaml_node *base, struct yaml_node *over)
+{
+    if (extending->options->make_room != NULL && !extending->full) {
+        extending->options->make_room(base, over);
+    }
+    merge(extending, base, over, true);
+}
+
 void yaml_extends_inherit(struct yaml_node *own, struct yaml_node *base)
 {
     if (own->kind != YAML_NODE_MAPPING || base->kind != YAML_NODE_MAPPING) {
@@ -233,7 +241,7 @@ static struct yaml_node *extend(struct extending *extending, struct yaml_node *r
             one = read_one(extending, name, level);
         }
         if (base != NULL && one != NULL) {
-            merge(extending, base, one, true);
+            lay_over(extending, base, one);
         } else if (base == NULL) {
             base = one;
         }
@@ -242,7 +250,7 @@ static struct yaml_node *extend(struct extending *extending, struct yaml_node *r
         SIM_ASSERT(extending->failed);
         return root;
     }
-    merge(extending, base, root, true);
+    lay_over(extending, base, root);
     base->place = root->place;
     return base;
 }
