@@ -150,11 +150,12 @@ static void time_requests(struct lun_probe *probe, void *context)
                           member_names(v, failed), lun_probe_words(err)),
                     "Repair the array's disk, or the network that leads to it.");
     } else if (slow != 0) {
-        check_finds(v, longest > TOO_SLOW_NS ? CHECK_FAIL : CHECK_WARNING, probe->name,
-                    WORDS(v, "took up to %s for 4 KiB from %s", time_words(v, longest),
-                          member_names(v, slow)),
-                    "An idle disk should answer within 50 ms. Check the disk, and the delay and "
-                    "packet loss of the storage network.");
+        check_finds_worst(
+            v, longest > TOO_SLOW_NS ? CHECK_FAIL : CHECK_WARNING, probe->name, longest,
+            WORDS(v, "took up to %s for 4 KiB from %s", time_words(v, longest),
+                  member_names(v, slow)),
+            "An idle disk should answer within 50 ms. Check the disk, and the delay and "
+            "packet loss of the storage network.");
     }
     *longest_of_all = longest > *longest_of_all ? longest : *longest_of_all;
 }

@@ -8,6 +8,8 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 
+#include <string.h>
+
 static const char *crash_of(struct validator *v, const char *machine)
 {
     return WORDS(v, "fault: {machine: '%s', crash: true}", machine);
@@ -48,18 +50,22 @@ void check_redundancy(struct validator *v)
 
 static const char *quorum_remedy(const struct scenario_cluster *cluster)
 {
+    bool has_witness = cluster->witness.kind != SCENARIO_NO_PART;
     if (cluster->nodes.count == 1) {
-        return "Add a second node and a `witness`.";
+        return has_witness ? "Add a second node." : "Add a second node and a `witness`.";
     }
     if (cluster->quorum == SCENARIO_QUORUM_DISK_ONLY) {
         return "Replace `quorum: disk-only` with `static` or `dynamic`.";
     }
     if (cluster->no_vote.count > 0) {
-        return "The cluster needs three votes: take nodes out of `no-vote`, or add a `witness`.";
+        return has_witness ? "The cluster needs three votes: take nodes out of `no-vote`."
+                           : "The cluster needs three votes: take nodes out of `no-vote`, or add a "
+                             "`witness`.";
     }
-    return cluster->witness.kind == SCENARIO_NO_PART
+    return !has_witness && cluster->nodes.count == 2
                ? "Give the cluster a `witness` (a LUN or a file server), or a third node."
-               : "Make sure that every node reaches the witness and all other nodes.";
+           : has_witness ? "Make sure that every node reaches the witness and all other nodes."
+                         : "Make sure that every node reaches all other nodes.";
 }
 
 void check_quorum(struct validator *v)
@@ -120,6 +126,21 @@ static sim_time time_to_settle(const struct scenario_vm *vm)
     return vm->dynamic.source != NULL ? vm->guest.balloon.after_ns + 30 * SIM_S : 0;
 }
 
+/* What the crashes of all nodes have shown, so that like findings are told as one. */
+enum down_kind { DOWN_WAITS, DOWN_GAVE_WAY, DOWN_SLOW, DOWN_KINDS };
+struct losses {
+    struct down {
+        uint32_t crashes; /* the set of members after whose crash VMs stayed down */
+        bool *vms;
+        bool has_one_reason;
+        /* Of the crash after which most memory was down, and its first VM. */
+        uint64_t bytes;
+        uint32_t worst, vm;
+        const char *why;
+    } down[DOWN_KINDS][2]; /* the second: VMs of low priority */
+    sim_time longest;      /* downtime of the VMs that came back */
+};
+
 /* All VMs may run, and still have less than they demand. */
 static void check_pressure(struct trial *trial, uint32_t lost)
 {
@@ -141,10 +162,11 @@ static void check_pressure(struct trial *trial, uint32_t lost)
         }
     }
     if (lacking > 0) {
-        check_finds(v, CHECK_WARNING, member_name(v, lost),
-                    WORDS(v, "cannot fail without leaving guests %s short of their peak demand",
-                          report_size((uint64_t)lacking, figure)),
-                    "Add memory or a node, or accept that guests page until the node is back.");
+        check_finds_worst(
+            v, CHECK_WARNING, member_name(v, lost), lacking,
+            WORDS(v, "cannot fail without leaving guests up to %s short of their peak demand",
+                  report_size((uint64_t)lacking, figure)),
+            "Add memory or a node, or accept that guests page until the node is back.");
     }
 }
 
@@ -165,79 +187,117 @@ static sim_time time_to_start(const struct scenario *scenario)
     return slowest + waiting;
 }
 
-static void report_down(const struct trial *trial, uint32_t vm, uint32_t lost, uint64_t bytes)
+static void note_down(struct losses *losses, const struct trial *trial, uint32_t vm, uint32_t lost)
 {
     struct validator *v = trial->v;
+    enum down_kind kind = DOWN_SLOW;
     const char *why = "it did not boot in time";
-    bool gave_way = false;
-    char figure[REPORT_FIGURE_BYTES];
     for (const struct outage *outage = judge_outages(trial->judge); outage != NULL;
          outage = outage->next) {
-        if (outage->vm == vm && outage->ended == SIM_NEVER) {
-            gave_way = outage->cause == OUTAGE_STOPPED && outage->reason == REASON_PREEMPTED;
-            why = outage->waited != NULL ? outage->waited : why;
+        if (outage->vm != vm || outage->ended != SIM_NEVER) {
+            continue;
+        }
+        if (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_PREEMPTED) {
+            kind = DOWN_GAVE_WAY;
+            why = group_reason_text(REASON_PREEMPTED);
+        } else if (outage->waited != NULL) {
+            kind = DOWN_WAITS;
+            why = outage->waited;
         }
     }
-    check_finds(v,
-                v->scenario->vms[vm].failover.priority == PRIORITY_LOW ? CHECK_WARNING : CHECK_FAIL,
-                v->scenario->vms[vm].name,
-                WORDS(v, "stayed down after %s crashed, because %s", member_name(v, lost),
-                      gave_way ? group_reason_text(REASON_PREEMPTED) : why),
-                WORDS(v,
-                      "Make room for VMs of %s on nodes that may run them: add memory or a "
-                      "node, or give VMs that may stay down `priority: low`.",
-                      report_size(bytes, figure)));
+    struct down *down = &losses->down[kind][v->scenario->vms[vm].failover.priority == PRIORITY_LOW];
+    uint64_t bytes = memory_down(trial, lost);
+    if (down->vms == NULL) {
+        down->vms = arena_alloc(&v->validation->arena, v->scenario->vm_count * sizeof *down->vms);
+    }
+    down->has_one_reason = down->crashes == 0 || (down->has_one_reason && down->worst == lost &&
+                                                  strcmp(down->why, why) == 0);
+    down->vms[vm] = true;
+    down->crashes |= 1U << lost;
+    if (bytes > down->bytes) {
+        down->bytes = bytes;
+        down->worst = lost;
+        down->vm = vm;
+        down->why = WORDS(v, "%s", why);
+    }
 }
 
-/* Returns the longest downtime of the VMs that came back. */
-static sim_time fail_over_from(struct validator *v, uint32_t lost)
+static void report_down(struct validator *v, const struct down *down, bool is_low)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    const char *crash = WORDS(v, "stayed down after %s%s crashed",
+                              __builtin_popcount(down->crashes) > 1 ? "one of " : "",
+                              member_names(v, down->crashes));
+    const char *problem =
+        down->has_one_reason
+            ? WORDS(v, "%s, because %s", crash, down->why)
+            : WORDS(v, "%s. For example, %s stayed down without %s because %s", crash,
+                    v->scenario->vms[down->vm].name, member_name(v, down->worst), down->why);
+    const char *remedy =
+        WORDS(v, "Make room for VMs of %s on nodes that may run them: add memory or a node, or %s.",
+              report_size(down->bytes, figure),
+              is_low ? "accept that VMs of low priority stay down"
+                     : "give VMs that may stay down `priority: low`");
+    for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
+        if (down->vms[i]) {
+            check_finds(v, is_low ? CHECK_WARNING : CHECK_FAIL, v->scenario->vms[i].name, problem,
+                        remedy);
+        }
+    }
+}
+
+static void fail_over_from(struct validator *v, struct losses *losses, uint32_t lost)
 {
     const struct trial_plan plan = {.last_step = STEP_VMS,
                                     .action = crash_of(v, member_name(v, lost))};
     sim_time limit = trial_action_time(v) + trial_recovery_time(v) + time_to_start(v->scenario);
-    sim_time longest = 0;
     struct trial trial;
     if (!trial_start(&trial, v, plan)) {
-        return 0;
+        return;
     }
     trial_wait(&trial, trial_action_time(v));
     while (memory_down(&trial, lost) > 0 && trial.now < limit) {
         trial_wait(&trial, SIM_S);
     }
-    uint64_t bytes = memory_down(&trial, lost);
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         if (is_down(&trial, i, lost)) {
-            report_down(&trial, i, lost, bytes);
+            note_down(losses, &trial, i, lost);
         }
     }
     for (const struct outage *outage = judge_outages(trial.judge); outage != NULL;
          outage = outage->next) {
-        if (outage->ended != SIM_NEVER && outage->ended - outage->began > longest) {
-            longest = outage->ended - outage->began;
+        if (outage->ended != SIM_NEVER && outage->ended - outage->began > losses->longest) {
+            losses->longest = outage->ended - outage->began;
         }
     }
     check_pressure(&trial, lost);
     trial_end(&trial);
-    return longest;
 }
 
 void check_spare_memory(struct validator *v)
 {
-    sim_time longest = 0;
+    struct losses losses = {0};
     for (uint32_t member = 0; member < v->nodes.count; member++) {
         bool has_vms = false;
         for (uint32_t i = 0; i < v->scenario->vm_count && !has_vms; i++) {
             has_vms = v->scenario->vms[i].node == v->nodes.items[member].index &&
                       should_survive(v, i, member);
         }
-        sim_time downtime =
-            has_vms && !set_has(v->vital_members, member) ? fail_over_from(v, member) : 0;
-        longest = downtime > longest ? downtime : longest;
+        if (has_vms && !set_has(v->vital_members, member)) {
+            fail_over_from(v, &losses, member);
+        }
     }
-    if (longest == 0) {
+    for (uint32_t kind = 0; kind < DOWN_KINDS; kind++) {
+        for (uint32_t low = 0; low < 2; low++) {
+            if (losses.down[kind][low].crashes != 0) {
+                report_down(v, &losses.down[kind][low], low != 0);
+            }
+        }
+    }
+    if (losses.longest == 0) {
         check_skip(v, "no VM can fail over");
     } else if (v->check->findings == NULL) {
         v->check->summary =
-            WORDS(v, "VMs were back within %s of a node's crash", time_words(v, longest));
+            WORDS(v, "VMs were back within %s of a node's crash", time_words(v, losses.longest));
     }
 }

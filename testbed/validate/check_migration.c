@@ -8,12 +8,14 @@
 
 #define LIMIT_NS (120 * SIM_S)
 #define SLOW_BPS UINT64_C(500000000)
+#define FAST_BPS INT64_C(1000000000)
 
 struct test_move {
     bool completed, shares_iscsi;
     const char *processor; /* what the target has, if that was the obstacle */
     const char *why, *network;
     uint64_t bps;
+    int64_t network_bps;
 };
 
 /* The test VM is on the networks of the real ones, so that it avoids them as they would. */
@@ -66,6 +68,7 @@ static bool migrate(struct validator *v, uint32_t from, uint32_t to, struct test
     if (move->completed && move->network != SIM_NONE && move->round_count > 0) {
         uint32_t link = scenario_link_find(trial.scenario, v->nodes.items[from], move->network);
         out->network = v->scenario->networks[move->network].name;
+        out->network_bps = v->scenario->networks[move->network].rate_bps;
         out->shares_iscsi = world_serves(trial.world, link, NIC_USE_ISCSI);
         out->bps = report_bps(move->rounds[0].bytes, move->rounds[0].took);
     }
@@ -87,7 +90,10 @@ static void judge_move(struct validator *v, uint32_t from, uint32_t to,
         check_finds(
             v, CHECK_WARNING, name,
             WORDS(v, "migrated at less than 500 Mbit/s, over %s", move->network),
-            "Give migrations a network of at least 1Gbit/s, or busy VMs will not converge.");
+            move->network_bps < FAST_BPS
+                ? "Give migrations a network of at least 1Gbit/s, or busy VMs will not converge."
+                : "The network is faster than that. Look for a limit on migrations, for a slow "
+                  "link and for lost frames.");
     }
     if (move->network != NULL && move->shares_iscsi) {
         check_finds(v, CHECK_WARNING, name,
@@ -116,6 +122,25 @@ void check_migration(struct validator *v)
     }
 }
 
+/* A VM may come to boot on any node. Where there is none yet, the finding is about those to come. */
+static void report_older(struct validator *v, const char *way)
+{
+    bool has_vms = false;
+    for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &v->scenario->vms[i];
+        has_vms = has_vms || vm->cluster == v->cluster;
+        if (vm->cluster == v->cluster && !vm->guest.compatible) {
+            check_finds(v, CHECK_WARNING, vm->name, WORDS(v, "cannot migrate, once %s", way),
+                        "Boot these VMs on the oldest processor, or give their guests "
+                        "`compatible: true`.");
+        }
+    }
+    if (!has_vms) {
+        check_finds(v, CHECK_WARNING, NULL, WORDS(v, "A VM cannot migrate, once %s", way),
+                    "Boot the VMs on the oldest processor, or give the guests `compatible: true`.");
+    }
+}
+
 void check_processors(struct validator *v)
 {
     uint32_t members[SCENARIO_CPUS] = {0};
@@ -134,14 +159,16 @@ void check_processors(struct validator *v)
                 move.completed || move.processor == NULL) {
                 continue;
             }
-            bool same_maker = scenario_cpu_is_intel(a) == scenario_cpu_is_intel(b);
-            check_finds(v, same_maker ? CHECK_WARNING : CHECK_FAIL, NULL,
-                        WORDS(v, "A VM that was booted on %s (%s) cannot migrate to %s (%s)",
-                              scenario_cpu_word(a), member_names(v, members[a]),
-                              scenario_cpu_word(b), member_names(v, members[b])),
-                        same_maker ? "Boot the VMs on the oldest processor, or give the guests "
-                                     "`compatible: true`."
-                                   : "Use processors of one maker in a cluster.");
+            const char *from =
+                WORDS(v, "booted on %s (%s)", scenario_cpu_word(a), member_names(v, members[a]));
+            const char *to = WORDS(v, "%s (%s)", scenario_cpu_word(b), member_names(v, members[b]));
+            if (scenario_cpu_is_intel(a) == scenario_cpu_is_intel(b)) {
+                report_older(v, WORDS(v, "%s, to %s", from, to));
+            } else {
+                check_finds(v, CHECK_FAIL, NULL,
+                            WORDS(v, "A VM that was %s cannot migrate to %s", from, to),
+                            "Use processors of one maker in a cluster.");
+            }
         }
     }
 }

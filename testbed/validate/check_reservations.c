@@ -103,7 +103,9 @@ static void cut_power(struct validator *v, uint32_t lun)
         if (lun_probe_one(&probe, owner, PROBE_HOLDS, owner) != RT_OK) {
             check_finds(v, CHECK_FAIL, scenario_part_name(v->scenario, array),
                         "lost a reservation in a power cut, after which a fenced node could write",
-                        "Give the array `keeps-reservations: true` (APTPL).");
+                        v->scenario->sans[array.index].keeps_reservations
+                            ? "The array should have kept it. Check the array's disk and its paths."
+                            : "Give the array `keeps-reservations: true` (APTPL).");
         }
     }
     trial_end(&trial);

@@ -5,6 +5,7 @@
 #include "testbed/language/rules/cluster_networks.h"
 #include "testbed/language/rules/timeline_rules.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 
@@ -182,21 +183,60 @@ static uint32_t site_of_witness(const struct validator *v)
     return scenario_site_holding(v->scenario, witness);
 }
 
+/* Whether VMs have disks on the LUN, and each of those has a replica at another site. */
+static bool is_replicated_away(const struct validator *v, uint32_t lun, uint32_t site)
+{
+    const struct scenario *all = v->replicated;
+    bool is_used = false;
+    for (uint32_t i = 0; all != NULL && i < all->vm_count; i++) {
+        const struct scenario_vm *vm = &all->vms[i];
+        bool is_on_it = false, is_safe = false;
+        for (uint32_t j = 0; j < vm->disk_count; j++) {
+            is_on_it = is_on_it || vm->disks[j].lun == lun;
+        }
+        for (uint32_t j = 1; j < vm->replica.site_count; j++) {
+            const struct scenario_part node = {
+                SCENARIO_NODE, scenario_presence(all, vm->replica.presences[j])->node};
+            is_safe = is_safe || scenario_site_holding(all, node) != site;
+        }
+        if (is_on_it && !is_safe) {
+            return false;
+        }
+        is_used = is_used || is_on_it;
+    }
+    return is_used;
+}
+
 static void check_storage_at(struct validator *v, uint32_t site)
 {
     for (uint32_t i = 0; i < v->scenario->lun_count; i++) {
         const struct scenario_lun *lun = v->scenario->luns[i];
         if (lun->cluster == v->cluster &&
             scenario_site_holding(v->scenario, (struct scenario_part){SCENARIO_SAN, lun->san}) ==
-                site) {
+                site &&
+            !is_replicated_away(v, i, site)) {
             check_finds(
                 v, CHECK_WARNING, lun->name,
                 WORDS(v,
                       "would be lost with the site %s, and no other site could run the VMs there",
                       v->scenario->sites[site].name),
-                "Give those VMs a `replica` at another site.");
+                "Give those of them that have none a `replica` at another site.");
         }
     }
+}
+
+/* Only those steps that have not been taken. */
+static const char *site_remedy(const struct validator *v)
+{
+    const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
+    uint32_t witness = site_of_witness(v);
+    bool is_apart = cluster->witness.kind != SCENARIO_NO_PART &&
+                    cluster->witness.kind != SCENARIO_LUN &&
+                    (witness == SIM_NONE || members_at(v, witness) == 0);
+    return is_apart ? "Check that no site has more than half of the votes of nodes, and that each "
+                      "reaches the witness by a line of its own."
+                    : "Give two sites the same number of votes, and put a file-share `witness` at "
+                      "a third that both reach by lines of their own.";
 }
 
 static void lose_site(struct validator *v, uint32_t site)
@@ -214,8 +254,7 @@ static void lose_site(struct validator *v, uint32_t site)
             v, CHECK_WARNING, NULL,
             WORDS(v, "The site %s%s is a single point of failure: without it, %s lost quorum", name,
                   has_witness ? ", which also holds the witness," : "", member_names(v, lost)),
-            "Give two sites the same number of votes, and put a file-share `witness` at a third "
-            "that both reach by lines of their own.");
+            site_remedy(v));
     }
 }
 

@@ -197,7 +197,8 @@ static enum obstacle obstacle_of(const struct trial *trial, uint32_t index, uint
 }
 
 /* `barred` has a set of members for each obstacle. */
-static void report_obstacles(struct validator *v, const char *vm, const uint32_t *barred)
+static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
+                             const uint32_t *barred)
 {
     static const struct {
         enum obstacle obstacle;
@@ -216,10 +217,12 @@ static void report_obstacles(struct validator *v, const char *vm, const uint32_t
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         bool is_meant = rows[i].obstacle == OBSTACLE_NOT_POSSIBLE;
         if (barred[rows[i].obstacle] != 0 && (is_stuck || !is_meant)) {
-            check_finds(v, is_stuck && !is_meant ? CHECK_FAIL : CHECK_WARNING, vm,
+            check_finds(v, is_stuck && !is_meant ? CHECK_FAIL : CHECK_WARNING, vm->name,
                         WORDS(v, "cannot run on %s %s%s", member_names(v, barred[rows[i].obstacle]),
                               rows[i].reason, is_stuck ? ", and so cannot fail over" : ""),
-                        rows[i].remedy);
+                        rows[i].obstacle == OBSTACLE_PROCESSOR && vm->guest.compatible
+                            ? "Give the guest an older `cpu`, or use processors of one maker."
+                            : rows[i].remedy);
         }
     }
 }
@@ -241,7 +244,7 @@ void check_placement(struct validator *v)
             barred[obstacle_of(&trial, i, member)] |= 1u << member;
         }
         v->vm_members[i] = barred[OBSTACLE_NONE];
-        report_obstacles(v, v->scenario->vms[i].name, barred);
+        report_obstacles(v, &v->scenario->vms[i], barred);
     }
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &v->scenario->vms[i];

@@ -55,6 +55,10 @@ const char *member_names(struct validator *v, uint32_t set);
  * to suit one part and several. */
 struct finding *check_finds(struct validator *v, enum check_result result, const char *part,
                             const char *problem, const char *remedy);
+/* For a problem with a figure that differs from part to part. Findings with the same result and
+ * remedy become one, with the problem of the greatest `size`. */
+void check_finds_worst(struct validator *v, enum check_result result, const char *part,
+                       int64_t size, const char *problem, const char *remedy);
 void check_skip(struct validator *v, const char *why);
 void show_progress(const struct validator *v);
 /* Adds a table of the inventory. The headings end with NULL. */

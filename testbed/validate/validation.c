@@ -121,6 +121,20 @@ struct finding *check_finds(struct validator *v, enum check_result result, const
     return *at;
 }
 
+void check_finds_worst(struct validator *v, enum check_result result, const char *part,
+                       int64_t size, const char *problem, const char *remedy)
+{
+    struct finding *like = v->check->findings;
+    while (like != NULL && (like->result != result || strcmp(like->remedy, remedy) != 0)) {
+        like = like->next;
+    }
+    like = check_finds(v, result, part, like != NULL ? like->problem : problem, remedy);
+    if (size > like->size) {
+        like->size = size;
+        like->problem = problem;
+    }
+}
+
 void check_skip(struct validator *v, const char *why)
 {
     if (v->check->findings == NULL) {

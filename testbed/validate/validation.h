@@ -36,6 +36,7 @@ struct finding {
     struct finding_part *parts;
     const char *problem, *remedy;
     const char *detail; /* the loader's messages, or NULL */
+    int64_t size;       /* the figure in `problem`, for check_finds_worst */
 };
 
 struct check {

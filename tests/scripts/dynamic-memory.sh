@@ -18,4 +18,4 @@ expect_said 'system.spare-memory    pass'
 sed 's/{demand: \(.demand\)}/{demand: {size: 1GiB, phases: [{daily: 9h, for: 1h, size: \1}]}}/' \
     scenarios/answers/fits-after-failure.yaml >"$scratch/peak.yaml"
 expect_exit 0 "$orrery" validate "$scratch/peak.yaml" --cell startup=1GiB
-expect_said 'without leaving guests 8.00 GiB'
+expect_said 'without leaving guests up to 8.00 GiB'

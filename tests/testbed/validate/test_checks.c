@@ -91,7 +91,10 @@ static const struct mistake {
      CHECK_FAIL,
      "seen from node3. Present the disk",
      {"sans.array.luns.vms={size: 100GiB, nodes: [node1, node2]}"}},
-    {"storage.latency", CHECK_WARNING, "took up to", {FAULT("disk: array/disk1, latency: 80ms")}},
+    {"storage.latency",
+     CHECK_WARNING,
+     "array/vms and array/witness took up to",
+     {FAULT("disk: array/disk1, latency: 80ms")}},
     {"storage.reservations",
      CHECK_FAIL,
      "lost a reservation",
@@ -115,6 +118,15 @@ static const struct mistake {
      CHECK_WARNING,
      "booted on intel/haswell (node3)",
      {NODE3(NICS ", cpu: intel/haswell")}},
+    {"system.processors",
+     CHECK_PASS,
+     "",
+     {NODE3(NICS ", cpu: intel/haswell"), "vms.web1..web3.guest.compatible=true"}},
+    {"system.processors",
+     CHECK_WARNING,
+     "old cannot migrate, once booted on",
+     {NODE3(NICS ", cpu: intel/haswell"), "vms.web1..web3.guest.compatible=true",
+      "vms.old={cluster: office, memory: 1GiB}"}},
     {"system.clocks",
      CHECK_FAIL,
      "node3 had a clock that runs 1500 ppm slow",
@@ -142,11 +154,15 @@ static const struct mistake {
      {AT_START("remove-virtual-network: node3/lan")}},
     {"system.spare-memory",
      CHECK_FAIL,
-     "web2 stayed down after node2 crashed",
+     "web1, web2 and web3 stayed down after one of node1, node2 and node3 crashed",
      {"vms.web1..web3.memory=9GiB"}},
     {"system.spare-memory",
+     CHECK_WARNING,
+     "or accept that VMs of low priority stay down",
+     {"vms.web1..web3.memory=9GiB", "vms.web1..web3.failover.priority=low"}},
+    {"system.spare-memory",
      CHECK_FAIL,
-     "v2 stayed down",
+     "v1, v2 and v3 stayed down",
      {"clusters={}", "vms={v1..v3: {node: node1..node3, memory: 9GiB}}"}},
 };
 #define MISTAKES (sizeof mistakes / sizeof *mistakes)
@@ -183,6 +199,25 @@ Test(checks, all_pass_on_a_sound_cluster_and_each_has_a_mistake_to_find)
         cr_expect_eq(check->result, CHECK_PASS, "%s", check->name);
     }
     validation_free(validation);
+}
+
+Test(checks, advise_a_replica_only_for_vms_that_have_none)
+{
+    static const char *const sets[SETS_MAX] = {
+        "sites={a: [node1, array], b: [node2, node3, dr]}",
+        "nodes.dr={memory: 16GiB, nics: [lan], disks: [1TiB]}", "vms.web1..web3.replica={to: dr}"};
+    for (uint32_t has_replica = 0; has_replica < 2; has_replica++) {
+        const char *const chosen[SETS_MAX] = {sets[0], sets[1], has_replica ? sets[2] : NULL};
+        struct validation *validation = validate(chosen, "system.sites");
+        bool advises = false;
+        for (const struct check *check = validation->checks; check != NULL; check = check->next) {
+            for (const struct finding *one = check->findings; one != NULL; one = one->next) {
+                advises = advises || strstr(one->remedy, "`replica`") != NULL;
+            }
+        }
+        cr_expect_eq(advises, !has_replica);
+        validation_free(validation);
+    }
 }
 
 Test(checks, find_their_mistakes)
