@@ -3,6 +3,7 @@
 
 #include "san/disk/disk.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/user_services.h"
@@ -66,6 +67,9 @@ bool scale_is_refused(const struct scenario *scenario, struct report_text *why)
 
 /* ---- doubts ----------------------------------------------------------------------------------- */
 
+#define ADVISED_BPS   INT64_C(10000000)
+#define ADVISED_BYTES (INT64_C(8) << 20)
+
 /* So many wait long for each other, or are more than the short queue of a port has room for. */
 static bool has_many_senders(const struct scenario *scenario)
 {
@@ -121,6 +125,28 @@ static bool has_faults_of_frames(const struct scenario *scenario)
     return found;
 }
 
+/* Names the first network and the first VM that are left smaller than is advised. */
+static void add_too_small(struct report_text *text, int64_t scale, const struct scenario *scenario)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        const struct scenario_network *network = &scenario->networks[i];
+        if (network->rate_bps / scale < ADVISED_BPS) {
+            report_add(text, " The scale leaves %s only %s; 10 Mbit/s are advised.", network->name,
+                       report_rate((uint64_t)(network->rate_bps / scale), figure));
+            break;
+        }
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        if (vm->memory_bytes / scale < ADVISED_BYTES) {
+            report_add(text, " The scale leaves %s only %s; 8 MiB are advised.", vm->name,
+                       report_size((uint64_t)(vm->memory_bytes / scale), figure));
+            break;
+        }
+    }
+}
+
 void scale_add_notice(struct report_text *text, int64_t scale, const struct scenario *scenario)
 {
     static const struct {
@@ -143,8 +169,10 @@ void scale_add_notice(struct report_text *text, int64_t scale, const struct scen
             report_add(text, "; %s", doubts[i].figures);
         }
     }
-    report_add(text, "; counts of frames; the bytes of heartbeats, pings and metadata; the sizes "
-                     "in a node's reason to refuse.");
+    report_add(text, "; counts of frames; the bytes of heartbeats, pings and metadata.");
+    if (scenario != NULL) {
+        add_too_small(text, scale, scenario);
+    }
 }
 
 void scale_print_notice(FILE *out, int64_t scale, const struct scenario *scenario)

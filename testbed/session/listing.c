@@ -297,7 +297,8 @@ json_t *listing_record(const struct recorder *recorder, const struct record *rec
 {
     struct record copy;
     const struct record_kind *kind = recorder_kind(recorder, record->kind);
-    const int64_t *numbers = recorder_magnified(recorder, record, &copy)->values;
+    record = recorder_magnified(recorder, record, &copy);
+    const int64_t *numbers = record->values;
     json_t *values = json_object();
     for (uint32_t i = 0; i < RECORD_VALUES_MAX && kind->fields[i].unit != RECORD_END; i++) {
         json_t *value = NULL;
