@@ -35,8 +35,9 @@ const struct rt_record_kind csv_record_kinds[CSV_RECORDS] = {
     [CSV_RECORD_ACCESS] =
         {.name = "volume.access",
          .meaning = "How a node reaches a shared volume. States: 1 direct, 2 redirected, 3 paused, "
-                    "4 offline, 5 maintenance. Reasons: 1 no path, 2 administrator, 3 backup, 4 no "
-                    "coordinator, 7 no registration. `event` is the number in the Windows event "
+                    "4 offline, 5 maintenance. Reasons: 1 no path to the LUN, 2 by an "
+                    "administrator, 3 backup, 4 no coordinator, 7 not registered with the LUN, 8 "
+                    "the node is without quorum. `event` is the number in the Windows event "
                     "log, or 0. Redirected I/O goes `through` a member, at that `address`.",
          .fields = {{"number", RT_UNIT_NUMBER},
                     {"state", RT_UNIT_NUMBER},

@@ -53,7 +53,7 @@ static void offer_episode(struct episode *best, struct episode other, const stru
 static void find_outages(struct episode *best, const struct explained *run, uint32_t subject)
 {
     for (uint32_t vm = 0; vm < run->history->vm_count; vm++) {
-        struct outage outage = {0};
+        struct history_outage outage = {0};
         while ((subject == SIM_NONE || vm == subject) && outage_next(run->history, vm, &outage)) {
             offer_episode(best,
                           (struct episode){EPISODE_DOWN, vm, outage.from, outage.until, false},

@@ -19,6 +19,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "vm/pc/pc.h"
 #include "vm/vm_records.h"
+#include "words/downtime.h"
 
 #include <string.h>
 
@@ -26,21 +27,19 @@ extern const struct facts facts_groups;
 
 struct vm_facts {
     struct state *state;
-    uint32_t index, node;
+    uint32_t index;
+    struct downtime downtime;
     uint32_t owner; /* in its own cluster, or SIM_NONE */
     bool left_off, failed;
     bool off_at_home; /* its own cluster wants it off, whatever has run at the replica since */
-    int64_t instance; /* that ran last; 0: none yet */
     int64_t loaded;   /* the last instance that began with the memory of another */
     bool stopping;    /* the cluster is shutting it down, for `reason` */
     enum group_reason reason;
     struct outage *outage;   /* that lasts now */
     struct own_move *move;   /* the last */
     sim_time longest, total; /* of outages that have ended */
-    sim_time runs_since;
     uint64_t restarts, failovers, moves;
-    struct second_copy *second; /* that runs now, and is `instance` */
-    int64_t first;              /* the instance that runs beside it */
+    struct second_copy *second; /* that runs now */
 };
 
 struct state {
@@ -60,6 +59,12 @@ static struct scenario_part part_of(const struct vm_facts *vm)
     return (struct scenario_part){SCENARIO_VM, vm->index};
 }
 
+/* Where it runs or ran last; SIM_NONE if it has never run. */
+static uint32_t node_of(const struct vm_facts *vm)
+{
+    return vm->downtime.last.number != 0 ? vm->downtime.last.node : SIM_NONE;
+}
+
 /* A member of the cluster of the node that wrote the record. */
 static uint32_t node_of_member(struct state *state, const struct record *record, int64_t member)
 {
@@ -71,13 +76,15 @@ static uint32_t node_of_member(struct state *state, const struct record *record,
 
 /* ---- two copies ---- */
 
-static void begin_second_copy(struct vm_facts *vm, uint32_t node, sim_time now)
+static void begin_second_copy(struct vm_facts *vm, sim_time now)
 {
     struct state *state = vm->state;
     vm->second = arena_alloc(state->arena, sizeof *vm->second);
-    *vm->second = (struct second_copy){
-        .vm = vm->index, .first_node = vm->node, .node = node, .began = now, .ended = SIM_NEVER};
-    vm->first = vm->instance;
+    *vm->second = (struct second_copy){.vm = vm->index,
+                                       .first_node = vm->downtime.first.node,
+                                       .node = node_of(vm),
+                                       .began = now,
+                                       .ended = SIM_NEVER};
     *state->seconds_end = vm->second;
     state->seconds_end = &vm->second->next;
 }
@@ -88,8 +95,6 @@ static void end_second_copy(struct vm_facts *vm, bool first_goes_on, sim_time no
     vm->second->ended = now;
     vm->second->first_went_on = first_goes_on;
     if (first_goes_on) {
-        vm->instance = vm->first;
-        vm->node = vm->second->first_node;
         vm->stopping = false;
         vm->restarts -= vm->second->booted;
         vm->failovers -= vm->second->booted;
@@ -98,35 +103,19 @@ static void end_second_copy(struct vm_facts *vm, bool first_goes_on, sim_time no
     vm->second = NULL;
 }
 
-static void note_stop(struct vm_facts *vm, const struct record *record)
-{
-    if (vm->second != NULL && record->values[0] == vm->first) {
-        end_second_copy(vm, false, record->time);
-    }
-}
-
 /* ---- outages ---- */
 
-static bool host_hangs(const struct vm_facts *vm)
-{
-    return vm->node != SIM_NONE && vm->state->judge->nodes[vm->node] == JUDGE_FROZEN;
-}
-
-/* The first cause counts, except that of a mere pause. A VM that has never run has no outage. */
-static void begin_outage(struct vm_facts *vm, enum outage_cause cause, sim_time now)
+/* The first cause counts, except that of a mere pause. */
+static void begin_outage(struct vm_facts *vm, enum outage_cause cause)
 {
     struct state *state = vm->state;
-    if (vm->node == SIM_NONE) {
-        return;
-    }
-    if (vm->second != NULL) {
-        end_second_copy(vm, true, now);
-        return;
-    }
     if (vm->outage == NULL) {
         vm->outage = arena_alloc(state->arena, sizeof *vm->outage);
-        *vm->outage = (struct outage){
-            .vm = vm->index, .from = vm->node, .to = SIM_NONE, .began = now, .ended = SIM_NEVER};
+        *vm->outage = (struct outage){.vm = vm->index,
+                                      .from = node_of(vm),
+                                      .to = SIM_NONE,
+                                      .began = vm->downtime.down_since,
+                                      .ended = SIM_NEVER};
         *state->outages_end = vm->outage;
         state->outages_end = &vm->outage->next;
         judge_time_passes(state->judge, part_of(vm));
@@ -134,21 +123,17 @@ static void begin_outage(struct vm_facts *vm, enum outage_cause cause, sim_time 
     if (vm->outage->cause == OUTAGE_PAUSE) {
         vm->outage->cause = cause;
         vm->outage->reason = vm->reason;
-        vm->outage->service_died = cause == OUTAGE_LEASE && state->service_is_dead[vm->node];
-        vm->outage->was_evicted = cause == OUTAGE_LEASE && state->is_evicted[vm->node];
+        vm->outage->service_died = cause == OUTAGE_LEASE && state->service_is_dead[node_of(vm)];
+        vm->outage->was_evicted = cause == OUTAGE_LEASE && state->is_evicted[node_of(vm)];
     }
 }
 
-/* Whatever is done to a VM on a host that hangs, it stays down until the thaw. */
 static void end_outage(struct vm_facts *vm, sim_time now)
 {
     struct outage *outage = vm->outage;
-    if (outage == NULL || host_hangs(vm)) {
-        return;
-    }
     sim_time length = now - outage->began;
     outage->ended = now;
-    outage->to = vm->node;
+    outage->to = node_of(vm);
     vm->longest = length > vm->longest ? length : vm->longest;
     vm->total += length;
     vm->outage = NULL;
@@ -158,33 +143,48 @@ static void end_outage(struct vm_facts *vm, sim_time now)
     judge_changed(vm->state->judge, part_of(vm));
 }
 
+static void follow(struct vm_facts *vm, enum downtime_change change, enum outage_cause cause,
+                   sim_time now)
+{
+    if (change == DOWNTIME_DOWN) {
+        begin_outage(vm, cause);
+    } else if (change == DOWNTIME_UP) {
+        end_outage(vm, now);
+    } else if (change == DOWNTIME_DOUBLED) {
+        begin_second_copy(vm, now);
+    } else if (change != DOWNTIME_SAME) {
+        end_second_copy(vm, change == DOWNTIME_FIRST_GOES_ON, now);
+    }
+}
+
 static void take_runs(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
-    uint32_t node = judge_part_of(vm->state->judge, (uint32_t)record->values[1]).index;
+    const struct scenario_node *nodes = vm->state->scenario->nodes;
+    const struct downtime_instance before = vm->downtime.last;
+    const struct downtime_instance runs = {
+        record->values[0], judge_part_of(vm->state->judge, (uint32_t)record->values[1]).index};
     if (judge_replica_is_outdated(vm->state->judge, record)) {
         return;
     }
-    if (vm->instance != 0 && record->values[0] != vm->instance) {
-        const struct scenario_node *nodes = vm->state->scenario->nodes;
-        bool boots = record->values[0] != vm->loaded;
-        if (vm->outage == NULL && vm->second == NULL && node != vm->node &&
-            nodes[node].cluster != SIM_NONE && nodes[node].cluster == nodes[vm->node].cluster) {
-            begin_second_copy(vm, node, record->time);
-            vm->second->booted = boots;
-        }
+    bool is_another = before.number != 0 && runs.number != before.number;
+    bool is_peer = is_another && nodes[runs.node].cluster != SIM_NONE &&
+                   nodes[runs.node].cluster == nodes[before.node].cluster;
+    bool boots = runs.number != vm->loaded;
+    if (is_another) {
         vm->restarts += boots;
-        vm->failovers += boots && node != vm->node;
-        vm->moves += !boots && node != vm->node;
+        vm->failovers += boots && runs.node != before.node;
+        vm->moves += !boots && runs.node != before.node;
         if (vm->outage != NULL) {
             vm->outage->restarted = boots;
         }
     }
-    vm->instance = record->values[0];
-    vm->node = node;
     vm->stopping = vm->left_off = vm->failed = false;
-    vm->runs_since = record->time;
-    end_outage(vm, record->time);
+    enum downtime_change change = downtime_runs(&vm->downtime, record->time, runs, is_peer);
+    follow(vm, change, OUTAGE_PAUSE, record->time);
+    if (change == DOWNTIME_DOUBLED) {
+        vm->second->booted = boots;
+    }
 }
 
 static void take_compared(void *context, const struct record *record)
@@ -196,34 +196,27 @@ static void take_compared(void *context, const struct record *record)
 static void take_paused(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
-    note_stop(vm, record);
-    if (record->values[0] == vm->instance) {
-        begin_outage(vm, OUTAGE_PAUSE, record->time);
-    }
+    follow(vm, downtime_stops(&vm->downtime, record->time, record->values[0]), OUTAGE_PAUSE,
+           record->time);
 }
 
 static void take_gone(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
-    note_stop(vm, record);
-    if (record->values[0] == vm->instance && (vm->stopping || vm->outage == NULL)) {
-        enum outage_cause stop = vm->reason == REASON_QUORUM_LOST ? OUTAGE_LEASE : OUTAGE_STOPPED;
-        begin_outage(vm, vm->stopping ? stop : OUTAGE_GUEST, record->time);
+    enum outage_cause cause = vm->outage == NULL ? OUTAGE_GUEST : OUTAGE_PAUSE;
+    if (vm->stopping) {
+        cause = vm->reason == REASON_QUORUM_LOST ? OUTAGE_LEASE : OUTAGE_STOPPED;
     }
+    follow(vm, downtime_stops(&vm->downtime, record->time, record->values[0]), cause, record->time);
 }
 
-/* The VM is down from the first heartbeat that it did not answer, or from its last pause. */
 static void take_heartbeat(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
-    sim_time since = record->time - record->values[2];
-    if (vm->node == SIM_NONE || record->values[0] != vm->instance || vm->second != NULL) {
-        return;
-    }
-    if (record->values[1] == 0) {
-        end_outage(vm, record->time);
-    } else if (vm->outage == NULL) {
-        begin_outage(vm, OUTAGE_GUEST_HUNG, since > vm->runs_since ? since : vm->runs_since);
+    sim_time since = record->values[1] != 0 ? record->time - record->values[2] : SIM_NEVER;
+    enum downtime_change change = downtime_heartbeat(&vm->downtime, record->values[0], since);
+    follow(vm, change, OUTAGE_GUEST_HUNG, record->time);
+    if (change == DOWNTIME_DOWN) {
         vm->outage->part_ended[OUTAGE_DETECTION] = record->time;
     }
 }
@@ -242,27 +235,26 @@ static void take_snapshot_step(void *context, const struct record *record)
     }
 }
 
-/* A VM stands still with its host, and goes on at the thaw unless it was paused meanwhile. */
 static void take_machine(void *context, const struct record *record)
 {
     struct state *state = context;
     struct scenario_part part = judge_part_of(state->judge, record->origin);
-    bool is_host = part.kind == SCENARIO_NODE;
-    if (is_host && strcmp(record->text, "off") == 0) {
-        state->service_is_dead[part.index] = false;
+    enum downtime_power power = downtime_power_of(record->text);
+    bool is_off = power == DOWNTIME_OFF;
+    if (part.kind == SCENARIO_VM) {
+        struct vm_facts *vm = &state->vms[part.index];
+        follow(vm, downtime_own_power(&vm->downtime, record->time, power),
+               is_off ? OUTAGE_GUEST : OUTAGE_PAUSE, record->time);
     }
-    for (uint32_t i = 0; (is_host || part.kind == SCENARIO_VM) && i < state->scenario->vm_count;
-         i++) {
+    if (part.kind != SCENARIO_NODE) {
+        return;
+    }
+    state->service_is_dead[part.index] &= !is_off;
+    for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
         struct vm_facts *vm = &state->vms[i];
-        if ((is_host ? vm->node : i) != part.index) {
-            continue;
-        }
-        if (strcmp(record->text, "off") == 0) {
-            begin_outage(vm, is_host ? OUTAGE_HOST_OFF : OUTAGE_GUEST, record->time);
-        } else if (strcmp(record->text, "frozen") == 0) {
-            begin_outage(vm, is_host ? OUTAGE_HOST_FROZEN : OUTAGE_PAUSE, record->time);
-        } else if (judge_vm(state->judge, i)->state == JUDGE_VM_RUNNING) {
-            end_outage(vm, record->time);
+        if (node_of(vm) == part.index) {
+            follow(vm, downtime_host_power(&vm->downtime, record->time, power),
+                   is_off ? OUTAGE_HOST_OFF : OUTAGE_HOST_FROZEN, record->time);
         }
     }
 }
@@ -278,8 +270,10 @@ static void take_watchdog(void *context, const struct record *record)
 {
     struct state *state = context;
     for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
-        if (state->vms[i].node == judge_part_of(state->judge, record->origin).index) {
-            begin_outage(&state->vms[i], OUTAGE_WATCHDOG, record->time);
+        struct vm_facts *vm = &state->vms[i];
+        if (node_of(vm) == judge_part_of(state->judge, record->origin).index) {
+            follow(vm, downtime_watchdog(&vm->downtime, record->time), OUTAGE_WATCHDOG,
+                   record->time);
         }
     }
 }
@@ -309,7 +303,7 @@ static void take_member(void *context, const struct record *record)
 
 static bool is_from_its_node(const struct vm_facts *vm, const struct record *record)
 {
-    return judge_part_of(vm->state->judge, record->origin).index == vm->node;
+    return judge_part_of(vm->state->judge, record->origin).index == node_of(vm);
 }
 
 static void take_stops(void *context, const struct record *record)
@@ -347,11 +341,11 @@ static void take_link(void *context, const struct record *record)
 static sim_time cut_off_since(const struct vm_facts *vm)
 {
     const struct scenario *scenario = vm->state->scenario;
-    const struct scenario_indices *nics = &scenario_vm_on(scenario, vm->index, vm->node)->nics;
-    sim_time since = nics->count > 0 ? vm->runs_since : SIM_NEVER;
+    const struct scenario_indices *nics = &scenario_vm_on(scenario, vm->index, node_of(vm))->nics;
+    sim_time since = nics->count > 0 ? 0 : SIM_NEVER;
     for (uint32_t i = 0; i < nics->count; i++) {
         uint32_t link = scenario_link_find(
-            scenario, (struct scenario_part){SCENARIO_NODE, vm->node}, nics->items[i]);
+            scenario, (struct scenario_part){SCENARIO_NODE, node_of(vm)}, nics->items[i]);
         uint32_t members = scenario_team_size(&scenario->networks[nics->items[i]].team);
         for (uint32_t member = 0; member < members; member++) {
             sim_time down = link != SIM_NONE ? vm->state->down_since[link + member] : 0;
@@ -364,14 +358,13 @@ static sim_time cut_off_since(const struct vm_facts *vm)
     return since;
 }
 
-/* A VM that ran on until its lease expired was missed from the moment that nobody reached it. */
 static void take_lease(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
     if (vm->outage != NULL && is_from_its_node(vm, record)) {
-        begin_outage(vm, OUTAGE_LEASE, record->time);
-        if (cut_off_since(vm) < vm->outage->began) {
-            vm->outage->began = cut_off_since(vm);
+        begin_outage(vm, OUTAGE_LEASE);
+        if (downtime_lease_expired(&vm->downtime, cut_off_since(vm))) {
+            vm->outage->began = vm->downtime.down_since;
             judge_changed(vm->state->judge, part_of(vm));
             judge_time_passes(vm->state->judge, part_of(vm));
         }
@@ -571,8 +564,8 @@ static const char *group_state(const struct vm_facts *vm)
     if (vm->left_off || (is_off && vm->off_at_home)) {
         return vm->failed ? "failed" : "offline";
     }
-    bool is_down =
-        is_off || vm->instance == 0 || (vm->outage != NULL && vm->outage->cause != OUTAGE_PAUSE);
+    bool is_down = is_off || node_of(vm) == SIM_NONE ||
+                   (vm->outage != NULL && vm->outage->cause != OUTAGE_PAUSE);
     return is_down ? "pending" : "online";
 }
 
@@ -685,8 +678,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->is_evicted = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->paused = arena_alloc(arena, scenario->node_count * sizeof *state->paused);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        state->vms[i] =
-            (struct vm_facts){.state = state, .index = i, .node = SIM_NONE, .owner = SIM_NONE};
+        state->vms[i] = (struct vm_facts){.state = state, .index = i, .owner = SIM_NONE};
     }
     return state;
 }

@@ -1,4 +1,5 @@
 /* What disks did in a run, and what the VMs on them felt: two tables and a sentence, for the report and for the page. */
+#include "san/disk/disk_load.h"
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/judge/judge_volumes.h"
@@ -179,12 +180,35 @@ static bool worked(const struct judge_disk *disk)
     return disk->reads + disk->writes + disk->flushes + disk->failed > 0 || disk->busy_ns > 0;
 }
 
-/* The busiest first. */
-static int by_busy(const void *a, const void *b)
+struct disk_row {
+    uint32_t index;
+    sim_time load_ns;
+};
+
+static sim_time load_of(const struct scenario_disk *disk, const struct judge_disk *totals)
 {
-    const struct judge_disk *const *x = a, *const *y = b;
-    int busy = ((*x)->busy_ns < (*y)->busy_ns) - ((*x)->busy_ns > (*y)->busy_ns);
-    return busy != 0 ? busy : (*x > *y) - (*x < *y); /* of one array: as the scenario has them */
+    struct disk_model model = disk_models[disk->model];
+    if (scenario_disk_has_sheet(disk)) {
+        const struct disk_sheet sheet = {
+            .iops = disk->iops > 0 ? (uint64_t)disk->iops : 0,
+            .latency_ns = disk->latency_ns > 0 ? disk->latency_ns : 0,
+            .rate = disk->throughput_bps > 0 ? (uint64_t)disk->throughput_bps / 8 : 0};
+        disk_model_apply_sheet(&model, sheet);
+    }
+    const struct disk_statistics work = {.reads = totals->reads,
+                                         .writes = totals->writes,
+                                         .read_bytes = totals->read_bytes,
+                                         .written_bytes = totals->written_bytes,
+                                         .busy_ns = totals->busy_ns};
+    return disk_load_ns(&model, &work);
+}
+
+/* The busiest first, then as the scenario has them. */
+static int by_load(const void *a, const void *b)
+{
+    const struct disk_row *x = a, *y = b;
+    int load = (x->load_ns < y->load_ns) - (x->load_ns > y->load_ns);
+    return load != 0 ? load : (x->index > y->index) - (x->index < y->index);
 }
 
 struct report_table *report_disks(const struct run_result *result, uint32_t most)
@@ -192,30 +216,31 @@ struct report_table *report_disks(const struct run_result *result, uint32_t most
     static const char *const headings[] = {"disk",    "reads", "writes",     "read",
                                            "written", "busy",  "peak queue", "failed"};
     const struct scenario *scenario = result->scenario;
-    const struct judge_disk **disks =
-        malloc(((size_t)scenario->disk_count + 1) * sizeof(struct judge_disk *));
+    struct disk_row *disks = malloc(((size_t)scenario->disk_count + 1) * sizeof *disks);
     SIM_ASSERT(disks != NULL);
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
-        disks[count] = judge_disk(result->judge, i);
-        count += worked(disks[count]);
+        const struct judge_disk *totals = judge_disk(result->judge, i);
+        if (worked(totals)) {
+            disks[count++] = (struct disk_row){i, load_of(scenario->disks[i], totals)};
+        }
     }
-    qsort(disks, count, sizeof(struct judge_disk *), by_busy);
+    qsort(disks, count, sizeof *disks, by_load);
     struct report_table *table = count > 0 ? report_table_new("lrrrrrrr") : NULL;
     if (table != NULL) {
         add_headings(table, headings, sizeof headings / sizeof *headings);
     }
     for (uint32_t i = 0; i < count && i < most; i++) {
         char figure[REPORT_FIGURE_BYTES];
-        const struct judge_disk *disk = disks[i];
-        report_cell(table, "%s", scenario->disks[disk - judge_disk(result->judge, 0)]->label.shown);
+        const struct judge_disk *disk = judge_disk(result->judge, disks[i].index);
+        report_cell(table, "%s", scenario->disks[disks[i].index]->label.shown);
         report_cell(table, "%s", report_count(disk->reads, figure));
         report_cell(table, "%s", report_count(disk->writes, figure));
         report_cell(table, "%s", report_size(disk->read_bytes, figure));
         report_cell(table, "%s", report_size(disk->written_bytes, figure));
         report_cell(
             table, "%u%%",
-            (uint32_t)report_percent((uint64_t)disk->busy_ns, (uint64_t)result->simulated_ns));
+            (uint32_t)report_percent((uint64_t)disks[i].load_ns, (uint64_t)result->simulated_ns));
         report_cell(table, "%s", report_count(disk->deepest, figure));
         report_cell(table, "%s", report_count(disk->failed, figure));
         report_row(table, NULL);

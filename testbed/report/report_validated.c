@@ -290,6 +290,28 @@ static void compare_conditions(const struct run_result *result, struct report_va
     }
 }
 
+/* All measured migrations copied a fixed amount of memory, and no disks. */
+static void compare_cargo(const struct run_result *result, struct report_validated *out)
+{
+    const struct scenario *scenario = result->scenario;
+    uint64_t with_disks = 0;
+    bool is_dynamic = false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (began(result, i)) {
+            const struct scenario_item *item = &scenario->timeline[i];
+            with_disks += item->action.migrate.storage != NULL;
+            is_dynamic =
+                is_dynamic || scenario->vms[item->action.migrate.vm].dynamic.source != NULL;
+        }
+    }
+    if (with_disks > 0) {
+        report_plural(with_disks, "move of disks", "moves of disks", add(out, "storage")->value);
+    }
+    if (is_dynamic) {
+        snprintf(add(out, "memory")->value, REPORT_FIGURE_BYTES, "dynamic memory");
+    }
+}
+
 /* The other loads in measurements are the migrating VM's own traffic, without QoS, and a stream beside QEMU. */
 static void compare_load(const struct run_result *result, struct report_validated *out)
 {
@@ -356,6 +378,7 @@ void report_validate(const struct run_result *result, struct report_validated *o
         }
     }
     compare_conditions(result, out);
+    compare_cargo(result, out);
     compare_load(result, out);
     if (out->verdict == REPORT_INSIDE) {
         compare_settings(result, out);

@@ -6,18 +6,9 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
+#include "words/volume_words.h"
 
-static const char *const reasons[CSV_REASONS] = {
-    [CSV_NO_REASON] = "the LUN did not answer",
-    [CSV_NO_PATH] = "no path to the LUN",
-    [CSV_ADMINISTRATOR] = "an administrator's order",
-    [CSV_BACKUP] = "a backup",
-    [CSV_NO_COORDINATOR] = "no answer from a coordinator",
-    [CSV_VOLUME_FULL] = "the volume was full",
-    [CSV_LUN_FULL] = "the thin LUN was full",
-    [CSV_NO_REGISTRATION] = "no registration on the LUN",
-    [CSV_NO_QUORUM] = "the node was without quorum",
-};
+_Static_assert(CSV_REASONS == VOLUME_REASONS, "each reason has its words");
 
 static const struct scenario_parts *members_of(const struct scenario *scenario, uint32_t volume)
 {
@@ -57,7 +48,7 @@ static void tell_redirection(const struct teller *teller, enum csv_reason reason
                    scenario->volume_count == 1 ? scenario->volumes[0]->label.shown
                                                : "shared volumes");
     }
-    report_add(&text, "%s (%s)", report_time(longest, figure), reasons[reason]);
+    report_add(&text, "%s (%s)", report_time(longest, figure), volume_reasons[reason].past);
     teller_say(teller, &text);
 }
 
@@ -89,7 +80,8 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
     report_add(&text, "%s on %s %s ", count == 1 ? name : report_plural(count, "VM", "VMs", figure),
                teller->scenario->volumes[volume]->label.shown,
                count == 1 ? "was paused for" : "were paused for up to");
-    report_add(&text, "%s (%s)", report_time(paused_ns, figure), reasons[longest->reason]);
+    report_add(&text, "%s (%s)", report_time(paused_ns, figure),
+               volume_reasons[longest->reason].past);
     if (longest->left_ns > 0) {
         report_add(&text, "; for %s of that there was room, and it waited to be resumed",
                    report_time(longest->left_ns, figure));
@@ -225,7 +217,8 @@ static void describe(struct report_table *table, const struct volume_event *even
     } else if (values[0] == CSV_DIRECT) {
         report_cell(table, "%d direct again", (int)values[2]);
     } else {
-        report_cell(table, "%d %s: %s", (int)values[2], ways[values[0]], reasons[values[1]]);
+        report_cell(table, "%d %s: %s", (int)values[2], ways[values[0]],
+                    volume_reasons[values[1]].past);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "testbed/language/part_labels.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_timeline.h"
@@ -83,6 +84,20 @@ static void say_writers(struct world *world, const struct vm_spec *spec)
     }
 }
 
+/* Those that it has at the sites of its replicas too. */
+static void add_networks(struct report_text *text, const struct scenario *scenario,
+                         const struct scenario_vm *vm)
+{
+    for (uint32_t site = 0; site == 0 || site < vm->replica.site_count; site++) {
+        const struct scenario_vm *there =
+            site == 0 ? vm : scenario_presence(scenario, vm->replica.presences[site]);
+        for (uint32_t i = 0; i < there->nics.count; i++) {
+            report_add(text, "%s%s", text->length > 0 ? " " : "",
+                       scenario->networks[there->nics.items[i]].name);
+        }
+    }
+}
+
 static void say_vms(struct world *world)
 {
     for (uint32_t i = 0; i < world->scenario->vm_count; i++) {
@@ -95,7 +110,9 @@ static void say_vms(struct world *world)
                                   (int64_t)content.zero_pages,
                                   (int64_t)content.compressible_pages,
                                   content.zero_at};
-        say(world, RUN_PART_VM, spec->origin, values, "");
+        struct report_text networks = {0};
+        add_networks(&networks, world->scenario, vm);
+        say(world, RUN_PART_VM, spec->origin, values, networks.bytes);
         say_writers(world, spec);
     }
 }

@@ -1,6 +1,7 @@
 #include "testbed/run/run_samples.h"
 
 #include "san/disk/disk.h"
+#include "san/disk/disk_load.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -148,12 +149,19 @@ static void take_disk(struct run_samples *samples, const struct disk *disk,
 {
     struct disk_statistics now = disk_statistics(disk);
     if (now.busy_ns != seen->busy_ns || now.reads != seen->reads || now.writes != seen->writes) {
+        const struct disk_statistics work = {.reads = now.reads - seen->reads,
+                                             .writes = now.writes - seen->writes,
+                                             .read_bytes = now.read_bytes - seen->read_bytes,
+                                             .written_bytes =
+                                                 now.written_bytes - seen->written_bytes,
+                                             .busy_ns = now.busy_ns - seen->busy_ns};
         const int64_t values[] = {interval_ns,
-                                  (int64_t)(now.reads - seen->reads),
-                                  (int64_t)(now.writes - seen->writes),
-                                  (int64_t)(now.read_bytes - seen->read_bytes),
-                                  (int64_t)(now.written_bytes - seen->written_bytes),
-                                  now.busy_ns - seen->busy_ns};
+                                  (int64_t)work.reads,
+                                  (int64_t)work.writes,
+                                  (int64_t)work.read_bytes,
+                                  (int64_t)work.written_bytes,
+                                  work.busy_ns,
+                                  disk_load_ns(disk_model_of(disk), &work)};
         say(samples, RUN_SAMPLE_DISK, disk_origin(disk), values);
     }
     *seen = now;

@@ -67,11 +67,12 @@ static bool next_of_member(const struct history *history, const struct history_m
 /* ---- of VMs ---- */
 
 /* The VM went on with its memory, here or on another node, and no node was in trouble. */
-static bool is_pause(const struct history *history, uint32_t vm, const struct outage *outage)
+static bool is_pause(const struct history *history, uint32_t vm,
+                     const struct history_outage *outage)
 {
     const struct history_vm *own = &history->vms[vm];
     const struct history_member *member = history->machines[outage->source].member;
-    sim_time middle = outage->from + (outage->until - outage->from) / 2;
+    sim_time middle = outage->stopped + (outage->until - outage->stopped) / 2;
     uint32_t stay = history_stay_at(own, outage->until - 1);
     if (stay != SIM_NONE && own->stays[stay].kind == HISTORY_PAUSED &&
         (member == NULL || cluster_member_at(history, member, middle).quorum)) {
@@ -86,24 +87,25 @@ static bool is_pause(const struct history *history, uint32_t vm, const struct ou
     return false;
 }
 
-static bool was_planned(const struct history *history, uint32_t vm, const struct outage *outage)
+static bool was_planned(const struct history *history, uint32_t vm,
+                        const struct history_outage *outage)
 {
     const struct history_group *group = history->vms[vm].group;
     const struct history_machine *node = &history->machines[outage->source];
-    if (history_power_at(node, outage->from) != HISTORY_ON) {
-        return history_is_shut_down(node, outage->from);
+    if (history_power_at(node, outage->stopped) != HISTORY_ON) {
+        return history_is_shut_down(node, outage->stopped);
     }
     if (group == NULL) {
         bool struck = false;
         for (uint32_t i = 0; i < history->fault_count; i++) {
-            struck = struck || history->faults[i].from == outage->from;
+            struck = struck || history->faults[i].from == outage->stopped;
         }
         return !struck;
     }
     bool planned = false;
     for (uint32_t i = facts_first(group->states, group->state_count, sizeof *group->states,
                                   outage->ran_from);
-         i < group->state_count && group->states[i].at <= outage->from; i++) {
+         i < group->state_count && group->states[i].at <= outage->stopped; i++) {
         planned = planned || group->states[i].stops_in_order;
     }
     return planned;
@@ -111,16 +113,14 @@ static bool was_planned(const struct history *history, uint32_t vm, const struct
 
 bool failover_next_of(const struct history *history, uint32_t vm, struct failover *failover)
 {
-    const struct history_vm *own = &history->vms[vm];
-    struct outage *outage = &failover->next.outage;
+    struct history_outage *outage = &failover->next.outage;
     while (outage_next(history, vm, outage)) {
         if (!is_pause(history, vm, outage)) {
             failover->from = outage->from;
             failover->until = outage->until;
             failover->vm = vm;
             failover->source = outage->source;
-            failover->target =
-                outage->stay < own->stay_count ? own->stays[outage->stay].machine : SIM_NONE;
+            failover->target = outage->target;
             failover->planned = was_planned(history, vm, outage);
             return true;
         }
@@ -141,7 +141,7 @@ bool failover_next(const struct history *history, struct failover *failover)
         if (failover_next_of(history, failover->next.vm, failover)) {
             return true;
         }
-        failover->next.outage = (struct outage){0};
+        failover->next.outage = (struct history_outage){0};
     }
     return false;
 }

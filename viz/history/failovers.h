@@ -32,7 +32,7 @@ struct failover {
     bool planned;
     struct { /* where the search goes on */
         uint32_t machine, state, vm;
-        struct outage outage;
+        struct history_outage outage;
     } next;
 };
 /* Finds those of the nodes, then those of the VMs. `failover` is zeroed before the first call. */

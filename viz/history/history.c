@@ -48,6 +48,7 @@ static void read_kind(const struct record_kind *kind, struct history_kind *out)
                                                            history_action_readings,
                                                            history_disk_readings,
                                                            history_volume_readings,
+                                                           history_outage_readings,
                                                            history_walk_readings,
                                                            history_memory_readings,
                                                            history_replica_readings};
@@ -222,6 +223,7 @@ static void free_parts(struct history *history)
     }
     for (uint32_t i = 0; i < history->vm_count; i++) {
         free(history->vms[i].stays);
+        free(history->vms[i].outages);
         free(history->vms[i].work);
         free(history->vms[i].memory.changes);
         free(history->vms[i].announced);

@@ -19,6 +19,7 @@
 
 #include "sim/content_layout.h"
 #include "sim/recording/recording.h"
+#include "words/downtime.h"
 #include "words/walk_words.h"
 
 #define HISTORY_BYTES_MAX (1u << 30)
@@ -122,7 +123,7 @@ struct history_disk {
 };
 struct history_disk_use {
     sim_time at, interval_ns;
-    sim_time busy_ns; /* had something to do */
+    sim_time busy_ns; /* that its work takes at full capacity */
     uint64_t read_bytes, written_bytes;
 };
 
@@ -144,6 +145,10 @@ struct history_vm {
     uint32_t writer_count;
     struct history_stay *stays; /* by `from` */
     uint32_t stay_count;
+    const char *networks;           /* their paths, with blanks between them; or NULL */
+    struct downtime downtime;       /* at the end of the history */
+    struct history_outage *outages; /* viz/history/outages.h */
+    uint32_t outage_count;
     uint32_t home; /* the machine that has it before its first stay, or SIM_NONE */
     struct history_work *work;
     uint32_t work_count;

@@ -156,8 +156,14 @@ extern const struct history_reading history_disk_readings[];    /* history_disks
 extern const struct history_reading history_volume_readings[];  /* history_volumes.c */
 extern const struct history_reading history_replica_readings[]; /* history_replicas.c */
 extern const struct history_reading history_memory_readings[];  /* history_memory.c */
+extern const struct history_reading history_outage_readings[];  /* outages.c */
 extern const struct history_reading history_walk_readings[];    /* history_walks.c */
 
+/* What outages hear of the records that others read. The first value is the instance. */
+void history_outages_runs(struct history_book *book, const struct record *record,
+                          struct downtime_instance instance);
+history_take history_outages_stops;
+void history_outages_power(struct history_book *book, const struct record *record);
 /* What a migration hears from its VM and its source. */
 void history_move_reaches(struct history_book *book, uint32_t move, uint32_t machine);
 void history_move_paused(struct history_book *book, uint32_t move, sim_time at);

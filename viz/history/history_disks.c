@@ -53,10 +53,12 @@ static void take_disk_sample(struct history_book *book, const struct record *rec
     const struct history_place *place = history_place(book, record->origin);
     if (place != NULL && place->sort == HISTORY_IS_DISK) {
         struct history_disk *disk = &book->history.disks[place->index];
+        /* Older recordings have no load, and neither has a disk that is stalled. */
+        sim_time busy_ns = values[4] > 0 ? values[4] : values[1];
         HISTORY_ADD(book, disk->use, disk->use_count) =
             (struct history_disk_use){.at = record->time,
                                       .interval_ns = history_lasted(values[0], record->time),
-                                      .busy_ns = history_lasted(values[1], HISTORY_TIME_MAX),
+                                      .busy_ns = history_lasted(busy_ns, HISTORY_TIME_MAX),
                                       .read_bytes = history_count(values[2]),
                                       .written_bytes = history_count(values[3])};
     }
@@ -229,7 +231,7 @@ const struct history_reading history_disk_readings[] = {
     {"part.array", take_array, {0}},
     {"part.controller", take_controller, {"array"}},
     {"part.disk", take_disk, {"machine"}},
-    {"sample.disk", take_disk_sample, {"interval", "busy", "read", "written"}},
+    {"sample.disk", take_disk_sample, {"interval", "busy", "read", "written", "load"}},
     {"storage.progress", take_copy, {"left"}},
     {"storage.totals", take_copy_end, {0}},
     {"io.done", take_io, {"bytes", "latency", "writes"}},

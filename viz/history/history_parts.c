@@ -140,6 +140,7 @@ static void take_power(struct history_book *book, const struct record *record,
                        const int64_t *values)
 {
     (void)values;
+    history_outages_power(book, record);
     uint32_t index = history_note_switch_power(book, record)
                          ? SIM_NONE
                          : history_machine(book, record->origin, false);

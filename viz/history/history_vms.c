@@ -53,6 +53,7 @@ static void take_vm(struct history_book *book, const struct record *record, cons
 {
     uint32_t vm = history_vm(book, record->origin);
     if (vm != SIM_NONE) {
+        book->history.vms[vm].networks = history_text(book, record->text);
         book->history.vms[vm].pages = history_count(values[0]) / PAGE_BYTES;
         book->history.vms[vm].content = (struct content_layout){
             book->history.vms[vm].pages, history_count(values[1]), history_count(values[2]),
@@ -107,6 +108,7 @@ static void take_runs(struct history_book *book, const struct record *record, co
     }
     place->stay = begin_stay(book, place, stay);
     history_move_resumed(book, place->move, record->time);
+    history_outages_runs(book, record, (struct downtime_instance){values[0], stay.machine});
 }
 
 static void take_paused(struct history_book *book, const struct record *record,
@@ -117,6 +119,7 @@ static void take_paused(struct history_book *book, const struct record *record,
     if (place != NULL) {
         place->stay = begin_stay(book, place, stay);
         history_move_paused(book, place->move, record->time);
+        history_outages_stops(book, record, values);
     }
 }
 
@@ -124,6 +127,7 @@ static void take_gone(struct history_book *book, const struct record *record, co
 {
     uint32_t index = history_vm(book, record->origin);
     uint32_t stay = history_map_find(&book->stays, (uint64_t)values[0]);
+    history_outages_stops(book, record, values);
     if (book->over || index == SIM_NONE || stay >= book->history.vms[index].stay_count) {
         return;
     }

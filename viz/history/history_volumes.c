@@ -3,20 +3,13 @@
 
 #include "viz/history/history_book.h"
 #include "viz/history/view_facts.h"
+#include "words/volume_words.h"
 
 #include <string.h>
 
 static const char *reason_of(int64_t number)
 {
-    static const char *const reasons[] = {"",
-                                          "no path to the LUN",
-                                          "by an administrator",
-                                          "backup",
-                                          "no coordinator",
-                                          "the volume is full",
-                                          "the thin LUN is full",
-                                          "not registered with the LUN"};
-    return (uint64_t)number < sizeof reasons / sizeof *reasons ? reasons[number] : "";
+    return (uint64_t)number < VOLUME_REASONS ? volume_reasons[number].present : "";
 }
 
 void history_add_access(struct report_text *text, const struct history *history,

@@ -1,42 +1,223 @@
-/* viz/history/outages.c - finds the gaps between the stays in which a VM ran. */
+/* viz/history/outages.c - hands records to words/downtime.h, and lists the outages that follow. */
 #include "viz/history/outages.h"
 
-#include "viz/history/view_facts.h"
+#include "viz/history/history_book.h"
+#include "viz/history/history_clusters.h"
+#include "viz/history/history_replicas.h"
 
-/* The first stay from this one on in which the VM ran, or the number of stays. */
-static uint32_t next_run(const struct history_vm *vm, uint32_t stay)
-{
-    while (stay < vm->stay_count &&
-           (vm->stays[stay].kind != HISTORY_RUNS || vm->stays[stay].machine == SIM_NONE)) {
-        stay++;
-    }
-    return stay;
-}
+#include <string.h>
 
-/* A node that hangs has stopped the VM before its stay ends. */
-static sim_time stopped_at(const struct history *history, const struct history_stay *stay)
-{
-    const struct history_machine *node = &history->machines[stay->machine];
-    uint32_t last =
-        facts_last(node->power, node->power_count, sizeof *node->power, stay->until - 1);
-    bool hung = last != SIM_NONE && node->power[last].power == HISTORY_FROZEN;
-    return hung ? node->power[last].at : stay->until;
-}
-
-bool outage_next(const struct history *history, uint32_t vm, struct outage *outage)
+bool outage_next(const struct history *history, uint32_t vm, struct history_outage *outage)
 {
     const struct history_vm *own = &history->vms[vm];
-    outage->stay = next_run(own, outage->stay);
-    while (outage->stay < own->stay_count) {
-        outage->from = stopped_at(history, &own->stays[outage->stay]);
-        outage->ran_from = own->stays[outage->stay].from;
-        outage->source = own->stays[outage->stay].machine;
-        outage->stay = next_run(own, outage->stay + 1);
-        outage->until =
-            outage->stay < own->stay_count ? own->stays[outage->stay].from : history->end;
+    for (uint32_t i = outage->next; i < own->outage_count; i++) {
+        *outage = own->outages[i];
+        outage->next = i + 1;
+        outage->until = outage->target != SIM_NONE ? outage->until : history->end;
         if (outage->from < outage->until) {
             return true;
         }
     }
     return false;
 }
+
+static void follow(struct history_book *book, struct history_vm *vm, enum downtime_change change)
+{
+    const struct downtime *now = &vm->downtime;
+    struct history_outage *last = vm->outage_count > 0 ? &vm->outages[vm->outage_count - 1] : NULL;
+    bool lasts = last != NULL && last->target == SIM_NONE;
+    if (change == DOWNTIME_DOWN && !lasts) {
+        HISTORY_ADD(book, vm->outages, vm->outage_count) =
+            (struct history_outage){.from = now->down_since,
+                                    .stopped = book->history.end,
+                                    .ran_from = now->runs_since,
+                                    .source = now->last.node,
+                                    .target = SIM_NONE};
+    } else if (change == DOWNTIME_UP && lasts) {
+        last->until = book->history.end;
+        last->target = now->last.node;
+    }
+}
+
+/* The VM of that origin; NULL for another part, and once the world is being taken down. */
+static struct history_vm *vm_of(struct history_book *book, int64_t origin)
+{
+    const struct history_place *place = history_place(book, origin);
+    bool found = place != NULL && place->sort == HISTORY_IS_VM && !book->over;
+    return found ? &book->history.vms[place->index] : NULL;
+}
+
+static bool is_on(const struct history_vm *vm, uint32_t machine)
+{
+    return vm->downtime.last.number != 0 && vm->downtime.last.node == machine;
+}
+
+static bool are_peers(const struct history *history, uint32_t a, uint32_t b)
+{
+    if (a == SIM_NONE || b == SIM_NONE) {
+        return false;
+    }
+    const struct history_member *one = history->machines[a].member;
+    const struct history_member *other = history->machines[b].member;
+    return a == b || (one != NULL && other != NULL && one->cluster == other->cluster);
+}
+
+/* A former primary site that starts the VM again does not replace the instance that runs. */
+static bool is_outdated(const struct history *history, const struct history_vm *vm,
+                        uint32_t machine)
+{
+    for (uint32_t i = 0; i < history->replica_count; i++) {
+        const struct history_replica *replica = &history->replicas[i];
+        if (&history->vms[replica->vm] == vm) {
+            const struct history_replica_moment *now = &replica->moments[replica->moment_count - 1];
+            uint32_t primary = now->sites[now->primary].machine;
+            return vm->downtime.last.number != 0 && !vm->downtime.is_stopped &&
+                   are_peers(history, vm->downtime.last.node, primary) &&
+                   !are_peers(history, machine, primary);
+        }
+    }
+    return false;
+}
+
+void history_outages_runs(struct history_book *book, const struct record *record,
+                          struct downtime_instance instance)
+{
+    struct history_vm *vm = vm_of(book, record->origin);
+    if (vm != NULL && instance.node != SIM_NONE &&
+        !is_outdated(&book->history, vm, instance.node)) {
+        bool is_peer = vm->downtime.last.number != 0 &&
+                       are_peers(&book->history, vm->downtime.last.node, instance.node);
+        follow(book, vm, downtime_runs(&vm->downtime, record->time, instance, is_peer));
+    }
+}
+
+void history_outages_stops(struct history_book *book, const struct record *record,
+                           const int64_t *values)
+{
+    struct history_vm *vm = vm_of(book, record->origin);
+    if (vm != NULL) {
+        follow(book, vm, downtime_stops(&vm->downtime, record->time, values[0]));
+    }
+}
+
+/* The number of the machine that wrote the record, or SIM_NONE. */
+static uint32_t writer_of(struct history_book *book, const struct record *record)
+{
+    const struct history_place *place = history_place(book, record->origin);
+    bool found = place != NULL && place->sort == HISTORY_IS_MACHINE && !book->over;
+    return found ? place->index : SIM_NONE;
+}
+
+void history_outages_power(struct history_book *book, const struct record *record)
+{
+    enum downtime_power power = downtime_power_of(record->text);
+    struct history_vm *own = vm_of(book, record->origin);
+    if (own != NULL) {
+        follow(book, own, downtime_own_power(&own->downtime, record->time, power));
+    }
+    uint32_t machine = writer_of(book, record);
+    for (uint32_t i = 0; machine != SIM_NONE && i < book->history.vm_count; i++) {
+        struct history_vm *vm = &book->history.vms[i];
+        if (is_on(vm, machine)) {
+            follow(book, vm, downtime_host_power(&vm->downtime, record->time, power));
+        }
+    }
+}
+
+static void take_watchdog(struct history_book *book, const struct record *record,
+                          const int64_t *values)
+{
+    (void)values;
+    uint32_t machine = writer_of(book, record);
+    for (uint32_t i = 0; i < book->history.vm_count; i++) {
+        struct history_vm *vm = &book->history.vms[i];
+        if (is_on(vm, machine)) {
+            follow(book, vm, downtime_watchdog(&vm->downtime, record->time));
+        }
+    }
+}
+
+static void take_heartbeat(struct history_book *book, const struct record *record,
+                           const int64_t *values)
+{
+    struct history_vm *vm = vm_of(book, record->origin);
+    sim_time since = record->time - history_lasted(values[2], record->time);
+    if (vm != NULL) {
+        follow(book, vm,
+               downtime_heartbeat(&vm->downtime, values[0], values[1] != 0 ? since : SIM_NEVER));
+    }
+}
+
+/* SIM_NEVER if it is up. */
+static sim_time down_since(const struct history_link *link)
+{
+    sim_time since = SIM_NEVER;
+    for (uint32_t i = link->state_count; i-- > 0 && link->states[i].down;) {
+        since = link->states[i].at;
+    }
+    return since;
+}
+
+/* A NIC is down from the moment that either direction is. */
+static sim_time nic_down_since(const struct history_book *book, uint32_t first,
+                               const struct history_link *nic)
+{
+    sim_time since = SIM_NEVER;
+    for (uint32_t i = first; i != SIM_NONE; i = book->next_links[i]) {
+        const struct history_link *link = &book->history.links[i];
+        if (link->network == nic->network && link->member == nic->member &&
+            down_since(link) < since) {
+            since = down_since(link);
+        }
+    }
+    return since;
+}
+
+static bool has_network(const struct history_book *book, const struct history_vm *vm,
+                        uint32_t network)
+{
+    for (const char *name = vm->networks; network != SIM_NONE && name != NULL && *name != '\0';) {
+        size_t length = strcspn(name, " ");
+        if (history_origin(book, name, length) == book->history.networks[network].origin) {
+            return true;
+        }
+        name += length + (name[length] == ' ');
+    }
+    return false;
+}
+
+/* Since when the node has had no link on any of the VM's networks; SIM_NEVER if it has one. */
+static sim_time cut_off_since(const struct history_book *book, uint32_t node_links,
+                              const struct history_vm *vm)
+{
+    sim_time since = -1;
+    for (uint32_t i = node_links; i != SIM_NONE; i = book->next_links[i]) {
+        const struct history_link *nic = &book->history.links[i];
+        sim_time down =
+            has_network(book, vm, nic->network) ? nic_down_since(book, node_links, nic) : -1;
+        since = down > since ? down : since;
+    }
+    return since >= 0 ? since : SIM_NEVER;
+}
+
+static void take_lease(struct history_book *book, const struct record *record,
+                       const int64_t *values)
+{
+    (void)values;
+    uint32_t origin = history_origin(book, record->text, strlen(record->text));
+    struct history_vm *vm = vm_of(book, origin);
+    if (vm == NULL || !is_on(vm, writer_of(book, record))) {
+        return;
+    }
+    sim_time since = cut_off_since(book, history_place(book, record->origin)->link, vm);
+    if (downtime_lease_expired(&vm->downtime, since)) {
+        vm->outages[vm->outage_count - 1].from = vm->downtime.down_since;
+    }
+}
+
+const struct history_reading history_outage_readings[] = {
+    {"pc.stopped", history_outages_stops, {"instance"}},
+    {"pc.heartbeat", take_heartbeat, {"instance", "lost", "silent"}},
+    {"machine.watchdog", take_watchdog, {0}},
+    {"group.lease-expired", take_lease, {0}},
+    {0}};

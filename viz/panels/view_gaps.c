@@ -77,7 +77,7 @@ static void add_outages(struct strip_blocks *blocks, uint32_t vm)
     struct failover failover = {0};
     bool more = failover_next_of(history, vm, &failover);
     char figure[REPORT_FIGURE_BYTES];
-    for (struct outage down = {0}; outage_next(history, vm, &down);) {
+    for (struct history_outage down = {0}; outage_next(history, vm, &down);) {
         enum ink ink = INK_WARNING;
         if (more && failover.from == down.from) {
             ink = failover.planned ? INK_OFF : INK_ALARM;

@@ -196,7 +196,7 @@ void strip_draw_queue(const struct strip *strip, uint32_t number)
 
 /* ---- disks ------------------------------------------------------------------------------------------------------- */
 
-/* How much of the time it had something to do. */
+/* How much of its capacity was in use. */
 void strip_draw_disk(const struct strip *strip, uint32_t number)
 {
     const struct history_disk *disk = &strip->history->disks[number];

@@ -251,7 +251,7 @@ static void add_mounts(struct choices *choices, const struct view *view, uint32_
 
 static void add_downtime(struct choices *choices, const struct view *view, uint32_t vm)
 {
-    for (struct outage down = {0}; outage_next(view->history, vm, &down);) {
+    for (struct history_outage down = {0}; outage_next(view->history, vm, &down);) {
         if (down.until >= view->selection->from && down.from <= view->selection->until) {
             add(choices, strip_draw_away, vm);
             return;

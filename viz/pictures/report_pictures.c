@@ -190,7 +190,7 @@ static struct hurt longest_outage(const struct history *history)
 {
     struct hurt longest = {.vm = SIM_NONE, .move = SIM_NONE};
     for (uint32_t vm = 0; vm < history->vm_count; vm++) {
-        for (struct outage down = {0};
+        for (struct history_outage down = {0};
              outage_next(history, vm, &down) && down.until < history->end;) {
             take_longer(&longest, (struct hurt){.from = down.from,
                                                 .until = down.until,
