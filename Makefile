@@ -16,8 +16,8 @@ PLANTS ?= 0
 WERROR ?= 0
 # O is for the files in which runs spend their time, COLD_O for all others. With sanitizers, optimising those costs more than it saves.
 COLD_O ?= $(if $(filter 2,$O),$(if $(filter 1,$(SAN)),0,g),$O)
-# Line numbers serve backtraces and profiles. G=2 tells a debugger of variables too.
-G      ?= $(if $(filter 1-0,$(DEBUG)-$(SAN)),2,1)
+# Debugging information: G=0 leaves the names of functions, G=1 adds line numbers, and G=2 variables.
+G      ?= $(if $(filter 1,$(SAN)),1,$(if $(filter 1,$(DEBUG)),2,0))
 # Link-time optimisation is for the plain build. A compiler cache cannot keep its result, so there it is off too.
 LTO    ?= $(if $(filter-out 2-0000,$O-$(SAN)$(DEBUG)$(FUZZ)$(PLANTS))$(CCACHE_DIR)$(findstring ccache,$(CC)),0,1)
 PGO    ?= 1
@@ -86,11 +86,11 @@ RARE_FILES  := nic/capture/% nic/%_fault.c nic/ip/icmp.c nic/tcp/tcp_handshake.c
                $(patsubst %,san/scsi/scsi_%.c,atomic inquiry mode reserve_in reserve_out reserve_store sense thin)
 HOT_FILES   := $(filter-out $(RARE_FILES),$(filter sim/kernel/% sim/machine/% sim/pages/% sim/runtime/% nic/% san/disk/% san/scsi/% san/iscsi/%,$(LIB_SOURCES)))
 # These take more than a few percent of some benchmark, and are optimised one by one. All other files are cold.
-WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/run_hash.c mmu/% cpu/x86/% cpu/float/% cpu/board/board_turns.c \
-               cpu/board/board_interrupts.c cpu/chipset/apic.c vm/guest/% vm/hypervisor/balloon.c san/vhd/vhd_blocks.c san/vhd/vhd_run.c \
-               cluster/base/codec.c cluster/memory/shares.c cluster/migration/migration_wire.c cluster/storage/storage_service.c \
-               $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs) \
-               $(patsubst %,cluster/replica/%.c,store/batch store/spool_index wire/replica_line) \
+WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/run_hash.c mmu/% cpu/x86/% cpu/float/% \
+               cpu/board/board_turns.c cpu/board/board_interrupts.c cpu/chipset/apic.c vm/guest/% vm/hypervisor/balloon.c \
+               san/vhd/vhd_blocks.c san/vhd/vhd_run.c $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs super) \
+               $(patsubst %,cluster/%.c,base/codec groups/groups memory/shares migration/migration_wire storage/storage_service) \
+               $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line) \
                testbed/bench/bench_yardstick.c testbed/world/stored_vm.c viz/pagemap/% viz/paint/raster%
 LEVEL        = -O$(if $(filter $(WARM_FILES) $(HOT_FILES),$<),$O,$(COLD_O))
 if_taken     = $(shell echo 'int x;' | $(CC) $(1) -r -nostdlib -o /dev/null -x c - 2>/dev/null && echo $(1))
@@ -135,8 +135,9 @@ else
 tell  = $(if $(filter CC,$(1)),:,printf $(call LINE,$(1),\n))
 endif
 say   = @$(tell)
-# One shell for each file: a thousand more of them would show in the build's time.
-compile = $Q[[ -d $(@D) ]] || mkdir -p $(@D); $(call tell,CC); $(CC) $(CFLAGS) $(1) -c -o $@ $<
+# One small shell for each file: a thousand starts of bash would show in the build's time.
+$B/%.o: private SHELL := /bin/sh
+compile = $Q[ -d $(@D) ] || mkdir -p $(@D); $(call tell,CC); $(CC) $(CFLAGS) $(1) -c -o $@ $<
 # Which of the program's objects this one is, in the order in which they are made.
 IN_ORDER := $(subst $() ,:,$(strip $(CLI_OBJECTS) $(OTHER_OBJECTS) $(COUNTING) $(HOT_OBJECTS)))
 progress  = $(if $(findstring :$@:,:$(IN_ORDER):), ($(words $(subst :, ,$(firstword $(subst :$@:, ,first:$(IN_ORDER):)))) of $(words $(subst :, ,$(IN_ORDER)))))
@@ -191,8 +192,8 @@ endef
 ifeq ($(PCH),1)
 $(eval $(call PRECOMPILE,testbed,cli/% $(filter-out testbed/language/% testbed/import/%,$(filter testbed/%,$(LIB_SOURCES)))))
 $(eval $(call PRECOMPILE,language,testbed/language/%))
-$(eval $(call PRECOMPILE,cluster,cluster/%))
-$(eval $(call PRECOMPILE,viz,viz/%))
+$(eval $(call PRECOMPILE,cluster,cluster/% san/vhd% $(filter san/iscsi/% san/scsi/%,$(RARE_FILES))))
+$(eval $(call PRECOMPILE,viz,viz/% words/%))
 endif
 $B/headers/%.h.gch: $B/options.stamp
 	@mkdir -p $(@D); printf '#include <%s>\n' string.h $(if $(filter-out cluster,$*),inttypes.h stdio.h stdlib.h) $(wildcard $(HEADERS_$*)) >$(basename $@)
