@@ -160,6 +160,9 @@ bool event_sentence(const struct recording *recording, const struct record *reco
             phrase += length + 1;
         }
     }
+    if (words.length >= 2 && strcmp(&out[words.length - 2], ": ") == 0) { /* no text followed */
+        out[words.length - 2] = '\0';
+    }
     return words.length > 0;
 }
 

@@ -44,6 +44,7 @@ enum control_key {
     KEY_O,
     KEY_R,
     KEY_S,
+    KEY_V,
     KEY_Z,
     KEYS
 };
@@ -107,6 +108,7 @@ struct selection {
     bool filter_typed; /* keys go into it */
     sim_time mark;     /* measured from there; SIM_NEVER: no mark */
     bool help;
+    bool hides_verdict; /* and how each expectation came out, so that a class can predict them */
     bool walk;          /* a translation shows in place of rounds, strips and events */
     uint64_t walk_page; /* of one of these guest-physical pages; VIEW_ANY_PAGE: the latest */
     uint64_t walk_pages;
@@ -144,6 +146,8 @@ void view_failovers(struct display *display, const struct view *view, struct box
 #define VIEW_FAILOVERS_MARGIN 66 /* tenths of an em that it keeps at the right of its axis */
 void view_volumes(struct display *display, const struct view *view, struct box box);
 
+/* The least width in which the names of all machines are whole. */
+int32_t view_world_width(const struct view *view);
 /* How high some of them would be, given the choice: for pages that grow downwards. */
 int32_t view_world_height(const struct view *view, int32_t width, bool least);
 int32_t view_failovers_height(const struct view *view, int32_t width);

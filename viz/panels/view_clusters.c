@@ -8,6 +8,8 @@
 #include "viz/panels/view_scene.h"
 #include "words/report_text.h"
 
+#include <string.h>
+
 static struct box frame_of(const struct scene *scene, const struct history_cluster *cluster)
 {
     int32_t left = INT32_MAX, top = INT32_MAX, right = 0, bottom = 0;
@@ -93,6 +95,19 @@ static void write_part(struct display *display, const struct view *view, struct 
     }
 }
 
+/* Without as many of its last clauses as do not fit. The hint has them all. */
+static struct report_text clauses_fitting(const struct view *view, struct report_text text,
+                                          int32_t width)
+{
+    for (size_t end = text.length; end > 0 && parts_width(view, PARTS_SMALL, text.bytes) > width;) {
+        const char *at = &text.bytes[--end];
+        if (end == 0 || *at == ',' || *at == ':' || strncmp(at, " ·", strlen(" ·")) == 0) {
+            text.bytes[end] = '\0';
+        }
+    }
+    return text;
+}
+
 static void draw_frame(struct display *display, const struct scene *scene,
                        const struct history_cluster *cluster)
 {
@@ -123,10 +138,10 @@ static void draw_frame(struct display *display, const struct scene *scene,
     parts_sign(display, cut_sign(view, &row),
                forming ? PARTS_QUESTION : (lost ? PARTS_CROSS : PARTS_CHECK), ink);
     write_part(display, view, &row, &rest, &bold, title.bytes);
-    write_part(display, view, &row, &rest, &small, votes.bytes);
+    write_part(display, view, &row, &rest, &small, clauses_fitting(view, votes, row.width).bytes);
     if (witness.length > 0 && row.width > parts_em(view, 40)) {
         draw_vote(display, view, &row, (status.votes.voters & HISTORY_WITNESS) != 0);
-        parts_write(display, row, &small, witness.bytes);
+        parts_write(display, row, &small, clauses_fitting(view, witness, row.width).bytes);
     }
     report_add(&hint, "%s\n%s\n%s\na filled dot is a vote", title.bytes, votes.bytes,
                witness.length > 0 ? witness.bytes : "no witness");
@@ -185,9 +200,11 @@ void scene_draw_member(struct display *display, const struct view *view, uint32_
     enum parts_text face = bad || leads ? PARTS_SMALL_BOLD : PARTS_SMALL;
     struct text_style style = parts_style(view, face, bad ? INK_ALARM : INK_TEXT);
     draw_vote(display, view, &row, (status.votes.voters >> member->number & 1) != 0);
+    struct report_text brief = {0};
+    report_add(&brief, "%.*s", (int)strcspn(word, ","), word);
     const char *said =
-        parts_fitting(view, face, row.width, PARTS_WORDINGS(lease.bytes, whole.bytes));
-    parts_cut_left(&row, parts_write(display, row, &style, said[0] != '\0' ? said : word) +
+        parts_fitting(view, face, row.width, PARTS_WORDINGS(lease.bytes, whole.bytes, word));
+    parts_cut_left(&row, parts_write(display, row, &style, said[0] != '\0' ? said : brief.bytes) +
                              parts_em(view, 5));
     if (left > 0 && row.width >= parts_em(view, 15)) {
         uint64_t share = facts_scale((uint64_t)left, 1000, (uint64_t)member->cluster->lease_ns);

@@ -199,20 +199,31 @@ static bool feeling(const struct history *history, uint32_t client, sim_time at,
     return any;
 }
 
+void scene_add_short_name(struct report_text *text, const struct history_machine *machine)
+{
+    static const char part[] = "/controller";
+    const char *at = machine->array != SIM_NONE ? strstr(machine->name, part) : NULL;
+    if (at == NULL)
+        report_add(text, "%s", machine->name);
+    else
+        report_add(text, "%.*s/%s", (int)(at - machine->name), machine->name, at + strlen(part));
+}
+
 void scene_draw_client(struct display *display, const struct view *view, uint32_t number,
                        struct box box)
 {
     const struct history_machine *machine = &view->history->machines[number];
     struct box inner = parts_inset(box, parts_em(view, 5), parts_em(view, 2));
-    const char *slash = strrchr(machine->name, '/');
-    bool is_long =
-        slash != NULL && parts_width(view, PARTS_SMALL_BOLD, machine->name) > inner.width;
-    const char *called = is_long ? slash + 1 : machine->name;
+    struct report_text brief = {0};
+    scene_add_short_name(&brief, machine);
+    bool is_long = parts_width(view, PARTS_SMALL_BOLD, machine->name) > inner.width;
+    const char *called = is_long ? brief.bytes : machine->name;
     char words[96];
     bool bad;
     bool any = feeling(view->history, number, view->selection->at, false, words, &bad);
     if (any && parts_width(view, PARTS_SMALL, words) > inner.width)
         feeling(view->history, number, view->selection->at, true, words, &bad);
+    any = any && (bad || parts_width(view, PARTS_SMALL, words) <= inner.width);
     draw_case(display, view, box, machine->array != SIM_NONE ? parts_em(view, 4) : box.height / 2,
               bad, history_is_shut_down(machine, view->selection->at));
     display_zone(

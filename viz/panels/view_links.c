@@ -233,8 +233,9 @@ static void draw_line_name(struct display *display, const struct scene *scene,
         label.width -= parts_em(view, 6);
     }
     label.y = from.y - scene->pitch / 2;
+    bool fits = parts_width(view, PARTS_SMALL, words.bytes) <= label.width;
     display_fill(display, parts_inset(label, 0, parts_em(view, 1)), 0, INK_PANEL);
-    parts_write(display, label, &style, words.bytes);
+    parts_write(display, label, &style, fits ? words.bytes : line->name);
 }
 
 /* From the right end of one lane to the left end of the other. */

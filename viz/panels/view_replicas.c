@@ -196,7 +196,7 @@ static void draw_line(const struct row *row, uint32_t first, struct box box)
     struct text_style below = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_MIDDLE);
     box = parts_inset(box, parts_em(view, 8), 0);
     parts_print(row->display, parts_cut_top(&box, parts_em(view, 14)), &above, "%s · %s",
-                replica_state_words[site->state], replica_health_words[health]);
+                down ? "stopped" : replica_state_words[site->state], replica_health_words[health]);
     box = parts_cut_bottom(&box, parts_em(view, 14));
     struct report_text words = {0};
     add_backlog(&words, row, from);

@@ -180,7 +180,7 @@ static void draw_numbers(struct display *display, const struct view *view, const
 
 static void draw_legend(struct display *display, const struct view *view, struct box row)
 {
-    struct parts_sample bars = {.ink = INK_RAMP + 4}, line = {.ink = INK_PAGE_DIRTY};
+    struct parts_sample bars = {.ink = INK_RAMP}, line = {.ink = INK_PAGE_DIRTY};
     parts_legend(display, view, &row, &bars, "sent");
     parts_legend(display, view, &row, &line, "dirtied meanwhile");
 }

@@ -21,7 +21,10 @@ enum {
     LANE_LEAST = 15,
     LANE_MOST = 22,
     LABEL_MOST = 150,
-    HEADING_WIDTH = 480 /* a narrower frame needs three lines */
+    NAME_MOST = 200,       /* a longer name of a machine is cut */
+    NAME_MARGINS = 10,     /* within its box */
+    NODE_WORDS_LEAST = 52, /* for a node's state and meters, however short its name is */
+    HEADING_WIDTH = 480    /* a narrower frame needs three lines */
 };
 
 static int32_t within(int32_t value, int32_t least, int32_t most)
@@ -122,7 +125,7 @@ static void find_lanes(struct scene *scene)
 }
 
 /* Lanes of different sites share a level. Each line has one of its own, below them. */
-static void stack_lanes(struct scene *scene)
+static void stack_lanes(struct scene *scene, bool with_rates)
 {
     uint32_t used[SCENE_SITES_MAX] = {0};
     for (struct scene_lane *lane = scene->lanes; lane < scene->lanes + scene->lane_count; lane++) {
@@ -136,7 +139,7 @@ static void stack_lanes(struct scene *scene)
         }
         scene->levels = lane->level + 1 > scene->levels ? lane->level + 1 : scene->levels;
         scene_add_rate(&text, scene_lane_name(scene, lane),
-                       scene->history->networks[lane->network].rate_bps);
+                       with_rates ? scene->history->networks[lane->network].rate_bps : 0);
         site->labels = within(parts_width(scene->view, PARTS_SMALL, text.bytes), site->labels,
                               parts_em(scene->view, LABEL_MOST));
     }
@@ -173,8 +176,78 @@ static int32_t margins_of(const struct scene *scene, const struct scene_site *si
     return site->labels + parts_em(scene->view, scene->history->site_count > 0 ? 3 * GAP : GAP);
 }
 
+/* The nodes of a cluster at a site are a block; those of no cluster come last. */
+static bool is_in_block(const struct scene *scene, uint32_t node, uint32_t site, uint32_t block)
+{
+    const struct history_member *member = scene->history->machines[node].member;
+    return scene->site_of[node] == site &&
+           block == (member != NULL ? member->cluster->index : scene->history->cluster_count);
+}
+
+static uint32_t columns_of(const struct scene *scene, uint32_t site, uint32_t block)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scene->nodes; i++) {
+        count += is_in_block(scene, i, site, block);
+    }
+    return (count + scene->rows - 1) / scene->rows;
+}
+
+static void measure_names(struct scene *scene)
+{
+    const struct view *view = scene->view;
+    for (uint32_t i = 0; i < scene->machines; i++) {
+        const struct history_machine *machine = &scene->history->machines[i];
+        struct scene_site *site = &scene->sites[scene->site_of[i]];
+        int32_t *need = i < scene->nodes ? &site->node_need : &site->other_need;
+        struct report_text name = {0};
+        scene_add_short_name(&name, machine);
+        int32_t wide = i < scene->nodes
+                           ? within(parts_width(view, PARTS_BOLD, machine->name),
+                                    parts_em(view, NODE_WORDS_LEAST), parts_em(view, NAME_MOST))
+                           : within(parts_width(view, PARTS_SMALL_BOLD, name.bytes), 0,
+                                    parts_em(view, NAME_MOST));
+        wide += parts_em(view, NAME_MARGINS) + parts_em(view, GAP) + 2;
+        *need = wide > *need ? wide : *need;
+    }
+}
+
+static int32_t nodes_need(const struct scene *scene, const struct scene_site *site)
+{
+    int32_t need = 0;
+    for (uint32_t block = 0; block <= scene->history->cluster_count; block++) {
+        int32_t columns = (int32_t)columns_of(scene, (uint32_t)(site - scene->sites), block);
+        need +=
+            columns * site->node_need + (columns > 0 && need > 0 ? parts_em(scene->view, GAP) : 0);
+    }
+    return need;
+}
+
+static int32_t others_need(const struct scene *scene, const struct scene_site *site)
+{
+    return (int32_t)((site->others + scene->rows - 1) / scene->rows) * site->other_need;
+}
+
+static int32_t site_need(const struct scene *scene, const struct scene_site *site)
+{
+    int32_t nodes = nodes_need(scene, site), others = others_need(scene, site);
+    return margins_of(scene, site) + parts_em(scene->view, GAP) +
+           (scene->rows == 2 ? nodes + others
+            : nodes > others ? nodes
+                             : others);
+}
+
+static int32_t width_needed(const struct scene *scene)
+{
+    int32_t need = 0;
+    for (uint32_t i = 0; i < scene->site_count; i++) {
+        need += site_need(scene, &scene->sites[i]);
+    }
+    return need;
+}
+
 /* All that does not depend on the height. */
-static struct scene survey(const struct view *view, int32_t width)
+static struct scene survey_with(const struct view *view, int32_t width, bool with_rates)
 {
     const struct history *history = view->history;
     struct scene scene = {.view = view, .history = history};
@@ -197,15 +270,45 @@ static struct scene survey(const struct view *view, int32_t width)
     }
     find_sites(&scene);
     find_lanes(&scene);
-    stack_lanes(&scene);
+    stack_lanes(&scene, with_rates);
+    measure_names(&scene);
     scene.beside = is_plain && scene.nodes >= 1 && scene.nodes <= 2 &&
                    scene.machines <= scene.nodes + 1 && other_wires <= 1;
+    int32_t free = width;
     for (uint32_t i = 0; i < scene.site_count; i++) {
-        width -= margins_of(&scene, &scene.sites[i]);
+        free -= margins_of(&scene, &scene.sites[i]);
     }
-    scene.rows = (int32_t)scene.nodes * parts_em(view, NODE_WIDTH_LEAST) <= width ? 1 : 2;
-    scene.heading = heading_height(&scene, width);
+    scene.rows = 1;
+    if ((int32_t)scene.nodes * parts_em(view, NODE_WIDTH_LEAST) > free ||
+        (!scene.beside && width_needed(&scene) > width)) {
+        scene.rows = 2;
+    }
+    for (uint32_t i = 0; i < scene.site_count && scene.rows == 2; i++) {
+        free -= others_need(&scene, &scene.sites[i]);
+    }
+    scene.heading = heading_height(&scene, free);
     return scene;
+}
+
+static struct scene survey(const struct view *view, int32_t width)
+{
+    const struct scene scene = survey_with(view, width, true);
+    return scene.beside || width_needed(&scene) <= width ? scene : survey_with(view, width, false);
+}
+
+int32_t scene_width(const struct view *view)
+{
+    const struct scene scene = survey(view, 0);
+    return scene.beside ? 0 : width_needed(&scene);
+}
+
+struct view scene_fit(const struct view *view, int32_t width)
+{
+    struct view fitted = *view;
+    while (fitted.text > view->text * 2 / 3 && scene_width(&fitted) > width) {
+        fitted.text--;
+    }
+    return fitted;
 }
 
 /* The height of all but nodes and lanes. */
@@ -268,23 +371,6 @@ static void place_beside(struct scene *scene, struct box box)
     }
 }
 
-/* The nodes of a cluster at a site are a block; those of no cluster come last. */
-static bool is_in_block(const struct scene *scene, uint32_t node, uint32_t site, uint32_t block)
-{
-    const struct history_member *member = scene->history->machines[node].member;
-    return scene->site_of[node] == site &&
-           block == (member != NULL ? member->cluster->index : scene->history->cluster_count);
-}
-
-static uint32_t columns_of(const struct scene *scene, uint32_t site, uint32_t block)
-{
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < scene->nodes; i++) {
-        count += is_in_block(scene, i, site, block);
-    }
-    return (count + scene->rows - 1) / scene->rows;
-}
-
 /* Blocks stand further apart than nodes, so that frames do not touch. */
 static void place_nodes(struct scene *scene, uint32_t site, const struct box rows[2])
 {
@@ -316,11 +402,15 @@ static void place_others(struct scene *scene, uint32_t site, struct box rows[2])
     const struct view *view = scene->view;
     uint32_t columns = (scene->sites[site].others + scene->rows - 1) / scene->rows, place = 0;
     int32_t gap = parts_em(view, GAP), high = parts_em(view, OTHER_HEIGHT);
-    int32_t most = scene->sites[site].nodes > 0 ? rows[0].width / 3 : rows[0].width;
+    const struct scene_site *whole = &scene->sites[site];
+    int32_t most = whole->nodes > 0 ? rows[0].width / 3 : rows[0].width;
+    int32_t least = others_need(scene, whole);
+    most = within(rows[0].width - nodes_need(scene, whole), 0, most);
     struct box own[2] = {rows[1], rows[0]};
     for (int i = 0; i < 2 && scene->rows == 2; i++) {
         int32_t wide = (int32_t)columns * (parts_em(view, OTHER_WIDTH) + gap);
-        struct box taken = parts_cut_left(&rows[1 - i], within(wide, 0, most));
+        struct box taken =
+            parts_cut_left(&rows[1 - i], within(wide, least, most > least ? most : least));
         parts_cut_right(&taken, gap);
         own[i] = i == 0 ? parts_cut_top(&taken, high) : parts_cut_bottom(&taken, high);
     }
@@ -333,7 +423,7 @@ static void place_others(struct scene *scene, uint32_t site, struct box rows[2])
     }
 }
 
-/* A site's share of the width. */
+/* A site's share of the width that is to spare. */
 static int32_t weight_of(const struct scene *scene, const struct scene_site *site)
 {
     int32_t nodes = 3 * (int32_t)((site->nodes + scene->rows - 1) / scene->rows);
@@ -346,12 +436,12 @@ static void place_sites(struct scene *scene, struct box box)
     int32_t weights = 0, spare = box.width;
     for (uint32_t i = 0; i < scene->site_count; i++) {
         weights += weight_of(scene, &scene->sites[i]);
-        spare -= margins_of(scene, &scene->sites[i]);
+        spare -= site_need(scene, &scene->sites[i]);
     }
     for (struct scene_site *site = scene->sites;
          site < scene->sites + scene->site_count && weights > 0; site++) {
-        site->box = parts_cut_left(&box, margins_of(scene, site) +
-                                             spare * weight_of(scene, site) / weights);
+        site->box =
+            parts_cut_left(&box, site_need(scene, site) + spare * weight_of(scene, site) / weights);
         site->box = parts_inset(site->box,
                                 scene->history->site_count > 0 ? parts_em(scene->view, 3) : 0, 0);
     }

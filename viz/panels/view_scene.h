@@ -14,7 +14,9 @@
  * stand side by side, and a line runs below the lanes from one router to the other.
  *
  *  W1. Places depend on the parts of the scenario and the size alone: nothing jumps while time goes.
- *  W2. Wires from above and from below never meet, so that none seems to join two networks. */
+ *  W2. Wires from above and from below never meet, so that none seems to join two networks.
+ *  W3. Each machine gets the width that its name needs, before any site gets more. Where the picture
+ *      is too narrow for that, lanes lose their rates, and then all text gets smaller. */
 #ifndef ORRERY_VIZ_VIEW_SCENE_H
 #define ORRERY_VIZ_VIEW_SCENE_H
 
@@ -30,7 +32,8 @@
 struct scene_site {
     uint32_t number; /* in the history, or SIM_NONE */
     uint32_t nodes, others;
-    int32_t labels; /* the width of the names of its lanes */
+    int32_t labels;                /* the width of the names of its lanes */
+    int32_t node_need, other_need; /* the width of a column of them, with its gap (W3) */
     struct box box;
 };
 
@@ -59,6 +62,10 @@ struct scene {
     uint32_t site_count, lane_count;
 };
 
+/* The least width in which all names are whole. */
+int32_t scene_width(const struct view *view);
+/* The view with text that is small enough for this width, as far as it can still be read. */
+struct view scene_fit(const struct view *view, int32_t width);
 /* How high the picture would be, given the choice; or at the least, with all names readable. */
 int32_t scene_height(const struct view *view, int32_t width, bool least);
 struct scene scene_place(const struct view *view, struct box box);
@@ -87,12 +94,14 @@ void scene_draw_tiles(struct display *display, const struct view *view, uint32_t
 /* How a node reaches its shared volumes; takes its room from the bottom of `rest`. */
 void scene_draw_volumes(struct display *display, const struct view *view, uint32_t machine,
                         struct box *rest);
+/* The name of a client or a controller, in few letters: "array/1" for "array/controller1". */
+struct report_text;
+void scene_add_short_name(struct report_text *text, const struct history_machine *machine);
 void scene_draw_client(struct display *display, const struct view *view, uint32_t machine,
                        struct box box);
 void scene_draw_networks(struct display *display, const struct scene *scene);
 void scene_draw_moves(struct display *display, const struct scene *scene);
 /* "lan · 25.0 Gbit/s" */
-struct report_text;
 void scene_add_rate(struct report_text *text, const char *name, uint64_t rate_bps);
 
 /* Clusters (view_clusters.c). */

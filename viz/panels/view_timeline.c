@@ -152,7 +152,7 @@ static void draw_marks(const struct lane *lane)
     struct text_style style = parts_style(view, PARTS_SMALL, INK_TEXT);
     struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     name_lane(lane, "Checks");
-    for (uint32_t i = 0; i < history->mark_count;) {
+    for (uint32_t i = 0; i < history->mark_count && !view->selection->hides_verdict;) {
         /* What was judged outside of the axis stands at its end, with a word. */
         int32_t place = parts_axis_x(&lane->axis, history->marks[i].at);
         const char *when = place < lane->axis.x                      ? "before"

@@ -53,22 +53,30 @@ void view_world(struct display *display, const struct view *view, struct box box
                     "Only the first %u machines and %u networks are drawn.", SCENE_MACHINES_MAX,
                     SCENE_NETWORKS_MAX);
     }
-    if (inner.height < scene_height(view, inner.width, true) * 2 / 3) {
+    const struct view fitted = scene_fit(view, inner.width);
+    if (inner.height < scene_height(&fitted, inner.width, true) * 2 / 3) {
         parts_nothing(display, view, inner, "The window is too small for the nodes.");
         return;
     }
-    struct scene scene = scene_place(view, inner);
+    struct scene scene = scene_place(&fitted, inner);
     display_clip(display, box);
     draw_sites(display, &scene);
     scene_draw_clusters(display, &scene);
     scene_draw_networks(display, &scene);
     for (uint32_t i = 0; i < scene.machines; i++)
-        (i < scene.nodes ? scene_draw_host : scene_draw_client)(display, view, i, scene.boxes[i]);
+        (i < scene.nodes ? scene_draw_host : scene_draw_client)(display, &fitted, i,
+                                                                scene.boxes[i]);
     scene_draw_moves(display, &scene);
     display_unclip(display);
 }
 
 int32_t view_world_height(const struct view *view, int32_t width, bool least)
 {
-    return scene_height(view, width - 2 * parts_em(view, 8), least) + 2 * parts_em(view, 5);
+    const struct view fitted = scene_fit(view, width - 2 * parts_em(view, 8));
+    return scene_height(&fitted, width - 2 * parts_em(view, 8), least) + 2 * parts_em(view, 5);
+}
+
+int32_t view_world_width(const struct view *view)
+{
+    return scene_width(view) + 2 * parts_em(view, 8);
 }

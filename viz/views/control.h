@@ -12,6 +12,7 @@
  *     Ctrl and +, -    size of text               wheel             zooms: the page map, an axis of time
  *     O, L, F, S, R    a view                     A                 view, VM, axes and speed follow the run again
  *     Z                zoom to the VM's node, and back
+ *     V                hides the verdict, and shows it again
  *     T                how an address was translated; a click on a page asks for that page
  *     right button     the menu of a part         dragging a VM     migrates it (view_orders.h)
  *     Ctrl+S           saves the scenario         Ctrl+Z            takes the last order back */

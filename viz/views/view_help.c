@@ -39,6 +39,7 @@ static const struct {
     {"Else",
      {{"Ctrl + S, Ctrl + Z", "save the scenario; undo an order"},
       {"P", "a picture (PNG) of this instant"},
+      {"V", "hide or show the verdict"},
       {"F1", "this sheet"},
       {"Q", "quit"}}},
 };

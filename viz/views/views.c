@@ -110,7 +110,8 @@ static void draw_caption(struct display *display, const struct view *view, struc
         style.size--;
     parts_write(display, parts_cut_top(&inner, parts_em(view, 22)), &style, now);
     struct text_style dim = parts_style(view, PARTS_PLAIN, INK_TEXT_DIM);
-    parts_write(display, parts_cut_top(&inner, parts_em(view, 14)), &dim, run);
+    parts_write(display, parts_cut_top(&inner, parts_em(view, 14)), &dim,
+                view->selection->hides_verdict ? "V shows the verdict." : run);
 }
 
 /* ---- the window -------------------------------------------------------------------------------------------------- */

@@ -177,6 +177,7 @@ static const struct {
     {"O", KEY_O},
     {"R", KEY_R},
     {"S", KEY_S},
+    {"V", KEY_V},
     {"Z", KEY_Z},
     {"F1", KEY_F1},
     {"F11", KEY_F11},

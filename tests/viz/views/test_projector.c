@@ -3,6 +3,7 @@
 #include "viz/history/history_sites.h"
 #include "viz/panels/view_scene.h"
 #include "viz/views/control.h"
+#include "words/report_text.h"
 
 #include <criterion/criterion.h>
 #include <stdlib.h>
@@ -76,6 +77,36 @@ static const char stretched[] =
     "vms: {web1..web6: {cluster: prod, memory: 1MiB}}\n"
     "end: {at: 3s}\n";
 
+/* Three sites, of which one has two arrays and clients beside its nodes. */
+static const char town[] =
+    "sites: {fire: [dr1, dr2], hall: [new*, old*, fast, archive, desk, backup], azure: [cloud]}\n"
+    "networks: {lan: {rate: 10Gbit/s, switches: 2, team: 2}, iscsi-a: 10Gbit/s, iscsi-b: "
+    "10Gbit/s,\n"
+    "           fire-lan: 10Gbit/s, internet: 1Gbit/s}\n"
+    "lines: {fibre: {between: [fire-lan, lan], rate: 1Gbit/s},\n"
+    "        isp: {between: [lan, internet], rate: 500Mbit/s}}\n"
+    "sans:\n"
+    "  fast: {portals: [iscsi-a, iscsi-b], controllers: 2, disks: [1GiB], luns: {a: 64MiB}}\n"
+    "  archive: {portals: [iscsi-a, iscsi-b], controllers: 2, disks: [1GiB], luns: {b: 64MiB}}\n"
+    "nodes:\n"
+    "  dr1..dr2: {memory: 1GiB, nics: [fire-lan]}\n"
+    "  new1..new4: {memory: 1GiB, nics: [lan, iscsi-a, iscsi-b]}\n"
+    "  old1..old4: {memory: 1GiB, nics: [lan, iscsi-a, iscsi-b]}\n"
+    "clients: {desk: {nics: [lan]}, backup: {nics: [lan]},\n"
+    "          cloud: {label: Cloud witness, nics: [internet]}}\n"
+    "clusters: {prod: {nodes: [new*, old*], witness: cloud}}\n"
+    "vms: {app1..app150: {cluster: prod, memory: 1MiB}}\n"
+    "timeline: [{at: 2s, fault: {machine: old3, crash: true}}]\n"
+    "end: {at: 4s}\n";
+
+static const char long_names[] =
+    "networks: {lan: 1Gbit/s}\n"
+    "nodes: {hv-prod-node1..hv-prod-node16: {memory: 1GiB, nics: [lan]}}\n"
+    "clients: {monitoring: {nics: [lan]}}\n"
+    "clusters: {production: {nodes: hv*}}\n"
+    "vms: {vm1..vm40: {cluster: production, memory: 1MiB}}\n"
+    "end: {at: 1s}\n";
+
 static const struct {
     int32_t width, height, text;
 } screens[] = {{1280, 720, 12}, {1920, 1080, 15}};
@@ -146,6 +177,24 @@ static void check_nodes(const struct seen *seen, const char *where)
     cr_expect_geq(vms, seen->history->vm_count, "%s: %u VMs", where, vms);
 }
 
+/* Each client and controller has its name. */
+static void check_others(const struct seen *seen, const char *where)
+{
+    const struct display *display = &seen->display;
+    for (const struct display_zone *zone = display->zones;
+         zone < display->zones + display->zone_count; zone++) {
+        if (zone->part.kind != PART_MACHINE || zone->kind == ZONE_NODE) {
+            continue;
+        }
+        const struct history_machine *machine = &seen->history->machines[zone->part.number];
+        struct report_text brief = {0};
+        scene_add_short_name(&brief, machine);
+        cr_expect(has_text_in(display, zone->box, machine->name) ||
+                      has_text_in(display, zone->box, brief.bytes),
+                  "%s: %s", where, machine->name);
+    }
+}
+
 static void check_views(struct seen *seen, sim_time at)
 {
     char where[128], why[512];
@@ -161,6 +210,7 @@ static void check_views(struct seen *seen, sim_time at)
                            (long long)(at / SIM_MS), screens[i].width);
             cr_expect_not(seen_illegible(&seen->display, why, sizeof why), "%s: %s", where, why);
             check_nodes(seen, where);
+            check_others(seen, where);
         }
     }
 }
@@ -193,6 +243,37 @@ Test(projector, sixteen_nodes_and_a_thousand_vms)
         bool is_there = vm->stays[history_stay_at(vm, 10 * SIM_S)].machine == seen.selection.node;
         cr_expect_eq(has_text_in(&seen.display, seen.display.whole, vm->name), is_there, "%s",
                      vm->name);
+    }
+    seen_close(&seen);
+}
+
+Test(projector, no_name_is_cut_in_the_window_or_on_the_page)
+{
+    static const char *const scenarios[] = {town, long_names, thousand};
+    for (size_t i = 0; i < sizeof scenarios / sizeof *scenarios; i++) {
+        struct seen seen;
+        seen_open(&seen, scenarios[i]);
+        check_views(&seen, seen.history->end);
+        seen.view.text = 13;
+        view_world(&seen.display, &seen.view,
+                   view_begin(&seen.display, 880, view_world_height(&seen.view, 880, false)));
+        check_nodes(&seen, "the page");
+        check_others(&seen, "the page");
+        cr_expect_not(seen_says(&seen.display, "…"), "world %zu", i);
+        seen_close(&seen);
+    }
+}
+
+Test(projector, a_key_hides_the_verdict)
+{
+    struct seen seen;
+    seen_open(&seen, "small-migration");
+    seen.selection = control_begin(seen.history);
+    for (int presses = 0; presses < 3; presses++) {
+        seen_draw(&seen, 1280, 720, 12);
+        cr_expect_eq(seen_says(&seen.display, "PASS"), presses != 1, "%d presses", presses);
+        (void)control_take(&seen.selection, seen.history, &seen.display,
+                           &(struct control_input){.kind = CONTROL_TEXT, .text = "v"});
     }
     seen_close(&seen);
 }
