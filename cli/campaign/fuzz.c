@@ -73,13 +73,15 @@ static const struct argp_option options[] = {
     {NULL, 0, NULL, 0, "Plans:", 2},
     {"faults", OPTION_FAULTS, "LIST", 0,
      "only these families: network, message, machine, clock, disk, array, admin, memory, settings, "
-     "calls, force, corruption, default or all; default: all but calls, force and corruption",
+     "calls, force, corruption, default or all; default: all but force and corruption",
      0},
     {"max-faults", OPTION_MAX_FAULTS, "N", 0, "at most N faults in a plan; default: 8", 0},
     {"max-down", OPTION_MAX_DOWN, "N", 0,
      "at most N nodes down at once, or all; default: each cluster keeps its quorum", 0},
     {"recovery", OPTION_RECOVERY, "T", 0,
-     "simulated time after the last fault; default: 1min, longer with arrays or replicas", 0},
+     "simulated time after the last fault; default: until all has settled, or 1min, longer with "
+     "arrays or replicas",
+     0},
     {"oracles-only", OPTION_ORACLES_ONLY, NULL, 0, "ignore the scenario's expectations", 0},
     {"set", OPTION_SET, "PATH=VALUE", 0, "change a value of the scenario, as 'orrery run' does", 0},
     {"scale", OPTION_SCALE, "N", 0, COMMAND_LINE_SCALE_HELP, 0},

@@ -18,6 +18,7 @@ struct iscsi_array {
     struct scsi_device *device;
     struct iscsi_target *target;
     struct unit *units;
+    uint32_t units_added; /* while it starts */
     bool is_active, hands_over, resets;
     uint64_t beat, other_beat;
     rt_time heard_at;
@@ -107,7 +108,7 @@ RT_BLOCKS static enum rt_error renew_units(struct iscsi_array *array)
     for (uint32_t i = 0; i < array->settings->unit_count && err == RT_OK; i++) {
         err = scsi_unit_remove(rt, array->device, array->settings->units[i].lun,
                                rt_now(rt) + HAND_OVER_NS);
-        if (err == RT_OK) {
+        if (err == RT_OK || err == RT_NOT_FOUND) { /* the last attempt could not add it */
             err = add_unit(array, i);
         }
     }
@@ -202,25 +203,39 @@ RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
 
 /* ---- life -------------------------------------------------------------------------------------------------------------------------------- */
 
+RT_BLOCKS static enum rt_error open_unit(struct iscsi_array *array, uint32_t index)
+{
+    struct rt *rt = array->rt;
+    if (array->units[index].disk == NULL) {
+        struct rt_disk *disk = NULL;
+        enum rt_error err = rt_disk_open(rt, array->settings->units[index].disk, &disk);
+        if (err != RT_OK) {
+            return err;
+        }
+        array->units[index] = (struct unit){array, disk, scsi_medium_of_disk(rt, disk, true)};
+    }
+    return add_unit(array, index);
+}
+
+/* After a failure it can be called again, and goes on where that was. */
 RT_BLOCKS static enum rt_error open_all(struct iscsi_array *array)
 {
     struct rt *rt = array->rt;
     const struct iscsi_array_settings *settings = array->settings;
-    enum rt_error err = scsi_device_new(rt, settings->name, &array->device);
-    if (err == RT_OK && settings->other_count > 0) {
-        scsi_device_mirror(array->device);
-    }
-    if (err == RT_OK) {
+    if (array->device == NULL) {
+        enum rt_error err = scsi_device_new(rt, settings->name, &array->device);
+        if (err != RT_OK) {
+            return err;
+        }
+        if (settings->other_count > 0) {
+            scsi_device_mirror(array->device);
+        }
         scsi_device_observe(array->device, settings->observer);
     }
-    err = err != RT_OK ? err : set_ports(array);
-    for (uint32_t i = 0; i < settings->unit_count && err == RT_OK; i++) {
-        struct rt_disk *disk = NULL;
-        err = rt_disk_open(rt, settings->units[i].disk, &disk);
-        if (err == RT_OK) {
-            array->units[i] = (struct unit){array, disk, scsi_medium_of_disk(rt, disk, true)};
-            err = add_unit(array, i);
-        }
+    enum rt_error err = set_ports(array);
+    while (array->units_added < settings->unit_count && err == RT_OK) {
+        err = open_unit(array, array->units_added);
+        array->units_added += err == RT_OK;
     }
     if (err == RT_OK && array->is_active && settings->other_count > 0) {
         seize_disks(array);
@@ -245,8 +260,14 @@ RT_BLOCKS static enum rt_error open_all(struct iscsi_array *array)
  * over from one that is alive. */
 RT_BLOCKS static void keep_beating(struct rt *rt, void *array)
 {
-    while (rt_sleep_until(rt, rt_now(rt) + BEAT_NS) == RT_OK && beat(array) == RT_OK) {
+    while (rt_sleep_until(rt, rt_now(rt) + BEAT_NS) == RT_OK && beat(array) != RT_CANCELLED) {
     }
+}
+
+/* The next beat tries again. */
+static bool may_pass(enum rt_error err)
+{
+    return err == RT_MEDIUM || err == RT_NO_SPACE || err == RT_NO_MEMORY;
 }
 
 static void serve(struct rt *rt, void *context)
@@ -254,6 +275,9 @@ static void serve(struct rt *rt, void *context)
     struct iscsi_array *array = context;
     bool is_pair = array->settings->other_count > 0;
     enum rt_error err = open_all(array);
+    while (may_pass(err) && (err = rt_sleep_until(rt, rt_now(rt) + BEAT_NS)) == RT_OK) {
+        err = open_all(array);
+    }
     while (err == RT_OK) {
         struct rt_task *beater = NULL;
         bool has_beater = is_pair && (array->resets || array->hands_over) &&
@@ -263,6 +287,9 @@ static void serve(struct rt *rt, void *context)
             scsi_device_reset(rt, array->device);
         }
         err = is_pair ? look_after(array) : RT_OK;
+        if (may_pass(err)) {
+            err = rt_sleep_until(rt, rt_now(rt) + BEAT_NS);
+        }
         if (has_beater) {
             rt_cancel(rt, beater);
             rt_detach(rt, beater);

@@ -55,7 +55,14 @@ static const char *intern(struct call_census *census, const char *bytes)
     return (*link)->bytes;
 }
 
-/* C1: a text up to its first word that has a digit or is the name of a part, and then `*`. */
+/* Networks and items are often called what a key or a step is, such as `migration`. */
+static bool is_name(const struct scenario *scenario, const char *word)
+{
+    enum scenario_part_kind kind = scenario_find(scenario, word).kind;
+    return kind == SCENARIO_VM || kind == SCENARIO_NODE;
+}
+
+/* C1: a text up to its first word that has a digit or is the name of a VM or node, and then `*`. */
 static const char *generalize(struct call_census *census, const char *text)
 {
     char out[TEXT_BYTES];
@@ -70,7 +77,7 @@ static const char *generalize(struct call_census *census, const char *text)
         char separator = out[end];
         out[end] = '\0';
         if (has_digit || (separator != '\0' && strchr("/.: ", separator) == NULL) ||
-            scenario_find(census->world->scenario, out + kept).kind != SCENARIO_NO_PART) {
+            is_name(census->world->scenario, out + kept)) {
             memcpy(out + kept, "*", 2);
             break;
         }

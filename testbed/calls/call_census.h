@@ -1,7 +1,7 @@
 /* testbed/calls/call_census.h - sorts the calls of a world's software into kinds, and counts them.
  *
  *  C1. A kind is the call, the function and the task that make it, its object, and the task's latest
- *      record. All are texts without numbers or names of parts, so a kind is the same in every
+ *      record. All are texts without numbers or names of VMs and nodes, so a kind is the same in every
  *      world and every build, and after edits elsewhere in the source.
  *  C2. A site is a kind on one machine. Its count goes on across reboots. */
 #ifndef ORRERY_TESTBED_CALL_CENSUS_H

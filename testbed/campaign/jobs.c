@@ -278,6 +278,12 @@ static void hand_on(struct jobs *jobs)
         }
         free_ended(&ended);
     }
+    for (uint32_t i = 0; options->hear != NULL && i < jobs->parallel; i++) {
+        const struct slot *slot = &jobs->slots[i];
+        if (slot->pid != 0 && slot->index == jobs->reported && slot->texts[0].length > 0) {
+            options->hear(options->context, slot->texts[0].bytes, slot->texts[0].length);
+        }
+    }
 }
 
 /* Reads what is there; at the end closes. */

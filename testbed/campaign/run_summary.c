@@ -192,18 +192,21 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
     html_output_prepare(&html, &wanted);
     sim_assert_repeat_command(wanted.repeat);
     signal(SIGXFSZ, SIG_IGN);
-    struct run *run = run_new(&wanted, why, sizeof why);
+    struct run *run = options->begun != NULL ? options->begun : run_new(&wanted, why, sizeof why);
     if (run == NULL) {
         terminal_complain("%s", why);
         return COMMAND_WRONG_INPUT;
     }
-    if (options->watch != NULL) {
+    if (options->watch != NULL && options->begun == NULL) {
         options->watch(wanted.scenario, run_world(run)->recorder, options->context);
     }
-    enum run_state state = options->look != NULL ? run_progress_go(run, wanted.scenario,
-                                                                   options->look, options->context)
-                                                 : run_go(run, SIM_NEVER);
-    SIM_ASSERT(state != RUN_GOES_ON);
+    if (options->go != NULL) {
+        options->go(run, options->context);
+    } else if (options->look != NULL) {
+        (void)run_progress_go(run, wanted.scenario, options->look, options->context);
+    } else {
+        (void)run_go(run, SIM_NEVER);
+    }
     bool good = run_finish(run, why, sizeof why);
     if (!good) {
         terminal_complain("%s", why);

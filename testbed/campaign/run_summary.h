@@ -20,6 +20,7 @@
 
 struct run_summary_options {
     struct run_options run; /* what is run and which of its outputs are written */
+    struct run *begun;      /* goes on with this run, which has no outputs; NULL: makes one */
     const char
         *artifacts;   /* folder, which is there, for recording, captures and reports; NULL: none */
     const char *html; /* the page to write, or NULL */
@@ -27,8 +28,10 @@ struct run_summary_options {
     bool metrics;     /* hand its metrics on, in place of the document */
     /* Writes what else the parent wants to know of the result, which is its `extra`; may be NULL. */
     void (*add)(const struct run_result *result, void *context, FILE *out);
-    /* Is called before the run starts, to subscribe to records; may be NULL. */
+    /* Is called before a new run starts, to subscribe to records; may be NULL. */
     void (*watch)(const struct scenario *scenario, struct recorder *recorder, void *context);
+    /* Runs it to its end, instead of run_go; may be NULL. */
+    void (*go)(struct run *run, void *context);
     run_progress_look *look; /* may be NULL */
     void *context;
 };

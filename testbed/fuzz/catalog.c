@@ -318,7 +318,7 @@ const struct catalog_row catalog[] = {
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];
 _Static_assert(sizeof catalog / sizeof catalog[0] <= CATALOG_ROWS_MAX, "the catalog is too long");
 
-static uint32_t row_named(const char *name)
+uint32_t catalog_named(const char *name)
 {
     uint32_t row = 0;
     while (strcmp(catalog[row].name, name) != 0) {
@@ -333,11 +333,11 @@ uint32_t catalog_interruption(uint64_t turn)
     static const char *const names[] = {
         "node-crash",  "node-freeze", "array-crash", "link-down",       "node-reboot",
         "node-freeze", "link-delay",  "isolation",   "controller-down", "disk-errors"};
-    return row_named(names[turn % (sizeof names / sizeof names[0])]);
+    return catalog_named(names[turn % (sizeof names / sizeof names[0])]);
 }
 
 uint32_t catalog_stall(uint64_t turn)
 {
     static const char *const names[] = {"link-delay", "disk-latency", "node-delay", "disk-stuck"};
-    return row_named(names[turn % (sizeof names / sizeof names[0])]);
+    return catalog_named(names[turn % (sizeof names / sizeof names[0])]);
 }

@@ -25,9 +25,8 @@ enum catalog_family {
 
 /* Sets of families have a bit for each. No system is bound to survive silent corruption, or an
  * administrator who overrides its safeguards. */
-#define FAMILIES_ALL ((1U << FAMILIES) - 1)
-#define FAMILIES_DEFAULT                                                                           \
-    (FAMILIES_ALL & ~(1U << FAMILY_CORRUPTION) & ~(1U << FAMILY_FORCE) & ~(1U << FAMILY_CALLS))
+#define FAMILIES_ALL     ((1U << FAMILIES) - 1)
+#define FAMILIES_DEFAULT (FAMILIES_ALL & ~(1U << FAMILY_CORRUPTION) & ~(1U << FAMILY_FORCE))
 
 enum catalog_effect {
     CATALOG_DISTURBS,
@@ -59,6 +58,7 @@ extern const struct catalog_row catalog[];
 extern const uint32_t catalog_count;
 extern const char *const catalog_family_names[FAMILIES];
 
+uint32_t catalog_named(const char *name);
 /* The rows that interrupt whatever a machine is doing, and those that keep its requests in flight
  * for long. Both go round as `turn` grows. */
 uint32_t catalog_interruption(uint64_t turn);

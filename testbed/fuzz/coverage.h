@@ -19,6 +19,8 @@ enum feature_kind {
     FEATURE_TRANSITION,
     FEATURE_DEPTH,
     FEATURE_WORLD, /* a value of a range */
+    FEATURE_POINT, /* a kind of point that a scout has seen; its plans are those that struck it */
+    FEATURE_UNREACHED, /* an expectation that spoke of something that never happened */
     FEATURE_KINDS
 };
 

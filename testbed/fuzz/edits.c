@@ -120,6 +120,7 @@ static void add_item_edits(struct edits *edits, struct yaml_node *item, enum edi
         add_removal(edits, item);
     } else if (group == EDITS_TIMES) {
         add_removal(edits, yaml_tree_get(item, "delay"));
+        add_removal(edits, yaml_tree_get(item, "nth"));
         add_removal(edits, item_value(item, "direction"));
         add_removal(edits, item_value(item, "one-way"));
         add_times(edits, yaml_tree_get(item, "at"));
@@ -214,7 +215,7 @@ static void add_world(struct edits *edits, bool details)
     } sections[] = {
         {"expect", false},  {"timeline", false}, {"vms", false},  {"clients", false},
         {"clusters", true}, {"sites", true},     {"lines", true}, {"sans", true},
-        {"nodes", true},    {"networks", true},  {"seed", false},
+        {"nodes", true},    {"networks", true},  {"seed", false}, {"thresholds", false},
     };
     bool clustered = yaml_tree_get(edits->sketch->root, "clusters") != NULL;
     for (size_t i = 0; i < sizeof sections / sizeof sections[0]; i++) {

@@ -68,6 +68,7 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
     subject->rules = fuzz->options.rules;
     if (subject->rules.recovery_ns == 0) {
         subject->rules.recovery_ns = plan_default_recovery(scenario);
+        subject->rules.ends_early = true;
     }
     subject->tried = new_series(fuzz, &subject->rules);
     subject->worlds = worlds_of(cells, cell, fuzz->options.oracles_only);

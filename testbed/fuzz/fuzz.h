@@ -4,7 +4,7 @@
  *
  *  Z1. All scenarios are loaded and run without faults before the first plan.
  *  Z2. A failing plan is on disk as soon as it is known.
- *  Z3. Plans are numbered from 1 and dealt out to shards in turn, so no two shards run the same.
+ *  Z3. Plans are numbered from 1 and dealt out to shards in turn, so no two shards count the same.
  *      A campaign that resumes another goes on behind the highest number that was tried.
  *  Z4. Plans are bred in generations. All parents of one are chosen before it starts, so no plan
  *      depends on the number of jobs. Each shard breeds by itself. */
@@ -60,6 +60,7 @@ struct fuzz_subject {
     struct fuzz_series *tried;
     struct coverage coverage;
     uint64_t plans, bred, failed, unknown, faults;
+    uint64_t ended_early; /* of those plans */
     uint64_t injected[CATALOG_ROWS_MAX];
     uint64_t judged[ORACLES]; /* in so many plans */
     double cpu_limit;         /* for each run, in seconds */

@@ -10,8 +10,10 @@
 #include <stdlib.h>
 
 const char *const fuzz_json_kinds[FEATURE_KINDS] = {
-    [FEATURE_PROBE] = "probes",           [FEATURE_RECORD] = "records", [FEATURE_STATE] = "states",
-    [FEATURE_TRANSITION] = "transitions", [FEATURE_DEPTH] = "depths",   [FEATURE_WORLD] = "ranges",
+    [FEATURE_PROBE] = "probes", [FEATURE_RECORD] = "records",
+    [FEATURE_STATE] = "states", [FEATURE_TRANSITION] = "transitions",
+    [FEATURE_DEPTH] = "depths", [FEATURE_WORLD] = "ranges",
+    [FEATURE_POINT] = "points", [FEATURE_UNREACHED] = "unreached",
 };
 
 static void set_count(json_t *object, const char *key, uint64_t count)
@@ -128,6 +130,7 @@ static json_t *subject_json(const struct fuzz_subject *subject)
     set_count(object, "plans", subject->plans);
     report_json_scaled(object, subject->scale, NULL);
     set_count(object, "bred", subject->bred);
+    set_count(object, "ended_early", subject->ended_early);
     set_count(object, "failed", subject->failed);
     set_count(object, "unknown", subject->unknown);
     json_t *findings = nest(object, "findings", json_array());

@@ -287,7 +287,7 @@ static void merge_features(struct reader *r, struct fuzz_subject *subject, const
         if (has(corpus, name)) {
             merge_parent(r, feature, json_string_value(json_object_get(corpus, name)));
         }
-        if (plans > 0) {
+        if (plans > 0 || kind == FEATURE_POINT) {
             coverage_feature(&r->fuzz->coverage, kind, name)->plans += plans;
         }
     }
@@ -322,6 +322,7 @@ static void merge_subject(struct reader *r, const json_t *object)
         subject->plans == 0 && json_array_size(json_object_get(object, "findings")) == 0 &&
         (subject->out_of_time || optional_count(r, object, "status") == COMMAND_UNKNOWN);
     subject->bred += optional_count(r, object, "bred");
+    subject->ended_early += optional_count(r, object, "ended_early");
     subject->failed += number_at(r, object, "failed", plans);
     subject->unknown += number_at(r, object, "unknown", plans);
     for (uint32_t i = 0; i < catalog_count; i++) {

@@ -65,6 +65,22 @@ static void print_finding(const struct fuzz_finding *finding)
     }
 }
 
+static void print_reach(const struct coverage *coverage)
+{
+    struct coverage_tally points = coverage_tally(coverage, FEATURE_POINT);
+    if (points.known > 0) {
+        printf("      tried %u of the %u kind%s of points that it knows\n", points.reached,
+               points.known, plural(points.known));
+    }
+    for (uint32_t i = 0; i < coverage->count; i++) {
+        const struct feature *each = &coverage->features[i];
+        if (each->kind == FEATURE_UNREACHED) {
+            terminal_print(stdout, "      never reached in %" PRIu64 " plan%s: %s\n", each->plans,
+                           plural(each->plans), each->name);
+        }
+    }
+}
+
 void fuzz_output_subject(const struct fuzz_subject *subject)
 {
     int status = fuzz_subject_status(subject);
@@ -87,6 +103,7 @@ void fuzz_output_subject(const struct fuzz_subject *subject)
         }
         putchar('\n');
     }
+    print_reach(&subject->coverage);
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         print_finding(each);
     }

@@ -253,6 +253,9 @@ bool fuzz_output_html(const void *context, FILE *out)
          "The rare paths that node software marks with RT_SOMETIMES. Open a line to see how many "
          "plans reached each.",
          FEATURE_PROBE, '/', true},
+        {"Points",
+         "The kinds of calls that node software was seen to make, and how many plans struck each.",
+         FEATURE_POINT, ':', true},
         {"Kinds of records", "Some report a bug, and should never be reached.", FEATURE_RECORD, '.',
          true},
         {"States", "The states, steps, reasons and flags in records, without names and figures.",
@@ -262,6 +265,9 @@ bool fuzz_output_html(const void *context, FILE *out)
         {"Depths of recovery",
          "How many plans had one kind of recovery at least 2, 4, 8 or 16 times.", FEATURE_DEPTH,
          ':', false},
+        {"Expectations that were never reached",
+         "In so many plans each spoke of something that did not happen.", FEATURE_UNREACHED, ':',
+         false},
     };
     const struct fuzz *fuzz = context;
     put_verdict(out, fuzz);

@@ -1,10 +1,12 @@
-/* testbed/fuzz/fuzz_search.c - runs the plans of each scenario, generation by generation. */
+/* testbed/fuzz/fuzz_search.c - runs the plans of each scenario, round by round. */
 #include "testbed/fuzz/fuzz.h"
 
 #include "sim/assert.h"
 #include "testbed/campaign/command_status.h"
+#include "testbed/campaign/jobs.h"
 #include "testbed/campaign/wall_clock.h"
 #include "testbed/fuzz/finding.h"
+#include "testbed/fuzz/schedule.h"
 #include "words/terminal.h"
 
 #include <inttypes.h>
@@ -22,11 +24,23 @@
 /* When the time of --for is over, runs that are under way may take this much longer. */
 #define GRACE_SECONDS 3.0
 
+/* So much of the time that is left, at most, is lost with one job that --for ends. */
+#define JOB_SHARE 8
+
 struct search {
     struct fuzz *fuzz;
     struct fuzz_subject *subject;
-    uint64_t first; /* the index, in the subject's series, of the generation's first plan */
-    struct plan_parent *parents; /* of its plans; one without faults stands for none */
+    struct schedule *schedule;
+    uint64_t next;  /* the index, in the subject's series, of the next plan to get into a batch */
+    uint64_t count; /* of plans that are wanted */
+    /* Of breeding: the generation's first index and its end, and the parents of its plans. */
+    uint64_t first, behind;
+    struct plan_parent *parents; /* one without faults stands for none */
+    /* The batch that runs. It also has the scouts of other shards and nights. */
+    const struct draft **drafts;
+    const struct plan_parent **bred;
+    /* With --plan: the one that is printed. Those before it run only for what it needs of them. */
+    uint64_t printed;
     double deadline;
     bool over;
 };
@@ -36,20 +50,18 @@ static uint64_t plan_number(const struct search *search, uint32_t index)
     return fuzz_series_plan(search->subject->tried, search->first + index);
 }
 
-static const struct plan_parent *parent_of(const struct search *search, uint32_t index)
+static bool is_own(const struct search *search, uint64_t number)
 {
-    return search->parents != NULL && search->parents[index].plan.count > 0
-               ? &search->parents[index]
-               : NULL;
+    const struct fuzz_series *series = search->subject->tried;
+    return number > series->after &&
+           (number - series->after - 1) % series->shard_count == series->shard &&
+           (search->printed == 0 || search->fuzz->options.breed);
 }
 
 /* Chooses its parents (Z4), and returns its size. A third of the plans still start from scratch. */
 static uint32_t begin_generation(struct search *search)
 {
     struct fuzz_subject *subject = search->subject;
-    if (!search->fuzz->options.breed) {
-        return GENERATION_MAX;
-    }
     uint32_t size = (uint32_t)MIN(GENERATION_MIN + (search->first / 8), GENERATION_MAX);
     struct chance chance = chance_key(subject->rules.seed, "fuzz.parent", "");
     free(search->parents);
@@ -70,22 +82,11 @@ static uint32_t begin_generation(struct search *search)
     return size;
 }
 
-static struct plan write_numbered(struct fuzz_subject *subject, uint64_t number,
-                                  const struct plan_parent *parent)
-{
-    return plan_write(&subject->sketch, &subject->worlds, &subject->rules, number, parent);
-}
-
-static void write_plan(void *context, uint32_t index, struct plan *plan)
-{
-    struct search *search = context;
-    *plan = write_numbered(search->subject, plan_number(search, index), parent_of(search, index));
-}
-
 static void write_control(void *context, uint32_t index, struct plan *plan)
 {
     (void)index;
-    *plan = write_numbered(((struct search *)context)->subject, 0, NULL);
+    struct fuzz_subject *subject = ((struct search *)context)->subject;
+    *plan = plan_write(&subject->sketch, &subject->worlds, &subject->rules, 0, NULL);
 }
 
 static bool take_control(void *context, uint32_t index, const struct trial *trial)
@@ -106,22 +107,38 @@ static struct feature *world_feature(struct fuzz_subject *subject, uint32_t rang
     return coverage_feature(&subject->coverage, FEATURE_WORLD, name);
 }
 
-static bool take_coverage(void *context, uint32_t index, const struct trial *trial)
+static struct feature *point_feature(struct fuzz_subject *subject, const struct point *point)
 {
-    struct search *search = context;
+    char name[FEATURE_NAME_BYTES];
+    snprintf(name, sizeof name, "%s:%s", call_table[point->name].word,
+             point->kind + (point->kind[0] == ','));
+    return coverage_feature(&subject->coverage, FEATURE_POINT, name);
+}
+
+static void take_coverage(struct search *search, const struct draft *draft,
+                          const struct trial *trial)
+{
     struct fuzz_subject *subject = search->subject;
-    bool fertile =
-        search->fuzz->options.breed && trial->plan.count > 0 && !trial_failed(&trial->verdict);
+    /* A stored parent has no room for a call. */
+    bool fertile = search->fuzz->options.breed && trial->plan.count > 0 &&
+                   draft->step != DRAFT_STRIKE && !trial_failed(&trial->verdict);
+    if (trial->plan.has_strike && !trial->verdict.missed_call) {
+        point_feature(subject, &draft->point)->plans++;
+    }
+    for (size_t i = 0; i < trial->point_count; i++) {
+        struct point point;
+        memcpy(&point, trial->points + (i * sizeof point), sizeof point);
+        point_feature(subject, &point);
+    }
     for (size_t i = 0; i < trial->sighting_count; i++) {
         struct sighting sighting;
         memcpy(&sighting, trial->sightings + (i * sizeof sighting), sizeof sighting);
-        coverage_note(&subject->coverage, &sighting, plan_number(search, index),
-                      fertile ? &trial->plan : NULL);
+        coverage_note(&subject->coverage, &sighting, draft->number,
+                      fertile && sighting.kind != FEATURE_UNREACHED ? &trial->plan : NULL);
     }
     for (uint32_t i = 0; i < subject->worlds.range_count; i++) {
         world_feature(subject, i, trial->plan.picks.of[i])->plans++;
     }
-    return true;
 }
 
 /* Lists the values that were never drawn, and adds the subject's coverage to the campaign's. */
@@ -134,23 +151,22 @@ static void conclude_coverage(struct fuzz *fuzz, struct fuzz_subject *subject)
     }
     for (uint32_t i = 0; i < subject->coverage.count; i++) {
         const struct feature *feature = &subject->coverage.features[i];
-        if (feature->plans > 0) {
+        if (feature->plans > 0 || feature->kind == FEATURE_POINT) {
             coverage_feature(&fuzz->coverage, feature->kind, feature->name)->plans +=
                 feature->plans;
         }
     }
 }
 
-static bool take_plan(void *context, uint32_t index, const struct trial *trial)
+static void count_plan(struct search *search, uint32_t index, const struct trial *trial)
 {
-    struct search *search = context;
     struct fuzz_subject *subject = search->subject;
-    const struct fuzz_options *options = &search->fuzz->options;
     bool failed = trial_failed(&trial->verdict);
     subject->plans++;
     subject->tried->count++;
-    subject->bred += parent_of(search, index) != NULL;
+    subject->bred += search->bred[index] != NULL;
     subject->failed += failed;
+    subject->ended_early += trial->verdict.ended_early;
     subject->unknown += !failed && trial->verdict.status == COMMAND_UNKNOWN;
     subject->faults += trial->plan.count;
     for (uint32_t i = 0; i < trial->plan.count; i++) {
@@ -159,11 +175,26 @@ static bool take_plan(void *context, uint32_t index, const struct trial *trial)
     for (uint32_t i = 0; i < ORACLES; i++) {
         subject->judged[i] += trial->verdict.judged[i];
     }
-    take_coverage(context, index, trial);
-    bool unexpected =
-        failed && !finding_note(search->fuzz, subject, plan_number(search, index), trial)->known;
-    search->over = (unexpected && options->fail_fast) ||
-                   (options->seconds > 0 && wall_clock_seconds() >= search->deadline);
+    uint64_t number = search->drafts[index]->number;
+    bool unexpected = failed && !finding_note(search->fuzz, subject, number, trial)->known;
+    search->over = unexpected && search->fuzz->options.fail_fast;
+}
+
+static bool take_plan(void *context, uint32_t index, const struct trial *trial)
+{
+    struct search *search = context;
+    const struct draft *draft = search->drafts[index];
+    if (draft->scouts && !trial_failed(&trial->verdict)) {
+        schedule_hear(search->schedule, draft, trial->points, trial->point_count);
+    }
+    if (is_own(search, draft->number)) {
+        take_coverage(search, draft, trial);
+    }
+    if (is_own(search, draft->number) && search->printed == 0) {
+        count_plan(search, index, trial);
+    }
+    search->over |= search->deadline > 0 && search->subject->plans > 0 &&
+                    wall_clock_seconds() >= search->deadline;
     return !search->over;
 }
 
@@ -206,28 +237,114 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     return subject->findings == NULL;
 }
 
-static void run_generation(struct search *search, uint32_t count,
-                           bool (*done)(void *, uint32_t, const struct trial *))
+/* Large jobs share more of their runs, and small ones keep all processors busy to the end. */
+static uint32_t job_plans_max(const struct search *search, uint32_t count)
 {
-    trial_run(&search->fuzz->runner, &(struct trial_batch){.sketch = &search->subject->sketch,
-                                                           .count = count,
-                                                           .edit = write_plan,
-                                                           .done = done,
-                                                           .context = search,
-                                                           .observed = true});
-    search->first += count;
+    const struct trial_runner *runner = &search->fuzz->runner;
+    uint32_t parallel = runner->parallel > 0 ? runner->parallel : jobs_processors();
+    double plans = (double)count / parallel;
+    if (search->deadline > 0) {
+        double left = search->deadline - wall_clock_seconds();
+        plans =
+            MIN(plans, left / JOB_SHARE * (double)runner->runs / MAX(runner->cpu_seconds, 1e-3));
+    }
+    return (uint32_t)MAX(plans, 1);
+}
+
+static bool may_go_on(const struct search *search)
+{
+    return !search->over && *search->fuzz->runner.signal == 0 &&
+           !trial_is_overdue(&search->fuzz->runner);
+}
+
+/* Bred plans take the places of random ones. */
+static const struct plan_parent *parent_of(struct search *search, const struct draft *draft)
+{
+    if (!search->fuzz->options.breed || !is_own(search, draft->number)) {
+        return NULL;
+    }
+    if (search->next == search->behind) {
+        search->first = search->next;
+        search->behind += begin_generation(search);
+    }
+    const struct plan_parent *parent = &search->parents[search->next - search->first];
+    return draft->step == DRAFT_FAULTS && !draft->scouts && parent->plan.count > 0 ? parent : NULL;
+}
+
+static void write_printed(struct search *search, const struct draft *draft)
+{
+    struct fuzz_subject *subject = search->subject;
+    const struct plan_parent *parent = parent_of(search, draft);
+    struct scenario *scenario = NULL;
+    if (parent != NULL) {
+        plan_write(&subject->sketch, &subject->worlds, &subject->rules, draft->number, parent);
+    } else {
+        planner_finish(planner_new(&subject->sketch, &subject->worlds, &subject->rules, draft),
+                       &scenario);
+    }
+    scenario_free(scenario);
+    search->over = true;
+}
+
+/* Runs drafts up to the end of the round or of a generation. Returns how many it has passed. */
+static uint32_t run_batch(struct search *search, const struct draft *const *drafts, uint32_t count)
+{
+    uint32_t passed = 0;
+    uint32_t size = 0;
+    for (; passed < count && search->next < search->count; passed++) {
+        const struct draft *draft = drafts[passed];
+        bool own = is_own(search, draft->number);
+        if (draft->number == search->printed ||
+            (own && size > 0 && search->fuzz->options.breed && search->next == search->behind)) {
+            break;
+        }
+        if (own || (draft->scouts && search->fuzz->runner.play == NULL)) {
+            search->bred[size] = parent_of(search, draft);
+            search->drafts[size++] = draft;
+            search->next += own;
+        }
+    }
+    struct fuzz_subject *subject = search->subject;
+    const struct trial_plans plans = {&subject->worlds, &subject->rules, search->drafts,
+                                      search->bred, job_plans_max(search, size)};
+    trial_run(&search->fuzz->runner, &(struct trial_batch){.sketch = &subject->sketch,
+                                                           .count = size,
+                                                           .plans = &plans,
+                                                           .done = take_plan,
+                                                           .context = search});
+    if (passed < count && drafts[passed]->number == search->printed && may_go_on(search)) {
+        write_printed(search, drafts[passed]);
+    }
+    return passed;
 }
 
 static void run_plans(struct search *search)
 {
-    const struct fuzz_options *o = &search->fuzz->options;
-    uint64_t share = (o->runs / o->shard_count) + (o->shard < o->runs % o->shard_count);
-    while (search->first < share && !search->over && *search->fuzz->runner.signal == 0 &&
-           !trial_is_overdue(&search->fuzz->runner)) {
-        uint32_t size = begin_generation(search);
-        run_generation(search, (uint32_t)MIN(size, share - search->first), take_plan);
+    struct fuzz_subject *subject = search->subject;
+    bool needs_all = search->printed == 0 || search->fuzz->options.breed;
+    search->schedule = schedule_new(&subject->rules, &subject->worlds,
+                                    needs_all ? subject->tried->after + 1 : search->printed);
+    search->drafts = (const struct draft **)calloc(SCHEDULE_EPOCH, sizeof(const struct draft *));
+    search->bred =
+        (const struct plan_parent **)calloc(SCHEDULE_EPOCH, sizeof(const struct plan_parent *));
+    SIM_ASSERT(search->drafts != NULL && search->bred != NULL);
+    const struct draft *const *drafts = NULL;
+    for (uint32_t left = 0; search->next < search->count && may_go_on(search);) {
+        drafts = left > 0 ? drafts : schedule_round(search->schedule, &left);
+        uint32_t passed = run_batch(search, drafts, left);
+        drafts += passed;
+        left -= passed;
     }
+    schedule_free(search->schedule);
+    free((void *)search->drafts);
+    free((void *)search->bred);
     free(search->parents);
+}
+
+static uint64_t share_of(const struct fuzz_options *options)
+{
+    return (options->runs / options->shard_count) +
+           (options->shard < options->runs % options->shard_count);
 }
 
 /* Returns how long it took, which does not count against --for. */
@@ -281,37 +398,16 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
         fuzz->runner.deadline = timed ? MIN(share_end, end) + GRACE_SECONDS : 0;
         fuzz->line.subject = subject;
         fuzz->line.stage = FUZZ_PLANS;
-        run_plans(&(struct search){.fuzz = fuzz, .subject = subject, .deadline = share_end});
+        run_plans(&(struct search){.fuzz = fuzz,
+                                   .subject = subject,
+                                   .count = share_of(&fuzz->options),
+                                   .deadline = timed ? share_end : 0});
         subject->out_of_time = subject->plans == 0 && trial_is_overdue(&fuzz->runner);
         conclude_coverage(fuzz, subject);
         end += conclude_findings(fuzz, subject);
         subject->wall_seconds = wall_clock_seconds() - began;
         hand_over(fuzz, subject, done);
     }
-}
-
-/* Runs the generations before the plan again, because its parent comes from them. */
-static bool write_bred(struct fuzz *fuzz, struct fuzz_subject *subject, uint64_t number)
-{
-    struct search search = {.fuzz = fuzz, .subject = subject};
-    uint64_t first = plan_number(&search, 0);
-    if (number < first || (number - first) % fuzz->options.shard_count != 0) {
-        fprintf(stderr, "orrery: plan %" PRIu64 " belongs to another --shard or --resume\n",
-                number);
-        return false;
-    }
-    uint64_t index = (number - first) / fuzz->options.shard_count;
-    for (uint32_t size = begin_generation(&search); search.first + size <= index;
-         size = begin_generation(&search)) {
-        run_generation(&search, size, take_coverage);
-        if (*fuzz->runner.signal != 0) {
-            free(search.parents);
-            return false;
-        }
-    }
-    write_numbered(subject, number, parent_of(&search, (uint32_t)(index - search.first)));
-    free(search.parents);
-    return true;
 }
 
 const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number)
@@ -322,10 +418,14 @@ const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number)
         terminal_complain("%s does not run to its end: %s", subject->name, plain.failure.message);
         return NULL;
     }
-    if (fuzz->options.breed) {
-        fuzz->runner.cpu_limit = cpu_limit(fuzz, subject, fuzz->runner.cpu_seconds);
-        return write_bred(fuzz, subject, number) ? sketch_text(&subject->sketch) : NULL;
+    struct search search = {
+        .fuzz = fuzz, .subject = subject, .count = UINT64_MAX, .printed = number};
+    if (fuzz->options.breed && !is_own(&search, number)) {
+        fprintf(stderr, "orrery: plan %" PRIu64 " belongs to another --shard or --resume\n",
+                number);
+        return NULL;
     }
-    write_numbered(subject, number, NULL);
-    return sketch_text(&subject->sketch);
+    fuzz->runner.cpu_limit = cpu_limit(fuzz, subject, fuzz->runner.cpu_seconds);
+    run_plans(&search);
+    return *fuzz->runner.signal == 0 ? sketch_text(&subject->sketch) : NULL;
 }

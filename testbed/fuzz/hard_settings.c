@@ -1,18 +1,22 @@
 /* testbed/fuzz/hard_settings.c - the table of hard settings, and how they get into a sketch. */
 #include "testbed/fuzz/hard_settings.h"
 
+#include "rt/thresholds.h"
 #include "sim/assert.h"
 #include "sim/chance.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/language/schema.h"
+#include "testbed/language/yaml/yaml_flow.h"
 
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
 
-#define CHOICES_MAX 4U
+#define CHOICES_MAX 8U
 #define MIB         (INT64_C(1) << 20)
 
 struct row {
@@ -39,7 +43,9 @@ static const struct row rows[] = {
     {"vms/*/guest/io/*",
      "rate",
      {"size: 260KiB, rate: 20/min", "size: 68KiB, rate: 1/s", "size: 28KiB, rate: 1/s",
-      "size: 12KiB, rate: 2/s"}},
+      "size: 12KiB, rate: 2/s", "size: 512B, rate: 4/s", "size: 9728B, align: 512B, rate: 2/s",
+      "size: 1536B, align: 512B, rate: 4/s"}},
+    {"vms/*/guest/io/*", "rate", {"burst: 8, depth: 32", "burst: 4", "fua: 20%"}},
     {"vms/*/guest/io/*", NULL, {"flush-every: 3"}},
     {"vms/*/guest/io/*", "rate", {"depth: 4"}},
     {"clusters/*/volumes/*", NULL, {"write-through: false", "backup-redirects: false"}},
@@ -124,10 +130,14 @@ static bool try_change(struct change change, const char *path)
     return true;
 }
 
-/* A ledger writes single pages. Its guest gets large requests behind it: in a small span, or all
- * over the rest of the disk. */
-static bool add_requests(struct sketch *sketch, bool all_over)
+/* A ledger writes single pages. Its guest gets large or odd requests behind it: in a small span, or
+ * all over the rest of the disk. */
+static void add_requests(struct sketch *sketch, uint64_t choice, bool all_over)
 {
+    static const char *const loads[] = {
+        "size: 68KiB, writes: 70%, rate: 20/min", "size: 68KiB, writes: 70%, rate: 20/min",
+        "size: 512B, writes: 80%, rate: 1/s, flush-every: 5",
+        "size: 5632B, align: 512B, writes: 70%, rate: 2/s, burst: 4, depth: 8, fua: 20%"};
     struct scenario *scenario = sketch_load(sketch, stderr);
     int64_t end = 0;
     SIM_ASSERT(scenario != NULL);
@@ -139,10 +149,10 @@ static bool add_requests(struct sketch *sketch, bool all_over)
     }
     scenario_free(scenario);
     end = roundup(end, 68 * INT64_C(1024));
-    const char *io = arena_print(
-        &sketch->arena, "io: [{size: 68KiB, writes: 70%%, rate: 20/min, start: %" PRId64 "B%s}]",
-        end, all_over ? "" : ", span: 272KiB");
-    return try_change((struct change){sketch, "ledgers", io, false}, "vms/*/guest");
+    const char *io = arena_print(&sketch->arena, "io: [{%s, start: %" PRId64 "B%s}]",
+                                 loads[choice % (sizeof loads / sizeof loads[0])], end,
+                                 all_over ? "" : ", span: 272KiB");
+    (void)try_change((struct change){sketch, "ledgers", io, false}, "vms/*/guest");
 }
 
 /* The most that the file of a disk takes on its volume at the start. */
@@ -158,9 +168,9 @@ static int64_t first_bytes(const struct scenario_vm *vm, const struct scenario_v
 }
 
 /* Disks become dynamic, and volumes have room for a few more blocks than these begin with. */
-static bool overcommit(struct sketch *sketch)
+static void overcommit(struct sketch *sketch)
 {
-    bool made = try_change((struct change){sketch, "place", "as: vhd", false}, "vms/*/disks/*");
+    (void)try_change((struct change){sketch, "place", "as: vhd", false}, "vms/*/disks/*");
     struct scenario *scenario = sketch_load(sketch, stderr);
     int64_t bytes = 0;
     SIM_ASSERT(scenario != NULL);
@@ -168,6 +178,8 @@ static bool overcommit(struct sketch *sketch)
         const struct scenario_vm *vm = scenario_presence(scenario, i);
         for (uint32_t k = 0; k < vm->disk_count; k++) {
             bytes += vm->disks[k].path != NULL ? first_bytes(vm, &vm->disks[k]) : 0;
+            /* Replication that has no room for its logs stops, and no end of a fault mends that. */
+            bytes += scenario->standby_count > 0 ? vm->disks[k].size_bytes + (16 * MIB) : 0;
         }
     }
     bool has_image = false;
@@ -178,20 +190,70 @@ static bool overcommit(struct sketch *sketch)
         (8 + ((bytes + (bytes / 4)) / MIB)) * scale_of(scenario); /* a file has full sizes */
     scenario_free(scenario);
     const char *size = arena_print(&sketch->arena, "size: %" PRId64 "MiB", mebibytes);
-    return (!has_image &&
-            try_change((struct change){sketch, NULL, size, false}, "clusters/*/volumes/*")) ||
-           made;
+    if (!has_image) {
+        (void)try_change((struct change){sketch, NULL, size, false}, "clusters/*/volumes/*");
+    }
 }
 
-void hard_settings_draw(struct sketch *sketch, uint32_t seed)
+/* Most are drawn, each from its least value to four times that. */
+static void lower_thresholds(struct sketch *sketch, uint32_t seed)
 {
-    const struct chance chance = chance_key(seed, "fuzz.settings", "");
-    uint64_t draws = 0;
-    if (!chance_hit(chance, draws++, 1, 4)) {
-        return;
+    const struct schema_map *map = schema_key_find(&schema_scenario, "thresholds")->map;
+    const char *settings = "";
+    for (uint32_t i = 0; i < RT_THRESHOLDS; i++) {
+        const struct schema_key *key = schema_key_at(map, i);
+        uint64_t doublings = chance_below(chance_key(seed, "fuzz.threshold", key->name), 0, 4);
+        char value[QUANTITY_TEXT_BYTES];
+        if (doublings < 3) {
+            quantity_print(key->unit, MIN(key->min << doublings, key->max), value);
+            settings = arena_print(&sketch->arena, "%s%s: %s, ", settings, key->name, value);
+        }
     }
+    if (yaml_tree_get(sketch->root, "thresholds") == NULL) {
+        sketch_set(sketch, "thresholds", arena_print(&sketch->arena, "{%s}", settings));
+    }
+}
+
+/* A small VM beside one of the others, with a disk where that has its first if the loader allows. */
+static void add_bystander(struct sketch *sketch, uint32_t seed)
+{
+    struct scenario *scenario = sketch_load(sketch, stderr);
+    SIM_ASSERT(scenario != NULL);
+    if (scenario->vm_count > 0 &&
+        scenario_find(scenario, HARD_SETTINGS_BYSTANDER).kind == SCENARIO_NO_PART) {
+        struct arena *arena = &sketch->arena;
+        const struct scenario_vm *vm = &scenario->vms[seed / 2 % scenario->vm_count];
+        const struct yaml_node *place = vm->disk_count > 0 && vm->disks[0].source != NULL
+                                            ? yaml_tree_get(vm->disks[0].source, "place")
+                                            : NULL;
+        const char *home =
+            arena_print(arena, HARD_SETTINGS_BYSTANDER ": {%s: \"%s\", memory: %" PRId64 "KiB",
+                        vm->cluster != SIM_NONE ? "cluster" : "node",
+                        vm->cluster != SIM_NONE ? scenario->clusters[vm->cluster].name
+                                                : scenario->nodes[vm->node].name,
+                        128 * scale_of(scenario));
+        const char *with_disk =
+            arena_print(arena,
+                        "%s, disks: [{size: %" PRId64
+                        "MiB%s%s}], guest: {io: [{writes: 50%%, rate: 1/s, flush-every: 4}]}}",
+                        home, scale_of(scenario), place != NULL ? ", place: " : "",
+                        place != NULL ? yaml_flow_text(arena, place) : "");
+        if (!try_change((struct change){sketch, NULL, with_disk, false}, "vms")) {
+            (void)try_change((struct change){sketch, NULL, arena_print(arena, "%s}", home), false},
+                             "vms");
+        }
+    }
+    scenario_free(scenario);
+}
+
+static void change_equipment(struct sketch *sketch, uint32_t seed)
+{
+    const struct chance chance = chance_key(seed, "fuzz.equipment", "");
+    uint64_t draws = 0;
     bool overcommits = chance_hit(chance_key(seed, "fuzz.overcommit", ""), 0, 1, 3);
-    bool made = chance_hit(chance, draws++, 1, 2) && add_requests(sketch, overcommits);
+    if (chance_hit(chance, draws++, 2, 3)) {
+        add_requests(sketch, chance_at(chance, draws++), overcommits);
+    }
     for (const struct row *row = rows; row < rows + (sizeof rows / sizeof rows[0]); row++) {
         uint32_t count = 0;
         while (count < CHOICES_MAX && row->choices[count] != NULL) {
@@ -202,11 +264,25 @@ void hard_settings_draw(struct sketch *sketch, uint32_t seed)
         for (; choice < count && !done; choice++) {
             done = try_change((struct change){sketch, row->needs, row->choices[choice], false},
                               row->path);
-            made |= done;
         }
     }
-    made |= overcommits && overcommit(sketch);
-    if (made) {
-        yaml_tree_remove(sketch->root, "expect");
+    if (overcommits) {
+        overcommit(sketch);
+    }
+}
+
+void hard_settings_draw(struct sketch *sketch, uint32_t seed)
+{
+    const struct chance chance = chance_key(seed, "fuzz.settings", "");
+    if (!chance_hit(chance, 0, 1, 2)) {
+        return;
+    }
+    yaml_tree_remove(sketch->root, "expect");
+    add_bystander(sketch, seed);
+    if (chance_hit(chance, 1, 3, 4)) {
+        lower_thresholds(sketch, seed);
+    }
+    if (chance_hit(chance, 2, 2, 3)) {
+        change_equipment(sketch, seed);
     }
 }

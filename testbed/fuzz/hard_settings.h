@@ -8,7 +8,10 @@
 
 #include "testbed/fuzz/sketch.h"
 
-/* Changes the sketch for one seed in four. It loads before and afterwards. */
+/* A VM that no injected item names. */
+#define HARD_SETTINGS_BYSTANDER "bystander"
+
+/* Changes the sketch for every second seed. It loads before and afterwards. */
 void hard_settings_draw(struct sketch *sketch, uint32_t seed);
 
 #endif

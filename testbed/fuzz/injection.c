@@ -40,7 +40,7 @@ uint32_t injection_target_count(const struct scenario *scenario, enum scenario_p
     return count;
 }
 
-static struct scenario_part part_at(const struct scenario *scenario, enum scenario_part_kind kind,
+struct scenario_part injection_part(const struct scenario *scenario, enum scenario_part_kind kind,
                                     uint32_t index)
 {
     index %= injection_target_count(scenario, kind);
@@ -54,10 +54,19 @@ static struct scenario_part part_at(const struct scenario *scenario, enum scenar
     return (struct scenario_part){*each, index};
 }
 
+uint32_t injection_machine(const struct scenario *scenario, struct scenario_part machine)
+{
+    uint32_t number = machine.index;
+    for (const enum scenario_part_kind *each = machine_kinds; *each != machine.kind; each++) {
+        number += scenario_part_count(scenario, *each);
+    }
+    return number;
+}
+
 struct scenario_part injection_target(const struct injection *injection,
                                       const struct scenario *scenario)
 {
-    return part_at(scenario, catalog[injection->row].target, injection->target);
+    return injection_part(scenario, catalog[injection->row].target, injection->target);
 }
 
 /* $N */
@@ -65,9 +74,9 @@ static struct scenario_part some_node(const struct injection *injection,
                                       const struct scenario *scenario)
 {
     struct scenario_part target = injection_target(injection, scenario);
-    struct scenario_part node = part_at(scenario, SCENARIO_NODE, injection->details);
+    struct scenario_part node = injection_part(scenario, SCENARIO_NODE, injection->details);
     bool is_target = target.kind == SCENARIO_NODE && target.index == node.index;
-    return is_target ? part_at(scenario, SCENARIO_NODE, node.index + 1) : node;
+    return is_target ? injection_part(scenario, SCENARIO_NODE, node.index + 1) : node;
 }
 
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row)
@@ -135,12 +144,13 @@ static struct scenario_part some_place(struct writer *w)
     const struct scenario *scenario = w->scenario;
     uint32_t details = w->injection->details;
     if (scenario->volume_count > 0) {
-        return part_at(scenario, SCENARIO_VOLUME, details);
+        return injection_part(scenario, SCENARIO_VOLUME, details);
     }
     if (scenario->lun_count > 0 && draw(w, 3) > 0) {
-        return part_at(scenario, SCENARIO_LUN, details);
+        return injection_part(scenario, SCENARIO_LUN, details);
     }
-    return part_at(scenario, scenario->disk_count > 0 ? SCENARIO_DISK : SCENARIO_NODE, details);
+    return injection_part(scenario, scenario->disk_count > 0 ? SCENARIO_DISK : SCENARIO_NODE,
+                          details);
 }
 
 /* A SCSI disk if there is one, for others cannot grow while the VM is on. */
@@ -181,16 +191,16 @@ static const char *variable(struct writer *w, char letter)
     case 'N':
         return name_of(w, some_node(w->injection, scenario));
     case 'R':
-        return name_of(
-            w, part_at(scenario, SCENARIO_NODE, details + 1 + draw(w, scenario->node_count - 1)));
+        return name_of(w, injection_part(scenario, SCENARIO_NODE,
+                                         details + 1 + draw(w, scenario->node_count - 1)));
     case 'S':
         return name_of(w, some_place(w));
     case 'V':
-        return name_of(w, part_at(scenario, SCENARIO_VM, details));
+        return name_of(w, injection_part(scenario, SCENARIO_VM, details));
     case 'C':
-        return name_of(w, part_at(scenario, SCENARIO_CONTROLLER, details));
+        return name_of(w, injection_part(scenario, SCENARIO_CONTROLLER, details));
     case 'K':
-        return name_of(w, part_at(scenario, SCENARIO_CLIENT, details));
+        return name_of(w, injection_part(scenario, SCENARIO_CLIENT, details));
     case 'G':
         return larger_disk(w, &scenario->vms[target.index]);
     case 'M':

@@ -28,7 +28,12 @@ struct injection {
     sim_time duration;
 };
 
+/* The parts of a kind, or of CATALOG_MACHINE, by the numbers that `target` has; and back. */
 uint32_t injection_target_count(const struct scenario *scenario, enum scenario_part_kind kind);
+struct scenario_part injection_part(const struct scenario *scenario, enum scenario_part_kind kind,
+                                    uint32_t index);
+uint32_t injection_machine(const struct scenario *scenario, struct scenario_part machine);
+
 /* Whether the scenario has all kinds of parts that the row names. The calls below require that. */
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row);
 struct scenario_part injection_target(const struct injection *injection,

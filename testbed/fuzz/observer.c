@@ -7,6 +7,7 @@
 #include "rt/probes.h"
 #include "testbed/campaign/failure.h"
 #include "testbed/language/record_names.h"
+#include "testbed/report/report.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -18,6 +19,7 @@
 #define STATE_VALUE_MAX 32
 /* A feature's moment is one of its first occurrences; later ones are mostly routine. */
 #define MOMENTS_MAX 16U
+#define NEWS_MAX    2U
 
 static const char *const state_fields[] = {"state", "step", "phase", "role",    "health", "reason",
                                            "how",   "why",  "rule",  "outcome", "error",  NULL};
@@ -53,6 +55,7 @@ struct observer {
     const struct scenario *scenario;
     struct recorder *recorder;
     struct kind *kinds;
+    sim_time news_at;
     struct entry *buckets[BUCKETS];
 };
 
@@ -88,6 +91,7 @@ static struct entry *see(struct observer *o, enum feature_kind kind, uint64_t ke
     const struct sim *sim = recorder_sim(o->recorder);
     struct entry *entry = entry_of(o, fold(key, kind));
     entry->count++;
+    o->news_at = entry->count <= NEWS_MAX ? sim_now(sim) : o->news_at;
     if (entry->count <= MOMENTS_MAX &&
         fold((uint64_t)o->scenario->seed, (uint64_t)sim_now(sim)) % entry->count == 0) {
         const char *path = origin != SIM_NONE ? sim_origin_path(sim, origin) : "";
@@ -222,9 +226,26 @@ struct observer *observer_new(const struct scenario *scenario, struct recorder *
     return o;
 }
 
-void observer_finish(struct observer *observer, FILE *out)
+sim_time observer_last_news(const struct observer *observer)
+{
+    return observer->news_at;
+}
+
+static void see_unreached(struct observer *o, const struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
+        struct judge_expectation expectation;
+        judge_expectation(result->judge, i, &expectation);
+        if (expectation.held == TRUTH_UNKNOWN) {
+            set_name(see(o, FEATURE_UNREACHED, i, SIM_NONE), result->scenario->expect[i].text);
+        }
+    }
+}
+
+void observer_finish(struct observer *observer, const struct run_result *result, FILE *out)
 {
     rt_probes_listen(NULL, NULL);
+    see_unreached(observer, result);
     for (uint32_t i = 0; i < BUCKETS; i++) {
         for (const struct entry *entry = observer->buckets[i]; entry != NULL; entry = entry->next) {
             if (entry->count > 0) {

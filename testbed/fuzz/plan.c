@@ -11,6 +11,7 @@
 #include "testbed/language/scenario_vms.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -21,13 +22,16 @@
 #define SWARMS_MAX         32U
 #define FEW_KINDS_COUNT    3U
 #define WORLD_ATTEMPTS     64U
+#define FEW_FAULTS         3U
 
 struct planner {
     struct sketch *sketch;
     const struct worlds *worlds;
     const struct plan_rules *rules;
     const struct plan_parent *parent;
-    struct scenario *scenario; /* the sketch as it is now */
+    struct scenario *scenario; /* the sketch as it is now, but for the order of its items */
+    bool is_reordered;
+    sim_time from; /* no new fault starts before this */
     struct chance chance;
     uint64_t draws;
     uint32_t weights[CATALOG_ROWS_MAX], weight_sum;
@@ -45,6 +49,11 @@ static uint32_t draw(struct planner *p, uint32_t bound)
 static sim_time draw_time(struct planner *p, sim_time limit)
 {
     return (sim_time)chance_below(p->chance, p->draws++, (uint64_t)(limit / SIM_MS) + 1) * SIM_MS;
+}
+
+static sim_time draw_start(struct planner *p)
+{
+    return roundup(p->from, SIM_MS) + draw_time(p, MAX(p->rules->window_ns - p->from, 0));
 }
 
 /* From a blip to longer than the time-outs of heartbeats, leases and storage paths. */
@@ -235,7 +244,7 @@ static struct injection draw_injection(struct planner *p)
 {
     struct injection next = {.row = draw_row(p)};
     next.details = draw(p, 1U << 30);
-    next.start.at = draw_time(p, p->rules->window_ns);
+    next.start.at = draw_start(p);
     next.duration = draw_duration(p);
     const char *machine = "";
     if (may_aim_at_parent(p) && draw(p, 4) > 0) {
@@ -294,9 +303,10 @@ static void set_end(struct planner *p)
 
 static void try_injection(struct planner *p, struct injection next)
 {
-    bool allowed = applies(p, &catalog[next.row]) && is_within_budget(p, &next);
+    bool allowed = next.start.at >= p->from && p->plan.count < p->rules->faults_max &&
+                   applies(p, &catalog[next.row]) && is_within_budget(p, &next);
     const char *text = allowed ? injection_text(&next, p->scenario, p->sketch) : NULL;
-    if (text == NULL) {
+    if (text == NULL || strstr(text, HARD_SETTINGS_BYSTANDER) != NULL) {
         return;
     }
     const struct yaml_node *item = sketch_inject(p->sketch, text);
@@ -307,10 +317,12 @@ static void try_injection(struct planner *p, struct injection next)
     if (loaded == NULL) {
         sketch_remove(p->sketch, item);
         p->plan.count--;
+        set_end(p);
         return;
     }
     scenario_free(p->scenario);
     p->scenario = loaded;
+    p->is_reordered = false;
 }
 
 static void add_faults(struct planner *p, uint32_t count)
@@ -389,7 +401,7 @@ static bool add_strike(struct planner *p)
 /* P8 */
 static bool add_pair(struct planner *p)
 {
-    struct injection_start start = {.at = draw_time(p, p->rules->window_ns)};
+    struct injection_start start = {.at = draw_start(p)};
     if (!add_one_of(p, catalog_stall, draw(p, UINT32_MAX), start, "")) {
         return false;
     }
@@ -428,6 +440,7 @@ static void sort_by_time(struct planner *p)
             order[to] = order[to - 1];
         }
         order[to] = i;
+        p->is_reordered |= to != i;
     }
     sketch_remove_injected(p->sketch);
     for (uint32_t i = 0; i < p->plan.count; i++) {
@@ -435,46 +448,188 @@ static void sort_by_time(struct planner *p)
     }
 }
 
-static void inject_faults(struct planner *p)
+/* ---- strikes ---- */
+
+/* A single failure, or one that outlasts a few attempts; a hang beyond one of the usual time-outs. */
+static sim_time draw_blow_duration(struct planner *p, enum blow blow)
 {
+    static const uint32_t table_ms[BLOWS][8] = {
+        [BLOW_FAILS] = {1, 1, 1, 1, 100, 1000, 3000, 12000},
+        [BLOW_HANGS] = {20, 200, 1000, 2000, 6000, 6000, 12000, 35000},
+        [BLOW_CRASH] = {1, 1, 100, 1000, 1000, 1000, 6000, 15000},
+        [BLOW_PEER_CRASH] = {1, 1, 100, 1000, 1000, 1000, 6000, 15000},
+        [BLOW_FREEZE] = {200, 1000, 3000, 6000, 6000, 12000, 12000, 25000},
+        [BLOW_OTHER] = {1, 100, 1000, 1000, 3000, 6000, 12000, 15000},
+    };
+    return table_ms[blow][draw(p, 8)] * SIM_MS;
+}
+
+/* The machine that its task last spoke to; without one, an array or any other machine. */
+static uint32_t draw_peer(struct planner *p, const struct point *point)
+{
+    const struct scenario *scenario = p->scenario;
+    uint32_t count = injection_target_count(scenario, CATALOG_MACHINE);
+    bool is_controller =
+        point->peer != SIM_NONE &&
+        injection_part(scenario, CATALOG_MACHINE, point->peer).kind == SCENARIO_CONTROLLER;
+    if ((point->peer == SIM_NONE || is_controller) && scenario->san_count > 0 && draw(p, 2) == 0) {
+        return injection_machine(
+            scenario, (struct scenario_part){SCENARIO_SAN, draw(p, scenario->san_count)});
+    }
+    return point->peer != SIM_NONE ? point->peer : point->machine + 1 + draw(p, MAX(count - 1, 1));
+}
+
+static void try_blow(struct planner *p, const struct point *point, enum blow blow)
+{
+    static const char *const rows[BLOW_OTHER] = {"call-fails", "call-hangs", "caller-crash",
+                                                 "peer-crash", "caller-freeze"};
+    const char *machine =
+        arena_print(&p->sketch->arena, "%s",
+                    scenario_part_name(
+                        p->scenario, injection_part(p->scenario, CATALOG_MACHINE, point->machine)));
+    struct injection next = {.target = point->machine, .start.at = point->at};
+    next.start.call =
+        arena_print(&p->sketch->arena, "call: {machine: \"%s\", name: %s%s}, nth: %" PRIu64,
+                    machine, call_table[point->name].word, point->kind, point->nth);
+    next.details = draw(p, 1U << 30);
+    next.duration = draw_blow_duration(p, blow);
+    if (blow == BLOW_OTHER) {
+        draw_swarm(p);
+        next.row = p->weight_sum > 0 ? draw_row(p) : catalog_named(rows[BLOW_CRASH]);
+    } else {
+        /* A wait fails by the disk that it may be waiting for. */
+        bool waits = blow == BLOW_FAILS && point->name == CALL_WAIT;
+        next.row = catalog_named(waits ? "disk-fails" : rows[blow]);
+        next.duration = waits ? MAX(next.duration, SIM_S / 2) : next.duration;
+    }
+    if (!applies(p, &catalog[next.row])) {
+        return;
+    }
+    if (blow == BLOW_PEER_CRASH) {
+        next.target = draw_peer(p, point);
+    } else if (catalog[next.row].target != CATALOG_MACHINE) {
+        next.target = draw_target(p, next.row, machine);
+    }
+    /* What was sent before the call has then left the machine, and the call is under way. */
+    if (blow == BLOW_CRASH && draw(p, 3) > 0) {
+        next.start.delay = draw(p, 3) > 0 ? 100 * SIM_US : SIM_MS;
+    }
+    try_injection(p, next);
+}
+
+/* Where the budget or the loader refuses a blow, the next is tried, and at last a random fault. */
+static void add_point_strike(struct planner *p, const struct draft *draft)
+{
+    uint32_t before = p->plan.count;
+    for (uint32_t i = 0; i < BLOWS && p->plan.count == before; i++) {
+        try_blow(p, &draft->point, (enum blow)((draft->blow + i) % BLOWS));
+    }
+    p->plan.has_strike = p->plan.count > before;
+    if (!p->plan.has_strike) {
+        add_faults(p, 1);
+    }
+}
+
+/* ---- steps ---- */
+
+static void add_world(struct planner *p)
+{
+    choose_world(p);
     p->plan.seed = p->parent != NULL ? p->parent->plan.seed : 1 + draw(p, 999999);
     sketch_set(p->sketch, "seed", arena_print(&p->sketch->arena, "%u", p->plan.seed));
     if ((p->rules->families >> FAMILY_SETTINGS & 1U) != 0) {
         hard_settings_draw(p->sketch, p->plan.seed);
     }
-    p->scenario = sketch_load(p->sketch, stderr);
-    SIM_ASSERT(p->scenario != NULL);
+}
+
+static void add_random_faults(struct planner *p, uint32_t count_max)
+{
     if (p->parent != NULL) {
         inherit_faults(p, &p->parent->plan);
     }
     p->burst = draw(p, 2) == 0;
     bool aimed = p->parent != NULL ? add_strike(p) : draw(p, 4) == 0 && add_pair(p);
     if (!aimed) {
-        add_faults(p, 1 + draw(p, p->parent != NULL ? 3 : p->rules->faults_max));
+        add_faults(p, 1 + draw(p, count_max));
     }
+    sort_by_time(p);
+    for (uint32_t i = 0; i < p->plan.count; i++) {
+        sim_time at = p->plan.injections[i].start.at;
+        p->plan.changed_at = i == 0 ? at : MIN(p->plan.changed_at, at);
+    }
+}
+
+static void load(struct planner *p)
+{
     scenario_free(p->scenario);
+    p->scenario = sketch_load(p->sketch, stderr);
+    p->is_reordered = false;
+    SIM_ASSERT(p->scenario != NULL);
+}
+
+void planner_add(struct planner *planner, const struct draft *draft)
+{
+    struct planner *p = planner;
+    char entity[32];
+    snprintf(entity, sizeof entity, "%" PRIu64, draft->number);
+    p->chance = chance_key(p->rules->seed, draft->stem != NULL ? "fuzz.plan" : "fuzz.stem", entity);
+    p->draws = 0;
+    p->from = p->plan.changed_at = draft->from;
+    if (draft->step == DRAFT_WORLD) {
+        add_world(p);
+    } else if (draft->step == DRAFT_FAULTS) {
+        /* A scout leaves room for a strike. */
+        uint32_t room = p->rules->faults_max - draft->scouts;
+        add_random_faults(p, draft->scouts || p->parent != NULL ? MIN(FEW_FAULTS, room) : room);
+    } else if (draft->step == DRAFT_STRIKE) {
+        add_point_strike(p, draft);
+    }
+    p->plan.healed_at = healed_at(p);
+    set_end(p);
+    if (draft->stem == NULL) {
+        load(p);
+    }
+}
+
+static void add_with_stems(struct planner *p, const struct draft *draft)
+{
+    if (draft->stem != NULL) {
+        add_with_stems(p, draft->stem);
+    }
+    planner_add(p, draft);
+}
+
+struct planner *planner_new(struct sketch *sketch, const struct worlds *worlds,
+                            const struct plan_rules *rules, const struct draft *draft)
+{
+    SIM_ASSERT(rules->faults_max <= PLAN_FAULTS_MAX);
+    SIM_ASSERT(rules->families != 0);
+    struct planner *p = malloc(sizeof *p);
+    SIM_ASSERT(p != NULL);
+    *p = (struct planner){.sketch = sketch, .worlds = worlds, .rules = rules};
+    add_with_stems(p, draft);
+    return p;
+}
+
+struct plan planner_finish(struct planner *planner, struct scenario **scenario)
+{
+    const struct plan plan = planner->plan;
+    *scenario = planner->is_reordered ? NULL : planner->scenario;
+    scenario_free(planner->is_reordered ? planner->scenario : NULL);
+    free(planner);
+    return plan;
 }
 
 struct plan plan_write(struct sketch *sketch, const struct worlds *worlds,
                        const struct plan_rules *rules, uint64_t number,
                        const struct plan_parent *parent)
 {
-    SIM_ASSERT(rules->faults_max <= PLAN_FAULTS_MAX);
-    SIM_ASSERT(rules->families != 0);
-    struct planner p = {
-        .sketch = sketch,
-        .worlds = worlds,
-        .rules = rules,
-        .parent = parent,
-        .chance =
-            chance_key(rules->seed, "fuzz.plan", arena_print(&sketch->arena, "%" PRIu64, number)),
-    };
-    if (number > 0) {
-        choose_world(&p);
-        inject_faults(&p);
-        sort_by_time(&p);
-    }
-    set_end(&p);
+    const struct draft world = {.step = number > 0 ? DRAFT_WORLD : DRAFT_AS_WRITTEN,
+                                .number = number};
+    const struct draft faults = {.stem = &world, .step = DRAFT_FAULTS, .number = number};
+    struct planner p = {.sketch = sketch, .worlds = worlds, .rules = rules, .parent = parent};
+    add_with_stems(&p, number > 0 ? &faults : &world);
+    scenario_free(p.scenario);
     return p.plan;
 }
 

@@ -1,265 +1,162 @@
-/* testbed/fuzz/trial.c - a job for each variant, and its verdict.
- *
- * A job's output is a struct plan, the scenario's text with its final zero, and a run
- * summary whose `extra` is a struct trial_verdict and the sightings. */
+/* testbed/fuzz/trial.c - divides variants into jobs, and hands their verdicts on in order. */
 #include "testbed/fuzz/trial.h"
 
 #include "sim/assert.h"
 #include "testbed/campaign/command_status.h"
-#include "testbed/campaign/jobs.h"
-#include "testbed/fuzz/observer.h"
-#include "testbed/judge/judge_item.h"
-#include "testbed/judge/judge_onset.h"
-#include "testbed/judge/judge_replica.h"
-#include "testbed/world/service_crash.h"
-#include "words/utf8.h"
+#include "testbed/fuzz/trial_child.h"
 
-#include <string.h>
+#include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/param.h>
-
-/* Memory that children share with the parent. It is only shown, so a torn read does no harm. */
-struct board {
-    uint32_t oldest; /* the trial that may write */
-    struct run_progress progress;
-};
 
 struct trials {
     struct trial_runner *runner;
     const struct trial_batch *batch;
+    struct trial_board *board;
+    uint32_t *firsts; /* the first variant of each job, and behind them the number of variants */
+    uint32_t next;    /* variant to be handed on */
+    size_t taken;     /* of the output of its job */
+    uint32_t alone_until; /* a job has lost its stem, and ends here; or 0 */
     struct trial_verdict last;
-    bool stopped;
-    struct observer *observer; /* in the child, as is `index` */
-    uint32_t index;
-    struct board *board; /* NULL if nobody looks */
 };
 
-/* ---- in the child ---- */
-
-/* Of an order (testbed/actions/order.h). */
-static bool has_outcome(const struct judge_item *item, const char *outcome)
+/* NULL if the plan starts at time 0. */
+static const struct draft *stem_of(const struct trials *trials, uint32_t index)
 {
-    return strncmp(item->how, outcome, strlen(outcome)) == 0;
+    const struct trial_plans *plans = trials->batch->plans;
+    return plans != NULL && plans->parents[index] == NULL && trials->runner->play == NULL
+               ? plans->drafts[index]->stem
+               : NULL;
 }
 
-static bool is_undone(const struct judge_item *action, const struct judge_item *undo)
+/* ---- in a job ---- */
+
+/* A job of plans, each of which runs in a copy of it. */
+struct plan_job {
+    struct trial_child child;
+    FILE *out;
+    bool is_premature;
+};
+
+static int work_copy(void *context, uint32_t index, FILE *out)
 {
-    return action->started_at == SIM_NEVER || has_outcome(action, "refused") ||
-           (undo->started_at != SIM_NEVER && !has_outcome(undo, "failed") &&
-            !has_outcome(undo, "refused"));
+    (void)index;
+    return trial_child_work(&((struct plan_job *)context)->child, out);
 }
 
-/* Replication that has met disks of two sizes waits for an administrator, also once they are equal. */
-static bool has_stopped_replication(const struct run_result *result, const struct yaml_node *node)
+/* T2 */
+static bool pass_on(void *context, uint32_t index, const struct job_end *end)
 {
-    const struct yaml_node *resize = yaml_tree_get(node, "resize-disk");
-    if (resize == NULL) {
-        return false;
+    (void)index;
+    struct plan_job *job = context;
+    const struct trial_verdict verdict = trial_child_read(end).verdict;
+    job->is_premature = verdict.ended_early && verdict.status != COMMAND_HELD &&
+                        verdict.failure.at >= verdict.simulated_ns;
+    if (!job->is_premature) {
+        checkpoint_write_end(end, job->out);
     }
-    uint32_t vm = scenario_find(result->scenario, yaml_tree_get(resize, "vm")->text).index;
-    const struct judge_replica *replica = judge_replica(result->judge, vm);
-    for (uint32_t leg = 0; replica != NULL && leg < 2; leg++) {
-        if (judge_replica_status(replica, leg, result->simulated_ns).state == REPLICA_STATE_ERROR) {
-            return true;
-        }
-    }
-    return false;
+    return true;
 }
 
-static void judge_injected(const struct run_result *result, const struct sketch *sketch,
-                           sim_time recovery_ns, struct trial_verdict *verdict)
+static bool needs_calls(const struct trial_plans *plans, uint32_t first, uint32_t end)
 {
-    sim_time last = 0;
-    verdict->healed = true;
-    for (const struct yaml_node *node = sketch_injected(sketch); node != NULL; node = node->next) {
-        uint32_t index = scenario_find(result->scenario, yaml_tree_get(node, "as")->text).index;
-        const struct judge_item *item = judge_item(result->judge, index);
-        sim_time at = item->ended_at != SIM_NEVER ? item->ended_at : item->started_at;
-        last = at != SIM_NEVER ? MAX(last, at) : last;
-        /* A fault that waits for a migration can start much later than its plan has allowed for. */
-        if (yaml_tree_get(node, "fault") != NULL && item->started_at != SIM_NEVER &&
-            item->ended_at > result->simulated_ns - (recovery_ns / 2)) {
-            verdict->healed = false;
-        }
-        if ((sketch_is_undo(node) && !is_undone(judge_item(result->judge, index - 1), item)) ||
-            has_stopped_replication(result, node)) {
-            verdict->healed = false;
-        }
+    bool needs = false;
+    for (uint32_t i = first; i < end; i++) {
+        needs |= plans->drafts[i]->scouts || plans->drafts[i]->step == DRAFT_STRIKE;
     }
-    verdict->calm_ns = result->simulated_ns - last;
+    return needs;
 }
 
-static void observe(const struct scenario *scenario, struct recorder *recorder, void *context)
+static int work_plans(const struct trials *trials, uint32_t first, uint32_t end, FILE *out)
 {
-    ((struct trials *)context)->observer = observer_new(scenario, recorder);
+    const struct trial_plans *plans = trials->batch->plans;
+    struct plan_job job = {{trials->runner, trials->batch, trials->board, .index = first},
+                           .out = out};
+    const struct jobs_options copy = {.count = 1,
+                                      .parallel = 1,
+                                      .cpu_limit = trials->runner->cpu_limit,
+                                      .work = work_copy,
+                                      .done = pass_on,
+                                      .context = &job};
+    if (end - first > 1) {
+        trial_child_open_stem(&job.child, needs_calls(plans, first, end));
+    }
+    while (job.child.index < end && !trials->board->is_stopped) {
+        checkpoint_advance(&job.child.checkpoint, plans->drafts[job.child.index]->from);
+        int signal_number = jobs_run(&copy);
+        if (signal_number != 0) {
+            return 128 + signal_number;
+        }
+        job.child.runs_to_end = job.is_premature;
+        job.child.index += !job.is_premature;
+    }
+    return COMMAND_HELD;
 }
 
-static void post_progress(void *context, const struct run_progress *progress)
+static bool has_copies(const struct trials *trials)
+{
+    return trials->batch->plans != NULL && trials->runner->play == NULL;
+}
+
+static int work(void *context, uint32_t job, FILE *out)
 {
     const struct trials *trials = context;
-    if (trials->board->oldest == trials->index) {
-        trials->board->progress = *progress;
+    uint32_t first = trials->firsts[job];
+    if (has_copies(trials)) {
+        return work_plans(trials, first, trials->firsts[job + 1], out);
     }
-}
-
-static sim_time onset_of(const struct run_result *result)
-{
-    for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
-        struct judge_expectation expectation;
-        judge_expectation(result->judge, i, &expectation);
-        if (expectation.held == TRUTH_FALSE) {
-            return judge_onset(result->judge, i);
-        }
-    }
-    return 0;
-}
-
-static void write_verdict(const struct run_result *result, void *context, FILE *out)
-{
-    const struct trials *trials = context;
-    struct trial_verdict verdict = {.simulated_ns = result->simulated_ns,
-                                    .onset = onset_of(result)};
-    judge_injected(result, trials->batch->sketch, trials->runner->recovery_ns, &verdict);
-    for (uint32_t i = 0; i < ORACLES; i++) {
-        struct oracle_verdict oracle;
-        oracles_verdict(result->oracles, (enum oracle)i, &oracle);
-        verdict.judged[i] = oracle.held != TRUTH_UNKNOWN;
-    }
-    fwrite(&verdict, sizeof verdict, 1, out);
-    if (trials->observer != NULL) {
-        observer_finish(trials->observer, out);
-    }
-}
-
-static int work(void *context, uint32_t index, FILE *out)
-{
-    struct trials *trials = context;
-    const struct trial_batch *batch = trials->batch;
-    struct plan plan = {0};
-    trials->index = index;
-    if (batch->edit != NULL) {
-        batch->edit(batch->context, index, &plan);
-    }
-    const char *text = sketch_text(batch->sketch);
-    fwrite(&plan, sizeof plan, 1, out);
-    fwrite(text, 1, strlen(text) + 1, out);
-    fflush(out);
-    const struct run_summary_options options = {
-        .run = {.scenario = sketch_load(batch->sketch, stderr),
-                .record = batch->record,
-                .repeat = batch->repeat != NULL ? batch->repeat : "",
-                .until = SIM_NEVER,
-                .until_text = "",
-                .version = ORRERY_VERSION,
-                .pcap = {.until = SIM_NEVER}},
-        .artifacts = batch->artifacts,
-        .add = write_verdict,
-        .watch = batch->observed ? observe : NULL,
-        .look = trials->board != NULL ? post_progress : NULL,
-        .context = context,
-    };
-    return options.run.scenario != NULL ? run_summary_make(&options, out) : COMMAND_WRONG_INPUT;
+    return trial_child_work(
+        &(struct trial_child){trials->runner, trials->batch, trials->board, .index = first}, out);
 }
 
 /* ---- in the parent ---- */
 
-/* Of a job that ended without a summary. */
-static struct trial_verdict verdict_of_abort(const struct job_end *end)
+static void hand_on(struct trials *trials, const struct job_end *end)
 {
-    static const char prefix[] = "orrery: ";
-    struct service_crash crash;
-    struct trial_verdict verdict = {
-        .status = end->status == COMMAND_WRONG_INPUT ? COMMAND_WRONG_INPUT : COMMAND_DEFECT,
-        .timed_out = end->timed_out,
-        .failure.at = SIM_NEVER};
-    if (end->timed_out) {
-        verdict.status = COMMAND_UNKNOWN;
-        snprintf(verdict.failure.message, sizeof verdict.failure.message,
-                 "the run hangs, or needs a higher --cpu-limit");
-    } else if (service_crash_read(end->said, &crash)) {
-        verdict.status = COMMAND_FAILED;
-        verdict.crashed = true;
-        snprintf(verdict.failure.message, sizeof verdict.failure.message, "%s", crash.message);
-        snprintf(verdict.failure.signature, sizeof verdict.failure.signature, "%s",
-                 crash.signature);
-        return verdict;
-    } else if (strncmp(end->said, prefix, strlen(prefix)) == 0 ||
-               end->status == COMMAND_WRONG_INPUT) {
-        const char *said =
-            end->said + (strstr(end->said, prefix) == end->said ? strlen(prefix) : 0);
-        snprintf(verdict.failure.message, sizeof verdict.failure.message, "%.*s",
-                 (int)strcspn(said, "\n"), said);
-    } else {
-        snprintf(verdict.failure.message, sizeof verdict.failure.message,
-                 "the simulator crashed with exit status %d", end->status);
-    }
-    memcpy(verdict.failure.signature, verdict.failure.message, sizeof verdict.failure.signature);
-    return verdict;
-}
-
-/* A message goes into a YAML comment, which takes neither line breaks nor half a character. */
-static void make_one_line(char *text)
-{
-    size_t length = strlen(text);
-    for (size_t at = 0, taken = 0; at < length; at += taken) {
-        uint32_t c = utf8_decode(text + at, length - at, &taken);
-        if (c == UTF8_INVALID || utf8_is_control(c)) {
-            memset(text + at, ' ', taken);
-        }
-    }
-}
-
-static struct trial read_trial(const struct job_end *end)
-{
-    struct trial trial = {.verdict = verdict_of_abort(end)};
-    size_t at = sizeof trial.plan;
-    if (end->length <= at || memchr(end->output + at, 0, end->length - at) == NULL) {
-        return trial;
-    }
-    memcpy(&trial.plan, end->output, at);
-    trial.text = end->output + at;
-    at += strlen(trial.text) + 1;
-    struct run_summary summary;
-    if (run_summary_take(end->output + at, end->length - at, &summary)) {
-        SIM_ASSERT(summary.extra_length >= sizeof trial.verdict);
-        memcpy(&trial.verdict, summary.extra, sizeof trial.verdict);
-        trial.verdict.status = summary.status;
-        trial.verdict.failure = summary.failure;
-        trial.sightings = summary.extra + sizeof trial.verdict;
-        trial.sighting_count =
-            (summary.extra_length - sizeof trial.verdict) / sizeof(struct sighting);
-    }
-    /* An expectation at the end assumes that every fault is over. */
-    if (trial.verdict.status == COMMAND_FAILED && !trial.verdict.crashed && !trial.verdict.healed &&
-        trial.verdict.failure.at >= trial.verdict.simulated_ns) {
-        trial.verdict.status = COMMAND_UNKNOWN;
-        trial.verdict.failure = (struct failure){.at = SIM_NEVER};
-    }
-    make_one_line(trial.verdict.failure.message);
-    return trial;
-}
-
-static bool done(void *context, uint32_t index, const struct job_end *end)
-{
-    struct trials *trials = context;
     const struct trial_batch *batch = trials->batch;
-    trials->runner->cpu_seconds += end->cpu_seconds;
-    if (trials->board != NULL) {
-        *trials->board = (struct board){.oldest = index + 1};
-    }
-    trials->stopped |= end->interrupted; /* later ones would leave a gap in the numbers */
-    if (trials->stopped) {
-        return false;
-    }
-    struct trial trial = read_trial(end);
+    uint32_t index = trials->next++;
+    struct trial trial = trial_child_read(end);
     if ((batch->artifacts != NULL || batch->record != NULL) &&
         trial.verdict.status != COMMAND_DEFECT && !trial.verdict.crashed) {
         fputs(end->said, stderr); /* about files that could not be written */
     }
     trials->runner->runs += trial.verdict.status != COMMAND_WRONG_INPUT;
     trials->last = trial.verdict;
-    trials->stopped = batch->done != NULL && !batch->done(batch->context, index, &trial);
-    return !trials->stopped;
+    bool goes_on = batch->done == NULL || batch->done(batch->context, index, &trial);
+    *trials->board = (struct trial_board){.oldest = trials->next, .is_stopped = !goes_on};
+}
+
+static void hear(void *context, const char *output, size_t length)
+{
+    struct trials *trials = context;
+    struct job_end end;
+    while (!trials->board->is_stopped) {
+        size_t taken = checkpoint_read_end(output + trials->taken, length - trials->taken, &end);
+        if (taken == 0) {
+            return;
+        }
+        trials->taken += taken;
+        hand_on(trials, &end);
+    }
+}
+
+static bool done(void *context, uint32_t job, const struct job_end *end)
+{
+    struct trials *trials = context;
+    trials->runner->cpu_seconds += end->cpu_seconds;
+    if (has_copies(trials)) {
+        hear(trials, end->output, end->length);
+    }
+    trials->taken = 0;
+    uint32_t behind = trials->firsts[job + 1];
+    if (trials->next < behind && !trials->board->is_stopped && !end->interrupted) {
+        if (behind == trials->firsts[job] + 1) {
+            hand_on(trials, end);
+        } else {
+            trials->alone_until = behind;
+        }
+    }
+    trials->board->is_stopped |= trials->next < behind; /* later ones would leave a gap */
+    return !trials->board->is_stopped;
 }
 
 static void tick(void *context)
@@ -269,33 +166,57 @@ static void tick(void *context)
     trials->runner->look(trials->runner->look_context, &progress);
 }
 
+/* T1. Returns the number of jobs. The variants before `alone_until` get one each. */
+static uint32_t divide(struct trials *trials)
+{
+    uint32_t jobs = 0;
+    for (uint32_t i = trials->next; i < trials->batch->count; i++) {
+        if (jobs == 0 || i <= trials->alone_until || stem_of(trials, i) == NULL ||
+            stem_of(trials, i) != stem_of(trials, i - 1) ||
+            i - trials->firsts[jobs - 1] >= trials->batch->plans->job_plans_max) {
+            trials->firsts[jobs++] = i;
+        }
+    }
+    trials->firsts[jobs] = trials->batch->count;
+    return jobs;
+}
+
+/* A stem may crash or hang by itself. Its plans then run from time 0, and show that. */
+static void run_jobs(struct trials *trials)
+{
+    struct trial_runner *runner = trials->runner;
+    do {
+        uint32_t count = divide(trials);
+        trials->alone_until = 0;
+        trials->board->is_stopped = false;
+        int signal_number = jobs_run(&(struct jobs_options){
+            .count = count,
+            .parallel = runner->parallel,
+            .cpu_limit = runner->cpu_limit,
+            .deadline = runner->deadline,
+            .tick = runner->look != NULL ? tick : NULL,
+            .work = work,
+            .hear = has_copies(trials) ? hear : NULL,
+            .done = done,
+            .done_after_signal = true,
+            .context = trials,
+        });
+        *runner->signal = signal_number != 0 ? signal_number : *runner->signal;
+    } while (trials->alone_until > 0 && *runner->signal == 0);
+}
+
 struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_batch *batch)
 {
     struct trials trials = {.runner = runner, .batch = batch, .last.status = COMMAND_UNKNOWN};
     if (*runner->signal != 0 || batch->count == 0 || trial_is_overdue(runner)) {
         return trials.last;
     }
-    if (runner->look != NULL) {
-        void *shared = mmap(NULL, sizeof *trials.board, PROT_READ | PROT_WRITE,
-                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-        trials.board = shared != MAP_FAILED ? shared : NULL;
-    }
-    int signal_number = jobs_run(&(struct jobs_options){
-        .count = batch->count,
-        .parallel = runner->parallel,
-        .cpu_limit = runner->cpu_limit,
-        .deadline = runner->deadline,
-        .tick = trials.board != NULL ? tick : NULL,
-        .work = work,
-        .done = done,
-        .done_after_signal = true,
-        .context = &trials,
-    });
-    if (trials.board != NULL) {
-        munmap(trials.board, sizeof *trials.board);
-    }
-    if (signal_number != 0) {
-        *runner->signal = signal_number;
-    }
+    trials.board =
+        mmap(NULL, sizeof *trials.board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    trials.firsts = calloc(batch->count + 1, sizeof *trials.firsts);
+    SIM_ASSERT(trials.board != MAP_FAILED && trials.firsts != NULL);
+    run_jobs(&trials);
+    free(trials.firsts);
+    munmap(trials.board, sizeof *trials.board);
     return trials.last;
 }

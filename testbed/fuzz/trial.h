@@ -1,7 +1,12 @@
 /* testbed/fuzz/trial.h - runs variants of a sketch, each in a process of its own.
  *
  * The child edits its own copy of the sketch, which it has from fork. It sends the text to the
- * parent before it runs it, so that a plan that crashes the simulator is not lost. */
+ * parent before it runs it, so that a plan that crashes the simulator is not lost.
+ *
+ *  T1. Drafts that follow each other and have one stem are one job, which has their checkpoint
+ *      (testbed/campaign/checkpoint.h). No result depends on how they are divided into jobs.
+ *  T2. A plan that has ended early (settle.h), and does not pass by what is judged at the end, runs
+ *      again for its whole recovery time. So a failure is always one of its text. */
 #ifndef ORRERY_TESTBED_TRIAL_H
 #define ORRERY_TESTBED_TRIAL_H
 
@@ -22,14 +27,18 @@ struct trial_verdict {
     sim_time onset;
     bool healed; /* nothing that was injected is left for an administrator to mend */
     bool judged[ORACLES];
+    bool ended_early, forked;
+    bool missed_call; /* an item waited for one in vain */
+    uint64_t run_hash;
 };
 
+/* Its pointers are borrowed, and lead to structs that are not aligned. */
 struct trial {
     struct trial_verdict verdict;
     struct plan plan;
-    const char *text; /* of the scenario, or NULL if the child ended before it had one; borrowed */
-    const char *sightings; /* structs that are not aligned; borrowed */
-    size_t sighting_count;
+    const char *text; /* of the scenario, or NULL if the child ended before it had one */
+    const char *sightings, *points;
+    size_t sighting_count, point_count;
 };
 
 /* What all trials of a command share. */
@@ -41,10 +50,23 @@ struct trial_runner {
     /* In the parent, after each trial and at least once a second, with the progress of the oldest. May be NULL. */
     run_progress_look *look;
     void *look_context;
+    /* In the child, instead of run_summary_make; each plan then starts at time 0 and runs to its end. May be NULL. */
+    int (*play)(void *play_context, const struct run_summary_options *options, const char *text,
+                FILE *out);
+    void *play_context;
     /* The signal that stopped the command, or 0. No trial starts once it is set. */
     volatile sig_atomic_t *signal;
     uint64_t runs;
     double cpu_seconds;
+};
+
+/* Variants that are plans. */
+struct trial_plans {
+    const struct worlds *worlds;
+    const struct plan_rules *rules;
+    const struct draft *const *drafts;
+    const struct plan_parent *const *parents; /* where one is not NULL, that plan is bred instead */
+    uint32_t job_plans_max;
 };
 
 struct trial_batch {
@@ -52,11 +74,11 @@ struct trial_batch {
     uint32_t count;
     /* In the child: turns the sketch into variant `index`. May be NULL. */
     void (*edit)(void *context, uint32_t index, struct plan *plan);
+    const struct trial_plans *plans; /* instead of `edit`; these have sightings. May be NULL */
     /* In the parent, in the order of the variants. After false it is not called again, so results
      * do not depend on the number of jobs. May be NULL. */
     bool (*done)(void *context, uint32_t index, const struct trial *trial);
     void *context;
-    bool observed;         /* the trials have sightings */
     const char *record;    /* a file for the recording alone, or NULL */
     const char *artifacts; /* a folder for the recording and the reports, or NULL */
     const char *repeat;    /* the command that those reports name */

@@ -293,7 +293,9 @@ static bool meets(const struct liveness *liveness, const struct vm_way *way,
                   const struct scenario_fault *fault)
 {
     for (uint32_t i = 0; i < fault->machines.count; i++) {
-        if (fault->value[FAULT_FAILED_ALLOCATIONS] != QUANTITY_ABSENT &&
+        if ((fault->value[FAULT_FAILED_ALLOCATIONS] != QUANTITY_ABSENT ||
+             fault_is(fault, FAULT_OF_CALL | FAULT_OF_STORE)) &&
+            fault->machines.items[i].kind == SCENARIO_NODE &&
             concerns_node(liveness, way, fault->machines.items[i].index)) {
             return true;
         }
@@ -323,6 +325,20 @@ static bool hampered(const struct liveness *liveness, const struct vm_way *way)
             if (has_kind_beside_down(fault) && meets(liveness, way, fault)) {
                 return true;
             }
+        }
+    }
+    return false;
+}
+
+/* A fault makes calls of its target's software fail or wait. */
+static bool target_is_held_up(const struct liveness *liveness, const struct vm_way *way)
+{
+    const struct scenario_part target = {SCENARIO_NODE, target_of(liveness, way)};
+    for (uint32_t i = 0; i < liveness->scenario->item_count; i++) {
+        const struct scenario_fault *fault = &liveness->scenario->timeline[i].action.fault;
+        if (liveness->faults[i] && fault_is(fault, FAULT_OF_CALL | FAULT_OF_STORE) &&
+            fault_has_part(&fault->machines, target)) {
+            return true;
         }
     }
     return false;
@@ -369,7 +385,7 @@ static bool is_calm(const struct liveness *liveness, const struct vm_way *way)
     case GIVEN:
         return source_on && target_on && !hampered(liveness, way) && path_is_up(liveness, way);
     case OWNED:
-        return target_on;
+        return target_on && !target_is_held_up(liveness, way);
     case SETTLED:
         break;
     }
@@ -744,6 +760,11 @@ bool liveness_all_is_well(const struct liveness *liveness)
         well = well && !liveness->faults[i];
     }
     return well;
+}
+
+bool liveness_is_pending(const struct liveness *liveness)
+{
+    return liveness->on_their_way > 0;
 }
 
 uint64_t liveness_judged(const struct liveness *liveness)

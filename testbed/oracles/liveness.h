@@ -76,6 +76,8 @@ void liveness_finish(struct liveness *liveness, sim_time now);
 
 /* All nodes are up, all links carry both ways, no fault acts on one. */
 bool liveness_all_is_well(const struct liveness *liveness);
+/* Whether any VM is on its way. */
+bool liveness_is_pending(const struct liveness *liveness);
 /* How often a VM on its way was judged. */
 uint64_t liveness_judged(const struct liveness *liveness);
 /* The first violation: its words, or NULL. */

@@ -204,6 +204,12 @@ static void finish(struct oracle_run *oracle, sim_time now)
     }
 }
 
+static bool waits(const struct oracle_run *oracle, sim_time now)
+{
+    (void)now;
+    return liveness_is_pending(oracle->state);
+}
+
 static void close_state(struct oracle_run *oracle)
 {
     liveness_free(oracle->state);
@@ -238,4 +244,5 @@ const struct oracle_row liveness_oracle = {
     .finish = finish,
     .close = close_state,
     .add_item = add_item,
+    .waits = waits,
 };

@@ -263,6 +263,19 @@ static void take_snapshot_step(void *context, const struct record *record)
     }
 }
 
+static bool waits(const struct oracle_run *oracle, sim_time now)
+{
+    const struct state *state = oracle->state;
+    (void)now;
+    for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
+        if (oracle->scenario->vms[i].cluster != SIM_NONE && !state->vms[i].off &&
+            state->vms[i].since != SIM_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void *open_state(struct oracle_run *oracle)
 {
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
@@ -304,4 +317,5 @@ const struct oracle_row recovery_oracle = {
                "mount and boot time), or says what the VM waits for",
     .readings = readings,
     .open = open_state,
+    .waits = waits,
 };

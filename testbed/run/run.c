@@ -540,6 +540,11 @@ enum run_state run_go(struct run *run, sim_time until)
     return RUN_OVER;
 }
 
+bool run_is_at_rest(const struct run *run)
+{
+    return timeline_is_at_rest(run->timeline);
+}
+
 bool run_reached_end(const struct run *run)
 {
     return timeline_ended(run->timeline) != NULL;

@@ -86,6 +86,8 @@ uint64_t run_records(const struct run *run);
 sim_time run_end_at_most(const struct run *run);
 /* It is over because the scenario's own end was reached: no time limit, and not for lack of events. */
 bool run_reached_end(const struct run *run);
+/* No item is due, and none is under way that ends by itself. */
+bool run_is_at_rest(const struct run *run);
 /* Asks run_go to return soon; the one call that a signal handler may make. */
 void run_interrupt(struct run *run);
 
@@ -97,7 +99,7 @@ void run_halt(struct run *run);
  * (testbed/language/scenario_growth.h), or with a message where its driver refuses them. A driver takes only whole loads. */
 SIM_CHECKED bool run_grow(struct run *run, struct scenario *scenario, struct scenario *load,
                           uint32_t first_new, char *why, size_t why_capacity);
-/* As run_grow, but for the last time, and to the fixed end of `longer`. Its items may wait for conditions and calls. */
+/* As run_grow after the first run_go, but for the last time, and to the fixed end of `longer`. Its items may wait for conditions and calls. */
 SIM_CHECKED bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer);
 /* Counts the calls of node software from now on; run_branch needs them from time 0. Borrowed. */
 struct call_census *run_calls(struct run *run);

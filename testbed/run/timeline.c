@@ -412,11 +412,9 @@ static bool is_ahead(const struct timeline *timeline, const struct expression *w
 
 bool timeline_can_add(const struct timeline *timeline, const struct scenario_item *item)
 {
+    SIM_ASSERT(timeline->has_begun);
     if (item->trigger == SCENARIO_CALL) {
         return timeline_calls_is_ahead(timeline, item);
-    }
-    if (!timeline->has_begun) {
-        return true;
     }
     return item->trigger == SCENARIO_WHEN
                ? is_ahead(timeline, item->when)
@@ -486,6 +484,19 @@ sim_time timeline_at_most(const struct timeline *timeline)
 {
     int64_t at_most = timeline->world->scenario->end.at_most_ns;
     return at_most == QUANTITY_ABSENT ? SIM_NEVER - 1 : at_most;
+}
+
+bool timeline_is_at_rest(const struct timeline *timeline)
+{
+    const struct world *world = timeline->world;
+    for (uint32_t i = 0; i < world->scenario->item_count; i++) {
+        const struct timeline_item *item = &timeline->items[i];
+        if (item->fired ? !item->ended && ends_by_itself(&world->scenario->timeline[i])
+                        : sim_event_queued(world->sim, item->event)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 const char *timeline_ended(const struct timeline *timeline)

@@ -31,6 +31,8 @@ void timeline_free(struct timeline *timeline);
 sim_time timeline_at_most(const struct timeline *timeline);
 /* The run is over: records what actions still have to say. */
 void timeline_finish(struct timeline *timeline);
+/* No item is due, and none is under way that ends by itself. */
+bool timeline_is_at_rest(const struct timeline *timeline);
 /* Why the run was stopped, NULL if it was not. */
 const char *timeline_ended(const struct timeline *timeline);
 

@@ -134,7 +134,6 @@ void timeline_calls_add(struct timeline_item *item)
 bool timeline_calls_is_ahead(const struct timeline *timeline, const struct scenario_item *item)
 {
     const struct timeline_calls *calls = timeline->calls;
-    return !timeline->has_begun ||
-           (calls != NULL && calls->from_start &&
-            call_census_count(calls->census, &item->call) < (uint64_t)item->nth);
+    return calls != NULL && calls->from_start &&
+           call_census_count(calls->census, &item->call) < (uint64_t)item->nth;
 }

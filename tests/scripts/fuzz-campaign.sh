@@ -40,6 +40,28 @@ holds 'map([.status, .never_reached, (.scenarios[0] | del(.tried) | .findings[] 
 [[ $(xmllint --xpath 'count(//failure)' all.xml) == 1 ]] || fail 'the merged JUnit has no failure'
 expect_exit 1 "$orrery" merge "$root/tests/data/released/0.2.0/fuzz.json" all.json --html old.html
 
+# Strikes are the same plans in shards, on two nights, with any number of jobs, and one by one.
+cat >points.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+nodes: {node1..node2: {memory: 16MiB, nics: [lan]}}
+vms: {web: {node: node1, memory: 256KiB}}
+timeline: [{at: 1s, live-migrate: {vm: web, to: node2}, as: move}]
+end: {at: 2s}
+expect: [move.downtime < 1s]
+YAML
+points=("$orrery" fuzz points.yaml --faults calls --no-shrink --artifacts struck)
+expect_exit 1 "${points[@]}" --runs 90 --jobs 1 --json points.json
+expect_said 'never reached in '
+holds '.[0].scenarios[0] | .ended_early > 20 and .injected["call-fails"] > 0 and .coverage.unreached["move.downtime < 1s"] == .unknown and (.coverage.points | any(. > 0) and any(. == 0))' points.json
+"${points[@]}" --runs 40 --jobs 3 --json - >night1.json
+for shard in 1 2; do
+    "${points[@]}" --runs 50 --shard $shard/2 --resume night1.json --json - >night2-$shard.json
+done
+"$orrery" merge night1.json night2-?.json --json nights.json >/dev/null
+holds 'map(.scenarios[0] | del(.tried) | .findings[] |= [.signature, .count]) | .[0] == .[1]' points.json nights.json
+expect_exit 0 "${points[@]}" --plan "$(jq '.scenarios[0].findings[0].plan' points.json)"
+grep -v '^#' "$(jq -r '.scenarios[0].findings[0].file' points.json)" | cmp -s - out || fail '--plan prints another plan'
+
 # Breeding depends neither on the number of jobs nor on the number of runs.
 for jobs in 1 5; do
     "${fuzz[@]}" --breed --runs 80 --jobs $jobs --json - >bred$jobs.json

@@ -74,6 +74,63 @@ expect_said "the service 'frail' crashed"
 expect_exit 1 './my frail' fuzz null.yaml --write-baseline known.json
 expect_exit 0 './my frail' test null.yaml --baseline known.json
 
+# With no option, the fuzzer crashes a service between two writes, and again in its recovery.
+cat >pair.c <<'C'
+#include <rt/service.h>
+
+static const struct rt_record_kind records[] = {{.name = "pair.began", .meaning = "It runs."}};
+
+#define RETRY(call) \
+    while ((err = (call)) != RT_OK && err != RT_NOT_FOUND) (void)!rt_sleep_until(rt, rt_now(rt) + 1000000)
+
+static bool has(struct rt *rt, const char *key)
+{
+    enum rt_error err;
+    uint32_t length;
+    char byte;
+    RETRY(rt_store_get(rt, key, &byte, 1, &length));
+    return err == RT_OK;
+}
+
+static void recover(struct rt *rt)
+{
+    enum rt_error err;
+    RETRY(rt_store_remove(rt, "intent", RT_FOREVER)); /* too soon */
+    RETRY(rt_store_put(rt, "right", "", 1, RT_FOREVER));
+}
+
+static void run(struct rt *rt, const struct rt_service_settings *settings)
+{
+    enum rt_error err;
+    rt_record(rt, &records[0], NULL, "");
+    if (has(rt, "left")) {
+        if (has(rt, "intent")) recover(rt);
+        RT_ASSERT(rt, has(rt, "right"));
+        return;
+    }
+    (void)!rt_sleep_until(rt, 500000000);
+    RETRY(rt_store_put(rt, "intent", "", 1, RT_FOREVER));
+    RETRY(rt_store_put(rt, "left", "", 1, RT_FOREVER));
+    RETRY(rt_store_put(rt, "right", "", 1, RT_FOREVER));
+    RETRY(rt_store_remove(rt, "intent", RT_FOREVER));
+}
+
+int main(int argc, char **argv)
+{
+    return orrery_main(argc, argv, &(struct rt_service){"pair", records, 1, run}, 1);
+}
+C
+build pair
+scenario none | sed 's/frail/pair/; s/== 1/>= 1/' >pair.yaml
+expect_exit 1 ./pair fuzz pair.yaml --runs 600 --fail-fast --artifacts twice
+expect_said 'shrinks to 2 faults'
+expect_said 'in: recover'
+expect_said 'kinds of points that it knows'
+expect_exit 1 ./pair run twice/*/minimal.yaml
+sed 's/in: recover/in: renamed/' twice/*/minimal.yaml >renamed.yaml
+./pair run renamed.yaml >"$scratch/out"
+expect_said 'never reached'
+
 # The example passes every command of its page that ends by itself.
 cp "$root"/docs/example/* .
 build counter

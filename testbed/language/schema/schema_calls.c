@@ -43,7 +43,7 @@ static const struct schema_key call_keys[] = {
      .type = SCHEMA_TEXT,
      .derived = "any",
      .meaning = "What it concerns: `port 6600`; `read`, `write` or `flush` of a disk; a key of the "
-                "store, with `*` from its first number or name of a part on."},
+                "store, with `*` from its first number or name of a VM or node on."},
     {.name = "after",
      AT(scenario_call, after),
      .type = SCHEMA_TEXT,

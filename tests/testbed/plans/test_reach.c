@@ -303,10 +303,22 @@ Test(reach, a_volume_that_hard_settings_shrink_holds_empty_vhdx_files)
 
 Test(reach, forming_clusters_and_hard_settings)
 {
-    static const char *const wanted[] = {"lazy-cache: true",    "model: flash", "size: 68KiB",
-                                         "start: 278528B",      "max-burst",    "machine: share",
-                                         "machine: db, freeze", "used: ",       "iops: 300",
-                                         "atomic: 512B",        "as: vhd",      "lun: array/vms"};
+    static const char *const wanted[] = {"lazy-cache: true",
+                                         "model: flash",
+                                         "size: 68KiB",
+                                         "start: 278528B",
+                                         "max-burst",
+                                         "machine: share",
+                                         "machine: db, freeze",
+                                         "used: ",
+                                         "iops: 300",
+                                         "atomic: 512B",
+                                         "as: vhd",
+                                         "lun: array/vms",
+                                         "log-entries: 2",
+                                         "bystander:",
+                                         "size: 512B",
+                                         "burst: 8"};
     static const struct worlds one_world;
     struct plan_rules rules = {.faults_max = 8, .down_max = INT64_MAX, .window_ns = 30 * SIM_S};
     uint32_t found[COUNT(wanted)] = {0}, early[FAMILIES] = {0}, hard = 0;
@@ -332,7 +344,7 @@ Test(reach, forming_clusters_and_hard_settings)
     for (size_t i = 0; i < COUNT(wanted); i++) {
         cr_expect_gt(found[i], 0, "%s", wanted[i]);
     }
-    cr_expect(hard > 25 && hard < 70, "%u of 180", hard);
+    cr_expect(hard > 65 && hard < 115, "%u of 180", hard);
     cr_expect(early[FAMILY_NETWORK] > 0 && early[FAMILY_MACHINE] > 0 && early[FAMILY_ARRAY] > 0 &&
               early[FAMILY_DISK] > 0);
 }
