@@ -274,12 +274,16 @@ static void fill_boot_disk(struct world *world, uint32_t vm, const struct boot_f
     image_reader_close(&content);
 }
 
-/* The data themselves come with world_fill_volumes. */
+/* The data themselves come with world_fill_volumes. What a replica begins with may be an old backup,
+ * and is judged by its cuts. */
 static void expect_used(struct world *world, uint32_t vm)
 {
-    for (uint32_t i = 0; i < world->scenario->vms[vm].disk_count; i++) {
-        const struct block_fill fill = used_data_of(world->scenario, vm, i);
-        if (fill.count > 0) {
+    for (uint32_t i = 0; i < scenario_presence(world->scenario, vm)->disk_count; i++) {
+        struct block_fill fill = used_data_of(world->scenario, vm, i);
+        if (fill.count > 0 && vm >= world->scenario->vm_count) {
+            fill = (struct block_fill){.unknown = true};
+        }
+        if (fill.count > 0 || fill.unknown) {
             block_witness_reset(vm_world_witness(&world->vms, &world->vm_specs[vm], i), fill);
         }
     }
@@ -393,8 +397,10 @@ void world_add_storage(struct world *world)
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         add_disk(world, i);
     }
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+    for (uint32_t i = 0; i < scenario_presence_count(scenario); i++) {
         expect_used(world, i);
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
         if (scenario->vms[i].guest.boot.kind == SCENARIO_BOOT_DISK &&
             scenario->vms[i].from.folder == NULL) {
             fill_boot_disk(world, i, &world->boots[i].disk);
