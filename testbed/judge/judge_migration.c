@@ -495,7 +495,8 @@ static void take_replica_life(void *context, const struct record *record)
 /* So it is when a failover yields to an earlier one. */
 static void take_replica_locked(void *context, const struct record *record)
 {
-    if (record->values[2] == 0) {
+    uint32_t primary = judge_replica(context, (uint32_t)record->values[0])->primary;
+    if (record->values[2] == 0 && (primary == record->values[1] || primary == record->values[4])) {
         go_on_at_site(context, record, (uint32_t)record->values[4]);
     }
 }
