@@ -312,13 +312,6 @@ void cluster_rules_check_storage(struct scenario *scenario, struct diagnostics *
                           loader_place(disk->source, "place"), diagnostics);
             }
         }
-        disk = &vm->journal;
-        if (disk->name != NULL && disk->lun != SIM_NONE && !scenario->luns[disk->lun]->shared) {
-            const char *words = arena_print(&scenario->arena, "the journal of '%s'", vm->name);
-            claim_lun(scenario->luns[disk->lun], &uses[disk->lun],
-                      (struct lun_use){words, vm->cluster, true},
-                      loader_place(disk->source, "place"), diagnostics);
-        }
     }
     for (uint32_t i = 0; i < scenario->lun_count; i++) {
         scenario->luns[i]->cluster = uses[i].words != NULL ? uses[i].cluster : SIM_NONE;

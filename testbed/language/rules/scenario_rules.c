@@ -478,7 +478,6 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     check_vms(scenario, ignore_files, diagnostics);
     storage_rules_apply(scenario, diagnostics);
     replica_rules_apply(scenario, diagnostics);
-    storage_rules_check_owners(scenario, diagnostics);
     volume_rules_apply(scenario, diagnostics);
     layout_rules_apply(scenario, diagnostics);
     cluster_rules_check_storage(scenario, diagnostics);

@@ -434,17 +434,6 @@ static void place_saved(struct scenario *scenario, struct scenario_vm *vm)
     }
 }
 
-/* A disk of the VM on the LUN, or else its journal; NULL if it has neither there. */
-static const struct scenario_vm_disk *part_on(const struct scenario_vm *vm, uint32_t lun)
-{
-    for (uint32_t i = 0; i < vm->disk_count; i++) {
-        if (vm->disks[i].lun == lun) {
-            return &vm->disks[i];
-        }
-    }
-    return vm->journal.name != NULL && vm->journal.lun == lun ? &vm->journal : NULL;
-}
-
 /* Whoever owns a LUN has all its VMs. */
 static void check_owners(const struct scenario *scenario, uint32_t index,
                          struct diagnostics *diagnostics)
@@ -453,13 +442,16 @@ static void check_owners(const struct scenario *scenario, uint32_t index,
     for (uint32_t i = 0; i < scenario_presence_count(scenario) && !scenario->luns[index]->shared;
          i++) {
         const struct scenario_vm *vm = scenario_presence(scenario, i);
-        const struct scenario_vm_disk *part = part_on(vm, index);
-        if (part == NULL || vm->node == SIM_NONE) {
+        uint32_t j = 0;
+        while (j < vm->disk_count && vm->disks[j].lun != index) {
+            j++;
+        }
+        if (j == vm->disk_count || vm->node == SIM_NONE) {
             continue;
         }
         first = first != NULL ? first : vm;
         if (vm->node != first->node) {
-            diagnostics_error(diagnostics, loader_place(part->source, "place"),
+            diagnostics_error(diagnostics, loader_place(vm->disks[j].source, "place"),
                               "'%s' belongs to one node at a time, and '%s' is on '%s' while '%s' "
                               "is on '%s'; give the LUN `shared: true`, or each VM its own",
                               scenario->luns[index]->name, first->name,
@@ -643,10 +635,6 @@ void storage_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
     for (uint32_t i = 0; i < scenario_presence_count(scenario); i++) {
         place_saved(scenario, scenario_presence(scenario, i));
     }
-}
-
-void storage_rules_check_owners(const struct scenario *scenario, struct diagnostics *diagnostics)
-{
     for (uint32_t i = 0; i < scenario->lun_count; i++) {
         check_owners(scenario, i, diagnostics);
     }

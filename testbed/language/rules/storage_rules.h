@@ -6,8 +6,6 @@
 
 /* Checks, and decides where disks of VMs lie (S4 of scenario.h): one after the other, in the order of VMs. */
 void storage_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
-/* After the journals of replicas have their places. */
-void storage_rules_check_owners(const struct scenario *scenario, struct diagnostics *diagnostics);
 /* Finds room for one more disk of a VM, on its `place`. */
 void storage_place_disk(struct scenario *scenario, const struct scenario_vm *vm,
                         struct scenario_vm_disk *disk, struct diagnostics *diagnostics);
