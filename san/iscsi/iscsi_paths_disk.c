@@ -199,7 +199,8 @@ enum rt_error iscsi_disk_run(struct rt *rt, struct iscsi_disk *disk,
                              struct rt_disk_request *request, rt_time deadline)
 {
     bool needs_flush = request->fua && !disk->options.keeps_cache &&
-                       (request->op == RT_DISK_UNMAP || request->op == RT_DISK_WRITE_ZEROES);
+                       (request->op == RT_DISK_UNMAP || request->op == RT_DISK_WRITE_ZEROES) &&
+                       !RT_PLANTED(clearing_not_flushed);
     disk->users++;
     request->error = disk->closing ? RT_CANCELLED
                      : needs_flush ? clear_durably(rt, disk, request, deadline)
