@@ -207,7 +207,7 @@ static bool is_wanted(void *context)
 static void learn(struct lun_owner *owner, const struct application *a, enum rt_error err)
 {
     const uint32_t epoch = owner->record.epoch;
-    bool is_settled = err == RT_DENIED && a->has_looked &&
+    bool is_settled = (err == RT_DENIED || err == RT_REFUSED) && a->has_looked &&
                       (a->found.node != this_node(owner) || a->found.standing != LUN_OCCUPIED);
     if (is_settled) {
         owner->record = a->found;
@@ -273,7 +273,7 @@ RT_BLOCKS static enum rt_error give(struct lun_owner *owner, enum lun_standing s
                                     uint32_t vm, rt_time deadline)
 {
     const struct lun_record parting = {standing, this_node(owner), vm, owner->record.epoch};
-    const bool must_store = lun_owner_is_here(owner) && standing == LUN_IN_TRANSIT; /* N2 */
+    const bool must_store = lun_owner_is_here(owner) && standing != LUN_VACANT; /* N2 */
     if (!is_ours(owner, LUN_IN_TRANSIT)) {
         lun_owner_doubt(owner, LUN_NO_VM);
     }
@@ -364,7 +364,7 @@ RT_BLOCKS static enum rt_error revise(struct lun_owner *owner, rt_time deadline)
     const struct lun_needs needs = needs_of(owner);
     if (a.yields_to != LUN_NO_VM && is_in_state(owner, LUN_OWNED) && is_dispensable(&needs)) {
         RT_REACHED("a LUN is handed to a node that asks for it");
-        return give(owner, LUN_IN_TRANSIT, a.yields_to, deadline);
+        return give(owner, LUN_ASKED_FOR, a.yields_to, deadline);
     }
     return err == RT_DENIED ? RT_OK : err;
 }
@@ -532,6 +532,7 @@ enum rt_error lun_owner_receive(struct lun_owner *owner, const struct storage_vm
                                : vm->state == STORAGE_VM_ARRIVING ? LUN_TO_ARRIVE
                                                                   : LUN_TO_START;
     enum rt_error err = acquire(owner, purpose, vm, NULL, deadline);
+    err = err == RT_REFUSED ? RT_DENIED : err;
     bool is_others = owner->record.standing == LUN_OCCUPIED && !lun_owner_is_here(owner);
     RT_SOMETIMES(err == RT_DENIED && is_others, "a VM arrives, and other VMs have its LUN");
     return err == RT_DENIED && is_others && purpose == LUN_TO_ARRIVE ? RT_INVALID : err;

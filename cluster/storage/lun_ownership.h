@@ -87,7 +87,7 @@ struct lun_taker {
 struct lun *lun_new(struct rt *rt, const struct lun_settings *settings, struct lun_host *host);
 enum lun_state lun_state(const struct lun *lun);
 /* Makes this node the owner; RT_OK at once where it is. On failure it is as it was (L4). TIMED_OUT, CANCELLED, DENIED (it is not wanted any more, or not
- * to be had), and errors of iscsi_disk_reserve. */
+ * to be had), REFUSED (its owner was asked, and has not answered), and errors of iscsi_disk_reserve. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_take(struct rt *rt, struct lun *lun,
                                             const struct lun_taker *taker, rt_time deadline);
 /* As lun_take on a LUN that is OWNED outside of a cluster: checks and changes its record while requests go on. */

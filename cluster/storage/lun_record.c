@@ -94,6 +94,13 @@ static bool may_end_occupation(const struct lun_applicant *a, struct lun_record 
     return a->named == LUN_TIE_RUNS; /* other software than ours has moved it here */
 }
 
+/* R2. The node that asked may have died or given up, and nothing depends on the record yet. */
+static bool may_end_offer(const struct lun_applicant *a, struct lun_record found)
+{
+    return a->purpose == LUN_TO_START || (found.node == a->node && a->purpose != LUN_TO_KEEP) ||
+           may_end_transit(a, found);
+}
+
 enum lun_decision lun_judge(const struct lun_applicant *applicant, struct lun_record found)
 {
     switch (found.standing) {
@@ -103,8 +110,9 @@ enum lun_decision lun_judge(const struct lun_applicant *applicant, struct lun_re
         return applicant->purpose != LUN_TO_KEEP || applicant->needs.has_residents ? LUN_TAKE
                                                                                    : LUN_REFUSE;
     case LUN_CLAIMED:
-    case LUN_ASKED_FOR:
         return judge_claimed(applicant, found);
+    case LUN_ASKED_FOR:
+        return may_end_offer(applicant, found) ? LUN_TAKE : LUN_REFUSE;
     case LUN_IN_TRANSIT:
         return may_end_transit(applicant, found) ? LUN_TAKE : LUN_REFUSE;
     case LUN_OCCUPIED:

@@ -11,12 +11,13 @@
  *      VACANT ──────────────────────────────► CLAIMED ──────────────────┐
  *       ▲  │      a disk is moved or added                              ▼
  *       │  └──────────────────────────────────────────────────────► OCCUPIED ◄──► IN_TRANSIT
- *       └───────────────────────────────────────────────────────────────┘    with its VMs, or for
- *                 the last thing on it has left                              one that was left behind
+ *       └───────────────────────────────────────────────────────────────┘    with its VMs; ASKED_FOR
+ *                 the last thing on it has left                              by one that was left behind
  *
  *  R1. An OCCUPIED or IN_TRANSIT record gives way only to the VM that it names, where a migration has
  *      brought that. Silence never ends it.
- *  R2. A VM that is to start asks the owner, who hands the LUN over if nothing uses it there.
+ *  R2. A VM that is to start asks the owner, who hands the LUN over if nothing uses it there. The
+ *      record is then ASKED_FOR, and gives way to any start: the node that asked may never come.
  *  R3. No VM depends on a CLAIMED record. It gives way to a later move of the same VM, and to
  *      anybody if its node stays silent.
  *  R4. The epoch grows with each change of node.
@@ -37,7 +38,7 @@ enum lun_standing {
     LUN_CLAIMED,
     LUN_OCCUPIED,
     LUN_IN_TRANSIT,
-    LUN_ASKED_FOR, /* only in a key that does not hold the reservation (R2) */
+    LUN_ASKED_FOR, /* R2: the request, in a key that does not hold the reservation, or its answer */
     LUN_IN_DOUBT,  /* only in a node's own copy: it may be the owner, and has to look */
 };
 

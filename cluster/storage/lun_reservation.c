@@ -190,7 +190,8 @@ static bool has_won(const struct contest *c)
     return c->now.holder == c->lun->key;
 }
 
-/* Each round judges what the last look has found, and takes one step. */
+/* Each round judges what the last look has found, and takes one step. REFUSED: the owner was asked,
+ * and has not answered. */
 RT_BLOCKS static enum rt_error contend(struct rt *rt, struct contest *c)
 {
     struct lun *lun = c->lun;
@@ -201,9 +202,12 @@ RT_BLOCKS static enum rt_error contend(struct rt *rt, struct contest *c)
         const struct lun_finding finding = finding_of(c);
         struct lun_record next = {0};
         enum lun_decision verdict = c->taker->judge(c->taker->context, &finding, &next);
-        if (c->has_outwaited && c->silent == c->now.holder && verdict != LUN_TAKE) {
-            verdict = verdict == LUN_CHALLENGE ? LUN_TAKE : LUN_REFUSE;
+        bool is_silent = c->has_outwaited && c->silent == c->now.holder;
+        if (is_silent && verdict == LUN_ASK) {
+            RT_REACHED("the owner of a LUN does not answer a node that asks");
+            return RT_REFUSED;
         }
+        verdict = is_silent && verdict == LUN_CHALLENGE ? LUN_TAKE : verdict;
         if (verdict == LUN_REFUSE || check_wanted(c) != RT_OK) {
             return RT_DENIED;
         }
@@ -234,7 +238,7 @@ RT_BLOCKS static enum rt_error take_owned(struct rt *rt, struct lun *lun,
     struct contest c = {.lun = lun, .taker = taker, .deadline = deadline};
     enum rt_error err = contend(rt, &c);
     /* The holder stays registered: without it the LUN would have no record. */
-    if (err == RT_DENIED && c.has_registered &&
+    if ((err == RT_DENIED || err == RT_REFUSED) && c.has_registered &&
         lun_record_of(c.now.holder).node != lun->settings->key) {
         (void)!iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, 0, 0, 0, deadline);
     }

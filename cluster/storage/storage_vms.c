@@ -354,6 +354,8 @@ const char *storage_obtain_luns(struct storage_service *service, const char *vm)
     RT_SOMETIMES(err == RT_DENIED, "a VM is refused a LUN that another node uses");
     return err == RT_OK       ? NULL
            : err == RT_DENIED ? "its LUN has one owner at a time, and another node keeps it"
+           : err == RT_REFUSED
+               ? "its LUN stays with a node that does not answer, where a VM may still be using it"
            : err == RT_IN_USE ? "its LUN is being handed over to another node"
                               : "its LUN had another owner, and could not be taken back";
 }
