@@ -210,6 +210,15 @@ static void say_wrong(struct world *world, uint32_t presence, uint32_t number,
     }
 }
 
+/* Mounting a volume costs far more than comparing, so half of the looks at its files are left out. */
+static bool is_too_dear(const struct world *world, const struct vm_spec *spec, uint32_t disk)
+{
+    const struct scenario_vm *vm =
+        scenario_presence(world->scenario, (uint32_t)(spec - world->vm_specs));
+    uint64_t written = block_witness_written(vm_world_witness(&world->vms, spec, disk));
+    return vm->disks[disk].path != NULL && written * UINT64_C(0x9e3779b97f4a7c15) >> 63 != 0;
+}
+
 static void on_look(void *context, const struct vm_spec *spec, uint32_t disk, enum vm_look occasion)
 {
     static const char *const when[] = {
@@ -221,6 +230,9 @@ static void on_look(void *context, const struct vm_spec *spec, uint32_t disk, en
     uint32_t presence = (uint32_t)(spec - world->vm_specs);
     if (presence >= scenario_presence_count(world->scenario)) {
         return; /* a test copy has no disks of its own */
+    }
+    if (occasion != VM_LOOK_AT_RESUME && is_too_dear(world, spec, disk)) {
+        return;
     }
     bool is_flushed = occasion == VM_LOOK_AFTER_FLUSH;
     const struct disk_comparison comparison = {

@@ -442,8 +442,14 @@ static void check_copy(struct world *world, struct tree *tree, const struct know
 static void record_export(struct world *world, struct world_export *export)
 {
     struct offline_node node = offline_node_of(world->pages);
-    struct tree *tree = vm_folder_tree(
-        &node.rt, &export->folder, scenario_presence(world->scenario, export->known->state->vm));
+    const struct scenario_vm *vm = scenario_presence(world->scenario, export->known->state->vm);
+    struct tree *tree = vm_folder_tree(&node.rt, &export->folder, vm);
+    for (uint32_t i = 0; i < tree->disk_count && i < vm->disk_count;
+         i++) { /* they may have grown */
+        tree->disks[i].sectors_min = (uint64_t)vm->disks[i].size_bytes / DISK_SECTOR_BYTES;
+        tree->disks[i].base.info.sectors =
+            (uint64_t)scenario_disk_largest(&vm->disks[i]) / DISK_SECTOR_BYTES;
+    }
     (void)!tree_load(tree, RT_FOREVER);
     check_copy(world, tree, export->known, "export");
     tree_close(tree, 0);

@@ -289,6 +289,18 @@ static void expect_used(struct world *world, uint32_t vm)
     }
 }
 
+/* A replica may begin with a first copy, and nothing is known of it until it has a cut. */
+static void expect_any_copy(struct world *world, uint32_t standby)
+{
+    const struct scenario_vm *vm = scenario_presence(world->scenario, standby);
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        if (vm->disks[i].replicate) {
+            block_witness_begin_unknown(
+                vm_world_witness(&world->vms, &world->vm_specs[standby], i));
+        }
+    }
+}
+
 static int by_name(const void *a, const void *b)
 {
     const struct storage_volume *x = a, *y = b;
@@ -405,6 +417,9 @@ void world_add_storage(struct world *world)
             scenario->vms[i].from.folder == NULL) {
             fill_boot_disk(world, i, &world->boots[i].disk);
         }
+    }
+    for (uint32_t i = scenario->vm_count; i < scenario_presence_count(scenario); i++) {
+        expect_any_copy(world, i);
     }
     world_add_sans(world);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
