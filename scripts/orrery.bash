@@ -57,7 +57,8 @@ _orrery() {
         ;;
     fuzz)
         options='--runs --for --seed --shard --jobs --cpu-limit --fail-fast --faults --max-faults --max-down --recovery --oracles-only --set
-            --artifacts --no-shrink --junit --json --html --plan --breed --scale --confirm --resume --baseline --write-baseline --help'
+            --artifacts --no-shrink --junit --json --html --plan --breed --scale --confirm --resume --baseline --write-baseline
+            --script --may-fail --on --start --limit --reboot-time --help'
         ;;
     merge) options='--junit --json --html --baseline --write-baseline --help' ;;
     check) options='--cell --resolved --set --help' ;;

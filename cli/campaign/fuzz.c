@@ -6,6 +6,7 @@
 #include "cli/base/shipped_scenario.h"
 #include "cli/campaign/campaign_options.h"
 #include "cli/campaign/fuzz_results.h"
+#include "cli/script/script_fuzz.h"
 #include "sim/assert.h"
 #include "testbed/campaign/output_write.h"
 #include "testbed/fuzz/budget.h"
@@ -26,6 +27,7 @@ struct fuzz_arguments {
     const char *resume;
     struct command_line_scale scale;
     struct fuzz_results results;
+    struct script_fuzz script;
     uint64_t plan; /* to print; 0: none */
     bool bad_path;
 };
@@ -214,6 +216,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case ARGP_KEY_INIT:
         state->child_inputs[0] = &a->results;
+        state->child_inputs[1] = &a->script;
         return 0;
     case OPTION_PLAN:
         a->plan = parse_count(state, "plan", arg, 1, INT64_MAX);
@@ -241,7 +244,6 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
 static const struct argp parser = {
     .options = options,
     .parser = parse_option,
-    .children = fuzz_results_parsers,
     .args_doc = "PATH...",
     .doc = "Run scenarios many times with random faults, and shrink each failure to a minimal "
            "scenario.\v"
@@ -311,11 +313,17 @@ int cmd_fuzz(int argc, char **argv)
         .artifacts = "findings",
     };
     int status = COMMAND_WRONG_INPUT;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) == 0 && !a.bad_path) {
+    struct argp whole = parser;
+    whole.children =
+        (const struct argp_child[]){fuzz_results_parsers[0], {&script_fuzz_parser, 0, "", 4}, {0}};
+    argc = script_fuzz_take_arguments(&a.script, argc, argv);
+    if (argp_parse(&whole, argc, argv, 0, NULL, &a) == 0 && !a.bad_path) {
         scenario_files_sort(&a.files);
-        if (fuzz_load(&a.fuzz, &a.files) && (a.resume == NULL || resume(&a))) {
+        if (script_fuzz_open(&a.script, &a.fuzz.runner) && fuzz_load(&a.fuzz, &a.files) &&
+            (a.resume == NULL || resume(&a))) {
             status = a.plan > 0 ? print_plan(&a) : search(&a);
         }
+        script_fuzz_close(&a.script);
         fuzz_close(&a.fuzz);
     }
     fuzz_results_close(&a.results);

@@ -40,8 +40,8 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     switch (key) {
     case ARGP_KEY_INIT:
         script->computer = "";
-        script->limit_ns = SIM_S * 8 * 3600;
-        script->reboot_ns = 180 * SIM_S;
+        script->limit_ns = SCRIPT_LIMIT_NS;
+        script->reboot_ns = SCRIPT_REBOOT_NS;
         return 0;
     case OPTION_LIMIT:
         script->limit_ns = command_line_time(state, "limit", arg);

@@ -12,6 +12,9 @@
 
 #include <limits.h>
 
+#define SCRIPT_LIMIT_NS  (SIM_S * 8 * 3600)
+#define SCRIPT_REBOOT_NS (180 * SIM_S)
+
 struct script_options {
     const char *name; /* as it was given */
     const char *computer, *drive, *start;

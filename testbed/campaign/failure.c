@@ -1,6 +1,8 @@
 /* testbed/campaign/failure.c - the signature of a failed run. */
 #include "testbed/campaign/failure.h"
 
+#include "testbed/report/report_script.h"
+
 #include <ctype.h>
 #include <string.h>
 
@@ -55,10 +57,23 @@ static void judge_by_expectations(const struct run_result *result, struct failur
     }
 }
 
+static void judge_by_script(const struct run_result *result, struct failure *failure)
+{
+    struct report_text text = {0};
+    report_script_failure(&text, result->script);
+    snprintf(failure->message, sizeof failure->message, "%.*s", (int)sizeof failure->message - 1,
+             text.bytes);
+    snprintf(failure->signature, sizeof failure->signature, "script %d", result->script->status);
+    failure_generalize(result->scenario, result->script->error, failure->signature);
+}
+
 struct failure failure_of(const struct run_result *result)
 {
     struct failure failure = {.at = SIM_NEVER};
     judge_by_oracles(result, &failure);
     judge_by_expectations(result, &failure);
+    if (report_script_has_failed(result)) {
+        judge_by_script(result, &failure);
+    }
     return failure;
 }

@@ -76,7 +76,8 @@ char *repeat_command_new(const struct repeat_options *options)
     FILE *out = open_memstream(&command, &length);
     SIM_ASSERT(out != NULL);
     put_word(out, program_name());
-    fprintf(out, " %s ", options->command != NULL ? options->command : "run");
+    const char *usual = options->script_words != NULL ? "script" : "run";
+    fprintf(out, " %s ", options->command != NULL ? options->command : usual);
     put_file(out, options->file);
     if (options->cell != NULL && options->cell[0] != 0) {
         fputs(" --cell ", out);
@@ -106,6 +107,10 @@ char *repeat_command_new(const struct repeat_options *options)
     if (options->until != NULL) {
         fputs(" --until ", out);
         put_word(out, options->until);
+    }
+    for (const char *const *word = options->script_words; word != NULL && *word != NULL; word++) {
+        fputc(' ', out);
+        put_word(out, *word);
     }
     int closed = fclose(out);
     SIM_ASSERT(closed == 0);

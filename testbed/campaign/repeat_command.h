@@ -16,6 +16,8 @@ struct repeat_options {
     int64_t scale;     /* 0: not given, or among the assignments */
     const char *until; /* NULL: not given */
     bool real, tgt;
+    /* Of `orrery script`: the script and all behind it, up to a NULL. NULL: there is none. */
+    const char *const *script_words;
 };
 
 /* What changes a run, and none of its outputs. Every word is quoted where a shell would read it otherwise. The caller frees it. */

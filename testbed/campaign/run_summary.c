@@ -6,6 +6,7 @@
 #include "testbed/campaign/output_write.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_timeline.h"
+#include "testbed/report/report_script.h"
 #include "testbed/world/world.h"
 #include "words/terminal.h"
 
@@ -144,6 +145,7 @@ static void write_summary(const struct run_summary_options *options,
         .simulated_ns = result->simulated_ns,
         .downtime_ns = longest_downtime(result),
         .has_hash = true,
+        .has_needs = options->script != NULL && options->script->need_count > 0,
         .failure = failure_of(result),
     };
     char *report = NULL, *json = NULL, *extra = NULL;
@@ -211,13 +213,17 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
     if (!good) {
         terminal_complain("%s", why);
     }
-    const struct run_result *result = run_result_of(run);
+    struct run_result judged = *run_result_of(run);
+    const struct run_result *result = &judged;
+    if (options->script != NULL) {
+        report_script_add(&judged, options->script);
+    }
     if (options->artifacts != NULL) {
         good = keep(result, options->artifacts, "report.txt", print_plain) && good;
         good = keep(result, options->artifacts, "report.json", report_json) && good;
     }
     good = html_output_write(&html, result) && good;
-    int status = run_result_exit_status(result);
+    int status = report_script_has_failed(result) ? COMMAND_FAILED : run_result_exit_status(result);
     if (!good && (status == COMMAND_HELD || status == COMMAND_UNKNOWN)) {
         status = COMMAND_WRONG_INPUT;
     }

@@ -32,7 +32,8 @@ struct run_summary_options {
     void (*watch)(const struct scenario *scenario, struct recorder *recorder, void *context);
     /* Runs it to its end, instead of run_go; may be NULL. */
     void (*go)(struct run *run, void *context);
-    run_progress_look *look; /* may be NULL */
+    const struct report_script *script; /* that gave the scenario its orders; may be NULL */
+    run_progress_look *look;            /* may be NULL */
     void *context;
 };
 
@@ -44,6 +45,7 @@ struct run_summary {
     sim_time simulated_ns;
     sim_time downtime_ns; /* the longest of its migrations; SIM_NEVER where none paused a VM */
     bool has_hash;        /* false: it ended before there was one */
+    bool has_needs;       /* its script needed what is not simulated */
     char hash[17];
     char failed_by[16];
     char message

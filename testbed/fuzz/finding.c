@@ -64,6 +64,7 @@ static const char *command_text(struct fuzz *fuzz, struct repeat_options options
 
 static void set_file(struct fuzz *fuzz, struct fuzz_finding *finding, struct repeat_options options)
 {
+    options.script_words = fuzz->runner.script_words;
     finding->file = options.file;
     finding->repeat = command_text(fuzz, options);
 }

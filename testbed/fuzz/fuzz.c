@@ -51,6 +51,10 @@ static struct fuzz_series *new_series(struct fuzz *fuzz, const struct plan_rules
     for (uint32_t i = 0; i < o->load.set_count; i++) {
         text = arena_print(&fuzz->arena, "%s %s", text, o->load.set[i]);
     }
+    for (const char *const *word = fuzz->runner.script_words; word != NULL && *word != NULL;
+         word++) {
+        text = arena_print(&fuzz->arena, "%s %s", text, *word);
+    }
     struct fuzz_series *series = arena_alloc(&fuzz->arena, sizeof *series);
     *series = (struct fuzz_series){
         .seed = rules->seed, .shard = o->shard, .shard_count = o->shard_count, .options = text};
@@ -186,7 +190,8 @@ int fuzz_subject_status(const struct fuzz_subject *subject)
 {
     bool in_vain =
         subject->plans > 0 && (subject->faults == 0 || subject->unknown == subject->plans);
-    int status = in_vain || subject->out_of_time ? COMMAND_UNKNOWN : COMMAND_HELD;
+    int status =
+        in_vain || subject->out_of_time || subject->with_needs > 0 ? COMMAND_UNKNOWN : COMMAND_HELD;
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         status = command_worse(status, each->known ? COMMAND_HELD : each->verdict.status);
     }

@@ -60,6 +60,7 @@ struct fuzz_subject {
     struct fuzz_series *tried;
     struct coverage coverage;
     uint64_t plans, bred, failed, unknown, faults;
+    uint64_t with_needs;  /* plans whose script needed what is not simulated */
     uint64_t ended_early; /* of those plans */
     uint64_t injected[CATALOG_ROWS_MAX];
     uint64_t judged[ORACLES]; /* in so many plans */

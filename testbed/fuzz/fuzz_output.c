@@ -35,6 +35,9 @@ static const char *why_unknown(const struct fuzz_subject *subject)
     if (subject->out_of_time) {
         return "the time of --for was over before a plan had ended";
     }
+    if (subject->with_needs > 0) {
+        return "the script needs what is not simulated";
+    }
     return subject->faults == 0 ? "no fault fits this scenario; see --faults and --max-down"
                                 : "no plan could be judged; the command `run` says why";
 }

@@ -168,6 +168,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     subject->failed += failed;
     subject->ended_early += trial->verdict.ended_early;
     subject->unknown += !failed && trial->verdict.status == COMMAND_UNKNOWN;
+    subject->with_needs += trial->verdict.has_needs;
     subject->faults += trial->plan.count;
     for (uint32_t i = 0; i < trial->plan.count; i++) {
         subject->injected[trial->plan.injections[i].row]++;

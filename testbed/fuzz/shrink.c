@@ -208,8 +208,8 @@ struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
         pass(&s, EDITS_FAULTS);
         shrink_ranges(&s, worlds, picks);
     }
-    if (verdict->timed_out) {
-        /* Each edit that is kept costs the whole limit, so only the faults are removed. */
+    if (verdict->timed_out || runner->play != NULL) {
+        /* Each edit costs the whole limit, or a run of a script, so only the faults are removed. */
         settle(&s, (enum edit_group[]){EDITS_FAULTS}, 1);
     } else if (verdict->status == COMMAND_FAILED) {
         settle(&s, (enum edit_group[]){EDITS_FAULTS, EDITS_TIMES}, 2);

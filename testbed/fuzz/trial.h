@@ -28,6 +28,7 @@ struct trial_verdict {
     bool healed; /* nothing that was injected is left for an administrator to mend */
     bool judged[ORACLES];
     bool ended_early, forked;
+    bool has_needs;   /* its script needed what is not simulated */
     bool missed_call; /* an item waited for one in vain */
     uint64_t run_hash;
 };
@@ -51,9 +52,10 @@ struct trial_runner {
     run_progress_look *look;
     void *look_context;
     /* In the child, instead of run_summary_make; each plan then starts at time 0 and runs to its end. May be NULL. */
-    int (*play)(void *play_context, const struct run_summary_options *options, const char *text,
-                FILE *out);
+    int (*play)(void *play_context, const struct run_summary_options *options,
+                struct sketch *sketch, FILE *out);
     void *play_context;
+    const char *const *script_words; /* of a script that plays: as in struct repeat_options */
     /* The signal that stopped the command, or 0. No trial starts once it is set. */
     volatile sig_atomic_t *signal;
     uint64_t runs;

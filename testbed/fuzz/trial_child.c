@@ -232,7 +232,7 @@ int trial_child_work(struct trial_child *child, FILE *out)
     };
     options.run.scenario = scenario;
     play.forked = options.begun != NULL;
-    return runner->play != NULL ? runner->play(runner->play_context, &options, text, out)
+    return runner->play != NULL ? runner->play(runner->play_context, &options, batch->sketch, out)
                                 : run_summary_make(&options, out);
 }
 
@@ -300,6 +300,7 @@ struct trial trial_child_read(const struct job_end *end)
         memcpy(&trial.verdict, summary.extra, sizeof trial.verdict);
         trial.verdict.status = summary.status;
         trial.verdict.failure = summary.failure;
+        trial.verdict.has_needs = summary.has_needs;
         trial.sightings = summary.extra + sizeof trial.verdict;
         const char *last = summary.extra + summary.extra_length - sizeof trial.point_count;
         memcpy(&trial.point_count, last, sizeof trial.point_count);

@@ -18,6 +18,11 @@ void report_script_add(struct run_result *result, const struct report_script *sc
     }
 }
 
+bool report_script_has_failed(const struct run_result *result)
+{
+    return strcmp(result->failed_by, FAILED_BY) == 0;
+}
+
 void report_script_failure(struct report_text *text, const struct report_script *script)
 {
     report_add(text, "%s ended with exit status %d%s%s", script->name, script->status,
@@ -28,7 +33,7 @@ void report_script_tell(const struct run_result *result, bool leading,
                         void (*line)(void *context, const char *text), void *context)
 {
     const struct report_script *script = result->script;
-    bool decides = result->verdict == RUN_UNKNOWN || strcmp(result->failed_by, FAILED_BY) == 0;
+    bool decides = result->verdict == RUN_UNKNOWN || report_script_has_failed(result);
     if (script == NULL || leading != decides) {
         return;
     }

@@ -20,6 +20,8 @@ struct report_script {
 
 /* Adds the script, which is borrowed, to a result that has been decided. */
 void report_script_add(struct run_result *result, const struct report_script *script);
+/* True if the run failed by V3. */
+bool report_script_has_failed(const struct run_result *result);
 /* "patch.ps1 ended with exit status 1: ..." */
 void report_script_failure(struct report_text *text, const struct report_script *script);
 /* Its sentences lead the report where they decide the verdict, and else they end it. */

@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# orrery fuzz --script. A shell script stands in for PowerShell, except with ORRERY_TEST_LONG=1.
+# shellcheck disable=SC2016 # PowerShell's variables
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip "there is no program"
+cd "$scratch" || exit 1
+
+cat >c.yaml <<'END'
+networks: {lan: 10Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
+clusters: {prod: {nodes: hv*}}
+vms: {web: {cluster: prod, node: hv1, memory: 4MiB}}
+end: {at: 20s}
+END
+mkdir bin temporary
+touch check.ps1
+cat >bin/pwsh <<'END'
+#!/usr/bin/env bash
+ask() {
+    echo "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"$1\",\"params\":$2}" >&"$ORRERY_SCRIPT_SOCKET"
+    read -r answer <&"$ORRERY_SCRIPT_SOCKET"
+}
+echo "got $5"
+[[ $5 != -Spins ]] || while :; do :; done
+ask run '{"to":"10s"}'
+ask do '{"item":{"pause-node":"hv3"}}'
+ask run '{"until":"hv1.membership == down or hv2.membership == down or hv3.membership == down","limit":"60s"}'
+[[ $answer != *'"limit"'* || $5 == -Broken ]] || exit 0
+[[ $5 != -Needy ]] || { echo 'need check.ps1:2: this is not simulated' >>"$ORRERY_SCRIPT_NOTES"; exit 0; }
+echo 'error check.ps1:3: a node is down' >>"$ORRERY_SCRIPT_NOTES"
+exit 3
+END
+chmod +x bin/pwsh
+stand_in() { PATH=$PWD/bin:$PATH TMPDIR=$PWD/temporary "$orrery" "$@"; }
+fuzz() { stand_in fuzz c.yaml --script check.ps1 --faults machine --runs 6 "$@"; }
+
+# A failure of the script is a finding, which is shrunk, and which the printed command repeats.
+expect_exit 1 fuzz --on hv2 --limit 1h -- -Name
+expect_said 'check.ps1 ended with exit status 3: check.ps1:3: a node is down'
+read -ra repeat < <(grep -m 1 -o 'script findings/.*minimal.yaml .*' out)
+[[ ${repeat[*]:2} == 'check.ps1 --to-end --on=hv2 --limit=1h -- -Name' ]] || fail "repeats with: ${repeat[*]}"
+expect_exit 3 stand_in "${repeat[@]}"
+hash=$(grep -o 'hash [0-9a-f]\{16\}' out)
+folder=${repeat[1]%/*}
+grep -q "${hash:-a hash}" "$folder/report.txt" || fail "the finding is another run than its command"
+grep -q 'got -Name' "$folder/script.txt" || fail "the script's output is not kept"
+grep -q 'pause-node' "$folder/played.yaml" || fail "the script's orders are not kept"
+
+expect_exit 0 fuzz --may-fail
+expect_exit 1 fuzz --may-fail -- -Broken
+
+expect_exit 4 fuzz --json needs.json -- -Needy
+expect_said 'the script needs what is not simulated'
+[[ $(grep -c 'check.ps1:2: this is not simulated' out) == 1 ]] || fail "the need is not named once"
+expect_exit 4 "$orrery" merge needs.json
+
+expect_exit 4 fuzz --cpu-limit 0.5s --no-shrink -- -Spins
+expect_said 'hangs'
+expect_exit 2 "$orrery" fuzz c.yaml --on hv1
+expect_exit 2 "$orrery" fuzz c.yaml --script missing.ps1
+expect_exit 2 env PATH=/nowhere "$orrery" fuzz c.yaml --script check.ps1
+expect_said 'scripts need PowerShell'
+[[ -z $(ls temporary) ]] || fail "temporary files are left"
+
+PATH=$PATH:$root/build/powershell/bin
+[[ -n ${ORRERY_TEST_LONG:-} ]] && command -v pwsh >/dev/null || exit 0
+echo '1..12 | % { Start-Sleep 5; if (Get-ClusterNode | ? State -eq Down) { throw "lost $($args)" } }' >watch.ps1
+XDG_CACHE_HOME=${orrery%/*}/cache expect_exit 1 "$orrery" fuzz c.yaml --script watch.ps1 --faults machine --runs 6 --fail-fast --no-shrink
+expect_said 'watch.ps1:1: lost'
