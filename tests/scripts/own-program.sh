@@ -127,7 +127,7 @@ expect_said 'shrinks to 2 faults'
 expect_said 'in: recover'
 expect_said 'kinds of points that it knows'
 expect_exit 1 ./pair run twice/*/minimal.yaml
-sed 's/in: recover/in: renamed/' twice/*/minimal.yaml >renamed.yaml
+sed 's/recover/renamed/' twice/*/minimal.yaml >renamed.yaml
 ./pair run renamed.yaml >"$scratch/out"
 expect_said 'never reached'
 

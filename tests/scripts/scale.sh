@@ -110,7 +110,7 @@ clusters: {office: {nodes: node*, volumes: {Volume1: {lun: array/vms}}}}
 vms: {db1..db20: {cluster: office, memory: 1GiB, disks: [{size: 100GiB, place: office/Volume1}]}}
 end: {at: 1s}
 END
-for plan in {1..20}; do
+for plan in {1..400..4}; do
     "$orrery" fuzz "$scratch/many.yaml" --scale 32 --faults settings --plan "$plan" >"$scratch/plan.yaml"
     ! grep -q 'lun:.*size' "$scratch/plan.yaml" || break
 done
