@@ -291,6 +291,7 @@ void mirror_free(struct mirror *mirror)
     struct rt *rt = mirror->rt;
     RT_ASSERT(rt, mirror->error != RT_OK);
     while (mirror->users > 0) {
+        /* Until each task that uses it has seen its error. */
         if (rt_wait(rt, &mirror->changed, RT_FOREVER) != RT_OK) {
             return; /* tasks still refer to it: it ends with the node */
         }

@@ -72,6 +72,7 @@ RT_BLOCKS static bool await_turn(struct migration_disks *disks, const uint64_t *
                                  uint64_t ticket)
 {
     while (disks->error == RT_OK && *done != ticket) {
+        /* Until the earlier tickets are served, or the stream has failed. */
         check_stream(disks, rt_wait(disks->move.vm->rt, &disks->turn, RT_FOREVER));
     }
     return disks->error == RT_OK;
@@ -293,6 +294,7 @@ void migration_disks_end(struct migration_source *m, bool has_left)
         mirror_stop(disks->mirror);
     }
     disks->stopped = true;
+    /* The copier ends, for its stream is closed and its mirror is stopped. */
     if (disks->copier != NULL && rt_join(rt, disks->copier, RT_FOREVER) != RT_OK) {
         return; /* the copier still refers to it: it ends with the node */
     }

@@ -187,6 +187,7 @@ RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
 RT_BLOCKS static enum rt_error take_disks_back(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
+    /* It waits until the array is back. */
     enum rt_error err =
         m->left ? storage_arrive(m->service->settings.storage, m->order.vm, RT_FOREVER) : RT_OK;
     return err == RT_OK ? rt_vm_disks_acquire(rt, m->vm, disk_deadline(m)) : err;

@@ -65,6 +65,7 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
     while (!packer->stopping) {
         struct slot *slot = next_put(packer);
         if (slot == NULL) {
+            /* Until a batch is put, or migration_packer_stop. */
             if (rt_wait(rt, &packer->work, RT_FOREVER) != RT_OK) {
                 break;
             }
@@ -144,6 +145,7 @@ enum rt_error migration_packer_take(struct migration_packer *packer, struct migr
     struct slot *slot = slot_at(packer, 0);
     RT_ASSERT(packer->rt, slot->state != SLOT_EMPTY); /* P1 */
     while (slot->state != SLOT_PACKED) {
+        /* Until a worker has packed it. */
         enum rt_error err = rt_wait(packer->rt, &packer->done, RT_FOREVER);
         if (err != RT_OK) {
             return err;
@@ -173,6 +175,7 @@ void migration_packer_stop(struct migration_packer *packer)
     struct rt *rt = packer->rt;
     packer->stopping = true;
     rt_signal_all(rt, &packer->work);
+    /* Each worker ends after the batch that it has. */
     while (packer->running > 0 && rt_wait(rt, &packer->done, RT_FOREVER) == RT_OK) {
     }
     RT_ASSERT(rt, packer->running == 0); /* P3: nobody cancels a migration's task */

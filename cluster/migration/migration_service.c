@@ -150,6 +150,7 @@ RT_BLOCKS static void listen_for_peers(struct rt *rt, void *context)
     for (;;) {
         struct rt_stream *stream = NULL;
         struct rt_address peer;
+        /* It listens for as long as the node runs. */
         enum rt_error err = rt_accept(rt, listener, RT_FOREVER, &stream, &peer);
         if (err == RT_CANCELLED) {
             break;
@@ -517,6 +518,7 @@ void migration_service_await(struct migration_service *service, const char *vm)
         if (strcmp(s->order.vm, vm) != 0) {
             s = s->next;
         } else {
+            /* Until that migration ends. */
             s = rt_wait(service->rt, &service->changed, RT_FOREVER) == RT_OK ? service->outgoing
                                                                              : NULL;
         }

@@ -590,6 +590,7 @@ void migration_target_go(struct rt *rt, struct migration_service *service, struc
 {
     struct migration_incoming *incoming = migration_incoming_find(service, id);
     while (incoming != NULL && incoming->state == MIGRATION_INCOMING_TAKING) {
+        /* Until the task that takes the VM has succeeded or failed. */
         if (rt_wait(rt, &incoming->changed, RT_FOREVER) == RT_CANCELLED) {
             return;
         }

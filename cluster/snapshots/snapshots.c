@@ -364,6 +364,7 @@ static void close_tree(void *context)
 {
     struct keeper *keeper = context;
     keeper->closers++;
+    /* The order or merge that has the turn gives it up, and the disks end the requests. */
     if (mutex_take(keeper->rt, &keeper->turn, RT_FOREVER) == RT_OK) {
         if (drain(keeper, RT_FOREVER) == RT_OK && keeper->tree != NULL) {
             drop_tree(keeper);

@@ -259,6 +259,7 @@ enum rt_error snapshots_order(struct snapshots *service, struct snapshot_order *
     if (why != NULL) {
         return snapshot_refuse(order, "%s", why);
     }
+    /* Until the order or merge that has the turn gives it up. */
     enum rt_error err = mutex_take(keeper->rt, &keeper->turn, RT_FOREVER);
     if (err == RT_OK) {
         err = run_in_turn(keeper, order);
