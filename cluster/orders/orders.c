@@ -151,8 +151,7 @@ void orders_give(struct orders *orders, const struct host_order *order,
     struct job *job = orders_find_job(orders, order->id);
     job = job != NULL ? job : orders_add_job(orders, order);
     if (job == NULL) {
-        orders_record(orders, ORDERS_DROPPED, order->id, false,
-                      "the node has no memory for the order");
+        orders_record(orders, ORDERS_DROPPED, order->id, false, ORDERS_NO_MEMORY);
         return;
     }
     job->terms = *terms;

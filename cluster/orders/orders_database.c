@@ -124,6 +124,7 @@ bool job_read(struct job *job)
 static void add_jobs(struct orders *orders)
 {
     const struct database *db = database_of(orders);
+    bool has_said_so = orders->lacks_job;
     orders->lacks_job = false;
     for (const struct db_object *object = db_next(db, ORDER_PREFIX, ""); object != NULL;
          object = db_next(db, ORDER_PREFIX, object->key)) {
@@ -135,6 +136,9 @@ static void add_jobs(struct orders *orders)
             orders->lacks_job = orders->lacks_job || job == NULL;
             if (job != NULL) {
                 job->is_taken = true;
+                job->owes_answer = has_said_so;
+            } else if (!has_said_so) {
+                orders_record(orders, ORDERS_DROPPED, order.id, false, ORDERS_NO_MEMORY);
             }
         }
     }

@@ -11,10 +11,11 @@
 #include "cluster/orders/orders.h"
 #include "cluster/orders/orders_records.h"
 
-#define ORDERS_S        INT64_C(1000000000)
-#define ORDERS_RETRY_NS (ORDERS_S / 4)
-#define ORDER_PREFIX    "order/" /* and its id, in the database and in the store */
-#define ORDER_KEY_BYTES 32U
+#define ORDERS_S         INT64_C(1000000000)
+#define ORDERS_RETRY_NS  (ORDERS_S / 4)
+#define ORDER_PREFIX     "order/" /* and its id, in the database and in the store */
+#define ORDER_KEY_BYTES  32U
+#define ORDERS_NO_MEMORY "the node has no memory for the order"
 
 /* This node's part in one order. It has a task, which frees it. */
 struct job {

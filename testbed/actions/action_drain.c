@@ -9,6 +9,7 @@
 #include "testbed/report/name_list.h"
 #include "testbed/report/teller.h"
 #include "testbed/run/drain_plan.h"
+#include "testbed/world/world_layouts.h"
 
 #include <string.h>
 
@@ -194,6 +195,26 @@ static void count_moves(const struct timeline_item *item, const struct given_ord
     }
 }
 
+/* What a failed order has not begun to move stays, unless the order may still take effect. */
+static void say_unmoved(struct timeline_item *item, const struct given_order *given)
+{
+    struct world *world = item->timeline->world;
+    bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
+    if (given->failure == NULL ||
+        strncmp(given->failure, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)) == 0) {
+        return;
+    }
+    const char *why =
+        arena_print(&world->arena, "no migration began%s", strchr(given->failure, ':'));
+    for (uint32_t i = 0; i < given->order.move_count; i++) {
+        uint32_t vm = given->order.moves[i].vm;
+        bool is_on_host = world_home_of_vm(world, vm) == given->order.host;
+        if (!migration_of(item, vm)->fired && is_on_host != returns) {
+            drain_plan_say_stays(item, item->state, vm, why);
+        }
+    }
+}
+
 /* Gives the orders whose turn it is (D5). True when all have ended. */
 static bool give_orders(struct timeline_item *item)
 {
@@ -233,9 +254,13 @@ static void go_on(struct timeline_item *item)
     if (tally.has_failed) {
         how = returns ? "not all are back" : "not empty";
     }
-    if (tally.open == 0) {
-        timeline_say_end(item, tally.failure != NULL ? tally.failure : how);
+    if (tally.open > 0) {
+        return;
     }
+    for (uint32_t i = 0; i < plan->count; i++) {
+        say_unmoved(item, &plan->orders[i]);
+    }
+    timeline_say_end(item, tally.failure != NULL ? tally.failure : how);
 }
 
 static void start_drain(struct timeline_item *item)
@@ -289,7 +314,7 @@ static const struct property_row rows[] = {
     {.name = "moved", IN_UNIT(QUANTITY_COUNT), .meaning = "VMs that moved."},
     {.name = "failed",
      IN_UNIT(QUANTITY_COUNT),
-     .meaning = "VMs that fit on no other node, or whose migration failed."},
+     .meaning = "VMs that fit on no other node, or whose migration failed or could not begin."},
     {.name = "longest-pause",
      IN_UNIT(QUANTITY_TIME),
      .meaning = "The longest downtime of its VMs."},

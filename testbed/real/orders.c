@@ -4,6 +4,8 @@
 #include "testbed/actions/order.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/real/calls.h"
+#include "testbed/run/delivery.h"
+#include "testbed/run/lost_nodes.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_replicas.h"
@@ -22,14 +24,8 @@ static uint32_t host_of_vm(const struct timeline_item *item)
 /* A cluster takes an order for power from any member. */
 static uint32_t switch_of_vm(const struct timeline_item *item)
 {
-    const struct scenario_item *own = timeline_scenario_item(item);
-    const struct world *world = item->timeline->world;
-    enum scenario_power_verb verb = own->action.power.verb;
     uint32_t host = host_of_vm(item);
-    return (verb == SCENARIO_POWER_ON || verb == SCENARIO_POWER_OFF) &&
-                   world_is_group(world, host, timeline_vm_of(own))
-               ? world_groups_contact(world, host)
-               : host;
+    return lost_nodes_may_commit(item) ? world_groups_contact(item->timeline->world, host) : host;
 }
 
 static uint32_t named_node(const struct timeline_item *item)
@@ -204,6 +200,20 @@ static void start_there(struct timeline_item *item)
     }
 }
 
+/* The id of an order for power is its member's, so no other member can be asked for the result. */
+static void go_on_there(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    if (order_lost_node(item) && lost_nodes_may_commit(item)) {
+        timeline_say_end(item, arena_print(&world->arena,
+                                           ORDER_IN_DOUBT
+                                           ": %s lost power, and may have committed the order",
+                                           world->nodes[item->target].name));
+    } else {
+        order_go_on(item);
+    }
+}
+
 static void stop_there(struct timeline_item *item)
 {
     if (item->target != SIM_NONE && !item->ended) {
@@ -239,7 +249,7 @@ static const struct action *action_here(void *context, const struct scenario_ite
                                             .start = start_there,
                                             .stop = stop_there,
                                             .wake = order_wake,
-                                            .go_on = order_go_on};
+                                            .go_on = go_on_there};
     return &delegated[item->kind];
 }
 

@@ -92,6 +92,15 @@ static bool was_moved(const struct drain *drain, uint32_t vm)
 }
 
 /* A cluster knows where its VMs are by the time that it takes the order. */
+/* It has gone down with its member, which the cluster may hold for its owner for minutes. */
+static bool is_lost(struct world *world, uint32_t vm)
+{
+    uint32_t home = world_home_of_vm(world, vm);
+    uint32_t contact = world_groups_contact(world, home);
+    return world_node_of_vm(world, vm) == SIM_NONE && !world_has_quorum(world, home) &&
+           contact != SIM_NONE && world_has_quorum(world, contact);
+}
+
 static bool is_to_move(const struct drain *drain, uint32_t vm)
 {
     uint32_t node = world_node_of_vm(drain->world, vm);
@@ -101,7 +110,8 @@ static bool is_to_move(const struct drain *drain, uint32_t vm)
                (is_group && node != SIM_NONE &&
                 world_home_of_vm(drain->world, vm) == drain->order->node);
     }
-    return was_moved(drain, vm) && (is_group || (node != SIM_NONE && node != drain->order->node));
+    return was_moved(drain, vm) &&
+           (is_group ? !is_lost(drain->world, vm) : node != SIM_NONE && node != drain->order->node);
 }
 
 static bool goes_before(const struct scenario_vm *a, const struct scenario_vm *b)

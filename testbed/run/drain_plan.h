@@ -7,7 +7,8 @@
  *      node with the most free memory of those that are on, have its networks and a processor that can
  *      run it; of equals to the first in name. What is planned counts as taken.
  *  D2. A VM that fits nowhere stays, with the reason for each node.
- *  D3. A return lists the VMs that its drain has moved, and has one target.
+ *  D3. A return lists the VMs that its drain has moved, unless they are down with their
+ *      node. It has one target.
  *  D4. VMs on a LUN that belongs to one node go to the same target.
  *  D5. Several orders divide `parallel` among them, and of a return what its target takes at once.
  *      Those for which nothing is left are given when others have ended. */

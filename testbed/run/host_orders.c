@@ -1,6 +1,8 @@
 /* testbed/run/host_orders.c - the orders that were given, and what has been heard of them. */
 #include "testbed/run/host_orders.h"
 
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_machines.h"
 #include "testbed/run/lost_nodes.h"
 #include "testbed/world/service_groups.h"
 
@@ -30,6 +32,40 @@ static void end(struct given_order *given, const char *outcome, const char *why)
     }
 }
 
+static void hand_to(struct given_order *given, uint32_t node)
+{
+    const struct world *world = given->item->timeline->world;
+    struct order_terms terms = given->terms;
+    terms.patience_ns = delivery_note(&given->delivery, world, node);
+    world_give_order(world, node, &given->order, &terms);
+}
+
+static const struct scenario_cluster *cluster_of(const struct given_order *given)
+{
+    const struct scenario *scenario = given->item->timeline->world->scenario;
+    return &scenario->clusters[scenario->nodes[given->order.host].cluster];
+}
+
+static uint32_t bit_of(const struct given_order *given, uint32_t node)
+{
+    return given->order.in_cluster ? 1U << scenario_member_of(cluster_of(given), node) : 0;
+}
+
+/* H1. False if no member is left. */
+static bool hand_on(struct given_order *given)
+{
+    const struct world *world = given->item->timeline->world;
+    for (uint32_t i = 0; given->order.in_cluster && i < cluster_of(given)->nodes.count; i++) {
+        uint32_t node = cluster_of(given)->nodes.items[i].index;
+        if ((given->dropped_by & bit_of(given, node)) == 0 && world_groups_answers(world, node) &&
+            world_has_quorum(world, node)) {
+            hand_to(given, node);
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- records ---- */
 
 /* A member may drop an old copy of an order that another has been given since. */
@@ -39,11 +75,15 @@ static void hear(const struct heard *heard)
     const struct move_news *news = &heard->news;
     bool is_flagged = news->vm != 0; /* the second field */
     if (news->kind == ORDERS_DROPPED) {
-        if (!given->is_taken && news->node == given->delivery.node) {
-            end(given, is_flagged ? ORDER_IN_DOUBT : "failed", news->text);
+        given->dropped_by |= bit_of(given, news->node);
+        given->may_be_proposed |= is_flagged;
+        if (!given->is_taken && !given->has_ended && news->node == given->delivery.node &&
+            !hand_on(given)) {
+            end(given, given->may_be_proposed ? ORDER_IN_DOUBT : "failed", news->text);
         }
         return;
     }
+    given->dropped_by &= ~bit_of(given, news->node);
     given->is_taken = true;
     if (news->kind == ORDERS_ENDS) {
         end(given, "failed", is_flagged ? news->text : NULL);
@@ -128,14 +168,6 @@ void host_orders_close(struct host_orders *orders)
 
 /* ---- giving ---- */
 
-static void hand_to(struct given_order *given, uint32_t node)
-{
-    const struct world *world = given->item->timeline->world;
-    struct order_terms terms = given->terms;
-    terms.patience_ns = delivery_note(&given->delivery, world, node);
-    world_give_order(world, node, &given->order, &terms);
-}
-
 /* A host that has just booted takes its return itself, which so waits until it has rejoined. */
 static uint32_t first_node(struct given_order *given)
 {
@@ -215,6 +247,7 @@ static void follow_delivery(struct given_order *given)
     const struct world *world = given->item->timeline->world;
     uint32_t node = delivery_next(&given->delivery, world, given->order.host);
     if (node != SIM_NONE) {
+        given->may_be_proposed |= given->delivery.is_in_doubt;
         hand_to(given, node);
     }
     given->failure =
@@ -227,13 +260,16 @@ static void follow_cluster(struct given_order *given)
     const struct world *world = given->item->timeline->world;
     const struct machine *host = world->nodes[given->order.host].machine;
     uint32_t contact = world_groups_contact(world, given->order.host);
+    bool lacks_quorum = contact == SIM_NONE || !world_has_quorum(world, contact);
+    bool lacks_memory = given->order.kind == HOST_DRAIN &&
+                        (given->dropped_by & bit_of(given, given->order.host)) != 0;
     if (given->order.kind == HOST_DRAIN && given->host_incarnation != 0 &&
         (!machine_is_on(host) || machine_incarnation(host) != given->host_incarnation)) {
         end_by(given, given->order.host, "failed", "lost power");
-    } else if (count_silence(given, contact == SIM_NONE || !world_has_quorum(world, contact)) >=
-               ORDER_PATIENCE_NS) {
+    } else if (count_silence(given, lacks_quorum || lacks_memory) >= ORDER_PATIENCE_NS) {
         end(given, ORDER_IN_DOUBT,
-            "the cluster lost its quorum, and may still carry the order out");
+            lacks_quorum ? "the cluster lost its quorum, and may still carry the order out"
+                         : "the node has no memory for the order, and may still carry it out");
     }
 }
 

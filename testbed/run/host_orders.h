@@ -2,9 +2,11 @@
  *
  * The records end an order. Only where no node is left to write one does it end here:
  *
- *  H1. One that no member takes fails as delivery.h says.
+ *  H1. One that no member takes fails as delivery.h says. If a member drops it, the next
+ *      one with quorum gets it, and it fails when none is left.
  *  H2. One in a node's store fails when that node loses power, and so does the drain of a member.
- *  H3. One whose node hangs, or whose cluster has no quorum, fails as lost_nodes.h says. */
+ *  H3. One whose node hangs, or whose cluster has no quorum, fails as lost_nodes.h says. So does
+ *      the drain of a member that has no memory for it. */
 #ifndef ORRERY_TESTBED_RUN_HOST_ORDERS_H
 #define ORRERY_TESTBED_RUN_HOST_ORDERS_H
 
@@ -38,6 +40,8 @@ struct given_order {
     struct delivery delivery;
     uint64_t host_incarnation; /* 0: it was off */
     sim_time unheard_since;
+    bool may_be_proposed; /* by a member that no longer has it */
+    uint32_t dropped_by;  /* a bit for each member that has dropped it, and said nothing since */
 };
 
 struct host_orders *host_orders_new(struct timeline *timeline);

@@ -6,6 +6,7 @@
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_members.h"
 #include "testbed/world/service_vms.h"
+#include "testbed/world/world_layouts.h"
 
 #define LOOK_NS (100 * SIM_MS)
 
@@ -96,11 +97,23 @@ static uint32_t awaited_by_migration(const struct timeline_item *item,
 
 /* ---- any item ---- */
 
+bool lost_nodes_may_commit(const struct timeline_item *item)
+{
+    const struct scenario_item *own = timeline_scenario_item(item);
+    const struct world *world = item->timeline->world;
+    uint32_t vm = timeline_vm_of(own);
+    return own->kind == SCENARIO_POWER && vm != SIM_NONE &&
+           (own->action.power.verb == SCENARIO_POWER_ON ||
+            own->action.power.verb == SCENARIO_POWER_OFF) &&
+           world_is_group(world, world_home_of_vm(world, vm), vm);
+}
+
 /* Fencing stops what a node does to VMs. Other orders it may take up again when it has rejoined. */
 static void end_order(struct timeline_item *item, uint32_t node, bool is_fenced)
 {
     struct world *world = item->timeline->world;
-    bool is_void = is_fenced && timeline_vm_of(timeline_scenario_item(item)) != SIM_NONE;
+    bool is_void = is_fenced && timeline_vm_of(timeline_scenario_item(item)) != SIM_NONE &&
+                   !lost_nodes_may_commit(item);
     timeline_say_end(
         item, arena_print(&world->arena, "%s: %s %s, and %s", is_void ? "failed" : ORDER_IN_DOUBT,
                           world->nodes[node].name, trouble_of(world, node),

@@ -39,6 +39,10 @@ if [[ -x $B/orrery-viz ]]; then
     expect_exit 0 "$B/orrery-viz" "$recording" --contact-sheet "$scratch/drain.png"
 fi
 
+# The cluster may have committed what a member had proposed before it crashed.
+"$orrery" run tests/data/real/power-in-doubt.yaml --real >"$scratch/out" 2>&1
+expect_said 'but the result is unknown'
+
 # What nobody counts is unknown, not 0.
 sed 's/^expect: .*/expect: [lan.drops == 0, move.timeouts == 0]/' tests/data/real/move.yaml >"$scratch/counts.yaml"
 "$orrery" run "$scratch/counts.yaml" --real >"$scratch/out" 2>&1
