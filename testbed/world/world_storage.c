@@ -274,13 +274,14 @@ static void fill_boot_disk(struct world *world, uint32_t vm, const struct boot_f
     image_reader_close(&content);
 }
 
-/* The data themselves come with world_fill_volumes. What a replica begins with may be an old backup,
- * and is judged by its cuts. */
+/* The data themselves come with world_fill_volumes. A replica gets them in some way of its own, and
+ * is judged by its cuts. */
 static void expect_used(struct world *world, uint32_t vm)
 {
+    uint32_t original = scenario_vm_original(world->scenario, vm);
     for (uint32_t i = 0; i < scenario_presence(world->scenario, vm)->disk_count; i++) {
-        struct block_fill fill = used_data_of(world->scenario, vm, i);
-        if (fill.count > 0 && vm >= world->scenario->vm_count) {
+        struct block_fill fill = used_data_of(world->scenario, original, i);
+        if (fill.count > 0 && vm != original) {
             fill = (struct block_fill){.unknown = true};
         }
         if (fill.count > 0 || fill.unknown) {
