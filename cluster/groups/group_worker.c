@@ -463,10 +463,11 @@ static bool should_run(const struct group *group)
            (parking == PARKING_NONE || (parking == PARKING_CLUSTER && is_still_needed(group)));
 }
 
+/* One that is to shut down has to run for that. One that is turned off must not. */
 static bool may_resume(const struct group *group)
 {
     return groups_have_lease(group->groups) && (vms_pauses(group->record) & VMS_FOR_LEASE) != 0 &&
-           !RT_PLANTED(never_resumes);
+           group->entry.state != GROUP_TURNED_OFF && !RT_PLANTED(never_resumes);
 }
 
 static step *step_while_held(const struct group *group)
