@@ -25,6 +25,7 @@ enum replica_record {
     REPLICA_DAMAGED,  /* {cut} */
     REPLICA_RECORDS
 };
+#define REPLICA_NO_SPACE_TEXT "no space is left" /* in that of REPLICA_ERROR */
 extern const struct rt_record_kind replica_record_kinds[REPLICA_RECORDS];
 
 /* Why an order that needs such a point is refused. */

@@ -88,7 +88,7 @@ const char *site_error_text(enum rt_error err)
 {
     return err == RT_INVALID     ? "the data are damaged"
            : err == RT_TIMED_OUT ? "it timed out"
-           : err == RT_NO_SPACE  ? "no space is left"
+           : err == RT_NO_SPACE  ? REPLICA_NO_SPACE_TEXT
                                  : format_error(err);
 }
 

@@ -463,6 +463,19 @@ static void take_lack_of_room(void *context, const struct record *record)
     touch_vm(oracle, scenario_find(oracle->scenario, record->text).index, record->time, true);
 }
 
+/* A replicated VM may write only while its journal can say so. */
+static void take_replica_error(void *context, const struct record *record)
+{
+    if (strstr(record->text, REPLICA_NO_SPACE_TEXT) != NULL) {
+        struct oracle_run *oracle = context;
+        const struct state *state = oracle->state;
+        uint32_t vm = (uint32_t)record->values[0];
+        if (oracle_index(oracle, record->origin, SCENARIO_NODE) == state->vms[vm].node) {
+            touch_vm(oracle, vm, record->time, true);
+        }
+    }
+}
+
 /* Its priority says that it makes room for others. */
 static void take_stops(void *context, const struct record *record)
 {
@@ -492,6 +505,7 @@ static const struct reading readings[] = {
     READS(vms_record_kinds[VMS_RECORD_LACKS_ROOM], take_lack_of_room),
     READS(groups_record_kinds[GROUPS_STOPS], take_stops),
     READS(replica_record_kinds[REPLICA_LIFE], take_life),
+    READS(replica_record_kinds[REPLICA_ERROR], take_replica_error),
     {0},
 };
 
