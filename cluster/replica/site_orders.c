@@ -445,12 +445,62 @@ RT_BLOCKS static const char *check_nobody_runs(struct job *job)
     return NULL;
 }
 
+/* A site that has yielded becomes a replica whose only cut is what its VM has left on the disks. */
+RT_BLOCKS static const char *cut_own_disks(struct job *job)
+{
+    struct site *site = job->site;
+    enum rt_error err = site_flush(site);
+    if (err != RT_OK) {
+        return site->closed ? LOST_SITE : site_error_text(err);
+    }
+    if (site->state.role != SITE_SUPERSEDED) {
+        return "the failover that this site had yielded to was cancelled";
+    }
+    if (site_host_has_vm(job->relation) || job->relation->writes != NULL) {
+        return "the VM is still being turned off here";
+    }
+    uint32_t winner = site_rival(site).life.site;
+    uint64_t cut = site_new_id(site);
+    site_step(site, "take back");
+    SITE_SAY(site, REPLICA_CUT, "", (int64_t)cut, false);
+    site_become_replica(site, winner != site->vm->site ? winner : site->vm->site == 0, cut);
+    site_extend(site);
+    SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)cut);
+    return go_to_point(job);
+}
+
+/* The role task turns off a VM that ran when the site yielded. Another may be saved. */
+RT_BLOCKS static const char *take_back(struct job *job)
+{
+    const char *why = NULL;
+    if (!job->site->state.start.due) {
+        why = site_host_stop(job->relation, VMS_TURN_OFF) ? reopen(job)
+                                                          : "the VM could not be turned off";
+    }
+    return why != NULL ? why : locked(job, cut_own_disks);
+}
+
+static const char *check_can_fail_over(const struct job *job)
+{
+    switch (job->site->state.role) {
+    case SITE_PRIMARY:
+        return "this site is the primary already";
+    case SITE_SUPERSEDED:
+        return job->order.point != 0 ? "a site that has yielded offers no recovery points" : NULL;
+    default:
+        return check_point(job);
+    }
+}
+
 RT_BLOCKS static const char *unplanned(struct job *job)
 {
     site_step(job->site, "check");
-    const char *why = job->site->state.role == SITE_PRIMARY ? "this site is the primary already"
-                                                            : check_point(job);
+    const char *why = check_can_fail_over(job);
     why = why != NULL ? why : check_nobody_runs(job);
+    why = why != NULL ? why : check_can_fail_over(job); /* the answers may have changed its role */
+    if (why == NULL && job->site->state.role == SITE_SUPERSEDED) {
+        return take_back(job);
+    }
     if (why == NULL && job->site->state.role == SITE_FAILED_OVER) {
         RT_REACHED("a second failover chooses another point");
         job->relation->chooses_again = true;

@@ -8,6 +8,8 @@
  *               │ └────────────── planned: hands over ───────────────┘ ▼ later life
  *               └──────── the later life replicates back ───────── SUPERSEDED ────┘
  *
+ * An unplanned failover to a SUPERSEDED site first makes it a REPLICA of its own disks.
+ *
  * Cuts and transfers have identifiers that no two sites give out alike; 0 means none. */
 #ifndef ORRERY_CLUSTER_REPLICA_SITE_STATE_H
 #define ORRERY_CLUSTER_REPLICA_SITE_STATE_H

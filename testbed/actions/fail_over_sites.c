@@ -173,6 +173,22 @@ static void add_loss(struct report_text *text, const struct judge_failover *fail
     report_add(text, ")");
 }
 
+static void add_left_behind(struct report_text *text, const struct scenario *scenario, uint32_t vm,
+                            const struct judge_left_behind *left)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    if (left->disks == 0) {
+        return;
+    }
+    report_add(text, "; disk %u", left->first_disk);
+    if (left->disks > 1) {
+        report_add(text, " and %u more", left->disks - 1);
+    }
+    report_add(text, " %s not replicated, which leaves %s of writes at %s",
+               left->disks > 1 ? "are" : "is", report_size(left->bytes, figure),
+               scenario_site_name(scenario, vm, left->site));
+}
+
 void fail_over_sites_tell(const struct teller *teller, uint32_t item)
 {
     const struct fail_over *order = action_arguments(&teller->scenario->timeline[item]);
@@ -192,6 +208,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
         }
         report_add(&text, "; a real failover would have ");
         add_loss(&text, failover);
+        add_left_behind(&text, teller->scenario, order->vm, &failover->left);
     } else if (failover->how != REPLICA_HOW_NONE && failover->started != SIM_NEVER) {
         report_add(&text, "%s failed over %s -> %s (%s) at %s", vm,
                    scenario_site_name(teller->scenario, order->vm, failover->from), to,
@@ -206,6 +223,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
                        scenario_site_name(teller->scenario, order->vm, failover->kept_by));
         }
         add_loss(&text, failover);
+        add_left_behind(&text, teller->scenario, order->vm, &failover->left);
         if (failover->both_ran > 0) {
             report_add(&text, "; it ran at both sites for %s",
                        report_time(failover->both_ran, figure));

@@ -362,6 +362,14 @@ static void take_lacking(void *context, const struct record *record)
     }
 }
 
+static void take_left_behind(void *context, const struct record *record)
+{
+    const struct entry *entry = context;
+    const int64_t *values = record->values;
+    entry->state->failovers[values[2] - 1].left = (struct judge_left_behind){
+        (uint32_t)values[3], (uint32_t)values[4], (uint32_t)values[7], (uint64_t)values[5]};
+}
+
 static struct judge_site *site_of_host(struct entry *entry, const struct record *record)
 {
     uint32_t node = judge_part_of(entry->state->judge, (uint32_t)record->values[1]).index;
@@ -463,6 +471,7 @@ static const struct reading readings[] = {
     READS_INTO(replica_record_kinds[REPLICA_LOCKED], by_number, take_locked),
     READS_INTO(replica_truth_kinds[REPLICA_LOSS], by_number, take_loss),
     READS_INTO(replica_truth_kinds[REPLICA_LACKS], by_number, take_lacking),
+    READS_INTO(replica_truth_kinds[REPLICA_STAYS], by_number, take_left_behind),
     READS_INTO(vm_record_kinds[VM_RUNS], by_origin, take_runs),
     READS_INTO(vm_record_kinds[VM_PAUSED], by_origin, take_stops),
     READS_INTO(vm_record_kinds[VM_GONE], by_origin, take_stops),

@@ -55,6 +55,11 @@ struct judge_failover {
     /* Of that, the disks whose writes the new site lacks altogether, and the first of them. */
     uint64_t lacking_bytes;
     uint32_t lacking_count, lacking_disk;
+    /* What stays at another site besides, on disks that are not replicated. */
+    struct judge_left_behind {
+        uint32_t first_disk, disks, site;
+        uint64_t bytes;
+    } left;
     uint64_t found, missing; /* by the ledgers of a test copy, when it booted */
 };
 

@@ -24,11 +24,18 @@ const struct rt_record_kind replica_truth_kinds[REPLICA_TRUTHS] = {
                       FIELDS({"request", RT_UNIT_NUMBER}, {"how", RT_UNIT_NUMBER},
                              {"bytes", RT_UNIT_BYTES}, {"records", RT_UNIT_COUNT},
                              {"from", RT_UNIT_NUMBER}, {"since", RT_UNIT_NS})},
-    [REPLICA_LACKS] = {.name = "replica.lacks-disk",
-                       .meaning = "The former primary has written to a disk that the site of a "
-                                  "failover has removed and cannot reach. Disks count from 1.",
+    [REPLICA_LACKS] =
+        {.name = "replica.lacks-disk",
+         .meaning = "The former primary has written to a disk that the site of a "
+                    "failover has removed and cannot reach, or never had. Disks count from 1.",
+         FIELDS({"request", RT_UNIT_NUMBER}, {"disk", RT_UNIT_NUMBER}, {"bytes", RT_UNIT_BYTES})},
+    [REPLICA_STAYS] = {.name = "replica.left-behind",
+                       .meaning =
+                           "The writes to disks that are not replicated, which stay at site "
+                           "`from` and are not in `replica.loss`. Disk is the first of them.",
                        FIELDS({"request", RT_UNIT_NUMBER}, {"disk", RT_UNIT_NUMBER},
-                              {"bytes", RT_UNIT_BYTES})},
+                              {"disks", RT_UNIT_COUNT}, {"bytes", RT_UNIT_BYTES},
+                              {"records", RT_UNIT_COUNT}, {"from", RT_UNIT_NUMBER})},
 };
 
 void replica_rank_first(uint32_t site, uint32_t *primary, uint32_t *former)

@@ -11,6 +11,7 @@ enum replica_truth {
     REPLICA_CHECKED, /* {cut, occasion, pages, wrong, disk, page} */
     REPLICA_LOSS,    /* {request, how, bytes, records, from, since} */
     REPLICA_LACKS,   /* {request, disk, bytes} */
+    REPLICA_STAYS,   /* {request, disk, disks, bytes, records, from} */
     REPLICA_TRUTHS
 };
 extern const struct rt_record_kind replica_truth_kinds[REPLICA_TRUTHS];

@@ -5,6 +5,8 @@
 #include "testbed/language/scenario_replica.h"
 #include "testbed/world/world_private.h"
 
+#include <strings.h>
+
 /* An array of these has one for each disk, and then one for each ledger. */
 struct count {
     uint64_t value;
@@ -31,7 +33,7 @@ struct failover {
     const struct branch *former, *own;
     struct count *kept;           /* of the former branch */
     const struct branch *yielded; /* L4: where its own branch had led; else NULL */
-    int64_t said_bytes, said_records;
+    int64_t said_bytes, said_records, said_left;
 };
 
 struct replica_losses {
@@ -39,6 +41,7 @@ struct replica_losses {
     struct world *world;
     const struct scenario_vm *vm;
     uint32_t counters;
+    sim_time *empty_at;                         /* by counter: the last mark at which it was 0 */
     struct branch *branches[REPLICA_SITES_MAX]; /* the last of each site; NULL: it has had none */
     struct failover *failovers;                 /* that are not cancelled, oldest first */
 };
@@ -52,14 +55,23 @@ static uint32_t disk_of(const struct scenario_vm *vm, uint32_t counter)
                : (uint32_t)vm->guest.ledgers[counter - vm->disk_count].disk - 1;
 }
 
+static bool is_replicated(const struct scenario_vm *vm, uint32_t counter)
+{
+    return vm->disks[disk_of(vm, counter)].replicate;
+}
+
+/* Whether it is not replicated only because it is not attached at first. */
+static bool is_added(const struct scenario_vm_disk *disk)
+{
+    const struct yaml_node *given = yaml_tree_get(disk->source, "replicate");
+    return !disk->attached && (given == NULL || strcasecmp(given->text, "true") == 0);
+}
+
 static uint64_t read_counter(const struct replica_losses *losses, uint32_t site, uint32_t counter)
 {
     const struct scenario_vm *vm = losses->vm;
     struct world *world = losses->world;
     size_t spec = vm->replica.presences[site];
-    if (!vm->disks[disk_of(vm, counter)].replicate) { /* L5 */
-        return 0;
-    }
     return counter < vm->disk_count
                ? block_witness_written(
                      vm_world_witness(&world->vms, &world->vm_specs[spec], counter))
@@ -126,6 +138,7 @@ struct replica_losses *replica_losses_new(const struct world_replica *replica)
     const struct scenario_vm *vm = &replica->world->scenario->vms[replica->vm];
     *losses = (struct replica_losses){replica, replica->world, vm,
                                       .counters = vm->disk_count + vm->guest.ledger_count};
+    losses->empty_at = arena_alloc(&losses->world->arena, losses->counters * sizeof(sim_time));
     losses->branches[0] = new_branch(losses, 0, NULL);
     return losses;
 }
@@ -140,6 +153,9 @@ const struct replica_mark *replica_losses_mark(struct replica_losses *losses, ui
     struct count *counts = new_counts(losses);
     for (uint32_t i = 0; i < losses->counters; i++) {
         counts[i] = tip(losses, branch, i);
+        if (site == 0 && counts[i].value == 0) {
+            losses->empty_at[i] = counts[i].at;
+        }
     }
     *mark = (struct replica_mark){branch, counts};
     return mark;
@@ -172,18 +188,75 @@ void replica_losses_go_back(struct replica_losses *losses, uint32_t site,
 
 /* ---- failovers ---- */
 
+static const struct branch *loser_of(const struct failover *failover)
+{
+    return failover->yielded != NULL ? failover->yielded : failover->former;
+}
+
+/* L5 */
+static bool counts_as_lost(const struct scenario_vm *vm, const struct failover *failover,
+                           uint32_t counter)
+{
+    return is_replicated(vm, counter) ||
+           (failover->how != REPLICA_HOW_PLANNED && is_added(&vm->disks[disk_of(vm, counter)]));
+}
+
+/* L5. How much of a disk that is not replicated the earlier failovers from that site have lost. */
+static struct count lost_before(const struct replica_losses *losses, uint32_t site,
+                                uint32_t counter)
+{
+    struct count lost = {0, losses->empty_at[counter]};
+    for (const struct failover *each = losses->failovers; each != NULL; each = each->later) {
+        if (loser_of(each)->site == site && counts_as_lost(losses->vm, each, counter)) {
+            lost = tip(losses, loser_of(each), counter);
+        }
+    }
+    return lost;
+}
+
 /* Of one counter: how much, and from when on. */
 static struct count loss_of(const struct replica_losses *losses, const struct failover *failover,
                             uint32_t counter)
 {
     struct count kept = failover->kept[counter];
-    const struct branch *loser = failover->former;
+    const struct branch *loser = loser_of(failover);
     if (failover->yielded != NULL) { /* L4 */
         kept = (struct count){failover->own->start[counter].value, failover->own->began};
-        loser = failover->yielded;
+    }
+    for (const struct failover *next = failover->later; next != NULL; next = next->later) {
+        if (next->own->parent == loser && next->site == loser->site && next->yielded == NULL &&
+            is_replicated(losses->vm, counter) && next->own->start[counter].value > kept.value) {
+            kept = next->own->start[counter]; /* L6 */
+        }
     }
     uint64_t reached = tip(losses, loser, counter).value;
     return (struct count){reached > kept.value ? reached - kept.value : 0, kept.at};
+}
+
+static void say_left_behind(const struct replica_losses *losses, struct failover *failover)
+{
+    int64_t first = 0, disks = 0, bytes = 0, records = 0;
+    for (uint32_t i = 0; i < losses->counters; i++) {
+        int64_t left = counts_as_lost(losses->vm, failover, i)
+                           ? 0
+                           : (int64_t)loss_of(losses, failover, i).value;
+        *(i < losses->vm->disk_count ? &bytes : &records) += left;
+        if (left > 0 && i < losses->vm->disk_count && disks++ == 0) {
+            first = (int64_t)i + 1;
+        }
+    }
+    if (bytes + records != failover->said_left) {
+        const int64_t values[] = {losses->replica->vm,
+                                  failover->site,
+                                  failover->request,
+                                  first,
+                                  disks,
+                                  bytes,
+                                  records,
+                                  loser_of(failover)->site};
+        world_say_truth(losses->replica, REPLICA_STAYS, values, "");
+        failover->said_left = bytes + records;
+    }
 }
 
 static void say_loss(const struct replica_losses *losses, struct failover *failover)
@@ -191,13 +264,13 @@ static void say_loss(const struct replica_losses *losses, struct failover *failo
     int64_t bytes = 0, records = 0;
     sim_time since = sim_now(losses->world->sim);
     for (uint32_t i = 0; i < losses->counters; i++) {
-        struct count lost = loss_of(losses, failover, i);
+        struct count lost = counts_as_lost(losses->vm, failover, i) ? loss_of(losses, failover, i)
+                                                                    : (struct count){0};
         *(i < losses->vm->disk_count ? &bytes : &records) += (int64_t)lost.value;
         since = lost.value > 0 && lost.at < since ? lost.at : since;
     }
     if (bytes != failover->said_bytes || records != failover->said_records) {
-        const struct branch *loser =
-            failover->yielded != NULL ? failover->yielded : failover->former;
+        const struct branch *loser = loser_of(failover);
         const int64_t values[] = {losses->replica->vm, failover->site, failover->request,
                                   failover->how,       bytes,          records,
                                   loser->site,         since};
@@ -205,6 +278,7 @@ static void say_loss(const struct replica_losses *losses, struct failover *failo
         failover->said_bytes = bytes;
         failover->said_records = records;
     }
+    say_left_behind(losses, failover);
 }
 
 void replica_losses_record(struct replica_losses *losses)
@@ -218,10 +292,12 @@ void replica_losses_record(struct replica_losses *losses)
 static void say_lacking(const struct replica_losses *losses, const struct failover *failover,
                         const bool *lacking)
 {
-    for (uint32_t i = 0; lacking != NULL && i < losses->vm->disk_count; i++) {
+    for (uint32_t i = 0; i < losses->vm->disk_count; i++) {
         const int64_t values[] = {losses->replica->vm, failover->site, failover->request,
                                   (int64_t)i + 1, (int64_t)loss_of(losses, failover, i).value};
-        if (lacking[i] && values[4] > 0) {
+        bool lacks = is_replicated(losses->vm, i) ? lacking != NULL && lacking[i]
+                                                  : counts_as_lost(losses->vm, failover, i);
+        if (lacks && values[4] > 0) {
             world_say_truth(losses->replica, REPLICA_LACKS, values, "");
         }
     }
@@ -242,6 +318,11 @@ void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life
                                   .kept = new_counts(losses),
                                   .said_bytes = -1};
     for (uint32_t i = 0; i < losses->counters; i++) {
+        if (!is_replicated(losses->vm, i)) { /* L5 */
+            failover->kept[i] = lost_before(losses, failover->former->site, i);
+            own->start[i] = last_there != NULL ? last_there->counts[i] : (struct count){0};
+            continue;
+        }
         bool lacks = lacking != NULL && lacking[disk_of(losses->vm, i)] && last_there != NULL;
         failover->kept[i] = shared(losses, failover->former, lacks ? last_there : cut, i); /* L2 */
         own->start[i] = lacks ? failover->kept[i] : cut->counts[i];
@@ -261,6 +342,8 @@ void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life
         losses->branches[site]->end = last_there->counts;
     }
     losses->branches[site] = own;
+    replica_losses_boot(losses, site);
+    replica_losses_record(losses); /* L6 */
 }
 
 /* The one that took the VM to this site last, or NULL. */
@@ -299,7 +382,8 @@ void replica_losses_cancel(struct replica_losses *losses, uint32_t site)
         next->former = cancelled->former;
         for (uint32_t i = 0; i < losses->counters; i++) {
             const struct replica_mark start = {next->own, next->own->start};
-            next->kept[i] = shared(losses, next->former, &start, i);
+            next->kept[i] = is_replicated(losses->vm, i) ? shared(losses, next->former, &start, i)
+                                                         : cancelled->kept[i];
         }
     }
     replica_losses_record(losses);

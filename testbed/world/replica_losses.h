@@ -13,7 +13,9 @@
  *  L2. Of a disk that the new site lacks, that is all since the VM last ran there.
  *  L3. The loss grows while the former primary runs on, until it yields or the run ends.
  *  L4. A failover that has to yield to an earlier one loses its own branch instead.
- *  L5. Disks that are not replicated count for nothing: each site keeps its own. */
+ *  L5. Of a disk that is not replicated each site keeps its own. A failover that is not planned
+ *      loses all of one that was added later. Other such writes are recorded as left behind.
+ *  L6. What a site boots with when it takes the VM back to its own disks is no longer lost. */
 #ifndef ORRERY_TESTBED_REPLICA_LOSSES_H
 #define ORRERY_TESTBED_REPLICA_LOSSES_H
 

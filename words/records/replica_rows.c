@@ -13,6 +13,8 @@ const struct record_words replica_rows[] = {
     {"replica.exported", "exported {bytes}", ORDINARY},
     {"replica.lacks-disk", "the failover lacks the writes to disk {disk}",
      STEP(STEP_MAJOR, "The failover of {guest} lacks the writes to its disk {disk}")},
+    {"replica.left-behind", "the writes to disk {disk} stay behind",
+     STEP(STEP_MINOR, "The failover of {guest} leaves its disk {disk} behind")},
     {"replica.life", "failover: life {life} of the VM",
      STEPS({"how=3", STEP_MAJOR, "{part} starts a test copy of {guest} from cut {cut}"},
            {"how=4", STEP_MAJOR, "{part} cancels the failover of {guest}"},
