@@ -203,6 +203,7 @@ RT_BLOCKS static void transfer_run(struct rt *rt, void *context)
     struct transfer *transfer = context;
     struct move_extent *extent = &transfer->extent;
     uint64_t end = transfer->first_page + transfer->pages;
+    /* Until the older transfers of these pages have ended, or the mirror has failed. */
     await(transfer, has_turn, RT_FOREVER);
     while (extent->first_page < end && transfer->part->mirror->error == RT_OK) {
         uint64_t left = end - extent->first_page;

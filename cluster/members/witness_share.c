@@ -58,6 +58,7 @@ RT_BLOCKS static bool answer(struct rt *rt, struct share *share, struct raft_mes
         uint8_t bytes[STATE_BYTES];
         struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
         witness_state_encode(&out, &state);
+        /* Only the store's answer ends this wait. The members do not wait for it. */
         if (rt_store_put(rt, share->key, bytes, out.length, RT_FOREVER) != RT_OK) {
             return false;
         }

@@ -1,4 +1,6 @@
-/* cluster/migration/migration_disks.c - the source's side. */
+/* cluster/migration/migration_disks.c - the source's side.
+ *
+ * The stream has a patience, so the target's silence ends each wait on it. */
 #include "cluster/migration/migration_disks.h"
 
 #include "cluster/base/format.h"

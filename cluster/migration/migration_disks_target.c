@@ -86,6 +86,7 @@ RT_BLOCKS static enum rt_error take_pages(struct session *session,
 {
     struct move_extent extent = {0};
     rt_set_patience(session->rt, session->stream, 2 * session->silence_ns);
+    /* The stream's patience ends this wait. */
     enum rt_error err = migration_receive_pages(session->rt, session->stream, message,
                                                 &session->batch, &session->slices, RT_FOREVER);
     if (err != RT_OK) {
@@ -216,6 +217,7 @@ void migration_disks_serve(struct migration_service *service, struct rt_stream *
                               .id = first->id,
                               .silence_ns = MIGRATION_ASK_NS};
     uint8_t *content = NULL;
+    /* The patience that the service gave the stream ends this wait. */
     if (migration_receive_content(rt, stream, first, &content, RT_FOREVER) != RT_OK) {
         return;
     }

@@ -103,6 +103,7 @@ RT_BLOCKS static void answer_query(struct rt *rt, struct migration_service *serv
     if ((owner && given) || err == RT_MEDIUM) {
         return;
     }
+    /* The stream's patience ends this wait. */
     (void)!migration_say(rt, stream,
                          owner   ? MIGRATION_FORGET
                          : given ? MIGRATION_GO
@@ -116,6 +117,7 @@ RT_BLOCKS static void serve_visitor(struct rt *rt, void *context)
     struct migration_message message;
     rt_free(rt, context);
     rt_set_patience(rt, visitor.stream, visitor.service->settings.stall_limit_ns);
+    /* That patience ends this wait. */
     if (migration_receive(rt, visitor.stream, &message, RT_FOREVER) == RT_OK) {
         switch (message.type) {
         case MIGRATION_CONFIGURE:

@@ -7,6 +7,9 @@
 
 #include <string.h>
 
+/* Each stream here has a patience, so the source's silence ends every wait on one, and every
+ * attempt to connect. */
+
 #define WORD_BITS 64u
 #define TAKE_NS   INT64_C(60000000000) /* to become the owner of LUNs: mounting included */
 #define TURN_NS   INT64_C(2000000000) /* for other operations on the VM: less than the source waits */
@@ -553,6 +556,7 @@ RT_BLOCKS static void forget(struct rt *rt, struct migration_service *service, u
     struct migration_incoming *incoming = migration_incoming_find(service, id);
     while (incoming != NULL && incoming->state == MIGRATION_INCOMING_OWNED &&
            quick_migration_is_ahead(incoming)) {
+        /* Until the other VMs of its bundle are owned or discarded. */
         if (rt_wait(rt, &service->changed, RT_FOREVER) != RT_OK) {
             return;
         }

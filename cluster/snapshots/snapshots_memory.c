@@ -95,6 +95,7 @@ RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots,
 
 const char *keeper_set_power(struct keeper *keeper, enum vms_power power)
 {
+    /* Until the cluster has committed the request, or this node learns that it lost the VM. */
     const char *why = vms_set_power(keeper->record, power, RT_FOREVER);
     enum rt_error err = why == NULL ? vms_await_commit(keeper->record, RT_FOREVER) : RT_OK;
     if (err == RT_WRONG_STATE) {

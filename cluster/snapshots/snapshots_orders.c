@@ -83,6 +83,7 @@ enum rt_error keeper_freeze(struct keeper *keeper, struct snapshot_order *order,
     }
     keeper_open_gate(keeper);
     if (quiesced) {
+        /* Letting a guest go on waits for nothing. */
         (void)!rt_vm_quiesce(rt, vm, false, RT_FOREVER);
     }
     return err;

@@ -218,5 +218,6 @@ bool growing_file_stop(struct rt *rt, struct growing_file *growing)
     if (growing->grower != NULL && growing->growth == GROWTH_ASKING) {
         rt_cancel(rt, growing->grower);
     }
+    /* The grower has a deadline. */
     return growing->grower == NULL || rt_join(rt, growing->grower, RT_FOREVER) == RT_OK;
 }

@@ -256,7 +256,7 @@ enum rt_error layout_commit(struct vm_layout *vm, uint64_t incarnation, const st
     if (vm->database != NULL) {
         return vm->database->commit(vm->database_context, incarnation, bytes, length);
     }
-    /* A deadline would leave the outcome open. */
+    /* A deadline would leave the outcome open, so only the store's answer ends this wait. */
     enum rt_error err = rt_store_put(vm->rt, key_of(vm, key), bytes, length, RT_FOREVER);
     if (err == RT_OK) {
         layout_adopt(vm, layout);

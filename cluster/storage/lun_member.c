@@ -309,6 +309,7 @@ RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
     }
     if (err == RT_RESET || err == RT_TIMED_OUT) {
         RT_REACHED("a member's request to a shared LUN is in doubt");
+        /* Until the array is back: before that, the request may still land. */
         (void)!iscsi_disk_settle(rt, lun->disk, RT_FOREVER); /* L5 */
     }
     return err;

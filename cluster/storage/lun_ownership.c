@@ -93,6 +93,7 @@ void lun_close(struct rt *rt, struct lun *lun)
 {
     RT_ASSERT(rt, lun->running == 0);
     rt_cancel(rt, lun->login);
+    /* It was cancelled, which ends each of its waits. */
     (void)!rt_join(rt, lun->login, RT_FOREVER);
     if (lun->disk != NULL) {
         iscsi_disk_close(rt, lun->disk, rt_now(rt) + 5 * RETRY_NS);

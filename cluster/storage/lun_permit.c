@@ -100,6 +100,7 @@ RT_BLOCKS static void unregister(struct rt *rt, struct lun_permit *permit, rt_ti
 
 RT_BLOCKS static void unregister_some_time(struct rt *rt, void *permit)
 {
+    /* Until the array is back. Nobody waits for this task. */
     unregister(rt, permit, RT_FOREVER);
 }
 

@@ -387,6 +387,7 @@ void storage_close_volume(struct storage_service *service, struct volume *volume
     enum rt_error err = RT_OK;
     volume->closers++;
     while ((volume->users > 0 || volume->changing) && err == RT_OK) {
+        /* Until the requests under way, and an opening or closing, have ended. */
         err = rt_wait(rt, &volume->changed, RT_FOREVER);
     }
     volume->closers--;

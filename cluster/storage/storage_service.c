@@ -314,6 +314,7 @@ static void work(struct rt *rt, void *context)
 {
     struct storage_service *service = context;
     struct storage_job job = {0};
+    /* It takes requests for as long as the node runs. */
     while (rt_vm_disk_next(rt, RT_FOREVER, &job.request) == RT_OK) {
         RT_ASSERT(rt, service->idle > 0);
         service->idle--;

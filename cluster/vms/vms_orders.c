@@ -35,6 +35,7 @@ static bool is_saved_here(const struct vms_vm *vm)
 /* An authority that `places` gets the order itself, in `conclude`. */
 RT_BLOCKS static const char *set_power_here(struct vms_vm *vm, enum vms_power power)
 {
+    /* A start may wait for memory or for its store, until the VM is turned off. */
     return vm->authority->places ? NULL : vms_set_power(vm, power, RT_FOREVER);
 }
 
@@ -108,6 +109,7 @@ RT_BLOCKS static struct outcome restart(struct vms_vm *vm, struct vms_order *ord
     order->stops(order, vm->instance);
     vms_turn_off(vm);
     vm->keeps_memory = true;
+    /* A cluster only takes note. A lone host waits as in set_power_here. */
     why = vms_set_power(vm, VMS_START, RT_FOREVER);
     vms_end(&order->operation); /* a cluster may never start it, and then others go first */
     why = why != NULL ? why : vms_await_power(vm, VMS_START, rt_now(vm->service->rt) + RESTART_NS);

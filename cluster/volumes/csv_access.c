@@ -31,6 +31,7 @@ void csv_path_task(struct rt *rt, void *context)
 {
     struct csv_volume *volume = context;
     if (volume->lun == NULL) {
+        /* This task only watches the path: each wait ends when that comes or goes. */
         set_path(volume, CSV_PATH_LOST);
         return;
     }

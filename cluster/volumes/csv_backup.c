@@ -69,6 +69,7 @@ RT_BLOCKS static enum rt_error save_chunk(struct csv_copy *copy, uint64_t chunk)
     struct rt *rt = copy->coordinator->volume->rt;
     enum rt_error err = RT_OK;
     while (is_being_read(copy, chunk) && err == RT_OK) {
+        /* Until the task that reads this chunk has its answer. */
         err = rt_wait(rt, &copy->progress, RT_FOREVER);
     }
     if (err != RT_OK || is_saved(copy, chunk)) {
@@ -125,6 +126,7 @@ void csv_backup_before_write(struct csv_coordinator *coordinator, uint64_t secto
     struct rt *rt = coordinator->volume->rt;
     copy->writers++;
     while (copy->stage == STAGE_SNAPSHOT && copy->err == RT_OK) {
+        /* Until the snapshot is taken, or the backup fails. */
         if (rt_wait(rt, &copy->progress, RT_FOREVER) != RT_OK) {
             copy->err = RT_CANCELLED;
         }
@@ -252,6 +254,7 @@ RT_BLOCKS static enum rt_error back_up(struct csv_copy *copy)
     set_stage(copy, STAGE_OVER);
     enum rt_error ended = set_phase(copy, CSV_NO_BACKUP);
     while (copy->writers > 0) {
+        /* Each writer leaves once its chunk is saved, or it sees that the backup is over. */
         enum rt_error waited = rt_wait(rt, &copy->progress, RT_FOREVER);
         RT_ASSERT(rt, waited == RT_OK);
     }
@@ -268,6 +271,7 @@ enum rt_error csv_backup(struct csv_service *service, uint32_t number,
 {
     struct csv_volume *volume = &service->volumes[number];
     while (volume->mounted != NULL && volume->mounted->backup != NULL) {
+        /* Until the earlier backup ends, or the volume is unmounted. */
         enum rt_error err = rt_wait(service->rt, &volume->changed, RT_FOREVER);
         if (err != RT_OK) {
             return err;

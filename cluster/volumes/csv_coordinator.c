@@ -3,7 +3,10 @@
  *     named as owner ► register ► previous key released, or preempted ► commit epoch and key ► mount
  *     no longer named ► end all sessions ► unmount ► commit that the key is released
  *
- * A coordinator whose key is gone stops without writing anything; its successor replays the journal. */
+ * A coordinator whose key is gone stops without writing anything; its successor replays the journal.
+ *
+ * Calls of ext4 have no deadline. They end with their requests to the LUN (run_metadata), which
+ * wait while it is full and this node keeps the role. */
 #include "cluster/volumes/csv_coordinator.h"
 #include "cluster/base/requests.h"
 
@@ -178,6 +181,7 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
     csv_sessions_review(coordinator);
     csv_changed(volume);
     while (coordinator->users > 0) {
+        /* The sessions are closed, so each user leaves when its request has ended. */
         enum rt_error err = rt_wait(volume->rt, &volume->changed, RT_FOREVER);
         RT_ASSERT(volume->rt, err == RT_OK);
     }

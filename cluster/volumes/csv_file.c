@@ -206,6 +206,7 @@ void csv_files_return(struct csv_volume *volume)
         if (file == NULL) {
             return;
         }
+        /* Until the coordinator answers. Nobody waits for this. */
         struct csv_hold hold = {.volume = volume, .deadline = RT_FOREVER};
         struct csv_message request = {
             .op = CSV_CLOSE, .handle = file->handle, .inode = file->inode};

@@ -89,6 +89,7 @@ static bool is_last_of_its_vm(const struct csv_file *file)
 RT_BLOCKS static void await_all(const struct freeze *freeze, const uint32_t *count)
 {
     while (*count < freeze->vms) {
+        /* Until each VM's task has answered or ended: it holds its VM for FROZEN_NS at most. */
         enum rt_error err = rt_wait(freeze->volume->rt, &freeze->volume->changed, RT_FOREVER);
         RT_ASSERT(freeze->volume->rt, err == RT_OK);
     }

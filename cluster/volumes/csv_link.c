@@ -99,6 +99,7 @@ RT_BLOCKS static bool run_local(struct csv_volume *volume, struct csv_message *a
     csv_changed(volume);
     enum rt_error err = RT_OK;
     while (link->up && !link->local->closed && err == RT_OK) {
+        /* For as long as the link lasts. */
         err = rt_wait(volume->rt, &volume->changed, RT_FOREVER);
     }
     csv_link_break(volume);
@@ -124,6 +125,7 @@ RT_BLOCKS static bool run_remote(struct csv_volume *volume, const struct csv_mes
     struct rt *rt = volume->rt;
     struct csv_link *link = &volume->link;
     struct csv_message reply = {0};
+    /* The attempt to connect has a deadline. */
     if (rt_spawn(rt, "volume connect", connect, link, &link->connecting) != RT_OK ||
         rt_join(rt, link->connecting, RT_FOREVER) != RT_OK) {
         return false;
@@ -138,6 +140,7 @@ RT_BLOCKS static bool run_remote(struct csv_volume *volume, const struct csv_mes
         link->up = true;
         csv_changed(volume);
     }
+    /* It listens until the link is broken, which closes the channel. */
     while (link->up && csv_receive(rt, &link->channel, &reply, RT_FOREVER) == RT_OK) {
         reply.tag = reply.op == CSV_REPLY ? reply.tag : 0; /* no call has tag 0 */
         csv_link_deliver(volume, &reply);

@@ -1,6 +1,9 @@
 /* cluster/volumes/csv_metadata.c - the coordinator's work on files, and its account of who has maps.
  *
- * A member repeats a request whose reply was lost, so each one may find its own work half done. */
+ * A member repeats a request whose reply was lost, so each one may find its own work half done.
+ *
+ * Calls of ext4 end with their requests to the LUN (csv_coordinator.c), and so does the wait for
+ * the turn. */
 #include "cluster/base/format.h"
 #include "cluster/volumes/csv_coordinator.h"
 
@@ -410,6 +413,7 @@ enum rt_error csv_metadata_serve(struct csv_session *session, const struct csv_m
 {
     enum rt_error err = carry_out_in_turn(session, request, reply);
     while (err == RT_WRONG_STATE && !have_all_reported(session->coordinator)) {
+        /* Until each member has reported its maps or is fenced, or the session is closed. */
         err = session->closed ? RT_RESET : csv_coordinator_wait(session->coordinator, RT_FOREVER);
         err = err != RT_OK ? err : carry_out_in_turn(session, request, reply);
     }

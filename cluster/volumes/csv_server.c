@@ -86,6 +86,7 @@ struct csv_session *csv_session_open(struct csv_volume *volume, struct csv_messa
     client->reported = false;
     enum rt_error err = RT_OK;
     while (client->ending > 0 && !session->closed && err == RT_OK) {
+        /* Until the requests of the member's earlier sessions have ended. */
         err = csv_coordinator_wait(coordinator, RT_FOREVER);
     }
     if (err != RT_OK || session->closed) {
@@ -106,6 +107,7 @@ RT_BLOCKS static void await_fewer(struct csv_session *session, uint32_t limit)
 {
     struct rt *rt = session->coordinator->volume->rt;
     while (session->running >= limit) {
+        /* Until one of its requests has ended. */
         enum rt_error err = rt_wait(rt, &session->ended, RT_FOREVER);
         RT_ASSERT(rt, err == RT_OK);
     }
@@ -170,6 +172,7 @@ RT_BLOCKS static enum rt_error end_fenced(const struct csv_session *session,
     csv_sessions_review(coordinator);
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
         while (coordinator->clients[member].ending > 0 && err == RT_OK) {
+            /* Until the requests of its closed sessions have ended. */
             err = session->closed ? RT_RESET : csv_coordinator_wait(coordinator, RT_FOREVER);
         }
     }
@@ -305,6 +308,7 @@ RT_BLOCKS static void serve_connection(struct rt *rt, void *connection)
         return;
     }
     enum rt_error err = csv_send(rt, &session->channel, &message, rt_now(rt) + CSV_STEP_NS);
+    /* It listens until the member or this coordinator closes the session. */
     while (err == RT_OK && csv_receive(rt, &session->channel, &message, RT_FOREVER) == RT_OK) {
         csv_session_submit(session, &message);
         /* Further requests wait in the stream. */
@@ -324,6 +328,7 @@ void csv_listen_task(struct rt *rt, void *service)
     for (;;) {
         struct rt_stream *stream = NULL;
         struct rt_address peer;
+        /* It listens for as long as the node runs. */
         if (rt_accept(rt, listener, RT_FOREVER, &stream, &peer) != RT_OK) {
             return;
         }
