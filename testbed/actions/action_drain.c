@@ -500,8 +500,8 @@ static void tell_drain(const struct teller *teller, uint32_t item)
     sim_time ended = judge_action_end(teller->judge, item, &how);
     const char *failure = failure_of(teller->judge, item);
     if (failure != NULL && drain.failed == 0) {
-        report_add(&text, "the %s %s failed after %s", returns ? "return to" : "drain of", node,
-                   report_time(ended - began, figure));
+        report_add(&text, "the %s %s %.*s after %s", returns ? "return to" : "drain of", node,
+                   (int)(failure - how), how, report_time(ended - began, figure));
         report_add(&text, ", with %s moved%s", report_plural(drain.moved, "VM", "VMs", figure),
                    failure);
     } else {

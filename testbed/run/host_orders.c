@@ -255,6 +255,21 @@ static void follow_delivery(struct given_order *given)
     given->has_ended = given->failure != NULL;
 }
 
+/* The cluster waits for a source that keeps its lease, also if that never has the memory to begin.
+ * A drained member may be busy with migrations that are not in the order. */
+static bool stands_still(const struct given_order *given)
+{
+    const struct timeline *timeline = given->item->timeline;
+    const struct host_order *order = &given->order;
+    for (uint32_t i = 0; i < order->move_count; i++) {
+        uint32_t item = order->first_request + order->moves[i].vm - 1;
+        if (timeline->items[item].fired && !judge_migration(timeline->judge, item)->ended) {
+            return false;
+        }
+    }
+    return order->kind == HOST_RETURN || (order->kind == HOST_DRAIN && !order->moves_the_rest);
+}
+
 static void follow_cluster(struct given_order *given)
 {
     const struct world *world = given->item->timeline->world;
@@ -266,10 +281,13 @@ static void follow_cluster(struct given_order *given)
     if (given->order.kind == HOST_DRAIN && given->host_incarnation != 0 &&
         (!machine_is_on(host) || machine_incarnation(host) != given->host_incarnation)) {
         end_by(given, given->order.host, "failed", "lost power");
-    } else if (count_silence(given, lacks_quorum || lacks_memory) >= ORDER_PATIENCE_NS) {
+    } else if (count_silence(given, lacks_quorum || lacks_memory || stands_still(given)) >=
+               ORDER_PATIENCE_NS) {
         end(given, ORDER_IN_DOUBT,
             lacks_quorum ? "the cluster lost its quorum, and may still carry the order out"
-                         : "the node has no memory for the order, and may still carry it out");
+            : lacks_memory
+                ? "the node has no memory for the order, and may still carry it out"
+                : "its migrations stood still, and the cluster may still carry the order out");
     }
 }
 

@@ -6,7 +6,8 @@
  *      one with quorum gets it, and it fails when none is left.
  *  H2. One in a node's store fails when that node loses power, and so does the drain of a member.
  *  H3. One whose node hangs, or whose cluster has no quorum, fails as lost_nodes.h says. So does
- *      the drain of a member that has no memory for it. */
+ *      the drain of a member that has no memory for it, and a return with no migration under way
+ *      for as long. */
 #ifndef ORRERY_TESTBED_RUN_HOST_ORDERS_H
 #define ORRERY_TESTBED_RUN_HOST_ORDERS_H
 
