@@ -1,6 +1,7 @@
 /* testbed/actions/action_disks.c - `add-disk`, `remove-disk`, `set-controllers`, `move-storage` and
  * `resize-disk`: the orders of cluster/disks/disk_orders.h. */
 #include "cluster/disks/disk_orders.h"
+#include "cluster/disks/disks_records.h"
 #include "testbed/actions/replica_order.h"
 #include "testbed/judge/judge_layouts.h"
 #include "testbed/language/loader.h"
@@ -540,8 +541,22 @@ RT_BLOCKS static enum rt_error move_work(struct timeline_item *item, struct worl
 
 static void move_start(struct timeline_item *item)
 {
+    order_prepares(item);
     order_run(item, node_of(item), move_work);
 }
+
+static void take_equal(void *context, const struct record *record)
+{
+    const struct change *change = timeline_arguments(context);
+    if (record->values[0] == change->vm) {
+        order_may_commit(context);
+    }
+}
+
+static const struct reading move_readings[] = {
+    READS(disks_record_kinds[DISKS_EQUAL], take_equal),
+    {0},
+};
 
 static void move_subject(struct report_text *text, const struct scenario *scenario,
                          const struct scenario_item *item)
@@ -593,7 +608,8 @@ static const struct schema_map move_map = {
     .bytes = sizeof(struct change),
     KEYS(move_keys),
     .meaning = "Moves a VM's disks to another disk, LUN or shared volume while the VM runs on its "
-               "node. All switch at once; after a failure or `cancel`, all stay where they were.",
+               "node. All switch at once; after `cancel`, or a failure that is not in doubt, all "
+               "stay where they were.",
 };
 
 const struct action action_move_storage = {
@@ -605,6 +621,7 @@ const struct action action_move_storage = {
     .properties = &judge_storage_move_properties,
     .can_be_cancelled = true,
     .start = move_start,
+    .readings = move_readings,
     .subject = move_subject,
     ORDER_ACTION,
 };

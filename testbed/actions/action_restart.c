@@ -4,6 +4,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/run/vm_orders.h"
+#include "testbed/world/service_vms.h"
 
 struct restart {
     const struct yaml_node *source;
@@ -50,9 +51,14 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-static void on_ended(void *item, const struct vm_order *order)
+static void on_ended(void *context, const struct vm_order *order)
 {
-    if (order->err == RT_OK) {
+    struct timeline_item *item = context;
+    struct vms_vm *record = world_vm_record(item->timeline->world, order->node, order->vm);
+    if (order->err == RT_OK && record != NULL && vms_instance(record) == NULL) {
+        order_end(item, ORDER_SUCCEEDED,
+                  "the guest stopped, but its node lost the VM and left the boot to the cluster");
+    } else if (order->err == RT_OK) {
         order_succeed(item);
     } else {
         order_end(item, order->err == RT_REFUSED ? ORDER_REFUSED : ORDER_FAILED, "%s", order->why);
@@ -74,6 +80,7 @@ static void start(struct timeline_item *item)
     if (node == SIM_NONE) {
         order_end(item, ORDER_REFUSED, "the VM is not running");
     } else {
+        order_prepares(item); /* the guest loses its memory with the node in any case */
         order_follow(item, node);
     }
 }

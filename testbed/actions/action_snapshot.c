@@ -126,8 +126,23 @@ RT_BLOCKS static enum rt_error take(struct timeline_item *item, struct world_mac
 
 static void start_take(struct timeline_item *item)
 {
+    order_prepares(item);
     snapshot_order_start(item, take);
 }
+
+/* A snapshot without a name is merged away. */
+static void take_step(void *context, const struct record *record)
+{
+    const struct snapshot_action *action = timeline_arguments(context);
+    if (record->values[0] == action->vm && strcmp(record->text, "name") == 0) {
+        order_may_commit(context);
+    }
+}
+
+static const struct reading take_readings[] = {
+    READS(snapshot_record_kinds[SNAPSHOT_STEP], take_step),
+    {0},
+};
 
 static void subject_of_take(struct report_text *text, const struct scenario *scenario,
                             const struct scenario_item *item)
@@ -144,6 +159,7 @@ const struct action action_snapshot = {
     .create = snapshot_order_want_folder,
     .check = check_take,
     .start = start_take,
+    .readings = take_readings,
     .subject = subject_of_take,
     ORDER_ACTION,
 };

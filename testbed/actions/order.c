@@ -5,6 +5,7 @@
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/values.h"
 #include "testbed/report/teller.h"
+#include "testbed/run/delivery.h"
 #include "testbed/world/node_services.h"
 
 #include <stdarg.h>
@@ -21,6 +22,7 @@ struct order {
     uint64_t incarnation; /* of the node when it got the order */
     const char *how;      /* NULL until the end */
     bool is_followed, insists, awaits_memory;
+    bool only_prepares; /* R2 */
 };
 
 static struct order *order_of(struct timeline_item *item)
@@ -33,22 +35,26 @@ static struct order *order_of(struct timeline_item *item)
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
-void order_end(struct timeline_item *item, enum order_outcome outcome, const char *reason, ...)
+static void end_as(struct timeline_item *item, const char *outcome, const char *reason)
 {
     struct world *world = item->timeline->world;
     struct order *order = order_of(item);
     if (order->how != NULL || item->ended) {
         return;
     }
+    order->how = arena_print(&world->arena, "%s%s%s", outcome, reason[0] != 0 ? ": " : "", reason);
+    item->trigger = sim_cause(world->sim);
+    sim_event_arm(world->sim, item->event, sim_now(world->sim));
+}
+
+void order_end(struct timeline_item *item, enum order_outcome outcome, const char *reason, ...)
+{
     char text[RECORD_TEXT_MAX + 1];
     va_list arguments;
     va_start(arguments, reason);
     (void)vsnprintf(text, sizeof text, reason, arguments);
     va_end(arguments);
-    order->how =
-        arena_print(&world->arena, "%s%s%s", outcomes[outcome], text[0] != 0 ? ": " : "", text);
-    item->trigger = sim_cause(world->sim);
-    sim_event_arm(world->sim, item->event, sim_now(world->sim));
+    end_as(item, outcomes[outcome], text);
 }
 
 void order_succeed(struct timeline_item *item)
@@ -77,11 +83,29 @@ bool order_lost_node(struct timeline_item *item)
     return !machine_is_on(machine) || machine_incarnation(machine) != order_of(item)->incarnation;
 }
 
+/* The last records of a real process may arrive after its end. */
+void order_prepares(struct timeline_item *item)
+{
+    order_of(item)->only_prepares = item->timeline->world->stand_in == NULL;
+}
+
+void order_may_commit(struct timeline_item *item)
+{
+    order_of(item)->only_prepares = false;
+}
+
 void order_go_on(struct timeline_item *item)
 {
-    if (order_lost_node(item)) {
-        order_end(item, ORDER_FAILED, "%s lost power",
-                  item->timeline->world->nodes[item->target].name);
+    struct world *world = item->timeline->world;
+    if (!order_lost_node(item) || order_of(item)->how != NULL) {
+        return;
+    }
+    const char *node = world->nodes[item->target].name;
+    if (order_of(item)->only_prepares) {
+        order_end(item, ORDER_FAILED, "%s lost power", node);
+    } else {
+        end_as(item, ORDER_IN_DOUBT,
+               arena_print(&world->arena, "%s lost power, and may have committed the order", node));
     }
 }
 
@@ -256,6 +280,9 @@ void order_tell(const struct teller *teller, uint32_t item)
         report_add(&text, "was refused");
     } else if (outcome_of(facts) == ORDER_SUCCEEDED && facts->ended_at == facts->started_at) {
         report_add(&text, "took effect at once");
+    } else if (strncmp(facts->how, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)) == 0) {
+        report_add(&text, ORDER_IN_DOUBT " after %s",
+                   report_time(facts->ended_at - facts->started_at, figure));
     } else {
         report_add(&text, "%s %s", outcome_of(facts) == ORDER_FAILED ? "failed after" : "took",
                    report_time(facts->ended_at - facts->started_at, figure));

@@ -12,6 +12,8 @@
  *  R1. The first end counts. It is recorded in the next wave, so tasks and readings may call
  *      order_end.
  *  R2. An order is refused if its node is off, and fails if the node loses power before the end.
+ *      That failure is in doubt, because the order may have been committed, unless the action
+ *      knows better (order_prepares).
  *  R3. item->state, item->target and item->event belong to this module. An action may arm the
  *      event while it is not queued, if its `wake` calls order_wake; this module may then move it.
  *  R4. In a real run an order goes to the process of its node, which runs `work`, or else calls
@@ -48,6 +50,10 @@ uint32_t order_request(const struct timeline_item *item);
  * again, it follows to another. */
 void order_follow(struct timeline_item *item, uint32_t node);
 bool order_is_followed(struct timeline_item *item);
+/* R2: from the first call to the second, a loss of power leaves nothing of the order. The second
+ * belongs in the reading of a record that comes before the commit. */
+void order_prepares(struct timeline_item *item);
+void order_may_commit(struct timeline_item *item);
 void order_succeed(struct timeline_item *item);
 __attribute__((format(printf, 3, 4))) void order_end(struct timeline_item *item,
                                                      enum order_outcome outcome, const char *reason,

@@ -4,7 +4,6 @@
 #include "testbed/actions/order.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/real/calls.h"
-#include "testbed/run/delivery.h"
 #include "testbed/run/lost_nodes.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_layouts.h"
@@ -203,14 +202,12 @@ static void start_there(struct timeline_item *item)
 /* The id of an order for power is its member's, so no other member can be asked for the result. */
 static void go_on_there(struct timeline_item *item)
 {
-    struct world *world = item->timeline->world;
-    if (order_lost_node(item) && lost_nodes_may_commit(item)) {
-        timeline_say_end(item, arena_print(&world->arena,
-                                           ORDER_IN_DOUBT
-                                           ": %s lost power, and may have committed the order",
-                                           world->nodes[item->target].name));
-    } else {
+    bool is_task = action_of(timeline_scenario_item(item))->common_properties == &order_properties;
+    if (is_task || lost_nodes_may_commit(item)) {
         order_go_on(item);
+    } else if (order_lost_node(item)) {
+        order_end(item, ORDER_FAILED, "%s lost power",
+                  item->timeline->world->nodes[item->target].name);
     }
 }
 

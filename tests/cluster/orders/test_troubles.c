@@ -139,3 +139,18 @@ Test(troubles, every_order_ends_and_tells_the_truth)
         }
     }
 }
+
+Test(troubles, a_restart_says_that_it_did_not_see_the_boot)
+{
+    static const char rest[] =
+        "  - {at: 10s, restart: a, as: it}\n"
+        "  - {at: 10015ms, evict: n2}\n"
+        "end: {when: it.end, at-most: 1min}\nexpect: [a.state == powered-down]\n";
+    struct scenario_run run;
+    const char *how = "";
+    scenario_run_open(&run, rest, in_cluster, rest);
+    (void)judge_action_end(run_judge(run.run), scenario_find(run.scenario, "it").index, &how);
+    scenario_run_verdicts(&run, rest, "p");
+    cr_expect(starts_with(how, "succeeded: the guest stopped, but"), "%s", how);
+    scenario_run_close(&run);
+}
