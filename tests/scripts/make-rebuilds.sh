@@ -70,6 +70,18 @@ made ' LTO ' 0 'a cold file changed'
 touch sim/one.h
 expect_exit 0 make LTO=1
 made ' LTO ' 1 'a header of a hot file changed'
+
+# Kept counts spare the counting, but only for the sources that were counted.
+expect_exit 0 make counts
+rm -r build
+expect_exit 0 make LTO=1 check-counts all
+made ' RUN ' 0 'the counts are kept'
+[[ -s build/hot/sim/kernel/one.gcda ]] || fail 'the kept counts were not unpacked'
+echo '/* changed */' >>sim/one.h
+expect_exit 2 make check-counts
+expect_exit 0 make LTO=1
+made ' RUN ' 1 'the counts are of older sources'
+
 expect_exit 0 make V=files LTO=0
 made ' CC ' 0 'without link-time optimisation'
 made ' LINK ' 1 'without link-time optimisation'
