@@ -11,6 +11,13 @@ expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Windows.ps1" --r
     --set clusters.prod.quorum=static --set clusters.prod.witness=none
 expect_said 'all steps hold'
 
+expect_exit 4 "$orrery" script "$data/cluster.yaml" "$data/Test-Needs.ps1" --junit needs.xml \
+    --set sans.array.luns.spare=1GiB --set vms.web.failover.failback=1h --set 'vms.web.failover.preferred-owners=[hv1]'
+expect_said 'mail is Saved'
+diff <(grep -n '# need$' "$data/Test-Needs.ps1" | cut -d: -f1) \
+    <(sed -n 's/.*<error message="Test-Needs.ps1:\([0-9]*\): .*/\1/p' needs.xml | sort -nu) >changes ||
+    fail "other lines are needs: $(cat changes)"
+
 [[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
 expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Cmdlets.ps1" --reboot-time 10s
 expect_said 'all steps hold'

@@ -59,12 +59,23 @@ function Suspend-ClusterNode {
     }
 }
 
+# A VM with a `failback` goes to its preferred owners by itself, whatever the node was resumed with.
+function Test-Failback([ClusterNode] $Node, [ResumeClusterNodeFailbackType] $Failback) {
+    foreach ($vm in [Orrery.World]::Vms.Where{ $_.Cluster -eq $Node.Part.Cluster -and $_.Has('failover.failback') }) {
+        $group = [ClusterGroup]::new($vm, 'VirtualMachine')
+        if ($Failback -eq 'NoFailback' -and $group.PreferredOwners -contains $Node.Part.Key -and $Node -ne $group.OwnerNode) {
+            [void] [Orrery.Needs]::Add("keeping $group from its failback to $Node is not simulated")
+        }
+    }
+}
+
 <#
 .SYNOPSIS
 Ends the pause of a node. With -Failback Immediate the VMs of its drain start to move back.
 .DESCRIPTION
 The cmdlet does not wait for the VMs. With -Failback Policy, those with a `failback` in the
-scenario come back by themselves. A node that is down or not paused is an error.
+scenario come back by themselves. A node that is down or not paused is an error. To fetch the VMs of
+a node that was resumed without them is a need.
 #>
 function Resume-ClusterNode {
     [CmdletBinding()]
@@ -75,11 +86,15 @@ function Resume-ClusterNode {
         [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
         foreach ($node in Find-Subject $PSCmdlet) {
+            if ($node.State -eq 'Up' -and $Failback -ne 'NoFailback' -and $node.AwaitsFailback) {
+                [Orrery.Session]::Lack($PSCmdlet, "a failback to $node, which has been resumed already, is not simulated")
+            }
             if ($node.State -ne 'Paused') {
                 [Orrery.Session]::Fail($PSCmdlet, "Could not resume ${node}: the node is $($node.State -eq 'Up' ? 'not paused' : 'down').", $node)
                 continue
             }
             $drain = $node.Drain
+            if ($drain) { Test-Failback $node $Failback }
             if (-not (Invoke-OrreryOrder $PSCmdlet "resume $node" @{ 'resume-node' = $node.Part.Key })) { continue }
             if ($Failback -eq 'Immediate' -and $drain) { [void] [Orrery.Order]::new(@{ return = $drain.GivenName }) }
             $node
@@ -125,6 +140,10 @@ function Start-ClusterNode {
             $part = [Orrery.World]::Computer($one)
             if (-not [Orrery.World]::Answers($part) -or $part.Kind -ne 'nodes' -or -not $part.Cluster) {
                 [Orrery.Session]::Fail($PSCmdlet, "Could not start ${one}: no node of that name answers.", $one)
+                continue
+            }
+            if ($Cluster -and $part.Cluster -ne ([Orrery.World]::Named([Orrery.World]::Clusters, $Cluster) ?? ([Orrery.World]::Computer($Cluster))?.Cluster)) {
+                [Orrery.Session]::Fail($PSCmdlet, "Could not start ${one}: it is no node of $Cluster.", $one)
                 continue
             }
             if ($PreventQuorum -and -not (Invoke-OrreryOrder $PSCmdlet "start $part" @{ 'prevent-quorum' = $part.Key })) { continue }
@@ -195,12 +214,12 @@ function Stop-Cluster {
 
 <#
 .SYNOPSIS
-Starts the cluster service of all nodes on which Stop-Cluster or Stop-ClusterNode has stopped it.
+Starts the cluster service of all nodes on which Stop-Cluster or Stop-ClusterNode has stopped it, and waits for quorum.
 #>
 function Start-Cluster {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [Alias('Cluster')] [ValidateNotNullOrEmpty()] [string] $Name,
-        [Alias('ips')] [Orrery.NotSimulated()] [switch] $IgnorePersistentState, [int] $Wait = 120)
+        [Alias('ips')] [Orrery.NotSimulated()] [switch] $IgnorePersistentState, [int] $Wait = -1)
     [Orrery.Session]::Refuse($PSCmdlet)
     $part = [Orrery.World]::Named([Orrery.World]::Clusters, $Name) ?? ([Orrery.World]::Computer($Name))?.Cluster
     if ($part) {

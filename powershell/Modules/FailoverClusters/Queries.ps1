@@ -9,6 +9,7 @@ function Get-Cluster {
     [CmdletBinding()]
     param([Parameter(Position = 0, ValueFromPipeline)] [Alias('Cluster')] [ValidateNotNullOrEmpty()] [string[]] $Name, [string] $Domain)
     process {
+        if ($Domain -and $Domain -notin 'orrery', [Orrery.World]::Domain) { [Orrery.Needs]::Assume("the domain $Domain is taken for that of the scenario") }
         if ($Domain -and -not $Name) { $PSBoundParameters.Name = '*' }
         [Find]::Clusters($PSCmdlet, 'Name')
     }
@@ -58,7 +59,12 @@ function Get-ClusterResourceType {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $Name,
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
-    process { [Find]::ResourceTypes($PSCmdlet) }
+    process {
+        foreach ($pattern in $Name) {
+            if (-not ([ClusterResourceType]::Names -like $pattern)) { [Orrery.Session]::Lack($PSCmdlet, "the resource type '$pattern' is not simulated") }
+        }
+        [Find]::ResourceTypes($PSCmdlet)
+    }
 }
 
 <#
@@ -110,8 +116,10 @@ function Get-ClusterSharedVolumeState {
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $Name, [ValidateNotNullOrEmpty()] [string[]] $Node,
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
+        $only = $InputObject -is [ClusterNode] ? $InputObject : $null
+        if ($only) { $PSBoundParameters.InputObject = $only.Cluster }
         foreach ($volume in [Find]::Volumes($PSCmdlet)) {
-            foreach ($member in [Find]::Members($PSCmdlet, $volume.Cluster, 'Node').Where{ $_.State -ne 'Down' }) {
+            foreach ($member in [Find]::Members($PSCmdlet, $volume.Cluster, 'Node').Where{ $_.State -ne 'Down' -and (-not $only -or $_ -eq $only) }) {
                 $reason = $volume.ReasonOf($member.Part)
                 $isAsked = $volume.Cluster.Part.Texts('nodes').Where{ $volume.ReasonOf([Orrery.World]::Get($_)) -eq 'administrator' }
                 $state = switch ($volume.WayOf($member.Part)) {
@@ -144,10 +152,14 @@ function Get-ClusterQuorum {
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject)
     process {
         foreach ($core in [Find]::Groups($PSCmdlet).Where{ $_.GroupType -eq 'Cluster' }) {
+            $type = if ($core.Part.Text('quorum') -eq 'disk-only') { 'DiskOnly' }
+            elseif ($core.Cluster.ClusterFunctionalLevel -ge 9) { 'Majority' }
+            elseif (-not $core.Witness) { 'NodeMajority' }
+            else { $core.Witness[0].Lun ? 'NodeAndDiskMajority' : 'NodeAndFileShareMajority' }
             New-OrreryRecord Microsoft.FailoverClusters.PowerShell.ClusterQuorumSettings $core.Cluster.Name ([ordered]@{
                     Cluster        = $core.Cluster
                     QuorumResource = $core.Witness ? $core.Witness[0] : $null
-                    QuorumType     = $core.Part.Text('quorum') -eq 'disk-only' ? 'DiskOnly' : 'Majority'
+                    QuorumType     = $type
                 })
         }
     }
@@ -155,13 +167,18 @@ function Get-ClusterQuorum {
 
 <#
 .SYNOPSIS
-Gets nothing: a simulated cluster sees only the disks that it uses.
+Gets nothing if the cluster uses all LUNs that its nodes see. A spare one is a need.
 #>
 function Get-ClusterAvailableDisk {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string] $Cluster, [switch] $All, [Orrery.NotSimulated()] [psobject] $Disk,
-        [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject)
-    process { [void] [Find]::Nodes($PSCmdlet) }
+    param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string] $Cluster, [Orrery.NotSimulated()] [switch] $All,
+        [Orrery.NotSimulated()] [psobject] $Disk, [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject)
+    process {
+        foreach ($node in [Find]::Nodes($PSCmdlet)) {
+            $spare = [Orrery.Disk]::On($node.Part).Where{ $_.IsSpare }
+            if ($spare) { [Orrery.Session]::Lack($PSCmdlet, "$($spare[0].Part.Key) as an available disk is not simulated") }
+        }
+    }
 }
 
 # The groups or resources that Get-ClusterOwnerNode and Set-ClusterOwnerNode are about.

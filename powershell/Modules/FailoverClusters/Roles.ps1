@@ -36,6 +36,7 @@ function Move-Group([Management.Automation.PSCmdlet] $Cmdlet, [ClusterGroup] $Gr
         $Group.GiveTo($targets[0])
         return $Group
     }
+    if ($Type -eq 'TurnOff') { [Microsoft.HyperV.PowerShell.VirtualMachine]::Of($Group.Part).CheckTurnOff() }
     $target = if ($isNamed -or $Type -eq 'Quick') { $targets | Sort-Object { $_.Part.Amount('memory.free') } -Descending -Top 1 }
     $order = [Orrery.Order]::new((Get-MoveItem $Group $target $Type))
     if ($order.Complete($Cmdlet, "move $Group", $Wait)) {
@@ -66,7 +67,6 @@ function Move-ClusterVirtualMachineRole {
             if ($group.IsCoreGroup) {
                 [Orrery.Session]::Fail($PSCmdlet, "Could not move ${group}: it has no virtual machine.", $group)
             } elseif (-not $Cancel) {
-                if ($MigrationType -eq 'TurnOff') { [Microsoft.HyperV.PowerShell.VirtualMachine]::Of($group.Part).CheckTurnOff() }
                 Move-Group $PSCmdlet $group $MigrationType $Wait
             } elseif (-not ($move = $group.Move)) {
                 if ($group.State -eq 'Pending') { [Orrery.Session]::Lack($PSCmdlet, "cancelling a move of $group that a drain or the cluster has begun is not simulated") }
@@ -81,7 +81,7 @@ function Move-ClusterVirtualMachineRole {
 
 <#
 .SYNOPSIS
-Moves a group to another node. A VM that runs goes by quick migration, and is down meanwhile.
+Moves a group to another node. A VM that runs is saved, shut down or turned off for that, as its `offline-action` says.
 #>
 function Move-ClusterGroup {
     [CmdletBinding()]
@@ -90,7 +90,11 @@ function Move-ClusterGroup {
         [Orrery.NotSimulated()] [switch] $IgnoreAffinityRule, [int] $Wait = -1,
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
-        if (Test-Subject $PSCmdlet) { foreach ($group in [Find]::Groups($PSCmdlet)) { Move-Group $PSCmdlet $group Quick $Wait } }
+        if (-not (Test-Subject $PSCmdlet)) { return }
+        foreach ($group in [Find]::Groups($PSCmdlet)) {
+            $action = $group.IsCoreGroup ? 'save' : $group.Part.Text('failover.offline-action')
+            Move-Group $PSCmdlet $group (@{ save = 'Quick'; 'shut-down' = 'Shutdown'; 'turn-off' = 'TurnOff' }[$action]) $Wait
+        }
     }
 }
 
@@ -98,7 +102,7 @@ function Move-ClusterGroup {
 function Switch-Role([Management.Automation.PSCmdlet] $Cmdlet, [ClusterObject[]] $Roles, [bool] $On, [int] $Wait) {
     foreach ($role in $Roles) {
         $vm = $role.Part
-        if ($vm.Kind -ne 'vms') {
+        if ($vm.Kind -ne 'vms' -or ($role -is [ClusterResource] -and $role.ResourceType.Name -ne 'Virtual Machine')) {
             if ($On -and $role.State -ne 'Failed') { $role; continue }
             [Orrery.Session]::Lack($Cmdlet, "starting and stopping '$role' is not simulated")
         }
@@ -109,6 +113,7 @@ function Switch-Role([Management.Automation.PSCmdlet] $Cmdlet, [ClusterObject[]]
         if (-not $machine.IsActive) { $role; continue }
         [void] [Microsoft.HyperV.PowerShell.Replica]::Unstarted.Remove($vm)
         if ($vm.Word('group') -ne $goal) {
+            if ($On) { $machine.CheckStart() }
             if (-not ($order = Invoke-OrreryOrder $Cmdlet "bring $role $goal" $item $Wait)) { continue }
             if (-not $On) { $machine.TakeOffline($order) }
         }
@@ -132,7 +137,7 @@ function Start-ClusterGroup {
 
 <#
 .SYNOPSIS
-Takes the VM of a group offline. One whose `offline-action` is `save` then shows as Saved, but it will boot anew.
+Takes the VM of a group offline. One whose `offline-action` is `save` then shows as Saved, and to start it again is a need.
 #>
 function Stop-ClusterGroup {
     [CmdletBinding()]
@@ -141,27 +146,35 @@ function Stop-ClusterGroup {
     process { if (Test-Subject $PSCmdlet) { Switch-Role $PSCmdlet ([Find]::Groups($PSCmdlet)) $false $Wait } }
 }
 
+# The resources or the shared volume that a cmdlet means.
+function Find-Resource([Management.Automation.PSCmdlet] $Cmdlet) {
+    $given = [Orrery.Given]::Value($Cmdlet, 'InputObject')
+    $name = [Orrery.Given]::Value($Cmdlet, 'Name')
+    $isVolume = $given -is [ClusterSharedVolume] -or ($name -and [Orrery.World]::Volumes.Where{ $_.Name -eq $name })
+    $isVolume ? [Find]::Volumes($Cmdlet) : [Find]::Resources($Cmdlet)
+}
+
 <#
 .SYNOPSIS
-Starts the VM to which a resource belongs.
+Starts a VM by its resource of the type Virtual Machine. Other resources are online unless they have failed.
 #>
 function Start-ClusterResource {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string] $Name, [switch] $IgnoreLocked, [string] $Reason,
         [Orrery.NotSimulated()] [switch] $IgnoreAffinityRule, [Orrery.NotSimulated()] [switch] $ChooseBestNode, [int] $Wait = -1,
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
-    process { if (Test-Subject $PSCmdlet) { Switch-Role $PSCmdlet ([Find]::Resources($PSCmdlet)) $true $Wait } }
+    process { if (Test-Subject $PSCmdlet) { Switch-Role $PSCmdlet @(Find-Resource $PSCmdlet) $true $Wait } }
 }
 
 <#
 .SYNOPSIS
-Shuts down the VM to which a resource belongs.
+Takes a VM offline by its resource of the type Virtual Machine, as Stop-ClusterGroup does.
 #>
 function Stop-ClusterResource {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string] $Name, [switch] $IgnoreLocked, [string] $Reason, [int] $Wait = -1,
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
-    process { if (Test-Subject $PSCmdlet) { Switch-Role $PSCmdlet ([Find]::Resources($PSCmdlet)) $false $Wait } }
+    process { if (Test-Subject $PSCmdlet) { Switch-Role $PSCmdlet @(Find-Resource $PSCmdlet) $false $Wait } }
 }
 
 <#
@@ -211,7 +224,10 @@ function Move-ClusterSharedVolume {
 # The shared volumes that a cmdlet means. -VolumeName is the path or the GUID of one.
 function Find-Volume([Management.Automation.PSCmdlet] $Cmdlet) {
     $given = [Orrery.Given]::Value($Cmdlet, 'InputObject')
-    if ($given -is [ClusterResource]) { [Orrery.Session]::Lack($Cmdlet, "the maintenance of '$given' is not simulated") }
+    $name = [Orrery.Given]::Value($Cmdlet, 'Name')
+    if ($given -is [ClusterResource] -or ($name -like 'Cluster Disk *' -and -not [Orrery.World]::Volumes.Where{ $_.Name -like $name })) {
+        [Orrery.Session]::Lack($Cmdlet, "the maintenance of '$($name ?? $given)', which is no shared volume, is not simulated")
+    }
     if (-not $Cmdlet.MyInvocation.BoundParameters.ContainsKey('VolumeName')) { return (Test-Subject $Cmdlet) ? [Find]::Volumes($Cmdlet) : @() }
     $path = "$([Orrery.Given]::Value($Cmdlet, 'VolumeName'))".TrimEnd('\')
     $found = [Find]::Volumes($Cmdlet).Where{ $path -in $_.SharedVolumeInfo[0].FriendlyVolumeName, $_.SharedVolumeInfo[0].Partition.Name.TrimEnd('\') }

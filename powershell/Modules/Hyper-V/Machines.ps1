@@ -39,6 +39,7 @@ function Switch-Machine([Management.Automation.PSCmdlet] $Cmdlet, [string] $Do, 
             Complete-OrreryOrder $Cmdlet "$Do $vm" $null $vm
         } else {
             if ([Orrery.Given]::Value($Cmdlet, 'TurnOff')) { $vm.CheckTurnOff() }
+            if ($Do -eq 'power-on') { $vm.CheckStart() }
             $verb = $Goal -eq 'Running' -and $state -like 'Paused*' ? 'resume' : $Do
             $order = [Orrery.Order]::new(@{ power = @{ machine = $vm.Part.Key; do = $verb } })
             if ($order.Name -and -not [Orrery.Given]::Value($Cmdlet, 'AsJob') -and $order.Wait(-1) -and -not $order.Failure -and
@@ -117,6 +118,7 @@ function Restart-VM {
     process {
         foreach ($one in [FindVM]::All($PSCmdlet, 'Name').Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
             if ($one.State -ne 'Running') { [Orrery.Session]::Fail($PSCmdlet, "Could not restart ${one}: it does not run.", $one); continue }
+            if ($Wait -and $AsJob) { [Orrery.Session]::Lack($PSCmdlet, 'Restart-VM -Wait as a job is not simulated') }
             $item = $Type -eq 'Reboot' ? @{ restart = @{ vm = $one.Part.Key } } : @{ power = @{ machine = $one.Part.Key; do = 'reboot' } }
             Complete-OrreryOrder $PSCmdlet "restart $one" ([Orrery.Order]::new($item)) $one
             if ($Wait) { Wait-Machine $PSCmdlet $one $Timeout }
@@ -125,8 +127,15 @@ function Restart-VM {
 }
 
 function Wait-Machine([Management.Automation.PSCmdlet] $Cmdlet, [VirtualMachine] $VM, [int] $Timeout) {
+    $for = [Orrery.Given]::Value($Cmdlet, 'For')
+    if ($for -in 'Reboot', 'MemoryOperations' -or ($for -eq 'IPAddress' -and -not $VM.NetworkAdapters) -or -not $VM.IsActive) {
+        [Orrery.Session]::Lack($Cmdlet, "waiting for the $($for ?? 'Heartbeat') of $VM on $($VM.ComputerName) is not simulated")
+    }
+    $began = [Orrery.Session]::Now
     if (-not [Orrery.Session]::WaitUntil("$($VM.Part.Key).state == running", $Timeout)) {
         [Orrery.Session]::Fail($Cmdlet, "$VM has not answered within $Timeout seconds.", $VM)
+    } elseif ($delay = [Orrery.Given]::Value($Cmdlet, 'Delay')) { # it is seen at the next look
+        [Orrery.Session]::Sleep([timespan]::FromSeconds(($delay - ([Orrery.Session]::Now - $began).TotalSeconds % $delay) % $delay))
     }
 }
 
@@ -138,7 +147,7 @@ function Wait-VM {
     [CmdletBinding(DefaultParameterSetName = 'Name')]
     param([Parameter(ParameterSetName = 'Name', Mandatory, Position = 0, ValueFromPipeline)] [Alias('VMName')] [string[]] $Name,
         [Parameter(ParameterSetName = 'VM', Mandatory, Position = 0, ValueFromPipeline)] [VirtualMachine[]] $VM,
-        [ValidateSet('Heartbeat', 'IPAddress')] [string] $For, [Alias('TimeoutSec')] [int] $Timeout = -1, [uint16] $Delay,
+        [ValidateSet('Heartbeat', 'IPAddress', 'Reboot', 'MemoryOperations')] [string] $For, [Alias('TimeoutSec')] [int] $Timeout = -1, [uint16] $Delay,
         [Orrery.NotSimulated()] [switch] $AsJob, [switch] $Passthru, [ValidateNotNullOrEmpty()] [string[]] $ComputerName,
         [string[]] $CimSession, [pscredential[]] $Credential)
     process {
@@ -150,7 +159,12 @@ function Wait-VM {
 }
 
 # The shared volume that a path lies on, or 'local'.
-function Get-Place([VirtualMachine] $VM, [string] $Path) {
+function Get-Place([Management.Automation.PSCmdlet] $Cmdlet, [VirtualMachine] $VM, [string] $Path) {
+    if ($Path -match '^[\\/]{2}' -and -not $Path.StartsWith([Orrery.Drive]::Root)) { [Orrery.Session]::Lack($Cmdlet, "disks on the share $Path are not simulated") }
+    if ([Orrery.Given]::Value($Cmdlet, 'RemoveSourceUnmanagedVhds') -and $VM.HardDrives.Where{ $_.ParentPath }) {
+        [Orrery.Session]::Lack($Cmdlet, "deleting the parent disks of $VM is not simulated")
+    }
+    $Path = $Path.Replace([Orrery.Drive]::Root, 'C:')
     if ($Path -notmatch '^.:[\\/]ClusterStorage[\\/]([^\\/]+)') { return 'local' }
     $key = "$(($VM.Host.Cluster)?.Key)/$($Matches[1])"
     [Orrery.World]::Volumes.Where{ $_.Key -eq $key }.ForEach{ $_.Key } + $key | Select-Object -First 1
@@ -177,7 +191,7 @@ function Move-VM {
             if (-not $one.IsActive) { [Orrery.Session]::Lack($PSCmdlet, 'moving a replica is not simulated') }
             $item = @{ vm = $one.Part.Key; to = ([Orrery.World]::Computer($DestinationHost))?.Key ?? $DestinationHost }
             $action = $one.IsClustered -and $one.State -eq 'Off' ? 'fail-over' : 'live-migrate'
-            if ($IncludeStorage -or $DestinationStoragePath) { $item.storage = Get-Place $one $DestinationStoragePath }
+            if ($IncludeStorage -or $DestinationStoragePath) { $item.storage = Get-Place $PSCmdlet $one $DestinationStoragePath }
             $order = [Orrery.Order]::new(@{ $action = $item }, $item.ContainsKey('storage'))
             Complete-OrreryOrder $PSCmdlet "move $one" $order $one
             if (-not $AsJob) { [Orrery.Session]::Sleep([timespan]::FromMilliseconds(100)) } # until all nodes know
@@ -205,11 +219,20 @@ function Move-VMStorage {
         foreach ($one in [FindVM]::All($PSCmdlet, 'Name').Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
             if (-not $one.IsActive) { [Orrery.Session]::Lack($PSCmdlet, 'moving the disks of a replica is not simulated') }
             if (-not $Vhds -and -not $DestinationStoragePath) { [Orrery.Session]::Lack($PSCmdlet, 'Move-VMStorage is only simulated with -DestinationStoragePath or -Vhds') }
+            $first = @($Vhds).Where{ $_ -and $one.HardDrives -and $_['SourceFilePath'] -eq $one.HardDrives[0].Path }
+            $beside = Get-Place $PSCmdlet $one ($first ? $first[0]['DestinationFilePath'] : $DestinationStoragePath ? $DestinationStoragePath : $one.Path)
+            foreach ($other in @($VirtualMachinePath, $SnapshotFilePath, $SmartPagingFilePath).Where{ $_ }) {
+                if ((Get-Place $PSCmdlet $one $other) -ne $beside) { [Orrery.Session]::Lack($PSCmdlet, "files of $one in $other, away from its first disk, are not simulated") }
+            }
             foreach ($pair in $Vhds ?? @{ DestinationFilePath = $DestinationStoragePath }) {
-                $item = @{ vm = $one.Part.Key; to = Get-Place $one $pair['DestinationFilePath'] }
+                $item = @{ vm = $one.Part.Key; to = Get-Place $PSCmdlet $one $pair['DestinationFilePath'] }
                 if ($Vhds) {
                     $drive = $one.HardDrives.Where{ $_.Path -eq $pair['SourceFilePath'] }
                     if (-not $drive) { [Orrery.Session]::Fail($PSCmdlet, "'$($pair['SourceFilePath'])' is no disk of $one.", $one); continue }
+                    if (($pair['SourceFilePath'] -split '[\\/]')[-1] -ne ($pair['DestinationFilePath'] -split '[\\/]')[-1]) {
+                        [Orrery.Session]::Fail($PSCmdlet, "'$($pair['SourceFilePath'])' has to keep its name when it moves.", $one)
+                        continue
+                    }
                     $item.disk = $drive[0].Number
                 }
                 Complete-OrreryOrder $PSCmdlet "move the disks of $one" ([Orrery.Order]::new(@{ 'move-storage' = $item }, $true)) $one
@@ -310,7 +333,12 @@ function Get-VMNetworkAdapter {
         [Alias('VMCheckpoint')] [VMSnapshot] $VMSnapshot, [Parameter(Position = 1)] [Alias('VMNetworkAdapterName')] [string] $Name = '*',
         [switch] $ManagementOS, [switch] $All, [bool] $IsLegacy, [string] $SwitchName = '*',
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
-    process { [FindVM]::All($PSCmdlet).Where{ -not $ManagementOS -and -not $IsLegacy }.ForEach{ $_.NetworkAdapters }.Where{ $_.Name -like $Name -and $_.SwitchName -like $SwitchName } }
+    process {
+        $kinds = $PSBoundParameters.ContainsKey('IsLegacy') ? @($IsLegacy) : @($true, $false)
+        [FindVM]::All($PSCmdlet).Where{ -not $ManagementOS }.ForEach{ $_.NetworkAdapters }.Where{
+            $_.Name -like $Name -and $_.SwitchName -like $SwitchName -and $_.IsLegacy -in $kinds
+        }
+    }
 }
 
 <#
@@ -370,7 +398,8 @@ function Get-VMDvdDrive {
 .SYNOPSIS
 Gets the size and the type of a VM's disk. The differencing disks of checkpoints are not simulated.
 .DESCRIPTION
-The FileSize of a dynamic disk is known only while its guest has written nothing.
+The FileSize of a dynamic disk is known only while its guest has written nothing. A path that is in use
+can only be asked for on the host that uses it.
 #>
 function Get-VHD {
     [CmdletBinding(DefaultParameterSetName = 'Path')]
@@ -392,11 +421,15 @@ function Get-VHD {
             $drives = foreach ($one in $InputObject ? $InputObject.Path : $Path) {
                 $file = $one.Replace([Orrery.Drive]::Root, 'C:').Replace('/', '\')
                 $found = ($computers.ForEach{ [FindVM]::On($_) } + [Orrery.World]::Vms.ForEach{ [VirtualMachine]::Of($_) }).ForEach{ $_.HardDrives }.Where({
-                        $file.EndsWith($_.Path.Substring(2), 'OrdinalIgnoreCase') }, 'First')
+                        @($_.Path, $_.BasePath).Where{ $file.EndsWith($_.Substring(2), 'OrdinalIgnoreCase') } }, 'First')
                 if (-not $found -and $file -match '\.a?vhdx?$' -and [Orrery.World]::Vms.ForEach{ [VirtualMachine]::Of($_).HardDrives.ForEach{ $_.ParentPath } } -contains $file) {
                     [Orrery.Session]::Lack($PSCmdlet, "the parent disk $one is not simulated")
                 }
-                if ($found) { $found } else { [Orrery.Session]::Fail($PSCmdlet, "'$one' is no disk of a VM.", $one) }
+                $why = if (-not $found) { 'is no disk of a VM' }
+                elseif ($computers -contains $found[0].VM.Host) { $null }
+                elseif (-not $found[0].Volume) { "is on $($found[0].ComputerName)" }
+                elseif ($found[0].VM.State -notin 'Off', 'Saved') { "is in use on $($found[0].ComputerName)" }
+                if ($why) { [Orrery.Session]::Fail($PSCmdlet, "'$one' $why.", $one) } else { $found }
             }
         } else { return }
         foreach ($drive in $drives) {

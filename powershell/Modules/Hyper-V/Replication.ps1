@@ -2,13 +2,14 @@
 using namespace Microsoft.HyperV.PowerShell
 
 # The VMs of a cmdlet that have a replica. One that is named and has none is an error.
-function Find-Replicated([Management.Automation.PSCmdlet] $Cmdlet) {
+# A wildcard means only those whose state matches -States.
+function Find-Replicated([Management.Automation.PSCmdlet] $Cmdlet, [string] $States = '') {
     $isNamed = [Orrery.Given]::Texts($Cmdlet, 'VMName') -notmatch '[*?]' -or [Orrery.Given]::Values($Cmdlet, 'VM')
     if ([Orrery.Given]::Value($Cmdlet, 'ReplicationRelationshipType') -eq 'Extended') {
         [Orrery.Session]::Lack($Cmdlet, "$($Cmdlet.MyInvocation.MyCommand) -ReplicationRelationshipType Extended is not simulated")
     }
     foreach ($vm in [FindVM]::All($Cmdlet).Where{ -not $_.IsTest }) {
-        if ($vm.ReplicationMode -ne 'None') { $vm }
+        if ($vm.ReplicationMode -ne 'None') { if ($isNamed -or "$($vm.ReplicationState)$($vm.TestCopy ? ' Tested' : '')" -match $States) { $vm } }
         elseif ($isNamed) { [Orrery.Session]::Fail($Cmdlet, "Replication is not enabled for $vm.", $vm) }
     }
 }
@@ -61,8 +62,8 @@ function Measure-VMReplication {
     }
 }
 
-function Invoke-Replicate([Management.Automation.PSCmdlet] $Cmdlet, [string] $Do) {
-    foreach ($vm in (Find-Replicated $Cmdlet | Where-Object { [Orrery.Session]::Should($Cmdlet, $_.Name) })) {
+function Invoke-Replicate([Management.Automation.PSCmdlet] $Cmdlet, [string] $Do, [string] $States = '') {
+    foreach ($vm in (Find-Replicated $Cmdlet $States | Where-Object { [Orrery.Session]::Should($Cmdlet, $_.Name) })) {
         $item = @{ vm = $vm.Part.Key; do = $Do }
         if ($Do -in 'pause', 'resume' -and $vm.ReplicationMode -eq 'Replica') { $item.side = 'replica' }
         $server = [Orrery.Given]::Value($Cmdlet, 'ReplicaServerName')
@@ -105,12 +106,12 @@ function Resume-VMReplication {
         [Alias('Relationship')] [VMReplicationRelationshipType] $ReplicationRelationshipType, [Alias('Resync')] [switch] $Resynchronize,
         [switch] $Continue, [Alias('ResyncStart')] [Orrery.NotSimulated()] [datetime] $ResynchronizeStartTime, [switch] $AsJob,
         [switch] $Passthru, [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
-    process { Invoke-Replicate $PSCmdlet ($Resynchronize ? 'resync' : 'resume') }
+    process { Invoke-Replicate $PSCmdlet ($Resynchronize ? 'resync' : 'resume') ($Resynchronize ? '' : 'Suspended|Error|WaitingForStartResynchronize') }
 }
 
 <#
 .SYNOPSIS
-Counts cycles, missed cycles and errors from now on. Health, sizes and latencies stay as they are.
+Counts cycles, missed cycles and errors from now on. Sizes and latencies are needs from then on.
 #>
 function Reset-VMReplicationStatistics {
     [CmdletBinding(SupportsShouldProcess, DefaultParameterSetName = 'Name')]
@@ -161,7 +162,15 @@ function Start-VMInitialReplication {
         [Alias('IRTime')] [Orrery.NotSimulated()] [datetime] $InitialReplicationStartTime, [Orrery.NotSimulated()] [switch] $UseBackup,
         [switch] $AsJob, [switch] $Passthru, [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession,
         [pscredential[]] $Credential)
-    process { Invoke-Replicate $PSCmdlet resume }
+    process {
+        foreach ($one in (Find-Replicated $PSCmdlet ReadyForInitialReplication | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
+            if ($one.ReplicationState -ne 'ReadyForInitialReplication') {
+                [Orrery.Session]::Fail($PSCmdlet, "Could not start the first copy of ${one}: its replication is in the state $($one.ReplicationState).", $one)
+                continue
+            }
+            Complete-OrreryOrder $PSCmdlet "start the first copy of $one" ([Orrery.Order]::new(@{ replicate = @{ vm = $one.Part.Key; do = 'resume' } })) $one
+        }
+    }
 }
 
 <#
@@ -192,6 +201,9 @@ function Set-VMReplication {
     process {
         [Orrery.Session]::Refuse($PSCmdlet)
         if (-not $Reverse) { [Orrery.Session]::Lack($PSCmdlet, 'Set-VMReplication is only simulated with -Reverse') }
+        if ($AuthenticationType -eq 'Certificate' -or $CertificateThumbprint -or $ReplicaServerPort -notin 0, 80) {
+            [Orrery.Session]::Lack($PSCmdlet, 'replication is only simulated with Kerberos on port 80')
+        }
         Invoke-Replicate $PSCmdlet reverse
     }
 }
@@ -225,6 +237,8 @@ function Start-VMFailover {
         [pscredential[]] $Credential)
     process {
         foreach ($one in (Find-Replicated $PSCmdlet | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
+            if ($Prepare -and $AsTest) { [Orrery.Session]::Fail($PSCmdlet, '-Prepare and -AsTest exclude each other.', $one); continue }
+            if ($AsTest -and $AsJob) { [Orrery.Session]::Lack($PSCmdlet, 'a test failover as a job is not simulated') }
             if ($Prepare) { Start-Preparation $PSCmdlet $one; continue }
             if ($one.IsThird) { [Orrery.Session]::Lack($PSCmdlet, 'a failover to an extended replica is not simulated') }
             if ($one.ReplicationMode -ne 'Replica' -or $one.IsActive) {
@@ -257,7 +271,7 @@ function Complete-VMFailover {
         [Parameter(ParameterSetName = 'VM', Mandatory, Position = 0, ValueFromPipeline)] [VirtualMachine[]] $VM,
         [switch] $Passthru, [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process {
-        foreach ($one in (Find-Replicated $PSCmdlet | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
+        foreach ($one in (Find-Replicated $PSCmdlet FailedOverWaitingCompletion | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
             if (-not $one.IsActive) { [Orrery.Session]::Fail($PSCmdlet, "Could not complete the failover of ${one}: it has not failed over to $($one.ComputerName).", $one); continue }
             [void] [Replica]::Uncompleted.Remove($one.Part)
             if ($one.ReplicationState -eq 'FailedOver') { if ($Passthru) { $one }; continue }
@@ -278,7 +292,7 @@ function Stop-VMFailover {
         [switch] $AsJob, [switch] $Passthru, [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession,
         [pscredential[]] $Credential)
     process {
-        foreach ($one in (Find-Replicated $PSCmdlet | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
+        foreach ($one in (Find-Replicated $PSCmdlet 'PreparedForFailover|FailedOverWaitingCompletion|Tested' | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
             if ([Replica]::Prepared.Remove($one.Part)) { if ($Passthru) { $one }; continue }
             $order = $one.TestCopy ? [Replica]::TestOf($one.Part) : [Orrery.Order]::new(@{ 'fail-over' = @{ vm = $one.Part.Key; how = 'cancel' } })
             [void] [Replica]::Unstarted.Remove($one.Part)

@@ -98,6 +98,7 @@ public sealed class ClusterNode(Part part) : ClusterObject(part)
     Order Failback => LastDrain is Order drain && Order.Last("return", "drain", drain.GivenName) is Order back && back.IsAfter(drain) ? back : null;
     /// The drain since which it is paused, whoever gave the order.
     [Hidden, JsonIgnore] public Order Drain => LastDrain is Order drain && Failback == null && drain.IsAfter(Order.Last("resume-node", "node", Part.Key)) ? drain : null;
+    [Hidden, JsonIgnore] public bool AwaitsFailback => LastDrain != null && Failback == null;
     [Hidden, JsonIgnore] public ClusterGroup[] BusyGroups => Cluster.Groups.Where(group =>
         !group.IsCoreGroup && group.State != ClusterGroupState.Offline && Equals(group.OwnerNode)).ToArray();
 
@@ -267,7 +268,7 @@ public sealed class ClusterGroup(Part part, GroupType type) : ClusterObject(part
 
 public sealed class ClusterResourceType(Part cluster, string name) : ClusterObject(cluster)
 {
-    internal static readonly string[] Names =
+    public static readonly string[] Names =
         ["File Share Witness", "IP Address", "Network Name", "Physical Disk", "Virtual Machine", "Virtual Machine Configuration"];
     public override string Name => name;
     public string DisplayName => name;

@@ -120,10 +120,17 @@ public sealed class VirtualMachine(Part part, int site, bool isTest = false) : S
     {
         if (part.Text("failover.offline-action") == "turn-off")
             CheckTurnOff();
-        if (part.Text("failover.offline-action") != "save")
-            return;
-        saved[part] = order;
-        Needs.Assume("a VM that Windows would save is shut down, and will boot anew");
+        if (part.Text("failover.offline-action") == "save")
+            saved[part] = order;
+    }
+
+    bool PassesForSaved => saved.TryGetValue(part, out Order stop) && stop == Power;
+
+    /// Before an order starts it.
+    public void CheckStart()
+    {
+        if (PassesForSaved)
+            Needs.Add($"restoring {this} from its saved state is not simulated; it boots anew");
     }
 
     bool IsOn => State is VMState.Running or VMState.Paused or VMState.PausedCritical or VMState.Stopping;
@@ -142,19 +149,21 @@ public sealed class VirtualMachine(Part part, int site, bool isTest = false) : S
         "paused" => PowerIs("pause") ? VMState.Paused : IsCutOff ? VMState.PausedCritical
             : Order.Last("quick-migrate", "vm", part.Key)?.HasEnded == false ? VMState.Saving
             : IsMigrating || part.Amount("paused-for") < Session.Second ? VMState.Running : VMState.Paused,
-        _ when (bool)part.Details["saved"] || (saved.TryGetValue(part, out Order stop) && stop == Power) => VMState.Saved,
+        _ when (bool)part.Details["saved"] || PassesForSaved => VMState.Saved,
         _ => IsMigrating ? VMState.Saved : part.Word("group") == "pending" ? VMState.Starting : VMState.Off,
     };
     Order Power => Order.Last("power", "machine", part.Key);
     bool PowerIs(string verb) => Power?.Argument("power", "do").ToString() == verb;
     bool IsMigrating => (bool)part.Details["migrating"];
     bool IsCutOff => (bool)part.Details["lacks_storage"] || (part.Cluster != null && !Host.Is("quorum"));
+    bool IsBackedUp => Order.Begun("backup").Any(backup => !backup.HasEnded && HardDrives.Any(drive => backup.Texts("backup", "volume").Contains(drive.Volume?.Key)));
     bool Undergoes(string action) => Order.Last(action, "vm", part.Key)?.HasEnded == false;
 
     (string Code, string Text) Activity => !IsActive ? default
         : State == VMState.PausedCritical ? ("CannotConnectToStorage", "Cannot connect to virtual machine storage")
         : IsMigrating ? ("MigratingVirtualMachine", "Migrating virtual machine")
         : Undergoes("move-storage") ? ("StorageMigrationPhaseOne", "Moving storage")
+        : IsBackedUp ? ("BackingUpVirtualMachine", "Backing up virtual machine")
         : Undergoes("snapshot") ? ("CreatingSnapshot", "Creating checkpoint")
         : Undergoes("apply-snapshot") ? ("ApplyingSnapshot", "Applying checkpoint")
         : Undergoes("export") ? ("ExportingVirtualMachine", "Exporting virtual machine")
@@ -190,8 +199,8 @@ public sealed class VirtualMachine(Part part, int site, bool isTest = false) : S
         : MemoryDemand * (1 + MemorySetting("buffer", 0) / 1e9) > MemoryAssigned * 1.05 ? "Low" : "OK";
 
     public bool IsClustered => Host.Cluster != null && (part.Cluster != null || site != 0);
-    /// One of generation 2 has no IDE controller.
-    public int Generation => Host.Windows.ClusterLevel < 8 || HardDrives.Any(drive => drive.ControllerType == "IDE") ? 1 : 2;
+    /// One of generation 2 has no IDE controller and no legacy NIC.
+    public int Generation => Host.Windows.ClusterLevel < 8 || HardDrives.Any(drive => drive.ControllerType == "IDE") || NetworkAdapters.Any(nic => nic.IsLegacy) ? 1 : 2;
     public string Version => Replica.HostAt(part, 0).Windows.VMVersion;
     public string Notes => "";
     public DateTime CreationTime => Session.Epoch.AddYears(-1);
@@ -219,8 +228,9 @@ public sealed class VirtualMachine(Part part, int site, bool isTest = false) : S
     public string SnapshotFileLocation => Path;
     public string CheckpointFileLocation => Path;
     public string SmartPagingFilePath => Path;
-    public HardDiskDrive[] HardDrives => part.Details["disks"].AsArray()
-        .Select((disk, index) => (bool)disk["attached"] ? new HardDiskDrive(this, index, disk) : null).OfType<HardDiskDrive>().ToArray();
+    public HardDiskDrive[] HardDrives => DrivesAbove(ParentSnapshotName);
+    internal HardDiskDrive[] DrivesAbove(string checkpoint) => part.Details["disks"].AsArray()
+        .Select((disk, index) => (bool)disk["attached"] ? new HardDiskDrive(this, index, disk, checkpoint) : null).OfType<HardDiskDrive>().ToArray();
     public VMNetworkAdapter[] NetworkAdapters => part.Texts("nics").Select(network => new VMNetworkAdapter(this, World.Get(network))).ToArray();
     public object[] DVDDrives => [];
     public object[] FibreChannelHostBusAdapters => [];
@@ -257,7 +267,8 @@ public sealed class VirtualMachine(Part part, int site, bool isTest = false) : S
     };
 }
 
-public sealed class HardDiskDrive(VirtualMachine vm, int index, JsonNode disk) : VMObject(vm)
+/// `checkpoint` is the one that its changes are counted from, or null.
+public sealed class HardDiskDrive(VirtualMachine vm, int index, JsonNode disk, string checkpoint) : VMObject(vm)
 {
     protected override Shown Holder => VM;
     [Hidden, JsonIgnore] public int Number => index + 1;
@@ -279,7 +290,10 @@ public sealed class HardDiskDrive(VirtualMachine vm, int index, JsonNode disk) :
 
     public string Name => $"Hard Drive on {ControllerType} controller number {ControllerNumber} at location {ControllerLocation}";
     public string Id => $@"Microsoft:{VMId}\{index}";
-    public string Path => IsPassThrough ? $"Disk {DiskNumber}" : IsAtHome && disk["file"] != null ? PathOf(disk["file"])
+    public string Path => checkpoint == null || IsPassThrough ? BasePath
+        : $"{System.IO.Path.ChangeExtension(BasePath, null)}_{World.IdOf($"{Id} {checkpoint}")}.{((bool)disk["vhd"] ? "avhd" : "avhdx")}";
+    /// The file below the differencing disks of all checkpoints.
+    [Hidden, JsonIgnore] public string BasePath => IsPassThrough ? $"Disk {DiskNumber}" : IsAtHome && disk["file"] != null ? PathOf(disk["file"])
         : $@"{Folder}\disk{Number}.{((bool)disk["vhd"] ? "vhd" : "vhdx")}";
     public string ControllerType => (bool)disk["scsi"] ? "SCSI" : "IDE";
     int Slot => disk.Parent.AsArray().Take(index).Count(other => (bool)other["scsi"] == (bool)disk["scsi"]);
@@ -325,8 +339,8 @@ public sealed class VMNetworkAdapter(VirtualMachine vm, Part network) : VMObject
     public Guid SwitchId => network.Id;
     public bool Connected => true;
     public bool IsManagementOs => false;
-    public bool IsLegacy => false;
-    public bool IsSynthetic => true;
+    public bool IsLegacy => VM.Part.Text("guest.nic") == "ne2000";
+    public bool IsSynthetic => !IsLegacy;
     [JsonIgnore] public VMNetworkAdapterVlanSetting VlanSetting => new(this);
     public bool IsExternalAdapter => false;
     public string MacAddressSpoofing => "Off";
@@ -372,7 +386,7 @@ public sealed class VMSnapshot(VirtualMachine vm, JsonNode listed) : VMObject(vm
     public bool IsAutomaticCheckpoint => false;
     public string Notes => "";
     public string Path => VM.Path;
-    public HardDiskDrive[] HardDrives => VM.HardDrives;
+    public HardDiskDrive[] HardDrives => VM.DrivesAbove(ParentSnapshotName);
     public override string ToString() => Name;
 }
 
@@ -384,6 +398,7 @@ public sealed class VMReplication(VirtualMachine vm) : VMObject(vm)
     Part Part => VM.Part;
     long Count(int counter) => Figure(counters[counter]) - (resets.TryGetValue(Part, out var reset) ? reset.Counts[counter] : 0);
     long Figure(string name) => !VM.IsThird || name == "cycles" ? Part.Amount(VM.Leg + name) : throw Needs.Add("the statistics of an extended replica are not simulated");
+    long Statistic(string name) => !resets.ContainsKey(Part) ? Figure(name) : throw Needs.Add("the sizes and latencies of a replication since a reset are not simulated");
     public void ResetCounts() => resets[Part] = (Session.Now, counters.Select(name => Part.Amount("replica." + name)).ToArray());
 
     public string Name => VMName;
@@ -426,13 +441,13 @@ public sealed class VMReplication(VirtualMachine vm) : VMObject(vm)
     public DateTime? LReplTime => LastReplicationTime;
     public long PendingReplicationSize => Figure("log");
     public long PReplSize => PendingReplicationSize;
-    public long AverageReplicationSize => Figure("size.mean");
+    public long AverageReplicationSize => Statistic("size.mean");
     public long AvgReplSize => AverageReplicationSize;
-    public long MaximumReplicationSize => Figure("size.max");
+    public long MaximumReplicationSize => Statistic("size.max");
     public long MaxReplSize => MaximumReplicationSize;
-    public TimeSpan AverageReplicationLatency => Session.Span(Figure("latency.mean"));
+    public TimeSpan AverageReplicationLatency => Session.Span(Statistic("latency.mean"));
     public TimeSpan AvgLatency => AverageReplicationLatency;
-    public TimeSpan MaximumReplicationLatency => Session.Span(Figure("latency.max"));
+    public TimeSpan MaximumReplicationLatency => Session.Span(Statistic("latency.max"));
     public long SuccessfulReplicationCount => Count(0);
     public long SuccReplCount => SuccessfulReplicationCount;
     public long MissedReplicationCount => Count(1);

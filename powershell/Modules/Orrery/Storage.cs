@@ -41,6 +41,8 @@ public sealed record Disk(Part Computer, int Number, Part Part)
     public Part SharedVolume => VolumeOf(Part) is Part volume && volume.Cluster == Computer.Cluster ? volume : null;
     bool IsWitness => IsLun && Computer.Cluster?.Text("witness") == Part.Key;
     bool IsClustered => IsLun && (SharedVolume != null || IsWitness || GroupOf(Part) != null);
+    public bool IsSpare => IsLun && !IsClustered && VolumeOf(Part) == null && !DrivesOn(Part).Any() &&
+        World.Clusters.All(cluster => cluster.Text("witness") != Part.Key);
     bool IsOnline => !IsLun || IsReached(Part, Computer);
     /// A LUN that is no shared volume is mounted where its VMs are.
     bool IsMounted => !IsLun || SharedVolume != null || (IsWitness ? ClusterGroup.CoreOwner(Computer.Cluster) == Computer

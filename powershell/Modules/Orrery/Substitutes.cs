@@ -69,6 +69,12 @@ public static class Substitutes
                 case MemberExpressionAst { Static: true, Expression: TypeExpressionAst { TypeName: TypeName type } } member:
                     AdaptMember(member, type);
                     break;
+                case MemberExpressionAst { Static: true } member when Regex.IsMatch($"{member.Member}", "^(Now|UtcNow|Today|MachineName)$", RegexOptions.IgnoreCase):
+                    Needs.Add($"{member} would answer for the real computer", PlaceOf(node));
+                    break;
+                case InvokeMemberExpressionAst call when Regex.IsMatch($"{call.Member}", "^(InvokeScript|NewScriptBlock)$", RegexOptions.IgnoreCase):
+                    Needs.Add($"in the text given to {call.Member}, .NET would answer for the real computer", PlaceOf(node));
+                    break;
                 case PipelineAst { Background: true }:
                     Refuse(node, "a job that is started with &");
                     break;
@@ -205,6 +211,25 @@ public static class Substitutes
     public static class WmiTimes
     {
         public static DateTime ToDateTime(DateTime time) => time;
+    }
+}
+
+/// Stands in for Invoke-Expression, and adapts the text first. No public method runs a block in the
+/// caller's scope and passes its output on as it comes.
+[Cmdlet("Invoke", "OrreryExpression")]
+public sealed class InvokeExpression : PSCmdlet
+{
+    static readonly MethodInfo invoke = typeof(ScriptBlock).GetMethod("InvokeUsingCmdlet", BindingFlags.Instance | BindingFlags.NonPublic);
+
+    [Parameter(Position = 0, Mandatory = true, ValueFromPipeline = true)] public string Command { get; set; }
+
+    protected override void ProcessRecord()
+    {
+        if (invoke?.GetParameters() is not { Length: 7 } parameters)
+            throw Needs.Add("in this version of PowerShell, Invoke-Expression is not simulated");
+        object errors = Enum.Parse(parameters[2].ParameterType, "WriteToCurrentErrorPipe"), none = System.Management.Automation.Internal.AutomationNull.Value;
+        invoke.Invoke(Substitutes.Blocks.Create(Command), BindingFlags.DoNotWrapExceptions, null,
+            [this, false, errors, none, Array.Empty<object>(), none, Array.Empty<object>()], null);
     }
 }
 

@@ -76,7 +76,7 @@ public static class Drive
         HardDiskDrive[] drives = [.. World.Vms.SelectMany(vm => VirtualMachine.Of(vm).HardDrives).Where(drive => !drive.IsPassThrough && !drive.Path.Contains(".."))];
         foreach (string letter in drives.Select(drive => drive.Path[..1]).Where(letter => !Roots.ContainsKey(letter)))
             Roots[letter] = Directory.CreateDirectory($"{Path.GetDirectoryName(Session.Setting("NOTES"))}/{letter}").FullName;
-        disks = drives.DistinctBy(drive => drive.Path).ToDictionary(drive => RealPath(drive.Path));
+        disks = drives.DistinctBy(drive => drive.BasePath).ToDictionary(drive => RealPath(drive.BasePath));
         foreach (string file in before.Keys.Except(disks.Keys).Where(file => File.Exists(file) && new FileInfo(file).Length == 0))
             File.Delete(file);
         foreach (string file in disks.Keys.Except(before.Keys))
@@ -94,7 +94,8 @@ public static class Drive
     }
 
     /// Whether it lies on a share, on an unknown drive, or among the files of Windows and its programs.
-    public static bool IsForeign(string path) => path.StartsWith(@"\\") || path.StartsWith("//") || (path is [_, ':', ..] && !Roots.ContainsKey(path[..1])) ||
+    public static bool IsForeign(string path) => Regex.IsMatch(path, @"\.avhdx?$", RegexOptions.IgnoreCase) ||
+        path.StartsWith(@"\\") || path.StartsWith("//") || (path is [_, ':', ..] && !Roots.ContainsKey(path[..1])) ||
         Regex.IsMatch(path.Replace(Root, "C:").Replace('/', '\\'), @"^C:\\(Program Files|Windows\\(?!Temp|Logs))", RegexOptions.IgnoreCase);
 
     /// Where .NET finds a file that a script names.

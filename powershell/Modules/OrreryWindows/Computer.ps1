@@ -78,6 +78,7 @@ function Enter-OrreryShell {
     }
     foreach ($name in $aliases.Keys) { Set-Alias $name $aliases[$name] -Scope Global -Force }
     $MyInvocation.MyCommand.Module.ExportedFunctions.Values.ForEach{ $script:replacements[$_.Name] = $_ }
+    $script:replacements['Invoke-Expression'] = Get-Command Invoke-OrreryExpression
     Watch-Lookup $ExecutionContext.InvokeCommand
     $global:Error.Clear()
 }

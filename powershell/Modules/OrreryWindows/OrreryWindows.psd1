@@ -9,7 +9,8 @@
     FunctionsToExport = @(
         'Clear-Host', 'Enter-OrreryComputer', 'Enter-OrreryShell', 'Get-CimInstance', 'Get-Counter', 'Get-Credential',
         'Get-Date', 'Get-Disk', 'Get-HotFix', 'Get-Job', 'Get-NetAdapter', 'Get-PSSession', 'Get-Partition',
-        'Get-PhysicalDisk', 'Get-Service', 'Get-StorageJob', 'Get-StorageSubSystem', 'Get-Volume', 'Get-WindowsFeature',
+        'Get-PhysicalDisk', 'Get-Service', 'Get-StorageJob', 'Get-StoragePool', 'Get-StorageSubSystem',
+        'Get-Volume', 'Get-WindowsFeature',
         'Invoke-Command', 'Measure-Command', 'New-EventLog', 'New-PSSession', 'New-PSSessionOption', 'New-TimeSpan',
         'Out-GridView', 'Out-OrreryHost', 'Receive-Job', 'Remove-Job', 'Remove-PSSession', 'Restart-Computer',
         'Restart-Service', 'Send-MailMessage', 'Set-ExecutionPolicy', 'Start-Job', 'Start-Service', 'Start-Sleep',
@@ -17,7 +18,7 @@
         'Test-Path', 'Test-WSMan', 'Wait-Job', 'Write-EventLog', 'hostname', 'mkdir', 'shutdown'
     )
     AliasesToExport   = @(
-        'Get-CimSession', 'Get-StoragePool', 'Get-VirtualDisk', 'New-CimSession', 'New-CimSessionOption',
+        'Get-CimSession', 'Get-VirtualDisk', 'New-CimSession', 'New-CimSessionOption',
         'Remove-CimSession'
     )
 }

@@ -106,7 +106,7 @@ function Get-StorageSubSystem {
             [Orrery.Record]::Of('Orrery.MSFT_StorageSubSystem', "$model on $owner", [ordered]@{
                     FriendlyName = "$model on $owner"; HealthStatus = $isWell ? 'Healthy' : [Orrery.Record]::Unknown
                     OperationalStatus = $isWell ? 'OK' : [Orrery.Record]::Unknown; Name = $owner.FullName; Model = $model
-                }, $computer)
+                }, ($owner -eq $computer ? $null : $computer))
         }
     }
 }
@@ -117,10 +117,26 @@ Gets nothing, as on any cluster whose storage is a SAN: it has no Storage Spaces
 #>
 function Get-StorageJob {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [Alias('FriendlyName')] [string[]] $Name, [Alias('Session')] [string[]] $CimSession, [bool] $IsPrimordial,
+    param([Parameter(Position = 0)] [Alias('FriendlyName')] [string[]] $Name, [Alias('Session')] [string[]] $CimSession,
         [Parameter(ValueFromPipeline)] [psobject] $InputObject)
     process { [void] [Orrery.Given]::Computers($PSCmdlet) }
 }
 
 Set-Alias Get-VirtualDisk Get-StorageJob
-Set-Alias Get-StoragePool Get-StorageJob
+
+<#
+.SYNOPSIS
+Gets the primordial pool, which every host has. There is no other.
+#>
+function Get-StoragePool {
+    [CmdletBinding()]
+    param([Parameter(Position = 0)] [Alias('Name')] [string[]] $FriendlyName = '*', [bool[]] $IsPrimordial = $true,
+        [Alias('Session')] [string[]] $CimSession, [Parameter(ValueFromPipeline)] [psobject] $InputObject)
+    process {
+        foreach ($computer in [Orrery.Given]::Computers($PSCmdlet).Where{ $IsPrimordial -contains $true -and $FriendlyName.Where{ 'Primordial' -like $_ } }) {
+            New-OrreryRecord Orrery.MSFT_StoragePool Primordial ([ordered]@{
+                    FriendlyName = 'Primordial'; OperationalStatus = 'OK'; HealthStatus = 'Healthy'; IsPrimordial = $true; IsReadOnly = $false
+                })
+        }
+    }
+}

@@ -57,7 +57,7 @@ Test-Step 'Paused Running' { (Suspend-VM web -Passthru).State; (Resume-VM web -P
 Test-Step 'Off Running' { (Stop-VM web -Passthru).State; (Start-VM web -Passthru).State }
 Test-Step 'Running' { (Wait-VM web -Passthru).State }
 Test-Step 'Running True' { Start-Sleep 3; $up = (Get-VM web).Uptime; Restart-VM web -Force -Wait; (Get-VM web).State; (Get-VM web).Uptime -lt $up }
-Test-Step 'Offline Saved Online' { (Stop-ClusterGroup web).State; (Get-VM web).State; (Start-ClusterGroup web).State }
+Test-Step 'Offline Off Online' { (Stop-ClusterGroup web).State; (Get-VM web).State; (Start-ClusterGroup web).State }
 Test-Step 'Offline Online' { (Stop-ClusterResource 'Virtual Machine web').State; (Start-ClusterResource 'Virtual Machine web').State }
 
 # Checkpoints
@@ -73,7 +73,7 @@ Test-Step 'hv3 Online' { (Move-ClusterGroup web hv3).ForEach{ $_.OwnerNode, $_.S
 Test-Step 'hv1' { Move-VM web hv1 -ComputerName hv3; (Find-VM web).ComputerName }
 Test-Step 'C:\ClusterStorage\Volume2\web' { Move-VMStorage web C:\ClusterStorage\Volume2\web; (Get-VM web).Path }
 Test-Step 'C:\ClusterStorage\Volume1\web' {
-    Move-VMStorage web -Vhds @{ SourceFilePath = (Get-VM web).HardDrives.Path; DestinationFilePath = 'C:\ClusterStorage\Volume1\web\disk1.vhdx' }
+    Move-VMStorage web -Vhds @{ SourceFilePath = (Get-VM web).HardDrives.Path; DestinationFilePath = 'C:\ClusterStorage\Volume1\web\disk1.vhd' }
     (Get-VM web).Path
 }
 Test-Step 'hv2 hv1' { Set-ClusterOwnerNode -Group web -Owners hv2, hv1; (Get-ClusterOwnerNode -Group web).OwnerNodes }

@@ -69,8 +69,22 @@ Test-Step "$(95GB) Healthy" { (Get-PSDrive C).Free; (Get-StorageSubSystem Cluste
 Test-Step '2026 30' { $began = [datetime]::Now; $began.Year; [Threading.Thread]::Sleep(30000); [int] ([DateTime]::UtcNow - $began.ToUniversalTime()).TotalSeconds }
 Test-Step 'hv1 hv2.orrery.test 17763' { [Net.Dns]::GetHostName(); [System.Net.Dns]::GetHostEntry('hv2').HostName; [Environment]::OSVersion.Version.Build }
 Test-Step 'b.vhdx C:\a text' { [IO.Path]::GetFileName('C:\a\b.vhdx'); [IO.Path]::GetDirectoryName('C:\a\b'); [IO.File]::WriteAllText('C:\Temp\a', 'text'); Get-Content C:\Temp\a }
+Test-Step '2026-01-10 hv1 2026-01-10 hv2' {
+    Invoke-Expression '$day = [datetime]::Now.ToString("yyyy-MM-dd")'; $day; '[Environment]::MachineName' | iex
+    & ([scriptblock]::Create('[datetime]::Today.ToString("yyyy-MM-dd")')); Invoke-Command hv2 { Invoke-Expression '[Environment]::MachineName' }
+}
 
 # The reference
+Test-Step '0 45' { 'web', 'mail' | ForEach-Object { (Move-ClusterGroup $_ hv3 | Get-VM).Uptime.Days } }
+Test-Step 'error: *is in use on hv3.' { Get-VHD (Get-VM web -ComputerName hv3).HardDrives.Path }
+Test-Step 'error: *keep its name*' { Move-VMStorage web -ComputerName hv3 -Vhds @{ SourceFilePath = 'C:\ClusterStorage\Volume1\web\disk1.vhd'; DestinationFilePath = 'C:\ClusterStorage\Volume2\b.vhdx' } }
+Test-Step 'Online Off' { Stop-VM web -ComputerName hv3; (Start-ClusterResource 'Virtual Machine Configuration web').State; (Get-VM web -ComputerName hv3).State }
+Test-Step 'hv2 hv2 Online' { (Get-ClusterNode hv2 | Get-ClusterSharedVolumeState).Node; (Start-ClusterResource Volume1).State }
+Test-Step 'Suspended' { Suspend-VMReplication db; Start-VMInitialReplication *; Complete-VMFailover *; Stop-VMFailover *; (Get-VMReplication db).State }
+Test-Step 'error: *Suspended.' { Start-VMInitialReplication db }
+Test-Step 'Primordial 0 0' { Get-StoragePool; @(Get-StoragePool -IsPrimordial $false).Count; @(Get-ClusterAvailableDisk).Count }
+Test-Step '1 0' { $true, $false | ForEach-Object { @(Get-VMNetworkAdapter web -ComputerName hv3 -IsLegacy (-not $_)).Count } }
+Test-Step 'error: *no node of other.' { Start-ClusterNode hv2 -Cluster other }
 Test-Step 'True True True hv2' {
     $parameters = (Get-Command Set-VMReplication).Parameters
     $parameters.ReplicationFrequencySec.Aliases -contains 'RepFreq'; $parameters.VSSSnapshotFrequencyHour.Aliases -contains 'VSSFreq'

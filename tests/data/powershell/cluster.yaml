@@ -10,7 +10,14 @@ clients:
 clusters:
   prod: {nodes: hv*, version: 2019, witness: files, volumes: {Volume1: array/a, Volume2: array/b}}
 vms:
-  web: {cluster: prod, node: hv1, memory: 16MiB, vcpus: 2, nics: [lan], disks: [{size: 64MiB, place: prod/Volume1}]}
+  web:
+    cluster: prod
+    node: hv1
+    memory: 16MiB
+    vcpus: 2
+    nics: [lan]
+    disks: [{size: 64MiB, place: prod/Volume1}]
+    failover: {offline-action: shut-down}
   db:
     label: SQL Server
     cluster: prod
