@@ -12,7 +12,10 @@ expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Windows.ps1" --r
 expect_said 'all steps hold'
 
 expect_exit 4 "$orrery" script "$data/cluster.yaml" "$data/Test-Needs.ps1" --junit needs.xml \
+    --set 'sites={near: {machines: [hv1, hv2, hv3, dr1, array]}, far: {machines: [files]}}' \
+    --set 'timeline=[{at: 1s, fault: {site: far, partition: true}}]' \
     --set sans.array.luns.spare=1GiB --set vms.web.failover.failback=1h --set 'vms.web.failover.preferred-owners=[hv1]'
+expect_said 'hv1 is in Site:near Node:hv1, and reaches files: False'
 expect_said 'mail is Saved'
 diff <(grep -n '# need$' "$data/Test-Needs.ps1" | cut -d: -f1) \
     <(sed -n 's/.*<error message="Test-Needs.ps1:\([0-9]*\): .*/\1/p' needs.xml | sort -nu) >changes ||

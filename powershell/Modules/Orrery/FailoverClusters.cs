@@ -115,7 +115,7 @@ public sealed class ClusterNode(Part part) : ClusterObject(part)
     public string NodeInstanceID => $"00000000-0000-0000-0000-{int.Parse(Id):x12}";
     public string CSDVersion => "";
     public int NeedsPreventQuorum => State == ClusterNodeState.Joining ? 1 : 0;
-    public string[] FaultDomain => [.. Part.Has("site") ? new[] { "Site:" + Part.Text("site") } : [], "Node:" + Name];
+    public string[] FaultDomain => [.. Part.Site != null ? new[] { "Site:" + Part.Site } : [], "Node:" + Name];
     public ClusterNodeFailbackStatus FailbackStatus => Failback == null ? ClusterNodeFailbackStatus.NotInitiated
         : !Failback.HasEnded ? ClusterNodeFailbackStatus.InProgress
         : Failback.Failure == null && !Failback.HasLeftVms ? ClusterNodeFailbackStatus.Completed : ClusterNodeFailbackStatus.Failed;

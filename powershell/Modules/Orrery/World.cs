@@ -47,6 +47,7 @@ public sealed class Part(string kind, JsonNode listed)
     public Windows Windows => Windows.Of(Text("version") ?? "none");
     public Guid Id => World.IdOf(Key);
     public string FullName => Name.Contains('.') ? Name : $"{Name}.{World.Domain}";
+    public Part Site => World.Sites.FirstOrDefault(site => site.Texts("machines").Contains(Key));
     public Part Cluster => kind == "nodes" ? World.Clusters.FirstOrDefault(cluster => cluster.Texts("nodes").Contains(Key))
                          : kind == "volumes" ? World.Get(Key.Split('/')[0]) : World.Get(Text("cluster"));
     public override string ToString() => Name;
@@ -73,7 +74,8 @@ public static class World
     public const string Domain = "orrery.test";
     static readonly Dictionary<string, Part> byKey = [];
     public static readonly Part[] Clusters = List("clusters"), Nodes = List("nodes"), Vms = List("vms"), Networks = List("networks"),
-        Volumes = List("volumes"), Clients = List("clients"), Links = List("links"), Luns = List("luns"), Disks = List("disks"), Arrays = List("sans");
+        Volumes = List("volumes"), Clients = List("clients"), Links = List("links"), Luns = List("luns"), Disks = List("disks"), Arrays = List("sans"),
+        Sites = List("sites");
 
     /// Where the script runs, or the block of an Invoke-Command.
     public static Part Local => Strand.Current.Computer;
@@ -179,7 +181,7 @@ public static class World
 
     static bool AreApart(Part a, Part b, string network) => Order.Faults.Any(fault =>
     {
-        bool IsNear(Part one) => fault.Texts("fault", "between").Contains(one.Key) || fault.Texts("fault", "site").Contains(one.Text("site"));
+        bool IsNear(Part one) => fault.Texts("fault", "between").Contains(one.Key) || fault.Texts("fault", "site").Contains(one.Site?.Key);
         bool IsFar(Part one) => fault.Texts("fault", "and") is { Length: > 0 } others ? others.Contains(one.Key) : !IsNear(one);
         if (fault.Argument("fault", "line") != null && fault.Argument("fault", "down") != null && !a.Texts("nics").Contains(network))
             Needs.Add($"whether {a} reaches {b} while a line is down is not simulated");

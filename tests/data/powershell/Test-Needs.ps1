@@ -1,4 +1,5 @@
 # What Windows would do otherwise than the simulation, on cluster.yaml. Each line that ends in "need" has to be one, and no other.
+"hv1 is in $((Get-ClusterNode hv1).FaultDomain), and reaches files: $(Test-Connection files -Quiet -Count 1)"
 "mail is $((Stop-ClusterGroup mail | Get-VM).State)"
 Start-VM mail # need
 Stop-ClusterResource 'Virtual Machine Configuration web' # need

@@ -3,7 +3,7 @@ networks: {lan: 10Gbit/s, beat: {rate: 100Mbit/s, mtu: 9000B, subnet: 192.168.7.
 sans:
   array: {portals: [storage], disks: [1TiB], luns: {a: 10GiB, b: 20GiB, own: 2GiB, vote: 1GiB}}
 nodes:
-  hv1..hv3: {memory: 4GiB, cores: 4, nics: [lan, beat, storage], migration: {max-storage-moves: 4}}
+  hv1..hv3: {memory: 4GiB, cores: 4, nics: [lan, beat, storage], migration: {max-storage-moves: 4, max-at-once: 5}}
   old1..old2: {memory: 2GiB, cores: 2, nics: [lan, storage]}
   solo: {memory: 1GiB, nics: [lan], disks: [100GiB, {size: 50GiB, model: sas-15k}]}
 clients:
@@ -14,6 +14,7 @@ clusters:
     version: 2019
     witness: files
     loses-ties: hv2
+    quarantine: {duration: 1h}
     heartbeat: {interval: 2s, threshold: 4, cross-subnet-threshold: 6}
     networks: {beat: {role: cluster, metric: 900}}
     migration-networks: [lan]
@@ -42,6 +43,8 @@ vms:
       failback-for: 4h
       restarts: 3
       restart-period: 5min
+      retry-after: 10min
+      isolation: 5min
       threshold: 7
       period: 2h
       offline-action: shut-down
@@ -60,7 +63,7 @@ vms:
     stop-action: shut-down
     starts-with-node: true
     disks: [{size: 1GiB, place: solo/disk2}]
-    replica: {to: new, every: 5min, first-copy: {at: 1h}}
+    replica: {to: new, every: 5min, first-copy: {at: 1h}, resync: {start: manual}}
 timeline:
   - {at: 30s, snapshot: {vm: mail, name: first}}
   - {at: 40s, snapshot: {vm: mail, name: second, memory: false}}
