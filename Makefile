@@ -394,6 +394,7 @@ mutants:                                    ## how many one-line changes the tes
 counts:                                     ## count branches anew for the compiler, after work on the hot files
 	@$(MAKE) KEPT_COUNTS= $B/hot/counts.stamp
 	@mkdir -p $(dir $(COUNTS)) && rm -f $(COUNTS_OF)-*.tar.gz
+	@rm -f $(patsubst %.c,$B/hot/%.gcda,$(shell grep -l __has_include $(HOT_SOURCES))) # their code depends on what is installed
 	@cd $B/hot && find . -name '*.gcda' | LC_ALL=C sort | tar --mtime=@0 --owner=0 --group=0 -czf $(CURDIR)/$(COUNTS) -T -
 check-counts:
 	@$(if $(KEPT_COUNTS),:,$(if $(wildcard $(COUNTS_OF)-*),echo "the counts of branches are of older sources; make counts renews them"; exit 1,:))
