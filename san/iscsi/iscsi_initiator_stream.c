@@ -129,14 +129,22 @@ void initiator_break_all(struct rt *rt, struct iscsi_session *session)
     }
 }
 
-/* Logs in again, until it is done or the session closes. */
-RT_BLOCKS static bool log_in_again(struct rt *rt, struct initiator_connection *connection)
+#define SHORT_LIFE_NS   INT64_C(10000000)
+#define SHORT_LIVES_MAX 32u
+
+/* Logs in again, until it is done or the session closes. A target that keeps dropping the connection
+ * soon after the login is asked no more often than one that refuses the login. */
+RT_BLOCKS static bool log_in_again(struct rt *rt, struct initiator_connection *connection,
+                                   uint32_t short_lives)
 {
     RT_SOMETIMES(connection->tsih != 0, "a session logs in again");
     struct iscsi_session *session = connection->session;
     const char *why = NULL;
     bool was_in = connection->tsih != 0;
     rt_time wait_ns = was_in ? INT64_C(1000000000) * session->agreed.of[ISCSI_KEY_TIME_TO_WAIT] : 0;
+    if (short_lives > SHORT_LIVES_MAX && wait_ns < INITIATOR_RETRY_NS) {
+        wait_ns = INITIATOR_RETRY_NS;
+    }
     while (!session->closing) {
         if (wait_ns > 0 && rt_sleep_until(rt, rt_now(rt) + wait_ns) != RT_OK) {
             return false;
@@ -158,9 +166,12 @@ static void read_on(struct rt *rt, void *context)
 {
     struct initiator_connection *connection = context;
     struct iscsi_session *session = connection->session;
-    while (!session->closing && (connection->up || log_in_again(rt, connection))) {
+    uint32_t short_lives = 0; /* of its last connections, in a row */
+    while (!session->closing && (connection->up || log_in_again(rt, connection, short_lives))) {
+        rt_time began = rt_now(rt);
         while (connection->up && initiator_read(rt, connection)) {
         }
+        short_lives = rt_now(rt) - began < SHORT_LIFE_NS ? short_lives + 1 : 0;
         initiator_break(rt, connection);
         rt_release(rt, &connection->arrived);
         while (connection->writing && !session->closing) {
