@@ -1,4 +1,5 @@
 /* testbed/actions/action_snapshot.c - `snapshot`, `apply-snapshot` and `delete-snapshot`. */
+#include "cluster/groups/groups_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/judge/facts.h"
@@ -370,9 +371,22 @@ static void take_problem(void *context, const struct record *record)
     order_end(context, ORDER_FAILED, "%s; the merge will be tried again", record->text);
 }
 
+/* Had another node gone on with the merge, the order would follow that one by now. */
+static void take_stop(void *context, const struct record *record)
+{
+    struct timeline_item *item = context;
+    uint32_t node = judge_part_of(item->timeline->judge, record->origin).index;
+    if (node == item->target && record->values[1] == REASON_OWNER_LOST) {
+        order_end(item, ORDER_FAILED,
+                  "the snapshot is gone, but %s lost the VM before the merge ended",
+                  item->timeline->world->nodes[node].name);
+    }
+}
+
 static const struct reading delete_readings[] = {
     READS_INTO(snapshot_record_kinds[SNAPSHOT_TREE], find_merging, take_tree),
     READS_INTO(snapshot_record_kinds[SNAPSHOT_PROBLEM], find_merging, take_problem),
+    READS_INTO(groups_record_kinds[GROUPS_STOPS], find_merging, take_stop),
     {0},
 };
 
