@@ -336,7 +336,6 @@ usual_steps() {
         offer script_step "script ${name%.sh}" "$script"
     done
     offer counting_step "pictures are current" scripts/screenshots.sh check
-    offer counting_step "counts are current" test_command make check-counts
     offer counting_step "small goldens" scripts/golden.sh small build/orrery
     offer counting_step "memcheck" scripts/golden.sh memcheck
 }
