@@ -75,8 +75,8 @@ static void break_array(uint32_t fault, uint32_t moment)
              "  - db.ledger.missing == 0\n"
              "  - db.ledger.damaged == 0\n"
              "  - db.ledger.records > 400\n" /* a lost reply is waited for, 30 s of these 46 */
-             "  - db.downtime < 15s\n",
-             at, faults[fault]);
+             "  - db.downtime < %ds\n",
+             at, faults[fault], strstr(faults[fault], "lost-replies") != NULL ? 15 + 30 : 15);
     scenario_run_open(&run, name, base, rest);
     scenario_run_verdicts(&run, name, "pppppp");
     scenario_run_close(&run);
