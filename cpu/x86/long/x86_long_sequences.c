@@ -45,7 +45,7 @@ STEP(long_pop)
         if (!x86_hits(cpu, &op->hint, linear, (bits) / 8, access, search)) {                       \
             return false;                                                                          \
         }                                                                                          \
-        statement;                                                                                 \
+        (statement);                                                                               \
         return true;                                                                               \
     }
 #define LOAD(name, bits, address)                                                                  \
