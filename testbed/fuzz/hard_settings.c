@@ -226,12 +226,14 @@ static void add_bystander(struct sketch *sketch, uint32_t seed)
         const struct yaml_node *place = vm->disk_count > 0 && vm->disks[0].source != NULL
                                             ? yaml_tree_get(vm->disks[0].source, "place")
                                             : NULL;
+        /* A scaled VM needs 2 MiB. */
+        int64_t memory_kib = scale_of(scenario) > 1 ? 2048 * scale_of(scenario) : 128;
         const char *home =
             arena_print(arena, HARD_SETTINGS_BYSTANDER ": {%s: \"%s\", memory: %" PRId64 "KiB",
                         vm->cluster != SIM_NONE ? "cluster" : "node",
                         vm->cluster != SIM_NONE ? scenario->clusters[vm->cluster].name
                                                 : scenario->nodes[vm->node].name,
-                        128 * scale_of(scenario));
+                        memory_kib);
         const char *with_disk =
             arena_print(arena,
                         "%s, disks: [{size: %" PRId64
