@@ -67,7 +67,7 @@ CLI_SOURCES  := $(sort $(wildcard cli/*.c cli/*/*.c))
 PAGE_TEXTS   := $(sort $(wildcard testbed/report/*.css testbed/report/*.js))
 # Programs for x86 guests are part of the library, whatever the host's processor and compiler are.
 GUESTS       := $(filter-out guest,$(patsubst scenarios/guests/%.c,%,$(sort $(wildcard scenarios/guests/*.c))))
-LIB_OBJECTS  := $(LIB_SOURCES:%.c=$B/%.o) $(if $(PAGE_TEXTS),$B/generated/page_texts.o) $(if $(GUESTS),$B/generated/guest_programs.o)
+LIB_OBJECTS  := $(LIB_SOURCES:%.c=$B/%.o) $(if $(PAGE_TEXTS),$B/generated/page_texts.o) $(if $(GUESTS),$B/generated/guest_programs.o $B/generated/image_scripts.o)
 TEMPLATES    := $(sort $(wildcard scenarios/templates/*.yaml))
 CLI_OBJECTS  := $(CLI_SOURCES:%.c=$B/%.o) $(if $(TEMPLATES),$B/generated/templates.o) $(if $(wildcard packaging/commit.sh),$B/generated/commit.o)
 ORRERY       := $(if $(CLI_SOURCES),$B/orrery)
@@ -237,7 +237,7 @@ $B/generated/page_texts.o: $B/generated/page_texts.c testbed/report/report_html.
 	$(compile)
 
 # Guest programs and firmware are committed as images, so that no run depends on this machine's compiler.
-GUEST_NAMES  := $(sort $(GUESTS) speed.rom bios.rom)
+GUEST_NAMES  := $(sort $(GUESTS) speed.rom bios.rom agent voidstar.so)
 GUEST_IMAGES := $(GUEST_NAMES:%=$B/guests/%)
 include $(wildcard scenarios/guests/guests.mk)
 guests:                                     ## compile scenarios/guests, and replace its committed images
@@ -250,6 +250,12 @@ $B/guests/sources.stamp: $(GUEST_SOURCES)
 $B/generated/guest_programs.c: $(GUEST_IMAGES) scripts/embed-table.sh $B/names.stamp
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh cpu/boot/guest_programs.h guest_program guest_programs $(GUEST_IMAGES) >$@
+# So are the scripts that build and boot images.
+$B/generated/image_scripts.c: $(wildcard packaging/image/*.sh packaging/linux/debian.sh) scripts/embed-texts.sh
+	@mkdir -p $(@D)
+	@scripts/embed-texts.sh testbed/language/files/image_scripts.h $(filter packaging/%,$^) >$@
+$B/generated/image_scripts.o: $B/generated/image_scripts.c testbed/language/files/image_scripts.h $B/options.stamp
+	$(compile)
 $B/generated/guest_programs.o: $B/generated/guest_programs.c cpu/boot/guest_programs.h $B/options.stamp
 	$(compile)
 

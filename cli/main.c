@@ -26,6 +26,7 @@ static const struct command commands[] = {
     {"validate", cmd_validate, "test whether a configuration is fit for a failover cluster"},
     {"test", cmd_test, "run a folder of scenarios, for CI"},
     {"fuzz", cmd_fuzz, "search for faults that break a scenario, and shrink them"},
+    {"image", cmd_image, "build the images in which guests run your software"},
     {"explain", cmd_explain, "tell how a run came to fail, beside one that passes"},
     {"merge", cmd_merge, "merge the results of fuzzing from several shards or nights"},
     {"diff", cmd_diff, "show the first difference between two runs"},

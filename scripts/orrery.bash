@@ -4,7 +4,7 @@ _orrery() {
     [[ ${COMP_WORDS[0]##*/} != orrery-viz ]] || command=viz
     COMPREPLY=()
     if [[ $COMP_CWORD -eq 1 && ${COMP_WORDS[0]##*/} != orrery-viz ]]; then
-        mapfile -t COMPREPLY < <(compgen -W 'run test fuzz merge check validate explain diff export session script ctl viz walk vhd serve node boot new schema bench --help' -- "$word")
+        mapfile -t COMPREPLY < <(compgen -W 'run test fuzz merge check validate explain diff export session script ctl viz walk vhd serve node boot image new schema bench --help' -- "$word")
         return
     fi
     case $previous in
@@ -65,7 +65,8 @@ _orrery() {
     explain) options='--story --help' ;;
     validate) options='--nodes --only --set --cell --json --html --strict --quiet --scale --help' ;;
     diff) options='--help' ;;
-    export) options='--perfetto --jsonl --csv --what --from --until --help' ;;
+    export) options='--perfetto --jsonl --csv --elle --porcupine --workload --what --from --until --help' ;;
+    image) options='--update --versions --set --help' ;;
     viz)
         options='--at --bench --contact-sheet --every --frames --pause-at --png --size --speed --text --theme --until
             --view --vm --zoom
@@ -110,7 +111,7 @@ _orrery() {
     elif [[ $previous =~ ^--(json|html|record|csv|junit|baseline|write-baseline|resume)$ && $command =~ ^(run|test|fuzz|validate|viz|walk)$ || $command == merge || $previous =~ ^--(png|contact-sheet)$ ]]; then
         compopt -o filenames 2>/dev/null
         mapfile -t COMPREPLY < <(compgen -f -- "$word")
-    elif [[ $command == export && $previous == --@(perfetto|jsonl|csv) || $command == new && $previous == @(-o|--output|--from) ]]; then
+    elif [[ $command == export && $previous == --@(perfetto|jsonl|csv|elle|porcupine) || $command == new && $previous == @(-o|--output|--from) ]]; then
         compopt -o filenames 2>/dev/null
         mapfile -t COMPREPLY < <(compgen -f -- "$word")
     elif [[ $command == export ]]; then

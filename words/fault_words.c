@@ -149,6 +149,11 @@ static const struct words {
     [FAULT_STORE_LATENCY] = {{"took ", "takes ", "take "},
                              QUANTITY_TIME,
                              " longer to write to @ store"},
+    [FAULT_KILL] = {{"had", "has", "have"}, NO_VALUE, " @ software killed"},
+    [FAULT_PAUSE] = {{"had", "has", "have"}, NO_VALUE, " @ software paused"},
+    [FAULT_STUTTER] = {{"stuttered by up to ", "stutters by up to ", "stutter by up to "},
+                       QUANTITY_TIME,
+                       ""},
 };
 
 /* Appends words, with `whose` in place of an `@`. */

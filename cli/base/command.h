@@ -24,6 +24,7 @@ int cmd_explain(int argc, char **argv);
 int cmd_export(int argc, char **argv);
 int cmd_node(int argc, char **argv);
 int cmd_fuzz(int argc, char **argv);
+int cmd_image(int argc, char **argv);
 int cmd_merge(int argc, char **argv);
 int cmd_new(int argc, char **argv);
 int cmd_serve(int argc, char **argv);

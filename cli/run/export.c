@@ -10,6 +10,7 @@
 #include "sim/assert.h"
 #include "testbed/campaign/output_write.h"
 #include "testbed/export/export.h"
+#include "testbed/export/export_history.h"
 #include "testbed/language/scenario_load.h"
 #include "words/diagnostics.h"
 #include "words/quantity.h"
@@ -25,6 +26,9 @@ enum {
     OPTION_PERFETTO = 256,
     OPTION_JSONL,
     OPTION_CSV,
+    OPTION_ELLE,
+    OPTION_PORCUPINE,
+    OPTION_WORKLOAD,
     OPTION_WHAT,
     OPTION_FROM,
     OPTION_UNTIL,
@@ -36,7 +40,11 @@ static const struct argp_option options[] = {
      "a timeline for ui.perfetto.dev and chrome://tracing (trace events as JSON)", 0},
     {"jsonl", OPTION_JSONL, "OUT", 0, "a JSON object for each record, one on a line", 0},
     {"csv", OPTION_CSV, "OUT", 0, "a table, a row for each record", 0},
+    {"elle", OPTION_ELLE, "OUT", 0, "the whole history of a workload, for Elle and Jepsen (EDN)",
+     0},
+    {"porcupine", OPTION_PORCUPINE, "OUT", 0, "the same as Porcupine's operations (JSON)", 0},
     {NULL, 0, NULL, 0, "Filters:", 2},
+    {"workload", OPTION_WORKLOAD, "NAME", 0, "whose history, if there are several", 0},
     {"what", OPTION_WHAT, "GLOB,...", 0,
      "only records of kinds whose name matches, as in 'migration.*,ping.lost'; frames are 'frame'",
      0},
@@ -75,6 +83,13 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case OPTION_CSV:
         a->outputs[EXPORT_CSV] = arg;
+        return 0;
+    case OPTION_ELLE:
+    case OPTION_PORCUPINE:
+        a->outputs[key == OPTION_ELLE ? EXPORT_ELLE : EXPORT_PORCUPINE] = arg;
+        return 0;
+    case OPTION_WORKLOAD:
+        a->options.workload = arg;
         return 0;
     case OPTION_WHAT:
         a->options.what = arg;
@@ -167,6 +182,23 @@ static bool what_is_good(const struct export_arguments *a, const struct recordin
     return false;
 }
 
+static bool choose_workload(struct export_arguments *a, struct recording *recording)
+{
+    const char *wanted = a->options.workload, *other = NULL;
+    if (a->outputs[EXPORT_ELLE] == NULL && a->outputs[EXPORT_PORCUPINE] == NULL) {
+        return true;
+    }
+    a->options.workload = export_history_find(recording, wanted, &other);
+    if (a->options.workload == NULL) {
+        terminal_complain("%s: has no operations of %s", a->path,
+                          wanted != NULL ? wanted : "a workload");
+    } else if (other != NULL) {
+        terminal_complain("%s: has the workloads %s and %s; choose one with --workload", a->path,
+                          a->options.workload, other);
+    }
+    return a->options.workload != NULL && other == NULL;
+}
+
 /* ---- stopping ---------------------------------------------------------------------------------------------------------------------- */
 
 static volatile sig_atomic_t signal_seen;
@@ -240,7 +272,7 @@ static int export_recording(struct export_arguments *a)
         return COMMAND_WRONG_INPUT;
     }
     int status = COMMAND_WRONG_INPUT;
-    if (what_is_good(a, recording) && outputs_are_good(a)) {
+    if (what_is_good(a, recording) && choose_workload(a, recording) && outputs_are_good(a)) {
         struct scenario *scenario = load_scenario(recording);
         bool good = true;
         a->options.scenario = scenario;

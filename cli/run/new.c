@@ -31,7 +31,9 @@ static const struct argp_option options[] = {
     {"force", OPTION_FORCE, NULL, 0, "overwrite an existing file", 0},
     {"from", OPTION_FROM, "FILE", 0,
      "describe a real cluster, from what Export-OrreryInventory.ps1, 'Get-VM | Export-Csv' or "
-     "RVTools wrote, as .xlsx or CSV; more files may follow, and a folder stands for its CSV files",
+     "RVTools wrote, as .xlsx or CSV; more files may follow, and a folder stands for its CSV "
+     "files. "
+     "Or a VM for each service of a Compose file",
      0},
     {"cluster", OPTION_CLUSTER, "NAME", 0, "with --from: import only this cluster", 0},
     {0}};

@@ -3,12 +3,14 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
+#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "cli/base/command.h"
 #include "cli/run/question_file.h"
+#include "testbed/import/compose.h"
 #include "testbed/import/import.h"
 #include "words/arena.h"
 #include "words/program.h"
@@ -90,7 +92,7 @@ static bool add_path(struct inputs *inputs, const char *path)
     return read;
 }
 
-/* "exports/prod.json" gives "prod.yaml". */
+/* "exports/prod.json" gives "prod.yaml", and "compose.yaml" gives "compose-orrery.yaml". */
 static const char *output_for(struct arena *arena, const char *path)
 {
     size_t end = strlen(path);
@@ -102,7 +104,8 @@ static const char *output_for(struct arena *arena, const char *path)
     int length = (int)((dot != NULL ? dot : path + end) - name);
     return length == 0 || name[0] == '.' || name[0] == '-'
                ? "imported.yaml"
-               : arena_print(arena, "%.*s.yaml", length, name);
+               : arena_print(arena, "%.*s%s.yaml", length, name,
+                             fnmatch("*.y*ml", name, FNM_CASEFOLD) == 0 ? "-orrery" : "");
 }
 
 static bool print_scenario(const void *context, FILE *out)
@@ -176,8 +179,42 @@ static bool write_files(const struct import_result *result, const char *output, 
     return true;
 }
 
-static bool write_scenario(const struct inputs *inputs, const char *cluster, bool force)
+/* The folder of a Compose file, as the scenario names it. */
+static const char *folder_from(struct arena *arena, const char *file, const char *output)
 {
+    char own[PATH_MAX], other[PATH_MAX];
+    const char *folder = dirname(arena_copy(arena, file, strlen(file)));
+    bool is_same = realpath(folder, own) == NULL ||
+                   (realpath(dirname(arena_copy(arena, output, strlen(output))), other) != NULL &&
+                    strcmp(own, other) == 0);
+    return is_same ? "" : arena_print(arena, "%s/", own);
+}
+
+static bool write_composed(struct inputs *inputs, bool force)
+{
+    const char *output = inputs->output;
+    struct compose_result result = compose_import(
+        &inputs->arena, inputs->files, folder_from(&inputs->arena, inputs->files->name, output));
+    if (result.error != NULL) {
+        terminal_complain("%s", result.error);
+        return false;
+    }
+    int error = whole_file_write(output, force, print_scenario, result.scenario);
+    if (error == 0 && strcmp(output, "-") != 0) {
+        terminal_print(stdout, "wrote %s with %u VM%s; it marks %u thing%s as left out\n", output,
+                       result.vm_count, result.vm_count == 1 ? "" : "s", result.left_out,
+                       result.left_out == 1 ? "" : "s");
+        terminal_print(stdout, "next: save the images as it says, and run '%s image' on it\n",
+                       program_name());
+    }
+    return error == 0 || whole_file_complain(output, error);
+}
+
+static bool write_scenario(struct inputs *inputs, const char *cluster, bool force)
+{
+    if (inputs->count == 1 && cluster == NULL && compose_recognizes(inputs->files)) {
+        return write_composed(inputs, force);
+    }
     struct import_result result = import_scenario(inputs->files, inputs->count, cluster);
     if (result.error != NULL) {
         terminal_complain("%s", result.error);

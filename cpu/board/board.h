@@ -82,6 +82,9 @@ sim_time board_processor_time(const struct board *board);
 /* The next instant at which a halted board does something by itself; SIM_NEVER: not before something arrives. */
 sim_time board_next(const struct board *board);
 
+/* Turns of its processors last this share of their usual length from now on, in 256ths. */
+void board_shorten_turns(struct board *board, uint32_t share);
+
 /* ---- what arrives; between two board_runs ---- */
 /* False: the guest has no buffer for it, and the frame is lost. */
 bool board_receive(struct board *board, uint32_t nic, const uint8_t *frame, uint32_t bytes);

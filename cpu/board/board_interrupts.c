@@ -7,6 +7,7 @@
  *     SynIC, synthetic timers ───────────────────┘ */
 #include "cpu/board/board_private.h"
 
+#include "cpu/x86/x86_channel.h"
 #include "cpu/x86/x86_model.h"
 
 static struct apic *current_apic(struct board *board)
@@ -258,6 +259,10 @@ static enum x86_msr_answer write_msr(void *context, uint32_t number, uint64_t va
 static uint64_t hypercall(void *context, const struct x86_hypercall *call)
 {
     const struct board *board = context;
+    if (x86_is_channel_call(call) && board->ports->channel != NULL) {
+        return board->ports->channel(board->context, (uint32_t)call->control, call->input,
+                                     call->output);
+    }
     return board->hyperv != NULL ? hyperv_call(board->hyperv, call) : HYPERV_INVALID_CODE;
 }
 

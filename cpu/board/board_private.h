@@ -45,6 +45,7 @@ struct board_turns {
     uint32_t runnable;   /* a bit for each that is not idle; kept with ACPI alone */
     uint64_t latest;     /* no other processor has come beyond this cycle */
     uint64_t last_stamp; /* the latest cycle that any has been told of */
+    uint32_t cut;        /* 256ths that a round lacks of its usual length */
     uint64_t busy;       /* cycles that they have executed */
 };
 

@@ -112,10 +112,17 @@ static enum x86_stop run(struct board *board, enum board_phase phase, uint64_t u
     return why;
 }
 
+void board_shorten_turns(struct board *board, uint32_t share)
+{
+    SIM_ASSERT(share > 0 && share <= 256);
+    board->turns.cut = 256 - share;
+}
+
 static enum x86_stop run_round(struct board *board)
 {
     uint64_t cycles = board->clock_hz / ROUNDS_A_SECOND;
-    uint64_t end = board_cycles(board) + (cycles < ROUND_CYCLES_MAX ? cycles : ROUND_CYCLES_MAX);
+    cycles = cycles < ROUND_CYCLES_MAX ? cycles : ROUND_CYCLES_MAX;
+    uint64_t end = board_cycles(board) + cycles - (cycles * board->turns.cut / 256);
     for (uint32_t number = 0; number < board->processor_count && !board->off; number++) {
         const struct x86 *cpu = board->processors[number].cpu;
         while ((board->turns.runnable >> number & 1) != 0 && x86_cycles(cpu) < end && !board->off) {

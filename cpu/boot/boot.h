@@ -15,7 +15,8 @@
 
 #include "cpu/board/board.h"
 
-#define BOOT_WHY_BYTES 160u
+#define BOOT_WHY_BYTES       160u
+#define BOOT_READ_ONLY_DISKS 2u
 
 struct boot_file {
     const uint8_t *bytes; /* borrowed during the call */
@@ -32,6 +33,9 @@ struct boot_options {
     struct boot_file symbols;
     /* What lies on the first disk from the beginning; whoever has the disks puts it there. Length 0: nothing. */
     struct boot_file disk;
+    /* Disks that every host has, behind the VM's own. Length 0: no such disk. */
+    struct boot_file read_only[BOOT_READ_ONLY_DISKS];
+    char digest[17]; /* of the image that all this comes from, or empty */
 };
 /* False: `why` is a whole clause for the user ("the kernel is 64-bit", "initrd needs 40 MiB of memory and there are 32"), and memory has not changed. */
 SIM_CHECKED bool boot_load(struct board *board, const struct boot_options *options,

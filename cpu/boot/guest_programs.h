@@ -3,7 +3,9 @@
  *   work      a fixed amount of work with a known digest       dirtier   dirties pages at a given rate, by page tables of its own
  *   checker   finds any stale page                             watcher   tells of jumps of its clocks
  *   responder answers pings, UDP echo and requests             parallel  keeps several processors busy, and checks what they share
+ *   asserter  asserts on the channel
  *
+ *   agent     the first process of guests with an image, and `voidstar` their library; both for Linux
  *   speed     twelve kinds of work to measure a processor by; a ROM
  *   bios      the firmware of PCs that boot from a disk; a ROM, too (boot_firmware in cpu/boot/boot.h)
  *

@@ -26,6 +26,8 @@ struct board_ports {
     void (*vmbus)(void *context, const struct vmbus_news *news);
     /* The host's time, in nanoseconds since 1970. NULL: it is that of the board's RTC. */
     sim_time (*wall_clock)(void *context);
+    /* A program made the hypercall of cpu/x86/x86_channel.h; returns the answer. May be NULL. */
+    uint64_t (*channel)(void *context, uint32_t what, uint64_t address, uint64_t length);
 };
 
 enum board_disk_op { BOARD_READ, BOARD_WRITE, BOARD_FLUSH };

@@ -1,4 +1,5 @@
 /* cpu/x86/x86_system_ops.c - operands of what cpu/x86/x86_system.h carries out: ports, descriptor tables, control registers. */
+#include "cpu/x86/x86_channel.h"
 #include "cpu/x86/x86_functions.h"
 #include "cpu/x86/x86_system.h"
 
@@ -124,15 +125,15 @@ static uint64_t pair(const struct x86 *cpu, enum x86_register high, enum x86_reg
 bool x86_vmcall(struct x86 *cpu, const struct x86_op *op)
 {
     (void)op;
-    if (cpu->cpl != 0 || (cpu->mode & X86_MODE_PROTECTED) == 0) {
-        return x86_fault(cpu, X86_UD);
-    }
     bool is_64 = x86_in_64_bit_mode(cpu);
     const struct x86_hypercall call =
         is_64 ? (struct x86_hypercall){cpu->r[X86_ECX], cpu->r[X86_EDX], cpu->r[X86_R8]}
               : (struct x86_hypercall){.control = pair(cpu, X86_EDX, X86_EAX),
                                        .input = pair(cpu, X86_EBX, X86_ECX),
                                        .output = pair(cpu, X86_EDI, X86_ESI)};
+    if ((cpu->cpl != 0 && !x86_is_channel_call(&call)) || (cpu->mode & X86_MODE_PROTECTED) == 0) {
+        return x86_fault(cpu, X86_UD);
+    }
     cpu->statistics.hypercalls++;
     x86_charge(cpu, cpu->costs.port_exit_cycles);
     uint64_t result = cpu->platform->hypercall(cpu->bus_context, &call);

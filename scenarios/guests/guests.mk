@@ -36,6 +36,18 @@ $(GUEST_WORK)/bios.rom: $(wildcard scenarios/guests/bios/*)
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(BIOS_FLAGS) -o $(@:.rom=.elf) $(filter %.s %.c,$^)
 	$Qobjcopy -O binary --gap-fill 0 $(@:.rom=.elf) $@
+# The first process of guests with an image, and the library for their programs: 64-bit code for Linux, without a C library.
+AGENT_FLAGS := -std=c11 -m64 -mgeneral-regs-only -O2 -ffreestanding -fno-stack-protector -fcf-protection=none -fno-asynchronous-unwind-tables \
+               -fno-tree-loop-distribute-patterns $(WARN) -I. -nostdlib -s -Wl,--build-id=none,-z,noexecstack
+$(GUEST_WORK)/agent: $(filter-out %/voidstar.c,$(wildcard scenarios/guests/agent/*))
+	@mkdir -p $(@D)
+	$(call say,GUEST)
+	$Q$(GUEST_CC) $(AGENT_FLAGS) -fno-pic -static -no-pie -o $@ $(sort $(filter %.c,$^))
+$(GUEST_WORK)/voidstar.so: scenarios/guests/agent/voidstar.c $(wildcard scenarios/guests/agent/*.h)
+	@mkdir -p $(@D)
+	$(call say,GUEST)
+	$Q$(GUEST_CC) $(AGENT_FLAGS) -fpic -shared -Wl,--hash-style=both,-soname,libvoidstar.so -o $@ $<
+$(GUEST_WORK)/asserter: $(wildcard scenarios/guests/agent/*.h)
 
 $(GUEST_NAMES:%=$(GUEST_WORK)/%): scenarios/guests/guests.mk
 guests: $(GUEST_NAMES:%=$(GUEST_WORK)/%)

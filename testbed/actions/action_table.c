@@ -58,6 +58,8 @@
     ROW(resize_disk) \
     ROW(patch) \
     ROW(force_luns) \
+    ROW(exec) \
+    ROW(workload) \
     /* end of the table */
 /* clang-format on */
 

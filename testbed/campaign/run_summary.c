@@ -5,8 +5,10 @@
 #include "testbed/campaign/html_output.h"
 #include "testbed/campaign/output_write.h"
 #include "testbed/language/scale.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/report/report_script.h"
+#include "testbed/run/guest_log.h"
 #include "testbed/world/world.h"
 #include "words/terminal.h"
 
@@ -175,6 +177,28 @@ static void write_summary(const struct run_summary_options *options,
     free(extra);
 }
 
+/* The log of guests with images: kept in memory, and then written whole. */
+struct kept_log {
+    FILE *out;
+    char *text;
+    size_t length;
+};
+
+static bool keep_log(struct kept_log *log, const char *folder)
+{
+    char path[PATH_MAX];
+    if (log->out == NULL) {
+        return true;
+    }
+    int closed = fclose(log->out);
+    SIM_ASSERT(closed == 0);
+    log->out = NULL;
+    snprintf(path, sizeof path, "%s/guests.log", folder);
+    bool good = output_write_text(path, log->text);
+    free(log->text);
+    return good;
+}
+
 int run_summary_make(const struct run_summary_options *options, FILE *out)
 {
     char why[1024], recording[PATH_MAX], captures[PATH_MAX], page[PATH_MAX];
@@ -199,6 +223,11 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
         terminal_complain("%s", why);
         return COMMAND_WRONG_INPUT;
     }
+    struct kept_log log = {0};
+    if (options->artifacts != NULL && scenario_boots_images(wanted.scenario)) {
+        log.out = open_memstream(&log.text, &log.length);
+        guest_log_open(run_world(run), SIM_NONE, &log.out);
+    }
     if (options->watch != NULL && options->begun == NULL) {
         options->watch(wanted.scenario, run_world(run)->recorder, options->context);
     }
@@ -221,6 +250,7 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
     if (options->artifacts != NULL) {
         good = keep(result, options->artifacts, "report.txt", print_plain) && good;
         good = keep(result, options->artifacts, "report.json", report_json) && good;
+        good = keep_log(&log, options->artifacts) && good;
     }
     good = html_output_write(&html, result) && good;
     int status = report_script_has_failed(result) ? COMMAND_FAILED : run_result_exit_status(result);

@@ -1,6 +1,7 @@
 #include "testbed/export/export_private.h"
 
 #include "sim/assert.h"
+#include "testbed/export/export_history.h"
 #include "words/json_output.h"
 #include "words/utf8.h"
 
@@ -336,6 +337,8 @@ bool export_write(FILE *out, enum export_format format, struct recording *record
         [EXPORT_PERFETTO] = export_timeline,
         [EXPORT_JSONL] = export_jsonl,
         [EXPORT_CSV] = export_csv,
+        [EXPORT_ELLE] = export_for_elle,
+        [EXPORT_PORCUPINE] = export_for_porcupine,
     };
     SIM_ASSERT(format < EXPORT_FORMATS);
     SIM_ASSERT(options->from >= 0);

@@ -23,7 +23,14 @@
 #include <signal.h>
 #include <stdio.h>
 
-enum export_format { EXPORT_PERFETTO, EXPORT_JSONL, EXPORT_CSV, EXPORT_FORMATS };
+enum export_format {
+    EXPORT_PERFETTO,
+    EXPORT_JSONL,
+    EXPORT_CSV,
+    EXPORT_ELLE,
+    EXPORT_PORCUPINE,
+    EXPORT_FORMATS
+};
 
 struct export_options {
     const char
@@ -33,6 +40,7 @@ struct export_options {
     /* The scenario of the recording, for what its parts are: the timeline is named and drawn by it. NULL where it cannot be
      * loaded: then each part is a process. */
     const struct scenario *scenario;
+    const char *workload; /* whose history EXPORT_ELLE and EXPORT_PORCUPINE write, unfiltered */
     /* Once this is not 0, no more is read; what has been written is closed in order and can be read. NULL: never. */
     const volatile sig_atomic_t *stop;
 };

@@ -21,6 +21,8 @@
     ROW(memory) \
     ROW(owners) \
     ROW(patch) \
+    ROW(services) \
+    ROW(workloads) \
     /* end of the table */
 /* clang-format on */
 

@@ -313,6 +313,16 @@ const struct fault_row fault_table[FAULT_KINDS] = {
         .max = 1000 * SIM_S, .meaning = "Each write to the store takes this much longer."),
     ROW(FAULT_DISK_DEAD, FAULT_ON_DISK, LASTS, .name = "dead", .type = SCHEMA_MARK,
         .meaning = "Every request fails. The disk keeps its data, in case the fault ends."),
+    ROW(FAULT_KILL, FAULT_ON_MACHINE, STRIKES | FAULT_OF_GUEST, .name = "kill", .type = SCHEMA_MARK,
+        .meaning = "All processes of a VM's `service` get SIGKILL. It starts again after `for`, "
+                   "or else by itself."),
+    ROW(FAULT_PAUSE, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST, .name = "pause",
+        .type = SCHEMA_MARK,
+        .meaning = "They stand still, while the guest's kernel and its clock go on."),
+    ROW(FAULT_STUTTER, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST, .name = "stutter",
+        .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .min = SIM_US, .max = SIM_S,
+        .meaning = "A PC takes its interrupts up to this late, stalls for as long now and then, "
+                   "and its processors take turns of random lengths."),
 };
 
 const struct schema_key *fault_table_key(uint32_t index)

@@ -44,6 +44,7 @@ enum fault_way {
     FAULT_OF_SERVICE = 1 << 13, /* of node software, while its machine runs on */
     FAULT_OF_CALL = 1 << 14,    /* acts on the calls that its item's `call` names */
     FAULT_OF_STORE = 1 << 15,   /* of the durable state of a machine's software */
+    FAULT_OF_GUEST = 1 << 20,   /* of what runs within a PC */
 };
 
 struct fault_row {

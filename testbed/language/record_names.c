@@ -6,6 +6,7 @@
 #include "nic/net_records.h"
 #include "san/disk/disk.h"
 #include "san/disk/disk_records.h"
+#include "testbed/language/guest_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/user_services.h"
 #include "vm/guest/guest_disk.h"
@@ -35,6 +36,7 @@ bool record_names_get(uint32_t index, struct record_name *out)
     if (get_of(run_record_kinds, RUN_RECORDS, &index, out) ||
         get_of(vm_record_kinds, VM_RECORD_KINDS, &index, out) ||
         get_of(pc_record_kinds, PC_RECORD_KINDS, &index, out) ||
+        get_of(guest_record_kinds, GUEST_RECORDS, &index, out) ||
         get_of(memory_record_kinds, MEMORY_RECORD_KINDS, &index, out) ||
         get_of(io_record_kinds, IO_RECORD_KINDS, &index, out) ||
         get_of(disk_record_kinds, DISK_RECORD_KINDS, &index, out) ||

@@ -39,6 +39,7 @@ struct scenario_volume;
 struct scenario_vm; /* scenario_vms.h */
 struct scenario_guest;
 struct scenario_vm_disk;
+struct scenario_image;    /* scenario_images.h */
 struct scenario_item;     /* scenario_timeline.h */
 struct scenario_options;  /* scenario_load.h */
 struct scenario_software; /* user_services.h */
@@ -94,6 +95,8 @@ struct scenario {
     uint32_t volume_count;
     struct scenario_software *software;
     uint32_t software_count;
+    struct scenario_image *images;
+    uint32_t image_count;
     struct scenario_vm *vms;
     uint32_t vm_count;
     struct scenario_vm *standbys; /* replicated VMs at their further sites: scenario_replica.h */

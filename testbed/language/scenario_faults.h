@@ -75,6 +75,7 @@ struct scenario_fault {
     int64_t hold_ns;                  /* of FAULT_REORDER */
     enum scenario_jitter_shape shape; /* of FAULT_JITTER */
     struct scenario_part claims;      /* of FAULT_CLAIMS: whose address */
+    const char *service;              /* of FAULT_KILL and FAULT_PAUSE; NULL: all of the VM's */
     int64_t for_ns;                   /* QUANTITY_ABSENT: to the end of the run */
     enum scenario_direction direction;
     int64_t

@@ -138,6 +138,13 @@ struct scenario_guest {
     struct scenario_boot boot;
     const char *
         console; /* the file that gets what it writes; from the current directory, like other outputs */
+    /* Of a PC with an image: scenario_images.h. */
+    const char *image_name;
+    const struct scenario_image *image; /* decided */
+    struct scenario_program *programs;  /* its `services` */
+    uint32_t program_count;
+    struct scenario_word *writable;
+    uint32_t writable_count;
     /* Of a model. */
     struct scenario_content content;
     struct scenario_load *writers;

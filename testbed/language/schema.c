@@ -6,7 +6,7 @@
 #include "sim/assert.h"
 #include "testbed/language/action.h"
 
-#define MAPS_MAX 128u
+#define MAPS_MAX 192u
 
 uint32_t schema_key_count(const struct schema_map *map)
 {
@@ -143,7 +143,9 @@ const char *schema_expected(const struct schema_key *key, char *out, size_t capa
     case SCHEMA_MAP_LIST:
         append(out, capacity,
                key->map->shorthand == NULL ? "a list of maps"
-                                           : "a list, as in [web.node == node2]");
+               : key->map->key_count == 1 && key->map->keys->type == SCHEMA_TEXT
+                   ? "a list, as in [one, two]"
+                   : "a list, as in [web.node == node2]");
         break;
     default:
         SIM_ASSERT(words[key->type] != NULL);
@@ -222,7 +224,7 @@ static void check_map(void *context, const struct schema_map *map)
     SIM_ASSERT(map->shorthand == NULL || !map->in_words);
     for (uint32_t i = 0; i < schema_key_count(map); i++) {
         const struct schema_key *key = schema_key_at(map, i);
-        SIM_ASSERT(schema_key_find(map, key->name) == key);
+        SIM_ASSERT(key->has_twin || schema_key_find(map, key->name) == key);
         check_key(map, key);
     }
 }

@@ -76,6 +76,8 @@ struct schema_key {
     bool signed_value; /* a quantity that may be below 0 */
     bool next;
     bool
+        has_twin; /* another row has its name: a map fills the one of SCHEMA_PARTS, and all else the other */
+    bool
         within; /* of parts: each stands in a part of its own, and is called by both names, as `array/vms` */
 };
 

@@ -7,6 +7,7 @@
  *     schema_vms.c        VMs and their guests
  *     schema_workload.c   phases and measured dirty rates
  *     schema_pcs.c        guests that are machines
+ *     schema_images.c     images, and the services of their guests
  *     schema_storage.c    disks of nodes and VMs, and what guests do with them
  *     schema_sans.c       storage arrays
  *     schema_clusters.c   failover clusters and their shared volumes
@@ -66,6 +67,7 @@ extern const struct schema_map schema_item;                    /* schema_timelin
 extern const struct schema_map schema_fault;                   /* schema_faults.c */
 extern const struct schema_map schema_policy, schema_compress; /* schema_policy.c */
 
+extern const struct schema_map schema_image, schema_program, schema_writable; /* schema_images.c */
 extern const struct schema_map schema_dirty, schema_writer_phase; /* schema_workload.c */
 
 #endif

@@ -48,6 +48,7 @@
     ROW(DISK, disk) \
     ROW(BYSTANDER, bystander) \
     ROW(ORDERS, orders) \
+    ROW(ASSERTIONS, assertions) \
     /* end of the table */
 
 /* Trackers keep what several oracles need, and have no verdict of their own. A row is `name_tracker`.

@@ -101,6 +101,7 @@ static void check_machines(struct refusal *refusal)
 
 static void check_vm(struct refusal *refusal, const struct scenario_vm *vm)
 {
+    refuse_if(refusal, vm->guest.image != NULL, vm->source, "the `image` of '%s'", vm->name);
     refuse_if(refusal, vm->qos.source != NULL, vm->source, "the `qos` of '%s'", vm->name);
     refuse_if(refusal, vm->replica.site_count > 0 && vm->replica.first_copy.by == REPLICA_BY_MEDIA,
               vm->source, "the first copy of '%s' on media", vm->name);

@@ -437,6 +437,16 @@ static void show_paragraph(struct report_page *page, const struct report_text *t
     }
 }
 
+static void draw_section(struct report_page *page, const struct report_section *section)
+{
+    struct display display = {0};
+    for (uint32_t next = 0; section->draw(page->result, &next, &display);) {
+        svg_print(begin_section(page), &display,
+                  &(struct svg_options){.within_page = true, .title = section->title});
+    }
+    display_free(&display);
+}
+
 static void print_sections(const struct html_page *page, bool leading)
 {
     for (const struct report_section *const *section = report_sections; *section != NULL;
@@ -444,6 +454,9 @@ static void print_sections(const struct html_page *page, bool leading)
         struct html_section shown = {.page = {page->result, UINT32_MAX, show_table, show_paragraph},
                                      .out = page->out,
                                      .title = (*section)->title};
+        if ((*section)->leads == leading && (*section)->draw != NULL) {
+            draw_section(&shown.page, *section);
+        }
         if ((*section)->leads == leading && (*section)->show != NULL) {
             (*section)->show(&shown.page);
         }

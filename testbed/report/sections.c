@@ -5,6 +5,8 @@
 /* clang-format off */
 #define SECTIONS(ROW) \
     ROW(down) \
+    ROW(workloads) \
+    ROW(services) \
     ROW(sharing) \
     ROW(networks) \
     ROW(range) \

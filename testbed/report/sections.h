@@ -46,6 +46,7 @@ struct report_page {
     void (*paragraph)(struct report_page *page, const struct report_text *text);
 };
 
+struct display; /* viz/paint/display.h */
 struct json_t;
 
 /* All but the title is optional. */
@@ -59,6 +60,8 @@ struct report_section {
     bool (*concerns)(const struct run_result *result);
     void (*show_always)(struct report_page *page); /* follows `show`, in any case */
     bool leads;                                    /* it is shown before the migrations */
+    /* Pictures for the HTML page, before `show`. Draws the next one, or returns false. `next` starts at 0. */
+    bool (*draw)(const struct run_result *result, uint32_t *next, struct display *display);
     /* Sets members of the JSON document; `fields` describes them and ends with {0}. */
     void (*json)(struct json_t *document, const struct run_result *result);
     const struct report_field *fields;

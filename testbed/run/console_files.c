@@ -3,6 +3,7 @@
 #include "sim/assert.h"
 #include "sim/file_lock.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/run/guest_log.h"
 #include "vm/pc/pc_records.h"
 
 #include <errno.h>
@@ -52,6 +53,11 @@ struct console_files *console_files_new(struct world *world, char *why, size_t w
             return NULL;
         }
         setvbuf(files->files[i], NULL, _IOLBF, 0); /* somebody may look on */
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if (files->files[i] != NULL) {
+            guest_log_open(world, i, &files->files[i]);
+        }
     }
     if (world->vms.pc_record_base != 0) {
         recorder_listen(world->recorder, world->vms.pc_record_base + PC_LINE, on_line, files);

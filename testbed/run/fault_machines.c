@@ -1,9 +1,12 @@
 #include "testbed/run/fault_machines.h"
 
 #include "sim/assert.h"
+#include "testbed/agents/agents.h"
 #include "testbed/language/rules/fault_rules.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_timeline.h"
+#include "testbed/language/scenario_vms.h"
 #include "testbed/world/service_members.h"
 #include "vm/hypervisor/memory_records.h"
 #include "vm/vm_records.h"
@@ -150,6 +153,41 @@ static void apply_steal(struct fault_machines *machines, uint32_t vm, uint64_t c
     say_processor(world, world->vm_specs[vm].origin, QUANTITY_WHOLE_PPB - stolen, "vCPUs", cause);
 }
 
+/* ---- within PCs ---- */
+
+static void apply_stutter(struct fault_machines *machines, uint32_t vm)
+{
+    struct world *world = machines->world;
+    struct vm_instance *instance = vm_world_current(&world->vms, &world->vm_specs[vm]);
+    uint64_t cause = 0;
+    int64_t most_ns =
+        effective(machines, (struct scenario_part){SCENARIO_VM, vm}, FAULT_STUTTER, &cause);
+    if (instance != NULL) {
+        pc_set_stutter(vm_instance_pc(instance), most_ns != QUANTITY_ABSENT ? most_ns : 0);
+    }
+}
+
+/* What all faults that act now make of each service of a VM. `begun` has just begun, or is NULL. */
+static void apply_holds(struct fault_machines *machines, uint32_t vm, const struct acting *begun)
+{
+    const struct scenario_guest *guest = &machines->world->scenario->vms[vm].guest;
+    for (uint32_t service = 0; service < guest->program_count; service++) {
+        uint32_t holds = 0;
+        for (const struct acting *a = machines->first; a != NULL; a = a->next) {
+            const struct scenario_fault *fault = fault_of(machines, a->item);
+            if (!is_target(fault, (struct scenario_part){SCENARIO_VM, vm}) ||
+                (fault->service != NULL &&
+                 scenario_program_find(guest, fault->service) != service)) {
+                continue;
+            }
+            holds |= has(fault, FAULT_KILL) && a == begun ? AGENT_KILLED : 0;
+            holds |= has(fault, FAULT_KILL) && fault->for_ns != QUANTITY_ABSENT ? AGENT_DOWN : 0;
+            holds |= has(fault, FAULT_PAUSE) ? AGENT_PAUSED : 0;
+        }
+        agents_hold(machines->world->agents, vm, service, holds);
+    }
+}
+
 /* ---- memory ---- */
 
 static void apply_memory(struct fault_machines *machines, struct scenario_part part, uint64_t cause)
@@ -246,6 +284,9 @@ static void on_follow(void *context)
         if (effective(machines, part, FAULT_STEAL, &cause) != QUANTITY_ABSENT) {
             apply_steal(machines, vm, cause);
         }
+        if (effective(machines, part, FAULT_STUTTER, &cause) != QUANTITY_ABSENT) {
+            apply_stutter(machines, vm);
+        }
     }
 }
 
@@ -303,6 +344,12 @@ static void apply(struct fault_machines *machines, const struct acting *acting)
         if (has(fault, FAULT_STEAL)) {
             apply_steal(machines, part.index, acting->cause);
         }
+        if (has(fault, FAULT_STUTTER)) {
+            apply_stutter(machines, part.index);
+        }
+        if (has(fault, FAULT_KILL) || has(fault, FAULT_PAUSE)) {
+            apply_holds(machines, part.index, acting);
+        }
         if (has(fault, FAULT_SERVICE_CRASH)) {
             uint64_t cause = acting->cause;
             bool dead = effective(machines, part, FAULT_SERVICE_CRASH, &cause) != QUANTITY_ABSENT;
@@ -314,7 +361,7 @@ static void apply(struct fault_machines *machines, const struct acting *acting)
 void fault_machines_begin(struct fault_machines *machines, uint32_t item, uint64_t cause)
 {
     const struct scenario_fault *fault = fault_of(machines, item);
-    if (!fault_is(fault, FAULT_OF_TIME | FAULT_OF_MEMORY | FAULT_OF_SERVICE)) {
+    if (!fault_is(fault, FAULT_OF_TIME | FAULT_OF_MEMORY | FAULT_OF_SERVICE | FAULT_OF_GUEST)) {
         return;
     }
     struct acting *acting = calloc(1, sizeof *acting);

@@ -490,13 +490,17 @@ sim_time timeline_at_most(const struct timeline *timeline)
     return at_most == QUANTITY_ABSENT ? SIM_NEVER - 1 : at_most;
 }
 
+bool timeline_is_pending(const struct timeline_item *item)
+{
+    return item->fired ? !item->ended && ends_by_itself(timeline_scenario_item(item))
+                       : sim_event_queued(item->timeline->world->sim, item->event);
+}
+
 bool timeline_is_at_rest(const struct timeline *timeline)
 {
     const struct world *world = timeline->world;
     for (uint32_t i = 0; i < world->scenario->item_count; i++) {
-        const struct timeline_item *item = &timeline->items[i];
-        if (item->fired ? !item->ended && ends_by_itself(&world->scenario->timeline[i])
-                        : sim_event_queued(world->sim, item->event)) {
+        if (timeline_is_pending(&timeline->items[i])) {
             return false;
         }
     }

@@ -76,6 +76,8 @@ uint32_t timeline_argument(const struct scenario_item *item, const char *name);
 /* The VM that an item is about, or SIM_NONE. */
 uint32_t timeline_vm_of(const struct scenario_item *item);
 
+/* It is due at a known time, or it is under way and ends by itself. */
+bool timeline_is_pending(const struct timeline_item *item);
 /* The item's time has come. */
 void timeline_fire(struct timeline_item *item);
 /* The first half of that: records it, and starts nothing. */

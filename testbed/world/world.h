@@ -132,15 +132,16 @@ struct world {
     struct comparison *comparisons;      /* move_witness.c */
     struct guest_load *loads;
     struct guest_service *services;
-    const struct page_trace **traces;    /* by VM; NULL for none */
-    const struct boot_options *boots;    /* by VM; of machines */
-    struct world_pc *pcs;                /* by VM */
-    struct tcp_profile *profiles;        /* nodes, clients, VMs */
-    uint32_t *action_origins;            /* by item of the timeline */
-    struct sweep_point *sweep_point;     /* of the timeline, where the scenario sweeps */
-    struct world_disk *disks;            /* as scenario->disks */
-    struct world_lun *luns;              /* as scenario->luns */
-    struct world_mirror *mirrors;        /* by volume; NULL without pools */
+    const struct page_trace **traces; /* by VM; NULL for none */
+    const struct boot_options *boots; /* by VM; of machines */
+    struct world_pc *pcs;             /* by VM */
+    struct agents *agents;            /* testbed/agents/agents.h; NULL if no guest has a channel */
+    struct tcp_profile *profiles;     /* nodes, clients, VMs */
+    uint32_t *action_origins;         /* by item of the timeline */
+    struct sweep_point *sweep_point;  /* of the timeline, where the scenario sweeps */
+    struct world_disk *disks;         /* as scenario->disks */
+    struct world_lun *luns;           /* as scenario->luns */
+    struct world_mirror *mirrors;     /* by volume; NULL without pools */
     struct guest_disk_spec *guest_disks; /* by VM */
     struct guest_disk_load *disk_loads;
     struct guest_ledger_spec *ledgers;

@@ -3,6 +3,7 @@
 #include "nic/ip/router.h"
 #include "san/disk/disk_records.h"
 #include "sim/assert.h"
+#include "testbed/agents/agents.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_sites.h"
@@ -705,6 +706,7 @@ void world_close(struct world *world)
     free(world->loads);
     free(world->services);
     free(world->pcs);
+    agents_free(world->agents);
     free(world->disks);
     free(world->guest_disks);
     free(world->disk_loads);

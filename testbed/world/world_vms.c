@@ -3,6 +3,7 @@
 #include "cpu/board/rtc.h"
 #include "cpu/x86/x86_model.h"
 #include "sim/assert.h"
+#include "testbed/agents/agents.h"
 #include "testbed/language/files/boot_files.h"
 #include "testbed/language/rules/pc_rules.h"
 #include "testbed/language/scenario_networks.h"
@@ -141,6 +142,9 @@ const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const s
         .boot = world->boots[index],
     };
     pc->spec.boot.command_line = pc->command_line;
+    if (pc->spec.board != BOARD_LEGACY) {
+        pc->spec.channel = agents_connect(world->agents, index, spec);
+    }
     return &pc->spec;
 }
 
@@ -213,6 +217,7 @@ void world_add_vms(struct world *world)
     world->loads = world_take(loads, sizeof *world->loads);
     world->pcs = world_take(world_spec_count(scenario), sizeof *world->pcs);
     world->services = world_take(services, sizeof *world->services);
+    world->agents = agents_new(scenario, world->recorder, &world->vms);
     struct guest_load *load = world->loads;
     struct guest_service *service = world->services;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {

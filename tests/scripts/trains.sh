@@ -19,7 +19,7 @@ randoms=40 plans=2
 shipped=(scenarios/bench/tcp-1g-ppp.yaml scenarios/replica/branch-office.yaml scenarios/templates/cluster.yaml)
 if [[ -n ${ORRERY_TEST_LONG:-} ]]; then
     randoms=2000 plans=100
-    mapfile -t shipped < <(find scenarios -name '*.yaml' | grep -vE '/(bench|profiles|guests)/' | sort)
+    mapfile -t shipped < <(find scenarios -name '*.yaml' | grep -vE '/(bench|profiles|guests|software)/' | sort)
 fi
 
 "$PYTHON" tests/lib/tools/random_transfers.py "$scratch" 1 $randoms || fail "no random scenarios"

@@ -12,6 +12,7 @@
 #include "cluster/volumes/csv_records.h"
 #include "nic/net_records.h"
 #include "san/disk/disk_records.h"
+#include "testbed/language/guest_records.h"
 #include "testbed/language/replica_truth.h"
 #include "testbed/language/run_records.h"
 #include "vm/guest/io_records.h"
@@ -40,6 +41,7 @@ __extension__ static const struct declared_kind kinds[] = {
     NET_RECORD_LIST(KIND, FIELD)
     DISK_RECORD_LIST(KIND, FIELD)
     REPLICA_TRUTH_RECORD_LIST(KIND, FIELD)
+    GUEST_RECORD_LIST(KIND, FIELD)
     RUN_RECORD_LIST(KIND, FIELD)
     IO_RECORD_LIST(KIND, FIELD)
     MEMORY_RECORD_LIST(KIND, FIELD)

@@ -2,11 +2,14 @@
 
 #include "cpu/boot/post_mortem.h"
 #include "sim/assert.h"
+#include "vm/pc/pc_channel.h"
 #include "vm/pc/pc_records.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define STUTTER_SLICES 64u /* a processor that works stalls after one in so many */
 
 #define STATE_TAG     UINT32_C(0x50435354) /* "PCST" */
 #define STATE_VERSION 2u                   /* 1 ends before what the guest has used */
@@ -47,12 +50,34 @@ void pc_bring_to_now(struct pc *pc)
     }
 }
 
+static uint64_t stutter_draw(const struct pc *pc, uint64_t which, uint64_t bound)
+{
+    return chance_below(pc->stutter, (4 * (uint64_t)machine_now(pc->with.machine)) + which, bound);
+}
+
+/* When it goes on, if that was due at `at`. */
+static sim_time after_stutter(const struct pc *pc, sim_time at)
+{
+    bool stalls = pc->stutter_ns > 0 && at != SIM_NEVER &&
+                  (pc->idle || stutter_draw(pc, 0, STUTTER_SLICES) == 0);
+    return stalls ? at + (sim_time)stutter_draw(pc, 1, (uint64_t)pc->stutter_ns) : at;
+}
+
+void pc_set_stutter(struct pc *pc, sim_time most_ns)
+{
+    const struct sim *sim = pc->with.net->sim;
+    pc->stutter_ns = most_ns;
+    pc->stutter = chance_key(sim_seed(sim), "pc.stutter",
+                             sim_origin_path(sim, machine_origin(pc->with.machine)));
+    board_shorten_turns(pc->board, 256);
+}
+
 /* A halted processor has an interrupt. One that works, or waits for its host, goes on by itself. */
 void pc_wake(struct pc *pc)
 {
     if (pc->idle && !guest_cpu_stands(&pc->cpu)) {
+        machine_timer_arm(&pc->timer, after_stutter(pc, machine_now(pc->with.machine)));
         pc->idle = false;
-        machine_timer_arm(&pc->timer, machine_now(pc->with.machine));
     }
 }
 
@@ -93,6 +118,10 @@ static void run_slice(struct pc *pc)
 {
     sim_time next = 0;
     pc_feed(pc);
+    pc_ring(pc);
+    if (pc->stutter_ns > 0) {
+        board_shorten_turns(pc->board, 1 + (uint32_t)stutter_draw(pc, 2, 256));
+    }
     enum board_stop why = board_run(pc->board, board_now(pc->board) + PC_SLICE_NS);
     switch (why) {
     case BOARD_UNTIL:
@@ -110,7 +139,7 @@ static void run_slice(struct pc *pc)
         stop(pc, why == BOARD_DEAD);
         return;
     }
-    machine_timer_arm(&pc->timer, next);
+    machine_timer_arm(&pc->timer, after_stutter(pc, next));
 }
 
 /* Z3: what each processor asks for in the next period. */
@@ -160,6 +189,7 @@ static void on_machine(void *context, enum machine_news news)
     } else if (news == MACHINE_STARTED) {
         guest_cpu_resume(&pc->cpu);
         pc_services_resume(pc);
+        pc_notice_ring(pc);
     }
 }
 
@@ -211,6 +241,11 @@ struct pc *pc_new(const struct pc_options *options)
         board.disks[i] =
             (struct board_disk_options){options->disks[i].sectors, options->disk_numbers[i]};
     }
+    for (uint32_t i = 0; i < BOOT_READ_ONLY_DISKS && spec->boot.read_only[i].length > 0; i++) {
+        SIM_ASSERT(board.disk_count < BOARD_DISKS_MAX);
+        board.disks[board.disk_count++].sectors =
+            spec->boot.read_only[i].length / DISK_SECTOR_BYTES;
+    }
     pc->board = board_new(&board);
     machine_timer_init(&pc->timer, options->machine, on_due, pc);
     pc_services_init(pc);
@@ -239,6 +274,9 @@ void pc_boot(struct pc *pc)
     char why[BOOT_WHY_BYTES];
     bool loaded = boot_load(pc->board, &pc->with.spec->boot, why);
     SIM_ASSERT(loaded);
+    if (pc->with.spec->channel != NULL) {
+        pc->with.spec->channel->boots(pc->with.spec->channel->context);
+    }
 }
 
 void pc_start(struct pc *pc)

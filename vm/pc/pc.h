@@ -34,6 +34,7 @@ struct pc_spec {
     sim_time heartbeat_timeout_ns; /* 0: it is never taken to hang */
     sim_time date_ns;              /* how far its clocks are ahead of those of the hosts */
     struct boot_options boot;
+    const struct pc_channel *channel; /* vm/pc/pc_channel.h; NULL: nobody listens */
 };
 
 enum pc_news { PC_SWITCHED_OFF, PC_DIED, PC_HANGS, PC_BACKUP_ANSWERED };
@@ -78,6 +79,8 @@ void pc_start(struct pc *pc);
 void pc_save(const struct pc *pc, struct state_writer *writer);
 SIM_CHECKED bool pc_load(struct pc *pc, struct state_reader *reader);
 void pc_set_share(struct pc *pc, enum guest_cpu_taker taker, int64_t share_ppb);
+/* From now on its processors stall for random times up to this, and take turns of random lengths. 0 ends that. */
+void pc_set_stutter(struct pc *pc, sim_time most_ns);
 /* As board_plug, after it has started. */
 void pc_plug(struct pc *pc, uint32_t slot, struct board_scsi_disk disk);
 /* Nothing happens on a board without ACPI. */

@@ -131,15 +131,35 @@ static void on_disk(void *context, uint32_t disk, struct board_disk_request *ask
     pc->asked_last = request;
 }
 
+/* Every host has these disks in its memory, so they answer at once. */
+static void serve_read_only(struct pc *pc, struct pc_disk_request *request)
+{
+    struct board_disk_request *asked = request->asked;
+    uint32_t disk = request->disk;
+    const struct boot_file *content = &pc->with.spec->boot.read_only[disk - pc->with.disk_count];
+    asked->failed = asked->op == BOARD_WRITE;
+    if (asked->op == BOARD_READ) {
+        rope_push_bytes(&asked->data, pc->with.net->pages,
+                        content->bytes + (asked->sector * DISK_SECTOR_BYTES),
+                        (uint64_t)asked->sectors * DISK_SECTOR_BYTES);
+    }
+    give_back(request);
+    board_disk_done(pc->board, disk, asked);
+}
+
 static void submit_requests(struct pc *pc)
 {
     while (pc->asked != NULL) {
         struct pc_disk_request *request = pc->asked;
+        pc->asked = request->next;
+        if (request->disk >= pc->with.disk_count && request->disk < BOARD_DISKS_MAX) {
+            serve_read_only(pc, request);
+            continue;
+        }
         const struct disk_port port =
             request->disk < BOARD_DISKS_MAX
                 ? pc->with.disks[request->disk]
                 : virtual_disks_port(pc->with.scsi, request->disk - BOARD_DISKS_MAX);
-        pc->asked = request->next;
         port.submit(port.context, &request->io);
     }
 }
@@ -198,4 +218,5 @@ const struct board_ports pc_ports = {
     .exit = on_end,
     .vmbus = pc_vmbus_news,
     .wall_clock = pc_wall_clock,
+    .channel = pc_answer_call,
 };

@@ -2,7 +2,7 @@
  *
  *     pc.c           clock, running, life, state       pc_devices.c   frames and disk requests, in and out
  *     pc_console.c   text, in and out                  pc_records.c   what is said of it
- *     pc_vmbus.c     the integration services */
+ *     pc_vmbus.c     the integration services          pc_channel.c   calls of its programs */
 #ifndef ORRERY_VM_PC_PRIVATE_H
 #define ORRERY_VM_PC_PRIVATE_H
 
@@ -62,6 +62,8 @@ struct pc {
     struct pc_disk_request *asked, *asked_last; /* in the last slice */
     struct pc_disk_request *unused;
     uint64_t frames_unknown;
+    sim_time stutter_ns; /* 0: it does not */
+    struct chance stutter;
     struct pc_sink {
         struct pc *pc;
         uint32_t nic;
@@ -86,6 +88,11 @@ sim_time pc_wall_clock(void *context);
 void pc_services_init(struct pc *pc);
 /* It begins, or has stood still: its clock is set. */
 void pc_services_resume(struct pc *pc);
+
+/* ---- channel ---- */
+uint64_t pc_answer_call(void *context, uint32_t what, uint64_t address, uint64_t length);
+/* Before a slice: passes a ring on to the guest. */
+void pc_ring(struct pc *pc);
 
 /* ---- console ---- */
 void pc_print(struct pc *pc, uint32_t port, uint8_t byte);

@@ -5,8 +5,8 @@
 #include <string.h>
 
 static const struct record_words *const tables[] = {
-    cluster_rows,   migration_rows, net_rows,     replica_rows, run_rows,
-    snapshots_rows, storage_rows,   traffic_rows, vms_rows,     volumes_rows,
+    cluster_rows,   guests_rows,  migration_rows, net_rows, replica_rows, run_rows,
+    snapshots_rows, storage_rows, traffic_rows,   vms_rows, volumes_rows,
 };
 
 const struct record_words *record_words_at(uint32_t index)

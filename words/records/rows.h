@@ -10,6 +10,7 @@
 #define ORDINARY               STEP(STEP_ORDINARY, NULL)
 
 extern const struct record_words cluster_rows[];
+extern const struct record_words guests_rows[];
 extern const struct record_words migration_rows[];
 extern const struct record_words net_rows[];
 extern const struct record_words replica_rows[];

@@ -317,6 +317,13 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, freeze: true, for: $D}"},
     {"disk-fails", FAMILY_CALLS, SCENARIO_DISK, CATALOG_TAKES_DOWN, 0,
      "fault: {disk: $T, read-errors: 100%, write-errors: 100%, flush-errors: 100%, for: $D}"},
+
+    {"service-kill", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
+     "fault: {machine: $T, kill: true, for: $D}"},
+    {"service-pause", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
+     "fault: {machine: $T, pause: true, for: $D}"},
+    {"stutter", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 2,
+     "fault: {machine: $T, stutter: <100us|1ms|10ms|100ms>, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

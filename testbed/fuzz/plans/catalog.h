@@ -33,6 +33,7 @@ enum catalog_effect {
     CATALOG_TAKES_DOWN,     /* its target counts against the budget */
     CATALOG_TAKES_TWO_DOWN, /* so does $N */
     CATALOG_MOVES_VM,
+    CATALOG_NEEDS_IMAGE, /* disturbs a guest that has one */
 };
 
 struct catalog_row {

@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "sim/chance.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_layout.h"
 
 #include <inttypes.h>
@@ -93,6 +94,7 @@ bool injection_fits(const struct scenario *scenario, const struct catalog_row *r
 {
     return injection_target_count(scenario, row->target) > 0 &&
            !stops_vms_for_good(scenario, row) &&
+           (row->effect != CATALOG_NEEDS_IMAGE || scenario_boots_images(scenario)) &&
            (scenario->node_count > 0 || strstr(row->pattern, "$N") == NULL) &&
            (scenario->node_count > 1 ||
             (strstr(row->pattern, "$R") == NULL && row->effect != CATALOG_TAKES_TWO_DOWN)) &&

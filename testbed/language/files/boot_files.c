@@ -5,6 +5,7 @@
 #include "sim/assert.h"
 #include "testbed/images/image_reader.h"
 #include "testbed/language/files/image_format.h"
+#include "testbed/language/files/image_store.h"
 #include "testbed/language/files/vm_folder.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_places.h"
@@ -146,6 +147,21 @@ static bool read_files(struct replay_files *files, const struct scenario *scenar
     return read;
 }
 
+static bool get_image(const struct scenario *scenario, const struct scenario_vm *vm,
+                      struct boot_options *out, char *why, size_t why_capacity)
+{
+    char reason[BOOT_WHY_BYTES];
+    if (!image_store_boot(scenario, vm->guest.image, out, why, why_capacity)) {
+        return false;
+    }
+    out->command_line = vm->guest.boot.cmdline;
+    bool loads = try_out(vm, out, reason);
+    if (!loads) {
+        snprintf(why, why_capacity, "%s cannot boot its image: %s", vm->name, reason);
+    }
+    return loads;
+}
+
 bool boot_files_get(struct replay_files *files, const struct scenario *scenario, uint32_t vm,
                     struct boot_options *out, char *why, size_t why_capacity)
 {
@@ -161,6 +177,9 @@ bool boot_files_get(struct replay_files *files, const struct scenario *scenario,
     *out = (struct boot_options){0};
     if (one->guest.machine != SCENARIO_PC) {
         return true;
+    }
+    if (one->guest.image != NULL) {
+        return get_image(scenario, one, out, why, why_capacity);
     }
     out->kind = kinds[boot->kind];
     out->command_line = boot->cmdline != NULL ? boot->cmdline : "";
@@ -197,8 +216,14 @@ void boot_files_check(struct replay_files *files, const struct scenario *scenari
 {
     char why[WHY_BYTES];
     struct boot_options options;
+    for (uint32_t i = 0; i < scenario->image_count; i++) {
+        if (!image_store_boot(scenario, &scenario->images[i], &options, why, sizeof why)) {
+            diagnostics_warning(diagnostics, scenario->images[i].source->key_place, "%s", why);
+        }
+    }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        if (!boot_files_get(files, scenario, i, &options, why, sizeof why)) {
+        if (scenario->vms[i].guest.image == NULL &&
+            !boot_files_get(files, scenario, i, &options, why, sizeof why)) {
             diagnostics_error(diagnostics, loader_place(scenario->vms[i].guest.source, "boot"),
                               "%s", why);
         }

@@ -429,6 +429,10 @@ static void fill_map(struct loader *loader, const struct schema_map *map,
         if (shorthand && strcmp(key->name, map->shorthand) == 0) {
             value = node;
         }
+        if (key->has_twin && value != NULL &&
+            (value->kind == YAML_NODE_MAPPING) != (key->type == SCHEMA_PARTS)) {
+            value = NULL;
+        }
         uint32_t group = UINT32_C(1) << key->group;
         bool exclusive = key->group != 0 && map->groups[key->group - 1].exclusive;
         bool second = value != NULL && exclusive && (groups_given & group) != 0;

@@ -5,6 +5,7 @@
 #include "sim/assert.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/rules/fault_targets.h"
+#include "testbed/language/rules/image_rules.h"
 #include "testbed/language/rules/trigger_rules.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_sites.h"
@@ -323,6 +324,7 @@ void fault_rules_apply(struct scenario *scenario, struct scenario_fault *fault,
             check_arrays(scenario, fault, (enum fault_kind)kind, diagnostics);
         }
     }
+    image_rules_check_fault(scenario, fault, diagnostics);
     fault_trigger_check_words(scenario, fault, diagnostics);
     if (fault->target == SCENARIO_FAULT_CONNECTION) {
         check_connection(scenario, fault, diagnostics);
@@ -375,8 +377,9 @@ bool fault_concerns_link(const struct scenario *scenario, const struct scenario_
 bool fault_is_instant(const struct scenario_fault *fault)
 {
     for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
-        bool lasts = (fault_table[kind].ways & FAULT_LASTS) != 0 || kind == FAULT_CRASH ||
-                     (kind == FAULT_REBOOT && fault->for_ns != QUANTITY_ABSENT);
+        bool lasts =
+            (fault_table[kind].ways & FAULT_LASTS) != 0 || kind == FAULT_CRASH ||
+            ((kind == FAULT_REBOOT || kind == FAULT_KILL) && fault->for_ns != QUANTITY_ABSENT);
         if (fault->value[kind] != QUANTITY_ABSENT && lasts) {
             return false;
         }

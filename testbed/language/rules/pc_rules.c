@@ -93,7 +93,7 @@ static void check_vm(const struct scenario_vm *vm, struct diagnostics *diagnosti
         {"reads", guest->read_count > 0},
         {"trace", guest->trace.source != NULL},
         {"load", guest->load_ppb != 0},
-        {"services", guest->service_count > 0},
+        {"services", guest->service_count > 0 && guest->image_name == NULL},
         {"demand", guest->demand.source != NULL},
         {"balloon", guest->balloon.source != NULL},
         {"io", guest->io_count > 0},
@@ -106,7 +106,7 @@ static void check_vm(const struct scenario_vm *vm, struct diagnostics *diagnosti
                               of_models[i].key);
         }
     }
-    if (guest->boot.source == NULL) {
+    if (guest->boot.source == NULL && guest->image_name == NULL) {
         diagnostics_error(diagnostics, loader_place(guest->source, "machine"),
                           "'boot' is missing: what does the machine boot?");
     }

@@ -13,6 +13,7 @@
 #include "testbed/language/loader.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/rules/fabric_rules.h"
+#include "testbed/language/rules/image_rules.h"
 #include "testbed/language/rules/layout_rules.h"
 #include "testbed/language/rules/pc_rules.h"
 #include "testbed/language/rules/qos_rules.h"
@@ -484,6 +485,7 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
 {
     uint64_t reports = diagnostics_reports(diagnostics);
     part_labels_apply(scenario, diagnostics);
+    image_rules_apply(scenario, diagnostics);
     layout_rules_create(scenario, diagnostics);
     snapshot_rules_want_imported(scenario);
     memory_rules_apply(scenario, diagnostics);

@@ -267,7 +267,8 @@ static json_t *map_schema(const struct schema_map *map)
         if (key->next) {
             continue;
         }
-        put(properties, key->name, described(key));
+        json_t *twin = json_incref(json_object_get(properties, key->name));
+        put(properties, key->name, twin != NULL ? any_of(twin, described(key)) : described(key));
         if (key->required) {
             append(required, json_string(key->name));
         }

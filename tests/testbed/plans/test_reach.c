@@ -24,6 +24,8 @@ static const char world_text[] =
     "       guest: {ledgers: [{records: 64}]}}\n"
     "  web: {cluster: office, memory: 1MiB, disks: [{size: 4MiB, place: office/One}],\n"
     "        guest: {io: [{rate: 9/s}]}}\n"
+    "  etcd: {node: node1, memory: 96MiB, guest: {image: own, services: {etcd: {run: etcd}}}}\n"
+    "images: {own: {debian: [etcd-server]}}\n"
     "end: {at: 30s}\n"
     "expect: [office.quorum]\n";
 
@@ -92,7 +94,8 @@ Test(reach, every_fault_on_every_kind_of_target)
                                                             : 2;
         uint32_t machines_hit = tries > 0 && catalog[row].target == CATALOG_MACHINE
                                     ? injection_target_count(world, CATALOG_MACHINE)
-                                    : 1;
+                                : catalog[row].effect == CATALOG_NEEDS_IMAGE ? world->vm_count
+                                                                             : 1;
         tries *= machines_hit;
         for (uint32_t i = 0; i < tries && injection_fits(world, &catalog[row]); i++) {
             struct injection injection = {
@@ -222,7 +225,7 @@ static bool has_action(const char *pattern, const char *word)
 Test(reach, every_action)
 {
     static const char left_out[] = " ping request tcp-bulk stop video console add-space "
-                                   "remove-virtual-network set-controllers import ";
+                                   "remove-virtual-network set-controllers import exec workload ";
     for (uint32_t action = 1; action < action_count; action++) {
         char word[64];
         bool has_row = false;

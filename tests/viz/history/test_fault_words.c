@@ -19,9 +19,10 @@ Test(fault_words, agree_with_the_kinds)
             cr_expect_not_null(strstr(words, figure), "%s: %s in %s", row->key->name, figure,
                                words);
         }
-        /* A crash lasts until somebody switches on again. */
+        /* A crash lasts until somebody switches on again, and a kill keeps a service down. */
         cr_expect_eq(fault_strikes_once(kind),
-                     (row->ways & FAULT_LASTS) == 0 && kind != FAULT_CRASH, "%s", row->key->name);
+                     (row->ways & FAULT_LASTS) == 0 && kind != FAULT_CRASH && kind != FAULT_KILL,
+                     "%s", row->key->name);
     }
 }
 

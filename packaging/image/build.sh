@@ -1,0 +1,246 @@
+# shellcheck shell=bash
+# Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh.
+# testbed/language/files/image_store.h describes the cache.
+#
+# usage: CACHE NAME kernel | debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
+set -u -o pipefail
+export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin SOURCE_DATE_EPOCH=1700000000
+export E2FSPROGS_FAKE_TIME=$SOURCE_DATE_EPOCH
+umask 022
+cache=$1 name=$2 source=$3
+shift 3
+
+need() { # PROGRAM PACKAGE
+    type -P "$1" >/dev/null || fail "there is no $1; install Debian's package $2"
+}
+
+# ---- the kernel, and the tools of boot.sh ----
+
+# Linux would spend longer on a module's signature and type information than on all the rest of it.
+strip_modules() { # FOLDER
+    sed -i 's/\x00\.BTF\x00/\x00.btf\x00/; s/~Module signature appended~$/~Module signature left out~/' "$1"/*.ko
+}
+
+build_kernel() {
+    local fetched=$work/fetch/root tools=$work/initrd/.orrery file
+    # shellcheck disable=SC2034 # debian.sh reads it
+    architecture=amd64
+    need lz4 lz4
+    fetch_packages "$work/fetch" cloud-amd64 busybox-static e2fsprogs libc6 libext2fs2 libcom-err2 libblkid1 libuuid1 >/dev/null || exit 1
+    unpack_kernel "$fetched"/boot/vmlinuz-* "$out/vmlinux"
+    copy_modules "$fetched" "$tools/modules" virtio virtio_ring virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci \
+        virtio_blk overlay failover net_failover virtio_net virtio_balloon button evdev \
+        scsi_common scsi_mod sd_mod virtio_scsi
+    strip_modules "$tools/modules" && mkdir "$tools/e2fs" || exit 1
+    cp "$(find "$fetched" -type f -path '*bin/busybox' -print -quit)" "$tools/" || fail "no package has busybox"
+    for file in mke2fs mke2fs.conf ld-linux-x86-64.so.2 libc.so.6 libext2fs.so.2 libe2p.so.2 libcom_err.so.2 libblkid.so.1 libuuid.so.1; do
+        cp -L "$(find "$fetched" -name "$file" ! -lname '/*' -print -quit)" "$tools/e2fs/" || fail "no package has $file"
+    done
+    pack_initrd "$work/initrd" "$out/initrd"
+    for file in "$work"/fetch/files/{linux-image,busybox,e2fsprogs}*.deb; do
+        dpkg-deb --show "$file"
+    done >"$out/versions"
+}
+
+# ---- trees: each function fills $tree ----
+
+# The Debian 12 mirrors of this system's apt, as lines of a sources.list.
+host_sources() {
+    # shellcheck disable=SC2016
+    apt-get indextargets --no-release-info --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 2>/dev/null |
+        grep -E ' bookworm(-updates|-security)? [a-z-]+$' | sort -u
+}
+
+list_packages() {
+    if [[ -f $tree/root/var/lib/dpkg/status ]] && is_within "$tree" "$tree/root/var/lib/dpkg/status"; then
+        awk '$1 == "Package:" { name = $2 } $1 == "Version:" { print name "\t" $2 }' "$tree/root/var/lib/dpkg/status"
+    elif [[ -f $tree/root/lib/apk/db/installed ]] && is_within "$tree" "$tree/root/lib/apk/db/installed"; then
+        awk -F : '$1 == "P" { name = $2 } $1 == "V" { print name "\t" $2 }' "$tree/root/lib/apk/db/installed"
+    fi
+}
+
+fetch_debian() { # PACKAGE...
+    local sources options=() line IFS=,
+    need mmdebstrap mmdebstrap
+    mapfile -t sources < <(host_sources)
+    while read -r line; do
+        options+=("--aptopt=$line")
+    done < <(apt-config dump | grep -iE '^Acquire::https?::(Proxy|CaInfo)')
+    mmdebstrap --variant=essential --architectures=amd64 --include="$*" "${options[@]}" --aptopt='Acquire::Retries "3"' \
+        --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/'{doc,info,man,locale}'/*' \
+        bookworm "$work/debian.tar" "${sources[@]}" >"$work/log" 2>&1 </dev/null && return
+    grep -E '^(E|W|dpkg):|Depends:' "$work/log" | uniq | head -n 12 >&2
+    fail "mmdebstrap could not install $*"
+}
+
+tree_of_debian() {
+    mkdir "$tree/root" && tar -xf "$work/debian.tar" -C "$tree/root" --numeric-owner --exclude='./dev/*' --exclude=./etc/apt \
+        --exclude=./etc/hostname --exclude=./etc/resolv.conf
+}
+
+is_within() { # FOLDER PATH
+    [[ $(realpath -e -- "$2" 2>/dev/null) == "$(realpath "$1")"/* ]]
+}
+
+# A file that the archive names. It may be a link, but only to another file of the archive.
+member() { # NAME
+    if ! is_within "$work/archive" "$work/archive/$1" || [[ ! -f $work/archive/$1 ]]; then
+        fail "the archive names a file that it does not have: ${1//[^[:print:]]/?}"
+    fi
+    realpath -- "$work/archive/$1"
+}
+
+# Prints the names of the configuration and the layers of the archive's first image for amd64.
+archive_members() {
+    local file depth
+    if [[ -e $work/archive/manifest.json ]]; then
+        file=$(member manifest.json) && jq -r '.[0] | .Config, .Layers[]' "$file"
+        return
+    fi
+    file=$(member index.json) || exit 1
+    for ((depth = 0; depth < 4; depth++)); do
+        jq -e .manifests "$file" >/dev/null || break
+        file=$(jq -r '[.manifests[] | select((.platform.architecture // "amd64") == "amd64")][0].digest // "a manifest for amd64"' "$file") &&
+            file=$(member "blobs/${file/://}") || exit 1
+    done
+    jq -r '(.config, .layers[]).digest | "blobs/" + sub(":"; "/")' "$file"
+}
+
+# Puts a file into the layout that umoci gets, and prints its descriptor.
+add_blob() { # FILE MEDIA_TYPE
+    local sum
+    sum=$(sha256sum <"$1") && ln -f "$1" "$work/layout/blobs/sha256/${sum%% *}" &&
+        printf '{"mediaType": "application/vnd.oci.image.%s", "digest": "sha256:%s", "size": %s}' "$2" "${sum%% *}" "$(stat -c %s "$1")"
+}
+
+add_layer() { # FILE
+    case $(od -An -N 4 -t x1 "$1" | tr -d ' ') in
+    1f8b*) add_blob "$1" layer.v1.tar+gzip ;;
+    28b52ffd) need zstd zstd && zstd -dcq "$1" >"$work/plain" && add_blob "$work/plain" layer.v1.tar && rm "$work/plain" ;;
+    *) add_blob "$1" layer.v1.tar ;;
+    esac
+}
+
+# Both kinds of archive become one OCI layout. umoci keeps each layer within the root.
+tree_of_oci() { # ARCHIVE
+    local names config each file layers='' descriptor
+    need umoci umoci
+    need jq jq
+    mkdir -p "$work/archive" "$work/layout/blobs/sha256" || exit 1
+    if [[ -d $1 ]]; then
+        cp -R "$1/." "$work/archive" || exit 1
+    else
+        tar -xf "$1" -C "$work/archive" --no-same-owner --no-same-permissions || fail "$1 is no archive that tar can unpack safely"
+    fi
+    [[ -e $work/archive/manifest.json || -e $work/archive/index.json ]] || fail "$1 is neither an OCI archive nor one of 'docker save'"
+    names=$(archive_members) || fail "cannot read the manifest of $1"
+    config=$(member "${names%%$'\n'*}") || exit 1
+    jq -e '(.architecture // "amd64") | . == "amd64" or . == "386"' "$config" >/dev/null || fail "$1 is not an image for amd64"
+    while read -r each; do
+        file=$(member "$each") && layers+=${layers:+,}$(add_layer "$file") || exit 1
+    done < <(tail -n +2 <<<"$names")
+    echo "{\"schemaVersion\": 2, \"config\": $(add_blob "$config" config.v1+json), \"layers\": [$layers]}" >"$work/manifest"
+    descriptor=$(add_blob "$work/manifest" manifest.v1+json) || exit 1
+    jq '{schemaVersion: 2, manifests: [.annotations = {"org.opencontainers.image.ref.name": "it"}]}' <<<"$descriptor" >"$work/layout/index.json"
+    echo '{"imageLayoutVersion": "1.0.0"}' >"$work/layout/oci-layout"
+    umoci raw unpack "${rootless[@]}" --image "$work/layout:it" "$tree/root" || fail "umoci could not unpack $1"
+    jq -r '.config // {} | (.Env // [] | .[] | select(test("^[A-Za-z_][A-Za-z0-9_]*=")) | @sh "export \(.)"),
+        (.WorkingDir // "" | select(. != "") | @sh "directory=\(.)")' "$config" >"$tree/environment" &&
+        jq -r '.config // {} | "#!/bin/sh", @sh "[ $# -gt 0 ] || set -- \(.Cmd // [])", @sh "exec \(.Entrypoint // []) \"$@\""' "$config" >"$tree/entrypoint"
+}
+
+# What lies in a folder belongs to root, whoever checked it out and when.
+copy_plainly() { # FROM TO
+    cp -RH --preserve=mode,links -- "$1" "$2" && chmod -R a+rX,go-w "$2" && find "$2" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
+}
+
+tree_of_folder() { # FOLDER
+    [[ -d $1 ]] || fail "$1 is no folder"
+    copy_plainly "$1" "$tree/root"
+}
+
+tree_of_files() { # PATH...
+    local number=0 path
+    for path in "$@"; do
+        copy_plainly "$path" "$tree/$((number++))" || exit 1
+    done
+}
+
+# The same tree makes the same bytes.
+make_disk() {
+    local blocks inodes uuid=6f727265-7279-4000-8000-000000000001
+    find "$tree" \( -type d -o -newermt "@$began" \) -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} + || exit 1
+    read -r blocks inodes < <(find "$tree" -printf '%y %s\n' | awk '{ n += $1 == "f" ? int($2 / 4096) + 1 : 1 } END { print int(n * 1.05) + NR + 512, NR + 32 }')
+    printf '[fs_types]\next4 = {\nblocksize = 4096\n}\n' >"$work/mke2fs.conf"
+    MKE2FS_CONFIG=$work/mke2fs.conf mke2fs -q -t ext4 -T ext4 -b 4096 -I 256 -N "$inodes" -m 0 -U $uuid -E "hash_seed=$uuid,no_copy_xattrs" \
+        -O none,extent,filetype,sparse_super,large_file,huge_file,dir_nlink,flex_bg -d "$tree" "$out/disk" "$blocks" >"$work/log" ||
+        fail "mke2fs failed: $(<"$work/log")"
+    { echo 2 && seq 11 "$inodes"; } | sed "s/.*/sif <&> atime @$SOURCE_DATE_EPOCH\nsif <&> ctime @$SOURCE_DATE_EPOCH/" |
+        debugfs -w -f - "$out/disk" >/dev/null 2>&1
+}
+
+build_disk() { # ARGUMENT...
+    tree=$work/tree
+    mkdir "$tree" || exit 1
+    "tree_of_$source" "$@" || fail "cannot make the tree"
+    list_packages >"$out/versions"
+    make_disk
+}
+
+# ---- rights ----
+
+# Runs a function as root, or else as the root of a user namespace: files keep their owners where
+# the user has subordinate ids, and else belong to root.
+as_root() { # FUNCTION ARGUMENT...
+    local map=(--map-auto) rootless=()
+    if ((EUID == 0)); then
+        ("$@")
+        return
+    fi
+    unshare -r "${map[@]}" true 2>/dev/null || map=() rootless=(--rootless)
+    unshare -r "${map[@]}" true || fail "this needs root, or user namespaces"
+    unshare -r "${map[@]}" bash -c "set -u -o pipefail; $(declare -f && declare -p work out source began rootless); \"\$@\"" "$0" "$@"
+}
+
+remove_work() {
+    chmod -R u+rwX "$work" 2>/dev/null
+    rm -rf "$work" 2>/dev/null || as_root rm -rf "$work"
+}
+
+# ---- the cache ----
+
+content_of() { # PATH...
+    local path
+    for path in "$@"; do
+        find -H "$path" -printf '%P %y %m %l\0' | sort -z && find -H "$path" -type f -print0 | sort -z | xargs -0r sha256sum -- | cut -d ' ' -f 1 | tr -d '\134' || exit 1
+    done | sha256sum | cut -c 1-32
+}
+
+name_part() { # NAME DIGEST
+    ln -sfn "../parts/$2" "$work/link" && mv -T "$work/link" "$cache/names/$1"
+}
+
+work=$(mkdir -p "$cache"/{names,parts} && mktemp -d "$cache/building.XXXXXX") || fail "cannot write to $cache"
+trap remove_work EXIT
+out=$work/out began=$(($(date +%s) - 1)) content=$name
+mkdir "$out" || exit 1
+if [[ $source == kernel || $source == debian ]]; then
+    [[ ${ORRERY_OFFLINE:-0} != 1 ]] || fail "ORRERY_OFFLINE=1 forbids to fetch Debian's packages"
+else
+    content=$source-$(content_of "$@") || fail "cannot read $*"
+    if [[ -d $cache/names/$content ]]; then
+        name_part "$name" "$(basename "$(readlink "$cache/names/$content")")"
+        exit
+    fi
+fi
+
+if [[ $source == kernel ]]; then
+    build_kernel
+else
+    need mke2fs e2fsprogs
+    [[ $source != debian ]] || fetch_debian "$@"
+    as_root build_disk "$@" || exit 1
+fi
+digest=$(cat "$out"/* | b2sum -l 128 | cut -c 1-32) && sync "$out"/* || exit 1
+mv -T "$out" "$cache/parts/$digest" 2>/dev/null || [[ -d $cache/parts/$digest ]] || fail "cannot write to $cache"
+name_part "$content" "$digest" && name_part "$name" "$digest"

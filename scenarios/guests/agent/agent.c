@@ -1,0 +1,191 @@
+/* scenarios/guests/agent/agent.c - the first process of a guest with an image. It takes orders
+ * from the channel, runs services and jobs, and reports on them.
+ *
+ *     agent                  as the first process, when packaging/image/init.sh has made the root
+ *     agent settings         prints what that script needs to know
+ *     orrery-report JSON...  says each argument on the channel, or else each line of its input */
+#include "scenarios/guests/agent/services.h"
+
+#define SHUTDOWN_MS 10000
+#define NOT_STARTED 126U
+
+/* What it waits for, besides the pipes of children. */
+enum source { SIGNALS, DOORBELL, SDK_LINES, POWER_BUTTON, SOURCES };
+
+static char buffer[CHANNEL_BYTES_MAX];
+
+static int64_t now_ms(void)
+{
+    int64_t time[2] = {0};
+    SYSTEM(SYS_CLOCK_GETTIME, CLOCK_MONOTONIC, time);
+    return (time[0] * 1000) + (time[1] / 1000000);
+}
+
+/* Says the lines that one read completes. False at the end of the file. */
+static bool say_lines(int fd)
+{
+    static char line[CHANNEL_BYTES_MAX];
+    static size_t length;
+    long count = SYSTEM(SYS_READ, fd, buffer, sizeof buffer);
+    for (long i = 0; i < count; i++) {
+        if (buffer[i] != '\n' && length < sizeof line) {
+            line[length++] = buffer[i];
+        } else if (buffer[i] == '\n' && length > 0) {
+            channel_send(CHANNEL_SAY, 0, line, length);
+            length = 0;
+        }
+    }
+    if (count == 0 && length > 0) {
+        channel_send(CHANNEL_SAY, 0, line, length);
+    }
+    return count > 0;
+}
+
+static void say_ended(uint32_t job, uint32_t status)
+{
+    const struct agent_news news = {AGENT_ENDED, status};
+    channel_send(CHANNEL_ENDED, job, &news, sizeof news);
+}
+
+static void cancel(uint32_t job)
+{
+    for (const struct child *child = children; child < children + CHILDREN_MAX; child++) {
+        if (child->pid != 0 && child->output == CHANNEL_OUTPUT && child->number == job) {
+            child_kill(child);
+        }
+    }
+}
+
+static void take_orders(void)
+{
+    static struct {
+        struct agent_order head;
+        char texts[AGENT_ORDER_BYTES];
+    } order;
+    while (channel_ask(CHANNEL_ORDER, &order, sizeof order) > 0) {
+        uint32_t number = order.head.number;
+        if (order.head.verb == AGENT_ADD) {
+            service_add(number, order.texts);
+        } else if (order.head.verb == AGENT_HOLD) {
+            service_hold(number, order.head.holds);
+        } else if (order.head.verb == AGENT_CANCEL) {
+            cancel(number);
+        } else if (child_start(CHANNEL_OUTPUT, number, order.texts,
+                               order.texts + text_length(order.texts) + 1) == NULL) {
+            say_ended(number, NOT_STARTED);
+        }
+    }
+}
+
+/* Orphans are reaped, too. */
+static void reap(void)
+{
+    int code = 0;
+    for (long pid; (pid = SYSTEM(SYS_WAIT4, -1, &code, WNOHANG)) > 0;) {
+        uint32_t status = (uint32_t)((code & 0x7f) != 0 ? 128 + (code & 0x7f) : code >> 8 & 0xff);
+        for (struct child *child = children; child < children + CHILDREN_MAX; child++) {
+            if (child->pid != pid) {
+                continue;
+            }
+            child_close(child);
+            if (child->output == CHANNEL_OUTPUT) {
+                say_ended(child->number, status);
+            } else {
+                service_hear(child->output, child->number, status, now_ms());
+            }
+        }
+    }
+}
+
+/* Waits until something happens, or until that time, and passes on the output of children. */
+static void await(struct pollfd *waits, int64_t until)
+{
+    static uint32_t owners[2 * CHILDREN_MAX];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < 2 * CHILDREN_MAX; i++) {
+        if (children[i / 2].pid != 0 && children[i / 2].pipes[i % 2] >= 0) {
+            waits[SOURCES + count] = (struct pollfd){children[i / 2].pipes[i % 2], POLLIN, 0};
+            owners[count++] = i;
+        }
+    }
+    int64_t left = until - now_ms();
+    SYSTEM(SYS_POLL, waits, SOURCES + count, until == SERVICES_NEVER ? -1 : left > 0 ? left : 0);
+    for (uint32_t i = 0; i < count; i++) {
+        if (waits[SOURCES + i].revents != 0) {
+            (void)child_drain(&children[owners[i] / 2], owners[i] % 2);
+        }
+    }
+}
+
+static bool has_news(const struct pollfd *wait)
+{
+    return wait->revents != 0 && SYSTEM(SYS_READ, wait->fd, buffer, CHANNEL_PAGE_BYTES) > 0;
+}
+
+static struct pollfd open_source(const char *path)
+{
+    long fd = SYSTEM(SYS_OPEN, path, O_RDWR | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+    return (struct pollfd){(int)fd, POLLIN, 0};
+}
+
+static void serve(void)
+{
+    static struct pollfd waits[SOURCES + (2 * CHILDREN_MAX)];
+    const uint64_t signals = UINT64_C(1) << (SIGCHLD - 1);
+    int64_t off_at = SERVICES_NEVER;
+    SYSTEM(SYS_SIGPROCMASK, SIG_SETMASK, &signals, NULL, sizeof signals);
+    waits[SIGNALS] = (struct pollfd){
+        (int)SYSTEM(SYS_SIGNALFD4, -1, &signals, sizeof signals, O_CLOEXEC), POLLIN, 0};
+    waits[DOORBELL] = open_source("/dev/ttyS1");
+    waits[SDK_LINES] = open_source("/run/orrery/sdk.jsonl");
+    waits[POWER_BUTTON] = open_source("/dev/input/event0");
+    channel_send(CHANNEL_BOOTED, 0, NULL, 0);
+    take_orders();
+    while (off_at == SERVICES_NEVER || (services_end() && now_ms() < off_at)) {
+        int64_t due = services_go_on(now_ms());
+        await(waits, due < off_at ? due : off_at);
+        if (waits[SDK_LINES].revents != 0) {
+            (void)say_lines(waits[SDK_LINES].fd);
+        }
+        if (has_news(&waits[SIGNALS])) {
+            reap();
+        }
+        if (has_news(&waits[DOORBELL])) {
+            take_orders();
+        }
+        if (has_news(&waits[POWER_BUTTON]) && off_at == SERVICES_NEVER) {
+            off_at = now_ms() + SHUTDOWN_MS;
+            SYSTEM(SYS_KILL, -1, SIGTERM);
+        }
+    }
+    SYSTEM(SYS_SYNC);
+    SYSTEM(SYS_REBOOT, 0xfee1dead, 0x28121969, 0x4321fedc); /* two magic numbers, and power-off */
+}
+
+static void report(char **arguments)
+{
+    while (arguments[0] == NULL && say_lines(0)) {
+    }
+    for (; *arguments != NULL; arguments++) {
+        channel_send(CHANNEL_SAY, 0, *arguments, text_length(*arguments));
+    }
+}
+
+/* The stack has the number of arguments, the arguments and the environment. */
+_Noreturn void agent_main(long *stack)
+{
+    char **arguments = (char **)(stack + 1);
+    if (!text_is(arguments[0], "/.orrery/agent")) {
+        report(arguments + 1);
+    } else if (arguments[1] != NULL) {
+        SYSTEM(SYS_WRITE, 1, buffer, channel_ask(CHANNEL_SETTINGS, buffer, sizeof buffer));
+    } else {
+        children_init(arguments + stack[0] + 1);
+        serve();
+    }
+    for (;;) {
+        SYSTEM(SYS_EXIT_GROUP, 0);
+    }
+}
+
+__asm__(".text\n.globl _start\n_start: mov %rsp, %rdi\n call agent_main");

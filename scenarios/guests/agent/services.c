@@ -1,0 +1,156 @@
+#include "scenarios/guests/agent/services.h"
+
+#define RESTART_MS_MIN 250
+#define RESTART_MS_MAX 8000
+#define PROBE_MS_MIN   100
+#define PROBE_MS_MAX   1000
+#define PROBE_LASTS_MS 10000
+
+struct service {
+    const char *user, *setup, *run, *ready; /* `run` NULL: there is no such service */
+    struct child *main, *probe;
+    bool is_set_up, is_ready;
+    uint32_t holds;
+    int64_t started_at, start_at, restart_ms;
+    int64_t probe_at, probe_ms; /* of the next probe, or of the end of the present one */
+    char texts[AGENT_ORDER_BYTES];
+};
+static struct service services[AGENT_SERVICES_MAX];
+
+static void tell(uint32_t number, enum agent_state state, uint32_t status)
+{
+    const struct agent_news news = {state, status};
+    channel_send(CHANNEL_SERVICE, number, &news, sizeof news);
+}
+
+static int64_t least(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+void service_add(uint32_t number, const char *texts)
+{
+    struct service *service = &services[number];
+    const char **members[] = {&service->user, &service->setup, &service->run, &service->ready};
+    char *to = service->texts;
+    for (uint32_t i = 0; i < 4; i++) {
+        *members[i] = to;
+        to = text_copy(to, texts) + 1;
+        texts += text_length(texts) + 1;
+    }
+    service->is_set_up = service->setup[0] == '\0';
+    service->restart_ms = RESTART_MS_MIN;
+}
+
+void service_hold(uint32_t number, uint32_t holds)
+{
+    struct service *service = &services[number];
+    service->holds = holds | (service->holds & AGENT_KILLED);
+    if ((holds & AGENT_KILLED) != 0 && service->main != NULL) {
+        child_kill(service->main);
+        control_group_set(number, "cgroup.kill", "1");
+    }
+    control_group_set(number, "cgroup.freeze", (holds & AGENT_PAUSED) != 0 ? "1" : "0");
+}
+
+static void start(uint32_t number, int64_t now)
+{
+    struct service *service = &services[number];
+    tell(number, service->is_set_up ? AGENT_STARTED : AGENT_SETS_UP, 0);
+    service->main = child_start(CHANNEL_LOG, number, service->user,
+                                service->is_set_up ? service->run : service->setup);
+    service->started_at = now;
+    service->start_at = now + RESTART_MS_MAX; /* if it could not */
+    service->probe_ms = PROBE_MS_MIN;
+    service->probe_at = now + PROBE_MS_MIN;
+    service->holds &= ~(uint32_t)AGENT_KILLED;
+}
+
+static void hear_main(uint32_t number, uint32_t status, int64_t now)
+{
+    struct service *service = &services[number];
+    bool was_killed = (service->holds & AGENT_KILLED) != 0;
+    service->main = NULL;
+    service->is_ready = false;
+    control_group_set(number, "cgroup.kill", "1");
+    if (!service->is_set_up && !was_killed) {
+        service->is_set_up = status == 0;
+        service->start_at = status == 0 ? now : SERVICES_NEVER;
+        if (status != 0) {
+            tell(number, AGENT_SETUP_FAILED, status);
+        }
+        return;
+    }
+    tell(number, was_killed ? AGENT_WAS_KILLED : AGENT_ENDED, status);
+    if (service->probe != NULL) {
+        child_kill(service->probe);
+    }
+    if (was_killed || now - service->started_at > RESTART_MS_MAX) {
+        service->restart_ms = RESTART_MS_MIN;
+    }
+    service->start_at = now + service->restart_ms;
+    service->restart_ms = least(2 * service->restart_ms, RESTART_MS_MAX);
+}
+
+void service_hear(enum channel_call output, uint32_t number, uint32_t status, int64_t now)
+{
+    struct service *service = &services[number];
+    if (output == CHANNEL_LOG) {
+        hear_main(number, status, now);
+        return;
+    }
+    service->probe = NULL;
+    if (service->main != NULL) {
+        service->is_ready = status == 0;
+        tell(number, status == 0 ? AGENT_READY : AGENT_NOT_READY, status);
+        service->probe_at = now + service->probe_ms;
+        service->probe_ms = least(2 * service->probe_ms, PROBE_MS_MAX);
+    }
+}
+
+static int64_t probe(uint32_t number, int64_t now)
+{
+    struct service *service = &services[number];
+    if (service->main == NULL || !service->is_set_up || service->is_ready) {
+        return SERVICES_NEVER;
+    }
+    if (now < service->probe_at) {
+        return service->probe_at;
+    }
+    if (service->ready[0] == '\0') {
+        service->is_ready = true;
+        tell(number, AGENT_READY, 0);
+    } else if (service->probe != NULL) {
+        child_kill(service->probe);
+    } else {
+        service->probe = child_start(CHANNEL_PROBE, number, service->user, service->ready);
+    }
+    service->probe_at = now + PROBE_LASTS_MS;
+    return service->probe_at;
+}
+
+int64_t services_go_on(int64_t now)
+{
+    int64_t next = SERVICES_NEVER;
+    for (uint32_t i = 0; i < AGENT_SERVICES_MAX && services[i].run != NULL; i++) {
+        bool may_start = (services[i].holds & AGENT_DOWN) == 0;
+        if (may_start && services[i].main == NULL && now >= services[i].start_at) {
+            start(i, now);
+        }
+        if (may_start && services[i].main == NULL) {
+            next = least(next, services[i].start_at);
+        }
+        next = least(next, probe(i, now));
+    }
+    return next;
+}
+
+bool services_end(void)
+{
+    bool runs = false;
+    for (uint32_t i = 0; i < AGENT_SERVICES_MAX && services[i].run != NULL; i++) {
+        services[i].holds |= AGENT_DOWN | AGENT_KILLED;
+        runs = runs || services[i].main != NULL;
+    }
+    return runs;
+}

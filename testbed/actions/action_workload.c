@@ -1,0 +1,166 @@
+/* testbed/actions/action_workload.c - `workload`: operations on servers, whose history is checked.
+ * workload_run.c drives it, and testbed/report/report_workloads.c tells of it. */
+#include "testbed/actions/workload_run.h"
+#include "testbed/judge/judge_workloads.h"
+#include "testbed/language/loader.h"
+#include "testbed/language/rules/image_rules.h"
+#include "testbed/language/schema_maps.h"
+
+#include <string.h>
+
+#define OPERATIONS_MAX 500000
+
+#define COMMAND(member, text)                                                                      \
+    .name = #member, AT(scenario_workload, member), .type = SCHEMA_TEXT, .meaning = (text)
+
+static const struct schema_group workload_groups[] = {
+    {.what = "an operation", .required = true, .exclusive = true}};
+
+static const struct schema_key workload_keys[] = {
+    {.name = "vm",
+     AT(scenario_workload, vm),
+     .type = SCHEMA_INDEX,
+     .parts = PART(SCENARIO_VM),
+     .required = true,
+     .meaning = "The VM that runs the commands. Its guest has an `image`."},
+    {.name = "servers",
+     AT(scenario_workload, servers),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_VM),
+     .derived = "none",
+     .meaning = "The VMs that `{server}` stands for, one in each command. `*` is a wildcard."},
+    {COMMAND(add, "Adds `{value}`, a new whole number, to a set. Status 0 is an acknowledgement; "
+                  "after any other it may or may not have happened."),
+     .group = 1},
+    {COMMAND(write,
+             "Writes `{value}`, a new whole number, to a register. Its status is as of `add`."),
+     .group = 1},
+    {COMMAND(run, "A client of your own, which reports its operations on the channel. `{servers}` "
+                  "stands for all servers."),
+     .group = 1},
+    {COMMAND(list, "Prints the set, a number on each line. It runs after the operations, when the "
+                   "other items of the timeline are over, and again until it succeeds.")},
+    {COMMAND(read, "Prints the register, or nothing if it was never written."), .after = "write"},
+    {.name = "list-from",
+     AT(scenario_workload, list_from),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_VM),
+     .derived = "`servers`",
+     .after = "list",
+     .meaning = "The VMs that `list` asks, in turn until one answers."},
+    {.name = "for",
+     AT(scenario_workload, for_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_MS,
+     .max = YEAR,
+     .required = true,
+     .meaning = "For how long operations begin. A client of your own is killed then."},
+    {.name = "every",
+     AT(scenario_workload, every_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_US,
+     .max = YEAR,
+     .default_text = "500ms",
+     .meaning = "From the start of one operation to the next."},
+    {.name = "clients",
+     AT(scenario_workload, clients),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 64,
+     .default_text = "8",
+     .meaning =
+         "So many operations are under way at most. One that is due beyond that is left out."},
+    {.name = "timeout",
+     AT(scenario_workload, timeout_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_MS,
+     .max = 24 * HOURS,
+     .default_text = "3s",
+     .meaning = "A command is killed after so long. Each further `list` has twice as long, up to "
+                "eight times this."},
+    {COMMAND(user, "Who runs the commands."), .derived = "root"},
+    {.name = "check-steps",
+     AT(scenario_workload, steps_max),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 100000000,
+     .default_text = "10000000",
+     .meaning = "After so many steps of the search for an order, `linearizable` is unknown."},
+};
+
+static const struct schema_map workload_map = {
+    .name = "timeline.workload",
+    .bytes = sizeof(struct scenario_workload),
+    KEYS(workload_keys),
+    GROUPS(workload_groups),
+    .meaning =
+        "Runs operations against servers, and checks their history. It ends when they and "
+        "the other items of the timeline are over, and `list` has succeeded (docs/software.md).",
+};
+
+static void check_placeholders(const struct scenario_workload *workload, const char *key,
+                               const char *command, struct diagnostics *diagnostics)
+{
+    bool changes = command == workload->add || command == workload->write;
+    bool is_own = command == workload->run;
+    bool has_servers =
+        workload->servers.count > 0 || (command == workload->list && workload->list_from.count > 0);
+    const char *trouble = NULL;
+    if (changes != (strstr(command, "{value}") != NULL)) {
+        trouble = changes ? "the command needs {value}" : "only 'add' and 'write' have a {value}";
+    } else if (strstr(command, is_own ? "{server}" : "{servers}") != NULL) {
+        trouble = "'run' has {servers}, and the other commands have a {server}";
+    } else if (!has_servers && strstr(command, "{server") != NULL &&
+               yaml_tree_get(workload->source, "servers") == NULL) {
+        trouble = "it names a server, and 'servers' is missing";
+    }
+    if (trouble != NULL) {
+        diagnostics_error(diagnostics, loader_place(workload->source, key), "%s: %s", key, trouble);
+    }
+}
+
+static void check(struct scenario *scenario, struct scenario_item *item,
+                  struct diagnostics *diagnostics)
+{
+    static const char *const keys[] = {"add", "list", "write", "read", "run"};
+    const struct scenario_workload *workload = action_arguments(item);
+    const char *const commands[] = {workload->add, workload->list, workload->write, workload->read,
+                                    workload->run};
+    image_rules_check_vm(scenario, workload->source, workload->vm, diagnostics);
+    image_rules_check_command(workload->source, "user", diagnostics);
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (commands[i] != NULL) {
+            image_rules_check_command(workload->source, keys[i], diagnostics);
+            check_placeholders(workload, keys[i], commands[i], diagnostics);
+        }
+    }
+    if (workload->add != NULL && workload->list == NULL) {
+        diagnostics_error(diagnostics, loader_place(workload->source, "add"),
+                          "'list' is missing: what prints the values that were added?");
+    } else if (workload->write != NULL && (workload->read == NULL || workload->list != NULL)) {
+        diagnostics_error(diagnostics, loader_place(workload->source, "write"),
+                          "'write' goes with 'read', as 'add' does with 'list'");
+    }
+    if (workload->run == NULL && workload->every_ns > 0 &&
+        workload->for_ns / workload->every_ns > OPERATIONS_MAX) {
+        diagnostics_error(diagnostics, loader_place(workload->source, "every"),
+                          "a workload has at most 500,000 operations");
+    }
+}
+
+const struct action action_workload = {
+    .word = "workload",
+    .meaning = "Run operations against your software, and check their history.",
+    .map = &workload_map,
+    .check = check,
+    .properties = &judge_workload_properties,
+    .start = workload_start,
+    .wake = workload_go_on,
+    .go_on = workload_go_on,
+    .close = workload_close,
+};

@@ -1,0 +1,319 @@
+#include "testbed/actions/workload_run.h"
+
+#include "testbed/agents/numbers.h"
+#include "testbed/language/scenario_images.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define LIST_PAUSE_NS  SIM_S
+#define LIST_DOUBLINGS 3 /* of its timeout */
+
+/* Runs one command at a time. */
+struct client {
+    struct agent_job job; /* first */
+    bool is_busy, is_own; /* the latter: it is the user's `run` */
+    struct operation_event event;
+    sim_time deadline;
+};
+
+struct workload {
+    struct timeline_item *item;
+    const struct scenario_workload *as;
+    struct world *world;
+    uint32_t origin;
+    struct client *clients;
+    sim_time next_at, until;
+    uint64_t operations, values;
+    uint32_t lists;
+    sim_time list_at, list_timeout;
+    bool is_listed, collects;
+    char failure[RECORD_TEXT_MAX + 1]; /* why it cannot go on, or empty */
+};
+
+static sim_time least(sim_time a, sim_time b)
+{
+    return a < b ? a : b;
+}
+
+static sim_time now_of(const struct workload *w)
+{
+    return sim_now(w->world->sim);
+}
+
+static const char *name_of(const struct workload *w, const struct scenario_parts *vms,
+                           uint64_t turn)
+{
+    return vms->count > 0 ? scenario_part_name(w->world->scenario, vms->items[turn % vms->count])
+                          : "";
+}
+
+/* ---- operations ---- */
+
+/* Jepsen's rule: a process whose operation may still take effect is never used again. */
+static void complete(struct workload *w, struct client *client, enum operation_type type,
+                     const struct numbers *listed)
+{
+    bool changes = client->event.f == OPERATION_ADD || client->event.f == OPERATION_WRITE;
+    client->event.type = type == OPERATION_INFO && !changes ? OPERATION_FAIL : type;
+    agents_say_operation(w->world->agents, w->origin, &client->event,
+                         listed != NULL ? listed->values : NULL,
+                         listed != NULL ? listed->count : 0);
+    client->event.process += client->event.type == OPERATION_INFO ? w->as->clients : 0;
+    if (client->event.f == OPERATION_LIST) {
+        w->is_listed = type == OPERATION_OK;
+        w->list_at = now_of(w) + LIST_PAUSE_NS;
+    }
+}
+
+/* What cannot be read would make every verdict wrong, so it ends the workload. */
+static void take_result(struct workload *w, struct client *client)
+{
+    struct numbers numbers = numbers_printed(&client->job);
+    bool is_list = client->event.f == OPERATION_LIST;
+    if (!numbers.are_all || (!is_list && numbers.count > 1)) {
+        snprintf(w->failure, sizeof w->failure, "failed: `%s` must print %s, but printed '%.150s'",
+                 operation_f_words[client->event.f],
+                 is_list ? "a whole number on each line" : "one whole number or nothing",
+                 numbers.are_all ? "several" : numbers.other);
+        complete(w, client, OPERATION_FAIL, NULL);
+    } else {
+        client->event.has_value = !is_list && numbers.count == 1;
+        client->event.value = client->event.has_value ? *numbers.values : 0;
+        complete(w, client, OPERATION_OK, is_list ? &numbers : NULL);
+    }
+    free(numbers.values);
+}
+
+static void release(struct workload *w, struct client *client)
+{
+    if (client->is_own) {
+        w->until = least(w->until, now_of(w));
+    }
+    client->is_busy = client->is_own = false;
+    agents_forget(w->world->agents, &client->job);
+}
+
+static void on_ended(struct agent_job *job)
+{
+    struct workload *w = job->context;
+    struct client *client = (struct client *)job;
+    bool succeeded = job->state == JOB_EXITED && job->status == 0;
+    if (client->is_own) {
+        if (job->state == JOB_EXITED) {
+            numbers_say_exit(w->world->agents, job);
+        }
+    } else if (succeeded &&
+               (client->event.f == OPERATION_READ || client->event.f == OPERATION_LIST)) {
+        take_result(w, client);
+    } else {
+        complete(w, client, succeeded ? OPERATION_OK : OPERATION_INFO, NULL);
+    }
+    release(w, client);
+    sim_event_arm(w->world->sim, w->item->event, now_of(w));
+}
+
+static void give_up(struct workload *w, struct client *client)
+{
+    agents_cancel(w->world->agents, &client->job);
+    if (!client->is_own) {
+        complete(w, client, client->job.state == JOB_WAITS ? OPERATION_FAIL : OPERATION_INFO, NULL);
+    }
+    release(w, client);
+}
+
+static void run(struct workload *w, struct client *client, const char *text,
+                const char *const *placeholders, sim_time timeout)
+{
+    client->job = (struct agent_job){
+        .vm = w->as->vm,
+        .origin = w->origin,
+        .user = w->as->user,
+        .command = agents_command(w->world->agents, w->as->vm, text, placeholders),
+        .logs_output = client->is_own,
+        .ended = on_ended,
+        .context = w,
+    };
+    client->is_busy = true;
+    client->deadline = now_of(w) + timeout;
+    agents_run(w->world->agents, &client->job);
+}
+
+/* D2 */
+static int64_t next_value(struct workload *w)
+{
+    const struct scenario *scenario = w->world->scenario;
+    uint64_t given = 0;
+    w->values++;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct workload *other = w->item->timeline->items[i].state;
+        if (other != NULL && scenario_workload_of(&scenario->timeline[i]) != NULL) {
+            given += other->values;
+        }
+    }
+    return (int64_t)given;
+}
+
+static void invoke(struct workload *w, struct client *client, enum operation_f f,
+                   const char *server)
+{
+    const char *const texts[] = {w->as->add, w->as->list, w->as->write, w->as->read};
+    bool changes = f == OPERATION_ADD || f == OPERATION_WRITE;
+    char value[24];
+    client->event = (struct operation_event){.process = client->event.process,
+                                             .f = f,
+                                             .has_value = changes,
+                                             .value = changes ? next_value(w) : 0,
+                                             .server = server};
+    snprintf(value, sizeof value, "%" PRId64, client->event.value);
+    agents_say_operation(w->world->agents, w->origin, &client->event, NULL, 0);
+    run(w, client, texts[f], (const char *[]){"{server}", server, "{value}", value, NULL},
+        f == OPERATION_LIST ? w->list_timeout : w->as->timeout_ns);
+}
+
+/* If all clients are busy, this turn is left out. */
+static void begin_operation(struct workload *w)
+{
+    const struct chance chance =
+        chance_key(sim_seed(w->world->sim), "workload", timeline_scenario_item(w->item)->name);
+    uint64_t turn = w->operations++;
+    struct client *client = w->clients;
+    while (client < w->clients + w->as->clients && client->is_busy) {
+        client++;
+    }
+    if (client == w->clients + w->as->clients) {
+        return;
+    }
+    if (w->as->add != NULL) {
+        invoke(w, client, OPERATION_ADD, name_of(w, &w->as->servers, turn));
+    } else {
+        invoke(w, client, chance_hit(chance, 2 * turn, 1, 2) ? OPERATION_WRITE : OPERATION_READ,
+               name_of(w, &w->as->servers, chance_at(chance, (2 * turn) + 1)));
+    }
+}
+
+static void start_own(struct workload *w)
+{
+    const char *servers = "";
+    for (uint32_t i = 0; i < w->as->servers.count; i++) {
+        servers = arena_print(&w->world->arena, "%s%s%s", servers, i > 0 ? " " : "",
+                              name_of(w, &w->as->servers, i));
+    }
+    w->collects = agents_collect(w->world->agents, w->as->vm, w->origin);
+    if (!w->collects) {
+        snprintf(w->failure, sizeof w->failure,
+                 "refused: the VM runs the client of another workload");
+        return;
+    }
+    w->clients->is_own = true;
+    w->next_at = SIM_NEVER;
+    run(w, w->clients, w->as->run, (const char *[]){"{servers}", servers, NULL}, w->as->for_ns);
+}
+
+/* ---- the course ---- */
+
+static bool others_go_on(const struct workload *w)
+{
+    const struct scenario *scenario = w->world->scenario;
+    bool go_on = false;
+    for (uint32_t i = 0; i < scenario->item_count && !go_on; i++) {
+        go_on = scenario_workload_of(&scenario->timeline[i]) == NULL &&
+                timeline_is_pending(&w->item->timeline->items[i]);
+    }
+    return go_on;
+}
+
+static void stop_collecting(struct workload *w)
+{
+    if (w->collects) {
+        w->collects = !agents_collect(w->world->agents, w->as->vm, SIM_NONE);
+    }
+}
+
+/* Gives up what is overdue. Returns the next deadline of the others. */
+static sim_time look_at_clients(struct workload *w)
+{
+    sim_time next = SIM_NEVER;
+    for (struct client *client = w->clients; client < w->clients + w->as->clients; client++) {
+        if (client->is_busy && (now_of(w) >= client->deadline || w->failure[0] != '\0')) {
+            give_up(w, client);
+        }
+        next = client->is_busy ? least(next, client->deadline) : next;
+    }
+    return next;
+}
+
+/* All operations are over. Returns when to look again. */
+static sim_time conclude(struct workload *w)
+{
+    stop_collecting(w);
+    if (w->failure[0] == '\0' && w->lists == 0 && others_go_on(w)) {
+        return SIM_NEVER;
+    }
+    if (w->failure[0] != '\0' || w->as->list == NULL || w->is_listed) {
+        timeline_say_end(w->item, w->failure[0] != '\0' ? w->failure : "done");
+        return SIM_NEVER;
+    }
+    if (now_of(w) < w->list_at) {
+        return w->list_at;
+    }
+    const struct scenario_parts *from =
+        w->as->list_from.count > 0 ? &w->as->list_from : &w->as->servers;
+    w->list_timeout = w->as->timeout_ns << least(w->lists, LIST_DOUBLINGS);
+    if (w->as->run != NULL && w->lists == 0) {
+        w->clients->event.process = -1; /* none of the user's */
+    }
+    invoke(w, w->clients, OPERATION_LIST, name_of(w, from, w->lists++));
+    return w->clients->deadline;
+}
+
+void workload_go_on(struct timeline_item *item)
+{
+    struct workload *w = item->state;
+    if (item->ended) {
+        return;
+    }
+    (void)look_at_clients(w);
+    if (now_of(w) >= w->next_at && w->failure[0] == '\0') {
+        begin_operation(w);
+        w->next_at += w->as->every_ns;
+    }
+    w->next_at = w->next_at < w->until && w->failure[0] == '\0' ? w->next_at : SIM_NEVER;
+    sim_time next = least(look_at_clients(w), w->next_at);
+    next = next != SIM_NEVER ? next : conclude(w);
+    if (next != SIM_NEVER) {
+        sim_event_arm(w->world->sim, item->event, next);
+    }
+}
+
+void workload_start(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    const struct scenario_workload *as = timeline_arguments(item);
+    struct workload *w = item->state = arena_alloc(&world->arena, sizeof *w);
+    *w = (struct workload){
+        .item = item,
+        .as = as,
+        .world = world,
+        .origin = world->action_origins[item->number],
+        .clients = arena_alloc(&world->arena, (size_t)as->clients * sizeof *w->clients),
+        .next_at = sim_now(world->sim),
+        .until = sim_now(world->sim) + as->for_ns,
+    };
+    for (int64_t i = 0; i < as->clients; i++) {
+        w->clients[i].event.process = i;
+    }
+    if (as->run != NULL) {
+        start_own(w);
+    }
+    workload_go_on(item);
+}
+
+void workload_close(struct timeline_item *item)
+{
+    struct workload *w = item->state;
+    for (int64_t i = 0; i < w->as->clients; i++) {
+        agents_forget(w->world->agents, &w->clients[i].job);
+    }
+}

@@ -1,0 +1,74 @@
+/* testbed/agents/agent_output.c - makes lines of text of whatever bytes a guest's programs write. */
+#include "testbed/agents/agents_private.h"
+
+#include "words/utf8.h"
+
+#include <string.h>
+
+#define ESC '\033'
+
+/* The length of the control sequence (ECMA-48) with which the bytes begin, such as a colour; or 0. */
+static size_t sequence_length(const char *bytes, size_t length)
+{
+    if (length < 2 || bytes[0] != ESC || bytes[1] != '[') {
+        return 0;
+    }
+    size_t at = 2;
+    while (at < length && bytes[at] >= ' ' && bytes[at] < '@') {
+        at++;
+    }
+    return at < length ? at + 1 : at;
+}
+
+const char *agent_clean(const char *bytes, size_t length, char out[RECORD_TEXT_MAX + 1])
+{
+    size_t used = 0;
+    for (size_t at = 0, taken = 0; at < length && used + UTF8_BYTES <= RECORD_TEXT_MAX;
+         at += taken) {
+        taken = bytes[at] == '\r' ? 1 : sequence_length(bytes + at, length - at);
+        if (taken == 0) {
+            uint32_t character = utf8_read(bytes + at, length - at, &taken);
+            used +=
+                utf8_write(bytes[at] == '\t' || bytes[at] == '\n' ? ' ' : character, out + used);
+        }
+    }
+    out[used] = '\0';
+    return out;
+}
+
+bool agent_next_line(struct agent_line *line, const char **bytes, const char *end,
+                     char out[RECORD_TEXT_MAX + 1])
+{
+    for (; *bytes < end; (*bytes)++) {
+        char byte = **bytes;
+        bool begins_character = (byte & 0xc0) != 0x80;
+        if (byte == '\n' || line->length == AGENTS_LINE_BYTES ||
+            (line->length + UTF8_BYTES > AGENTS_LINE_BYTES && begins_character)) {
+            *bytes += byte == '\n';
+            agent_clean(line->bytes, line->length, out);
+            line->length = 0;
+            return true;
+        }
+        line->bytes[line->length++] = byte;
+    }
+    return false;
+}
+
+void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct agent_line *line,
+               const char *bytes, size_t length)
+{
+    char text[RECORD_TEXT_MAX + 1];
+    if (bytes == NULL) {
+        bytes = "\n";
+        length = line->length > 0;
+    }
+    const char *end = bytes + length;
+    while (agent->lines <= AGENTS_LINES_MAX && agent_next_line(line, &bytes, end, text)) {
+        if (agent->lines++ < AGENTS_LINES_MAX) {
+            agents_say(agent->all, GUEST_OUTPUT, origin, &service, text);
+        } else {
+            agents_say(agent->all, GUEST_REFUSED, agent->origin, (const int64_t[]){false},
+                       "more than 200,000 lines of output");
+        }
+    }
+}

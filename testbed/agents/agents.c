@@ -1,0 +1,464 @@
+#include "testbed/agents/agents_private.h"
+
+#include "cpu/x86/x86_channel.h"
+#include "sim/assert.h"
+#include "vm/hypervisor/vm_instance.h"
+#include "vm/pc/pc_channel.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define REFUSALS_SAID 100U
+#define JOB_NUMBERS   (UINT32_C(1) << 24)
+
+_Static_assert(CHANNEL_MARK == X86_CHANNEL_MARK, "both ends have the same mark");
+_Static_assert(7 * SCENARIO_COMMAND_BYTES_MAX + 1024 < AGENT_ORDER_BYTES,
+               "a service fits into an order");
+
+/* The context of a channel. */
+struct link_end {
+    struct pc_channel channel;
+    struct agent *agent;
+    const struct vm_spec *spec;
+    const char *settings; /* NULL until the guest asks */
+};
+
+uint64_t agents_say(struct agents *agents, enum guest_record kind, uint32_t origin,
+                    const int64_t *values, const char *text)
+{
+    return recorder_record(agents->recorder, agents->record_base + kind, origin, 0, values, text);
+}
+
+void agent_refuse(struct agent *agent, const char *what)
+{
+    if (agent->refusals++ < REFUSALS_SAID) {
+        agents_say(agent->all, GUEST_REFUSED, agent->origin, (const int64_t[]){false}, what);
+    }
+}
+
+void agent_close(struct agent *agent, const char *what)
+{
+    agent->is_closed = true;
+    agents_say(agent->all, GUEST_REFUSED, agent->origin, (const int64_t[]){true}, what);
+    if (agent->collector != SIM_NONE) {
+        agents_say(agent->all, GUEST_REFUSED, agent->collector, (const int64_t[]){false}, what);
+    }
+}
+
+/* ---- orders ---- */
+
+static void ring(struct agents *agents, uint32_t vm)
+{
+    struct vm_instance *instance = vm_world_current(agents->vms, &agents->vms->specs[vm]);
+    agents->of_vm[vm]->rings = true;
+    if (instance != NULL) {
+        pc_notice_ring(vm_instance_pc(instance));
+    }
+}
+
+void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds)
+{
+    struct agent_service *own = &agents->of_vm[vm]->services[service];
+    if (holds != own->holds) {
+        own->holds = holds | (own->holds & AGENT_KILLED); /* until it has been told */
+        own->is_told = false;
+        ring(agents, vm);
+    }
+}
+
+void agents_run(struct agents *agents, struct agent_job *job)
+{
+    struct agent *agent = agents->of_vm[job->vm];
+    struct agent_job **link = &agent->jobs;
+    while (*link != NULL) {
+        link = &(*link)->next;
+    }
+    *link = job;
+    job->number = agent->next_job++ % JOB_NUMBERS;
+    ring(agents, job->vm);
+}
+
+static void unlink_job(struct agent *agent, const struct agent_job *job)
+{
+    struct agent_job **link = &agent->jobs;
+    while (*link != NULL && *link != job) {
+        link = &(*link)->next;
+    }
+    if (*link != NULL) {
+        *link = job->next;
+    }
+}
+
+static void end_job(struct agent *agent, struct agent_job *job)
+{
+    unlink_job(agent, job);
+    agent_log(agent, job->origin, -1, &job->lines[0], NULL, 0);
+    agent_log(agent, job->origin, -1, &job->lines[1], NULL, 0);
+    agent->rings |= agent->jobs != NULL && agent->jobs->state == JOB_WAITS;
+}
+
+void agents_cancel(struct agents *agents, struct agent_job *job)
+{
+    struct agent *agent = agents->of_vm[job->vm];
+    if (job->state == JOB_RUNS) {
+        SIM_ASSERT(agent->cancelled_count < AGENT_JOBS_MAX);
+        agent->cancelled[agent->cancelled_count++] = job->number;
+        ring(agents, job->vm);
+    }
+    end_job(agent, job);
+}
+
+void agents_forget(struct agents *agents, struct agent_job *job)
+{
+    if (job->command != NULL) {
+        unlink_job(agents->of_vm[job->vm], job);
+    }
+    free(job->command);
+    free(job->output);
+    *job = (struct agent_job){0};
+}
+
+bool agents_collect(struct agents *agents, uint32_t vm, uint32_t origin)
+{
+    struct agent *agent = agents->of_vm[vm];
+    bool may = origin == SIM_NONE || agent->collector == SIM_NONE;
+    agent->collector = may ? origin : agent->collector;
+    return may;
+}
+
+/* False if there is none. `job` is that of AGENT_RUN. */
+static bool next_order(const struct agent *agent, struct agent_order *order, struct agent_job **job)
+{
+    uint32_t running = 0, service = 0, count = agent->vm->guest.program_count;
+    while (service < count && agent->services[service].is_told) {
+        service++;
+    }
+    for (*job = agent->jobs; *job != NULL && (*job)->state != JOB_WAITS; *job = (*job)->next) {
+        running++;
+    }
+    if (agent->added < count) {
+        *order = (struct agent_order){AGENT_ADD, agent->added, 0};
+    } else if (service < count) {
+        *order = (struct agent_order){AGENT_HOLD, service, agent->services[service].holds};
+    } else if (agent->cancelled_count > 0) {
+        *order =
+            (struct agent_order){AGENT_CANCEL, agent->cancelled[agent->cancelled_count - 1], 0};
+    } else if (*job != NULL && running < AGENT_JOBS_MAX) {
+        *order = (struct agent_order){AGENT_RUN, (*job)->number, 0};
+    } else {
+        return false;
+    }
+    return true;
+}
+
+static void note_taken(struct agent *agent, const struct agent_order *order, struct agent_job *job)
+{
+    if (order->verb == AGENT_ADD) {
+        agent->added++;
+    } else if (order->verb == AGENT_HOLD) {
+        agent->services[order->number].holds &= ~(uint32_t)AGENT_KILLED;
+        agent->services[order->number].is_told = true;
+    } else if (order->verb == AGENT_CANCEL) {
+        agent->cancelled_count--;
+    } else {
+        job->state = JOB_RUNS;
+    }
+}
+
+/* ---- calls that ask ---- */
+
+/* W3 of the wire. */
+static int64_t answer(struct agent *agent, const struct pc_call *call, const char *bytes,
+                      size_t length)
+{
+    agent->messages++;
+    agent->bytes += length;
+    return length > call->length || pc_call_write(call, bytes, length) ? (int64_t)length
+                                                                       : CHANNEL_ABSENT;
+}
+
+static int64_t give_settings(struct link_end *end, const struct pc_call *call)
+{
+    if (end->settings == NULL) {
+        char *text = NULL;
+        size_t length = 0;
+        FILE *out = open_memstream(&text, &length);
+        SIM_ASSERT(out != NULL);
+        agent_print_settings(end->agent, end->spec, out);
+        int closed = fclose(out);
+        SIM_ASSERT(closed == 0);
+        end->settings = arena_copy(&end->agent->all->arena, text, length);
+        free(text);
+    }
+    return answer(end->agent, call, end->settings, strlen(end->settings));
+}
+
+static int64_t give_order(const struct link_end *end, const struct pc_call *call)
+{
+    struct agent *agent = end->agent;
+    struct agent_order order;
+    struct agent_job *job = NULL;
+    if (!next_order(agent, &order, &job)) {
+        return 0;
+    }
+    FILE *out = fmemopen(agent->all->buffer, CHANNEL_BYTES_MAX, "w");
+    SIM_ASSERT(out != NULL);
+    fwrite(&order, sizeof order, 1, out);
+    if (order.verb == AGENT_ADD) {
+        agent_print_service(agent, end->spec, order.number, out);
+    } else if (order.verb == AGENT_RUN) {
+        fprintf(out, "%s%c%s%c", job->user != NULL ? job->user : "", '\0', job->command, '\0');
+    }
+    size_t length = (size_t)ftell(out);
+    fclose(out);
+    int64_t result = answer(agent, call, agent->all->buffer, length);
+    if (result > 0 && length <= call->length) {
+        note_taken(agent, &order, job);
+    }
+    return result;
+}
+
+/* ---- calls that tell ---- */
+
+static void hear_probe(struct agent_service *service, const char *bytes, size_t length)
+{
+    char line[RECORD_TEXT_MAX + 1];
+    for (const char *end = bytes + length; agent_next_line(&service->probe, &bytes, end, line);) {
+        if (line[0] != '\0') {
+            memcpy(service->probed, line, sizeof line);
+        }
+    }
+}
+
+static void hear_service(struct agent *agent, uint32_t number, const struct agent_news *news)
+{
+    struct agent_service *service = &agent->services[number];
+    hear_probe(service, "\n", 1);
+    uint64_t digest = recorder_name_hash(service->probed);
+    if (news->state != AGENT_NOT_READY && news->state != AGENT_READY) {
+        agent_log(agent, agent->origin, number, &service->log, NULL, 0);
+    }
+    if (news->state != AGENT_NOT_READY) {
+        agents_say(agent->all, GUEST_SERVICE, agent->origin,
+                   (const int64_t[]){number, news->state, news->status},
+                   agent->vm->guest.programs[number].name);
+    } else if (digest != service->probed_before) {
+        agents_say(agent->all, GUEST_PROBE, agent->origin, (const int64_t[]){number, news->status},
+                   service->probed);
+    }
+    service->probed_before = news->state == AGENT_NOT_READY ? digest : 0;
+    service->probed[0] = '\0';
+}
+
+static void keep_output(struct agent_job *job, const char *bytes, size_t length)
+{
+    job->is_cut |= job->output_length + length > AGENTS_OUTPUT_MAX;
+    if (!job->is_cut) {
+        char *output = realloc(job->output, job->output_length + length + 1);
+        SIM_ASSERT(output != NULL);
+        memcpy(output + job->output_length, bytes, length);
+        job->output = output;
+        job->output_length += length;
+        output[job->output_length] = '\0';
+    }
+}
+
+/* What a job says after it was cancelled is of no interest. */
+static void hear_job(struct agent *agent, enum channel_call what, uint32_t number, size_t length,
+                     const struct agent_news *news)
+{
+    const char *bytes = agent->all->buffer;
+    struct agent_job *job = agent->jobs;
+    while (job != NULL && (job->number != number || job->state != JOB_RUNS)) {
+        job = job->next;
+    }
+    if (job == NULL) {
+        return;
+    }
+    if (what == CHANNEL_ENDED) {
+        job->state = JOB_EXITED;
+        job->status = news->status;
+        end_job(agent, job);
+        job->ended(job);
+        return;
+    }
+    if (what == CHANNEL_OUTPUT) {
+        keep_output(job, bytes, length);
+    }
+    if (what == CHANNEL_ERRORS || job->logs_output) {
+        agent_log(agent, job->origin, -1, &job->lines[what == CHANNEL_ERRORS], bytes, length);
+    }
+}
+
+/* The bytes are in the buffer. False if the call makes no sense. */
+static bool hear(struct agent *agent, enum channel_call what, uint32_t number, size_t length)
+{
+    const char *bytes = agent->all->buffer;
+    struct agent_news news = {0};
+    bool is_news = what == CHANNEL_SERVICE || what == CHANNEL_ENDED;
+    bool of_service = what == CHANNEL_SERVICE || what == CHANNEL_LOG || what == CHANNEL_PROBE;
+    memcpy(&news, bytes, sizeof news);
+    if ((is_news && (length != sizeof news || news.state >= AGENT_STATES)) ||
+        (of_service && number >= agent->vm->guest.program_count)) {
+        return false;
+    }
+    if (what == CHANNEL_SAY) {
+        agent_hear_message(agent, bytes, length);
+    } else if (what == CHANNEL_BOOTED) {
+        agents_say(agent->all, GUEST_BOOTED, agent->origin, NULL, "");
+    } else if (what == CHANNEL_SERVICE) {
+        hear_service(agent, number, &news);
+    } else if (what == CHANNEL_LOG) {
+        agent_log(agent, agent->origin, number, &agent->services[number].log, bytes, length);
+    } else if (what == CHANNEL_PROBE) {
+        hear_probe(&agent->services[number], bytes, length);
+    } else {
+        hear_job(agent, what, number, length, &news);
+    }
+    return true;
+}
+
+static int64_t take(struct agent *agent, const struct pc_call *call, enum channel_call what)
+{
+    if (what == CHANNEL_LOG && agent->lines > AGENTS_LINES_MAX) {
+        return 0;
+    }
+    agent->messages++;
+    if (call->length > CHANNEL_BYTES_MAX) {
+        agent_refuse(agent, "a message of more than 1 MiB");
+        return CHANNEL_REFUSED;
+    }
+    agent->bytes += call->length;
+    if (!pc_call_read(call, agent->all->buffer, call->length)) {
+        return CHANNEL_ABSENT;
+    }
+    if (!hear(agent, what, call->what >> 8, call->length)) {
+        agent_refuse(agent, "a call that only its agent may make");
+        return CHANNEL_REFUSED;
+    }
+    return 0;
+}
+
+/* With the time in it, plans that fork from one boot draw differently once they differ. */
+static int64_t draw(struct agent *agent)
+{
+    const struct sim *sim = recorder_sim(agent->all->recorder);
+    struct chance chance = chance_key(sim_seed(sim), "guest.random", agent->vm->name);
+    chance = (struct chance){chance_identifier(chance, (uint64_t)sim_now(sim))};
+    return (int64_t)(chance_at(chance, agent->randoms++) >> 1);
+}
+
+static int64_t on_call(void *context, const struct pc_call *call)
+{
+    struct link_end *end = context;
+    struct agent *agent = end->agent;
+    uint32_t what = call->what & UINT8_MAX;
+    if (what == CHANNEL_RANDOM) {
+        return draw(agent);
+    }
+    if (!agent->is_closed &&
+        (agent->messages >= AGENTS_MESSAGES_MAX || agent->bytes >= AGENTS_BYTES_MAX)) {
+        agent_close(agent, agent->bytes >= AGENTS_BYTES_MAX ? "more than 512 MiB"
+                                                            : "more than 2,000,000 messages");
+    }
+    if (agent->is_closed) {
+        return CHANNEL_REFUSED;
+    }
+    if (what >= CHANNEL_CALLS || (what != CHANNEL_SAY && agent->vm->guest.image == NULL)) {
+        agent_refuse(agent, "a call that the channel does not have");
+        return CHANNEL_REFUSED;
+    }
+    return what == CHANNEL_SETTINGS ? give_settings(end, call)
+           : what == CHANNEL_ORDER  ? give_order(end, call)
+                                    : take(agent, call, what);
+}
+
+/* A3 */
+static void on_boot(void *context)
+{
+    const struct link_end *end = context;
+    struct agent *agent = end->agent;
+    if (agent->vm->guest.image == NULL) {
+        return;
+    }
+    agent->added = agent->cancelled_count = 0;
+    for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
+        uint32_t holds = agent->services[i].holds & ~(uint32_t)AGENT_KILLED;
+        agent_log(agent, agent->origin, i, &agent->services[i].log, NULL, 0);
+        agent->services[i] = (struct agent_service){.holds = holds, .is_told = holds == 0};
+    }
+    agents_say(agent->all, GUEST_BOOTS, agent->origin, NULL, end->spec->pc->boot.digest);
+    while (agent->jobs != NULL && agent->jobs->state == JOB_RUNS) {
+        struct agent_job *job = agent->jobs;
+        job->state = JOB_LOST;
+        end_job(agent, job);
+        job->ended(job);
+    }
+}
+
+/* ---- life ---- */
+
+struct agents *agents_new(const struct scenario *scenario, struct recorder *recorder,
+                          struct vm_world *vms)
+{
+    if (!scenario_has_channels(scenario)) {
+        return NULL;
+    }
+    struct agents *agents = malloc(sizeof *agents);
+    SIM_ASSERT(agents != NULL);
+    *agents = (struct agents){
+        .scenario = scenario,
+        .recorder = recorder,
+        .vms = vms,
+        .record_base = recorder_add_kinds(recorder, guest_record_kinds, GUEST_RECORDS),
+        .buffer = calloc(CHANNEL_BYTES_MAX + 1, 1),
+    };
+    SIM_ASSERT(agents->buffer != NULL);
+    arena_init(&agents->arena);
+    agents->of_vm =
+        (struct agent **)arena_alloc(&agents->arena, scenario->vm_count * sizeof(void *));
+    return agents;
+}
+
+static struct agent *add_agent(struct agents *agents, const struct scenario_vm *vm, uint32_t origin)
+{
+    struct agent *agent = arena_alloc(&agents->arena, sizeof *agent);
+    *agent = (struct agent){
+        .all = agents,
+        .next = agents->first,
+        .vm = vm,
+        .origin = origin,
+        .collector = SIM_NONE,
+        .services = arena_alloc(&agents->arena, vm->guest.program_count * sizeof *agent->services),
+        .assertions = json_object(),
+    };
+    agents->first = agent;
+    return agent;
+}
+
+const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
+                                        const struct vm_spec *spec)
+{
+    struct link_end *end = arena_alloc(&agents->arena, sizeof *end);
+    struct agent *agent = agents->of_vm[vm];
+    if (agent == NULL || agent->origin != spec->origin) {
+        agent = add_agent(agents, &agents->scenario->vms[vm], spec->origin);
+    }
+    agents->of_vm[vm] = agents->of_vm[vm] != NULL ? agents->of_vm[vm] : agent;
+    *end = (struct link_end){{on_boot, on_call, &agent->rings, end}, agent, spec, NULL};
+    return &end->channel;
+}
+
+void agents_free(struct agents *agents)
+{
+    if (agents == NULL) {
+        return;
+    }
+    for (const struct agent *agent = agents->first; agent != NULL; agent = agent->next) {
+        json_decref(agent->assertions);
+    }
+    arena_close(&agents->arena);
+    free(agents->buffer);
+    free(agents);
+}

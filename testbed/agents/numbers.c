@@ -1,0 +1,42 @@
+#include "testbed/agents/numbers.h"
+
+#include "sim/assert.h"
+#include "testbed/agents/agents_private.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define BLANKS " \t\r"
+
+struct numbers numbers_printed(const struct agent_job *job)
+{
+    struct numbers numbers = {.values = calloc((job->output_length / 2) + 1, sizeof(int64_t)),
+                              .are_all = !job->is_cut,
+                              .other = "more than 16 MiB"};
+    SIM_ASSERT(numbers.values != NULL);
+    const char *line = job->output != NULL ? job->output : "", *end = line + job->output_length;
+    while (numbers.are_all && (line += strspn(line, BLANKS "\n")) < end) {
+        char *behind = NULL;
+        errno = 0;
+        int64_t value = strtoll(line, &behind, 10);
+        const char *rest = behind + strspn(behind, BLANKS);
+        numbers.are_all = errno == 0 && behind > line && (rest == end || *rest == '\n');
+        if (numbers.are_all) {
+            numbers.values[numbers.count++] = value;
+            line = rest;
+        } else {
+            agent_clean(line, strcspn(line, "\n"), numbers.other);
+        }
+    }
+    return numbers;
+}
+
+void numbers_say_exit(struct agents *agents, const struct agent_job *job)
+{
+    struct numbers numbers = numbers_printed(job);
+    bool has_value = numbers.are_all && numbers.count == 1;
+    const int64_t values[] = {job->status, has_value, has_value ? numbers.values[0] : 0};
+    agents_say(agents, GUEST_EXIT, job->origin, values, "");
+    free(numbers.values);
+}

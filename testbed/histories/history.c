@@ -1,0 +1,109 @@
+#include "testbed/histories/history.h"
+
+#include "sim/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+const char *const operation_type_words[OPERATION_TYPES] = {"invoke", "ok", "fail", "info"};
+const char *const operation_f_words[OPERATION_FS] = {"add", "list", "write", "read"};
+
+static void *with_room(void *items, uint32_t count, uint32_t *capacity, size_t item_bytes)
+{
+    if (count < *capacity) {
+        return items;
+    }
+    *capacity = 2 * *capacity + 64;
+    void *larger = realloc(items, *capacity * item_bytes);
+    SIM_ASSERT(larger != NULL);
+    return larger;
+}
+
+int op_history_compare_values(const void *left, const void *right)
+{
+    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
+    return (a > b) - (a < b);
+}
+
+static void forget_open(struct op_history *history, uint32_t place)
+{
+    memmove(&history->open[place], &history->open[place + 1],
+            (--history->open_count - place) * sizeof *history->open);
+}
+
+static void invoke(struct op_history *history, const struct operation_event *event)
+{
+    if (history->open_count == HISTORY_OPEN_MAX) {
+        forget_open(history, 0);
+    }
+    history->operations = with_room(history->operations, history->count, &history->capacity,
+                                    sizeof *history->operations);
+    struct operation *operation = &history->operations[history->count];
+    *operation = (struct operation){.is = *event,
+                                    .invoked = history->events++,
+                                    .completed = HISTORY_NEVER,
+                                    .completed_at = SIM_NEVER};
+    operation->is.type = OPERATION_INFO;
+    operation->is.has_value &= event->f == OPERATION_ADD || event->f == OPERATION_WRITE;
+    operation->is.server = arena_copy(&history->arena, event->server, strlen(event->server));
+    history->open[history->open_count++] = history->count++;
+}
+
+static void complete(struct op_history *history, struct operation *operation,
+                     const struct operation_event *event)
+{
+    operation->is.type = event->type;
+    operation->completed = history->events++;
+    operation->completed_at = event->at;
+    if (event->f == OPERATION_READ && event->type == OPERATION_OK) {
+        operation->is.has_value = event->has_value;
+        operation->is.value = event->has_value ? event->value : 0;
+    }
+    operation->first_listed = history->listed_taken;
+    operation->listed_count = history->listed_count - history->listed_taken;
+    if (operation->listed_count > 0) {
+        qsort(history->listed + operation->first_listed, operation->listed_count,
+              sizeof *history->listed, op_history_compare_values);
+    }
+}
+
+const struct operation *op_history_add(struct op_history *history,
+                                       const struct operation_event *event)
+{
+    struct operation *open = NULL;
+    for (uint32_t i = 0; i < history->open_count && open == NULL; i++) {
+        if (history->operations[history->open[i]].is.process == event->process) {
+            open = &history->operations[history->open[i]];
+            forget_open(history, i);
+        }
+    }
+    bool completes = event->type != OPERATION_INVOKE && open != NULL && open->is.f == event->f;
+    if (event->type == OPERATION_INVOKE) {
+        invoke(history, event);
+    } else if (completes) {
+        complete(history, open, event);
+    } else {
+        history->strays++;
+    }
+    history->listed_taken = history->listed_count;
+    return completes ? open : NULL;
+}
+
+void op_history_add_listed(struct op_history *history, int64_t first, int64_t last)
+{
+    for (int64_t value = first; value <= last; value++) {
+        history->listed = with_room(history->listed, history->listed_count,
+                                    &history->listed_capacity, sizeof *history->listed);
+        history->listed[history->listed_count++] = value;
+        if (value == INT64_MAX) {
+            break;
+        }
+    }
+}
+
+void op_history_close(struct op_history *history)
+{
+    arena_close(&history->arena);
+    free(history->operations);
+    free(history->listed);
+}

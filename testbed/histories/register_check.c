@@ -1,0 +1,322 @@
+#include "testbed/histories/register_check.h"
+
+#include "sim/assert.h"
+#include "sim/chance.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define NO_VALUE 0U
+
+/* An operation that counts: a read that succeeded, or a write that may have. */
+struct step {
+    uint32_t operation;
+    int64_t key, written; /* as the history has them */
+    bool has_value, writes;
+    bool is_kept;
+    uint32_t value;              /* the same number for the same value, from 1; or NO_VALUE */
+    uint32_t invoked, completed; /* HISTORY_NEVER: it may take effect at any later time, or never */
+};
+
+/* The invocation or the completion of a step, in a list in the order of the history. Entry 0 is its head. */
+struct entry {
+    uint32_t at, step;
+    bool completes;
+    uint32_t before, after;
+};
+
+/* Which steps have been taken, and the value that they leave, as 128 random bits. */
+struct state {
+    uint64_t bits[2];
+};
+
+struct search {
+    const struct step *steps;
+    struct entry *entries;
+    uint32_t (*ends)[2]; /* the two entries of each step */
+    struct state *seen;  /* a table with open addressing; zero is free */
+    size_t seen_count, seen_capacity;
+};
+
+static void *take(size_t count, size_t bytes)
+{
+    void *memory = calloc(count + 1, bytes);
+    SIM_ASSERT(memory != NULL);
+    return memory;
+}
+
+/* ---- the search ---- */
+
+static struct state toggled(struct state state, uint64_t what)
+{
+    for (uint64_t i = 0; i < 2; i++) {
+        state.bits[i] ^=
+            chance_identifier((struct chance){chance_identifier((struct chance){i}, 0)}, what);
+    }
+    return state;
+}
+
+static struct state *place_of(const struct search *search, struct state state)
+{
+    size_t at = state.bits[0] % search->seen_capacity;
+    while (search->seen[at].bits[1] != 0 && memcmp(&search->seen[at], &state, sizeof state) != 0) {
+        at = (at + 1) % search->seen_capacity;
+    }
+    return &search->seen[at];
+}
+
+static bool is_new(struct search *search, struct state taken, uint32_t value)
+{
+    struct state state = toggled(taken, (UINT64_C(1) << 32) + value);
+    state.bits[1] |= 1;
+    if (2 * search->seen_count >= search->seen_capacity) {
+        struct state *old = search->seen;
+        size_t old_capacity = search->seen_capacity;
+        search->seen_capacity = 2 * old_capacity + 61;
+        search->seen = take(search->seen_capacity, sizeof *old);
+        for (size_t i = 0; i < old_capacity; i++) {
+            if (old[i].bits[1] != 0) {
+                *place_of(search, old[i]) = old[i];
+            }
+        }
+        free(old);
+    }
+    struct state *place = place_of(search, state);
+    bool is = place->bits[1] == 0;
+    *place = state;
+    search->seen_count += is;
+    return is;
+}
+
+/* Takes a step's entries out of the list, or puts them back; those that went last come back first. */
+static void link_step(struct search *search, uint32_t step, bool is_in)
+{
+    for (uint32_t i = 0; i < 2; i++) {
+        uint32_t own = search->ends[step][is_in ? 1 - i : i];
+        const struct entry *entry = &search->entries[own];
+        search->entries[entry->before].after = is_in ? own : entry->after;
+        search->entries[entry->after].before = is_in ? own : entry->before;
+    }
+}
+
+static int by_position(const void *left, const void *right)
+{
+    const struct entry *a = left, *b = right;
+    return a->at != b->at ? (a->at > b->at) - (a->at < b->at)
+                          : (a->step > b->step) - (a->step < b->step);
+}
+
+/* A write that need not have happened, and whose value nobody read, explains nothing. */
+static void list_entries(struct search *search, uint32_t count)
+{
+    bool *is_read = take(count, sizeof *is_read);
+    uint32_t used = 1;
+    for (const struct step *step = search->steps; step < search->steps + count; step++) {
+        is_read[step->value] |= step->is_kept && !step->writes;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        const struct step *step = &search->steps[i];
+        if (step->is_kept && (step->completed != HISTORY_NEVER || is_read[step->value])) {
+            search->entries[used++] = (struct entry){.at = step->invoked, .step = i};
+            search->entries[used++] =
+                (struct entry){.at = step->completed, .step = i, .completes = true};
+        }
+    }
+    qsort(search->entries + 1, used - 1, sizeof *search->entries, by_position);
+    for (uint32_t i = 0; i < used; i++) {
+        struct entry *entry = &search->entries[i];
+        entry->before = (i + used - 1) % used;
+        entry->after = (i + 1) % used;
+        if (i > 0) {
+            search->ends[entry->step][entry->completes] = i;
+        }
+    }
+    free(is_read);
+}
+
+/* Any step that is invoked before the first completion in the list may come next. A read that fits
+ * loses nothing by coming at once, so when all that follows it fails, its alternatives would too. */
+static enum register_verdict find_order(struct search *search, uint32_t (*trail)[2],
+                                        uint64_t *steps_left)
+{
+    struct state taken = {0};
+    uint32_t depth = 0, value = NO_VALUE;
+    for (uint32_t at = search->entries[0].after; *steps_left > 0; (*steps_left)--) {
+        const struct entry *entry = &search->entries[at];
+        const struct step *step = &search->steps[entry->step];
+        if (at == 0 || entry->at == HISTORY_NEVER) {
+            return REGISTER_LINEARIZABLE;
+        }
+        if (!entry->completes && (step->writes || step->value == value) &&
+            is_new(search, toggled(taken, entry->step), step->value)) {
+            trail[depth][0] = entry->step;
+            trail[depth++][1] = value;
+            value = step->value;
+            taken = toggled(taken, entry->step);
+            link_step(search, entry->step, false);
+            at = search->entries[0].after;
+            continue;
+        }
+        for (bool goes_back = entry->completes; goes_back;) {
+            if (depth == 0) {
+                return REGISTER_NOT_LINEARIZABLE;
+            }
+            uint32_t last = trail[--depth][0];
+            value = trail[depth][1];
+            taken = toggled(taken, last);
+            link_step(search, last, true);
+            at = search->ends[last][0];
+            goes_back = !search->steps[last].writes;
+        }
+        at = search->entries[at].after;
+    }
+    return REGISTER_UNKNOWN;
+}
+
+/* Of the steps that are kept. */
+static enum register_verdict judge(const struct step *steps, uint32_t count, uint64_t *steps_left)
+{
+    struct search search = {.steps = steps,
+                            .entries = take(2 * (size_t)count, sizeof *search.entries),
+                            .ends = take(count, sizeof *search.ends)};
+    uint32_t(*trail)[2] = take(count, sizeof *trail);
+    list_entries(&search, count);
+    enum register_verdict verdict = find_order(&search, trail, steps_left);
+    free(trail);
+    free(search.entries);
+    free(search.ends);
+    free(search.seen);
+    return verdict;
+}
+
+/* ---- the witness ---- */
+
+static uint32_t drop_others(struct step *steps, uint32_t count)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        steps[kept] = steps[i];
+        kept += steps[i].is_kept;
+    }
+    return kept;
+}
+
+static int by_value(const void *left, const void *right)
+{
+    const struct step *a = left, *b = right;
+    int order = op_history_compare_values(&a->key, &b->key);
+    order = order != 0 ? order : a->has_value - b->has_value;
+    order = order != 0 ? order : op_history_compare_values(&a->written, &b->written);
+    return order != 0 ? order : (a->operation > b->operation) - (a->operation < b->operation);
+}
+
+/* The steps are sorted by value. */
+static void number_values(struct step *steps, uint32_t count)
+{
+    uint32_t value = NO_VALUE;
+    for (uint32_t i = 0; i < count; i++) {
+        value +=
+            steps[i].has_value && (value == NO_VALUE || steps[i].written != steps[i - 1].written);
+        steps[i].value = value;
+    }
+}
+
+/* L2. Leaves out ever shorter runs of values, or of reads, while the rest still fails. */
+static uint32_t reduce(struct step *steps, uint32_t count, bool of_values, uint64_t *steps_left)
+{
+    for (uint32_t run = (count + 1) / 2; *steps_left > 0; run = (run + 1) / 2) {
+        for (uint32_t first = 0; first<count && * steps_left> 0;) {
+            uint32_t end = first + run < count ? first + run : count;
+            while (of_values && end < count && steps[end].value == steps[end - 1].value) {
+                end++;
+            }
+            for (uint32_t i = first; i < end; i++) {
+                steps[i].is_kept = !of_values && steps[i].writes;
+            }
+            *steps_left -= count < *steps_left ? count : *steps_left; /* for making its list */
+            bool fails = judge(steps, count, steps_left) == REGISTER_NOT_LINEARIZABLE;
+            for (uint32_t i = first; i < end; i++) {
+                steps[i].is_kept |= !fails;
+            }
+            uint32_t left = drop_others(steps, count);
+            first = end - (count - left);
+            count = left;
+            number_values(steps, count);
+        }
+        if (run <= 1) {
+            break;
+        }
+    }
+    return count;
+}
+
+static int by_operation(const void *left, const void *right)
+{
+    const struct step *a = left, *b = right;
+    return (a->operation > b->operation) - (a->operation < b->operation);
+}
+
+static void find_witness(struct step *steps, uint32_t count, uint64_t steps_left,
+                         struct register_check *out)
+{
+    for (uint32_t before = 0; before != count;) {
+        before = count;
+        count = reduce(steps, reduce(steps, count, true, &steps_left), false, &steps_left);
+    }
+    qsort(steps, count, sizeof *steps, by_operation);
+    uint32_t hidden = count > REGISTER_WITNESS_SHOWN ? count - REGISTER_WITNESS_SHOWN : 0;
+    out->witness_count = count;
+    for (uint32_t i = hidden; i < count; i++) {
+        out->witness[i - hidden] = steps[i].operation;
+    }
+}
+
+/* ---- the history ---- */
+
+/* Returns their number. `reads` is set if any is one. */
+static uint32_t list_steps(const struct op_history *history, struct step *steps, bool *reads)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        const struct operation_event *is = &operation->is;
+        bool writes = is->f == OPERATION_WRITE && is->type != OPERATION_FAIL;
+        if (writes || (is->f == OPERATION_READ && is->type == OPERATION_OK)) {
+            *reads |= !writes;
+            steps[count++] = (struct step){
+                .operation = i,
+                .key = is->key,
+                .written = is->value,
+                .has_value = is->has_value,
+                .writes = writes,
+                .is_kept = true,
+                .invoked = operation->invoked,
+                .completed = is->type == OPERATION_OK ? operation->completed : HISTORY_NEVER};
+        }
+    }
+    qsort(steps, count, sizeof *steps, by_value);
+    return count;
+}
+
+void register_check(const struct op_history *history, uint64_t steps_max,
+                    struct register_check *out)
+{
+    struct step *steps = take(history->count, sizeof *steps);
+    bool reads = false;
+    uint32_t count = list_steps(history, steps, &reads);
+    uint64_t steps_left = steps_max;
+    *out =
+        (struct register_check){.verdict = reads ? REGISTER_LINEARIZABLE : REGISTER_NOTHING_READ};
+    for (uint32_t first = 0, end = 0; first < count && out->verdict == REGISTER_LINEARIZABLE;
+         first = end) {
+        while (end < count && steps[end].key == steps[first].key) {
+            end++;
+        }
+        number_values(steps + first, end - first);
+        out->verdict = judge(steps + first, end - first, &steps_left);
+        if (out->verdict == REGISTER_NOT_LINEARIZABLE) {
+            find_witness(steps + first, end - first, steps_max, out);
+        }
+    }
+    free(steps);
+}

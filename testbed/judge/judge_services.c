@@ -1,0 +1,270 @@
+#include "testbed/judge/judge_services.h"
+
+#include "testbed/judge/facts.h"
+#include "testbed/judge/values.h"
+#include "testbed/language/scenario_vms.h"
+
+#include <stdio.h>
+
+#define BUCKETS 1024U
+
+extern const struct facts facts_services;
+
+struct state {
+    struct judge *judge;
+    struct arena *arena;
+    struct judge_inside *vms;
+    struct judge_command **commands; /* by item */
+    struct judge_assertion *assertions, *last, **buckets;
+    struct judge_assertion *failed; /* it has just failed, with this record: */
+    uint64_t failed_id;
+};
+
+static const struct state *state_of(const struct judge *judge)
+{
+    return judge_facts(judge, &facts_services);
+}
+
+const struct judge_inside *judge_inside(const struct judge *judge, uint32_t vm)
+{
+    return &state_of(judge)->vms[vm];
+}
+
+const struct judge_command *judge_command(const struct judge *judge, uint32_t item)
+{
+    return state_of(judge)->commands[item];
+}
+
+const struct judge_assertion *judge_assertions(const struct judge *judge)
+{
+    return state_of(judge)->assertions;
+}
+
+bool judge_is_ready(const struct judge *judge, uint32_t vm)
+{
+    const struct judge_inside *inside = judge_inside(judge, vm);
+    const struct judge_vm *own = judge_vm(judge, vm);
+    bool is = inside->is_booted && (own->state == JUDGE_VM_RUNNING ||
+                                    own->state == JUDGE_VM_PAUSED || own->state == JUDGE_VM_FROZEN);
+    for (uint32_t i = 0; i < judge_scenario(judge)->vms[vm].guest.program_count; i++) {
+        is = is && inside->services[i].state == AGENT_READY;
+    }
+    return is;
+}
+
+/* ---- readings ---- */
+
+/* NULL for a test copy of a replica. */
+static void *find_vm(void *context, const struct record *record)
+{
+    struct state *state = context;
+    uint32_t vm = judge_touch(state->judge, record, SCENARIO_VM);
+    return vm != SIM_NONE ? &state->vms[vm] : NULL;
+}
+
+static void *find_command(void *context, const struct record *record)
+{
+    struct state *state = context;
+    uint32_t item = judge_touch(state->judge, record, SCENARIO_ACTION);
+    if (item != SIM_NONE && state->commands[item] == NULL) {
+        state->commands[item] = arena_alloc(state->arena, sizeof **state->commands);
+    }
+    return item != SIM_NONE ? state->commands[item] : NULL;
+}
+
+static void take_boots(void *context, const struct record *record)
+{
+    struct state *state = context;
+    uint32_t vm = judge_touch(state->judge, record, SCENARIO_VM);
+    if (vm == SIM_NONE) {
+        return;
+    }
+    struct judge_inside *inside = &state->vms[vm];
+    snprintf(inside->digest, sizeof inside->digest, "%s", record->text);
+    inside->boots_at = record->time;
+    inside->is_booted = false;
+    for (uint32_t i = 0; i < judge_scenario(state->judge)->vms[vm].guest.program_count; i++) {
+        inside->services[i].state = AGENT_STATES;
+    }
+}
+
+static void take_booted(void *context, const struct record *record)
+{
+    (void)record;
+    ((struct judge_inside *)context)->is_booted = true;
+}
+
+static void take_service(void *context, const struct record *record)
+{
+    const struct guest_service_fields *said = record_fields(record);
+    struct judge_service *service = &((struct judge_inside *)context)->services[said->service];
+    service->state = (enum agent_state)said->state;
+    service->was_ready |= said->state == AGENT_READY;
+    service->probe_status = 0;
+    if (said->state == AGENT_ENDED || said->state == AGENT_SETUP_FAILED) {
+        service->ends += said->state == AGENT_ENDED;
+        service->status = said->status;
+        service->ended_at = record->time;
+        service->last_words = service->output;
+    } else if (said->state == AGENT_STARTED) {
+        service->output.count = 0;
+    }
+}
+
+static void add_line(struct judge_lines *lines, const char *text)
+{
+    if (text[strspn(text, " ")] != '\0') {
+        snprintf(lines->lines[lines->count++ % JUDGE_LAST_LINES], sizeof *lines->lines, "%s", text);
+    }
+}
+
+static void take_output(void *context, const struct record *record)
+{
+    const struct guest_output_fields *said = record_fields(record);
+    struct judge_inside *inside = said->service >= 0 ? find_vm(context, record) : NULL;
+    struct judge_command *command = said->service < 0 ? find_command(context, record) : NULL;
+    if (inside != NULL || command != NULL) {
+        add_line(inside != NULL ? &inside->services[said->service].output : &command->output,
+                 record->text);
+    }
+}
+
+static void take_probe(void *context, const struct record *record)
+{
+    const struct guest_probe_fields *said = record_fields(record);
+    struct judge_service *service = &((struct judge_inside *)context)->services[said->service];
+    service->probe_status = said->status;
+    snprintf(service->probe, sizeof service->probe, "%s", record->text);
+}
+
+static void take_exit(void *context, const struct record *record)
+{
+    const struct guest_exit_fields *said = record_fields(record);
+    struct judge_command *command = context;
+    command->has_exited = true;
+    command->exit = *said;
+}
+
+static void take_refused(void *context, const struct record *record)
+{
+    const struct guest_refused_fields *said = record_fields(record);
+    struct judge_inside *inside = context;
+    if (!said->flooded && inside->refusals++ == 0) {
+        snprintf(inside->refused, sizeof inside->refused, "%s", record->text);
+    }
+}
+
+static struct judge_assertion *assertion_of(struct state *state, enum guest_assertion kind,
+                                            const char *message)
+{
+    if (state->buckets == NULL) {
+        state->buckets =
+            (struct judge_assertion **)arena_alloc(state->arena, BUCKETS * sizeof(void *));
+    }
+    struct judge_assertion **link = &state->buckets[recorder_name_hash(message) % BUCKETS];
+    while (*link != NULL && ((*link)->kind != kind || strcmp((*link)->message, message) != 0)) {
+        link = &(*link)->in_bucket;
+    }
+    if (*link == NULL) {
+        *link = arena_alloc(state->arena, sizeof **link);
+        **link =
+            (struct judge_assertion){.kind = kind,
+                                     .message = arena_copy(state->arena, message, strlen(message)),
+                                     .details = ""};
+        *(state->last != NULL ? &state->last->next : &state->assertions) = *link;
+        state->last = *link;
+    }
+    return *link;
+}
+
+static void take_assertion(void *context, const struct record *record)
+{
+    const struct guest_assertion_fields *said = record_fields(record);
+    struct state *state = context;
+    struct judge_assertion *assertion =
+        assertion_of(state, (enum guest_assertion)said->kind, record->text);
+    if (guest_assertion_fails(said) && !assertion->has_failed) {
+        assertion->has_failed = true;
+        state->failed = assertion;
+        state->failed_id = record->id;
+    }
+    assertion->is_hit |= said->hit != 0;
+    assertion->is_met |= guest_assertion_is_met(said);
+}
+
+static void take_event(void *context, const struct record *record)
+{
+    struct state *state = context;
+    if (state->failed != NULL && record->id == state->failed_id + 1) {
+        state->failed->details = arena_copy(state->arena, record->text, strlen(record->text));
+    }
+}
+
+static const struct reading readings[] = {
+    READS(guest_record_kinds[GUEST_BOOTS], take_boots),
+    READS_INTO(guest_record_kinds[GUEST_BOOTED], find_vm, take_booted),
+    READS_INTO(guest_record_kinds[GUEST_SERVICE], find_vm, take_service),
+    READS(guest_record_kinds[GUEST_OUTPUT], take_output),
+    READS_INTO(guest_record_kinds[GUEST_PROBE], find_vm, take_probe),
+    READS_INTO(guest_record_kinds[GUEST_EXIT], find_command, take_exit),
+    READS_INTO(guest_record_kinds[GUEST_REFUSED], find_vm, take_refused),
+    READS(guest_record_kinds[GUEST_ASSERTION], take_assertion),
+    READS(guest_record_kinds[GUEST_EVENT], take_event),
+    {0},
+};
+
+static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
+{
+    struct state *state = arena_alloc(arena, sizeof *state);
+    *state = (struct state){
+        .judge = judge,
+        .arena = arena,
+        .vms = arena_alloc(arena, scenario->vm_count * sizeof *state->vms),
+        .commands = (struct judge_command **)arena_alloc(arena, scenario_item_capacity(scenario) *
+                                                                    sizeof(void *)),
+    };
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        state->vms[i].services =
+            arena_alloc(arena, scenario->vms[i].guest.program_count * sizeof(struct judge_service));
+    }
+    return state;
+}
+
+/* ---- properties ---- */
+
+enum { READY, SERVICE_ENDS };
+
+static const struct property_row rows[] = {
+    {PROPERTY_CLASS(SCENARIO_VM), "ready", .type = PROPERTY_FLAG, .id = READY,
+     .meaning = "Of a guest with an image: it has booted, and all its services are ready."},
+    {PROPERTY_CLASS(SCENARIO_VM), "services.ended", IN_UNIT(QUANTITY_COUNT), .id = SERVICE_ENDS,
+     .meaning = "How often one of its services ended without a fault having killed it."},
+    {0},
+};
+
+static bool applies(const struct scenario *scenario, struct scenario_part part,
+                    const struct property_row *property)
+{
+    (void)property;
+    return scenario->vms[part.index].guest.image_name != NULL;
+}
+
+static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
+                                        const struct property_row *property)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    uint32_t ends = 0;
+    if (!applies(scenario, part, property)) {
+        return value_unknown();
+    }
+    for (uint32_t i = 0; i < scenario->vms[part.index].guest.program_count; i++) {
+        ends += judge_inside(judge, part.index)->services[i].ends;
+    }
+    return value_number(property->id == READY ? judge_is_ready(judge, part.index) : ends);
+}
+
+const struct facts facts_services = {
+    .open = open_state,
+    .readings = readings,
+    .properties = {.rows = rows, .value = value_of, .applies = applies},
+};

@@ -1,0 +1,231 @@
+#include "testbed/judge/judge_workloads.h"
+
+#include "testbed/judge/facts.h"
+#include "testbed/judge/values.h"
+#include "testbed/language/guest_records.h"
+#include "testbed/language/run_records.h"
+#include "testbed/language/scenario_images.h"
+#include "testbed/language/scenario_timeline.h"
+
+extern const struct facts facts_workloads;
+
+struct state {
+    struct judge *judge;
+    const struct scenario *scenario;
+    struct arena *arena;
+    struct judge_workload **workloads;   /* by item */
+    const struct op_history **histories; /* the same */
+    uint32_t end;                        /* behind the last item that has one */
+};
+
+const struct judge_workload *judge_workload(const struct judge *judge, uint32_t item)
+{
+    const struct state *state = judge_facts(judge, &facts_workloads);
+    return state->workloads[item];
+}
+
+struct operation_event judge_operation_event(const struct record *record)
+{
+    const struct guest_operation_fields *said = record_fields(record);
+    return (struct operation_event){.process = said->process,
+                                    .type = (enum operation_type)said->type,
+                                    .f = (enum operation_f)said->f,
+                                    .key = said->key,
+                                    .has_value = said->has_value != 0,
+                                    .value = said->has_value ? said->value : 0,
+                                    .server = record->text,
+                                    .at = record->time};
+}
+
+/* K1 */
+static void check(struct state *state, uint32_t item)
+{
+    struct judge_workload *workload = state->workloads[item];
+    if (workload == NULL || workload->is_checked) {
+        return;
+    }
+    workload->is_checked = true;
+    workload->holes += workload->history.strays;
+    workload->set.list = HISTORY_NEVER;
+    if (workload->holes == 0) {
+        set_check(&workload->history, state->histories, state->end, &workload->set);
+        register_check(&workload->history,
+                       (uint64_t)scenario_workload_of(&state->scenario->timeline[item])->steps_max,
+                       &workload->registers);
+    }
+    judge_changed(state->judge, (struct scenario_part){SCENARIO_ACTION, item});
+}
+
+/* ---- readings ---- */
+
+static void *find_workload(void *context, const struct record *record)
+{
+    struct state *state = context;
+    uint32_t item = judge_touch(state->judge, record, SCENARIO_ACTION);
+    return item != SIM_NONE ? state->workloads[item] : NULL;
+}
+
+static void take_start(void *context, const struct record *record)
+{
+    struct state *state = context;
+    struct scenario_part part = judge_part_of(state->judge, record->origin);
+    if (part.kind == SCENARIO_ACTION &&
+        scenario_workload_of(&state->scenario->timeline[part.index]) != NULL) {
+        state->workloads[part.index] = arena_alloc(state->arena, sizeof **state->workloads);
+        state->histories[part.index] = &state->workloads[part.index]->history;
+        state->end = part.index >= state->end ? part.index + 1 : state->end;
+    }
+}
+
+static void take_end(void *context, const struct record *record)
+{
+    struct state *state = context;
+    struct scenario_part part = judge_part_of(state->judge, record->origin);
+    if (part.kind == SCENARIO_ACTION) {
+        check(state, part.index);
+    }
+}
+
+static void take_operation(void *context, const struct record *record)
+{
+    struct judge_workload *workload = context;
+    const struct operation_event event = judge_operation_event(record);
+    const struct operation *completed = op_history_add(&workload->history, &event);
+    if (event.f == OPERATION_LIST) {
+        return;
+    }
+    workload->invoked += event.type == OPERATION_INVOKE;
+    if (completed != NULL) {
+        (*(event.type != OPERATION_OK  ? &workload->unanswered
+           : event.f == OPERATION_READ ? &workload->reads
+                                       : &workload->acknowledged))++;
+    }
+}
+
+static void take_listed(void *context, const struct record *record)
+{
+    const struct guest_listed_fields *said = record_fields(record);
+    op_history_add_listed(&((struct judge_workload *)context)->history, said->first, said->last);
+}
+
+static void take_refused(void *context, const struct record *record)
+{
+    (void)record;
+    ((struct judge_workload *)context)->holes++;
+}
+
+static const struct reading readings[] = {
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_start),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_end),
+    READS_INTO(guest_record_kinds[GUEST_OPERATION], find_workload, take_operation),
+    READS_INTO(guest_record_kinds[GUEST_LISTED], find_workload, take_listed),
+    READS_INTO(guest_record_kinds[GUEST_REFUSED], find_workload, take_refused),
+    {0},
+};
+
+/* ---- life ---- */
+
+static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
+{
+    size_t bytes = scenario_item_capacity(scenario) * sizeof(void *);
+    struct state *state = arena_alloc(arena, sizeof *state);
+    *state = (struct state){judge,
+                            scenario,
+                            arena,
+                            (struct judge_workload **)arena_alloc(arena, bytes),
+                            (const struct op_history **)arena_alloc(arena, bytes),
+                            0};
+    return state;
+}
+
+static void finish(void *context, sim_time now)
+{
+    struct state *state = context;
+    (void)now;
+    for (uint32_t i = 0; i < state->end; i++) {
+        check(state, i);
+    }
+}
+
+static void close_state(void *context)
+{
+    const struct state *state = context;
+    for (uint32_t i = 0; i < state->end; i++) {
+        if (state->workloads[i] != NULL) {
+            op_history_close(&state->workloads[i]->history);
+        }
+    }
+}
+
+const struct facts facts_workloads = {
+    .open = open_state,
+    .readings = readings,
+    .finish = finish,
+    .close = close_state,
+    .properties = {.rows = (const struct property_row[]){{0}}},
+};
+
+/* ---- properties ---- */
+
+enum { OPERATIONS, ACKNOWLEDGED, READS, UNANSWERED, LOST, INVENTED, DUPLICATED, LINEARIZABLE };
+
+static const struct property_row rows[] = {
+    {.name = "operations",
+     IN_UNIT(QUANTITY_COUNT),
+     .id = OPERATIONS,
+     .meaning = "Adds, writes and reads that were begun."},
+    {.name = "acknowledged",
+     IN_UNIT(QUANTITY_COUNT),
+     .id = ACKNOWLEDGED,
+     .meaning = "Adds and writes that succeeded."},
+    {.name = "reads", IN_UNIT(QUANTITY_COUNT), .id = READS, .meaning = "Reads that succeeded."},
+    {.name = "unanswered",
+     IN_UNIT(QUANTITY_COUNT),
+     .id = UNANSWERED,
+     .meaning = "Operations that failed or timed out."},
+    {.name = "lost",
+     IN_UNIT(QUANTITY_COUNT),
+     .id = LOST,
+     .meaning = "Acknowledged adds that the list lacks. Unknown if no list succeeded, or no add."},
+    {.name = "invented",
+     IN_UNIT(QUANTITY_COUNT),
+     .id = INVENTED,
+     .meaning = "Values in the list that nobody added."},
+    {.name = "duplicated",
+     IN_UNIT(QUANTITY_COUNT),
+     .id = DUPLICATED,
+     .meaning = "Values that the list has once more than they were added."},
+    {.name = "linearizable",
+     .type = PROPERTY_FLAG,
+     .id = LINEARIZABLE,
+     .meaning = "Some order of its reads and writes, each between its start and its end, explains "
+                "all that was read. Unknown if nothing was, or `check-steps` did not suffice."},
+    {0},
+};
+
+static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
+                                        const struct property_row *property)
+{
+    const struct judge_workload *workload = judge_workload(judge, part.index);
+    if (workload == NULL) {
+        return value_unknown();
+    }
+    const struct set_check *set = &workload->set;
+    enum register_verdict verdict = workload->registers.verdict;
+    bool is_listed = workload->is_checked && set->list != HISTORY_NEVER;
+    const struct expression_value values[] = {
+        [OPERATIONS] = {.known = true, .number = workload->invoked},
+        [ACKNOWLEDGED] = {.known = true, .number = workload->acknowledged},
+        [READS] = {.known = true, .number = workload->reads},
+        [UNANSWERED] = {.known = true, .number = workload->unanswered},
+        [LOST] = {.known = is_listed && set->owed > 0, .number = set->lost.count},
+        [INVENTED] = {.known = is_listed, .number = set->invented.count},
+        [DUPLICATED] = {.known = is_listed, .number = set->duplicated.count},
+        [LINEARIZABLE] = {.known = verdict == REGISTER_LINEARIZABLE ||
+                                   verdict == REGISTER_NOT_LINEARIZABLE,
+                          .number = verdict == REGISTER_LINEARIZABLE},
+    };
+    return values[property->id];
+}
+
+const struct property_set judge_workload_properties = {.rows = rows, .value = value_of};

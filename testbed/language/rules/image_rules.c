@@ -1,0 +1,291 @@
+#include "testbed/language/rules/image_rules.h"
+
+#include "cpu/boot/boot.h"
+#include "scenarios/guests/agent/wire.h"
+#include "testbed/language/cpu_table.h"
+#include "testbed/language/loader.h"
+#include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/language/schema_maps.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define MEMORY_MIN     (96 * MIB)
+#define DATA_BYTES_MIN (16 * MIB)
+#define CLOCK_HZ       INT64_C(2000000000)
+#define KERNEL_HZ      250
+
+/* ---- images ---- */
+
+static void check_guest_path(const char *path, struct source_place place,
+                             struct diagnostics *diagnostics)
+{
+    static const char *const mounted[] = {"/proc", "/sys", "/dev", "/.orrery"};
+    if (path == NULL) {
+        return;
+    }
+    if (path[0] != '/' || path[strlen(path) - 1] == '/' || strstr(path, "/../") != NULL) {
+        diagnostics_error(diagnostics, place,
+                          "expected the absolute path of a file or folder in the guest, as in "
+                          "/etc/server.conf");
+    }
+    for (size_t i = 0; i < sizeof mounted / sizeof *mounted; i++) {
+        size_t length = strlen(mounted[i]);
+        if (strncmp(path, mounted[i], length) == 0 && strchr("/", path[length]) != NULL) {
+            diagnostics_error(diagnostics, place, "%s belongs to the guest's system", mounted[i]);
+        }
+    }
+}
+
+/* Nothing but a name and a version, so that it is no option or pattern of apt. */
+static bool is_package(const char *text)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789+-.";
+    size_t length = strspn(text, letters);
+    const char *rest = text + length;
+    if (*rest == '=' && rest[1] != '\0') {
+        rest += 1 + strspn(rest + 1, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                     "0123456789+-.:~");
+    }
+    return length >= 2 && strchr("+-.", text[0]) == NULL && *rest == '\0';
+}
+
+static void check_image(const struct scenario_image *image, struct diagnostics *diagnostics)
+{
+    char quoted[DIAGNOSTICS_QUOTE_BYTES];
+    const struct yaml_node *packages = yaml_tree_get(image->source, "debian");
+    if (image->source == NULL) {
+        diagnostics_error(diagnostics, (struct source_place){0},
+                          "the image '%s' needs 'debian', 'oci' or 'folder'", image->name);
+    } else if (packages != NULL && packages->kind == YAML_NODE_SEQUENCE &&
+               image->package_count == 0) {
+        diagnostics_error(diagnostics, packages->place, "debian: name at least one package");
+    }
+    for (uint32_t i = 0; i < image->package_count; i++) {
+        const struct scenario_word *package = &image->packages[i];
+        if (package->text == NULL || !is_package(package->text)) {
+            diagnostics_error(
+                diagnostics,
+                package->source != NULL ? package->source->place
+                                        : loader_place(image->source, "debian"),
+                "%s is no name of a Debian package",
+                diagnostics_quote(package->text != NULL ? package->text : "", quoted));
+        }
+    }
+    for (uint32_t i = 0; i < image->file_count; i++) {
+        if (image->files[i].source == NULL) {
+            diagnostics_error(diagnostics, loader_place(image->source, "files"),
+                              "each of the files needs 'from' and 'to'");
+        }
+        check_guest_path(image->files[i].to, loader_place(image->files[i].source, "to"),
+                         diagnostics);
+    }
+}
+
+/* ---- guests ---- */
+
+void image_rules_check_command(const struct yaml_node *source, const char *key,
+                               struct diagnostics *diagnostics)
+{
+    const struct yaml_node *value =
+        source != NULL && source->kind == YAML_NODE_SCALAR ? source : yaml_tree_get(source, key);
+    if (value == NULL || value->kind != YAML_NODE_SCALAR || yaml_tree_is_null(value)) {
+        return;
+    }
+    if (value->length > SCENARIO_COMMAND_BYTES_MAX) {
+        diagnostics_error(diagnostics, value->place,
+                          "%s: longer than %u bytes; put it into a file of the image", key,
+                          SCENARIO_COMMAND_BYTES_MAX);
+    } else if (strspn(value->text, " \t\n") == value->length) {
+        diagnostics_error(diagnostics, value->place, "%s: it is empty", key);
+    }
+}
+
+static void check_programs(const struct scenario_guest *guest, struct diagnostics *diagnostics)
+{
+    static const char *const commands[] = {"run", "setup", "ready", "user"};
+    struct source_place place = loader_place(guest->source, "services");
+    if (guest->program_count > AGENT_SERVICES_MAX) {
+        diagnostics_error(diagnostics, place, "a guest has at most %u services",
+                          AGENT_SERVICES_MAX);
+    }
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        const struct scenario_program *program = &guest->programs[i];
+        if (program->source == NULL) {
+            diagnostics_error(diagnostics, place, "the service '%s' needs 'run'", program->name);
+        } else if (i > 0 && strcmp(program->name, program[-1].name) == 0) {
+            diagnostics_error(diagnostics, place, "two services are called '%s'", program->name);
+        }
+        for (size_t k = 0; k < sizeof commands / sizeof *commands; k++) {
+            image_rules_check_command(program->source, commands[k], diagnostics);
+        }
+    }
+}
+
+static void check_equipment(const struct scenario_vm *vm, struct diagnostics *diagnostics)
+{
+    const struct scenario_guest *guest = &vm->guest;
+    const struct {
+        const char *key, *why;
+        bool is_wrong;
+    } keys[] = {
+        {"boot", "boots Debian's kernel", guest->boot.source != NULL},
+        {"cpu", "needs a processor whose name ends in -64",
+         strstr(scenario_pc_cpu(guest), "-64") == NULL},
+        {"board", "needs ACPI", guest->board == SCENARIO_LEGACY_BOARD},
+        {"nic", "has virtio devices", guest->nic != SCENARIO_VIRTIO},
+        {"disk-controller", "has virtio devices", guest->disk_controller != SCENARIO_ON_VIRTIO},
+        {"balloon-device", "has virtio devices", guest->balloon_device != SCENARIO_ON_VIRTIO},
+        {"services", "has its services in a map, by their names", guest->service_count > 0},
+    };
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (keys[i].is_wrong) {
+            diagnostics_error(diagnostics, loader_place(guest->source, keys[i].key),
+                              "%s: a guest with an image %s", keys[i].key, keys[i].why);
+        }
+    }
+    uint32_t on_ide = 0;
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        on_ide += vm->disks[i].bus != SCENARIO_SCSI;
+    }
+    if (on_ide > BOARD_DISKS_MAX - BOOT_READ_ONLY_DISKS) {
+        diagnostics_error(diagnostics, loader_place(vm->source, "disks"),
+                          "a guest with an image has at most %u disks without `bus: scsi`",
+                          BOARD_DISKS_MAX - BOOT_READ_ONLY_DISKS);
+    } else if (vm->disk_count > 0 && vm->disks[0].size_bytes != QUANTITY_ABSENT &&
+               vm->disks[0].size_bytes < DATA_BYTES_MIN) {
+        diagnostics_error(diagnostics, loader_place(vm->source, "disks"),
+                          "the first disk of a guest with an image is /data, and needs 16MiB");
+    }
+    if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MEMORY_MIN) {
+        diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
+                          "a guest with an image needs at least 96MiB");
+    }
+}
+
+static int choice_of(const struct schema_choice *choices, const char *word)
+{
+    while (strcmp(choices->word, word) != 0) {
+        choices++;
+    }
+    return choices->value;
+}
+
+/* Each instruction of a boot costs time, so Linux is told what it would measure or test. */
+static const char *kernel_arguments(struct arena *arena, int64_t clock_hz)
+{
+    return arena_print(arena,
+                       "console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0 audit=0 "
+                       "cryptomgr.notests nowatchdog no_timer_check tsc=reliable "
+                       "tsc_early_khz=%" PRId64 " lpj=%" PRId64 " transparent_hugepage=madvise "
+                       "security=none ipv6.autoconf=0",
+                       clock_hz / 1000, clock_hz / KERNEL_HZ);
+}
+
+static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
+{
+    struct scenario_guest *guest = &vm->guest;
+    bool is_amd = vm->node != SIM_NONE && !scenario_cpu_is_intel(scenario->nodes[vm->node].cpu);
+    guest->machine = SCENARIO_PC;
+    if (yaml_tree_get(guest->source, "cpu") == NULL) {
+        guest->cpu = choice_of(schema_pc_cpus, is_amd ? "amd/zen-64" : "intel/nehalem-64");
+    }
+    if (yaml_tree_get(guest->source, "board") == NULL) {
+        guest->board = SCENARIO_ACPI_BOARD;
+    }
+    if (yaml_tree_get(guest->source, "clock") == NULL) {
+        guest->clock_hz = CLOCK_HZ;
+    }
+    guest->boot.cmdline = kernel_arguments(&scenario->arena, guest->clock_hz);
+}
+
+static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
+                           struct diagnostics *diagnostics)
+{
+    struct scenario_guest *guest = &vm->guest;
+    char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];
+    struct nearest_word nearest;
+    nearest_word_init(&nearest, guest->image_name);
+    for (uint32_t i = 0; i < scenario->image_count; i++) {
+        nearest_word_offer(&nearest, scenario->images[i].name);
+        if (strcmp(scenario->images[i].name, guest->image_name) == 0) {
+            guest->image = &scenario->images[i];
+        }
+    }
+    if (guest->image == NULL) {
+        diagnostics_error(diagnostics, loader_place(guest->source, "image"), "'images' has no %s%s",
+                          diagnostics_quote(guest->image_name, quoted),
+                          nearest_word_hint(&nearest, hint));
+    }
+    make_pc(scenario, vm);
+    check_equipment(vm, diagnostics);
+    check_programs(guest, diagnostics);
+    for (uint32_t i = 0; i < guest->writable_count; i++) {
+        const char *path = guest->writable[i].text;
+        check_guest_path(path != NULL ? path : "", loader_place(guest->source, "writable"),
+                         diagnostics);
+    }
+}
+
+void image_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0; i < scenario->image_count; i++) {
+        const struct scenario_image *image = &scenario->images[i];
+        check_image(image, diagnostics);
+        if (i > 0 && strcmp(image->name, image[-1].name) == 0) {
+            diagnostics_error(diagnostics, loader_place(scenario->source, "images"),
+                              "two images are called '%s'", image->name);
+        }
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_guest *guest = &scenario->vms[i].guest;
+        if (guest->image_name != NULL) {
+            apply_to_guest(scenario, &scenario->vms[i], diagnostics);
+        } else if (guest->program_count > 0) {
+            diagnostics_error(diagnostics, loader_place(guest->source, "services"),
+                              "services: found a map, which needs an 'image'; a model guest has a "
+                              "list of maps");
+        }
+    }
+}
+
+/* ---- the timeline ---- */
+
+void image_rules_check_vm(const struct scenario *scenario, const struct yaml_node *source,
+                          uint32_t vm, struct diagnostics *diagnostics)
+{
+    if (vm != SIM_NONE && scenario->vms[vm].guest.image_name == NULL) {
+        diagnostics_error(diagnostics, loader_place(source, "vm"),
+                          "the guest of '%s' has no image, and so runs no commands",
+                          scenario->vms[vm].name);
+    }
+}
+
+void image_rules_check_fault(const struct scenario *scenario, const struct scenario_fault *fault,
+                             struct diagnostics *diagnostics)
+{
+    char quoted[DIAGNOSTICS_QUOTE_BYTES];
+    bool of_services =
+        fault->value[FAULT_KILL] != QUANTITY_ABSENT || fault->value[FAULT_PAUSE] != QUANTITY_ABSENT;
+    if (fault->service != NULL && !of_services) {
+        diagnostics_error(diagnostics, loader_place(fault->source, "service"),
+                          "'service' makes sense only beside 'kill' or 'pause'");
+    }
+    for (uint32_t i = 0; i < fault->machines.count && fault_is(fault, FAULT_OF_GUEST); i++) {
+        struct scenario_part part = fault->machines.items[i];
+        const char *name = scenario_part_name(scenario, part);
+        const struct scenario_guest *guest =
+            part.kind == SCENARIO_VM ? &scenario->vms[part.index].guest : NULL;
+        if (guest == NULL ||
+            (of_services ? guest->program_count == 0 : guest->machine != SCENARIO_PC)) {
+            diagnostics_error(diagnostics, loader_place(fault->source, "machine"), "'%s' is no %s",
+                              name, of_services ? "VM with an image and services" : "PC guest");
+        } else if (fault->service != NULL &&
+                   scenario_program_find(guest, fault->service) == SIM_NONE) {
+            diagnostics_error(diagnostics, loader_place(fault->source, "service"),
+                              "'%s' has no service %s", name,
+                              diagnostics_quote(fault->service, quoted));
+        }
+    }
+}

@@ -1,0 +1,70 @@
+/* testbed/language/scenario_images.h - images, the services of guests that have one, and the
+ * actions that run commands there.
+ *
+ * The rules S1 to S6 of scenario.h hold here. Images and services are no parts: their names are their own. */
+#ifndef ORRERY_TESTBED_SCENARIO_IMAGES_H
+#define ORRERY_TESTBED_SCENARIO_IMAGES_H
+
+#include "testbed/language/scenario.h"
+
+#define SCENARIO_COMMAND_BYTES_MAX 8192U
+
+/* An element of a list of texts. */
+struct scenario_word {
+    const struct yaml_node *source;
+    const char *text;
+};
+
+struct scenario_image_file {
+    const struct yaml_node *source;
+    const char *from, *to;
+};
+
+enum scenario_image_kind { SCENARIO_NO_IMAGE, SCENARIO_DEBIAN, SCENARIO_OCI, SCENARIO_FOLDER };
+
+struct scenario_image {
+    const struct yaml_node *source;
+    const char *name;
+    int kind;
+    struct scenario_word *packages;
+    uint32_t package_count;
+    const char *oci, *folder;
+    struct scenario_image_file *files;
+    uint32_t file_count;
+    const char *digest; /* that it had when the file was written, or NULL */
+};
+
+/* A service of a guest with an image. All but `run` may be NULL. */
+struct scenario_program {
+    const struct yaml_node *source;
+    const char *name;
+    const char *run, *setup, *ready, *user;
+};
+
+struct scenario_exec {
+    const struct yaml_node *source;
+    uint32_t vm;
+    const char *run, *user;
+    int64_t timeout_ns; /* or QUANTITY_ABSENT */
+};
+
+/* It has `add`, or `write` and `read`, or `run`. */
+struct scenario_workload {
+    const struct yaml_node *source;
+    uint32_t vm;
+    struct scenario_parts servers, list_from;
+    int64_t every_ns, for_ns, timeout_ns, clients, steps_max;
+    const char *add, *list, *write, *read, *run, *user;
+};
+
+/* NULL if the item has another action. */
+const struct scenario_workload *scenario_workload_of(const struct scenario_item *item);
+const struct scenario_exec *scenario_exec_of(const struct scenario_item *item);
+/* Whether any guest has a channel (vm/pc/pc_channel.h): a PC with ACPI does. */
+bool scenario_has_channels(const struct scenario *scenario);
+/* Whether any guest has an image. */
+bool scenario_boots_images(const struct scenario *scenario);
+/* The index of a guest's service, or SIM_NONE. */
+uint32_t scenario_program_find(const struct scenario_guest *guest, const char *name);
+
+#endif

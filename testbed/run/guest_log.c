@@ -1,0 +1,86 @@
+#include "testbed/run/guest_log.h"
+
+#include "testbed/judge/judge.h"
+#include "testbed/language/guest_records.h"
+#include "testbed/language/scenario_images.h"
+#include "testbed/language/scenario_vms.h"
+#include "vm/pc/pc_records.h"
+#include "words/terminal.h"
+
+#include <inttypes.h>
+
+struct guest_log {
+    const struct world *world;
+    uint32_t vm;
+    FILE *const *out;
+};
+
+/* `service` is -1 for none. */
+static void print_line(const struct guest_log *log, const struct record *record, int64_t service,
+                       const char *lead, const char *text)
+{
+    const char *path = sim_origin_path(log->world->sim, record->origin);
+    struct scenario_part part = judge_part_named(log->world->scenario, path);
+    bool of_service = service >= 0 && part.kind == SCENARIO_VM;
+    if (*log->out == NULL || (log->vm != SIM_NONE && (!of_service || part.index != log->vm))) {
+        return;
+    }
+    terminal_print(*log->out, "%4" PRId64 ".%06" PRId64 " %s%s%s%s%s\n", record->time / SIM_S,
+                   record->time % SIM_S / SIM_US, path, of_service ? "/" : "",
+                   of_service ? log->world->scenario->vms[part.index].guest.programs[service].name
+                              : "",
+                   lead, text);
+}
+
+static void on_output(void *context, const struct record *record)
+{
+    const struct guest_output_fields *said = record_fields(record);
+    print_line(context, record, said->service, ": ", record->text);
+}
+
+static void on_service(void *context, const struct record *record)
+{
+    static const char *const states[] = {"is being set up", "could not be set up", "starts",    "",
+                                         "is ready",        "has ended",           "was killed"};
+    const struct guest_service_fields *said = record_fields(record);
+    char text[64];
+    snprintf(text, sizeof text, said->status != 0 ? "%s, status %" PRId64 : "%s",
+             states[said->state], said->status);
+    print_line(context, record, said->service, " ", text);
+}
+
+static void on_text(void *context, const struct record *record)
+{
+    print_line(context, record, -1, ": ", record->text);
+}
+
+static void on_fault(void *context, const struct record *record)
+{
+    print_line(context, record, -1, " begins: ", record->text);
+}
+
+static void on_fault_end(void *context, const struct record *record)
+{
+    print_line(context, record, -1, " ends: ", record->text);
+}
+
+void guest_log_open(struct world *world, uint32_t vm, FILE *const *out)
+{
+    const struct {
+        const struct record_kind *kind;
+        recorder_listener *listener;
+    } heard[] = {
+        {&guest_record_kinds[GUEST_OUTPUT], on_output},
+        {&guest_record_kinds[GUEST_SERVICE], on_service},
+        {&guest_record_kinds[GUEST_EVENT], on_text},
+        {&pc_record_kinds[PC_LINE], on_text},
+        {&run_record_kinds[RUN_FAULT_STARTS], on_fault},
+        {&run_record_kinds[RUN_FAULT_STOPS], on_fault_end},
+    };
+    struct guest_log *log = arena_alloc(&world->arena, sizeof *log);
+    *log = (struct guest_log){world, vm, out};
+    for (size_t i = 0; i < sizeof heard / sizeof *heard && world->agents != NULL; i++) {
+        recorder_listen(world->recorder, recorder_kind_find(world->recorder, heard[i].kind->name),
+                        heard[i].listener, log);
+    }
+}

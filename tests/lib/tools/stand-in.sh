@@ -1,0 +1,31 @@
+# shellcheck shell=bash disable=SC2154
+# After script-test.sh: a cache of images in $scratch whose kernel is tests/data/software/stand-in.c,
+# and $scratch/world.yaml with two VMs that boot it. The test goes on in $scratch.
+[[ -n $orrery ]] || skip 'there is no orrery'
+export ORRERY_IMAGES=$scratch/images ORRERY_OFFLINE=1
+mkdir -p "$ORRERY_IMAGES"/{parts/stand-in,names} "$scratch/root"
+ln -s ../parts/stand-in "$ORRERY_IMAGES/names/kernel-1"
+printf '\0\0\0\0' >"$ORRERY_IMAGES/parts/stand-in/initrd"
+gcc -std=c11 -m32 -march=i686 -mgeneral-regs-only -O1 -ffreestanding -fno-pic -fno-stack-protector -fcf-protection=none -I. \
+    -nostdlib -static -no-pie -Wl,--build-id=none,-T,scenarios/guests/guest.ld -o "$ORRERY_IMAGES/parts/stand-in/vmlinux" \
+    tests/data/software/stand-in.c scenarios/guests/{start.s,guest.c} 2>/dev/null || skip 'gcc does not compile for i386'
+((EUID == 0)) || unshare -r true 2>/dev/null || skip 'there are no user namespaces'
+cd "$scratch" || exit 1
+echo one >root/file
+cat >world.yaml <<'END'
+networks: {lan: 1Gbit/s}
+nodes:
+  node1..node2: {memory: 1GiB, nics: [lan]}
+images:
+  plain: {folder: root}
+vms:
+  db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves}}}}
+  other: {node: node2, memory: 96MiB, nics: [lan], guest: {image: plain}}
+END
+
+# Runs the world with this timeline and these expectations. Line breaks of the report become blanks.
+expect_run() { # STATUS TIMELINE EXPECTATIONS [OPTION...]
+    printf 'extends: world.yaml\ntimeline: [%s]\nend: {after-last: 100ms, at-most: 20s}\nexpect: [%s]\n' "$2" "$3" >it.yaml
+    expect_exit "$1" "$orrery" run it.yaml "${@:4}"
+    tr -s ' \n' ' ' <"$scratch/out" >"$scratch/flat" && mv "$scratch/flat" "$scratch/out"
+}

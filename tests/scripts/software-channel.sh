@@ -1,0 +1,104 @@
+#!/usr/bin/env bash
+# Services, exec, workloads and assertions, from the run's end of the channel.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/stand-in.sh
+. tests/lib/tools/stand-in.sh
+
+expect_exit 2 "$orrery" run world.yaml
+expect_said "build it with: orrery image world.yaml"
+expect_exit 0 "$orrery" image world.yaml
+
+# ---- services and exec ----
+# shellcheck disable=SC2016
+expect_run 0 '{when: db.ready and other.ready, exec: {vm: db, run: print 42}, as: one}, {at: 0s, exec: {vm: other, run: exit 3}, as: two},
+    {at: 0s, exec: {vm: db, run: hang, timeout: 1s}, as: three}, {at: 0s, exec: {vm: db, run: "print {name} {address} $${name}"}}' \
+    'one.status == 0 and one.value == 42, two.status == 3, three.end == 1s, db.services.ended == 0' --verbose
+expect_said 'killed at its timeout'
+# shellcheck disable=SC2016
+grep -qE "'db 10\.[0-9.]+ \\$\{name}'" out || fail "the placeholders are not filled in: $(<out)"
+expect_run 0 '{at: 1s, fault: {machine: db, service: store, kill: true, for: 1s}}, {at: 3s, fault: {machine: db, reboot: true}},
+    {at: 2900ms, exec: {vm: db, run: hang}, as: lost}, {at: 4s, exec: {vm: db, run: exit 0}}' \
+    '{within: 20ms, after: fault1.start, holds: not db.ready}, {within: 20ms, after: fault1.end, holds: db.ready},
+    {within: 1ms, after: fault2.start, holds: not db.ready}, db.ready, lost.end < 3100ms'
+expect_run 1 '{at: 1s, exec: {vm: db, run: exit 0}}' db.ready --set vms.db.guest.services.store.run=fails --set vms.db.guest.console=db.log
+expect_said "the service store of db could not start: it ended at 0.1"
+expect_said "with status 1; its output ends with 'no such file'"
+grep -qE '^ +0\.1[0-9]{5} db/store: no such file$' db.log || fail "the console's file has: $(<db.log)"
+
+# An order that waits goes with the VM, and a stutter changes only times.
+expect_run 0 '{at: 500ms, live-migrate: {vm: db, to: node2}, as: move}, {when: move.step == stop-copy, exec: {vm: db, run: print 7}, as: asked},
+    {at: 0s, fault: {machine: db, stutter: 5ms, for: 3s}}' 'move.outcome == succeeded, asked.value == 7, db.ready'
+
+# ---- sets ----
+adds='{when: db.ready, as: w, workload: {vm: db, servers: db, every: 100ms, for: 2s, add: "add {value}", list: list}}'
+expect_run 0 "$adds" 'w.acknowledged == 20 and w.lost == 0 and w.invented == 0'
+expect_run 1 "$adds, {when: w.acknowledged == 5, fault: {machine: db, kill: true, for: 3s}}" 'w.lost == 0' --html page.html --record sets.orr
+expect_said 'w lost 5 of 5 acknowledged values: 1 to 5'
+expect_said 'add 5 on db, acknowledged'
+expect_said '[db had its software killed]'
+expect_said 'list from db, without them'
+grep -q '<text[^>]*>add 1 on db, acknowledged' page.html || fail 'the page has no picture of the operations'
+expect_run 0 "${adds/list: list/list: \"print 1\\n1\\n99\"}" 'w.lost == 19 and w.invented == 1 and w.duplicated == 1'
+expect_run 4 "${adds/list: list/list: print (empty)}" 'w.lost == 0'
+expect_said "must print a whole number on each line, but printed '(empty)'"
+expect_run 4 "${adds/add \{value\}/exit 1 \{value\}}" 'w.lost == 0'
+expect_said 'there was nothing to check'
+
+# ---- registers ----
+register='{when: db.ready, as: r, workload: {vm: db, servers: db, every: 50ms, for: 2s, write: "write {value}", read: read}}'
+expect_run 0 "$register" 'r.linearizable and r.reads > 5'
+expect_run 4 "${register/read: read/read: read, check-steps: 5}" r.linearizable
+expect_run 1 "${register/read: read/read: stale}" r.linearizable --record stale.orr
+grep -qE 'not linearizable: write ([0-9]+) on db at [0-9.]+ s, then write [0-9]+ on db at [0-9.]+ s, then read \1 from db' out ||
+    fail "the witness is not the stale read: $(<out)"
+expect_exit 0 "$orrery" export stale.orr --elle stale.edn --porcupine stale.json
+[[ $(grep -cE '^\{:index [0-9]+, :time [0-9]+, :process 0, :type :(invoke|ok), :f :txn, :value \[\[:[rw] 0 (nil|[0-9]+)\]\]\}$' stale.edn) == 80 ]] ||
+    fail "Elle gets: $(head -n 3 stale.edn)"
+expect_exit 0 jq -e 'length == 40 and all(.Call < .Return) and any(.Input.f == "read" and .Output > 0)' stale.json
+expect_exit 0 "$orrery" export sets.orr --elle -
+expect_said ':type :info, :f :add, :value 6}'
+expect_exit 2 "$orrery" export sets.orr --elle - --workload r
+
+# ---- a client of the user's ----
+client() { # MESSAGE...
+    local IFS=$'\n'
+    printf '{when: db.ready, as: c, workload: {vm: db, for: 1s, run: %s}}' "$(jq -Rs . <<<"say $*")"
+}
+event() { # PROCESS TYPE F VALUE
+    echo "{\"process\": $1, \"type\": \"$2\", \"f\": \"$3\", \"value\": $4}"
+}
+writes=("$(event 0 invoke write 1)" "$(event 1 invoke read null)")
+expect_run 0 "$(client "${writes[@]}" "$(event 1 ok read 1)")" c.linearizable
+expect_run 1 "$(client "${writes[@]}" "$(event 0 fail write 1)" "$(event 1 ok read 1)")" c.linearizable
+expect_run 4 "$(client "$(event 0 invoke write '"one"')" "${writes[1]}" "$(event 1 ok read 1)")" c.linearizable
+expect_said 'its client reported operations wrongly'
+expect_run 0 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 0 invoke list null)" "$(event 0 ok list '[5]')")" 'c.lost == 1 and c.invented == 1'
+
+# ---- assertions ----
+assertion() { # TYPE MUST_HIT HIT CONDITION
+    printf '{at: 0s, exec: {vm: db, run: %s}}' "'say {\"antithesis_assert\": {\"assert_type\": \"$1\", \"must_hit\": $2, \"hit\": $3, \"condition\": $4,
+        \"message\": \"it is $1\", \"id\": \"x\", \"location\": {\"file\": \"a.go\", \"begin_line\": 7}, \"details\": {\"n\": 18446744073709551615}}}'"
+}
+expect_run 0 "$(assertion always true false false), $(assertion always true true true), $(assertion sometimes true true false), $(assertion reachability false false false)" db.ready
+expect_said 'always held it is always'
+expect_said 'sometimes never true it is sometimes'
+expect_said 'unreachable not reached'
+expect_run 5 "$(assertion always true true false)" db.ready
+expect_said "in db, 'it is always' was false"
+expect_said 'a.go:7'
+expect_run 5 "$(assertion reachability false true false)" db.ready
+
+# ---- a guest that writes anything ----
+expect_run 0 '{at: 0s, exec: {vm: db, run: junk}, as: junk}' 'junk.status == 0' --html page.html --verbose
+expect_said 'that was dropped, and so was more'
+expect_said "its output ends with 'red "
+! grep -qP '[\x00-\x08\x1b]|<b>\xef' out page.html || fail 'control characters or markup reach the report'
+expect_run 0 '{at: 0s, exec: {vm: db, run: chatter}, as: chatter}' 'chatter.status == 0'
+expect_said 'db wrote more than 200,000 lines of output'
+expect_run 5 '{at: 0s, exec: {vm: db, run: flood, timeout: 1s}}' db.ready
+expect_said 'db flooded its channel with more than 512 MiB'
+
+# ---- images that have changed ----
+expect_run 0 '{at: 0s, exec: {vm: db, run: exit 0}}' db.ready --set images.plain.digest=0123456789abcdef
+expect_said 'the image plain has changed from 0123456789abcdef'

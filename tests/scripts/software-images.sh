@@ -1,0 +1,116 @@
+#!/usr/bin/env bash
+# `orrery image` on folders and archives, and `orrery new --from` on a Compose file.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/stand-in.sh
+. tests/lib/tools/stand-in.sh
+PATH=$PATH:/sbin
+
+digest_of() { # SOURCE
+    echo "images: {it: {$1}}" >image.yaml
+    "$orrery" image image.yaml 2>said | sed -n 's/^it: digest \([0-9a-f]*\),.*/\1/p'
+}
+expect_refusal() { # SOURCE WORDS
+    [[ -z $(digest_of "$1") && $(<said) == *"$2"* ]] || fail "'$1' is not refused with '$2': $(<said)"
+}
+in_newest() { # COMMAND of debugfs
+    debugfs -R "$1" "$(find images/parts -name disk -printf '%T@ %p\n' | sort -n | sed -n '$s/.* //p')" 2>/dev/null
+}
+
+# ---- the same content is the same image, and a run never uses a stale one ----
+first=$(digest_of 'folder: root')
+cp -R root copy && touch -d 2001-01-01 copy/file
+[[ -n $first && $(digest_of 'folder: copy') == "$first" ]] || fail "a copy of a folder is another image: $(<said)"
+rm -r images/names/folder-* images/parts/[0-9a-f]*
+[[ $(digest_of 'folder: copy') == "$first" && $(digest_of 'folder: root') == "$first" ]] || fail 'a second build has other bytes'
+expect_exit 0 "$orrery" run world.yaml --until 1s
+echo two >root/file
+expect_exit 2 "$orrery" run world.yaml
+expect_said 'has not been built from its files as they are now'
+[[ $(digest_of 'folder: root') != "$first" ]] || fail 'a changed folder is the same image'
+[[ -n $(digest_of 'folder: root, files: [{from: copy/file, to: /etc/own}]') && $(in_newest 'cat 0') == one ]] || fail "files are missing: $(<said)"
+expect_refusal 'folder: absent' 'absent: No such file'
+expect_refusal 'debian: [redis-server]' ORRERY_OFFLINE
+
+# ---- Compose ----
+cat >compose.yaml <<'END'
+x-common: &common
+  image: example/db:1
+  restart: no
+  environment: {PASSWORD: "a b'$$c", LEVEL: "${LEVEL:-info}"}
+services:
+  db.one:
+    <<: *common
+    command: serve --name "the one"
+    ports: [22:22]
+    volumes: [data:/var/lib/db, ./copy/file:/etc/db.conf:ro, /var/run/docker.sock:/var/run/docker.sock]
+    healthcheck: {test: [CMD, ping, -q]}
+    mem_limit: 1g
+  web: {build: ., entrypoint: [/web], user: "1000", depends_on: [db.one]}
+END
+expect_exit 0 "$orrery" new --from compose.yaml
+expect_said 'wrote compose-orrery.yaml with 2 VMs; it marks 6 things as left out'
+expect_exit 0 "$orrery" check compose-orrery.yaml --resolved
+expect_said "export 'PASSWORD=a b'\\\\''\$\$c'; export LEVEL=info; exec entrypoint serve --name 'the one'"
+for word in 'memory: 1120MiB' '- /var/lib/db' 'to: /etc/db.conf' 'exec ping -q' 'run: exec /web'; do
+    expect_said "$word"
+done
+for text in 'services: [' 'services: {a: &a {x: *a}}' 'services: 5' 'services: {a.b: {}, a-b: {}}'; do
+    echo "$text" >bad.yaml
+    expect_exit 2 "$orrery" new --from bad.yaml
+    expect_said bad.yaml
+done
+
+# ---- archives ----
+type -P umoci >/dev/null || skip 'there is no umoci'
+mkdir outside
+"$PYTHON" - "$scratch/outside" <<'END'
+import gzip, hashlib, io, json, sys, tarfile
+
+def tar(members: list[tuple[str, bytes | str]]) -> bytes:
+    """A text is the target of a link."""
+    out = io.BytesIO()
+    with tarfile.open(fileobj=out, mode="w") as archive:
+        for name, content in members:
+            info = tarfile.TarInfo(name)
+            if isinstance(content, str):
+                info.type, info.linkname, content = tarfile.SYMTYPE, content, b""
+            info.size = len(content)
+            archive.addfile(info, io.BytesIO(content))
+    return out.getvalue()
+
+def digest(data: bytes) -> str:
+    return "sha256:" + hashlib.sha256(data).hexdigest()
+
+def config(layers: list[bytes]) -> bytes:
+    return json.dumps({"architecture": "amd64", "os": "linux", "config": {"Env": ["A=b c"], "Entrypoint": ["/it"]},
+                       "rootfs": {"type": "layers", "diff_ids": [digest(each) for each in layers]}}).encode()
+
+def saved(layers: list[bytes], names: list[str] | None = None) -> list[tuple[str, bytes | str]]:
+    own = [f"{i}/layer.tar" for i in range(len(layers))]
+    manifest = json.dumps([{"Config": "c.json", "Layers": names or own}]).encode()
+    return [("manifest.json", manifest), ("c.json", config(layers)), *zip(own, layers)]
+
+outside = sys.argv[1]
+layers = [tar([("etc/kept", b"kept\n"), ("etc/gone", b"")]), tar([("etc/.wh.gone", b"")])]
+packed = [gzip.compress(each) for each in layers]
+manifest = json.dumps({"config": {"digest": digest(config(layers))}, "layers": [{"digest": digest(each)} for each in packed]}).encode()
+index = json.dumps({"manifests": [{"digest": "sha256:0", "platform": {"architecture": "arm64"}}, {"digest": digest(manifest)}]}).encode()
+archives = {
+    "saved": saved(layers),
+    "oci": [("index.json", index), *(("blobs/" + digest(each).replace(":", "/"), each) for each in [manifest, config(layers), *packed])],
+    "escapes": saved([tar([("link", outside), ("link/a", b"a"), ("../" * 12 + outside + "/b", b"b"), (outside + "/c", b"c")])]),
+    "outer": [("link", outside), ("link/d", b"d"), ("../" * 12 + outside + "/e", b"e"), *saved(layers)],
+    "reads": [("own", outside + "/../saved.tar"), *saved(layers, ["own"])],
+}
+for name, members in archives.items():
+    open(name + ".tar", "wb").write(tar(members))
+END
+first=$(digest_of 'oci: saved.tar')
+[[ $(in_newest 'cat root/etc/kept') == kept && $(in_newest 'ls root/etc') != *gone* ]] || fail "the layers are not applied: $(<said)"
+[[ $(in_newest 'cat environment') == "export 'A=b c'" ]] || fail "the environment is: $(in_newest 'cat environment')"
+[[ -n $first && $(digest_of 'oci: oci.tar') == "$first" ]] || fail "an OCI archive of the same layers is another image: $(<said)"
+[[ -n $(digest_of 'oci: escapes.tar') ]] || fail "links within a layer are refused: $(<said)"
+[[ -z $(digest_of 'oci: outer.tar') && -z $(ls outside) ]] || fail "an archive wrote outside its image: $(ls outside)"
+expect_refusal 'oci: reads.tar' 'does not have'
+[[ -z $(digest_of 'oci: world.yaml') && -z $(find images -name 'building*') ]] || fail 'a failed build is taken, or leaves its folder'

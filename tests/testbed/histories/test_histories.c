@@ -1,0 +1,165 @@
+/* The checkers of histories, against trying every order. */
+#include "sim/chance.h"
+#include "testbed/histories/register_check.h"
+#include "testbed/histories/set_check.h"
+
+#include <criterion/criterion.h>
+
+#define STEPS 1000000U
+
+static void add(struct op_history *history, int64_t process, enum operation_type type,
+                enum operation_f f, int64_t value)
+{
+    (void)op_history_add(history, &(struct operation_event){.process = process,
+                                                            .type = type,
+                                                            .f = f,
+                                                            .has_value = value != 0,
+                                                            .value = value,
+                                                            .server = ""});
+}
+
+/* `left` has a bit for each operation that has not been placed. 0 is no value. */
+static bool has_order(const struct op_history *history, uint32_t left, int64_t value)
+{
+    uint32_t first_end = HISTORY_NEVER;
+    for (uint32_t i = 0; i < history->count; i++) {
+        const struct operation *each = &history->operations[i];
+        if ((left >> i & 1) != 0 && each->is.type == OPERATION_OK && each->completed < first_end) {
+            first_end = each->completed;
+        }
+    }
+    bool has = first_end == HISTORY_NEVER;
+    for (uint32_t i = 0; i < history->count && !has; i++) {
+        const struct operation *each = &history->operations[i];
+        bool may = each->is.f == OPERATION_WRITE
+                       ? each->is.type != OPERATION_FAIL
+                       : each->is.type == OPERATION_OK && each->is.value == value;
+        has = (left >> i & 1) != 0 && may && each->invoked < first_end &&
+              has_order(history, left & ~(1U << i), each->is.value);
+    }
+    return has;
+}
+
+/* Three processes on a register that mostly works, with few values so that they repeat. */
+static void draw_history(struct op_history *history, uint64_t seed)
+{
+    const struct chance chance = chance_key(seed, "history", "");
+    uint64_t draws = 0;
+    int64_t value = 0, open[3] = {-1, -1, -1}; /* what it writes; 0: it reads */
+    while (history->count < 9) {
+        int64_t process = (int64_t)chance_below(chance, draws++, 3), own = open[process];
+        int64_t any = (int64_t)chance_below(chance, draws++, 2 + (seed % 5));
+        uint64_t fate = chance_below(chance, draws++, 8);
+        enum operation_type type = fate == 0   ? OPERATION_FAIL
+                                   : fate == 1 ? OPERATION_INFO
+                                               : OPERATION_OK;
+        if (own < 0) {
+            open[process] = fate % 2 == 0 ? any + 1 : 0;
+            add(history, process, OPERATION_INVOKE,
+                open[process] > 0 ? OPERATION_WRITE : OPERATION_READ, open[process]);
+            continue;
+        }
+        value = own > 0 && type != OPERATION_FAIL ? own : value;
+        add(history, process, type, own > 0 ? OPERATION_WRITE : OPERATION_READ,
+            own > 0    ? own
+            : fate < 5 ? any
+                       : value);
+        open[process] = -1;
+    }
+}
+
+Test(histories, the_verdict_is_that_of_all_orders_and_a_witness_fails_alone)
+{
+    uint32_t verdicts[REGISTER_UNKNOWN + 1] = {0};
+    for (uint64_t seed = 0; seed < 6000; seed++) {
+        struct op_history history = {0};
+        struct register_check check;
+        uint32_t witness = 0;
+        draw_history(&history, seed);
+        register_check(&history, STEPS, &check);
+        verdicts[check.verdict]++;
+        cr_assert_eq(check.verdict != REGISTER_NOT_LINEARIZABLE,
+                     has_order(&history, (1U << history.count) - 1, 0), "seed %u", (unsigned)seed);
+        for (uint32_t i = 0; i < check.witness_count; i++) {
+            witness |= 1U << check.witness[i];
+        }
+        cr_assert(check.verdict != REGISTER_NOT_LINEARIZABLE || !has_order(&history, witness, 0),
+                  "the witness of seed %u has an order", (unsigned)seed);
+        op_history_close(&history);
+    }
+    cr_assert(verdicts[REGISTER_LINEARIZABLE] > 1000 && verdicts[REGISTER_NOT_LINEARIZABLE] > 1000);
+    cr_assert_eq(verdicts[REGISTER_UNKNOWN], 0);
+}
+
+Test(histories, one_stale_read_among_many_operations_has_a_witness_of_three)
+{
+    struct op_history history = {0};
+    struct register_check check;
+    for (int64_t value = 1; value <= 5000; value++) {
+        add(&history, 0, OPERATION_INVOKE, OPERATION_WRITE, value);
+        add(&history, 0, OPERATION_OK, OPERATION_WRITE, value);
+        add(&history, 2, OPERATION_INVOKE, OPERATION_WRITE,
+            -value); /* never answered, never read */
+        add(&history, 1, OPERATION_INVOKE, OPERATION_READ, 0);
+        add(&history, 1, OPERATION_OK, OPERATION_READ, value == 3000 ? value - 1 : value);
+    }
+    register_check(&history, STEPS, &check);
+    cr_assert_eq(check.verdict, REGISTER_NOT_LINEARIZABLE);
+    cr_assert_eq(check.witness_count, 3);
+    cr_assert_eq(history.operations[check.witness[2]].is.value, 2999);
+    op_history_close(&history);
+}
+
+Test(histories, a_search_that_runs_out_of_steps_says_unknown)
+{
+    struct op_history history = {0};
+    struct register_check check;
+    for (uint32_t i = 0; i < 80; i++) {
+        add(&history, i % 40, i < 40 ? OPERATION_INVOKE : OPERATION_OK, OPERATION_WRITE,
+            1 + (i % 40));
+    }
+    add(&history, 0, OPERATION_INVOKE, OPERATION_READ, 0);
+    add(&history, 0, OPERATION_OK, OPERATION_READ, 0);
+    register_check(&history, STEPS / 10, &check);
+    cr_assert_eq(check.verdict, REGISTER_UNKNOWN);
+    op_history_close(&history);
+}
+
+Test(histories, each_key_is_a_register_of_its_own)
+{
+    struct op_history history = {0};
+    struct register_check check;
+    add(&history, 0, OPERATION_INVOKE, OPERATION_WRITE, 1);
+    add(&history, 0, OPERATION_OK, OPERATION_WRITE, 1);
+    add(&history, 0, OPERATION_INVOKE, OPERATION_READ, 0);
+    add(&history, 0, OPERATION_OK, OPERATION_READ, 0);
+    for (int64_t key = 0; key < 2; key++) {
+        history.operations[1].is.key = key;
+        register_check(&history, STEPS, &check);
+        cr_assert_eq(check.verdict, key == 0 ? REGISTER_NOT_LINEARIZABLE : REGISTER_LINEARIZABLE);
+    }
+    op_history_close(&history);
+}
+
+Test(histories, a_list_owes_only_what_was_acknowledged_before_it)
+{
+    static const enum operation_type ends[] = {OPERATION_OK, OPERATION_OK, OPERATION_INFO,
+                                               OPERATION_INFO, OPERATION_FAIL};
+    struct op_history history = {0};
+    struct set_check check;
+    for (int64_t value = 1; value <= 5; value++) {
+        add(&history, 0, OPERATION_INVOKE, OPERATION_ADD, value);
+        add(&history, 0, ends[value - 1], OPERATION_ADD, value);
+    }
+    add(&history, 0, OPERATION_INVOKE, OPERATION_ADD, 6);
+    add(&history, 1, OPERATION_INVOKE, OPERATION_LIST, 0);
+    add(&history, 0, OPERATION_OK, OPERATION_ADD, 6);
+    op_history_add_listed(&history, 5, 5);
+    op_history_add_listed(&history, 2, 3);
+    add(&history, 1, OPERATION_OK, OPERATION_LIST, 0);
+    set_check(&history, (const struct op_history *[]){NULL, &history}, 2, &check);
+    cr_assert(check.owed == 2 && check.lost.count == 1 && check.lost.values[0] == 1);
+    cr_assert(check.invented.count == 1 && check.invented.values[0] == 5 &&
+              check.duplicated.count == 0);
+    op_history_close(&history);
+}
