@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Input beyond a limit of docs/limits.md is refused within 100 MiB; a lack of memory is a message.
+# Input beyond a limit of docs/limits.md or docs/formats/limits.md is refused within 100 MiB; a lack of memory is a message.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
