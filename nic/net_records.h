@@ -84,5 +84,7 @@ extern const struct record_kind net_record_kinds[NET_RECORD_KINDS];
 /* The texts of NET_FRAME_LOST for a machine without power. */
 #define NET_LOST_IN_CRASH  "crash"
 #define NET_LOST_WHILE_OFF "off"
+/* ... and for a frame that finds no room. */
+#define NET_LOST_IN_QUEUE "queue"
 
 #endif

@@ -38,9 +38,12 @@ void *arena_alloc(struct arena *arena, size_t bytes)
     const size_t align = alignof(max_align_t);
     bytes = (bytes + align - 1) / align * align;
     arena->total_bytes += bytes;
+    /* What is not used is not touched: in a forked process, each page that is costs a fault. */
+    bool is_large = bytes > ARENA_CHUNK_BYTES;
     if (arena->chunks == NULL || arena->chunks->bytes - arena->used < bytes) {
-        size_t chunk_bytes = bytes > ARENA_CHUNK_BYTES ? bytes : ARENA_CHUNK_BYTES;
-        struct arena_chunk *chunk = calloc(1, sizeof(*chunk) + chunk_bytes);
+        size_t chunk_bytes = is_large ? bytes : ARENA_CHUNK_BYTES;
+        struct arena_chunk *chunk =
+            is_large ? calloc(1, sizeof(*chunk) + bytes) : malloc(sizeof(*chunk) + chunk_bytes);
         SIM_ASSERT(chunk != NULL);
         chunk->bytes = chunk_bytes;
         chunk->next = arena->chunks;
@@ -50,7 +53,7 @@ void *arena_alloc(struct arena *arena, size_t bytes)
     SIM_ASSERT(arena->chunks->bytes - arena->used >= bytes);
     void *result = arena->chunks->memory + arena->used;
     arena->used += bytes;
-    return result;
+    return is_large ? result : memset(result, 0, bytes);
 }
 
 char *arena_copy(struct arena *arena, const char *text, size_t length)

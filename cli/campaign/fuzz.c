@@ -36,6 +36,7 @@ enum {
     OPTION_JOBS = 'j',
     OPTION_RUNS = 256,
     OPTION_FOR,
+    OPTION_CPU_TIME,
     OPTION_SEED,
     OPTION_SHARD,
     OPTION_CPU_LIMIT,
@@ -60,6 +61,8 @@ static const struct argp_option options[] = {
     {"runs", OPTION_RUNS, "N", 0, "run N plans of each scenario; default: 100", 0},
     {"for", OPTION_FOR, "T", 0,
      "search for this long in all, as in 10min; shrinking takes extra time", 0},
+    {"cpu-time", OPTION_CPU_TIME, "T", 0,
+     "as --for, but counts the CPU time of all jobs, however busy the machine is", 0},
     {"seed", OPTION_SEED, "N", 0, "another seed gives other plans; default: 1", 0},
     {"breed", OPTION_BREED, NULL, 0,
      "derive most plans from earlier ones that reached something rare; for long searches", 0},
@@ -176,7 +179,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         o->runs = parse_count(state, "runs", arg, 1, INT64_MAX);
         return 0;
     case OPTION_FOR:
-        o->seconds = campaign_options_seconds(state, "for", arg);
+    case OPTION_CPU_TIME:
+        o->counts_cpu = key == OPTION_CPU_TIME;
+        o->seconds = campaign_options_seconds(state, o->counts_cpu ? "cpu-time" : "for", arg);
         return 0;
     case OPTION_SHARD:
         campaign_options_shard(state, arg, &o->shard, &o->shard_count);

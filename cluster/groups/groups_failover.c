@@ -238,7 +238,7 @@ bool groups_fail_over(struct groups *groups)
     struct pass pass = {.groups = groups, .transaction = {.groups = groups}};
     struct group *orphans = sorted_orphans(&pass);
     if (orphans == NULL) {
-        return pass.again;
+        return pass.again && !RT_PLANTED(orphans_not_revisited);
     }
     pass.placement = groups_placement(groups);
     if (pass.placement == NULL) {

@@ -106,8 +106,8 @@ RT_BLOCKS static const char *store_in_cluster(const struct vm_change *change)
     return "the VM failed over meanwhile";
 }
 
-/* Without memory for a job, or with a store that fails, the order goes on. That costs only its result
- * if the node is then lost. */
+/* With a store that fails, the order goes on. That costs only its result if the node is then lost.
+ * Without a job it does not, for nobody would find out the result of a commit that fails. */
 RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
                                    enum commit_rest rest)
 {
@@ -125,7 +125,10 @@ RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
     };
     const char *why = NULL;
     RT_ASSERT(orders->rt, change->job == NULL);
-    change->job = orders_find_job(orders, order.id) == NULL ? orders_add_job(orders, &order) : NULL;
+    if (orders_find_job(orders, order.id) == NULL) {
+        change->job = orders_add_job(orders, &order);
+        why = change->job == NULL ? "the node has no memory left" : NULL;
+    }
     if (change->job != NULL) {
         change->job->is_taken = change->job->is_at_work = true;
         if (order.in_cluster) {

@@ -121,7 +121,8 @@ bool job_read(struct job *job)
     if (!host_order_decode_moves(&in, settings->host_count, settings->vm_count, &job->order)) {
         return false;
     }
-    if (job->owes_answer) {
+    /* Without a lease, as after a boot, its copy of the database may lack later orders. */
+    if (job->owes_answer && orders_have_lease(job->orders)) {
         record_taken(job);
     }
     return true;

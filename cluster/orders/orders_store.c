@@ -68,8 +68,9 @@ static bool has_job(const struct orders *orders, const char *key)
     return job != NULL;
 }
 
-/* False if the store has no order under that key. Its moves are not read. */
-static bool read_stored(const struct orders *orders, const char *key, struct host_order *out)
+/* RT_INVALID if what is under that key is no order. Its moves are not read. */
+static enum rt_error read_stored(const struct orders *orders, const char *key,
+                                 struct host_order *out)
 {
     struct rt *rt = orders->rt;
     const struct host_order without_moves = {.kind = HOST_VM_CHANGE};
@@ -78,47 +79,62 @@ static bool read_stored(const struct orders *orders, const char *key, struct hos
     uint32_t capacity = measure.length + (orders->settings->vm_count * HOST_MOVE_BYTES);
     uint8_t *bytes = rt_alloc(rt, capacity);
     struct decoder in = {.bytes = bytes};
-    bool is_order = bytes != NULL && rt_store_get(rt, key, bytes, capacity, &in.length) == RT_OK &&
-                    host_order_decode(&in, out);
+    enum rt_error err =
+        bytes != NULL ? rt_store_get(rt, key, bytes, capacity, &in.length) : RT_NO_MEMORY;
+    err = err == RT_OK && !host_order_decode(&in, out) ? RT_INVALID : err;
     rt_free(rt, bytes);
-    return is_order;
+    return err;
+}
+
+static bool may_pass(enum rt_error err)
+{
+    return err == RT_MEDIUM || err == RT_NO_MEMORY;
 }
 
 /* A change gets a job, which finds out its result (O7). Any other order has failed. */
-RT_BLOCKS static void recall(struct orders *orders, const char *key)
+RT_BLOCKS static enum rt_error recall(struct orders *orders, const char *key)
 {
     struct host_order order;
-    bool is_order = read_stored(orders, key, &order);
+    enum rt_error err = read_stored(orders, key, &order);
+    if (may_pass(err)) {
+        return err;
+    }
+    bool is_order = err == RT_OK;
     if (is_order && order.kind == HOST_VM_CHANGE && order.change.vm < orders->settings->vm_count) {
         struct job *job = orders_add_job(orders, &order);
         if (job != NULL) {
             job->is_taken = job->is_stored = true;
         }
-        return;
+        return job != NULL ? RT_OK : RT_NO_MEMORY;
     }
     if (is_order) {
         RT_REACHED("a node boots with an order in its store");
         orders_record(orders, ORDERS_ENDS, order.id, true, "its node lost power");
     }
     (void)!rt_store_remove(orders->rt, key, rt_now(orders->rt) + STORE_NS);
+    return RT_OK;
 }
 
+/* Somebody waits for each of them, so a store that fails is asked again. */
 RT_BLOCKS static void recall_all(struct rt *rt, void *context)
 {
     char after[ORDER_KEY_BYTES] = "";
     char key[ORDER_KEY_BYTES];
-    while (rt_store_next(rt, ORDER_PREFIX, after, key, sizeof key) == RT_OK) {
-        if (!has_job(context, key)) {
-            recall(context, key);
+    for (enum rt_error err = RT_OK; err == RT_OK;) {
+        err = rt_store_next(rt, ORDER_PREFIX, after, key, sizeof key);
+        err = err == RT_OK && !has_job(context, key) ? recall(context, key) : err;
+        if (err == RT_OK) {
+            format_text(after, sizeof after, "%s", key);
+        } else if (may_pass(err)) {
+            err = rt_sleep_until(rt, rt_now(rt) + STORE_NS);
         }
-        format_text(after, sizeof after, "%s", key);
     }
 }
 
 void orders_recall_store(struct orders *orders)
 {
     char key[ORDER_KEY_BYTES];
-    if (rt_store_next(orders->rt, ORDER_PREFIX, "", key, sizeof key) == RT_OK) {
+    if (rt_store_next(orders->rt, ORDER_PREFIX, "", key, sizeof key) != RT_NOT_FOUND) {
         (void)spawn_detached(orders->rt, "orders-recall", recall_all, orders);
     }
 }

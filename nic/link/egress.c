@@ -3,6 +3,7 @@
 
 #include "nic/link/egress_meter.h"
 #include "nic/link/link_private.h"
+#include "nic/net_records.h"
 #include "nic/trains.h"
 #include "sim/chance.h"
 
@@ -504,7 +505,7 @@ static void send_out_of_turn(struct egress *egress, struct frame *frame,
         charge(queue, flow->traffic, frame_cost(frame));
         link_send(egress->bypass.link, frame);
     } else if (is_full(queue, frame, &cause)) {
-        link_refuse(egress->bypass.link, frame, cause, "queue");
+        link_refuse(egress->bypass.link, frame, cause, NET_LOST_IN_QUEUE);
     } else {
         push_frame(queue, frame, flow->traffic);
     }

@@ -163,7 +163,7 @@ static inline __attribute__((always_inline)) void link_append(struct link *link,
 static __attribute__((noinline)) void link_send_when_full(struct link *link, struct frame *frame)
 {
     if (!link_place_comes_free(link, frame)) {
-        link_lose(link, link->queue_cause, "queue", frame);
+        link_lose(link, link->queue_cause, NET_LOST_IN_QUEUE, frame);
         return;
     }
     /* Some of it is still on its way in: the queue is full, and no more than that. */

@@ -11,6 +11,7 @@
 #define UNFLUSHED_MAX      (1u << 20) /* writes that a flush may make durable */
 #define LOOK_PAGES_MIN     48u        /* written between two looks */
 #define LOOK_PAGES_MAX     16384u     /* watched; more are too many to look at again and again */
+#define SUSPICIONS_MAX     16u        /* that get a look */
 #define FIRST_TICKET       2u
 
 /* Writes that are done, oldest first: a flush looks at them once. */
@@ -30,7 +31,8 @@ struct block_witness {
     uint64_t judged;
     uint64_t written;
     uint64_t written_at_look;
-    bool owes_look; /* a cache was lost since then */
+    bool owes_look; /* a cache was lost since then, or a request below has failed */
+    uint32_t suspicions;
     uint32_t zero_crc;
     bool sample_closed; /* pages that it does not watch have lost their first content */
     struct block_fill fill;
@@ -635,6 +637,12 @@ void block_witness_lose_cache(struct block_witness *witness, bool tears)
     if (witness->user_since > witness->lost_at) {
         witness->lost_at = witness->user_since; /* nobody writes again what earlier users wrote */
     }
+}
+
+void block_witness_suspect(struct block_witness *witness)
+{
+    witness->owes_look |= witness->suspicions < SUSPICIONS_MAX;
+    witness->suspicions += witness->suspicions < SUSPICIONS_MAX;
 }
 
 void block_witness_resume(struct block_witness *witness)

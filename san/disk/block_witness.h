@@ -64,10 +64,12 @@ void block_witness_new_user(struct block_witness *witness);
 void block_witness_lose_power(struct block_witness *witness);
 /* W7. `tears`: the disk of that cache writes less than a page at once (W6). */
 void block_witness_lose_cache(struct block_witness *witness, bool tears);
+/* A request somewhere below has failed, or may soon: what the user is told next deserves a look. */
+void block_witness_suspect(struct block_witness *witness);
 /* The user was saved and goes on. So no cache that was lost meanwhile had a write of it. */
 void block_witness_resume(struct block_witness *witness);
 /* Asked after each request that has ended: whether to look at the medium now, before new writes hide
- * what may be wrong there. That is at the first flush after a cache was lost, and whenever most of the watched
+ * what may be wrong there. That is at the first flush after a cache was lost or a suspicion, and whenever most of the watched
  * pages have been written once more; the more is written in all, the more rarely. */
 bool block_witness_wants_look(struct block_witness *witness, const struct disk_request *request);
 /* Whether the medium may hold this in a page now. */

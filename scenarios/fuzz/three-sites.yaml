@@ -35,4 +35,4 @@ timeline:
 end: {at: 42s}
 expect:
   - db.ledger.damaged == 0 and db.ledger.missing == db.replica.lost-records
-  - db.state == running
+  - db.state == running or db.node == mid

@@ -31,7 +31,7 @@ struct call_census {
     void *judge_context;
     void (*watch)(void *context, struct call_site *site, uint32_t peer_ip4);
     void *watch_context;
-    struct call_site *sites;
+    struct call_site *sites[BUCKETS]; /* by machine and name */
     struct text *texts[BUCKETS];
     struct shortcut *shortcuts[BUCKETS];
 };
@@ -89,7 +89,7 @@ static const char *generalize(struct call_census *census, const char *text)
 
 static bool is_like(const char *pattern, const char *text)
 {
-    return pattern == NULL || strcmp(pattern, text) == 0;
+    return pattern == NULL || (pattern[0] == text[0] && strcmp(pattern, text) == 0);
 }
 
 bool call_matches(const struct scenario_call *pattern, const struct call_site *site)
@@ -99,6 +99,12 @@ bool call_matches(const struct scenario_call *pattern, const struct call_site *s
            pattern->machine.kind == call->machine.kind &&
            is_like(pattern->function, call->function) && is_like(pattern->task, call->task) &&
            is_like(pattern->object, call->object) && is_like(pattern->after, call->after);
+}
+
+static size_t bucket_of(const struct scenario_call *call)
+{
+    return ((((size_t)call->machine.index * 3) + call->machine.kind) * 37 + (size_t)call->name) %
+           BUCKETS;
 }
 
 static const char *or_empty(const char *text)
@@ -111,7 +117,9 @@ static struct call_site *site_by_texts(const struct tapped *tapped, const struct
 {
     struct call_census *census = tapped->census;
     char port[sizeof "port 65535"];
-    snprintf(port, sizeof port, "port %u", call->peer.port);
+    if (call->peer.port != 0) {
+        snprintf(port, sizeof port, "port %u", call->peer.port);
+    }
     const struct scenario_call wanted = {
         .machine = tapped->machine,
         .name = (int)call->name,
@@ -120,7 +128,7 @@ static struct call_site *site_by_texts(const struct tapped *tapped, const struct
         .object = call->peer.port != 0 ? intern(census, port) : or_empty(key->object),
         .after = or_empty(key->after),
     };
-    struct call_site **link = &census->sites;
+    struct call_site **link = &census->sites[bucket_of(&wanted)];
     while (*link != NULL && !call_matches(&wanted, *link)) {
         link = &(*link)->next;
     }
@@ -224,7 +232,8 @@ void call_census_watch(struct call_census *census,
 uint64_t call_census_count(const struct call_census *census, const struct scenario_call *pattern)
 {
     uint64_t count = 0;
-    for (const struct call_site *site = census->sites; site != NULL; site = site->next) {
+    for (const struct call_site *site = census->sites[bucket_of(pattern)]; site != NULL;
+         site = site->next) {
         count += call_matches(pattern, site) ? site->count : 0;
     }
     return count;

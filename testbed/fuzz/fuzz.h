@@ -76,6 +76,7 @@ struct fuzz_options {
     struct scenario_options load;
     uint64_t runs;               /* plans for each scenario, over all shards */
     double seconds;              /* for all runs but those that shrink and confirm; 0: no limit */
+    bool counts_cpu;             /* those are seconds of CPU time */
     double cpu_limit;            /* 0: derived from each scenario's run without faults */
     uint32_t shard, shard_count; /* from 0 */
     bool oracles_only, fail_fast, no_shrink, breed, confirm;

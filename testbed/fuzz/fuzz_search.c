@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <time.h>
 
 /* Generations start small, to learn early, and then grow, to keep many processors busy. */
 #define GENERATION_MIN 32U
@@ -44,6 +45,13 @@ struct search {
     double deadline;
     bool over;
 };
+
+/* What the campaign's time is measured by. */
+static double clock_of(const struct fuzz *fuzz)
+{
+    return fuzz->options.counts_cpu ? fuzz->runner.cpu_seconds + ((double)clock() / CLOCKS_PER_SEC)
+                                    : wall_clock_seconds();
+}
 
 static uint64_t plan_number(const struct search *search, uint32_t index)
 {
@@ -195,7 +203,7 @@ static bool take_plan(void *context, uint32_t index, const struct trial *trial)
         count_plan(search, index, trial);
     }
     search->over |= search->deadline > 0 && search->subject->plans > 0 &&
-                    wall_clock_seconds() >= search->deadline;
+                    clock_of(search->fuzz) >= search->deadline;
     return !search->over;
 }
 
@@ -245,7 +253,7 @@ static uint32_t job_plans_max(const struct search *search, uint32_t count)
     uint32_t parallel = runner->parallel > 0 ? runner->parallel : jobs_processors();
     double plans = (double)count / parallel;
     if (search->deadline > 0) {
-        double left = search->deadline - wall_clock_seconds();
+        double left = search->deadline - clock_of(search->fuzz);
         plans =
             MIN(plans, left / JOB_SHARE * (double)runner->runs / MAX(runner->cpu_seconds, 1e-3));
     }
@@ -351,7 +359,7 @@ static uint64_t share_of(const struct fuzz_options *options)
 /* Returns how long it took, which does not count against --for. */
 static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
-    double began = wall_clock_seconds();
+    double began = clock_of(fuzz);
     fuzz->runner.deadline = 0;
     for (struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         fuzz->line.stage = FUZZ_SHRINKING;
@@ -361,7 +369,7 @@ static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
             finding_confirm(fuzz, subject, each);
         }
     }
-    return wall_clock_seconds() - began;
+    return clock_of(fuzz) - began;
 }
 
 static void hand_over(struct fuzz *fuzz, const struct fuzz_subject *subject,
@@ -376,11 +384,12 @@ static void hand_over(struct fuzz *fuzz, const struct fuzz_subject *subject,
 void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject))
 {
     bool timed = fuzz->options.seconds > 0;
-    double end = wall_clock_seconds() + fuzz->options.seconds;
+    bool cuts_runs = timed && !fuzz->options.counts_cpu;
+    double end = clock_of(fuzz) + fuzz->options.seconds;
     uint32_t sound = 0;
     fuzz->runner.look = fuzz_status_line_show;
     fuzz->runner.look_context = &fuzz->line;
-    fuzz->runner.deadline = timed ? end + GRACE_SECONDS : 0;
+    fuzz->runner.deadline = cuts_runs ? end + GRACE_SECONDS : 0;
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         if (passes_without_faults(fuzz, subject)) {
             sound++;
@@ -393,10 +402,11 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
             continue;
         }
         double began = wall_clock_seconds();
-        double share_end = began + (MAX(end - began, 0) / sound--);
+        double now = clock_of(fuzz);
+        double share_end = now + (MAX(end - now, 0) / sound--);
         fuzz->runner.cpu_limit = subject->cpu_limit;
         fuzz->runner.recovery_ns = subject->rules.recovery_ns;
-        fuzz->runner.deadline = timed ? MIN(share_end, end) + GRACE_SECONDS : 0;
+        fuzz->runner.deadline = cuts_runs ? MIN(share_end, end) + GRACE_SECONDS : 0;
         fuzz->line.subject = subject;
         fuzz->line.stage = FUZZ_PLANS;
         run_plans(&(struct search){.fuzz = fuzz,

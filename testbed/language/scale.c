@@ -192,6 +192,9 @@ static void divide_io(struct scenario_vm *vm, uint32_t load, int64_t divisor)
     if (io->requests_per_hour != QUANTITY_ABSENT) {
         io->requests_per_hour = divide(io->requests_per_hour, weight, 1, 1);
     }
+    for (uint32_t i = 0; i < io->phases.count; i++) {
+        io->phases.items[i].value = divide(io->phases.items[i].value, weight, 1, 1);
+    }
     if (io->align_bytes != QUANTITY_ABSENT) {
         io->align_bytes = divide(io->align_bytes, divisor / weight, 512, 512);
     }

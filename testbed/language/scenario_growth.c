@@ -70,8 +70,10 @@ static bool watches_same_parts(const struct scenario_expect *a, const struct sce
 static bool can_be_added(const struct scenario_item *item, enum scenario_growth growth)
 {
     bool waits = item->trigger == SCENARIO_WHEN || item->trigger == SCENARIO_CALL;
+    /* Such as a snapshot. is_same_vm sees whether its VM had the folder before. */
+    bool wants_only_folder = growth == GROWTH_LAST && action_of(item)->declare == NULL;
     return (!waits || growth == GROWTH_LAST) && item->kind != SCENARIO_BULK &&
-           (action_of(item)->create == NULL || growth == GROWTH_REAL);
+           (action_of(item)->create == NULL || growth == GROWTH_REAL || wants_only_folder);
 }
 
 /* The number that an item of a load has, or will have, in the running scenario. */

@@ -79,10 +79,11 @@ struct scenario_io {
     int64_t align_bytes; /* QUANTITY_ABSENT: as size_bytes */
     enum scenario_order order;
     int64_t writes_ppb;
-    int64_t fua_ppb;           /* of the writes; QUANTITY_ABSENT: none */
-    int64_t burst;             /* requests; QUANTITY_ABSENT: each comes alone */
-    int64_t requests_per_hour; /* QUANTITY_ABSENT: as fast as they are answered */
-    int64_t flush_every;       /* writes; 0: never */
+    int64_t fua_ppb;               /* of the writes; QUANTITY_ABSENT: none */
+    int64_t burst;                 /* requests; QUANTITY_ABSENT: each comes alone */
+    int64_t requests_per_hour;     /* QUANTITY_ABSENT: as fast as they are answered */
+    struct scenario_phases phases; /* of requests_per_hour */
+    int64_t flush_every;           /* writes; 0: never */
     int64_t start_bytes;
     int64_t span_bytes; /* QUANTITY_ABSENT: to the end */
     enum scenario_page_class page_class;

@@ -15,15 +15,18 @@ uint32_t schema_key_count(const struct schema_map *map)
 
 const struct schema_key *schema_key_at(const struct schema_map *map, uint32_t index)
 {
+    if (index < map->key_count) {
+        return &map->keys[index];
+    }
     SIM_ASSERT(index < schema_key_count(map));
-    return index < map->key_count ? &map->keys[index] : map->more_key(index - map->key_count);
+    return map->more_key(index - map->key_count);
 }
 
 const struct schema_key *schema_key_find(const struct schema_map *map, const char *name)
 {
-    for (uint32_t i = 0; i < schema_key_count(map); i++) {
+    for (uint32_t i = 0, count = schema_key_count(map); i < count; i++) {
         const struct schema_key *key = schema_key_at(map, i);
-        if (strcmp(key->name, name) == 0) {
+        if (key->name[0] == name[0] && strcmp(key->name, name) == 0) {
             return key;
         }
     }

@@ -56,6 +56,7 @@
 #define ORACLE_TRACKERS(ROW) \
     ROW(standing_orders) \
     ROW(standing_replicas) \
+    ROW(whole_clusters) \
     ROW(touches) \
     ROW(calm) \
     ROW(instances) \

@@ -129,7 +129,8 @@ static int64_t changes_of(const struct scenario_vm *vm, int64_t seconds, bool co
         int64_t span = io->span_bytes != QUANTITY_ABSENT
                            ? io->span_bytes
                            : scenario_disk_largest(disk) - io->start_bytes;
-        int64_t requests = least(io->requests_per_hour, INT64_MAX / io->size_bytes);
+        int64_t requests = least(phases_peak(&io->phases.decided, io->requests_per_hour),
+                                 INT64_MAX / io->size_bytes);
         int64_t changed =
             requests == QUANTITY_ABSENT
                 ? span

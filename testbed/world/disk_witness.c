@@ -1,6 +1,7 @@
 /* testbed/world/disk_witness.c - reads stored disks, and compares them with block witnesses. */
 #include "testbed/world/disk_witness.h"
 
+#include "testbed/language/run_records.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
@@ -8,6 +9,7 @@
 #include "testbed/world/stored_vm.h"
 #include "testbed/world/world_layouts.h"
 #include "vm/guest/io_records.h"
+#include "words/fault_kinds.h"
 
 #include <stdio.h>
 
@@ -246,8 +248,24 @@ static void on_look(void *context, const struct vm_spec *spec, uint32_t disk, en
     say_wrong(world, site_vm, disk, look_at(world, site_vm, disk, how, comparison), when[occasion]);
 }
 
+/* An error that is swallowed does harm only if the power fails before the next flush. A look at what
+ * that would leave needs no such luck. */
+static void on_fault(void *context, const struct record *record)
+{
+    struct world *world = context;
+    const struct fault_starts_fields *said = record_fields(record);
+    bool fails = said->kind == FAULT_WRITE_ERRORS || said->kind == FAULT_FLUSH_ERRORS ||
+                 said->kind == FAULT_CALL_FAILS;
+    for (uint32_t vm = 0; fails && vm < scenario_site_vm_count(world->scenario); vm++) {
+        for (uint32_t i = 0; i < world->vm_specs[vm].disk_count; i++) {
+            block_witness_suspect(vm_world_witness(&world->vms, &world->vm_specs[vm], i));
+        }
+    }
+}
+
 void world_witness_disks(struct world *world)
 {
+    recorder_listen(world->recorder, world->record_base + RUN_FAULT_STARTS, on_fault, world);
     world->vms.look = on_look;
     world->vms.look_context = world;
 }

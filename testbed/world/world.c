@@ -306,7 +306,7 @@ static void say_vm_totals(struct world *world, struct vm_instance *instance)
 }
 
 /* An open VHD holds pages of its own, and the node may be reading its tables just now: then they say nothing of migrations. */
-static uint64_t pages_held(const struct world_machine *m)
+uint64_t world_pages_held(const struct world_machine *m)
 {
     for (uint32_t i = 0; i < m->storage.volume_count; i++) {
         if (m->storage.volumes[i].vhd != 0) {
@@ -332,7 +332,7 @@ static void say_node_totals(struct world *world, const struct world_machine *m)
         (int64_t)machine_ledger_blocks(
             m->machine), /* bytes would be sizes of structs, and in the run hash */
         rt_streams_open_on(m->side, MIGRATION_PORT), /* other services keep theirs open */
-        (int64_t)pages_held(m),
+        (int64_t)world_pages_held(m),
         m->migration != NULL ? migration_service_active(m->migration) : 0,
     };
     world_say(world, RUN_NODE_TOTALS, m->origin, 0, values, "");

@@ -174,6 +174,8 @@ uint32_t world_machine_number(const struct world *world, struct scenario_part ma
 uint32_t world_origin_of(struct world *world, const char *path);
 /* Writes the totals that stand at the end of a recording. */
 void world_record_totals(struct world *world);
+/* The pages that a node's software holds, as its totals would say now. */
+uint64_t world_pages_held(const struct world_machine *m);
 /* Two parts of them, for a real run: what the guests and the array of one process know; and what
  * lies on the disks, held against their witnesses. */
 void world_record_software(struct world *world, struct scenario_part machine);

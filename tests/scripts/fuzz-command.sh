@@ -134,6 +134,8 @@ done <<'CASES'
 2|move.yaml --artifacts move.yaml|move.yaml
 2|move.yaml pair.yaml --plan 1|takes one scenario
 2|pair.yaml --runs 1 --junit /dev/full|No space left
+0|pair.yaml --faults clock --cpu-time 200ms|0 findings
+2|pair.yaml --cpu-time soon|--cpu-time
 4|move.yaml --faults array --runs 2|no fault fits
 0|pair.yaml --runs 1 --shard 2/2|no plan was run
 CASES

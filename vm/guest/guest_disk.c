@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define PPB        UINT64_C(1000000000)
+#define HOUR_NS    (3600 * SIM_S)
 #define LOAD_SHIFT 41u
 #define BOOT_SHIFT 33u
 #define REST_NS                                                                                    \
@@ -37,6 +38,7 @@ struct load {
     uint32_t busy;
     uint32_t writes; /* since the last flush */
     sim_time start_ns, lead_ns, rest_until;
+    sim_time slack_ns; /* D8: the touch has the highest rate, and a request takes so much longer */
     struct machine_timer timer;
 };
 
@@ -154,6 +156,7 @@ static void begin(struct load *load)
     } else {
         slot->number = load->touch.done;
         slot->place = guest_touch_next(&load->touch);
+        load->start_ns += load->slack_ns;
         bool writes = chance_hit(load->chance, slot->number, spec->write_ppb, PPB);
         slot->request.op = writes ? DISK_WRITE : DISK_READ;
         load->writes += writes;
@@ -165,8 +168,29 @@ static void begin(struct load *load)
 static sim_time due_at(const struct load *load)
 {
     uint64_t in_burst = load->spec->burst > 1 ? load->touch.done % load->spec->burst : 0;
-    sim_time early_ns = (sim_time)in_burst * (load->touch.step + 1); /* the step is rounded down */
-    return load->start_ns + load->touch.due - load->lead_ns - early_ns;
+    sim_time step = load->touch.step + load->slack_ns + 1; /* it was rounded down */
+    return load->start_ns + load->touch.due - load->lead_ns - ((sim_time)in_burst * step);
+}
+
+/* D8. Returns when the rate changes next, on the guest's clock. */
+static sim_time follow_phases(struct load *load, sim_time now)
+{
+    const struct guest_load *places = &load->spec->places;
+    if (places->phases.count == 0) {
+        return SIM_NEVER;
+    }
+    sim_time run_time = sim_now(machine_sim(load->disks->place.machine)), until = SIM_NEVER;
+    sim_time step = HOUR_NS / phases_value(&places->phases, (int64_t)places->touches_per_hour,
+                                           run_time, &until);
+    sim_time burst = load->spec->burst > 1 ? load->spec->burst : 1;
+    sim_time rest = (sim_time)(load->touch.done % (uint64_t)burst);
+    /* The rest of a burst stays due, and the next one follows at the new rate. */
+    load->start_ns += rest * (step - load->touch.step - load->slack_ns);
+    load->slack_ns = step - load->touch.step;
+    sim_time excess = due_at(load) - (now + (burst * (step + 1)));
+    load->start_ns -= excess > 0 ? excess : 0;
+    load->start_ns = load->start_ns > 0 ? load->start_ns : 0;
+    return until != SIM_NEVER ? now + (until - run_time) : SIM_NEVER;
 }
 
 /* Begins what can begin now, and comes back when more can. */
@@ -174,13 +198,14 @@ static void go_on(struct load *load)
 {
     sim_time now = machine_now(load->disks->place.machine);
     sim_time due = load->rest_until;
+    sim_time change = follow_phases(load, now);
     while (load->busy < load->spec->depth && !load->lacks_room &&
            !*load->disks->ports[load->spec->disk].detached) {
         if (load->spec->paced && due_at(load) > due) {
             due = due_at(load);
         }
         if (due > now) {
-            machine_timer_arm(&load->timer, due);
+            machine_timer_arm(&load->timer, due < change ? due : change);
             return;
         }
         begin(load);
@@ -221,6 +246,9 @@ static void find_places(struct load *load, struct chance chance)
                         ? (sectors - spec->request_sectors) / spec->step_sectors + 1
                         : 0;
     *places = spec->places;
+    places->touches_per_hour =
+        (uint64_t)phases_peak(&places->phases, (int64_t)places->touches_per_hour);
+    places->phases.count = 0;
     if (spec->to_the_end) {
         places->page_count = room > places->first_page ? room - places->first_page : 1;
     }

@@ -9,7 +9,9 @@
  *  D4. Saved state has the requests that the guest has not heard of. Loaded, it makes the same ones again, with the same data.
  *  D5. Loads and ledgers wait while their disk is detached, and do not catch up afterwards.
  *  D6. Nor does a load make up for the time in which the guest or its host was frozen.
- *  D7. A load or ledger that reaches beyond the end of its disk waits likewise, until the disk has grown. */
+ *  D7. A load or ledger that reaches beyond the end of its disk waits likewise, until the disk has grown.
+ *  D8. With phases, a request follows the one before it at the rate of the moment. When the rate
+ *      rises, the next request waits no longer than the new rate has it. */
 #ifndef ORRERY_VM_GUEST_DISK_H
 #define ORRERY_VM_GUEST_DISK_H
 

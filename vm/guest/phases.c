@@ -35,3 +35,11 @@ int64_t phases_value(const struct phases *phases, int64_t base, sim_time now, si
     }
     return base;
 }
+
+int64_t phases_peak(const struct phases *phases, int64_t base)
+{
+    for (uint32_t i = 0; i < phases->count; i++) {
+        base = phases->items[i].value > base ? phases->items[i].value : base;
+    }
+    return base;
+}

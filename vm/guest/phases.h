@@ -22,5 +22,7 @@ struct phases {
 /* The value of the last phase in the list that covers `now`, or `base` if none does. The value
  * holds at least until `*until`, which is later than `now` and may be SIM_NEVER. */
 int64_t phases_value(const struct phases *phases, int64_t base, sim_time now, sim_time *until);
+/* The largest of `base` and the values of the phases. */
+int64_t phases_peak(const struct phases *phases, int64_t base);
 
 #endif

@@ -20,6 +20,8 @@ struct memory_image {
 struct watched_disks {
     uint64_t state;
     const struct vm_host *user;  /* that put them into it; NULL: they were replaced */
+    uint32_t booted;             /* the last instance that did so */
+    uint64_t served_at_boot;     /* as served() counts */
     struct memory_image *images; /* of the VM, at whichever site: its first spec has them */
 };
 
@@ -71,12 +73,29 @@ uint64_t memory_witness_disks(const struct vm_world *world, const struct vm_spec
     return world->memory_witness != NULL ? disks_of(world, spec)->state : DISKS_STATE_UNKNOWN;
 }
 
+/* Grows with each read and write of the VM that ends. */
+static uint64_t served(struct vm_world *world, const struct vm_spec *spec)
+{
+    uint64_t sum = 0;
+    for (uint32_t i = 0; i < spec->disk_count; i++) {
+        const struct block_witness *witness = vm_world_witness(world, spec, i);
+        sum += block_witness_judged(witness) + block_witness_written(witness);
+    }
+    return sum;
+}
+
 void memory_witness_go_back(struct vm_world *world, const struct vm_spec *spec, uint64_t state,
                             const char *name)
 {
     if (world->memory_witness != NULL) {
-        disks_of(world, spec)->user = NULL;
-        disks_of(world, spec)->state = state;
+        struct watched_disks *disks = disks_of(world, spec);
+        struct vm_instance *booted = vm_world_instance(world, disks->booted);
+        /* A guest that has had nothing from its disks since its boot fits any state of them. */
+        if (booted != NULL && served(world, spec) == disks->served_at_boot) {
+            booted->disks_state = state;
+        }
+        disks->user = NULL;
+        disks->state = state;
     }
     recorder_record(world->net->recorder, world->record_base + VM_DISKS_WENT_BACK, spec->origin, 0,
                     NULL, name);
@@ -188,6 +207,11 @@ void memory_witness_runs(struct vm_instance *instance)
         resume_image(instance, instance->image);
     } else if (is_known && instance->state == VM_PAUSED_STATE) {
         say_resumed(instance, instance->disks_state, false);
+    }
+    if (world->memory_witness != NULL && instance->state != VM_LOADED &&
+        instance->state != VM_PAUSED_STATE) {
+        disks_of(world, instance->spec)->booted = instance->number;
+        disks_of(world, instance->spec)->served_at_boot = served(world, instance->spec);
     }
     memory_witness_goes(instance);
     instance->image = NULL;

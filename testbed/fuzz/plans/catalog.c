@@ -191,7 +191,7 @@ const struct catalog_row catalog[] = {
     {"restart", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 1, "restart: {vm: $T}"},
     {"fail-over", FAMILY_ADMIN, SCENARIO_VM, CATALOG_MOVES_VM, 2, "fail-over: {vm: $T, to: $N}"},
     {"shut-down", FAMILY_ADMIN, SCENARIO_NODE, CATALOG_TAKES_DOWN, 2,
-     "shut-down: {machine: $T, for: $D, vms: <migrate|fail-over|wait>}"},
+     "shut-down: {machine: $T, for: $D<|, vms: migrate|, vms: fail-over|, vms: wait|, vms: save>}"},
     {"cluster-restart", FAMILY_ADMIN, SCENARIO_CLUSTER, CATALOG_TAKES_DOWN, 1,
      "shut-down: {machine: $T, for: $D}"},
     {"drain", FAMILY_ADMIN, SCENARIO_NODE, CATALOG_MOVES_VM, 3,
@@ -261,6 +261,14 @@ const struct catalog_row catalog[] = {
     {"delete-snapshot", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 1,
      "delete-snapshot: {vm: $T<|, all: true|, subtree: true>}"},
     {"export", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 1, "export: $T"},
+    {"import", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 2,
+     "export: $T;? power: {machine: $T, do: power-off}; import: {vm: $T, from: $I}; "
+     "power: {machine: $T, do: power-on}"},
+    {"snapshots", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 2,
+     "snapshot: $T; snapshot: {vm: $T, memory: false}; delete-snapshot: {vm: $T, all: true}"},
+    {"convert-disks", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 2,
+     "move-storage: {vm: $T, to: $S, as: <vhdx|fixed-vhd|vhdx>, rate: <8|1000>Mbit/s}"},
+    {"again", FAMILY_ADMIN, SCENARIO_ACTION, CATALOG_MOVES_VM, 2, "$A"},
 
     {"force-quorum", FAMILY_FORCE, SCENARIO_NODE, CATALOG_DISTURBS, 2, "force-quorum: $T"},
     /* It does not end by itself: the others may need this node to form a cluster. */

@@ -51,6 +51,7 @@ struct catalog_row {
      *     $L  some latency       $C  some controller    $P  a clock drift that the clusters allow
      *     $I  the item's name    $R  a node other than $N
      *     $S  some place for disks                      $K  some client
+     *     $A  the action of the target, an item of the timeline
      *     $G  a disk of the target, and a larger size; the same all through the pattern */
     const char *pattern;
 };

@@ -1,8 +1,9 @@
 /* testbed/fuzz/plans/draft.h - what a plan is made from: a stem, and one more step.
  *
  *     world ──┬── random faults ──┬── a strike
- *             ├── random faults   └── a strike ── a strike
- *             └── a strike
+ *             ├── a strike        └── a strike ── a strike
+ *             └── an encore ──┬── random faults
+ *                             └── a strike
  *
  * Plans with one stem are the same run until their own step, and so fork from one checkpoint. */
 #ifndef ORRERY_TESTBED_DRAFT_H
@@ -11,17 +12,19 @@
 #include "sim/types.h"
 #include "testbed/language/call_table.h"
 
-#define POINT_KIND_BYTES 200U
+#define POINT_KIND_BYTES    200U
+#define POINT_ROUTINE_CALLS 16U
 
 /* One call in one run. Plain bytes, so that it goes through pipes. */
 struct point {
     enum call_name name;
     char kind[POINT_KIND_BYTES]; /* the other keys of a `call` but its machine */
     uint32_t during;             /* enum scenario_action_kind of the latest order under way, or 0 */
+    uint32_t order;              /* that item of the timeline, or SIM_NONE */
     uint32_t machine, peer;      /* as targets of CATALOG_MACHINE; SIM_NONE: it has no peer */
     uint64_t nth;
     sim_time at;
-    bool is_routine; /* its machine makes this call again and again */
+    uint32_t calls; /* of this kind that its machine made, up to POINT_ROUTINE_CALLS */
 };
 
 /* What a strike does at its point. */
@@ -37,7 +40,8 @@ enum blow {
 
 enum draft_step {
     DRAFT_AS_WRITTEN, /* the first world, with the scenario's seed */
-    DRAFT_WORLD,      /* draws the world, the seed and hard settings */
+    DRAFT_WORLD,      /* draws the world, and has the hard settings and the episode of its seed */
+    DRAFT_ENCORE,
     DRAFT_FAULTS,
     DRAFT_STRIKE,
 };
@@ -46,6 +50,7 @@ struct draft {
     const struct draft *stem; /* NULL for the first two steps */
     enum draft_step step;
     uint64_t number; /* of the plan, on which its draws depend */
+    uint32_t seed;   /* of DRAFT_WORLD; 0: it is drawn */
     sim_time from;   /* its step changes nothing before this time */
     bool scouts;     /* its run lists the points that come after its step */
     struct point point;

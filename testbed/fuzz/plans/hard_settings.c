@@ -22,7 +22,8 @@
 
 struct row {
     const char *path; /* of maps. `*`: each child */
-    /* A map that lacks this key is left alone. With it, a row may replace it. */
+    /* A map that lacks this key is left alone. With it, a row may replace it. After `!`, a map that
+     * has it is left alone. */
     const char *needs;
     const char *choices[CHOICES_MAX]; /* the loader may refuse one; then the next is tried */
 };
@@ -52,6 +53,29 @@ static const struct row rows[] = {
     {"clusters/*/volumes/*", NULL, {"write-through: false", "backup-redirects: false"}},
 };
 
+/* Each is drawn for a third of the worlds, and leads into code that the usual value never reaches. */
+static const struct row policies[] = {
+    {"vms/*", "!cluster", {"starts-with-node: true"}},
+    {"vms/*", "!cluster", {"starts-with-node: true, stop-action: save"}},
+    {"vms/*",
+     "cluster",
+     {"failover: {offline-action: save}", "failover: {offline-action: save, boot-time: 2s}",
+      "failover: {anti-affinity: apart}", "failover: {heartbeat-timeout: 5s, retry-after: 10s}"}},
+    {"clusters/*", "!version", {"quorum: dynamic", "quorum: dynamic-nodes"}},
+    {"clusters/*",
+     "!version",
+     {"isolation: 5s", "isolation: 5s, when-isolated: pause", "without-quorum: turn-off",
+      "quarantine: {threshold: 1, duration: 15s}"}},
+    {"clusters/*", NULL, {"failover: {reboot-wait: 10s}"}},
+    {"clusters/*",
+     NULL,
+     {"on-shutdown: save", "on-shutdown: fail-over", "failover: {starts-at-once: 1}",
+      "balance: {above: 1%, gain: 1%, every: 5s, cool-down: 60s}"}},
+    {"clusters/*/volumes/*",
+     NULL,
+     {"needs-coordinator: true", "pause-after: 3s", "backup-saves: true"}},
+};
+
 struct change {
     struct sketch *sketch;
     const char *needs;
@@ -67,8 +91,9 @@ static struct yaml_node *parse_map(struct sketch *sketch, const char *settings)
 static void change_map(struct change *change, struct yaml_node *map)
 {
     struct yaml_node *first = parse_map(change->sketch, change->settings)->first_child;
+    bool shuns = change->needs != NULL && change->needs[0] == '!';
     if (map->kind != YAML_NODE_MAPPING ||
-        (change->needs != NULL && yaml_tree_get(map, change->needs) == NULL)) {
+        (change->needs != NULL && (yaml_tree_get(map, change->needs + shuns) != NULL) == shuns)) {
         return;
     }
     for (const struct yaml_node *each = first; each != NULL; each = each->next) {
@@ -117,12 +142,9 @@ static void change_below(struct change *change, struct yaml_node *node, const ch
     }
 }
 
-static bool try_change(struct change change, const char *path)
+static bool keep_if_valid(struct sketch *sketch, const char *before)
 {
-    struct sketch *sketch = change.sketch;
-    const char *before = sketch_text(sketch);
-    change_below(&change, sketch->root, path);
-    struct scenario *scenario = change.made ? sketch_load(sketch, NULL) : NULL;
+    struct scenario *scenario = sketch_load(sketch, NULL);
     if (scenario == NULL) {
         sketch->root = sketch_parse(sketch, before);
         return false;
@@ -131,12 +153,27 @@ static bool try_change(struct change change, const char *path)
     return true;
 }
 
+static bool try_change(struct change change, const char *path)
+{
+    struct sketch *sketch = change.sketch;
+    const char *before = sketch_text(sketch);
+    change_below(&change, sketch->root, path);
+    return change.made && keep_if_valid(sketch, before);
+}
+
+bool hard_settings_try(struct sketch *sketch, const char *path, const char *needs,
+                       const char *settings)
+{
+    return try_change((struct change){sketch, needs, settings, false}, path);
+}
+
 /* A ledger writes single pages. Its guest gets large or odd requests behind it: in a small span, or
  * all over the rest of the disk. */
 static void add_requests(struct sketch *sketch, uint64_t choice, bool all_over)
 {
     static const char *const loads[] = {
-        "size: 68KiB, writes: 70%, rate: 20/min", "size: 68KiB, writes: 70%, rate: 20/min",
+        "size: 68KiB, writes: 70%, rate: 20/min",
+        "size: 12KiB, align: 4KiB, writes: 70%, rate: 1/s",
         "size: 512B, writes: 80%, rate: 1/s, flush-every: 5",
         "size: 5632B, align: 512B, writes: 70%, rate: 2/s, burst: 4, depth: 8, fua: 20%"};
     struct scenario *scenario = sketch_load(sketch, stderr);
@@ -168,13 +205,10 @@ static int64_t first_bytes(const struct scenario_vm *vm, const struct scenario_v
     return tables + (data > 0 ? data + (2 * block) : 0);
 }
 
-/* Disks become dynamic, and volumes have room for a few more blocks than these begin with. */
-static void overcommit(struct sketch *sketch)
+/* What all volumes together need for their files at the start, with a few blocks to spare. */
+static int64_t needed_bytes(const struct scenario *scenario)
 {
-    (void)try_change((struct change){sketch, "place", "as: vhd", false}, "vms/*/disks/*");
-    struct scenario *scenario = sketch_load(sketch, stderr);
     int64_t bytes = 0;
-    SIM_ASSERT(scenario != NULL);
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         const struct scenario_vm *vm = scenario_site_vm(scenario, i);
         for (uint32_t k = 0; k < vm->disk_count; k++) {
@@ -185,12 +219,41 @@ static void overcommit(struct sketch *sketch)
             bytes += scenario->standby_count > 0 ? vm->disks[k].size_bytes + (16 * MIB) : 0;
         }
     }
+    return (8 * MIB) + bytes + (bytes / 4);
+}
+
+/* The loader does not know how large a volume's files are, and a run refuses a volume that is too small. */
+static void change_format(struct sketch *sketch, uint64_t choice)
+{
+    static const char *const formats[] = {"as: vhdx", "as: vhd", "as: fixed-vhd", "as: vhdx"};
+    const char *before = sketch_text(sketch);
+    struct change change = {sketch, "size", formats[choice % 4], false};
+    change_below(&change, sketch->root, "vms/*/disks/*");
+    struct scenario *scenario = change.made ? sketch_load(sketch, NULL) : NULL;
+    bool fits = scenario != NULL;
+    for (uint32_t i = 0; fits && i < scenario->volume_count; i++) {
+        const struct scenario_volume *volume = scenario->volumes[i];
+        int64_t bytes = volume->size_bytes != QUANTITY_ABSENT
+                            ? volume->size_bytes
+                            : scenario_volume_place(scenario, volume).size_bytes;
+        fits = volume->image == NULL && needed_bytes(scenario) * scale_of(scenario) <= bytes;
+    }
+    scenario_free(scenario);
+    sketch->root = fits ? sketch->root : sketch_parse(sketch, before);
+}
+
+/* Disks become dynamic, and volumes have room for a few more blocks than these begin with. */
+static void overcommit(struct sketch *sketch)
+{
+    (void)try_change((struct change){sketch, "place", "as: vhd", false}, "vms/*/disks/*");
+    struct scenario *scenario = sketch_load(sketch, stderr);
+    SIM_ASSERT(scenario != NULL);
     bool has_image = false;
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         has_image |= scenario->volumes[i]->image != NULL;
     }
     int64_t mebibytes =
-        (8 + ((bytes + (bytes / 4)) / MIB)) * scale_of(scenario); /* a file has full sizes */
+        needed_bytes(scenario) / MIB * scale_of(scenario); /* a file has full sizes */
     scenario_free(scenario);
     const char *size = arena_print(&sketch->arena, "size: %" PRId64 "MiB", mebibytes);
     if (!has_image) {
@@ -251,43 +314,75 @@ static void add_bystander(struct sketch *sketch, uint32_t seed)
     scenario_free(scenario);
 }
 
-static void change_equipment(struct sketch *sketch, uint32_t seed)
+/* Each row with a chance of so many thirds. Unless `is_careful`, the sketch may not load afterwards. */
+static void draw_rows(struct sketch *sketch, const struct row *table, size_t row_count,
+                      struct chance chance, uint32_t thirds, bool is_careful)
 {
-    const struct chance chance = chance_key(seed, "fuzz.equipment", "");
-    uint64_t draws = 0;
-    bool overcommits = chance_hit(chance_key(seed, "fuzz.overcommit", ""), 0, 1, 3);
-    if (chance_hit(chance, draws++, 2, 3)) {
-        add_requests(sketch, chance_at(chance, draws++), overcommits);
-    }
-    for (const struct row *row = rows; row < rows + (sizeof rows / sizeof rows[0]); row++) {
+    for (size_t i = 0; i < row_count; i++) {
+        const struct row *row = &table[i];
         uint32_t count = 0;
         while (count < CHOICES_MAX && row->choices[count] != NULL) {
             count++;
         }
-        uint64_t choice = chance_below(chance, draws++, count);
-        bool done = !chance_hit(chance, draws++, 2, 3);
-        for (; choice < count && !done; choice++) {
-            done = try_change((struct change){sketch, row->needs, row->choices[choice], false},
-                              row->path);
+        bool done = !chance_hit(chance, 2 * i, thirds, 3);
+        for (uint64_t choice = chance_below(chance, (2 * i) + 1, count); choice < count && !done;
+             choice++) {
+            struct change change = {sketch, row->needs, row->choices[choice], false};
+            if (is_careful) {
+                done = try_change(change, row->path);
+            } else {
+                change_below(&change, sketch->root, row->path);
+                done = change.made;
+            }
         }
     }
+}
+
+/* Loading takes longer than most plans' faults, so all rows are first tried at once. */
+static void draw_table(struct sketch *sketch, const struct row *table, size_t row_count,
+                       struct chance chance, uint32_t thirds)
+{
+    const char *before = sketch_text(sketch);
+    draw_rows(sketch, table, row_count, chance, thirds, false);
+    if (!keep_if_valid(sketch, before)) {
+        draw_rows(sketch, table, row_count, chance, thirds, true);
+    }
+}
+
+static void change_equipment(struct sketch *sketch, uint32_t seed)
+{
+    const struct chance chance = chance_key(seed, "fuzz.equipment", "");
+    bool overcommits = chance_hit(chance_key(seed, "fuzz.overcommit", ""), 0, 1, 3);
+    add_requests(sketch, chance_at(chance, 0), overcommits);
+    draw_table(sketch, rows, sizeof rows / sizeof rows[0], chance_key(seed, "fuzz.rows", ""), 2);
     if (overcommits) {
         overcommit(sketch);
+    } else if (chance_hit(chance, 1, 2, 3)) {
+        change_format(sketch, chance_at(chance, 2));
     }
+}
+
+bool hard_settings_apply(uint32_t seed)
+{
+    return seed % HARD_SETTINGS_ROUND != 0;
 }
 
 void hard_settings_draw(struct sketch *sketch, uint32_t seed)
 {
     const struct chance chance = chance_key(seed, "fuzz.settings", "");
-    if (!chance_hit(chance, 0, 1, 2)) {
+    if (!hard_settings_apply(seed)) {
         return;
     }
     yaml_tree_remove(sketch->root, "expect");
-    add_bystander(sketch, seed);
+    draw_table(sketch, policies, sizeof policies / sizeof policies[0],
+               chance_key(seed, "fuzz.policies", ""), 1);
+    if (chance_hit(chance, 0, 1, 2)) {
+        add_bystander(sketch, seed);
+    }
     if (chance_hit(chance, 1, 3, 4)) {
         lower_thresholds(sketch, seed);
     }
-    if (chance_hit(chance, 2, 2, 3)) {
+    if (chance_hit(chance, 2, 3, 4)) {
         change_equipment(sketch, seed);
     }
 }

@@ -11,7 +11,14 @@
 /* A VM that no injected item names. */
 #define HARD_SETTINGS_BYSTANDER "bystander"
 
-/* Changes the sketch for every second seed. It loads before and afterwards. */
+/* Of so many seeds in a row, one leaves the scenario as it is. */
+#define HARD_SETTINGS_ROUND 3U
+
+bool hard_settings_apply(uint32_t seed);
+/* Changes the sketch if they apply. It loads before and afterwards. */
 void hard_settings_draw(struct sketch *sketch, uint32_t seed);
+/* Adds keys to each map at `path` that has the key `needs`, unless the loader refuses that. */
+bool hard_settings_try(struct sketch *sketch, const char *path, const char *needs,
+                       const char *settings);
 
 #endif

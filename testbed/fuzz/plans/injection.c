@@ -3,9 +3,12 @@
 
 #include "sim/assert.h"
 #include "sim/chance.h"
+#include "testbed/language/action.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/language/yaml/yaml_flow.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -183,6 +186,19 @@ static const char *larger_disk(struct writer *w, const struct scenario_vm *vm)
                        bytes / 1024);
 }
 
+/* $A: NULL unless it is an order that takes nothing down, and needs no other to undo it. */
+static const char *action_again(const struct scenario_item *item, struct arena *arena)
+{
+    static const char orders[] =
+        " live-migrate quick-migrate move-vm restart move-storage add-disk remove-disk snapshot "
+        "apply-snapshot delete-snapshot export import backup restore move-volume put-file ";
+    const char *word = action_of(item)->word;
+    const struct yaml_node *action = item->of_drain ? NULL : yaml_tree_get(item->source, word);
+    return action != NULL && strstr(orders, arena_print(arena, " %s ", word)) != NULL
+               ? arena_print(arena, "%s: %s", word, yaml_flow_text(arena, action))
+               : NULL;
+}
+
 static const char *variable(struct writer *w, char letter)
 {
     static const char *const latencies[] = {"100us", "10ms", "50ms", "200ms", "500ms",
@@ -193,6 +209,8 @@ static const char *variable(struct writer *w, char letter)
     struct scenario_parts down = {parts, 0};
     uint32_t details = w->injection->details;
     switch (letter) {
+    case 'A':
+        return action_again(&scenario->timeline[target.index], &w->sketch->arena);
     case 'T':
         return name_of(w, target);
     case 'D':
@@ -281,6 +299,16 @@ static const char *fill_in(struct writer *w, const char *rest)
     return arena_print(arena, "%s%s", text, rest);
 }
 
+/* The folder of a VM without disks gets a large disk of its own, which is dear to mount. */
+static bool needs_missing_disk(const struct injection *injection, const struct scenario *scenario)
+{
+    const char *pattern = catalog[injection->row].pattern;
+    struct scenario_part target = injection_target(injection, scenario);
+    return target.kind == SCENARIO_VM && scenario->vms[target.index].disk_count == 0 &&
+           scenario->vms[target.index].folder.name == NULL &&
+           (strstr(pattern, "snapshot") != NULL || strstr(pattern, "export") != NULL);
+}
+
 const char *injection_text(const struct injection *injection, const struct scenario *scenario,
                            struct sketch *sketch)
 {
@@ -291,8 +319,12 @@ const char *injection_text(const struct injection *injection, const struct scena
                        .scenario = scenario,
                        .sketch = sketch,
                        .chance = chance_key(injection->details, "fuzz.details", "")};
-    w.name = unused_name(&w);
     const char *action = catalog[injection->row].pattern;
+    if ((strstr(action, "$A") != NULL && variable(&w, 'A') == NULL) ||
+        needs_missing_disk(injection, scenario)) {
+        return NULL;
+    }
+    w.name = unused_name(&w);
     int length = (int)strcspn(action, ";");
     const char *items = arena_print(&sketch->arena, "%.*s, as: $I}", length, action);
     const char *before = "$I", *delay = " delay: $D,";

@@ -43,7 +43,7 @@ sim_time injection_lasts(const struct injection *injection);
 /* Appends the parts that it takes down: at most two. */
 void injection_add_down(const struct injection *injection, const struct scenario *scenario,
                         struct scenario_parts *down);
-/* For sketch_inject, in the sketch's arena. NULL if its migration is not in the scenario. */
+/* For sketch_inject, in the sketch's arena. NULL if the item that it needs is not in the scenario. */
 const char *injection_text(const struct injection *injection, const struct scenario *scenario,
                            struct sketch *sketch);
 

@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "sim/chance.h"
 #include "testbed/fuzz/plans/budget.h"
+#include "testbed/fuzz/plans/episode.h"
 #include "testbed/fuzz/plans/hard_settings.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_replica.h"
@@ -23,6 +24,7 @@
 #define FEW_KINDS_COUNT    3U
 #define WORLD_ATTEMPTS     64U
 #define FEW_FAULTS         3U
+#define CALM_NS            (35 * SIM_S) /* after so long the oracles excuse no order */
 
 struct planner {
     struct sketch *sketch;
@@ -53,7 +55,7 @@ static sim_time draw_time(struct planner *p, sim_time limit)
 
 static sim_time draw_start(struct planner *p)
 {
-    return roundup(p->from, SIM_MS) + draw_time(p, MAX(p->rules->window_ns - p->from, 0));
+    return roundup(p->from, SIM_MS) + draw_time(p, MAX(p->plan.window_ns - p->from, 0));
 }
 
 /* From a blip to longer than the time-outs of heartbeats, leases and storage paths. */
@@ -143,6 +145,19 @@ static uint32_t draw_target(struct planner *p, uint32_t row, const char *machine
 
 /* ---- when ---- */
 
+/* Mostly one that has not started when new faults may. */
+static uint32_t draw_item(struct planner *p)
+{
+    uint32_t index = draw(p, p->scenario->item_count);
+    for (uint32_t i = 0, seen = 0; i < p->scenario->item_count && p->from > 0; i++) {
+        const struct scenario_item *item = &p->scenario->timeline[i];
+        if (item->trigger == SCENARIO_AT && item->at_ns >= p->from && draw(p, ++seen) == 0) {
+            index = i;
+        }
+    }
+    return index;
+}
+
 static void aim_at_item(struct planner *p, uint32_t index, struct injection_start *start)
 {
     const struct scenario_item *item = &p->scenario->timeline[index];
@@ -153,7 +168,7 @@ static void aim_at_item(struct planner *p, uint32_t index, struct injection_star
         start->delay = draw(p, 3) == 0 ? 0 : (10 * SIM_US) << draw(p, 10);
         start->at = item->trigger == SCENARIO_AT && !item->of_drain ? item->at_ns : 0;
     } else if (item->trigger == SCENARIO_AT) {
-        start->at = item->at_ns + draw_duration(p) / (8 * SIM_MS) * SIM_MS;
+        start->at = item->at_ns + (draw_duration(p) / (8 * SIM_MS << draw(p, 4)) * SIM_MS);
     }
 }
 
@@ -171,7 +186,7 @@ static sim_time draw_near(struct planner *p, sim_time moment)
 static sim_time healed_at(const struct planner *p)
 {
     const struct injection *all = p->plan.injections;
-    sim_time healed = p->rules->window_ns;
+    sim_time healed = p->plan.window_ns;
     sim_time waiting = 0;
     for (const struct injection *each = all; each < all + p->plan.count; each++) {
         if (each->start.move == 0) {
@@ -252,10 +267,10 @@ static struct injection draw_injection(struct planner *p)
         machine = p->parent->machine;
     } else if (p->plan.count > 0 && (p->burst || draw(p, 3) == 0)) {
         machine = aim_at_fault(p, &p->plan.injections[draw(p, p->plan.count)], &next);
-    } else if (p->scenario->cluster_count > 0 && draw(p, 8) == 0) {
+    } else if (p->scenario->cluster_count > 0 && p->from == 0 && draw(p, 6) == 0) {
         next.start.at = draw_near(p, 0); /* while it forms */
     } else if (p->scenario->item_count > 0 && draw(p, 3) > 0) {
-        aim_at_item(p, draw(p, p->scenario->item_count), &next.start);
+        aim_at_item(p, draw_item(p), &next.start);
     }
     next.target = draw_target(p, next.row, draw(p, 2) == 0 ? machine : "");
     if (catalog[next.row].target == SCENARIO_ACTION && next.start.move == 0 && draw(p, 2) == 0) {
@@ -325,6 +340,23 @@ static void try_injection(struct planner *p, struct injection next)
     p->is_reordered = false;
 }
 
+/* P11 */
+static struct injection outlast(struct planner *p, struct injection next)
+{
+    const struct scenario *scenario = p->scenario;
+    const char *pattern = catalog[next.row].pattern;
+    struct scenario_part target = injection_target(&next, scenario);
+    bool stops = strstr(pattern, "shut-down") != NULL ||
+                 strstr(pattern, "$T, crash: true") != NULL ||
+                 strstr(pattern, "$T, freeze: true") != NULL;
+    if (stops && target.kind == SCENARIO_NODE &&
+        scenario->nodes[target.index].cluster != SIM_NONE &&
+        draw(p, scenario->san_count > 0 ? 8 : 3) == 0) {
+        next.duration = (scenario->san_count > 0 ? 4 * MINUTE_NS : 2 * MINUTE_NS) + (10 * SIM_S);
+    }
+    return next;
+}
+
 static void add_faults(struct planner *p, uint32_t count)
 {
     uint32_t before = p->plan.count;
@@ -333,7 +365,7 @@ static void add_faults(struct planner *p, uint32_t count)
         draw_swarm(p);
         for (uint32_t i = 0;
              i < count * ATTEMPTS_PER_FAULT && p->plan.count < wanted && p->weight_sum > 0; i++) {
-            try_injection(p, draw_injection(p));
+            try_injection(p, outlast(p, draw_injection(p)));
         }
     }
 }
@@ -429,14 +461,14 @@ static void choose_world(struct planner *p)
     }
 }
 
-/* For the reader. An insertion sort, because it is stable. */
-static void sort_by_time(struct planner *p)
+/* For the reader, from injection `first` on (P9). An insertion sort, because it is stable. */
+static void sort_by_time(struct planner *p, uint32_t first)
 {
     const struct injection *injections = p->plan.injections;
     uint32_t order[PLAN_FAULTS_MAX] = {0};
     for (uint32_t i = 0; i < p->plan.count; i++) {
         uint32_t to = i;
-        for (; to > 0 && injections[order[to - 1]].start.at > injections[i].start.at; to--) {
+        for (; to > first && injections[order[to - 1]].start.at > injections[i].start.at; to--) {
             order[to] = order[to - 1];
         }
         order[to] = i;
@@ -514,7 +546,7 @@ static void try_blow(struct planner *p, const struct point *point, enum blow blo
     if (blow == BLOW_CRASH && draw(p, 3) > 0) {
         next.start.delay = draw(p, 3) > 0 ? 100 * SIM_US : SIM_MS;
     }
-    try_injection(p, next);
+    try_injection(p, outlast(p, next));
 }
 
 /* Where the budget or the loader refuses a blow, the next is tried, and at last a random fault. */
@@ -530,20 +562,102 @@ static void add_point_strike(struct planner *p, const struct draft *draft)
     }
 }
 
+/* ---- orders ---- */
+
+/* Tries rows of the family `admin` until one loads. */
+static void add_order(struct planner *p, sim_time at)
+{
+    uint32_t before = p->plan.count;
+    p->weight_sum = 0;
+    for (uint32_t i = 0; i < catalog_count; i++) {
+        bool fits = catalog[i].family == FAMILY_ADMIN && applies(p, &catalog[i]);
+        p->weights[i] = fits ? catalog[i].weight : 0;
+        p->weight_sum += p->weights[i];
+    }
+    for (uint32_t i = 0; i < ATTEMPTS_PER_FAULT && p->plan.count == before && p->weight_sum > 0;
+         i++) {
+        struct injection next = {.row = draw_row(p), .start.at = at};
+        next.target = draw_target(p, next.row, "");
+        next.details = draw(p, 1U << 30);
+        next.duration = (100 * SIM_MS) + draw_time(p, 2 * SIM_S);
+        try_injection(p, next);
+    }
+}
+
+static void add_encore(struct planner *p)
+{
+    sim_time at = p->from;
+    for (uint32_t left = 2 + draw(p, 2); left > 0; left--) {
+        add_order(p, at);
+        at += draw_time(p, draw(p, 3) == 0 ? 50 * SIM_MS : 2 * SIM_S);
+    }
+}
+
+static uint32_t reboot_row(uint64_t turn)
+{
+    return catalog_named(turn % 2 == 0 ? "reboot-and-start" : "node-crash");
+}
+
+static uint32_t array_row(uint64_t turn)
+{
+    return turn == 0 ? catalog_named("array-crash") : reboot_row(turn);
+}
+
+/* P10 */
+static void add_sequel(struct planner *p, const struct point *point, bool has_failed_to_write)
+{
+    enum { SAME_MACHINE, ANY_NODE, ARRAY, ANY_ORDER, SAME_ORDER, SEQUELS = SAME_ORDER + 2 };
+    const struct injection *strike = &p->plan.injections[p->plan.count - 1];
+    const char *machine =
+        arena_print(&p->sketch->arena, "%s",
+                    scenario_part_name(p->scenario, injection_target(strike, p->scenario)));
+    uint32_t before = p->plan.count;
+    uint32_t sequel = draw(p, SEQUELS);
+    if (has_failed_to_write && draw(p, 3) > 0) {
+        bool is_node =
+            injection_part(p->scenario, CATALOG_MACHINE, point->machine).kind == SCENARIO_NODE;
+        sequel = is_node ? SAME_MACHINE : ARRAY;
+    }
+    sim_time pause = sequel >= ANY_ORDER && draw(p, 2) == 0 ? CALM_NS
+                     : sequel == ANY_NODE                   ? REJOIN_NS
+                                                            : 0;
+    sim_time over = point->at + injection_lasts(strike);
+    over = pause == CALM_NS ? MAX(over, p->plan.window_ns) + pause : over + pause;
+    const struct injection_start start = {.at = roundup(over, SIM_MS) +
+                                                draw_time(p, draw(p, 2) == 0 ? SIM_S : 8 * SIM_S)};
+    if (sequel >= SAME_ORDER && point->order != SIM_NONE) {
+        try_injection(p, (struct injection){.row = catalog_named("again"),
+                                            .target = point->order,
+                                            .start = start});
+    }
+    if (sequel >= ANY_ORDER && p->plan.count == before) {
+        add_order(p, start.at);
+    } else if (sequel < ANY_ORDER) {
+        (void)add_one_of(p, sequel == ARRAY ? array_row : reboot_row,
+                         sequel == ARRAY ? 0 : draw(p, 2), start,
+                         sequel == ANY_NODE ? "" : machine);
+    }
+}
+
 /* ---- steps ---- */
 
-static void add_world(struct planner *p)
+static void add_world(struct planner *p, uint32_t seed)
 {
     choose_world(p);
-    p->plan.seed = p->parent != NULL ? p->parent->plan.seed : 1 + draw(p, 999999);
+    seed = seed != 0 ? seed : 1 + draw(p, PLAN_SEED_MAX);
+    p->plan.seed = p->parent != NULL ? p->parent->plan.seed : seed;
     sketch_set(p->sketch, "seed", arena_print(&p->sketch->arena, "%u", p->plan.seed));
     if ((p->rules->families >> FAMILY_SETTINGS & 1U) != 0) {
+        const struct episode episode = episode_of(p->rules, p->plan.seed);
         hard_settings_draw(p->sketch, p->plan.seed);
+        episode_write(p->sketch, episode, p->plan.seed);
+        p->plan.window_ns = episode.end;
     }
 }
 
 static void add_random_faults(struct planner *p, uint32_t count_max)
 {
+    uint32_t first = p->plan.count;
     if (p->parent != NULL) {
         inherit_faults(p, &p->parent->plan);
     }
@@ -552,10 +666,10 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
     if (!aimed) {
         add_faults(p, 1 + draw(p, count_max));
     }
-    sort_by_time(p);
-    for (uint32_t i = 0; i < p->plan.count; i++) {
+    sort_by_time(p, first);
+    for (uint32_t i = first; i < p->plan.count; i++) {
         sim_time at = p->plan.injections[i].start.at;
-        p->plan.changed_at = i == 0 ? at : MIN(p->plan.changed_at, at);
+        p->plan.changed_at = i == first ? at : MIN(p->plan.changed_at, at);
     }
 }
 
@@ -570,19 +684,32 @@ static void load(struct planner *p)
 void planner_add(struct planner *planner, const struct draft *draft)
 {
     struct planner *p = planner;
+    const char *site = draft->stem == NULL           ? "fuzz.stem"
+                       : draft->step == DRAFT_ENCORE ? "fuzz.encore"
+                                                     : "fuzz.plan";
     char entity[32];
     snprintf(entity, sizeof entity, "%" PRIu64, draft->number);
-    p->chance = chance_key(p->rules->seed, draft->stem != NULL ? "fuzz.plan" : "fuzz.stem", entity);
+    p->chance = chance_key(p->rules->seed, site, entity);
     p->draws = 0;
     p->from = p->plan.changed_at = draft->from;
+    p->plan.window_ns = draft->stem == NULL ? p->rules->window_ns : p->plan.window_ns;
     if (draft->step == DRAFT_WORLD) {
-        add_world(p);
+        add_world(p, draft->seed);
+    } else if (draft->step == DRAFT_ENCORE) {
+        add_encore(p);
     } else if (draft->step == DRAFT_FAULTS) {
         /* A scout leaves room for a strike. */
         uint32_t room = p->rules->faults_max - draft->scouts;
         add_random_faults(p, draft->scouts || p->parent != NULL ? MIN(FEW_FAULTS, room) : room);
     } else if (draft->step == DRAFT_STRIKE) {
         add_point_strike(p, draft);
+        enum call_name name = draft->point.name;
+        bool fails_write =
+            draft->blow == BLOW_FAILS &&
+            (name == CALL_STORE_PUT || name == CALL_STORE_REMOVE || name == CALL_DISK_SUBMIT);
+        if (p->plan.has_strike && !draft->scouts && (fails_write || draw(p, 5) < 2)) {
+            add_sequel(p, &draft->point, fails_write);
+        }
     }
     p->plan.healed_at = healed_at(p);
     set_end(p);

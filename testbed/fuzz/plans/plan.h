@@ -11,7 +11,11 @@
  *  P7. Some bred plans change nothing before that moment, and then interrupt the
  *      machine on which it happened. That hits a window of microseconds at the first attempt.
  *  P8. Some plans are a pair: one fault holds requests up, and another interrupts meanwhile.
- *  P9. The step of a draft only appends to the timeline of its stem, and moves the end. */
+ *  P9. The step of a draft only appends to the timeline of its stem, and moves the end.
+ * P10. Many strikes have a sequel, which meets what the strike has left behind: its machine reboots,
+ *      the array loses its cache, or an order is given, often the same one again. A write that fails
+ *      always has one.
+ * P11. Some nodes of a cluster stay down for longer than the oracles let the others wait for them. */
 #ifndef ORRERY_TESTBED_PLAN_H
 #define ORRERY_TESTBED_PLAN_H
 
@@ -21,6 +25,7 @@
 #include "testbed/language/yaml/name_range.h"
 
 #define PLAN_FAULTS_MAX 64U
+#define PLAN_SEED_MAX   999999U
 
 struct plan_rules {
     uint64_t seed;
@@ -35,6 +40,7 @@ struct plan_rules {
 struct plan {
     uint32_t seed;
     struct world_picks picks;
+    sim_time window_ns;             /* the end of its episode */
     sim_time changed_at, healed_at; /* when its last step begins, and when all faults are over */
     bool has_strike;                /* that step is a fault at its draft's point */
     uint32_t count;

@@ -2,6 +2,8 @@
 
 #include "sim/assert.h"
 #include "sim/recording/recorder.h"
+#include "testbed/fuzz/plans/episode.h"
+#include "testbed/fuzz/plans/hard_settings.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -9,18 +11,19 @@
 
 #define BUCKETS 1024U
 /* A round has more lanes than the one before, to learn early and then keep many processors busy. */
-#define LANES_MAX         8U
-#define RANDOM_PLANS      60U /* of a lane */
+#define LANES_MAX         4U
+#define RANDOM_PLANS      48U /* of a lane */
 #define FIRST_RANDOM      24U
-#define RANDOM_GROUP_MAX  20U
-#define STRIKES_MAX       48U /* of a group */
+#define RANDOM_GROUP_MAX  12U
+#define STRIKES_MAX       32U /* of a group */
 #define STRIKES_MIN       4U
 #define STRIKES_IN_A_PLAN 3U
 
-/* A kind of point during a kind of order. */
+/* A kind of point during a kind of order; or the family of all kinds with one call and function. */
 struct kind {
     struct kind *next;
     const struct point *like;
+    struct kind *family;
     uint32_t tries[BLOWS], stems[BLOWS], all_tries;
     bool needs_no_fault;
     /* While one scout is heard: how many of its points are of this kind, and one of them for each blow. */
@@ -32,6 +35,7 @@ struct candidate {
     struct kind *kind;
     enum blow blow;
     uint64_t rank;  /* the lower, the sooner */
+    uint32_t luck;  /* a factor of the rank */
     uint32_t order; /* breaks ties */
     sim_time at;
 };
@@ -44,9 +48,10 @@ struct drafts {
 struct schedule {
     const struct plan_rules *rules;
     const struct worlds *worlds;
-    struct arena arena; /* of the epoch */
-    uint64_t next;      /* the first number that no round has had */
-    uint32_t rounds;    /* of the epoch */
+    struct arena arena;      /* of the epoch */
+    uint64_t next;           /* the first number that no round has had */
+    uint32_t rounds;         /* of the epoch */
+    uint32_t scouted, drawn; /* worlds of scouts and of random plans in the epoch */
     struct drafts round, coming;
     struct kind *kinds[BUCKETS];
 };
@@ -83,7 +88,7 @@ static struct draft *add(struct schedule *s, struct draft draft)
 
 /* ---- strikes ---- */
 
-static struct kind *kind_of(struct schedule *s, const struct point *point)
+static struct kind *find_kind(struct schedule *s, const struct point *point)
 {
     struct kind **link = &s->kinds[(recorder_name_hash(point->kind) + point->during) % BUCKETS];
     while (*link != NULL &&
@@ -96,6 +101,25 @@ static struct kind *kind_of(struct schedule *s, const struct point *point)
         (*link)->like = memcpy(arena_alloc(&s->arena, sizeof *point), point, sizeof *point);
     }
     return *link;
+}
+
+static struct kind *kind_of(struct schedule *s, const struct point *point)
+{
+    struct kind *kind = find_kind(s, point);
+    if (kind->family == NULL) {
+        struct point like = *point;
+        char *task = strstr(like.kind, ", task: ");
+        *(task != NULL ? task : strchr(like.kind, 0)) = '\0';
+        like.during = UINT32_MAX;
+        kind->family = find_kind(s, &like);
+    }
+    return kind;
+}
+
+/* As the scenario has it, or with an encore. */
+static bool has_no_fault(const struct draft *draft)
+{
+    return draft->step != DRAFT_FAULTS && draft->step != DRAFT_STRIKE;
 }
 
 /* How long a blow waits for its turn; 0 if the call cannot have it. What is written for good, or
@@ -139,9 +163,13 @@ static uint32_t patience_of(enum call_name name, enum blow blow)
 static uint64_t rank_of(const struct kind *kind, enum blow blow, const struct point *point,
                         bool after_fault)
 {
+    bool is_routine = point->calls >= POINT_ROUTINE_CALLS;
+    /* The calls of one kind in an order are as many steps of it. */
+    uint64_t steps = point->during != 0 && !is_routine ? MAX(MIN(point->calls, 3), 1) : 1;
     uint64_t rank = patience_of(point->name, blow);
-    rank *= (1 + (3 * (uint64_t)kind->tries[blow])) * (2 + kind->all_tries);
-    rank *= point->is_routine ? 2 : 1;
+    rank *= (6 + (18 * (uint64_t)kind->tries[blow] / steps)) * (2 + (kind->all_tries / steps));
+    rank *= 8 + (uint64_t)kind->family->tries[blow];
+    rank *= is_routine ? 2 : 1;
     return rank * (after_fault && kind->needs_no_fault ? 4 : 1);
 }
 
@@ -173,7 +201,7 @@ static uint32_t list_candidates(struct schedule *s, const struct draft *scout,
     uint64_t draws = 0;
     for (uint32_t i = 0; i < count; i++) {
         struct kind *kind = kind_of(s, &points[i]);
-        kind->needs_no_fault |= scout->stem == NULL;
+        kind->needs_no_fault |= has_no_fault(scout);
         kind->point_count = kind->heard_in == scout->number ? kind->point_count + 1 : 1;
         kind->heard_in = scout->number;
         for (enum blow blow = 0; blow < BLOWS; blow++) {
@@ -189,8 +217,7 @@ static uint32_t list_candidates(struct schedule *s, const struct draft *scout,
     for (struct candidate *each = out; each < out + listed; each++) {
         const struct point *point = &points[each->kind->points[each->blow]];
         each->at = point->at;
-        each->rank = rank_of(each->kind, each->blow, point, scout->stem != NULL) *
-                     (16 + draw(s, "fuzz.point", scout->number, draws++) % 16);
+        each->luck = 16 + (uint32_t)(draw(s, "fuzz.point", scout->number, draws++) % 24);
     }
     return listed;
 }
@@ -231,11 +258,31 @@ static uint32_t scouts_wanted(const struct schedule *s, const struct draft *scou
     if (strikes_of(scout) + 2 > s->rules->faults_max) {
         return 0;
     }
-    if (scout->stem == NULL) {
-        return 2 + ((STRIKES_MAX - MIN(untried, STRIKES_MAX)) / 4);
+    if (has_no_fault(scout)) {
+        return 1 + ((STRIKES_MAX - MIN(untried, STRIKES_MAX)) / 8);
     }
     return strikes_of(scout) + 1 < STRIKES_IN_A_PLAN && untried > 0 &&
            draw(s, "fuzz.deeper", scout->number, 0) % 2 == 0;
+}
+
+/* Brings the most urgent to the front. Each counts as tried before the next is chosen. */
+static void choose_blows(struct candidate *candidates, uint32_t count, uint32_t wanted,
+                         const struct point *points, bool after_fault)
+{
+    for (struct candidate *place = candidates; place < candidates + wanted; place++) {
+        struct candidate *best = place;
+        for (struct candidate *each = place; each < candidates + count; each++) {
+            const struct point *point = &points[each->kind->points[each->blow]];
+            each->rank = rank_of(each->kind, each->blow, point, after_fault) * each->luck;
+            best = by_rank(each, best) < 0 ? each : best;
+        }
+        const struct candidate chosen = *best;
+        *best = *place;
+        *place = chosen;
+        chosen.kind->tries[chosen.blow]++;
+        chosen.kind->all_tries++;
+        chosen.kind->family->tries[chosen.blow]++;
+    }
 }
 
 static void deal(struct schedule *s, const struct draft *scout, const struct point *points,
@@ -245,18 +292,17 @@ static void deal(struct schedule *s, const struct draft *scout, const struct poi
     uint32_t untried = 0;
     for (const struct candidate *each = candidates; each < candidates + count; each++) {
         untried += each->kind->tries[each->blow] == 0 &&
-                   (scout->stem == NULL || !each->kind->needs_no_fault);
+                   (has_no_fault(scout) || !each->kind->needs_no_fault);
     }
     uint32_t wanted =
-        scout->stem == NULL ? STRIKES_MAX : MAX(MIN(untried, STRIKES_MAX / 2), STRIKES_MIN);
-    qsort(candidates, count, sizeof *candidates, by_rank);
-    count = MIN(count, wanted);
+        has_no_fault(scout) ? STRIKES_MAX : MAX(MIN(untried, STRIKES_MAX / 2), STRIKES_MIN);
+    wanted = MIN(count, wanted);
+    choose_blows(candidates, count, wanted, points, !has_no_fault(scout));
+    count = wanted;
     qsort(candidates, count, sizeof *candidates, by_time);
     for (uint32_t i = 0; i < count; i++) {
         struct kind *kind = candidates[i].kind;
         enum blow blow = candidates[i].blow;
-        kind->tries[blow]++;
-        kind->all_tries++;
         group[i] = add(s, (struct draft){.stem = scout,
                                          .step = DRAFT_STRIKE,
                                          .from = candidates[i].at,
@@ -284,20 +330,56 @@ void schedule_hear(struct schedule *schedule, const struct draft *scout, const c
 
 /* ---- rounds ---- */
 
-/* The later half of a group leaves more and more of the run's beginning alone. Early groups are
+/* The world after `*count` others of its sort, with its encore if it has one. Their seeds follow each
+ * other (E1). The last step has no number yet. */
+static struct draft next_world(struct schedule *s, const char *sort, uint32_t *count,
+                               struct episode *episode)
+{
+    uint64_t first = draw(s, sort, (s->next - 1) / SCHEDULE_EPOCH, 0) % (PLAN_SEED_MAX / 4);
+    uint32_t seed = (uint32_t)(first * HARD_SETTINGS_ROUND) + ++*count;
+    uint64_t number = s->next + s->coming.count;
+    *episode = episode_of(s->rules, seed);
+    const struct draft world = {
+        .step = DRAFT_WORLD, .number = number, .seed = seed, .from = episode->begin};
+    return !episode->has_encore ? world
+                                : (struct draft){.stem = new_draft(s, world),
+                                                 .step = DRAFT_ENCORE,
+                                                 .number = number,
+                                                 .from = episode->begin};
+}
+
+/* One for each sort of world: an episode, an encore, and the whole scenario. */
+static void add_scouts(struct schedule *s)
+{
+    for (uint32_t i = 0; i < HARD_SETTINGS_ROUND; i++) {
+        struct episode episode;
+        struct draft scout = next_world(s, "fuzz.scouted", &s->scouted, &episode);
+        if (s->next == 1 && i == 0) {
+            add(s, (struct draft){.step = DRAFT_AS_WRITTEN, .scouts = true});
+        }
+        scout.scouts = true;
+        /* The whole scenario is dear, and gets every second turn. */
+        if (hard_settings_apply(s->scouted) || s->scouted % (2 * HARD_SETTINGS_ROUND) == 0) {
+            add(s, scout);
+        }
+    }
+}
+
+/* The later half of a group leaves more and more of the episode's beginning alone. Early groups are
  * small, so that a short campaign sees many worlds. */
 static void add_random_plans(struct schedule *s, uint32_t count, bool scouts)
 {
     while (count > 0) {
         uint64_t number = s->next + s->coming.count;
-        uint64_t least = s->worlds->range_count > 0 ? 1 : 4;
+        uint64_t least = s->worlds->range_count > 0 ? 2 : 4;
         uint32_t size =
-            (uint32_t)MIN(MIN(number < 64 ? least : number / 10, RANDOM_GROUP_MAX), count);
-        const struct draft *world =
-            new_draft(s, (struct draft){.step = DRAFT_WORLD, .number = number});
+            (uint32_t)MIN(MIN(number < 64 ? least : number / 12, RANDOM_GROUP_MAX), count);
+        struct episode episode;
+        const struct draft *world = new_draft(s, next_world(s, "fuzz.drawn", &s->drawn, &episode));
+        sim_time step = (episode.end - episode.begin) / size;
         count -= size;
         for (uint32_t i = 0; i < size; i++) {
-            sim_time from = i > size / 2 ? s->rules->window_ns / size * (i - (size / 2)) : 0;
+            sim_time from = episode.begin + (i > size / 2 ? step * (i - (size / 2)) : 0);
             add(s, (struct draft){.stem = world,
                                   .step = DRAFT_FAULTS,
                                   .from = from,
@@ -312,7 +394,7 @@ static void begin_epoch(struct schedule *s)
     arena_init(&s->arena);
     memset((void *)s->kinds, 0, sizeof s->kinds);
     s->coming.count = 0;
-    s->rounds = 0;
+    s->rounds = s->scouted = s->drawn = 0;
 }
 
 const struct draft *const *schedule_round(struct schedule *schedule, uint32_t *count)
@@ -323,12 +405,11 @@ const struct draft *const *schedule_round(struct schedule *schedule, uint32_t *c
     if (left == SCHEDULE_EPOCH) {
         begin_epoch(s);
     }
-    for (uint32_t lane = 0; lane < MIN(1 + (s->rounds / 2), LANES_MAX); lane++) {
+    for (uint32_t lane = 0; lane < MIN(1 + (s->rounds / 3), LANES_MAX); lane++) {
         add_random_plans(s, s->rounds < 2 ? FIRST_RANDOM : RANDOM_PLANS,
                          scouts && s->rules->faults_max > 1);
         if (scouts) {
-            add(s, (struct draft){.step = s->next == 1 ? DRAFT_AS_WRITTEN : DRAFT_WORLD,
-                                  .scouts = true});
+            add_scouts(s);
         }
     }
     const struct drafts spare = s->round;

@@ -7,7 +7,7 @@
  *  S1. A plan depends only on its number and on the scouts before it. So every shard runs all scouts,
  *      and the plans are the same however they are divided among shards, nights and jobs.
  *  S2. Each scout's group gets the blows that have been tried least at each kind of point, those at
- *      rare calls and at writes first.
+ *      rare calls and at writes first. Blows at other kinds in the same function count a little.
  *  S3. After SCHEDULE_EPOCH plans all is forgotten and tried anew, in other worlds. That bounds the
  *      scouts which a resumed campaign has to run again. */
 #ifndef ORRERY_TESTBED_SCHEDULE_H

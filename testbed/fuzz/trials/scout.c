@@ -10,9 +10,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define SAMPLES       3U
+#define SAMPLES       4U /* the first, the second, a random one and the last */
 #define SAMPLINGS_MAX 8192U
-#define ROUTINE_CALLS 16U
 #define TEXT_MAX      48U
 
 /* The calls of one site during one kind of order. */
@@ -30,7 +29,7 @@ struct scout {
     struct world *world;
     sim_time from, until;
     bool knows_order;
-    uint32_t during;
+    uint32_t order, during;
     struct sampling *first, **last;
     uint32_t sampling_count;
 };
@@ -46,7 +45,7 @@ static uint32_t latest_order(const struct scout *scout)
     const struct scenario *scenario = scout->world->scenario;
     const struct judge *judge = run_judge(scout->run);
     sim_time latest = -1;
-    uint32_t kind = 0;
+    uint32_t order = SIM_NONE;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const char *how = NULL;
         sim_time start = judge_action_start(judge, i);
@@ -54,10 +53,10 @@ static uint32_t latest_order(const struct scout *scout)
             scenario->timeline[i].kind != SCENARIO_FAULT &&
             !action_of(&scenario->timeline[i])->is_traffic) {
             latest = start;
-            kind = scenario->timeline[i].kind;
+            order = i;
         }
     }
-    return kind;
+    return order;
 }
 
 /* A text that would need escapes is left out, and the point is counted among more calls. */
@@ -132,7 +131,9 @@ static void on_call(void *context, struct call_site *site, uint32_t peer_ip4)
         return;
     }
     if (!scout->knows_order) {
-        scout->during = latest_order(scout);
+        scout->order = latest_order(scout);
+        scout->during =
+            scout->order != SIM_NONE ? scout->world->scenario->timeline[scout->order].kind : 0;
         scout->knows_order = true;
     }
     struct sampling *sampling = sampling_of(scout, site);
@@ -141,13 +142,19 @@ static void on_call(void *context, struct call_site *site, uint32_t peer_ip4)
     }
     uint64_t count = ++sampling->count;
     if (count > SAMPLES &&
-        chance_identifier((struct chance){(uint64_t)now}, count) % (count - SAMPLES + 1) != 0) {
+        chance_identifier((struct chance){(uint64_t)now}, count) % (count - SAMPLES + 2) == 0) {
+        sampling->points[SAMPLES - 2] = sampling->points[SAMPLES - 1];
+    }
+    /* Of routine that no order bounds, the last call would always be one at the very end. */
+    if (count > POINT_ROUTINE_CALLS && scout->during == 0 &&
+        chance_identifier((struct chance){(uint64_t)now + 1}, count) % (count / 2) != 0) {
         return;
     }
     struct point point = sampling->points[0];
     point.peer = peer_of(scout->world, site->call.machine, peer_ip4);
     point.nth = call_census_count(run_calls(scout->run), &sampling->pattern);
     point.at = now;
+    point.order = scout->order;
     sampling->points[MIN(count, SAMPLES) - 1] = point;
 }
 
@@ -170,7 +177,7 @@ size_t scout_finish(struct scout *scout, FILE *out)
     size_t count = 0;
     for (struct sampling *each = scout->first; each != NULL; each = each->next) {
         for (uint64_t i = 0; i < MIN(each->count, SAMPLES); i++, count++) {
-            each->points[i].is_routine = each->count >= ROUTINE_CALLS;
+            each->points[i].calls = (uint32_t)MIN(each->count, POINT_ROUTINE_CALLS);
             fwrite(&each->points[i], sizeof each->points[i], 1, out);
         }
     }

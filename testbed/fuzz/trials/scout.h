@@ -1,6 +1,6 @@
 /* testbed/fuzz/trials/scout.h - lists points of one run, a few of each kind. It changes nothing in the run.
  *
- * Of each kind on each machine it keeps the first two calls and a random later one. It does so anew
+ * Of each kind on each machine it keeps the first two calls, a random one and the last. It does so anew
  * for each kind of order that is under way, because a guest's write is another matter while its disk
  * moves. */
 #ifndef ORRERY_TESTBED_SCOUT_H

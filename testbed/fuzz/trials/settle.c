@@ -10,13 +10,13 @@
 #define LOOK_NS  (INT64_C(331) * SIM_MS)
 #define QUIET_NS (3 * SIM_S)
 
-/* With a guest's request, or with what is left of a migration. */
+/* With a guest's request, or with what is left of a migration: all that the oracle `leaks` would count. */
 static bool a_node_is_busy(const struct world *world)
 {
     for (uint32_t i = 0; i < world->scenario->node_count; i++) {
         const struct world_machine *node = &world->nodes[i];
         if (node->vm_host.disks.first != NULL || node->vm_host.disks.taken != NULL ||
-            rt_streams_open_on(node->side, MIGRATION_PORT) > 1 ||
+            rt_streams_open_on(node->side, MIGRATION_PORT) > 1 || world_pages_held(node) > 0 ||
             (node->migration != NULL && migration_service_active(node->migration) > 0)) {
             return true;
         }

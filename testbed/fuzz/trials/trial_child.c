@@ -142,12 +142,12 @@ static void go(struct run *run, void *context)
     const struct plan_rules *rules = play->child->batch->plans->rules;
     const struct draft *draft = play->draft;
     if (draft->scouts) {
-        sim_time until = play->plan.healed_at + (play->plan.count > 0 ? SCOUTED_NS : 0);
+        sim_time until = play->plan.healed_at + SCOUTED_NS;
         play->scout = scout_new(run, play->plan.changed_at, until);
     }
     if (rules->ends_early && !play->child->runs_to_end && draft->number % WHOLE_RUNS_EVERY != 0) {
         play->ended_early =
-            settle_run(run, play->child->observer, MAX(rules->window_ns, draft->from));
+            settle_run(run, play->child->observer, MAX(play->plan.window_ns, draft->from));
     } else {
         (void)run_go(run, SIM_NEVER);
     }

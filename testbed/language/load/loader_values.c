@@ -68,13 +68,15 @@ static void fill_choice(struct loader *loader, const struct schema_key *key,
                         const struct yaml_node *node, int *out)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES], expected[256];
-    struct nearest_word nearest;
-    nearest_word_init(&nearest, node->text);
     for (const struct schema_choice *choice = key->choices; choice->word != NULL; choice++) {
         if (spells(node->text, choice->word)) {
             *out = choice->value;
             return;
         }
+    }
+    struct nearest_word nearest;
+    nearest_word_init(&nearest, node->text);
+    for (const struct schema_choice *choice = key->choices; choice->word != NULL; choice++) {
         nearest_word_offer(&nearest, choice->word);
     }
     /* "amd/genoa" is spelt most like amd/zen, but amd/zen4 is described as Genoa. */

@@ -228,6 +228,9 @@ void workload_rules_apply(struct scenario *scenario, struct scenario_vm *vm,
     for (uint32_t i = 0; i < guest->writer_count; i++) {
         phase_rules_apply(scenario, guest, &guest->writers[i].phases, diagnostics);
     }
+    for (uint32_t i = 0; i < guest->io_count; i++) {
+        phase_rules_apply(scenario, guest, &guest->io[i].phases, diagnostics);
+    }
     guest->all_writers = guest->writers;
     guest->all_writer_count = guest->writer_count;
     if (!given(vm->memory_bytes)) {

@@ -229,6 +229,26 @@ const struct schema_map schema_vm_disk = {
         .meaning = "Where on the disk it begins, in whole pages."                                  \
     }
 
+static const struct schema_key io_phase_keys[] = {
+    SCHEMA_PHASE_TIMES,
+    {.name = "rate",
+     AT(scenario_phase, value),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_FREQUENCY,
+     .min = 1,
+     .max = INT64_C(3600000000000),
+     .required = true,
+     .meaning = "Request rate during the phase."},
+};
+
+static const struct schema_map io_phase_map = {
+    .name = "guest.io.phases",
+    .bytes = sizeof(struct scenario_phase),
+    KEYS(io_phase_keys),
+    .meaning =
+        "A time with another request rate. Where phases overlap, the last in the list applies.",
+};
+
 static const struct schema_key io_keys[] = {
     WHICH_DISK(scenario_io),
     {.name = "size",
@@ -293,6 +313,12 @@ static const struct schema_key io_keys[] = {
      .derived = "1",
      .after = "rate",
      .meaning = "So many requests are due at once. The `rate` stays their mean."},
+    {.name = "phases",
+     LIST_AT(scenario_io, phases.items, phases.count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &io_phase_map,
+     .after = "rate",
+     .meaning = "Times with another request rate."},
     {.name = "flush-every",
      AT(scenario_io, flush_every),
      .type = SCHEMA_QUANTITY,

@@ -513,7 +513,7 @@ struct yaml_node *yaml_tree_get(const struct yaml_node *mapping, const char *key
         return NULL;
     }
     for (struct yaml_node *child = mapping->first_child; child != NULL; child = child->next) {
-        if (strcmp(child->key, key) == 0) {
+        if (child->key[0] == key[0] && strcmp(child->key, key) == 0) {
             return child;
         }
     }

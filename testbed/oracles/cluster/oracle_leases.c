@@ -5,6 +5,7 @@
 #include "testbed/oracles/trackers/clusters.h"
 
 #include "testbed/language/run_records.h"
+#include "testbed/language/scenario_timeline.h"
 #include "words/power_state.h"
 
 #include <string.h>
@@ -15,6 +16,7 @@ struct tenure {
     sim_time held_until;   /* at least */
     sim_time expired_at, thawed_at;
     bool holds, frozen;
+    bool may_be_stuck; /* a fault has held up its calls */
     struct cluster_origin origin;
 };
 
@@ -65,11 +67,11 @@ static void take_member(void *context, const struct record *record)
     }
 }
 
-/* A node that runs notices the end of its lease within a heartbeat. */
+/* A node that runs notices the end of its lease within a heartbeat, unless a call holds it up. */
 static void look_at_holder(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
     struct tenure *tenure = (struct tenure *)oracle->state + node;
-    if (tenure->holds && !tenure->frozen &&
+    if (tenure->holds && !tenure->frozen && !tenure->may_be_stuck &&
         now > tenure->thawed_at + tenure->origin.cluster->heartbeat.interval_ns) {
         tenure->held_until = now - tenure->origin.cluster->heartbeat.interval_ns;
         compare(oracle, &tenure->origin, node, now);
@@ -89,6 +91,22 @@ static void take_machine(void *context, const struct record *record)
     }
 }
 
+static void take_fault(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct fault_starts_fields *said = record_fields(record);
+    uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
+    if (item == SIM_NONE || (said->kind != FAULT_CALL_HANGS && said->kind != FAULT_STORE_LATENCY)) {
+        return;
+    }
+    const struct scenario_parts *machines = &oracle->scenario->timeline[item].action.fault.machines;
+    for (uint32_t i = 0; i < machines->count; i++) {
+        if (machines->items[i].kind == SCENARIO_NODE) {
+            ((struct tenure *)oracle->state)[machines->items[i].index].may_be_stuck = true;
+        }
+    }
+}
+
 static void finish(struct oracle_run *oracle, sim_time now)
 {
     for (uint32_t node = 0; node < oracle->scenario->node_count; node++) {
@@ -105,6 +123,7 @@ static const struct reading readings[] = {
     READS(members_record_kinds[CLUSTER_QUORUM], take_quorum),
     READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(run_record_kinds[RUN_FAULT_STARTS], take_fault),
     {0},
 };
 

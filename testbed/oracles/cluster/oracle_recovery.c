@@ -325,7 +325,8 @@ static const struct reading readings[] = {
 const struct oracle_row recovery_oracle = {
     .name = "recovery",
     .meaning = "a healthy cluster runs each of its VMs within 20 s (2 min more with an array, plus "
-               "mount and boot time), or says what the VM waits for",
+               "mount and boot time), or says what the VM waits for; in the end it is whole again, "
+               "and waits for no node that is down",
     .readings = readings,
     .open = open_state,
     .waits = waits,

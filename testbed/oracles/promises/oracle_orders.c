@@ -4,6 +4,7 @@
  * has moved. A success needs its evidence between the order's start and its end. What has to hold
  * afterwards is judged in standing_orders.c. */
 #include "cluster/disks/disks_records.h"
+#include "cluster/groups/groups_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
 #include "testbed/language/action.h"
@@ -14,6 +15,7 @@
 #include "testbed/oracles/trackers/damage.h"
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/order_terms.h"
+#include "testbed/oracles/trackers/touches.h"
 #include "vm/vm_records.h"
 #include "words/power_state.h"
 
@@ -36,13 +38,17 @@ struct order {
     uint32_t item, vm;
     uint32_t evidence;
     sim_time started_at;
-    int64_t cut; /* the first since then */
+    sim_time stirred_at, touched_at; /* before that: the last order at all, and trouble of its VM */
+    int64_t cut;                     /* the first since then */
 };
 
 struct state {
     struct order *orders;
-    sim_time progress_at;
+    sim_time progress_at, own_move_at;
     bool is_tampered;            /* files come from outside, or an administrator has changed them */
+    const struct order *blaming; /* the first that blamed a trouble which was not there */
+    const char *excuse;
+    sim_time blamed_at;
     const struct order *overdue; /* at the end */
     sim_time due_at;
 };
@@ -166,14 +172,53 @@ static const char *lack_of(enum evidence evidence)
                                     : "no node was switched off";
 }
 
-/* An order that had the world to itself blames no damage, unless something can have done that. */
+static bool has_any(const char *text, const char *const *parts)
+{
+    while (*parts != NULL && strstr(text, *parts) == NULL) {
+        parts++;
+    }
+    return *parts != NULL;
+}
+
+/* Whether its reason is one that only a fault or another order can give, and both are long over. A
+ * cluster's own moves are such orders, and so is the start of the run. */
+static bool blames_what_is_over(const struct oracle_run *oracle, const struct order *order,
+                                const char *how)
+{
+    static const char *const faults[] = {"not answer in time",
+                                         "the deadline passed",
+                                         "connection was reset",
+                                         "medium failed",
+                                         "refused the connection",
+                                         "are not valid",
+                                         NULL};
+    static const char *const orders[] = {"is being", "VM is migrating", "already on its way",
+                                         "another migration", NULL};
+    const struct state *state = oracle->state;
+    sim_time since = order->started_at - TOUCHES_ECHO_NS;
+    bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
+                   state->own_move_at < since && touches_count(oracle) == 0 &&
+                   oracle->scenario->software_count == 0;
+    return is_calm && !order_terms_is_success(how) &&
+           (has_any(how, faults) ||
+            (calm_later(order->stirred_at, 0) < since && has_any(how, orders)));
+}
+
+/* An order that had the world to itself blames no damage, unless something can have done that, and no
+ * trouble that is long over. */
 static void judge_excuse(struct oracle_run *oracle, const struct order *order,
                          const struct record *end)
 {
-    const struct state *state = oracle->state;
+    struct state *state = oracle->state;
     const struct calm *calm = calm_of(oracle);
     bool was_alone = calm_has_healed(calm) && calm->orders == 1 &&
                      calm_later(calm->disturbed_at, calm->ordered_at) <= order->started_at;
+    if (was_alone && state->blaming == NULL && !state->is_tampered && !damage_on_any_disk(oracle) &&
+        !damage_in_any_flow(oracle) && blames_what_is_over(oracle, order, end->text)) {
+        state->blaming = order;
+        state->excuse = arena_copy(oracle->arena, end->text, strlen(end->text));
+        state->blamed_at = end->time;
+    }
     if (was_alone && !state->is_tampered && !damage_on_any_disk(oracle) &&
         !damage_in_any_flow(oracle) && strncmp(end->text, "failed", strlen("failed")) == 0 &&
         strstr(end->text, " damaged") != NULL) {
@@ -196,6 +241,8 @@ static void take_start(void *context, const struct record *record)
     *order = (struct order){state->orders, item, order_terms_vm(&oracle->scenario->timeline[item]),
                             .started_at = record->time};
     order->evidence = order->vm != SIM_NONE && instances_running(oracle, order->vm) ? WAS_ON : 0;
+    order->stirred_at = calm_of(oracle)->ordered_at;
+    order->touched_at = order->vm != SIM_NONE ? touches_last(oracle, order->vm) : CALM_LONG_AGO;
     state->orders = order;
     state->is_tampered |=
         order_terms_is(item_of(oracle, order), "put-file delete-file rename-file") ||
@@ -231,6 +278,12 @@ static void take_progress(void *context, const struct record *record)
     ((struct state *)oracle->state)->progress_at = record->time;
 }
 
+static void take_own_move(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    ((struct state *)oracle->state)->own_move_at = record->time;
+}
+
 static sim_time time_for(const struct oracle_run *oracle, const struct order *order)
 {
     const struct scenario *scenario = oracle->scenario;
@@ -249,12 +302,30 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
     return waits + order_terms_time(item) + calm_time_to_copy(scenario, order->vm, rate_bps);
 }
 
+/* Without `live-merge`, the deletion of a snapshot lasts until the VM is off. */
+static bool waits_for_power_off(const struct oracle_run *oracle, const struct order *order)
+{
+    return order_terms_is(item_of(oracle, order), "delete-snapshot") && order->vm != SIM_NONE &&
+           !oracle->scenario->vms[order->vm].snapshots.live_merge &&
+           instances_of(oracle, order->vm)->count > 0;
+}
+
+/* The oldest order under way that has to end, or NULL. */
+static const struct order *oldest_owed(const struct oracle_run *oracle)
+{
+    const struct order *oldest = NULL;
+    for (const struct order *o = first_order(oracle); o != NULL; o = o->next) {
+        oldest = waits_for_power_off(oracle, o) ? oldest : o;
+    }
+    return oldest;
+}
+
 /* When the orders under way are overdue. One may wait for another, so their times add up. */
 static sim_time due_at(const struct oracle_run *oracle)
 {
     const struct state *state = oracle->state;
     const struct calm *calm = calm_of(oracle);
-    if (state->orders == NULL || !calm_has_healed(calm)) {
+    if (oldest_owed(oracle) == NULL || !calm_has_healed(calm)) {
         return SIM_NEVER;
     }
     sim_time due =
@@ -277,9 +348,7 @@ static void take_totals(void *context, const struct record *record)
     struct state *state = oracle->state;
     if (!calm_of(oracle)->is_over && due_at(oracle) < record->time) {
         state->due_at = due_at(oracle);
-        for (const struct order *o = state->orders; o != NULL; o = o->next) {
-            state->overdue = o; /* the oldest */
-        }
+        state->overdue = oldest_owed(oracle);
     }
 }
 
@@ -287,6 +356,12 @@ static void finish(struct oracle_run *oracle, sim_time now)
 {
     const struct state *state = oracle->state;
     (void)now;
+    if (state->blaming != NULL && !calm_of(oracle)->is_overloaded) {
+        const struct scenario_item *item = item_of(oracle, state->blaming);
+        oracle_check(oracle, state->blamed_at, false,
+                     "the %s '%s' met trouble, although there was none: %s", action_of(item)->word,
+                     item->name, state->excuse);
+    }
     if (state->overdue != NULL && !calm_of(oracle)->is_overloaded) {
         const struct scenario_item *item = item_of(oracle, state->overdue);
         oracle_check(oracle, state->due_at, false,
@@ -299,6 +374,7 @@ static void *open_state(struct oracle_run *oracle)
 {
     const struct scenario *scenario = oracle->scenario;
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
+    state->own_move_at = CALM_LONG_AGO;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->is_tampered |= scenario->vms[i].from.source != NULL;
     }
@@ -320,6 +396,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(migration_record_kinds[MIGRATION_ROUND], take_progress),
     READS(disks_record_kinds[DISKS_ROUND], take_progress),
+    READS(groups_record_kinds[GROUPS_MOVES], take_own_move),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},
 };

@@ -81,7 +81,7 @@ static sim_time owed_since(const struct oracle_run *oracle, const struct instanc
     const struct calm *calm = calm_of(oracle);
     bool says_it_sends =
         sender->is_known && sends(sender->state) && !may_need_help(oracle, instance->vm, sender);
-    if (!says_it_sends || !calm_has_healed(calm) || calm->orders > 0 || touches_anything(oracle) ||
+    if (!says_it_sends || !calm_has_healed(calm) || calm->orders > 0 || touches_count(oracle) > 0 ||
         touches_last(oracle, instance->vm) == SIM_NEVER || damage_on_any_disk(oracle)) {
         return SIM_NEVER;
     }

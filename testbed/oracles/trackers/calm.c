@@ -17,7 +17,8 @@
 #define PATIENCE_NS       (45 * SIM_S)
 #define ARRAY_PATIENCE_NS (150 * SIM_S) /* initiators log in again, and old requests time out */
 #define SLOW_DISK_BPS     INT64_C(80000000)
-#define BUSY_DISK_NS      (30 * SIM_S)
+#define BUSY_NS           (30 * SIM_S)
+#define LONG_QUEUES_PER_S 10 /* a queue is long if it takes 100 ms */
 
 struct stopped {
     struct stopped *next;
@@ -66,6 +67,11 @@ bool calm_is_lasting_fault(const struct scenario_item *item)
         lasts |= fault->value[kind] != QUANTITY_ABSENT && !fault_kind_is(kind, FAULT_OF_POWER);
     }
     return lasts;
+}
+
+bool calm_is_disturbing_loss(const struct record *frame_lost)
+{
+    return record_says(frame_lost, NIC_UNBOUND_TEXT) || record_says(frame_lost, NET_LOST_IN_QUEUE);
 }
 
 sim_time calm_patience(const struct scenario *scenario)
@@ -179,12 +185,19 @@ static void take_frame_lost(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
     struct state *state = oracle->state;
-    if (record_says(record, NIC_UNBOUND_TEXT)) {
+    if (calm_is_disturbing_loss(record)) {
         state->calm.disturbed_at = record->time;
     }
 }
 
-/* Nine tenths of its rate, for a whole second. */
+/* Long enough for requests to time out, and for a twentieth of the run. */
+static bool is_long(sim_time busy_ns, sim_time run_ns)
+{
+    return busy_ns >= calm_later(BUSY_NS, run_ns / 20);
+}
+
+/* Nine tenths of its rate for a whole second. That alone harms nobody: what is dropped disturbs the
+ * world at that time (C1). But frames may also wait for long, in a queue or behind other classes. */
 static void take_link_totals(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -196,16 +209,20 @@ static void take_link_totals(void *context, const struct record *record)
                            ? scenario->networks[scenario->links[wire.index].network].rate_bps
                        : wire.kind == SCENARIO_LINE ? scenario->lines[wire.index].rate_bps
                                                     : INT64_MAX;
-    state->calm.is_overloaded |= said->busiest_second * 8 >= rate_bps / 10 * 9;
+    bool has_classes = wire.kind == SCENARIO_LINK &&
+                       scenario->networks[scenario->links[wire.index].network].qos.source != NULL;
+    state->calm.is_overloaded |=
+        said->busiest_second * 8 >= rate_bps / 10 * 9 &&
+        (has_classes || said->queue_peak * 8 >= rate_bps / LONG_QUEUES_PER_S ||
+         is_long(said->busy, record->time));
 }
 
-/* Long enough for requests to time out, and for a twentieth of the run. */
 static void take_disk_totals(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
     const struct disk_totals_fields *said = record_fields(record);
     struct state *state = oracle->state;
-    state->calm.is_overloaded |= said->busy >= calm_later(BUSY_DISK_NS, record->time / 20);
+    state->calm.is_overloaded |= is_long(said->busy, record->time);
 }
 
 static void take_node_totals(void *context, const struct record *record)

@@ -4,9 +4,9 @@
  * if the world has had time to settle by then.
  *
  *  C1. The world is *disturbed* whenever a fault starts or stops, a machine other than a VM loses power
- *      or gets it, any machine freezes or thaws, or an unbound NIC loses a frame.
+ *      or gets it, any machine freezes or thaws, or an unbound NIC or a full queue loses a frame.
  *  C2. It has *healed* when no fault acts and every such machine runs.
- *  C3. Hardware that was busy to its limit explains any delay, and all that follows from a time-out.
+ *  C3. Hardware that was busy to its limit for long, or had a long queue, explains any delay, and all that follows from a time-out.
  *      That is known only when the run is over. */
 #ifndef ORRERY_TESTBED_CALM_H
 #define ORRERY_TESTBED_CALM_H
@@ -29,6 +29,8 @@ bool calm_has_healed(const struct calm *calm);
 bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machine);
 /* Whether the item is a fault that acts until it is stopped. Machines tell of their own power. */
 bool calm_is_lasting_fault(const struct scenario_item *item);
+/* C1, of a net.frame_lost. */
+bool calm_is_disturbing_loss(const struct record *frame_lost);
 /* How long node software may take to settle: 45 s, or 150 s with an array. */
 sim_time calm_patience(const struct scenario *scenario);
 /* Ample time to copy a VM's memory and disks, or those of all VMs, at `rate_bps` at most. */

@@ -5,7 +5,6 @@
 #include "cluster/replica/replica_records.h"
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
-#include "nic/link/nic.h"
 #include "nic/net_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
@@ -44,8 +43,9 @@ struct node_troubles {
 
 struct vm_troubles {
     struct trouble own, orders;
-    uint32_t node;    /* where it ran last */
-    uint64_t episode; /* to which it is exposed */
+    bool is_half_replaced; /* T5 */
+    uint32_t node;         /* where it ran last */
+    uint64_t episode;      /* to which it is exposed */
 };
 
 struct state {
@@ -139,10 +139,10 @@ sim_time touches_last(const struct oracle_run *oracle, uint32_t index)
                       is_exposed ? last_of(state->any) : CALM_LONG_AGO);
 }
 
-bool touches_anything(const struct oracle_run *oracle)
+uint32_t touches_count(const struct oracle_run *oracle)
 {
     const struct state *state = oracle_state_of(oracle, &touches_tracker);
-    return state->any.count > 0;
+    return state->any.count;
 }
 
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm)
@@ -322,6 +322,16 @@ static void order_vm(struct change change, const struct scenario_item *item, uin
     }
 }
 
+/* T5. An import that is interrupted leaves disks that fail all requests, until the next succeeds. */
+static void end_import(struct vm_troubles *vm, const char *how)
+{
+    bool is_half_replaced = strncmp(how, "refused", strlen("refused")) == 0
+                                ? vm->is_half_replaced
+                                : !order_terms_is_success(how);
+    vm->own.count = vm->own.count + is_half_replaced - vm->is_half_replaced;
+    vm->is_half_replaced = is_half_replaced;
+}
+
 static void order_part(void *context, struct scenario_part part)
 {
     const struct change *change = context;
@@ -361,6 +371,9 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     struct change change = {oracle, record->time, starts ? 1 : -1};
     if (order_terms_vm(item) != SIM_NONE) {
         order_vm(change, item, order_terms_vm(item));
+        if (!starts && order_terms_is(item, "import restore")) {
+            end_import(&((struct state *)oracle->state)->vms[order_terms_vm(item)], record->text);
+        }
     } else if (!starts && order_terms_is(item, "join") && order_terms_is_success(record->text)) {
         order_terms_parts(item, rejoin, &change);
     } else if (touches_spares(item)) {
@@ -400,7 +413,7 @@ static void take_machine(void *context, const struct record *record)
 static void take_frame_lost(void *context, const struct record *record)
 {
     struct change change = {context, record->time, 0};
-    if (record_says(record, NIC_UNBOUND_TEXT)) {
+    if (calm_is_disturbing_loss(record)) {
         touch(&change, oracle_part(context, record->origin));
     }
 }

@@ -12,7 +12,8 @@
  *      nothing, but a VM that is the subject of any order, or that moves, is *exposed*: every trouble in
  *      the world touches it, until the world has been calm for TOUCHES_ECHO_NS.
  *  T5. A VM is touched for good once it has found its storage full, or has been split by an unplanned
- *      failover. So is a part that an order has left out of service, and a node with a user's own software. */
+ *      failover. So is a part that an order has left out of service, a VM whose import or restore has
+ *      failed, and a node with a user's own software. */
 #ifndef ORRERY_TESTBED_TOUCHES_H
 #define ORRERY_TESTBED_TOUCHES_H
 
@@ -25,8 +26,8 @@
 sim_time touches_last(const struct oracle_run *oracle, uint32_t vm);
 /* The same for any order about it, also one that touches nothing. */
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm);
-/* Whether any trouble acts now, on whatever part. */
-bool touches_anything(const struct oracle_run *oracle);
+/* How many troubles act now, on whatever part. */
+uint32_t touches_count(const struct oracle_run *oracle);
 /* T4 */
 bool touches_spares(const struct scenario_item *order);
 

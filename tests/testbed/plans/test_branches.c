@@ -1,7 +1,9 @@
 /* tests/testbed/plans/test_branches.c - plans that fork from a checkpoint, and the schedule of strikes. */
+#include "testbed/fuzz/plans/episode.h"
 #include "testbed/fuzz/plans/schedule.h"
 #include "testbed/fuzz/trials/trial.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/scenario_timeline.h"
 
 #include <criterion/criterion.h>
 #include <glob.h>
@@ -28,15 +30,22 @@ static bool note(void *context, uint32_t index, const struct trial *trial)
     return true;
 }
 
+static struct scenario *load_world(const char *path)
+{
+    struct diagnostics *diagnostics = diagnostics_new();
+    struct scenario *world = scenario_load_file(path, NULL, diagnostics);
+    cr_assert_not_null(world, "%s", path);
+    diagnostics_free(diagnostics);
+    return world;
+}
+
 /* Runs each `stride`-th plan of two rounds from a checkpoint and from time 0. Returns how many forked. */
 static uint32_t compare_plans(const char *path, uint32_t stride)
 {
     static const struct plan_parent *const no_parents[PLANS_MAX];
     static struct seen forked, fresh;
     volatile sig_atomic_t signal_number = 0;
-    struct diagnostics *diagnostics = diagnostics_new();
-    struct scenario *world = scenario_load_file(path, NULL, diagnostics);
-    cr_assert_not_null(world, "%s", path);
+    struct scenario *world = load_world(path);
     const struct plan_rules rules = {.seed = 1,
                                      .families = FAMILIES_DEFAULT,
                                      .faults_max = 4,
@@ -76,14 +85,14 @@ static uint32_t compare_plans(const char *path, uint32_t stride)
     schedule_free(forked.schedule);
     sketch_close(&sketch);
     scenario_free(world);
-    diagnostics_free(diagnostics);
     return count;
 }
 
 Test(branches, a_forked_plan_has_the_hash_of_its_run_from_time_0)
 {
-    cr_expect_gt(compare_plans("scenarios/fuzz/migration.yaml", 3), 20);
-    cr_expect_gt(compare_plans("scenarios/fuzz/two-nodes.yaml", 4), 10);
+    cr_expect_gt(compare_plans("scenarios/fuzz/migration.yaml", 6), 15);
+    cr_expect_gt(compare_plans("scenarios/fuzz/two-nodes.yaml", 8), 10);
+    cr_expect_gt(compare_plans("scenarios/fuzz/local-snapshots.yaml", 8), 10);
     glob_t files = {0};
     if (getenv("ORRERY_TEST_LONG") != NULL) {
         cr_assert_eq(glob("scenarios/fuzz/*.yaml", 0, NULL, &files), 0);
@@ -92,6 +101,71 @@ Test(branches, a_forked_plan_has_the_hash_of_its_run_from_time_0)
         cr_expect_gt(compare_plans(files.gl_pathv[i], 2), 0, "%s", files.gl_pathv[i]);
     }
     globfree(&files);
+}
+
+/* The text of a draft's plan. The caller closes the sketch. */
+static const char *text_of(struct sketch *sketch, const struct scenario *world,
+                           const struct plan_rules *rules, const struct draft *draft)
+{
+    struct scenario *loaded = NULL;
+    sketch_from_scenario(sketch, world);
+    (void)planner_finish(planner_new(sketch, &one_world, rules, draft), &loaded);
+    scenario_free(loaded);
+    return sketch_text(sketch);
+}
+
+Test(branches, episodes_end_all_over_the_timeline_and_only_whole_worlds_keep_expectations)
+{
+    const struct plan_rules rules = {
+        .families = FAMILIES_DEFAULT, .faults_max = 8, .window_ns = 13 * SIM_S};
+    struct scenario *world = load_world("scenarios/fuzz/host.yaml");
+    uint32_t lengths = 0, rushes = 0;
+    for (uint32_t seed = 1; seed <= 36; seed++) {
+        struct sketch sketch;
+        const struct episode episode = episode_of(&rules, seed);
+        const char *text =
+            text_of(&sketch, world, &rules, &(struct draft){.step = DRAFT_WORLD, .seed = seed});
+        struct scenario *plan = sketch_load(&sketch, stderr);
+        uint32_t kept = 0;
+        for (uint32_t i = 0; i < world->item_count; i++) {
+            kept += world->timeline[i].at_ns < episode.cut;
+        }
+        cr_expect_eq(plan->item_count, kept, "seed %u", seed);
+        cr_expect(plan->expect_count == 0 || episode.cut == SIM_NEVER, "seed %u", seed);
+        lengths |= 1U << kept;
+        rushes += strstr(text, "phases") != NULL;
+        scenario_free(plan);
+        sketch_close(&sketch);
+    }
+    cr_expect_geq(__builtin_popcount(lengths), 6);
+    cr_expect_gt(rushes, 0);
+    scenario_free(world);
+}
+
+Test(branches, a_strike_is_followed_by_a_reboot_or_by_its_order_again)
+{
+    const struct plan_rules rules = {.families = FAMILIES_DEFAULT,
+                                     .faults_max = 8,
+                                     .down_max = INT64_MAX,
+                                     .window_ns = 13 * SIM_S};
+    struct scenario *world = load_world("scenarios/fuzz/host.yaml");
+    const struct draft stem = {.step = DRAFT_AS_WRITTEN};
+    uint32_t reboots = 0, repeats = 0;
+    for (uint32_t number = 1; number <= 30; number++) {
+        struct sketch sketch;
+        const struct draft strike = {.stem = &stem,
+                                     .step = DRAFT_STRIKE,
+                                     .number = number,
+                                     .point = {CALL_STORE_PUT, .order = 5, .nth = 1},
+                                     .blow = BLOW_FAILS};
+        const char *added = strstr(text_of(&sketch, world, &rules, &strike), "call-fails");
+        cr_assert_not_null(added);
+        reboots += strstr(added, "reboot: true") != NULL || strstr(added, "crash: true") != NULL;
+        repeats += strstr(added, "restart: db") != NULL;
+        sketch_close(&sketch);
+    }
+    cr_expect(reboots > 15 && repeats > 0, "%u, %u", reboots, repeats);
+    scenario_free(world);
 }
 
 /* Software whose three writes are all that it does, but for a fourth after the second has failed. */

@@ -49,8 +49,10 @@ static bool loads_in(const struct scenario *world, uint32_t row)
         }
         struct sketch sketch;
         sketch_from_scenario(&sketch, world);
-        sketch_inject(&sketch, injection_text(&injection, world, &sketch));
-        struct scenario *plan = sketch_load(&sketch, NULL);
+        const char *text = injection_text(&injection, world, &sketch);
+        struct scenario *plan = text != NULL && sketch_inject(&sketch, text) != NULL
+                                    ? sketch_load(&sketch, NULL)
+                                    : NULL;
         loads = plan != NULL;
         scenario_free(plan);
         sketch_close(&sketch);
@@ -139,7 +141,7 @@ Test(plans, no_node_is_named_twice)
     for (uint32_t row = 0; row < catalog_count; row++) {
         if (injection_fits(world, &catalog[row])) {
             const char *text = injection_text(&(struct injection){.row = row}, world, &sketch);
-            cr_expect_null(strstr(text, "node1, node1"), "%s", text);
+            cr_expect(text == NULL || strstr(text, "node1, node1") == NULL, "%s", text);
         }
     }
     sketch_close(&sketch);

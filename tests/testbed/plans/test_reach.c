@@ -225,7 +225,7 @@ static bool has_action(const char *pattern, const char *word)
 Test(reach, every_action)
 {
     static const char left_out[] = " ping request tcp-bulk stop video console add-space "
-                                   "remove-virtual-network set-controllers import exec workload ";
+                                   "remove-virtual-network set-controllers exec workload ";
     for (uint32_t action = 1; action < action_count; action++) {
         char word[64];
         bool has_row = false;
@@ -347,7 +347,7 @@ Test(reach, forming_clusters_and_hard_settings)
     for (size_t i = 0; i < COUNT(wanted); i++) {
         cr_expect_gt(found[i], 0, "%s", wanted[i]);
     }
-    cr_expect(hard > 65 && hard < 115, "%u of 180", hard);
+    cr_expect(hard > 95 && hard < 145, "%u of 180", hard);
     cr_expect(early[FAMILY_NETWORK] > 0 && early[FAMILY_MACHINE] > 0 && early[FAMILY_ARRAY] > 0 &&
               early[FAMILY_DISK] > 0);
 }

@@ -1,0 +1,476 @@
+/* testbed/oracles/cluster/whole_clusters.c - the part of the oracle `recovery` that takes no excuse:
+ * once the world has healed and had time to settle, a cluster is whole again.
+ *
+ *  H1. Each node that has had quorum has it again.
+ *  H2. A node that reaches a shared volume uses it directly, unless an administrator says otherwise.
+ *  H3. A VM that has run, and that neither an order nor the cluster has left off, exists somewhere,
+ *      whatever it says that it waits for, if no node of its cluster can lack what a VM needs.
+ *  H4. A cluster does not wait for a node that is down, beyond `reboot-wait`. While that is the only trouble, H2 and H3
+ *      hold for the other nodes, and orders about hosts end. So does H1, if it is the first trouble
+ *      of a cluster with three nodes. */
+#include "cluster/groups/groups_records.h"
+#include "cluster/vms/vms_records.h"
+#include "cluster/volumes/csv_records.h"
+#include "testbed/language/action.h"
+#include "testbed/language/run_records.h"
+#include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/oracles/trackers/calm.h"
+#include "testbed/oracles/trackers/clusters.h"
+#include "testbed/oracles/trackers/damage.h"
+#include "testbed/oracles/trackers/instances.h"
+#include "testbed/oracles/trackers/order_terms.h"
+#include "testbed/oracles/trackers/touches.h"
+#include "vm/vm_records.h"
+
+#include <stdio.h>
+
+#define LACK_BYTES (2 * RECORD_TEXT_MAX)
+#define FORMING_NS (5 * SIM_S)
+#define REMOVED_NS (60 * SIM_S) /* that an order may wait for a node which was removed */
+
+struct member {
+    bool had_quorum, has_quorum;
+    bool is_paused, is_kept_out;
+};
+
+struct wish {
+    bool should_run;
+    bool is_released; /* an order may have left it off, or taken it to another site */
+    char waits_for[RECORD_TEXT_MAX + 1];
+};
+
+struct state {
+    struct member *nodes;
+    struct wish *vms;
+    bool *is_detoured;      /* by volume and node */
+    bool has_broken_volume; /* or a full one */
+    /* H4 */
+    sim_time first_trouble_at;
+    uint32_t stopping;                      /* orders under way that may switch a node off */
+    bool is_ordered_off;                    /* there was one when a node last stopped */
+    const struct scenario_item *host_order; /* the latest, while it is under way */
+    char lack[LACK_BYTES];
+    sim_time lacked_at;
+    uint32_t lacked_node;
+};
+
+static bool *detour_of(const struct oracle_run *oracle, uint32_t volume, uint32_t node)
+{
+    const struct state *state = oracle->state;
+    return &state->is_detoured[((size_t)volume * oracle->scenario->node_count) + node];
+}
+
+/* ---- records ---- */
+
+static void take_started(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct state *state = oracle->state;
+    uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
+    state->nodes[node].has_quorum = false;
+    for (uint32_t i = 0; i < oracle->scenario->volume_count; i++) {
+        *detour_of(oracle, i, node) = false;
+    }
+}
+
+static void take_quorum(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct cluster_quorum_fields *said = record_fields(record);
+    const struct state *state = oracle->state;
+    struct member *member = &state->nodes[oracle_index(oracle, record->origin, SCENARIO_NODE)];
+    member->has_quorum = said->has != 0;
+    member->had_quorum |= member->has_quorum;
+}
+
+static void take_member(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct cluster_member_fields *said = record_fields(record);
+    const struct state *state = oracle->state;
+    struct cluster_origin from;
+    if (clusters_origin(oracle, record, &from)) {
+        state->nodes[from.cluster->nodes.items[said->member].index].is_kept_out =
+            said->state >= PHASE_QUARANTINED || said->reason == OUT_UNRELIABLE;
+    }
+}
+
+static void take_host_paused(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct group_host_paused_fields *said = record_fields(record);
+    const struct state *state = oracle->state;
+    struct scenario_part node = scenario_find(oracle->scenario, record->text);
+    if (node.kind == SCENARIO_NODE) {
+        state->nodes[node.index].is_paused = said->paused != 0;
+    }
+}
+
+static void take_access(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct scenario *scenario = oracle->scenario;
+    const struct volume_access_fields *said = record_fields(record);
+    struct cluster_origin from;
+    if (clusters_origin(oracle, record, &from)) {
+        uint32_t volume = from.cluster->first_volume + (uint32_t)said->number;
+        *detour_of(oracle, volume, from.node) =
+            said->state != CSV_DIRECT && said->state != CSV_UNAVAILABLE &&
+            said->reason != CSV_ADMINISTRATOR && said->reason != CSV_VOLUME_FULL &&
+            said->reason != CSV_LUN_FULL && scenario->volumes[volume]->lun != SIM_NONE &&
+            scenario_reaches(scenario, from.node, (struct scenario_part){SCENARIO_VOLUME, volume});
+    }
+}
+
+static void take_problem(void *context, const struct record *record)
+{
+    (void)record;
+    ((struct state *)((const struct oracle_run *)context)->state)->has_broken_volume = true;
+}
+
+static void take_volume_pause(void *context, const struct record *record)
+{
+    const struct volume_vm_paused_fields *said = record_fields(record);
+    if (said->reason == CSV_VOLUME_FULL || said->reason == CSV_LUN_FULL) {
+        take_problem(context, record);
+    }
+}
+
+static struct wish *wish_of(const struct oracle_run *oracle, int64_t vm)
+{
+    return &((const struct state *)oracle->state)->vms[vm];
+}
+
+static void take_runs(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct instance *instance = instance_of(oracle, record);
+    if (instance != NULL && instance->node != SIM_NONE) {
+        const struct scenario_vm *vm = &oracle->scenario->vms[instance->vm];
+        struct wish *wish = wish_of(oracle, instance->vm);
+        wish->should_run = vm->cluster != SIM_NONE && vm->guest.machine != SCENARIO_PC &&
+                           vm->cluster == oracle->scenario->nodes[instance->node].cluster;
+        wish->waits_for[0] = '\0';
+    }
+}
+
+static void take_waits(void *context, const struct record *record)
+{
+    const struct group_waits_fields *said = record_fields(record);
+    struct wish *wish = wish_of(context, said->vm);
+    (void)snprintf(wish->waits_for, sizeof wish->waits_for, "%s", record->text);
+}
+
+static void take_offline(void *context, const struct record *record)
+{
+    const struct group_offline_fields *said = record_fields(record);
+    wish_of(context, said->vm)->should_run = false;
+}
+
+static void take_owned(void *context, const struct record *record)
+{
+    const struct group_owned_fields *said = record_fields(record);
+    wish_of(context, said->vm)->should_run &= said->online != 0;
+}
+
+static void change_order(const struct oracle_run *oracle, const struct record *record, bool starts)
+{
+    struct state *state = oracle->state;
+    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
+    const struct scenario_item *item =
+        index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
+    if (item == NULL || !order_terms_is_order(item)) {
+        return;
+    }
+    uint32_t vm = order_terms_vm(item);
+    if (vm != SIM_NONE) {
+        wish_of(oracle, vm)->is_released |= order_terms_is(item, "power import restore") ||
+                                            (order_terms_is(item, "fail-over replicate") &&
+                                             oracle->scenario->vms[vm].replica.site_count > 0);
+    } else if (order_terms_is(item, "drain return pause-node resume-node")) {
+        state->host_order = starts ? item : NULL;
+    } else if (order_terms_is(item, "shut-down power patch") && (starts || state->stopping > 0)) {
+        state->stopping = starts ? state->stopping + 1 : state->stopping - 1;
+    }
+}
+
+static void take_order_start(void *context, const struct record *record)
+{
+    change_order(context, record, true);
+}
+
+static void take_order_end(void *context, const struct record *record)
+{
+    change_order(context, record, false);
+}
+
+/* ---- what is owed ---- */
+
+static bool has_all_of(const struct scenario *scenario, uint32_t node, const struct scenario_vm *vm)
+{
+    const struct scenario_vm_disk *disk;
+    bool has = true;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        has &= scenario_reaches(scenario, node, disk->on);
+    }
+    for (uint32_t i = 0; i < vm->nics.count; i++) {
+        has &= scenario_link_find(scenario, (struct scenario_part){SCENARIO_NODE, node},
+                                  vm->nics.items[i]) != SIM_NONE;
+    }
+    return has && vm->failover.possible.count + vm->failover.start_after.count == 0;
+}
+
+/* A cluster at a moment at which nothing keeps it from being whole, but for the node that is down. */
+struct scene {
+    const struct oracle_run *oracle;
+    const struct scenario_cluster *cluster;
+    uint32_t index;
+    uint32_t down; /* H4; or SIM_NONE */
+};
+
+static bool set_scene(const struct oracle_run *oracle, uint32_t index, struct scene *scene)
+{
+    const struct state *state = oracle->state;
+    const struct calm *calm = calm_of(oracle);
+    *scene = (struct scene){oracle, &oracle->scenario->clusters[index], index, SIM_NONE};
+    bool is = calm->faults == 0 && !damage_on_any_disk(oracle) && !calm->is_over &&
+              oracle->scenario->software_count == 0;
+    for (uint32_t i = 0; i < scene->cluster->nodes.count && is; i++) {
+        struct scenario_part node = scene->cluster->nodes.items[i];
+        scene->down = calm_is_stopped(oracle, node) ? node.index : scene->down;
+        is = !state->nodes[node.index].is_kept_out;
+    }
+    if (scene->down != SIM_NONE) {
+        return is && calm->stopped == 1 && touches_count(oracle) == 1 + state->stopping &&
+               calm->orders == state->stopping + (state->host_order != NULL);
+    }
+    for (uint32_t i = 0; i < oracle->scenario->vm_count && is; i++) {
+        is = touches_last(oracle, i) != SIM_NEVER;
+    }
+    return is && calm->stopped + calm->orders + touches_count(oracle) == 0;
+}
+
+/* H3: each node could run all VMs of the cluster, with memory to spare. */
+static bool leaves_no_doubt(const struct scene *scene)
+{
+    const struct scenario *scenario = scene->oracle->scenario;
+    const struct scenario_cluster *cluster = scene->cluster;
+    const struct state *state = scene->oracle->state;
+    bool is_plain = !cluster->placement.strict_anti_affinity &&
+                    cluster->placement.domain_controllers.count == 0;
+    for (uint32_t i = 0; i < cluster->nodes.count && is_plain; i++) {
+        uint32_t node = cluster->nodes.items[i].index;
+        int64_t room = scenario->nodes[node].memory_bytes / 2;
+        for (uint32_t k = 0; k < scenario->vm_count && room >= 0; k++) {
+            const struct scenario_vm *vm = &scenario->vms[k];
+            room -= calm_later(vm->memory_bytes, vm->dynamic.maximum_bytes);
+            is_plain &= vm->cluster != scene->index || has_all_of(scenario, node, vm);
+        }
+        is_plain &= room >= 0 && (node == scene->down || !state->nodes[node].is_paused);
+    }
+    return is_plain;
+}
+
+/* The first node that is up and has no quorum, or SIM_NONE. */
+static uint32_t find_outsider(const struct scene *scene)
+{
+    const struct state *state = scene->oracle->state;
+    for (uint32_t i = 0; i < scene->cluster->nodes.count; i++) {
+        uint32_t node = scene->cluster->nodes.items[i].index;
+        if (node != scene->down && !state->nodes[node].has_quorum) {
+            return node;
+        }
+    }
+    return SIM_NONE;
+}
+
+static bool is_owed_quorum(const struct scene *scene, uint32_t node)
+{
+    const struct state *state = scene->oracle->state;
+    const struct scenario_cluster *cluster = scene->cluster;
+    bool is_first = state->first_trouble_at == calm_of(scene->oracle)->disturbed_at &&
+                    state->first_trouble_at >= FORMING_NS;
+    return state->nodes[node].had_quorum &&
+           (scene->down == SIM_NONE || (is_first && cluster->nodes.count >= 3 &&
+                                        cluster->no_vote.count + cluster->joins_later.count == 0));
+}
+
+static bool find_detour(const struct scene *scene, char out[LACK_BYTES])
+{
+    const struct scenario_cluster *cluster = scene->cluster;
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        uint32_t node = cluster->nodes.items[i].index;
+        for (uint32_t k = 0; k < cluster->volume_count && node != scene->down; k++) {
+            if (*detour_of(scene->oracle, cluster->first_volume + k, node)) {
+                return snprintf(out, LACK_BYTES, "%s stays without direct access to %s",
+                                oracle_node_name(scene->oracle, node),
+                                cluster->volumes[k].name) > 0;
+            }
+        }
+    }
+    return false;
+}
+
+static bool find_missing_vm(const struct scene *scene, char out[LACK_BYTES])
+{
+    const struct oracle_run *oracle = scene->oracle;
+    for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
+        const struct wish *wish = wish_of(oracle, i);
+        const struct vm_instances *all = instances_of(oracle, i);
+        bool is_missing = all->count == 0 || (all->count == 1 && scene->down != SIM_NONE &&
+                                              all->items[0].node == scene->down);
+        bool waits = wish->waits_for[0] != '\0';
+        if (oracle->scenario->vms[i].cluster == scene->index && wish->should_run &&
+            !wish->is_released && is_missing) {
+            return leaves_no_doubt(scene) &&
+                   snprintf(out, LACK_BYTES, "%s stays off%s%s%s", oracle_vm_name(oracle, i),
+                            waits ? " (" : "", wish->waits_for, waits ? ")" : "") > 0;
+        }
+    }
+    return false;
+}
+
+/* The first thing that the cluster lacks, in words; false if there is none. */
+static bool find_lack(const struct scene *scene, char out[LACK_BYTES])
+{
+    const struct state *state = scene->oracle->state;
+    uint32_t outsider = find_outsider(scene);
+    if (outsider != SIM_NONE) {
+        return is_owed_quorum(scene, outsider) &&
+               snprintf(out, LACK_BYTES, "%s stays without quorum",
+                        oracle_node_name(scene->oracle, outsider)) > 0;
+    }
+    return !state->has_broken_volume && (find_detour(scene, out) || find_missing_vm(scene, out));
+}
+
+static sim_time due_at(const struct scene *scene)
+{
+    const struct scenario *scenario = scene->oracle->scenario;
+    const struct scenario_cluster *cluster = scene->cluster;
+    const struct calm *calm = calm_of(scene->oracle);
+    sim_time isolation = cluster->isolation_ns;
+    sim_time due = calm_later(calm_later(calm->disturbed_at, calm->ordered_at), 0) +
+                   calm_patience(scenario) +
+                   (2 * cluster->heartbeat.interval_ns * cluster->heartbeat.lease_threshold);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        due += scenario->vms[i].failover.boot_ns; /* they may start one by one */
+        isolation = calm_later(isolation, scenario->vms[i].failover.isolation_ns);
+    }
+    const struct state *state = scene->oracle->state;
+    bool is_awaited = scene->down != SIM_NONE && state->is_ordered_off;
+    return due + isolation + (is_awaited ? cluster->placement.reboot_wait_ns : 0);
+}
+
+static bool waits(const struct oracle_run *oracle, sim_time now)
+{
+    char lack[LACK_BYTES];
+    struct scene scene;
+    for (uint32_t i = 0; i < oracle->scenario->cluster_count; i++) {
+        if (set_scene(oracle, i, &scene) && calm_is_pending(due_at(&scene), now) &&
+            find_lack(&scene, lack)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* H4. Only where all nodes are in the cluster, for lone hosts wait longer for each other. */
+static bool find_endless_order(const struct scene *scene, sim_time now, char out[LACK_BYTES])
+{
+    const struct scenario *scenario = scene->oracle->scenario;
+    const struct scenario_item *order = ((const struct state *)scene->oracle->state)->host_order;
+    return order != NULL && scenario->node_count == scene->cluster->nodes.count &&
+           find_outsider(scene) == SIM_NONE &&
+           due_at(scene) + REMOVED_NS + calm_time_to_copy(scenario, SIM_NONE, INT64_MAX) < now &&
+           snprintf(out, LACK_BYTES, "the %s '%s' does not end", action_of(order)->word,
+                    order->name) > 0;
+}
+
+/* Keeps the first lack of the scene that ends now. Whether it counts is known at the end (C3). */
+static void take_change(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    struct state *state = oracle->state;
+    struct scene scene;
+    for (uint32_t i = 0; i < oracle->scenario->cluster_count && state->lack[0] == '\0'; i++) {
+        if (set_scene(oracle, i, &scene) && due_at(&scene) < record->time &&
+            (find_lack(&scene, state->lack) ||
+             find_endless_order(&scene, record->time, state->lack))) {
+            state->lacked_at = due_at(&scene);
+            state->lacked_node = scene.down;
+        }
+    }
+}
+
+static void take_fault_start(void *context, const struct record *record)
+{
+    struct state *state = ((const struct oracle_run *)context)->state;
+    take_change(context, record);
+    state->first_trouble_at =
+        state->first_trouble_at == SIM_NEVER ? record->time : state->first_trouble_at;
+}
+
+static void take_machine(void *context, const struct record *record)
+{
+    struct state *state = ((const struct oracle_run *)context)->state;
+    take_change(context, record);
+    if (oracle_part(context, record->origin).kind == SCENARIO_NODE && record->time > 0) {
+        state->is_ordered_off =
+            state->stopping > 0 || (state->is_ordered_off && calm_of(context)->stopped > 0);
+        state->first_trouble_at = state->stopping > 0 ? 0 : state->first_trouble_at;
+    }
+}
+
+static void finish(struct oracle_run *oracle, sim_time now)
+{
+    const struct state *state = oracle->state;
+    (void)now;
+    if (state->lack[0] != '\0' && !calm_of(oracle)->is_overloaded) {
+        bool is_down = state->lacked_node != SIM_NONE;
+        oracle_check(oracle, state->lacked_at, false, "%s, although %s%s", state->lack,
+                     is_down ? "the only trouble is the loss of " : "no fault is left",
+                     is_down ? oracle_node_name(oracle, state->lacked_node) : "");
+    }
+}
+
+static void *open_state(struct oracle_run *oracle)
+{
+    const struct scenario *scenario = oracle->scenario;
+    struct state *state = arena_alloc(oracle->arena, sizeof *state);
+    state->first_trouble_at = SIM_NEVER;
+    state->nodes = arena_alloc(oracle->arena, scenario->node_count * sizeof *state->nodes);
+    state->vms = arena_alloc(oracle->arena, scenario->vm_count * sizeof *state->vms);
+    state->is_detoured =
+        arena_alloc(oracle->arena, (size_t)scenario->volume_count * scenario->node_count);
+    return state;
+}
+
+static const struct reading readings[] = {
+    READS(members_record_kinds[CLUSTER_STARTED], take_started),
+    READS(members_record_kinds[CLUSTER_QUORUM], take_quorum),
+    READS(members_record_kinds[CLUSTER_MEMBER], take_member),
+    READS(csv_record_kinds[CSV_RECORD_ACCESS], take_access),
+    READS(csv_record_kinds[CSV_RECORD_PROBLEM], take_problem),
+    READS(csv_record_kinds[CSV_RECORD_VM_PAUSED], take_volume_pause),
+    READS(vms_record_kinds[VMS_RECORD_LACKS_ROOM], take_problem),
+    READS(groups_record_kinds[GROUPS_HOST_PAUSED], take_host_paused),
+    READS(groups_record_kinds[GROUPS_WAITS], take_waits),
+    READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
+    READS(groups_record_kinds[GROUPS_OWNED], take_owned),
+    READS(vm_record_kinds[VM_RUNS], take_runs),
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_order_start),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_order_end),
+    READS(run_record_kinds[RUN_FAULT_STARTS], take_fault_start),
+    READS(run_record_kinds[RUN_FAULT_STOPS], take_change),
+    READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(run_record_kinds[RUN_NODE_TOTALS], take_change),
+    {0},
+};
+
+const struct oracle_row whole_clusters_tracker = {.part_of = &recovery_oracle,
+                                                  .readings = readings,
+                                                  .open = open_state,
+                                                  .finish = finish,
+                                                  .waits = waits};
