@@ -339,6 +339,7 @@ RIGS_vhd       := scsi/rig scsi/memory fake_rt
 RIGS_vhdx      := vhdx/file vhdx/mutation
 RIGS_iscsi     := iscsi/rig iscsi/client iscsi/judge
 RIGS_initiator := iscsi/client iscsi/judge
+RIGS_shares    := shares/rig shares/user shares/meddler
 RIGS_guests    := guests/fixture guests/shared_disk
 RIGS_linux     := guests/fixture guests/shared_disk
 RIGS_groups    := migration/rig

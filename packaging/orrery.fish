@@ -22,5 +22,5 @@ function __orrery_after
 end
 
 complete -c orrery -f -n '__orrery_after "( vhd)?"' -a '(__orrery_commands)'
-complete -c orrery -f -n '__orrery_after " serve"' -a san
+complete -c orrery -f -n '__orrery_after " serve"' -a 'san share'
 complete -c orrery -c orrery-viz -n 'string match -q -- "-*" (commandline -ct)' -a '(__orrery_options)'

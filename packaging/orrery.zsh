@@ -10,7 +10,7 @@ if [[ $words[CURRENT] == -* ]]; then
     found=(${(f)"$($asked --help 2>/dev/null | sed -nE 's/^  (-.,|   ) (--[a-z-]+)[^ ]* *(.*)/\2:\3/p')"})
     _describe option found
 elif [[ $asked[-1] == serve ]]; then
-    compadd san
+    compadd san share
 elif [[ ${asked[-1]:t} == (orrery|vhd) ]]; then
     found=(${(f)"$($asked --help 2>/dev/null | sed -nE '/^  orrery /d; s/^  ([a-z]+) +(.*)/\1:\2/p')"})
     _describe command found

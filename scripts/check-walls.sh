@@ -28,7 +28,7 @@ breach() {
 }
 
 shopt -s nullglob globstar
-objects=("$build"/{cluster,san/iscsi,san/scsi,san/vhd,san/vhdx}/**/*.o)
+objects=("$build"/{cluster,san/iscsi,san/nfs,san/scsi,san/share,san/smb,san/vhd,san/vhdx}/**/*.o)
 
 # W1. Sections, not nm's letters: a constant table of pointers is in .data.rel.ro, which nm calls data too, but which the
 # loader makes read-only. A section may also hold what has no symbol. An empty .data and .bss is in every object.

@@ -43,7 +43,10 @@ NEAR = {
     "cluster/volumes": f"promises volumes {VOLUMES} scenarios/volumes {REGRESS} @busy-volume",
     "san/disk": f"promises disks @san scenarios/san {REGRESS}",
     "san/iscsi": f"promises iscsi @multipath scenarios/san {REGRESS} initiator",
+    "san/nfs": "shares",
     "san/scsi": f"promises scsi @san scenarios/san {REGRESS} initiator",
+    "san/share": "shares",
+    "san/smb": "shares",
     "san/vhd": f"promises scenarios/snapshots vhdx @local vhd {REGRESS}",
     "san/vhdx": f"promises vhdx @local vhd {REGRESS}",
 }

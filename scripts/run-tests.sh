@@ -273,6 +273,7 @@ test_folders_of() { # FILE...
         testbed/fuzz/*.[ch]) echo tests/testbed/plans ;;
         cluster/storage/*.[ch] | cluster/disks/*.[ch]) printf '%s\n' tests/cluster{,/storage,/vms,/promises} ;;
         san/iscsi/*.[ch]) printf '%s\n' tests/san/{iscsi,initiator} ;;
+        san/share/*.[ch] | san/smb/*.[ch] | san/nfs/*.[ch]) echo tests/san/shares ;;
         san/disk/*.[ch]) printf '%s\n' tests/san/disks tests/cluster/promises ;;
         cpu/x86/*.[ch]) printf '%s\n' tests/cpu/x86* ;;
         cli/*.[ch] | words/*.[ch]) printf '%s\n' tests/words tests/testbed{,/report} ;;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "cli/base/host_node.h"
+#include "cli/disks/serve.h"
 #include "sim/assert.h"
 #include "words/quantity.h"
 #include "words/terminal.h"
@@ -38,10 +39,9 @@ static void say(void *context, const char *line)
     terminal_complain("%s", line);
 }
 
-/* "10.0.0.1:3260" */
-static const char *print_address(struct rt_address address, char out[24])
+const char *serve_print_address(struct rt_address address, char out[SERVE_ADDRESS_BYTES])
 {
-    snprintf(out, 24, "%u.%u.%u.%u:%u", address.ip4 >> 24, address.ip4 >> 16 & 255,
+    snprintf(out, SERVE_ADDRESS_BYTES, "%u.%u.%u.%u:%u", address.ip4 >> 24, address.ip4 >> 16 & 255,
              address.ip4 >> 8 & 255, address.ip4 & 255, address.port);
     return out;
 }
@@ -102,16 +102,14 @@ static bool add_unit(struct rt *rt, struct server *server, const struct san_lun 
 
 /* ---- portals ---------------------------------------------------------------------------------------------------------------------- */
 
-/* The target says that it could not listen, but not where. */
-static bool check_portals(struct rt *rt, const struct san_server_options *options)
+bool serve_check_portals(struct rt *rt, const struct rt_address *portals, uint32_t count)
 {
-    for (uint32_t i = 0; i < options->portal_count; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         struct rt_listener *listener = NULL;
         char address[24];
-        enum rt_error err = rt_listen(rt, options->portals[i], 1, &listener);
+        enum rt_error err = rt_listen(rt, portals[i], 1, &listener);
         if (err != RT_OK) {
-            terminal_complain("cannot listen at %s: %s",
-                              print_address(options->portals[i], address),
+            terminal_complain("cannot listen at %s: %s", serve_print_address(portals[i], address),
                               err == RT_DENIED ? "permission denied" : host_node_error(err));
             return false;
         }
@@ -153,13 +151,14 @@ static void introduce(const struct server *server)
     bool is_open = false;
     for (uint32_t i = 0; i < options->portal_count; i++) {
         is_open = is_open || options->portals[i].ip4 >> 24 != 127;
-        printf("%s%s", i > 0 ? ", " : "listening at ", print_address(options->portals[i], address));
+        printf("%s%s", i > 0 ? ", " : "listening at ",
+               serve_print_address(options->portals[i], address));
     }
     puts(is_open ? "" : ", for this host only ('--listen 0.0.0.0' is for all)");
     for (uint32_t i = 0; i < options->lun_count; i++) {
         struct rt_address first = options->portals[0];
         first.ip4 = first.ip4 != 0 ? first.ip4 : 0x7f000001;
-        printf("iscsi://%s/%s/%u is %s, %s\n", print_address(first, address), options->name,
+        printf("iscsi://%s/%s/%u is %s, %s\n", serve_print_address(first, address), options->name,
                options->luns[i].number, options->luns[i].path,
                quantity_print_rounded(QUANTITY_SIZE, (int64_t)server->images[i]->bytes, size));
     }
@@ -175,8 +174,8 @@ static void serve(struct rt *rt, void *context)
 {
     struct server *server = context;
     const struct san_server_options *options = server->options;
-    bool is_good =
-        check_portals(rt, options) && scsi_device_new(rt, options->name, &server->device) == RT_OK;
+    bool is_good = serve_check_portals(rt, options->portals, options->portal_count) &&
+                   scsi_device_new(rt, options->name, &server->device) == RT_OK;
     for (uint32_t i = 0; i < options->lun_count && is_good; i++) {
         is_good = add_unit(rt, server, &options->luns[i]);
     }

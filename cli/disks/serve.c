@@ -13,6 +13,7 @@
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
 #include "cli/disks/san_server.h"
+#include "cli/disks/serve.h"
 #include "words/ip6_text.h"
 #include "words/quantity.h"
 #include "words/text_file.h"
@@ -56,32 +57,40 @@ static const struct argp_option options[] = {
 
 /* ---- words ------------------------------------------------------------------------------------------------------------------------ */
 
-static void take_portal(struct argp_state *state, struct san_server_options *server,
-                        const char *text)
+struct rt_address serve_take_address(struct argp_state *state, const char *option, const char *text,
+                                     uint16_t usual_port)
 {
     struct in_addr address;
-    char host[32] = "";
+    char host[32] = "", usage[32];
     if (ip6_text_is_address(text)) {
-        argp_error(state, "--listen %s: " IP6_TEXT_REFUSAL ", as in 127.0.0.1:3260", text);
+        argp_error(state, "--%s %s: " IP6_TEXT_REFUSAL ", as in 127.0.0.1:%u", option, text,
+                   usual_port);
     }
+    snprintf(usage, sizeof usage, "%s ADDR:PORT", option);
     size_t length = strcspn(text, ":");
-    uint64_t port = text[length] == ':'
-                        ? command_line_count(state, "listen ADDR:PORT", text + length + 1)
-                        : PORT;
+    uint64_t port =
+        text[length] == ':' ? command_line_count(state, usage, text + length + 1) : usual_port;
     if (length < sizeof host) {
         memcpy(host, text, length);
     }
     if (inet_pton(AF_INET, host, &address) != 1) {
-        argp_error(state, "--listen %s: an IPv4 address is expected, such as 127.0.0.1:3260", text);
+        argp_error(state, "--%s %s: an IPv4 address is expected, such as 127.0.0.1:%u", option,
+                   text, usual_port);
     }
     if (port == 0 || port > UINT16_MAX) {
-        argp_error(state, "--listen %s: a port is 1 to 65535", text);
+        argp_error(state, "--%s %s: a port is 1 to 65535", option, text);
     }
+    return (struct rt_address){ntohl(address.s_addr), (uint16_t)port};
+}
+
+static void take_portal(struct argp_state *state, struct san_server_options *server,
+                        const char *text)
+{
+    const struct rt_address portal = serve_take_address(state, "listen", text, PORT);
     if (server->portal_count == SAN_PORTALS_MAX) {
         argp_error(state, "--listen: %u addresses at most", SAN_PORTALS_MAX);
     }
-    server->portals[server->portal_count++] =
-        (struct rt_address){ntohl(address.s_addr), (uint16_t)port};
+    server->portals[server->portal_count++] = portal;
 }
 
 static void take_word(struct argp_state *state, struct san_lun *lun, const char *word)
@@ -213,7 +222,7 @@ static void check_name(struct argp_state *state, const char *name)
 static void check_arguments(struct argp_state *state, const struct serve_arguments *a)
 {
     if (!a->has_subject) {
-        argp_error(state, "nothing to serve; use 'orrery serve san'");
+        argp_error(state, "nothing to serve; use 'orrery serve san' or 'orrery serve share'");
     }
     if (a->server.lun_count == 0) {
         argp_error(state,
@@ -252,7 +261,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (a->has_subject || strcmp(arg, "san") != 0) {
-            argp_error(state, "'%s' cannot be served; 'orrery serve san' is all there is", arg);
+            argp_error(state,
+                       "'%s' cannot be served; use 'orrery serve san' or 'orrery serve share'",
+                       arg);
         }
         a->has_subject = true;
         return 0;
@@ -267,14 +278,15 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
 static const struct argp parser = {
     .options = options,
     .parser = parse_option,
-    .args_doc = "san",
+    .args_doc = "san\nshare FOLDER",
     .doc = "Serve files and block devices by iSCSI, until Ctrl-C or SIGTERM, which finishes what "
            "is in flight; a second "
            "one ends it at once.\v"
            "Examples:\n"
            "  orrery serve san --lun disk.img,size=10GiB\n"
            "  orrery serve san --listen 0.0.0.0 --lun disk.img --chap alice:alice.secret\n\n"
-           "docs/san.md says how to log in from open-iscsi, qemu and libiscsi.\n\n"
+           "docs/san.md says how to log in from open-iscsi, qemu and libiscsi.\n"
+           "'orrery serve share --help' has the options for serving a folder.\n\n"
            "Exit status: 130 or 143 when a signal ended it, 2 when it could not begin.",
 };
 
@@ -306,6 +318,11 @@ static void default_state(const struct rt_address *portal, char *out, size_t cap
 int cmd_serve(int argc, char **argv)
 {
     static struct serve_arguments a; /* much too large for a stack */
+    if (argc > 1 && strcmp(argv[1], "share") == 0) {
+        static char name[] = "orrery serve share";
+        argv[1] = name;
+        return serve_share(argc - 1, argv + 1);
+    }
     if (argp_parse(&parser, argc, argv, 0, NULL, &a) != 0) {
         return COMMAND_WRONG_INPUT;
     }

@@ -1,0 +1,540 @@
+/* cli/disks/host_folder.c - what touches names runs on the loop's thread; what may wait for a disk
+ * for long, on one of libuv's. */
+#include "cli/disks/host_folder.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/openat2.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "rt/posix_threads.h"
+#include "san/iscsi/iscsi_pdu.h"
+#include "san/share/share_wire.h"
+#include "sim/file_lock.h"
+#include "words/terminal.h"
+
+#define LINK_BYTES 32u
+
+/* All opens of a file share one descriptor, or their locks would refuse each other. One that
+ * has lost data stays in the list without users and without a descriptor (O4). */
+struct host_file {
+    struct share_file base;
+    struct host_file *next;
+    int fd;
+    uint32_t users;
+    bool writes, has_lost_data;
+    bool is_syncing; /* the kernel reports a failure once, so those who sync take turns */
+    struct rt_condition synced;
+};
+
+struct host_folder {
+    struct share_files base;
+    struct rt *rt;
+    int root;
+    struct host_file *files;
+};
+
+static enum rt_error error_of(int number)
+{
+    switch (number) {
+    case 0:
+        return RT_OK;
+    case ENOENT:
+    case ENOTDIR:
+    case ELOOP:
+    case EXDEV:
+        return RT_NOT_FOUND;
+    case EEXIST:
+    case ENOTEMPTY:
+        return RT_IN_USE;
+    case EACCES:
+    case EPERM:
+    case EROFS:
+        return RT_DENIED;
+    case ENOSPC:
+    case EDQUOT:
+    case EFBIG:
+        return RT_NO_SPACE;
+    case EINVAL:
+    case EISDIR:
+    case ENAMETOOLONG:
+        return RT_INVALID;
+    case FILE_LOCK_BUSY:
+        return RT_WRONG_STATE;
+    default:
+        return RT_MEDIUM;
+    }
+}
+
+static int failure_of(long result)
+{
+    return result < 0 ? errno : 0;
+}
+
+/* ---- names ---- */
+
+/* O1 */
+static int open_beneath(int root, const char *path, int flags)
+{
+    struct open_how how = {.flags = (unsigned)(flags | O_CLOEXEC),
+                           .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS};
+    return (int)syscall(SYS_openat2, root, path[0] != 0 ? path : ".", &how, sizeof how);
+}
+
+/* The directory that holds the path's last name. */
+static int open_above(const struct host_folder *folder, const char *path, const char **name)
+{
+    char above[SHARE_PATH_BYTES];
+    snprintf(above, sizeof above, "%s", path);
+    share_path_up(above);
+    *name = path + strlen(above) + (above[0] != 0);
+    return open_beneath(folder->root, above, O_RDONLY | O_DIRECTORY);
+}
+
+/* O2. An id has the time of birth in it, because the number of an inode is used again. */
+static int describe(int directory, const char *name, struct share_status *out)
+{
+    struct statx found;
+    if (statx(directory, name, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH, STATX_BASIC_STATS | STATX_BTIME,
+              &found) != 0) {
+        return errno;
+    }
+    uint64_t origin = (uint64_t)found.stx_dev_major << 52 ^ (uint64_t)found.stx_dev_minor << 32;
+    if ((found.stx_mask & STATX_BTIME) != 0) {
+        origin += (uint64_t)found.stx_btime.tv_sec * 1000000000u + found.stx_btime.tv_nsec;
+    }
+    uint64_t id = (origin * UINT64_C(0x9e3779b97f4a7c15) + found.stx_ino) & INT64_MAX;
+    int64_t seconds = found.stx_mtime.tv_sec;
+    seconds = seconds < 0 ? 0 : seconds > UINT32_MAX ? UINT32_MAX : seconds;
+    *out = (struct share_status){.id = id + (id == 0),
+                                 .bytes = found.stx_size,
+                                 .modified_at = seconds * SHARE_SECOND_NS + found.stx_mtime.tv_nsec,
+                                 .is_directory = S_ISDIR(found.stx_mode)};
+    return S_ISDIR(found.stx_mode) || S_ISREG(found.stx_mode) ? 0 : ENOENT;
+}
+
+static enum rt_error look_up(struct share_files *files, const char *path, struct share_status *out)
+{
+    int fd = open_beneath(((struct host_folder *)files)->root, path, O_PATH);
+    int number = fd < 0 ? errno : describe(fd, "", out);
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    return error_of(number);
+}
+
+static enum rt_error list(struct share_files *files, const char *path,
+                          void (*found)(void *, const char *, const struct share_status *),
+                          void *context)
+{
+    int fd = open_beneath(((struct host_folder *)files)->root, path, O_RDONLY | O_DIRECTORY);
+    DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
+    int number = directory == NULL ? errno : 0;
+    for (const struct dirent *entry; directory != NULL;) {
+        struct share_status status;
+        errno = 0;
+        if ((entry = readdir(directory)) == NULL) {
+            number = errno;
+            break;
+        }
+        if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
+            describe(fd, entry->d_name, &status) == 0) {
+            found(context, entry->d_name, &status);
+        }
+    }
+    (void)(directory != NULL ? closedir(directory) : fd >= 0 ? close(fd) : 0);
+    return error_of(number);
+}
+
+static enum rt_error measure(struct share_files *files, uint64_t *bytes, uint64_t *free_bytes)
+{
+    struct statvfs found = {0};
+    int number = failure_of(fstatvfs(((struct host_folder *)files)->root, &found));
+    *bytes = (uint64_t)found.f_blocks * found.f_frsize;
+    *free_bytes = (uint64_t)found.f_bavail * found.f_frsize;
+    return error_of(number);
+}
+
+/* ---- work on a thread ---- */
+
+struct job {
+    int fd, number;
+    struct share_range range;
+    uint8_t *bytes;
+};
+
+static void do_sync(void *context)
+{
+    struct job *job = context;
+    job->number = failure_of(fsync(job->fd));
+}
+
+static void do_sync_data(void *context)
+{
+    struct job *job = context;
+    job->number = failure_of(fdatasync(job->fd));
+}
+
+static void do_read(void *context)
+{
+    struct job *job = context;
+    uint64_t done = 0;
+    for (ssize_t got = 1; done < job->range.bytes && got > 0; done += got > 0 ? (size_t)got : 0) {
+        got = pread(job->fd, job->bytes + done, job->range.bytes - done,
+                    (off_t)(job->range.offset + done));
+        job->number = failure_of(got);
+    }
+    job->range.bytes = done;
+}
+
+/* Without `bytes` it writes zeroes. */
+static void do_write(void *context)
+{
+    static const uint8_t zeroes[65536];
+    struct job *job = context;
+    job->number = 0;
+    for (uint64_t done = 0; done < job->range.bytes && job->number == 0;) {
+        uint64_t left = job->range.bytes - done;
+        ssize_t put = pwrite(job->fd, job->bytes != NULL ? job->bytes + done : zeroes,
+                             job->bytes != NULL || left < sizeof zeroes ? left : sizeof zeroes,
+                             (off_t)(job->range.offset + done));
+        job->number = put == 0 ? ENOSPC : failure_of(put);
+        done += put > 0 ? (size_t)put : 0;
+    }
+}
+
+static void do_clear(void *context)
+{
+    struct job *job = context;
+    job->number = failure_of(fallocate(job->fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                                       (off_t)job->range.offset, (off_t)job->range.bytes));
+    if (job->number == EOPNOTSUPP) {
+        do_write(job);
+    }
+}
+
+static void do_resize(void *context)
+{
+    struct job *job = context;
+    job->number = failure_of(ftruncate(job->fd, (off_t)job->range.bytes));
+}
+
+/* ---- changes of names ---- */
+
+/* Makes the change that has returned `number` durable, and closes its directory. */
+RT_BLOCKS static int end_change(const struct host_folder *folder, int directory, int number)
+{
+    struct job job = {.fd = directory, .number = number};
+    if (number == 0) {
+        posix_on_thread(folder->rt, do_sync, &job);
+    }
+    if (directory >= 0) {
+        (void)close(directory);
+    }
+    return job.number;
+}
+
+static enum rt_error make(struct share_files *files, const char *path, bool is_directory)
+{
+    const struct host_folder *folder = (struct host_folder *)files;
+    const char *name;
+    int above = open_above(folder, path, &name);
+    int number = above < 0      ? errno
+                 : is_directory ? failure_of(mkdirat(above, name, 0777))
+                                : failure_of(mknodat(above, name, S_IFREG | 0666, 0));
+    return error_of(end_change(folder, above, number));
+}
+
+static struct host_file *find_file(const struct host_folder *folder, uint64_t id)
+{
+    struct host_file *file = folder->files;
+    while (file != NULL && file->base.status.id != id) {
+        file = file->next;
+    }
+    return file;
+}
+
+/* The very file of a descriptor, for the functions that take a path. */
+static const char *link_of(int fd, char out[LINK_BYTES])
+{
+    snprintf(out, LINK_BYTES, "/proc/self/fd/%d", fd);
+    return out;
+}
+
+static int lock(int fd, bool writes)
+{
+    char link[LINK_BYTES];
+    return file_lock_open(link_of(fd, link), writes ? O_RDWR : O_RDONLY);
+}
+
+/* A reader's lock becomes a writer's. If that is refused, it stays a reader's if it can. */
+static int lock_to_write(struct host_file *file)
+{
+    (void)flock(file->fd, LOCK_UN);
+    (void)fcntl(file->fd, F_OFD_SETLK, &(struct flock){.l_type = F_UNLCK});
+    int fd = lock(file->fd, true), number = failure_of(fd);
+    fd = fd >= 0 ? fd : lock(file->fd, false);
+    if (fd >= 0) {
+        (void)dup3(fd, file->fd, O_CLOEXEC);
+        (void)close(fd);
+    }
+    file->writes = number == 0;
+    return number;
+}
+
+/* O3. `*held` keeps others out until it is closed, or is -1. */
+static int claim(const struct host_folder *folder, int above, const char *name, int *held)
+{
+    struct share_status status = {0};
+    char link[LINK_BYTES];
+    int fd = open_beneath(above, name, O_PATH);
+    int number = fd < 0 ? errno : describe(fd, "", &status);
+    struct host_file *own = number == 0 ? find_file(folder, status.id) : NULL;
+    *held = -1;
+    if (own != NULL && own->users > 0) {
+        number = own->writes ? 0 : lock_to_write(own);
+    } else if (number == 0 && !status.is_directory) {
+        *held = file_lock_to_replace(link_of(fd, link));
+        number = failure_of(*held);
+    }
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    return number;
+}
+
+static void release(int held)
+{
+    if (held >= 0) {
+        (void)close(held);
+    }
+}
+
+static enum rt_error remove_path(struct share_files *files, const char *path)
+{
+    const struct host_folder *folder = (struct host_folder *)files;
+    const char *name;
+    int above = open_above(folder, path, &name), held = -1;
+    int number = above < 0 ? errno : claim(folder, above, name, &held);
+    number = number != 0 ? number : failure_of(unlinkat(above, name, 0));
+    number = number != EISDIR ? number : failure_of(unlinkat(above, name, AT_REMOVEDIR));
+    release(held);
+    return error_of(end_change(folder, above, number));
+}
+
+static enum rt_error rename_path(struct share_files *files, const char *from, const char *to,
+                                 bool replaces)
+{
+    const struct host_folder *folder = (struct host_folder *)files;
+    const char *old_name, *new_name;
+    int held[2] = {-1, -1};
+    int source = open_above(folder, from, &old_name), number = failure_of(source);
+    int target = open_above(folder, to, &new_name);
+    number = number != 0 ? number : failure_of(target);
+    number = number != 0 ? number : claim(folder, source, old_name, &held[0]);
+    if (number == 0 && replaces && strcmp(from, to) != 0) {
+        number = claim(folder, target, new_name, &held[1]);
+        replaces = number == 0; /* what clients do not see is not replaced */
+        number = number == ENOENT || number == ELOOP ? 0 : number;
+    }
+    if (number == 0) {
+        number = failure_of(
+            renameat2(source, old_name, target, new_name, replaces ? 0 : RENAME_NOREPLACE));
+    }
+    release(held[0]);
+    release(held[1]);
+    return error_of(end_change(folder, source, end_change(folder, target, number)));
+}
+
+/* ---- files ---- */
+
+static enum rt_error open_file(struct share_files *files, const char *path, bool writes,
+                               struct share_file **out)
+{
+    struct host_folder *folder = (struct host_folder *)files;
+    struct share_status status = {0};
+    int found = open_beneath(folder->root, path, O_PATH);
+    int number = found < 0 ? errno : describe(found, "", &status);
+    number = number == 0 && status.is_directory ? EISDIR : number;
+    struct host_file *file = number == 0 ? find_file(folder, status.id) : NULL;
+    if (file != NULL && file->users > 0) {
+        number = writes && !file->writes ? lock_to_write(file) : 0;
+    } else if (file != NULL) {
+        file->fd = lock(found, writes);
+        file->writes = writes;
+        number = failure_of(file->fd);
+    } else if (number == 0) {
+        int fd = lock(found, writes);
+        file = fd >= 0 ? rt_alloc(folder->rt, sizeof *file) : NULL;
+        number = fd < 0 ? errno : file == NULL ? ENOMEM : 0;
+        if (file != NULL) {
+            *file = (struct host_file){.next = folder->files, .fd = fd, .writes = writes};
+            folder->files = file;
+        } else {
+            release(fd);
+        }
+    }
+    release(found);
+    if (number == 0 && file != NULL) {
+        file->base = (struct share_file){files, status};
+        file->users++;
+        *out = &file->base;
+    }
+    return error_of(number);
+}
+
+static void close_file(struct share_file *base)
+{
+    struct host_folder *folder = (struct host_folder *)base->files;
+    struct host_file *file = (struct host_file *)base, **link = &folder->files;
+    if (--file->users > 0) {
+        return;
+    }
+    (void)close(file->fd);
+    if (file->has_lost_data) {
+        return;
+    }
+    while (*link != file) {
+        link = &(*link)->next;
+    }
+    *link = file->next;
+    rt_free(folder->rt, file);
+}
+
+static struct rt *rt_of(const struct share_file *file)
+{
+    return ((struct host_folder *)file->files)->rt;
+}
+
+RT_BLOCKS static enum rt_error run_job(struct share_file *file, void (*work)(void *),
+                                       struct job *job)
+{
+    job->fd = ((struct host_file *)file)->fd;
+    posix_on_thread(rt_of(file), work, job);
+    (void)describe(job->fd, "", &file->status);
+    return error_of(job->number);
+}
+
+static enum rt_error flush(struct share_file *base)
+{
+    struct host_file *file = (struct host_file *)base;
+    while (file->is_syncing) {
+        (void)!rt_wait(rt_of(base), &file->synced, RT_FOREVER);
+    }
+    file->is_syncing = true;
+    enum rt_error err = run_job(base, do_sync_data, &(struct job){0});
+    file->is_syncing = false;
+    if (err != RT_OK && !file->has_lost_data) {
+        char link[LINK_BYTES], path[PATH_MAX] = "";
+        (void)!readlink(link_of(file->fd, link), path, sizeof path - 1);
+        terminal_complain("%s: a flush failed, so writes may be lost; all later ones fail too",
+                          path);
+    }
+    file->has_lost_data |= err != RT_OK; /* O4 */
+    rt_signal(rt_of(base), &file->synced);
+    return err == RT_OK && file->has_lost_data ? RT_MEDIUM : err;
+}
+
+static enum rt_error read_file(struct share_file *file, struct share_range range,
+                               struct rt_slices *out)
+{
+    struct job job = {.range = range, .bytes = malloc(range.bytes)};
+    enum rt_error err = job.bytes != NULL ? run_job(file, do_read, &job) : RT_NO_MEMORY;
+    err = err != RT_OK ? err : share_slices_add(rt_of(file), out, job.bytes, job.range.bytes);
+    free(job.bytes);
+    return err;
+}
+
+static enum rt_error write_file(struct share_file *file, struct share_range range,
+                                const struct rt_slices *data, bool through)
+{
+    struct job job = {.range = range, .bytes = malloc(range.bytes)};
+    if (job.bytes == NULL) {
+        return RT_NO_MEMORY;
+    }
+    (void)iscsi_slices_copy(rt_of(file), data, job.bytes, (uint32_t)range.bytes);
+    enum rt_error err = run_job(file, do_write, &job);
+    free(job.bytes);
+    return err == RT_OK && through ? flush(file) : err;
+}
+
+static enum rt_error clear(struct share_file *file, struct share_range range, bool through)
+{
+    struct job job = {.range = share_range_before(range, file->status.bytes)};
+    enum rt_error err = job.range.bytes > 0 ? run_job(file, do_clear, &job) : RT_OK;
+    return err == RT_OK && through ? flush(file) : err;
+}
+
+static enum rt_error find_data(struct share_file *file, struct share_range *range)
+{
+    int fd = ((struct host_file *)file)->fd;
+    uint64_t end = range->offset + range->bytes;
+    off_t start = lseek(fd, (off_t)range->offset, SEEK_DATA);
+    off_t hole = start >= 0 ? lseek(fd, start, SEEK_HOLE) : start;
+    if (hole < 0) {
+        range->bytes = 0;
+        return errno == ENXIO ? RT_OK : error_of(errno);
+    }
+    *range =
+        share_range_before((struct share_range){(uint64_t)start, (uint64_t)(hole - start)}, end);
+    return RT_OK;
+}
+
+static enum rt_error resize(struct share_file *file, uint64_t bytes)
+{
+    enum rt_error err = run_job(file, do_resize, &(struct job){.range.bytes = bytes});
+    return err != RT_OK ? err : flush(file);
+}
+
+struct share_files *host_folder_open(struct rt *rt, const char *path)
+{
+    static const struct share_files_kind kind = {
+        .look_up = look_up,
+        .list = list,
+        .make = make,
+        .remove = remove_path,
+        .rename = rename_path,
+        .measure = measure,
+        .open = open_file,
+        .read = read_file,
+        .write = write_file,
+        .clear = clear,
+        .find_data = find_data,
+        .flush = flush,
+        .resize = resize,
+        .close = close_file,
+    };
+    int given = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    int root = given >= 0 ? open_beneath(given, "", O_RDONLY | O_DIRECTORY) : -1;
+    int number = root < 0 ? errno : ENOMEM;
+    struct host_folder *folder = root >= 0 ? rt_alloc(rt, sizeof *folder) : NULL;
+    release(given);
+    if (folder == NULL) {
+        release(root);
+        errno = number;
+        return NULL;
+    }
+    *folder = (struct host_folder){.base = {&kind}, .rt = rt, .root = root};
+    return &folder->base;
+}
+
+void host_folder_close(struct share_files *files)
+{
+    struct host_folder *folder = (struct host_folder *)files;
+    while (folder->files != NULL) {
+        struct host_file *file = folder->files;
+        RT_ASSERT(folder->rt, file->users == 0);
+        folder->files = file->next;
+        rt_free(folder->rt, file);
+    }
+    (void)close(folder->root);
+    rt_free(folder->rt, folder);
+}

@@ -1,0 +1,219 @@
+/* cli/disks/serve_share.c - `orrery serve share`: a folder for any client of SMB 3 or NFS 3. */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/base/command.h"
+#include "cli/base/host_node.h"
+#include "cli/disks/host_folder.h"
+#include "cli/disks/serve.h"
+#include "san/nfs/nfs_server.h"
+#include "san/nfs/nfs_wire.h"
+#include "san/smb/smb_server.h"
+#include "san/smb/smb_wire.h"
+#include "words/terminal.h"
+
+#define NAME_BYTES_MAX 80u
+#define NAME_LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
+
+enum {
+    OPTION_NAME = 'n',
+    OPTION_READ_ONLY = 'r',
+    OPTION_STATE = 's',
+    OPTION_SMB = 256,
+    OPTION_NFS,
+    OPTION_PORTMAPPER
+};
+
+struct server {
+    const char *folder, *state;
+    struct share share;
+    /* The second of NFS is that of the portmapper. */
+    struct rt_address smb_portal, nfs_portals[2];
+    struct share_server_options smb, nfs;
+    bool has_portmapper, has_begun;
+    struct posix_stop stop;
+};
+
+static const struct argp_option options[] = {
+    {"smb", OPTION_SMB, "ADDR[:PORT]", 0,
+     "serve SMB there (default, unless --nfs is given: 127.0.0.1:445, local only)", 0},
+    {"nfs", OPTION_NFS, "ADDR[:PORT]", 0, "serve NFS and MOUNT there; the usual port is 2049", 0},
+    {"portmapper", OPTION_PORTMAPPER, NULL, 0,
+     "also tell the port of NFS at port 111 of its address, for clients that ask", 0},
+    {"name", OPTION_NAME, "NAME", 0, "the name of the share (default: share)", 0},
+    {"read-only", OPTION_READ_ONLY, NULL, 0, "let no client change anything", 0},
+    {"state", OPTION_STATE, "FOLDER", 0,
+     "make the share continuously available, and keep its persistent handles in this folder", 0},
+    {0}};
+
+static void check_arguments(struct argp_state *state, struct server *server)
+{
+    if (server->folder == NULL) {
+        argp_error(state, "which folder? 'orrery serve share FOLDER' serves one");
+    }
+    if (server->has_portmapper && server->nfs.portal_count == 0) {
+        argp_error(state, "--portmapper needs --nfs");
+    }
+    if (server->nfs.portal_count == 0 && server->smb.portal_count == 0) {
+        server->smb_portal = (struct rt_address){INADDR_LOOPBACK, SMB_PORT};
+        server->smb.portal_count = 1;
+    }
+    if (server->state != NULL && server->smb.portal_count == 0) {
+        argp_error(state, "--state is for SMB");
+    }
+    server->nfs_portals[1] = (struct rt_address){server->nfs_portals[0].ip4, NFS_PORTMAPPER_PORT};
+    server->nfs.portal_count += server->has_portmapper;
+}
+
+static error_t parse_option(int key, char *arg, struct argp_state *state)
+{
+    struct server *server = state->input;
+    switch (key) {
+    case OPTION_SMB:
+        server->smb_portal = serve_take_address(state, "smb", arg, SMB_PORT);
+        server->smb.portal_count = 1;
+        return 0;
+    case OPTION_NFS:
+        server->nfs_portals[0] = serve_take_address(state, "nfs", arg, NFS_PORT);
+        server->nfs.portal_count = 1;
+        return 0;
+    case OPTION_PORTMAPPER:
+        server->has_portmapper = true;
+        return 0;
+    case OPTION_NAME:
+        if (arg[0] == 0 || strlen(arg) > NAME_BYTES_MAX || arg[strspn(arg, NAME_LETTERS)] != 0) {
+            argp_error(state, "--name: 1 to %u letters, digits, '-' and '_' are expected",
+                       NAME_BYTES_MAX);
+        }
+        server->share.name = arg;
+        return 0;
+    case OPTION_READ_ONLY:
+        server->share.is_read_only = true;
+        return 0;
+    case OPTION_STATE:
+        server->state = arg;
+        server->share.is_continuous = true;
+        return 0;
+    case ARGP_KEY_ARG:
+        if (server->folder != NULL) {
+            argp_error(state, "one folder is served at a time");
+        }
+        server->folder = arg;
+        return 0;
+    case ARGP_KEY_END:
+        check_arguments(state, server);
+        return 0;
+    default:
+        return ARGP_ERR_UNKNOWN;
+    }
+}
+
+static const struct argp parser = {
+    .options = options,
+    .parser = parse_option,
+    .args_doc = "FOLDER",
+    .doc = "Serve a folder by SMB 3 or NFS 3, until Ctrl-C or SIGTERM. There is no authentication: "
+           "whoever reaches the address has the rights of this process in the folder.\v"
+           "Examples:\n"
+           "  orrery serve share vms --smb 127.0.0.1:4450\n"
+           "  orrery serve share vms --nfs 127.0.0.1 --read-only\n\n"
+           "docs/shares.md says how to connect from smbclient, libnfs and QEMU.\n\n"
+           "Exit status: 130 or 143 when a signal ended it, 2 when it could not begin.",
+};
+
+static void announce(const struct server *server)
+{
+    char address[SERVE_ADDRESS_BYTES];
+    if (server->smb.portal_count > 0) {
+        printf("serving smb://%s/%s\n", serve_print_address(server->smb_portal, address),
+               server->share.name);
+    }
+    if (server->nfs.portal_count > 0) {
+        printf("serving nfs://%s/%s\n", serve_print_address(server->nfs_portals[0], address),
+               server->share.name);
+    }
+    printf("there is no authentication: whoever reaches it can read%s the files\n",
+           server->share.is_read_only ? "" : ", change and delete");
+    fflush(stdout);
+}
+
+RT_BLOCKS static void serve_folder(struct rt *rt, struct server *server)
+{
+    struct smb_server *smb = NULL;
+    struct nfs_server *nfs = NULL;
+    enum rt_error err =
+        server->smb.portal_count > 0 ? smb_server_start(rt, &server->smb, &smb) : RT_OK;
+    if (err == RT_OK && server->nfs.portal_count > 0) {
+        err = nfs_server_start(rt, &server->nfs, false, &nfs);
+    }
+    server->has_begun = err == RT_OK;
+    if (err != RT_OK) {
+        terminal_complain("cannot begin: %s", host_node_error(err));
+    } else {
+        announce(server);
+    }
+    while (err == RT_OK && server->stop.number == 0) {
+        err = rt_wait(rt, &server->stop.asked, RT_FOREVER);
+    }
+    if (smb != NULL) {
+        smb_server_stop(smb);
+    }
+    if (nfs != NULL) {
+        nfs_server_stop(nfs);
+    }
+}
+
+static void serve(struct rt *rt, void *context)
+{
+    struct server *server = context;
+    server->share.files = host_folder_open(rt, server->folder);
+    if (server->share.files == NULL) {
+        terminal_complain("%s: %s", server->folder,
+                          errno == ENOSYS ? "serving a folder needs openat2, of Linux 5.6"
+                                          : strerror(errno));
+        return;
+    }
+    if (serve_check_portals(rt, server->smb.portals, server->smb.portal_count) &&
+        serve_check_portals(rt, server->nfs.portals, server->nfs.portal_count)) {
+        serve_folder(rt, server);
+    }
+    host_folder_close(server->share.files);
+}
+
+static void say(void *context, const char *line)
+{
+    (void)context;
+    terminal_complain("%s", line);
+}
+
+int serve_share(int argc, char **argv)
+{
+    struct server server = {.share.name = "share"};
+    server.smb = server.nfs =
+        (struct share_server_options){.shares = &server.share, .share_count = 1};
+    server.smb.portals = &server.smb_portal;
+    server.nfs.portals = server.nfs_portals;
+    if (argp_parse(&parser, argc, argv, 0, NULL, &server) != 0) {
+        return COMMAND_WRONG_INPUT;
+    }
+    (void)signal(SIGPIPE, SIG_IGN);
+    (void)signal(SIGXFSZ, SIG_IGN);
+    struct posix_loop *loop = posix_loop_new(&(struct posix_loop_options){0});
+    const struct posix_node_options node = {.name = "share", .store = server.state, .log = say};
+    struct rt *rt = loop != NULL ? posix_node_new(loop, &node) : NULL;
+    struct rt_task *task = NULL;
+    if (rt == NULL || rt_spawn(rt, "share", serve, &server, &task) != RT_OK) {
+        terminal_complain("cannot begin: %s", host_node_error(RT_NO_MEMORY));
+        return COMMAND_WRONG_INPUT;
+    }
+    rt_detach(rt, task);
+    posix_node_stop_on_signals(rt, &server.stop);
+    posix_loop_run(loop);
+    posix_node_free(rt);
+    posix_loop_free(loop);
+    return server.has_begun ? 128 + server.stop.number : COMMAND_WRONG_INPUT;
+}

@@ -1,0 +1,15 @@
+/* san/nfs/nfs_client.h - a client of NFS 3, for files that are used as disks.
+ *
+ * It caches nothing, and keeps no write for COMMIT: its user does, by `losses` of the client. NFS 3
+ * cannot clear a range or tell of holes, so zeroes are written, and all of a file counts as data.
+ *
+ * share_client.h K1 and `bar` hold with Orrery's server (nfs_server.h N1, N2). */
+#ifndef ORRERY_SAN_NFS_NFS_CLIENT_H
+#define ORRERY_SAN_NFS_NFS_CLIENT_H
+
+#include "san/share/share_client.h"
+
+/* NULL if there is no memory. */
+struct share_client *nfs_client_new(struct rt *rt, const struct share_client_options *options);
+
+#endif

@@ -1,0 +1,274 @@
+/* san/nfs/nfs_handles.c - file handles: the hash of a share's name, and the id of a file.
+ *
+ * The server remembers where it has seen each file. If the file is not there, after a restart or a
+ * rename, the share is searched for it. So a handle lasts as long as its file. */
+#include "san/nfs/nfs_parts.h"
+
+#include <string.h>
+
+#define HANDLE_BYTES 16u
+#define NAMES_MAX    262144u
+#define SEARCH_MAX   100000u /* entries */
+#define DEPTH_MAX    64u
+#define FILES_MAX    256u /* that a connection keeps open */
+
+struct nfs_name {
+    struct nfs_name *next;
+    const struct share *share;
+    uint64_t id;
+    char path[];
+};
+
+struct nfs_file {
+    struct nfs_file *next;
+    const struct share *share;
+    struct share_file *file;
+    uint32_t users;
+    bool writes, is_doomed;
+};
+
+/* ---- names ---- */
+
+static struct nfs_name **find_name(struct nfs_server *server, const struct share *share,
+                                   uint64_t id)
+{
+    struct nfs_name **link = &server->names[id % NFS_BUCKETS];
+    while (*link != NULL && ((*link)->id != id || (*link)->share != share)) {
+        link = &(*link)->next;
+    }
+    return link;
+}
+
+static void drop_name(struct nfs_server *server, struct nfs_name **link)
+{
+    struct nfs_name *name = *link;
+    *link = name->next;
+    server->name_count--;
+    rt_free(server->base.rt, name);
+}
+
+void nfs_forget_names(struct nfs_server *server)
+{
+    for (uint32_t i = 0; i < NFS_BUCKETS; i++) {
+        while (server->names[i] != NULL) {
+            drop_name(server, &server->names[i]);
+        }
+    }
+}
+
+void nfs_remember(struct nfs_server *server, const struct nfs_object *object)
+{
+    if (server->name_count >= NAMES_MAX) {
+        nfs_forget_names(server);
+    }
+    struct nfs_name **link = find_name(server, object->share, object->status.id);
+    size_t bytes = strlen(object->path) + 1;
+    if (*link != NULL) {
+        drop_name(server, link);
+    }
+    struct nfs_name *name = rt_alloc(server->base.rt, sizeof *name + bytes);
+    if (name != NULL) {
+        *name = (struct nfs_name){*link, object->share, object->status.id};
+        memcpy(name->path, object->path, bytes);
+        *link = name;
+        server->name_count++;
+    }
+}
+
+void nfs_put_handle(struct nfs_request *request, const struct nfs_object *object)
+{
+    nfs_remember(request->server, object);
+    SHARE_PUT(request->out, {4, HANDLE_BYTES}, {8, share_hash(object->share->name)},
+              {8, object->status.id});
+}
+
+uint32_t nfs_look_up(struct nfs_object *object)
+{
+    struct share_files *files = object->share->files;
+    return nfs_status_of(files->kind->look_up(files, object->path, &object->status));
+}
+
+/* Below the object's path, which it leaves at the file if that is found. */
+RT_BLOCKS static enum rt_error search(struct rt *rt, struct nfs_object *object, uint64_t id)
+{
+    struct share_listing levels[DEPTH_MAX] = {0};
+    uint32_t depth = 0;
+    enum rt_error err = share_listing_read(rt, object->share->files, object->path, levels);
+    for (uint32_t seen = 0; err == RT_OK && object->status.id != id; seen++) {
+        const struct share_entry *entry = levels[depth].first;
+        if (seen == SEARCH_MAX || (entry == NULL && depth == 0)) {
+            err = RT_NOT_FOUND;
+        } else if (entry == NULL) {
+            share_path_up(object->path);
+            depth--;
+        } else {
+            bool is_below = share_path_add(object->path, entry->name, strlen(entry->name));
+            object->status = entry->status;
+            share_listing_drop_first(rt, &levels[depth]);
+            if (is_below && object->status.id != id && object->status.is_directory &&
+                depth + 1 < DEPTH_MAX) {
+                err = share_listing_read(rt, object->share->files, object->path, &levels[++depth]);
+                err = err == RT_DENIED || err == RT_NOT_FOUND ? RT_OK : err;
+            } else if (is_below && object->status.id != id) {
+                share_path_up(object->path);
+            }
+        }
+    }
+    for (uint32_t i = 0; i <= depth; i++) {
+        share_listing_close(rt, &levels[i]);
+    }
+    return err;
+}
+
+static uint32_t take_handle(struct nfs_request *request, const struct share **share, uint64_t *id)
+{
+    const struct share_server_options *options = request->server->base.options;
+    struct share_reader handle = nfs_take_opaque(&request->in, NFS_HANDLE_BYTES_MAX);
+    uint64_t name = share_take(&handle, 8);
+    *id = share_take(&handle, 8);
+    for (uint32_t i = 0; handle.length == HANDLE_BYTES && *id != 0 && i < options->share_count;
+         i++) {
+        *share = &options->shares[i];
+        if (share_hash((*share)->name) == name) {
+            return NFS_OK;
+        }
+    }
+    return handle.length == HANDLE_BYTES ? NFS_STALE : NFS_BADHANDLE;
+}
+
+RT_BLOCKS static uint32_t resolve(struct nfs_server *server, struct nfs_object *object, uint64_t id)
+{
+    const struct nfs_name *name = *find_name(server, object->share, id);
+    if (name != NULL) {
+        memcpy(object->path, name->path, strlen(name->path) + 1);
+        uint32_t status = nfs_look_up(object);
+        if (status == NFS_OK ? object->status.id == id : status != NFS_NOENT) {
+            return status;
+        }
+    }
+    object->path[0] = 0;
+    object->status.id = 0;
+    enum rt_error err = search(server->base.rt, object, id);
+    if (err == RT_OK) {
+        nfs_remember(server, object);
+    }
+    return err == RT_NOT_FOUND ? NFS_STALE : nfs_status_of(err);
+}
+
+uint32_t nfs_take_object(struct nfs_request *request, struct nfs_object *out)
+{
+    uint64_t id = 0;
+    uint32_t status = take_handle(request, &out->share, &id);
+    return status != NFS_OK ? status : resolve(request->server, out, id);
+}
+
+/* ---- open files ---- */
+
+/* Closes one that is doomed or too many. False: there is none. */
+RT_BLOCKS static bool close_one(struct nfs_connection *connection)
+{
+    uint32_t count = 0;
+    for (struct nfs_file **link = &connection->files; *link != NULL; link = &(*link)->next) {
+        struct nfs_file *kept = *link;
+        if ((++count > FILES_MAX || kept->is_doomed) && kept->users == 0) {
+            struct share_file *file = kept->file;
+            *link = kept->next;
+            rt_free(connection->base.server->rt, kept);
+            file->files->kind->close(file);
+            return true;
+        }
+    }
+    return false;
+}
+
+void nfs_close_files(struct nfs_connection *connection)
+{
+    for (struct nfs_file *kept = connection->files; kept != NULL; kept = kept->next) {
+        kept->is_doomed = true;
+    }
+    while (close_one(connection)) {
+    }
+}
+
+void nfs_close_everywhere(struct nfs_server *server, const struct nfs_object *object)
+{
+    for (struct share_connection *each = server->base.connections; each != NULL;) {
+        struct nfs_connection *connection = (struct nfs_connection *)each;
+        for (struct nfs_file *kept = connection->files; kept != NULL; kept = kept->next) {
+            kept->is_doomed |=
+                kept->share == object->share && kept->file->status.id == object->status.id;
+        }
+        each = close_one(connection) ? server->base.connections : each->next;
+    }
+}
+
+static struct share_file *use_kept(struct nfs_connection *connection, const struct share *share,
+                                   uint64_t id, bool writes)
+{
+    for (struct nfs_file **link = &connection->files; *link != NULL; link = &(*link)->next) {
+        struct nfs_file *kept = *link;
+        if (kept->file->status.id == id && kept->share == share && !kept->is_doomed &&
+            (kept->writes || !writes)) {
+            *link = kept->next;
+            kept->next = connection->files;
+            connection->files = kept;
+            kept->users++;
+            return kept->file;
+        }
+    }
+    return NULL;
+}
+
+uint32_t nfs_open(struct nfs_request *request, const struct nfs_object *object, bool writes,
+                  struct share_file **out)
+{
+    struct nfs_connection *connection = request->connection;
+    struct share_files *files = object->share->files;
+    if (object->status.is_directory || (writes && object->share->is_read_only)) {
+        return object->status.is_directory ? NFS_ISDIR : NFS_ROFS;
+    }
+    *out = use_kept(connection, object->share, object->status.id, writes);
+    if (*out != NULL) {
+        return NFS_OK;
+    }
+    struct nfs_file *kept = rt_alloc(request->rt, sizeof *kept);
+    enum rt_error err =
+        kept != NULL ? files->kind->open(files, object->path, writes, out) : RT_NO_MEMORY;
+    if (err == RT_OK && (*out)->status.id != object->status.id) {
+        files->kind->close(*out);
+        err = RT_NOT_FOUND;
+    }
+    if (err != RT_OK) {
+        rt_free(request->rt, kept);
+        return err == RT_NOT_FOUND ? NFS_STALE : nfs_status_of(err);
+    }
+    *kept = (struct nfs_file){connection->files, object->share, *out, 1, writes, false};
+    connection->files = kept;
+    (void)close_one(connection);
+    return NFS_OK;
+}
+
+uint32_t nfs_take_file(struct nfs_request *request, bool writes, struct share_file **out)
+{
+    const struct share *share = NULL;
+    uint64_t id = 0;
+    uint32_t status = take_handle(request, &share, &id);
+    if (status != NFS_OK || (*out = use_kept(request->connection, share, id, writes)) != NULL) {
+        return status;
+    }
+    struct nfs_object object = {.share = share};
+    status = resolve(request->server, &object, id);
+    return status != NFS_OK ? status : nfs_open(request, &object, writes, out);
+}
+
+void nfs_release_file(struct nfs_request *request, const struct share_file *file)
+{
+    struct nfs_file *kept = request->connection->files;
+    while (kept->file != file) {
+        kept = kept->next;
+    }
+    RT_ASSERT(request->rt, kept->users > 0);
+    if (--kept->users == 0 && kept->is_doomed) {
+        (void)close_one(request->connection);
+    }
+}

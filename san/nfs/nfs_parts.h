@@ -1,0 +1,83 @@
+/* san/nfs/nfs_parts.h - what the files of the server share; everybody else sees nfs_server.h.
+ *
+ *   nfs_server.c       calls, and the programs other than NFS
+ *   nfs_nodes.c        the connections of nodes, and their bars
+ *   nfs_handles.c      from a file handle to a path, and to an open file
+ *   nfs_procedures.c   the procedures of NFS */
+#ifndef ORRERY_SAN_NFS_NFS_PARTS_H
+#define ORRERY_SAN_NFS_NFS_PARTS_H
+
+#include "san/nfs/nfs_server.h"
+#include "san/nfs/nfs_wire.h"
+
+#define NFS_BUCKETS 1024u
+
+struct nfs_server {
+    struct share_server base;
+    bool keeps_bars;
+    struct nfs_bar *bars;
+    struct nfs_request *under_way; /* of nodes */
+    struct rt_condition call_ended;
+    uint32_t awaiting;
+    /* Where the files that clients know of were seen last. */
+    struct nfs_name *names[NFS_BUCKETS];
+    uint32_t name_count;
+};
+
+struct nfs_connection {
+    struct share_connection base;
+    uint64_t node;          /* the hash of its name; 0: the client is none */
+    bool is_alone;          /* N1: the calls of the node's other connections have ended */
+    struct nfs_file *files; /* that it keeps open, the last used first */
+    /* What READDIR goes on with, and the cookie of its first entry. */
+    struct share_listing listing;
+    uint64_t listed_id, listed_cookie;
+};
+
+/* What a file handle stands for. */
+struct nfs_object {
+    const struct share *share;
+    struct share_status status;
+    char path[SHARE_PATH_BYTES];
+};
+
+/* A procedure puts what follows the status in its answer, and returns the status. */
+struct nfs_request {
+    struct rt *rt;
+    struct nfs_server *server;
+    struct nfs_connection *connection;
+    struct share_message *message, *out;
+    struct share_reader in;
+    uint32_t procedure;
+    uint64_t incarnation;
+    struct nfs_request *next;
+};
+
+/* ---- nfs_nodes.c ---- */
+/* N1, N2. False: the node is barred, or the connection has ended. nfs_end_call follows in any case. */
+RT_CHECKED RT_BLOCKS bool nfs_admit_call(struct nfs_request *request, const struct rpc_call *call);
+void nfs_end_call(struct nfs_request *request);
+RT_BLOCKS uint32_t nfs_bar(struct nfs_request *request);
+RT_CHECKED enum rt_error nfs_load_bars(struct nfs_server *server);
+void nfs_free_bars(struct nfs_server *server);
+
+/* ---- nfs_handles.c ---- */
+void nfs_put_handle(struct nfs_request *request, const struct nfs_object *object);
+RT_BLOCKS uint32_t nfs_take_object(struct nfs_request *request, struct nfs_object *out);
+RT_BLOCKS uint32_t nfs_look_up(struct nfs_object *object);
+/* The open file of the next handle, which stays so until nfs_release_file. */
+RT_BLOCKS uint32_t nfs_take_file(struct nfs_request *request, bool writes, struct share_file **out);
+RT_BLOCKS uint32_t nfs_open(struct nfs_request *request, const struct nfs_object *object,
+                            bool writes, struct share_file **out);
+RT_BLOCKS void nfs_release_file(struct nfs_request *request, const struct share_file *file);
+/* No connection keeps the file open for longer than its calls under way need it. */
+RT_BLOCKS void nfs_close_everywhere(struct nfs_server *server, const struct nfs_object *object);
+RT_BLOCKS void nfs_close_files(struct nfs_connection *connection);
+void nfs_remember(struct nfs_server *server, const struct nfs_object *object);
+void nfs_forget_names(struct nfs_server *server);
+
+/* ---- nfs_procedures.c ---- */
+/* Puts the status, too. */
+RT_BLOCKS uint32_t nfs_carry_out(struct nfs_request *request);
+
+#endif

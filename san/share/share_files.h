@@ -1,0 +1,114 @@
+/* san/share/share_files.h - the files that a file server serves, as a table of functions.
+ *
+ * A path begins at the root of its share, which is "", and has "/" between its names. The servers
+ * build each path with share_path_add, so no name is empty, "." or "..".
+ *
+ * All functions may block, and several tasks may be in them at once. Besides the errors that each
+ * names there are NOT_FOUND, DENIED, NO_SPACE, INVALID and MEDIUM. After UNREACHABLE (another
+ * controller has the files now) and NO_MEMORY the server ends the connection without an answer. */
+#ifndef ORRERY_SAN_SHARE_SHARE_FILES_H
+#define ORRERY_SAN_SHARE_SHARE_FILES_H
+
+#include "rt/rt.h"
+
+#define SHARE_PATH_BYTES 1024u
+#define SHARE_NAME_BYTES 256u
+#define SHARE_IO_BYTES   (1u << 20) /* the longest read or write */
+#define SHARE_BYTES_MAX  (UINT64_C(1) << 62)
+
+struct share_status {
+    uint64_t id; /* no other file of the share has it; never 0 */
+    uint64_t bytes;
+    rt_time modified_at; /* as rt_wall_clock */
+    bool is_directory;
+};
+
+/* Kinds embed these two as their first members. */
+struct share_files {
+    const struct share_files_kind *kind;
+};
+struct share_file {
+    struct share_files *files;
+    struct share_status status; /* as of its last request */
+};
+
+struct share_range {
+    uint64_t offset, bytes;
+};
+
+struct share_files_kind {
+    enum rt_error (*look_up)(struct share_files *files, const char *path, struct share_status *out);
+    /* `found` does not block, and is called for neither "." nor "..". */
+    enum rt_error (*list)(struct share_files *files, const char *path,
+                          void (*found)(void *context, const char *name,
+                                        const struct share_status *status),
+                          void *context);
+    /* IN_USE: it exists. */
+    enum rt_error (*make)(struct share_files *files, const char *path, bool is_directory);
+    /* IN_USE: a directory is not empty. WRONG_STATE, here and below: another program uses the file. */
+    enum rt_error (*remove)(struct share_files *files, const char *path);
+    /* IN_USE: `to` exists. */
+    enum rt_error (*rename)(struct share_files *files, const char *from, const char *to,
+                            bool replaces);
+    enum rt_error (*measure)(struct share_files *files, uint64_t *bytes, uint64_t *free_bytes);
+    enum rt_error (*open)(struct share_files *files, const char *path, bool writes,
+                          struct share_file **out);
+
+    /* Appends what the file has of the range; the slices are the caller's, also after a failure. */
+    enum rt_error (*read)(struct share_file *file, struct share_range range, struct rt_slices *out);
+    /* The file grows if it has to. With `through` the data are durable when it returns. */
+    enum rt_error (*write)(struct share_file *file, struct share_range range,
+                           const struct rt_slices *data, bool through);
+    /* Makes zeroes of what the file has of the range. */
+    enum rt_error (*clear)(struct share_file *file, struct share_range range, bool through);
+    /* Narrows the range to its first part that may hold data; to no bytes if there is none. */
+    enum rt_error (*find_data)(struct share_file *file, struct share_range *range);
+    enum rt_error (*flush)(struct share_file *file);
+    /* Durable when it returns. What the file gains reads as zeroes. */
+    enum rt_error (*resize)(struct share_file *file, uint64_t bytes);
+    void (*close)(struct share_file *file);
+};
+
+/* Borrowed, with all that it points to, for as long as its server runs. */
+struct share {
+    const char *name;
+    struct share_files *files;
+    bool is_read_only;
+    bool is_continuous; /* SMB: handles outlast the server, and all writes go through */
+};
+
+/* Appends a name of `length` bytes. False, with the path unchanged: it is no name, or too long. */
+RT_CHECKED bool share_path_add(char path[SHARE_PATH_BYTES], const char *name, size_t length);
+/* Takes the last name away; the root stays the root. */
+void share_path_up(char *path);
+/* Whether `path` is `directory` or lies below it. */
+bool share_path_is_within(const char *path, const char *directory);
+/* The same on every machine; for the keys of the store, and for identifiers. */
+uint64_t share_hash(const char *text);
+
+static inline bool share_range_is_valid(struct share_range range)
+{
+    return range.offset <= SHARE_BYTES_MAX && range.bytes <= SHARE_BYTES_MAX - range.offset;
+}
+
+/* The part of the range that lies before `end`. */
+static inline struct share_range share_range_before(struct share_range range, uint64_t end)
+{
+    uint64_t left = range.offset < end ? end - range.offset : 0;
+    return (struct share_range){range.offset, range.bytes < left ? range.bytes : left};
+}
+
+/* The entries of a directory at one instant, "." and ".." first. Start with {0}. */
+struct share_listing {
+    struct share_entry {
+        struct share_entry *next;
+        struct share_status status;
+        char name[];
+    } * first;
+};
+RT_CHECKED RT_BLOCKS enum rt_error share_listing_read(struct rt *rt, struct share_files *files,
+                                                      const char *path, struct share_listing *out);
+void share_listing_drop_first(struct rt *rt, struct share_listing *listing);
+void share_listing_close(struct rt *rt, struct share_listing *listing);
+
+#endif

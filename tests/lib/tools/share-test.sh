@@ -1,0 +1,26 @@
+# For the tests of file shares, behind script-test.sh. They go on in namespaces of their own, where the usual ports are free
+# and whatever they start ends with them. $scratch/user is share-user.c.
+# shellcheck shell=bash disable=SC2154 # the variables are those of script-test.sh
+enter_namespaces() { # OPTION OF UNSHARE...
+    [[ -n $orrery ]] || skip "there is no program"
+    if [[ -z ${IN_NAMESPACES:-} ]]; then
+        unshare "$@" --net --pid --fork --mount-proc true 2>/dev/null || skip "the namespaces that it needs are forbidden"
+        IN_NAMESPACES=1 unshare "$@" --net --pid --fork --mount-proc --kill-child "$root/tests/scripts/${0##*/}"
+        exit
+    fi
+    PATH=$PATH:/usr/sbin:/sbin
+    ip link set lo up
+    cc -std=c11 -D_GNU_SOURCE -I. -o "$scratch/user" tests/lib/tools/share-user.c tests/lib/shares/user.c "$B/liborrery.a" -luv -lz -lm ||
+        { fail "share-user.c cannot be built"; exit; }
+    cd "$scratch" || exit
+}
+
+await_port() { # PORT
+    local try
+    for try in {1..600}; do
+        [[ -z $(ss -Hltn "sport = $1") ]] || return 0
+        sleep 0.05
+    done
+    fail "nobody listens at port $1 after $try looks"
+    exit
+}
