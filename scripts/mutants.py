@@ -36,6 +36,7 @@ NEAR = {
     "cluster/memory": f"memory scenarios/memory tests/cluster/memory @memory {REGRESS}",
     "cluster/migration": f"promises tests/cluster/migration/cases cluster @migration {LAYOUTS} {REGRESS} migration",
     "cluster/orders": f"orders scenarios/cluster @busy-cluster {REGRESS}",
+    "cluster/pool": f"scenarios/pools tests/cluster/pool/cases @pool {REGRESS}",
     "cluster/replica": f"promises replica @replica tests/cluster/replica/cases scenarios/replica @chain {REGRESS}",
     "cluster/snapshots": f"promises tests/cluster/snapshots/cases scenarios/snapshots @local-snapshots @snapshots {REGRESS}",
     "cluster/storage": f"promises storage scenarios/disks scenarios/snapshots cluster {VOLUMES} @san {LAYOUTS} {REGRESS} groups initiator",

@@ -2,7 +2,7 @@
 #ifndef ORRERY_WORDS_VOLUME_WORDS_H
 #define ORRERY_WORDS_VOLUME_WORDS_H
 
-#define VOLUME_REASONS 9u
+#define VOLUME_REASONS 12u
 
 /* By the `reason` of the records `volume.access` and `volume.vm-paused`. */
 extern const struct volume_reason {

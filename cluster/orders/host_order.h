@@ -59,6 +59,7 @@ struct patch_state {
     uint8_t count;
     uint8_t failed_max; /* it stops when more hosts have failed */
     bool refills;
+    bool is_heedless;  /* it does not ask whether a service keeps the host */
     rt_time wait_ns;   /* until the cluster can let a host go */
     rt_time reboot_ns; /* until a host has rejoined */
     /* It begins with no host after this; or RT_FOREVER. It is given as a span, and stored in the time of rt_wall_clock. */

@@ -116,7 +116,7 @@ static const char *obstacle(const struct job *job)
     if (!members_can_spare(orders->with.members, member_of(job))) {
         return "the cluster would lose its quorum without it";
     }
-    return orders_keep_host(orders, job->order.host);
+    return job->order.patch.is_heedless ? NULL : orders_keep_host(orders, job->order.host);
 }
 
 RT_BLOCKS static bool may_go_on(struct job *job)

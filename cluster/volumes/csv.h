@@ -44,8 +44,8 @@ struct csv_parent {
 };
 
 struct csv_volume_settings {
-    const char *name;           /* "office/Volume1" */
-    const char *medium;         /* its LUN, "array/vms" */
+    const char *name;   /* "office/Volume1" */
+    const char *medium; /* its LUN, "array/vms"; with another medium (csv_medium.h), its own name */
     uint32_t first_coordinator; /* MEMBER_NONE: the cluster chooses */
     bool needs_coordinator;     /* direct I/O, too, is held while there is none */
     bool writes_through;        /* all writes have FUA */

@@ -32,7 +32,7 @@ void csv_path_task(struct rt *rt, void *context)
     struct csv_volume *volume = context;
     if (volume->lun == NULL) {
         /* This task only watches the path: each wait ends when that comes or goes. */
-        set_path(volume, CSV_PATH_LOST);
+        set_path(volume, csv_has_direct_io(volume) ? CSV_PATH_LOST : CSV_PATH_UP);
         return;
     }
     for (rt_time grace_ns = CSV_STEP_NS;; grace_ns = PATH_GRACE_NS) {
@@ -79,6 +79,9 @@ static enum csv_event event_of(const struct csv_access *before, enum csv_state s
     case CSV_REDIRECTED:
         if (reason == CSV_BACKUP) {
             return CSV_NO_EVENT;
+        }
+        if (reason == CSV_MIRROR) {
+            return was_routine ? CSV_NO_EVENT : CSV_EVENT_RESUMED;
         }
         return reason == CSV_NO_PATH ? CSV_EVENT_REDIRECTED : CSV_EVENT_REDIRECTED_BY_ORDER;
     case CSV_PAUSED:
@@ -143,6 +146,9 @@ static struct wish wish_of(const struct csv_volume *volume)
     if (volume->service->is_isolated) {
         return (struct wish){CSV_PAUSED, CSV_NO_QUORUM};
     }
+    if (!csv_has_direct_io(volume)) {
+        return (struct wish){CSV_REDIRECTED, CSV_MIRROR};
+    }
     if (role->backup != CSV_NO_BACKUP && volume->settings->backup_redirects) {
         return (struct wish){CSV_REDIRECTED, CSV_BACKUP};
     }
@@ -183,7 +189,7 @@ static void try_to_open(struct csv_volume *volume, enum csv_state way)
 {
     struct csv_access *access = &volume->access;
     const struct csv_link *link = &volume->link;
-    uint64_t key = volume->lun != NULL ? lun_key(volume->lun) : 0;
+    uint64_t key = csv_key(volume);
     RT_ASSERT(volume->rt, access->way == CSV_PAUSED && access->running == 0); /* C3 */
     if (key > access->key || RT_PLANTED(redirected_without_fence)) {
         access->direct_in_doubt = false;
@@ -213,6 +219,10 @@ static rt_time publish_pause(struct csv_volume *volume, struct wish wish)
     rt_time now = rt_now(volume->rt), paused_ns = now - access->paused_at;
     enum csv_reason reason = volume->link.up ? CSV_NO_REGISTRATION : CSV_NO_COORDINATOR;
     reason = wish.reason == CSV_NO_PATH || wish.state == CSV_PAUSED ? wish.reason : reason;
+    if (wish.reason == CSV_MIRROR) {
+        reason = volume->kind->trouble(volume->medium);
+        reason = reason != CSV_NO_REASON ? reason : CSV_NO_COORDINATOR;
+    }
     bool lacks_coordinator =
         wish.state == CSV_PAUSED || (!volume->link.up && wish.reason == CSV_NO_PATH);
     if (wish.state == CSV_MAINTENANCE) {

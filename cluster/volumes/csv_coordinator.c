@@ -33,7 +33,8 @@ enum rt_error csv_coordinator_run(struct csv_coordinator *coordinator,
     }
     RT_ASSERT(coordinator->volume->rt, coordinator->key != 0 && coordinator->epoch != 0); /* C1 */
     coordinator->writes += writes;
-    enum rt_error err = csv_send_direct(coordinator->volume, coordinator->key, request);
+    enum rt_error err =
+        coordinator->volume->kind->run(coordinator->volume->medium, coordinator->key, request);
     RT_ASSERT(coordinator->volume->rt, !writes || coordinator->writes > 0);
     coordinator->writes -= writes;
     coordinator->stopping |= err == RT_RESET;
@@ -48,7 +49,7 @@ static bool keeps_role(const struct csv_coordinator *coordinator)
 {
     const struct csv_volume *volume = coordinator->volume;
     return !coordinator->stopping && volume->role.owner == volume->service->self &&
-           volume->role.epoch == coordinator->epoch && lun_key(volume->lun) == coordinator->key;
+           volume->role.epoch == coordinator->epoch && csv_key(volume) == coordinator->key;
 }
 
 /* The file system's medium. Metadata waits for room on a thin LUN, as data does. It is written
@@ -87,17 +88,17 @@ RT_BLOCKS static enum rt_error claim(struct csv_coordinator *coordinator)
     for (enum rt_error waited = RT_OK; waited == RT_OK && is_handing_over(volume);) {
         waited = rt_wait(rt, &volume->changed, until);
     }
-    enum rt_error err = lun_register(rt, volume->lun, rt_now(rt) + CSV_STEP_NS);
+    enum rt_error err = volume->kind->get_key(volume->medium, rt_now(rt) + CSV_STEP_NS);
     struct csv_role next = volume->role;
     if (err != RT_OK || next.owner != volume->service->self) {
         return err != RT_OK ? err : RT_WRONG_STATE;
     }
     /* Under a key that this node still has, no request was left in doubt. */
-    if (next.key != 0 && next.key != lun_key(volume->lun) &&
+    if (next.key != 0 && next.key != csv_key(volume) && volume->kind->preempt != NULL &&
         !RT_PLANTED(old_coordinator_not_fenced)) {
-        err = lun_preempt(rt, volume->lun, next.key, rt_now(rt) + CSV_STEP_NS);
+        err = volume->kind->preempt(volume->medium, next.key, rt_now(rt) + CSV_STEP_NS);
     }
-    next.key = coordinator->key = lun_key(volume->lun);
+    next.key = coordinator->key = csv_key(volume);
     coordinator->epoch = ++next.epoch;
     next.backup = CSV_NO_BACKUP;
     if (err != RT_OK || next.key == 0) {
@@ -125,7 +126,7 @@ RT_BLOCKS static bool mount(struct csv_coordinator *coordinator)
     coordinator->failed = coordinator->lacked_memory = false;
     coordinator->medium = (struct scsi_medium){
         .run = run_metadata, .context = coordinator, .block_bytes = 512, .thin = true};
-    lun_info(rt, volume->lun, &coordinator->medium.info);
+    volume->kind->info(volume->medium, &coordinator->medium.info);
     enum rt_error err = ext4_mount(rt, &coordinator->medium, &coordinator->fs, why, RT_FOREVER);
     if (err == RT_NOT_FOUND) {
         err = format(coordinator, why);
@@ -173,7 +174,9 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
         csv_find_foreign_files(coordinator);
     }
     while (stay_until(coordinator, rt_now(volume->rt) + CHECK_NS)) {
-        lun_check_key(volume->rt, volume->lun, rt_now(volume->rt) + CSV_SECOND_NS);
+        if (volume->kind->check_key != NULL) {
+            volume->kind->check_key(volume->medium, rt_now(volume->rt) + CSV_SECOND_NS);
+        }
     }
 
     volume->mounted = NULL;
@@ -195,7 +198,7 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
     }
     csv_record(volume, CSV_RECORD_UNMOUNTED, NULL,
                (struct csv_values){
-                   {(int64_t)coordinator->epoch, clean, lun_key(volume->lun) != coordinator->key}});
+                   {(int64_t)coordinator->epoch, clean, csv_key(volume) != coordinator->key}});
 }
 
 /* Spares the successor a preemption, which would interrupt this node's direct I/O. */
@@ -206,11 +209,22 @@ RT_BLOCKS static void release(const struct csv_coordinator *coordinator)
                               coordinator->writes == 0); /* C1 */
     enum rt_error err = RT_WRONG_STATE;
     while (err == RT_WRONG_STATE && volume->role.epoch == coordinator->epoch &&
-           lun_key(volume->lun) == coordinator->key) {
+           csv_key(volume) == coordinator->key) {
         struct csv_role next = volume->role;
         next.key = 0;
         next.backup = CSV_NO_BACKUP;
         err = csv_role_commit(volume, &next, rt_now(volume->rt) + CSV_STEP_NS);
+    }
+}
+
+RT_BLOCKS static void await_medium(const struct csv_coordinator *coordinator)
+{
+    struct csv_volume *volume = coordinator->volume;
+    enum rt_error err = RT_OK;
+    volume->kind->begin(volume->medium, coordinator->epoch);
+    while (err == RT_OK && keeps_role(coordinator) && !volume->kind->is_ready(volume->medium)) {
+        /* For as long as it has the role: nobody else could do better. */
+        err = rt_wait(volume->rt, &volume->changed, RT_FOREVER);
     }
 }
 
@@ -227,6 +241,9 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
     if (claim(&coordinator) != RT_OK) {
         return rt_now(rt) + CSV_RETRY_NS;
     }
+    if (volume->kind->begin != NULL) {
+        await_medium(&coordinator);
+    }
     rt_time claimed = rt_now(rt);
     while (keeps_role(&coordinator)) {
         if (mount(&coordinator)) {
@@ -234,6 +251,9 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
         }
         (void)stay_until(&coordinator,
                          rt_now(rt) + (coordinator.lacked_memory ? CSV_RETRY_NS : REMOUNT_NS));
+    }
+    if (volume->kind->end != NULL) {
+        volume->kind->end(volume->medium);
     }
     release(&coordinator);
     if (coordinator.failed) {

@@ -23,6 +23,7 @@
 #include "cluster/storage/unflushed.h"
 #include "cluster/vms/vms.h"
 #include "cluster/volumes/csv_channel.h"
+#include "cluster/volumes/csv_medium.h"
 #include "cluster/volumes/csv_records.h"
 
 #define CSV_SECOND_NS INT64_C(1000000000)
@@ -88,7 +89,9 @@ struct csv_volume {
     struct csv_service *service;
     const struct csv_volume_settings *settings;
     uint32_t number;
-    struct lun *lun; /* NULL: this node does not see it */
+    const struct csv_medium_kind *kind;
+    void *medium;
+    struct lun *lun; /* for direct I/O; NULL: this node does not see one */
     enum csv_path path;
     struct csv_role role;
     struct csv_link link;
@@ -139,6 +142,20 @@ static inline rt_time csv_within(struct rt *rt, rt_time duration_ns, rt_time dea
 {
     rt_time end = rt_now(rt) + duration_ns;
     return end < deadline ? end : deadline;
+}
+
+/* ---- csv_lun.c ---- */
+
+extern const struct csv_medium_kind csv_lun_medium;
+
+static inline bool csv_has_direct_io(const struct csv_volume *volume)
+{
+    return volume->kind == &csv_lun_medium;
+}
+
+static inline uint64_t csv_key(const struct csv_volume *volume)
+{
+    return volume->kind->key(volume->medium);
 }
 
 /* ---- csv_service.c ---- */

@@ -27,6 +27,9 @@ enum csv_reason {
     CSV_LUN_FULL,
     CSV_NO_REGISTRATION,
     CSV_NO_QUORUM,
+    CSV_MIRROR,
+    CSV_NO_COPY,
+    CSV_NO_POOL,
     CSV_REASONS
 };
 
@@ -62,6 +65,7 @@ enum csv_event {
          "How a node reaches a shared volume. States: 1 direct, 2 redirected, 3 paused, 4 "        \
          "offline, 5 maintenance. Reasons: 1 no path to the LUN, 2 by an administrator, 3 "        \
          "backup, 4 no coordinator, 7 not registered with the LUN, 8 the node is without "         \
+         "quorum, 9 it is a mirror, 10 no current copy is in reach, 11 the pool is without "       \
          "quorum. `event` is the number in the Windows event log, or 0. Redirected I/O goes "      \
          "`through` a member, at that `address`.", .text = "volume")                               \
     KIND(CSV_RECORD_CARRIED, volume_carried, "volume.carried",                                     \

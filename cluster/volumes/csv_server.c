@@ -154,7 +154,7 @@ RT_BLOCKS static enum rt_error carry(struct csv_coordinator *coordinator,
 RT_BLOCKS static enum rt_error preempt(const struct csv_session *session, uint64_t key)
 {
     struct csv_volume *volume = session->coordinator->volume;
-    if (fence_key_member(key) != session->member) {
+    if (fence_key_member(key) != session->member || !csv_has_direct_io(volume)) {
         return RT_INVALID;
     }
     return lun_preempt(volume->rt, volume->lun, key, rt_now(volume->rt) + CSV_STEP_NS);
@@ -175,6 +175,10 @@ RT_BLOCKS static enum rt_error end_fenced(const struct csv_session *session,
             /* Until the requests of its closed sessions have ended. */
             err = session->closed ? RT_RESET : csv_coordinator_wait(coordinator, RT_FOREVER);
         }
+    }
+    const struct csv_volume *volume = coordinator->volume;
+    if (err == RT_OK && !coordinator->stopping && volume->kind->confirm != NULL) {
+        err = volume->kind->confirm(volume->medium);
     }
     return coordinator->stopping ? RT_RESET : err;
 }

@@ -117,6 +117,8 @@ static bool start_volume(struct csv_service *service, const struct csv_volume_se
     volume->settings = settings;
     volume->number = service->volume_count++;
     volume->lun = storage_lun_named(service->storage, settings->medium);
+    volume->kind = &csv_lun_medium;
+    volume->medium = volume;
     volume->role.owner = MEMBER_NONE;
     volume->access.way = CSV_PAUSED;
     (void)csv_role_load(volume);
@@ -124,6 +126,20 @@ static bool start_volume(struct csv_service *service, const struct csv_volume_se
            spawn_detached(rt, "volume access", csv_access_task, volume) &&
            spawn_detached(rt, "volume link", csv_link_task, volume) &&
            spawn_detached(rt, "volume coordinator", csv_coordinator_task, volume);
+}
+
+void csv_set_medium(struct csv_service *service, uint32_t number,
+                    const struct csv_medium_kind *kind, void *medium)
+{
+    struct csv_volume *volume = &service->volumes[number];
+    RT_ASSERT(service->rt, number < service->volume_count && volume->lun == NULL);
+    volume->kind = kind;
+    volume->medium = medium;
+}
+
+void csv_medium_changed(struct csv_service *service, uint32_t number)
+{
+    csv_changed(&service->volumes[number]);
 }
 
 struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings,

@@ -150,6 +150,8 @@ struct disk_fault_setting {
 };
 void disk_begin_fault(struct disk *disk, const struct disk_fault_setting *setting);
 void disk_end_fault(struct disk *disk, enum disk_fault fault, uint64_t cause);
+/* Another disk takes its place: it is blank and has no faults, and what is under way never reaches it. */
+void disk_replace(struct disk *disk);
 
 /* ---- ground truth, for oracles and tests ---------------------------------------------------------------------------------------------- */
 

@@ -70,6 +70,22 @@ void disk_end_fault(struct disk *disk, enum disk_fault fault, uint64_t cause)
     }
 }
 
+static void withdraw(void *context, struct disk_request *request)
+{
+    (void)context;
+    request->withdrawn = true;
+}
+
+void disk_replace(struct disk *disk)
+{
+    disk_visit_requests(disk, withdraw, NULL);
+    disk_content_commit_clears(&disk->content);
+    disk_content_clear(&disk->content, 0, disk->options.sectors, false);
+    while (disk->fault_count > 0) {
+        disk_end_fault(disk, disk->faults[0].setting.fault, disk->faults[0].setting.cause);
+    }
+}
+
 int64_t disk_fault_value(const struct disk *disk, enum disk_fault fault)
 {
     int64_t value = 0;

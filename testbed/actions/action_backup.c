@@ -268,7 +268,12 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics)
 {
     const struct backup *backup = action_arguments(item);
-    (void)scenario;
+    if (backup->snapshot == HARDWARE && backup->volume != SIM_NONE &&
+        scenario->volumes[backup->volume]->copies != QUANTITY_ABSENT) {
+        diagnostics_error(diagnostics, loader_place(backup->source, "snapshot"),
+                          "'%s' is a mirror, so there is no array to take a hardware snapshot",
+                          scenario->volumes[backup->volume]->name);
+    }
     if (backup->snapshot == HARDWARE && backup->fails_after_bytes != QUANTITY_ABSENT) {
         diagnostics_error(diagnostics, loader_place(backup->source, "fails-after"),
                           "the copy of a hardware snapshot is not simulated, so it cannot fail");

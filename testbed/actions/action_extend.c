@@ -28,8 +28,31 @@ static const struct schema_map volume_map = {
     .bytes = sizeof(struct extension),
     KEYS(volume_keys),
     .shorthand = "volume",
-    .meaning = "Grows the file system of a shared volume that is smaller than its LUN.",
+    .meaning =
+        "Grows the file system of a shared volume that is smaller than its LUN, or is a mirror.",
 };
+
+/* The pool keeps room for the largest size of a mirror. */
+static void reserve_volume(struct scenario *scenario, struct scenario_item *item,
+                           struct diagnostics *diagnostics)
+{
+    const struct extension *extension = action_arguments(item);
+    struct scenario_volume *volume =
+        extension->volume != SIM_NONE ? scenario->volumes[extension->volume] : NULL;
+    if (volume == NULL || volume->copies == QUANTITY_ABSENT) {
+        return;
+    }
+    if (volume->blank || extension->size_bytes == QUANTITY_ABSENT) {
+        diagnostics_error(diagnostics, loader_place(extension->source, "volume"),
+                          volume->blank ? "'%s' is a blank mirror, which cannot be extended"
+                                        : "'%s' is a mirror; give its new `size`",
+                          volume->name);
+    } else if (extension->size_bytes > volume->mirror_bytes) {
+        volume->mirror_bytes =
+            extension->size_bytes +
+            ((RT_PAGE_BYTES - (extension->size_bytes % RT_PAGE_BYTES)) % RT_PAGE_BYTES);
+    }
+}
 
 static void check_volume(struct scenario *scenario, struct scenario_item *item,
                          struct diagnostics *diagnostics)
@@ -87,6 +110,7 @@ const struct action action_extend_volume = {
     .word = "extend-volume",
     .meaning = "Grow a shared volume.",
     .map = &volume_map,
+    .create = reserve_volume,
     .check = check_volume,
     .start = start_volume,
     .subject = volume_subject,

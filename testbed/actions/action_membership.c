@@ -188,6 +188,21 @@ static enum rt_error force(struct timeline_item *item, struct world_machine *nod
     return err;
 }
 
+/* The database may go back to a time at which a stale drive was current. */
+static void check_force(struct scenario *scenario, struct scenario_item *item,
+                        struct diagnostics *diagnostics)
+{
+    const struct membership_order *order = action_arguments(item);
+    uint32_t cluster = order->node != SIM_NONE ? scenario->nodes[order->node].cluster : SIM_NONE;
+    check(scenario, item, diagnostics);
+    if (cluster != SIM_NONE && scenario->clusters[cluster].pool.layout != NULL) {
+        diagnostics_error(
+            diagnostics, loader_place(order->source, "node"),
+            "quorum cannot be forced on '%s': its mirrors could go back to stale copies",
+            scenario->clusters[cluster].name);
+    }
+}
+
 static void start_force(struct timeline_item *item)
 {
     order_run(item, node_of(timeline_scenario_item(item)), force);
@@ -211,7 +226,7 @@ static const struct schema_map force_map = {
 
 const struct action action_force_quorum = {
     ORDER_ACTION,          .word = "force-quorum", .meaning = "Start a cluster without a majority.",
-    .map = &force_map,     .check = check,         .start = start_force,
+    .map = &force_map,     .check = check_force,   .start = start_force,
     .subject = name_force,
 };
 

@@ -20,6 +20,7 @@ struct patch {
     uint32_t cluster;
     struct scenario_indices nodes;
     int64_t reboot_ns, rejoin_ns, wait_ns, stop_after_ns, failed_max;
+    bool waits_for_repair;
     bool refill;
 };
 
@@ -48,6 +49,12 @@ static const struct schema_key keys[] = {
     {TIME_KEY("wait", wait_ns, 0), .default_text = "15min",
      .meaning = "How long to wait while a node is down, or the cluster cannot do without it. After "
                 "that the node has failed."},
+    {.name = "wait-for-repair",
+     AT(patch, waits_for_repair),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .meaning = "Whether a node waits until all mirrors are healthy, for at most `wait`. With "
+                "`false` it goes down at once, as with a naive script."},
     {.name = "max-failed",
      AT(patch, failed_max),
      .type = SCHEMA_QUANTITY,
@@ -142,6 +149,7 @@ static struct patch_state plan_of(const struct patch *patch)
 {
     struct patch_state plan = {
         .failed_max = (uint8_t)patch->failed_max,
+        .is_heedless = !patch->waits_for_repair,
         .refills = patch->refill,
         .wait_ns = patch->wait_ns,
         .reboot_ns = patch->reboot_ns + patch->rejoin_ns,

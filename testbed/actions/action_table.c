@@ -60,6 +60,7 @@
     ROW(force_luns) \
     ROW(exec) \
     ROW(workload) \
+    ROW(replace_disk) \
     /* end of the table */
 /* clang-format on */
 

@@ -4,6 +4,7 @@
  * Export-OrreryInventory.ps1 turns the EXPORTED ones into keys of its own. It copies those that are
  * set or marked here into `settings`, and a test compares its lists with these. */
 #include "testbed/import/columns.h"
+#include "testbed/import/inventory.h"
 #include "testbed/import/readers.h"
 
 #define VM_NAME    "Name|VMName|VM"
@@ -177,7 +178,7 @@ static const struct column_rule cluster[] = {
     CHOICE("CsvBalancer", "1", "spread-volumes", "0=false"),
     NUMBER("QuarantineThreshold", "3", "quarantine.threshold", "", 0, 10),
     NUMBER("QuarantineDuration", "7200", "quarantine.duration", "s", 1, 31536000),
-    MARKED("S2DEnabled", "0", "Storage Spaces Direct is an array over iSCSI here, which no host's failure touches"),
+    CHOICE("S2DEnabled", "0", INVENTORY_MIRROR_KEY, "1=3"),
     MARKED("DrainOnShutdown", "1", "`on-shutdown` decides here"),
     MARKED("ResiliencyLevel", "AlwaysIsolate;2", "a silent node is always isolated here"),
     MARKED("PreferredSite", "", "all hosts are at one site here"),

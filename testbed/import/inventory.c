@@ -101,13 +101,21 @@ void inventory_warn(struct inventory *inventory, const char *format, ...)
     }
 }
 
-void inventory_set(struct inventory *inventory, struct inventory_part *part, const char *key,
-                   const char *value)
+bool inventory_has_setting(const struct inventory_part *part, const char *key)
 {
     INVENTORY_EACH(setting, setting, part->settings) {
         if (strcmp(setting->key, key) == 0) {
-            return;
+            return true;
         }
+    }
+    return false;
+}
+
+void inventory_set(struct inventory *inventory, struct inventory_part *part, const char *key,
+                   const char *value)
+{
+    if (inventory_has_setting(part, key)) {
+        return;
     }
     struct inventory_setting *setting = arena_alloc(&inventory->arena, sizeof *setting);
     *setting = (struct inventory_setting){key, value};

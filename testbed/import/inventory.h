@@ -75,6 +75,9 @@ enum inventory_witness {
     INVENTORY_WITNESS_SHARE,
 };
 
+#define INVENTORY_MIRROR_KEY  "volumes.mirror" /* the setting of a cluster that has a pool */
+#define INVENTORY_POOL_DRIVES 4                /* in each host */
+
 struct inventory_cluster {
     struct inventory_part part;
     const char *datacenter;
@@ -87,7 +90,8 @@ struct inventory_cluster {
     int64_t isolation_s; /* negative: unknown */
     const char *quorum;  /* a word of the language */
     struct inventory_list hosts, volumes, migration_networks;
-    uint32_t guessed_count; /* VMs whose host was guessed */
+    uint32_t guessed_count;      /* VMs whose host was guessed */
+    int64_t copies, drive_bytes; /* of its pool; 0 if its volumes are on an array */
     const char *array_key, *share_key, *drain_key;
 };
 
@@ -196,6 +200,7 @@ __attribute__((format(printf, 2, 3))) void inventory_warn(struct inventory *inve
 /* Of two values for one key, the first stays. Both texts are borrowed. */
 void inventory_set(struct inventory *inventory, struct inventory_part *part, const char *key,
                    const char *value);
+bool inventory_has_setting(const struct inventory_part *part, const char *key);
 /* A rule of placement, of a kind such as "Anti Affinity" or "SameNode". `name` is borrowed. */
 void inventory_add_rule(struct inventory *inventory, struct inventory_vm *vm, const char *kind,
                         const char *name);

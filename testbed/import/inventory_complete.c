@@ -148,7 +148,9 @@ static void complete_cluster(struct inventory *inventory, struct inventory_clust
     }
     if (cluster->witness == INVENTORY_WITNESS_UNKNOWN) {
         inventory_note(inventory, part, "guess: witness");
-        cluster->witness = INVENTORY_WITNESS_DISK;
+        cluster->witness = inventory_has_setting(part, INVENTORY_MIRROR_KEY)
+                               ? INVENTORY_WITNESS_SHARE
+                               : INVENTORY_WITNESS_DISK;
     }
     inventory_limit(inventory, part, "interval", &cluster->heartbeat_ms, 100, 60000);
     inventory_limit(inventory, part, "threshold", &cluster->heartbeat_threshold, 3, 120);

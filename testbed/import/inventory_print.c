@@ -124,24 +124,39 @@ static void print_host(FILE *out, const struct inventory *inventory,
             host->hardware.cpu);
     print_networks_with(out, inventory, "    nics", host->cluster != NULL, true);
     print_setting_map(out, &host->part, "migration");
+    const char *before = "    disks: [";
     if (host->stored_bytes > 0) {
-        print_size(out, "    disks: [", host->stored_bytes);
-        fputs("]\n", out);
+        print_size(out, before, host->stored_bytes);
+        before = ", ";
     }
+    for (int i = 0; host->cluster != NULL && host->cluster->copies > 0 && i < INVENTORY_POOL_DRIVES;
+         i++) {
+        fputs(before, out);
+        print_size(out, "{size: ", host->cluster->drive_bytes);
+        fputs(", model: nvme}", out);
+        before = ", ";
+    }
+    fputs(before[0] == ',' ? "]\n" : "", out);
+}
+
+static struct inventory_list volumes_on_luns(const struct inventory_cluster *cluster)
+{
+    return cluster->copies > 0 ? (struct inventory_list){0} : cluster->volumes;
 }
 
 static void print_array(FILE *out, const struct inventory *inventory,
                         const struct inventory_cluster *cluster)
 {
+    const struct inventory_list volumes = volumes_on_luns(cluster);
     int64_t total_bytes = 2 * INVENTORY_GIB;
-    INVENTORY_EACH(volume, volume, cluster->volumes) {
+    INVENTORY_EACH(volume, volume, volumes) {
         total_bytes += volume->size_bytes;
     }
     fprintf(out, "  %s:\n    # guess: all but the sizes of its LUNs\n", cluster->array_key);
     print_networks_with(out, inventory, "    portals", true, false);
     fputs("    controllers: 2\n    disks:\n", out);
     /* A LUN lies on one disk, the one with the most free space. */
-    uint32_t pools = total_bytes <= POOL_BYTES_MAX ? 1 : cluster->volumes.count;
+    uint32_t pools = total_bytes <= POOL_BYTES_MAX ? 1 : volumes.count;
     for (uint32_t i = 0; i < pools; i++) {
         print_size(out, "      - {size: ",
                    pools > 1 ? POOL_BYTES_MAX
@@ -149,7 +164,7 @@ static void print_array(FILE *out, const struct inventory *inventory,
         fputs(", iops: 100000, latency: 400us, throughput: 2GB/s}\n", out);
     }
     fputs("    luns:\n", out);
-    INVENTORY_EACH(volume, volume, cluster->volumes) {
+    INVENTORY_EACH(volume, volume, volumes) {
         print_notes(out, "      ", &volume->part);
         fprintf(out, "      %s", volume->part.key);
         print_size(out, ": ", volume->size_bytes);
@@ -160,7 +175,7 @@ static void print_array(FILE *out, const struct inventory *inventory,
 
 static bool has_array(const struct inventory_cluster *cluster)
 {
-    return cluster->volumes.count > 0 || cluster->witness == INVENTORY_WITNESS_DISK;
+    return volumes_on_luns(cluster).count > 0 || cluster->witness == INVENTORY_WITNESS_DISK;
 }
 
 static const char *version_of(int64_t build)
@@ -202,6 +217,38 @@ static void print_quorum(FILE *out, const struct inventory_cluster *cluster)
     }
 }
 
+static void print_pool(FILE *out, const struct inventory_cluster *cluster)
+{
+    fputs("    pool:\n      disks:\n", out);
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        const int first = host->stored_bytes > 0 ? 2 : 1; /* the first is for its own VMs */
+        for (int i = first; i < first + INVENTORY_POOL_DRIVES; i++) {
+            fprintf(out, "        - %s/disk%d\n", host->part.key, i);
+        }
+    }
+}
+
+static void print_volume(FILE *out, const struct inventory_cluster *cluster,
+                         const struct inventory_volume *volume)
+{
+    if (cluster->copies > 0) {
+        print_notes(out, "      ", &volume->part);
+        fprintf(out, "      %s: {mirror: %" PRId64, volume->part.key, cluster->copies);
+        print_size(out, ", size: ", volume->size_bytes);
+    } else {
+        fprintf(out, "      %s: {lun: %s/%s", volume->part.key, cluster->array_key,
+                volume->part.key);
+    }
+    if (volume->owner != NULL) {
+        fprintf(out, ", coordinator: %s", volume->owner->part.key);
+    }
+    if (volume->part.label != NULL) {
+        fputs(", label: ", out);
+        print_text(out, volume->part.label, true);
+    }
+    fputs("}\n", out);
+}
+
 static void print_cluster(FILE *out, const struct inventory *inventory,
                           const struct inventory_cluster *cluster)
 {
@@ -221,17 +268,12 @@ static void print_cluster(FILE *out, const struct inventory *inventory,
         }
     }
     print_keys(out, "    migration-networks", cluster->migration_networks);
+    if (cluster->copies > 0) {
+        print_pool(out, cluster);
+    }
     INVENTORY_EACH(volume, volume, cluster->volumes) {
-        fprintf(out, "%s      %s: {lun: %s/%s", volume_at == 0 ? "    volumes:\n" : "",
-                volume->part.key, cluster->array_key, volume->part.key);
-        if (volume->owner != NULL) {
-            fprintf(out, ", coordinator: %s", volume->owner->part.key);
-        }
-        if (volume->part.label != NULL) {
-            fputs(", label: ", out);
-            print_text(out, volume->part.label, true);
-        }
-        fputs("}\n", out);
+        fputs(volume_at == 0 ? "    volumes:\n" : "", out);
+        print_volume(out, cluster, volume);
     }
 }
 

@@ -10,7 +10,8 @@
 #define GUESSED_DISK    (100 * INVENTORY_GIB)
 #define DISK_BYTES_MAX  (62 * INVENTORY_TIB)
 #define STORE_BYTES_MAX (63 * INVENTORY_TIB)
-#define FILL_BYTES_MAX  (56 * INVENTORY_TIB) /* of a volume */
+#define POOL_BYTES_MAX  (500 * INVENTORY_TIB) /* of all mirrors, in slabs of the usual size */
+#define FILL_BYTES_MAX  (56 * INVENTORY_TIB)  /* of a volume */
 #define RAW_VOLUME      "raw-luns"
 
 /* ---- disks ---- */
@@ -260,6 +261,29 @@ static void complete_volume(struct inventory *inventory, struct inventory_volume
     }
 }
 
+static void complete_pool(struct inventory *inventory, struct inventory_cluster *cluster)
+{
+    int64_t total_bytes = 0;
+    INVENTORY_EACH(volume, volume, cluster->volumes) {
+        total_bytes += volume->size_bytes + INVENTORY_GIB;
+    }
+    if (!inventory_has_setting(&cluster->part, INVENTORY_MIRROR_KEY) || total_bytes == 0) {
+        return;
+    }
+    const int64_t hosts = cluster->hosts.count, copies = hosts < 3 ? hosts : 3;
+    const int64_t drive_bytes = inventory_round_up(
+        total_bytes * copies / (hosts * INVENTORY_POOL_DRIVES) + 64 * INVENTORY_GIB, INVENTORY_TIB);
+    if (copies < 2 || drive_bytes > STORE_BYTES_MAX || total_bytes > POOL_BYTES_MAX) {
+        inventory_note(inventory, &cluster->part,
+                       "left out: Storage Spaces Direct of this size; it is an array here, which "
+                       "no host's failure touches");
+        return;
+    }
+    inventory_note(inventory, &cluster->part, "guess: the drives of the pool, and each `mirror`");
+    cluster->copies = copies;
+    cluster->drive_bytes = drive_bytes;
+}
+
 static void note_idle_datastores(struct inventory *inventory)
 {
     uint32_t count = 0;
@@ -292,6 +316,9 @@ void inventory_complete_storage(struct inventory *inventory)
     json_decref(owners);
     INVENTORY_EACH(volume, volume, inventory->parts[INVENTORY_VOLUMES]) {
         complete_volume(inventory, volume);
+    }
+    INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
+        complete_pool(inventory, cluster);
     }
     note_idle_datastores(inventory);
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {

@@ -13,6 +13,7 @@
     ROW(precopy) \
     ROW(groups) \
     ROW(volumes) \
+    ROW(mirrors) \
     ROW(cluster) \
     ROW(replica) \
     ROW(user) \

@@ -180,7 +180,10 @@
          "At the end of the run: what one direction of a link or line has delivered, by its "      \
          "purpose.", .detail = true)                                                               \
     KIND(RUN_PART_REAL, part_real, "part.real", /* no fields */,                                   \
-         "The machines were real processes, so the run does not repeat.", .detail = true)
+         "The machines were real processes, so the run does not repeat.", .detail = true) \
+    KIND(RUN_MIRROR_CHECKED, mirror_checked, "mirror.checked", FIELD(wrong, FLAG),                 \
+         "The drives of a mirror were found to break one of its rules; or, at the end of the "     \
+         "run, to have kept all.", .text = "what is wrong")
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

@@ -64,6 +64,12 @@ static void describe_volume(const struct scenario *scenario, uint32_t index,
     out->size_bytes = QUANTITY_ABSENT;
     if (volume->lun != SIM_NONE) {
         describe_lun(scenario, volume->lun, out);
+    } else if (volume->copies != QUANTITY_ABSENT) {
+        out->medium = volume->name;
+        out->server = (struct scenario_part){SCENARIO_CLUSTER, volume->cluster};
+        out->size_bytes = volume->mirror_bytes > 0 ? volume->mirror_bytes : QUANTITY_ABSENT;
+        out->taken_bytes =
+            scenario->clusters[volume->cluster].pool.layout != NULL ? &volume->taken_bytes : NULL;
     }
     out->name = volume->name;
     out->kind = STORAGE_ON_VOLUME;
@@ -77,7 +83,19 @@ static void describe_volume(const struct scenario *scenario, uint32_t index,
 static bool reaches_volume(const struct scenario *scenario, uint32_t index, uint32_t node)
 {
     const struct scenario_volume *volume = scenario->volumes[index];
+    if (volume->copies != QUANTITY_ABSENT) {
+        return scenario_lists_node(&scenario->clusters[volume->cluster].nodes, node);
+    }
     return volume->lun != SIM_NONE && reaches_lun(scenario, volume->lun, node);
+}
+
+bool scenario_has_mirrors(const struct scenario *scenario)
+{
+    uint32_t i = 0;
+    while (i < scenario->volume_count && scenario->volumes[i]->copies == QUANTITY_ABSENT) {
+        i++;
+    }
+    return i < scenario->volume_count;
 }
 
 /* ---- all of them ---- */

@@ -19,11 +19,11 @@ struct scenario_place {
 
     bool holds_files; /* else each disk of a VM takes a range of its blocks */
     bool is_remote;   /* several nodes may reach it, so it can hold the state of a VM that moves */
-    bool has_one_owner;           /* one node at a time has it, with all its VMs */
-    bool is_blank, has_image;     /* of one that holds files */
-    uint32_t cluster;             /* only its VMs may lie there; SIM_NONE: any */
-    struct scenario_part server;  /* the node or the array that it is in */
-    uint32_t lun;                 /* under it, or SIM_NONE */
+    bool has_one_owner;          /* one node at a time has it, with all its VMs */
+    bool is_blank, has_image;    /* of one that holds files */
+    uint32_t cluster;            /* only its VMs may lie there; SIM_NONE: any */
+    struct scenario_part server; /* the node or the array that it is in; of a mirror, its cluster */
+    uint32_t lun;                /* under it, or SIM_NONE */
     int64_t mount_ns, unmount_ns; /* of that */
 
     uint32_t disk; /* that has all its blocks, or SIM_NONE */
@@ -43,6 +43,14 @@ struct scenario_place scenario_place_of(const struct scenario *scenario,
 struct scenario_place scenario_volume_place(const struct scenario *scenario,
                                             const struct scenario_volume *volume);
 bool scenario_reaches(const struct scenario *scenario, uint32_t node, struct scenario_part place);
+
+/* Whether it lies on the drives of several nodes. */
+static inline bool scenario_place_is_mirror(struct scenario_place place)
+{
+    return place.server.kind == SCENARIO_CLUSTER;
+}
+
+bool scenario_has_mirrors(const struct scenario *scenario);
 
 static inline bool scenario_same_part(struct scenario_part a, struct scenario_part b)
 {

@@ -6,6 +6,7 @@
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/orders/orders_records.h"
+#include "cluster/pool/pool_records.h"
 #include "cluster/replica/replica_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "cluster/storage/storage_records.h"
@@ -19,6 +20,6 @@ const struct service_records service_records[] = {
     {groups_record_kinds, GROUPS_RECORDS},       {replica_record_kinds, REPLICA_RECORDS},
     {replica_truth_kinds, REPLICA_TRUTHS},       {disks_record_kinds, DISKS_RECORDS},
     {snapshot_record_kinds, SNAPSHOT_RECORDS},   {vms_record_kinds, VMS_RECORDS},
-    {orders_record_kinds, ORDERS_RECORDS},
+    {orders_record_kinds, ORDERS_RECORDS},       {pool_record_kinds, POOL_RECORDS},
 };
 const uint32_t service_records_count = sizeof service_records / sizeof *service_records;

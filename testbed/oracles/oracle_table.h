@@ -27,6 +27,7 @@
     ROW(MAPS, maps) \
     ROW(FILE_SYSTEM, file_system) \
     ROW(BACKUP, backup) \
+    ROW(MIRRORS, mirrors) \
     ROW(ONE_LEADER, one_leader) \
     ROW(LOG_KEPT, log_kept) \
     ROW(LOGS_AGREE, logs_agree) \

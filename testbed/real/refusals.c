@@ -94,6 +94,8 @@ static void check_machines(struct refusal *refusal)
                   "'%s', an array that loses its reservations", san->name);
     }
     for (uint32_t i = 0; i < s->disk_count; i++) {
+        refuse_if(refusal, s->disks[i]->is_pooled, s->disks[i]->source, "the pool that '%s' is in",
+                  s->disks[i]->name);
         refuse_if(refusal, s->disks[i]->space_bytes != QUANTITY_ABSENT, s->disks[i]->source,
                   "the limited `space` of '%s'", s->disks[i]->name);
     }

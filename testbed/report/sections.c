@@ -17,6 +17,7 @@
     ROW(disks) \
     ROW(fabrics) \
     ROW(volumes) \
+    ROW(mirrors) \
     ROW(replica) \
     ROW(snapshots) \
     ROW(empty_disks) \

@@ -200,6 +200,7 @@ static json_t *access_of(const struct session *session, uint32_t index)
         const struct judge_access *access = &volume->access[i];
         const char *reason = access->reason == CSV_ADMINISTRATOR ? "administrator"
                              : access->reason == CSV_BACKUP      ? "backup"
+                             : access->reason == CSV_MIRROR      ? "mirror"
                                                                  : "path";
         json_object_set_new(all, scenario_part_name(scenario, nodes->items[i]),
                             json_pack("{ss?ss}", "way", ways[access->state], "reason", reason));

@@ -189,6 +189,16 @@ static void margins_of_thin_disks(struct validator *v)
     }
 }
 
+static void check_mirror(const struct trial *trial, struct scenario_part volume)
+{
+    const char *health = word_of(trial, volume, "health");
+    if (strcmp(health, "healthy") != 0) {
+        check_finds(trial->v, CHECK_FAIL, trial->scenario->volumes[volume.index]->name,
+                    WORDS(trial->v, "stayed %s", health),
+                    "Each node has to reach all drives of the pool; see the network checks.");
+    }
+}
+
 void check_volumes(struct validator *v)
 {
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
@@ -204,7 +214,9 @@ void check_volumes(struct validator *v)
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct scenario_part volume = {SCENARIO_VOLUME, cluster->first_volume + i};
         const char *state = word_of(&trial, volume, "state");
-        if (strcmp(state, "redirected") == 0) {
+        if (cluster->volumes[i].copies != QUANTITY_ABSENT) {
+            check_mirror(&trial, volume);
+        } else if (strcmp(state, "redirected") == 0) {
             check_finds(v, CHECK_WARNING, cluster->volumes[i].name, "needed redirected I/O",
                         "Give every node a working path to the volume's LUN.");
         } else if (strcmp(state, "direct") != 0) {

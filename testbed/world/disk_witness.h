@@ -53,7 +53,7 @@ void disk_witness_compare(struct disk_reader *reader, struct disk_comparison com
 
 /* K3, from now on. */
 void world_witness_disks(struct world *world);
-/* At the end: compares and records the disks of VMs that began on this disk of the scenario. */
+/* At the end: compares and records the disks of VMs that began on this disk of the scenario; with SIM_NONE, on a mirror. */
 void world_record_lodgers(struct world *world, uint32_t disk);
 /* A backup takes its snapshot of `place`: what guests have flushed is there. */
 void world_witness_backup(struct world *world, struct scenario_part place);

@@ -41,6 +41,7 @@ struct node_service {
     ROW(witness_share) \
     ROW(members) \
     ROW(volumes) \
+    ROW(pool) \
     ROW(migration) \
     ROW(groups) \
     ROW(replica) \

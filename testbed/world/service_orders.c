@@ -1,6 +1,7 @@
 /* testbed/world/service_orders.c - the service that carries out orders about hosts, on every node. */
 #include "testbed/world/service_orders.h"
 
+#include "cluster/pool/pool.h"
 #include "testbed/language/rules/storage_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
@@ -86,6 +87,13 @@ static const char *describe(void *context, uint64_t request, uint16_t target,
                                     target, out);
 }
 
+static const char *keeps_host(void *context, uint16_t host)
+{
+    const struct pool_service *pool = world_service(context, &node_service_pool);
+    (void)host;
+    return pool != NULL ? pool_needs_all_members(pool) : NULL;
+}
+
 static void *start(struct world_machine *machine, const void *settings)
 {
     const struct node_orders *own = settings;
@@ -97,6 +105,7 @@ static void *start(struct world_machine *machine, const void *settings)
         .members = world_service(machine, &node_service_members),
         .groups = world_service(machine, &node_service_groups),
         .describe = describe,
+        .keeps_host = keeps_host,
         .context = machine,
     };
     return orders_start(machine->rt, &own->settings, &services, own->memory);

@@ -97,7 +97,7 @@ static const void *settings_of(struct world *world, struct scenario_part machine
             .medium = scenario_volume_place(scenario, volume).medium,
             .first_coordinator = scenario_member_of(cluster, volume->coordinator),
             .needs_coordinator = volume->needs_coordinator,
-            .writes_through = volume->writes_through,
+            .writes_through = volume->writes_through || volume->copies != QUANTITY_ABSENT,
             .pause_after_ns = volume->pause_after_ns,
             .pause_limit_ns =
                 volume->pause_limit_ns != QUANTITY_ABSENT ? volume->pause_limit_ns : RT_FOREVER,

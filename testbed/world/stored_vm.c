@@ -13,6 +13,7 @@
 #include "testbed/world/service_groups.h"
 #include "testbed/world/snapshots_private.h"
 #include "testbed/world/world_layouts.h"
+#include "testbed/world/world_mirrors.h"
 #include "testbed/world/world_private.h"
 #include "testbed/world/world_volumes.h"
 
@@ -24,6 +25,7 @@
 struct view {
     struct page_pool *pool;
     struct disk *disk;
+    const struct world_mirror *mirror; /* in place of that */
     uint64_t first_sector;
     enum stored_view how;
     struct page_index
@@ -55,14 +57,37 @@ struct stored_vm {
 
 /* ---- the medium ---- */
 
+/* Where a page lies. Returns how many copies it has; the first is the one to read. */
+static uint32_t spots_of(const struct view *view, uint64_t number,
+                         struct world_spot out[POOL_COPIES_MAX])
+{
+    if (view->mirror != NULL) {
+        world_mirror_spots(view->mirror, number, out);
+        return view->mirror->shape->copies;
+    }
+    out[0] = (struct world_spot){view->disk, number, UINT64_MAX - number};
+    return 1;
+}
+
+/* A page from `number` on, before which none is allocated. */
+static uint64_t next_used_page(const struct view *view, uint64_t number)
+{
+    struct world_spot spots[POOL_COPIES_MAX];
+    (void)spots_of(view, number, spots);
+    uint64_t skipped = disk_next_used_page(spots->disk, spots->page) - spots->page;
+    return number + (skipped < spots->pages ? skipped : spots->pages);
+}
+
 static struct page page_at(const struct view *view, uint64_t number)
 {
     uint32_t kept = page_index_get(&view->written, number);
     if (kept != SIM_NONE) {
         return view->pages[kept];
     }
-    return view->how == STORED_DURABLE ? disk_page_durable(view->disk, number)
-                                       : disk_page_seen(view->disk, number);
+    struct world_spot spots[POOL_COPIES_MAX];
+    (void)spots_of(view, number, spots);
+    return view->how == STORED_DURABLE ? disk_page_durable(spots->disk, spots->page)
+                                       : disk_page_seen(spots->disk, spots->page);
 }
 
 /* Takes over the reference. */
@@ -73,7 +98,10 @@ static void put_page(struct view *view, uint64_t number, struct page page)
         struct rope data;
         rope_init(&data);
         rope_push(&data, view->pool, (struct slice){page, 0, PAGE_BYTES});
-        disk_fill(view->disk, number * DISK_PAGE_SECTORS, &data);
+        struct world_spot spots[POOL_COPIES_MAX];
+        for (uint32_t i = spots_of(view, number, spots); i-- > 0;) {
+            disk_fill(spots[i].disk, spots[i].page * DISK_PAGE_SECTORS, &data);
+        }
         rope_close(&data, view->pool);
     } else if (kept != SIM_NONE) {
         page_unref(view->pool, view->pages[kept]);
@@ -127,7 +155,7 @@ static enum rt_error run_view(struct rt *rt, void *context, struct rt_disk_reque
     request->allocated_sectors = request->sectors;
     for (uint64_t at = start; at < end && err == RT_OK && request->op != RT_DISK_BLOCK_STATUS;) {
         uint64_t number = at / PAGE_BYTES, room = PAGE_BYTES - at % PAGE_BYTES;
-        uint64_t used = clears ? disk_next_used_page(view->disk, number) : number;
+        uint64_t used = clears ? next_used_page(view, number) : number;
         const struct rt_slice piece = {.page = {page_at(view, number).v},
                                        .offset = at % PAGE_BYTES,
                                        .length = (uint32_t)(end - at < room ? end - at : room)};
@@ -179,7 +207,8 @@ static struct scsi_medium medium_of(const struct stored_vm *stored, struct view 
     const struct scenario_place place = scenario_place_of(stored->world->scenario, disk);
     int64_t bytes = place.holds_files ? place.size_bytes : disk->takes_bytes;
     view->pool = stored->world->pages;
-    view->disk = stored->world->disks[place.disk].disk;
+    view->mirror = world_mirror_of(stored->world, disk->on);
+    view->disk = view->mirror == NULL ? stored->world->disks[place.disk].disk : NULL;
     view->first_sector = (uint64_t)disk->start_bytes / DISK_SECTOR_BYTES;
     if (stored->copy != NULL) {
         return memory_disk_medium(stored->copy);
@@ -197,7 +226,8 @@ static struct folder *root_of(struct stored_vm *stored, struct view *view,
 {
     const struct scsi_medium medium = medium_of(stored, view, disk);
     struct view *first = stored->views;
-    while (first->disk != view->disk || first->first_sector != view->first_sector) {
+    while (first->disk != view->disk || first->mirror != view->mirror ||
+           first->first_sector != view->first_sector) {
         first++;
     }
     if (first == view) {

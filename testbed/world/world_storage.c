@@ -1,4 +1,5 @@
 #include "testbed/language/scenario_places.h"
+#include "testbed/world/world_mirrors.h"
 #include "testbed/world/world_private.h"
 
 #include "sim/assert.h"
@@ -183,6 +184,15 @@ static bool may_hold_snapshots(const struct scenario *scenario, const struct sce
     return holds;
 }
 
+/* A mirror leaves nothing in a cache, but a write that was not answered may be torn within a page. */
+static bool may_tear_mirror(const struct scenario *scenario, uint32_t disk,
+                            const struct scenario_vm_disk *on)
+{
+    return scenario->disks[disk]->is_pooled &&
+           scenario->disks[disk]->atomic_bytes == DISK_SECTOR_BYTES &&
+           scenario_place_is_mirror(scenario_place_of(scenario, on));
+}
+
 /* Witnesses are told: what was not flushed may be gone from the medium. */
 static void on_lost_power(void *context)
 {
@@ -193,6 +203,7 @@ static void on_lost_power(void *context)
         for (uint32_t at = 0, i;
              (on = scenario_next_location(scenario_site_vm(world->scenario, vm), &at, &i));) {
             if (scenario_place_of(world->scenario, on).disk == disk->index ||
+                may_tear_mirror(world->scenario, disk->index, on) ||
                 may_hold_snapshots(world->scenario, scenario_site_vm(world->scenario, vm),
                                    disk->index)) {
                 block_witness_lose_cache(vm_world_witness(&world->vms, &world->vm_specs[vm], i),
@@ -217,6 +228,9 @@ void world_record_disks(struct world *world)
     for (uint32_t i = 0; i < world->scenario->disk_count; i++) {
         say_disk_totals(world, world->disks[i].disk);
         world_record_lodgers(world, i);
+    }
+    if (world->mirrors != NULL) {
+        world_record_lodgers(world, SIM_NONE);
     }
 }
 
@@ -458,6 +472,7 @@ void world_add_storage(struct world *world)
         expect_any_copy(world, i);
     }
     world_add_sans(world);
+    world_add_mirrors(world);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         add_holders(world, i);
         add_volumes(world, i);

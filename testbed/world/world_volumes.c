@@ -6,6 +6,7 @@
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/world/world_mirrors.h"
 #include "testbed/world/world_private.h"
 
 #include <string.h>
@@ -20,6 +21,12 @@ struct plain_file {
 void world_fill_volumes(struct world *world, const struct volume_files *volumes)
 {
     for (uint32_t i = 0; i < volumes->volume_count; i++) {
+        const struct world_mirror *mirror =
+            world_mirror_of(world, (struct scenario_part){SCENARIO_VOLUME, i});
+        if (mirror != NULL) {
+            world_fill_mirror(mirror, &volumes->volumes[i]);
+            continue;
+        }
         const struct scenario_place place =
             scenario_volume_place(world->scenario, world->scenario->volumes[i]);
         disk_fill_pages(world->disks[place.disk].disk, (uint64_t)place.start_bytes / PAGE_BYTES,
@@ -43,7 +50,11 @@ void world_fill_volumes(struct world *world, const struct volume_files *volumes)
 void world_copy_place(const struct world *world, struct scenario_part part, struct memory_disk *out)
 {
     const struct scenario_place place = scenario_place(world->scenario, part);
-    world_copy_area(world, place.disk, place.start_bytes, place.size_bytes, out);
+    if (world_mirror_of(world, part) != NULL) {
+        world_copy_mirror(world_mirror_of(world, part), out);
+    } else {
+        world_copy_area(world, place.disk, place.start_bytes, place.size_bytes, out);
+    }
 }
 
 void world_copy_area(const struct world *world, uint32_t index, int64_t start_bytes, int64_t bytes,
@@ -125,6 +136,11 @@ void world_record_volumes(struct world *world)
         const struct scenario_volume *volume = world->scenario->volumes[i];
         struct memory_disk copy;
         struct volume_image image;
+        struct world_mirror *mirror =
+            world_mirror_of(world, (struct scenario_part){SCENARIO_VOLUME, i});
+        if (mirror != NULL) {
+            mirror_witness_finish(mirror);
+        }
         world_copy_place(world, (struct scenario_part){SCENARIO_VOLUME, i}, &copy);
         const int64_t values[] = {volume_image_open(&image, &copy) &&
                                   check_files(world, i, &image)};

@@ -126,7 +126,7 @@ import vms.csv
 has 'demand: {size: 40GiB}' 'demand: {size: 5GiB}' '# guess: demand'
 
 import "$data/inventory-2.json"
-has 'the SMB file share \\filer7\vms' 'S2DEnabled of Get-Cluster is 1' 'failover: {strict-anti-affinity: true}' 'balance: {mode: none}' \
+has 'the SMB file share \\filer7\vms' '{mirror: 2, size: ' 'failover: {strict-anti-affinity: true}' 'balance: {mode: none}' \
     'quarantine: {threshold: 5}' 'buffer: 35%, priority: 80}' 'period: 2h' 'failback: 0s' 'stop-action: shut-down' " affinity: 'pair'" \
     'migration: {max-storage-moves: 4, compress: 0, max-per-pair: 3}' 'which it shares with web' 'MaximumIOPS of Get-VMHardDiskDrive is 500' \
     "the rule 'racks'" 'the key colour' 'columns of Get-VMProcessor that Orrery does not know: Future' 'IovWeight of Get-VMNetworkAdapter'

@@ -3,6 +3,18 @@
 
 const struct record_words volumes_rows[] = {
     {"backup.compared", NULL, ROUTINE},
+    {"mirror.checked", "{wrong?|its copies agree}{text}", ROUTINE},
+    {"mirror.drive", "finds that the state of {text} has changed",
+     STEPS({"state=0", STEP_ROUTINE, NULL}, {"state=1", STEP_MINOR, "{part} finds {text} stale"},
+           {"state=2", STEP_MINOR, "{part} does not reach {text}"},
+           {NULL, STEP_SYMPTOM, "{part} finds that {text} has failed"})},
+    {"mirror.health", "finds that the health of {text} has changed",
+     STEPS({"health=0", STEP_MINOR, "{text} is healthy"},
+           {"health=1", STEP_MAJOR, "{text} is being repaired"},
+           {"health=2", STEP_MAJOR, "{text} is degraded"},
+           {"health=3", STEP_SYMPTOM, "{text} is offline, because no current copy is in reach"},
+           {NULL, STEP_SYMPTOM, "{text} is offline, because its pool is without quorum"})},
+    {"mirror.repair", "has repaired {copied} of {text}; {left} left", ROUTINE},
     {"volume.access", "its access to {text} changes",
      STEPS({"state=1", STEP_MINOR, "{part} has direct access to {text}"},
            {NULL, STEP_MAJOR, NULL})},

@@ -122,15 +122,17 @@ function Get-ClusterSharedVolumeState {
             foreach ($member in [Find]::Members($PSCmdlet, $volume.Cluster, 'Node').Where{ $_.State -ne 'Down' -and (-not $only -or $_ -eq $only) }) {
                 $reason = $volume.ReasonOf($member.Part)
                 $isAsked = $volume.Cluster.Part.Texts('nodes').Where{ $volume.ReasonOf([Orrery.World]::Get($_)) -eq 'administrator' }
+                $isMirror = $volume.Part.Has('mirror')
                 $state = switch ($volume.WayOf($member.Part)) {
-                    direct { $isAsked ? 'FileSystemRedirected' : 'Direct' }
+                    direct { $isAsked -or $isMirror ? 'FileSystemRedirected' : 'Direct' }
                     redirected { $reason -eq 'path' ? 'BlockRedirected' : 'FileSystemRedirected' }
                     paused { 'Paused' }
                     default { 'Unavailable' }
                 }
                 New-OrreryRecord Microsoft.FailoverClusters.PowerShell.ClusterSharedVolumeStateInfo $volume.Name ([ordered]@{
                         BlockRedirectedIOReason      = $state -eq 'BlockRedirected' ? 'NoDiskConnectivity' : 'NotBlockRedirected'
-                        FileSystemRedirectedIOReason = $state -ne 'FileSystemRedirected' ? 'NotFileSystemRedirected' : $isAsked ? 'UserRequest' : 'IncompatibleVolumeFilter'
+                        FileSystemRedirectedIOReason = $state -ne 'FileSystemRedirected' ? 'NotFileSystemRedirected' : $isAsked ? 'UserRequest' :
+                        $isMirror ? 'FileSystemReFs' : 'IncompatibleVolumeFilter'
                         Name                         = $volume.Name
                         Node                         = $member.Name
                         StateInfo                    = $state

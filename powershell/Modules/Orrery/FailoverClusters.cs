@@ -58,7 +58,7 @@ public sealed class Cluster(Part part) : ClusterObject(part)
     public int AutoBalancerMode => Part.Text("balance.mode") == "move" ? 2 : 0;
     public int DrainOnShutdown => Part.Text("on-shutdown") is "migrate" or "conditional" ? 1 : 0;
     public long MaximumParallelMigrations => World.Get(Part.Texts("nodes")[0]).Migrations;
-    public int S2DEnabled => 0;
+    public int S2DEnabled => Part.Has("pool.disks") ? 1 : 0;
     public int BlockCacheSize => 0;
     public int ClusterEnforcedAntiAffinity => Part.Text("failover.strict-anti-affinity") == "true" ? 1 : 0;
     public int LowerQuorumPriorityNodeId => Array.IndexOf(Part.Texts("nodes"), Part.Texts("loses-ties").FirstOrDefault()) + 1;
@@ -335,7 +335,8 @@ public sealed class ClusterSharedVolumeInfo(Part volume) : Shown
     public ClusterDiskPartitionInfo Partition => new(volume);
     public string FaultState => volume.Word("state") switch { "offline" or "paused" => "NoAccess", "maintenance" => "InMaintenance", _ => "NoFaults" };
     public bool MaintenanceMode => volume.Word("state") == "maintenance";
-    public bool RedirectedAccess => volume.Word("state") == "redirected";
+    public bool RedirectedAccess => volume.Word("state") == "redirected" &&
+        (!volume.Has("mirror") || volume.Details["access"].AsObject().Any(node => (string)node.Value["reason"] == "administrator"));
     public int PartitionNumber => 2;
     public long VolumeOffset => 16 << 20;
     public override string ToString() => FriendlyVolumeName;

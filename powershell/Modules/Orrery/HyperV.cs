@@ -280,7 +280,7 @@ public sealed class HardDiskDrive(VirtualMachine vm, int index, JsonNode disk, s
     /// The shared volume, or else the LUN or the disk of a host, that it lies on. A replica has its host's first.
     [Hidden, JsonIgnore] public Part Volume => IsAtHome ? World.Get((string)disk["volume"])
         : World.Volumes.FirstOrDefault(volume => volume.Cluster == VM.Host.Cluster && (VM.Part.Text("replica.place") ?? volume.Key) == volume.Key);
-    [Hidden, JsonIgnore] public Part Place => Volume != null ? World.Get(Volume.Text("lun"))
+    [Hidden, JsonIgnore] public Part Place => Volume != null ? World.Get(Volume.Text("lun")) ?? Volume
         : World.Get(IsAtHome ? (string)disk["place"] : VM.Part.Text("replica.place")) ?? World.Get(VM.Host.Key + "/disk1");
     bool IsAtHome => !VM.Part.Has("replica") || VM.Host == Replica.HostAt(VM.Part, 0);
     string Root => Volume != null ? ClusterSharedVolumeInfo.PathOf(Volume.Key) : $@"{Disk.LetterOf(Place)}:\Hyper-V";

@@ -9,26 +9,29 @@ using Microsoft.HyperV.PowerShell;
 
 namespace Orrery;
 
-/// `Part` is a disk of the host or a LUN. It is null for the system disk of a computer to which the scenario gives no disk.
+/// `Part` is a disk of the host, a LUN or a mirror. It is null for the system disk of a computer to which the scenario gives no disk.
 public sealed record Disk(Part Computer, int Number, Part Part)
 {
     const long GiB = 1 << 30, SystemSize = 127 * GiB, SystemUsed = 32 * GiB, Offset = 16 << 20;
 
-    /// Its own disks first, then the LUNs.
+    /// Its own disks first, except the drives of a pool; then the LUNs and the mirrors.
     public static Disk[] On(Part computer)
     {
         if (computer.Kind == "vms")
             throw Needs.Add($"the disks and volumes inside the guest {computer} are not simulated");
-        IEnumerable<Part> own = World.Disks.Where(disk => disk.Key.StartsWith(computer.Key + "/")).DefaultIfEmpty();
-        return [.. own.Concat(World.Luns.Where(lun => lun.Texts("nodes").Contains(computer.Key))).Select((part, number) => new Disk(computer, number, part))];
+        Pool pool = Pool.Of(computer);
+        IEnumerable<Part> own = World.Disks.Where(disk => disk.Key.StartsWith(computer.Key + "/")).Except(pool?.Drives ?? []);
+        own = own.Any(disk => disk.Key.EndsWith("/disk1")) ? own : own.Prepend(null);
+        return [.. own.Concat(World.Luns.Where(lun => lun.Texts("nodes").Contains(computer.Key))).Concat(pool?.Mirrors ?? [])
+            .Select((part, number) => new Disk(computer, number, part))];
     }
 
     /// A host's disks are C:, D: and so on, and a LUN with VMs has a letter from Z: down, the same on all hosts.
     internal static char LetterOf(Part place) => place == null ? 'C'
-        : place.Kind == "luns" ? (char)('Z' - Math.Min(Array.IndexOf([.. World.Luns.Where(lun => VolumeOf(lun) == null)], place), 12))
+        : place.Kind == "luns" ? (char)('Z' - Math.Min(System.Array.IndexOf([.. World.Luns.Where(lun => VolumeOf(lun) == null)], place), 12))
         : (char)('B' + Math.Min(int.Parse(place.Key[(place.Key.LastIndexOf("disk") + 4)..]), 11));
 
-    static Part VolumeOf(Part lun) => lun == null ? null : World.Volumes.FirstOrDefault(volume => volume.Text("lun") == lun.Key);
+    static Part VolumeOf(Part lun) => lun == null || lun.Kind == "volumes" ? lun : World.Volumes.FirstOrDefault(volume => volume.Text("lun") == lun.Key);
     static IEnumerable<HardDiskDrive> DrivesOn(Part lun) => World.Vms.SelectMany(vm => VirtualMachine.Of(vm).HardDrives).Where(drive => drive.Place == lun);
     /// The clustered VM in whose group a LUN is, or null.
     internal static Part GroupOf(Part lun) => VolumeOf(lun) != null ? null : DrivesOn(lun).FirstOrDefault(drive => drive.VM.IsClustered)?.VM.Part;
@@ -37,13 +40,21 @@ public sealed record Disk(Part Computer, int Number, Part Part)
     internal static bool IsReached(Part lun, Part node) => World.Get(lun.Key.Split('/')[0]) is Part array && array.Word("state") == "running" &&
         (!array.Texts("portals").Intersect(node.Texts("nics")).Any() || array.Texts("portals").Any(network => World.IsLinked(node, network)));
 
-    bool IsLun => Part?.Kind == "luns";
+    bool IsMirror => Part?.Kind == "volumes";
+    bool IsLun => Part?.Kind == "luns" || IsMirror;
+    Part Array => World.Get(Part.Key.Split('/')[0]);
+    string Bus => IsMirror ? "Spaces" : !IsLun ? "SAS" : World.Get(Array.Texts("portals").FirstOrDefault())?.Text("kind") switch
+    {
+        "fibre-channel" => "Fibre Channel",
+        "sas" => "SAS",
+        _ => "iSCSI",
+    };
     public Part SharedVolume => VolumeOf(Part) is Part volume && volume.Cluster == Computer.Cluster ? volume : null;
     bool IsWitness => IsLun && Computer.Cluster?.Text("witness") == Part.Key;
     bool IsClustered => IsLun && (SharedVolume != null || IsWitness || GroupOf(Part) != null);
     public bool IsSpare => IsLun && !IsClustered && VolumeOf(Part) == null && !DrivesOn(Part).Any() &&
         World.Clusters.All(cluster => cluster.Text("witness") != Part.Key);
-    bool IsOnline => !IsLun || IsReached(Part, Computer);
+    bool IsOnline => IsMirror ? Part.Word("health") != "offline" : !IsLun || IsReached(Part, Computer);
     /// A LUN that is no shared volume is mounted where its VMs are.
     bool IsMounted => !IsLun || SharedVolume != null || (IsWitness ? ClusterGroup.CoreOwner(Computer.Cluster) == Computer
         : DrivesOn(Part).Any(drive => drive.VM.Host == Computer && !drive.IsPassThrough));
@@ -57,7 +68,7 @@ public sealed record Disk(Part Computer, int Number, Part Part)
     public string Label => SharedVolume?.Key.Split('/')[1] ?? (IsLun ? Part.Name : "");
     public string Path => $@"\\?\Volume{{{SharedVolume?.Id ?? Id}}}\";
     public string MountPoint => SharedVolume != null ? ClusterSharedVolumeInfo.PathOf(SharedVolume.Key) + '\\' : Letter != '\0' ? $@"{Letter}:\" : Path;
-    string Model => IsLun ? $"Orrery {World.Get(Part.Key.Split('/')[0])}" : $"Orrery {Part?.Text("model") ?? "system disk"}";
+    string Model => IsMirror ? Label : IsLun ? $"Orrery {Array}" : $"Orrery {Part?.Text("model") ?? "system disk"}";
     string FileSystem => SharedVolume != null ? "CSVFS" : "NTFS";
 
     long DiskSize
@@ -99,16 +110,17 @@ public sealed record Disk(Part Computer, int Number, Part Part)
         {
             ["Number"] = Number, ["DiskNumber"] = Number, ["FriendlyName"] = Model, ["Manufacturer"] = "Orrery", ["Model"] = Model,
             ["SerialNumber"] = Id.ToString("N"), ["UniqueId"] = Id.ToString("N"), ["Guid"] = Id.ToString("B"), ["Path"] = $@"\\?\Disk{Id:B}",
-            ["HealthStatus"] = Unless(IsOnline ? "Healthy" : "Unknown"), ["OperationalStatus"] = Unless(IsOnline && IsMounted ? "Online" : "Offline"),
+            ["HealthStatus"] = IsMirror ? Pool.StatusOf(Part).Item1 : Unless(IsOnline ? "Healthy" : "Unknown"),
+            ["OperationalStatus"] = Unless(IsOnline && IsMounted ? "Online" : "Offline"),
             ["IsOffline"] = !IsOnline || !IsMounted, ["IsReadOnly"] = false, ["IsBoot"] = Number == 0, ["IsSystem"] = Number == 0, ["IsClustered"] = IsClustered,
-            ["IsHighlyAvailable"] = IsClustered, ["IsScaleOut"] = SharedVolume != null, ["BusType"] = IsLun ? "iSCSI" : "SAS", ["PartitionStyle"] = "GPT",
+            ["IsHighlyAvailable"] = IsClustered, ["IsScaleOut"] = SharedVolume != null, ["BusType"] = Bus, ["PartitionStyle"] = "GPT",
             ["NumberOfPartitions"] = 1, ["Size"] = DiskSize, ["AllocatedSize"] = Size, ["LogicalSectorSize"] = 512, ["PhysicalSectorSize"] = 4096,
         },
-        "msft_physicaldisk" => new()
+        "msft_physicaldisk" when !IsMirror => new()
         {
             ["DeviceId"] = $"{Number}", ["FriendlyName"] = Model, ["Manufacturer"] = "Orrery", ["Model"] = Model, ["SerialNumber"] = Id.ToString("N"),
             ["UniqueId"] = Id.ToString("N"), ["MediaType"] = IsLun || Part == null ? "Unspecified" : Part.Text("model").StartsWith("sas") ? "HDD" : "SSD",
-            ["BusType"] = IsLun ? "iSCSI" : "SAS", ["CanPool"] = false, ["Usage"] = "Auto-Select", ["Size"] = DiskSize,
+            ["BusType"] = Bus, ["CanPool"] = false, ["Usage"] = "Auto-Select", ["Size"] = DiskSize,
             ["HealthStatus"] = Unless(IsOnline ? "Healthy" : "Warning"), ["OperationalStatus"] = Unless(IsOnline ? "OK" : "Lost Communication"),
         },
         "msft_partition" => new()
@@ -121,7 +133,8 @@ public sealed record Disk(Part Computer, int Number, Part Part)
         "msft_volume" when IsMounted => new()
         {
             ["DriveLetter"] = Letter == '\0' ? null : Letter, ["FileSystemLabel"] = Label, ["FileSystem"] = FileSystem,
-            ["FileSystemType"] = SharedVolume != null ? "CSVFS_NTFS" : "NTFS", ["DriveType"] = "Fixed", ["HealthStatus"] = Unless(IsInUse ? "Healthy" : "Unknown"),
+            ["FileSystemType"] = SharedVolume != null ? "CSVFS_NTFS" : "NTFS", ["DriveType"] = "Fixed",
+            ["HealthStatus"] = IsMirror && IsInUse ? Pool.StatusOf(Part).Item1 : Unless(IsInUse ? "Healthy" : "Unknown"),
             ["OperationalStatus"] = Unless(IsInUse ? "OK" : "Offline"), ["SizeRemaining"] = Free, ["Size"] = Size, ["AllocationUnitSize"] = 4096,
             ["DedupMode"] = "Disabled", ["Path"] = Path, ["UniqueId"] = Path, ["ObjectId"] = Path,
         },

@@ -10,7 +10,7 @@
         'Clear-Host', 'Enter-OrreryComputer', 'Enter-OrreryShell', 'Get-CimInstance', 'Get-Counter', 'Get-Credential',
         'Get-Date', 'Get-Disk', 'Get-HotFix', 'Get-Job', 'Get-NetAdapter', 'Get-PSSession', 'Get-Partition',
         'Get-PhysicalDisk', 'Get-Service', 'Get-StorageJob', 'Get-StoragePool', 'Get-StorageSubSystem',
-        'Get-Volume', 'Get-WindowsFeature',
+        'Get-VirtualDisk', 'Get-Volume', 'Get-WindowsFeature',
         'Invoke-Command', 'Measure-Command', 'New-EventLog', 'New-PSSession', 'New-PSSessionOption', 'New-TimeSpan',
         'Out-GridView', 'Out-OrreryHost', 'Receive-Job', 'Remove-Job', 'Remove-PSSession', 'Restart-Computer',
         'Restart-Service', 'Send-MailMessage', 'Set-ExecutionPolicy', 'Start-Job', 'Start-Service', 'Start-Sleep',
@@ -18,7 +18,6 @@
         'Test-Path', 'Test-WSMan', 'Wait-Job', 'Write-EventLog', 'hostname', 'mkdir', 'shutdown'
     )
     AliasesToExport   = @(
-        'Get-CimSession', 'Get-VirtualDisk', 'New-CimSession', 'New-CimSessionOption',
-        'Remove-CimSession'
+        'Get-CimSession', 'New-CimSession', 'New-CimSessionOption', 'Remove-CimSession'
     )
 }

@@ -17,5 +17,7 @@ Set-OrreryView Orrery.MSFT_Disk Number, FriendlyName, OperationalStatus, Size
 Set-OrreryView Orrery.MSFT_PhysicalDisk DeviceId, FriendlyName, HealthStatus, Size
 Set-OrreryView Orrery.MSFT_Partition DiskNumber, PartitionNumber, DriveLetter, Size
 Set-OrreryView Orrery.MSFT_Volume DriveLetter, FileSystemLabel, SizeRemaining, Size
+Set-OrreryView Orrery.MSFT_VirtualDisk FriendlyName, OperationalStatus, HealthStatus, Size
+Set-OrreryView Orrery.MSFT_StorageJob Name, JobState, PercentComplete, BytesTotal
 Set-OrreryView Orrery.MSFT_StorageSubSystem FriendlyName, HealthStatus, OperationalStatus
 Set-OrreryView Orrery.Win32_LogicalDisk DeviceID, VolumeName, Size, FreeSpace

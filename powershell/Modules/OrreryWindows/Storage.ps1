@@ -13,9 +13,33 @@ function Find-Disk([Management.Automation.PSCmdlet] $Cmdlet) {
     }
 }
 
-# Their instances of a class that fit the given parameters, each of which is named after a property.
+# The same for pools. What comes from a host's own subsystem or the primordial pool has none.
+function Find-Pool([Management.Automation.PSCmdlet] $Cmdlet) {
+    $given = [Orrery.Given]::Values($Cmdlet, 'InputObject')
+    if (-not $given) { return [Orrery.Given]::Computers($Cmdlet).ForEach{ [Orrery.Pool]::Of($_) }.Where{ $_ } }
+    [Orrery.Session]::Refuse($Cmdlet)
+    [Orrery.Session]::Charge($Cmdlet)
+    foreach ($source in $given.Where{ $_ -is [Orrery.Record] }.ForEach{ $_.Source }) {
+        if ($source -is [Orrery.Pool]) { $source }
+        elseif ($source -is [Orrery.Part] -and [Orrery.Pool]::Of($source)) { [Orrery.Pool]::Of($source) }
+    }
+}
+
+# The instances that fit the given parameters, each of which is named after a property.
 # As in Windows, a value that is no pattern and fits none is an error.
-function Select-Instance([Management.Automation.PSCmdlet] $Cmdlet, [string] $Class, [Orrery.Disk[]] $Disks, [string[]] $Filters) {
+function Select-Fitting([Management.Automation.PSCmdlet] $Cmdlet, [string] $Class, [psobject[]] $Instances, [string[]] $Filters) {
+    foreach ($name in $Filters.Where{ $Cmdlet.MyInvocation.BoundParameters.ContainsKey($_) }) {
+        $Instances = @(foreach ($wanted in [Orrery.Given]::Texts($Cmdlet, $name)) {
+                $fitting = $Instances.Where{ [Orrery.World]::Fits($wanted, "$($_.$name)") }
+                if (-not $fitting -and $wanted -notmatch '\*') { [Orrery.Session]::Fail($Cmdlet, "No $Class has the $name '$wanted'.", $wanted, 'ObjectNotFound') }
+                $fitting
+            })
+    }
+    $Instances
+}
+
+# Those of a class that some disks have, and those in $More.
+function Select-Instance([Management.Automation.PSCmdlet] $Cmdlet, [string] $Class, [Orrery.Disk[]] $Disks, [string[]] $Filters, [psobject[]] $More = @()) {
     $given = $Cmdlet.MyInvocation.BoundParameters
     $instances = @(foreach ($disk in $Disks) {
             $instance = $disk.As($Class)
@@ -23,14 +47,7 @@ function Select-Instance([Management.Automation.PSCmdlet] $Cmdlet, [string] $Cla
             if ($given.ContainsKey('CimSession')) { $instance.PSObject.Properties.Add([psnoteproperty]::new('PSComputerName', $disk.Computer.Name)) }
             $instance
         })
-    foreach ($name in $Filters.Where{ $given.ContainsKey($_) }) {
-        $instances = @(foreach ($wanted in [Orrery.Given]::Texts($Cmdlet, $name)) {
-                $fitting = $instances.Where{ [Orrery.World]::Fits($wanted, "$($_.$name)") }
-                if ($Disks -and -not $fitting -and $wanted -notmatch '\*') { [Orrery.Session]::Fail($Cmdlet, "No $Class has the $name '$wanted'.", $wanted, 'ObjectNotFound') }
-                $fitting
-            })
-    }
-    $instances
+    if ($Disks -or $More) { Select-Fitting $Cmdlet $Class ($instances + $More) $Filters }
 }
 
 <#
@@ -47,14 +64,18 @@ function Get-Disk {
 
 <#
 .SYNOPSIS
-Gets the same disks as drives. None is in a pool.
+Gets the same disks as drives, and all drives of the pool.
 #>
 function Get-PhysicalDisk {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [string[]] $FriendlyName, [string[]] $SerialNumber, [Alias('Id')] [string[]] $UniqueId, [string[]] $HealthStatus,
-        [bool] $CanPool, [Parameter(ValueFromPipeline)] [Alias('StorageSubSystem')] [ValidateNotNull()] [psobject] $InputObject,
+        [bool] $CanPool, [Parameter(ValueFromPipeline)] [Alias('StorageSubSystem', 'StoragePool')] [ValidateNotNull()] [psobject] $InputObject,
         [Alias('Session')] [ValidateNotNullOrEmpty()] [string[]] $CimSession, [int] $ThrottleLimit)
-    process { Select-Instance $PSCmdlet MSFT_PhysicalDisk (Find-Disk $PSCmdlet) FriendlyName, SerialNumber, UniqueId, HealthStatus, CanPool }
+    process {
+        $disks = $InputObject -is [Orrery.Record] -and $InputObject.Source -is [Orrery.Pool] ? @() : (Find-Disk $PSCmdlet)
+        $pools = $InputObject ? @(Find-Pool $PSCmdlet) : @($disks).Where{ $_.Number -eq 0 }.ForEach{ [Orrery.Pool]::Of($_.Computer) }
+        Select-Instance $PSCmdlet MSFT_PhysicalDisk $disks FriendlyName, SerialNumber, UniqueId, HealthStatus, CanPool @($pools.Where{ $_ }.ForEach{ $_.PhysicalDisks })
+    }
 }
 
 <#
@@ -102,9 +123,10 @@ function Get-StorageSubSystem {
         foreach ($owner in @($computer, $computer.Cluster).Where{ $_ }) {
             $model = $owner -eq $computer ? 'Windows Storage' : 'Clustered Windows Storage'
             $isWell = -not [Orrery.World]::Volumes.Where{ $_.Cluster -eq $owner -and $_.Word('state') -notin 'direct', 'redirected' }
+            $pool = $owner -eq $computer ? $null : [Orrery.Pool]::Of($computer)
             if (-not $FriendlyName.Where{ "$model on $owner" -like $_ }) { continue }
             [Orrery.Record]::Of('Orrery.MSFT_StorageSubSystem', "$model on $owner", [ordered]@{
-                    FriendlyName = "$model on $owner"; HealthStatus = $isWell ? 'Healthy' : [Orrery.Record]::Unknown
+                    FriendlyName = "$model on $owner"; HealthStatus = -not $isWell ? [Orrery.Record]::Unknown : $pool -and -not $pool.IsWell ? 'Warning' : 'Healthy'
                     OperationalStatus = $isWell ? 'OK' : [Orrery.Record]::Unknown; Name = $owner.FullName; Model = $model
                 }, ($owner -eq $computer ? $null : $computer))
         }
@@ -113,30 +135,51 @@ function Get-StorageSubSystem {
 
 <#
 .SYNOPSIS
-Gets nothing, as on any cluster whose storage is a SAN: it has no Storage Spaces, and no jobs that repair them.
+Gets the mirrors of the pool. A cluster whose storage is a SAN has none.
 #>
-function Get-StorageJob {
+function Get-VirtualDisk {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [Alias('FriendlyName')] [string[]] $Name, [Alias('Session')] [string[]] $CimSession,
-        [Parameter(ValueFromPipeline)] [psobject] $InputObject)
-    process { [void] [Orrery.Given]::Computers($PSCmdlet) }
+    param([Parameter(Position = 0)] [Alias('Name')] [string[]] $FriendlyName, [string[]] $UniqueId, [string[]] $HealthStatus,
+        [Parameter(ValueFromPipeline)] [Alias('StoragePool', 'StorageSubSystem')] [psobject] $InputObject, [Alias('Session')] [string[]] $CimSession)
+    process {
+        $pools = @(Find-Pool $PSCmdlet)
+        if ($pools) { Select-Fitting $PSCmdlet MSFT_VirtualDisk $pools.VirtualDisks FriendlyName, UniqueId, HealthStatus }
+    }
 }
-
-Set-Alias Get-VirtualDisk Get-StorageJob
 
 <#
 .SYNOPSIS
-Gets the primordial pool, which every host has. There is no other.
+Gets a job for each mirror that is not healthy. It is running while the mirror is repaired, and suspended while a drive is missing.
+#>
+function Get-StorageJob {
+    [CmdletBinding()]
+    param([Parameter(Position = 0)] [Alias('FriendlyName')] [string[]] $Name = '*', [string[]] $JobState = '*', [Alias('Session')] [string[]] $CimSession,
+        [Parameter(ValueFromPipeline)] [Alias('StoragePool', 'StorageSubSystem', 'VirtualDisk')] [psobject] $InputObject)
+    process {
+        $mirror = $InputObject -is [Orrery.Record] -and $InputObject.Source -is [Orrery.Part] -and $InputObject.Source.Kind -eq 'volumes' ? $InputObject.Source : $null
+        foreach ($job in @(Find-Pool $PSCmdlet).ForEach{ $_.Jobs }) {
+            if ($Name.Where{ $job.Name -like $_ } -and $JobState.Where{ $job.JobState -like $_ } -and $mirror -in $null, $job.Source) { $job }
+        }
+    }
+}
+
+<#
+.SYNOPSIS
+Gets the primordial pool, which every host has, and the pool of its cluster.
 #>
 function Get-StoragePool {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [Alias('Name')] [string[]] $FriendlyName = '*', [bool[]] $IsPrimordial = $true,
+    param([Parameter(Position = 0)] [Alias('Name')] [string[]] $FriendlyName = '*', [bool[]] $IsPrimordial = ($true, $false),
         [Alias('Session')] [string[]] $CimSession, [Parameter(ValueFromPipeline)] [psobject] $InputObject)
     process {
-        foreach ($computer in [Orrery.Given]::Computers($PSCmdlet).Where{ $IsPrimordial -contains $true -and $FriendlyName.Where{ 'Primordial' -like $_ } }) {
-            New-OrreryRecord Orrery.MSFT_StoragePool Primordial ([ordered]@{
+        foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
+            $primordial = New-OrreryRecord Orrery.MSFT_StoragePool Primordial ([ordered]@{
                     FriendlyName = 'Primordial'; OperationalStatus = 'OK'; HealthStatus = 'Healthy'; IsPrimordial = $true; IsReadOnly = $false
                 })
+            $own = [Orrery.Pool]::Of($computer)
+            foreach ($pool in $own ? ($primordial, $own.Instance) : $primordial) {
+                if ($IsPrimordial -contains $pool.IsPrimordial -and $FriendlyName.Where{ $pool.FriendlyName -like $_ }) { $pool }
+            }
         }
     }
 }

@@ -161,6 +161,7 @@ const struct catalog_row catalog[] = {
      "fault: {disk: $T, latency: <10ms|200ms|2s>, for: $D}"},
     {"disk-stuck", FAMILY_DISK, SCENARIO_DISK, CATALOG_TAKES_DOWN, 3,
      "fault: {disk: $T, <stuck|dead>: true, for: $D}"},
+    {"replace-disk", FAMILY_DISK, SCENARIO_DISK, CATALOG_TAKES_DOWN, 2, "replace-disk: $T"},
     {"disk-throttle", FAMILY_DISK, SCENARIO_DISK, CATALOG_DISTURBS, 1,
      "fault: {disk: $T, throttle: <8|80>Mbit/s, for: $D}"},
     {"disk-errors", FAMILY_DISK, SCENARIO_DISK, CATALOG_TAKES_DOWN, 3,

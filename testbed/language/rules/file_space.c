@@ -104,7 +104,8 @@ static struct place *place_for(const struct scenario *scenario, struct place *pl
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         struct scenario_part machine = scenario->disks[i]->machine;
         struct place *place = &places[i];
-        if (machine.kind != SCENARIO_NODE || machine.index != vm->node) {
+        if (machine.kind != SCENARIO_NODE || machine.index != vm->node ||
+            scenario->disks[i]->is_pooled) {
             continue;
         }
         if (place->size - place->whole >= file_space_whole(disk)) {

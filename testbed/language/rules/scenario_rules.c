@@ -16,6 +16,7 @@
 #include "testbed/language/rules/image_rules.h"
 #include "testbed/language/rules/layout_rules.h"
 #include "testbed/language/rules/pc_rules.h"
+#include "testbed/language/rules/pool_rules.h"
 #include "testbed/language/rules/qos_rules.h"
 #include "testbed/language/rules/replica_rules.h"
 #include "testbed/language/rules/snapshot_rules.h"
@@ -497,6 +498,7 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     check_machines(scenario, diagnostics);
     cluster_rules_apply(scenario, diagnostics);
     check_vms(scenario, ignore_files, diagnostics);
+    pool_rules_apply(scenario, diagnostics);
     storage_rules_apply(scenario, diagnostics);
     replica_rules_apply(scenario, diagnostics);
     volume_rules_apply(scenario, diagnostics);

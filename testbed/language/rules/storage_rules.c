@@ -236,6 +236,11 @@ static void take_range(const struct scenario *scenario, const struct scenario_vm
                           "'%s' is inside an array; nodes see only its LUNs", place.name);
         return;
     }
+    if (!place.is_remote && scenario->disks[place.disk]->is_pooled) {
+        diagnostics_error(diagnostics, loader_place(disk->source, "place"),
+                          "'%s' is in a pool; put the disk on a volume with `mirror`", place.name);
+        return;
+    }
     if (place.taken_bytes == NULL ||
         !check_reach(scenario, vm, disk, scenario_reaches(scenario, vm->node, part), place.name,
                      diagnostics) ||

@@ -58,10 +58,13 @@ static void check_volume(const struct scenario *scenario, const struct scenario_
 {
     char size[QUANTITY_TEXT_BYTES];
     bool has_size = volume->size_bytes != QUANTITY_ABSENT;
-    if (volume->blank && (has_size || volume->image != NULL)) {
+    if (volume->blank &&
+        ((has_size && volume->copies == QUANTITY_ABSENT) || volume->image != NULL)) {
         diagnostics_error(diagnostics, loader_place(volume->source, "blank"),
                           "a blank volume has no `%s`: its coordinator formats the whole LUN",
-                          has_size ? "size" : "image");
+                          volume->image != NULL && (!has_size || volume->copies != QUANTITY_ABSENT)
+                              ? "image"
+                              : "size");
     }
     if (volume->lun == SIM_NONE || scenario->luns[volume->lun]->size_bytes == QUANTITY_ABSENT) {
         return;

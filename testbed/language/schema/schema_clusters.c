@@ -1,5 +1,6 @@
 /* testbed/language/schema/schema_clusters.c - rows of the schema: failover clusters and their shared volumes. */
 #include "cluster/members/members_settings.h"
+#include "cluster/pool/pool.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/language/versions.h"
@@ -25,15 +26,23 @@ static const struct schema_key volume_keys[] = {
      AT(scenario_volume, lun),
      .type = SCHEMA_INDEX,
      .parts = PART(SCENARIO_LUN),
-     .required = true,
+     .group = 1,
      .meaning = "The LUN that holds its file system."},
+    {.name = "mirror",
+     AT(scenario_volume, copies),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 2,
+     .max = POOL_COPIES_MAX,
+     .group = 1,
+     .meaning = "In place of a LUN: so many copies on different nodes of the cluster's `pool`."},
     {.name = "size",
      AT(scenario_volume, size_bytes),
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_SIZE,
      .min = 8 * MIB,
      .max = 64 * TIB,
-     .derived = "that of the `image`, or of the LUN",
+     .derived = "that of the `image`, or of the LUN; a mirror needs one",
      .meaning = "The size of its file system at the start. `extend-volume` grows it."},
     {.name = "image",
      AT(scenario_volume, image),
@@ -123,15 +132,74 @@ static const struct schema_key volume_keys[] = {
     LABEL(scenario_volume),
 };
 
+static const struct schema_group volume_groups[] = {
+    {.what = "a LUN or a mirror", .required = true, .exclusive = true}};
 static const struct schema_map volume_map = {
     .name = "clusters.NAME.volumes.NAME",
     .bytes = sizeof(struct scenario_volume),
     .name_offset = offsetof(struct scenario_volume, given),
     KEYS(volume_keys),
+    GROUPS(volume_groups),
     .shorthand = "lun",
-    .meaning = "A Cluster Shared Volume: a LUN that all nodes use at the same time. It is called "
+    .meaning = "A Cluster Shared Volume: a LUN or a mirror that all nodes use at the same time. It "
+               "is called "
                "CLUSTER/NAME, and a VM's disk with that `place` is a VHD file on it. The name of a "
                "LUN may stand in place of the map.",
+};
+
+static const struct schema_key pool_keys[] = {
+    {.name = "disks",
+     AT(scenario_pool, disks),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_DISK),
+     .required = true,
+     .meaning = "Its drives, at most 256: disks of the cluster's nodes, such as `hv*/disk*`. They "
+                "hold nothing else."},
+    {.name = "repair-depth",
+     AT(scenario_pool, repair_depth),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = POOL_REPAIR_DEPTH_MAX,
+     .default_text = "4",
+     .meaning = "How many requests the repair of a volume has under way."},
+    {.name = "repair-rate",
+     AT(scenario_pool, repair_bps),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_RATE,
+     .min = 8000,
+     .max = INT64_C(1000000000000),
+     .derived = "no limit",
+     .meaning = "The most that the repair of one volume copies."},
+    {.name = "region",
+     AT(scenario_pool, region_bytes),
+     .rounding = SCHEMA_ROUND_ALL,
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_SIZE,
+     .min = 4 * KIB,
+     .max = 4 * MIB,
+     .default_text = "1MiB",
+     .meaning = "What a repair copies for one missed write. It decides how long repairs take, and "
+                "the default is a guess."},
+    {.name = "slab",
+     AT(scenario_pool, slab_bytes),
+     .rounding = SCHEMA_ROUND_ALL,
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_SIZE,
+     .min = 4 * KIB,
+     .max = 4 * GIB,
+     .default_text = "256MiB",
+     .meaning =
+         "The pieces in which volumes are spread over the drives, rounded down to whole regions."},
+};
+static const struct schema_map pool_map = {
+    .name = "clusters.NAME.pool",
+    .bytes = sizeof(struct scenario_pool),
+    KEYS(pool_keys),
+    .shorthand = "disks",
+    .source_marks = true,
+    .meaning = "The nodes' own drives as storage for volumes with `mirror`, as in Storage Spaces "
+               "Direct. A name of disks may stand in place of the map.",
 };
 
 static const struct schema_choice role_choices[] = {
@@ -389,6 +457,11 @@ static const struct schema_key cluster_keys[] = {
      .parts = PART(SCENARIO_VOLUME),
      .within = true,
      .meaning = "Its Cluster Shared Volumes, by name."},
+    {.name = "pool",
+     AT(scenario_cluster, pool),
+     .type = SCHEMA_MAP,
+     .map = &pool_map,
+     .meaning = "Drives of its nodes that hold [mirrored volumes](../pools.md)."},
     {.name = "spread-volumes",
      AT(scenario_cluster, spreads_volumes),
      .type = SCHEMA_FLAG,

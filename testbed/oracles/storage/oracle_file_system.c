@@ -12,8 +12,7 @@ static void take_checked(void *context, const struct record *record)
     const struct volume_checked_fields *said = record_fields(record);
     const struct scenario_volume *volume =
         oracle->scenario->volumes[oracle_index(oracle, record->origin, SCENARIO_VOLUME)];
-    if (!damage_on_array(oracle,
-                         scenario_place_array(scenario_volume_place(oracle->scenario, volume)))) {
+    if (!damage_on_place(oracle, scenario_volume_place(oracle->scenario, volume))) {
         oracle_check(oracle, record->time, said->sound != 0, "%s: %s", volume->name, record->text);
     }
 }

@@ -5,6 +5,7 @@
 #include "cluster/volumes/csv_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/oracles/oracle.h"
 
 /* By LUN. */
@@ -15,11 +16,13 @@ struct mount {
     uint64_t ended[MEMBERS_MAX]; /* the last key of each member that has ended */
 };
 
+/* NULL for a mirror, which the oracle `mirrors` judges. */
 static struct mount *mount_of(const struct oracle_run *oracle, const struct record *record)
 {
     struct mount *mounts = oracle->state;
-    return &mounts[oracle->scenario->volumes[scenario_find(oracle->scenario, record->text).index]
-                       ->lun];
+    uint32_t lun =
+        scenario_place(oracle->scenario, scenario_find(oracle->scenario, record->text)).lun;
+    return lun != SIM_NONE ? &mounts[lun] : NULL;
 }
 
 static void take_mounted(void *context, const struct record *record)
@@ -29,7 +32,7 @@ static void take_mounted(void *context, const struct record *record)
     struct mount *last = mount_of(oracle, record);
     uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
     uint64_t key = (uint64_t)said->key;
-    if (key <= last->ended[fence_key_member(key)]) {
+    if (last == NULL || key <= last->ended[fence_key_member(key)]) {
         return; /* the node hung, and was fenced before it could record its mount */
     }
     oracle_check(oracle, record->time, last->key == 0,
@@ -45,7 +48,7 @@ static void take_unmounted(void *context, const struct record *record)
 {
     const struct volume_unmounted_fields *said = record_fields(record);
     struct mount *last = mount_of(context, record);
-    if (said->epoch == last->epoch && said->in_doubt == 0) {
+    if (last != NULL && said->epoch == last->epoch && said->in_doubt == 0) {
         last->key = 0;
     }
 }

@@ -45,21 +45,25 @@ bool damage_on_array(const struct oracle_run *oracle, uint32_t array)
     return state->disk_lied || (state->changed[array] && !oracle->scenario->sans[array].digests);
 }
 
+/* What nodes send to each other's drives has no digests. */
+bool damage_on_place(const struct oracle_run *oracle, struct scenario_place place)
+{
+    const struct state *state = oracle_state_of(oracle, &damage_tracker);
+    if (scenario_place_array(place) != SIM_NONE) {
+        return damage_on_array(oracle, scenario_place_array(place));
+    }
+    return state->disk_lied || (scenario_place_is_mirror(place) && damage_in_any_flow(oracle));
+}
+
 bool damage_on_any_disk(const struct oracle_run *oracle)
 {
     const struct state *state = oracle_state_of(oracle, &damage_tracker);
-    bool damaged = state->disk_lied;
+    bool damaged =
+        state->disk_lied || (damage_in_any_flow(oracle) && scenario_has_mirrors(oracle->scenario));
     for (uint32_t i = 0; i < oracle->scenario->san_count; i++) {
         damaged = damaged || damage_on_array(oracle, i);
     }
     return damaged;
-}
-
-/* The array that a disk of a VM lies on, or SIM_NONE. */
-static uint32_t array_of(const struct oracle_run *oracle, uint32_t vm, uint32_t disk)
-{
-    return scenario_place_array(
-        scenario_place_of(oracle->scenario, &oracle->scenario->vms[vm].disks[disk]));
 }
 
 enum oracle damage_judge_of(const struct oracle_run *oracle, uint32_t vm, uint32_t disk)
@@ -69,7 +73,12 @@ enum oracle damage_judge_of(const struct oracle_run *oracle, uint32_t vm, uint32
         (scenario_disk_moves(&oracle->scenario->vms[vm], disk) && damage_on_any_disk(oracle))) {
         return ORACLES;
     }
-    uint32_t array = array_of(oracle, vm, disk);
+    const struct scenario_place place =
+        scenario_place_of(oracle->scenario, &oracle->scenario->vms[vm].disks[disk]);
+    if (scenario_place_is_mirror(place) && damage_on_place(oracle, place)) {
+        return ORACLES;
+    }
+    uint32_t array = scenario_place_array(place);
     if (array == SIM_NONE || !state->changed[array]) {
         return ORACLE_BLOCKS;
     }

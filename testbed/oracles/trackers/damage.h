@@ -3,6 +3,7 @@
 #ifndef ORRERY_TESTBED_DAMAGE_H
 #define ORRERY_TESTBED_DAMAGE_H
 
+#include "testbed/language/scenario_places.h"
 #include "testbed/oracles/oracle.h"
 
 bool damage_in_flow(const struct oracle_run *oracle, uint64_t flow);
@@ -10,6 +11,9 @@ bool damage_on_any_disk(const struct oracle_run *oracle);
 bool damage_in_any_flow(const struct oracle_run *oracle);
 /* Whether an array may hold something else than was written to it. */
 bool damage_on_array(const struct oracle_run *oracle, uint32_t array);
+
+/* The same for any place. */
+bool damage_on_place(const struct oracle_run *oracle, struct scenario_place place);
 
 /* The oracle that judges pages of a VM's disk that were never written there; ORACLES if nothing of
  * that disk can be judged. */

@@ -106,6 +106,17 @@ static sim_time last_of_cluster(const struct oracle_run *oracle, const struct st
     return last;
 }
 
+/* Each node of a pool may have a copy, or be the coordinator. */
+static sim_time last_of_members(const struct state *state, const struct scenario_cluster *cluster)
+{
+    sim_time last = CALM_LONG_AGO;
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        const struct node_troubles *node = &state->nodes[cluster->nodes.items[i].index];
+        last = calm_later(last, calm_later(last_of(node->own), last_of(node->links)));
+    }
+    return last;
+}
+
 static sim_time last_of_surroundings(const struct oracle_run *oracle, const struct state *state,
                                      uint32_t index)
 {
@@ -119,6 +130,10 @@ static sim_time last_of_surroundings(const struct oracle_run *oracle, const stru
         const struct scenario_place place = scenario_place_of(scenario, disk);
         if (scenario_place_array(place) != SIM_NONE) {
             last = calm_later(last, last_of(state->arrays[place.server.index]));
+        }
+        if (scenario_place_is_mirror(place)) {
+            last =
+                calm_later(last, last_of_members(state, &scenario->clusters[place.server.index]));
         }
         needs_wires |= place.is_remote;
     }

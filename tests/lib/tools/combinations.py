@@ -25,7 +25,7 @@ FEATURES = {
     "format": ["part", "vhd"],
     "pages": ["4KiB", "2MiB"],
     "network": ["plain", "team"],
-    "storage": ["local", "lun", "cluster-lun", "cluster-volume"],
+    "storage": ["local", "lun", "cluster-lun", "cluster-volume", "cluster-mirror"],
     "replica": ["none", "branch"],
     "policy": ["hyper-v", "qemu", "xen", "kubevirt"],
 }
@@ -35,6 +35,7 @@ PLACES = {
     "lun": ("array/own", "array/other"),
     "cluster-lun": ("array/own", "array/plain"),
     "cluster-volume": ("office/V1", "office/V2"),
+    "cluster-mirror": ("office/M1", "office/M2"),
 }
 
 
@@ -78,6 +79,10 @@ def world(case: Case) -> Map:
     if is_clustered(case):
         volumes = {"V1": "array/v1", "V2": "array/v2"}
         result["clusters"] = {"office": {"nodes": "node*", "volumes": volumes}}
+    if case["storage"] == "cluster-mirror":
+        node["disks"] = ["1GiB", "4GiB"]
+        mirrors = {f"M{n}": {"size": "1GiB", "mirror": n + 1} for n in (1, 2)}
+        result["clusters"]["office"] |= {"pool": "node*/disk2", "volumes": mirrors}
     return result
 
 

@@ -1,0 +1,270 @@
+/* cluster/pool/mirrored_io.c - reads from one current copy, and writes to all. */
+#include "cluster/pool/pool_parts.h"
+
+#include "cluster/base/requests.h"
+#include "san/iscsi/iscsi_pdu.h"
+
+/* ---- claims ---- */
+
+static bool overlaps(const struct claim *claim, uint64_t first, uint64_t end)
+{
+    return claim->first < end && first < claim->end;
+}
+
+/* The oldest claim on any of these sectors, or NULL. */
+static const struct claim *first_claim(const struct mirrored *mirror, uint64_t first, uint64_t end)
+{
+    const struct claim *claim = mirror->claims;
+    while (claim != NULL && !overlaps(claim, first, end)) {
+        claim = claim->next;
+    }
+    return claim;
+}
+
+bool mirrored_is_claimed(const struct mirrored *mirror, uint64_t first, uint64_t end)
+{
+    return first_claim(mirror, first, end) != NULL;
+}
+
+bool mirrored_claim(struct mirrored *mirror, struct claim *claim, uint64_t first, uint64_t end)
+{
+    struct claim **last = &mirror->claims;
+    while (*last != NULL) {
+        last = &(*last)->next;
+    }
+    *claim = (struct claim){NULL, first, end};
+    *last = claim;
+    bool goes_on = !mirror->is_over;
+    while (goes_on && first_claim(mirror, first, end) != claim) {
+        RT_REACHED("changes of the same sectors of a mirror take turns");
+        goes_on = mirrored_wait(mirror, &mirror->released, RT_FOREVER);
+    }
+    return goes_on;
+}
+
+void mirrored_release(struct mirrored *mirror, const struct claim *claim)
+{
+    struct claim **at = &mirror->claims;
+    while (*at != claim) {
+        at = &(*at)->next;
+    }
+    *at = claim->next;
+    if (mirrored_is_claimed(mirror, claim->first, claim->end)) {
+        rt_signal_all(mirror->rt, &mirror->released);
+    }
+}
+
+/* ---- all copies, or one ---- */
+
+/* One round to the targets that are ready and not yet reached. False if there is none. */
+RT_BLOCKS static bool put_to_ready(struct mirrored *mirror, const struct rt_disk_request *request,
+                                   const struct target *targets, uint32_t count, uint32_t *reached)
+{
+    struct rt_disk_request requests[POOL_COPIES_MAX];
+    struct drive_call calls[POOL_COPIES_MAX];
+    uint32_t posted = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        struct drive_link *link = &mirror->links[targets[i].drive];
+        if ((*reached >> i & 1) == 0 && link->state == LINK_READY) {
+            requests[i] = *request;
+            requests[i].sector = targets[i].sector;
+            link_post(link, &calls[i], &requests[i]);
+            posted |= 1U << i;
+        }
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if ((posted >> i & 1) != 0 && link_await(&calls[i]) == RT_OK) {
+            *reached |= 1U << i;
+        }
+    }
+    return posted != 0;
+}
+
+bool mirrored_put(struct mirrored *mirror, const struct rt_disk_request *request,
+                  const struct target *targets, uint32_t count, uint32_t *reached)
+{
+    RT_ASSERT(mirror->rt, count <= POOL_COPIES_MAX && mirror->is_online);
+    for (*reached = 0; !mirror->is_over;) {
+        if (put_to_ready(mirror, request, targets, count, reached)) {
+            continue;
+        }
+        bool lacks_current = false;
+        for (uint32_t i = 0; i < count; i++) {
+            lacks_current |=
+                (*reached >> i & 1) == 0 && mirrored_is_current(mirror, targets[i].drive);
+        }
+        if (!lacks_current || RT_PLANTED(pool_answers_early)) {
+            return true;
+        }
+        RT_REACHED("a write to a mirror waits until a drive is dropped");
+        (void)mirrored_wait(mirror, &mirror->changed, RT_FOREVER); /* or the epoch ends */
+    }
+    return false;
+}
+
+/* This node's own copy, or else another for each region. `copies` if none is ready; `awaits` then says
+ * whether one is about to be dropped. */
+static uint32_t choose_copy(const struct mirrored *mirror, uint64_t sector, uint32_t shunned,
+                            bool *awaits)
+{
+    const struct pool_copy *copies = mirrored_copies(mirror, sector);
+    const uint32_t count = mirror->shape->copies;
+    uint32_t chosen = count;
+    for (uint32_t turn = 0; turn < count; turn++) {
+        uint32_t copy = (uint32_t)(((sector / mirror->layout->region_sectors) + turn) % count);
+        uint32_t drive = copies[copy].drive;
+        if ((shunned >> copy & 1) != 0 ||
+            !(mirrored_is_current(mirror, drive) || RT_PLANTED(pool_reads_stale))) {
+            continue;
+        }
+        if (mirror->links[drive].state != LINK_READY) {
+            *awaits = true;
+        } else if (chosen == count ||
+                   mirror->layout->drives[drive].member == mirror->service->self) {
+            chosen = copy;
+        }
+    }
+    return chosen;
+}
+
+enum rt_error mirrored_get(struct mirrored *mirror, struct rt_disk_request *request,
+                           uint32_t shunned, uint32_t *source)
+{
+    const uint64_t sector = request->sector;
+    while (!mirror->is_over) {
+        bool awaits = false;
+        *source = choose_copy(mirror, sector, shunned, &awaits);
+        if (*source == mirror->shape->copies) {
+            if (!awaits) {
+                return RT_MEDIUM;
+            }
+            (void)mirrored_wait(mirror, &mirror->changed,
+                                RT_FOREVER); /* for its drop, or the epoch's end */
+            continue;
+        }
+        const struct pool_copy copy = mirrored_copies(mirror, sector)[*source];
+        struct drive_link *link = &mirror->links[copy.drive];
+        mirrored_show(mirror, (struct pool_sight){.what = POOL_READS,
+                                                  .drive = copy.drive,
+                                                  .sector = sector,
+                                                  .sectors = request->sectors});
+        request->sector = pool_drive_sector(mirror->layout, copy, sector);
+        enum rt_error err = link_run(link, request);
+        request->sector = sector;
+        if (err == RT_OK) {
+            return RT_OK;
+        }
+        if (err == RT_MEDIUM) {
+            RT_REACHED("a copy of a mirror cannot be read");
+            link_probe(link);
+            shunned |= (uint32_t)(link->state == LINK_READY)
+                       << *source; /* the sector is bad, and not the drive */
+        }
+    }
+    return RT_RESET;
+}
+
+/* ---- requests ---- */
+
+RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_disk_request *piece)
+{
+    const struct pool_copy *copies = mirrored_copies(mirror, piece->sector);
+    const uint64_t end = piece->sector + piece->sectors,
+                   region_sectors = mirror->layout->region_sectors;
+    const uint32_t count = mirror->shape->copies;
+    struct target targets[POOL_COPIES_MAX] = {{0}};
+    uint32_t reached = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        targets[i] = (struct target){copies[i].drive,
+                                     pool_drive_sector(mirror->layout, copies[i], piece->sector)};
+    }
+    if (!marks_set(mirror, piece->sector, end)) {
+        return false;
+    }
+    mirrored_show(mirror, (struct pool_sight){.what = POOL_WRITES,
+                                              .sector = piece->sector,
+                                              .sectors = piece->sectors});
+    if (!mirrored_put(mirror, piece, targets, count, &reached)) {
+        return false;
+    }
+    const uint32_t missed = ((1U << count) - 1) & ~reached;
+    for (uint64_t region = piece->sector / region_sectors;
+         missed != 0 && region * region_sectors < end; region++) {
+        marks_set_owed(mirror, region, marks_owed(mirror, region) | missed);
+    }
+    mirrored_show(mirror, (struct pool_sight){.what = POOL_ANSWERS,
+                                              .sector = piece->sector,
+                                              .sectors = piece->sectors});
+    return true;
+}
+
+/* Within one slab. */
+RT_BLOCKS static enum rt_error run_piece(struct mirrored *mirror, struct rt_disk_request *piece)
+{
+    const uint64_t end = piece->sector + piece->sectors;
+    if (request_changes_blocks(piece)) {
+        struct claim claim;
+        bool is_written =
+            mirrored_claim(mirror, &claim, piece->sector, end) && write_claimed(mirror, piece);
+        mirrored_release(mirror, &claim);
+        return is_written ? RT_OK : RT_RESET;
+    }
+    uint32_t source = 0;
+    enum rt_error err = repair_before_read(mirror, piece->sector, end);
+    return err != RT_OK ? err : mirrored_get(mirror, piece, 0, &source);
+}
+
+/* The part of a request that begins `done` sectors into it, and ends with its slab. */
+RT_BLOCKS static enum rt_error run_part(struct mirrored *mirror, struct rt_disk_request *request,
+                                        uint64_t *done)
+{
+    struct rt *rt = mirror->rt;
+    struct rt_disk_request piece = {.op = request->op, .sector = request->sector + *done};
+    piece.sectors =
+        pool_min(request->sectors - *done,
+                 pool_slab_end(mirror->layout, mirror->shape, piece.sector) - piece.sector);
+    if (request->op == RT_DISK_WRITE) {
+        if (!iscsi_slices_reserve(rt, &piece.slices, request->slices.count)) {
+            return RT_NO_MEMORY;
+        }
+        piece.slices.count =
+            iscsi_slices_part(&request->slices, *done * POOL_SECTOR_BYTES,
+                              piece.sectors * POOL_SECTOR_BYTES, piece.slices.items);
+    }
+    enum rt_error err = run_piece(mirror, &piece);
+    if (request->op == RT_DISK_WRITE) {
+        piece.slices.count = 0; /* they are borrowed */
+    } else if (err == RT_OK && !iscsi_slices_move(rt, &request->slices, &piece.slices)) {
+        err = RT_NO_MEMORY;
+    }
+    rt_release_all(rt, &piece.slices);
+    request->allocated = piece.allocated;
+    request->allocated_sectors = piece.allocated_sectors;
+    *done = request->op == RT_DISK_BLOCK_STATUS ? request->sectors : *done + piece.sectors;
+    return err;
+}
+
+enum rt_error mirrored_run(struct mirrored *mirror, struct rt_disk_request *request)
+{
+    const uint64_t sectors = mirror->shape->sectors;
+    RT_ASSERT(mirror->rt, mirror->is_online);
+    if (request->op == RT_DISK_FLUSH) {
+        return RT_OK; /* all that was answered is durable */
+    }
+    if (request->op == RT_DISK_COMPARE_AND_WRITE || request->sector > sectors ||
+        request->sectors > sectors - request->sector) {
+        return RT_INVALID;
+    }
+    if (request->sectors > 0 && request->sector + request->sectors <=
+                                    pool_slab_end(mirror->layout, mirror->shape, request->sector)) {
+        return run_piece(mirror, request);
+    }
+    enum rt_error err = RT_OK;
+    for (uint64_t done = 0; done < request->sectors && err == RT_OK;) {
+        err = run_part(mirror, request, &done);
+    }
+    if (err != RT_OK && request->op == RT_DISK_READ) {
+        rt_release(mirror->rt, &request->slices);
+    }
+    return err;
+}

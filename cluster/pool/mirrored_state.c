@@ -1,0 +1,388 @@
+/* cluster/pool/mirrored_state.c - the life of a mirror on its coordinator, and which drives are current.
+ *
+ *     enter the epoch ──► wait for drives ──► drop the missing ──► online ──► over
+ *                          ▲ │ no copy of a slab, or no quorum       │ the same
+ *                          └─┘                                       └─► the next epoch waits
+ *
+ * One task, the keeper, makes all changes of the entry in the database. */
+#include "cluster/pool/pool_parts.h"
+
+#include "cluster/volumes/csv_medium.h"
+
+#include <string.h>
+
+#define GATHER_NS   (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
+#define PATIENCE_NS (30 * POOL_SECOND_NS) /* for the database */
+#define SWEEP_NS    (10 * POOL_SECOND_NS)
+
+static struct pool_volume *volume_of(const struct mirrored *mirror)
+{
+    return &mirror->service->volumes[mirror->number];
+}
+
+static bool are_equal(const struct drive_set *a, const struct drive_set *b)
+{
+    return memcmp(a, b, sizeof *a) == 0;
+}
+
+/* ---- tasks ---- */
+
+void mirrored_changed(struct mirrored *mirror)
+{
+    mirror->changes++;
+    rt_signal_all(mirror->rt, &mirror->changed);
+}
+
+/* Only mirrored_stop cancels these tasks. */
+bool mirrored_wait(struct mirrored *mirror, struct rt_condition *condition, rt_time deadline)
+{
+    return !mirror->is_over && rt_wait(mirror->rt, condition, deadline) != RT_CANCELLED &&
+           !mirror->is_over;
+}
+
+bool mirrored_sleep(struct mirrored *mirror, rt_time until)
+{
+    bool goes_on = !mirror->is_over;
+    while (goes_on && rt_now(mirror->rt) < until) {
+        goes_on = mirrored_wait(mirror, &mirror->stopped, until);
+    }
+    return goes_on;
+}
+
+bool mirrored_spawn(struct mirrored *mirror, const char *name, void (*body)(struct rt *, void *),
+                    void *context, struct rt_task **out)
+{
+    struct rt_task *task = NULL;
+    if (rt_spawn(mirror->rt, name, body, context, &task) != RT_OK) {
+        return false;
+    }
+    rt_detach(mirror->rt, task);
+    mirror->tasks++;
+    if (out != NULL) {
+        *out = task;
+    }
+    return true;
+}
+
+void mirrored_task_ends(struct mirrored *mirror)
+{
+    RT_ASSERT(mirror->rt, mirror->tasks > 0);
+    mirror->tasks--;
+    mirrored_changed(mirror);
+}
+
+void mirrored_stop(struct mirrored *mirror)
+{
+    mirror->is_over = true;
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        link_break(&mirror->links[i]);
+        if (mirror->links[i].task != NULL) {
+            rt_cancel(mirror->rt, mirror->links[i].task);
+        }
+    }
+    if (mirror->keeper != NULL) {
+        rt_cancel(mirror->rt, mirror->keeper);
+    }
+    rt_signal_all(mirror->rt, &mirror->released);
+    rt_signal_all(mirror->rt, &mirror->stopped);
+    mirrored_changed(mirror);
+}
+
+/* ---- what the drives are like ---- */
+
+struct census {
+    struct drive_set usable; /* current, and ready */
+    struct drive_set blank;
+    uint32_t present;
+    bool awaits; /* a current drive that may yet come */
+    enum pool_health health;
+};
+
+static enum pool_drive_state state_of(const struct drive_link *link)
+{
+    if (link->state == LINK_DOWN) {
+        return link->has_failed ? POOL_DRIVE_FAILED : POOL_DRIVE_MISSING;
+    }
+    return mirrored_is_current(link->mirror, link->drive) && link->has_label ? POOL_DRIVE_CURRENT
+                                                                             : POOL_DRIVE_STALE;
+}
+
+static bool may_yet_come(const struct drive_link *link)
+{
+    struct member_info about;
+    members_info(link->mirror->service->members, link->mirror->layout->drives[link->drive].member,
+                 &about);
+    bool is_expected =
+        about.state == MEMBER_ABSENT || (about.state == MEMBER_IN && about.in_view) ||
+        link->mirror->layout->drives[link->drive].member == link->mirror->service->self;
+    return link->state == LINK_DOWN ? is_expected && !link->has_failed
+                                    : link->state == LINK_ADMITTED && link->has_label;
+}
+
+static struct census take_census(const struct mirrored *mirror)
+{
+    struct census census = {.blank = mirror->blank, .health = POOL_HEALTHY};
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        const struct drive_link *link = &mirror->links[i];
+        bool is_current = mirrored_is_current(mirror, i),
+             is_usable = is_current && link->state == LINK_READY;
+        drive_set_put(&census.usable, i, is_usable);
+        if (is_usable || (link->state == LINK_ADMITTED && !link->has_label)) {
+            drive_set_put(&census.blank, i, !is_usable);
+        }
+        census.present += link->state != LINK_DOWN;
+        census.awaits |= is_current && may_yet_come(link);
+        if (!is_usable && drive_set_has(&mirror->shape->drives, i) &&
+            census.health != POOL_DEGRADED) {
+            census.health = link->state == LINK_DOWN ? POOL_DEGRADED : POOL_REPAIRING;
+        }
+    }
+    if (2 * census.present < mirror->layout->drive_count && !RT_PLANTED(pool_ignores_quorum)) {
+        census.health = POOL_NO_QUORUM;
+    } else if (!are_equal(&census.usable, &mirror->current) && !RT_PLANTED(pool_drops_last_copy) &&
+               !pool_covers(mirror->layout, mirror->shape, &census.usable)) {
+        census.health = POOL_NO_COPY;
+    }
+    return census;
+}
+
+static void record_state(struct mirrored *mirror, const struct census *census)
+{
+    bool differs = census->health != mirror->recorded;
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        struct drive_link *link = &mirror->links[i];
+        if (state_of(link) != link->recorded) {
+            const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch, i,
+                                      state_of(link)};
+            rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_DRIVE], values,
+                      mirror->layout->drives[i].name);
+            link->recorded = state_of(link);
+            differs = true;
+        }
+    }
+    if (differs) {
+        const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch, census->health,
+                                  census->present};
+        rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_HEALTH], values, mirror->shape->name);
+        mirror->recorded = census->health;
+    }
+}
+
+/* ---- the keeper ---- */
+
+/* P4. Until the drives have been seen, a coordinator that did not leave in order is taken for a missing one. */
+RT_BLOCKS static enum rt_error enter(struct mirrored *mirror)
+{
+    struct mirror_entry next = volume_of(mirror)->entry;
+    mirror->was_clean = next.is_clean;
+    mirror->current = next.current;
+    mirror->blank = next.blank;
+    next.health = !next.is_clean && next.health == POOL_HEALTHY ? POOL_DEGRADED : next.health;
+    next.epoch = mirror->epoch;
+    next.is_clean = false;
+    enum rt_error err = pool_commit(volume_of(mirror), &next);
+    mirror->is_entered = err == RT_OK;
+    mirrored_changed(mirror);
+    return err;
+}
+
+/* P1: it is written to as a current drive before the database can say that it is one. */
+static void promote_repaired(struct mirrored *mirror)
+{
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        if (!mirrored_is_current(mirror, i) && repair_is_done(&mirror->links[i])) {
+            RT_REACHED("a drive of a pool is current again");
+            drive_set_put(&mirror->current, i, true);
+            mirrored_show(mirror, (struct pool_sight){.what = POOL_CHOOSES});
+        }
+    }
+}
+
+/* A drive is dropped only by a commit that succeeds: that also ends each proposal that is still about. */
+RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirror_entry *next)
+{
+    enum rt_error err = pool_commit(volume_of(mirror), next);
+    for (uint32_t i = 0; i < mirror->layout->drive_count && err == RT_OK; i++) {
+        struct drive_link *link = &mirror->links[i];
+        if (mirrored_is_current(mirror, i) && !drive_set_has(&next->current, i) &&
+            link->has_label) {
+            link_break(link); /* it may have come meanwhile, and been taken for current */
+        }
+    }
+    if (err == RT_OK) {
+        RT_SOMETIMES(!are_equal(&mirror->current, &next->current), "a drive of a pool is dropped");
+        mirror->current = next->current;
+        mirror->blank = next->blank;
+        mirrored_show(mirror, (struct pool_sight){.what = POOL_CHOOSES});
+        mirrored_changed(mirror);
+    }
+    return err;
+}
+
+static void go_online(struct mirrored *mirror)
+{
+    mirror->is_online = true;
+    mirrored_show(mirror, (struct pool_sight){.what = POOL_CHOOSES});
+    mirrored_changed(mirror);
+    csv_medium_changed(mirror->service->csv, mirror->shape->volume);
+}
+
+/* One step towards an entry that says what is so. `next_look` is when to come again at the latest. */
+RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_look)
+{
+    const struct mirror_entry *entry = &volume_of(mirror)->entry;
+    promote_repaired(mirror);
+    const struct census census = take_census(mirror);
+    const bool can_serve = census.health < POOL_NO_COPY;
+    if (!mirror->is_online && rt_now(mirror->rt) < mirror->began + GATHER_NS &&
+        (census.awaits || !can_serve)) {
+        *next_look = mirror->began + GATHER_NS;
+        return RT_OK;
+    }
+    if (census.health != POOL_HEALTHY) {
+        record_state(mirror, &census); /* bad news does not wait for the database */
+    }
+    if (mirror->is_online && !can_serve) {
+        RT_REACHED("a mirror goes offline");
+        mirrored_fail(mirror);
+        return RT_OK;
+    }
+    struct mirror_entry next = {entry->version,
+                                mirror->epoch,
+                                census.health,
+                                false,
+                                can_serve ? census.usable : mirror->current,
+                                can_serve ? census.blank : mirror->blank};
+    if (next.health != entry->health || !are_equal(&next.current, &entry->current) ||
+        !are_equal(&next.blank, &entry->blank) || !are_equal(&next.current, &mirror->current) ||
+        !are_equal(&next.blank, &mirror->blank)) {
+        return commit(mirror, &next);
+    }
+    record_state(mirror, &census);
+    if (can_serve && !mirror->is_online) {
+        go_online(mirror);
+    }
+    *next_look = can_serve ? repair_tend(mirror) : RT_FOREVER;
+    return RT_OK;
+}
+
+RT_BLOCKS static void keeper_task(struct rt *rt, void *context)
+{
+    struct mirrored *mirror = context;
+    for (rt_time heard_at = rt_now(rt); !mirror->is_over;) {
+        uint64_t seen = mirror->changes;
+        rt_time next_look = RT_FOREVER;
+        if (volume_of(mirror)->entry.epoch > mirror->epoch || rt_now(rt) - heard_at > PATIENCE_NS) {
+            mirrored_fail(mirror);
+        } else if ((mirror->is_entered ? keep_up(mirror, &next_look) : enter(mirror)) != RT_OK) {
+            (void)wait_for_memory(rt);
+        } else {
+            if (seen == mirror->changes) {
+                (void)mirrored_wait(mirror, &mirror->changed, next_look);
+            }
+            heard_at = rt_now(rt);
+        }
+    }
+    mirror->keeper = NULL;
+    mirrored_task_ends(mirror);
+}
+
+/* Clears old marks, and asks drives that have had no request whether they are still there. */
+RT_BLOCKS static void sweeper_task(struct rt *rt, void *context)
+{
+    struct mirrored *mirror = context;
+    while (mirrored_sleep(mirror, rt_now(rt) + SWEEP_NS)) {
+        if (mirror->is_online) {
+            marks_sweep(mirror, false);
+        }
+        for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+            struct drive_link *link = &mirror->links[i];
+            if (link->state != LINK_DOWN && !link->was_used) {
+                link_probe(link);
+            }
+            link->was_used = false;
+        }
+    }
+    mirrored_task_ends(mirror);
+}
+
+/* ---- beginning and end ---- */
+
+struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
+{
+    struct pool_service *service = volume->service;
+    const struct pool_layout *layout = service->layout;
+    const struct pool_mirror *shape = &layout->mirrors[volume->number];
+    uint64_t chunks = pool_mark_sectors(layout, shape);
+    size_t links_bytes = layout->drive_count * sizeof(struct drive_link);
+    struct mirrored *mirror = rt_alloc(service->rt, sizeof *mirror + links_bytes +
+                                                        (chunks * sizeof(struct mark_chunk *)));
+    if (mirror == NULL) {
+        return NULL;
+    }
+    *mirror =
+        (struct mirrored){.rt = service->rt,
+                          .service = service,
+                          .layout = layout,
+                          .shape = shape,
+                          .number = volume->number,
+                          .epoch = epoch,
+                          .began = rt_now(service->rt),
+                          .recorded = POOL_HEALTHS,
+                          .chunks = (struct mark_chunk **)(mirror->links + layout->drive_count),
+                          .chunk_count = chunks};
+    bool has_started =
+        mirrored_spawn(mirror, "pool keeper", keeper_task, mirror, &mirror->keeper) &&
+        mirrored_spawn(mirror, "pool sweeper", sweeper_task, mirror, NULL);
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        struct drive_link *link = &mirror->links[i];
+        *link = (struct drive_link){.mirror = mirror, .drive = i, .recorded = POOL_DRIVE_STATES};
+        has_started =
+            has_started && mirrored_spawn(mirror, "pool link", link_task, link, &link->task);
+    }
+    volume->mirror = mirror;
+    if (!has_started) {
+        mirrored_fail(mirror);
+    }
+    return mirror;
+}
+
+static bool are_current_copies_equal(const struct mirrored *mirror)
+{
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        if (mirrored_is_current(mirror, i) && mirror->links[i].owed_regions > 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void mirrored_end(struct mirrored *mirror)
+{
+    struct rt *rt = mirror->rt;
+    struct pool_volume *volume = volume_of(mirror);
+    if (mirror->is_online) {
+        marks_sweep(mirror, true);
+    }
+    bool is_in_order = mirror->is_online && !mirror->is_over;
+    mirrored_stop(mirror);
+    while (mirror->tasks > 0) {
+        /* All their waits have been ended. */
+        enum rt_error err = rt_wait(rt, &mirror->changed, RT_FOREVER);
+        RT_ASSERT(rt, err == RT_OK);
+    }
+    RT_ASSERT(rt, mirror->claims == NULL);
+    if (is_in_order && are_current_copies_equal(mirror) && volume->entry.epoch == mirror->epoch) {
+        struct mirror_entry next = volume->entry;
+        next.is_clean = true;
+        (void)!pool_commit(volume,
+                           &next); /* or the next coordinator compares more than it has to */
+    } else if (!mirror->is_entered) {
+        (void)wait_for_memory(rt);
+    }
+    for (uint64_t i = 0; i < mirror->chunk_count; i++) {
+        rt_free(rt, mirror->chunks[i]);
+    }
+    volume->mirror = NULL;
+    rt_free(rt, mirror);
+}

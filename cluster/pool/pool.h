@@ -1,0 +1,73 @@
+/* cluster/pool/pool.h - mirrored volumes on the drives of a cluster's own nodes.
+ *
+ *     guest ──► its node ──► the coordinator of the volume ──► 2 or 3 nodes ──► their drives
+ *
+ * A mirror is the medium of a shared volume (cluster/volumes/csv_medium.h), so only one node uses it
+ * at a time, for one epoch. Each node serves its drives to the coordinators. All writes have FUA.
+ *
+ *  P1. The database says which drives are current. A write is answered when all current copies have it.
+ *  P2. Before a region is written, its mark is durable on all current copies. A mark is cleared only
+ *      when all copies are equal there.
+ *  P3. A drive is dropped in the entry that names the coordinator's epoch. The last current copy of a
+ *      slab is never dropped: the volume goes offline.
+ *  P4. A drive admits an epoch when nothing of an earlier session is under way, and never admits an
+ *      earlier one again. A region that the last epoch left marked is made equal before it is read.
+ *  P5. A drive that is not current is not read. It becomes current when its marked regions have been
+ *      copied; a blank one, when all its slabs have.
+ *  P6. A mirror is used only while its coordinator reaches half of the pool's drives.
+ *  P7. A file is opened only after the database has confirmed the epoch.
+ *
+ * docs/internals/pools.md has the argument, and pool_parts.h lists the files of this folder. */
+#ifndef ORRERY_CLUSTER_POOL_POOL_H
+#define ORRERY_CLUSTER_POOL_POOL_H
+
+#include "cluster/pool/pool_layout.h"
+
+#define POOL_PORT             5446U
+#define POOL_REPAIR_DEPTH_MAX 16U
+
+struct csv_service;
+struct members;
+struct pool_service;
+
+/* What a witness is shown, at the instant at which it happens. */
+struct pool_sight {
+    enum {
+        POOL_CHOOSES, /* the coordinator has other `current` or `blank` drives, or begins to serve */
+        POOL_LABELS,  /* it has made a blank `drive` one of the mirror's */
+        POOL_WRITES,  /* it begins to write the range */
+        POOL_ANSWERS, /* it has written it */
+        POOL_READS,   /* it reads the range from `drive` */
+        POOL_CLEARS,  /* it takes the mark of the range back */
+        POOL_OPENS,   /* it lets a file be opened, which it was asked for `waited_ns` ago */
+        POOL_ADMITS, /* the node of `drive` has admitted the epoch, and says whether it `has_label` */
+        POOL_SUBMITS, /* it gives that drive a write of the epoch */
+    } what;
+    uint32_t mirror, drive;
+    uint64_t epoch;
+    rt_time waited_ns;
+    bool has_label;
+    uint64_t sector, sectors; /* within one slab */
+    const struct drive_set *current, *blank;
+};
+
+/* The same on all members. Borrowed, with all that it points to, for as long as the node runs. */
+struct pool_settings {
+    const struct pool_layout *layout;
+    uint32_t repair_depth;
+    uint64_t repair_bytes_per_second; /* of each mirror; 0: no limit */
+    /* Optional. It must not block. */
+    void (*see)(void *context, const struct pool_sight *sight);
+    void *context;
+};
+
+/* Does not block. NULL if the node has no memory for it. */
+struct pool_service *pool_start(struct rt *rt, const struct pool_settings *settings,
+                                struct members *members, struct csv_service *volumes);
+
+/* Why no member should be taken out of service now, as a constant sentence; or NULL. */
+const char *pool_needs_all_members(const struct pool_service *service);
+/* News of the hardware: a drive of this node has been pulled, and another is in its place. */
+void pool_drive_replaced(struct pool_service *service, uint32_t drive);
+
+#endif

@@ -1,0 +1,130 @@
+/* cluster/pool/pool_layout.h - where the slabs, marks and labels of mirrors lie on the drives of a pool.
+ *
+ *     a drive   │ label │ marks │ label │ marks │ ... │ slot 0 │ slot 1 │ ...
+ *                 of mirror 0     of mirror 1           each holds a copy of one slab
+ *
+ * The marks of a mirror are a bit for each of its regions, the first in the lowest bit of the first
+ * byte. On one drive only those of its own slabs count. All of this is pure code, and is the same on all members. */
+#ifndef ORRERY_CLUSTER_POOL_POOL_LAYOUT_H
+#define ORRERY_CLUSTER_POOL_POOL_LAYOUT_H
+
+#include "rt/rt.h"
+
+#define POOL_SECTOR_BYTES     512U
+#define POOL_PAGE_SECTORS     8U
+#define POOL_MARKS_PER_SECTOR 4096U
+#define POOL_COPIES_MAX       3U
+#define POOL_DRIVES_MAX       256U
+#define POOL_SLABS_MAX        (UINT64_C(1) << 21) /* of all mirrors of a pool */
+#define POOL_REGIONS_MAX      (UINT64_C(1) << 28) /* of one mirror */
+
+struct drive_set {
+    uint64_t words[POOL_DRIVES_MAX / 64];
+};
+
+static inline bool drive_set_has(const struct drive_set *set, uint32_t drive)
+{
+    return (set->words[drive / 64] >> drive % 64 & 1) != 0;
+}
+
+static inline void drive_set_put(struct drive_set *set, uint32_t drive, bool is_in)
+{
+    uint64_t bit = UINT64_C(1) << drive % 64;
+    set->words[drive / 64] = is_in ? set->words[drive / 64] | bit : set->words[drive / 64] & ~bit;
+}
+
+/* Drives 0 to `count` - 1. */
+struct drive_set drive_set_all(uint32_t count);
+
+struct pool_drive {
+    const char *name; /* "hv1/disk2" */
+    uint32_t member;
+    uint64_t sectors;
+    uint32_t slots, used_slots; /* by pool_lay_out */
+};
+
+struct pool_copy {
+    uint32_t drive, slot;
+};
+
+struct pool_mirror {
+    const char *name; /* "prod/Volume1" */
+    uint32_t volume;  /* its number in the cluster */
+    uint32_t copies;
+    uint64_t sectors;
+    /* By pool_lay_out. */
+    struct pool_copy *table; /* by slab, then by copy; the caller gives it room */
+    uint64_t label_sector;   /* its marks begin a page later */
+    struct drive_set drives; /* that have a copy */
+};
+
+struct pool_layout {
+    struct pool_drive *drives; /* those of a member follow each other */
+    struct pool_mirror *mirrors;
+    uint32_t drive_count, mirror_count;
+    uint64_t region_sectors, slab_sectors; /* whole pages; whole regions */
+    uint64_t slot_sector;                  /* by pool_lay_out: where slot 0 begins */
+};
+
+/* Gives each slab the nodes with the most free slots, and there the drives with the most; ties are
+ * broken at random, so that a repair reads from all. Returns the first mirror that does not fit, and
+ * how many of its slabs did; or NULL. */
+const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fitted_slabs);
+
+static inline uint64_t pool_slab_count(const struct pool_layout *layout,
+                                       const struct pool_mirror *mirror)
+{
+    return (mirror->sectors + layout->slab_sectors - 1) / layout->slab_sectors;
+}
+
+static inline uint64_t pool_region_count(const struct pool_layout *layout,
+                                         const struct pool_mirror *mirror)
+{
+    return (mirror->sectors + layout->region_sectors - 1) / layout->region_sectors;
+}
+
+/* In whole pages. */
+uint64_t pool_mark_sectors(const struct pool_layout *layout, const struct pool_mirror *mirror);
+
+static inline uint64_t pool_first_mark_sector(const struct pool_mirror *mirror)
+{
+    return mirror->label_sector + POOL_PAGE_SECTORS;
+}
+
+/* The copies of the slab that a sector of the mirror is in. */
+static inline const struct pool_copy *pool_copies_at(const struct pool_layout *layout,
+                                                     const struct pool_mirror *mirror,
+                                                     uint64_t sector)
+{
+    return &mirror->table[sector / layout->slab_sectors * mirror->copies];
+}
+
+/* Where one of those has that sector. */
+static inline uint64_t pool_drive_sector(const struct pool_layout *layout, struct pool_copy copy,
+                                         uint64_t sector)
+{
+    return layout->slot_sector + (copy.slot * layout->slab_sectors) +
+           (sector % layout->slab_sectors);
+}
+
+/* The end of that slab, or of the mirror. */
+uint64_t pool_slab_end(const struct pool_layout *layout, const struct pool_mirror *mirror,
+                       uint64_t sector);
+/* Which of its copies is on the drive; `mirror->copies` if none is. */
+uint32_t pool_copy_on(const struct pool_mirror *mirror, const struct pool_copy *copies,
+                      uint32_t drive);
+/* Whether each slab has a copy on one of the drives. */
+bool pool_covers(const struct pool_layout *layout, const struct pool_mirror *mirror,
+                 const struct drive_set *drives);
+
+/* A label says that the drive belongs to the mirror, and the latest epoch that it has admitted. */
+struct pool_label {
+    uint32_t mirror, drive;
+    uint64_t epoch;
+};
+
+void pool_label_encode(struct pool_label label, uint8_t out[POOL_SECTOR_BYTES]);
+/* Fills in the epoch. False: the sector is not the label of that mirror and drive. */
+bool pool_label_decode(const uint8_t bytes[POOL_SECTOR_BYTES], struct pool_label *label);
+
+#endif

@@ -1,0 +1,294 @@
+/* cluster/pool/pool_parts.h - what the files of this folder share; everybody else sees pool.h.
+ *
+ *   every member    pool_service.c    start, the entries of the database, and a mirror as a medium
+ *                   pool_server.c     serves its drives (P4)
+ *   a coordinator   mirrored_state.c    which drives are current (P1, P3, P6)
+ *                   mirrored_links.c    its sessions with the drives
+ *                   mirrored_io.c       reads and writes
+ *                   mirrored_marks.c    which regions may differ (P2)
+ *                   mirrored_repair.c   makes them equal, and fills blank drives (P5)
+ *
+ * A session is a TCP connection for one mirror and one drive, with the messages of
+ * cluster/volumes/csv_wire.h. Its ATTACH has the mirror as `volume`, and the drive as its list. The reply
+ * has CSV_FLAG_ALLOCATED if the drive has the mirror's label. IO counts the drive's sectors. */
+#ifndef ORRERY_CLUSTER_POOL_POOL_PARTS_H
+#define ORRERY_CLUSTER_POOL_POOL_PARTS_H
+
+#include "cluster/base/tasks.h"
+#include "cluster/pool/pool.h"
+#include "cluster/pool/pool_records.h"
+#include "cluster/volumes/csv_channel.h"
+
+#define POOL_SECOND_NS INT64_C(1000000000)
+#define POOL_STEP_NS   (5 * POOL_SECOND_NS)  /* a commit, a connection */
+#define POOL_DRIVE_NS  (15 * POOL_SECOND_NS) /* a request to a drive */
+
+/* A mirror as the cluster database has it. */
+struct mirror_entry {
+    uint64_t version, epoch;
+    enum pool_health health;
+    bool is_clean; /* its last coordinator has left the current copies equal */
+    struct drive_set current, blank;
+};
+
+enum link_state {
+    LINK_DOWN,
+    LINK_ADMITTED, /* the drive takes this epoch's requests */
+    LINK_READY,    /* it gets all writes */
+};
+
+/* The coordinator's session with one drive. */
+struct drive_link {
+    struct mirrored *mirror;
+    uint32_t drive;
+    enum link_state state;
+    bool has_label, has_marks; /* the latter: all that a current drive would have */
+    bool has_failed;           /* the drive has, and not the way to it */
+    bool was_used;             /* since the last look at idle drives */
+    uint32_t ip4;
+    uint64_t serial, incarnation; /* the latter of its node */
+    struct rt_task *task;
+    struct csv_channel channel;
+    struct drive_call *calls;
+    uint32_t last_tag;
+    uint32_t users; /* tasks that may still send on this session */
+
+    uint64_t owed_regions;
+    uint64_t fill_slab; /* of a blank drive: those before it are copied, or being copied */
+    uint32_t fillers;
+    enum pool_drive_state recorded;
+};
+
+/* One request to one drive. It lies on the stack of its caller, and starts with {0}. */
+struct drive_call {
+    struct drive_call *next;
+    struct drive_link *link;
+    struct rt_disk_request *request;
+    uint32_t tag;
+    bool is_over;
+    enum rt_error error;
+    rt_time deadline;
+    struct rt_condition ended;
+};
+
+/* What the coordinator knows of a region. */
+enum {
+    REGION_MARKED = 1,
+    REGION_STORED = 2, /* the mark is on all copies that get writes */
+    REGION_RECENT = 4, /* it was written since the last sweep */
+    REGION_OWED = 8,   /* shifted by the number of a copy: that one may differ from a good one */
+};
+
+/* The regions of one sector of marks. */
+struct mark_chunk {
+    bool is_storing;
+    uint8_t bits[POOL_SECTOR_BYTES]; /* as on the drives */
+    uint8_t regions[POOL_MARKS_PER_SECTOR];
+};
+
+/* Sectors that one task changes. Claims that overlap take turns. */
+struct claim {
+    struct claim *next;
+    uint64_t first, end;
+};
+
+struct repair {
+    uint32_t workers;
+    uint64_t region;    /* the next that a worker looks at */
+    rt_time not_before; /* of the next pass */
+    rt_time next_copy;  /* by the rate */
+    rt_time recorded_at;
+    uint64_t done_bytes;
+    bool is_recorded; /* as running */
+};
+
+/* A mirror on its coordinator, for one epoch. */
+struct mirrored {
+    struct rt *rt;
+    struct pool_service *service;
+    const struct pool_layout *layout;
+    const struct pool_mirror *shape;
+    uint32_t number;
+    uint64_t epoch;
+    rt_time began;
+    bool is_entered, is_online, is_over;
+    bool was_clean;
+    struct drive_set current, blank; /* P1: `current` has all that the database may say */
+    enum pool_health recorded;
+
+    struct mark_chunk **chunks; /* NULL where nothing is marked */
+    uint64_t chunk_count;
+    struct claim *claims;         /* the oldest first */
+    struct rt_condition released; /* a claim or a chunk */
+    struct repair repair;
+
+    struct rt_task *keeper;
+    uint32_t tasks;
+    struct rt_condition stopped;
+    struct rt_condition changed; /* a link, the sets, or the number of tasks */
+    uint64_t changes;
+    struct drive_link links[];
+};
+
+/* A mirror on any member. */
+struct pool_volume {
+    struct pool_service *service;
+    uint32_t number;
+    struct mirror_entry entry;
+    uint64_t key;
+    uint32_t key_count;
+    struct mirrored *mirror; /* NULL unless this node coordinates it */
+};
+
+struct pool_service {
+    struct rt *rt;
+    const struct pool_settings *settings;
+    const struct pool_layout *layout;
+    struct members *members;
+    struct csv_service *csv;
+    uint32_t self;
+    struct served_drive *drives; /* as in the layout; only this node's are used */
+    struct db_watch db_watch;
+    struct members_watch members_watch;
+    struct pool_volume volumes[];
+};
+
+static inline uint64_t pool_min(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static inline void pool_show(const struct pool_service *service, struct pool_sight sight)
+{
+    if (service->settings->see != NULL) {
+        service->settings->see(service->settings->context, &sight);
+    }
+}
+
+static inline void mirrored_show(const struct mirrored *mirror, struct pool_sight sight)
+{
+    sight.mirror = mirror->number;
+    sight.epoch = mirror->epoch;
+    sight.current = &mirror->current;
+    sight.blank = &mirror->blank;
+    pool_show(mirror->service, sight);
+}
+
+static inline const struct pool_copy *mirrored_copies(const struct mirrored *mirror,
+                                                      uint64_t sector)
+{
+    return pool_copies_at(mirror->layout, mirror->shape, sector);
+}
+
+static inline bool mirrored_is_current(const struct mirrored *mirror, uint32_t drive)
+{
+    return drive_set_has(&mirror->current, drive);
+}
+
+/* ---- pool_service.c ---- */
+
+/* Replaces the entry, if it still has the version of `next`. Errors of db_commit. */
+RT_CHECKED RT_BLOCKS enum rt_error pool_commit(struct pool_volume *volume,
+                                               const struct mirror_entry *next);
+/* The member is in, and this node hears it. */
+bool pool_hears(const struct pool_service *service, uint32_t member);
+/* The epoch is over, and the key with it. Requests end with RESET. */
+void mirrored_fail(struct mirrored *mirror);
+
+/* ---- pool_server.c ---- */
+
+/* False: no memory. */
+bool pool_start_server(struct pool_service *service);
+
+/* ---- mirrored_state.c ---- */
+
+/* NULL: no memory. */
+struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch);
+/* Leaves the marks as few as they can be, if it still may, and frees it. No request is under way. */
+RT_BLOCKS void mirrored_end(struct mirrored *mirror);
+/* Ends all sessions, and wakes all who wait. */
+void mirrored_stop(struct mirrored *mirror);
+void mirrored_changed(struct mirrored *mirror);
+/* False: the epoch is over. */
+RT_BLOCKS bool mirrored_wait(struct mirrored *mirror, struct rt_condition *condition,
+                             rt_time deadline);
+RT_BLOCKS bool mirrored_sleep(struct mirrored *mirror, rt_time until);
+/* A task that mirrored_end waits for; its last act is mirrored_task_ends. `out` may be NULL. */
+RT_CHECKED bool mirrored_spawn(struct mirrored *mirror, const char *name,
+                               void (*body)(struct rt *, void *), void *context,
+                               struct rt_task **out);
+void mirrored_task_ends(struct mirrored *mirror);
+
+/* ---- mirrored_links.c ---- */
+
+RT_BLOCKS void link_task(struct rt *rt, void *link);
+void link_break(struct drive_link *link);
+/* Breaks it if the drive's node has gone, or is to be reached by another way. */
+void link_review(struct drive_link *link);
+/* Sends a request; link_await follows. A read starts without slices. */
+RT_BLOCKS void link_post(struct drive_link *link, struct drive_call *call,
+                         struct rt_disk_request *request);
+/* MEDIUM, of a read or a status. After any other error the link is broken. */
+RT_CHECKED RT_BLOCKS enum rt_error link_await(struct drive_call *call);
+RT_CHECKED RT_BLOCKS enum rt_error link_run(struct drive_link *link,
+                                            struct rt_disk_request *request);
+/* Breaks it unless the drive can read its label. */
+RT_BLOCKS void link_probe(struct drive_link *link);
+
+/* ---- mirrored_io.c ---- */
+
+/* Errors of a disk, and RESET: the epoch is over. */
+RT_CHECKED RT_BLOCKS enum rt_error mirrored_run(struct mirrored *mirror,
+                                                struct rt_disk_request *request);
+/* Waits for the earlier claims that overlap. mirrored_release follows, whatever the result. */
+RT_CHECKED RT_BLOCKS bool mirrored_claim(struct mirrored *mirror, struct claim *claim,
+                                         uint64_t first, uint64_t end);
+void mirrored_release(struct mirrored *mirror, const struct claim *claim);
+bool mirrored_is_claimed(const struct mirrored *mirror, uint64_t first, uint64_t end);
+
+/* A sector of a drive. */
+struct target {
+    uint32_t drive;
+    uint64_t sector;
+};
+
+/* Makes a change at up to POOL_COPIES_MAX targets, and returns when each has it, or is neither current
+ * nor ready (P1). `reached` gets a bit for each that has it. False: the epoch is over. */
+RT_CHECKED RT_BLOCKS bool mirrored_put(struct mirrored *mirror,
+                                       const struct rt_disk_request *request,
+                                       const struct target *targets, uint32_t count,
+                                       uint32_t *reached);
+/* A read or a status within one slab, from a current copy that is not among `shunned`, a bit for each.
+ * `source` gets its number. MEDIUM, RESET. */
+RT_CHECKED RT_BLOCKS enum rt_error mirrored_get(struct mirrored *mirror,
+                                                struct rt_disk_request *request, uint32_t shunned,
+                                                uint32_t *source);
+
+/* ---- mirrored_marks.c ---- */
+
+/* A bit for each copy that owes the region. */
+uint32_t marks_owed(const struct mirrored *mirror, uint64_t region);
+/* The region is marked. */
+void marks_set_owed(struct mirrored *mirror, uint64_t region, uint32_t copies);
+/* P2, for sectors within one slab, which the caller has claimed. False: the epoch is over. */
+RT_CHECKED RT_BLOCKS bool marks_set(struct mirrored *mirror, uint64_t first, uint64_t end);
+/* Clears those that no copy owes and nobody writes; unless `all`, only if the last sweep found them so. */
+RT_BLOCKS void marks_sweep(struct mirrored *mirror, bool all);
+/* Adds those of a current drive, before the mirror is online. */
+RT_CHECKED RT_BLOCKS bool marks_load(struct drive_link *link);
+/* Takes all marks off a drive that is neither current nor ready, ... */
+RT_CHECKED RT_BLOCKS bool marks_erase(struct drive_link *link);
+/* ... and gives it the mirror's, once it is ready. */
+RT_BLOCKS void marks_give(struct drive_link *link);
+
+/* ---- mirrored_repair.c ---- */
+
+/* Makes the current copies of the regions equal, where they may differ. MEDIUM, RESET. */
+RT_CHECKED RT_BLOCKS enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first,
+                                                      uint64_t end);
+/* Whether a drive that is ready has all that the current ones have. */
+bool repair_is_done(const struct drive_link *link);
+/* Starts workers if there is work, and records the progress. Returns when to call it again. */
+rt_time repair_tend(struct mirrored *mirror);
+
+#endif

@@ -1,0 +1,49 @@
+/* cluster/pool/pool_records.h - the records that the coordinator of a mirror writes.
+ *
+ * The first field of each is the volume's number in its cluster. */
+#ifndef ORRERY_CLUSTER_POOL_POOL_RECORDS_H
+#define ORRERY_CLUSTER_POOL_POOL_RECORDS_H
+
+#include "rt/record_list.h"
+#include "rt/rt.h"
+
+/* From good to bad. With the last two the volume is offline. */
+enum pool_health {
+    POOL_HEALTHY,
+    POOL_REPAIRING,
+    POOL_DEGRADED,
+    POOL_NO_COPY,
+    POOL_NO_QUORUM,
+    POOL_HEALTHS
+};
+
+enum pool_drive_state {
+    POOL_DRIVE_CURRENT,
+    POOL_DRIVE_STALE,
+    POOL_DRIVE_MISSING,
+    POOL_DRIVE_FAILED,
+    POOL_DRIVE_STATES
+};
+
+/* clang-format off */
+#define POOL_RECORD_LIST(KIND, FIELD)                                                              \
+    KIND(POOL_RECORD_HEALTH, mirror_health, "mirror.health",                                       \
+         FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(health, NUMBER) FIELD(drives, COUNT),    \
+         "A mirror is: 0 healthy, 1 being repaired, 2 degraded, 3 offline for want of a current "  \
+         "copy, 4 offline because its pool is without quorum. Its coordinator reaches so many "    \
+         "`drives` of the pool.", .text = "volume")                                                \
+    KIND(POOL_RECORD_DRIVE, mirror_drive, "mirror.drive",                                          \
+         FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(drive, NUMBER) FIELD(state, NUMBER),     \
+         "To a mirror, a drive of its pool is: 0 current, 1 stale or blank, 2 out of reach, 3 "    \
+         "failed.", .text = "drive")                                                               \
+    KIND(POOL_RECORD_REPAIR, mirror_repair, "mirror.repair",                                       \
+         FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(copied, BYTES) FIELD(left, BYTES),       \
+         "What the repair of a mirror has copied since its last such record, and at most how "     \
+         "much is `left`; about once a second.", .text = "volume")
+/* clang-format on */
+
+enum pool_record { RECORD_CONSTANTS(POOL_RECORD_LIST) POOL_RECORDS };
+RECORD_STRUCTS(POOL_RECORD_LIST)
+extern const struct rt_record_kind pool_record_kinds[POOL_RECORDS];
+
+#endif

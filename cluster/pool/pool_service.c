@@ -1,0 +1,297 @@
+/* cluster/pool/pool_service.c - starts a node's part of the pool, and makes each mirror a medium.
+ *
+ *     pool/N    struct mirror_entry of mirror N. Without it all drives are current. */
+#include "cluster/base/format.h"
+#include "cluster/pool/pool_parts.h"
+#include "cluster/storage/lun_keys.h"
+#include "cluster/volumes/csv_medium.h"
+
+#define DB_PREFIX     "pool/"
+#define ENTRY_VERSION 1U
+#define ENTRY_BYTES   (11U + (2 * sizeof(struct drive_set)))
+#define SET_WORDS     (POOL_DRIVES_MAX / 64)
+
+static const struct pool_mirror *shape_of(const struct pool_volume *volume)
+{
+    return &volume->service->layout->mirrors[volume->number];
+}
+
+/* ---- the database ---- */
+
+static const char *db_key_of(const struct pool_volume *volume, char key[DB_KEY_BYTES])
+{
+    return format_text(key, DB_KEY_BYTES, DB_PREFIX "%u", volume->number);
+}
+
+/* Returns whether it has changed. */
+static bool load_entry(struct pool_volume *volume)
+{
+    char key[DB_KEY_BYTES];
+    const struct db_object *object =
+        db_get(members_database(volume->service->members), db_key_of(volume, key));
+    struct mirror_entry *entry = &volume->entry;
+    if (object == NULL || object->version == entry->version) {
+        return false;
+    }
+    struct decoder in = {.bytes = object->bytes, .length = object->length};
+    uint8_t version = decode_u8(&in);
+    entry->version = object->version;
+    entry->epoch = decode_u64(&in);
+    entry->health = (enum pool_health)decode_below(&in, POOL_HEALTHS);
+    entry->is_clean = decode_u8(&in) != 0;
+    for (uint32_t i = 0; i < SET_WORDS; i++) {
+        entry->current.words[i] = decode_u64(&in);
+        entry->blank.words[i] = decode_u64(&in);
+    }
+    RT_ASSERT(volume->service->rt, version == ENTRY_VERSION && decode_finished(&in));
+    return true;
+}
+
+enum rt_error pool_commit(struct pool_volume *volume, const struct mirror_entry *next)
+{
+    struct rt *rt = volume->service->rt;
+    char key[DB_KEY_BYTES];
+    uint8_t bytes[ENTRY_BYTES];
+    struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
+    encode_u8(&out, ENTRY_VERSION);
+    encode_u64(&out, next->epoch);
+    encode_u8(&out, (uint8_t)next->health);
+    encode_u8(&out, next->is_clean);
+    for (uint32_t i = 0; i < SET_WORDS; i++) {
+        encode_u64(&out, next->current.words[i]);
+        encode_u64(&out, next->blank.words[i]);
+    }
+    RT_ASSERT(rt, !out.failed && next->epoch >= volume->entry.epoch); /* P3 */
+    const struct db_change change = {DB_PUT, db_key_of(volume, key), next->version, bytes,
+                                     out.length};
+    return db_commit(members_database(volume->service->members), &change, 1,
+                     rt_now(rt) + POOL_STEP_NS);
+}
+
+/* ---- a mirror as a medium ---- */
+
+static void lose_key(struct pool_volume *volume)
+{
+    volume->key = 0;
+    if (volume->mirror != NULL) {
+        mirrored_stop(volume->mirror);
+    }
+    csv_medium_changed(volume->service->csv, shape_of(volume)->volume);
+}
+
+void mirrored_fail(struct mirrored *mirror)
+{
+    if (!mirror->is_over) {
+        lose_key(&mirror->service->volumes[mirror->number]);
+    }
+}
+
+static uint64_t key_of(void *volume)
+{
+    return ((const struct pool_volume *)volume)->key;
+}
+
+/* A key only names the coordinator. It is the epoch that fences. */
+static enum rt_error get_key(void *context, rt_time deadline)
+{
+    struct pool_volume *volume = context;
+    struct members_status status;
+    (void)deadline;
+    members_status(volume->service->members, &status);
+    if (volume->key == 0 && status.incarnation != 0) {
+        volume->key_count = (volume->key_count % FENCE_COUNT_MAX) + 1;
+        volume->key =
+            fence_key((struct fence_identity){status.self, status.incarnation}, volume->key_count);
+    }
+    return volume->key != 0 ? RT_OK : RT_DENIED;
+}
+
+RT_BLOCKS static enum rt_error run(void *context, uint64_t key, struct rt_disk_request *request)
+{
+    const struct pool_volume *volume = context;
+    return key == volume->key ? mirrored_run(volume->mirror, request) : RT_RESET;
+}
+
+static void info(void *volume, struct rt_disk_info *out)
+{
+    *out = (struct rt_disk_info){.sectors = shape_of(volume)->sectors,
+                                 .physical_sector_bytes = RT_PAGE_BYTES};
+}
+
+static void begin(void *context, uint64_t epoch)
+{
+    struct pool_volume *volume = context;
+    RT_ASSERT(volume->service->rt, volume->mirror == NULL);
+    volume->mirror = volume->key != 0 ? mirrored_begin(volume, epoch) : NULL;
+    if (volume->mirror == NULL) {
+        lose_key(volume);
+    }
+}
+
+static bool is_ready(void *context)
+{
+    const struct pool_volume *volume = context;
+    return volume->mirror != NULL && volume->mirror->is_online;
+}
+
+RT_BLOCKS static void end(void *context)
+{
+    struct pool_volume *volume = context;
+    if (volume->mirror != NULL) {
+        mirrored_end(volume->mirror);
+    } else {
+        (void)wait_for_memory(volume->service->rt);
+    }
+    RT_ASSERT(volume->service->rt, volume->mirror == NULL);
+}
+
+/* P7: once a transaction is applied here, so is each that was committed before it was proposed. */
+RT_BLOCKS static enum rt_error confirm(void *context)
+{
+    struct pool_volume *volume = context;
+    struct mirrored *mirror = volume->mirror;
+    char key[DB_KEY_BYTES];
+    const struct db_change check = {
+        .operation = DB_CHECK, .key = db_key_of(volume, key), .expected = DB_ANY_VERSION};
+    rt_time asked = rt_now(mirror->rt);
+    bool is_confirmed = RT_PLANTED(pool_opens_unconfirmed);
+    while (!is_confirmed && !mirror->is_over) {
+        is_confirmed = db_commit(members_database(volume->service->members), &check, 1,
+                                 rt_now(mirror->rt) + POOL_STEP_NS) == RT_OK;
+        if (!is_confirmed &&
+            (rt_now(mirror->rt) - asked > POOL_DRIVE_NS || !wait_for_memory(mirror->rt))) {
+            mirrored_fail(mirror);
+        }
+    }
+    if (mirror->is_over) {
+        return RT_RESET;
+    }
+    mirrored_show(mirror,
+                  (struct pool_sight){.what = POOL_OPENS, .waited_ns = rt_now(mirror->rt) - asked});
+    return RT_OK;
+}
+
+static enum csv_reason trouble(void *context)
+{
+    const struct pool_volume *volume = context;
+    return volume->entry.health == POOL_NO_COPY     ? CSV_NO_COPY
+           : volume->entry.health == POOL_NO_QUORUM ? CSV_NO_POOL
+                                                    : CSV_NO_REASON;
+}
+
+static const struct csv_medium_kind medium_kind = {.key = key_of,
+                                                   .get_key = get_key,
+                                                   .run = run,
+                                                   .info = info,
+                                                   .begin = begin,
+                                                   .is_ready = is_ready,
+                                                   .end = end,
+                                                   .confirm = confirm,
+                                                   .trouble = trouble};
+
+/* ---- news ---- */
+
+bool pool_hears(const struct pool_service *service, uint32_t member)
+{
+    struct member_info about;
+    members_info(service->members, member, &about);
+    return about.state == MEMBER_IN && (about.in_view || member == service->self);
+}
+
+static void on_database(void *context, const char *key)
+{
+    struct pool_service *service = context;
+    (void)key;
+    for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
+        struct pool_volume *volume = &service->volumes[i];
+        if (!load_entry(volume)) {
+            continue;
+        }
+        csv_medium_changed(service->csv, shape_of(volume)->volume);
+        if (volume->mirror != NULL && volume->entry.epoch > volume->mirror->epoch) {
+            RT_REACHED("the coordinator of a mirror learns of a later epoch");
+            mirrored_fail(volume->mirror);
+        } else if (volume->mirror != NULL) {
+            mirrored_changed(volume->mirror);
+        }
+    }
+}
+
+static void on_members(void *context, enum members_event event)
+{
+    struct pool_service *service = context;
+    struct members_status status;
+    members_status(service->members, &status);
+    for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
+        struct pool_volume *volume = &service->volumes[i];
+        if (volume->key != 0 && status.incarnation > fence_key_incarnation(volume->key)) {
+            lose_key(volume);
+        }
+        if (volume->mirror == NULL || event != MEMBERS_CHANGED) {
+            continue;
+        }
+        for (uint32_t drive = 0; drive < service->layout->drive_count; drive++) {
+            link_review(&volume->mirror->links[drive]);
+        }
+        mirrored_changed(volume->mirror);
+    }
+}
+
+/* A member that has just gone is not in the entries yet. */
+const char *pool_needs_all_members(const struct pool_service *service)
+{
+    for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
+        const struct pool_volume *volume = &service->volumes[i];
+        bool is_whole = volume->entry.health == POOL_HEALTHY;
+        for (uint32_t drive = 0; drive < service->layout->drive_count && is_whole; drive++) {
+            is_whole = !drive_set_has(&shape_of(volume)->drives, drive) ||
+                       pool_hears(service, service->layout->drives[drive].member);
+        }
+        if (!is_whole) {
+            return volume->entry.health == POOL_REPAIRING
+                       ? "a mirrored volume is still being repaired"
+                       : "a mirrored volume is degraded";
+        }
+    }
+    return NULL;
+}
+
+/* ---- start ---- */
+
+struct pool_service *pool_start(struct rt *rt, const struct pool_settings *settings,
+                                struct members *members, struct csv_service *volumes)
+{
+    const struct pool_layout *layout = settings->layout;
+    struct pool_service *service =
+        rt_alloc(rt, sizeof *service + (layout->mirror_count * sizeof *service->volumes));
+    struct members_status status;
+    if (service == NULL) {
+        return NULL;
+    }
+    members_status(members, &status);
+    *service = (struct pool_service){
+        .rt = rt,
+        .settings = settings,
+        .layout = layout,
+        .members = members,
+        .csv = volumes,
+        .self = status.self,
+        .db_watch = {.prefix = DB_PREFIX, .changed = on_database, .context = service},
+        .members_watch = {.happened = on_members, .context = service},
+    };
+    if (!pool_start_server(service)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < layout->mirror_count; i++) {
+        struct pool_volume *volume = &service->volumes[i];
+        *volume = (struct pool_volume){
+            .service = service,
+            .number = i,
+            .entry = {.is_clean = true, .current = drive_set_all(layout->drive_count)}};
+        (void)load_entry(volume);
+        csv_set_medium(volumes, layout->mirrors[i].volume, &medium_kind, volume);
+    }
+    db_watch(members_database(members), &service->db_watch);
+    members_watch(members, &service->members_watch);
+    return service;
+}

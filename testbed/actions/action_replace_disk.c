@@ -1,0 +1,77 @@
+/* testbed/actions/action_replace_disk.c - a drive of a pool is pulled, and a new one takes its place. */
+#include "testbed/actions/order.h"
+#include "testbed/language/loader.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/language/schema_maps.h"
+#include "testbed/world/world_mirrors.h"
+
+struct replacement {
+    const struct yaml_node *source;
+    uint32_t disk;
+    bool is_forced;
+};
+
+static const struct schema_key keys[] = {
+    {.name = "disk",
+     AT(replacement, disk),
+     .type = SCHEMA_INDEX,
+     .parts = PART(SCENARIO_DISK),
+     .required = true,
+     .meaning = "A drive of a pool, as in `hv1/disk2`."},
+    {.name = "force",
+     AT(replacement, is_forced),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .meaning = "Whether it is pulled even if a volume has no other current copy in reach. That "
+                "may lose the volume."},
+};
+static const struct schema_map map = {
+    .name = "timeline.replace-disk",
+    .bytes = sizeof(struct replacement),
+    KEYS(keys),
+    .shorthand = "disk",
+    .meaning = "Puts a blank drive without faults in the place of one of a pool. The pool then "
+               "fills it. Short form: the disk alone.",
+};
+
+static void check(struct scenario *scenario, struct scenario_item *item,
+                  struct diagnostics *diagnostics)
+{
+    const struct replacement *replacement = action_arguments(item);
+    if (replacement->disk != SIM_NONE && !scenario->disks[replacement->disk]->is_pooled) {
+        diagnostics_error(diagnostics, loader_place(replacement->source, "disk"),
+                          "'%s' is in no pool, so nothing would fill its successor",
+                          scenario->disks[replacement->disk]->name);
+    }
+}
+
+static void start(struct timeline_item *item)
+{
+    const struct replacement *replacement = timeline_arguments(item);
+    struct world *world = item->timeline->world;
+    const char *volume =
+        replacement->is_forced ? NULL : world_mirror_depending_on(world, replacement->disk);
+    if (volume != NULL) {
+        order_end(item, ORDER_REFUSED, "%s has no other current copy of what is on it", volume);
+        return;
+    }
+    world_replace_drive(world, replacement->disk);
+    order_succeed(item);
+}
+
+static void subject(struct report_text *text, const struct scenario *scenario,
+                    const struct scenario_item *item)
+{
+    const struct replacement *replacement = action_arguments(item);
+    report_add(text, "the replacement of %s", scenario->disks[replacement->disk]->label.shown);
+}
+
+const struct action action_replace_disk = {
+    .word = "replace-disk",
+    .meaning = "Replace a drive of a pool.",
+    .map = &map,
+    .check = check,
+    .start = start,
+    .subject = subject,
+    ORDER_ACTION,
+};

@@ -1,0 +1,45 @@
+/* testbed/oracles/storage/oracle_mirrors.c - mirrors keep the rules of cluster/pool/pool.h, as their
+ * witness saw it on the drives (testbed/world/mirror_witness.c). */
+#include "cluster/pool/pool_records.h"
+#include "testbed/language/run_records.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/oracles/trackers/damage.h"
+
+static void take_checked(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct mirror_checked_fields *said = record_fields(record);
+    const struct scenario_place place =
+        scenario_place(oracle->scenario, oracle_part(oracle, record->origin));
+    if (!damage_on_place(oracle, place)) {
+        oracle_check(oracle, record->time, said->wrong == 0, "%s: %s", place.name, record->text);
+    }
+}
+
+/* P6 */
+static void take_health(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct mirror_health_fields *said = record_fields(record);
+    const struct scenario_place place =
+        scenario_place(oracle->scenario, scenario_find(oracle->scenario, record->text));
+    const uint32_t drives = oracle->scenario->clusters[place.cluster].pool.disks.count;
+    if (said->health < POOL_NO_COPY && 2 * said->drives < drives) {
+        oracle_check(oracle, record->time, false, "%s is used with %d of the %u drives of its pool",
+                     record->text, (int)said->drives, drives);
+    }
+}
+
+static const struct reading readings[] = {
+    READS(run_record_kinds[RUN_MIRROR_CHECKED], take_checked),
+    READS(pool_record_kinds[POOL_RECORD_HEALTH], take_health),
+    {0},
+};
+
+const struct oracle_row mirrors_oracle = {
+    .name = "mirrors",
+    .meaning =
+        "the copies of a mirror are equal outside of its marked regions, all current ones have "
+        "each answered write, no other is read, and a pool is used only with half of its drives",
+    .readings = readings,
+};

@@ -1,0 +1,256 @@
+/* testbed/world/mirror_witness.c - holds what the coordinator of a mirror does against what is on the
+ * drives. The rules are those of cluster/pool/pool.h. Only whole pages are compared. */
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/world/world_mirrors.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#define FEW_PAGES 64U /* that are compared one by one */
+
+/* The first is enough: what follows from it says no more. */
+__attribute__((format(printf, 2, 3))) static void say_wrong(struct world_mirror *mirror,
+                                                            const char *format, ...)
+{
+    char text[RECORD_TEXT_MAX + 1];
+    const int64_t values[] = {1};
+    va_list arguments;
+    if (mirror->is_wrong) {
+        return;
+    }
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    mirror->is_wrong = true;
+    world_say(mirror->world, RUN_MIRROR_CHECKED,
+              world_origin_of(mirror->world, mirror->shape->name), 0, values, text);
+}
+
+static const char *name_of(const struct world_mirror *mirror, uint32_t drive)
+{
+    return mirror->layout->drives[drive].name;
+}
+
+/* ---- looking at the drives ---- */
+
+/* Whether the drive is to have the data: each that is neither new nor being filled, or else the current ones. */
+static bool counts(const struct world_mirror *mirror, uint32_t drive, bool stale_too)
+{
+    return !drive_set_has(&mirror->replaced, drive) &&
+           (drive_set_has(&mirror->current, drive) ||
+            (stale_too && !drive_set_has(&mirror->blank, drive)));
+}
+
+static bool is_marked_on(const struct world_mirror *mirror, uint32_t drive, uint64_t region)
+{
+    const uint64_t byte =
+        (pool_first_mark_sector(mirror->shape) * POOL_SECTOR_BYTES) + (region / 8);
+    uint8_t bits = 0;
+    page_copy_out(mirror->world->pages, disk_page_durable(mirror->drives[drive], byte / PAGE_BYTES),
+                  byte % PAGE_BYTES, 1, &bits);
+    return (bits >> region % 8 & 1) != 0;
+}
+
+/* The first of `count` pages from `sector` on in which two copies differ; `count` if there is none. */
+static uint64_t first_difference(const struct world_mirror *mirror,
+                                 const struct pool_copy copies[2], uint64_t sector, uint64_t count)
+{
+    struct page_pool *pool = mirror->world->pages;
+    struct disk *a = mirror->drives[copies[0].drive], *b = mirror->drives[copies[1].drive];
+    const uint64_t on_a = pool_drive_sector(mirror->layout, copies[0], sector) / POOL_PAGE_SECTORS;
+    const uint64_t on_b = pool_drive_sector(mirror->layout, copies[1], sector) / POOL_PAGE_SECTORS;
+    uint64_t at = 0;
+    if (count <= FEW_PAGES) {
+        while (at < count &&
+               page_equal(pool, disk_page_durable(a, on_a + at), disk_page_durable(b, on_b + at))) {
+            at++;
+        }
+        return at;
+    }
+    if (disk_next_used_page(a, on_a) >= on_a + count &&
+        disk_next_used_page(b, on_b) >= on_b + count) {
+        return count;
+    }
+    struct extent_map maps[2];
+    extent_map_init(&maps[0], pool);
+    extent_map_init(&maps[1], pool);
+    disk_copy_pages(a, on_a, count, &maps[0]);
+    disk_copy_pages(b, on_b, count, &maps[1]);
+    at = extent_map_difference(&maps[0], &maps[1], count);
+    extent_map_close(&maps[0]);
+    extent_map_close(&maps[1]);
+    return at;
+}
+
+/* The first sector before `end`, within one slab, at which copies differ; `end` if they do not. `pair` gets them. */
+static uint64_t find_difference(const struct world_mirror *mirror, uint64_t sector, uint64_t end,
+                                bool stale_too, struct pool_copy pair[2])
+{
+    const uint64_t first = (sector + POOL_PAGE_SECTORS - 1) / POOL_PAGE_SECTORS,
+                   last = end / POOL_PAGE_SECTORS;
+    const struct pool_copy *copies = pool_copies_at(mirror->layout, mirror->shape, sector);
+    struct pool_copy two[2] = {{0}};
+    uint32_t found = 0;
+    for (uint32_t i = 0; i < mirror->shape->copies && first < last; i++) {
+        if (!counts(mirror, copies[i].drive, stale_too)) {
+            continue;
+        }
+        two[found > 0] = copies[i];
+        uint64_t at = found++ > 0 ? first + first_difference(mirror, two, first * POOL_PAGE_SECTORS,
+                                                             last - first)
+                                  : last;
+        if (at < last && at * POOL_PAGE_SECTORS < end) {
+            end = at * POOL_PAGE_SECTORS;
+            pair[0] = two[0];
+            pair[1] = two[1];
+        }
+    }
+    return end;
+}
+
+static void say_different(struct world_mirror *mirror, const struct pool_copy pair[2],
+                          uint64_t sector, const char *when)
+{
+    say_wrong(mirror, "%s and %s differ at sector %" PRIu64 " %s", name_of(mirror, pair[0].drive),
+              name_of(mirror, pair[1].drive), sector, when);
+}
+
+static void expect_equal(struct world_mirror *mirror, const struct pool_sight *sight,
+                         bool stale_too, const char *when)
+{
+    struct pool_copy pair[2] = {{0}};
+    const uint64_t end = sight->sector + sight->sectors,
+                   at = find_difference(mirror, sight->sector, end, stale_too, pair);
+    if (at < end) {
+        say_different(mirror, pair, at, when);
+    }
+}
+
+/* P2, for all of it: where copies differ, each current one has the mark. */
+static void expect_equal_unless_marked(struct world_mirror *mirror)
+{
+    const struct pool_layout *layout = mirror->layout;
+    struct pool_copy pair[2] = {{0}};
+    for (uint64_t at = 0; at < mirror->shape->sectors && !mirror->is_wrong;) {
+        const uint64_t end = pool_slab_end(layout, mirror->shape, at);
+        const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, at);
+        at = find_difference(mirror, at, end, true, pair);
+        for (uint32_t i = 0; i < mirror->shape->copies && at < end; i++) {
+            if (counts(mirror, copies[i].drive, false) &&
+                !is_marked_on(mirror, copies[i].drive, at / layout->region_sectors)) {
+                say_different(mirror, pair, at, "outside of the marked regions");
+            }
+        }
+        at = at < end ? ((at / layout->region_sectors) + 1) * layout->region_sectors : end;
+    }
+}
+
+static void expect_marked(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    const struct pool_copy *copies = pool_copies_at(mirror->layout, mirror->shape, sight->sector);
+    const uint64_t region_sectors = mirror->layout->region_sectors;
+    for (uint64_t region = sight->sector / region_sectors;
+         region * region_sectors < sight->sector + sight->sectors; region++) {
+        for (uint32_t i = 0; i < mirror->shape->copies; i++) {
+            if (counts(mirror, copies[i].drive, false) &&
+                !is_marked_on(mirror, copies[i].drive, region)) {
+                say_wrong(mirror, "sector %" PRIu64 " is written, and %s has no mark for it",
+                          sight->sector, name_of(mirror, copies[i].drive));
+            }
+        }
+    }
+}
+
+/* ---- sights ---- */
+
+static void see_choice(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    bool has_more = false;
+    for (uint32_t drive = 0; drive < mirror->layout->drive_count; drive++) {
+        has_more |= drive_set_has(sight->current, drive) && !drive_set_has(&mirror->current, drive);
+    }
+    mirror->epoch_since =
+        sight->epoch > mirror->epoch ? sim_now(mirror->world->sim) : mirror->epoch_since;
+    mirror->epoch = sight->epoch;
+    mirror->current = *sight->current;
+    mirror->blank = *sight->blank;
+    if (!pool_covers(mirror->layout, mirror->shape, &mirror->current)) {
+        say_wrong(mirror, "the last current copy of a slab was dropped");
+    } else if (has_more) {
+        expect_equal_unless_marked(mirror);
+    }
+}
+
+static void see_coordinator(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    switch (sight->what) {
+    case POOL_WRITES:
+        expect_marked(mirror, sight);
+        break;
+    case POOL_ANSWERS:
+        expect_equal(mirror, sight, false, "after a write was answered");
+        break;
+    case POOL_CLEARS:
+        expect_equal(mirror, sight, true, "when its mark is cleared");
+        break;
+    case POOL_READS:
+        if (!drive_set_has(&mirror->current, sight->drive)) {
+            say_wrong(mirror, "%s is read, although it is not current",
+                      name_of(mirror, sight->drive));
+        }
+        break;
+    default:
+        break;
+    }
+}
+
+static void see_drive(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    uint64_t *admitted = &mirror->admitted[sight->drive];
+    if (sight->what == POOL_ADMITS && sight->has_label &&
+        drive_set_has(&mirror->replaced, sight->drive) &&
+        !drive_set_has(&mirror->blank, sight->drive)) {
+        say_wrong(mirror, "%s is taken for the drive that it has replaced",
+                  name_of(mirror, sight->drive));
+    }
+    if (sight->what == POOL_SUBMITS && sight->epoch < *admitted) {
+        say_wrong(mirror,
+                  "%s gets a write of epoch %" PRIu64 " after it has admitted epoch %" PRIu64,
+                  name_of(mirror, sight->drive), sight->epoch, *admitted);
+    }
+    *admitted = sight->what == POOL_ADMITS && sight->has_label && sight->epoch > *admitted
+                    ? sight->epoch
+                    : *admitted;
+}
+
+void mirror_witness_see(void *context, const struct pool_sight *sight)
+{
+    struct world_mirror *mirror = context;
+    while (mirror->layout == NULL || mirror->shape != &mirror->layout->mirrors[sight->mirror]) {
+        mirror++;
+    }
+    if (sight->what == POOL_ADMITS || sight->what == POOL_SUBMITS) {
+        see_drive(mirror, sight);
+    } else if (sight->what == POOL_CHOOSES && sight->epoch >= mirror->epoch) {
+        see_choice(mirror, sight);
+    } else if (sight->what == POOL_LABELS && sight->epoch == mirror->epoch) {
+        drive_set_put(&mirror->replaced, sight->drive, false);
+    } else if (sight->epoch == mirror->epoch) {
+        see_coordinator(mirror, sight);
+    } else if (sight->what == POOL_OPENS && sim_now(mirror->world->sim) - mirror->epoch_since >
+                                                2 * sight->waited_ns) { /* its clock may be slow */
+        say_wrong(mirror, "a file is opened in epoch %" PRIu64 " after epoch %" PRIu64 " has begun",
+                  sight->epoch, mirror->epoch);
+    }
+}
+
+void mirror_witness_finish(struct world_mirror *mirror)
+{
+    const int64_t values[] = {0};
+    expect_equal_unless_marked(mirror);
+    if (!mirror->is_wrong) {
+        world_say(mirror->world, RUN_MIRROR_CHECKED,
+                  world_origin_of(mirror->world, mirror->shape->name), 0, values, "");
+    }
+}

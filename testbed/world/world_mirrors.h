@@ -1,0 +1,55 @@
+/* testbed/world/world_mirrors.h - the content of mirrors on the simulated drives, and their witness.
+ * None of this takes simulated time. */
+#ifndef ORRERY_TESTBED_WORLD_MIRRORS_H
+#define ORRERY_TESTBED_WORLD_MIRRORS_H
+
+#include "cluster/pool/pool.h"
+#include "testbed/images/memory_disk.h"
+#include "testbed/world/world.h"
+
+/* By volume; one on a LUN has no layout. */
+struct world_mirror {
+    struct world *world;
+    const struct pool_layout *layout;
+    const struct pool_mirror *shape;
+    struct disk **drives;
+    /* What its latest coordinator has shown, and since when that is the latest. */
+    uint64_t epoch;
+    sim_time epoch_since;
+    struct drive_set current, blank;
+    struct drive_set replaced; /* and not yet labelled */
+    uint64_t *admitted;        /* by drive: the latest epoch */
+    bool is_wrong;
+};
+
+/* When the disks are there. */
+void world_add_mirrors(struct world *world);
+/* NULL unless the place is a mirror. */
+struct world_mirror *world_mirror_of(const struct world *world, struct scenario_part place);
+
+/* Where a page of a mirror lies on one drive, and how many follow it there. */
+struct world_spot {
+    struct disk *disk;
+    uint64_t page, pages;
+};
+
+/* The spots of all copies. The first is one that a read would go to. */
+void world_mirror_spots(const struct world_mirror *mirror, uint64_t page,
+                        struct world_spot out[POOL_COPIES_MAX]);
+/* Before anything is powered on: gives all copies their content, and the drives their labels. */
+void world_fill_mirror(const struct world_mirror *mirror, const struct memory_disk *content);
+/* As world_copy_place. */
+void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *out);
+
+/* The name of a mirror that has a slab whose only current copy on a running node is on this disk; or NULL. */
+const char *world_mirror_depending_on(const struct world *world, uint32_t disk);
+void world_replace_drive(struct world *world, uint32_t disk);
+
+/* ---- mirror_witness.c ---- */
+
+/* For pool_settings. The context is the first volume of the pool's cluster in world->mirrors. */
+void mirror_witness_see(void *context, const struct pool_sight *sight);
+/* At the end of a run. */
+void mirror_witness_finish(struct world_mirror *mirror);
+
+#endif

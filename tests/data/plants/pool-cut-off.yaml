@@ -1,0 +1,19 @@
+# The coordinator of a mirror is cut off, and its writes arrive after another has taken over.
+networks: {lan: 10Gbit/s}
+nodes:
+  hv1..hv3: {memory: 1GiB, nics: [lan], disks: [{size: 1GiB, model: nvme}]}
+clusters:
+  prod:
+    nodes: hv*
+    pool: {disks: hv*/disk*, slab: 1MiB, region: 64KiB, repair-rate: 1MB/s}
+    volumes: {V: {size: 96MiB, mirror: 2, coordinator: hv1}}
+vms:
+  db:
+    cluster: prod
+    node: hv1
+    memory: 1MiB
+    disks: [{size: 16MiB, place: prod/V, as: fixed-vhd}]
+    guest: {io: [{writes: 50%, rate: 20/s, size: 64KiB}]}
+timeline:
+  - {at: 2s, fault: {between: [hv1], and: [hv2, hv3], partition: true, for: 5s}}
+end: {at: 30s}

@@ -1,0 +1,6 @@
+#!/usr/bin/env bash
+# On each kind of storage, each feature works or is refused by name before the run.
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip "there is no program"
+
+"$PYTHON" tests/lib/tools/storage-table.py "$orrery" "$scratch"
