@@ -3,6 +3,8 @@
 
 #define FORMAT 2U
 
+enum { FLAG_REFILLS = 1, FLAG_HEEDLESS = 2 }; /* of a patch */
+
 static void encode_patch(const struct patch_state *patch, struct encoder *out)
 {
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
@@ -10,8 +12,7 @@ static void encode_patch(const struct patch_state *patch, struct encoder *out)
     }
     encode_u8(out, patch->count);
     encode_u8(out, patch->failed_max);
-    encode_u8(out, patch->refills);
-    encode_u8(out, patch->is_heedless);
+    encode_u8(out, (patch->refills ? FLAG_REFILLS : 0) | (patch->is_heedless ? FLAG_HEEDLESS : 0));
     encode_u64(out, (uint64_t)patch->wait_ns);
     encode_u64(out, (uint64_t)patch->reboot_ns);
     encode_u64(out, (uint64_t)patch->stop_at);
@@ -29,8 +30,9 @@ static void decode_patch(struct decoder *in, struct patch_state *out)
     }
     out->count = (uint8_t)decode_below(in, MEMBERS_MAX + 1);
     out->failed_max = decode_u8(in);
-    out->refills = decode_below(in, 2) != 0;
-    out->is_heedless = decode_below(in, 2) != 0;
+    const uint32_t flags = decode_below(in, 2 * FLAG_HEEDLESS);
+    out->refills = (flags & FLAG_REFILLS) != 0;
+    out->is_heedless = (flags & FLAG_HEEDLESS) != 0;
     out->wait_ns = (rt_time)decode_u64(in);
     out->reboot_ns = (rt_time)decode_u64(in);
     out->stop_at = (rt_time)decode_u64(in);

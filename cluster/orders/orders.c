@@ -67,10 +67,10 @@ bool job_drains(const struct job *job)
     return order_kinds[job->order.kind].pauses || job->order.patch.phase == PATCH_DRAINING;
 }
 
-const char *orders_keep_host(const struct orders *orders, uint16_t host)
+const char *orders_keep_host(const struct orders *orders, uint16_t host, bool *is_mending)
 {
     const struct orders_services *with = &orders->with;
-    return with->keeps_host != NULL ? with->keeps_host(with->context, host) : NULL;
+    return with->keeps_host != NULL ? with->keeps_host(with->context, host, is_mending) : NULL;
 }
 
 /* ---- for all parts ---- */

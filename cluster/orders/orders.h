@@ -67,8 +67,8 @@ struct orders_services {
     const char *(*describe)(void *context, uint64_t request, uint16_t target,
                             struct migration_order *out);
     /* Optional: NULL, or a constant sentence why the cluster must not lose this host now. Then a drain
-     * is refused, and a patch waits. It does not block. */
-    const char *(*keeps_host)(void *context, uint16_t host);
+     * is refused, and a patch waits: without a limit while `is_mending`. It does not block. */
+    const char *(*keeps_host)(void *context, uint16_t host, bool *is_mending);
     void *context;
 };
 

@@ -279,7 +279,10 @@ static const char *refusal(const struct job *job, const struct last_order *last)
     if (rt_uptime(job->orders->rt) >= job->deadline) { /* O2 */
         return "the cluster did not confirm the order in time";
     }
-    return job->order.kind == HOST_DRAIN ? orders_keep_host(job->orders, job->order.host) : NULL;
+    bool is_mending = false;
+    return job->order.kind == HOST_DRAIN
+               ? orders_keep_host(job->orders, job->order.host, &is_mending)
+               : NULL;
 }
 
 bool job_take_in_cluster(struct job *job)

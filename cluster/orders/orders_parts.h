@@ -81,7 +81,7 @@ bool job_drains(const struct job *job);
 /* Stops the node's VMs, and leaves the cluster if the order says so. Returns why it failed. */
 RT_BLOCKS const char *job_shut_down(struct job *job);
 /* As orders_services.keeps_host. */
-const char *orders_keep_host(const struct orders *orders, uint16_t host);
+const char *orders_keep_host(const struct orders *orders, uint16_t host, bool *is_mending);
 /* Records a kind that has at most one field after the order. */
 void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
                    const char *text);

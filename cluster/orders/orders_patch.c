@@ -105,7 +105,7 @@ RT_BLOCKS static void fail_host(struct job *job, const char *why)
 /* ---- the phases ---- */
 
 /* NULL, or why the cluster cannot let the host go now. */
-static const char *obstacle(const struct job *job)
+static const char *obstacle(const struct job *job, bool *is_mending)
 {
     const struct orders *orders = job->orders;
     struct member_info info;
@@ -116,12 +116,15 @@ static const char *obstacle(const struct job *job)
     if (!members_can_spare(orders->with.members, member_of(job))) {
         return "the cluster would lose its quorum without it";
     }
-    return job->order.patch.is_heedless ? NULL : orders_keep_host(orders, job->order.host);
+    return job->order.patch.is_heedless ? NULL
+                                        : orders_keep_host(orders, job->order.host, is_mending);
 }
 
 RT_BLOCKS static bool may_go_on(struct job *job)
 {
-    const char *why = obstacle(job);
+    bool is_mending = false;
+    const char *why = obstacle(job, &is_mending);
+    job->changed_at = is_mending ? rt_now(job->orders->rt) : job->changed_at;
     if (why != NULL && is_late(job)) {
         fail_host(job, why);
     } else if (why != NULL) {

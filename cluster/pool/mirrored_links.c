@@ -13,7 +13,6 @@
 
 #define RETRY_NS        (POOL_SECOND_NS / 2)
 #define FAILED_RETRY_NS (5 * POOL_SECOND_NS)
-#define KEEP_ALIVE_NS   (60 * POOL_SECOND_NS) /* link_probe comes sooner */
 
 static uint32_t member_of(const struct drive_link *link)
 {
@@ -87,7 +86,6 @@ void link_post(struct drive_link *link, struct drive_call *call, struct rt_disk_
     }
     call->next = link->calls;
     link->calls = call;
-    link->was_used = true;
     link->users++;
     if (csv_send(rt, &link->channel, &message, call->deadline) != RT_OK) {
         link_break(link);
@@ -161,7 +159,8 @@ static bool deliver(struct drive_link *link, struct csv_message *reply)
 
 /* ---- from ADMITTED to READY ---- */
 
-/* A blank drive has no fence but this session, so it gets its label before anything else. */
+/* A blank drive has no fence but this session, so it gets its label before anything else. It has
+ * no epoch to refuse an old coordinator with, whose label would pass it off as merely stale (P7). */
 RT_BLOCKS static bool give_label(struct drive_link *link)
 {
     struct mirrored *mirror = link->mirror;
@@ -172,6 +171,9 @@ RT_BLOCKS static bool give_label(struct drive_link *link)
                                     .sectors = 1,
                                     .slices = {&slice, 1, 1}};
     RT_ASSERT(mirror->rt, drive_set_has(&mirror->blank, link->drive)); /* P5 */
+    if (!mirrored_confirm(mirror) || link->state != LINK_ADMITTED) {
+        return false;
+    }
     pool_label_encode((struct pool_label){mirror->number, link->drive, mirror->epoch}, bytes);
     mirrored_show(mirror, (struct pool_sight){.what = POOL_LABELS, .drive = link->drive});
     link->fill_slab = 0;
@@ -245,7 +247,7 @@ RT_BLOCKS static bool attach(struct drive_link *link)
                    &stream) != RT_OK) {
         return false;
     }
-    rt_delay_keep_alive(rt, stream, KEEP_ALIVE_NS);
+    rt_delay_keep_alive(rt, stream, POOL_IDLE_NS);
     link->channel.stream = stream;
     link_review(link);
     const struct csv_message request = {.op = CSV_ATTACH,

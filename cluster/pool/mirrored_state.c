@@ -287,20 +287,12 @@ RT_BLOCKS static void keeper_task(struct rt *rt, void *context)
     mirrored_task_ends(mirror);
 }
 
-/* Clears old marks, and asks drives that have had no request whether they are still there. */
 RT_BLOCKS static void sweeper_task(struct rt *rt, void *context)
 {
     struct mirrored *mirror = context;
     while (mirrored_sleep(mirror, rt_now(rt) + SWEEP_NS)) {
         if (mirror->is_online) {
             marks_sweep(mirror, false);
-        }
-        for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
-            struct drive_link *link = &mirror->links[i];
-            if (link->state != LINK_DOWN && !link->was_used) {
-                link_probe(link);
-            }
-            link->was_used = false;
         }
     }
     mirrored_task_ends(mirror);

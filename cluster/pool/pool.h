@@ -15,7 +15,7 @@
  *  P5. A drive that is not current is not read. It becomes current when its marked regions have been
  *      copied; a blank one, when all its slabs have.
  *  P6. A mirror is used only while its coordinator reaches half of the pool's drives.
- *  P7. A file is opened only after the database has confirmed the epoch.
+ *  P7. A file is opened, and a blank drive labelled, only after the database has confirmed the epoch.
  *
  * docs/internals/pools.md has the argument, and pool_parts.h lists the files of this folder. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_H
@@ -65,8 +65,9 @@ struct pool_settings {
 struct pool_service *pool_start(struct rt *rt, const struct pool_settings *settings,
                                 struct members *members, struct csv_service *volumes);
 
-/* Why no member should be taken out of service now, as a constant sentence; or NULL. */
-const char *pool_needs_all_members(const struct pool_service *service);
+/* Why no member should be taken out of service now, as a constant sentence; or NULL.
+ * `is_mending`: nothing is missing, and the repairs only need time. */
+const char *pool_needs_all_members(const struct pool_service *service, bool *is_mending);
 /* News of the hardware: a drive of this node has been pulled, and another is in its place. */
 void pool_drive_replaced(struct pool_service *service, uint32_t drive);
 

@@ -14,7 +14,7 @@
 #define POOL_PAGE_SECTORS     8U
 #define POOL_MARKS_PER_SECTOR 4096U
 #define POOL_COPIES_MAX       3U
-#define POOL_DRIVES_MAX       256U
+#define POOL_DRIVES_MAX       512U
 #define POOL_SLABS_MAX        (UINT64_C(1) << 21) /* of all mirrors of a pool */
 #define POOL_REGIONS_MAX      (UINT64_C(1) << 28) /* of one mirror */
 

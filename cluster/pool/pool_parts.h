@@ -22,6 +22,8 @@
 #define POOL_SECOND_NS INT64_C(1000000000)
 #define POOL_STEP_NS   (5 * POOL_SECOND_NS)  /* a commit, a connection */
 #define POOL_DRIVE_NS  (15 * POOL_SECOND_NS) /* a request to a drive */
+/* Before TCP probes a session. The cluster misses a node much sooner, and a node its drive. */
+#define POOL_IDLE_NS (600 * POOL_SECOND_NS)
 
 /* A mirror as the cluster database has it. */
 struct mirror_entry {
@@ -44,7 +46,6 @@ struct drive_link {
     enum link_state state;
     bool has_label, has_marks; /* the latter: all that a current drive would have */
     bool has_failed;           /* the drive has, and not the way to it */
-    bool was_used;             /* since the last look at idle drives */
     uint32_t ip4;
     uint64_t serial, incarnation; /* the latter of its node */
     struct rt_task *task;
@@ -190,6 +191,8 @@ static inline bool mirrored_is_current(const struct mirrored *mirror, uint32_t d
 /* Replaces the entry, if it still has the version of `next`. Errors of db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error pool_commit(struct pool_volume *volume,
                                                const struct mirror_entry *next);
+/* P7. False: there may be a later epoch, and this one is over. */
+RT_CHECKED RT_BLOCKS bool mirrored_confirm(struct mirrored *mirror);
 /* The member is in, and this node hears it. */
 bool pool_hears(const struct pool_service *service, uint32_t member);
 /* The epoch is over, and the key with it. Requests end with RESET. */

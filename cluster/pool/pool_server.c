@@ -7,7 +7,8 @@
 #include "cluster/base/requests.h"
 #include "san/scsi/scsi_device.h"
 
-#define BACKLOG 256U
+#define BACKLOG  256U
+#define WATCH_NS (10 * POOL_SECOND_NS)
 
 /* What one mirror has on one drive. */
 struct tenant {
@@ -18,7 +19,9 @@ struct tenant {
 };
 
 struct served_drive {
+    const struct pool_layout *layout;
     struct rt_disk *disk; /* NULL until it is needed */
+    bool is_watched;
     struct tenant *tenants;
 };
 
@@ -84,6 +87,47 @@ RT_BLOCKS static void await_completion(struct session *session)
     RT_ASSERT(session->service->rt, err == RT_OK);
 }
 
+/* ---- watching a drive ---- */
+
+static void close_sessions(const struct served_drive *drive)
+{
+    for (uint32_t i = 0; i < drive->layout->mirror_count; i++) {
+        close_session(drive->tenants[i].session);
+    }
+}
+
+RT_BLOCKS static bool reads_label(struct rt *rt, const struct served_drive *drive, uint32_t mirror)
+{
+    struct rt_condition completed = {0};
+    struct rt_disk_request read = {.op = RT_DISK_READ,
+                                   .sector = drive->layout->mirrors[mirror].label_sector,
+                                   .sectors = 1,
+                                   .completed = &completed};
+    rt_disk_submit(rt, drive->disk, &read);
+    for (rt_time deadline = rt_now(rt) + POOL_DRIVE_NS; !read.done;) {
+        if (rt_wait(rt, &completed, deadline) != RT_OK && !read.done) {
+            RT_REACHED("a node finds that a drive of its pool is silent");
+            close_sessions(drive);
+            deadline = RT_FOREVER; /* until it answers, or is pulled */
+        }
+    }
+    rt_release_all(rt, &read.slices);
+    return read.error != RT_MEDIUM;
+}
+
+/* So idle mirrors learn of a drive that has failed, and need not ask. One label that can be read is enough. */
+RT_BLOCKS static void watch_drive(struct rt *rt, void *context)
+{
+    const struct served_drive *drive = context;
+    while (rt_sleep_until(rt, rt_now(rt) + WATCH_NS) == RT_OK) {
+        bool works = false;
+        for (uint32_t i = 0; i < drive->layout->mirror_count && !works; i++) {
+            works = drive->tenants[i].session != NULL && reads_label(rt, drive, i);
+            close_session(works ? NULL : drive->tenants[i].session);
+        }
+    }
+}
+
 /* ---- admitting an epoch ---- */
 
 RT_BLOCKS static bool run_on_label(struct session *session, struct rt_disk_request *request)
@@ -134,8 +178,11 @@ static struct tenant *tenant_for(struct pool_service *service, const struct csv_
         return NULL;
     }
     struct served_drive *drive = &service->drives[attach->list[0]];
-    if (drive->disk == NULL &&
-        rt_disk_open(service->rt, layout->drives[attach->list[0]].name, &drive->disk) != RT_OK) {
+    drive->is_watched =
+        drive->is_watched || spawn_detached(service->rt, "pool watch", watch_drive, drive);
+    if (!drive->is_watched ||
+        (drive->disk == NULL &&
+         rt_disk_open(service->rt, layout->drives[attach->list[0]].name, &drive->disk) != RT_OK)) {
         return NULL;
     }
     struct tenant *tenant = &drive->tenants[attach->volume];
@@ -283,6 +330,7 @@ RT_BLOCKS static void listen_task(struct rt *rt, void *service)
     while (rt_accept(rt, listener, RT_FOREVER, &stream, &peer) == RT_OK) {
         struct session *session = rt_alloc(rt, sizeof *session);
         if (session != NULL && spawn_detached(rt, "pool session", serve, session)) {
+            rt_delay_keep_alive(rt, stream, POOL_IDLE_NS);
             *session = (struct session){.service = service, .channel = {.stream = stream}};
         } else {
             rt_free(rt, session);
@@ -297,9 +345,7 @@ void pool_drive_replaced(struct pool_service *service, uint32_t drive)
 {
     struct served_drive *served = &service->drives[drive];
     RT_ASSERT(service->rt, service->layout->drives[drive].member == service->self);
-    for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
-        close_session(served->tenants[i].session);
-    }
+    close_sessions(served);
     if (served->disk != NULL) {
         rt_disk_close(service->rt, served->disk);
         served->disk = NULL;
@@ -313,6 +359,7 @@ bool pool_start_server(struct pool_service *service)
     bool has_memory = service->drives != NULL;
     for (uint32_t i = 0; i < layout->drive_count && has_memory; i++) {
         if (layout->drives[i].member == service->self) {
+            service->drives[i].layout = layout;
             service->drives[i].tenants =
                 rt_alloc(service->rt, layout->mirror_count * sizeof(struct tenant));
             has_memory = service->drives[i].tenants != NULL;

@@ -68,6 +68,25 @@ enum rt_error pool_commit(struct pool_volume *volume, const struct mirror_entry 
                      rt_now(rt) + POOL_STEP_NS);
 }
 
+/* Once a transaction is applied here, so is each that was committed before it was proposed. */
+bool mirrored_confirm(struct mirrored *mirror)
+{
+    struct rt *rt = mirror->rt;
+    char key[DB_KEY_BYTES];
+    const struct db_change check = {.operation = DB_CHECK,
+                                    .key =
+                                        db_key_of(&mirror->service->volumes[mirror->number], key),
+                                    .expected = DB_ANY_VERSION};
+    const rt_time asked = rt_now(rt);
+    while (!mirror->is_over && db_commit(members_database(mirror->service->members), &check, 1,
+                                         rt_now(rt) + POOL_STEP_NS) != RT_OK) {
+        if (rt_now(rt) - asked > POOL_DRIVE_NS || !wait_for_memory(rt)) {
+            mirrored_fail(mirror);
+        }
+    }
+    return !mirror->is_over;
+}
+
 /* ---- a mirror as a medium ---- */
 
 static void lose_key(struct pool_volume *volume)
@@ -145,25 +164,11 @@ RT_BLOCKS static void end(void *context)
     RT_ASSERT(volume->service->rt, volume->mirror == NULL);
 }
 
-/* P7: once a transaction is applied here, so is each that was committed before it was proposed. */
 RT_BLOCKS static enum rt_error confirm(void *context)
 {
-    struct pool_volume *volume = context;
-    struct mirrored *mirror = volume->mirror;
-    char key[DB_KEY_BYTES];
-    const struct db_change check = {
-        .operation = DB_CHECK, .key = db_key_of(volume, key), .expected = DB_ANY_VERSION};
-    rt_time asked = rt_now(mirror->rt);
-    bool is_confirmed = RT_PLANTED(pool_opens_unconfirmed);
-    while (!is_confirmed && !mirror->is_over) {
-        is_confirmed = db_commit(members_database(volume->service->members), &check, 1,
-                                 rt_now(mirror->rt) + POOL_STEP_NS) == RT_OK;
-        if (!is_confirmed &&
-            (rt_now(mirror->rt) - asked > POOL_DRIVE_NS || !wait_for_memory(mirror->rt))) {
-            mirrored_fail(mirror);
-        }
-    }
-    if (mirror->is_over) {
+    struct mirrored *mirror = ((struct pool_volume *)context)->mirror;
+    const rt_time asked = rt_now(mirror->rt);
+    if (RT_PLANTED(pool_opens_unconfirmed) ? mirror->is_over : !mirrored_confirm(mirror)) {
         return RT_RESET;
     }
     mirrored_show(mirror,
@@ -237,23 +242,30 @@ static void on_members(void *context, enum members_event event)
     }
 }
 
-/* A member that has just gone is not in the entries yet. */
-const char *pool_needs_all_members(const struct pool_service *service)
+/* A member that has just gone is not in the entry yet. */
+static bool lacks_drive(const struct pool_volume *volume)
 {
-    for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
-        const struct pool_volume *volume = &service->volumes[i];
-        bool is_whole = volume->entry.health == POOL_HEALTHY;
-        for (uint32_t drive = 0; drive < service->layout->drive_count && is_whole; drive++) {
-            is_whole = !drive_set_has(&shape_of(volume)->drives, drive) ||
-                       pool_hears(service, service->layout->drives[drive].member);
-        }
-        if (!is_whole) {
-            return volume->entry.health == POOL_REPAIRING
-                       ? "a mirrored volume is still being repaired"
-                       : "a mirrored volume is degraded";
-        }
+    const struct pool_layout *layout = volume->service->layout;
+    bool lacks = volume->entry.health > POOL_REPAIRING;
+    for (uint32_t drive = 0; drive < layout->drive_count && !lacks; drive++) {
+        lacks = drive_set_has(&shape_of(volume)->drives, drive) &&
+                !pool_hears(volume->service, layout->drives[drive].member);
     }
-    return NULL;
+    return lacks;
+}
+
+const char *pool_needs_all_members(const struct pool_service *service, bool *is_mending)
+{
+    bool is_repaired = false;
+    for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
+        if (lacks_drive(&service->volumes[i])) {
+            *is_mending = false;
+            return "a mirrored volume is degraded";
+        }
+        is_repaired |= service->volumes[i].entry.health == POOL_REPAIRING;
+    }
+    *is_mending = is_repaired;
+    return is_repaired ? "a mirrored volume is still being repaired" : NULL;
 }
 
 /* ---- start ---- */

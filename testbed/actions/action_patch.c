@@ -53,7 +53,8 @@ static const struct schema_key keys[] = {
      AT(patch, waits_for_repair),
      .type = SCHEMA_FLAG,
      .default_text = "true",
-     .meaning = "Whether a node waits until all mirrors are healthy, for at most `wait`. With "
+     .meaning = "Whether a node waits until all mirrors are healthy. A repair that is under way "
+                "does not count towards `wait`. With "
                 "`false` it goes down at once, as with a naive script."},
     {.name = "max-failed",
      AT(patch, failed_max),

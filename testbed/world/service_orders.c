@@ -87,11 +87,11 @@ static const char *describe(void *context, uint64_t request, uint16_t target,
                                     target, out);
 }
 
-static const char *keeps_host(void *context, uint16_t host)
+static const char *keeps_host(void *context, uint16_t host, bool *is_mending)
 {
     const struct pool_service *pool = world_service(context, &node_service_pool);
     (void)host;
-    return pool != NULL ? pool_needs_all_members(pool) : NULL;
+    return pool != NULL ? pool_needs_all_members(pool, is_mending) : NULL;
 }
 
 static void *start(struct world_machine *machine, const void *settings)

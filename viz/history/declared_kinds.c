@@ -5,6 +5,7 @@
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/orders/orders_records.h"
+#include "cluster/pool/pool_records.h"
 #include "cluster/replica/replica_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "cluster/storage/storage_records.h"
@@ -33,6 +34,7 @@ __extension__ static const struct declared_kind kinds[] = {
     MEMBERS_RECORD_LIST(KIND, FIELD)
     MIGRATION_RECORD_LIST(KIND, FIELD)
     ORDERS_RECORD_LIST(KIND, FIELD)
+    POOL_RECORD_LIST(KIND, FIELD)
     REPLICA_RECORD_LIST(KIND, FIELD)
     SNAPSHOT_RECORD_LIST(KIND, FIELD)
     STORAGE_RECORD_LIST(KIND, FIELD)

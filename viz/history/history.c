@@ -5,6 +5,7 @@
 #include "viz/history/declared_kinds.h"
 #include "viz/history/event_words.h"
 #include "viz/history/history_clusters.h"
+#include "viz/history/history_mirrors.h"
 #include "viz/history/history_replicas.h"
 #include "viz/history/history_sites.h"
 #include "viz/history/history_volumes.h"
@@ -55,6 +56,7 @@ static void read_kind(const struct record_kind *kind, struct history_kind *out)
                                                            history_action_readings,
                                                            history_disk_readings,
                                                            history_volume_readings,
+                                                           history_mirror_readings,
                                                            history_outage_readings,
                                                            history_walk_readings,
                                                            history_memory_readings,
@@ -256,6 +258,9 @@ static void free_parts(struct history *history)
     for (uint32_t i = 0; i < history->mount_count; i++) {
         free(history->mounts[i].changes);
     }
+    for (uint32_t i = 0; i < history->mirror_count; i++) {
+        free(history->mirrors[i].changes);
+    }
     history_free_replicas(history);
     history_free_sites(history);
     for (uint32_t i = 0; i < history->probe_count; i++) {
@@ -273,11 +278,11 @@ void history_close(struct history *history)
     free((void *)history->labels);
     free_parts(history);
     void *const lists[] = {
-        history->networks, history->machines, history->links,   history->vms,
-        history->actions,  history->faults,   history->moves,   history->probes,
-        history->videos,   history->marks,    history->events,  book->kinds,
-        book->places,      book->next_links,  book->next_moves, book->settled,
-        history->disks,    history->mounts,   history->walks,   (void *)book->text};
+        history->networks, history->machines, history->links,  history->vms,     history->actions,
+        history->faults,   history->moves,    history->probes, history->videos,  history->marks,
+        history->events,   book->kinds,       book->places,    book->next_links, book->next_moves,
+        book->settled,     history->disks,    history->mounts, history->walks,   (void *)book->text,
+        history->mirrors};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
         free(lists[i]);
     }
@@ -285,9 +290,9 @@ void history_close(struct history *history)
         free(book->rooms[i]);
     }
     free(book->rooms);
-    struct history_map *const maps[] = {&book->names,  &book->texts,  &book->actions,
-                                        &book->moves,  &book->faults, &book->stays,
-                                        &book->memory, &book->mounts, &book->replicas};
+    struct history_map *const maps[] = {
+        &book->names, &book->texts,  &book->actions, &book->moves,    &book->faults,
+        &book->stays, &book->memory, &book->mounts,  &book->replicas, &book->mirrors};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         history_map_free(maps[i]);
     }

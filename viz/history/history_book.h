@@ -89,6 +89,7 @@ struct history_book {
     struct history_map faults;   /* action's origin and kind */
     struct history_map stays;    /* instance */
     struct history_map mounts;   /* volume and machine */
+    struct history_map mirrors;  /* volume */
     struct history_map replicas; /* VM and cut */
     struct history_map memory;   /* instance and figure: pages */
     const char **text;
@@ -155,12 +156,15 @@ extern const struct history_reading history_move_readings[];    /* history_moves
 extern const struct history_reading history_action_readings[];  /* history_actions.c */
 extern const struct history_reading history_disk_readings[];    /* history_disks.c */
 extern const struct history_reading history_volume_readings[];  /* history_volumes.c */
+extern const struct history_reading history_mirror_readings[];  /* history_mirrors.c */
 extern const struct history_reading history_replica_readings[]; /* history_replicas.c */
 extern const struct history_reading history_memory_readings[];  /* history_memory.c */
 extern const struct history_reading history_outage_readings[];  /* outages.c */
 extern const struct history_reading history_walk_readings[];    /* history_walks.c */
 extern const struct history_reading history_patch_readings[];   /* history_patches.c */
 
+/* The volume that is the text of a record, without its cluster. */
+const char *history_volume_name(struct history_book *book, const struct record *record);
 /* What outages hear of the records that others read. */
 void history_outages_runs(struct history_book *book, const struct record *record,
                           struct downtime_instance instance);

@@ -18,7 +18,10 @@ void history_add_access(struct report_text *text, const struct history *history,
 {
     static const char *const ways[HISTORY_WAYS] = {"unavailable", "direct",  "redirected",
                                                    "paused",      "offline", "in maintenance"};
-    if (access->way == HISTORY_REDIRECTED && access->through != SIM_NONE) {
+    if (access->is_mirror && (access->coordinates || access->through == SIM_NONE)) {
+        report_add(text, "%s", access->coordinates ? "coordinator" : "online");
+    } else if ((access->is_mirror || access->way == HISTORY_REDIRECTED) &&
+               access->through != SIM_NONE) {
         report_add(text, "%s %s", brief ? "via" : "redirected through",
                    history->machines[access->through].name);
     } else if (access->way == HISTORY_DIRECT && access->coordinates) {
@@ -31,20 +34,25 @@ void history_add_access(struct report_text *text, const struct history *history,
     }
 }
 
+bool history_went_off(const struct history_machine *machine, sim_time from, sim_time until)
+{
+    for (uint32_t i =
+             facts_first(machine->power, machine->power_count, sizeof *machine->power, from);
+         i < machine->power_count && machine->power[i].at <= until; i++) {
+        if (machine->power[i].power == HISTORY_OFF) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const struct history_access *history_access_at(const struct history *history,
                                                const struct history_mount *mount, sim_time at)
 {
-    const struct history_machine *machine = &history->machines[mount->machine];
     uint32_t last = facts_last(mount->changes, mount->change_count, sizeof *mount->changes, at);
-    if (last == SIM_NONE || mount->changes[last].way == HISTORY_NO_ACCESS) {
+    if (last == SIM_NONE || mount->changes[last].way == HISTORY_NO_ACCESS ||
+        history_went_off(&history->machines[mount->machine], mount->changes[last].at, at)) {
         return NULL;
-    }
-    for (uint32_t i = facts_first(machine->power, machine->power_count, sizeof *machine->power,
-                                  mount->changes[last].at);
-         i < machine->power_count && machine->power[i].at <= at; i++) {
-        if (machine->power[i].power == HISTORY_OFF) {
-            return NULL;
-        }
     }
     return &mount->changes[last];
 }
@@ -75,6 +83,12 @@ static uint64_t key_of(const struct record *record, uint32_t machine)
     return history_hash(record->text, strlen(record->text)) ^ (uint64_t)machine << 32;
 }
 
+const char *history_volume_name(struct history_book *book, const struct record *record)
+{
+    const char *slash = strrchr(record->text, '/');
+    return history_text(book, slash != NULL ? slash + 1 : record->text);
+}
+
 static uint32_t mount_of(struct history_book *book, const struct record *record)
 {
     struct history *history = &book->history;
@@ -84,10 +98,8 @@ static uint32_t mount_of(struct history_book *book, const struct record *record)
     }
     uint32_t index = history_map_find(&book->mounts, key_of(record, machine));
     if (index == SIM_NONE) {
-        const char *slash = strrchr(record->text, '/');
-        const struct history_mount mount = {
-            .volume = history_text(book, slash != NULL ? slash + 1 : record->text),
-            .machine = machine};
+        const struct history_mount mount = {.volume = history_volume_name(book, record),
+                                            .machine = machine};
         index = history->mount_count;
         history_map_set(book, &book->mounts, key_of(record, machine), index);
         HISTORY_ADD(book, history->mounts, history->mount_count) = mount;
@@ -146,13 +158,17 @@ static void take_access(struct history_book *book, const struct record *record)
     }
     struct history_access *access = change(book, index, record->time);
     struct report_text text = {0};
-    access->way = (enum history_way)said->state;
+    access->is_mirror = said->state == CSV_REDIRECTED && said->reason == CSV_MIRROR;
+    access->way = access->is_mirror ? HISTORY_DIRECT : (enum history_way)said->state;
     access->reason = reason_of(said->reason);
     access->through = coordinator != SIM_NONE && coordinator != index
                           ? history->mounts[coordinator].machine
                           : SIM_NONE;
     book->history.mounts[index].was_disturbed |= access->way == HISTORY_REDIRECTED;
     report_add(&text, "%s is ", history->mounts[index].volume);
+    if (access->is_mirror && access->coordinates) {
+        report_add(&text, "online, with this node as ");
+    }
     history_add_access(&text, history, access, false);
     history_event_says(book, record, text.bytes);
 }

@@ -22,6 +22,7 @@ struct history_access {
     const char *reason; /* "" for none */
     uint32_t through;   /* the machine that carries redirected I/O, or SIM_NONE */
     bool coordinates;
+    bool is_mirror; /* its best way leads through the coordinator, and counts as HISTORY_DIRECT */
 };
 
 /* One volume on one node. */
@@ -33,6 +34,8 @@ struct history_mount {
     bool was_disturbed; /* it was redirected, or something changed while it was direct */
 };
 
+/* Whether it lost its power at some time from `from` to `until`. */
+bool history_went_off(const struct history_machine *machine, sim_time from, sim_time until);
 /* NULL while the node has no access, as after a loss of power. */
 const struct history_access *history_access_at(const struct history *history,
                                                const struct history_mount *mount, sim_time at);

@@ -41,7 +41,12 @@ void strip_draw_snapshots(const struct strip *strip, uint32_t number);
 void strip_draw_copy(const struct strip *strip, uint32_t number);
 void strip_draw_disk(const struct strip *strip, uint32_t number);
 void strip_draw_mount(const struct strip *strip, uint32_t number);
+void strip_draw_mirror(const struct strip *strip, uint32_t number);
 void strip_draw_video(const struct strip *strip, uint32_t number);
+
+/* The health of a volume at the selected instant, if it is a mirror. */
+void view_mirror_cell(struct display *display, const struct view *view, struct box box,
+                      const char *volume);
 
 /* Blocks on a strip: time in which something was missing. Their lengths are written beside them, those of the longest first, where there is
  * room. */

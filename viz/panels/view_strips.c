@@ -1,5 +1,6 @@
 /* Strips: what went on at the same time, one below the other, so that a cause and the gap that it made stand in one column. */
 #include "sim/assert.h"
+#include "viz/history/history_mirrors.h"
 #include "viz/history/history_replicas.h"
 #include "viz/history/history_sites.h"
 #include "viz/history/history_volumes.h"
@@ -235,6 +236,24 @@ static bool is_disturbed(const struct view *view, const struct history_mount *mo
     return false;
 }
 
+/* Mirrors that lack a copy at some time that the axes show. */
+static void add_mirrors(struct choices *choices, const struct view *view)
+{
+    const uint32_t end = choices->count + MOUNTS_MAX;
+    for (uint32_t i = 0; i < view->history->mirror_count && choices->count < end; i++) {
+        const struct history_mirror *mirror = &view->history->mirrors[i];
+        uint32_t at = facts_last(mirror->changes, mirror->change_count, sizeof *mirror->changes,
+                                 view->selection->from);
+        at = at != SIM_NONE ? at : 0;
+        while (at < mirror->change_count && mirror->changes[at].health == POOL_HEALTHY) {
+            at++;
+        }
+        if (at < mirror->change_count && mirror->changes[at].at <= view->selection->until) {
+            add(choices, strip_draw_mirror, i);
+        }
+    }
+}
+
 /* Shared volumes to which something happened: on the VM's node, then on the others. */
 static void add_mounts(struct choices *choices, const struct view *view, uint32_t machine)
 {
@@ -330,8 +349,10 @@ static void choose(struct choices *choices, const struct view *view)
             add_memory(choices, view, vm, host);
         if (*topic == STRIPS_DISKS && vm != SIM_NONE)
             add_disks(choices, view, vm, host);
-        if (*topic == STRIPS_VOLUMES)
+        if (*topic == STRIPS_VOLUMES) {
+            add_mirrors(choices, view);
             add_mounts(choices, view, host);
+        }
         if (*topic == STRIPS_LINKS)
             queue = add_links(choices, view, moves ? history->moves[move].source : host);
         if (*topic == STRIPS_LINES)

@@ -133,6 +133,7 @@ void view_volumes(struct display *display, const struct view *view, struct box b
     struct text_style bold = parts_style(view, PARTS_SMALL_BOLD, INK_TEXT);
     struct box cells = parts_panel(display, view, box, TITLE);
     struct box names = parts_cut_left(&cells, parts_em(view, 80));
+    struct box healths = parts_cut_left(&cells, history->mirror_count > 0 ? cells.width / 4 : 0);
     int32_t high = parts_em(view, ROW_EM),
             wide = cells.width / (int32_t)(table.columns > 0 ? table.columns : 1);
     struct box head = parts_cut_top(&cells, high);
@@ -142,7 +143,13 @@ void view_volumes(struct display *display, const struct view *view, struct box b
                     history->machines[table.nodes[i]].name);
     }
     parts_cut_top(&names, high);
+    if (history->mirror_count > 0) {
+        parts_write(display, parts_inset(parts_cut_top(&healths, high), parts_em(view, 3), 0),
+                    &bold, "copies");
+    }
     for (uint32_t i = 0; i < rows; i++) {
+        view_mirror_cell(display, view, parts_inset(parts_cut_top(&healths, high), 1, 1),
+                         table.volumes[i]);
         parts_write(display, parts_cut_top(&names, high), &bold, table.volumes[i]);
     }
     for (uint32_t i = 0; i < history->mount_count; i++) {

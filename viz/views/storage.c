@@ -1,6 +1,7 @@
 /* viz/views/storage.c - how each node reaches each shared volume, and what guests and disks make of it. */
 #include "viz/views/views.h"
 
+#include "viz/history/history_mirrors.h"
 #include "viz/history/history_volumes.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
@@ -9,6 +10,12 @@ static const enum strip_topic topics[] = {STRIPS_DISKS, STRIPS_VOLUMES, STRIPS_L
 
 static bool is_disturbed(const struct history *history, sim_time at)
 {
+    for (uint32_t i = 0; i < history->mirror_count; i++) {
+        const struct history_health *health = history_health_at(history, &history->mirrors[i], at);
+        if (health != NULL && health->health != POOL_HEALTHY) {
+            return true;
+        }
+    }
     for (uint32_t i = 0; i < history->mount_count; i++) {
         const struct history_access *access = history_access_at(history, &history->mounts[i], at);
         if (access != NULL && access->way != HISTORY_DIRECT && history->mounts[i].was_disturbed) {

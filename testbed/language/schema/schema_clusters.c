@@ -153,7 +153,7 @@ static const struct schema_key pool_keys[] = {
      .type = SCHEMA_PART_LIST,
      .parts = PART(SCENARIO_DISK),
      .required = true,
-     .meaning = "Its drives, at most 256: disks of the cluster's nodes, such as `hv*/disk*`. They "
+     .meaning = "Its drives, at most 512: disks of the cluster's nodes, such as `hv*/disk*`. They "
                 "hold nothing else."},
     {.name = "repair-depth",
      AT(scenario_pool, repair_depth),

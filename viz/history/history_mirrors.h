@@ -1,0 +1,29 @@
+/* viz/history/history_mirrors.h - how healthy each mirrored volume was, as its coordinators saw it. */
+#ifndef ORRERY_VIZ_HISTORY_MIRRORS_H
+#define ORRERY_VIZ_HISTORY_MIRRORS_H
+
+#include "cluster/pool/pool_records.h"
+#include "viz/history/history.h"
+#include "words/report_text.h"
+
+struct history_health {
+    sim_time at;
+    enum pool_health health;
+    uint32_t coordinator; /* the machine that has said so */
+    uint64_t left_bytes;  /* of its repair */
+};
+
+struct history_mirror {
+    const char *volume; /* as in struct history_mount */
+    int64_t epoch;
+    struct history_health *changes;
+    uint32_t change_count;
+};
+
+/* NULL before the first news, and from the loss of a coordinator until the next has some. */
+const struct history_health *history_health_at(const struct history *history,
+                                               const struct history_mirror *mirror, sim_time at);
+/* "being repaired, 1.2 GiB left", or in brief "repairing". */
+void history_add_health(struct report_text *text, const struct history_health *health, bool brief);
+
+#endif
