@@ -10,7 +10,7 @@ const struct volume_reason volume_reasons[VOLUME_REASONS] = {
     {"the thin LUN is full", "the thin LUN was full"},
     {"not registered with the LUN", "no registration on the LUN"},
     {"the node is without quorum", "the node was without quorum"},
-    {"the volume is a mirror", "the volume is a mirror"},
+    {"it is a mirror", "it is a mirror"},
     {"no current copy is in reach", "no current copy was in reach"},
     {"the pool is without quorum", "the pool was without quorum"},
 };

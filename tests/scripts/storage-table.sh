@@ -3,4 +3,5 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip "there is no program"
 
-"$PYTHON" tests/lib/tools/storage-table.py "$orrery" "$scratch"
+expect_exit 0 "$PYTHON" tests/lib/tools/storage-table.py "$orrery" "$scratch"
+grep "^FAIL" "$scratch/out" || true
