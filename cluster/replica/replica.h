@@ -139,8 +139,10 @@ struct replica_order {
      * the application-consistent ones are counted. */
     uint32_t point;
     bool consistent;
-    bool reverse;    /* after a planned failover */
-    bool comes_back; /* the VM was failed over to another site, which this one may not have heard */
+    bool reverse; /* after a planned failover */
+    /* Not 0: the VM was failed over to another site, which this one may not have heard. It is the
+     * highest number of a life that the administrator knows of. */
+    uint32_t back_from_life;
     rt_time test_ns; /* how long a test copy runs */
 };
 

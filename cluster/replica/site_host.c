@@ -89,7 +89,7 @@ RT_BLOCKS static const char *set_power(const struct relation *relation, enum vms
     return why != NULL ? why : vms_await_power(relation->record, power, deadline);
 }
 
-/* A VM that is there needs the wish too, for one to stop it may still be on its way through its
+/* A VM that is there needs the request too, for one to stop it may still be on its way through its
  * cluster. Nobody has to wait for that, and it may take until quorum is back. */
 const char *site_host_start(const struct relation *relation)
 {

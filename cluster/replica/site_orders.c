@@ -463,13 +463,13 @@ RT_BLOCKS static const char *cut_own_disks(struct job *job)
     if (site_host_has_vm(job->relation) || job->relation->writes != NULL) {
         return "the VM is still being turned off here";
     }
-    if (has_not_heard) { /* each other site may have begun a life that it does not know */
-        RT_REACHED("a primary that has not heard of a failover takes the VM back");
-        site->state.role = SITE_SUPERSEDED;
-        job->after = site->state.life;
-        job->after.unplanned += site->vm->site_count - 1;
-        job->after.number += site->vm->site_count - 1;
-    }
+    RT_SOMETIMES(has_not_heard, "a primary that has not heard of a failover takes the VM back");
+    site->state.role = SITE_SUPERSEDED;
+    /* No life has had more unplanned failovers than its number. Each other site may have begun one
+     * more, in which the VM never ran. */
+    uint32_t number = site_latest_life(site).number;
+    number = job->order.back_from_life > number ? job->order.back_from_life : number;
+    job->after.number = job->after.unplanned = number + site->vm->site_count - 1;
     uint32_t winner = site_rival(site).life.site;
     site_step(site, "take back");
     site_keep_own_disks(site, winner != site->vm->site ? winner : site->vm->site == 0);
@@ -496,7 +496,7 @@ static bool has_own_disks(const struct site *site)
 
 static const char *check_can_fail_over(const struct job *job)
 {
-    if (job->site->state.role == SITE_PRIMARY && !job->order.comes_back) {
+    if (job->site->state.role == SITE_PRIMARY && job->order.back_from_life == 0) {
         return "this site is the primary already";
     }
     if (has_own_disks(job->site)) {

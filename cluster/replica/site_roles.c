@@ -96,9 +96,9 @@ bool site_heed_rival(struct site *site)
 
 /* ---- the role task ---- */
 
-/* A wish to stop the VM may lie in its cluster's log, so the start is due until the later wish does.
+/* A request to stop the VM may lie in its cluster's log, so the start is due until the later one does.
  * False if something else has become of the site meanwhile. */
-RT_BLOCKS static bool await_wish(struct site *site)
+RT_BLOCKS static bool await_start_request(struct site *site)
 {
     struct vms_vm *record = site->relation->record;
     while (!site->closed && site_is_active(site) &&
@@ -132,7 +132,7 @@ RT_BLOCKS static void start_vm(struct site *site)
     if (start->request != 0 && !site->closed && site_is_active(site)) {
         relation_answer(site->relation, start->request, why, true);
     }
-    if (!await_wish(site)) {
+    if (!await_start_request(site)) {
         return;
     }
     start->due = false;

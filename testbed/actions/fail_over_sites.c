@@ -80,6 +80,15 @@ bool fail_over_sites_check(const struct scenario *scenario, const struct fail_ov
 
 /* ---- the run ---- */
 
+static uint32_t highest_life(const struct world_replica *replica)
+{
+    uint32_t life = 1;
+    for (uint32_t site = 0; site < REPLICA_SITES_MAX; site++) {
+        life = replica->sites[site].life > life ? replica->sites[site].life : life;
+    }
+    return life;
+}
+
 void fail_over_sites_start(struct timeline_item *item)
 {
     static const enum replica_verb verbs[] = {
@@ -109,7 +118,7 @@ void fail_over_sites_start(struct timeline_item *item)
          (given->how >= HOW_CANCEL || replica->sites[replica->primary].pending))) {
         site = replica->primary;
     }
-    order.comes_back = site != replica->primary;
+    order.back_from_life = site != replica->primary ? highest_life(replica) : 0;
     replica_order_give(item, given->vm, site, order);
 }
 

@@ -351,6 +351,7 @@ static void take_life(void *context, const struct record *record)
             replica->test = failover;
             entry->test_ledgers = 0;
         } else {
+            failover->earlier = replica->failover;
             replica->failover = replica->sites[failover->to].failover = failover;
             replica_rank_first(failover->to, &replica->primary, &replica->former);
             replica->sites[failover->from].latest =

@@ -49,6 +49,7 @@ struct judge_failover {
     enum replica_how how; /* REPLICA_HOW_NONE: it did not */
     uint32_t from, to;    /* sites */
     uint32_t kept_by;     /* `to`, or the site of an earlier failover that it had to yield to */
+    const struct judge_failover *earlier; /* the VM's last one when it began, or NULL */
     sim_time began, cut, started, downtime, both_ran;
     sim_time lost, lost_since_cut; /* the first is longer if a disk is lacking */
     uint64_t lost_bytes, lost_records;

@@ -34,10 +34,12 @@ static const struct judge_failover *failover_of(const struct run_result *result,
 {
     const struct judge_replica *replica = judge_replica(result->judge, outage->vm);
     const struct judge_failover *failover = replica != NULL ? replica->failover : NULL;
-    return failover != NULL && failover->started != SIM_NEVER &&
-                   failover->started >= outage->began && failover->started <= outage->ended
-               ? failover
-               : NULL;
+    while (failover != NULL &&
+           (failover->started == SIM_NEVER || failover->started < outage->began ||
+            failover->started > outage->ended)) {
+        failover = failover->earlier;
+    }
+    return failover;
 }
 
 static sim_time loss_of(const struct row *row)

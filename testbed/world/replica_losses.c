@@ -224,9 +224,10 @@ static struct count loss_of(const struct replica_losses *losses, const struct fa
         kept = (struct count){failover->own->start[counter].value, failover->own->began};
     }
     for (const struct failover *next = failover->later; next != NULL; next = next->later) {
-        if (next->own->parent == loser && next->site == loser->site && next->yielded == NULL &&
-            is_replicated(losses->vm, counter) && next->own->start[counter].value > kept.value) {
-            kept = next->own->start[counter]; /* L6 */
+        const struct replica_mark start = {next->own, next->own->start};
+        if (next->yielded == NULL && is_replicated(losses->vm, counter)) { /* L6 */
+            const struct count back = shared(losses, loser, &start, counter);
+            kept = back.value > kept.value ? back : kept;
         }
     }
     uint64_t reached = tip(losses, loser, counter).value;

@@ -15,7 +15,8 @@
  *  L4. A failover that has to yield to an earlier one loses its own branch instead.
  *  L5. Of a disk that is not replicated each site keeps its own. A failover that is not planned
  *      loses all of one that was added later. Other such writes are recorded as left behind.
- *  L6. What a site boots with when it takes the VM back to its own disks is no longer lost. */
+ *  L6. What a later failover boots with is no longer lost, be it a newer copy or the disks of a site that
+ *      takes the VM back. If it is lost again, that counts for the failover that loses it then. */
 #ifndef ORRERY_TESTBED_REPLICA_LOSSES_H
 #define ORRERY_TESTBED_REPLICA_LOSSES_H
 

@@ -309,6 +309,7 @@ static void take_sighting(struct world *world, const void *data)
         site->to = (uint32_t)values[2];
         site->pending = values[4] == REPLICA_STATE_FAILOVER_PENDING;
     } else if (kind == REPLICA_LIFE && values[4] != REPLICA_HOW_TEST) {
+        site->life = (uint32_t)values[5] > site->life ? (uint32_t)values[5] : site->life;
         take_life(replica, (uint32_t)values[1], values[4] == REPLICA_HOW_CANCELLED);
     } else if (kind == REPLICA_LOCKED && values[2] == 0) {
         take_yield(replica, (uint32_t)values[1], (uint32_t)values[4]);

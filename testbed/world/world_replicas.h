@@ -20,6 +20,7 @@ struct world_replica {
     struct world_site {
         uint32_t node;     /* that acted for it last */
         uint32_t to;       /* the site that it sends to, or REPLICA_NO_SITE */
+        uint32_t life;     /* the highest in which the VM has started there */
         bool pending;      /* a failover to it has yet to be completed */
         bool has_failover; /* there was one, and the last is not cancelled */
     } sites[REPLICA_SITES_MAX];
