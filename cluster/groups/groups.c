@@ -63,6 +63,7 @@ bool groups_info(const struct groups *groups, const char *vm, struct group_info 
         .owner = group->entry.owner,
         .epoch = group->entry.epoch,
         .online = state == GROUP_ONLINE || state == GROUP_PARKED || state == GROUP_YIELDING,
+        .lost_owner = group->entry.reason == REASON_OWNER_LOST ? group->entry.peer : MEMBER_NONE,
     };
     return true;
 }

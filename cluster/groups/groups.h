@@ -26,7 +26,8 @@ struct groups;
 struct group_info {
     uint32_t owner; /* MEMBER_NONE while it has none */
     uint64_t epoch;
-    bool online; /* its VM should run */
+    bool online;         /* its VM should run */
+    uint32_t lost_owner; /* whose loss has begun this epoch; or MEMBER_NONE */
 };
 /* As this node has applied it. False where the VM is no group of this cluster. */
 bool groups_info(const struct groups *groups, const char *vm, struct group_info *out);

@@ -92,14 +92,6 @@ void members_set_running(struct members *members, bool runs);
 /* Until it has joined a cluster that others have formed, or quorum is forced on it, this node
  * neither votes nor stands for election. False: it has quorum. Does not block. */
 RT_CHECKED bool members_prevent_quorum(struct members *members);
-/* Takes a member out of the cluster, and returns when it is FENCED. WRONG_STATE: it does not belong
- * to the cluster. DENIED: it is this node, or has the last vote. Errors of db_commit. */
-RT_CHECKED RT_BLOCKS enum rt_error members_evict(struct members *members, uint32_t member,
-                                                 rt_time deadline);
-/* Lets in a node that is new, evicted or quarantined, and returns when it is IN. It is called on
- * another member. TIMED_OUT, CANCELLED, NO_MEMORY. */
-RT_CHECKED RT_BLOCKS enum rt_error members_join(struct members *members, uint32_t member,
-                                                rt_time deadline);
 /* Starts the cluster from this node's copy of the database without a majority, and returns when all
  * others are fenced and this node has a lease. WRONG_STATE: it has quorum. DENIED: it is no member,
  * or quorum was forced 127 times. UNREACHABLE: its service is dead. TIMED_OUT, CANCELLED. */

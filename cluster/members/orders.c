@@ -2,6 +2,7 @@
 #include "cluster/members/members_private.h"
 
 #include "cluster/base/tasks.h"
+#include "cluster/members/belonging.h"
 #include "cluster/members/votes.h"
 #include "cluster/storage/lun_keys.h"
 
@@ -56,9 +57,17 @@ static void mark_evicted(struct roster_entry *entry)
     }
 }
 
-/* The transaction names a voter that stays. Otherwise members that evict each other at the same
- * time would all succeed, and leave a cluster of nobody. */
-RT_BLOCKS static enum rt_error commit_eviction(struct members *m, uint32_t member, rt_time deadline)
+static void mark_welcome(struct roster_entry *entry)
+{
+    entry->belongs = true;
+    end_quarantine(entry);
+    if (entry->phase == PHASE_EVICTED) {
+        entry->phase = PHASE_FENCED;
+    }
+}
+
+/* The first voter but this member, or MEMBER_NONE. */
+static uint32_t other_voter(const struct members *m, uint32_t member)
 {
     uint32_t others = roster_members(m) & ~set_of(member);
     if (m->settings->quorum != QUORUM_DISK_ONLY) {
@@ -66,32 +75,38 @@ RT_BLOCKS static enum rt_error commit_eviction(struct members *m, uint32_t membe
     }
     for (uint32_t i = 0; i < m->settings->node_count; i++) {
         if (set_has(others, i)) {
-            uint8_t bytes[ROSTER_ENTRY_BYTES];
-            struct roster_entry entry = m->peers[member].entry;
-            mark_evicted(&entry);
-            const struct db_change changes[] = {
-                roster_put(m, member, &entry, bytes),
-                {.operation = DB_CHECK,
-                 .key = m->peers[i].key,
-                 .expected = m->peers[i].entry.version},
-            };
-            return db_commit(&m->db, changes, 2, deadline);
+            return i;
         }
     }
-    return RT_DENIED;
+    return MEMBER_NONE;
 }
 
-enum rt_error members_evict(struct members *members, uint32_t member, rt_time deadline)
+bool members_has_last_vote(const struct members *members, uint32_t member)
+{
+    return other_voter(members, member) == MEMBER_NONE;
+}
+
+/* An eviction names a voter that stays. Otherwise members that evict each other at the same time
+ * would all succeed, and leave a cluster of nobody. */
+enum rt_error members_set_belonging(struct members *members, uint32_t member, bool belongs,
+                                    const struct db_change with[2], rt_time deadline)
+{
+    uint32_t stays = belongs ? member : other_voter(members, member);
+    uint8_t bytes[ROSTER_ENTRY_BYTES];
+    struct roster_entry entry = members->peers[member].entry;
+    if (stays == MEMBER_NONE) {
+        return RT_DENIED;
+    }
+    (belongs ? mark_welcome : mark_evicted)(&entry);
+    const struct db_change changes[] = {roster_put(members, member, &entry, bytes), with[0],
+                                        with[1], members_unchanged(members, stays)};
+    return db_commit(&members->db, changes, belongs ? 3 : 4, deadline);
+}
+
+bool members_has_settled(const struct members *members, uint32_t member)
 {
     const struct roster_entry *entry = &members->peers[member].entry;
-    enum rt_error err = entry->belongs && member == members->self ? RT_DENIED : RT_WRONG_STATE;
-    while (err == RT_WRONG_STATE && entry->belongs) {
-        err = commit_eviction(members, member, deadline);
-    }
-    while (err == RT_OK && entry->phase != PHASE_EVICTED && !entry->belongs) {
-        err = rt_wait(members->rt, &members->changed, deadline);
-    }
-    return err;
+    return entry->phase == (entry->belongs ? PHASE_UP : PHASE_EVICTED);
 }
 
 bool orders_cut_lease_short(const struct members *m)
@@ -120,24 +135,6 @@ void orders_acknowledge_eviction(struct members *m)
         RT_REACHED("an evicted node gives up its lease");
         (void)spawn_detached(m->rt, "cluster-evicted", acknowledge_eviction, m);
     }
-}
-
-static void mark_welcome(struct roster_entry *entry)
-{
-    entry->belongs = true;
-    end_quarantine(entry);
-    if (entry->phase == PHASE_EVICTED) {
-        entry->phase = PHASE_FENCED;
-    }
-}
-
-enum rt_error members_join(struct members *members, uint32_t member, rt_time deadline)
-{
-    enum rt_error err = update(members, member, mark_welcome, deadline);
-    while (err == RT_OK && members->peers[member].entry.phase != PHASE_UP) {
-        err = rt_wait(members->rt, &members->changed, deadline);
-    }
-    return err;
 }
 
 enum rt_error members_force_quorum(struct members *members, rt_time deadline)

@@ -11,7 +11,7 @@
 /* What is left, as when a target has crashed or a VM is off, unless a migration was cancelled. */
 RT_BLOCKS static const char *move_the_rest(struct job *job)
 {
-    const struct host_order *order = &job->order;
+    const struct stored_order *order = &job->order;
     bool is_wanted = order->moves_the_rest && order->host == job->orders->settings->self &&
                      job_member_lives(job, order->finisher);
     for (uint32_t i = 0; i < order->move_count; i++) {
@@ -36,30 +36,37 @@ RT_BLOCKS static void move_and_conclude(struct job *job)
 {
     const struct order_kind *kind = &order_kinds[job->order.kind];
     bool in_cluster = job->order.in_cluster;
-    if (!in_cluster) {
-        job_take_here(job);
-    } else if (!job_take_in_cluster(job)) {
-        return;
-    }
     job->changed_at = rt_now(job->orders->rt);
     job->moves_from = job->changed_at + (in_cluster ? kind->settle_ns : 0);
-    while (!in_cluster || job_read(job)) {
+    while (!in_cluster || job_read_with_lease(job)) {
         if (job_look_at_moves(job)) {
             const char *failure = kind->conclude != NULL ? kind->conclude(job) : NULL;
-            (in_cluster ? job_end_in_cluster : job_end_here)(job, failure);
+            (in_cluster ? job_end_in_cluster
+                        : job_end_here)(job, failure != NULL ? RESULT_FAILED : RESULT_SUCCEEDED,
+                                        failure != NULL ? failure : "");
             return;
         }
     }
 }
 
-const struct order_kind order_kinds[HOST_ORDER_KINDS] = {
-    [HOST_DRAIN] = {move_and_conclude, .pauses = true, .conclude = move_the_rest},
-    [HOST_RETURN] = {move_and_conclude, .settle_ns = ORDERS_SETTLE_NS},
-    [HOST_PAUSE] = {move_and_conclude, .pauses = true, .settle_ns = ORDERS_SETTLE_NS},
-    [HOST_RESUME] = {move_and_conclude, .settle_ns = ORDERS_SETTLE_NS},
-    [HOST_SHUT_DOWN] = {move_and_conclude, .conclude = job_shut_down},
-    [HOST_PATCH] = {.carry_out = job_patch},
-    [HOST_VM_CHANGE] = {.carry_out = job_follow_change},
+#define PAUSE_OR_RESUME .carry_out = move_and_conclude, .commit = job_commit_pause
+#define HAND_OVER       .carry_out = job_hand_over, .subject = OF_VM, .plan = job_plan_hand_over
+#define BELONGING                                                                                  \
+    .carry_out = job_await_belonging, .subject = OF_BELONGING, .commit = job_commit_belonging
+
+const struct order_kind order_kinds[ORDER_KINDS] = {
+    [ORDER_DRAIN] = {PAUSE_OR_RESUME, .pauses = true, .conclude = move_the_rest},
+    [ORDER_RETURN] = {PAUSE_OR_RESUME, .settle_ns = ORDERS_SETTLE_NS},
+    [ORDER_PAUSE] = {PAUSE_OR_RESUME, .pauses = true, .settle_ns = ORDERS_SETTLE_NS},
+    [ORDER_RESUME] = {PAUSE_OR_RESUME, .settle_ns = ORDERS_SETTLE_NS},
+    [ORDER_SHUT_DOWN] = {.carry_out = move_and_conclude, .conclude = job_shut_down},
+    [ORDER_PATCH] = {.carry_out = job_patch, .subject = OF_PATCHES},
+    [ORDER_VM_CHANGE] = {.carry_out = job_follow_change, .subject = OF_VM},
+    [ORDER_FAIL_OVER] = {HAND_OVER},
+    [ORDER_MOVE_VM] = {HAND_OVER},
+    [ORDER_EVICT] = {BELONGING, .refuse = job_refuse_eviction},
+    [ORDER_JOIN] = {BELONGING},
+    [ORDER_FILE] = {.carry_out = job_change_file, .subject = OF_VOLUME},
 };
 
 bool job_drains(const struct job *job)
@@ -80,13 +87,13 @@ const char *order_key(uint64_t id, char key[ORDER_KEY_BYTES])
     return format_text(key, ORDER_KEY_BYTES, ORDER_PREFIX "%" PRIu64, id);
 }
 
-struct encoder orders_encode(const struct orders *orders, const struct host_order *order)
+struct encoder orders_encode(const struct orders *orders, const struct stored_order *order)
 {
     struct encoder measure = {0};
-    host_order_encode(order, &measure);
+    stored_order_encode(order, &measure);
     struct encoder out = {.bytes = rt_alloc(orders->rt, measure.length),
                           .capacity = measure.length};
-    host_order_encode(order, &out);
+    stored_order_encode(order, &out);
     return out;
 }
 
@@ -100,6 +107,16 @@ void orders_notify(struct orders *orders)
     if (orders->jobs != NULL) {
         rt_signal_all(orders->rt, &orders->changed);
     }
+}
+
+void job_idle(const struct job *job)
+{
+    orders_wait(job->orders, rt_now(job->orders->rt) + ORDERS_S);
+}
+
+bool job_is_late(const struct job *job)
+{
+    return rt_now(job->orders->rt) - job->changed_at >= job->order.limit_ns;
 }
 
 void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
@@ -120,11 +137,21 @@ struct job *orders_find_job(const struct orders *orders, uint64_t id)
     return job;
 }
 
+bool orders_has(const struct orders *orders, uint64_t id)
+{
+    return orders_find_job(orders, id) != NULL;
+}
+
 RT_BLOCKS static void run_job(struct rt *rt, void *context)
 {
     struct job *job = context;
     struct orders *orders = job->orders;
-    order_kinds[job->order.kind].carry_out(job);
+    if (!job->is_taken && !job->order.in_cluster) {
+        job_take_here(job);
+    }
+    if (job->is_taken || job_take_in_cluster(job)) {
+        order_kinds[job->order.kind].carry_out(job);
+    }
     while (job->tasks > 0) {
         orders_wait(orders, RT_FOREVER); /* each ends with its migration */
     }
@@ -137,7 +164,7 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
     orders_notify(orders);
 }
 
-struct job *orders_add_job(struct orders *orders, const struct host_order *order)
+struct job *orders_add_job(struct orders *orders, const struct stored_order *order)
 {
     size_t count = order->move_count;
     RT_ASSERT(orders->rt, orders_find_job(orders, order->id) == NULL);
@@ -149,28 +176,28 @@ struct job *orders_add_job(struct orders *orders, const struct host_order *order
     }
     *job = (struct job){.orders = orders, .next = orders->jobs, .order = *order};
     job->moves = (struct move_job *)(job + 1);
-    job->order.moves = (struct host_move *)(job->moves + count);
+    job->order.moves = (struct order_move *)(job->moves + count);
     for (size_t i = 0; i < count; i++) {
         job->moves[i] = (struct move_job){job, MOVE_WAITING};
-        job->order.moves[i] = order->moves != NULL ? order->moves[i] : (struct host_move){0};
+        job->order.moves[i] = order->moves != NULL ? order->moves[i] : (struct order_move){0};
     }
     orders->jobs = job;
     return job;
 }
 
-void orders_give(struct orders *orders, const struct host_order *order,
+void orders_give(struct orders *orders, const struct stored_order *order,
                  const struct order_terms *terms)
 {
     RT_ASSERT(orders->rt, !order->in_cluster || orders->with.groups != NULL);
-    RT_ASSERT(orders->rt, !order->in_cluster || order->move_count <= HOST_ORDER_MOVES_MAX);
+    RT_ASSERT(orders->rt, !order->in_cluster || order->move_count <= ORDER_MOVES_MAX);
     struct job *job = orders_find_job(orders, order->id);
     job = job != NULL ? job : orders_add_job(orders, order);
     if (job == NULL) {
         orders_record(orders, ORDERS_DROPPED, order->id, false, ORDERS_NO_MEMORY);
         return;
     }
-    if (!job->is_taken && order->kind != HOST_PATCH) {
-        job->order.limit_ns = ORDERS_STANDSTILL_NS;
+    if (!job->is_taken && order->kind != ORDER_PATCH) {
+        job->order.limit_ns = order->limit_ns > 0 ? order->limit_ns : ORDERS_STANDSTILL_NS;
     } else if (!job->is_taken && order->patch.stop_at != RT_FOREVER) {
         job->order.patch.stop_at = rt_wall_clock(orders->rt) + order->patch.stop_at;
     }

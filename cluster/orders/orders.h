@@ -1,11 +1,11 @@
-/* cluster/orders/orders.h - carries out an administrator's orders: drain, return, pause, resume,
- * shutdown, patch, and changes of a VM's disks and snapshots. The service runs on every node, with or without a cluster.
+/* cluster/orders/orders.h - carries out an administrator's orders about hosts, about the owners, disks and
+ * snapshots of VMs, and about the files of shared volumes. The service runs on every node, with or without a cluster.
  *
  *     given ──► taken: it is durable ──► its moves, each by its source ──► the last step ──► ended
  *
  *  O1. An order for a cluster may be given to any member, and to several. It is taken by one
- *      transaction, which pauses or resumes the host, stores the plan, and makes it the last order for
- *      that host. So it is taken once, and never after a later one.
+ *      transaction, which stores it with its plan, and makes it the last order for its subject. So it is
+ *      taken once, and never after a later one. That transaction also pauses or resumes a host.
  *  O2. A member that has not committed an order within its patience drops it.
  *  O3. A move is committed as under way before its migration begins, so all members together keep the
  *      limits. Moves begin in the order of the plan, but one that has to wait lets later ones go.
@@ -21,12 +21,17 @@
  *  O8. A cluster carries out one patch at a time. It takes a host out only while it can do without it.
  *  O9. Nodes share no clock, so a deadline is stored as a span. Each member with quorum counts it from
  *      the last change of the entry. After it, moves that have not begun fail.
+ * O10. A failover or a move is begun by the VM's owner, and by no later one. If that owner is lost,
+ *      whoever has the VM next tells how it came there.
+ * O11. An eviction or a join takes effect with the transaction that takes it.
+ * O12. The orders for the files of a volume are carried out one after the other. If the member that has one
+ *      is fenced, the leader repeats it.
  *
  * A new kind of order is a row in orders.c. */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_H
 #define ORRERY_CLUSTER_ORDERS_ORDERS_H
 
-#include "cluster/orders/host_order.h"
+#include "cluster/orders/stored_order.h"
 
 struct groups;
 struct job;
@@ -62,6 +67,7 @@ struct orders_services {
     struct snapshots *snapshots;         /* or NULL */
     struct members *members;             /* these two are NULL outside a cluster */
     struct groups *groups;
+    struct csv_service *volumes; /* or NULL */
     /* Fills in the policy and the networks that the administrator has chosen for a request. Returns
      * NULL, or why there can be no such migration. */
     const char *(*describe)(void *context, uint64_t request, uint16_t target,
@@ -83,8 +89,10 @@ struct order_terms {
     int64_t promised_pages[MEMBERS_MAX]; /* to VMs that are not the cluster's */
 };
 /* Copies both, and does not block. Records tell the rest (orders_records.h). */
-void orders_give(struct orders *orders, const struct host_order *order,
+void orders_give(struct orders *orders, const struct stored_order *order,
                  const struct order_terms *terms);
+/* Whether this node is at work on the order, or follows it. */
+bool orders_has(const struct orders *orders, uint64_t id);
 
 /* O7. The caller's storage. Start with the fields from `request` to `context`. */
 struct vm_change {

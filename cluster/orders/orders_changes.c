@@ -21,7 +21,7 @@ static const char *const rests[COMMIT_RESTS] = {
 
 static const char *vm_name(const struct job *job)
 {
-    return job->orders->settings->vms[job->order.change.vm].name;
+    return job->orders->settings->vms[job->order.vm].name;
 }
 
 /* ---- on the node that has the VM next ---- */
@@ -76,7 +76,7 @@ static void begins(struct commit_point *point, enum commit_subject subject, uint
     struct vm_change *change = (struct vm_change *)point;
     change->subject = subject;
     for (struct job *job = change->orders->jobs; job != NULL; job = job->next) {
-        if (job->order.kind == HOST_VM_CHANGE && job->order.change.vm == change->vm &&
+        if (job->order.kind == ORDER_VM_CHANGE && job->order.vm == change->vm &&
             job->order.change.subject == subject && !job->is_at_work && !job->has_result) {
             settle(job, digest);
         }
@@ -115,13 +115,14 @@ RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
     struct orders *orders = change->orders;
     const char *name = orders->settings->vms[change->vm].name;
     struct group_info info;
-    const struct host_order order = {
+    const struct stored_order order = {
         .id = ID_OF_REQUEST_0 + change->request,
-        .kind = HOST_VM_CHANGE,
+        .kind = ORDER_VM_CHANGE,
         .host = orders->settings->self,
         .in_cluster = orders->with.groups != NULL && groups_info(orders->with.groups, name, &info),
         .first_request = change->request,
-        .change = {change->vm, change->subject, rest, digest},
+        .vm = change->vm,
+        .change = {change->subject, rest, digest},
     };
     const char *why = NULL;
     RT_ASSERT(orders->rt, change->job == NULL);

@@ -2,16 +2,17 @@
  *
  * "order/ID" is there from when an order is taken until it has ended, and every member has a job for
  * it. "last-order/MEMBER" stays: a byte for the format, and the id of the last order for that host.
- * "last-order/patch" is the same for patches. */
+ * The other subjects of orders have such keys too. */
 #include "cluster/orders/orders_parts.h"
 
 #include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
 
+#include <string.h>
+
 #define LAST_PREFIX "last-order/"
 #define LAST_FORMAT 1U
 #define LAST_BYTES  9U
-#define COMMIT_NS   (2 * ORDERS_S)
 
 static struct database *database_of(const struct orders *orders)
 {
@@ -32,6 +33,15 @@ bool orders_have_lease(const struct orders *orders)
     return groups_have_lease(orders->with.groups);
 }
 
+struct member_info orders_member(const struct orders *orders, uint32_t member)
+{
+    struct member_info info = {0};
+    if (member < orders_status(orders).count) {
+        members_info(orders->with.members, member, &info);
+    }
+    return info;
+}
+
 uint32_t orders_member_of(const struct orders *orders, uint16_t host)
 {
     for (uint32_t member = 0; member < orders_status(orders).count; member++) {
@@ -45,10 +55,7 @@ uint32_t orders_member_of(const struct orders *orders, uint16_t host)
 /* 0 if it is not IN. */
 static uint64_t incarnation_of(const struct orders *orders, uint32_t member)
 {
-    struct member_info info = {0};
-    if (member < orders_status(orders).count) {
-        members_info(orders->with.members, member, &info);
-    }
+    const struct member_info info = orders_member(orders, member);
     return info.state == MEMBER_IN ? info.incarnation : 0;
 }
 
@@ -74,11 +81,24 @@ struct last_order {
 static struct last_order last_order_of(const struct job *job)
 {
     struct last_order last = {0};
-    if (job->order.kind == HOST_PATCH) {
+    const struct stored_order *order = &job->order;
+    uint32_t member = orders_member_of(job->orders, order->host);
+    switch (order_kinds[order->kind].subject) {
+    case OF_HOST:
+        format_text(last.key, sizeof last.key, LAST_PREFIX "%u", member);
+        break;
+    case OF_PATCHES:
         format_text(last.key, sizeof last.key, LAST_PREFIX "patch");
-    } else {
-        format_text(last.key, sizeof last.key, LAST_PREFIX "%u",
-                    orders_member_of(job->orders, job->order.host));
+        break;
+    case OF_BELONGING:
+        format_text(last.key, sizeof last.key, LAST_PREFIX "member/%u", member);
+        break;
+    case OF_VM:
+        format_text(last.key, sizeof last.key, LAST_PREFIX "vm/%u", order->vm);
+        break;
+    case OF_VOLUME:
+        format_text(last.key, sizeof last.key, LAST_PREFIX "volume/%u", order->file.volume);
+        break;
     }
     const struct db_object *object = db_get(database_of(job->orders), last.key);
     if (object != NULL) {
@@ -92,9 +112,9 @@ static struct last_order last_order_of(const struct job *job)
 /* The member that has committed the order may have been lost before it could say so. */
 static void record_taken(struct job *job)
 {
-    const struct host_order *order = &job->order;
+    const struct stored_order *order = &job->order;
     job->owes_answer = false;
-    if (order->kind != HOST_PATCH && last_order_of(job).id == order->id) {
+    if (order_kinds[order->kind].subject == OF_HOST && last_order_of(job).id == order->id) {
         groups_record_pause(job->orders->with.groups, orders_member_of(job->orders, order->host),
                             order_kinds[order->kind].pauses);
     }
@@ -109,8 +129,8 @@ bool job_read(struct job *job)
         return false;
     }
     struct decoder in = {.bytes = object->bytes, .length = object->length};
-    struct host_order order;
-    if (!host_order_decode(&in, &order) || order.id != job->order.id || !order.in_cluster ||
+    struct stored_order order;
+    if (!stored_order_decode(&in, &order) || order.id != job->order.id || !order.in_cluster ||
         order.move_count != job->order.move_count) {
         return false;
     }
@@ -118,7 +138,7 @@ bool job_read(struct job *job)
     job->order = order;
     job->changed_at = job->version != object->version ? rt_now(job->orders->rt) : job->changed_at;
     job->version = object->version;
-    if (!host_order_decode_moves(&in, settings->host_count, settings->vm_count, &job->order)) {
+    if (!stored_order_decode_moves(&in, settings->host_count, settings->vm_count, &job->order)) {
         return false;
     }
     /* Without a lease, as after a boot, its copy of the database may lack later orders. */
@@ -136,16 +156,16 @@ static void add_jobs(struct orders *orders)
     for (const struct db_object *object = db_next(db, ORDER_PREFIX, ""); object != NULL;
          object = db_next(db, ORDER_PREFIX, object->key)) {
         struct decoder in = {.bytes = object->bytes, .length = object->length};
-        struct host_order order;
-        if (host_order_decode(&in, &order) && order.in_cluster &&
-            (order.kind != HOST_VM_CHANGE || order.change.vm < orders->settings->vm_count) &&
+        struct stored_order order;
+        if (stored_order_decode(&in, &order) && order.in_cluster &&
+            (order.kind != ORDER_VM_CHANGE || order.vm < orders->settings->vm_count) &&
             orders_find_job(orders, order.id) == NULL) {
             struct job *job = orders_add_job(orders, &order);
             orders->lacks_job = orders->lacks_job || job == NULL;
             if (job != NULL) {
                 job->is_taken = true;
-                job->owes_answer = has_said_so && order.kind != HOST_VM_CHANGE;
-            } else if (!has_said_so && order.kind != HOST_VM_CHANGE) {
+                job->owes_answer = has_said_so && order.kind != ORDER_VM_CHANGE;
+            } else if (!has_said_so && order.kind != ORDER_VM_CHANGE) {
                 orders_record(orders, ORDERS_DROPPED, order.id, false, ORDERS_NO_MEMORY);
             }
         }
@@ -186,26 +206,36 @@ RT_BLOCKS static void back_off(const struct orders *orders, rt_time ns)
     (void)!rt_sleep_until(orders->rt, rt_now(orders->rt) + ns);
 }
 
-RT_BLOCKS static bool commit(const struct orders *orders, const struct db_change *changes,
-                             uint32_t count)
+bool orders_note_commit(const struct orders *orders, enum rt_error err)
 {
-    enum rt_error err =
-        db_commit(database_of(orders), changes, count, rt_now(orders->rt) + COMMIT_NS);
     if (err != RT_OK && err != RT_WRONG_STATE) {
         back_off(orders, ORDERS_RETRY_NS);
     }
     return err == RT_OK;
 }
 
+RT_BLOCKS static bool commit(const struct orders *orders, const struct db_change *changes,
+                             uint32_t count)
+{
+    return orders_note_commit(orders, db_commit(database_of(orders), changes, count,
+                                                rt_now(orders->rt) + ORDERS_COMMIT_NS));
+}
+
+bool job_commit_pause(struct job *job, const struct db_change with[2])
+{
+    return groups_pause(job->orders->with.groups, orders_member_of(job->orders, job->order.host),
+                        order_kinds[job->order.kind].pauses, with);
+}
+
 /* Only the drained host itself can move what is left. */
 void job_note_members(struct job *job)
 {
-    struct host_order *order = &job->order;
+    struct stored_order *order = &job->order;
     uint32_t host = orders_member_of(job->orders, order->host);
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
         order->incarnations[member] = incarnation_of(job->orders, member);
     }
-    order->finisher = (order->kind == HOST_DRAIN || order->patch.phase == PATCH_DRAINING) &&
+    order->finisher = (order->kind == ORDER_DRAIN || order->patch.phase == PATCH_DRAINING) &&
                               job_member_lives(job, host)
                           ? host
                           : orders_status(job->orders).self;
@@ -213,7 +243,7 @@ void job_note_members(struct job *job)
 
 RT_BLOCKS static bool commit_order(struct job *job, const struct last_order *last)
 {
-    const struct host_order *order = &job->order;
+    const struct stored_order *order = &job->order;
     struct orders *orders = job->orders;
     char key[ORDER_KEY_BYTES];
     uint8_t bytes[LAST_BYTES];
@@ -229,15 +259,13 @@ RT_BLOCKS static bool commit_order(struct job *job, const struct last_order *las
         {DB_PUT, order_key(order->id, key), 0, entry.bytes, entry.length},
         {DB_PUT, last->key, last->version, bytes, sizeof bytes},
     };
-    bool is_done = order->kind == HOST_PATCH
-                       ? commit(orders, changes, 2)
-                       : groups_pause(orders->with.groups, orders_member_of(orders, order->host),
-                                      order_kinds[order->kind].pauses, changes);
+    const struct order_kind *kind = &order_kinds[order->kind];
+    bool is_done = kind->commit != NULL ? kind->commit(job, changes) : commit(orders, changes, 2);
     rt_free(orders->rt, entry.bytes);
     return is_done;
 }
 
-RT_BLOCKS static void propose(struct job *job, const struct last_order *last)
+RT_BLOCKS static void propose_moves(struct job *job, const struct last_order *last)
 {
     struct rt *rt = job->orders->rt;
     struct placement *picture = job_picture(job);
@@ -256,13 +284,25 @@ RT_BLOCKS static void propose(struct job *job, const struct last_order *last)
     rt_free(rt, picture);
 }
 
-/* Orders for one host that this node was given are taken in their order. */
-static bool has_turn(const struct job *job)
+RT_BLOCKS static void propose(struct job *job, const struct last_order *last)
+{
+    const struct order_kind *kind = &order_kinds[job->order.kind];
+    if (job->order.move_count > 0) {
+        propose_moves(job, last);
+        return;
+    }
+    (kind->plan != NULL ? kind->plan : job_note_members)(job);
+    job->has_planned = commit_order(job, last);
+}
+
+/* Orders with one subject that this node was given are taken in their order. Those of a volume
+ * also wait until the earlier ones have ended (O12). */
+static bool has_turn(const struct job *job, const struct last_order *last)
 {
     const struct job *other = job->orders->jobs;
-    while (other != NULL &&
-           !(other->order.in_cluster && !other->is_taken && other->order.host == job->order.host &&
-             other->order.id < job->order.id)) {
+    while (other != NULL && !(other->order.in_cluster && other->order.id < job->order.id &&
+                              (!other->is_taken || other->order.kind == ORDER_FILE) &&
+                              strcmp(last_order_of(other).key, last->key) == 0)) {
         other = other->next;
     }
     return other == NULL;
@@ -272,7 +312,7 @@ static bool has_turn(const struct job *job)
 static const char *refusal(const struct job *job, const struct last_order *last)
 {
     char key[ORDER_KEY_BYTES];
-    if (job->order.kind == HOST_PATCH &&
+    if (job->order.kind == ORDER_PATCH &&
         db_get(database_of(job->orders), order_key(last->id, key)) != NULL) {
         return "another patch is under way"; /* O8 */
     }
@@ -280,7 +320,7 @@ static const char *refusal(const struct job *job, const struct last_order *last)
         return "the cluster did not confirm the order in time";
     }
     bool is_mending = false;
-    return job->order.kind == HOST_DRAIN
+    return job->order.kind == ORDER_DRAIN
                ? orders_keep_host(job->orders, job->order.host, &is_mending)
                : NULL;
 }
@@ -289,19 +329,25 @@ bool job_take_in_cluster(struct job *job)
 {
     struct orders *orders = job->orders;
     uint64_t id = job->order.id;
+    const struct order_kind *kind = &order_kinds[job->order.kind];
     bool has_proposed = false;
-    while (!job->is_taken && entry_of(job) == NULL) {
+    while (entry_of(job) == NULL) {
         const struct last_order last = last_order_of(job);
-        if (!orders_have_lease(orders) || !has_turn(job)) {
+        if (!orders_have_lease(orders) || !has_turn(job, &last)) {
             orders_wait(orders, RT_FOREVER); /* until a lease; whoever gave it has a deadline */
         } else if (last.id == job->order.id) {
             RT_REACHED("a member gets an order that has ended");
             record_taken(job);
-            orders_record(orders, ORDERS_ENDS, id, false, "");
+            orders_record(orders, ORDERS_ENDS, id,
+                          kind->subject == OF_HOST ? RESULT_SUCCEEDED : RESULT_IN_DOUBT,
+                          "it has ended, and its result is no longer stored"); /* O5 */
             return false;
         } else if (last.id > job->order.id) {
-            RT_REACHED("an order for a host is overtaken by a later one");
-            orders_record(orders, ORDERS_ENDS, id, true, "a later order for the node came first");
+            RT_REACHED("an order is overtaken by a later one");
+            orders_record(orders, ORDERS_ENDS, id, RESULT_FAILED, "a later order came first");
+            return false;
+        } else if (kind->refuse != NULL && kind->refuse(job) != NULL) {
+            orders_record(orders, ORDERS_ENDS, id, RESULT_REFUSED, kind->refuse(job));
             return false;
         } else if (refusal(job, &last) != NULL) {
             orders_record(orders, ORDERS_DROPPED, id, has_proposed, refusal(job, &last));
@@ -318,10 +364,16 @@ bool job_take_in_cluster(struct job *job)
 
 /* ---- changing ---- */
 
-void job_await_lease(struct job *job)
+bool job_read_with_lease(struct job *job)
 {
-    orders_wait(job->orders, RT_FOREVER); /* until a lease; the others go on without it (O4) */
-    job->changed_at = rt_now(job->orders->rt);
+    while (job_read(job)) {
+        if (orders_have_lease(job->orders)) {
+            return true;
+        }
+        orders_wait(job->orders, RT_FOREVER); /* until a lease; the others go on without it (O4) */
+        job->changed_at = rt_now(job->orders->rt);
+    }
+    return false;
 }
 
 /* `pauses` is NULL if the host stays as it is. */
@@ -361,21 +413,17 @@ bool job_write_with_pause(struct job *job, bool pauses)
 void job_remove_entry(struct job *job)
 {
     char key[ORDER_KEY_BYTES];
-    while (job_read(job)) {
-        if (orders_have_lease(job->orders)) {
-            (void)commit(job->orders,
-                         &(struct db_change){DB_REMOVE, order_key(job->order.id, key), job->version,
-                                             NULL, 0},
-                         1);
-        } else {
-            job_await_lease(job); /* nobody waits for this */
-        }
+    while (job_read_with_lease(job)) {
+        (void)commit(
+            job->orders,
+            &(struct db_change){DB_REMOVE, order_key(job->order.id, key), job->version, NULL, 0},
+            1);
     }
 }
 
-void job_end_in_cluster(struct job *job, const char *failure)
+void job_end_in_cluster(struct job *job, enum order_result result, const char *why)
 {
-    const struct host_order *order = &job->order;
+    const struct stored_order *order = &job->order;
     if (!job->has_planned) {
         record_taken(job);
     }
@@ -385,7 +433,6 @@ void job_end_in_cluster(struct job *job, const char *failure)
                           "no node could take it");
         }
     }
-    orders_record(job->orders, ORDERS_ENDS, order->id, failure != NULL,
-                  failure != NULL ? failure : "");
+    orders_record(job->orders, ORDERS_ENDS, order->id, result, why);
     job_remove_entry(job);
 }

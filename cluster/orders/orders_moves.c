@@ -14,7 +14,7 @@
 #define LAST_STEP_LIMITS 12
 
 static void record_move(const struct job *job, enum orders_record kind,
-                        const struct host_move *move, const char *text)
+                        const struct order_move *move, const char *text)
 {
     const int64_t values[] = {(int64_t)job->order.id, move->vm, move->source, move->target};
     rt_record(job->orders->rt, &orders_record_kinds[kind], values, text);
@@ -23,12 +23,12 @@ static void record_move(const struct job *job, enum orders_record kind,
 /* ---- one move ---- */
 
 /* NULL, or why it has not begun. */
-RT_BLOCKS static const char *migrate(const struct job *job, const struct host_move *move,
+RT_BLOCKS static const char *migrate(const struct job *job, const struct order_move *move,
                                      bool *was_cancelled)
 {
     const struct orders_services *with = &job->orders->with;
     struct migration_order order;
-    if (job->order.kind == HOST_PATCH) { /* with the cluster's own policy */
+    if (job->order.kind == ORDER_PATCH) { /* with the cluster's own policy */
         groups_migrate_to(with->groups, job->orders->settings->vms[move->vm].name,
                           orders_member_of(job->orders, move->target),
                           move->source == job->order.host);
@@ -48,7 +48,7 @@ RT_BLOCKS static void run_move(struct rt *rt, void *context)
 {
     struct move_job *own = context;
     struct job *job = own->job;
-    const struct host_move move = job->order.moves[own - job->moves];
+    const struct order_move move = job->order.moves[own - job->moves];
     bool was_cancelled = false;
     record_move(job, ORDERS_MOVES, &move, job->orders->settings->vms[move.vm].name);
     /* Whoever follows the order learns of the move before any record of its migration. */
@@ -70,13 +70,13 @@ static bool is_below(uint32_t count, uint32_t limit)
     return limit == 0 || count < limit;
 }
 
-static bool touches(const struct host_move *move, uint16_t host)
+static bool touches(const struct order_move *move, uint16_t host)
 {
     return move->source == host || move->target == host;
 }
 
 /* Hosts limit only their live migrations. */
-static bool may_begin(const struct job *job, const struct host_move *move)
+static bool may_begin(const struct job *job, const struct order_move *move)
 {
     const struct orders_settings *settings = job->orders->settings;
     const struct orders_host *source = &settings->hosts[move->source];
@@ -85,7 +85,7 @@ static bool may_begin(const struct job *job, const struct host_move *move)
         uint32_t all, at_source, at_target, between, on_its_lun;
     } count = {0};
     for (uint32_t i = 0; i < job->order.move_count; i++) {
-        const struct host_move *other = &job->order.moves[i];
+        const struct order_move *other = &job->order.moves[i];
         if (other->state == MOVE_UNDER_WAY) {
             bool is_live = !other->is_quick;
             count.all++;
@@ -108,24 +108,24 @@ static bool may_begin(const struct job *job, const struct host_move *move)
 
 /* ---- one look ---- */
 
-static bool is_open(const struct host_move *move)
+static bool is_open(const struct order_move *move)
 {
     return move->state == MOVE_WAITING || move->state == MOVE_UNDER_WAY;
 }
 
-static bool source_lives(const struct job *job, const struct host_move *move)
+static bool source_lives(const struct job *job, const struct order_move *move)
 {
     return !job->order.in_cluster ||
            job_member_lives(job, orders_member_of(job->orders, move->source));
 }
 
-static bool is_from_here(const struct job *job, const struct host_move *move)
+static bool is_from_here(const struct job *job, const struct order_move *move)
 {
     return is_open(move) && move->source == job->orders->settings->self && source_lives(job, move);
 }
 
 /* Somebody else may have taken it away or switched it off. */
-static bool has_vm(const struct job *job, const struct host_move *move)
+static bool has_vm(const struct job *job, const struct order_move *move)
 {
     const struct orders *orders = job->orders;
     const char *name = orders->settings->vms[move->vm].name;
@@ -139,7 +139,7 @@ static bool has_vm(const struct job *job, const struct host_move *move)
 static void spawn_moves(struct job *job)
 {
     for (uint32_t i = 0; i < job->order.move_count; i++) {
-        const struct host_move *move = &job->order.moves[i];
+        const struct order_move *move = &job->order.moves[i];
         struct move_job *own = &job->moves[i];
         if (move->state == MOVE_UNDER_WAY && own->state == MOVE_WAITING &&
             is_from_here(job, move) &&
@@ -155,7 +155,7 @@ static bool note_ends(struct job *job)
 {
     bool has_changed = false;
     for (uint32_t i = 0; i < job->order.move_count; i++) {
-        struct host_move *move = &job->order.moves[i];
+        struct order_move *move = &job->order.moves[i];
         if (move->state == MOVE_UNDER_WAY && job->moves[i].state > MOVE_UNDER_WAY) {
             move->state = (uint8_t)job->moves[i].state;
             has_changed = true;
@@ -170,7 +170,7 @@ static bool note_losses(struct job *job)
     bool has_changed = false;
     bool leads = job->order.in_cluster && orders_status(job->orders).leads;
     for (uint32_t i = 0; i < job->order.move_count && leads; i++) {
-        struct host_move *move = &job->order.moves[i];
+        struct order_move *move = &job->order.moves[i];
         if (is_open(move) && !source_lives(job, move)) {
             RT_REACHED("the leader fails a move whose source was removed");
             record_move(job, ORDERS_MOVE_FAILS, move, "its cluster removed the source");
@@ -184,8 +184,8 @@ static bool note_losses(struct job *job)
 /* O9. A migration that has begun ends by its own time-outs. */
 static bool note_standstill(struct job *job)
 {
-    struct host_order *order = &job->order;
-    if (rt_now(job->orders->rt) - job->changed_at < order->limit_ns) {
+    struct stored_order *order = &job->order;
+    if (!job_is_late(job)) {
         return false;
     }
     bool has_changed = false;
@@ -194,7 +194,7 @@ static bool note_standstill(struct job *job)
         fails_waiting = fails_waiting && order->moves[i].state != MOVE_UNDER_WAY;
     }
     for (uint32_t i = 0; i < order->move_count; i++) {
-        struct host_move *move = &order->moves[i];
+        struct order_move *move = &order->moves[i];
         if (move->state == MOVE_WAITING
                 ? fails_waiting
                 : is_from_here(job, move) && job->moves[i].state == MOVE_WAITING) {
@@ -210,7 +210,7 @@ static bool choose_next(struct job *job)
 {
     bool has_changed = false;
     for (uint32_t i = 0; i < job->order.move_count; i++) {
-        struct host_move *move = &job->order.moves[i];
+        struct order_move *move = &job->order.moves[i];
         if (move->state == MOVE_WAITING && is_from_here(job, move)) {
             move->state = !has_vm(job, move)     ? MOVE_SKIPPED
                           : may_begin(job, move) ? MOVE_UNDER_WAY
@@ -223,7 +223,7 @@ static bool choose_next(struct job *job)
 
 static bool has_to_end(const struct job *job)
 {
-    const struct host_order *order = &job->order;
+    const struct stored_order *order = &job->order;
     for (uint32_t i = 0; i < order->move_count; i++) {
         if (is_open(&order->moves[i])) {
             return false;
@@ -248,10 +248,6 @@ bool job_look_at_moves(struct job *job)
         orders_wait(orders, job->moves_from);
         return false;
     }
-    if (in_cluster && !orders_have_lease(orders)) {
-        job_await_lease(job);
-        return false;
-    }
     spawn_moves(job);
     bool has_changed = note_ends(job);
     has_changed = note_losses(job) || has_changed;
@@ -263,7 +259,7 @@ bool job_look_at_moves(struct job *job)
     } else if (has_to_end(job)) {
         return true;
     } else {
-        orders_wait(orders, rt_now(orders->rt) + ORDERS_S); /* a task may have lacked memory */
+        job_idle(job); /* a task may have lacked memory */
     }
     return false;
 }

@@ -6,7 +6,10 @@
  *   orders_plan.c      where the VMs of a cluster go
  *   orders_moves.c     begins each move when the limits allow it
  *   orders_patch.c     drains, reboots and refills each host in turn
- *   orders_changes.c   orders that change the disks or the snapshots of a VM */
+ *   orders_changes.c   orders that change the disks or the snapshots of a VM
+ *   orders_owners.c    failovers and moves
+ *   orders_members.c   evictions and joins
+ *   orders_files.c     orders for the files of a shared volume */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
 #define ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
 
@@ -15,6 +18,7 @@
 
 #define ORDERS_S             INT64_C(1000000000)
 #define ORDERS_RETRY_NS      (ORDERS_S / 4)
+#define ORDERS_COMMIT_NS     (2 * ORDERS_S)
 #define ORDERS_SETTLE_NS     (ORDERS_S / 10) /* until the other members have applied a commit */
 #define ORDERS_STANDSTILL_NS (300 * ORDERS_S)
 #define ORDER_PREFIX         "order/" /* and its id, in the database and in the store */
@@ -25,7 +29,7 @@
 struct job {
     struct orders *orders;
     struct job *next;
-    struct host_order order; /* as it was given, and once it is taken as it was last read */
+    struct stored_order order; /* as it was given, and once it is taken as it was last read */
     struct order_terms terms;
     rt_time deadline; /* rt_uptime, for taking it */
     uint64_t version; /* of its entry */
@@ -56,26 +60,39 @@ struct orders {
     struct members_watch members_watch;
 };
 
+/* Of what a cluster keeps the last order (O1). */
+enum order_subject { OF_HOST, OF_PATCHES, OF_BELONGING, OF_VM, OF_VOLUME };
+
 struct order_kind {
-    RT_BLOCKS void (*carry_out)(struct job *job); /* this node's part */
+    RT_BLOCKS void (*carry_out)(struct job *job); /* this node's part, once the order is taken */
+    enum order_subject subject;
+    /* How a cluster takes it; each may be NULL. The first returns why the order is refused. The second
+     * fills in what is stored. The third commits these changes with those of its own. */
+    const char *(*refuse)(const struct job *job);
+    void (*plan)(struct job *job);
+    RT_BLOCKS bool (*commit)(struct job *job, const struct db_change with[2]);
     bool pauses;       /* in a cluster it pauses its host; else it resumes it */
     rt_time settle_ns; /* in a cluster, until the other members have applied that */
     /* The last step, on the node that ends the order; may be NULL. Returns why it failed. */
     RT_BLOCKS const char *(*conclude)(struct job *job);
 };
-extern const struct order_kind order_kinds[HOST_ORDER_KINDS];
+extern const struct order_kind order_kinds[ORDER_KINDS];
 
 /* ---- orders.c ---- */
 
 const char *order_key(uint64_t id, char key[ORDER_KEY_BYTES]);
 struct job *orders_find_job(const struct orders *orders, uint64_t id);
 /* With a copy of the order, and of its moves unless they are NULL. NULL if there is no memory. */
-struct job *orders_add_job(struct orders *orders, const struct host_order *order);
+struct job *orders_add_job(struct orders *orders, const struct stored_order *order);
 /* In memory of rt_alloc; `bytes` is NULL if there is none. */
-struct encoder orders_encode(const struct orders *orders, const struct host_order *order);
+struct encoder orders_encode(const struct orders *orders, const struct stored_order *order);
 /* Until the database, the membership or a job has changed, or the deadline. */
 RT_BLOCKS void orders_wait(struct orders *orders, rt_time deadline);
 void orders_notify(struct orders *orders);
+/* As orders_wait, for a second. */
+RT_BLOCKS void job_idle(const struct job *job);
+/* O9 */
+bool job_is_late(const struct job *job);
 /* Whether its moves lead away from its host, which it pauses. */
 bool job_drains(const struct job *job);
 /* Stops the node's VMs, and leaves the cluster if the order says so. Returns why it failed. */
@@ -91,25 +108,30 @@ void orders_record(const struct orders *orders, enum orders_record kind, uint64_
 void orders_follow_database(struct orders *orders);
 struct members_status orders_status(const struct orders *orders);
 bool orders_have_lease(const struct orders *orders);
+struct member_info orders_member(const struct orders *orders, uint32_t member);
 /* MEMBER_NONE if the host is not of this cluster. */
 uint32_t orders_member_of(const struct orders *orders, uint16_t host);
 /* It has been a member since the order was taken. */
 bool job_member_lives(const struct job *job, uint32_t member);
 /* Fills in `incarnations` and `finisher`. */
 void job_note_members(struct job *job);
-/* Returns at the next news. The time without a lease does not count (O9). */
-RT_BLOCKS void job_await_lease(struct job *job);
+/* Whether a commit has succeeded. After a failure that may have come at once it takes a moment. */
+RT_BLOCKS bool orders_note_commit(const struct orders *orders, enum rt_error err);
+/* An order_kind.commit that pauses or resumes the host. */
+RT_BLOCKS bool job_commit_pause(struct job *job, const struct db_change with[2]);
 /* O1, O2. False if the order was dropped, or has ended. */
 RT_BLOCKS bool job_take_in_cluster(struct job *job);
 /* Reads the entry. False if it is gone. */
 bool job_read(struct job *job);
+/* The same, when this node has a lease. The time without one does not count (O9). */
+RT_BLOCKS bool job_read_with_lease(struct job *job);
 /* Proposes `job->order` as the entry. After false only job_read tells what has become of that. */
 RT_BLOCKS bool job_write(struct job *job);
 /* The same, and pauses or resumes its host. */
 RT_BLOCKS bool job_write_with_pause(struct job *job, bool pauses);
 RT_BLOCKS void job_remove_entry(struct job *job);
 /* O5 */
-RT_BLOCKS void job_end_in_cluster(struct job *job, const char *failure);
+RT_BLOCKS void job_end_in_cluster(struct job *job, enum order_result result, const char *why);
 
 /* ---- orders_store.c (O6) ---- */
 
@@ -117,7 +139,7 @@ void orders_recall_store(struct orders *orders);
 RT_BLOCKS bool job_store(struct job *job);
 RT_BLOCKS void job_remove_stored(struct job *job);
 RT_BLOCKS void job_take_here(struct job *job);
-RT_BLOCKS void job_end_here(struct job *job, const char *failure);
+RT_BLOCKS void job_end_here(struct job *job, enum order_result result, const char *why);
 
 /* ---- orders_plan.c ---- */
 
@@ -131,13 +153,19 @@ void job_explain_plan(const struct job *job, struct placement *picture);
 
 /* ---- orders_moves.c ---- */
 
-/* Does a piece of this node's part, or waits a moment; in a cluster job_read comes before each call.
+/* Does a piece of this node's part, or waits a moment; in a cluster job_read_with_lease comes first.
  * True when all moves are over, and this node has to go on with the order. */
 RT_BLOCKS bool job_look_at_moves(struct job *job);
 
-/* ---- orders_patch.c, orders_changes.c ---- */
+/* ---- the other files: what the rows of order_kinds name ---- */
 
 RT_BLOCKS void job_patch(struct job *job);
 RT_BLOCKS void job_follow_change(struct job *job);
+void job_plan_hand_over(struct job *job);
+RT_BLOCKS void job_hand_over(struct job *job);
+const char *job_refuse_eviction(const struct job *job);
+RT_BLOCKS bool job_commit_belonging(struct job *job, const struct db_change with[2]);
+RT_BLOCKS void job_await_belonging(struct job *job);
+RT_BLOCKS void job_change_file(struct job *job);
 
 #endif

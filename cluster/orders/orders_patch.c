@@ -22,15 +22,10 @@ static uint32_t member_of(const struct job *job)
     return orders_member_of(job->orders, job->order.host);
 }
 
-static bool is_late(const struct job *job)
-{
-    return rt_now(job->orders->rt) - job->changed_at >= job->order.limit_ns;
-}
-
 /* `at` is the place of a host in the order. */
 static void record_step(const struct job *job, uint32_t at, enum patch_step step, const char *why)
 {
-    const struct host_order *order = &job->order;
+    const struct stored_order *order = &job->order;
     struct member_info info;
     members_info(job->orders->with.members, orders_member_of(job->orders, order->patch.hosts[at]),
                  &info);
@@ -38,11 +33,6 @@ static void record_step(const struct job *job, uint32_t at, enum patch_step step
                               step};
     rt_record(job->orders->rt, &orders_record_kinds[ORDERS_PATCH_STEP], values,
               why != NULL ? why : info.name);
-}
-
-RT_BLOCKS static void idle(const struct job *job)
-{
-    orders_wait(job->orders, rt_now(job->orders->rt) + ORDERS_S);
 }
 
 /* ---- the arrows: each returns whether it is known to have been made ---- */
@@ -61,12 +51,12 @@ static void set_phase(struct job *job, enum patch_phase phase)
 /* Plans the moves of that phase, and pauses or resumes the host with them. */
 RT_BLOCKS static bool begin_moves(struct job *job, enum patch_phase phase)
 {
-    struct host_order *order = &job->order;
+    struct stored_order *order = &job->order;
     bool drains = phase == PATCH_DRAINING;
     set_phase(job, phase);
     struct placement *picture = job_picture(job);
     if (picture == NULL) {
-        idle(job);
+        job_idle(job);
         return false;
     }
     order->excluded = drains ? 0 : ~(1U << member_of(job));
@@ -125,14 +115,14 @@ RT_BLOCKS static bool may_go_on(struct job *job)
     bool is_mending = false;
     const char *why = obstacle(job, &is_mending);
     job->changed_at = is_mending ? rt_now(job->orders->rt) : job->changed_at;
-    if (why != NULL && is_late(job)) {
+    if (why != NULL && job_is_late(job)) {
         fail_host(job, why);
     } else if (why != NULL) {
         if (why != job->told_obstacle) {
             record_step(job, job->order.patch.at, PATCH_WAITS, why);
         }
         job->told_obstacle = why;
-        idle(job);
+        job_idle(job);
     }
     return why == NULL;
 }
@@ -142,7 +132,7 @@ RT_BLOCKS static void before_drain(struct job *job)
     struct patch_state *patch = &job->order.patch;
     uint32_t at = patch->at;
     if (!orders_status(job->orders).leads) {
-        idle(job);
+        job_idle(job);
     } else if (!members_has(job->orders->with.members, member_of(job))) {
         if (next_host(job)) {
             record_step(job, at, PATCH_SKIPPED, "it does not belong to the cluster");
@@ -175,7 +165,7 @@ RT_BLOCKS static void draining(struct job *job)
 RT_BLOCKS static void before_reboot(struct job *job)
 {
     if (!orders_status(job->orders).leads) {
-        idle(job);
+        job_idle(job);
     } else if (may_go_on(job)) {
         set_phase(job, PATCH_REBOOTING);
         if (job_write(job)) {
@@ -200,10 +190,10 @@ RT_BLOCKS static void rebooting(struct job *job)
     uint8_t id[sizeof(uint64_t)];
     encode_u64(&(struct encoder){.bytes = id, .capacity = sizeof id}, job->order.id);
     if (job->order.host != orders->settings->self) {
-        if (orders_status(orders).leads && is_late(job)) {
+        if (orders_status(orders).leads && job_is_late(job)) {
             fail_host(job, "it did not rejoin the cluster in time");
         } else {
-            idle(job);
+            job_idle(job);
         }
     } else if (has_rebooted(job, id)) {
         patch->patched |= (uint16_t)(1U << patch->at);
@@ -255,7 +245,9 @@ RT_BLOCKS static void end_patch(struct job *job)
             record_step(job, at, is_done ? PATCH_DONE : PATCH_FAILED, is_done ? NULL : "it failed");
         }
     }
-    job_end_in_cluster(job, patch->failed != 0 ? "not all nodes were patched" : failure);
+    failure = patch->failed != 0 ? "not all nodes were patched" : failure;
+    job_end_in_cluster(job, failure != NULL ? RESULT_FAILED : RESULT_SUCCEEDED,
+                       failure != NULL ? failure : "");
 }
 
 /* What this node knows of its moves belongs to one phase. False while it still has some. */
@@ -282,20 +274,13 @@ void job_patch(struct job *job)
         [PATCH_REFILLING] = refilling,
     };
     const struct patch_state *patch = &job->order.patch;
-    if (!job_take_in_cluster(job)) {
-        return;
-    }
-    while (job_read(job)) {
-        if (!orders_have_lease(job->orders)) {
-            job_await_lease(job);
-            continue;
-        }
+    while (job_read_with_lease(job)) {
         bool is_over = patch->phase == PATCH_BEFORE_DRAIN &&
                        (patch->at == patch->count || reason_to_stop(job) != NULL);
         if (is_over && orders_status(job->orders).leads) {
             end_patch(job);
         } else if (is_over || !follow_phase(job)) {
-            idle(job);
+            job_idle(job);
         } else {
             phases[patch->phase](job);
         }

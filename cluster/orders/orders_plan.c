@@ -24,16 +24,16 @@ struct placement *job_picture(const struct job *job)
     return picture;
 }
 
-static uint32_t group_of(const struct job *job, const struct host_move *move)
+static uint32_t group_of(const struct job *job, const struct order_move *move)
 {
     return groups_index(job->orders->with.groups, job->orders->settings->vms[move->vm].name);
 }
 
 /* Whether a VM on the same LUN comes earlier in the plan, and has taken this one along. */
-static bool follows_another(const struct job *job, const struct host_move *move)
+static bool follows_another(const struct job *job, const struct order_move *move)
 {
     const struct orders_vm *vms = job->orders->settings->vms;
-    const struct host_move *other = job->order.moves;
+    const struct order_move *other = job->order.moves;
     while (other < move &&
            (other->state == MOVE_SKIPPED || vms[other->vm].company != vms[move->vm].company)) {
         other++;
@@ -43,7 +43,7 @@ static bool follows_another(const struct job *job, const struct host_move *move)
 
 /* The member, or MEMBER_NONE and why. */
 static uint32_t place(const struct job *job, struct placement *picture,
-                      const struct host_move *move, char why[PLACEMENT_WHY_BYTES])
+                      const struct order_move *move, char why[PLACEMENT_WHY_BYTES])
 {
     uint32_t group = group_of(job, move);
     const struct placement_request request = {
@@ -64,7 +64,7 @@ static uint32_t place(const struct job *job, struct placement *picture,
 
 /* HOST_NONE if it does not run, or is where it should be. */
 static uint16_t source_of(const struct job *job, const struct placement *picture,
-                          const struct host_move *move)
+                          const struct order_move *move)
 {
     const struct placement_group *group = &picture->groups[group_of(job, move)];
     if (group->member == MEMBER_NONE || !group->online) {
@@ -76,15 +76,15 @@ static uint16_t source_of(const struct job *job, const struct placement *picture
 
 void job_plan(struct job *job, struct placement *picture)
 {
-    struct host_move *moves = job->order.moves;
+    struct order_move *moves = job->order.moves;
     char why[PLACEMENT_WHY_BYTES];
-    for (struct host_move *move = moves; move < moves + job->order.move_count; move++) {
-        bool is_left_out = job->order.kind == HOST_PATCH && move->state == MOVE_SKIPPED;
+    for (struct order_move *move = moves; move < moves + job->order.move_count; move++) {
+        bool is_left_out = job->order.kind == ORDER_PATCH && move->state == MOVE_SKIPPED;
         move->source = is_left_out ? HOST_NONE : source_of(job, picture, move);
         move->target = HOST_NONE;
         move->state = move->source != HOST_NONE ? MOVE_STAYS : MOVE_SKIPPED;
     }
-    for (struct host_move *move = moves; move < moves + job->order.move_count; move++) {
+    for (struct order_move *move = moves; move < moves + job->order.move_count; move++) {
         uint32_t member = move->state == MOVE_STAYS ? place(job, picture, move, why) : MEMBER_NONE;
         if (member != MEMBER_NONE) {
             move->target = job->orders->settings->members[member];
@@ -95,9 +95,9 @@ void job_plan(struct job *job, struct placement *picture)
 
 void job_explain_plan(const struct job *job, struct placement *picture)
 {
-    const struct host_move *moves = job->order.moves;
+    const struct order_move *moves = job->order.moves;
     char why[PLACEMENT_WHY_BYTES];
-    for (const struct host_move *move = moves; move < moves + job->order.move_count; move++) {
+    for (const struct order_move *move = moves; move < moves + job->order.move_count; move++) {
         if (move->state != MOVE_SKIPPED && place(job, picture, move, why) == MEMBER_NONE) {
             orders_record(job->orders, ORDERS_STAYS, job->order.id, move->vm, why);
         }

@@ -1,6 +1,6 @@
 /* cluster/orders/orders_records.h - what nodes say of orders. Each may be said more than once.
  *
- * The field `order` is host_order.id. */
+ * The field `order` is stored_order.id. */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_RECORDS_H
 #define ORRERY_CLUSTER_ORDERS_ORDERS_RECORDS_H
 
@@ -10,7 +10,7 @@
 /* clang-format off */
 #define ORDERS_RECORD_LIST(KIND, FIELD)                                                            \
     KIND(ORDERS_TAKEN, order_taken, "order.taken", FIELD(order, NUMBER),                           \
-         "An order about a host is in the cluster database, or in the node's store.")              \
+         "An order is in the cluster database, or in the node's store.")                           \
     KIND(ORDERS_DROPPED, order_dropped, "order.dropped",                                           \
          FIELD(order, NUMBER) FIELD(in_doubt, FLAG),                                               \
          "The node no longer tries to take an order. If it is in doubt, an earlier proposal "      \
@@ -23,8 +23,9 @@
          "Such a migration cannot begin, or its source was lost or stood still.", .text = "why")   \
     KIND(ORDERS_STAYS, order_stays, "order.stays", FIELD(order, NUMBER) FIELD(vm, NUMBER),         \
          "The cluster finds no target for a VM of an order.", .text = "why")                       \
-    KIND(ORDERS_ENDS, order_ends, "order.ends", FIELD(order, NUMBER) FIELD(failed, FLAG),          \
-         "An order has ended. Its migrations have results of their own.", .text = "why")           \
+    KIND(ORDERS_ENDS, order_ends, "order.ends", FIELD(order, NUMBER) FIELD(result, NUMBER),        \
+         "An order has succeeded (0), has failed (1), was refused (2), or has failed and may "     \
+         "still take effect (3). Its migrations have results of their own.", .text = "why")        \
     KIND(ORDERS_REBOOTS, order_reboots, "order.reboots", FIELD(order, NUMBER),                     \
          "The node has shut down for a patch, and reboots now.")                                   \
     KIND(ORDERS_PATCH_STEP, patch_step, "patch.step",                                              \
@@ -42,6 +43,8 @@
 enum orders_record { RECORD_CONSTANTS(ORDERS_RECORD_LIST) ORDERS_RECORDS };
 RECORD_STRUCTS(ORDERS_RECORD_LIST)
 extern const struct rt_record_kind orders_record_kinds[ORDERS_RECORDS];
+
+enum order_result { RESULT_SUCCEEDED, RESULT_FAILED, RESULT_REFUSED, RESULT_IN_DOUBT };
 
 /* What a patch does with a host. */
 enum patch_step {

@@ -15,7 +15,7 @@
 /* A shutdown with nothing to stop or to leave is over as it begins. */
 static bool takes_time(const struct job *job)
 {
-    return job->order.kind != HOST_SHUT_DOWN || job->order.leaves_cluster ||
+    return job->order.kind != ORDER_SHUT_DOWN || job->order.leaves_cluster ||
            vms_has_stop_actions(job->orders->with.vms);
 }
 
@@ -49,11 +49,10 @@ void job_take_here(struct job *job)
 }
 
 /* The power may go as soon as the end is recorded. */
-void job_end_here(struct job *job, const char *failure)
+void job_end_here(struct job *job, enum order_result result, const char *why)
 {
     job_remove_stored(job);
-    orders_record(job->orders, ORDERS_ENDS, job->order.id, failure != NULL,
-                  failure != NULL ? failure : "");
+    orders_record(job->orders, ORDERS_ENDS, job->order.id, result, why);
 }
 
 /* ---- the next boot ---- */
@@ -70,18 +69,18 @@ static bool has_job(const struct orders *orders, const char *key)
 
 /* RT_INVALID if what is under that key is no order. Its moves are not read. */
 static enum rt_error read_stored(const struct orders *orders, const char *key,
-                                 struct host_order *out)
+                                 struct stored_order *out)
 {
     struct rt *rt = orders->rt;
-    const struct host_order without_moves = {.kind = HOST_VM_CHANGE};
+    const struct stored_order without_moves = {.kind = ORDER_VM_CHANGE};
     struct encoder measure = {0};
-    host_order_encode(&without_moves, &measure);
-    uint32_t capacity = measure.length + (orders->settings->vm_count * HOST_MOVE_BYTES);
+    stored_order_encode(&without_moves, &measure);
+    uint32_t capacity = measure.length + (orders->settings->vm_count * ORDER_MOVE_BYTES);
     uint8_t *bytes = rt_alloc(rt, capacity);
     struct decoder in = {.bytes = bytes};
     enum rt_error err =
         bytes != NULL ? rt_store_get(rt, key, bytes, capacity, &in.length) : RT_NO_MEMORY;
-    err = err == RT_OK && !host_order_decode(&in, out) ? RT_INVALID : err;
+    err = err == RT_OK && !stored_order_decode(&in, out) ? RT_INVALID : err;
     rt_free(rt, bytes);
     return err;
 }
@@ -94,13 +93,13 @@ static bool may_pass(enum rt_error err)
 /* A change gets a job, which finds out its result (O7). Any other order has failed. */
 RT_BLOCKS static enum rt_error recall(struct orders *orders, const char *key)
 {
-    struct host_order order;
+    struct stored_order order;
     enum rt_error err = read_stored(orders, key, &order);
     if (may_pass(err)) {
         return err;
     }
     bool is_order = err == RT_OK;
-    if (is_order && order.kind == HOST_VM_CHANGE && order.change.vm < orders->settings->vm_count) {
+    if (is_order && order.kind == ORDER_VM_CHANGE && order.vm < orders->settings->vm_count) {
         struct job *job = orders_add_job(orders, &order);
         if (job != NULL) {
             job->is_taken = job->is_stored = true;
@@ -109,7 +108,7 @@ RT_BLOCKS static enum rt_error recall(struct orders *orders, const char *key)
     }
     if (is_order) {
         RT_REACHED("a node boots with an order in its store");
-        orders_record(orders, ORDERS_ENDS, order.id, true, "its node lost power");
+        orders_record(orders, ORDERS_ENDS, order.id, RESULT_FAILED, "its node lost power");
     }
     (void)!rt_store_remove(orders->rt, key, rt_now(orders->rt) + STORE_NS);
     return RT_OK;

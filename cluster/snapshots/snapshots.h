@@ -82,6 +82,8 @@ struct snapshot_order {
     bool turns_off, starts; /* IMPORT: a VM that is on is turned off; it boots afterwards */
     /* Optional. EXPORT: the instant whose state is exported. IMPORT: the disks have their content. */
     void (*reached)(void *context);
+    /* Optional. IMPORT: nothing has changed yet. False: whoever gave the order has given it up. */
+    bool (*may_replace)(void *context);
     void *context;
     char note[TREE_WHY_BYTES]; /* the result: why it failed, or a remark, or "" */
 };

@@ -124,6 +124,9 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
         err = snapshot_refuse(
             order, "the VM is on, and an import replaces its disks; switch it off first");
     }
+    if (err == RT_OK && order->may_replace != NULL && !order->may_replace(order->context)) {
+        err = snapshot_refuse(order, "the order was given up");
+    }
     err = err != RT_OK ? err : keeper_prepare_revert(keeper, order, "an import replaced its disks");
     bool is_whole = false;
     if (err == RT_OK) {

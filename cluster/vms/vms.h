@@ -356,6 +356,8 @@ struct vms_order {
      * has the same; 0: it has none. It may take so long to make the order durable; 0: for ever. */
     uint64_t id;
     rt_time patience_ns;
+    /* Optional, of a restart whose guest has flushed. False: whoever gave it has given it up. */
+    bool (*may_stop)(struct vms_order *order);
     /* The order is about to destroy this instance. */
     void (*stops)(struct vms_order *order, struct rt_vm *instance);
     /* REFUSED: nothing was changed. TIMED_OUT: it may still take effect. `why` is a constant

@@ -72,7 +72,7 @@ static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
     return failed_if(why);
 }
 
-RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, const struct vms_order *order)
+RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, struct vms_order *order)
 {
     struct rt *rt = vm->service->rt;
     struct rt_vm *instance = vm->instance;
@@ -90,10 +90,14 @@ RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, const struct vms_ord
     if (err != RT_OK || vms_instance(vm) != instance) {
         return "the VM no longer runs on its node";
     }
-    if (order->operation.ended != NULL) {
+    const char *why = order->operation.ended;
+    if (why == NULL && order->may_stop != NULL && !order->may_stop(order)) {
+        why = "the order was given up";
+    }
+    if (why != NULL) {
         (void)!rt_vm_quiesce(rt, instance, false, RT_FOREVER); /* it may be gone by now */
     }
-    return order->operation.ended;
+    return why;
 }
 
 RT_BLOCKS static struct outcome restart(struct vms_vm *vm, struct vms_order *order)

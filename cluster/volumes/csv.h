@@ -85,7 +85,8 @@ struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings
 uint32_t csv_coordinator_of(struct csv_service *service, const char *vm);
 
 /* ---- administration, from any member; `number` is the volume's index in the settings ----
- * After TIMED_OUT and CANCELLED the change may still happen. */
+ * After TIMED_OUT and CANCELLED the change may still happen. A request for a file ends with DENIED if this node
+ * was fenced meanwhile. */
 
 /* Returns when `member` is the coordinator. MEMBER_NONE: the best of the others. UNREACHABLE: it is
  * down, in quarantine, or has no path to the LUN. IN_USE: a backup is running. WRONG_STATE: the volume was given
@@ -107,7 +108,10 @@ RT_CHECKED RT_BLOCKS enum rt_error csv_set_mode(struct csv_service *service, uin
  * node has it open, or it belongs to a VM that is on. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_put_file(struct csv_service *service, uint32_t number,
                                                 const char *path, uint64_t bytes, rt_time deadline);
-/* NOT_FOUND. IN_USE as above. */
+/* NOT_FOUND. DENIED: it is no regular file. */
+RT_CHECKED RT_BLOCKS enum rt_error csv_find_file(struct csv_service *service, uint32_t number,
+                                                 const char *path, rt_time deadline);
+/* IN_USE as above. NOT_FOUND: also if the reply was lost, and the request has been repeated. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_delete_file(struct csv_service *service, uint32_t number,
                                                    const char *path, rt_time deadline);
 /* As csv_delete_file; IN_USE also if `to` exists. */

@@ -47,7 +47,8 @@ enum rt_error csv_set_mode(struct csv_service *service, uint32_t number, enum cs
 RT_BLOCKS static enum rt_error ask(struct csv_volume *volume, struct csv_message *request,
                                    const char *path, const char *to, rt_time deadline)
 {
-    struct csv_hold hold = {.volume = volume, .deadline = deadline};
+    struct csv_hold hold = {
+        .volume = volume, .deadline = deadline, .incarnation = volume->service->incarnation};
     struct csv_message reply;
     if (strlen(path) >= CSV_PATH_BYTES || strlen(to) >= CSV_PATH_BYTES) {
         return RT_INVALID;
@@ -66,25 +67,26 @@ enum rt_error csv_put_file(struct csv_service *service, uint32_t number, const c
     return ask(volume_at(service, number), &request, path, "", deadline);
 }
 
-/* A request that is repeated cannot tell a file that it has removed from one that never was. */
-RT_BLOCKS static enum rt_error remove_name(struct csv_volume *volume, enum csv_op op,
-                                           const char *path, const char *to, rt_time deadline)
+enum rt_error csv_find_file(struct csv_service *service, uint32_t number, const char *path,
+                            rt_time deadline)
 {
-    struct csv_message lookup = {.op = CSV_RENAME}, request = {.op = op};
-    enum rt_error err = ask(volume, &lookup, path, path, deadline);
-    return err == RT_IN_USE ? ask(volume, &request, path, to, deadline) : err;
+    struct csv_message lookup = {.op = CSV_RENAME};
+    enum rt_error err = ask(volume_at(service, number), &lookup, path, path, deadline);
+    return err == RT_IN_USE ? RT_OK : err;
 }
 
 enum rt_error csv_delete_file(struct csv_service *service, uint32_t number, const char *path,
                               rt_time deadline)
 {
-    return remove_name(volume_at(service, number), CSV_DELETE, path, "", deadline);
+    struct csv_message request = {.op = CSV_DELETE};
+    return ask(volume_at(service, number), &request, path, "", deadline);
 }
 
 enum rt_error csv_rename_file(struct csv_service *service, uint32_t number, const char *path,
                               const char *to, rt_time deadline)
 {
-    return remove_name(volume_at(service, number), CSV_RENAME, path, to, deadline);
+    struct csv_message request = {.op = CSV_RENAME};
+    return ask(volume_at(service, number), &request, path, to, deadline);
 }
 
 enum rt_error csv_extend(struct csv_service *service, uint32_t number, uint64_t bytes,

@@ -12,7 +12,8 @@ static enum rt_error check_wanted(const struct csv_hold *hold)
     const struct csv_file *file = hold->file;
     struct rt_vm *vm = NULL;
     if (file == NULL) {
-        return RT_OK;
+        return hold->incarnation == 0 || hold->incarnation == service->incarnation ? RT_OK
+                                                                                   : RT_DENIED;
     }
     if (file->incarnation != service->incarnation) {
         return RT_DENIED;

@@ -254,18 +254,11 @@ enum rt_error csv_call(struct csv_hold *hold, struct csv_message *request,
                        struct csv_message *reply)
 {
     struct csv_volume *volume = hold->volume;
-    for (bool repeated = false;;) {
-        bool is_sent = volume->link.up;
+    for (;;) {
         enum rt_error err = csv_call_once(hold, request, reply);
         if (err == RT_OK) {
-            /* The name was there (csv_admin.c), so the attempt whose reply was lost has removed it. */
-            bool removes =
-                request->op == CSV_DELETE || (request->op == CSV_RENAME && !csv_is_lookup(request));
-            return repeated && removes && reply->error == RT_NOT_FOUND
-                       ? RT_OK
-                       : (enum rt_error)reply->error;
+            return (enum rt_error)reply->error;
         }
-        repeated |= is_sent;
         err = err == RT_RESET ? csv_hold_wait(hold, &volume->changed, CSV_NO_COORDINATOR) : err;
         if (err != RT_OK) {
             return err;

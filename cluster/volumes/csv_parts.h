@@ -205,6 +205,7 @@ struct csv_pause {
 struct csv_hold {
     struct csv_volume *volume;
     const struct csv_file *file; /* NULL: it is an administrator's */
+    uint64_t incarnation;        /* not 0: it is given up when the node has another */
     rt_time deadline;
     bool waited;
     rt_time since;

@@ -222,13 +222,13 @@ static bool give_orders(struct timeline_item *item)
     uint32_t busy = 0;
     bool are_over = true;
     for (struct given_order *given = plan->orders; given < plan->orders + plan->count; given++) {
-        busy += given->item != NULL && !host_order_is_over(given) && given->order.move_count > 0;
+        busy += given->item != NULL && !given_order_is_over(given) && given->order.move_count > 0;
     }
     for (struct given_order *given = plan->orders; given < plan->orders + plan->count; given++) {
         if (given->item == NULL && busy < plan->at_once) {
             given->hears = hear;
-            host_order_give(item, given);
-            busy += !host_order_is_over(given) && given->order.move_count > 0;
+            given_order_start(item, given);
+            busy += !given_order_is_over(given) && given->order.move_count > 0;
         }
         are_over = are_over && given->has_ended;
     }

@@ -189,6 +189,13 @@ static void on_copied(void *context)
                       source_of(item));
 }
 
+/* From here on it is not given up, for that would leave the VM without disks. */
+static bool may_replace(void *item)
+{
+    return order_pass_stage(item, STAGE_VOLATILE,
+                            "; the VM's disks may be incomplete until the order is repeated");
+}
+
 RT_BLOCKS static enum rt_error import_vm(struct timeline_item *item, struct world_machine *node)
 {
     const struct snapshot_action *action = timeline_arguments(item);
@@ -201,10 +208,8 @@ RT_BLOCKS static enum rt_error import_vm(struct timeline_item *item, struct worl
                                    .starts = action->start,
                                    .turns_off = is_restore(item),
                                    .reached = on_copied,
+                                   .may_replace = may_replace,
                                    .context = item};
-    /* To stop it half-way would leave the VM without disks. */
-    order_set_stage(item, STAGE_VOLATILE,
-                    "; the VM's disks may be incomplete until the order is repeated");
     enum rt_error err = snapshot_order_give(item, node, &order);
     if (err == RT_OK && is_restore(item) && !order_is_followed(item)) {
         order_end(item, ORDER_SUCCEEDED, "all that it had written since the backup is lost");

@@ -80,23 +80,16 @@ static void check_volume(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-RT_BLOCKS static enum rt_error extend(struct timeline_item *item, struct world_machine *node)
+static void start_volume(struct timeline_item *item)
 {
     const struct extension *extension = timeline_arguments(item);
-    const struct scenario *scenario = node->world->scenario;
-    struct volume_call call = volume_call_on(node, extension->volume);
+    const struct scenario *scenario = item->timeline->world->scenario;
     int64_t bytes =
         extension->size_bytes != QUANTITY_ABSENT
             ? extension->size_bytes
             : scenario_volume_place(scenario, scenario->volumes[extension->volume]).size_bytes;
-    return volume_order_result(
-        item, csv_extend(call.service, call.number, (uint64_t)bytes, call.deadline));
-}
-
-static void start_volume(struct timeline_item *item)
-{
-    const struct extension *extension = timeline_arguments(item);
-    order_run(item, volume_order_node(item, extension->volume), extend);
+    volume_order_start(item, extension->volume,
+                       (struct file_order){.verb = FILE_EXTEND_VOLUME, .bytes = (uint64_t)bytes});
 }
 
 static void volume_subject(struct report_text *text, const struct scenario *scenario,
@@ -114,7 +107,7 @@ const struct action action_extend_volume = {
     .check = check_volume,
     .start = start_volume,
     .subject = volume_subject,
-    ORDER_ACTION,
+    CLUSTER_ORDER_ACTION,
 };
 
 /* ---- add-space ---- */

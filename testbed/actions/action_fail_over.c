@@ -1,5 +1,6 @@
 /* testbed/actions/action_fail_over.c - `fail-over`: a VM shuts down, and boots on another node of
  * its cluster. fail_over_sites.c has the failover to a replica. */
+#include "testbed/actions/cluster_order.h"
 #include "testbed/actions/replica_order.h"
 #include "testbed/judge/facts.h"
 #include "testbed/judge/judge_groups.h"
@@ -12,11 +13,6 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/report/teller.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/service_vms.h"
-
-#define LOOK_NS  (10 * SIM_MS)
-#define START_NS (600 * SIM_S) /* beyond its boot time */
 
 static const struct schema_choice hows[] = {
     {"planned", HOW_PLANNED,
@@ -117,75 +113,17 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 
 /* ---- the run ---- */
 
-static bool runs_on(const struct world *world, uint32_t node, uint32_t vm)
-{
-    if (world->nodes[node].rt == NULL) { /* it is another process (order.h, R4) */
-        return vm_world_ran_last(&world->vms, &world->vm_specs[vm]) == &world->nodes[node].vm_host;
-    }
-    struct vms_vm *record = world_vm_record(world, node, vm);
-    return record != NULL && vms_state(record) == VMS_RUNNING;
-}
-
-RT_BLOCKS static enum rt_error await_arrival(struct timeline_item *item, struct world_machine *node,
-                                             uint32_t to)
-{
-    const struct fail_over *order = timeline_arguments(item);
-    struct rt *rt = node->rt;
-    struct group_info info = {0};
-    rt_time deadline = rt_now(rt) + START_NS + node->world->vm_specs[order->vm].boot_ns;
-    (void)world_group_owner(node->world, item->target, order->vm, &info);
-    uint64_t epoch = info.epoch;
-    while (rt_now(rt) < deadline && rt_sleep_until(rt, rt_now(rt) + LOOK_NS) == RT_OK) {
-        uint32_t owner = world_group_owner(node->world, item->target, order->vm, &info);
-        if (owner == SIM_NONE || info.epoch == epoch ||
-            (info.online && !runs_on(node->world, owner, order->vm))) {
-            continue;
-        }
-        if (owner == item->target || (to != SIM_NONE && owner != to)) {
-            order_end(item, ORDER_FAILED, "the cluster gave it to %s instead",
-                      node->world->nodes[owner].name);
-        }
-        return RT_OK;
-    }
-    order_end(item, ORDER_FAILED, "the VM did not start");
-    return RT_OK;
-}
-
-RT_BLOCKS static enum rt_error move(struct timeline_item *item, struct world_machine *node)
-{
-    const struct scenario *scenario = node->world->scenario;
-    const struct fail_over *order = timeline_arguments(item);
-    const struct scenario_vm *vm = scenario_vm_on(scenario, order->vm, item->target);
-    uint32_t to = order->to != NULL ? scenario_find(scenario, order->to).index : SIM_NONE;
-    uint32_t member =
-        to != SIM_NONE ? scenario_member_of(&scenario->clusters[vm->cluster], to) : MEMBER_NONE;
-    char why[PLACEMENT_WHY_BYTES] = "the VM is on that node";
-    if (to == item->target ||
-        !groups_move(world_groups(node->world, item->target), vm->name, member, why)) {
-        order_end(item, ORDER_REFUSED, "%s", why);
-        return RT_OK;
-    }
-    return await_arrival(item, node, to);
-}
-
 static void start(struct timeline_item *item)
 {
-    const struct world *world = item->timeline->world;
+    const struct scenario *scenario = item->timeline->world->scenario;
     const struct fail_over *order = timeline_arguments(item);
-    struct group_info info;
     if (order->how != HOW_UNSET) {
         fail_over_sites_start(item);
-        return;
+    } else {
+        cluster_order_hand_over(item, ORDER_FAIL_OVER, order->vm,
+                                order->to != NULL ? scenario_find(scenario, order->to).index
+                                                  : SIM_NONE);
     }
-    const struct scenario *scenario = world->scenario;
-    const struct scenario_vm *vm = world_vm_at_primary(world, order->vm);
-    uint32_t to = order->to != NULL ? scenario_find(scenario, order->to).index : vm->node;
-    if (vm->cluster == SIM_NONE || scenario->nodes[to].cluster != vm->cluster) {
-        order_end(item, ORDER_REFUSED, "the VM is in no cluster with that node now");
-        return;
-    }
-    uint32_t contact = world_groups_contact(world, vm->node);
-    order_run(item, world_group_owner(world, contact, order->vm, &info), move);
 }
 
 static void wake(struct timeline_item *item)
@@ -194,8 +132,14 @@ static void wake(struct timeline_item *item)
     if (order->how != HOW_UNSET) {
         replica_order_wake(item, order->vm);
     } else {
-        order_wake(item);
+        given_order_follow_item(item);
     }
+}
+
+static void go_on(struct timeline_item *item)
+{
+    const struct fail_over *order = timeline_arguments(item);
+    (order->how != HOW_UNSET ? order_go_on : given_order_follow_item)(item);
 }
 
 /* ---- properties and report ---- */
@@ -284,7 +228,7 @@ const struct action action_fail_over = {
     .common_properties = &order_properties,
     .readings = replica_order_readings,
     .wake = wake,
-    .go_on = order_go_on,
+    .go_on = go_on,
     .headline = headline,
     .tell = tell,
 };

@@ -1,15 +1,12 @@
 /* testbed/actions/action_membership.c - `evict`, `join`, `force-quorum` and `prevent-quorum`: orders that change who
  * belongs to a cluster. */
 #include "cluster/members/members.h"
-#include "testbed/actions/order.h"
+#include "testbed/actions/cluster_order.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_members.h"
-
-/* An order fails after this time and three leases. */
-#define TIMEOUT_NS (60 * SIM_S)
 
 struct membership_order {
     const struct yaml_node *source;
@@ -54,21 +51,11 @@ static uint32_t member_of(const struct timeline_item *item)
     return scenario_member_of(cluster_of(item), node_of(timeline_scenario_item(item)));
 }
 
-static rt_time deadline_on(const struct timeline_item *item, struct world_machine *node)
+/* The other node whose lease lasts longest is asked first: it is on the side of the majority. */
+static void give_to_other_member(struct timeline_item *item, enum stored_order_kind kind)
 {
     const struct scenario_cluster *cluster = cluster_of(item);
-    return rt_now(node->rt) + TIMEOUT_NS +
-           3 * (cluster->heartbeat.interval_ns * cluster->heartbeat.lease_threshold +
-                cluster->node_isolation_ns);
-}
-
-/* Gives the order to the other node whose lease lasts longest: it is on the side of the majority. */
-static void run_on_other_member(struct timeline_item *item,
-                                enum rt_error (*work)(struct timeline_item *,
-                                                      struct world_machine *))
-{
-    const struct scenario_cluster *cluster = cluster_of(item);
-    const struct world *world = item->timeline->world;
+    struct world *world = item->timeline->world;
     uint32_t best = SIM_NONE;
     rt_time longest = 0;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
@@ -81,31 +68,22 @@ static void run_on_other_member(struct timeline_item *item,
         }
     }
     if (best == SIM_NONE) {
-        order_end(item, ORDER_REFUSED, "no other node of %s has quorum", cluster->name);
+        timeline_say_end(item, arena_print(&world->arena, "refused: no other node of %s has quorum",
+                                           cluster->name));
     } else {
-        order_run(item, best, work);
+        given_order_start_item(
+            item, best,
+            (struct stored_order){.kind = kind,
+                                  .host = (uint16_t)node_of(timeline_scenario_item(item)),
+                                  .limit_ns = cluster_order_limit(cluster)});
     }
 }
 
 /* ---- evict ---- */
 
-static enum rt_error evict(struct timeline_item *item, struct world_machine *node)
-{
-    enum rt_error err = members_evict(world_service(node, &node_service_members), member_of(item),
-                                      deadline_on(item, node));
-    if (err == RT_WRONG_STATE || err == RT_DENIED) {
-        order_end(item, ORDER_REFUSED, "it %s of %s",
-                  err == RT_DENIED ? "has the last vote" : "is not a member",
-                  cluster_of(item)->name);
-    } else if (err == RT_TIMED_OUT) {
-        order_end(item, ORDER_FAILED, "the cluster lost its quorum, or could not fence the node");
-    }
-    return err;
-}
-
 static void start_evict(struct timeline_item *item)
 {
-    run_on_other_member(item, evict);
+    give_to_other_member(item, ORDER_EVICT);
 }
 
 static void name_evict(struct report_text *text, const struct scenario *scenario,
@@ -124,26 +102,16 @@ static const struct schema_map evict_map = {
 };
 
 const struct action action_evict = {
-    ORDER_ACTION,          .word = "evict", .meaning = "Remove a node from its cluster.",
+    CLUSTER_ORDER_ACTION,  .word = "evict", .meaning = "Remove a node from its cluster.",
     .map = &evict_map,     .check = check,  .start = start_evict,
     .subject = name_evict,
 };
 
 /* ---- join ---- */
 
-static enum rt_error join(struct timeline_item *item, struct world_machine *node)
-{
-    enum rt_error err = members_join(world_service(node, &node_service_members), member_of(item),
-                                     deadline_on(item, node));
-    if (err == RT_TIMED_OUT) {
-        order_end(item, ORDER_FAILED, "it did not answer, or the cluster lost its quorum");
-    }
-    return err;
-}
-
 static void start_join(struct timeline_item *item)
 {
-    run_on_other_member(item, join);
+    give_to_other_member(item, ORDER_JOIN);
 }
 
 static void name_join(struct report_text *text, const struct scenario *scenario,
@@ -163,7 +131,7 @@ static const struct schema_map join_map = {
 };
 
 const struct action action_join = {
-    ORDER_ACTION,         .word = "join", .meaning = "Add a node to its cluster.",
+    CLUSTER_ORDER_ACTION, .word = "join", .meaning = "Add a node to its cluster.",
     .map = &join_map,     .check = check, .start = start_join,
     .subject = name_join,
 };
@@ -173,8 +141,8 @@ const struct action action_join = {
 static enum rt_error force(struct timeline_item *item, struct world_machine *node)
 {
     struct members *members = world_service(node, &node_service_members);
-    enum rt_error err =
-        members == NULL ? RT_NO_MEMORY : members_force_quorum(members, deadline_on(item, node));
+    rt_time deadline = rt_now(node->rt) + cluster_order_limit(cluster_of(item));
+    enum rt_error err = members == NULL ? RT_NO_MEMORY : members_force_quorum(members, deadline);
     if (err == RT_WRONG_STATE) {
         order_end(item, ORDER_REFUSED, "%s has quorum", node->name);
     } else if (err == RT_DENIED) {

@@ -119,7 +119,7 @@ struct patch_run {
 };
 
 /* All VMs of the cluster, in the order in which a drain moves them. */
-static void list_vms(struct world *world, struct host_order *order)
+static void list_vms(struct world *world, struct stored_order *order)
 {
     const struct scenario *scenario = world->scenario;
     order->moves = arena_alloc(&world->arena, (scenario->vm_count + 1) * sizeof *order->moves);
@@ -133,7 +133,7 @@ static void list_vms(struct world *world, struct host_order *order)
             order->moves[at] = order->moves[at - 1];
             at--;
         }
-        order->moves[at] = (struct host_move){.vm = (uint16_t)vm, .state = MOVE_SKIPPED};
+        order->moves[at] = (struct order_move){.vm = (uint16_t)vm, .state = MOVE_SKIPPED};
     }
 }
 
@@ -172,7 +172,7 @@ static void go_on(struct timeline_item *item)
     if (run == NULL) {
         return;
     }
-    if (!item->ended && host_order_is_over(&run->given)) {
+    if (!item->ended && given_order_is_over(&run->given)) {
         timeline_say_end(item, run->given.failure != NULL ? run->given.failure : "succeeded");
     }
     sim_time next = SIM_NEVER;
@@ -210,23 +210,23 @@ static void start(struct timeline_item *item)
     struct world *world = item->timeline->world;
     const struct patch *patch = timeline_arguments(item);
     const struct patch_state plan = plan_of(patch);
-    struct host_order order = {.kind = HOST_PATCH,
-                               .host = plan.hosts[0],
-                               .in_cluster = true,
-                               .limit_ns = plan.wait_ns,
-                               .patch = plan,
-                               .leaves_cluster = true,
-                               .how = SHUTDOWN_MIGRATE,
-                               .first_request = order_request(item)};
+    struct stored_order order = {.kind = ORDER_PATCH,
+                                 .host = plan.hosts[0],
+                                 .in_cluster = true,
+                                 .limit_ns = plan.wait_ns,
+                                 .patch = plan,
+                                 .leaves_cluster = true,
+                                 .how = SHUTDOWN_MIGRATE,
+                                 .first_request = order_request(item)};
     list_vms(world, &order);
-    if (order.move_count > HOST_ORDER_MOVES_MAX) {
+    if (order.move_count > ORDER_MOVES_MAX) {
         timeline_say_end(item, "refused: one order of a cluster moves at most 3,000 VMs");
     } else if (world_groups_contact(world, order.host) == SIM_NONE) {
         timeline_say_end(item, "refused: no node can take the order");
     } else {
         struct patch_run *run = item->state = arena_alloc(&world->arena, sizeof *run);
-        run->given = (struct given_order){.order = order, .hears = hear};
-        host_order_give(item, &run->given);
+        run->given = (struct given_order){.order = order, .node = order.host, .hears = hear};
+        given_order_start(item, &run->given);
         go_on(item);
     }
 }

@@ -1,15 +1,11 @@
 /* testbed/actions/action_placement.c - `pause-node`, `resume-node`, `move-vm` and `prefer`: orders
  * that leave it to a cluster where its VMs go. */
-#include "testbed/actions/order.h"
+#include "testbed/actions/cluster_order.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
-#include "testbed/run/host_orders.h"
 #include "testbed/world/service_groups.h"
-#include "testbed/world/world_replicas.h"
-
-#define COMMIT_NS (60 * SIM_S)
 
 struct placement_order {
     const struct yaml_node *source;
@@ -41,35 +37,17 @@ static void check_node(struct scenario *scenario, struct scenario_item *item,
 
 extern const struct action action_pause_node;
 
-static void follow_node(struct timeline_item *item)
-{
-    struct given_order *given = item->state;
-    if (given != NULL && !item->ended && host_order_is_over(given)) {
-        timeline_say_end(item, given->failure != NULL ? given->failure : "succeeded");
-    }
-}
-
 static void start_node(struct timeline_item *item)
 {
-    struct world *world = item->timeline->world;
     const struct placement_order *order = timeline_arguments(item);
-    if (world_groups_contact(world, order->node) == SIM_NONE) {
-        timeline_say_end(item, "refused: no node can take the order");
-        return;
-    }
     bool pauses = action_of(timeline_scenario_item(item)) == &action_pause_node;
-    struct given_order *given = item->state = arena_alloc(&world->arena, sizeof *given);
-    *given = (struct given_order){.order = {.kind = pauses ? HOST_PAUSE : HOST_RESUME,
-                                            .host = (uint16_t)order->node,
-                                            .in_cluster = true},
-                                  .terms = {.patience_ns = COMMIT_NS}};
-    host_order_give(item, given);
-    follow_node(item);
+    given_order_start_item(item, order->node,
+                           (struct stored_order){.kind = pauses ? ORDER_PAUSE : ORDER_RESUME,
+                                                 .host = (uint16_t)order->node});
 }
 
 #define NODE_ACTION                                                                                \
-    .check = check_node, .common_properties = &order_properties, .start = start_node,              \
-    .wake = follow_node, .go_on = follow_node, .tell = order_tell, .subject = name_node
+    CLUSTER_ORDER_ACTION, .check = check_node, .start = start_node, .subject = name_node
 
 static void name_node(struct report_text *text, const struct scenario *scenario,
                       const struct scenario_item *item)
@@ -152,29 +130,10 @@ static void check_vm(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-RT_BLOCKS static enum rt_error move(struct timeline_item *item, struct world_machine *owner)
-{
-    const struct placement_order *order = timeline_arguments(item);
-    char why[PLACEMENT_WHY_BYTES];
-    if (!groups_migrate(world_groups(owner->world, item->target),
-                        owner->world->scenario->vms[order->vm].name, why)) {
-        order_end(item, ORDER_FAILED, "%s", why);
-    }
-    return RT_OK;
-}
-
 static void start_move(struct timeline_item *item)
 {
-    const struct world *world = item->timeline->world;
     const struct placement_order *order = timeline_arguments(item);
-    const struct scenario_vm *vm = world_vm_at_primary(world, order->vm);
-    struct group_info info;
-    if (vm->cluster == SIM_NONE) {
-        order_end(item, ORDER_REFUSED, "the VM is in no cluster now");
-        return;
-    }
-    uint32_t contact = world_groups_contact(world, vm->node);
-    order_run(item, world_group_owner(world, contact, order->vm, &info), move);
+    cluster_order_hand_over(item, ORDER_MOVE_VM, order->vm, SIM_NONE);
 }
 
 static void name_move(struct report_text *text, const struct scenario *scenario,
@@ -195,7 +154,7 @@ static const struct schema_map move_map = {
 };
 
 const struct action action_move_vm = {
-    ORDER_ACTION,
+    CLUSTER_ORDER_ACTION,
     .word = "move-vm",
     .meaning = "Migrate a VM to where its cluster finds best.",
     .map = &move_map,

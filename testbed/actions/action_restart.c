@@ -65,6 +65,11 @@ static void on_ended(void *context, const struct vm_order *order)
     }
 }
 
+static bool may_stop(void *item)
+{
+    return order_pass_stage(item, STAGE_HALF_DONE, " after the guest had stopped");
+}
+
 static void start(struct timeline_item *item)
 {
     const struct restart *restart = timeline_arguments(item);
@@ -73,15 +78,15 @@ static void start(struct timeline_item *item)
     const struct vm_order wanted = {{.verb = VMS_ORDER_RESTART, .flush_ns = restart->timeout_ns},
                                     .vm = restart->vm,
                                     .cause = item->cause,
+                                    .may_stop = may_stop,
                                     .ends = on_ended,
                                     .context = item};
     bool hangs = guest != NULL && machine_is_frozen(guest); /* nobody can log on to it */
+    order_set_stage(item, STAGE_PREPARES, NULL);
     uint32_t node = hangs ? SIM_NONE : vm_order_give(item->timeline->faults, wanted)->node;
     if (node == SIM_NONE) {
         order_end(item, ORDER_REFUSED, "the VM is not running");
     } else {
-        order_set_stage(item, STAGE_VOLATILE,
-                        NULL); /* the guest loses its memory with the node in any case */
         order_follow(item, node);
     }
 }

@@ -310,7 +310,7 @@ RT_BLOCKS static enum rt_error delete_snapshot(struct timeline_item *item,
                                    .subtree = action->subtree, .all = action->all};
     enum rt_error err = snapshot_order_give(item, node, &order);
     if (err == RT_OK && !order_is_followed(item) && facts_of(item)->merging) {
-        order_set_stage(item, STAGE_VOLATILE, " before the merge ended; the snapshot is gone");
+        order_set_stage(item, STAGE_HALF_DONE, " before the merge ended; the snapshot is gone");
         order_follow(item, item->target);
     }
     return err;

@@ -82,42 +82,26 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_machine *node)
-{
-    const struct action *action = action_of(timeline_scenario_item(item));
-    const struct file *file = timeline_arguments(item);
-    const struct scenario_volume *volume = node->world->scenario->volumes[file->volume];
-    struct volume_call call = volume_call_on(node, file->volume);
-    char path[CSV_PATH_BYTES] = "", to[CSV_PATH_BYTES] = "";
-    enum rt_error err;
-    (void)volume_path_normalise(volume, file->path, path);
-    if (action == &action_put_file) {
-        world_note_file(node->world, file->volume, path, NULL);
-        err = csv_put_file(call.service, call.number, path, (uint64_t)file->size_bytes,
-                           call.deadline);
-    } else if (action == &action_rename_file) {
-        (void)volume_path_normalise(volume, file->to, to);
-        world_note_file(node->world, file->volume, to, path);
-        err = csv_rename_file(call.service, call.number, path, to, call.deadline);
-    } else {
-        world_note_file(node->world, file->volume, path, NULL);
-        err = csv_delete_file(call.service, call.number, path, call.deadline);
-    }
-    if (err == RT_IN_USE) {
-        order_end(item, ORDER_REFUSED, "a node has the file open, or its VM is on%s",
-                  to[0] != 0 ? ", or the new name is taken" : "");
-    } else if (err == RT_NOT_FOUND) {
-        order_end(item, ORDER_REFUSED, "there is no such file or directory");
-    } else if (err == RT_DENIED) {
-        order_end(item, ORDER_REFUSED, "it is not a regular file, or the volume is read-only");
-    }
-    return volume_order_result(item, err);
-}
-
 static void start(struct timeline_item *item)
 {
+    struct world *world = item->timeline->world;
+    const struct action *action = action_of(timeline_scenario_item(item));
     const struct file *file = timeline_arguments(item);
-    order_run(item, volume_order_node(item, file->volume), work);
+    const struct scenario_volume *volume = world->scenario->volumes[file->volume];
+    struct file_order order = {.verb = FILE_DELETE};
+    (void)volume_path_normalise(volume, file->path, order.path);
+    if (action == &action_rename_file) {
+        order.verb = FILE_RENAME;
+        (void)volume_path_normalise(volume, file->to, order.to);
+        world_note_file(world, file->volume, order.to, order.path);
+    } else {
+        world_note_file(world, file->volume, order.path, NULL);
+    }
+    if (action == &action_put_file) {
+        order.verb = FILE_PUT;
+        order.bytes = (uint64_t)file->size_bytes;
+    }
+    volume_order_start(item, file->volume, order);
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -129,7 +113,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
                file->path, scenario->volumes[file->volume]->name);
 }
 
-#define FILE_ACTION .check = check, .start = start, .subject = subject, ORDER_ACTION
+#define FILE_ACTION .check = check, .start = start, .subject = subject, CLUSTER_ORDER_ACTION
 
 const struct action action_put_file = {.word = "put-file",
                                        .meaning = "Create or resize a file on a shared volume.",

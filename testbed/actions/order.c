@@ -22,7 +22,6 @@ struct order {
     uint64_t incarnation; /* of the node when it got the order */
     const char *how;      /* NULL until the end */
     bool is_followed, insists, awaits_memory;
-    const char *remark; /* R2 */
 };
 
 static struct order *order_of(struct timeline_item *item)
@@ -54,7 +53,7 @@ void order_end(struct timeline_item *item, enum order_outcome outcome, const cha
     va_start(arguments, reason);
     (void)vsnprintf(text, sizeof text, reason, arguments);
     va_end(arguments);
-    end_as(item, outcomes[outcome], text);
+    end_as(item, outcome == ORDER_MAY_HAPPEN ? ORDER_IN_DOUBT : outcomes[outcome], text);
 }
 
 void order_succeed(struct timeline_item *item)
@@ -88,8 +87,16 @@ void order_set_stage(struct timeline_item *item, enum item_stage stage, const ch
 {
     if (item->timeline->world->stand_in == NULL) {
         item->stage = stage;
-        order_of(item)->remark = remark;
+        item->remark = remark;
     }
+}
+
+bool order_pass_stage(struct timeline_item *item, enum item_stage stage, const char *remark)
+{
+    if (!item->ended) {
+        order_set_stage(item, stage, remark);
+    }
+    return !item->ended;
 }
 
 void order_go_on(struct timeline_item *item)
@@ -106,10 +113,9 @@ void order_go_on(struct timeline_item *item)
     const char *node = world->nodes[item->target].name;
     if (item->stage != STAGE_OPEN) {
         order_end(item, ORDER_FAILED, "%s lost power%s", node,
-                  order->remark != NULL ? order->remark : "");
+                  item->remark != NULL ? item->remark : "");
     } else {
-        end_as(item, ORDER_IN_DOUBT,
-               arena_print(&world->arena, "%s lost power, and may have committed the order", node));
+        order_end(item, ORDER_MAY_HAPPEN, "%s lost power, and may have committed the order", node);
     }
 }
 
@@ -155,7 +161,7 @@ void order_take_result(void *context, const struct record *record)
 {
     const struct order_settled_fields *said = record_fields(record);
     const struct timeline_item *item = context;
-    if (said->request == order_request(item) && item->stage != STAGE_VOLATILE) {
+    if (said->request == order_request(item) && item->stage != STAGE_HALF_DONE) {
         order_end(context, said->failed != 0 ? ORDER_FAILED : ORDER_SUCCEEDED, "%s", record->text);
     }
 }

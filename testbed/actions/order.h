@@ -29,7 +29,12 @@
 
 struct node_service; /* testbed/world/node_services.h */
 
-enum order_outcome { ORDER_SUCCEEDED, ORDER_FAILED, ORDER_REFUSED };
+enum order_outcome {
+    ORDER_SUCCEEDED,
+    ORDER_FAILED,
+    ORDER_REFUSED,
+    ORDER_MAY_HAPPEN /* it fails in doubt */
+};
 
 #define ORDER_ACTION                                                                               \
     .common_properties = &order_properties, .wake = order_wake, .go_on = order_go_on,              \
@@ -54,6 +59,8 @@ void order_follow(struct timeline_item *item, uint32_t node);
 bool order_is_followed(struct timeline_item *item);
 /* R2. `remark` is NULL, or a constant that says what the loss of its node then leaves behind. */
 void order_set_stage(struct timeline_item *item, enum item_stage stage, const char *remark);
+/* The same, from STAGE_PREPARES. False if the order was given up, and must do nothing more. */
+bool order_pass_stage(struct timeline_item *item, enum item_stage stage, const char *remark);
 /* From `work`, around an operation that changes a VM (cluster/orders/orders.h O7). The row has
  * ORDER_CHANGE_READINGS. The second returns false if the result is not known yet: `work` then
  * returns RT_OK, and the order goes on. */

@@ -23,6 +23,20 @@ uint32_t volume_order_node(const struct timeline_item *item, uint32_t volume)
     return found;
 }
 
+void volume_order_start(struct timeline_item *item, uint32_t volume, struct file_order file)
+{
+    const struct scenario *scenario = item->timeline->world->scenario;
+    const struct scenario_cluster *cluster =
+        &scenario->clusters[scenario->volumes[volume]->cluster];
+    uint32_t node = volume_order_node(item, volume);
+    file.volume = (uint8_t)(volume - cluster->first_volume);
+    given_order_start_item(item, node,
+                           (struct stored_order){.kind = ORDER_FILE,
+                                                 .host = (uint16_t)node,
+                                                 .limit_ns = cluster_order_limit(cluster),
+                                                 .file = file});
+}
+
 struct volume_call volume_call_on(const struct world_machine *node, uint32_t volume)
 {
     const struct scenario *scenario = node->world->scenario;
@@ -37,9 +51,8 @@ struct volume_call volume_call_on(const struct world_machine *node, uint32_t vol
 enum rt_error volume_order_result(struct timeline_item *item, enum rt_error err)
 {
     if (err == RT_TIMED_OUT) {
-        order_end(item, ORDER_FAILED, "the cluster has no quorum, or the volume no coordinator");
-    } else if (err == RT_NO_SPACE) {
-        order_end(item, ORDER_FAILED, "there is not enough free space");
+        order_end(item, ORDER_MAY_HAPPEN,
+                  "the cluster has no quorum, or the volume no coordinator");
     }
     return err;
 }

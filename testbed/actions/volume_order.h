@@ -3,7 +3,7 @@
 #define ORRERY_TESTBED_VOLUME_ORDER_H
 
 #include "cluster/volumes/csv.h"
-#include "testbed/actions/order.h"
+#include "testbed/actions/cluster_order.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/schema_maps.h"
 
@@ -18,6 +18,9 @@
 /* The node that gets an order: the last one of the cluster that has quorum, else one that is on;
  * SIM_NONE if all are off. */
 uint32_t volume_order_node(const struct timeline_item *item, uint32_t volume);
+
+/* Starts an item of CLUSTER_ORDER_ACTION. It fills in `file.volume`. */
+void volume_order_start(struct timeline_item *item, uint32_t volume, struct file_order file);
 
 /* The arguments of a call of csv.h on that node. */
 struct volume_call {

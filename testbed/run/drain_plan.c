@@ -281,25 +281,25 @@ static struct given_order *add_order(struct drain *drain, uint32_t node, uint32_
 {
     struct given_order *given = &drain->plan->orders[drain->plan->count++];
     *given = (struct given_order){
-        .order = {.kind = drain->order->undoes == SIM_NONE ? HOST_DRAIN : HOST_RETURN,
+        .order = {.kind = drain->order->undoes == SIM_NONE ? ORDER_DRAIN : ORDER_RETURN,
                   .host = (uint16_t)drain->order->node,
                   .in_cluster = node == SIM_NONE,
                   .first_request = drain->order->first_move + 1,
                   .moves =
-                      arena_alloc(&drain->world->arena, (moves + 1) * sizeof(struct host_move))},
-        .node = node};
+                      arena_alloc(&drain->world->arena, (moves + 1) * sizeof(struct order_move))},
+        .node = node != SIM_NONE ? node : drain->order->node};
     return given;
 }
 
-static void add_move(const struct drain *drain, struct host_order *order, const struct move *move)
+static void add_move(const struct drain *drain, struct stored_order *order, const struct move *move)
 {
     const struct scenario_item *item =
         &scenario_of(drain)->timeline[drain->order->first_move + move->vm];
     order->moves[order->move_count++] =
-        (struct host_move){.vm = (uint16_t)move->vm,
-                           .source = (uint16_t)move->source,
-                           .target = (uint16_t)move->target,
-                           .is_quick = item->kind == SCENARIO_QUICK_MIGRATE};
+        (struct order_move){.vm = (uint16_t)move->vm,
+                            .source = (uint16_t)move->source,
+                            .target = (uint16_t)move->target,
+                            .is_quick = item->kind == SCENARIO_QUICK_MIGRATE};
 }
 
 /* A bit for each member that the order does not allow as a target. */
@@ -323,7 +323,7 @@ static void write_for_cluster(struct drain *drain)
             move->target != SIM_NONE ? scenario_member_of(drain->cluster, move->target) : SIM_NONE;
         if (member != SIM_NONE) {
             given->terms.promised_pages[member] += (int64_t)(need_of(drain, move->vm) / PAGE_BYTES);
-        } else if (move->is_group && given->order.move_count < HOST_ORDER_MOVES_MAX) {
+        } else if (move->is_group && given->order.move_count < ORDER_MOVES_MAX) {
             add_move(drain, &given->order, move);
         } else if (move->is_group) {
             drain_plan_say_stays(drain->item, drain->plan, move->vm,

@@ -15,7 +15,7 @@
 #ifndef ORRERY_TESTBED_DRAIN_PLAN_H
 #define ORRERY_TESTBED_DRAIN_PLAN_H
 
-#include "testbed/run/host_orders.h"
+#include "testbed/run/given_orders.h"
 
 /* It lies in the world's arena. */
 struct drain_plan {

@@ -112,6 +112,12 @@ bool lost_nodes_may_commit(const struct timeline_item *item)
 static void end_order(struct timeline_item *item, uint32_t node, bool is_fenced)
 {
     struct world *world = item->timeline->world;
+    if (item->stage == STAGE_HALF_DONE) {
+        timeline_say_end(item,
+                         arena_print(&world->arena, "failed: %s %s%s", world->nodes[node].name,
+                                     trouble_of(world, node), item->remark));
+        return;
+    }
     bool is_void = is_fenced && timeline_vm_of(timeline_scenario_item(item)) != SIM_NONE &&
                    !lost_nodes_may_commit(item);
     const char *rest = is_void                         ? "its cluster removed it"

@@ -4,7 +4,7 @@
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
-#include "testbed/run/host_orders.h"
+#include "testbed/run/given_orders.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_members.h"
 
@@ -79,14 +79,14 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
         shutdown->incarnations[shutdown->count] = machine_incarnation(world->nodes[node].machine);
         bool belongs = shutdown->are_members[shutdown->count] = is_member(item->timeline, node);
         struct given_order *given = &shutdown->orders[shutdown->count++];
-        *given = (struct given_order){.order = {.kind = HOST_SHUT_DOWN,
+        *given = (struct given_order){.order = {.kind = ORDER_SHUT_DOWN,
                                                 .host = (uint16_t)node,
                                                 .leaves_cluster = belongs,
                                                 .how = shutdown->how},
                                       .node = node};
         fault_driver_note_running(item->timeline->faults, node);
         if (machine_runs(world->nodes[node].machine)) {
-            host_order_give(item, given);
+            given_order_start(item, given);
         }
     }
     if (shutdown->count == 0) {
@@ -124,7 +124,7 @@ static void cut_power_when_stopped(struct timeline_item *item)
     bool are_over = true;
     for (uint32_t i = 0; i < shutdown->count; i++) {
         struct given_order *given = &shutdown->orders[i];
-        are_over = (given->item == NULL || host_order_is_over(given)) && are_over;
+        are_over = (given->item == NULL || given_order_is_over(given)) && are_over;
     }
     if (!are_over) {
         return;

@@ -6,7 +6,7 @@
 #include "sim/planted.h"
 #include "testbed/judge/readings.h"
 #include "testbed/language/schema.h"
-#include "testbed/run/host_orders.h"
+#include "testbed/run/given_orders.h"
 #include "testbed/run/lost_nodes.h"
 #include "testbed/run/timeline_calls.h"
 #include "testbed/world/world_layouts.h"
@@ -398,7 +398,7 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
     recorder_listen(world->recorder,
                     recorder_kind_find(world->recorder, members_record_kinds[CLUSTER_QUORUM].name),
                     on_quorum, timeline);
-    timeline->host_orders = host_orders_new(timeline);
+    timeline->given_orders = given_orders_new(timeline);
     readings_listen(timeline->readings);
     return timeline;
 }
@@ -466,7 +466,7 @@ void timeline_free(struct timeline *timeline)
     sim_event_free(sim, timeline->end_event);
     sim_event_free(sim, timeline->look_event);
     sim_event_free(sim, timeline->nodes_event);
-    host_orders_close(timeline->host_orders);
+    given_orders_close(timeline->given_orders);
     fault_driver_free(timeline->faults);
     if (timeline->point != NULL) {
         sweep_point_stop(timeline->point);

@@ -12,7 +12,8 @@ enum item_stage {
     STAGE_OPEN,     /* it may take effect */
     STAGE_VOLATILE, /* a loss of power leaves nothing of it */
     STAGE_PREPARES, /* it has no effect before its commit point, and stops there once it has ended */
-    STAGE_COMMITS,  /* it is stored, and its node is at work on it */
+    STAGE_HALF_DONE, /* it has had the effect that `remark` tells, and lacks only its last step */
+    STAGE_COMMITS,   /* it is stored, and its node is at work on it */
     STAGE_UNSETTLED, /* its node cannot tell its result; whoever has its VM next does */
 };
 
@@ -31,6 +32,7 @@ struct timeline_item {
     uint32_t target;        /* the node that has the order */
     sim_time unheard_since; /* for lost_nodes.h; SIM_NEVER while that node is well */
     enum item_stage stage;
+    const char *remark;   /* NULL, or what the loss of its node leaves behind in that stage */
     uint32_t destination; /* of a migration */
     void *state;          /* the action's own */
     struct timeline_item *next_fired;
@@ -41,7 +43,7 @@ struct timeline {
     struct sweep_point *point; /* NULL: the scenario sweeps nothing */
     struct judge *judge;
     struct fault_driver *faults;
-    struct host_orders *host_orders;
+    struct given_orders *given_orders;
     struct timeline_calls *calls; /* NULL: nobody watches the calls of node software */
     struct timeline_item *items;
     struct timeline_item *fired; /* by number: all that are under way, and some that have ended */

@@ -33,6 +33,12 @@ static void on_stops(struct vms_order *given, struct rt_vm *instance)
     vm_supervisor_note(instance_of(order), given->verb == VMS_ORDER_OFF ? RT_VM_OFF : RT_VM_DIED);
 }
 
+static bool may_stop(struct vms_order *given)
+{
+    const struct vm_order *order = (struct vm_order *)given;
+    return order->may_stop == NULL || order->may_stop(order->context);
+}
+
 static void on_ends(struct vms_order *given, enum rt_error err, const char *why)
 {
     struct vm_order *order = (struct vm_order *)given;
@@ -67,6 +73,7 @@ static struct vm_order *give_to(struct fault_driver *driver, struct vm_order wan
     struct vm_order *order = arena_alloc(&world->arena, sizeof *order);
     struct vms_vm *record = node != SIM_NONE ? world_vm_record(world, node, wanted.vm) : NULL;
     *order = wanted;
+    order->order.may_stop = may_stop;
     order->order.stops = on_stops;
     order->order.ends = on_ends;
     order->driver = driver;

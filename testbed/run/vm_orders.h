@@ -14,6 +14,7 @@ struct vm_order {
     uint64_t cause;
     /* Optional: the node has ended it. That may be in a task, or before vm_order_give returns. */
     void (*ends)(void *context, const struct vm_order *order);
+    bool (*may_stop)(void *context); /* as in vms_order */
     void *context;
     /* Set here. */
     struct fault_driver *driver;

@@ -14,9 +14,9 @@
 
 /* An order on its way to a node. */
 struct parcel {
-    struct host_order order;
+    struct stored_order order;
     struct order_terms terms;
-    struct host_move moves[];
+    struct order_move moves[];
 };
 
 struct node_orders {
@@ -27,7 +27,7 @@ struct node_orders {
 
 static size_t parcel_bytes(uint32_t moves)
 {
-    return sizeof(struct parcel) + (moves * sizeof(struct host_move));
+    return sizeof(struct parcel) + (moves * sizeof(struct order_move));
 }
 
 /* ---- the service ---- */
@@ -104,6 +104,7 @@ static void *start(struct world_machine *machine, const void *settings)
         .snapshots = world_service(machine, &node_service_snapshots),
         .members = world_service(machine, &node_service_members),
         .groups = world_service(machine, &node_service_groups),
+        .volumes = world_service(machine, &node_service_volumes),
         .describe = describe,
         .keeps_host = keeps_host,
         .context = machine,
@@ -137,7 +138,7 @@ static void take_piece(struct world_machine *node, void *data)
     }
 }
 
-void world_give_order(const struct world *world, uint32_t node, const struct host_order *order,
+void world_give_order(const struct world *world, uint32_t node, const struct stored_order *order,
                       const struct order_terms *terms)
 {
     struct piece piece = {.total = (uint32_t)parcel_bytes(order->move_count)};
@@ -155,4 +156,21 @@ void world_give_order(const struct world *world, uint32_t node, const struct hos
         world_tell(world, node, take_piece, &piece, sizeof piece);
     }
     free(parcel);
+}
+
+struct question {
+    uint64_t id;
+    bool is_known;
+};
+
+static void look_for_order(struct world_machine *node, void *data)
+{
+    struct question *question = data;
+    question->is_known = orders_has(world_service(node, &node_service_orders), question->id);
+}
+
+bool world_has_order(const struct world *world, uint32_t node, uint64_t id)
+{
+    struct question question = {.id = id};
+    return world_ask(world, node, look_for_order, &question, sizeof question) && question.is_known;
 }

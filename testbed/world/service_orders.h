@@ -1,4 +1,4 @@
-/* testbed/world/service_orders.h - how an administrator's orders about hosts reach a node.
+/* testbed/world/service_orders.h - how an administrator's orders reach a node.
  *
  * cluster/orders numbers hosts and VMs as the scenario does its nodes and VMs. */
 #ifndef ORRERY_TESTBED_SERVICE_ORDERS_H
@@ -8,8 +8,10 @@
 #include "testbed/world/world.h"
 
 /* As orders_give. The node is on. */
-void world_give_order(const struct world *world, uint32_t node, const struct host_order *order,
+void world_give_order(const struct world *world, uint32_t node, const struct stored_order *order,
                       const struct order_terms *terms);
+/* As orders_has; false if the node is off. */
+bool world_has_order(const struct world *world, uint32_t node, uint64_t id);
 
 /* ---- world_migrations.c ---- */
 

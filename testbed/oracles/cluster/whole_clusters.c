@@ -48,9 +48,9 @@ struct state {
     bool has_broken_volume; /* or a full one */
     /* H4 */
     sim_time first_trouble_at;
-    uint32_t stopping;                      /* orders under way that may switch a node off */
-    bool is_ordered_off;                    /* there was one when a node last stopped */
-    const struct scenario_item *host_order; /* the latest, while it is under way */
+    uint32_t stopping;                        /* orders under way that may switch a node off */
+    bool is_ordered_off;                      /* there was one when a node last stopped */
+    const struct scenario_item *stored_order; /* the latest, while it is under way */
     char lack[LACK_BYTES];
     sim_time lacked_at;
     uint32_t lacked_node;
@@ -190,7 +190,7 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
                                             (order_terms_is(item, "fail-over replicate") &&
                                              oracle->scenario->vms[vm].replica.site_count > 0);
     } else if (order_terms_is(item, "drain return pause-node resume-node")) {
-        state->host_order = starts ? item : NULL;
+        state->stored_order = starts ? item : NULL;
     } else if (order_terms_is(item, "shut-down power patch") && (starts || state->stopping > 0)) {
         state->stopping = starts ? state->stopping + 1 : state->stopping - 1;
     }
@@ -244,7 +244,7 @@ static bool set_scene(const struct oracle_run *oracle, uint32_t index, struct sc
     }
     if (scene->down != SIM_NONE) {
         return is && calm->stopped == 1 && touches_count(oracle) == 1 + state->stopping &&
-               calm->orders == state->stopping + (state->host_order != NULL);
+               calm->orders == state->stopping + (state->stored_order != NULL);
     }
     for (uint32_t i = 0; i < oracle->scenario->vm_count && is; i++) {
         is = touches_last(oracle, i) != SIM_NEVER;
@@ -380,7 +380,7 @@ static bool waits(const struct oracle_run *oracle, sim_time now)
 static bool find_endless_order(const struct scene *scene, sim_time now, char out[LACK_BYTES])
 {
     const struct scenario *scenario = scene->oracle->scenario;
-    const struct scenario_item *order = ((const struct state *)scene->oracle->state)->host_order;
+    const struct scenario_item *order = ((const struct state *)scene->oracle->state)->stored_order;
     return order != NULL && scenario->node_count == scene->cluster->nodes.count &&
            find_outsider(scene) == SIM_NONE &&
            due_at(scene) + REMOVED_NS + calm_time_to_copy(scenario, SIM_NONE, INT64_MAX) < now &&

@@ -188,3 +188,20 @@ Test(commits, a_change_is_in_doubt_if_nobody_has_its_vm_again)
     scenario_run_verdicts(&run, rest, "p");
     scenario_run_close(&run);
 }
+
+Test(commits, an_import_that_was_given_up_leaves_the_disks_alone)
+{
+    static const char rest[] = "timeline:\n" EXPORTED "  - {at: 6s, snapshot: a}\n"
+                               "  - {at: 8s, power: {machine: a, do: power-off}}\n"
+                               "  - {at: 9s, fault: {machine: n1, freeze: true, for: 6min}}\n"
+                               "  - {at: 10s, import: {vm: a, from: copy}, as: it}\n"
+                               "end: {at: 7min}\n"
+                               "expect: [a.state == powered-down, a.snapshots.count == 1]\n";
+    struct scenario_run run;
+    const char *how = "";
+    scenario_run_open(&run, rest, worlds[0].text, rest);
+    (void)judge_action_end(run_judge(run.run), scenario_find(run.scenario, "it").index, &how);
+    cr_expect_str_eq(how, "failed: n1 hung, and the order was given up");
+    scenario_run_verdicts(&run, rest, "pp");
+    scenario_run_close(&run);
+}

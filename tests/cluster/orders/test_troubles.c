@@ -24,37 +24,51 @@ static const char in_cluster[] = HARDWARE "clusters: {c: {nodes: n*}}\n"
                                           "vms: {a: {cluster: c, node: n2, memory: 256KiB},\n"
                                           "      b: {cluster: c, node: n2, memory: 256KiB}}\n"
                                           "timeline:\n";
+static const char with_volume[] =
+    HARDWARE "sans: {s: {portals: [lan], disks: [1GiB], luns: {l: 64MiB}}}\n"
+             "clusters: {c: {nodes: [n1, n3, n2], volumes: {v: s/l}}}\n"
+             "timeline:\n";
 static const char alone[] = HARDWARE "vms: {a: {node: n2, memory: 256KiB},\n"
                                      "      b: {node: n2, memory: 256KiB}}\n"
                                      "timeline:\n";
 
-#define DRAINED "  - {at: 5s, drain: n2, as: out}\n"
+#define DRAINED  "  - {at: 5s, drain: n2, as: out}\n"
+#define HAS_FILE "  - {at: 3s, put-file: {volume: c/v, path: f, size: 8MiB}}\n"
+#define EVICTED  "  - {at: 1s, evict: n3}\n"
 
 static const struct order {
     const char *world, *before, *text;
-    const char *effect;  /* a condition that no trouble changes, or NULL */
-    bool is_all_or_none; /* a failure has no part of the effect */
+    const char *effect;     /* a condition that no trouble changes, or NULL */
+    bool is_all_or_none;    /* a failure has no part of the effect */
+    bool is_never_in_doubt; /* if the cluster keeps its quorum */
 } orders[] = {
-    {in_cluster, "", "power: {machine: a, do: power-off}", "a.state != running", true},
+    {in_cluster, "", "power: {machine: a, do: power-off}", "a.state != running", true, false},
     {in_cluster, "  - {at: 5s, power: {machine: a, do: power-off}}\n",
-     "power: {machine: a, do: power-on}", "a.state != powered-down", true},
-    {in_cluster, "", "drain: {node: n2, parallel: 1}", "n2.paused", false},
-    {in_cluster, DRAINED, "return: {drain: out, parallel: 1}", "not n2.paused", false},
+     "power: {machine: a, do: power-on}", "a.state != powered-down", true, false},
+    {in_cluster, "", "drain: {node: n2, parallel: 1}", "n2.paused", false, false},
+    {in_cluster, DRAINED, "return: {drain: out, parallel: 1}", "not n2.paused", false, false},
     {in_cluster, "", "patch: {cluster: c, nodes: [n2, n1], reboot: 50ms, wait: 30s, rejoin: 1min}",
-     "not n2.paused", false},
-    {in_cluster, "", "pause-node: n2", "n2.paused", true},
-    {in_cluster, DRAINED, "resume-node: n2", "not n2.paused", true},
-    {in_cluster, "", "shut-down: n2", "n2.state == powered-down", false},
-    {in_cluster, "", "shut-down: {machine: c, for: 5s}", NULL, false},
-    {in_cluster, "", "live-migrate: {vm: a, to: n3}", NULL, false},
-    {in_cluster, "", "move-vm: a", NULL, false},
-    {in_cluster, "", "restart: a", NULL, false},
-    {in_cluster, "", "evict: n3", NULL, false},
-    {alone, "", "drain: {node: n2, parallel: 1}", NULL, false},
-    {alone, DRAINED, "return: {drain: out, parallel: 1}", NULL, false},
-    {alone, "", "shut-down: {machine: n2, for: 5s}", NULL, false},
-    {alone, "", "live-migrate: {vm: a, to: n3}", NULL, false},
-    {alone, "", "restart: a", NULL, false},
+     "not n2.paused", false, false},
+    {in_cluster, "", "pause-node: n2", "n2.paused", true, false},
+    {in_cluster, DRAINED, "resume-node: n2", "not n2.paused", true, false},
+    {in_cluster, "", "shut-down: n2", "n2.state == powered-down", false, false},
+    {in_cluster, "", "shut-down: {machine: c, for: 5s}", NULL, false, false},
+    {in_cluster, "", "live-migrate: {vm: a, to: n3}", NULL, false, false},
+    {in_cluster, "", "move-vm: a", "a.node != n2", false, true},
+    {in_cluster, "", "fail-over: {vm: a, to: n3}", "a.node == n3", false, true},
+    {in_cluster, "", "fail-over: a", "a.node != n2", false, true},
+    {in_cluster, "", "restart: a", NULL, false, true},
+    {in_cluster, "", "evict: n3", "n3.membership == evicted", true, false},
+    {in_cluster, EVICTED, "join: n3", "n3.membership != evicted", false, false},
+    {with_volume, "", "put-file: {volume: c/v, path: f, size: 8MiB}", "c/v.free < 52MiB", true,
+     true},
+    {with_volume, HAS_FILE, "delete-file: {volume: c/v, path: f}", "c/v.free > 52MiB", true, true},
+    {with_volume, HAS_FILE, "rename-file: {volume: c/v, path: f, to: g}", NULL, false, true},
+    {alone, "", "drain: {node: n2, parallel: 1}", NULL, false, false},
+    {alone, DRAINED, "return: {drain: out, parallel: 1}", NULL, false, false},
+    {alone, "", "shut-down: {machine: n2, for: 5s}", NULL, false, false},
+    {alone, "", "live-migrate: {vm: a, to: n3}", NULL, false, false},
+    {alone, "", "restart: a", NULL, false, true},
 };
 
 static const struct trouble {
@@ -117,6 +131,9 @@ static void run_trial(const struct order *order, const struct trouble *trouble, 
     cr_expect_neq(judge_action_end(result->judge, scenario_find(run.scenario, "it").index, &how),
                   SIM_NEVER, "it never ends, %s a cluster:\n%s",
                   order->world == alone ? "without" : "in", rest);
+    if (order->is_never_in_doubt && strstr(trouble->text, "n*") == NULL) {
+        cr_expect(!starts_with(how, ORDER_IN_DOUBT), "%s:\n%s", how, rest);
+    }
     if (order->effect != NULL && !trouble->lasts && has_succeeded(how)) {
         scenario_run_verdicts(&run, rest, "p");
     } else if (order->is_all_or_none && !trouble->lasts && !starts_with(how, ORDER_IN_DOUBT)) {
@@ -155,6 +172,45 @@ Test(troubles, a_restart_says_that_it_did_not_see_the_boot)
     scenario_run_verdicts(&run, rest, "p");
     cr_expect(starts_with(how, "succeeded: the guest stopped, but"), "%s", how);
     scenario_run_close(&run);
+}
+
+/* Each ends as `how` begins, and its expectation holds. */
+static const struct {
+    const char *world, *rest, *how;
+} endings[] = {
+    {alone,
+     "  - {at: 9s, fault: {machine: n2, freeze: true, for: 6min}}\n"
+     "  - {at: 10s, restart: a, as: it}\n"
+     "end: {at: 7min}\nexpect: [{always: a.state == running}]\n",
+     "failed: n2 hung, and the order was given up"},
+    {in_cluster,
+     "  - {at: 10s, move-vm: a, as: it}\n"
+     "  - {at: 10030ms, fault: {link: n2/lan, down: true, for: 1min}}\n"
+     "end: {when: it.end, at-most: 7min}\nexpect: [a.state == running]\n",
+     "failed: the cluster lost n2, and gave the VM to"},
+    /* The database that a forced quorum starts from lacks the order. */
+    {in_cluster,
+     "  - {at: 9s, fault: {link: n3/lan, down: true}}\n"
+     "  - {at: 10s, drain: {node: n2, parallel: 1}, as: it}\n"
+     "  - {at: 10050ms, fault: {machine: [n1, n2], freeze: true}}\n"
+     "  - {at: 30s, force-quorum: n3}\n"
+     "end: {when: it.end, at-most: 10min}\nexpect: [it.outcome == failed]\n",
+     ORDER_IN_DOUBT ": a member has lost the order"},
+};
+
+Test(troubles, orders_of_lost_nodes_say_what_has_happened)
+{
+    for (size_t i = 0; i < COUNT(endings); i++) {
+        struct scenario_run run;
+        const char *how = "";
+        scenario_run_open(&run, endings[i].rest, endings[i].world, endings[i].rest);
+        cr_expect_neq(
+            judge_action_end(run_judge(run.run), scenario_find(run.scenario, "it").index, &how),
+            SIM_NEVER, "it never ends:\n%s", endings[i].rest);
+        cr_expect(starts_with(how, endings[i].how), "%s:\n%s", how, endings[i].rest);
+        scenario_run_verdicts(&run, endings[i].rest, "p");
+        scenario_run_close(&run);
+    }
 }
 
 Test(troubles, the_cluster_ends_a_drain_that_stands_still)

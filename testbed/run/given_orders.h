@@ -1,4 +1,4 @@
-/* testbed/run/host_orders.h - gives orders about hosts to cluster/orders, and reads their records.
+/* testbed/run/given_orders.h - gives orders to cluster/orders, and reads their records.
  *
  * The records end an order. Only where no node is left to write one does it end here:
  *
@@ -6,10 +6,11 @@
  *      one with quorum gets it, and it fails when none is left.
  *  H2. One in a node's store fails when that node loses power, and so does the drain of a member.
  *  H3. One whose node hangs, or whose cluster has no quorum, fails as lost_nodes.h says. So does
- *      the drain of a member that has no memory for it, and a return with no migration under way
- *      for a minute longer. */
-#ifndef ORRERY_TESTBED_RUN_HOST_ORDERS_H
-#define ORRERY_TESTBED_RUN_HOST_ORDERS_H
+ *      the drain of a member that has no memory for it.
+ *  H4. So does, a minute later, one with no migration under way that a member with quorum does not
+ *      have: that member lacks the memory, or a forced quorum has taken the order back. */
+#ifndef ORRERY_TESTBED_RUN_GIVEN_ORDERS_H
+#define ORRERY_TESTBED_RUN_GIVEN_ORDERS_H
 
 #include "cluster/orders/orders_records.h"
 #include "testbed/run/delivery.h"
@@ -26,15 +27,15 @@ struct move_news {
 
 /* The caller's storage, until the end of the run. Start with the first four fields. */
 struct given_order {
-    struct host_order order; /* without an id */
+    struct stored_order order; /* without an id */
     struct order_terms terms;
-    uint32_t node; /* that gets it, unless it is the cluster's */
+    uint32_t node; /* that gets it; of a cluster, the member that is asked first */
     /* Optional. It is called in an event, also after the item has ended. */
     void (*hears)(struct timeline_item *item, const struct move_news *news);
 
     struct timeline_item *item; /* NULL until it is given */
     bool is_taken, has_ended;
-    /* NULL, or the result: "failed: " or ORDER_IN_DOUBT ": ", and why. */
+    /* NULL, or the result: "failed: ", "refused: " or ORDER_IN_DOUBT ": ", and why. */
     const char *failure;
     /* The rest is private. */
     struct given_order *next;
@@ -45,11 +46,16 @@ struct given_order {
     uint32_t dropped_by;  /* a bit for each member that has dropped it, and said nothing since */
 };
 
-struct host_orders *host_orders_new(struct timeline *timeline);
-void host_orders_close(struct host_orders *orders);
+struct given_orders *given_orders_new(struct timeline *timeline);
+void given_orders_close(struct given_orders *orders);
 
-/* From now on the item's `go_on` and `wake` have to call host_order_is_over, which uses its event. */
-void host_order_give(struct timeline_item *item, struct given_order *given);
-bool host_order_is_over(struct given_order *given);
+/* From now on the item's `go_on` and `wake` have to call given_order_is_over, which uses its event. */
+void given_order_start(struct timeline_item *item, struct given_order *given);
+bool given_order_is_over(struct given_order *given);
+
+/* For an item that is one order of a cluster, and ends with it. It is refused if `node` is SIM_NONE or
+ * no member runs. The second is the item's `go_on` and `wake`. */
+void given_order_start_item(struct timeline_item *item, uint32_t node, struct stored_order order);
+void given_order_follow_item(struct timeline_item *item);
 
 #endif

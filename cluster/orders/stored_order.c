@@ -1,5 +1,5 @@
-/* cluster/orders/host_order.c - an order as bytes. The first is the format. */
-#include "cluster/orders/host_order.h"
+/* cluster/orders/stored_order.c - an order as bytes. The first is the format. */
+#include "cluster/orders/stored_order.h"
 
 #define FORMAT 2U
 
@@ -45,7 +45,6 @@ static void decode_patch(struct decoder *in, struct patch_state *out)
 
 static void encode_change(const struct stored_change *change, struct encoder *out)
 {
-    encode_u16(out, change->vm);
     encode_u8(out, (uint8_t)change->subject);
     encode_u8(out, (uint8_t)change->rest);
     encode_u32(out, change->digest);
@@ -53,13 +52,37 @@ static void encode_change(const struct stored_change *change, struct encoder *ou
 
 static void decode_change(struct decoder *in, struct stored_change *out)
 {
-    out->vm = decode_u16(in);
     out->subject = (enum commit_subject)decode_below(in, COMMIT_SUBJECTS);
     out->rest = (enum commit_rest)decode_below(in, COMMIT_RESTS);
     out->digest = decode_u32(in);
 }
 
-void host_order_encode(const struct host_order *order, struct encoder *out)
+static void encode_file(const struct file_order *file, struct encoder *out)
+{
+    encode_u8(out, (uint8_t)file->verb);
+    encode_u8(out, file->volume);
+    encode_u8(out, file->has_begun);
+    encode_u64(out, file->bytes);
+    encode_string(out, file->path);
+    encode_string(out, file->to);
+}
+
+static void decode_file(struct decoder *in, struct file_order *out)
+{
+    out->verb = (enum file_verb)decode_below(in, FILE_VERBS);
+    out->volume = decode_u8(in);
+    out->has_begun = decode_below(in, 2) != 0;
+    out->bytes = decode_u64(in);
+    decode_string(in, out->path, sizeof out->path);
+    decode_string(in, out->to, sizeof out->to);
+}
+
+static bool hands_over(const struct stored_order *order)
+{
+    return order->kind == ORDER_FAIL_OVER || order->kind == ORDER_MOVE_VM;
+}
+
+void stored_order_encode(const struct stored_order *order, struct encoder *out)
 {
     encode_u8(out, FORMAT);
     encode_u64(out, order->id);
@@ -77,14 +100,21 @@ void host_order_encode(const struct host_order *order, struct encoder *out)
         encode_u64(out, order->incarnations[i]);
     }
     encode_u64(out, (uint64_t)order->limit_ns);
-    if (order->kind == HOST_PATCH) {
+    if (order->kind == ORDER_PATCH) {
         encode_patch(&order->patch, out);
-    } else if (order->kind == HOST_VM_CHANGE) {
+    } else if (order->kind == ORDER_VM_CHANGE) {
+        encode_u16(out, order->vm);
         encode_change(&order->change, out);
+    } else if (hands_over(order)) {
+        encode_u16(out, order->vm);
+        encode_u16(out, order->hand_over.to);
+        encode_u64(out, order->hand_over.epoch);
+    } else if (order->kind == ORDER_FILE) {
+        encode_file(&order->file, out);
     }
     encode_u32(out, order->move_count);
     for (uint32_t i = 0; i < order->move_count; i++) {
-        const struct host_move *move = &order->moves[i];
+        const struct order_move *move = &order->moves[i];
         encode_u16(out, move->vm);
         encode_u16(out, move->source);
         encode_u16(out, move->target);
@@ -93,11 +123,11 @@ void host_order_encode(const struct host_order *order, struct encoder *out)
     }
 }
 
-bool host_order_decode(struct decoder *in, struct host_order *out)
+bool stored_order_decode(struct decoder *in, struct stored_order *out)
 {
     uint8_t format = decode_u8(in);
-    *out = (struct host_order){.id = decode_u64(in)};
-    out->kind = (enum host_order_kind)decode_below(in, HOST_ORDER_KINDS);
+    *out = (struct stored_order){.id = decode_u64(in)};
+    out->kind = (enum stored_order_kind)decode_below(in, ORDER_KINDS);
     out->host = decode_u16(in);
     out->in_cluster = decode_below(in, 2) != 0;
     out->leaves_cluster = decode_below(in, 2) != 0;
@@ -111,26 +141,33 @@ bool host_order_decode(struct decoder *in, struct host_order *out)
         out->incarnations[i] = decode_u64(in);
     }
     out->limit_ns = (rt_time)decode_u64(in);
-    if (out->kind == HOST_PATCH) {
+    if (out->kind == ORDER_PATCH) {
         decode_patch(in, &out->patch);
-    } else if (out->kind == HOST_VM_CHANGE) {
+    } else if (out->kind == ORDER_VM_CHANGE) {
+        out->vm = decode_u16(in);
         decode_change(in, &out->change);
+    } else if (hands_over(out)) {
+        out->vm = decode_u16(in);
+        out->hand_over.to = decode_u16(in);
+        out->hand_over.epoch = decode_u64(in);
+    } else if (out->kind == ORDER_FILE) {
+        decode_file(in, &out->file);
     }
     out->move_count = decode_u32(in);
     return format == FORMAT && !in->failed &&
-           in->length - in->at == (uint64_t)out->move_count * HOST_MOVE_BYTES;
+           in->length - in->at == (uint64_t)out->move_count * ORDER_MOVE_BYTES;
 }
 
-bool host_order_decode_moves(struct decoder *in, uint32_t hosts, uint32_t vms,
-                             struct host_order *order)
+bool stored_order_decode_moves(struct decoder *in, uint32_t hosts, uint32_t vms,
+                               struct stored_order *order)
 {
-    bool is_valid =
-        order->host < hosts && (order->kind != HOST_VM_CHANGE || order->change.vm < vms);
+    bool is_valid = order->host < hosts &&
+                    (order->vm < vms || (order->kind != ORDER_VM_CHANGE && !hands_over(order)));
     for (uint32_t i = 0; i < order->patch.count; i++) {
         is_valid = is_valid && order->patch.hosts[i] < hosts;
     }
     for (uint32_t i = 0; i < order->move_count && is_valid; i++) {
-        struct host_move *move = &order->moves[i];
+        struct order_move *move = &order->moves[i];
         move->vm = decode_u16(in);
         move->source = decode_u16(in);
         move->target = decode_u16(in);

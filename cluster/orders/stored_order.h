@@ -1,27 +1,33 @@
-/* cluster/orders/host_order.h - an administrator's order to a host or a cluster, and its stored form.
+/* cluster/orders/stored_order.h - an order as a host or a cluster keeps it, and its bytes.
  *
  * Hosts and VMs are given by their numbers in orders_settings. */
-#ifndef ORRERY_CLUSTER_ORDERS_HOST_ORDER_H
-#define ORRERY_CLUSTER_ORDERS_HOST_ORDER_H
+#ifndef ORRERY_CLUSTER_ORDERS_STORED_ORDER_H
+#define ORRERY_CLUSTER_ORDERS_STORED_ORDER_H
 
 #include "cluster/base/codec.h"
 #include "cluster/base/commit_point.h"
 #include "cluster/groups/groups_settings.h"
+#include "cluster/volumes/csv.h"
 
-#define HOST_NONE            UINT16_MAX
-#define HOST_MOVE_BYTES      8U
-#define HOST_ORDER_MOVES_MAX 3000U /* in a cluster: they have to fit into one transaction */
+#define HOST_NONE        UINT16_MAX
+#define ORDER_MOVE_BYTES 8U
+#define ORDER_MOVES_MAX  3000U /* in a cluster: they have to fit into one transaction */
 
 /* The numbers of both are stored. */
-enum host_order_kind {
-    HOST_DRAIN,  /* pauses the host, and moves VMs away */
-    HOST_RETURN, /* resumes it, and moves VMs to it */
-    HOST_PAUSE,
-    HOST_RESUME,
-    HOST_SHUT_DOWN, /* prepares it for the loss of its power */
-    HOST_PATCH,     /* drains, reboots and refills each host in turn */
-    HOST_VM_CHANGE, /* of the disks or snapshots of a VM, from its commit point on */
-    HOST_ORDER_KINDS
+enum stored_order_kind {
+    ORDER_DRAIN,  /* pauses the host, and moves VMs away */
+    ORDER_RETURN, /* resumes it, and moves VMs to it */
+    ORDER_PAUSE,
+    ORDER_RESUME,
+    ORDER_SHUT_DOWN, /* prepares it for the loss of its power */
+    ORDER_PATCH,     /* drains, reboots and refills each host in turn */
+    ORDER_VM_CHANGE, /* of the disks or snapshots of a VM, from its commit point on */
+    ORDER_FAIL_OVER, /* a VM shuts down, and boots on another member */
+    ORDER_MOVE_VM,   /* it migrates to the best member */
+    ORDER_EVICT,
+    ORDER_JOIN,
+    ORDER_FILE, /* of a shared volume */
+    ORDER_KINDS
 };
 
 /*     waiting ──► under way ──► over, cancelled, lost
@@ -37,7 +43,7 @@ enum move_state {
     MOVE_STATES
 };
 
-struct host_move {
+struct order_move {
     uint16_t vm;
     uint16_t source, target; /* a cluster fills them in when it takes the order */
     uint8_t state;           /* enum move_state */
@@ -72,21 +78,39 @@ struct patch_state {
 };
 
 struct stored_change {
-    uint16_t vm;
     enum commit_subject subject;
     enum commit_rest rest;
     uint32_t digest; /* of the subject if the order has taken effect */
 };
 
-struct host_order {
+struct hand_over {
+    uint16_t to;    /* of a failover; HOST_NONE: the best member */
+    uint64_t epoch; /* of the VM when the order was taken */
+};
+
+/* The numbers are stored. */
+enum file_verb { FILE_PUT, FILE_DELETE, FILE_RENAME, FILE_EXTEND_VOLUME, FILE_VERBS };
+
+struct file_order {
+    enum file_verb verb;
+    uint8_t volume; /* its number in the cluster */
+    bool has_begun; /* the coordinator may have got the request */
+    uint64_t bytes;
+    char path[CSV_PATH_BYTES], to[CSV_PATH_BYTES];
+};
+
+struct stored_order {
     uint64_t id; /* a later order has a higher one */
-    enum host_order_kind kind;
+    enum stored_order_kind kind;
     uint16_t host;
+    uint16_t vm;      /* of an order about one */
     bool in_cluster;  /* it is kept in the database; else in the store of the node that gets it */
     rt_time limit_ns; /* its deadline: so long it may stand still (orders.h O9) */
 
     struct patch_state patch;    /* of a patch, whose `first_request` is its own number */
     struct stored_change change; /* of a change, likewise */
+    struct hand_over hand_over;  /* of a failover or a move */
+    struct file_order file;
 
     /* ---- of a shutdown ---- */
     bool leaves_cluster;
@@ -98,18 +122,18 @@ struct host_order {
     uint32_t excluded;      /* a bit for each member that is no target */
     bool moves_the_rest;    /* a drained member then migrates what it still has, as it sees fit */
     uint32_t move_count;
-    struct host_move *moves; /* in the order in which they should begin */
+    struct order_move *moves; /* in the order in which they should begin */
 
     /* ---- filled in by the member that commits it ---- */
     uint32_t finisher;                  /* the member that ends it */
     uint64_t incarnations[MEMBERS_MAX]; /* of the members then; 0: it was not IN */
 };
 
-void host_order_encode(const struct host_order *order, struct encoder *out);
+void stored_order_encode(const struct stored_order *order, struct encoder *out);
 /* Reads all but the moves, of which it sets the count. False if it is no order. */
-bool host_order_decode(struct decoder *in, struct host_order *out);
-/* Then reads those into `order->moves`. False unless they name only such hosts and VMs. */
-bool host_order_decode_moves(struct decoder *in, uint32_t hosts, uint32_t vms,
-                             struct host_order *order);
+bool stored_order_decode(struct decoder *in, struct stored_order *out);
+/* Then reads those into `order->moves`. False unless the order names only such hosts and VMs. */
+bool stored_order_decode_moves(struct decoder *in, uint32_t hosts, uint32_t vms,
+                               struct stored_order *order);
 
 #endif

@@ -1,5 +1,5 @@
-/* testbed/run/host_orders.c - the orders that were given, and what has been heard of them. */
-#include "testbed/run/host_orders.h"
+/* testbed/run/given_orders.c - the orders that were given, and what has been heard of them. */
+#include "testbed/run/given_orders.h"
 
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
@@ -14,7 +14,7 @@ struct heard {
     struct move_news news;
 };
 
-struct host_orders {
+struct given_orders {
     struct timeline *timeline;
     struct given_order *given; /* the latest first */
     struct heard *first, **last;
@@ -71,12 +71,14 @@ static bool hand_on(struct given_order *given)
 /* A member may drop an old copy of an order that another has been given since. */
 static void hear(const struct heard *heard)
 {
+    static const char *const outcomes[] = {[RESULT_FAILED] = "failed",
+                                           [RESULT_REFUSED] = "refused",
+                                           [RESULT_IN_DOUBT] = ORDER_IN_DOUBT};
     struct given_order *given = heard->given;
     const struct move_news *news = &heard->news;
-    bool is_flagged = news->vm != 0; /* the second field */
     if (news->kind == ORDERS_DROPPED) {
         given->dropped_by |= bit_of(given, news->node);
-        given->may_be_proposed |= is_flagged;
+        given->may_be_proposed |= news->vm != 0; /* the second field */
         if (!given->is_taken && !given->has_ended && news->node == given->delivery.node &&
             !hand_on(given)) {
             end(given, given->may_be_proposed ? ORDER_IN_DOUBT : "failed", news->text);
@@ -86,7 +88,7 @@ static void hear(const struct heard *heard)
     given->dropped_by &= ~bit_of(given, news->node);
     given->is_taken = true;
     if (news->kind == ORDERS_ENDS) {
-        end(given, "failed", is_flagged ? news->text : NULL);
+        end(given, outcomes[news->vm], news->vm != RESULT_SUCCEEDED ? news->text : NULL);
     } else if (news->kind != ORDERS_TAKEN && given->hears != NULL) {
         given->hears(given->item, news);
     }
@@ -94,7 +96,7 @@ static void hear(const struct heard *heard)
 
 static void hear_all(void *context)
 {
-    struct host_orders *orders = context;
+    struct given_orders *orders = context;
     struct timeline *timeline = orders->timeline;
     for (; orders->first != NULL; orders->first = orders->first->next) {
         (void)sim_because(timeline->world->sim, orders->first->record);
@@ -116,7 +118,7 @@ static uint32_t node_of(const struct world *world, uint32_t origin)
 
 static void take_record(void *context, const struct record *record)
 {
-    struct host_orders *orders = context;
+    struct given_orders *orders = context;
     enum orders_record kind = (enum orders_record)(record->kind - orders->first_kind);
     struct world *world = orders->timeline->world;
     struct given_order *given = orders->given;
@@ -146,11 +148,11 @@ static void take_record(void *context, const struct record *record)
     }
 }
 
-struct host_orders *host_orders_new(struct timeline *timeline)
+struct given_orders *given_orders_new(struct timeline *timeline)
 {
     struct world *world = timeline->world;
-    struct host_orders *orders = arena_alloc(&world->arena, sizeof *orders);
-    *orders = (struct host_orders){
+    struct given_orders *orders = arena_alloc(&world->arena, sizeof *orders);
+    *orders = (struct given_orders){
         .timeline = timeline,
         .last = &orders->first,
         .first_kind = recorder_kind_find(world->recorder, orders_record_kinds[0].name),
@@ -161,7 +163,7 @@ struct host_orders *host_orders_new(struct timeline *timeline)
     return orders;
 }
 
-void host_orders_close(struct host_orders *orders)
+void given_orders_close(struct given_orders *orders)
 {
     orders->given = NULL;
     sim_event_free(orders->timeline->world->sim, orders->event);
@@ -173,19 +175,18 @@ void host_orders_close(struct host_orders *orders)
 static uint32_t first_node(struct given_order *given)
 {
     const struct world *world = given->item->timeline->world;
-    uint32_t host = given->order.host;
     if (!given->order.in_cluster) {
         return machine_is_on(world->nodes[given->node].machine) ? given->node : SIM_NONE;
     }
-    if (given->order.kind == HOST_RETURN && world_groups_answers(world, host)) {
-        return host;
+    if (given->order.kind == ORDER_RETURN && world_groups_answers(world, given->node)) {
+        return given->node;
     }
-    return world_groups_contact(world, host);
+    return world_groups_contact(world, given->node);
 }
 
-void host_order_give(struct timeline_item *item, struct given_order *given)
+void given_order_start(struct timeline_item *item, struct given_order *given)
 {
-    struct host_orders *orders = item->timeline->host_orders;
+    struct given_orders *orders = item->timeline->given_orders;
     struct world *world = item->timeline->world;
     const struct machine *host = world->nodes[given->order.host].machine;
     given->item = item;
@@ -200,7 +201,7 @@ void host_order_give(struct timeline_item *item, struct given_order *given)
     uint32_t node = first_node(given);
     if (node != SIM_NONE) {
         hand_to(given, node);
-    } else if (given->order.kind == HOST_DRAIN && given->order.in_cluster) {
+    } else if (given->order.kind == ORDER_DRAIN && given->order.in_cluster) {
         end(given, "failed", "no node can take the order");
     }
 }
@@ -246,7 +247,7 @@ static void follow_node(struct given_order *given)
 static void follow_delivery(struct given_order *given)
 {
     const struct world *world = given->item->timeline->world;
-    uint32_t node = delivery_next(&given->delivery, world, given->order.host);
+    uint32_t node = delivery_next(&given->delivery, world, given->node);
     if (node != SIM_NONE) {
         given->may_be_proposed |= given->delivery.is_in_doubt;
         hand_to(given, node);
@@ -256,19 +257,25 @@ static void follow_delivery(struct given_order *given)
     given->has_ended = given->failure != NULL;
 }
 
-/* The cluster gives up on a source that stands still, unless its leader has no memory for the order.
- * A drained member may be busy with migrations that are not in the order. */
-static bool stands_still(const struct given_order *given)
+/* H4. Otherwise the cluster ends an order that stands still. */
+static bool is_unattended(const struct given_order *given)
 {
     const struct timeline *timeline = given->item->timeline;
-    const struct host_order *order = &given->order;
-    for (uint32_t i = 0; i < order->move_count && order->kind != HOST_PATCH; i++) {
+    const struct stored_order *order = &given->order;
+    for (uint32_t i = 0; i < order->move_count && order->kind != ORDER_PATCH; i++) {
         uint32_t item = order->first_request + order->moves[i].vm - 1;
         if (timeline->items[item].fired && !judge_migration(timeline->judge, item)->ended) {
             return false;
         }
     }
-    return order->kind == HOST_RETURN || (order->kind == HOST_DRAIN && !order->moves_the_rest);
+    for (uint32_t i = 0; i < cluster_of(given)->nodes.count; i++) {
+        uint32_t node = cluster_of(given)->nodes.items[i].index;
+        if (world_has_quorum(timeline->world, node) &&
+            !world_has_order(timeline->world, node, order->id)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void follow_cluster(struct given_order *given)
@@ -277,22 +284,21 @@ static void follow_cluster(struct given_order *given)
     const struct machine *host = world->nodes[given->order.host].machine;
     uint32_t contact = world_groups_contact(world, given->order.host);
     bool lacks_quorum = contact == SIM_NONE || !world_has_quorum(world, contact);
-    bool lacks_memory = given->order.kind == HOST_DRAIN &&
+    bool lacks_memory = given->order.kind == ORDER_DRAIN &&
                         (given->dropped_by & bit_of(given, given->order.host)) != 0;
-    if (given->order.kind == HOST_DRAIN && given->host_incarnation != 0 &&
+    if (given->order.kind == ORDER_DRAIN && given->host_incarnation != 0 &&
         (!machine_is_on(host) || machine_incarnation(host) != given->host_incarnation)) {
         end_by(given, given->order.host, "failed", "lost power");
-    } else if (count_silence(given, lacks_quorum || lacks_memory || stands_still(given)) >=
+    } else if (count_silence(given, lacks_quorum || lacks_memory || is_unattended(given)) >=
                ORDER_PATIENCE_NS + (lacks_quorum || lacks_memory ? 0 : ORDER_SILENCE_NS)) {
         end(given, ORDER_IN_DOUBT,
-            lacks_quorum ? "the cluster lost its quorum, and may still carry the order out"
-            : lacks_memory
-                ? "the node has no memory for the order, and may still carry it out"
-                : "its migrations stood still, and the cluster may still carry the order out");
+            lacks_quorum   ? "the cluster lost its quorum, and may still carry the order out"
+            : lacks_memory ? "the node has no memory for the order, and may still carry it out"
+                           : "a member has lost the order, or has no memory for it");
     }
 }
 
-bool host_order_is_over(struct given_order *given)
+bool given_order_is_over(struct given_order *given)
 {
     struct sim *sim = given->item->timeline->world->sim;
     bool is_on_its_way = given->order.in_cluster && !given->is_taken;
@@ -306,4 +312,29 @@ bool host_order_is_over(struct given_order *given)
                       sim_now(sim) + (is_on_its_way ? DELIVERY_LOOK_NS : SIM_S));
     }
     return given->has_ended;
+}
+
+/* ---- items that are one order ---- */
+
+void given_order_start_item(struct timeline_item *item, uint32_t node, struct stored_order order)
+{
+    struct world *world = item->timeline->world;
+    if (node == SIM_NONE || world_groups_contact(world, node) == SIM_NONE) {
+        timeline_say_end(item, "refused: no node can take the order");
+        return;
+    }
+    struct given_order *given = item->state = arena_alloc(&world->arena, sizeof *given);
+    order.in_cluster = true;
+    *given = (struct given_order){
+        .order = order, .terms = {.patience_ns = ORDER_SILENCE_NS}, .node = node};
+    given_order_start(item, given);
+    given_order_follow_item(item);
+}
+
+void given_order_follow_item(struct timeline_item *item)
+{
+    struct given_order *given = item->state;
+    if (given != NULL && !item->ended && given_order_is_over(given)) {
+        timeline_say_end(item, given->failure != NULL ? given->failure : "succeeded");
+    }
 }

@@ -1,0 +1,45 @@
+/* testbed/actions/cluster_order.c - what several orders of a cluster have in common. */
+#include "testbed/actions/cluster_order.h"
+
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/world/service_groups.h"
+#include "testbed/world/world_replicas.h"
+
+#define START_NS (600 * SIM_S) /* beyond the VM's boot time */
+
+sim_time cluster_order_limit(const struct scenario_cluster *cluster)
+{
+    return ORDER_SILENCE_NS +
+           (3 * ((cluster->heartbeat.interval_ns * cluster->heartbeat.lease_threshold) +
+                 cluster->node_isolation_ns));
+}
+
+void cluster_order_hand_over(struct timeline_item *item, enum stored_order_kind kind, uint32_t vm,
+                             uint32_t to)
+{
+    struct world *world = item->timeline->world;
+    const struct scenario_vm *there = world_vm_at_primary(world, vm);
+    struct group_info info;
+    if (there->cluster == SIM_NONE ||
+        (to != SIM_NONE && world->scenario->nodes[to].cluster != there->cluster)) {
+        timeline_say_end(item, kind == ORDER_MOVE_VM
+                                   ? "refused: the VM is in no cluster now"
+                                   : "refused: the VM is in no cluster with that node now");
+        return;
+    }
+    uint32_t owner = world_group_owner(world, world_groups_contact(world, there->node), vm, &info);
+    if (owner != SIM_NONE && !machine_is_on(world->nodes[owner].machine)) {
+        timeline_say_end(
+            item, arena_print(&world->arena, "refused: %s is off", world->nodes[owner].name));
+        return;
+    }
+    given_order_start_item(
+        item, owner,
+        (struct stored_order){.kind = kind,
+                              .host = (uint16_t)owner,
+                              .vm = (uint16_t)vm,
+                              .limit_ns = START_NS + world->vm_specs[vm].boot_ns,
+                              .hand_over = {.to = to != SIM_NONE ? (uint16_t)to : HOST_NONE}});
+}

@@ -1,0 +1,23 @@
+/* testbed/actions/cluster_order.h - an action that is one order in a cluster's database.
+ *
+ * Put CLUSTER_ORDER_ACTION into the row, with `subject` and a `start` that calls given_order_start_item or ends
+ * the item. It has the properties and the sentence of order.h, but calls none of its functions. */
+#ifndef ORRERY_TESTBED_ACTIONS_CLUSTER_ORDER_H
+#define ORRERY_TESTBED_ACTIONS_CLUSTER_ORDER_H
+
+#include "testbed/actions/order.h"
+#include "testbed/run/given_orders.h"
+
+#define CLUSTER_ORDER_ACTION                                                                       \
+    .common_properties = &order_properties, .wake = given_order_follow_item,                       \
+    .go_on = given_order_follow_item, .tell = order_tell
+
+struct scenario_cluster;
+
+/* The deadline of an order that may have to wait until members are fenced. */
+sim_time cluster_order_limit(const struct scenario_cluster *cluster);
+/* Starts a failover or a move. `to` is a node, or SIM_NONE for the best one. */
+void cluster_order_hand_over(struct timeline_item *item, enum stored_order_kind kind, uint32_t vm,
+                             uint32_t to);
+
+#endif
