@@ -28,8 +28,10 @@
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/run/event_tally.h"
 #include "testbed/run/rerun.h"
 #include "testbed/run/run_input.h"
+#include "testbed/world/world.h"
 #include "words/diagnostics.h"
 #include "words/quantity.h"
 #include "words/terminal.h"
@@ -47,7 +49,7 @@ struct run_arguments {
     const char *until_text; /* of the command line, or NULL */
     struct run_options run;
     struct run_real real;
-    bool quiet;
+    bool quiet, events;
     char point[40]; /* "sweep.point=N", as a value to set, or "" */
     char *command;  /* that repeats the run */
 };
@@ -75,6 +77,7 @@ enum {
     OPTION_FRAME_BY_FRAME,
     OPTION_VOLUME,
     OPTION_EXPORT,
+    OPTION_EVENTS,
 };
 
 static const struct argp_option options[] = {
@@ -103,6 +106,8 @@ static const struct argp_option options[] = {
      "simulate each frame of bulk TCP, and each step of a quiet guest, in an event of its own: "
      "slower, with the same results",
      0},
+    {"events", OPTION_EVENTS, NULL, 0,
+     "count the events by their cause, on standard error, to show what makes the run slow", 0},
     {"formula", OPTION_FORMULA, NULL, 0,
      "compare the rounds of each migration with the formula V(D/R)^i", 0},
     {NULL, 0, NULL, 0, "Recordings, for orrery diff and for running again:", 3},
@@ -260,6 +265,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case OPTION_FRAME_BY_FRAME:
         a->run.frame_by_frame = true;
+        return 0;
+    case OPTION_EVENTS:
+        a->events = true;
         return 0;
     case OPTION_FORMULA:
         a->run.formula = true;
@@ -493,6 +501,7 @@ static int run_scenario(struct run_arguments *a, struct recording *recording)
         run_real_close(&a->real);
         return COMMAND_WRONG_INPUT;
     }
+    struct event_tally *tally = a->events ? event_tally_new(run_world(run)->sim) : NULL;
     interrupted_run = run;
     if (signal_seen != 0) {
         run_interrupt(run);
@@ -515,8 +524,12 @@ static int run_scenario(struct run_arguments *a, struct recording *recording)
     }
     const struct run_result *result = run_result_of(run);
     good = say(a, result) && good;
+    if (tally != NULL) {
+        event_tally_print(tally, result->events, stderr);
+    }
     int status = status_of(run_real_status(&a->real, result), good);
     run_free(run);
+    event_tally_free(tally);
     run_real_close(&a->real);
     return state == RUN_INTERRUPTED ? 128 + signal_seen : status;
 }
@@ -529,6 +542,7 @@ static bool outputs_fit_sweep(const struct run_arguments *a)
                         : a->run.pcap.directory != NULL ? "--pcap"
                         : a->volume_count > 0           ? "--volume"
                         : a->export_count > 0           ? "--export"
+                        : a->events                     ? "--events"
                                                         : NULL;
     if (wrong != NULL) {
         terminal_complain(
@@ -693,9 +707,9 @@ static bool outputs_fit_cells(struct run_arguments *a, const struct scenario_cel
                           scenario_cell_text(cells, first));
         good = false;
     }
-    if (good && (a->run.formula || a->real.arguments.driver != NULL)) {
+    if (good && (a->run.formula || a->events || a->real.arguments.driver != NULL)) {
         terminal_complain("%s needs a single run; choose a cell, as in --cell %s",
-                          a->real.arguments.driver != NULL ? "--real" : "--formula",
+                          a->real.arguments.driver != NULL ? "--real" : a->events ? "--events" : "--formula",
                           scenario_cell_text(cells, first));
         good = false;
     }

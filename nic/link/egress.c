@@ -6,6 +6,7 @@
 #include "nic/net_records.h"
 #include "nic/trains.h"
 #include "sim/chance.h"
+#include "sim/kernel/tally.h"
 
 #include <stdlib.h>
 
@@ -385,6 +386,7 @@ static struct egress_queue *pick(struct egress *egress, sim_time now, sim_time *
 
 static void dispatch(void *context)
 {
+    sim_event_is("frames that queue for their share of a link");
     struct egress *egress = context;
     const struct fair_queue *root = &egress->groups[QOS_NO_GROUP];
     sim_time now = sim_now(egress->net->sim);

@@ -4,6 +4,7 @@
 #include "nic/link/link_private.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
+#include "sim/kernel/tally.h"
 #include "sim/planted.h"
 
 #include <stdlib.h>
@@ -405,6 +406,7 @@ static __attribute__((noinline)) void link_suffer(struct link *link, struct fram
 
 static void link_arrival(void *context)
 {
+    sim_event_is("frames that arrive");
     struct link *link = context;
     struct frame *frame = link->first;
     SIM_ASSERT(frame != NULL);

@@ -1,6 +1,7 @@
 #include "nic/tcp/tcp_private.h"
 
 #include "nic/net_records.h"
+#include "sim/kernel/tally.h"
 
 #define KEEP_ALIVE_PROBES 9u
 #define RTO_AFTER_SYN_NS  (3 * SIM_S)
@@ -208,6 +209,7 @@ static void deadline_expired(struct tcp_connection *c, enum tcp_deadline deadlin
 
 void tcp_timer_expired(void *context)
 {
+    sim_event_is("timers of TCP");
     struct tcp_connection *c = context;
     struct tcp_layer *layer = c->layer;
     tcp_clock(layer);

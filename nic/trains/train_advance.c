@@ -5,6 +5,7 @@
  * Where that is not far enough, the ports of the group take turns, as in a conservative parallel
  * simulation. */
 #include "nic/trains/trains_private.h"
+#include "sim/kernel/tally.h"
 
 /* A turn of the scheduler is at most a sixteenth of a MiB. */
 #define HALF_TURNS_PER_MIB 32u
@@ -351,6 +352,7 @@ void trains_touch_layer(const struct tcp_layer *layer)
 /* It has the origin of the port's incoming link, so it runs exactly where an arrival would. */
 void train_port_on_event(void *context)
 {
+    sim_event_is("trains of frames");
     struct train_port *port = context;
     sim_time now = port->trains->clock->now;
     port->trains->clock->events_run--;

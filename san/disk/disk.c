@@ -2,6 +2,7 @@
 
 #include "san/disk/disk_records.h"
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 #include "sim/planted.h"
 
 #include <stdio.h>
@@ -427,6 +428,7 @@ static void finish(struct disk_job *job)
 
 static void on_job(void *context)
 {
+    sim_event_is("drives");
     struct disk_job *job = context;
     struct disk *disk = job->disk;
     if (disk_has_fault(disk, DISK_STALL)) {

@@ -1,6 +1,7 @@
 #include "san/disk/disk_private.h"
 
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 
 #include <stdlib.h>
 
@@ -112,6 +113,7 @@ static void start_run(struct disk *disk, struct disk_writer *writer, uint64_t nu
 
 static void on_written(void *context)
 {
+    sim_event_is("drives");
     struct disk_writer *writer = context;
     struct disk *disk = writer->disk;
     if (disk_has_fault(disk, DISK_STALL)) {

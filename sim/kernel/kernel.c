@@ -17,6 +17,7 @@
 #include "sim/kernel/large_pages.h"
 #include "sim/kernel/origin_table.h"
 #include "sim/kernel/radix_queue.h"
+#include "sim/kernel/tally.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -84,7 +85,11 @@ struct sim {
     uint64_t seed;
     struct origin_table origins;
     struct sim_follower follower;
+    void (*tally)(void *context, struct sim_purpose purpose);
+    void *tally_context;
 };
+
+struct sim_purpose sim_purpose;
 
 /* ---- life ---------------------------------------------------------------------------------------------------------- */
 
@@ -593,6 +598,10 @@ static SIM_INLINE void sim_event_fire(struct sim *sim, uint32_t event)
         sim_record_put(sim, event);
     }
     callback(context);
+    if (SIM_UNLIKELY(sim->tally != NULL)) {
+        sim->tally(sim->tally_context, sim_purpose);
+        sim_purpose = (struct sim_purpose){0};
+    }
     sim_after_event(sim);
 }
 
@@ -787,6 +796,14 @@ void sim_interrupt(struct sim *sim)
 }
 
 /* ---- looking ------------------------------------------------------------------------------------------------------- */
+
+void sim_set_tally(struct sim *sim, void (*count)(void *context, struct sim_purpose purpose),
+                   void *context)
+{
+    sim->tally = count;
+    sim->tally_context = context;
+    sim_purpose = (struct sim_purpose){0};
+}
 
 uint64_t sim_seed(const struct sim *sim)
 {

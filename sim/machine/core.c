@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 
 #define CORE_DEMAND_MAX (SIM_NEVER / 4)
 
@@ -134,6 +135,7 @@ static void core_give_next(struct core_set *cores)
 
 static void core_user_on_event(void *context)
 {
+    sim_event_is("turns on cores");
     struct core_user *user = context;
     struct core_set *cores = user->cores;
     SIM_ASSERT(user->state == CORE_USER_ON_CORE);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 #include "sim/machine/fiber.h"
 
 /* A cancelled task whose waits all return at once must come to its end; one that does not is a livelock inside an event. */
@@ -275,6 +276,7 @@ static void task_run(struct task *task)
     SIM_ASSERT(machine_runs(task->host->machine));
     task_move(task, TASK_RUNNING);
     task_turn.task = task;
+    sim_event_is_of("task runs", task->name);
     task_recall_cause(task);
     fiber_resume(task->fiber);
 }
@@ -300,6 +302,7 @@ static void task_on_deadline(void *context)
     if (task->queue == NULL) {
         task_run(task);
     } else {
+        sim_event_is_of("task times out", task->name);
         task_make_ready(task);
     }
 }
@@ -312,6 +315,7 @@ static void task_on_paid(void *context)
         task_run(task);
         return;
     }
+    sim_event_is_of("task begins to wait", task->name);
     /* It would only begin to wait, which needs no switch to its stack. */
     task_recall_cause(task);
     machine_timer_arm(&task->timer, task->deadline);

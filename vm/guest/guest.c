@@ -1,6 +1,7 @@
 #include "vm/guest/guest.h"
 
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 #include "sim/planted.h"
 #include "vm/guest/guest_debt.h"
 #include "vm/guest/guest_disk.h"
@@ -378,6 +379,7 @@ static void run_ticks(struct guest *guest, sim_time due, bool only)
 
 static void on_due(void *context)
 {
+    sim_event_is("periods and stores of model guests");
     struct guest *guest = context;
     if (guest_cpu_stands(&guest->cpu)) {
         guest_cpu_open(&guest->cpu);

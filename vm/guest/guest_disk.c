@@ -1,6 +1,7 @@
 #include "vm/guest/guest_disk.h"
 
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 #include "vm/guest/guest_ledger.h"
 #include "vm/guest/io_records.h"
 #include "vm/guest/stagger.h"
@@ -214,6 +215,7 @@ static void go_on(struct load *load)
 
 static void on_due(void *context)
 {
+    sim_event_is("disk requests of model guests");
     go_on(context);
 }
 

@@ -1,6 +1,7 @@
 #include "vm/guest/virtual_disk.h"
 
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 #include "vm/guest/disk_stall.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
@@ -426,6 +427,7 @@ static void count_answer(struct virtual_disks *disks, const struct disk_request 
 
 static void on_interrupt(void *context)
 {
+    sim_event_is("answers to the disk requests of guests");
     struct virtual_disks *disks = context;
     struct disk_request *asked = disks->ended;
     disks->ended = NULL;

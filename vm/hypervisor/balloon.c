@@ -2,6 +2,7 @@
 #include "vm/hypervisor/balloon_private.h"
 
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 #include "sim/planted.h"
 
 #include <stdlib.h>
@@ -187,6 +188,7 @@ static void set_speed(struct balloon *balloon)
 
 static void on_turn(void *context)
 {
+    sim_event_is("balloons");
     struct balloon *balloon = context;
     sim_time now = balloon_now(balloon);
     if (balloon_is_held(balloon) || balloon->driver == RT_BALLOON_STARTING) {

@@ -2,6 +2,7 @@
 
 #include "cpu/boot/post_mortem.h"
 #include "sim/assert.h"
+#include "sim/kernel/tally.h"
 #include "vm/pc/pc_channel.h"
 #include "vm/pc/pc_records.h"
 
@@ -158,6 +159,7 @@ static void weigh_load(struct pc *pc)
 
 static void on_due(void *context)
 {
+    sim_event_is("processors of PC guests");
     struct pc *pc = context;
     pc->idle = false;
     if (guest_cpu_stands(&pc->cpu)) {
