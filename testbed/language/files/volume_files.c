@@ -20,11 +20,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SPARE_BYTES_MAX (UINT64_C(64) << 20) /* a first step of growth ahead of need */
-#define METADATA_BYTES  (UINT64_C(1) << 20)  /* ample for the directory and extents of a file */
-#define EXTENTS_FEW     1024u                /* a node fills the holes between so many by itself */
-#define EXTENTS_MAX     (CSV_LIST_MAX / CSV_EXTENT_WORDS)
-#define WHY_BYTES       (2 * VOLUME_IMAGE_WHY_BYTES)
+#define SPARE_BYTES_MAX  (UINT64_C(64) << 20) /* a first step of growth ahead of need */
+#define METADATA_BYTES   (UINT64_C(1) << 20)  /* ample for the directory and extents of a file */
+#define EXTENTS_FEW      1024u                /* a node fills the holes between so many by itself */
+#define EXTENTS_MAX      (CSV_LIST_MAX / CSV_EXTENT_WORDS)
+#define MODEL_BYTES      (UINT64_C(64) << 30) /* of a volume in miniature, and of each of its files */
+#define MODEL_FILE_BYTES (UINT64_C(1) << 20)
+#define FILE_EXTRA_BYTES (UINT64_C(256) << 20) /* ample for tables, logs and spare room */
+#define WHY_BYTES        (2 * VOLUME_IMAGE_WHY_BYTES)
 
 struct use {
     struct use *next;
@@ -41,6 +44,9 @@ struct maker {
     struct scenario_part on; /* the same, as a place */
     const char *subject;     /* of the error: the volume or the disk that is being made */
     struct volume_image image;
+    bool only_checks;          /* nobody will use the volumes */
+    bool in_miniature;         /* this one has its files by name, but they are small and empty */
+    uint64_t most_bytes;       /* that its files can need */
     uint32_t disks_left;       /* of this volume, whose VHDs are yet to be made */
     uint64_t hole_bytes;       /* that nodes will fill when they open the disks of the image */
     struct use *uses;          /* of the files of the image */
@@ -290,6 +296,11 @@ static bool add_vhd(struct maker *maker, const struct lodger *lodger, struct vol
     }
     vhd.format = disk_file_shape(disk).format;
     vhd.bytes = (uint64_t)disk->size_bytes;
+    if (maker->in_miniature) {
+        vhd.bytes = MODEL_FILE_BYTES;
+        vhd.spare_bytes = 0;
+        vhd.content = (struct first_content){0};
+    }
     if (vhd.path == disk->path) {
         maker->disks_left--;
     } else {
@@ -331,6 +342,7 @@ static bool add_state_files(struct maker *maker)
     for (uint32_t i = 0; i < maker->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &maker->scenario->vms[i];
         uint64_t bytes = (uint64_t)scenario_state_file_bytes(maker->scenario, vm);
+        bytes = maker->in_miniature && bytes > 0 ? MODEL_FILE_BYTES : bytes;
         bool is_due = bytes > 0 && vm->running && !vm->awaits_import &&
                       scenario_same_part(vm->saved.on, maker->on) &&
                       !volume_image_has(&maker->image, vm->saved.path) &&
@@ -397,13 +409,30 @@ static bool open_image(struct maker *maker, struct memory_disk *disk)
            refuse(maker, volume->source, "image", "%s: %s", volume->image, maker->image.why);
 }
 
-static bool make_volume(struct maker *maker, struct memory_disk *disk)
+static bool add_most_bytes(struct maker *maker, const struct lodger *lodger)
+{
+    const struct scenario_vm_disk *disk = lodger->disk;
+    uint64_t files = disk->parent != NULL ? 2 : 1;
+    maker->most_bytes += files * ((uint64_t)disk->size_bytes / 16 * 17 + FILE_EXTRA_BYTES);
+    return !gets_boot_image(maker, lodger) && maker->most_bytes <= EXT4_BYTES_MAX;
+}
+
+/* A large volume takes seconds to make. If its disks would fit when all are full, only the names of
+ * their files can be wrong; a state file that does not fit is no error. */
+static bool plainly_fits(struct maker *maker, uint64_t bytes)
+{
+    uint32_t below = scenario_place(maker->scenario, maker->on).disk;
+    maker->most_bytes = 0;
+    return maker->volume->image == NULL && bytes > MODEL_BYTES && bytes <= EXT4_BYTES_MAX &&
+           (below == SIM_NONE || maker->scenario->disks[below]->space_bytes == QUANTITY_ABSENT) &&
+           for_each_disk(maker, add_most_bytes) && maker->most_bytes <= bytes / 16 * 15;
+}
+
+static bool make_volume_of(struct maker *maker, struct memory_disk *disk, uint64_t bytes)
 {
     const struct scenario_volume *volume = maker->volume;
-    int64_t bytes = volume->size_bytes != QUANTITY_ABSENT
-                        ? volume->size_bytes
-                        : scenario_place(maker->scenario, maker->on).size_bytes;
-    memory_disk_init(disk, maker->out->pool, (uint64_t)bytes);
+    maker->disks_left = 0;
+    memory_disk_init(disk, maker->out->pool, bytes);
     if (volume->blank) {
         return true;
     }
@@ -417,6 +446,24 @@ static bool make_volume(struct maker *maker, struct memory_disk *disk)
     volume_image_close(&maker->image);
     forget_uses(maker);
     return ok;
+}
+
+/* An error is always that of the real volume. */
+static bool make_volume(struct maker *maker, struct memory_disk *disk)
+{
+    uint64_t bytes = (uint64_t)(maker->volume->size_bytes != QUANTITY_ABSENT
+                                    ? maker->volume->size_bytes
+                                    : scenario_place(maker->scenario, maker->on).size_bytes);
+    if (maker->only_checks && plainly_fits(maker, bytes)) {
+        maker->in_miniature = true;
+        bool ok = make_volume_of(maker, disk, MODEL_BYTES);
+        maker->in_miniature = false;
+        if (ok) {
+            return true;
+        }
+        memory_disk_close(disk);
+    }
+    return make_volume_of(maker, disk, bytes);
 }
 
 /* ---- other places ---- */
@@ -552,7 +599,8 @@ void volume_files_check(struct replay_files *files, const struct scenario *scena
                         struct diagnostics *diagnostics)
 {
     struct volume_files volumes;
-    struct maker maker = {.out = &volumes, .files = files, .scenario = scenario};
+    struct maker maker = {
+        .out = &volumes, .files = files, .scenario = scenario, .only_checks = true};
     if (!make_all(&maker)) {
         diagnostics_error(diagnostics, maker.place, "%s: %s", maker.subject, maker.why);
     }
