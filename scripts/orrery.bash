@@ -48,7 +48,7 @@ _orrery() {
     case $command in
     run)
         options='--seed --point --cell --jobs --csv --json --html --record --record-pages --record-frames --record-walks --pcap --pcap-link --pcap-from --pcap-until --pcap-frames
-            --until --set --volume --export --frame-by-frame --quiet --verbose --formula --scale
+            --until --set --volume --export --events --frame-by-frame --quiet --verbose --formula --scale
             --real --compare --keep --tgt --help'
         ;;
     test)

@@ -709,7 +709,9 @@ static bool outputs_fit_cells(struct run_arguments *a, const struct scenario_cel
     }
     if (good && (a->run.formula || a->events || a->real.arguments.driver != NULL)) {
         terminal_complain("%s needs a single run; choose a cell, as in --cell %s",
-                          a->real.arguments.driver != NULL ? "--real" : a->events ? "--events" : "--formula",
+                          a->real.arguments.driver != NULL ? "--real"
+                          : a->events                      ? "--events"
+                                                           : "--formula",
                           scenario_cell_text(cells, first));
         good = false;
     }

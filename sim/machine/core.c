@@ -167,17 +167,26 @@ static uint32_t core_taken(const struct core_set *cores)
     return cores->on_core.count + cores->hold_count + cores->reserved;
 }
 
-bool core_reserve(struct core_set *cores, const struct core_reserve *reserve, uint32_t count,
-                  uint32_t spare)
+static void core_recall_holds(const struct core_set *cores)
 {
-    uint32_t others = core_taken(cores) - cores->reserved;
-    if (count + spare > 0 && (others + count + spare > cores->count || cores->slowness_ppb != 0)) {
-        return false;
+    while (cores->holds != NULL) {
+        cores->holds->recall(cores->holds->context);
     }
-    SIM_ASSERT(cores->running);
+}
+
+int64_t core_set_room(const struct core_set *cores)
+{
+    if (!cores->running || cores->slowness_ppb != 0) {
+        return INT32_MIN;
+    }
+    return (int64_t)cores->count - core_set_load(cores);
+}
+
+void core_reserve(struct core_set *cores, const struct core_reserve *reserve, uint32_t count)
+{
     cores->reserve = reserve;
     cores->reserved = count;
-    return true;
+    SIM_ASSERT(count == 0 || (core_taken(cores) <= cores->count && cores->queue.count == 0));
 }
 
 void core_set_book(struct core_set *cores, sim_time served_ns)
@@ -222,13 +231,6 @@ void core_holds_tell_ready(struct core_set *cores)
     for (const struct core_hold *hold = cores->holds, *next; hold != NULL; hold = next) {
         next = hold->next;
         hold->other_ready(hold->context);
-    }
-}
-
-static void core_recall_holds(const struct core_set *cores)
-{
-    while (cores->holds != NULL) {
-        cores->holds->recall(cores->holds->context);
     }
 }
 
@@ -324,10 +326,10 @@ void core_user_demand(struct core_user *user, sim_time cpu_ns)
         user->demand = core_stretch(cpu_ns, CORE_WHOLE, CORE_WHOLE - cores->slowness_ppb);
     }
     if (SIM_UNLIKELY(core_taken(cores) >= cores->count)) {
-        core_recall_reserve(cores);
+        core_recall_holds(cores); /* first, for that changes no result */
     }
     if (SIM_UNLIKELY(core_taken(cores) >= cores->count)) {
-        core_recall_holds(cores);
+        core_recall_reserve(cores);
     }
     if (cores->on_core.count < cores->count) {
         SIM_ASSERT(cores->queue.count == 0);
@@ -476,8 +478,10 @@ uint32_t core_set_count(const struct core_set *cores)
 sim_time core_set_busy_ns(const struct core_set *cores)
 {
     core_recall_holds(cores);
-    sim_time busy_ns = cores->reserved > 0 ? cores->reserve->catch_up(cores->reserve->context) : 0;
-    busy_ns += cores->busy_ns;
+    if (cores->reserved > 0) {
+        cores->reserve->catch_up(cores->reserve->context);
+    }
+    sim_time busy_ns = cores->busy_ns;
     if (cores->running) {
         for (const struct core_user *user = cores->on_core.first; user != NULL; user = user->next) {
             busy_ns += sim_now(cores->sim) - user->since;
@@ -489,7 +493,6 @@ sim_time core_set_busy_ns(const struct core_set *cores)
 uint32_t core_set_load(const struct core_set *cores)
 {
     core_recall_holds(cores);
-    core_recall_reserve(cores);
     return cores->on_core.count + cores->queue.count;
 }
 

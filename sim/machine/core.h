@@ -32,7 +32,7 @@ void core_set_on_news(struct core_set *cores, enum machine_news news);
 uint32_t core_set_count(const struct core_set *cores);
 /* Processor time served so far, in this and all incarnations before it. */
 sim_time core_set_busy_ns(const struct core_set *cores);
-/* Users on a core or waiting for one. */
+/* Users on a core or waiting for one, without those of the reserve. */
 uint32_t core_set_load(const struct core_set *cores);
 /* The share of their speed that the cores lack from now on, in parts per billion, below CORE_WHOLE; 0: none. */
 void core_set_slow(struct core_set *cores, uint64_t slowness_ppb);
@@ -83,21 +83,21 @@ bool core_hold_begin(struct core_set *cores, struct core_hold *hold);
 void core_hold_end(struct core_set *cores, struct core_hold *hold, sim_time served_ns);
 void core_holds_tell_ready(struct core_set *cores);
 
-/* Cores that are kept free for many such users, who never need more of them at once. */
+/* Cores that are kept for users who take turns on them without events. */
 struct core_reserve {
     /* Must give the reserve up. Called when cores run short, change their speed or stop. */
     sim_callback *recall;
-    /* Books what has been served in full; returns what has been served of the other demands. */
-    sim_time (*catch_up)(void *context);
+    /* Books what has been served. */
+    sim_callback *catch_up;
     void *context;
 };
-/* Sets the size of the one reserve. False, and nothing changes, unless `spare` more cores are free
- * and all have their full speed. Giving it up always works. */
-SIM_CHECKED bool core_reserve(struct core_set *cores, const struct core_reserve *reserve,
-                              uint32_t count, uint32_t spare);
+/* The cores that its users leave for the reserve, less the users that wait. Far below 0 while they are slowed or stand still. */
+int64_t core_set_room(const struct core_set *cores);
+/* Sets the size of the one reserve, to 0 or at most the room. */
+void core_reserve(struct core_set *cores, const struct core_reserve *reserve, uint32_t count);
 void core_set_book(struct core_set *cores, sim_time served_ns);
 
-/* When a hold or a reserve has just freed a core: a demand has been on that core since `served->armed_at`. */
+/* When a hold has just freed a core: a demand has been on that core since `served->armed_at`. */
 void core_user_resume(struct core_user *user, const struct sim_position *served);
 
 #endif

@@ -10,7 +10,7 @@
 
 #define CAUSES_MAX  256u /* further ones count among the others */
 #define CAUSE_BYTES 64u
-#define SHOWN_MAX   40u
+#define SHOWN_MAX   24u
 #define OTHERS      "all others"
 
 struct cause {

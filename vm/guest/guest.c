@@ -19,7 +19,7 @@
 #define STORES_MAX                                                                                 \
     GUEST_DISK_BIT /* numbers of stores stay below those of disk blocks and answers */
 
-/* The timer of a coasting guest, which keeps the run from being idle. */
+/* The timer of a coasting or steady guest, which keeps the run from being idle. */
 #define COAST_DEADLINE (SIM_NEVER / 4)
 
 /* Smaller guests have their content exactly as written; larger ones in whole regions. */
@@ -266,7 +266,7 @@ static void arm(struct guest *guest)
 {
     sim_time due = next_due(guest);
     if (due == SIM_NEVER) {
-        machine_timer_cancel(&guest->timer);
+        machine_timer_arm(&guest->timer, guest->cpu.steady.on ? COAST_DEADLINE : SIM_NEVER);
         return;
     }
     guest->planned = ahead(guest) + due;
@@ -275,17 +275,10 @@ static void arm(struct guest *guest)
 
 /* ---- coasting (U8) ---------------------------------------------------------------------------- */
 
-/* A tick that begins exactly with a period comes in the wave behind that. */
-static uint32_t wave_of_tick(const struct guest *guest, sim_time due)
-{
-    return guest->cpu.end != SIM_NEVER && (guest->cpu.end - due) % GUEST_CPU_PERIOD_NS == 0;
-}
-
 static struct sim_position position_of_tick(const struct guest *guest, sim_time due)
 {
     uint32_t rank = sim_origin_rank(machine_sim(guest->machine), machine_origin(guest->machine));
-    return (struct sim_position){.time = due + guest->coast_offset,
-                                 .order = (uint64_t)wave_of_tick(guest, due) << 32 | rank};
+    return (struct sim_position){.time = due + guest->coast_offset, .order = rank};
 }
 
 void guest_catch_up(struct guest *guest)
@@ -308,26 +301,24 @@ void guest_catch_up(struct guest *guest)
     }
 }
 
-/* Its vCPUs do not coast, or no longer. */
-static void on_woken(void *context)
+/* As arm, but a tick that is due now keeps its place in the first wave. */
+static void arm_in_place(struct guest *guest)
 {
-    struct guest *guest = context;
-    guest_catch_up(guest);
-    guest->coasts = false;
     sim_time due = next_due(guest);
-    if (machine_is_on(guest->machine)) {
+    if (due == SIM_NEVER && machine_is_on(guest->machine)) {
+        arm(guest);
+    } else if (machine_is_on(guest->machine)) {
         guest->planned = ahead(guest) + due;
-        machine_timer_arm_in_wave(&guest->timer, guest->planned,
-                                  due < guest->cpu.end ? wave_of_tick(guest, due) : 0);
+        machine_timer_arm_in_wave(&guest->timer, guest->planned, 0);
     }
 }
 
 static void wake(struct guest *guest)
 {
-    if (guest->cpu.coast.on) {
-        guest_cpu_wake(&guest->cpu);
-    } else if (guest->coasts) {
-        on_woken(guest);
+    if (guest->coasts) {
+        guest_catch_up(guest);
+        guest->coasts = false;
+        arm_in_place(guest);
     }
 }
 
@@ -400,8 +391,6 @@ static void on_due(void *context)
         } else {
             arm(guest);
         }
-    } else if (late == 0 && may_coast(guest) && guest_cpu_coast(&guest->cpu, on_woken, guest)) {
-        coast(guest);
     } else if (guest_cpu_end_period(&guest->cpu)) {
         arm(guest);
     }
@@ -413,6 +402,15 @@ static sim_time work_now(const struct guest *guest)
     sim_time stands = guest_cpu_stolen(&guest->cpu) - guest->cpu.stolen_ns;
     sim_time work = machine_now(guest->machine) - stands - ahead(guest);
     return work > 0 ? work : 0; /* exits may have cost more than the time that has passed since */
+}
+
+/* Its vCPUs have periods again. */
+static void replan(void *context)
+{
+    struct guest *guest = context;
+    wake(guest);
+    guest_cpu_begin(&guest->cpu, work_now(guest));
+    arm_in_place(guest);
 }
 
 /* Gives each load the rate of its present phase (U7). */
@@ -539,6 +537,7 @@ struct guest *guest_new(const struct guest_spec *spec, struct machine *machine,
     machine_timer_init(&guest->timer, machine, on_due, guest);
     machine_timer_init(&guest->phase_timer, machine, follow_phases, guest);
     guest_cpu_init(&guest->cpu, machine, &guest->timer, cores, spec->vcpus, spec->load_ppb);
+    guest->cpu.steady = (struct guest_steady){.replan = replan, .context = guest};
     if (spec->staggered && spec->load_ppb > 0) {
         guest->cpu.lead_ns = stagger_lead(machine, "guest.cpu-phase", 0, GUEST_CPU_PERIOD_NS);
     }
@@ -774,7 +773,7 @@ void guest_check(const struct guest *guest)
     SIM_ASSERT(read == guest->loads);
     SIM_ASSERT(guest->lost_ns >= 0);
     SIM_ASSERT(guest->late_ns >= 0);
-    bool busy = next_due(guest) != SIM_NEVER;
+    bool busy = next_due(guest) != SIM_NEVER || guest->cpu.steady.on;
     bool waits = guest_cpu_stands(&guest->cpu) && guest->cpu.outstanding > 0;
     SIM_ASSERT(machine_timer_armed(&guest->timer) == (guest->started && busy && !waits));
     guest_cpu_check(&guest->cpu);

@@ -74,12 +74,19 @@ void guest_cpu_begin(struct guest_cpu *cpu, sim_time work)
     SIM_ASSERT(work >= 0);
     SIM_ASSERT(!guest_cpu_stands(cpu));
     bool gated = cpu->count > 0 || guest_cpu_share(cpu) < GUEST_CPU_WHOLE;
-    if (!gated || cpu->end != SIM_NEVER) {
+    if (!gated || cpu->end != SIM_NEVER || cpu->steady.on) {
         return;
     }
+    bool was_steady = cpu->steady.is_member;
+    guest_cpu_join(cpu);
     cpu->end =
         ((work + cpu->lead_ns) / GUEST_CPU_PERIOD_NS + 1) * GUEST_CPU_PERIOD_NS - cpu->lead_ns;
-    begin_period(cpu, cpu->end - work);
+    cpu->began = machine_now(cpu->machine);
+    if (!cpu->steady.is_member || (!was_steady && !cpu->cores->is_steady)) {
+        begin_period(cpu, cpu->end - work);
+    } else {
+        cpu->steady.owed_ns = cpu->count * scaled(cpu->end - work, cpu->load_ppb, GUEST_CPU_WHOLE);
+    }
 }
 
 static void next_period(struct guest_cpu *cpu)
@@ -100,8 +107,14 @@ bool guest_cpu_end_period(struct guest_cpu *cpu)
 {
     SIM_ASSERT(cpu->end != SIM_NEVER);
     SIM_ASSERT(!guest_cpu_stands(cpu));
+    if (cpu->steady.owed_ns > 0) {
+        guest_cpu_grant(cpu, cpu->steady.owed_ns);
+        cpu->steady.owed_ns = 0;
+    }
     if (cpu->outstanding == 0 && guest_cpu_share(cpu) == GUEST_CPU_WHOLE) {
-        next_period(cpu);
+        if (!guest_cpu_try_steady(cpu)) {
+            next_period(cpu);
+        }
         return true;
     }
     cpu->since = machine_now(cpu->machine);
@@ -126,10 +139,14 @@ void guest_cpu_set_share(struct guest_cpu *cpu, enum guest_cpu_taker taker, int6
     SIM_ASSERT(share_ppb >= GUEST_CPU_SHARE_MIN);
     SIM_ASSERT(share_ppb <= GUEST_CPU_WHOLE);
     cpu->share[taker] = share_ppb;
+    if (cpu->steady.is_member) {
+        guest_cores_review(cpu->cores);
+    }
 }
 
 void guest_cpu_hold(struct guest_cpu *cpu)
 {
+    guest_cpu_unsteady(cpu);
     for (uint32_t i = 0; i < cpu->count; i++) {
         struct guest_vcpu *vcpu = &cpu->vcpus[i];
         if (vcpu->user.state != CORE_USER_IDLE) {
@@ -163,8 +180,8 @@ sim_time guest_cpu_served(const struct guest_cpu *cpu)
 
 sim_time guest_cpu_being_served(const struct guest_cpu *cpu)
 {
-    sim_time served = guest_cpu_coasted(cpu);
-    for (uint32_t i = 0; i < cpu->count && !cpu->coast.on; i++) {
+    sim_time served = 0;
+    for (uint32_t i = 0; i < cpu->count; i++) {
         const struct guest_vcpu *vcpu = &cpu->vcpus[i];
         served +=
             vcpu->user.state == CORE_USER_IDLE ? 0 : vcpu->asked - core_user_left(&vcpu->user);
@@ -199,16 +216,24 @@ void guest_cpu_init(struct guest_cpu *cpu, struct machine *machine, struct machi
     guest_cpu_reset(cpu);
 }
 
-void guest_cpu_reset(struct guest_cpu *cpu)
+void guest_cpu_drop_demands(struct guest_cpu *cpu)
 {
     for (uint32_t i = 0; i < cpu->count; i++) {
         if (cpu->vcpus[i].user.state != CORE_USER_IDLE) {
             book(&cpu->vcpus[i], core_user_cancel(&cpu->vcpus[i].user));
         }
+        cpu->steady.owed_ns += cpu->vcpus[i].asked;
         cpu->vcpus[i].asked = 0;
         cpu->vcpus[i].held = false;
     }
     cpu->outstanding = 0;
+}
+
+void guest_cpu_reset(struct guest_cpu *cpu)
+{
+    guest_cpu_leave(cpu);
+    guest_cpu_drop_demands(cpu);
+    cpu->steady.owed_ns = 0;
     cpu->end = SIM_NEVER;
     cpu->since = SIM_NEVER;
     cpu->stolen_ns = 0;
@@ -219,6 +244,7 @@ void guest_cpu_reset(struct guest_cpu *cpu)
 
 void guest_cpu_close(struct guest_cpu *cpu)
 {
+    guest_cpu_leave(cpu);
     for (uint32_t i = 0; i < cpu->count; i++) {
         core_user_close(&cpu->vcpus[i].user);
     }
@@ -240,6 +266,8 @@ void guest_cpu_check(const struct guest_cpu *cpu)
     SIM_ASSERT(outstanding == cpu->outstanding);
     SIM_ASSERT(cpu->end == SIM_NEVER || (cpu->end + cpu->lead_ns) % GUEST_CPU_PERIOD_NS == 0);
     SIM_ASSERT(!guest_cpu_stands(cpu) || cpu->end != SIM_NEVER);
+    SIM_ASSERT(!cpu->steady.on || (cpu->cores->is_steady && cpu->end == SIM_NEVER));
+    SIM_ASSERT(!cpu->steady.is_member || !cpu->cores->is_steady || outstanding == 0);
     SIM_ASSERT(cpu->stolen_ns >= 0);
     SIM_ASSERT(cpu->served_ns >= 0);
     SIM_ASSERT(cpu->last_ns >= GUEST_CPU_PERIOD_NS);

@@ -16,8 +16,10 @@
  *  G4. Periods, and what was asked for, belong to the host: a guest that arrives begins with the rest of its period. What was stolen,
  *      and served, so far belongs to the guest and moves with it.
  *  G5. While the VM stands still its demands are taken back, and made again for what was left.
- *  G6. While cores are free for all its demands, every period is like the one before. The guest may then *coast*: its periods are
- *      worked out when somebody asks. Results, and the count of events, are the same. */
+ *  G6. A host has room if a core is left over when each vCPU has one; or when any one guest is busy on all its vCPUs, and the others
+ *      take one and a half times their mean. While it has, and nothing slows it or throttles a guest, its model guests are *steady*: they have
+ *      no periods, their mean is reserved, and what they were served is worked out when somebody asks. Node software then waits for no vCPU.
+ *      A guest that begins or ceases to be steady takes no core in the rest of that period. */
 #ifndef ORRERY_VM_GUEST_CPU_H
 #define ORRERY_VM_GUEST_CPU_H
 
@@ -34,8 +36,10 @@ enum guest_cpu_taker { GUEST_CPU_HYPERVISOR, GUEST_CPU_FAULT, GUEST_CPU_PAGING, 
 struct guest_cores {
     struct core_set *set; /* shared with the node's tasks; NULL: vCPUs need none */
     sim_time served_ns;   /* to vCPUs, without what is being served */
-    bool allow_coasting;
-    struct guest_cpu *coasting; /* a list */
+    bool allow_coasting;  /* vm/guest/guest.h, U8 */
+    bool is_steady;
+    sim_time retry_at;         /* before which it does not try to become so */
+    struct guest_cpu *members; /* a list of the started guests that can be steady */
     struct core_reserve reserve;
 };
 
@@ -46,20 +50,19 @@ struct guest_vcpu {
     bool held;      /* the VM stands still: `asked` is to be asked for again */
 };
 
-struct guest_coast {
-    bool on;
-    bool served;       /* the demands of the present period have been, and are booked */
-    sim_time began;    /* that period, in global time */
-    sim_time asked_ns; /* by each vCPU in each period */
-    uint32_t crowd;    /* vCPUs of coasting guests that are on cores when its periods begin */
-    struct guest_cpu *next;
-    sim_time retry_at;
-    sim_callback *woken;
+struct guest_steady {
+    /* Its owner's, if it can be steady: called when it ceases to be, to call guest_cpu_begin and arm the timer. */
+    sim_callback *replan;
     void *context;
+    bool is_member, on;
+    sim_time since;     /* global time */
+    sim_time booked_ns; /* of what it was served since then */
+    sim_time owed_ns;   /* what it is served in this period without asking, booked at its end */
+    struct guest_cpu *next;
 };
 
 struct guest_cpu {
-    struct guest_coast coast;
+    struct guest_steady steady;
     struct machine *machine;     /* the guest's own */
     struct machine_timer *timer; /* the guest's: armed for the end of a pause */
     struct guest_cores *cores;
@@ -108,16 +111,19 @@ static inline bool guest_cpu_stands(const struct guest_cpu *cpu)
     return cpu->since != SIM_NEVER;
 }
 
-/* ---- coasting (G6); its clock must not drift ---- */
-/* Instead of guest_cpu_end_period: the next period begins, and it coasts. False, and nothing has
- * happened, if it cannot. `woken` is called when it stops coasting, and has to arm the timer. */
-SIM_CHECKED bool guest_cpu_coast(struct guest_cpu *cpu, sim_callback *woken, void *context);
-/* Brings `end` and what was served up to date. */
+/* ---- steady guests (G6) ---- */
+/* Brings what was served up to date. */
 void guest_cpu_catch_up(struct guest_cpu *cpu);
-/* After that: what it has been served in the present period, if that is not booked yet. */
-sim_time guest_cpu_coasted(const struct guest_cpu *cpu);
-/* Comes before anything else that changes it. */
-void guest_cpu_wake(struct guest_cpu *cpu);
+
+/* Between guest_cpu.c and guest_steady.c. */
+void guest_cpu_join(struct guest_cpu *cpu);
+void guest_cpu_leave(struct guest_cpu *cpu);
+SIM_CHECKED bool guest_cpu_try_steady(struct guest_cpu *cpu);
+void guest_cpu_grant(struct guest_cpu *cpu, sim_time served_ns);
+void guest_cpu_unsteady(struct guest_cpu *cpu);
+void guest_cpu_drop_demands(struct guest_cpu *cpu);
+/* After a change of its members or their shares. */
+void guest_cores_review(struct guest_cores *cores);
 
 void guest_cpu_check(const struct guest_cpu *cpu);
 

@@ -153,6 +153,63 @@ Test(cpu, standing_still_is_not_stolen)
     }
 }
 
+/* G6: on a host with two cores, only one vCPU leaves a core over. */
+static const struct {
+    uint32_t vcpus;
+    int64_t load, throttle; /* percent */
+    bool steady;
+} rooms[] = {{1, 1, 100, true}, {1, 100, 100, true}, {2, 1, 100, false}, {1, 50, 99, false}};
+
+Test(cpu, a_host_with_room_has_no_events_for_its_guests)
+{
+    for (size_t row = 0; row < sizeof rooms / sizeof rooms[0]; row++) {
+        struct guest_spec spec = spec_with(rooms[row].vcpus, rooms[row].load);
+        spec.writer_count = 0;
+        struct fixture *fixture = fixture_new(&spec, 32 << 20);
+        struct vm_instance *instance = fixture_boot(fixture, 0);
+        vm_instance_set_throttle(instance, rooms[row].throttle * PERCENT);
+        fixture_run(fixture, 10 * SIM_S);
+        uint64_t before = sim_events_run(fixture->sim);
+        fixture_run(fixture, 20 * SIM_S);
+        cr_expect_eq(sim_events_run(fixture->sim) == before + 1, rooms[row].steady, "row %zu", row);
+        fixture_free(fixture);
+    }
+}
+
+/* Other work takes both cores for a second. The three share them, and afterwards the guest is steady again. */
+static void count_done(void *context)
+{
+    ++*(int *)context;
+}
+
+Test(cpu, a_steady_guest_competes_when_cores_run_short)
+{
+    struct guest_spec spec = spec_with(1, 100);
+    spec.writer_count = 0;
+    struct fixture *fixture = fixture_new(&spec, 32 << 20);
+    struct vm_instance *instance = fixture_boot(fixture, 0);
+    struct core_user others[2];
+    int done = 0;
+    fixture_run(fixture, SIM_S);
+    for (size_t i = 0; i < 2; i++) {
+        core_user_init(&others[i], fixture->nodes[0].cores, count_done, &done);
+        core_user_demand(&others[i], SIM_S);
+    }
+    fixture_run(fixture, 20 * SIM_S);
+    uint64_t before = sim_events_run(fixture->sim);
+    fixture_run(fixture, 30 * SIM_S);
+    struct guest_statistics s = statistics_of(instance);
+    cr_expect_eq(done, 2);
+    cr_expect_eq(sim_events_run(fixture->sim), before + 1, "the event of the fixture");
+    cr_expect_leq(llabs((long long)(s.stolen_ns - 500 * SIM_MS)), 20 * SIM_MS, "%lld ns stolen",
+                  (long long)s.stolen_ns);
+    cr_expect_eq(s.served_ns, s.work_ns);
+    cr_expect_eq(core_set_busy_ns(fixture->nodes[0].cores), s.served_ns + 2 * SIM_S);
+    core_user_close(&others[0]);
+    core_user_close(&others[1]);
+    fixture_free(fixture);
+}
+
 /* What was stolen and served moves with the guest; its throttle does not. */
 Test(cpu, moves_with_its_guest)
 {
