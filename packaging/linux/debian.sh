@@ -19,9 +19,13 @@ apt_in() { # FOLDER PROGRAM [ARGUMENT...]
         -o Dir::Cache="$folder/cache" "${sources[@]}" "$@"
 }
 
+apt_sources() { # FIELD FIELD
+    apt-get indextargets --format "\$($1) \$($2)" 'Created-By: Packages' 2>/dev/null
+}
+
 # Unpacks the packages into FOLDER/root, and prints the name of the kernel's. FOLDER is an absolute path.
 fetch_packages() { # FOLDER FLAVOUR PACKAGE...
-    local folder=$1 flavour=$2 program kernel package
+    local folder=$1 flavour=$2 program kernel package mirror
     shift 2
     for program in apt-get dpkg-deb xz cpio; do
         type -P "$program" >/dev/null || fail "there is no $program; this needs Debian's apt, dpkg, xz-utils and cpio"
@@ -29,10 +33,11 @@ fetch_packages() { # FOLDER FLAVOUR PACKAGE...
     rm -rf "$folder"
     mkdir -p "$folder"/{state,lists/partial,cache/archives/partial,files,root} || exit 1
     : >"$folder/status"
-    # The system's own mirrors serve where it is a Debian 12 itself.
-    # shellcheck disable=SC2016
-    apt-get indextargets --format '$(RELEASE)/$(COMPONENT)' 'Created-By: Packages' 2>/dev/null | grep -x bookworm/main >/dev/null ||
-        echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian bookworm main" >"$folder/sources.list"
+    # The system's own sources serve where it is a Debian 12 itself. Another Debian's mirror has Debian 12, too.
+    if ! apt_sources RELEASE COMPONENT | grep -x 'bookworm main' >/dev/null; then
+        mirror=$(apt_sources LABEL REPO_URI | sed -n 's/^Debian //p' | head -n 1)
+        echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror:-http://deb.debian.org/debian} bookworm main" >"$folder/sources.list"
+    fi
     apt_in "$folder" apt-get update >&2 || echo "some package lists could not be fetched" >&2
     kernel=$(apt_in "$folder" apt-cache depends --important "linux-image-$flavour" | sed -n 's/.*Depends: \(linux-image-[^ ]*\)$/\1/p' | head -n 1)
     [[ -n $kernel ]] || fail "apt does not find linux-image-$flavour of Debian 12"

@@ -4,6 +4,20 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
 
+# On Debian 13 it asks the system's own mirror for Debian 12. This apt-get fetches nothing.
+mkdir "$scratch/bin"
+cat >"$scratch/bin/apt-get" <<'SCRIPT'
+#!/bin/sh
+case $* in
+*RELEASE*) echo 'trixie main' ;;
+*LABEL*) printf '%s\n' 'Debian-Security file:/security/' 'Debian file:/mirror/' ;;
+*) exit 1 ;;
+esac
+SCRIPT
+chmod +x "$scratch/bin/apt-get"
+expect_exit 1 env PATH="$scratch/bin:$PATH" ORRERY_OFFLINE=0 packaging/linux/orrery-linux --amd64 "$scratch/thirteen"
+grep -q ' file:/mirror/ bookworm main$' "$scratch"/thirteen/*/fetch/sources.list || fail 'it does not ask the mirror of a Debian 13'
+
 packaging/linux/orrery-linux --amd64 build/linux-amd64 >"$scratch/fetched" 2>&1
 case $? in
 0) ;;
