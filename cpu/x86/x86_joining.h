@@ -1,6 +1,6 @@
 /* cpu/x86/x86_joining.h - the macros that make sequences of a set of steps (cpu/x86/x86_sequences.h).
  *
- * The file that includes it defines the steps, EACH_STEP as their list, and `replace_flags` (Q3). */
+ * The file that includes it defines the steps, EACH_STEP as their list, `replace_flags` (Q3), and LOOK_AHEAD for what a sequence prefetches. */
 #ifndef ORRERY_CPU_X86_JOINING_H
 #define ORRERY_CPU_X86_JOINING_H
 
@@ -28,6 +28,7 @@
     }                                                                                              \
     LAST(name)                                                                                     \
     {                                                                                              \
+        LOOK_AHEAD(op);                                                                            \
         RUN(name, NONE);                                                                           \
         X86_GO(op);                                                                                \
     }

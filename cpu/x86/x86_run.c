@@ -202,11 +202,10 @@ static bool choose_block(struct x86 *cpu, uint32_t mode, struct x86_block **out)
     /* Only now: a decoder that needed room may have dropped it. */
     struct x86_op *link = cpu->link;
     cpu->link = NULL;
-    if (is_linkable(*out)) {
+    if (is_linkable(*out) && link != NULL) {
+        link_jump(link, *out);
+    } else if (is_linkable(*out)) {
         cpu->blocks->jumps[x86_jump_index(cpu->eip)] = *out;
-        if (link != NULL) {
-            link_jump(link, *out);
-        }
     }
     return true;
 }

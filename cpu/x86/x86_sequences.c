@@ -1,7 +1,8 @@
 /* cpu/x86/x86_sequences.c - what each step does, and the functions that run sequences of them. */
 #include "cpu/x86/x86_joining.h"
 
-#define EACH_STEP X86_EACH_STEP
+#define EACH_STEP      X86_EACH_STEP
+#define LOOK_AHEAD(op) (void)(op)
 
 /* ---- straight steps; false: a miss, and nothing has changed. `search` is that of x86_hits. ---- */
 

@@ -104,6 +104,12 @@ static X86_INLINE void x86_long_follow(struct x86 *cpu, struct x86_block *next)
     __builtin_prefetch(ops + 6);
 }
 
+/* The same within a block, beyond what was fetched before it was entered. */
+static X86_INLINE void x86_long_look_ahead(const struct x86_op *op)
+{
+    __builtin_prefetch(op + 8);
+}
+
 /* As X86_JUMP_REST and X86_JUMP_ACROSS. */
 #define X86_LONG_JUMP(rest, across)                                                                \
     do {                                                                                           \
@@ -119,6 +125,7 @@ static X86_INLINE void x86_long_follow(struct x86 *cpu, struct x86_block *next)
         if (condition) {                                                                           \
             X86_LONG_JUMP(op->displacement, op->b);                                                \
         }                                                                                          \
+        x86_long_look_ahead(op);                                                                   \
         X86_NEXT;                                                                                  \
     } while (0)
 
@@ -166,6 +173,7 @@ static X86_INLINE bool x86_long_try_call(struct x86 *cpu, struct x86_op *op, uin
         return false;
     }
     *x86_long_return_of(cpu) = &op[1].next;
+    __builtin_prefetch(op[1].next->ops);
     return true;
 }
 

@@ -4,6 +4,7 @@
 #include "cpu/x86/x86_joining.h"
 
 #define EACH_STEP(X, p) X86_LONG_STRAIGHT_STEPS(X, p) X86_LONG_JUMPING_STEPS(X, p)
+#define LOOK_AHEAD      x86_long_look_ahead
 
 /* MOV and MOVZX of a register, MOV of a constant, LEA, NOP. */
 STEP(long_move)
