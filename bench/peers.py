@@ -21,12 +21,14 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from statistics import geometric_mean, median
+from typing import IO
 
 from measure import ROOT, Failed, Table, figure, parse, program, run
 
 RELEASE_COMMIT = "61e6781"  # 0.1.0
 COMPUTE_PHASES = 7  # the first ones of scenarios/guests/speed
 QEMU_LIMIT_S = 300
+QEMU_OPTIONS = "-nodefaults -display none -no-reboot -serial stdio -accel tcg -icount shift=0,sleep=off"
 
 
 class Missing(Exception):
@@ -54,6 +56,7 @@ class Row:
     stretch: float
     is_floor: bool = False
     counts_instructions: bool = False
+    is_guests_work: bool = False  # only a part of the process is timed
     peak_mib_max: float = math.inf
 
 
@@ -63,7 +66,7 @@ def timed(*command: str | Path) -> Sample:
 
 
 def orrery(path: Path, row: Row) -> Sample:
-    if not row.counts_instructions:
+    if not row.counts_instructions and not row.is_guests_work:
         return timed(path, "run", f"scenarios/bench/{row.name}.yaml", "--quiet")
     # A copy has no tree of its own beside it, so that each version takes its guest from this one.
     with tempfile.TemporaryDirectory() as folder:
@@ -71,7 +74,8 @@ def orrery(path: Path, row: Row) -> Sample:
         copy.parent.mkdir()
         shutil.copy(path, copy)
         cost = run(copy, "bench", "--json", "--runs=1", row.name)
-    return Sample(1 / json.loads(cost.output)["results"][0]["value"], cost.peak_mib)
+    value = json.loads(cost.output)["results"][0]["value"]
+    return Sample(1 / value if row.counts_instructions else value, cost.peak_mib)
 
 
 def need(name: str, package: str) -> None:
@@ -121,44 +125,74 @@ def release(row: Row, options: argparse.Namespace) -> Measure:
     return partial(orrery, options.release or build_release(), row)
 
 
-def time_phases(child: "subprocess.Popen[bytes]") -> list[float]:
-    """The guest brackets each phase with < and >. At shift=0 its TSC counts instructions."""
+def follow(child: "subprocess.Popen[bytes]") -> tuple[IO[bytes], int]:
+    """Its console, and the clock of its CPU time."""
     clock = ctypes.c_int()
     if child.stdout is None or ctypes.CDLL(None).clock_getcpuclockid(child.pid, ctypes.byref(clock)):
         raise Failed("QEMU did not start")
+    return child.stdout, clock.value
+
+
+def time_phases(child: "subprocess.Popen[bytes]") -> float:
+    """The guest brackets each phase with < and >. At shift=0 its TSC counts instructions."""
+    console, clock = follow(child)
     phases: list[float] = []
     line, began = b"", 0.0
     while len(phases) < COMPUTE_PHASES:
-        byte = child.stdout.read(1)
+        byte = console.read(1)
         if not byte:
             raise Failed(f"QEMU ended after {len(phases)} phases")
         line += byte
         if byte == b"<":
-            line, began = b"", time.clock_gettime(clock.value)
+            line, began = b"", time.clock_gettime(clock)
         elif found := re.search(rb"insns=(\d+) >$", line):
-            phases.append((time.clock_gettime(clock.value) - began) / int(found[1]) * 1e6)
+            phases.append((time.clock_gettime(clock) - began) / int(found[1]) * 1e6)
             line = b""
-    return phases
+    return geometric_mean(phases)
+
+
+def time_work(child: "subprocess.Popen[bytes]") -> float:
+    """As testbed/bench/bench_software.c does."""
+    console, clock = follow(child)
+    began = 0.0
+    for line in console:
+        if line.rstrip() == b"work begins":
+            began = time.clock_gettime(clock)
+        elif line.rstrip() == b"work ends":
+            return time.clock_gettime(clock) - began
+    raise Failed("the guest of QEMU did not finish its work")
+
+
+def run_qemu(command: list[str], timer: Callable[["subprocess.Popen[bytes]"], float]) -> Sample:
+    command = [*command, *QEMU_OPTIONS.split()]
+    with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as child:
+        limit = threading.Timer(QEMU_LIMIT_S, child.kill)
+        limit.start()
+        try:
+            return Sample(timer(child))
+        finally:
+            limit.cancel()
+            child.kill()
 
 
 def qemu(_row: Row, _options: argparse.Namespace) -> Measure:
     need("qemu-system-i386", "qemu-system-x86")
+    command = "qemu-system-i386 -cpu pentium3 -m 64 -bios scenarios/guests/images/speed.rom"
+    return partial(run_qemu, command.split(), time_phases)
+
+
+def qemu_amd64(row: Row, _options: argparse.Namespace) -> Measure:
+    need("qemu-system-x86_64", "qemu-system-x86")
+    guest = "build/guest-software"
+    if not (ROOT / guest / "initrd").exists():
+        raise Missing("run scripts/guest-software.sh")
+    # RDRAND stands in for the seed that Orrery gives. Without either, Linux spins for a second.
     command = (
-        "qemu-system-i386 -nodefaults -display none -no-reboot -serial stdio -cpu pentium3 -m 64 "
-        "-accel tcg -icount shift=0,sleep=off -bios scenarios/guests/images/speed.rom"
-    ).split()
-
-    def measure() -> Sample:
-        with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as child:
-            limit = threading.Timer(QEMU_LIMIT_S, child.kill)
-            limit.start()
-            try:
-                return Sample(geometric_mean(time_phases(child)))
-            finally:
-                limit.cancel()
-                child.kill()
-
-    return measure
+        f"qemu-system-x86_64 -cpu Nehalem,+rdrand -m 512 -kernel {guest}/vmlinux -initrd {guest}/initrd "
+        f"-drive file={guest}/disk,format=raw,if=virtio,readonly=on -append"
+    )
+    words = f"{(ROOT / guest / 'cmdline').read_text().strip()} work={row.name}"
+    return partial(run_qemu, [*command.split(), words], time_work)
 
 
 ROWS = {
@@ -171,6 +205,11 @@ ROWS = {
         Row("drain-1t", "Orrery 0.1.0", release, 6, 15, peak_mib_max=1024),
         Row("cpu-compute", "QEMU -icount", qemu, 0.9, 1.1, counts_instructions=True),
         Row("linux-boot", "Orrery 0.1.0", release, 1.4, 2, counts_instructions=True),
+        Row("amd64-boot", "QEMU -icount", qemu_amd64, 1, 2, is_guests_work=True),
+        Row("amd64-etcd", "QEMU -icount", qemu_amd64, 1, 2, is_guests_work=True),
+        Row("amd64-etcd-idle", "QEMU -icount", qemu_amd64, 1, 3, is_guests_work=True),
+        Row("amd64-redis", "QEMU -icount", qemu_amd64, 1, 2, is_guests_work=True),
+        Row("amd64-postgres", "QEMU -icount", qemu_amd64, 1, 2, is_guests_work=True),
     )
 }
 

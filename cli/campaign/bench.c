@@ -92,7 +92,7 @@ static const struct argp parser = {
            "\"ratio\" of at most 1 meets the target. "
            "Missing it is not a failure. Rows other than queue-* are scenarios in "
            "scenarios/bench/, run as by `orrery run`, with hash and oracles; linux-boot needs what "
-           "scripts/guest-linux.sh fetches.\n\n"
+           "scripts/guest-linux.sh fetches, and amd64-* what scripts/guest-software.sh makes.\n\n"
            "Exit status: 0 all was measured; otherwise that of the worst row, as of `orrery run`.",
 };
 

@@ -5,6 +5,7 @@
 #include "testbed/bench/bench_parallel.h"
 #include "testbed/bench/bench_queue.h"
 #include "testbed/bench/bench_san.h"
+#include "testbed/bench/bench_software.h"
 #include "testbed/bench/bench_suite.h"
 #include "testbed/bench/bench_yardstick.h"
 #include "testbed/bench/cluster_storm.h"
@@ -24,6 +25,7 @@
 
 #define QUEUE_EVENTS  UINT64_C(10000000)
 #define LINUX_BOOT    "linux-boot"
+#define AMD64         "amd64"
 #define CPU_BUSY      "cpu-busy"
 #define CPU_IDLE      "cpu-idle"
 #define STORMS        "cluster-seeds"
@@ -103,6 +105,12 @@ static const struct bench_row rows[] = {
     {LINUX_BOOT, "instructions of Debian's kernel, from its entry to a shell's prompt",
      BENCH_MILLIONS_A_SECOND, 300, NULL, 1},
     {LINUX_BOOT "-4", "the same with four processors", BENCH_MILLIONS_A_SECOND, 300 / 1.3, NULL, 4},
+    {AMD64 "-boot", "Debian's kernel for amd64 boots, and mounts its root", BENCH_CPU_SECONDS, 1,
+     NULL, 0},
+    {AMD64 "-etcd", "300 writes to etcd in that guest", BENCH_CPU_SECONDS, 1.3, NULL, 0},
+    {AMD64 "-etcd-idle", "an idle minute of that etcd", BENCH_CPU_SECONDS, 0.5, NULL, 0},
+    {AMD64 "-redis", "5,000 writes to Redis, each with fsync", BENCH_CPU_SECONDS, 1.7, NULL, 0},
+    {AMD64 "-postgres", "2,000 commits of PostgreSQL", BENCH_CPU_SECONDS, 1.1, NULL, 0},
     {"startup", "the program, started on a trivial scenario", BENCH_CPU_MILLISECONDS, 5, NULL, 0},
     {"test-200", "orrery test of 200 small migrations: how busy processors are", BENCH_BUSY_PERCENT,
      90, NULL, 0},
@@ -168,7 +176,7 @@ static double reach_here(const struct bench_row *row, double yardstick_s)
 struct child_report {
     uint64_t run_hash;
     sim_time simulated_ns;
-    double work_cpu_s;        /* of the queue alone; 0 for others */
+    double work_cpu_s;        /* of the queue alone, or of a guest's work; 0 for others */
     double millions_a_second; /* of cpu-*; 0 for others */
     int status;
     char why[256];
@@ -206,7 +214,8 @@ static bool is_among(const struct bench_row *row, const char *family)
 
 bool bench_possible(const struct bench_row *row, const char *folder)
 {
-    return !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
+    return is_among(row, AMD64) ? bench_software_there(folder)
+                                : !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
 }
 
 static void measure_cpu(const struct bench_row *row, const char *folder,
@@ -222,6 +231,19 @@ static void measure_cpu(const struct bench_row *row, const char *folder,
     report->simulated_ns = result.simulated_ns;
     if (result.wrong != NULL) {
         fail(report, bench_possible(row, folder) ? STATUS_DEFECT : STATUS_WRONG_INPUT,
+             result.wrong);
+    }
+}
+
+static void measure_software(const struct bench_row *row, const struct bench_options *options,
+                             struct child_report *report)
+{
+    struct bench_software_result result =
+        bench_software_run(options->program, options->folder, row->name);
+    report->work_cpu_s = result.cpu_s;
+    report->run_hash = result.checksum;
+    if (result.wrong != NULL) {
+        fail(report, bench_possible(row, options->folder) ? STATUS_DEFECT : STATUS_WRONG_INPUT,
              result.wrong);
     }
 }
@@ -352,6 +374,8 @@ static void measure_in_child(const struct bench_row *row, const struct bench_opt
             for (uint32_t seed = 1; seed <= row->pending && report.status == 0; seed++) {
                 run_storm(seed, options, &report);
             }
+        } else if (is_among(row, AMD64)) {
+            measure_software(row, options, &report);
         } else if (row->unit == BENCH_MILLIONS_A_SECOND) {
             measure_cpu(row, options->folder, &report);
         } else {
@@ -434,7 +458,7 @@ static double value_of(const struct bench_row *row, const struct measurement *me
     case BENCH_OVERHEAD_MILLISECONDS:
         return measurement->value;
     default:
-        return measurement->cpu_s;
+        return is_among(row, AMD64) ? measurement->report.work_cpu_s : measurement->cpu_s;
     }
 }
 

@@ -3,6 +3,7 @@
  *   queue-*    the hold model through the kernel's own calls (testbed/bench/bench_queue.h); value: events a second
  *   cpu-*      the x86 processor on a guest of its own (testbed/bench/bench_cpu.h); value: millions of instructions a second
  *   linux-boot the same processor on Debian's kernel (testbed/bench/bench_linux.h), where that was fetched
+ *   amd64-*    real servers on Debian's 64-bit kernel (testbed/bench/bench_software.h), where that was made; value: CPU seconds of their work
  *   startup    the program itself, started on scenarios/bench/startup.yaml; value: CPU milliseconds
  *   test-*     `orrery test` on scenarios/bench/test-200.yaml, 200 times (testbed/bench/bench_suite.h); value: how busy the processors were, or
  *              milliseconds of overhead for each run
