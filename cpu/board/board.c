@@ -250,6 +250,7 @@ static void add_processors(struct board *board, const struct board_options *opti
 {
     bool has_64 = (options->model->features & X86_HAS_64) != 0;
     board->has_long_mode = has_64 && options->paging != GUEST_PAGING_SHADOW;
+    board->has_x2apic = (options->model->features & X86_HAS_X2APIC) != 0;
     board->entropy = options->entropy;
     for (uint32_t i = 0; i < board->processor_count; i++) {
         struct board_processor *processor = &board->processors[i];

@@ -189,17 +189,8 @@ bool board_apic_read(struct board *board, uint64_t address, uint32_t *out)
     return true;
 }
 
-bool board_apic_write(struct board *board, uint64_t address, uint32_t bytes, uint32_t value)
+static void carry_out(struct board *board, struct apic_effect effect)
 {
-    struct apic *apic = current_apic(board);
-    if (!apic_answers_at(apic, address)) {
-        return false;
-    }
-    if (bytes != 4) {
-        return true;
-    }
-    struct apic_effect effect =
-        apic_write(apic, address & APIC_PAGE_BITS, value, board_cycles(board));
     if (effect.kind == APIC_SENDS) {
         (void)board_send(board, &effect.message);
     }
@@ -209,6 +200,18 @@ bool board_apic_write(struct board *board, uint64_t address, uint32_t bytes, uin
     if (effect.kind == APIC_ENDS && board->hyperv != NULL) {
         hyperv_deliver(board->hyperv, board->turns.current);
     }
+}
+
+bool board_apic_write(struct board *board, uint64_t address, uint32_t bytes, uint32_t value)
+{
+    struct apic *apic = current_apic(board);
+    if (!apic_answers_at(apic, address)) {
+        return false;
+    }
+    if (bytes != 4) {
+        return true;
+    }
+    carry_out(board, apic_write(apic, address & APIC_PAGE_BITS, value, board_cycles(board)));
     retime(board, board->turns.current);
     return true;
 }
@@ -221,6 +224,10 @@ static void cpuid(void *context, uint32_t leaf, struct x86_cpuid *answer)
     if (leaf == 1) {
         answer->ebx |= board->turns.current << 24;
         answer->edx |= apic_is_present(current_apic(board)) ? X86_HAS_APIC : 0;
+        answer->ecx |= board->has_x2apic ? X86_HAS_X2APIC >> 32 : 0;
+    }
+    if (leaf == X86_TOPOLOGY_LEAF && board->has_x2apic) {
+        answer->edx = board->turns.current;
     }
     if (board->hyperv != NULL) {
         hyperv_cpuid(board->hyperv, leaf, answer);
@@ -234,6 +241,11 @@ static enum x86_msr_answer read_msr(void *context, uint32_t number, uint64_t *ou
         *out = current_apic(board)->base;
         return X86_MSR_DONE;
     }
+    if (apic_has_msr(current_apic(board), number)) {
+        return apic_read_msr(current_apic(board), number, board_cycles(board), out)
+                   ? X86_MSR_DONE
+                   : X86_MSR_REFUSED;
+    }
     if (board->hyperv == NULL) {
         return X86_MSR_UNKNOWN;
     }
@@ -246,7 +258,14 @@ static enum x86_msr_answer write_msr(void *context, uint32_t number, uint64_t va
     struct board *board = context;
     enum x86_msr_answer answer = X86_MSR_UNKNOWN;
     if (number == APIC_BASE_MSR) {
-        answer = apic_set_base(current_apic(board), value) ? X86_MSR_DONE : X86_MSR_REFUSED;
+        answer = apic_set_base(current_apic(board), value, board->has_x2apic) ? X86_MSR_DONE
+                                                                              : X86_MSR_REFUSED;
+    } else if (apic_has_msr(current_apic(board), number)) {
+        struct apic_effect effect = {.kind = APIC_NOTHING};
+        answer = apic_write_msr(current_apic(board), number, value, board_cycles(board), &effect)
+                     ? X86_MSR_DONE
+                     : X86_MSR_REFUSED;
+        carry_out(board, effect);
     } else if (board->hyperv != NULL) {
         answer = hyperv_write_msr(board->hyperv, board->turns.current, number, value);
     }

@@ -58,7 +58,7 @@ struct board {
     struct hyperv *hyperv;         /* or NULL */
     struct vmbus *vmbus;           /* with `hyperv` */
     bool has_vmbus_disks;          /* and so no others */
-    bool has_long_mode;
+    bool has_long_mode, has_x2apic;
     uint64_t clock_hz;
     struct chance entropy;
     const struct board_ports *ports;

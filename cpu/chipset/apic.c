@@ -19,11 +19,13 @@ enum {
     REGISTER_INITIAL_COUNT = 0x380,
     REGISTER_CURRENT_COUNT = 0x390,
     REGISTER_DIVIDE = 0x3e0,
+    REGISTER_SELF = 0x3f0, /* of x2APIC mode */
     REGISTER_STEP = 0x10,
 };
 #define VERSION (0x14u | (APIC_LOCALS - 1u) << 16)
 
 #define BASE_FIRST   0x100u /* the bootstrap processor */
+#define BASE_X2APIC  0x400u
 #define BASE_PRESENT 0x800u
 #define BASE_ADDRESS UINT64_C(0xffffff000)
 
@@ -40,12 +42,13 @@ enum {
 
 struct apic_message apic_message_of(uint64_t bits)
 {
+    uint32_t to = (uint32_t)(bits >> 56);
     return (struct apic_message){.vector = (uint8_t)bits,
                                  .delivery = (enum apic_delivery)(bits >> 8 & 7),
                                  .is_logical = (bits >> 11 & 1) != 0,
                                  .is_level = (bits >> 15 & 1) != 0,
                                  .shorthand = (enum apic_shorthand)(bits >> 18 & 3),
-                                 .destination = (uint8_t)(bits >> 56)};
+                                 .destination = to == BROADCAST ? UINT32_MAX : to};
 }
 
 /* ---- life ---- */
@@ -75,12 +78,22 @@ void apic_power_on(struct apic *apic, uint8_t id)
     }
 }
 
-bool apic_set_base(struct apic *apic, uint64_t value)
+static bool is_x2apic(const struct apic *apic)
 {
-    if ((value & ~(BASE_ADDRESS | BASE_PRESENT | BASE_FIRST)) != 0) {
+    return (apic->base & BASE_X2APIC) != 0;
+}
+
+/* SDM Vol. 3, "x2APIC State Transitions": the way into that mode is from xAPIC mode, and the way out disables it. */
+bool apic_set_base(struct apic *apic, uint64_t value, bool has_x2apic)
+{
+    bool present = (value & BASE_PRESENT) != 0;
+    bool is_astray = (value & BASE_X2APIC) != 0 ? !has_x2apic || !present || !apic_is_present(apic)
+                                                : present && is_x2apic(apic);
+    if (is_astray || (value & ~(BASE_ADDRESS | BASE_PRESENT | BASE_X2APIC | BASE_FIRST)) != 0) {
         return false;
     }
     apic->base = value;
+    apic->id = is_x2apic(apic) ? apic->initial_id : apic->id;
     /* SDM Vol. 3, "Enabling or Disabling the Local APIC": it comes back as after power-up. */
     if (!apic_is_present(apic)) {
         apic->id = apic->initial_id;
@@ -101,7 +114,8 @@ bool apic_is_enabled(const struct apic *apic)
 
 bool apic_answers_at(const struct apic *apic, uint64_t address)
 {
-    return apic_is_present(apic) && (address & ~UINT64_C(0xfff)) == (apic->base & BASE_ADDRESS);
+    return apic_is_present(apic) && !is_x2apic(apic) &&
+           (address & ~UINT64_C(0xfff)) == (apic->base & BASE_ADDRESS);
 }
 
 /* ---- vectors ---- */
@@ -180,12 +194,22 @@ bool apic_passes_external(const struct apic *apic)
            (apic->locals[APIC_LINT0] & (LOCAL_MASKED | 7u << 8)) == APIC_EXTERNAL << 8;
 }
 
+/* In x2APIC mode the ID decides: a cluster in the upper half, and one of its 16 members. */
+static uint32_t derived_logical_id(const struct apic *apic)
+{
+    return (uint32_t)apic->id / 16 << 16 | 1u << apic->id % 16;
+}
+
 /* SDM Vol. 3, "Determining IPI Destination". */
 bool apic_is_addressed(const struct apic *apic, const struct apic_message *message)
 {
-    uint8_t to = message->destination;
-    if (to == BROADCAST || !message->is_logical) {
-        return to == BROADCAST || to == apic->id;
+    uint32_t to = message->destination;
+    if (to == UINT32_MAX || !message->is_logical) {
+        return to == UINT32_MAX || to == apic->id;
+    }
+    if (is_x2apic(apic)) {
+        return to >> 16 == derived_logical_id(apic) >> 16 &&
+               (uint16_t)(to & derived_logical_id(apic)) != 0;
     }
     if (apic->logical_model == MODEL_FLAT) {
         return (to & apic->logical_id) != 0;
@@ -389,6 +413,79 @@ struct apic_effect apic_write(struct apic *apic, uint32_t offset, uint32_t value
         break;
     }
     return (struct apic_effect){.kind = APIC_NOTHING};
+}
+
+/* ---- x2APIC mode: SDM Vol. 3, table "Local APIC Register Address Map Supported by x2APIC" ---- */
+
+#define MSR_FIRST 0x800u
+#define MSR_COUNT 0x100u
+
+bool apic_has_msr(const struct apic *apic, uint32_t number)
+{
+    return is_x2apic(apic) && number - MSR_FIRST < MSR_COUNT;
+}
+
+/* False: the register is not there, or cannot be written. Other bits than these are reserved. */
+static bool takes_bits(uint32_t offset, uint64_t *bits)
+{
+    static const struct {
+        uint32_t offset;
+        uint64_t bits;
+    } takes[] = {
+        {REGISTER_EOI, 0},
+        {REGISTER_COMMAND, ~UINT64_C(0xffffffff) | COMMAND_WRITABLE},
+        {REGISTER_INITIAL_COUNT, UINT32_MAX},
+        {REGISTER_TASK_PRIORITY, 0xff},
+        {REGISTER_SPURIOUS, 0x3ff},
+        {REGISTER_ERRORS, 0},
+        {REGISTER_DIVIDE, 0xb},
+        {REGISTER_SELF, 0xff},
+    };
+    uint32_t index;
+    for (uint32_t i = 0; i < sizeof takes / sizeof *takes; i++) {
+        if (takes[i].offset == offset) {
+            *bits = takes[i].bits;
+            return true;
+        }
+    }
+    *bits = 0x3f7ff;
+    return is_among(offset, REGISTER_LOCALS, APIC_LOCALS, &index);
+}
+
+bool apic_read_msr(const struct apic *apic, uint32_t number, uint64_t cycle, uint64_t *out)
+{
+    uint32_t offset = (number - MSR_FIRST) * REGISTER_STEP;
+    uint64_t bits;
+    *out = offset == REGISTER_ID           ? apic->id
+           : offset == REGISTER_LOGICAL_ID ? derived_logical_id(apic)
+           : offset == REGISTER_COMMAND    ? apic->command
+                                           : apic_read(apic, offset, cycle);
+    if (takes_bits(offset, &bits)) {
+        return offset != REGISTER_EOI && offset != REGISTER_SELF;
+    }
+    return offset == REGISTER_ID || offset == REGISTER_VERSION ||
+           offset == REGISTER_PROCESSOR_PRIORITY || offset == REGISTER_LOGICAL_ID ||
+           offset == REGISTER_CURRENT_COUNT ||
+           (offset >= REGISTER_IN_SERVICE && offset < REGISTER_ERRORS);
+}
+
+bool apic_write_msr(struct apic *apic, uint32_t number, uint64_t value, uint64_t cycle,
+                    struct apic_effect *out)
+{
+    uint32_t offset = (number - MSR_FIRST) * REGISTER_STEP;
+    uint64_t bits;
+    if (!takes_bits(offset, &bits) || (value & ~bits) != 0) {
+        return false;
+    }
+    *out = apic_write(apic, offset, (uint32_t)value, cycle);
+    if (offset == REGISTER_COMMAND) {
+        apic->command = value;
+        out->message.destination = (uint32_t)(value >> 32);
+    } else if (offset == REGISTER_SELF) {
+        *out =
+            (struct apic_effect){APIC_SENDS, {.vector = (uint8_t)value, .shorthand = APIC_TO_SELF}};
+    }
+    return true;
 }
 
 /* ---- state ---- */

@@ -1,4 +1,4 @@
-/* cpu/chipset/apic.h - the local APIC of one processor, in xAPIC mode.
+/* cpu/chipset/apic.h - the local APIC of one processor, in xAPIC or x2APIC mode.
  *
  *     message ──► requested (IRR) ──acknowledge──► in service (ISR) ──EOI──► gone
  *     timer ───────┘      the highest vector goes first, if its class is above the processor's priority
@@ -29,7 +29,8 @@ enum apic_shorthand { APIC_TO_DESTINATION, APIC_TO_SELF, APIC_TO_ALL, APIC_TO_OT
 
 /* An interrupt on its way from a processor or from the I/O APIC. */
 struct apic_message {
-    uint8_t vector, destination;
+    uint8_t vector;
+    uint32_t destination; /* UINT32_MAX: all */
     enum apic_delivery delivery;
     enum apic_shorthand shorthand;
     bool is_logical, is_level;
@@ -67,8 +68,8 @@ struct apic {
 void apic_power_on(struct apic *apic, uint8_t id);
 /* INIT. */
 void apic_reset(struct apic *apic);
-/* False: a reserved bit is set. */
-SIM_CHECKED bool apic_set_base(struct apic *apic, uint64_t value);
+/* False: a reserved bit is set, or its present mode does not lead to that one. */
+SIM_CHECKED bool apic_set_base(struct apic *apic, uint64_t value, bool has_x2apic);
 bool apic_is_present(const struct apic *apic);
 bool apic_answers_at(const struct apic *apic, uint64_t address);
 
@@ -78,6 +79,12 @@ struct apic_effect {
     struct apic_message message; /* of APIC_ENDS: the vector, and whether it was a level */
 };
 struct apic_effect apic_write(struct apic *apic, uint32_t offset, uint32_t value, uint64_t cycle);
+/* The same registers in x2APIC mode, where they are MSRs. False: #GP. */
+bool apic_has_msr(const struct apic *apic, uint32_t number);
+SIM_CHECKED bool apic_read_msr(const struct apic *apic, uint32_t number, uint64_t cycle,
+                               uint64_t *out);
+SIM_CHECKED bool apic_write_msr(struct apic *apic, uint32_t number, uint64_t value, uint64_t cycle,
+                                struct apic_effect *out);
 /* The timer has its time up to this cycle. */
 void apic_advance(struct apic *apic, uint64_t cycle);
 

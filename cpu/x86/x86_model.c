@@ -52,7 +52,7 @@
 
 static const struct x86_model models[] = {
     MODELS("", 0u),
-    MODELS_64("", X86_HAS_HUGE_PAGES, X86_HAS_HUGE_PAGES | AFTER_NEHALEM,
+    MODELS_64("", X86_HAS_HUGE_PAGES, X86_HAS_HUGE_PAGES | X86_HAS_X2APIC | AFTER_NEHALEM,
               AFTER_K10 | AFTER_NEHALEM),
     MODELS("/compatible", NEWER), MODELS_64("/compatible", 0u, 0u, 0u)};
 #define MODEL_COUNT (sizeof models / sizeof *models)
@@ -121,6 +121,7 @@ const char *x86_feature_name(uint64_t features)
         {X86_HAS_AES, "AES-NI"},      {X86_HAS_XSAVE, "XSAVE"},
         {X86_HAS_BMI, "BMI"},         {X86_HAS_AVX, "AVX"},
         {X86_HAS_AVX512, "AVX-512"},  {X86_HAS_HUGE_PAGES, "pages of 1 GiB"},
+        {X86_HAS_X2APIC, "x2APIC"},
     };
 
     for (uint32_t i = 0; i < sizeof names / sizeof *names; i++) {
@@ -154,8 +155,11 @@ static uint32_t text_at(const char *text, size_t at)
 static struct x86_cpuid basic_leaf(const struct x86_model *model, uint32_t leaf)
 {
     const char *maker = model->maker == X86_INTEL ? "GenuineIntel" : "AuthenticAMD";
-    uint32_t last = model->maker == X86_INTEL && model->caches[0] != 0 ? 2 : 1;
-    uint32_t elsewhere = X86_HAS_POPCNT | X86_HAS_MOVBE;
+    uint32_t last = (model->features & X86_HAS_X2APIC) != 0              ? X86_TOPOLOGY_LEAF
+                    : model->maker == X86_INTEL && model->caches[0] != 0 ? 2
+                                                                         : 1;
+    uint64_t elsewhere =
+        X86_HAS_POPCNT | X86_HAS_MOVBE | X86_HAS_64 | X86_HAS_HUGE_PAGES | X86_HAS_X2APIC;
     switch (leaf) {
     case 0:
         return (struct x86_cpuid){last, text_at(maker, 0), text_at(maker, 8), text_at(maker, 4)};
@@ -163,13 +167,15 @@ static struct x86_cpuid basic_leaf(const struct x86_model *model, uint32_t leaf)
         return (struct x86_cpuid){
             .eax = model->signature,
             .ebx = model->features & X86_HAS_CLFLUSH ? 8u << 8 : 0, /* lines of 64 bytes */
-            .ecx = (uint32_t)((model->features & ~(X86_HAS_64 | X86_HAS_HUGE_PAGES)) >> 32) |
+            .ecx = (uint32_t)((model->features & ~elsewhere) >> 32) |
                    (model->features & X86_HAS_POPCNT ? 1u << 23 : 0) |
                    (model->features & X86_HAS_MOVBE ? 1u << 22 : 0),
-            .edx = (uint32_t)model->features & ~elsewhere,
+            .edx = (uint32_t)(model->features & ~elsewhere),
         };
-    default:
+    case 2:
         return (struct x86_cpuid){.eax = model->caches[0], .edx = model->caches[1]};
+    default:
+        return (struct x86_cpuid){0};
     }
 }
 

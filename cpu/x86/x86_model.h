@@ -45,6 +45,7 @@
 #define X86_HAS_CX16   (UINT64_C(1) << 45)
 #define X86_HAS_SSE41  (UINT64_C(1) << 51)
 #define X86_HAS_SSE42  (UINT64_C(1) << 52)
+#define X86_HAS_X2APIC (UINT64_C(1) << 53) /* CPUID shows it only where the board has an APIC */
 #define X86_HAS_RDRAND (UINT64_C(1) << 62)
 /* Long mode, with SYSCALL, execute-disable, LAHF, RDTSCP and PREFETCHW; and pages of 1 GiB. CPUID has them in another leaf. */
 #define X86_HAS_64         (UINT64_C(1) << 63)
@@ -79,6 +80,7 @@ const char *x86_feature_name(uint64_t features);
 /* Why a guest that was shown one processor cannot go on on another: the first feature that it would miss; NULL if it can. */
 const char *x86_model_lacks(const struct x86_model *shown, const struct x86_model *target);
 
+#define X86_TOPOLOGY_LEAF 0xbu /* it names no levels; the board adds the ID of the x2APIC */
 struct x86_cpuid {
     uint32_t eax, ebx, ecx, edx;
 };
