@@ -68,6 +68,7 @@ fetch_debian() { # PACKAGE...
     done < <(apt-config dump | grep -iE '^Acquire::https?::(Proxy|CaInfo)')
     mmdebstrap --variant=essential --architectures=amd64 --include="$*" "${options[@]}" --aptopt='Acquire::Retries "3"' \
         --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/'{doc,info,man,locale}'/*' \
+        --dpkgopt='path-include=/usr/share/man/man[0-9]' \
         bookworm "$work/debian.tar" "${sources[@]}" >"$work/log" 2>&1 </dev/null && return
     grep -E '^(E|W|dpkg):|Depends:' "$work/log" | uniq | head -n 12 >&2
     fail "mmdebstrap could not install $*"
