@@ -226,3 +226,75 @@ Test(apic, the_power_button_shares_its_line_with_pci)
     put(EOI, 0);
     cr_expect_eq(rig_take(&rig, 0), -1);
 }
+
+/* ---- x2APIC mode ---- */
+
+enum { X2APIC = 0x400, PRESENT = 0x800, SELF = 0x3f0 };
+#define MSR(offset) (0x800u + (offset) / 16)
+
+static void set_up_wide(void)
+{
+    rig_open(&rig, (struct rig_options){
+                       .kind = BOARD_ACPI, .processors = 18, .model = "intel/haswell-64"});
+    rig_enable_apics(&rig);
+    for (uint32_t i = 0; i < 18; i++) {
+        rig_act_as(&rig, i);
+        rig_write_msr(&rig, APIC_BASE_MSR, APIC_AT | PRESENT | X2APIC);
+    }
+}
+
+TestSuite(x2apic, .init = set_up_wide, .fini = tear_down);
+
+static bool takes(uint32_t number, uint64_t value)
+{
+    return board_platform.write_msr(rig.board, number, value) == X86_MSR_DONE;
+}
+
+Test(apic, only_some_models_have_x2apic_mode)
+{
+    cr_expect(!takes(APIC_BASE_MSR, APIC_AT | PRESENT | X2APIC));
+}
+
+Test(x2apic, a_message_reaches_those_whom_it_names_also_after_a_move)
+{
+    static const struct {
+        const char *name;
+        uint32_t offset;
+        uint64_t destination;
+        uint32_t command, reached;
+    } rows[] = {
+        {"physical", COMMAND, 17, 0, 0x20000},
+        {"255 is nobody", COMMAND, 0xff, 0, 0},
+        {"broadcast", COMMAND, UINT32_MAX, 0, 0x3ffff},
+        {"the first cluster", COMMAND, 0xd, LOGICAL, 0xd},
+        {"the second", COMMAND, 0x10003, LOGICAL, 0x30000},
+        {"self", SELF, 0, 0, 0x2},
+    };
+    rig_move(&rig);
+    for (size_t row = 0; row < sizeof rows / sizeof *rows; row++) {
+        uint32_t reached = 0;
+        rig_act_as(&rig, 1);
+        rig_write_msr(&rig, MSR(rows[row].offset),
+                      rows[row].destination << 32 | rows[row].command | 0x50);
+        for (uint32_t i = 0; i < 18; i++) {
+            reached |= (uint32_t)(rig_take(&rig, i) == 0x50) << i;
+            rig_write_msr(&rig, MSR(EOI), 0);
+        }
+        cr_expect_eq(reached, rows[row].reached, "%s: %#x", rows[row].name, reached);
+    }
+}
+
+Test(x2apic, registers_and_modes_refuse_what_they_do_not_have)
+{
+    uint64_t value = 0;
+    cr_expect_eq(rig_read_msr(&rig, MSR(ID)), 17);
+    cr_expect_eq(rig_read_msr(&rig, MSR(LOGICAL_ID)), 0x10002);
+    cr_expect_eq(rig_load(&rig, APIC_AT + ID), UINT32_MAX);
+    cr_expect_eq(board_platform.read_msr(rig.board, MSR(EOI), &value), X86_MSR_REFUSED);
+    cr_expect_eq(board_platform.read_msr(rig.board, MSR(LOGICAL_MODEL), &value), X86_MSR_REFUSED);
+    cr_expect(!takes(MSR(ID), 0) && !takes(MSR(COMMAND_HIGH), 0) && !takes(MSR(EOI), 1));
+    cr_expect(!takes(MSR(SELF), 0x100) && !takes(MSR(TIMER), UINT64_C(1) << 32));
+    cr_expect(!takes(APIC_BASE_MSR, APIC_AT | PRESENT) && !takes(APIC_BASE_MSR, APIC_AT | X2APIC));
+    cr_expect(takes(APIC_BASE_MSR, APIC_AT) && !takes(APIC_BASE_MSR, APIC_AT | PRESENT | X2APIC));
+    cr_expect(takes(APIC_BASE_MSR, APIC_AT | PRESENT) && !takes(MSR(EOI), 0));
+}

@@ -70,6 +70,15 @@ LONG_PROGRAM(watched_quadword, "mov $0x20000, %ebx; mov %rbx, %dr1; mov $0x90000
                                "%dr7; movb $1, 0x20008; inc %eax; movb $1, 0x20007; inc %eax");
 LONG_PROGRAM(no_pcid, "mov %cr4, %rbx; bts $17, %rbx; mov %rbx, %cr4");
 LONG_PROGRAM(no_xsave, "xgetbv; inc %eax");
+LONG_PROGRAM(no_invpcid, "invpcid 0x20000, %rbx; inc %eax");
+LONG_PROGRAM(no_clflushopt,
+             "clflush 0x20000; sfence; lfence; mfence; inc %eax; clflushopt 0x20000; inc %eax");
+LONG_PROGRAM(no_clwb, "clwb 0x20000; inc %eax");
+LONG_PROGRAM(no_pcommit, ".byte 0x66, 0x0f, 0xae, 0xf8; inc %eax");
+LONG_PROGRAM(indirect_astray, ASTRAY "mov %rbp, 0x20000; jmp *0x20000");
+LONG_PROGRAM(table_astray, ASTRAY "mov %rbp, 0x20002; lidt 0x20000");
+LONG_PROGRAM(flush_astray, ASTRAY "invlpg (%rbp); inc %eax");
+LONG_PROGRAM(whole_status_word, "dec %rax; smsw %rax; mov %cr0, %rbx; sub %rbx, %rax");
 
 static const struct row {
     const char *name;
@@ -114,6 +123,14 @@ static const struct row {
     ROW(watched_quadword, X86_DB, 0, 1, STACK - 8 - FRAME),
     ROW(no_pcid, X86_GP, 0, 0, STACK - 16 - FRAME),
     ROW(no_xsave, X86_UD, 0, 0, STACK - 8 - FRAME),
+    ROW(no_invpcid, X86_UD, 0, 0, STACK - 8 - FRAME),
+    ROW(no_clflushopt, X86_UD, 0, 1, STACK - 8 - FRAME),
+    ROW(no_clwb, X86_UD, 0, 0, STACK - 8 - FRAME),
+    ROW(no_pcommit, X86_UD, 0, 0, STACK - 8 - FRAME),
+    ROW(indirect_astray, X86_GP, 0, 0, STACK - 16 - FRAME),
+    ROW(table_astray, X86_GP, 0, 0, STACK - 16 - FRAME),
+    ROW(flush_astray, X86_UD, 0, 1, STACK - 8 - FRAME),
+    ROW(whole_status_word, X86_UD, 0, 0, STACK - 8 - FRAME),
 };
 
 static void start(struct machine *m, const struct program *program)
