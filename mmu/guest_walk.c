@@ -1,5 +1,6 @@
 /* The plain side of paging: the same translation as mmu/guest_tables.h, one reference after the other, without caches and without changing anything.
  * Written apart from it on purpose: guest_mmu_access compares both now and then. */
+#include "mmu/guest_peek.h"
 #include "mmu/shadow_paging.h"
 
 /* Bits of an EPT violation's qualification (SDM Vol. 3, "Exit Qualification for EPT Violations"). */
@@ -23,16 +24,23 @@ struct walker {
 
 /* ---- reading and noting --------------------------------------------------------------------------------------------------------------- */
 
+bool guest_peek_physical(const struct guest_mmu *mmu, struct gpa gpa, void *out, uint32_t length)
+{
+    if (!guest_is_ram(mmu, gpa.v >> MMU_PAGE_SHIFT)) {
+        return false;
+    }
+    page_copy_out(vm_memory_pages(mmu->memory),
+                  vm_memory_peek(mmu->memory, gpa.v >> MMU_PAGE_SHIFT), (uint32_t)gpa.v & PAGE_MASK,
+                  length, out);
+    return true;
+}
+
 static uint64_t read_entry(const struct guest_mmu *mmu, uint64_t gpa, uint32_t width)
 {
-    uint64_t value = width == 8 ? UINT64_MAX : UINT32_MAX;
-    if (guest_is_ram(mmu, gpa >> MMU_PAGE_SHIFT)) {
-        value = 0;
-        page_copy_out(vm_memory_pages(mmu->memory),
-                      vm_memory_peek(mmu->memory, gpa >> MMU_PAGE_SHIFT), (uint32_t)gpa & PAGE_MASK,
-                      width, &value);
-    }
-    return value;
+    uint64_t value = 0;
+    return guest_peek_physical(mmu, (struct gpa){gpa}, &value, width)
+               ? value
+               : UINT64_MAX >> (64 - 8 * width);
 }
 
 static void add(struct walker *walker, const struct guest_walk_step *step)
@@ -282,6 +290,26 @@ void guest_mmu_walk(const struct guest_mmu *mmu, uint64_t linear, enum guest_acc
                           ? GUEST_MMU_ONCE
                           : GUEST_MMU_READY;
     }
+}
+
+size_t guest_peek(const struct guest_mmu *mmu, uint64_t linear, void *out, size_t length)
+{
+    size_t done = 0;
+    while (done < length) {
+        struct guest_walk walk;
+        uint64_t at = linear + done, room = MMU_PAGE_BYTES - (at & PAGE_MASK);
+        uint32_t piece = (uint32_t)(length - done < room ? length - done : room);
+        if (mmu->format == GUEST_FORMAT_FOUR_LEVEL ? !guest_is_canonical(at) : at > UINT32_MAX) {
+            break;
+        }
+        guest_mmu_walk(mmu, at, GUEST_READ, false, &walk);
+        if (walk.answer == GUEST_MMU_FAULT ||
+            !guest_peek_physical(mmu, walk.gpa, (uint8_t *)out + done, piece)) {
+            break;
+        }
+        done += piece;
+    }
+    return done;
 }
 
 void guest_mmu_walk_physical(struct vm_memory *memory, struct gpa gpa, enum guest_access access,

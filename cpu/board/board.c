@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cpu/board/board_processors.h"
 #include "cpu/board/ne2000.h"
 #include "cpu/board/virtio_balloon.h"
 #include "cpu/board/virtio_scsi.h"
@@ -410,6 +411,17 @@ struct x86 *board_processor(struct board *board)
 struct guest_mmu *board_memory(struct board *board)
 {
     return board->processors[board->turns.current].memory;
+}
+
+struct x86 *board_processor_at(struct board *board, uint32_t number)
+{
+    return number < board->processor_count ? board->processors[number].cpu : NULL;
+}
+
+struct guest_mmu *board_memory_at(struct board *board, uint32_t number)
+{
+    SIM_ASSERT(number < board->processor_count);
+    return board->processors[number].memory;
 }
 
 void board_statistics(const struct board *board, struct board_statistics *out)

@@ -1,6 +1,7 @@
 #include "cpu/x86/x86_decode.h"
 
 #include "cpu/x86/x86_sequences.h"
+#include "cpu/x86/x86_watch.h"
 #include "sim/assert.h"
 
 /* What a block is made from: the rest of its page, or as much as it can hold, and the next page's first bytes where the first instruction needs them. */
@@ -290,7 +291,8 @@ bool x86_decode_block(struct x86 *cpu, const struct x86_code *code, struct x86_b
     bool single = (code->mode & X86_MODE_SINGLE) != 0 || source.device;
     uint32_t most = single ? 1 : x86_blocks_length(cpu->blocks, x86_block_frame(b.block, 0));
     while (!b.ended && b.block->count < most && b.bytes < X86_BLOCK_BYTES - X86_INSTRUCTION_BYTES) {
-        if (!decode_next(cpu, &b, &source, code->mode)) {
+        if ((cpu->watch != NULL && cpu->watch->breaks_at(cpu->watch, code->linear + b.bytes)) ||
+            !decode_next(cpu, &b, &source, code->mode)) {
             break;
         }
     }

@@ -1,5 +1,6 @@
 /* cpu/x86/x86_float_ops.c - what the processor does for its floating-point unit: operands, exceptions, where the last operation was. */
 #include "cpu/x86/x86_functions.h"
+#include "cpu/x86/x86_watch.h"
 
 #include "cpu/little_endian.h"
 
@@ -152,6 +153,15 @@ enum { CODE_POINTER_AT = 8, DATA_POINTER_AT = 16, MXCSR_AT = 24, MXCSR_MASK_AT =
 static size_t xmm_bytes(const struct x86 *cpu)
 {
     return x86_in_64_bit_mode(cpu) ? sizeof cpu->xmm : sizeof cpu->xmm / 2;
+}
+
+void x86_get_float_registers(const struct x86 *cpu, uint8_t out[512])
+{
+    x87_fxsave(&cpu->x87, out);
+    put_le64(out + CODE_POINTER_AT, cpu->x87.code_offset);
+    put_le64(out + DATA_POINTER_AT, cpu->x87.data_offset);
+    put_le32(out + MXCSR_AT, cpu->mxcsr);
+    memcpy(out + XMM_AT, cpu->xmm, sizeof cpu->xmm);
 }
 
 bool x86_fxsave(struct x86 *cpu, const struct x86_op *op)

@@ -3,6 +3,7 @@
 
 #include "cpu/little_endian.h"
 #include "cpu/x86/x86_descriptor.h"
+#include "cpu/x86/x86_watch.h"
 #include "mmu/guest_guard.h"
 #include "sim/assert.h"
 
@@ -63,6 +64,22 @@ static void give_bytes(uint8_t *to, uint32_t bytes, uint64_t value)
     }
 }
 
+static struct guest_tlb_entry *entry_of(const struct x86 *cpu, uint64_t linear, bool user)
+{
+    struct guest_tlb *tlb = (struct guest_tlb *)(void *)cpu->memory; /* its first member */
+    return &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(linear)];
+}
+
+/* Each store to a page that a debugger guards comes here. As with stores near code, that costs the guest nothing (mmu/guest_mmu.h T2). */
+static __attribute__((noinline)) void keep_guard(struct x86 *cpu, uint64_t linear, bool stores,
+                                                 bool user)
+{
+    if (cpu->watch->guards(cpu->watch, linear, stores)) {
+        entry_of(cpu, linear, user)->write = GUEST_TLB_NONE;
+        cpu->attention |= stores;
+    }
+}
+
 /* Where `bytes` of one page lie, with what the way there costs. False: #PF, or #GP for a guarded page or an address that is not canonical. `out->host` is NULL where a device answers. */
 static inline bool translate(struct x86 *cpu, uint64_t linear, enum guest_access access, bool user,
                              struct guest_mmu_result *out)
@@ -82,6 +99,9 @@ static inline bool translate(struct x86 *cpu, uint64_t linear, enum guest_access
         cpu->fault = (struct x86_fault){
             .vector = X86_PAGE, .has_code = true, .code = out->error_code, .cr2 = linear};
         return false;
+    }
+    if (SIM_UNLIKELY(cpu->watch != NULL)) {
+        keep_guard(cpu, linear, access == GUEST_WRITE, user);
     }
     if (answer == GUEST_MMU_DEVICE) {
         out->host = NULL;
@@ -149,12 +169,6 @@ static void page_write(struct x86 *cpu, const struct guest_mmu_result *at, uint3
 }
 
 /* ---- what instructions and the rest of the processor use ------------------------------------------------------------------------- */
-
-static struct guest_tlb_entry *entry_of(const struct x86 *cpu, uint64_t linear, bool user)
-{
-    struct guest_tlb *tlb = (struct guest_tlb *)(void *)cpu->memory; /* its first member */
-    return &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(linear)];
-}
 
 bool x86_read(struct x86 *cpu, uint64_t linear, uint32_t bytes, bool user, uint64_t *out)
 {

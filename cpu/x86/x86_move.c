@@ -227,8 +227,8 @@ static X86_INLINE void compare_al(struct x86 *cpu, uint8_t value)
     {                                                                                              \
         uint32_t linear = X86_R32(pointer);                                                        \
         X86_UNLESS((cpu->eflags & X86_DF) == 0 && cpu->budget >= 2 << X86_BUDGET_SHIFT,            \
-                   x86_op_miss_jump);                                                              \
-        X86_CELL(8, access, x86_op_miss_jump);                                                     \
+                   x86_op_miss_string);                                                            \
+        X86_CELL(8, access, x86_op_miss_string);                                                   \
         statement;                                                                                 \
         cpu->r[pointer] = linear + 1;                                                              \
         cpu->budget -= 1 << X86_BUDGET_SHIFT | 1;                                                  \

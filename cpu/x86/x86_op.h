@@ -317,5 +317,6 @@ X86_OP(x86_op_call_string);
 /* The same in place of a fast operation (O5): behind it in the block, or at cpu->eip. */
 X86_OP(x86_op_miss);
 X86_OP(x86_op_miss_jump);
+X86_OP(x86_op_miss_string);
 
 #endif

@@ -207,6 +207,9 @@ struct x86 {
     struct x86_fault fault;
     uint64_t linear_mask; /* linear addresses have 32 bits, but in long mode */
     struct x86_blocks *blocks;
+    struct x86_watch *watch; /* x86_watch.h; NULL unless a debugger looks on */
+    uint32_t watch_edition;  /* that blocks and TLB are fit for */
+    bool is_stepped;         /* by the watch: a string instruction does one iteration */
 
     struct x86_segment segments[X86_SEGMENTS];
     struct x86_table_register gdt, idt;

@@ -11,6 +11,7 @@
 #include "cpu/x86/x86_blocks.h"
 #include "cpu/x86/x86_decode.h"
 #include "cpu/x86/x86_system.h"
+#include "cpu/x86/x86_watch.h"
 
 #include "sim/assert.h"
 
@@ -73,9 +74,33 @@ static x86_execute *plain_of(struct x86_op *op)
     }
 CALL(x86_op_call, op->execute, cpu->budget < 0)
 CALL(x86_op_call_jump, op->execute, true)
-CALL(x86_op_call_string, op->execute, cpu->repeating || cpu->budget < (1 << X86_BUDGET_SHIFT))
 CALL(x86_op_miss, plain_of(op), cpu->budget < 0)
 CALL(x86_op_miss_jump, plain_of(op), true)
+
+/* A string instruction ends its block and pays as it goes, so the block fits even if the run ends just before it (R1). */
+static inline struct x86_op *call_string(struct x86 *cpu, struct x86_op *op, x86_execute *execute)
+{
+    if (SIM_UNLIKELY(cpu->budget >> X86_BUDGET_SHIFT == 0 && cpu->armed == cpu->limit)) {
+        return leave(cpu, op, x86_eip_in(x86_block_of(op), op->start));
+    }
+    if (SIM_UNLIKELY(!call(cpu, op, execute))) {
+        return leave_at_fault(cpu, op, cpu->eip_start);
+    }
+    if (SIM_UNLIKELY(cpu->attention || cpu->repeating || cpu->budget < (1 << X86_BUDGET_SHIFT))) {
+        return leave(cpu, op, cpu->eip);
+    }
+    X86_NEXT;
+}
+
+X86_OP(x86_op_call_string)
+{
+    return call_string(cpu, op, op->execute);
+}
+
+X86_OP(x86_op_miss_string)
+{
+    return call_string(cpu, op, plain_of(op));
+}
 
 X86_OP(x86_op_call_system)
 {
@@ -262,9 +287,8 @@ static bool is_debugged(const struct x86 *cpu)
     return (cpu->eflags & (X86_TF | X86_RF)) != 0 || (cpu->dr[7] & 0xff) != 0;
 }
 
-static void run_on(struct x86 *cpu)
+static SIM_INLINE void run_on(struct x86 *cpu, uint32_t mode)
 {
-    uint32_t mode = cpu->mode;
     if (is_debugged(cpu)) {
         run_carefully(cpu, mode & ~X86_MODE_FLAT);
         return;
@@ -287,6 +311,61 @@ static void run_on(struct x86 *cpu)
         deliver_fault(cpu);
     }
 }
+
+/* ---- under a watch ------------------------------------------------------------------------------------------------------------------------- */
+
+/* Blocks may lead past a new breakpoint, and stores may reach a page that is now guarded. */
+static void follow_edition(struct x86 *cpu, struct x86_watch *watch)
+{
+    struct guest_tlb *tlb = guest_mmu_tlb(cpu->memory);
+    cpu->watch_edition = watch->edition;
+    x86_drop_blocks(cpu);
+    for (uint32_t i = 0; i < 2 * GUEST_TLB_ENTRIES; i++) {
+        struct guest_tlb_entry *entry = &(i % 2 != 0 ? tlb->user : tlb->supervisor)[i / 2];
+        if (entry->write != GUEST_TLB_NONE && watch->guards(watch, entry->write, false)) {
+            entry->write = GUEST_TLB_NONE;
+        }
+    }
+}
+
+static uint64_t steps_of(const struct x86 *cpu)
+{
+    struct x86_statistics statistics;
+    x86_statistics(cpu, &statistics);
+    return statistics.instructions;
+}
+
+/* No block but one of a single instruction begins at a breakpoint, and nothing is linked to that. */
+static __attribute__((noinline)) void run_watched(struct x86 *cpu, struct x86_watch *watch)
+{
+    const struct x86_where where = {.linear = x86_linear(cpu, X86_CS, cpu->eip),
+                                    .cr3 = cpu->cr3,
+                                    .fs_base = cpu->segments[X86_FS].base,
+                                    .is_user = cpu->cpl == 3,
+                                    .goes_on = cpu->repeating && cpu->eip == cpu->eip_start};
+    watch->bus_context = cpu->bus_context;
+    cpu->is_stepped =
+        watch->before(watch, &where) || is_debugged(cpu) || watch->breaks_at(watch, where.linear);
+    if (cpu->watch_edition != watch->edition) {
+        follow_edition(cpu, watch);
+    }
+    uint64_t done = steps_of(cpu), exceptions = cpu->trail_count;
+    run_on(cpu, cpu->mode | (cpu->is_stepped ? X86_MODE_SINGLE : 0));
+    done = steps_of(cpu) - done + (cpu->trail_count != exceptions);
+    if (done > 0) {
+        watch->previous = watch->steps + (cpu->is_stepped ? 0 : done - 1);
+        watch->steps += done;
+    }
+    watch->after(watch);
+}
+
+void x86_set_watch(struct x86 *cpu, struct x86_watch *watch)
+{
+    cpu->watch = watch;
+    follow_edition(cpu, watch);
+}
+
+/* ---- between instructions ------------------------------------------------------------------------------------------------------------------ */
 
 /* What comes before the next instruction, in the order of SDM Vol. 3, "Priority Among Simultaneous Exceptions and Interrupts". False: the run ends. */
 static bool attend(struct x86 *cpu, enum x86_stop *why)
@@ -344,6 +423,10 @@ enum x86_stop x86_run(struct x86 *cpu, uint64_t until)
                 return X86_LIMIT;
             }
         }
-        run_on(cpu);
+        if (SIM_UNLIKELY(cpu->watch != NULL)) {
+            run_watched(cpu, cpu->watch);
+        } else {
+            run_on(cpu, cpu->mode);
+        }
     }
 }

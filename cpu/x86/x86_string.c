@@ -270,7 +270,7 @@ static bool repeat(struct x86 *cpu, const struct x86_op *op, x86_iteration *once
     uint64_t result = cpu->lazy_result, a = cpu->lazy_a;
     uint32_t kind = cpu->lazy_kind;
     for (;;) {
-        bool stepwise = (cpu->eflags & X86_TF) != 0;
+        bool stepwise = (cpu->eflags & X86_TF) != 0 || cpu->is_stepped;
         uint32_t most = stretch != NULL && !stepwise ? affordable(cpu, count) : 0;
         uint32_t done = most > 1 ? stretch(cpu, op, bytes, most) : 0;
         if (done != 0) {

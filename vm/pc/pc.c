@@ -1,10 +1,12 @@
 #include "vm/pc/pc_private.h"
 
+#include "cpu/board/board_processors.h"
 #include "cpu/boot/post_mortem.h"
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
 #include "vm/pc/pc_channel.h"
 #include "vm/pc/pc_records.h"
+#include "vm/pc/pc_watch.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -281,9 +283,23 @@ void pc_boot(struct pc *pc)
     }
 }
 
+static struct {
+    const struct pc_spec *spec;
+    struct x86_watch *watch;
+} watched;
+
+void pc_watch(const struct pc_spec *spec, struct x86_watch *watch)
+{
+    watched.spec = spec;
+    watched.watch = watch;
+}
+
 void pc_start(struct pc *pc)
 {
     SIM_ASSERT(!pc->started);
+    for (uint32_t i = 0; i < processors_of(pc) && pc->with.spec == watched.spec; i++) {
+        x86_set_watch(board_processor_at(pc->board, i), watched.watch);
+    }
     pc->started = true;
     pc->worked_before = board_worked(pc->board);
     pc->weighed.worked_ns = pc->worked_before;

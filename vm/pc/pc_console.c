@@ -1,5 +1,7 @@
 #include "vm/pc/pc_private.h"
 
+#include "vm/pc/pc_watch.h"
+
 #include "vm/pc/pc_records.h"
 
 #include <string.h>
@@ -74,8 +76,23 @@ static bool is_text(struct pc_line *line, uint8_t byte)
 
 /* ---- output ---- */
 
+static struct {
+    const struct pc_spec *spec;
+    void (*show)(uint8_t byte);
+} watched;
+
+void pc_watch_console(const struct pc_spec *spec, void (*show)(uint8_t byte))
+{
+    watched.spec = spec;
+    watched.show = show;
+}
+
 void pc_print(struct pc *pc, uint32_t port, uint8_t byte)
 {
+    if (pc->with.spec == watched.spec && port == 0) {
+        watched.show(byte);
+        return;
+    }
     struct pc_line *line = &pc->lines[port];
     bool is_kept = is_text(line, byte);
     if (byte == '\n' || (is_kept && line->length == PC_LINE_BYTES - 1)) {

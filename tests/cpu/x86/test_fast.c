@@ -111,7 +111,9 @@ static const char *const others[] = {
     "B8tFFD0",
     "68tFF2424",
     "68tFF1424",
-    /* JECXZ returns to the loop: a block that ends in a string instruction may overrun by one. */
+    /* A block that ends in a string instruction does not overrun. */
+    "AC",
+    "AA",
     "E300AC",
     "E300AE",
     "E300AA",

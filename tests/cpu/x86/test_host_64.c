@@ -385,9 +385,6 @@ Test(x86_64, fast_operations_do_what_plain_functions_do_however_a_run_is_cut)
             plain = fast = given;
             uint64_t cycles = run(&machines[0], &plain, 600);
             bool is_on_time = run(&machines[1], &fast, draw(4) == 0 ? 1 + draw(9) : 600) == cycles;
-            if (plain.vector == UINT32_MAX) {
-                break; /* a string instruction may have gone on by one, and filled the TLB */
-            }
             const char *what = is_on_time ? difference(&plain, &fast, 0) : "time";
             if (what != NULL) {
                 complain(what, bytes, (const struct case_64 *const[]){&given, &plain, &fast});

@@ -1,0 +1,11 @@
+/* cpu/board/board_processors.h - each processor of a board, for a debugger. */
+#ifndef ORRERY_CPU_BOARD_PROCESSORS_H
+#define ORRERY_CPU_BOARD_PROCESSORS_H
+
+#include "cpu/board/board.h"
+
+/* NULL beyond the last. The context of its bus is the board. */
+struct x86 *board_processor_at(struct board *board, uint32_t number);
+struct guest_mmu *board_memory_at(struct board *board, uint32_t number);
+
+#endif
