@@ -28,6 +28,7 @@ static const struct command commands[] = {
     {"fuzz", cmd_fuzz, "search for faults that break a scenario, and shrink them"},
     {"image", cmd_image, "build the images in which guests run your software"},
     {"explain", cmd_explain, "tell how a run came to fail, beside one that passes"},
+    {"debug", cmd_debug, "look inside a run: a shell in a guest, or GDB that steps backwards"},
     {"merge", cmd_merge, "merge the results of fuzzing from several shards or nights"},
     {"diff", cmd_diff, "show the first difference between two runs"},
     {"export", cmd_export, "write a recording for Perfetto, as JSON lines or as a table"},

@@ -31,7 +31,7 @@ results_of() { # EXIT
             END { put() }'
 }
 
-# Runs one scenario; leaves $scratch/report and prints its results. The report is kept without its "repeat" line and the lines
+# Runs one scenario; leaves $scratch/report and prints its results. The report is kept without its "debug" and "repeat" lines and the lines
 # that name written files, for they hold paths and options, which are the caller's.
 run_one() { # ORRERY FILE [OPTION...]
     local orrery=$1 file=$2 code=0
@@ -41,7 +41,7 @@ run_one() { # ORRERY FILE [OPTION...]
     [[ $file != *scenarios/* ]] || ! grep -q '^sweep:' "$file" || set -- --point 1000 "$@"
     $GOLDEN_PREFIX "$orrery" run "$file" --json "$scratch/json" "$@" >"$scratch/stdout" 2>"$scratch/stderr" </dev/null || code=$?
     [[ ! -d ${GOLDEN_JSON:-} || ! -e $scratch/json ]] || cp "$scratch/json" "$(mktemp "$GOLDEN_JSON/XXXXXX.json")"
-    sed -E '/^(repeat|wrote)[[:space:]]/d' "$scratch/stdout" >"$scratch/report"
+    sed -E '/^(debug|repeat|wrote)[[:space:]]/d' "$scratch/stdout" >"$scratch/report"
     results_of $code
 }
 GOLDEN_PREFIX=${GOLDEN_PREFIX:-}

@@ -4,7 +4,7 @@ _orrery() {
     [[ ${COMP_WORDS[0]##*/} != orrery-viz ]] || command=viz
     COMPREPLY=()
     if [[ $COMP_CWORD -eq 1 && ${COMP_WORDS[0]##*/} != orrery-viz ]]; then
-        mapfile -t COMPREPLY < <(compgen -W 'run test fuzz merge check validate explain diff export session script ctl viz walk vhd serve node boot image new schema bench --help' -- "$word")
+        mapfile -t COMPREPLY < <(compgen -W 'run test fuzz merge check validate explain debug diff export session script ctl viz walk vhd serve node boot image new schema bench --help' -- "$word")
         return
     fi
     case $previous in
@@ -62,7 +62,11 @@ _orrery() {
         ;;
     merge) options='--junit --json --html --baseline --write-baseline --help' ;;
     check) options='--cell --resolved --set --help' ;;
-    explain) options='--story --help' ;;
+    explain) options='--story --doomed --help' ;;
+    debug)
+        options='--at --vm --node --run --copy --output --keep-timeline --gdb --socket --process --memory --seed --set --scale --cell --point
+            --until --help'
+        ;;
     validate) options='--nodes --only --set --cell --json --html --strict --quiet --scale --help' ;;
     diff) options='--help' ;;
     export) options='--perfetto --jsonl --csv --elle --porcupine --workload --what --from --until --help' ;;
@@ -129,7 +133,7 @@ _orrery() {
     elif [[ $command == vhd || $command == serve && $previous == --@(lun|state) ]]; then
         compopt -o filenames 2>/dev/null
         mapfile -t COMPREPLY < <(compgen -f -- "$word")
-    elif [[ $command =~ ^(run|test|fuzz|check|validate|explain|diff|viz|walk)$ ]]; then
+    elif [[ $command =~ ^(run|test|fuzz|check|validate|explain|debug|diff|viz|walk)$ ]]; then
         compopt -o filenames 2>/dev/null
         mapfile -t COMPREPLY < <(compgen -d -- "$word"; compgen -f -X '!*.@(yaml|yml|orr)' -- "$word")
     fi

@@ -19,6 +19,7 @@ int cmd_run(int argc, char **argv);
 int cmd_script(int argc, char **argv);
 int cmd_session(int argc, char **argv);
 int cmd_ctl(int argc, char **argv);
+int cmd_debug(int argc, char **argv);
 int cmd_diff(int argc, char **argv);
 int cmd_explain(int argc, char **argv);
 int cmd_export(int argc, char **argv);

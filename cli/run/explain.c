@@ -3,19 +3,23 @@
 
 #include "cli/base/command.h"
 #include "cli/base/shipped_scenario.h"
+#include "testbed/debug/doom.h"
 #include "testbed/explain/explain_print.h"
 #include "words/finding_files.h"
 #include "words/terminal.h"
 
 struct explain_arguments {
     const char *run, *neighbour;
-    bool story_only;
+    bool story_only, doomed;
 };
 
-enum { OPTION_STORY = 256 };
+enum { OPTION_STORY = 256, OPTION_DOOMED };
 
 static const struct argp_option options[] = {
     {"story", OPTION_STORY, NULL, 0, "print the story alone, without a comparison", 0},
+    {"doomed", OPTION_DOOMED, NULL, 0,
+     "also tell from when on the run could only fail; this runs dozens of copies with other faults",
+     0},
     {0},
 };
 
@@ -25,6 +29,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     switch (key) {
     case OPTION_STORY:
         arguments->story_only = true;
+        return 0;
+    case OPTION_DOOMED:
+        arguments->doomed = true;
         return 0;
     case ARGP_KEY_ARG:
         arg = shipped_scenario(arg);
@@ -81,6 +88,18 @@ static bool explain(const struct explain_arguments *arguments)
     return is_open;
 }
 
+static bool tell_doom(const char *path)
+{
+    struct run_input input;
+    if (!run_input_open(&input, path, NULL, stderr)) {
+        return false;
+    }
+    putchar('\n');
+    bool is_told = fflush(stdout) == 0 && doom_tell(stdout, &input);
+    run_input_close(&input);
+    return is_told;
+}
+
 int cmd_explain(int argc, char **argv)
 {
     struct explain_arguments arguments = {0};
@@ -100,7 +119,7 @@ int cmd_explain(int argc, char **argv)
             arguments.neighbour = files.passing;
         }
     }
-    if (!explain(&arguments)) {
+    if (!explain(&arguments) || (arguments.doomed && !tell_doom(arguments.run))) {
         return COMMAND_WRONG_INPUT;
     }
     if (fflush(stdout) != 0) {

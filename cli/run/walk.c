@@ -54,7 +54,7 @@ static const struct argp_option options[] = {
     {"vm", OPTION_VM, "VM", 0, "of which VM", 0},
     {"at", OPTION_AT, "T|when:COND", 0,
      "at this simulated time, as in 4.9s, or as soon as this condition is true, as in "
-     "'when:move.round == 2'",
+     "'when:move.rounds == 2'",
      0},
     {"gva", OPTION_GVA, "ADDRESS", 0, "which linear address, as in 0xc0100000", 0},
     {"access", OPTION_ACCESS, "read|write|execute", 0, "for which access; default: read", 0},

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "sim/assert.h"
+#include "sim/machine/fiber_frame.h"
 
 /* FIBER_UCONTEXT chooses the portable switch on any processor, so that it can be tested where nobody needs it. */
 #if !defined(FIBER_UCONTEXT) && !defined(__x86_64__) && !defined(__aarch64__)
@@ -439,4 +440,17 @@ _Noreturn void fiber_exit(void)
 struct fiber *fiber_running(void)
 {
     return running;
+}
+
+const uint64_t *fiber_frame(const struct fiber *fiber)
+{
+#if defined(__x86_64__) && !defined(FIBER_UCONTEXT)
+    const uint64_t *frame = fiber->own;
+    return fiber->state == FIBER_SUSPENDED && frame[FIBER_FRAME_ENTRY] != (uintptr_t)fiber_main
+               ? frame
+               : NULL;
+#else
+    (void)fiber;
+    return NULL;
+#endif
 }

@@ -6,6 +6,8 @@
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
 #include "sim/machine/fiber.h"
+#include "sim/machine/fiber_frame.h"
+#include "sim/machine/task_view.h"
 
 /* A cancelled task whose waits all return at once must come to its end; one that does not is a livelock inside an event. */
 #define TASK_CANCELLED_WAITS_MAX 100000
@@ -848,6 +850,34 @@ struct core_set *task_host_cores(const struct task_host *host)
 sim_time task_host_busy_ns(const struct task_host *host)
 {
     return core_set_busy_ns(host->cores);
+}
+
+const struct task *task_host_next(const struct task_host *host, const struct task *task)
+{
+    task = task != NULL ? task->next : host->first;
+    while (task != NULL && task->state == TASK_ENDED) {
+        task = task->next;
+    }
+    return task;
+}
+
+struct task_view task_view(const struct task *task)
+{
+    static const enum task_activity activities[TASK_STATES] = {[TASK_READY] = TASK_IS_READY,
+                                                               [TASK_RUNNING] = TASK_IS_RUNNING,
+                                                               [TASK_WAITING] = TASK_IS_WAITING,
+                                                               [TASK_PAYING] = TASK_IS_COMPUTING,
+                                                               [TASK_ABSENT] = TASK_IS_RECEIVING};
+    struct task_view view = {task->name, activities[task->state], SIM_NEVER,
+                             fiber_frame(task->fiber)};
+    if (task->state == TASK_WAITING && task->queue == NULL) {
+        view.activity = TASK_IS_SLEEPING;
+    }
+    if (machine_timer_armed(&task->timer)) {
+        sim_time now = machine_now(task->host->machine);
+        view.left_ns = task->timer.deadline > now ? task->timer.deadline - now : 0;
+    }
+    return view;
 }
 
 /* What must hold of one task in its state. */

@@ -283,6 +283,12 @@ static void hear_job(struct agent *agent, enum channel_call what, uint32_t numbe
         job->ended(job);
         return;
     }
+    if (job->hears != NULL) {
+        agent->messages--;
+        agent->bytes -= length;
+        job->hears(job, what == CHANNEL_ERRORS, bytes, length);
+        return;
+    }
     if (what == CHANNEL_OUTPUT) {
         keep_output(job, bytes, length);
     }

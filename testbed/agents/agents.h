@@ -54,6 +54,8 @@ struct agent_job {
     const char *user;    /* may be NULL */
     char *command;       /* owned */
     bool logs_output;    /* besides its errors */
+    /* If set, it gets all that the job writes, which is then neither kept, recorded nor counted (A2). */
+    void (*hears)(struct agent_job *job, bool is_error, const char *bytes, size_t length);
     /* It is over. Called within a guest's slice, so it may only write records and arm events. */
     void (*ended)(struct agent_job *job);
     void *context;

@@ -34,7 +34,7 @@ static size_t put_unreadable(FILE *out, const char *text, size_t taken)
 }
 
 /* POSIX Shell Command Language, 2.2.2 Single-Quotes: all is literal up to the next quote, so a quote itself stands outside, escaped. */
-static void put_word(FILE *out, const char *word)
+void repeat_command_put_word(FILE *out, const char *word)
 {
     if (word[0] != 0 && word[strspn(word, plain)] == 0) {
         fputs(word, out);
@@ -58,14 +58,14 @@ static void put_word(FILE *out, const char *word)
 static void put_file(FILE *out, const char *file)
 {
     if (file[0] != '-' || file[1] == 0) {
-        put_word(out, file);
+        repeat_command_put_word(out, file);
         return;
     }
     /* A name that would be taken for an option. */
     char *path = malloc(strlen(file) + sizeof "./");
     SIM_ASSERT(path != NULL);
     sprintf(path, "./%s", file);
-    put_word(out, path);
+    repeat_command_put_word(out, path);
     free(path);
 }
 
@@ -75,13 +75,13 @@ char *repeat_command_new(const struct repeat_options *options)
     size_t length = 0;
     FILE *out = open_memstream(&command, &length);
     SIM_ASSERT(out != NULL);
-    put_word(out, program_name());
+    repeat_command_put_word(out, program_name());
     const char *usual = options->script_words != NULL ? "script" : "run";
     fprintf(out, " %s ", options->command != NULL ? options->command : usual);
     put_file(out, options->file);
     if (options->cell != NULL && options->cell[0] != 0) {
         fputs(" --cell ", out);
-        put_word(out, options->cell);
+        repeat_command_put_word(out, options->cell);
     }
     if (!options->no_seed) {
         fprintf(out, " --seed %lld", (long long)options->seed);
@@ -89,13 +89,13 @@ char *repeat_command_new(const struct repeat_options *options)
     for (uint32_t i = 0; i < options->set_count; i++) {
         if (strncmp(options->set[i], "sweep.point=", 12) == 0) {
             fputs(" --point ", out);
-            put_word(out, options->set[i] + 12);
+            repeat_command_put_word(out, options->set[i] + 12);
         } else if (strncmp(options->set[i], "scale=", 6) == 0) {
             fputs(" --scale ", out);
-            put_word(out, options->set[i] + 6);
+            repeat_command_put_word(out, options->set[i] + 6);
         } else if (strncmp(options->set[i], "seed=", 5) != 0) {
             fputs(" --set ", out);
-            put_word(out, options->set[i]);
+            repeat_command_put_word(out, options->set[i]);
         }
     }
     if (options->scale > 0) {
@@ -106,11 +106,11 @@ char *repeat_command_new(const struct repeat_options *options)
     }
     if (options->until != NULL) {
         fputs(" --until ", out);
-        put_word(out, options->until);
+        repeat_command_put_word(out, options->until);
     }
     for (const char *const *word = options->script_words; word != NULL && *word != NULL; word++) {
         fputc(' ', out);
-        put_word(out, *word);
+        repeat_command_put_word(out, *word);
     }
     int closed = fclose(out);
     SIM_ASSERT(closed == 0);

@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 
 struct repeat_options {
     const char *command; /* NULL: "run" */
@@ -22,5 +23,7 @@ struct repeat_options {
 
 /* What changes a run, and none of its outputs. Every word is quoted where a shell would read it otherwise. The caller frees it. */
 char *repeat_command_new(const struct repeat_options *options);
+/* One word, quoted in the same way. */
+void repeat_command_put_word(FILE *out, const char *word);
 
 #endif

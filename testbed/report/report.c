@@ -746,6 +746,67 @@ void report_headline(const struct run_result *result, char *out, size_t capacity
     }
 }
 
+/* The first moment at which something was wrong for good; SIM_NEVER: only the end. */
+static sim_time failed_at(const struct run_result *result)
+{
+    sim_time at = result->simulated_ns;
+    for (uint32_t i = 0; i < ORACLES; i++) {
+        struct oracle_verdict oracle;
+        oracles_verdict(result->oracles, (enum oracle)i, &oracle);
+        at = oracle.held == TRUTH_FALSE && oracle.at < at ? oracle.at : at;
+    }
+    for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
+        struct judge_expectation expectation;
+        judge_expectation(result->judge, i, &expectation);
+        at = expectation.held == TRUTH_FALSE && expectation.decided_at < at ? expectation.decided_at
+                                                                            : at;
+    }
+    return at < result->simulated_ns ? at : SIM_NEVER;
+}
+
+/* The PC most worth a look: one that has died, else one with services, else any. NULL if there is none. */
+static const struct scenario_vm *suspect_of(const struct run_result *result)
+{
+    const struct scenario_vm *suspect = NULL;
+    uint32_t best = 0;
+    for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &result->scenario->vms[i];
+        uint32_t rank = vm->guest.machine != SCENARIO_PC              ? 0
+                        : judge_pc(result->judge, i)->state_count > 0 ? 3
+                        : vm->guest.program_count > 0                 ? 2
+                                                                      : 1;
+        suspect = rank > best ? vm : suspect;
+        best = rank > best ? rank : best;
+    }
+    return suspect;
+}
+
+/* `orrery debug` takes the words that `orrery run` does. */
+static void print_debug_command(FILE *out, const struct run_result *result)
+{
+    const char *verb = strstr(result->repeat, " run ");
+    if (result->verdict != RUN_FAIL || result->real != NULL || result->script != NULL ||
+        verb == NULL) {
+        return;
+    }
+    const struct scenario_vm *vm = suspect_of(result);
+    sim_time at = failed_at(result);
+    fprintf(out, "debug   %.*s debug%s", (int)(verb - result->repeat), result->repeat,
+            verb + strlen(" run"));
+    if (at != SIM_NEVER) {
+        fprintf(out, " --at %lld.%09llds", (long long)(at / SIM_S), (long long)(at % SIM_S));
+    }
+    if (vm != NULL) {
+        fprintf(
+            out, " --vm %s%s", vm->name,
+            vm->guest.image == NULL ||
+                    judge_pc(result->judge, (uint32_t)(vm - result->scenario->vms))->state_count > 0
+                ? " --gdb"
+                : "");
+    }
+    fputc('\n', out);
+}
+
 bool report_print(FILE *out, const struct run_result *result, bool color)
 {
     struct text_page page = {.out = out, .color = color, .result = result};
@@ -773,6 +834,7 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     }
     scale_print_notice(out, scale_of(result->scenario), result->scenario);
     print_left_out(&page);
+    print_debug_command(out, result);
     if (result->real != NULL) {
         fprintf(out, "repeat  %s\n", result->repeat);
     } else {

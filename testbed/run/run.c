@@ -25,6 +25,7 @@
 #include "testbed/run/run_samples.h"
 #include "testbed/run/run_scale.h"
 #include "testbed/run/timeline.h"
+#include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_calls.h"
 #include "testbed/world/service_snapshots.h"
 #include "testbed/world/world.h"
@@ -458,6 +459,11 @@ bool run_branch(struct run *run, struct scenario *scenario, struct scenario *lon
 struct call_census *run_calls(struct run *run)
 {
     return timeline_calls_census(run->timeline);
+}
+
+struct timeline *run_timeline(struct run *run)
+{
+    return run->timeline;
 }
 
 struct oracles *run_oracles(const struct run *run)

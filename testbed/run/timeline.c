@@ -8,6 +8,7 @@
 #include "testbed/language/schema.h"
 #include "testbed/run/given_orders.h"
 #include "testbed/run/lost_nodes.h"
+#include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_calls.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_opening.h"
@@ -443,6 +444,36 @@ void timeline_disarm(struct timeline *timeline)
     for (uint32_t i = 0; i < timeline->world->scenario->item_count; i++) {
         sim_event_cancel(sim, timeline->items[i].event);
     }
+}
+
+static bool branch_item(struct timeline_item *item, const struct timeline_branch *branch)
+{
+    struct sim *sim = item->timeline->world->sim;
+    const struct scenario_item *written = timeline_scenario_item(item);
+    bool is_fault = written->kind == SCENARIO_FAULT,
+         waits = !item->fired && !item->called_off && !written->of_drain;
+    sim_time now = sim_now(sim), due = sim_event_time(sim, item->event);
+    if (waits && (branch->calls_off_all || (is_fault && branch->calls_off_faults))) {
+        item->called_off = true;
+        sim_event_cancel(sim, item->event);
+    } else if (waits && is_fault && branch->wait_percent != 0 && due != SIM_NEVER) {
+        sim_event_arm(sim, item->event, now + 1 + ((due - now) / 100 * branch->wait_percent));
+    } else if (is_fault && branch->heals && is_under_way(item)) {
+        sim_event_arm(sim, item->event, now + 1);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+bool timeline_branch(struct timeline *timeline, const struct timeline_branch *branch)
+{
+    bool has_changed = false;
+    for (uint32_t i = 0; i < timeline->world->scenario->item_count; i++) {
+        has_changed |= branch_item(&timeline->items[i], branch);
+    }
+    timeline_look_soon(timeline);
+    return has_changed;
 }
 
 void timeline_move_end(struct timeline *timeline, sim_time at)

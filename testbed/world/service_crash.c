@@ -25,11 +25,17 @@ static const struct {
 #define FATAL_COUNT (sizeof fatal / sizeof fatal[0])
 
 static struct sigaction former[FATAL_COUNT];
+static void (*diverted)(const char *cause);
 
 /* False if no service is running. It neither allocates nor locks, so a signal handler may call it. */
 static bool tell(const char *cause)
 {
     const struct task *task = task_running();
+    void (*divert)(const char *) = diverted;
+    diverted = NULL;
+    if (divert != NULL) {
+        divert(cause);
+    }
     if (task == NULL || task_service(task) == NULL) {
         return false;
     }
@@ -78,7 +84,12 @@ static void on_assertion(const char *condition, const char *file, int line)
 static void catch_crashes(void)
 {
     static char stack[STACK_BYTES];
+    static bool is_catching;
     stack_t present;
+    if (is_catching) {
+        return;
+    }
+    is_catching = true;
     if (sigaltstack(NULL, &present) == 0 && (present.ss_flags & SS_DISABLE) != 0) {
         (void)sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, NULL);
     }
@@ -92,12 +103,14 @@ static void catch_crashes(void)
 
 void service_crash_watch(const char *service)
 {
-    static bool catching;
-    if (!catching) {
-        catching = true;
-        catch_crashes();
-    }
+    catch_crashes();
     task_set_service(task_running(), service);
+}
+
+void service_crash_divert(void (*divert)(const char *cause))
+{
+    catch_crashes();
+    diverted = divert;
 }
 
 bool service_crash_read(const char *said, struct service_crash *out)

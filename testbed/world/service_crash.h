@@ -16,6 +16,10 @@
 /* The running task belongs to this service from now on, and so do all that it spawns. */
 void service_crash_watch(const char *service);
 
+/* For a debugger: from now on every fatal signal and failed assertion, on a task or not, first calls `divert`
+ * on the stack where it happened, or on that of signals. */
+void service_crash_divert(void (*divert)(const char *cause));
+
 struct service_crash {
     char message[SERVICE_CRASH_TEXT_BYTES];
     char signature[SERVICE_CRASH_TEXT_BYTES]; /* the message without machine and time */

@@ -67,6 +67,13 @@ for how in null stack abort assert; do
         expect_said "'./my frail' run "
         ! grep -qi defect "$scratch/out" || fail "$command calls $how a defect"
     done
+    expect_exit 0 './my frail' debug "$how.yaml"
+    expect_said 'at 0.250 s: '
+    grep -qE '^ *node2 +child +has failed' "$scratch/out" || fail "debug does not stop at $how: $(head -n 3 "$scratch/out")"
+    if type -P gdb >/dev/null && [[ $(uname -m) == x86_64 && $how != stack ]]; then
+        expect_exit 0 gdb -nx -batch -ex "target remote | './my frail' debug $how.yaml --gdb" -ex bt
+        expect_said ' in crash ('
+    fi
 done
 { scenario '$how' && echo 'vary: {how: [none, abort]}'; } >cells.yaml
 expect_exit 1 './my frail' run cells.yaml

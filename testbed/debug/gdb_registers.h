@@ -1,0 +1,23 @@
+/* testbed/debug/gdb_registers.h - the registers of x86, as GDB is told of them and gets them. */
+#ifndef ORRERY_TESTBED_GDB_REGISTERS_H
+#define ORRERY_TESTBED_GDB_REGISTERS_H
+
+#include "cpu/x86/x86.h"
+
+#include <stdio.h>
+
+struct gdb_registers {
+    struct x86_registers core;
+    uint8_t floats[512]; /* as FXSAVE has them */
+    /* Of a task: a bit for each general register that is known besides RIP. 0: all registers are. */
+    uint32_t known;
+};
+
+/* The document target.xml. */
+void gdb_registers_describe(FILE *out, bool is_64, bool is_linux);
+/* The answer to `g`. */
+void gdb_registers_print(FILE *out, bool is_64, const struct gdb_registers *registers);
+/* Two digits for each byte. */
+void gdb_print_hex(FILE *out, const void *bytes, size_t length);
+
+#endif

@@ -1,0 +1,82 @@
+/* testbed/debug/gdb_server.h - serves GDB's remote protocol for an x86 target that can only be read.
+ *
+ *  G1. A packet that is malformed, too long, or would change the target gets an error, and the session goes on.
+ *  G2. GDB gives up on a silent server. So from gdb_server_open on, a blank is sent twice a second while it waits
+ *      for an answer. If GDB is gone then, the process ends.
+ *
+ * Spec: "Debugging with GDB", appendices "GDB Remote Serial Protocol" and "Target Descriptions". */
+#ifndef ORRERY_TESTBED_GDB_SERVER_H
+#define ORRERY_TESTBED_GDB_SERVER_H
+
+#include "testbed/debug/gdb_registers.h"
+#include "words/report_text.h"
+
+#define GDB_BREAKS_MAX  256U
+#define GDB_WATCHES_MAX 8U
+#define GDB_WATCH_BYTES 4096U /* of each, at most */
+#define GDB_READ_BYTES  4096U /* at once, at most */
+
+struct gdb_points {
+    uint32_t break_count, watch_count;
+    uint64_t breaks[GDB_BREAKS_MAX];
+    struct gdb_watch {
+        uint64_t address, length;
+    } watches[GDB_WATCHES_MAX];
+};
+
+struct gdb_motion {
+    bool is_backward;
+    bool steps;    /* one instruction of `thread` */
+    bool is_alone; /* the breakpoints of other threads do not count meanwhile */
+    uint32_t thread;
+};
+
+struct gdb_stop {
+    enum gdb_reason {
+        GDB_STEPPED,
+        GDB_BREAK,
+        GDB_WATCH,
+        GDB_INTERRUPTED,
+        GDB_AT_BEGIN,
+        GDB_AT_END
+    } reason;
+    uint32_t thread;
+    uint64_t address; /* of the watchpoint */
+};
+
+struct gdb_server;
+
+/* Threads count from 0. All calls get `context`. */
+struct gdb_target {
+    bool is_64;
+    uint32_t thread_count;
+    struct gdb_stop first_stop;
+    void (*describe)(void *context, uint32_t thread, struct report_text *out);
+    void (*registers)(void *context, uint32_t thread, struct gdb_registers *out);
+    /* Returns how many of the bytes, from the first on, are there. */
+    size_t (*read)(void *context, uint32_t thread, uint64_t address, uint8_t *out, size_t length);
+    /* NULL: it stands for good. */
+    struct gdb_stop (*go)(void *context, const struct gdb_motion *motion,
+                          const struct gdb_points *points);
+    /* A command of `monitor`. */
+    void (*monitor)(void *context, const char *command, FILE *out);
+    /* Of a Linux process; else NULL. `open` returns a descriptor that the server closes, or -1.
+     * Without it, GDB takes the files of its own host. */
+    const char *program;
+    const void *auxv;
+    size_t auxv_bytes;
+    int (*open)(void *context, const char *path);
+    void *context;
+};
+
+/* A process has one server at most. */
+struct gdb_server *gdb_server_open(int input, int output);
+/* Until GDB leaves. */
+void gdb_server_serve(struct gdb_server *server, const struct gdb_target *target);
+/* For `go`: GDB has sent Ctrl-C, or is gone. */
+bool gdb_server_is_interrupted(struct gdb_server *server);
+/* In a child process, which must not keep GDB's connection open. */
+void gdb_server_disown(const struct gdb_server *server);
+void gdb_server_close(struct gdb_server *server);
+
+#endif

@@ -1,0 +1,106 @@
+#include "testbed/debug/guest_command.h"
+
+#include "sim/assert.h"
+#include "testbed/agents/agents.h"
+#include "testbed/campaign/repeat_command.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/run/timeline_branch.h"
+#include "testbed/world/world.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define PATIENCE_NS (120 * SIM_S) /* for a guest that boots, or whose host stands still */
+
+static void on_output(struct agent_job *job, bool is_error, const char *bytes, size_t length)
+{
+    const struct guest_command *command = job->context;
+    FILE *out = is_error ? command->errors : command->output;
+    (void)fwrite(bytes, 1, length, out);
+    (void)fflush(out);
+}
+
+static void on_ended(struct agent_job *job)
+{
+    (void)job;
+}
+
+struct pc *guest_command_pc(struct run *run, uint32_t vm)
+{
+    struct world *world = run_world(run);
+    struct vm_instance *instance = vm_world_current(&world->vms, &world->vms.specs[vm]);
+    return instance != NULL ? vm_instance_pc(instance) : NULL;
+}
+
+/* NULL while the job may yet end. */
+static const char *trouble_of(struct run *run, const struct agent_job *job, sim_time waited_ns)
+{
+    const struct guest_command *command = job->context;
+    const struct pc *pc = guest_command_pc(run, job->vm);
+    if (job->state == JOB_LOST || pc == NULL || pc_has_stopped(pc)) {
+        return waited_ns == 0 ? "does not run then" : "went off under the command";
+    }
+    if (job->state == JOB_WAITS && waited_ns >= PATIENCE_NS) {
+        return "takes no command within two minutes";
+    }
+    if (ferror(command->output) != 0) {
+        return "has more to say, but that cannot be written";
+    }
+    return command->goes_on == NULL || command->goes_on(command->context) ? NULL : "was left";
+}
+
+int guest_command_run(struct run *run, const struct guest_command *command, struct report_text *why)
+{
+    struct world *world = run_world(run);
+    const struct scenario_vm *vm = &world->scenario->vms[command->vm];
+    struct guest_command own = *command;
+    struct agent_job job = {.vm = command->vm,
+                            .origin = world->control_origin,
+                            .command = strdup(command->text),
+                            .hears = on_output,
+                            .ended = on_ended,
+                            .context = &own};
+    SIM_ASSERT(job.command != NULL && strlen(job.command) <= GUEST_COMMAND_BYTES_MAX);
+    if (!command->keeps_timeline) {
+        (void)timeline_branch(run_timeline(run), &(struct timeline_branch){.calls_off_all = true});
+    }
+    for (uint32_t i = 0; i < vm->guest.program_count && command->pauses_services; i++) {
+        agents_hold(world->agents, command->vm, i, AGENT_PAUSED | AGENT_DOWN);
+    }
+    agents_run(world->agents, &job);
+    const char *trouble = NULL;
+    for (sim_time began = sim_now(world->sim), until = began;
+         job.state != JOB_EXITED && (trouble = trouble_of(run, &job, until - began)) == NULL;) {
+        until += GUEST_COMMAND_SLICE_NS;
+        while (sim_run(world->sim, until) == SIM_STOP_ASKED) { /* the scenario's end */
+        }
+    }
+    int status = trouble == NULL ? (int)job.status : -1;
+    if (trouble != NULL) {
+        report_add(why, "%s %s", vm->name, trouble);
+    }
+    agents_forget(world->agents, &job);
+    return status;
+}
+
+int guest_command_fetch(struct run *run, struct guest_command command, const char *path,
+                        struct report_text *why)
+{
+    char *text = NULL;
+    size_t length = 0;
+    FILE *out = open_memstream(&text, &length);
+    SIM_ASSERT(out != NULL);
+    (void)fputs("exec /.orrery/busybox cat -- ", out);
+    repeat_command_put_word(out, path);
+    int closed = fclose(out), status = -1;
+    SIM_ASSERT(closed == 0);
+    command.text = text;
+    command.pauses_services = true;
+    if (length <= GUEST_COMMAND_BYTES_MAX) {
+        status = guest_command_run(run, &command, why);
+    } else {
+        report_add(why, "the path is too long");
+    }
+    free(text);
+    return status;
+}

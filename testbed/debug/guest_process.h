@@ -1,0 +1,41 @@
+/* testbed/debug/guest_process.h - one process of a guest with an image, as GDB needs to know it.
+ *
+ * Nothing here knows Linux's data structures. Each question is a command in a branch of the run, which a child
+ * process has and takes with it. To find the page tables of the process, that command writes a mark into its stack,
+ * and the branch looks for the tables that lead to the mark. */
+#ifndef ORRERY_TESTBED_GUEST_PROCESS_H
+#define ORRERY_TESTBED_GUEST_PROCESS_H
+
+#include "testbed/run/run.h"
+#include "words/report_text.h"
+
+#include <limits.h>
+
+struct guest_process {
+    struct run *run; /* stands still */
+    uint32_t vm;
+    uint64_t id, space;
+    char program[PATH_MAX];
+    uint64_t auxv[128];
+    size_t auxv_bytes;
+    char *maps;                 /* as /proc has them */
+    struct fetched_file *files; /* so far */
+};
+
+/* `name` is a process ID, or a name as pidof takes it, of which the lowest ID counts. False, and why. It is to be closed either way. */
+SIM_CHECKED bool guest_process_find(struct guest_process *process, struct run *run, uint32_t vm,
+                                    const char *name, struct report_text *why);
+void guest_process_close(struct guest_process *process);
+/* A descriptor of a file of its guest, for the caller to close; -1 if there is none. */
+int guest_process_open(struct guest_process *process, const char *path);
+/* What a page holds that the process has mapped but not touched. Returns how many of the bytes it knows. */
+size_t guest_process_read_absent(struct guest_process *process, uint64_t address, uint8_t *out,
+                                 size_t length);
+
+/* What all values of CR3 have in common that one process runs with: Linux may keep a second table behind the first. */
+static inline uint64_t guest_process_space(uint64_t cr3)
+{
+    return cr3 & ~UINT64_C(0x1fff);
+}
+
+#endif

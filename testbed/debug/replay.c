@@ -1,0 +1,369 @@
+#include "testbed/debug/replay.h"
+
+#include "sim/assert.h"
+#include "testbed/campaign/command_status.h"
+#include "words/terminal.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define NEAR_STEPS 1024U /* a copy is parked so far before a point that is sought, ... */
+#define NEAR_RATIO 64U   /* ... another so many times as far, and so on */
+
+struct copy {
+    int socket;
+    struct copy_state state;
+};
+
+struct replay {
+    struct replay_options with;
+    struct copy parked[REPLAY_PARKED_MAX + 1]; /* in the order of the run */
+    uint32_t count;
+    struct copy present;
+    uint64_t space;
+    bool is_interrupted; /* the move that is under way */
+};
+
+/* ---- copies ---- */
+
+static void require(bool has_answered)
+{
+    if (!has_answered) {
+        terminal_complain("a copy of the run is lost, or there is no room for another");
+        _exit(COMMAND_DEFECT);
+    }
+}
+
+static void ask(const struct copy *copy, const struct copy_order *order, void *answer,
+                size_t length)
+{
+    require(copy_send(copy->socket, order, sizeof *order, -1) &&
+            copy_receive(copy->socket, answer, length, NULL));
+}
+
+/* `from` is NULL for a copy of this process. */
+static struct copy fork_copy(const struct replay *replay, const struct copy *from, bool is_over)
+{
+    static const struct copy_order order = {.verb = COPY_FORK};
+    int ends[2];
+    require(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) == 0);
+    if (from != NULL) {
+        require(copy_send(from->socket, &order, sizeof order, ends[1]));
+    } else if (fork() == 0) {
+        for (uint32_t i = 0; i < replay->count; i++) {
+            (void)close(replay->parked[i].socket);
+        }
+        (void)close(ends[0]);
+        gdb_server_disown(replay->with.server);
+        copy_serve(ends[1], is_over);
+    }
+    struct copy copy = {.socket = ends[0]};
+    (void)close(ends[1]);
+    require(copy_receive(copy.socket, &copy.state, sizeof copy.state, NULL));
+    return copy;
+}
+
+static void drop(const struct copy *copy)
+{
+    (void)close(copy->socket);
+    while (waitpid(-1, NULL, WNOHANG) > 0) {
+    }
+}
+
+/* Its share of the pages that it has in common with others, and all of its own. */
+static uint64_t memory_of(const struct copy *copy)
+{
+    char line[128];
+    uint64_t bytes = 0;
+    (void)snprintf(line, sizeof line, "/proc/%d/smaps_rollup", (int)copy->state.process);
+    FILE *file = fopen(line, "re");
+    while (file != NULL && fgets(line, sizeof line, file) != NULL) {
+        bytes += strncmp(line, "Pss:", 4) == 0 ? 1024 * strtoull(line + 4, NULL, 10) : 0;
+    }
+    if (file != NULL) {
+        (void)fclose(file);
+    }
+    return bytes;
+}
+
+uint32_t replay_parked(const struct replay *replay, uint64_t *bytes)
+{
+    *bytes = 0;
+    for (uint32_t i = 0; i < replay->count; i++) {
+        *bytes += memory_of(&replay->parked[i]);
+    }
+    return replay->count;
+}
+
+/* R2: drops the one that leaves the smallest gap for its distance from that work. */
+static void thin_out(struct replay *replay, uint64_t work)
+{
+    struct copy *parked = replay->parked;
+    uint32_t chosen = 1;
+    uint64_t best = 0;
+    for (uint32_t i = 1; i < replay->count; i++) {
+        uint64_t own = parked[i].state.work, distance = own > work ? own - work : work - own;
+        uint64_t gap =
+            parked[i + 1 < replay->count ? i + 1 : i].state.work - parked[i - 1].state.work;
+        uint64_t score = 1024 * distance / (gap + 1);
+        chosen = score > best ? i : chosen;
+        best = score > best ? score : best;
+    }
+    drop(&parked[chosen]);
+    memmove(&parked[chosen], &parked[chosen + 1], (--replay->count - chosen) * sizeof *parked);
+}
+
+static void park(struct replay *replay, struct copy copy)
+{
+    uint32_t at = replay->count++;
+    uint64_t bytes = 0;
+    for (; at > 0 && (replay->parked[at - 1].state.work > copy.state.work ||
+                      replay->parked[at - 1].state.steps > copy.state.steps);
+         at--) {
+        replay->parked[at] = replay->parked[at - 1];
+    }
+    replay->parked[at] = copy;
+    while (replay->count > REPLAY_PARKED_MAX ||
+           (replay_parked(replay, &bytes) > 2 && bytes > replay->with.memory_bytes)) {
+        thin_out(replay, copy.state.work);
+    }
+}
+
+/* The last one that has made at most so many steps. */
+static const struct copy *parked_by(const struct replay *replay, uint64_t steps)
+{
+    uint32_t at = replay->count - 1;
+    while (at > 0 && replay->parked[at].state.steps > steps) {
+        at--;
+    }
+    return &replay->parked[at];
+}
+
+static bool is_parked_near(const struct replay *replay, uint64_t work)
+{
+    for (uint32_t i = 0; i < replay->count; i++) {
+        if (work - replay->parked[i].state.work < COPY_PAUSE_WORK / 2) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* False if the run is over, or GDB has interrupted it. */
+static bool move(struct replay *replay, struct copy *copy, struct copy_order order)
+{
+    for (;; order.has_begun = true) {
+        ask(copy, &order, &copy->state, sizeof copy->state);
+        if (!copy->state.has_paused || copy->state.is_over) {
+            return !copy->state.has_paused;
+        }
+        if (!is_parked_near(replay, copy->state.work)) {
+            park(replay, fork_copy(replay, copy, false));
+        }
+        if (gdb_server_is_interrupted(replay->with.server)) {
+            replay->is_interrupted = true;
+            return false;
+        }
+    }
+}
+
+/* ---- going back ---- */
+
+/* R1 */
+static bool approach(struct replay *replay, uint64_t steps)
+{
+    for (uint64_t gap; (gap = steps - parked_by(replay, steps)->state.steps) > 2 * NEAR_STEPS;) {
+        struct copy copy = fork_copy(replay, parked_by(replay, steps), false);
+        uint64_t left = gap / NEAR_RATIO > NEAR_STEPS ? gap / NEAR_RATIO : NEAR_STEPS;
+        if (!move(replay, &copy, (struct copy_order){.verb = COPY_SEEK, .goal = steps - left})) {
+            drop(&copy);
+            return false;
+        }
+        park(replay, copy);
+        if (parked_by(replay, steps)->socket != copy.socket) {
+            break; /* there is no memory for it */
+        }
+    }
+    return true;
+}
+
+static bool seek(struct replay *replay, uint64_t steps)
+{
+    if (!approach(replay, steps)) {
+        return false;
+    }
+    struct copy copy = fork_copy(replay, parked_by(replay, steps), false);
+    bool is_there = move(replay, &copy, (struct copy_order){.verb = COPY_SEEK, .goal = steps});
+    drop(is_there ? &replay->present : &copy);
+    replay->present = is_there ? copy : replay->present;
+    return is_there;
+}
+
+/* To the last thing before the present that the order asks for. False, and the present stays, if there is none. */
+static bool go_back(struct replay *replay, struct copy_order order, struct gdb_stop *stop)
+{
+    order.verb = COPY_SCAN;
+    order.goal = replay->present.state.steps;
+    if (order.steps && order.goal > 0 && !approach(replay, order.goal - 1)) {
+        return false;
+    }
+    while (order.goal > replay->parked[0].state.steps) {
+        struct copy copy = fork_copy(replay, parked_by(replay, order.goal - 1), false);
+        uint64_t from = copy.state.steps;
+        bool is_scanned = move(replay, &copy, order);
+        drop(&copy);
+        if (!is_scanned || copy.state.found_at != UINT64_MAX) {
+            *stop = copy.state.stop;
+            return is_scanned && seek(replay, copy.state.found_at);
+        }
+        order.goal = from;
+    }
+    return false;
+}
+
+/* ---- moves ---- */
+
+static struct copy_order order_for_any(const struct replay *replay)
+{
+    const struct copy_subject any = {.processor = SIM_NONE, .space = replay->space};
+    return (struct copy_order){.verb = COPY_FORWARD, .steps = true, .stepper = any, .breaker = any};
+}
+
+static bool go_to_next(struct replay *replay)
+{
+    struct copy_order order = order_for_any(replay);
+    order.is_content = true;
+    return move(replay, &replay->present, order);
+}
+
+/* From between two slices, where a process has no registers, and a VM that is off has none either. */
+static bool go_to_last(struct replay *replay)
+{
+    struct gdb_stop stop;
+    bool was_interrupted = replay->is_interrupted;
+    bool is_there = (replay->space == 0 && replay->present.state.has_processors) ||
+                    go_back(replay, order_for_any(replay), &stop);
+    replay->is_interrupted = was_interrupted;
+    return is_there;
+}
+
+bool replay_focus(struct replay *replay, uint64_t space)
+{
+    replay->space = space;
+    return (space == 0 && replay->present.state.has_processors) || go_to_next(replay) ||
+           go_to_last(replay);
+}
+
+struct gdb_stop replay_go(struct replay *replay, const struct gdb_motion *motion,
+                          const struct gdb_points *points)
+{
+    const struct copy_state *present = &replay->present.state;
+    struct copy_order order = order_for_any(replay);
+    struct gdb_stop stop = {.reason = motion->is_backward ? GDB_AT_BEGIN : GDB_AT_END};
+    order.steps = motion->steps;
+    order.points = *points;
+    order.stepper.processor = replay->space == 0 ? motion->thread : SIM_NONE;
+    order.stepper.fs_base = replay->space == 0 ? 0 : present->fs_base;
+    order.breaker = motion->is_alone ? order.stepper : order.breaker;
+    replay->is_interrupted = false;
+    if (motion->is_backward) {
+        struct gdb_stop found;
+        if (go_back(replay, order, &found)) {
+            return found;
+        }
+        if (!replay->is_interrupted && !motion->steps && replay->space == 0) {
+            (void)seek(replay, 0);
+        }
+    } else if (move(replay, &replay->present, order)) {
+        return present->stop;
+    } else {
+        (void)go_to_last(replay);
+    }
+    stop.reason = replay->is_interrupted ? GDB_INTERRUPTED : stop.reason;
+    stop.thread = motion->steps && replay->space == 0 ? motion->thread : present->stop.thread;
+    return stop;
+}
+
+/* ---- looking ---- */
+
+const struct copy_state *replay_state(const struct replay *replay)
+{
+    return &replay->present.state;
+}
+
+void replay_registers(struct replay *replay, uint32_t processor, struct gdb_registers *out)
+{
+    ask(&replay->present,
+        &(struct copy_order){.verb = COPY_REGISTERS, .stepper.processor = processor}, out,
+        sizeof *out);
+}
+
+size_t replay_read(struct replay *replay, uint32_t processor, uint64_t address, uint8_t *out,
+                   size_t length)
+{
+    struct copy_bytes got;
+    ask(&replay->present,
+        &(struct copy_order){.verb = COPY_READ,
+                             .stepper.processor = processor,
+                             .address = address,
+                             .length = length},
+        &got, sizeof got);
+    memcpy(out, got.bytes, got.length);
+    return got.length;
+}
+
+bool replay_hash(struct replay *replay, char out[17])
+{
+    struct copy copy = fork_copy(replay, &replay->present, false);
+    (void)move(replay, &copy, (struct copy_order){.verb = COPY_FORWARD});
+    if (copy.state.is_over) {
+        ask(&copy, &(struct copy_order){.verb = COPY_FINISH}, out, 17);
+    }
+    drop(&copy);
+    return copy.state.is_over;
+}
+
+/* ---- life ---- */
+
+static void on_passing(void *context)
+{
+    struct replay *replay = context;
+    if (copy_work() >= replay->parked[replay->count - 1].state.work + COPY_PAUSE_WORK) {
+        park(replay, fork_copy(replay, NULL, false));
+    }
+}
+
+struct replay *replay_new(const struct replay_options *options, struct instant instant)
+{
+    struct replay *replay = calloc(1, sizeof *replay);
+    SIM_ASSERT(replay != NULL);
+    replay->with = *options;
+    (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
+    copy_watch(options->run, options->vm);
+    park(replay, fork_copy(replay, NULL, false));
+    instant.passes = on_passing;
+    instant.context = replay;
+    struct arrival arrival = instant_reach(options->run, &instant);
+    replay->present = fork_copy(replay, NULL, arrival.is_over);
+    if (!arrival.is_there) {
+        replay_free(replay);
+        return NULL;
+    }
+    return replay;
+}
+
+void replay_free(struct replay *replay)
+{
+    drop(&replay->present);
+    for (uint32_t i = 0; i < replay->count; i++) {
+        drop(&replay->parked[i]);
+    }
+    while (wait(NULL) > 0 || errno == EINTR) {
+    }
+    free(replay);
+}

@@ -1,0 +1,350 @@
+#include "testbed/debug/replay_copy.h"
+
+#include "cpu/board/board_processors.h"
+#include "mmu/guest_peek.h"
+#include "sim/assert.h"
+#include "testbed/debug/guest_command.h"
+#include "testbed/debug/guest_process.h"
+#include "testbed/debug/instant.h"
+#include "testbed/world/world.h"
+#include "vm/pc/pc_watch.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define EVENT_WORK 100U
+
+static struct {
+    struct run *run;
+    uint32_t vm;
+    int socket;
+    uint64_t pause_at;
+    struct x86_watch watch;
+    struct board *board; /* NULL: the VM runs nowhere */
+    struct x86_where where;
+    struct copy_order order;
+    struct copy_state state;
+    bool is_stepper;  /* the stretch that runs is of order.stepper */
+    bool has_stepped; /* such a one has run */
+    /* Blocks end before all that were breakpoints, for GDB takes them away and sets them again at each stop. */
+    uint64_t fences[2 * GDB_BREAKS_MAX];
+    uint32_t fence_count;
+    /* What the watchpoints held before the stores that may have changed them. */
+    bool has_stored;
+    struct copy_bytes before[GDB_WATCHES_MAX];
+} copy;
+
+/* ---- messages ---- */
+
+union passed_socket {
+    struct cmsghdr head;
+    char room[CMSG_SPACE(sizeof(int))];
+};
+
+bool copy_send(int socket, const void *bytes, size_t length, int passed)
+{
+    union passed_socket control = {.head = {.cmsg_len = CMSG_LEN(sizeof passed),
+                                            .cmsg_level = SOL_SOCKET,
+                                            .cmsg_type = SCM_RIGHTS}};
+    struct iovec part = {(void *)bytes, length};
+    const struct msghdr message = {.msg_iov = &part,
+                                   .msg_iovlen = 1,
+                                   .msg_control = &control,
+                                   .msg_controllen = passed >= 0 ? sizeof control : 0};
+    ssize_t sent;
+    memcpy(CMSG_DATA(&control.head), &passed, sizeof passed);
+    while ((sent = sendmsg(socket, &message, MSG_NOSIGNAL)) < 0 && errno == EINTR) {
+    }
+    return sent == (ssize_t)length;
+}
+
+bool copy_receive(int socket, void *bytes, size_t length, int *passed)
+{
+    union passed_socket control;
+    struct iovec part = {bytes, length};
+    struct msghdr message = {.msg_iov = &part,
+                             .msg_iovlen = 1,
+                             .msg_control = &control,
+                             .msg_controllen = sizeof control};
+    ssize_t count;
+    while ((count = recvmsg(socket, &message, 0)) < 0 && errno == EINTR) {
+    }
+    if (count > 0 && passed != NULL && CMSG_FIRSTHDR(&message) != NULL) {
+        memcpy(passed, CMSG_DATA(&control.head), sizeof *passed);
+    }
+    return count == (ssize_t)length;
+}
+
+static void answer(const void *bytes, size_t length)
+{
+    if (!copy_send(copy.socket, bytes, length, -1)) {
+        _exit(0);
+    }
+}
+
+/* ---- looking ---- */
+
+uint64_t copy_work(void)
+{
+    return copy.watch.steps + (EVENT_WORK * run_events(copy.run));
+}
+
+static uint32_t present_processor(void)
+{
+    uint32_t number = 0;
+    while (copy.board != NULL &&
+           board_processor_at(copy.board, number) != board_processor(copy.board)) {
+        number++;
+    }
+    return number;
+}
+
+static void read_memory(uint32_t processor, uint64_t address, size_t length, struct copy_bytes *out)
+{
+    out->length = copy.board != NULL ? guest_peek(board_memory_at(copy.board, processor), address,
+                                                  out->bytes, length)
+                                     : 0;
+}
+
+static void tell_state(void)
+{
+    struct copy_state *state = &copy.state;
+    state->process = getpid();
+    state->steps = copy.watch.steps;
+    state->work = copy_work();
+    state->time = run_now(copy.run);
+    state->has_processors = copy.board != NULL;
+    state->fs_base = copy.where.fs_base;
+    answer(state, sizeof *state);
+}
+
+static void tell_registers(uint32_t processor)
+{
+    struct gdb_registers registers = {0};
+    if (copy.board != NULL) {
+        x86_get_registers(board_processor_at(copy.board, processor), &registers.core);
+        x86_get_float_registers(board_processor_at(copy.board, processor), registers.floats);
+    }
+    answer(&registers, sizeof registers);
+}
+
+/* ---- orders ---- */
+
+static bool has_address(const uint64_t *addresses, uint32_t count, uint64_t address)
+{
+    while (count > 0 && addresses[count - 1] != address) {
+        count--;
+    }
+    return count > 0;
+}
+
+static void begin(const struct copy_order *order)
+{
+    const struct gdb_points *points = &order->points, *old = &copy.order.points;
+    copy.fence_count = copy.fence_count > GDB_BREAKS_MAX ? 0 : copy.fence_count;
+    for (uint32_t i = 0; i < points->break_count; i++) {
+        if (!has_address(copy.fences, copy.fence_count, points->breaks[i])) {
+            copy.fences[copy.fence_count++] = points->breaks[i];
+            copy.watch.edition++;
+        }
+    }
+    copy.watch.edition +=
+        points->watch_count > old->watch_count ||
+        memcmp(points->watches, old->watches, points->watch_count * sizeof *old->watches) != 0;
+    copy.order = *order;
+    copy.pause_at = copy_work() + COPY_PAUSE_WORK;
+    copy.state.has_paused = false;
+    if (!order->has_begun) {
+        copy.has_stepped = order->is_content;
+        copy.has_stored = false;
+        copy.state.found_at = UINT64_MAX;
+    }
+}
+
+static void fork_copy(int socket)
+{
+    if (fork() == 0) {
+        (void)close(copy.socket);
+        copy.socket = socket;
+        tell_state();
+    } else {
+        (void)close(socket);
+    }
+}
+
+/* Tells where it stands, and returns with an order to move. */
+static void stand(void)
+{
+    struct copy_order order;
+    struct copy_bytes bytes = {0};
+    int passed = -1;
+    tell_state();
+    while (copy_receive(copy.socket, &order, sizeof order, &passed)) {
+        if (order.verb == COPY_REGISTERS) {
+            tell_registers(order.stepper.processor);
+        } else if (order.verb == COPY_READ) {
+            read_memory(order.stepper.processor, order.address, order.length, &bytes);
+            answer(&bytes, sizeof bytes);
+        } else if (order.verb == COPY_FORK) {
+            fork_copy(passed);
+        } else {
+            begin(&order);
+            return;
+        }
+    }
+    _exit(0);
+}
+
+/* ---- the watch ---- */
+
+static bool is_subject(const struct copy_subject *subject)
+{
+    return (subject->processor == SIM_NONE || subject->processor == present_processor()) &&
+           (subject->space == 0 ||
+            (copy.where.is_user && guest_process_space(copy.where.cr3) == subject->space)) &&
+           (subject->fs_base == 0 || subject->fs_base == copy.where.fs_base);
+}
+
+/* A reason to stop has come, with the instruction that follows so many steps. */
+static void meet(enum gdb_reason reason, uint64_t steps, uint64_t address)
+{
+    copy.state.stop = (struct gdb_stop){reason, present_processor(), address};
+    copy.state.found_at = steps;
+    if (copy.order.verb == COPY_FORWARD) {
+        stand();
+    }
+}
+
+static bool breaks_here(void)
+{
+    const struct gdb_points *points = &copy.order.points;
+    return !copy.where.goes_on &&
+           has_address(points->breaks, points->break_count, copy.where.linear) &&
+           is_subject(&copy.order.breaker);
+}
+
+static void look_at_watches(void)
+{
+    struct copy_bytes now;
+    bool has_stored = copy.has_stored;
+    copy.has_stored = false;
+    for (uint32_t i = 0; has_stored && i < copy.order.points.watch_count; i++) {
+        const struct gdb_watch *watch = &copy.order.points.watches[i];
+        read_memory(present_processor(), watch->address, watch->length, &now);
+        if (now.length != copy.before[i].length ||
+            memcmp(now.bytes, copy.before[i].bytes, now.length) != 0) {
+            meet(GDB_WATCH, copy.watch.previous, watch->address);
+            return;
+        }
+    }
+}
+
+static bool guards(struct x86_watch *watch, uint64_t linear, bool stores)
+{
+    const struct gdb_points *points = &copy.order.points;
+    uint64_t page = linear / MMU_PAGE_BYTES, space = copy.order.breaker.space;
+    bool is_guarded = false;
+    (void)watch;
+    for (uint32_t i = 0; i < points->watch_count; i++) {
+        const struct gdb_watch *each = &points->watches[i];
+        is_guarded |= page == each->address / MMU_PAGE_BYTES ||
+                      page == (each->address + each->length - 1) / MMU_PAGE_BYTES;
+    }
+    if (is_guarded && stores && !copy.has_stored &&
+        (space == 0 || space == guest_process_space(copy.where.cr3))) {
+        copy.has_stored = true;
+        for (uint32_t i = 0; i < points->watch_count; i++) {
+            read_memory(present_processor(), points->watches[i].address, points->watches[i].length,
+                        &copy.before[i]);
+        }
+    }
+    return is_guarded;
+}
+
+static bool breaks_at(struct x86_watch *watch, uint64_t linear)
+{
+    (void)watch;
+    return has_address(copy.fences, copy.fence_count, linear);
+}
+
+static bool before(struct x86_watch *watch, const struct x86_where *where)
+{
+    const struct copy_order *order = &copy.order;
+    copy.board = watch->bus_context;
+    copy.where = *where;
+    look_at_watches(); /* an interrupt has pushed */
+    if (order->verb == COPY_FORWARD && breaks_here()) {
+        meet(GDB_BREAK, watch->steps, 0);
+    } else if (order->verb == COPY_FORWARD && copy.has_stepped && is_subject(&order->stepper)) {
+        meet(GDB_STEPPED, watch->steps, 0);
+    }
+    while (order->verb == COPY_SEEK && watch->steps >= order->goal) {
+        copy.state.stop.thread = present_processor();
+        stand();
+    }
+    if (order->verb == COPY_SCAN && breaks_here()) {
+        meet(GDB_BREAK, watch->steps, 0);
+    }
+    copy.is_stepper = order->steps && is_subject(&order->stepper);
+    return order->verb == COPY_FORWARD ? copy.is_stepper
+                                       : order->goal - watch->steps <= X86_STRETCH_STEPS;
+}
+
+static void after(struct x86_watch *watch)
+{
+    const struct copy_order *order = &copy.order;
+    copy.has_stepped |= copy.is_stepper;
+    if (order->verb == COPY_SCAN && copy.is_stepper && copy.state.found_at != watch->previous) {
+        meet(GDB_STEPPED, watch->previous, 0);
+    }
+    look_at_watches();
+    if (order->verb == COPY_SCAN && watch->steps >= order->goal) {
+        stand();
+    }
+}
+
+void copy_watch(struct run *run, uint32_t vm)
+{
+    copy.run = run;
+    copy.vm = vm;
+    copy.order.verb = COPY_FORWARD;
+    copy.watch = (struct x86_watch){
+        .before = before, .after = after, .breaks_at = breaks_at, .guards = guards};
+    pc_watch(run_world(run)->vms.specs[vm].pc, &copy.watch);
+}
+
+/* ---- between slices ---- */
+
+static _Noreturn void finish(void)
+{
+    char ignored[256];
+    (void)!run_finish(copy.run, ignored, sizeof ignored);
+    answer(run_result_of(copy.run)->hash_text, sizeof run_result_of(copy.run)->hash_text);
+    _exit(0);
+}
+
+_Noreturn void copy_serve(int socket, bool is_over)
+{
+    (void)signal(SIGCHLD, SIG_IGN); /* copies of it need nobody to wait for them */
+    (void)signal(SIGINT, SIG_IGN);
+    copy.socket = socket;
+    copy.state.is_over = is_over;
+    for (;;) {
+        struct pc *pc = guest_command_pc(copy.run, copy.vm);
+        copy.board = pc != NULL ? pc_board(pc) : NULL;
+        copy.state.has_paused = true;
+        if (copy.order.verb == COPY_FORWARD) {
+            copy.state.stop.thread = present_processor();
+        }
+        stand();
+        if (copy.order.verb == COPY_FINISH) {
+            finish();
+        }
+        while (!copy.state.is_over && copy_work() < copy.pause_at) {
+            copy.state.is_over = !instant_go_on(copy.run, SIM_NEVER);
+        }
+    }
+}
