@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures how many bugs of a sample `orrery fuzz` finds by itself, in 60 CPU seconds each.
 
-A bug is a folder with a `patch`. The source folder that it changes chooses its worlds (tests/data/blind/worlds.txt),
+A bug is a folder with a `patch`. The source file that it changes chooses its worlds (tests/data/blind/worlds.txt),
 which share the time evenly. A finding counts only if its plan passes on the unchanged build. Run `make` first.
 See docs/internals/blind-bugs.md.
 """
@@ -32,8 +32,8 @@ def changed_files(patch: Path) -> list[str]:
 
 def worlds_for(source: str) -> list[str]:
     for line in (ROOT / "tests/data/blind/worlds.txt").read_text().splitlines():
-        folder, *worlds = line.split() or ["#"]
-        if source.startswith(folder + "/"):
+        start, *worlds = line.split() or ["#"]
+        if source.startswith(start):
             return worlds
     sys.exit(f"tests/data/blind/worlds.txt has no worlds for {source}")
 

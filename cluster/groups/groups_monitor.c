@@ -220,7 +220,7 @@ RT_BLOCKS static void look_after_groups(struct groups *groups)
         if (!group_vm_is_current(group) || bundle_is_busy(group)) {
             continue;
         }
-        if (group->settings->lun_volume != NULL && !group->probing) {
+        if (group->settings->lun_volume != NULL && !group->probing && !RT_PLANTED(lun_not_probed)) {
             group->probing = spawn_detached(groups->rt, "group-probe", probe_lun, group);
         }
         move_if_due(group, checks_networks);

@@ -112,7 +112,7 @@ static rt_time balance(struct balancer *balancer)
     uint64_t offer = plan(balancer, &host);
     take(balancer);
     bool served = give(balancer, SHARE_NEED) && give(balancer, SHARE_WISH);
-    rt_memory_offer(balancer->rt, offer);
+    rt_memory_offer(balancer->rt, RT_PLANTED(buffers_not_offered) ? 0 : offer);
     return served && host.wanted == 0 ? ROUND_NS : URGENT_ROUND_NS;
 }
 

@@ -6,7 +6,7 @@ ranges:
   atomic: [4KiB, 512B]
 networks: {lan: 1Gbit/s}
 sans:
-  array: {portals: [lan], disks: [{size: 1GiB, model: $model, atomic: $atomic}], luns: {vms: 128MiB}}
+  array: {portals: [lan], disks: [{size: 1GiB, model: $model, atomic: $atomic}], luns: {vms: 512MiB}}
 nodes:
   node1..node$count: {memory: 64MiB, nics: [lan]}
 clusters:
@@ -16,5 +16,6 @@ timeline:
   - {at: 2s, put-file: {volume: office/Volume1, path: new/c.iso, size: 20MiB}}
   - {at: 3s, rename-file: {volume: office/Volume1, path: a.iso, to: b.iso}}
   - {at: 4s, delete-file: {volume: office/Volume1, path: new/c.iso}}
+  - {at: 5s, extend-volume: {volume: office/Volume1, size: 300MiB}}
 end: {at: 6s}
 expect: [office/Volume1.state == direct]

@@ -9,6 +9,7 @@
 #include "testbed/report/name_list.h"
 #include "testbed/report/teller.h"
 #include "testbed/run/drain_plan.h"
+#include "testbed/world/service_groups.h"
 #include "testbed/world/world_layouts.h"
 
 #include <string.h>
@@ -235,6 +236,24 @@ static bool give_orders(struct timeline_item *item)
     return are_over;
 }
 
+/* A cluster may not know of the VMs on a node that it is out of touch with. */
+static void say_unknown(struct timeline_item *item, const struct given_order *given)
+{
+    struct world *world = item->timeline->world;
+    uint32_t host = given->order.host;
+    if (timeline_scenario_item(item)->kind == SCENARIO_RETURN || !given->order.in_cluster ||
+        given->failure != NULL || world_has_quorum(world, host)) {
+        return;
+    }
+    for (uint32_t i = 0; i < given->order.move_count; i++) {
+        uint32_t vm = given->order.moves[i].vm;
+        if (!migration_of(item, vm)->fired && world_node_of_vm(world, vm) == host) {
+            drain_plan_say_stays(item, item->state, vm,
+                                 "its node is out of touch with the cluster");
+        }
+    }
+}
+
 static void go_on(struct timeline_item *item)
 {
     const struct drain_plan *plan = item->state;
@@ -244,6 +263,7 @@ static void go_on(struct timeline_item *item)
         return;
     }
     for (uint32_t i = 0; i < plan->count; i++) {
+        say_unknown(item, &plan->orders[i]);
         count_moves(item, &plan->orders[i], &tally);
     }
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {

@@ -281,9 +281,10 @@ static enum rt_error tap_vm_shut_down(struct rt *rt, struct rt_vm *vm, rt_time d
     return err != RT_OK ? err : inner(rt)->vms->shut_down(rt, vm, deadline);
 }
 
+/* Letting a guest go on neither fails nor waits, and so is no point. */
 static enum rt_error tap_vm_quiesce(struct rt *rt, struct rt_vm *vm, bool held, rt_time deadline)
 {
-    enum rt_error err = begin(rt, (struct call){.name = CALL_VM_QUIESCE}, deadline);
+    enum rt_error err = held ? begin(rt, (struct call){.name = CALL_VM_QUIESCE}, deadline) : RT_OK;
     return err != RT_OK ? err : inner(rt)->vms->quiesce(rt, vm, held, deadline);
 }
 

@@ -58,6 +58,8 @@
     ROW(standing_orders) \
     ROW(standing_replicas) \
     ROW(whole_clusters) \
+    ROW(restraints) \
+    ROW(idle_memory) \
     ROW(touches) \
     ROW(calm) \
     ROW(instances) \

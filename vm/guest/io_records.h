@@ -50,6 +50,8 @@
          "a host, and at each change.", .text = "name of the disk")                                \
     KIND(IO_REFUSED, io_refused, "io.refused", FIELD(disk, NUMBER) FIELD(lacks_room, FLAG),        \
          "A guest's disk request was invalid, or there was no room for it.", .detail = true)       \
+    KIND(IO_QUIESCED, io_quiesced, "io.quiesced", FIELD(instance, NUMBER) FIELD(held, FLAG),       \
+         "A guest began to hold its writes back, or let them go on.", .detail = true)              \
     KIND(IO_MEDIUM_WRONG, io_medium_wrong, "io.medium-wrong",                                      \
          FIELD(disk, NUMBER) FIELD(page, NUMBER) FIELD(durable, FLAG) FIELD(foreign, FLAG),        \
          "A guest's disk holds wrong data on its medium.",                                         \

@@ -379,6 +379,9 @@ static void flush_when_drained(struct virtual_disks *disks)
 
 void virtual_disks_quiesce(struct virtual_disks *disks, bool held)
 {
+    RECORD(disks->with.recorder, disks->with.record_base + IO_QUIESCED,
+           machine_origin(disks->machine), 0, "", disks->with.instance,
+           held || disks->quiesce.holds > 1);
     if (held) {
         if (disks->quiesce.holds++ == 0) {
             disks->quiesce.state = QUIESCE_DRAINS;

@@ -122,6 +122,9 @@ void balloon_hold(struct balloon *balloon, bool held)
     } else if (balloon->holds > 0) {
         balloon->holds--;
     }
+    const struct vm_world *world = balloon->host->world;
+    RECORD(world->net->recorder, world->memory_record_base + MEMORY_HELD, balloon->spec->origin, 0,
+           "", balloon->number, balloon->holds > 0);
 }
 
 void balloon_info(const struct balloon *balloon, struct rt_vm_memory *out)

@@ -14,7 +14,10 @@
          FIELD(paged, PAGES) FIELD(minimum, PAGES) FIELD(maximum, PAGES) FIELD(driver, NUMBER),    \
          "The assigned memory or the demand of a VM instance changed.")                            \
     KIND(MEMORY_HOST, memory_host, "memory.host", FIELD(free, PAGES) FIELD(withheld, PAGES),       \
-         "The free memory of a host changed, or what a fault withholds.")
+         "The free memory of a host changed, or what a fault withholds.")                      \
+    KIND(MEMORY_HELD, memory_held, "memory.held", FIELD(instance, NUMBER) FIELD(held, FLAG),       \
+         "Node software keeps the memory of a VM instance as it is, or lets it change again.",     \
+         .detail = true)
 /* clang-format on */
 
 enum memory_record { RECORD_CONSTANTS(MEMORY_RECORD_LIST) MEMORY_RECORD_KINDS };

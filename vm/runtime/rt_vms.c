@@ -706,7 +706,7 @@ static enum rt_error quiesce_disks(struct rt *rt, struct rt_vm *vm, bool held, r
     if (disks_of(rt, vm) == NULL) {
         return RT_OK;
     }
-    virtual_disks_quiesce(disks_of(rt, vm), held);
+    virtual_disks_quiesce(disks_of(rt, vm), held || RT_PLANTED(guest_stays_quiesced));
     enum rt_error err = held ? await_quiet(rt, vm, deadline) : RT_OK;
     if (err != RT_OK && disks_of(rt, vm) != NULL) {
         virtual_disks_quiesce(disks_of(rt, vm), false);

@@ -83,14 +83,14 @@ static struct scenario_part some_node(const struct injection *injection,
     return is_target ? injection_part(scenario, SCENARIO_NODE, node.index + 1) : node;
 }
 
-/* No undoing would start such VMs again. */
+/* No undoing would start such VMs again, which only an expectation minds. */
 static bool stops_vms_for_good(const struct scenario *scenario, const struct catalog_row *row)
 {
     bool stops = false;
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         stops |= scenario->volumes[i]->maintenance == SCENARIO_MAINTENANCE_STOPS;
     }
-    return stops && strstr(row->pattern, "maintenance") != NULL;
+    return stops && scenario->expect_count > 0 && strstr(row->pattern, "maintenance") != NULL;
 }
 
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row)

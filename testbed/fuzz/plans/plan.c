@@ -7,6 +7,7 @@
 #include "testbed/fuzz/plans/episode.h"
 #include "testbed/fuzz/plans/hard_settings.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
@@ -346,7 +347,8 @@ static struct injection outlast(struct planner *p, struct injection next)
     const struct scenario *scenario = p->scenario;
     const char *pattern = catalog[next.row].pattern;
     struct scenario_part target = injection_target(&next, scenario);
-    bool stops = strstr(pattern, "shut-down") != NULL ||
+    target = target.kind == SCENARIO_LINK ? scenario->links[target.index].machine : target;
+    bool stops = strstr(pattern, "shut-down") != NULL || strstr(pattern, ", down: true") != NULL ||
                  strstr(pattern, "$T, crash: true") != NULL ||
                  strstr(pattern, "$T, freeze: true") != NULL;
     if (stops && target.kind == SCENARIO_NODE &&
@@ -442,6 +444,34 @@ static bool add_pair(struct planner *p)
     const char *machine = draw(p, 2) == 0 ? arena_print(&p->sketch->arena, "%s", name) : "";
     start.at += draw_time(p, stall->duration / 2);
     (void)add_one_of(p, catalog_interruption, draw(p, UINT32_MAX), start, machine);
+    return true;
+}
+
+/* P12. What the first recovery leaves behind shows in the second. */
+static bool add_twice(struct planner *p)
+{
+    uint32_t before = p->plan.count;
+    if (draw(p, 2) == 0) {
+        add_faults(p, 1);
+    } else {
+        struct injection next = {.row = catalog_interruption(draw(p, UINT32_MAX))};
+        if (applies(p, &catalog[next.row])) {
+            next.start.at = draw_start(p);
+            next.target = draw_target(p, next.row, "");
+            next.details = draw(p, 1U << 30);
+            next.duration = draw_duration(p);
+            try_injection(p, outlast(p, next));
+        }
+    }
+    if (p->plan.count == before) {
+        return false;
+    }
+    struct injection again = p->plan.injections[before];
+    sim_time pause = draw(p, 2) == 0 && again.duration < MINUTE_NS
+                         ? draw_time(p, REJOIN_NS)
+                         : REJOIN_NS + draw_time(p, CALM_NS);
+    again.start = (struct injection_start){.at = again.start.at + injection_lasts(&again) + pause};
+    try_injection(p, again);
     return true;
 }
 
@@ -662,7 +692,9 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
         inherit_faults(p, &p->parent->plan);
     }
     p->burst = draw(p, 2) == 0;
-    bool aimed = p->parent != NULL ? add_strike(p) : draw(p, 4) == 0 && add_pair(p);
+    bool aimed = p->parent != NULL ? add_strike(p)
+                 : draw(p, 4) == 0 ? add_pair(p)
+                                   : count_max > 1 && draw(p, 5) == 0 && add_twice(p);
     if (!aimed) {
         add_faults(p, 1 + draw(p, count_max));
     }

@@ -15,7 +15,9 @@
  * P10. Many strikes have a sequel, which meets what the strike has left behind: its machine reboots,
  *      the array loses its cache, or an order is given, often the same one again. A write that fails
  *      always has one.
- * P11. Some nodes of a cluster stay down for longer than the oracles let the others wait for them. */
+ * P11. Some nodes of a cluster stay down, or without a link, for longer than the oracles let the others
+ *      wait for them.
+ * P12. Some plans have the same fault twice, with time to recover between them. */
 #ifndef ORRERY_TESTBED_PLAN_H
 #define ORRERY_TESTBED_PLAN_H
 

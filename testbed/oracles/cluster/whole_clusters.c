@@ -7,7 +7,9 @@
  *      whatever it says that it waits for, if no node of its cluster can lack what a VM needs.
  *  H4. A cluster does not wait for a node that is down, beyond `reboot-wait`. While that is the only trouble, H2 and H3
  *      hold for the other nodes, and orders about hosts end. So does H1, if it is the first trouble
- *      of a cluster with three nodes. */
+ *      of a cluster with three nodes.
+ *  H5. While the only trouble is that links of one node are down, the others take over what it can no
+ *      longer do: its VMs do not stay without their disks. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
@@ -22,6 +24,7 @@
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/oracles/trackers/touches.h"
+#include "vm/guest/io_records.h"
 #include "vm/vm_records.h"
 
 #include <stdio.h>
@@ -37,7 +40,9 @@ struct member {
 
 struct wish {
     bool should_run;
-    bool is_released; /* an order may have left it off, or taken it to another site */
+    bool is_released;     /* an order may have left it off, or taken it to another site */
+    sim_time stranded_at; /* H5; 0: never */
+    uint32_t stranded_on;
     char waits_for[RECORD_TEXT_MAX + 1];
 };
 
@@ -51,9 +56,12 @@ struct state {
     uint32_t stopping;                        /* orders under way that may switch a node off */
     bool is_ordered_off;                      /* there was one when a node last stopped */
     const struct scenario_item *stored_order; /* the latest, while it is under way */
+    uint32_t cut_off; /* H5: the node of the latest fault, if that is such a one; or SIM_NONE */
+    uint32_t cut_links;
     char lack[LACK_BYTES];
     sim_time lacked_at;
     uint32_t lacked_node;
+    bool lacked_links; /* of that node, and not all of it */
 };
 
 static bool *detour_of(const struct oracle_run *oracle, uint32_t volume, uint32_t node)
@@ -404,10 +412,97 @@ static void take_change(void *context, const struct record *record)
     }
 }
 
+/* H5. Notes the VMs that still run on a node which has been cut off for too long. */
+static void note_stranded(const struct oracle_run *oracle, sim_time now)
+{
+    const struct scenario *scenario = oracle->scenario;
+    const struct calm *calm = calm_of(oracle);
+    const struct state *state = oracle->state;
+    uint32_t index =
+        state->cut_off != SIM_NONE ? scenario->nodes[state->cut_off].cluster : SIM_NONE;
+    if (index == SIM_NONE || calm->faults != 1 || calm->stopped + calm->orders > 0 ||
+        touches_count(oracle) != state->cut_links || state->has_broken_volume ||
+        damage_on_any_disk(oracle) || scenario->software_count > 0) {
+        return;
+    }
+    const struct scene scene = {oracle, &scenario->clusters[index], index, state->cut_off};
+    bool has_others = scene.cluster->nodes.count > 1 && find_outsider(&scene) == SIM_NONE;
+    for (uint32_t i = 0; i < scene.cluster->nodes.count; i++) {
+        has_others &= !state->nodes[scene.cluster->nodes.items[i].index].is_kept_out;
+    }
+    sim_time due = due_at(&scene) + scenario->nodes[state->cut_off].disk_timeout_ns;
+    if (due >= now || !has_others || !leaves_no_doubt(&scene)) {
+        return;
+    }
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct vm_instances *all = instances_of(oracle, vm);
+        struct wish *wish = wish_of(oracle, vm);
+        if (wish->should_run && !wish->is_released && all->count == 1 &&
+            all->items[0].node == state->cut_off) {
+            wish->stranded_at = due;
+            wish->stranded_on = state->cut_off;
+        }
+    }
+}
+
+/* H5. A stall is told of when it ends. */
+static void take_stall(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct io_stalled_fields *said = record_fields(record);
+    struct state *state = oracle->state;
+    uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
+    if (vm == SIM_NONE || said->failed == 0 || said->lasted < calm_patience(oracle->scenario) ||
+        state->lack[0] != '\0') {
+        return;
+    }
+    note_stranded(oracle, record->time);
+    const struct wish *wish = wish_of(oracle, vm);
+    sim_time began = record->time - said->ended_ago - said->lasted;
+    if (wish->stranded_at > began + calm_patience(oracle->scenario)) {
+        (void)snprintf(state->lack, sizeof state->lack, "%s stays without its disk",
+                       oracle_vm_name(oracle, vm));
+        state->lacked_at = wish->stranded_at;
+        state->lacked_node = wish->stranded_on;
+        state->lacked_links = true;
+    }
+}
+
+/* The node, if the fault takes only links of one down; else SIM_NONE. */
+static uint32_t node_cut_off(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    uint32_t node = SIM_NONE;
+    for (uint32_t i = 0; i < fault->links.count && fault->value[FAULT_DOWN] != QUANTITY_ABSENT;
+         i++) {
+        struct scenario_part link = fault->links.items[i];
+        struct scenario_part end =
+            link.kind == SCENARIO_LINK ? scenario->links[link.index].machine : link;
+        if (end.kind != SCENARIO_NODE || (i > 0 && end.index != node)) {
+            return SIM_NONE;
+        }
+        node = end.index;
+    }
+    return node;
+}
+
+static void take_fault_stop(void *context, const struct record *record)
+{
+    take_change(context, record);
+    note_stranded(context, record->time);
+    ((struct state *)((const struct oracle_run *)context)->state)->cut_off = SIM_NONE;
+}
+
 static void take_fault_start(void *context, const struct record *record)
 {
-    struct state *state = ((const struct oracle_run *)context)->state;
-    take_change(context, record);
+    const struct oracle_run *oracle = context;
+    struct state *state = oracle->state;
+    uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
+    take_fault_stop(context, record);
+    if (item != SIM_NONE) {
+        const struct scenario_fault *fault = &oracle->scenario->timeline[item].action.fault;
+        state->cut_off = node_cut_off(oracle->scenario, fault);
+        state->cut_links = fault->links.count;
+    }
     state->first_trouble_at =
         state->first_trouble_at == SIM_NEVER ? record->time : state->first_trouble_at;
 }
@@ -430,7 +525,9 @@ static void finish(struct oracle_run *oracle, sim_time now)
     if (state->lack[0] != '\0' && !calm_of(oracle)->is_overloaded) {
         bool is_down = state->lacked_node != SIM_NONE;
         oracle_check(oracle, state->lacked_at, false, "%s, although %s%s", state->lack,
-                     is_down ? "the only trouble is the loss of " : "no fault is left",
+                     state->lacked_links ? "the only trouble is with the links of "
+                     : is_down           ? "the only trouble is the loss of "
+                                         : "no fault is left",
                      is_down ? oracle_node_name(oracle, state->lacked_node) : "");
     }
 }
@@ -440,6 +537,7 @@ static void *open_state(struct oracle_run *oracle)
     const struct scenario *scenario = oracle->scenario;
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     state->first_trouble_at = SIM_NEVER;
+    state->cut_off = SIM_NONE;
     state->nodes = arena_alloc(oracle->arena, scenario->node_count * sizeof *state->nodes);
     state->vms = arena_alloc(oracle->arena, scenario->vm_count * sizeof *state->vms);
     state->is_detoured =
@@ -463,7 +561,8 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], take_order_start),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_order_end),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault_start),
-    READS(run_record_kinds[RUN_FAULT_STOPS], take_change),
+    READS(run_record_kinds[RUN_FAULT_STOPS], take_fault_stop),
+    READS(io_record_kinds[IO_STALLED], take_stall),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_change),
     {0},

@@ -69,7 +69,7 @@ static const struct reading readings[] = {
 const struct oracle_row assigned_oracle = {
     .name = "assigned",
     .meaning = "no VM shrinks below its minimum memory or grows beyond its maximum, and no host "
-               "assigns more than it has",
+               "assigns more than it has, or withholds memory that nobody demands",
     .readings = readings,
     .open = open_state,
 };

@@ -32,9 +32,18 @@ static struct life *life_of(const struct oracle_run *oracle, uint32_t vm)
     return (struct life *)oracle->state + vm;
 }
 
-static bool is_untouched_since(const struct oracle_run *oracle, uint32_t vm, sim_time since)
+static bool is_untouched_since(const struct oracle_run *oracle, uint32_t vm, sim_time since,
+                               enum harm harm)
 {
-    return touches_last(oracle, vm) < since - TOUCHES_ECHO_NS && !damage_on_any_disk(oracle);
+    return touches_last_harmful(oracle, vm, harm) < since - TOUCHES_ECHO_NS &&
+           !damage_on_any_disk(oracle);
+}
+
+static const char *why_not(const struct oracle_run *oracle, uint32_t vm, sim_time since)
+{
+    return touches_last(oracle, vm) < since - TOUCHES_ECHO_NS
+               ? "nothing had touched it"
+               : "it had only troubles that it has to bear";
 }
 
 /* NULL unless the record is of the instance of a model guest that ran last. */
@@ -57,11 +66,12 @@ static void take_runs(void *context, const struct record *record)
         return;
     }
     struct life *life = life_of(oracle, instance->vm);
-    if (life->is_owed && is_untouched_since(oracle, instance->vm, life->paused_at)) {
+    if (life->is_owed &&
+        is_untouched_since(oracle, instance->vm, life->paused_at, HARM_TO_MEMORY)) {
         oracle_check(oracle, record->time, instance->ran || instance->is_loaded,
-                     "%s lost its memory and booted on %s, although nothing had touched it",
-                     oracle_vm_name(oracle, instance->vm),
-                     oracle_node_name(oracle, instance->node));
+                     "%s lost its memory and booted on %s, although %s",
+                     oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
+                     why_not(oracle, instance->vm, life->paused_at));
     }
     life->instance = instance->number;
     life->resumed_at = record->time;
@@ -84,10 +94,10 @@ static void take_gone(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     const struct instance *instance = current_of(oracle, record);
     if (instance != NULL && instance->running &&
-        is_untouched_since(oracle, instance->vm, record->time)) {
-        oracle_check(
-            oracle, record->time, false, "%s was stopped on %s, although nothing had touched it",
-            oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node));
+        is_untouched_since(oracle, instance->vm, record->time, HARM_TO_MEMORY)) {
+        oracle_check(oracle, record->time, false, "%s was stopped on %s, although %s",
+                     oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
+                     why_not(oracle, instance->vm, record->time));
     }
 }
 
@@ -121,11 +131,11 @@ static void take_stall(void *context, const struct record *record)
     ended -= stood > 0 && ended < life->resumed_at ? stood : 0;
     sim_time began = ended - said->lasted;
     began -= stood > 0 && began <= life->resumed_at && ended >= life->resumed_at ? stood : 0;
-    if (said->failed > 0 && is_untouched_since(oracle, vm, began)) {
+    if (said->failed > 0 && is_untouched_since(oracle, vm, began, HARM_TO_REQUESTS)) {
         oracle_check(oracle, began, false,
-                     "%" PRId64 " requests of %s to disk %" PRId64
-                     " failed, although nothing had touched it",
-                     said->failed, oracle_vm_name(oracle, vm), said->disk + 1);
+                     "%" PRId64 " requests of %s to disk %" PRId64 " failed, although %s",
+                     said->failed, oracle_vm_name(oracle, vm), said->disk + 1,
+                     why_not(oracle, vm, began));
     } else if (!damage_on_any_disk(oracle) && touched < ended) {
         sim_time since = calm_later(ended - said->lasted, touched),
                  limit = calm_patience(oracle->scenario);
@@ -142,7 +152,7 @@ static sim_time due_at(const struct oracle_run *oracle, uint32_t vm)
     const struct life *life = life_of(oracle, vm);
     sim_time since = calm_later(touches_last(oracle, vm), touches_last_order(oracle, vm));
     bool may_be_lost = instances_find(oracle, vm, life->instance) == NULL &&
-                       !is_untouched_since(oracle, vm, life->paused_at);
+                       !is_untouched_since(oracle, vm, life->paused_at, HARM_TO_MEMORY);
     if (!life->is_owed || since == SIM_NEVER || may_be_lost || damage_on_any_disk(oracle)) {
         return SIM_NEVER;
     }
@@ -188,7 +198,9 @@ static void take_totals(void *context, const struct record *record)
         if (due < record->time) {
             oracle_check(oracle, due, false, "%s stays paused, although nothing touches it",
                          oracle_vm_name(oracle, vm));
-        } else if (last != NULL && last->running && is_untouched_since(oracle, vm, record->time)) {
+        } else if (last != NULL && last->running &&
+                   touches_last(oracle, vm) < record->time - TOUCHES_ECHO_NS &&
+                   !damage_on_any_disk(oracle)) {
             (void)oracle_passes(oracle, true);
         }
     }

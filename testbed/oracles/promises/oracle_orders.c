@@ -172,6 +172,25 @@ static const char *lack_of(enum evidence evidence)
                                     : "no node was switched off";
 }
 
+/* A drain that reports an empty node has left none of its VMs running there. */
+static void judge_drain(struct oracle_run *oracle, const struct order *order, sim_time now)
+{
+    const struct scenario_item *item = item_of(oracle, order);
+    for (uint32_t vm = 0; vm < oracle->scenario->vm_count; vm++) {
+        const struct vm_instances *all = instances_of(oracle, vm);
+        for (const struct instance *each = all->items;
+             all->count > 0 && each < all->items + all->count; each++) {
+            if (each->node == item->action.drain.node && each->running &&
+                each->created_at < order->started_at) {
+                oracle_check(oracle, now, false,
+                             "the drain '%s' reported an empty node, but %s still runs on %s",
+                             item->name, oracle_vm_name(oracle, vm),
+                             oracle_node_name(oracle, each->node));
+            }
+        }
+    }
+}
+
 static bool has_any(const char *text, const char *const *parts)
 {
     while (*parts != NULL && strstr(text, *parts) == NULL) {
@@ -267,6 +286,10 @@ static void take_end(void *context, const struct record *record)
     oracle_check(oracle, record->time, (order->evidence & claim) == claim,
                  "the %s '%s' reported success, but %s", action_of(item)->word, item->name,
                  lack_of(claim));
+    if (item->kind == SCENARIO_DRAIN && order_terms_is_success(record->text) &&
+        calm_of(oracle)->orders == 1) {
+        judge_drain(oracle, order, record->time);
+    }
     judge_excuse(oracle, order, record);
 }
 

@@ -30,6 +30,8 @@
 /* Unless they say for how long. */
 #define LASTING_ORDERS                                                                             \
     "maintenance evict force-quorum force-luns prevent-quorum delete-file rename-file"
+/* A shorter lease ends before a second election if the votes of the first are split. */
+#define ELECTIONS_HEARTBEATS 5
 
 struct trouble {
     uint32_t count; /* that act now */
@@ -43,6 +45,7 @@ struct node_troubles {
 
 struct vm_troubles {
     struct trouble own, orders;
+    sim_time carried_at;   /* the last trouble at the nodes where it ran before */
     bool is_half_replaced; /* T5 */
     uint32_t node;         /* where it ran last */
     uint64_t episode;      /* to which it is exposed */
@@ -50,7 +53,9 @@ struct vm_troubles {
 
 struct state {
     struct trouble any, wires;
-    uint64_t episode; /* counts the times that trouble began after a calm */
+    uint64_t episode;     /* counts the times that trouble began after a calm */
+    struct burden burden; /* of this episode */
+    sim_time before_at;   /* the last trouble of the one before */
     struct node_troubles *nodes;
     struct vm_troubles *vms;
     struct trouble *arrays, *clients;
@@ -62,6 +67,7 @@ struct change {
     const struct oracle_run *oracle;
     sim_time now;
     int by;
+    bool is_weighed; /* T6: the burden has it already. Any other may do anything */
 };
 
 static sim_time last_of(struct trouble trouble)
@@ -98,7 +104,9 @@ static sim_time last_of_cluster(const struct oracle_run *oracle, const struct st
     }
     bool bears_one = cluster->nodes.count + (witness.kind != SCENARIO_NO_PART) >= 3 &&
                      cluster->no_vote.count + cluster->joins_later.count == 0 &&
-                     cluster->quorum != SCENARIO_QUORUM_DISK_ONLY;
+                     cluster->quorum != SCENARIO_QUORUM_DISK_ONLY &&
+                     (cluster->without_quorum == WITHOUT_QUORUM_PAUSE ||
+                      cluster->heartbeat.threshold >= ELECTIONS_HEARTBEATS);
     sim_time last = bears_one ? second : newest;
     if (witness.kind == SCENARIO_LUN) {
         last = calm_later(last, last_of(state->arrays[scenario->luns[witness.index]->san]));
@@ -151,7 +159,20 @@ sim_time touches_last(const struct oracle_run *oracle, uint32_t index)
     bool is_exposed = vm->orders.count > 0 || vm->episode == state->episode ||
                       instances_of(oracle, index)->count > 1;
     return calm_later(calm_later(last_of(vm->own), last_of_surroundings(oracle, state, index)),
-                      is_exposed ? last_of(state->any) : CALM_LONG_AGO);
+                      is_exposed ? last_of(state->any) : vm->carried_at);
+}
+
+sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t index, enum harm harm)
+{
+    const struct state *state = oracle_state_of(oracle, &touches_tracker);
+    const struct scenario *scenario = oracle->scenario;
+    const struct vm_troubles *vm = &state->vms[index];
+    sim_time last = touches_last(oracle, index);
+    sim_time harmful = calm_later(last_of(vm->own), state->before_at);
+    bool is_excused =
+        scenario->software_count > 0 ||
+        burden_excuses(&state->burden, scenario, scenario_vm_on(scenario, index, vm->node), harm);
+    return is_excused || last < harmful ? last : harmful;
 }
 
 uint32_t touches_count(const struct oracle_run *oracle)
@@ -174,10 +195,25 @@ static void apply(struct trouble *trouble, struct change change)
     trouble->last = change.now;
 }
 
+/* Before a trouble of the world begins. Returns what its episode has brought so far. */
+static struct burden *join_episode(struct state *state, sim_time now)
+{
+    if (!is_recent(state->any, now)) {
+        state->episode++;
+        state->burden = (struct burden){0};
+        state->before_at = state->any.last;
+        state->any.last = now;
+    }
+    return &state->burden;
+}
+
 static void apply_to_world(struct trouble *trouble, struct change change)
 {
     struct state *state = change.oracle->state;
-    state->episode += !is_recent(state->any, change.now);
+    struct burden *burden = join_episode(state, change.now);
+    if (!change.is_weighed) {
+        burden_add_grave(burden);
+    }
     apply(&state->any, change);
     apply(trouble, change);
 }
@@ -277,13 +313,26 @@ static bool is_news(const struct oracle_run *oracle, uint32_t item, bool starts)
     return true;
 }
 
+static bool is_of_vms(const struct scenario_fault *fault)
+{
+    bool is = fault->machines.count > 0;
+    for (uint32_t i = 0; i < fault->machines.count; i++) {
+        is &= fault->machines.items[i].kind == SCENARIO_VM;
+    }
+    return is;
+}
+
 static void change_fault(const struct oracle_run *oracle, const struct record *record, bool starts)
 {
     uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
     if (is_news(oracle, index, starts)) {
         const struct scenario_item *item = &oracle->scenario->timeline[index];
         int by = !calm_is_lasting_fault(item) ? 0 : starts ? 1 : -1;
-        touch_with_fault((struct change){oracle, record->time, by}, &item->action.fault);
+        struct state *state = oracle->state;
+        touch_with_fault((struct change){oracle, record->time, by, true}, &item->action.fault);
+        if (starts && !is_of_vms(&item->action.fault)) {
+            burden_add_fault(join_episode(state, record->time), oracle->scenario, item);
+        }
     }
 }
 
@@ -383,7 +432,10 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     if (item == NULL || !order_terms_is_order(item) || !is_news(oracle, index, starts)) {
         return;
     }
-    struct change change = {oracle, record->time, starts ? 1 : -1};
+    struct change change = {oracle, record->time, starts ? 1 : -1, order_terms_is(item, "patch")};
+    if (change.is_weighed) {
+        join_episode(oracle->state, record->time)->reboots_nodes = true;
+    }
     if (order_terms_vm(item) != SIM_NONE) {
         order_vm(change, item, order_terms_vm(item));
         if (!starts && order_terms_is(item, "import restore")) {
@@ -413,7 +465,7 @@ static void take_action_end(void *context, const struct record *record)
     change_order(context, record, false);
 }
 
-/* The tracker of calm has not heard this record yet. */
+/* The tracker of calm has not heard this record yet. The fault or order behind it has been weighed. */
 static void take_machine(void *context, const struct record *record)
 {
     struct scenario_part machine = oracle_part(context, record->origin);
@@ -421,13 +473,13 @@ static void take_machine(void *context, const struct record *record)
                  (power_state_of(record) == POWER_STATE_OFF && machine.kind != SCENARIO_VM);
     int by = (int)stops - (int)calm_is_stopped(context, machine);
     if (by != 0) {
-        touch_machine((struct change){context, record->time, by}, machine, false);
+        touch_machine((struct change){context, record->time, by, true}, machine, false);
     }
 }
 
 static void take_frame_lost(void *context, const struct record *record)
 {
-    struct change change = {context, record->time, 0};
+    struct change change = {context, record->time, 0, false};
     if (calm_is_disturbing_loss(record)) {
         touch(&change, oracle_part(context, record->origin));
     }
@@ -445,7 +497,7 @@ static void take_runs(void *context, const struct record *record)
     struct vm_troubles *vm = &state->vms[instance->vm];
     if (instance->node != vm->node) {
         sim_time last = touches_last(oracle, instance->vm);
-        vm->own.last = calm_later(vm->own.last, last < record->time ? last : record->time);
+        vm->carried_at = last < record->time ? last : record->time;
         vm->node = instance->node;
     }
 }
@@ -563,6 +615,7 @@ static void *open_state(struct oracle_run *oracle)
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     *state = (struct state){
         .any = none,
+        .before_at = CALM_LONG_AGO,
         .wires = none,
         .nodes = arena_alloc(oracle->arena, scenario->node_count * sizeof *state->nodes),
         .vms = arena_alloc(oracle->arena, scenario->vm_count * sizeof *state->vms),
@@ -574,8 +627,10 @@ static void *open_state(struct oracle_run *oracle)
         state->nodes[i] = (struct node_troubles){.own = none, .links = none};
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        state->vms[i] =
-            (struct vm_troubles){.own = none, .orders = none, .node = scenario->vms[i].node};
+        state->vms[i] = (struct vm_troubles){.own = none,
+                                             .orders = none,
+                                             .carried_at = CALM_LONG_AGO,
+                                             .node = scenario->vms[i].node};
     }
     for (uint32_t i = 0; i < scenario->software_count; i++) {
         const struct scenario_parts *machines = &scenario->software[i].machines;

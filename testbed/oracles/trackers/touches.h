@@ -5,7 +5,7 @@
  *  T1. A VM is touched with its node. If it has a disk on an array or is in a cluster, then also with
  *      its node's links, with every switch and line, and with the arrays that it or its cluster uses.
  *  T2. A cluster with three votes or more has to bear trouble at one of its nodes or at its witness.
- *      Trouble at a second one touches all its VMs.
+ *      Trouble at a second one touches all its VMs. So does any where short leases turn them off.
  *  T3. An order that names a VM touches that VM alone, and those that share its LUN's fate in a
  *      cluster. Any other order touches the parts that it names.
  *  T4. Some orders promise to keep VMs running: migrations, snapshots, backups and the like. They touch
@@ -13,17 +13,21 @@
  *      the world touches it, until the world has been calm for TOUCHES_ECHO_NS.
  *  T5. A VM is touched for good once it has found its storage full, or has been split by an unplanned
  *      failover. So is a part that an order has left out of service, a VM whose import or restore has
- *      failed, and a node with a user's own software. */
+ *      failed, and a node with a user's own software.
+ *  T6. Mild troubles touch a VM, but excuse no harm to it (bearable.h). Nor does a patch of its cluster. */
 #ifndef ORRERY_TESTBED_TOUCHES_H
 #define ORRERY_TESTBED_TOUCHES_H
 
 #include "testbed/oracles/oracle.h"
+#include "testbed/oracles/trackers/bearable.h"
 
 /* How long after its end a trouble may still stop a VM or fail a new request. */
 #define TOUCHES_ECHO_NS (30 * SIM_S)
 
 /* When the VM was last touched: SIM_NEVER if it is now, CALM_LONG_AGO if it never was. */
 sim_time touches_last(const struct oracle_run *oracle, uint32_t vm);
+/* T6. The same for troubles that may do this harm to it. */
+sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t vm, enum harm harm);
 /* The same for any order about it, also one that touches nothing. */
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm);
 /* How many troubles act now, on whatever part. */

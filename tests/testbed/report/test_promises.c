@@ -17,17 +17,18 @@ static const char scenario[] =
     "  - {at: 5s, power: {machine: web, do: power-on}, as: wake}\n"
     "  - {at: 5s, snapshot: web, as: snap}\n"
     "  - {at: 5s, apply-snapshot: {vm: web, name: snap}, as: back}\n"
+    "  - {at: 5s, fault: {link: node1/lan, down: true, for: 3s}, as: blip}\n"
     "end: {at: 1000s}\n";
 
 #define FAULT(name, from, to)                                                                      \
     from " " name " fault.starts 0 1 : link\n" to " " name " fault.stops 0 : link\n"
 #define ORDER(name, at, how)                                                                       \
     at " " name " action.starts 1 : order\n" at " " name " action.ends 1 : " how "\n"
-#define FAILS(at)   at " web io.stalled 0 1s 0s 3 0\n"
-#define REBOOTS(at) at " web vm.created 2 node1 256\n" at " web vm.runs 2 node1\n"
-#define HALTS       "5s halt action.starts 1 : power\n5s web vm.gone 1 node1 1 0\n"
-#define END(at)     at " node1 node.totals 0 0 1 0 0\nend " at "\n"
-#define FULL_LINK   "99s node1/lan> link.totals 5 5000 0 0 1s 1 120000000\n"
+#define FAILS(at)        at " web io.stalled 0 1s 0s 3 0\n"
+#define REBOOTS(at)      at " web vm.created 2 node1 256\n" at " web vm.runs 2 node1\n"
+#define HALTS            "5s halt action.starts 1 : power\n5s web vm.gone 1 node1 1 0\n"
+#define END(at)          at " node1 node.totals 0 0 1 0 0\nend " at "\n"
+#define FULL_LINK(queue) "99s node1/lan> link.totals 5 5000 0 " queue " 1s 1 120000000\n"
 
 static const struct {
     const char *name, *records;
@@ -41,6 +42,15 @@ static const struct {
      ORACLE_BYSTANDER, TRUTH_FALSE, "3 requests"},
     {"after a fault of its link", "boot\n" FAULT("near", "5s", "8s") FAILS("30s") END("30s"),
      ORACLE_BYSTANDER, TRUTH_TRUE, ""},
+    {"a short one fails no request", "boot\n" FAULT("blip", "5s", "8s") FAILS("9s") END("9s"),
+     ORACLE_BYSTANDER, TRUTH_FALSE, "has to bear"},
+    {"nor does it stop a lone VM",
+     "boot\n" FAULT("blip", "5s", "8s") "9s web vm.gone 1 node1 1 0\n" END("9s"), ORACLE_BYSTANDER,
+     TRUTH_FALSE, "was stopped"},
+    {"its dirty log stays on", "boot\n5s web vm.log 1 1\n" END("200s"), ORACLE_BYSTANDER,
+     TRUTH_FALSE, "dirty log"},
+    {"it stays throttled", "boot\n5s web vm.throttled 1 500 : the hypervisor\n" END("200s"),
+     ORACLE_BYSTANDER, TRUTH_FALSE, "throttled"},
     {"long after it", "boot\n" FAULT("near", "5s", "8s") FAILS("40s") END("40s"), ORACLE_BYSTANDER,
      TRUTH_FALSE, "3 requests"},
     {"during a snapshot", "boot\n" ORDER("snap", "8s", "succeeded") FAILS("9s") END("9s"),
@@ -50,8 +60,10 @@ static const struct {
      ORACLE_BYSTANDER, TRUTH_TRUE, ""},
     {"for lack of room", "boot\n8s web io.refused 0 1\n" FAILS("99s") END("99s"), ORACLE_BYSTANDER,
      TRUTH_UNKNOWN, ""},
-    {"a link was full", "boot\n" FAILS("9s") FULL_LINK END("99s"), ORACLE_BYSTANDER, TRUTH_UNKNOWN,
-     ""},
+    {"a link was full for a second", "boot\n" FAILS("9s") FULL_LINK("0") END("99s"),
+     ORACLE_BYSTANDER, TRUTH_FALSE, "3 requests"},
+    {"and had a long queue", "boot\n" FAILS("9s") FULL_LINK("20000000") END("99s"),
+     ORACLE_BYSTANDER, TRUTH_UNKNOWN, ""},
     {"it never recovers",
      "boot\n" FAULT("near", "5s", "8s") "200s web io.stalled 0 194s 0s 0 1\n" END("200s"),
      ORACLE_BYSTANDER, TRUTH_FALSE, "no request"},

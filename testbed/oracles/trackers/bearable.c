@@ -1,0 +1,143 @@
+#include "testbed/oracles/trackers/bearable.h"
+
+#include "testbed/language/call_table.h"
+#include "testbed/language/fault_table.h"
+#include "testbed/language/rules/fault_rules.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_storage.h"
+
+#define ENDLESS_NS (3600 * SIM_S)
+#define PAUSED_NS  (300 * SIM_S) /* a VM that waits longer for its disks may be turned off */
+#define INSTANT_NS (100 * SIM_MS)
+#define UNHEARD_NS (5 * SIM_S) /* an end that has forgotten its connection tells nobody */
+
+enum weight { DELAYS, FAILS_REQUESTS, COSTS_MEMORY };
+
+static bool is_of_array(const struct scenario *scenario, struct scenario_part part)
+{
+    part = part.kind == SCENARIO_DISK ? scenario->disks[part.index]->machine : part;
+    return part.kind == SCENARIO_SAN || part.kind == SCENARIO_CONTROLLER ||
+           part.kind == SCENARIO_LUN;
+}
+
+static bool concerns_only_arrays(const struct scenario *scenario,
+                                 const struct scenario_fault *fault)
+{
+    const struct scenario_parts *lists[] = {&fault->machines, &fault->disks, &fault->luns};
+    uint32_t count = 0;
+    for (size_t list = 0; list < sizeof lists / sizeof lists[0]; list++) {
+        for (uint32_t i = 0; i < lists[list]->count; i++, count++) {
+            if (!is_of_array(scenario, lists[list]->items[i])) {
+                return false;
+            }
+        }
+    }
+    return fault->target == SCENARIO_FAULT_CONNECTION ? is_of_array(scenario, fault->connection.to)
+                                                      : count > 0 && fault->cut.count == 0;
+}
+
+static bool is_of_network(enum call_name call)
+{
+    return call_table[call].error == RT_REFUSED || call_table[call].error == RT_RESET ||
+           call_table[call].error == RT_UNREACHABLE;
+}
+
+static enum weight weight_of(const struct scenario *scenario, const struct scenario_item *item,
+                             enum fault_kind kind)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    switch (kind) {
+    case FAULT_CRASH:
+    case FAULT_REBOOT:
+        return fault->target == SCENARIO_FAULT_SWITCH || concerns_only_arrays(scenario, fault)
+                   ? DELAYS
+                   : COSTS_MEMORY;
+    case FAULT_CORRUPT_REPAIRED:
+    case FAULT_MEMORY_ERROR:
+    case FAULT_SERVICE_CRASH:
+        return COSTS_MEMORY;
+    case FAULT_CALL_FAILS:
+        return is_of_network((enum call_name)item->call.name) ? DELAYS : FAILS_REQUESTS;
+    case FAULT_CLAIMS:
+    case FAULT_CLOCK_DRIFT:
+    case FAULT_READ_ERRORS:
+    case FAULT_WRITE_ERRORS:
+    case FAULT_FLUSH_ERRORS:
+    case FAULT_DISK_DEAD:
+    case FAULT_FAILED_ALLOCATIONS:
+    case FAULT_MEMORY_PRESSURE:
+    case FAULT_STORE_ERRORS:
+    case FAULT_STORE_FULL:
+        return FAILS_REQUESTS;
+    default:
+        return fault_kind_is(kind, FAULT_LIES) ? COSTS_MEMORY : DELAYS;
+    }
+}
+
+/* How long it can hold a message or a request up. What it has delayed stays so after its end. */
+static sim_time delay_of(const struct scenario_fault *fault)
+{
+    static const enum fault_kind times[] = {FAULT_DELAY, FAULT_JITTER, FAULT_DISK_LATENCY,
+                                            FAULT_STORE_LATENCY};
+    sim_time delay = fault->for_ns != QUANTITY_ABSENT ? fault->for_ns
+                     : fault_is_instant(fault)        ? INSTANT_NS
+                                                      : ENDLESS_NS;
+    for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
+        delay += fault->value[times[i]] != QUANTITY_ABSENT ? 2 * fault->value[times[i]] : 0;
+    }
+    delay += fault->value[FAULT_REORDER] != QUANTITY_ABSENT ? 2 * fault->hold_ns : 0;
+    delay += fault->value[FAULT_TCP_HALF_OPEN] != QUANTITY_ABSENT ? UNHEARD_NS : 0;
+    return delay < ENDLESS_NS ? delay : ENDLESS_NS;
+}
+
+void burden_add_grave(struct burden *burden)
+{
+    burden->may_fail_requests = burden->may_cost_memory = true;
+}
+
+void burden_add_fault(struct burden *burden, const struct scenario *scenario,
+                      const struct scenario_item *fault)
+{
+    const struct scenario_fault *what = &fault->action.fault;
+    for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
+        enum weight weight =
+            what->value[kind] != QUANTITY_ABSENT ? weight_of(scenario, fault, kind) : DELAYS;
+        burden->may_fail_requests |= weight >= FAILS_REQUESTS;
+        burden->may_cost_memory |= weight >= COSTS_MEMORY;
+    }
+    burden->delays_ns += delay_of(what);
+    burden->node_delays_ns += concerns_only_arrays(scenario, what) ? 0 : delay_of(what);
+}
+
+/* E2. Paths that time out late leave the requests too little time for another. */
+static bool outlasts_requests(const struct burden *burden, const struct scenario *scenario)
+{
+    sim_time timeout = ENDLESS_NS;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        sim_time own = scenario->nodes[i].disk_timeout_ns;
+        timeout = own < timeout ? own : timeout;
+    }
+    bool outlasts = burden->delays_ns > timeout / 6;
+    for (uint32_t i = 0; i < scenario->san_count && burden->delays_ns > 0; i++) {
+        outlasts |= scenario->sans[i].path_timeout_ns > timeout / 3;
+    }
+    return outlasts;
+}
+
+bool burden_excuses(const struct burden *burden, const struct scenario *scenario,
+                    const struct scenario_vm *vm, enum harm harm)
+{
+    bool is_hard = burden->may_fail_requests || outlasts_requests(burden, scenario);
+    if (vm->cluster == SIM_NONE) {
+        return burden->reboots_nodes ||
+               (harm == HARM_TO_REQUESTS
+                    ? is_hard
+                    : burden->may_cost_memory || burden->delays_ns > PAUSED_NS);
+    }
+    const struct scenario_cluster *cluster = &scenario->clusters[vm->cluster];
+    sim_time noticed =
+        cluster->witness.kind == SCENARIO_LUN ? burden->delays_ns : burden->node_delays_ns;
+    return is_hard || (burden->reboots_nodes && burden->delays_ns > 0) ||
+           noticed > cluster->heartbeat.interval_ns * (cluster->heartbeat.threshold - 1) / 4;
+}
