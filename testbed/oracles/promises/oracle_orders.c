@@ -173,7 +173,7 @@ static const char *lack_of(enum evidence evidence)
 }
 
 /* A drain that reports an empty node has left none of its VMs running there. */
-static void judge_drain(struct oracle_run *oracle, const struct order *order, sim_time now)
+static void judge_drained(struct oracle_run *oracle, const struct order *order, sim_time now)
 {
     const struct scenario_item *item = item_of(oracle, order);
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count; vm++) {
@@ -288,7 +288,7 @@ static void take_end(void *context, const struct record *record)
                  lack_of(claim));
     if (item->kind == SCENARIO_DRAIN && order_terms_is_success(record->text) &&
         calm_of(oracle)->orders == 1) {
-        judge_drain(oracle, order, record->time);
+        judge_drained(oracle, order, record->time);
     }
     judge_excuse(oracle, order, record);
 }
