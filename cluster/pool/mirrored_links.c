@@ -1,4 +1,4 @@
-/* cluster/pool/mirrored_links.c - a coordinator's session with each drive of the pool.
+/* cluster/pool/mirrored_links.c - a coordinator's link to each drive of the pool.
  *
  *                attach               current: load its marks
  *     DOWN ───────────────► ADMITTED ─────────────────────────────────────► READY
@@ -11,13 +11,8 @@
 
 #include "cluster/base/requests.h"
 
-#define RETRY_NS        (POOL_SECOND_NS / 2)
 #define FAILED_RETRY_NS (5 * POOL_SECOND_NS)
-
-static uint32_t member_of(const struct drive_link *link)
-{
-    return link->mirror->layout->drives[link->drive].member;
-}
+#define PREPARERS_MAX   4U /* of a session */
 
 static void end_call(struct drive_call *call, enum rt_error error)
 {
@@ -28,48 +23,44 @@ static void end_call(struct drive_call *call, enum rt_error error)
 
 void link_break(struct drive_link *link)
 {
-    csv_channel_close(link->mirror->rt, &link->channel);
     for (; link->calls != NULL; link->calls = link->calls->next) {
         end_call(link->calls, RT_RESET);
     }
-    if (link->state != LINK_DOWN) {
+    if (link->state != LINK_DOWN || link->attach_tag != 0) {
         link->state = LINK_DOWN;
+        link->attach_tag = 0;
         link->has_marks = false;
+        link->due = rt_now(link->mirror->rt) + (link->has_failed ? FAILED_RETRY_NS : POOL_RETRY_NS);
         mirrored_changed(link->mirror);
-    }
-}
-
-/* Whether the drive's node is heard at the address that the link uses. */
-static bool has_route(const struct drive_link *link)
-{
-    uint32_t routes[MEMBERS_NETWORKS_MAX];
-    uint32_t count = members_routes(link->mirror->service->members, member_of(link), routes);
-    while (count > 0 && routes[count - 1] != link->ip4) {
-        count--;
-    }
-    return count > 0;
-}
-
-void link_review(struct drive_link *link)
-{
-    const struct pool_service *service = link->mirror->service;
-    struct member_info about;
-    members_info(service->members, member_of(link), &about);
-    if (member_of(link) != service->self &&
-        (about.state != MEMBER_IN || about.incarnation != link->incarnation || !has_route(link))) {
-        link_break(link);
     }
 }
 
 /* ---- calls ---- */
 
+static uint32_t next_tag(struct drive_link *link)
+{
+    link->last_count = (link->last_count % POOL_TAG_COUNT_MAX) + 1;
+    return pool_tag(link->drive, link->last_count);
+}
+
+RT_BLOCKS static void send_message(struct drive_link *link, const struct csv_message *message,
+                                   rt_time deadline)
+{
+    link->users++;
+    if (csv_send(link->mirror->rt, &link->session->channel, message, deadline) != RT_OK) {
+        session_break(link->session);
+    }
+    if (--link->users == 0 && link->state != LINK_READY) {
+        mirrored_changed(link->mirror);
+    }
+}
+
 void link_post(struct drive_link *link, struct drive_call *call, struct rt_disk_request *request)
 {
     struct rt *rt = link->mirror->rt;
-    link->last_tag = (link->last_tag % UINT32_MAX) + 1;
     *call = (struct drive_call){.link = link,
                                 .request = request,
-                                .tag = link->last_tag,
+                                .tag = next_tag(link),
                                 .deadline = rt_now(rt) + POOL_DRIVE_NS};
     if (link->state == LINK_DOWN) {
         end_call(call, RT_RESET);
@@ -86,13 +77,7 @@ void link_post(struct drive_link *link, struct drive_call *call, struct rt_disk_
     }
     call->next = link->calls;
     link->calls = call;
-    link->users++;
-    if (csv_send(rt, &link->channel, &message, call->deadline) != RT_OK) {
-        link_break(link);
-    }
-    if (--link->users == 0 && link->state == LINK_DOWN) {
-        mirrored_changed(link->mirror);
-    }
+    send_message(link, &message, call->deadline);
 }
 
 enum rt_error link_await(struct drive_call *call)
@@ -126,7 +111,7 @@ void link_probe(struct drive_link *link)
     rt_release_all(link->mirror->rt, &read.slices);
 }
 
-/* Takes the data of a reply. False: it answers no call, or says that a write has failed. */
+/* Takes the data of a reply. False: the drive has failed a write, or sent the link away. */
 static bool deliver(struct drive_link *link, struct csv_message *reply)
 {
     struct drive_call **at = &link->calls;
@@ -134,8 +119,8 @@ static bool deliver(struct drive_link *link, struct csv_message *reply)
         at = &(*at)->next;
     }
     struct drive_call *call = *at;
-    if (call == NULL || reply->op != CSV_REPLY) {
-        return false;
+    if (call == NULL) {
+        return true; /* it was given up */
     }
     struct rt_disk_request *request = call->request;
     bool has_data = request->op == RT_DISK_READ && reply->error == RT_OK;
@@ -157,9 +142,29 @@ static bool deliver(struct drive_link *link, struct csv_message *reply)
     return true;
 }
 
+void link_take_reply(struct drive_link *link, struct csv_message *reply)
+{
+    if (link->attach_tag != 0 && reply->tag == link->attach_tag) {
+        link->has_label = (reply->flags & CSV_FLAG_ALLOCATED) != 0;
+        link->has_failed = reply->error != RT_OK;
+        if (link->has_failed) {
+            link_break(link);
+        } else {
+            link->attach_tag = 0;
+            link->state = LINK_ADMITTED;
+            mirrored_changed(link->mirror);
+        }
+    } else if (link->state != LINK_DOWN && reply->tag == pool_tag(link->drive, 0)) {
+        link->has_failed = reply->error == RT_MEDIUM;
+        link_break(link);
+    } else if (!deliver(link, reply)) {
+        link_break(link);
+    }
+}
+
 /* ---- from ADMITTED to READY ---- */
 
-/* A blank drive has no fence but this session, so it gets its label before anything else. It has
+/* A blank drive has no fence but this link, so it gets its label before anything else. It has
  * no epoch to refuse an old coordinator with, whose label would pass it off as merely stale (P7). */
 RT_BLOCKS static bool give_label(struct drive_link *link)
 {
@@ -190,116 +195,75 @@ static bool may_be_prepared(const struct drive_link *link)
     return mirror->is_online && (link->has_label || drive_set_has(&mirror->blank, link->drive));
 }
 
+RT_BLOCKS static void make_ready(struct drive_link *link)
+{
+    const bool is_current = mirrored_is_current(link->mirror, link->drive);
+    const bool is_prepared =
+        is_current ? marks_load(link) : (link->has_label || give_label(link)) && marks_erase(link);
+    if (!is_prepared || link->state != LINK_ADMITTED) {
+        link_break(link);
+        return;
+    }
+    link->state = LINK_READY;
+    if (!is_current) {
+        marks_give(link);
+    }
+    link->has_marks = link->state == LINK_READY;
+}
+
 RT_BLOCKS static void prepare(struct rt *rt, void *context)
 {
     struct drive_link *link = context;
-    struct mirrored *mirror = link->mirror;
     (void)rt;
-    while (link->state == LINK_ADMITTED && !may_be_prepared(link)) {
-        /* Until the mirror is online, and the database knows of a blank drive. */
-        (void)mirrored_wait(mirror, &mirror->changed, RT_FOREVER);
+    if (link->state == LINK_ADMITTED && may_be_prepared(link)) {
+        make_ready(link);
     }
-    bool is_current = mirrored_is_current(mirror, link->drive);
-    bool is_prepared = link->state == LINK_ADMITTED &&
-                       (is_current ? marks_load(link)
-                                   : (link->has_label || give_label(link)) && marks_erase(link));
-    if (is_prepared && link->state == LINK_ADMITTED) {
-        link->state = LINK_READY;
-        if (!is_current) {
-            marks_give(link);
-        }
-        link->has_marks = link->state == LINK_READY;
+    link->users--;
+    link->session->preparers--;
+    mirrored_task_ends(link->mirror);
+}
+
+static void start_preparing(struct drive_link *link)
+{
+    if (mirrored_spawn(link->mirror, "pool drive", prepare, link, NULL)) {
+        link->users++;
+        link->session->preparers++;
     } else {
         link_break(link);
     }
-    link->users--;
-    mirrored_task_ends(mirror);
 }
 
 /* ---- from DOWN to ADMITTED ---- */
 
-/* A node reaches its own drives at one of its own addresses. 0: there is no way. */
-static uint32_t find_address(const struct drive_link *link)
+RT_BLOCKS static void attach(struct drive_link *link)
 {
-    const struct pool_service *service = link->mirror->service;
-    uint32_t routes[MEMBERS_NETWORKS_MAX];
-    struct rt_nic_info nic;
-    if (member_of(link) == service->self) {
-        return rt_nic_info(service->rt, 0, &nic) == RT_OK ? nic.ip4 : 0;
-    }
-    return pool_hears(service, member_of(link)) &&
-                   members_routes(service->members, member_of(link), routes) > 0
-               ? routes[0]
-               : 0;
-}
-
-RT_BLOCKS static bool attach(struct drive_link *link)
-{
-    struct mirrored *mirror = link->mirror;
-    struct rt *rt = mirror->rt;
-    struct member_info about;
-    struct rt_stream *stream = NULL;
-    uint64_t drive = link->drive;
-    members_info(mirror->service->members, member_of(link), &about);
-    link->incarnation = about.incarnation;
-    link->ip4 = find_address(link);
-    if (rt_connect(rt, (struct rt_address){link->ip4, POOL_PORT}, rt_now(rt) + POOL_STEP_NS,
-                   &stream) != RT_OK) {
-        return false;
-    }
-    rt_delay_keep_alive(rt, stream, POOL_IDLE_NS);
-    link->channel.stream = stream;
-    link_review(link);
+    const struct mirrored *mirror = link->mirror;
+    link->attach_tag = next_tag(link);
+    link->due = rt_now(mirror->rt) + POOL_DRIVE_NS;
     const struct csv_message request = {.op = CSV_ATTACH,
+                                        .tag = link->attach_tag,
                                         .volume = mirror->number,
                                         .epoch = mirror->epoch,
-                                        .serial = ++link->serial,
-                                        .list = &drive,
-                                        .list_count = 1};
-    struct csv_message reply = {0};
-    rt_time deadline = rt_now(rt) + POOL_DRIVE_NS;
-    bool is_admitted = csv_send(rt, &link->channel, &request, deadline) == RT_OK &&
-                       csv_receive(rt, &link->channel, &reply, deadline) == RT_OK &&
-                       reply.op == CSV_REPLY && link->channel.stream != NULL;
-    link->has_label = (reply.flags & CSV_FLAG_ALLOCATED) != 0;
-    link->has_failed = !is_admitted && link->channel.stream != NULL;
-    csv_message_release(rt, &reply);
-    return is_admitted && !mirror->is_over;
+                                        .serial = ++link->serial};
+    send_message(link, &request, link->due);
 }
 
-RT_BLOCKS static void run_session(struct drive_link *link)
+rt_time link_tend(struct drive_link *link)
 {
-    struct mirrored *mirror = link->mirror;
-    struct csv_message reply;
-    bool goes_on = attach(link) && mirrored_spawn(mirror, "pool drive", prepare, link, NULL);
-    if (goes_on) {
-        link->users++;
-        link->state = LINK_ADMITTED;
-        mirrored_changed(mirror);
+    const struct mirrored *mirror = link->mirror;
+    if (link->state == LINK_ADMITTED && link->users == 0 && may_be_prepared(link) &&
+        link->session->preparers < PREPARERS_MAX) {
+        start_preparing(link);
     }
-    /* It listens until the link is broken, which closes the channel. */
-    while (goes_on && csv_receive(mirror->rt, &link->channel, &reply, RT_FOREVER) == RT_OK) {
-        goes_on = deliver(link, &reply);
-        csv_message_release(mirror->rt, &reply);
+    if (link->state != LINK_DOWN || link->users > 0 ||
+        (mirror->is_online && mirrored_is_current(mirror, link->drive))) {
+        return RT_FOREVER;
     }
-    link_break(link);
-}
-
-void link_task(struct rt *rt, void *context)
-{
-    struct drive_link *link = context;
-    struct mirrored *mirror = link->mirror;
-    while (!mirror->is_over) {
-        if (!mirror->is_entered || link->users > 0 || find_address(link) == 0 ||
-            (mirror->is_online && mirrored_is_current(mirror, link->drive))) {
-            /* Until its node is heard, and the drive has been dropped. */
-            (void)mirrored_wait(mirror, &mirror->changed, RT_FOREVER);
-            continue;
-        }
-        run_session(link);
-        mirrored_changed(mirror);
-        (void)mirrored_sleep(mirror, rt_now(rt) + (link->has_failed ? FAILED_RETRY_NS : RETRY_NS));
+    if (rt_now(mirror->rt) >= link->due && link->attach_tag != 0) {
+        link->has_failed = true;
+        link_break(link);
+    } else if (rt_now(mirror->rt) >= link->due) {
+        attach(link);
     }
-    link->task = NULL;
-    mirrored_task_ends(mirror);
+    return link->due;
 }

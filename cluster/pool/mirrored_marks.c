@@ -111,6 +111,7 @@ RT_BLOCKS static bool store_with_neighbours(struct mirrored *mirror, uint64_t re
                        slab_first = region - (region % per_slab);
         const uint64_t end = pool_min(slab_first + per_slab - base, POOL_MARKS_PER_SECTOR);
         for (uint64_t at = slab_first > base ? slab_first - base : 0; at < end; at++) {
+            at |= before[at / 8] == 0 ? 7 : 0; /* skips that byte */
             chunk->regions[at] |= (before[at / 8] >> at % 8 & 1) != 0 ? REGION_STORED : 0;
         }
         is_stored = true;

@@ -74,10 +74,10 @@ void mirrored_task_ends(struct mirrored *mirror)
 void mirrored_stop(struct mirrored *mirror)
 {
     mirror->is_over = true;
-    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
-        link_break(&mirror->links[i]);
-        if (mirror->links[i].task != NULL) {
-            rt_cancel(mirror->rt, mirror->links[i].task);
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+        session_break(&mirror->sessions[i]);
+        if (mirror->sessions[i].task != NULL) {
+            rt_cancel(mirror->rt, mirror->sessions[i].task);
         }
     }
     if (mirror->keeper != NULL) {
@@ -300,6 +300,20 @@ RT_BLOCKS static void sweeper_task(struct rt *rt, void *context)
 
 /* ---- beginning and end ---- */
 
+static void add_links(struct mirrored *mirror)
+{
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+        mirror->sessions[i] = (struct node_session){.mirror = mirror, .member = i};
+    }
+    for (uint32_t i = mirror->layout->drive_count; i-- > 0;) {
+        struct node_session *session = &mirror->sessions[mirror->layout->drives[i].member];
+        mirror->links[i] = (struct drive_link){
+            .mirror = mirror, .session = session, .drive = i, .recorded = POOL_DRIVE_STATES};
+        session->links = &mirror->links[i];
+        session->link_count++;
+    }
+}
+
 struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
 {
     struct pool_service *service = volume->service;
@@ -323,14 +337,14 @@ struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
                           .recorded = POOL_HEALTHS,
                           .chunks = (struct mark_chunk **)(mirror->links + layout->drive_count),
                           .chunk_count = chunks};
+    add_links(mirror);
     bool has_started =
         mirrored_spawn(mirror, "pool keeper", keeper_task, mirror, &mirror->keeper) &&
         mirrored_spawn(mirror, "pool sweeper", sweeper_task, mirror, NULL);
-    for (uint32_t i = 0; i < layout->drive_count; i++) {
-        struct drive_link *link = &mirror->links[i];
-        *link = (struct drive_link){.mirror = mirror, .drive = i, .recorded = POOL_DRIVE_STATES};
-        has_started =
-            has_started && mirrored_spawn(mirror, "pool link", link_task, link, &link->task);
+    for (uint32_t i = 0; i < MEMBERS_MAX && has_started; i++) {
+        struct node_session *session = &mirror->sessions[i];
+        has_started = session->link_count == 0 ||
+                      mirrored_spawn(mirror, "pool link", session_task, session, &session->task);
     }
     volume->mirror = mirror;
     if (!has_started) {

@@ -41,7 +41,7 @@ struct pool_sight {
         POOL_CLEARS,  /* it takes the mark of the range back */
         POOL_OPENS,   /* it lets a file be opened, which it was asked for `waited_ns` ago */
         POOL_ADMITS, /* the node of `drive` has admitted the epoch, and says whether it `has_label` */
-        POOL_SUBMITS, /* it gives that drive a write of the epoch */
+        POOL_SUBMITS, /* it gives that drive a write of the epoch, to a range of its own sectors */
     } what;
     uint32_t mirror, drive;
     uint64_t epoch;

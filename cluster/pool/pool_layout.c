@@ -44,7 +44,14 @@ uint32_t pool_copy_on(const struct pool_mirror *mirror, const struct pool_copy *
 bool pool_covers(const struct pool_layout *layout, const struct pool_mirror *mirror,
                  const struct drive_set *drives)
 {
-    for (uint64_t slab = 0; slab < pool_slab_count(layout, mirror); slab++) {
+    uint32_t lacking = 0; /* members */
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        lacking |= drive_set_has(drives, i) ? 0 : 1U << layout->drives[i].member;
+    }
+    if ((uint32_t)__builtin_popcount(lacking) < mirror->copies) {
+        return true;
+    }
+    for (uint64_t slab = 0, slabs = pool_slab_count(layout, mirror); slab < slabs; slab++) {
         bool is_there = false;
         for (uint32_t copy = 0; copy < mirror->copies; copy++) {
             is_there |= drive_set_has(drives, mirror->table[(slab * mirror->copies) + copy].drive);
@@ -63,42 +70,45 @@ struct node {
     uint64_t free_slots;
 };
 
-/* Greater for more free slots; among equals, by the finalizer of SplitMix64. 0 without any. */
-static uint64_t rank_of(uint64_t free_slots, uint64_t turn, uint32_t candidate)
+/* Where the search for the most free slots begins, by the finalizer of SplitMix64. */
+static uint32_t first_of(uint64_t turn, uint32_t count)
 {
-    uint64_t mixed = ((turn * POOL_DRIVES_MAX) + candidate + 1) * UINT64_C(0x9e3779b97f4a7c15);
+    uint64_t mixed = (turn + 1) * UINT64_C(0x9e3779b97f4a7c15);
     mixed = (mixed ^ mixed >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
     mixed = (mixed ^ mixed >> 27) * UINT64_C(0x94d049bb133111eb);
-    return free_slots > 0 ? free_slots << 16 | mixed >> 48 : 0;
+    return (uint32_t)((mixed >> 32) * count >> 32);
 }
 
 static struct pool_copy take_slot(struct pool_layout *layout, struct node *node, uint64_t turn)
 {
-    uint32_t best = node->first_drive;
-    uint64_t highest = 0;
-    for (uint32_t i = node->first_drive; i < node->first_drive + node->drive_count; i++) {
-        uint64_t rank = rank_of(layout->drives[i].slots - layout->drives[i].used_slots, ~turn, i);
-        best = rank > highest ? i : best;
-        highest = rank > highest ? rank : highest;
+    struct pool_drive *drives = &layout->drives[node->first_drive], *best = drives;
+    uint32_t most = 0;
+    for (uint32_t n = 0, i = first_of(~turn, node->drive_count); n < node->drive_count; n++) {
+        const uint32_t free_slots = drives[i].slots - drives[i].used_slots;
+        best = free_slots > most ? &drives[i] : best;
+        most = free_slots > most ? free_slots : most;
+        i = i + 1 < node->drive_count ? i + 1 : 0;
     }
     node->free_slots--;
-    return (struct pool_copy){best, layout->drives[best].used_slots++};
+    return (struct pool_copy){(uint32_t)(best - layout->drives), best->used_slots++};
 }
 
-static bool place_slab(struct pool_layout *layout, struct node *nodes, struct pool_mirror *mirror,
-                       uint64_t slab)
+/* `nodes` are the `count` that have drives. */
+static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t count,
+                       struct pool_mirror *mirror, uint64_t slab)
 {
-    uint64_t turn = (mirror->volume * POOL_SLABS_MAX) + slab;
     uint32_t taken = 0;
     for (uint32_t copy = 0; copy < mirror->copies; copy++) {
+        const uint64_t turn = (((mirror->volume * POOL_SLABS_MAX) + slab) * POOL_COPIES_MAX) + copy;
         uint32_t best = 0;
-        uint64_t highest = 0;
-        for (uint32_t i = 0; i < NODES_MAX; i++) {
-            uint64_t rank = (taken >> i & 1) == 0 ? rank_of(nodes[i].free_slots, turn, i) : 0;
-            best = rank > highest ? i : best;
-            highest = rank > highest ? rank : highest;
+        uint64_t most = 0;
+        for (uint32_t n = 0, i = first_of(turn, count); n < count; n++) {
+            const uint64_t free_slots = (taken >> i & 1) == 0 ? nodes[i].free_slots : 0;
+            best = free_slots > most ? i : best;
+            most = free_slots > most ? free_slots : most;
+            i = i + 1 < count ? i + 1 : 0;
         }
-        if (highest == 0) {
+        if (most == 0) {
             return false;
         }
         taken |= 1U << best;
@@ -112,24 +122,27 @@ static bool place_slab(struct pool_layout *layout, struct node *nodes, struct po
 const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fitted_slabs)
 {
     struct node nodes[NODES_MAX] = {{0}};
+    uint32_t count = 0;
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         layout->mirrors[i].label_sector = layout->slot_sector;
         layout->slot_sector += POOL_PAGE_SECTORS + pool_mark_sectors(layout, &layout->mirrors[i]);
     }
-    for (uint32_t i = layout->drive_count; i-- > 0;) {
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
         struct pool_drive *drive = &layout->drives[i];
         uint64_t room =
             drive->sectors > layout->slot_sector ? drive->sectors - layout->slot_sector : 0;
         uint64_t slots = room / layout->slab_sectors;
         drive->slots = slots < UINT32_MAX ? (uint32_t)slots : UINT32_MAX;
-        nodes[drive->member].first_drive = i;
-        nodes[drive->member].drive_count++;
-        nodes[drive->member].free_slots += drive->slots;
+        if (i == 0 || drive->member != drive[-1].member) {
+            nodes[count++].first_drive = i;
+        }
+        nodes[count - 1].drive_count++;
+        nodes[count - 1].free_slots += drive->slots;
     }
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         struct pool_mirror *mirror = &layout->mirrors[i];
         for (*fitted_slabs = 0; *fitted_slabs < pool_slab_count(layout, mirror); ++*fitted_slabs) {
-            if (!place_slab(layout, nodes, mirror, *fitted_slabs)) {
+            if (!place_slab(layout, nodes, count, mirror, *fitted_slabs)) {
                 return mirror;
             }
         }

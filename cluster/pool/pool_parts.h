@@ -3,14 +3,16 @@
  *   every member    pool_service.c    start, the entries of the database, and a mirror as a medium
  *                   pool_server.c     serves its drives (P4)
  *   a coordinator   mirrored_state.c    which drives are current (P1, P3, P6)
- *                   mirrored_links.c    its sessions with the drives
+ *                   mirrored_sessions.c its sessions with the nodes
+ *                   mirrored_links.c    its links to their drives
  *                   mirrored_io.c       reads and writes
  *                   mirrored_marks.c    which regions may differ (P2)
  *                   mirrored_repair.c   makes them equal, and fills blank drives (P5)
  *
- * A session is a TCP connection for one mirror and one drive, with the messages of
- * cluster/volumes/csv_wire.h. Its ATTACH has the mirror as `volume`, and the drive as its list. The reply
- * has CSV_FLAG_ALLOCATED if the drive has the mirror's label. IO counts the drive's sectors. */
+ * A session is a TCP connection for one mirror, one epoch and one node, with the messages of
+ * cluster/volumes/csv_wire.h. Each tag names a drive. An ATTACH has the mirror as `volume`, and its reply
+ * has CSV_FLAG_ALLOCATED if the drive has the mirror's label. IO counts the drive's sectors. A reply
+ * whose tag has the count 0 says that the drive has failed or was pulled. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_PARTS_H
 #define ORRERY_CLUSTER_POOL_POOL_PARTS_H
 
@@ -22,8 +24,21 @@
 #define POOL_SECOND_NS INT64_C(1000000000)
 #define POOL_STEP_NS   (5 * POOL_SECOND_NS)  /* a commit, a connection */
 #define POOL_DRIVE_NS  (15 * POOL_SECOND_NS) /* a request to a drive */
+#define POOL_RETRY_NS  (POOL_SECOND_NS / 2)
 /* Before TCP probes a session. The cluster misses a node much sooner, and a node its drive. */
 #define POOL_IDLE_NS (600 * POOL_SECOND_NS)
+
+#define POOL_TAG_COUNT_MAX (UINT32_MAX / POOL_DRIVES_MAX)
+
+static inline uint32_t pool_tag(uint32_t drive, uint32_t count)
+{
+    return (count * POOL_DRIVES_MAX) + drive;
+}
+
+static inline uint32_t pool_tag_drive(uint32_t tag)
+{
+    return tag % POOL_DRIVES_MAX;
+}
 
 /* A mirror as the cluster database has it. */
 struct mirror_entry {
@@ -39,20 +54,34 @@ enum link_state {
     LINK_READY,    /* it gets all writes */
 };
 
-/* The coordinator's session with one drive. */
+/* The coordinator's session with one node. */
+struct node_session {
+    struct mirrored *mirror;
+    uint32_t member;
+    struct drive_link *links;
+    uint32_t link_count; /* 0: the node has no drives */
+    uint32_t ip4;
+    uint64_t incarnation;
+    struct rt_task *task;
+    struct csv_channel channel;
+    bool is_read;
+    uint32_t preparers;
+};
+
+/* Its link to one drive. */
 struct drive_link {
     struct mirrored *mirror;
+    struct node_session *session;
     uint32_t drive;
     enum link_state state;
     bool has_label, has_marks; /* the latter: all that a current drive would have */
     bool has_failed;           /* the drive has, and not the way to it */
-    uint32_t ip4;
-    uint64_t serial, incarnation; /* the latter of its node */
-    struct rt_task *task;
-    struct csv_channel channel;
+    uint64_t serial;           /* of the last ATTACH */
+    uint32_t attach_tag;       /* while that has no reply; else 0 */
+    rt_time due;               /* of that reply, or of the next ATTACH */
     struct drive_call *calls;
-    uint32_t last_tag;
-    uint32_t users; /* tasks that may still send on this session */
+    uint32_t last_count;
+    uint32_t users; /* tasks that may still send on this link */
 
     uint64_t owed_regions;
     uint64_t fill_slab; /* of a blank drive: those before it are copied, or being copied */
@@ -128,6 +157,7 @@ struct mirrored {
     struct rt_condition stopped;
     struct rt_condition changed; /* a link, the sets, or the number of tasks */
     uint64_t changes;
+    struct node_session sessions[MEMBERS_MAX];
     struct drive_link links[];
 };
 
@@ -222,12 +252,21 @@ RT_CHECKED bool mirrored_spawn(struct mirrored *mirror, const char *name,
                                struct rt_task **out);
 void mirrored_task_ends(struct mirrored *mirror);
 
+/* ---- mirrored_sessions.c ---- */
+
+RT_BLOCKS void session_task(struct rt *rt, void *session);
+/* With all its links. */
+void session_break(struct node_session *session);
+/* Breaks it if the node has gone, or is to be reached by another way. */
+void session_review(struct node_session *session);
+
 /* ---- mirrored_links.c ---- */
 
-RT_BLOCKS void link_task(struct rt *rt, void *link);
+/* Takes the next step towards READY, if it may. Returns when to call it again at the latest. */
+RT_BLOCKS rt_time link_tend(struct drive_link *link);
 void link_break(struct drive_link *link);
-/* Breaks it if the drive's node has gone, or is to be reached by another way. */
-void link_review(struct drive_link *link);
+/* Takes its data. */
+void link_take_reply(struct drive_link *link, struct csv_message *reply);
 /* Sends a request; link_await follows. A read starts without slices. */
 RT_BLOCKS void link_post(struct drive_link *link, struct drive_call *call,
                          struct rt_disk_request *request);

@@ -1,7 +1,9 @@
 /* cluster/pool/pool_server.c - serves the drives of this node to the coordinators of mirrors.
  *
- * One task of a session reads requests and submits them, and another sends the replies. A session
- * that is closed lasts until the drive has ended its requests, and its successor waits for that (P4). */
+ * One task of a session reads requests and submits them, and another sends the replies. Neither waits
+ * for a drive, so one that is stuck holds up no other. An ATTACH is a job of several steps (P4):
+ *
+ *     WAITS for all earlier requests ──► READS_LABEL ──► WRITES_LABEL ──► ANSWERS */
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/base/requests.h"
@@ -13,101 +15,154 @@
 /* What one mirror has on one drive. */
 struct tenant {
     uint64_t epoch, serial;  /* of the latest ATTACH that was not refused */
-    struct session *session; /* of that; NULL once it is closed */
+    struct session *session; /* of that; NULL once it is dismissed */
+    struct job *attach;      /* that ATTACH, until it is answered */
     uint32_t running;        /* requests of all its sessions */
-    struct rt_condition changed;
 };
 
 struct served_drive {
-    const struct pool_layout *layout;
+    struct pool_service *service;
+    uint32_t number;
     struct rt_disk *disk; /* NULL until it is needed */
     bool is_watched;
-    struct tenant *tenants;
+    struct tenant *tenants; /* by mirror; NULL: it is in another node */
 };
 
 struct job {
     struct job *next;
+    enum { JOB_RUNS, JOB_WAITS, JOB_READS_LABEL, JOB_WRITES_LABEL, JOB_ANSWERS } step;
     uint32_t tag;
     struct rt_disk_request request;
+    struct rt_slice label; /* its bytes follow the job of an ATTACH */
 };
 
 struct session {
     struct pool_service *service;
     struct csv_channel channel;
-    struct pool_label label; /* as it is to be */
-    struct tenant *tenant;
+    uint32_t mirror;
+    uint64_t epoch; /* 0 before the first ATTACH */
     struct job *jobs;
     bool is_closed;
     struct rt_condition completed;
 };
 
-static void close_session(struct session *session)
+static struct served_drive *drive_of(const struct session *session, uint32_t tag)
 {
-    if (session == NULL || session->is_closed) {
-        return;
-    }
-    struct rt *rt = session->service->rt;
-    session->is_closed = true;
-    csv_channel_close(rt, &session->channel);
-    rt_signal_all(rt, &session->completed);
-    if (session->tenant != NULL && session->tenant->session == session) {
-        session->tenant->session = NULL;
-        rt_signal_all(rt, &session->tenant->changed);
-    }
+    return &session->service->drives[pool_tag_drive(tag)];
 }
 
-static void submit(struct session *session, struct rt_disk_request *request)
+static struct tenant *tenant_of(const struct session *session, uint32_t tag)
 {
-    struct pool_service *service = session->service;
-    RT_ASSERT(service->rt, !session->is_closed); /* P4 */
+    return &drive_of(session, tag)->tenants[session->mirror];
+}
+
+/* ---- jobs ---- */
+
+/* NULL: no memory. */
+static struct job *add_job(struct session *session, uint32_t tag, size_t extra_bytes)
+{
+    struct job *job = rt_alloc(session->service->rt, sizeof *job + extra_bytes);
+    if (job != NULL) {
+        job->next = session->jobs;
+        job->tag = tag;
+        session->jobs = job;
+    }
+    return job;
+}
+
+static void answer(struct session *session, struct job *job, enum rt_error error)
+{
+    job->step = JOB_ANSWERS;
+    job->request.done = true;
+    job->request.error = error;
+    rt_signal_all(session->service->rt, &session->completed);
+}
+
+static void show(const struct session *session, const struct job *job, struct pool_sight sight)
+{
+    sight.mirror = session->mirror;
+    sight.drive = pool_tag_drive(job->tag);
+    sight.epoch = session->epoch;
+    pool_show(session->service, sight);
+}
+
+static void submit(struct session *session, struct job *job)
+{
+    struct rt_disk_request *request = &job->request;
+    RT_ASSERT(session->service->rt, !session->is_closed); /* P4 */
     request->completed = &session->completed;
     request->fua = request_changes_blocks(request);
     if (request->fua) {
-        pool_show(service, (struct pool_sight){.what = POOL_SUBMITS,
-                                               .mirror = session->label.mirror,
-                                               .drive = session->label.drive,
-                                               .epoch = session->label.epoch});
+        show(session, job,
+             (struct pool_sight){
+                 .what = POOL_SUBMITS, .sector = request->sector, .sectors = request->sectors});
     }
-    session->tenant->running++;
-    rt_disk_submit(service->rt, service->drives[session->label.drive].disk, request);
+    tenant_of(session, job->tag)->running++;
+    rt_disk_submit(session->service->rt, drive_of(session, job->tag)->disk, request);
 }
 
-static void note_done(struct session *session)
+/* ---- sending a coordinator away ---- */
+
+/* The drive takes no more requests of its session. */
+static void dismiss(struct tenant *tenant)
 {
-    RT_ASSERT(session->service->rt, session->tenant->running > 0);
-    if (--session->tenant->running == 0 && session->is_closed) {
-        rt_signal_all(session->service->rt, &session->tenant->changed);
+    if (tenant->attach != NULL && tenant->attach->step == JOB_WAITS) {
+        answer(tenant->session, tenant->attach, RT_RESET);
+    }
+    tenant->attach = NULL;
+    tenant->session = NULL;
+}
+
+/* It lasts until the drives have ended its requests. */
+static void close_session(struct session *session)
+{
+    struct pool_service *service = session->service;
+    session->is_closed = true;
+    csv_channel_close(service->rt, &session->channel);
+    rt_signal_all(service->rt, &session->completed);
+    for (uint32_t i = 0; i < service->layout->drive_count; i++) {
+        struct tenant *tenants = service->drives[i].tenants;
+        if (tenants != NULL && tenants[session->mirror].session == session) {
+            dismiss(&tenants[session->mirror]);
+        }
     }
 }
 
-RT_BLOCKS static void await_completion(struct session *session)
+static void dismiss_and_tell(const struct served_drive *drive, uint32_t mirror, enum rt_error why)
 {
-    /* Until the drive answers, or is pulled. Nobody cancels this task. */
-    enum rt_error err = rt_wait(session->service->rt, &session->completed, RT_FOREVER);
-    RT_ASSERT(session->service->rt, err == RT_OK);
+    struct tenant *tenant = &drive->tenants[mirror];
+    struct session *session = tenant->session;
+    const bool is_admitted = session != NULL && tenant->attach == NULL;
+    struct job *news = is_admitted ? add_job(session, pool_tag(drive->number, 0), 0) : NULL;
+    dismiss(tenant);
+    if (news != NULL) {
+        answer(session, news, why);
+    } else if (is_admitted) {
+        close_session(session);
+    }
+}
+
+static void dismiss_all(const struct served_drive *drive, enum rt_error why)
+{
+    for (uint32_t i = 0; i < drive->service->layout->mirror_count; i++) {
+        dismiss_and_tell(drive, i, why);
+    }
 }
 
 /* ---- watching a drive ---- */
-
-static void close_sessions(const struct served_drive *drive)
-{
-    for (uint32_t i = 0; i < drive->layout->mirror_count; i++) {
-        close_session(drive->tenants[i].session);
-    }
-}
 
 RT_BLOCKS static bool reads_label(struct rt *rt, const struct served_drive *drive, uint32_t mirror)
 {
     struct rt_condition completed = {0};
     struct rt_disk_request read = {.op = RT_DISK_READ,
-                                   .sector = drive->layout->mirrors[mirror].label_sector,
+                                   .sector = drive->service->layout->mirrors[mirror].label_sector,
                                    .sectors = 1,
                                    .completed = &completed};
     rt_disk_submit(rt, drive->disk, &read);
     for (rt_time deadline = rt_now(rt) + POOL_DRIVE_NS; !read.done;) {
         if (rt_wait(rt, &completed, deadline) != RT_OK && !read.done) {
             RT_REACHED("a node finds that a drive of its pool is silent");
-            close_sessions(drive);
+            dismiss_all(drive, RT_MEDIUM);
             deadline = RT_FOREVER; /* until it answers, or is pulled */
         }
     }
@@ -120,119 +175,141 @@ RT_BLOCKS static void watch_drive(struct rt *rt, void *context)
 {
     const struct served_drive *drive = context;
     while (rt_sleep_until(rt, rt_now(rt) + WATCH_NS) == RT_OK) {
-        bool works = false;
-        for (uint32_t i = 0; i < drive->layout->mirror_count && !works; i++) {
-            works = drive->tenants[i].session != NULL && reads_label(rt, drive, i);
-            close_session(works ? NULL : drive->tenants[i].session);
+        for (uint32_t i = 0; i < drive->service->layout->mirror_count; i++) {
+            if (drive->tenants[i].session == NULL) {
+                continue;
+            }
+            if (reads_label(rt, drive, i)) {
+                break;
+            }
+            dismiss_and_tell(drive, i, RT_MEDIUM);
         }
     }
 }
 
+static bool open_drive(struct served_drive *drive)
+{
+    struct rt *rt = drive->service->rt;
+    drive->is_watched = drive->is_watched || spawn_detached(rt, "pool watch", watch_drive, drive);
+    return drive->is_watched &&
+           (drive->disk != NULL ||
+            rt_disk_open(rt, drive->service->layout->drives[drive->number].name, &drive->disk) ==
+                RT_OK);
+}
+
 /* ---- admitting an epoch ---- */
 
-RT_BLOCKS static bool run_on_label(struct session *session, struct rt_disk_request *request)
+static void run_on_label(struct session *session, struct job *job, struct rt_disk_request request)
 {
-    if (session->is_closed) {
-        return false;
+    job->step = request.op == RT_DISK_READ ? JOB_READS_LABEL : JOB_WRITES_LABEL;
+    job->request = request;
+    job->request.sector = session->service->layout->mirrors[session->mirror].label_sector;
+    job->request.sectors = 1;
+    submit(session, job);
+}
+
+static void go_on_if_quiet(const struct tenant *tenant)
+{
+    if (tenant->running == 0 && tenant->attach != NULL && tenant->attach->step == JOB_WAITS) {
+        run_on_label(tenant->session, tenant->attach, (struct rt_disk_request){.op = RT_DISK_READ});
     }
-    request->sector = session->service->layout->mirrors[session->label.mirror].label_sector;
-    request->sectors = 1;
-    submit(session, request);
-    while (!request->done) {
-        await_completion(session);
+}
+
+static void begin_attach(struct session *session, struct job *job, uint64_t serial)
+{
+    struct tenant *tenant = tenant_of(session, job->tag);
+    const bool is_later = session->epoch > tenant->epoch ||
+                          (session->epoch == tenant->epoch && serial > tenant->serial);
+    if (!is_later || !open_drive(drive_of(session, job->tag))) {
+        answer(session, job, RT_RESET);
+        return;
     }
-    note_done(session);
-    return request->error == RT_OK && !session->is_closed;
+    if (tenant->session != NULL && tenant->session != session && !RT_PLANTED(pool_not_fenced)) {
+        close_session(tenant->session);
+    }
+    dismiss(tenant);
+    *tenant = (struct tenant){session->epoch, serial, session, job, tenant->running};
+    job->step = JOB_WAITS;
+    RT_SOMETIMES(tenant->running > 0,
+                 "a drive keeps a coordinator waiting for the requests of an earlier session");
+    go_on_if_quiet(tenant);
+}
+
+static void end_attach(struct session *session, struct job *job, enum rt_error error,
+                       bool has_label)
+{
+    struct tenant *tenant = tenant_of(session, job->tag);
+    if (tenant->attach == job) {
+        tenant->attach = NULL;
+        tenant->session = error == RT_OK ? session : NULL;
+    }
+    if (error == RT_OK) {
+        show(session, job, (struct pool_sight){.what = POOL_ADMITS, .has_label = has_label});
+    }
+    job->request = (struct rt_disk_request){.op = RT_DISK_FLUSH, .allocated = has_label};
+    answer(session, job, error);
 }
 
 /* The label is written even if it stays the same, so that a drive that cannot write is not admitted. */
-RT_BLOCKS static bool renew_label(struct session *session, bool *has_label)
+static void continue_attach(struct session *session, struct job *job)
 {
     struct rt *rt = session->service->rt;
-    uint8_t bytes[POOL_SECTOR_BYTES];
-    struct rt_disk_request read = {.op = RT_DISK_READ};
-    struct pool_label found = session->label;
-    bool is_read = run_on_label(session, &read);
-    if (is_read) {
-        scsi_slices_bytes(rt, &read.slices, 0, sizeof bytes, bytes);
+    const struct pool_label label = {session->mirror, pool_tag_drive(job->tag), session->epoch};
+    const enum rt_error error =
+        tenant_of(session, job->tag)->attach == job ? job->request.error : RT_RESET;
+    struct pool_label found = label;
+    uint8_t *bytes = (uint8_t *)(job + 1);
+    if (job->step == JOB_WRITES_LABEL) {
+        end_attach(session, job, error, true);
+        return;
     }
-    rt_release_all(rt, &read.slices);
-    *has_label = is_read && (pool_label_decode(bytes, &found) || RT_PLANTED(pool_trusts_blank));
-    if (!*has_label || found.epoch > session->label.epoch) {
-        RT_SOMETIMES(*has_label, "the label of a drive refuses an old coordinator");
-        return is_read && !*has_label;
+    if (error == RT_OK) {
+        scsi_slices_bytes(rt, &job->request.slices, 0, POOL_SECTOR_BYTES, bytes);
     }
-    struct rt_slice slice = {.bytes = bytes, .length = sizeof bytes};
-    struct rt_disk_request write = {.op = RT_DISK_WRITE, .slices = {&slice, 1, 1}};
-    pool_label_encode(session->label, bytes);
-    return run_on_label(session, &write);
+    rt_release_all(rt, &job->request.slices);
+    if (error != RT_OK || !(pool_label_decode(bytes, &found) || RT_PLANTED(pool_trusts_blank))) {
+        end_attach(session, job, error, false);
+    } else if (found.epoch > label.epoch) {
+        RT_REACHED("the label of a drive refuses an old coordinator");
+        end_attach(session, job, RT_RESET, true);
+    } else {
+        pool_label_encode(label, bytes);
+        job->label = (struct rt_slice){.bytes = bytes, .length = POOL_SECTOR_BYTES};
+        run_on_label(session, job,
+                     (struct rt_disk_request){.op = RT_DISK_WRITE, .slices = {&job->label, 1, 1}});
+    }
 }
 
-/* NULL: it is no ATTACH for a drive of this node, or it is out of date. */
-static struct tenant *tenant_for(struct pool_service *service, const struct csv_message *attach)
+/* ---- replies ---- */
+
+/* The oldest that is done, or NULL. */
+static struct job *find_done(const struct session *session)
 {
-    const struct pool_layout *layout = service->layout;
-    if (attach->op != CSV_ATTACH || attach->volume >= layout->mirror_count ||
-        attach->list_count != 1 || attach->list[0] >= layout->drive_count ||
-        layout->drives[attach->list[0]].member != service->self) {
-        return NULL;
+    struct job *done = NULL;
+    for (struct job *job = session->jobs; job != NULL; job = job->next) {
+        done = job->request.done ? job : done;
     }
-    struct served_drive *drive = &service->drives[attach->list[0]];
-    drive->is_watched =
-        drive->is_watched || spawn_detached(service->rt, "pool watch", watch_drive, drive);
-    if (!drive->is_watched ||
-        (drive->disk == NULL &&
-         rt_disk_open(service->rt, layout->drives[attach->list[0]].name, &drive->disk) != RT_OK)) {
-        return NULL;
-    }
-    struct tenant *tenant = &drive->tenants[attach->volume];
-    bool is_later = attach->epoch > tenant->epoch ||
-                    (attach->epoch == tenant->epoch && attach->serial > tenant->serial);
-    return is_later ? tenant : NULL;
+    return done;
 }
 
-RT_BLOCKS static bool admit(struct session *session, const struct csv_message *attach,
-                            bool *has_label)
+static void leave_drive(struct session *session, struct job *job)
 {
-    struct tenant *tenant = tenant_for(session->service, attach);
-    if (tenant == NULL) {
-        return false;
+    struct tenant *tenant = tenant_of(session, job->tag);
+    RT_ASSERT(session->service->rt, tenant->running > 0);
+    tenant->running--;
+    if (job->step == JOB_RUNS) {
+        job->step = JOB_ANSWERS;
+    } else {
+        continue_attach(session, job);
     }
-    close_session(RT_PLANTED(pool_not_fenced) ? NULL : tenant->session);
-    tenant->epoch = attach->epoch;
-    tenant->serial = attach->serial;
-    tenant->session = session;
-    session->tenant = tenant;
-    session->label =
-        (struct pool_label){(uint32_t)attach->volume, (uint32_t)attach->list[0], attach->epoch};
-    enum rt_error err = RT_OK;
-    while (tenant->running > 0 && !session->is_closed && err == RT_OK) {
-        RT_REACHED("a drive keeps a coordinator waiting for the requests of an earlier session");
-        err = rt_wait(session->service->rt, &tenant->changed,
-                      rt_now(session->service->rt) + POOL_DRIVE_NS);
-    }
-    return err == RT_OK && renew_label(session, has_label);
+    go_on_if_quiet(tenant);
 }
 
-/* ---- requests ---- */
-
-static struct job *take_done(struct session *session)
-{
-    struct job **at = &session->jobs;
-    while (*at != NULL && !(*at)->request.done) {
-        at = &(*at)->next;
-    }
-    struct job *job = *at;
-    if (job != NULL) {
-        *at = job->next;
-    }
-    return job;
-}
-
-RT_BLOCKS static void reply_to(struct session *session, const struct job *job)
+RT_BLOCKS static void reply_and_free(struct session *session, struct job *job)
 {
     struct rt *rt = session->service->rt;
     const struct rt_disk_request *request = &job->request;
+    struct job **at = &session->jobs;
     struct csv_message reply = {.op = CSV_REPLY,
                                 .tag = job->tag,
                                 .error = request->error,
@@ -246,71 +323,89 @@ RT_BLOCKS static void reply_to(struct session *session, const struct job *job)
         csv_send(rt, &session->channel, &reply, rt_now(rt) + POOL_DRIVE_NS) != RT_OK) {
         close_session(session);
     }
+    while (*at != job) {
+        at = &(*at)->next;
+    }
+    *at = job->next;
+    rt_release_all(rt, &job->request.slices);
+    rt_free(rt, job);
 }
 
 RT_BLOCKS static void send_replies(struct rt *rt, void *context)
 {
     struct session *session = context;
     while (!session->is_closed || session->jobs != NULL) {
-        struct job *job = take_done(session);
+        struct job *job = find_done(session);
         if (job == NULL) {
-            await_completion(session);
-            continue;
+            /* Until a drive answers, or is pulled. Nobody cancels this task. */
+            enum rt_error err = rt_wait(rt, &session->completed, RT_FOREVER);
+            RT_ASSERT(rt, err == RT_OK);
+        } else if (job->step == JOB_ANSWERS) {
+            reply_and_free(session, job);
+        } else {
+            leave_drive(session, job);
         }
-        note_done(session);
-        reply_to(session, job);
-        rt_release_all(rt, &job->request.slices);
-        rt_free(rt, job);
     }
 }
 
-/* Returns when the coordinator or this node has closed the session. */
-RT_BLOCKS static void take_requests(struct session *session)
+/* ---- requests ---- */
+
+/* The first ATTACH says whose session it is. */
+static bool belongs(struct session *session, const struct csv_message *message)
 {
-    struct rt *rt = session->service->rt;
-    struct csv_message message;
-    while (csv_receive(rt, &session->channel, &message, RT_FOREVER) == RT_OK) {
-        struct job *job =
-            message.op == CSV_IO && !session->is_closed ? rt_alloc(rt, sizeof *job) : NULL;
-        if (job == NULL) {
-            csv_message_release(rt, &message);
-            return;
-        }
-        *job = (struct job){session->jobs,
-                            message.tag,
-                            {.op = (enum rt_disk_op)message.io,
-                             .sector = message.sector,
-                             .sectors = message.sectors,
-                             .slices = message.data}};
-        session->jobs = job;
-        submit(session, &job->request);
+    const struct pool_layout *layout = session->service->layout;
+    if (session->epoch == 0 && message->op == CSV_ATTACH &&
+        message->volume < layout->mirror_count) {
+        session->mirror = (uint32_t)message->volume;
+        session->epoch = message->epoch;
     }
+    return session->epoch != 0 && pool_tag_drive(message->tag) < layout->drive_count &&
+           drive_of(session, message->tag)->tenants != NULL &&
+           (message->op == CSV_IO ||
+            (message->op == CSV_ATTACH && message->volume == session->mirror &&
+             message->epoch == session->epoch));
+}
+
+/* Takes the data of the message. False: the session has to end. */
+static bool take_request(struct session *session, struct csv_message *message)
+{
+    const bool attaches = message->op == CSV_ATTACH;
+    struct job *job = !session->is_closed && belongs(session, message)
+                          ? add_job(session, message->tag, attaches ? POOL_SECTOR_BYTES : 0)
+                          : NULL;
+    if (job == NULL) {
+        return false;
+    }
+    const struct tenant *tenant = tenant_of(session, job->tag);
+    if (attaches) {
+        begin_attach(session, job, message->serial);
+    } else if ((tenant->session == session && tenant->attach == NULL) ||
+               (RT_PLANTED(pool_not_fenced) && tenant->session != NULL)) {
+        job->request = (struct rt_disk_request){.op = (enum rt_disk_op)message->io,
+                                                .sector = message->sector,
+                                                .sectors = message->sectors,
+                                                .slices = message->data};
+        message->data = (struct rt_slices){0};
+        submit(session, job);
+    } else {
+        answer(session, job, RT_RESET);
+    }
+    return true;
 }
 
 RT_BLOCKS static void serve(struct rt *rt, void *context)
 {
     struct session *session = context;
-    struct csv_message attach;
+    struct csv_message message;
     struct rt_task *replier = NULL;
-    bool has_label = false;
-    bool is_admitted =
-        csv_receive(rt, &session->channel, &attach, rt_now(rt) + POOL_STEP_NS) == RT_OK &&
-        admit(session, &attach, &has_label);
-    csv_message_release(rt, &attach);
-    if (is_admitted && rt_spawn(rt, "pool replies", send_replies, session, &replier) == RT_OK) {
-        const struct csv_message reply = {.op = CSV_REPLY,
-                                          .flags = has_label ? CSV_FLAG_ALLOCATED : 0};
-        pool_show(session->service, (struct pool_sight){.what = POOL_ADMITS,
-                                                        .has_label = has_label,
-                                                        .mirror = session->label.mirror,
-                                                        .drive = session->label.drive,
-                                                        .epoch = session->label.epoch});
-        if (csv_send(rt, &session->channel, &reply, rt_now(rt) + POOL_STEP_NS) == RT_OK) {
-            take_requests(session);
-        }
+    bool goes_on = rt_spawn(rt, "pool replies", send_replies, session, &replier) == RT_OK;
+    /* Until the coordinator or this node closes the session. */
+    while (goes_on && csv_receive(rt, &session->channel, &message, RT_FOREVER) == RT_OK) {
+        goes_on = take_request(session, &message);
+        csv_message_release(rt, &message);
     }
     close_session(session);
-    /* Until the drive has ended the session's requests. */
+    /* Until the drives have ended the session's requests. */
     enum rt_error err = replier != NULL ? rt_join(rt, replier, RT_FOREVER) : RT_OK;
     RT_ASSERT(rt, err == RT_OK && session->jobs == NULL);
     rt_free(rt, session);
@@ -344,8 +439,8 @@ RT_BLOCKS static void listen_task(struct rt *rt, void *service)
 void pool_drive_replaced(struct pool_service *service, uint32_t drive)
 {
     struct served_drive *served = &service->drives[drive];
-    RT_ASSERT(service->rt, service->layout->drives[drive].member == service->self);
-    close_sessions(served);
+    RT_ASSERT(service->rt, served->tenants != NULL);
+    dismiss_all(served, RT_RESET);
     if (served->disk != NULL) {
         rt_disk_close(service->rt, served->disk);
         served->disk = NULL;
@@ -359,9 +454,10 @@ bool pool_start_server(struct pool_service *service)
     bool has_memory = service->drives != NULL;
     for (uint32_t i = 0; i < layout->drive_count && has_memory; i++) {
         if (layout->drives[i].member == service->self) {
-            service->drives[i].layout = layout;
-            service->drives[i].tenants =
-                rt_alloc(service->rt, layout->mirror_count * sizeof(struct tenant));
+            service->drives[i] = (struct served_drive){
+                .service = service,
+                .number = i,
+                .tenants = rt_alloc(service->rt, layout->mirror_count * sizeof(struct tenant))};
             has_memory = service->drives[i].tenants != NULL;
         }
     }

@@ -235,8 +235,8 @@ static void on_members(void *context, enum members_event event)
         if (volume->mirror == NULL || event != MEMBERS_CHANGED) {
             continue;
         }
-        for (uint32_t drive = 0; drive < service->layout->drive_count; drive++) {
-            link_review(&volume->mirror->links[drive]);
+        for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
+            session_review(&volume->mirror->sessions[member]);
         }
         mirrored_changed(volume->mirror);
     }

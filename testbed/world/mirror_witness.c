@@ -127,22 +127,55 @@ static void expect_equal(struct world_mirror *mirror, const struct pool_sight *s
     }
 }
 
-/* P2, for all of it: where copies differ, each current one has the mark. */
-static void expect_equal_unless_marked(struct world_mirror *mirror)
+/* P2: where copies differ, each current one has the mark. */
+static void expect_slab_equal_unless_marked(struct world_mirror *mirror, uint64_t at)
 {
     const struct pool_layout *layout = mirror->layout;
+    const uint64_t end = pool_slab_end(layout, mirror->shape, at);
+    const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, at);
     struct pool_copy pair[2] = {{0}};
-    for (uint64_t at = 0; at < mirror->shape->sectors && !mirror->is_wrong;) {
-        const uint64_t end = pool_slab_end(layout, mirror->shape, at);
-        const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, at);
-        at = find_difference(mirror, at, end, true, pair);
-        for (uint32_t i = 0; i < mirror->shape->copies && at < end; i++) {
+    for (at = find_difference(mirror, at, end, true, pair); at < end;) {
+        const uint64_t region = at / layout->region_sectors,
+                       next = (region + 1) * layout->region_sectors;
+        for (uint32_t i = 0; i < mirror->shape->copies; i++) {
             if (counts(mirror, copies[i].drive, false) &&
-                !is_marked_on(mirror, copies[i].drive, at / layout->region_sectors)) {
+                !is_marked_on(mirror, copies[i].drive, region)) {
                 say_different(mirror, pair, at, "outside of the marked regions");
             }
         }
-        at = at < end ? ((at / layout->region_sectors) + 1) * layout->region_sectors : end;
+        at = next < end ? find_difference(mirror, next, end, true, pair) : end;
+    }
+}
+
+/* For the slabs that have a copy on one of these drives. Those that nothing has touched are equal. */
+static void expect_equal_unless_marked(struct world_mirror *mirror, const struct drive_set *drives)
+{
+    const struct pool_copy *copy = mirror->shape->table;
+    const uint64_t slabs = pool_slab_count(mirror->layout, mirror->shape);
+    for (uint64_t slab = 0; slab < slabs && !mirror->is_wrong; slab++) {
+        bool is_touched = false, is_there = false;
+        for (uint32_t i = 0; i < mirror->shape->copies; i++, copy++) {
+            is_touched |= (mirror->touched[copy->drive][copy->slot / 8] >> copy->slot % 8 & 1) != 0;
+        }
+        for (uint32_t i = 1; i <= mirror->shape->copies && is_touched; i++) {
+            is_there |= drive_set_has(drives, (copy - i)->drive);
+        }
+        if (is_there) {
+            expect_slab_equal_unless_marked(mirror, slab * mirror->layout->slab_sectors);
+        }
+    }
+}
+
+static void touch(const struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    const struct pool_layout *layout = mirror->layout;
+    const uint64_t first =
+        sight->sector > layout->slot_sector ? sight->sector - layout->slot_sector : 0;
+    for (uint64_t slot = first / layout->slab_sectors;
+         slot < layout->drives[sight->drive].used_slots &&
+         layout->slot_sector + (slot * layout->slab_sectors) < sight->sector + sight->sectors;
+         slot++) {
+        mirror->touched[sight->drive][slot / 8] |= (uint8_t)(1U << slot % 8);
     }
 }
 
@@ -166,9 +199,11 @@ static void expect_marked(struct world_mirror *mirror, const struct pool_sight *
 
 static void see_choice(struct world_mirror *mirror, const struct pool_sight *sight)
 {
+    struct drive_set added = {{0}};
     bool has_more = false;
-    for (uint32_t drive = 0; drive < mirror->layout->drive_count; drive++) {
-        has_more |= drive_set_has(sight->current, drive) && !drive_set_has(&mirror->current, drive);
+    for (size_t i = 0; i < sizeof added.words / sizeof *added.words; i++) {
+        added.words[i] = sight->current->words[i] & ~mirror->current.words[i];
+        has_more |= added.words[i] != 0;
     }
     mirror->epoch_since =
         sight->epoch > mirror->epoch ? sim_now(mirror->world->sim) : mirror->epoch_since;
@@ -178,7 +213,7 @@ static void see_choice(struct world_mirror *mirror, const struct pool_sight *sig
     if (!pool_covers(mirror->layout, mirror->shape, &mirror->current)) {
         say_wrong(mirror, "the last current copy of a slab was dropped");
     } else if (has_more) {
-        expect_equal_unless_marked(mirror);
+        expect_equal_unless_marked(mirror, &added);
     }
 }
 
@@ -208,6 +243,9 @@ static void see_coordinator(struct world_mirror *mirror, const struct pool_sight
 static void see_drive(struct world_mirror *mirror, const struct pool_sight *sight)
 {
     uint64_t *admitted = &mirror->admitted[sight->drive];
+    if (sight->what == POOL_SUBMITS) {
+        touch(mirror, sight);
+    }
     if (sight->what == POOL_ADMITS && sight->has_label &&
         drive_set_has(&mirror->replaced, sight->drive) &&
         !drive_set_has(&mirror->blank, sight->drive)) {
@@ -248,7 +286,7 @@ void mirror_witness_see(void *context, const struct pool_sight *sight)
 void mirror_witness_finish(struct world_mirror *mirror)
 {
     const int64_t values[] = {0};
-    expect_equal_unless_marked(mirror);
+    expect_equal_unless_marked(mirror, &mirror->shape->drives);
     if (!mirror->is_wrong) {
         world_say(mirror->world, RUN_MIRROR_CHECKED,
                   world_origin_of(mirror->world, mirror->shape->name), 0, values, "");

@@ -6,12 +6,17 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/world/node_services.h"
 
+#include <string.h>
+
 static void add_pool(struct world *world, const struct scenario_cluster *cluster)
 {
     const struct pool_layout *layout = cluster->pool.layout;
     struct disk **drives =
         (struct disk **)arena_alloc(&world->arena, layout->drive_count * sizeof(struct disk *));
+    uint8_t **touched =
+        (uint8_t **)arena_alloc(&world->arena, layout->drive_count * sizeof(uint8_t *));
     for (uint32_t i = 0; i < layout->drive_count; i++) {
+        touched[i] = arena_alloc(&world->arena, (layout->drives[i].used_slots / 8) + 1);
         drives[i] = world->disks[scenario_find(world->scenario, layout->drives[i].name).index].disk;
     }
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
@@ -20,6 +25,7 @@ static void add_pool(struct world *world, const struct scenario_cluster *cluster
             .layout = layout,
             .shape = &layout->mirrors[i],
             .drives = drives,
+            .touched = touched,
             .current = drive_set_all(layout->drive_count),
             .admitted = arena_alloc(&world->arena, layout->drive_count * sizeof(uint64_t))};
     }
@@ -53,16 +59,23 @@ static bool is_good(const struct world_mirror *mirror, uint32_t drive)
     return drive_set_has(&mirror->current, drive) && !drive_set_has(&mirror->replaced, drive);
 }
 
+/* The last, if none is. */
+static uint32_t first_good(const struct world_mirror *mirror, const struct pool_copy *copies)
+{
+    uint32_t first = 0;
+    while (first + 1 < mirror->shape->copies && !is_good(mirror, copies[first].drive)) {
+        first++;
+    }
+    return first;
+}
+
 void world_mirror_spots(const struct world_mirror *mirror, uint64_t page,
                         struct world_spot out[POOL_COPIES_MAX])
 {
     const uint64_t sector = page * POOL_PAGE_SECTORS;
     const struct pool_copy *copies = pool_copies_at(mirror->layout, mirror->shape, sector);
     const uint32_t count = mirror->shape->copies;
-    uint32_t first = 0;
-    while (first + 1 < count && !is_good(mirror, copies[first].drive)) {
-        first++;
-    }
+    const uint32_t first = first_good(mirror, copies);
     for (uint32_t i = 0; i < POOL_COPIES_MAX; i++) {
         const struct pool_copy copy = copies[(first + i) % count];
         out[i] = (struct world_spot){
@@ -112,15 +125,23 @@ void world_fill_mirror(const struct world_mirror *mirror, const struct memory_di
 
 void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *out)
 {
-    struct world_spot spots[POOL_COPIES_MAX];
+    const struct pool_layout *layout = mirror->layout;
+    uint64_t next_used[POOL_DRIVES_MAX] = {0}; /* later slabs lie further on */
     memory_disk_init(out, mirror->world->pages, mirror->shape->sectors * POOL_SECTOR_BYTES);
-    for (uint64_t page = 0; page < memory_disk_page_count(out); page += spots->pages) {
-        world_mirror_spots(mirror, page, spots);
-        if (disk_next_used_page(spots->disk, spots->page) < spots->page + spots->pages) {
+    for (uint64_t sector = 0; sector < mirror->shape->sectors; sector += layout->slab_sectors) {
+        const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, sector);
+        const struct pool_copy copy = copies[first_good(mirror, copies)];
+        const uint64_t first = pool_drive_sector(layout, copy, sector) / POOL_PAGE_SECTORS;
+        const uint64_t pages =
+            (pool_slab_end(layout, mirror->shape, sector) - sector) / POOL_PAGE_SECTORS;
+        if (next_used[copy.drive] < first) {
+            next_used[copy.drive] = disk_next_used_page(mirror->drives[copy.drive], first);
+        }
+        if (next_used[copy.drive] < first + pages) {
             struct extent_map part;
             extent_map_init(&part, mirror->world->pages);
-            disk_copy_pages(spots->disk, spots->page, spots->pages, &part);
-            extent_map_copy(&out->pages, page, &part, 0, spots->pages);
+            disk_copy_pages(mirror->drives[copy.drive], first, pages, &part);
+            extent_map_copy(&out->pages, sector / POOL_PAGE_SECTORS, &part, 0, pages);
             extent_map_close(&part);
         }
     }
@@ -170,6 +191,8 @@ void world_replace_drive(struct world *world, uint32_t disk)
         if (drive != SIM_NONE) {
             drive_set_put(&world->mirrors[i].replaced, drive, true);
             world->mirrors[i].admitted[drive] = 0;
+            memset(world->mirrors[i].touched[drive], UINT8_MAX,
+                   (world->mirrors[i].layout->drives[drive].used_slots / 8) + 1);
             number = drive;
         }
     }

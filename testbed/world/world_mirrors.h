@@ -19,6 +19,8 @@ struct world_mirror {
     struct drive_set current, blank;
     struct drive_set replaced; /* and not yet labelled */
     uint64_t *admitted;        /* by drive: the latest epoch */
+    /* By drive, for all mirrors of the pool: a bit for each slot that may have changed since the start. */
+    uint8_t **touched;
     bool is_wrong;
 };
 
