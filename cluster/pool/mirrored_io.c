@@ -210,7 +210,14 @@ RT_BLOCKS static enum rt_error run_piece(struct mirrored *mirror, struct rt_disk
         return is_written ? RT_OK : RT_RESET;
     }
     uint32_t source = 0;
-    enum rt_error err = repair_before_read(mirror, piece->sector, end);
+    enum rt_error err =
+        RT_PLANTED(pool_reads_unequal) ? RT_OK : repair_before_read(mirror, piece->sector, end);
+    if (err == RT_OK && piece->op == RT_DISK_READ &&
+        !mirrored_is_claimed(mirror, piece->sector, end)) {
+        mirrored_show(mirror, (struct pool_sight){.what = POOL_SERVES,
+                                                  .sector = piece->sector,
+                                                  .sectors = piece->sectors});
+    }
     return err != RT_OK ? err : mirrored_get(mirror, piece, 0, &source);
 }
 

@@ -180,8 +180,11 @@ RT_BLOCKS static bool give_label(struct drive_link *link)
         return false;
     }
     pool_label_encode((struct pool_label){mirror->number, link->drive, mirror->epoch}, bytes);
-    mirrored_show(mirror, (struct pool_sight){.what = POOL_LABELS, .drive = link->drive});
     link->fill_slab = 0;
+    if (!repair_store_progress(link)) {
+        return false;
+    }
+    mirrored_show(mirror, (struct pool_sight){.what = POOL_LABELS, .drive = link->drive});
     link->has_label = link_run(link, &write) == RT_OK;
     return link->has_label;
 }
@@ -198,6 +201,9 @@ static bool may_be_prepared(const struct drive_link *link)
 RT_BLOCKS static void make_ready(struct drive_link *link)
 {
     const bool is_current = mirrored_is_current(link->mirror, link->drive);
+    if (link->has_label && !is_current && drive_set_has(&link->mirror->blank, link->drive)) {
+        repair_load_progress(link);
+    }
     const bool is_prepared =
         is_current ? marks_load(link) : (link->has_label || give_label(link)) && marks_erase(link);
     if (!is_prepared || link->state != LINK_ADMITTED) {

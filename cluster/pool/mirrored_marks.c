@@ -215,6 +215,21 @@ RT_BLOCKS static bool load_region(const struct drive_link *link, uint64_t region
     return true;
 }
 
+/* To take a sector that cannot be read for all ones costs only time. False: the link is broken. */
+RT_BLOCKS static bool read_marks(struct drive_link *link, uint64_t sector,
+                                 uint8_t bits[POOL_SECTOR_BYTES])
+{
+    struct rt_disk_request read = {.op = RT_DISK_READ, .sector = sector, .sectors = 1};
+    const enum rt_error err = link_run(link, &read);
+    RT_SOMETIMES(err == RT_MEDIUM, "marks of a mirror cannot be read");
+    memset(bits, UINT8_MAX, POOL_SECTOR_BYTES);
+    if (err == RT_OK) {
+        scsi_slices_bytes(link->mirror->rt, &read.slices, 0, POOL_SECTOR_BYTES, bits);
+    }
+    rt_release_all(link->mirror->rt, &read.slices);
+    return link->state == LINK_ADMITTED;
+}
+
 RT_BLOCKS static bool load_sectors(struct drive_link *link, uint64_t number, uint64_t count)
 {
     struct rt *rt = link->mirror->rt;
@@ -222,9 +237,16 @@ RT_BLOCKS static bool load_sectors(struct drive_link *link, uint64_t number, uin
                                    .sector = pool_first_mark_sector(link->mirror->shape) + number,
                                    .sectors = count};
     uint8_t bits[POOL_SECTOR_BYTES];
-    bool goes_on = link_run(link, &read) == RT_OK;
+    const enum rt_error err = link_run(link, &read);
+    if (err == RT_MEDIUM) {
+        link_probe(link);
+    }
+    bool goes_on = link->state == LINK_ADMITTED;
     for (uint64_t i = 0; i < count && goes_on; i++) {
-        scsi_slices_bytes(rt, &read.slices, i * sizeof bits, sizeof bits, bits);
+        goes_on = err == RT_OK || read_marks(link, read.sector + i, bits);
+        if (err == RT_OK) {
+            scsi_slices_bytes(rt, &read.slices, i * sizeof bits, sizeof bits, bits);
+        }
         for (uint32_t at = is_empty(bits) ? POOL_MARKS_PER_SECTOR : 0;
              at < POOL_MARKS_PER_SECTOR && goes_on; at++) {
             goes_on = (bits[at / 8] >> at % 8 & 1) == 0 ||

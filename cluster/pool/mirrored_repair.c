@@ -1,11 +1,15 @@
 /* cluster/pool/mirrored_repair.c - copies regions that a drive owes, and all slabs of a blank one (P5).
  *
- * A repair is made of passes. In each, a few workers take one region or slab after the other. Their
+ * A repair is made of passes. In each, a few workers take one region or slab after the other, regions first. Their
  * requests share the sessions with those of guests. A drive that is being repaired gets all new
  * writes, so the work only shrinks. Holes are not copied. */
 #include "cluster/pool/pool_parts.h"
 
-#define PASS_GAP_NS POOL_SECOND_NS
+#include "cluster/base/codec.h"
+#include "san/scsi/scsi_device.h"
+
+#define PASS_GAP_NS  POOL_SECOND_NS
+#define STUCK_GAP_NS (10 * POOL_SECOND_NS) /* after a pass that could not read all */
 
 static bool is_filling(const struct drive_link *link)
 {
@@ -17,7 +21,7 @@ static bool is_filling(const struct drive_link *link)
 
 bool repair_is_done(const struct drive_link *link)
 {
-    return link->has_marks && link->owed_regions == 0 && !is_filling(link) && link->fillers == 0;
+    return link->has_marks && link->owed_regions == 0 && !is_filling(link) && link->fills == NULL;
 }
 
 /* A bit for each copy of that sector whose drive is current, or else ready. */
@@ -69,67 +73,111 @@ RT_BLOCKS static uint32_t give(struct mirrored *mirror, const struct rt_disk_req
     return reached;
 }
 
-/* If all current copies owe it, they differ only by writes that were never answered, and any is good. */
-RT_BLOCKS static enum rt_error copy_claimed(struct mirrored *mirror,
-                                            struct rt_disk_request *request)
+/* Sectors on their way from a good copy to the others. Sets of copies have a bit for each. */
+struct transfer {
+    uint32_t shunned; /* are not read */
+    uint32_t targets; /* at the end, those that have all of it */
+    uint64_t bytes;   /* of data that has reached a copy */
+};
+
+/* The sectors are claimed. Where no copy can give all at once, each may still have a part. MEDIUM, RESET. */
+RT_BLOCKS static enum rt_error transfer(struct mirrored *mirror, struct transfer *transfer,
+                                        uint64_t first, uint64_t end)
 {
-    const uint64_t region = request->sector / mirror->layout->region_sectors;
-    uint32_t owed = marks_owed(mirror, region), source = 0;
-    if ((owed & copies_that_are(mirror, request->sector, false)) == 0) {
-        return RT_OK;
+    for (uint64_t step = end - first; first < end;) {
+        struct rt_disk_request request = {.sector = first, .sectors = pool_min(step, end - first)};
+        uint32_t source = 0;
+        const enum rt_error err = fetch(mirror, &request, transfer->shunned, &source);
+        if (err == RT_OK) {
+            const uint32_t reached = give(mirror, &request, transfer->targets & ~(1U << source));
+            transfer->targets &= reached | 1U << source;
+            transfer->bytes += reached != 0 && request.op == RT_DISK_WRITE
+                                   ? request.sectors * POOL_SECTOR_BYTES
+                                   : 0;
+            first += request.sectors;
+            step *= 2;
+        }
+        rt_release_all(mirror->rt, &request.slices);
+        if (err != RT_OK && (err != RT_MEDIUM || request.sectors == 1)) {
+            return err;
+        }
+        RT_SOMETIMES(err != RT_OK, "a repair reads around a bad sector");
+        step = err != RT_OK ? request.sectors / 2 : pool_min(step, end - first);
     }
-    const bool has_good = (copies_that_are(mirror, request->sector, true) & ~owed) != 0;
-    enum rt_error err = fetch(mirror, request, has_good ? owed : 0, &source);
-    if (err != RT_OK) {
-        /* The good copy may have been dropped. Then the caller tries again. */
-        return has_good && err == RT_MEDIUM &&
-                       (copies_that_are(mirror, request->sector, true) & ~owed) == 0
-                   ? RT_OK
-                   : err;
-    }
-    if (!has_good) {
-        RT_REACHED("a region of a mirror is made equal after a coordinator has gone");
-        owed = ((1U << mirror->shape->copies) - 1) & ~(1U << source);
-        marks_set_owed(mirror, region, owed);
-    }
-    marks_set_owed(mirror, region, owed & ~give(mirror, request, owed));
     return RT_OK;
 }
 
-/* `bytes` gets how much data it has moved. */
-RT_BLOCKS static enum rt_error copy_region(struct mirrored *mirror, uint64_t region,
-                                           uint64_t *bytes)
+/* Makes sectors of one region equal. If all current copies owe it, they differ only by writes that were
+ * never answered, and any is good. `out->targets` gets the copies that owed it and have them now. */
+RT_BLOCKS static enum rt_error make_equal(struct mirrored *mirror, uint64_t first, uint64_t end,
+                                          struct transfer *out)
 {
-    struct rt_disk_request request = {.sector = region * mirror->layout->region_sectors};
+    const uint64_t region = first / mirror->layout->region_sectors;
+    const uint32_t current = copies_that_are(mirror, first, true),
+                   ready = copies_that_are(mirror, first, false);
+    const bool has_good = (current & ~marks_owed(mirror, region)) != 0;
+    if (!has_good) {
+        marks_set_owed(mirror, region, (1U << mirror->shape->copies) - 1);
+    }
+    const uint32_t owed = marks_owed(mirror, region);
+    *out = (struct transfer){.shunned = has_good ? owed : 0, .targets = owed & ready};
+    if (out->targets == 0 || (out->targets == current && (current & (current - 1)) == 0)) {
+        return RT_OK; /* there is nobody to give it to */
+    }
+    RT_SOMETIMES(!has_good, "a region of a mirror is made equal after a coordinator has gone");
+    const enum rt_error err = transfer(mirror, out, first, end);
+    /* If the good copy was dropped meanwhile, the caller tries again. */
+    const bool has_lost_good = has_good && (copies_that_are(mirror, first, true) & ~owed) == 0;
+    out->targets = err == RT_OK ? out->targets : 0;
+    return err == RT_MEDIUM && has_lost_good ? RT_OK : err;
+}
+
+/* The part of a region from `first` to `end`. Only a whole one is no longer owed afterwards. */
+RT_BLOCKS static enum rt_error copy_part(struct mirrored *mirror, uint64_t first, uint64_t end,
+                                         struct transfer *out)
+{
+    const uint64_t region_sectors = mirror->layout->region_sectors, region = first / region_sectors;
     struct claim claim;
-    request.sectors =
-        pool_min(mirror->layout->region_sectors, mirror->shape->sectors - request.sector);
+    *out = (struct transfer){0};
     enum rt_error err =
-        mirrored_claim(mirror, &claim, request.sector, request.sector + request.sectors)
-            ? copy_claimed(mirror, &request)
-            : RT_RESET;
+        mirrored_claim(mirror, &claim, first, end) ? make_equal(mirror, first, end, out) : RT_RESET;
+    if (out->targets != 0 && first % region_sectors == 0 &&
+        end == pool_min(first + region_sectors, mirror->shape->sectors)) {
+        marks_set_owed(mirror, region, marks_owed(mirror, region) & ~out->targets);
+    }
     mirrored_release(mirror, &claim);
-    *bytes = request.slices.count > 0 ? request.sectors * POOL_SECTOR_BYTES : 0;
-    rt_release_all(mirror->rt, &request.slices);
     return err;
+}
+
+RT_BLOCKS static enum rt_error copy_region(struct mirrored *mirror, uint64_t region,
+                                           struct transfer *out)
+{
+    const uint64_t first = region * mirror->layout->region_sectors;
+    return copy_part(mirror, first,
+                     pool_min(first + mirror->layout->region_sectors, mirror->shape->sectors), out);
 }
 
 enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first, uint64_t end)
 {
     const uint64_t region_sectors = mirror->layout->region_sectors;
     enum rt_error err = RT_OK;
-    for (uint64_t region = first / region_sectors, bytes = 0;
-         err == RT_OK && region * region_sectors < end;) {
+    while (err == RT_OK && first < end) {
+        const uint64_t region = first / region_sectors, next = (region + 1) * region_sectors;
         uint32_t owed = marks_owed(mirror, region);
         owed = owed != 0 ? owed & copies_that_are(mirror, first, true) : 0;
+        struct transfer done;
         if (owed == 0) {
-            region++;
-        } else if ((owed & copies_that_are(mirror, first, false)) != 0) {
+            first = next;
+        } else if ((owed & copies_that_are(mirror, first, false)) == 0) {
+            /* Until the drive is dropped. */
+            err = mirrored_wait(mirror, &mirror->changed, RT_FOREVER) ? RT_OK : RT_RESET;
+        } else if ((err = copy_region(mirror, region, &done)) == RT_MEDIUM) {
+            RT_REACHED("a read makes only its own sectors equal");
+            err = copy_part(mirror, first, pool_min(end, next), &done);
+            owed = marks_owed(mirror, region) & copies_that_are(mirror, first, true);
+            first = (owed & ~done.targets) == 0 ? next : first;
+        } else {
             RT_REACHED("a read waits until the copies of a region are equal");
-            err = copy_region(mirror, region, &bytes);
-        } else if (!mirrored_wait(mirror, &mirror->changed,
-                                  RT_FOREVER)) { /* until the drive is dropped */
-            err = RT_RESET;
         }
     }
     return err;
@@ -157,6 +205,7 @@ RT_BLOCKS static bool fill_some(struct drive_link *link, uint32_t copy, uint64_t
     struct mirrored *mirror = link->mirror;
     struct rt_disk_request request = {
         .op = RT_DISK_BLOCK_STATUS, .sector = *at, .sectors = end - *at};
+    struct transfer done = {.targets = 1U << copy};
     struct claim claim;
     uint32_t source = 0;
     if (mirrored_get(mirror, &request, 0, &source) != RT_OK) {
@@ -167,39 +216,80 @@ RT_BLOCKS static bool fill_some(struct drive_link *link, uint32_t copy, uint64_t
                               : pool_min(request.allocated_sectors, mirror->layout->region_sectors);
     bool goes_on = mirrored_claim(mirror, &claim, *at, *at + request.sectors);
     if (goes_on && is_hole) {
-        goes_on = mirrored_get(mirror, &request, 0, &source) ==
-                  RT_OK; /* it may have been written meanwhile */
+        /* It may have been written meanwhile. */
+        goes_on = mirrored_get(mirror, &request, 0, &source) == RT_OK;
         request.sectors = request.allocated ? 0 : request.allocated_sectors;
         request.op = RT_DISK_UNMAP;
+        goes_on = goes_on && (request.sectors == 0 || give(mirror, &request, done.targets) != 0);
     } else if (goes_on) {
-        goes_on = fetch(mirror, &request, 0, &source) == RT_OK;
+        const enum rt_error err = transfer(mirror, &done, *at, *at + request.sectors);
+        mirror->repair.has_failed |= err == RT_MEDIUM;
+        goes_on = err == RT_OK && done.targets != 0;
     }
-    goes_on = goes_on && (request.sectors == 0 || give(mirror, &request, 1U << copy) != 0);
     mirrored_release(mirror, &claim);
     *at += request.sectors;
-    const uint64_t bytes = request.slices.count > 0 ? request.sectors * POOL_SECTOR_BYTES : 0;
-    rt_release_all(mirror->rt, &request.slices);
-    pace(mirror, bytes);
+    pace(mirror, done.bytes);
     return goes_on;
+}
+
+/* Behind its label a blank drive has the number of slabs that are filled, and its inverse. So the next
+ * coordinator goes on there; what the drive has missed of them since is marked. */
+bool repair_store_progress(struct drive_link *link)
+{
+    uint8_t bytes[POOL_SECTOR_BYTES] = {0};
+    struct rt_slice slice = {.bytes = bytes, .length = sizeof bytes};
+    struct rt_disk_request write = {.op = RT_DISK_WRITE,
+                                    .sector = link->mirror->shape->label_sector + 1,
+                                    .sectors = 1,
+                                    .slices = {&slice, 1, 1}};
+    uint64_t slabs = link->fill_slab;
+    for (const struct claim *fill = link->fills; fill != NULL; fill = fill->next) {
+        slabs = pool_min(slabs, fill->first);
+    }
+    struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
+    encode_u64(&out, slabs);
+    encode_u64(&out, ~slabs);
+    return link_run(link, &write) == RT_OK;
+}
+
+void repair_load_progress(struct drive_link *link)
+{
+    struct rt_disk_request read = {
+        .op = RT_DISK_READ, .sector = link->mirror->shape->label_sector + 1, .sectors = 1};
+    uint8_t bytes[2 * sizeof(uint64_t)] = {0};
+    if (link_run(link, &read) == RT_OK) {
+        scsi_slices_bytes(link->mirror->rt, &read.slices, 0, sizeof bytes, bytes);
+    }
+    rt_release_all(link->mirror->rt, &read.slices);
+    struct decoder in = {.bytes = bytes, .length = sizeof bytes};
+    const uint64_t slabs = decode_u64(&in);
+    link->fill_slab = decode_u64(&in) == ~slabs ? slabs : 0;
 }
 
 /* Returns false if it has to be tried again. */
 RT_BLOCKS static bool fill_next_slab(struct drive_link *link)
 {
     struct mirrored *mirror = link->mirror;
-    const uint64_t slab = link->fill_slab++;
-    uint64_t at = slab * mirror->layout->slab_sectors;
+    struct claim fill = {link->fills, link->fill_slab, link->fill_slab + 1}, **place = &link->fills;
+    uint64_t at = fill.first * mirror->layout->slab_sectors;
     const uint64_t end = pool_slab_end(mirror->layout, mirror->shape, at);
     const uint32_t copy = pool_copy_on(mirror->shape, mirrored_copies(mirror, at), link->drive);
     bool goes_on = true;
-    link->fillers++;
-    while (copy < mirror->shape->copies && at < end && goes_on) {
+    link->fill_slab = fill.end;
+    if (copy == mirror->shape->copies) {
+        return true;
+    }
+    link->fills = &fill;
+    while (at < end && goes_on) {
         RT_REACHED("a blank drive of a pool is filled");
         goes_on = fill_some(link, copy, &at, end);
     }
-    link->fillers--;
-    link->fill_slab = goes_on ? link->fill_slab : pool_min(link->fill_slab, slab);
-    return goes_on;
+    while (*place != &fill) {
+        place = &(*place)->next;
+    }
+    *place = fill.next;
+    link->fill_slab = goes_on ? link->fill_slab : pool_min(link->fill_slab, fill.first);
+    return goes_on && link->state == LINK_READY && repair_store_progress(link);
 }
 
 /* The next region of this pass that a ready drive owes. False at the end. */
@@ -221,22 +311,41 @@ static bool next_region(struct mirrored *mirror, uint64_t *out)
     return false;
 }
 
+RT_BLOCKS static void copy_regions(struct mirrored *mirror)
+{
+    struct transfer done;
+    for (uint64_t region = 0; !mirror->is_over && next_region(mirror, &region);) {
+        /* The next pass tries it again. */
+        const bool has_failed = copy_region(mirror, region, &done) == RT_MEDIUM;
+        mirror->repair.has_failed |= has_failed;
+        pace(mirror, done.bytes);
+    }
+}
+
+static void plan_next_pass(struct repair *repair, rt_time now)
+{
+    repair->not_before = now + (repair->has_failed ? STUCK_GAP_NS : PASS_GAP_NS);
+}
+
 RT_BLOCKS static void work(struct rt *rt, void *context)
 {
     struct mirrored *mirror = context;
-    for (uint64_t region = 0, bytes = 0; !mirror->is_over && next_region(mirror, &region);) {
-        (void)!copy_region(mirror, region, &bytes); /* or the next pass does */
-        pace(mirror, bytes);
-    }
+    struct repair *repair = &mirror->repair;
+    copy_regions(mirror);
     for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
         struct drive_link *link = &mirror->links[i];
-        bool goes_on = true;
-        while (goes_on && link->state == LINK_READY && is_filling(link)) {
-            goes_on = fill_next_slab(link);
+        while (link->state == LINK_READY && is_filling(link) && fill_next_slab(link)) {
+            if (rt_now(rt) >= repair->not_before) { /* a drive may have returned since */
+                plan_next_pass(repair, rt_now(rt));
+                repair->region = 0;
+            }
+            copy_regions(mirror);
         }
     }
-    mirror->repair.workers--;
-    mirror->repair.not_before = rt_now(rt) + PASS_GAP_NS;
+    if (--repair->workers == 0) {
+        repair->failed_passes = repair->has_failed ? repair->failed_passes + 1 : 0;
+    }
+    plan_next_pass(repair, rt_now(rt));
     mirrored_task_ends(mirror);
 }
 
@@ -250,8 +359,8 @@ static uint64_t bytes_left(const struct mirrored *mirror)
         if (link->state != LINK_READY) {
             continue;
         }
-        sectors +=
-            (link->owed_regions * layout->region_sectors) + (link->fillers * layout->slab_sectors);
+        sectors += (link->owed_regions * layout->region_sectors) +
+                   (link->fills != NULL ? layout->slab_sectors : 0);
         if (is_filling(link)) {
             uint64_t slabs = pool_slab_count(layout, mirror->shape) - link->fill_slab;
             sectors +=
@@ -275,8 +384,10 @@ rt_time repair_tend(struct mirrored *mirror)
         repair->is_recorded = left > 0;
         repair->recorded_at = now;
     }
+    repair->failed_passes = left > 0 ? repair->failed_passes : 0;
     if (left > 0 && repair->workers == 0 && now >= repair->not_before) {
         repair->region = 0;
+        repair->has_failed = false;
         while (repair->workers < mirror->service->settings->repair_depth &&
                mirrored_spawn(mirror, "pool repair", work, mirror, NULL)) {
             repair->workers++;

@@ -11,9 +11,10 @@
 
 #include <string.h>
 
-#define GATHER_NS   (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
-#define PATIENCE_NS (30 * POOL_SECOND_NS) /* for the database */
-#define SWEEP_NS    (10 * POOL_SECOND_NS)
+#define GATHER_NS    (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
+#define PATIENCE_NS  (30 * POOL_SECOND_NS) /* for the database */
+#define STUCK_PASSES 3U /* after which a repair that cannot read is no longer taken to end */
+#define SWEEP_NS     (10 * POOL_SECOND_NS)
 
 static struct pool_volume *volume_of(const struct mirrored *mirror)
 {
@@ -134,7 +135,9 @@ static struct census take_census(const struct mirrored *mirror)
         census.awaits |= is_current && may_yet_come(link);
         if (!is_usable && drive_set_has(&mirror->shape->drives, i) &&
             census.health != POOL_DEGRADED) {
-            census.health = link->state == LINK_DOWN ? POOL_DEGRADED : POOL_REPAIRING;
+            census.health = link->state == LINK_DOWN || mirror->repair.failed_passes >= STUCK_PASSES
+                                ? POOL_DEGRADED
+                                : POOL_REPAIRING;
         }
     }
     if (2 * census.present < mirror->layout->drive_count && !RT_PLANTED(pool_ignores_quorum)) {

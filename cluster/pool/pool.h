@@ -37,6 +37,7 @@ struct pool_sight {
         POOL_LABELS,  /* it has made a blank `drive` one of the mirror's */
         POOL_WRITES,  /* it begins to write the range */
         POOL_ANSWERS, /* it has written it */
+        POOL_SERVES,  /* it is about to read the range for a request, and nobody changes it */
         POOL_READS,   /* it reads the range from `drive` */
         POOL_CLEARS,  /* it takes the mark of the range back */
         POOL_OPENS,   /* it lets a file be opened, which it was asked for `waited_ns` ago */

@@ -84,8 +84,8 @@ struct drive_link {
     uint32_t users; /* tasks that may still send on this link */
 
     uint64_t owed_regions;
-    uint64_t fill_slab; /* of a blank drive: those before it are copied, or being copied */
-    uint32_t fillers;
+    uint64_t fill_slab;  /* of a blank drive: those before it are copied, or being copied */
+    struct claim *fills; /* the slabs that are being copied to it */
     enum pool_drive_state recorded;
 };
 
@@ -129,7 +129,9 @@ struct repair {
     rt_time next_copy;  /* by the rate */
     rt_time recorded_at;
     uint64_t done_bytes;
-    bool is_recorded; /* as running */
+    bool is_recorded;       /* as running */
+    bool has_failed;        /* to read something, in this pass */
+    uint32_t failed_passes; /* in a row */
 };
 
 /* A mirror on its coordinator, for one epoch. */
@@ -328,6 +330,9 @@ RT_BLOCKS void marks_give(struct drive_link *link);
 /* Makes the current copies of the regions equal, where they may differ. MEDIUM, RESET. */
 RT_CHECKED RT_BLOCKS enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first,
                                                       uint64_t end);
+/* How far a blank drive that has its label is filled. */
+RT_CHECKED RT_BLOCKS bool repair_store_progress(struct drive_link *link);
+RT_BLOCKS void repair_load_progress(struct drive_link *link);
 /* Whether a drive that is ready has all that the current ones have. */
 bool repair_is_done(const struct drive_link *link);
 /* Starts workers if there is work, and records the progress. Returns when to call it again. */

@@ -106,7 +106,7 @@ static void submit(struct session *session, struct job *job)
 /* The drive takes no more requests of its session. */
 static void dismiss(struct tenant *tenant)
 {
-    if (tenant->attach != NULL && tenant->attach->step == JOB_WAITS) {
+    if (tenant->session != NULL && tenant->attach != NULL && tenant->attach->step == JOB_WAITS) {
         answer(tenant->session, tenant->attach, RT_RESET);
     }
     tenant->attach = NULL;

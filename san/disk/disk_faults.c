@@ -1,3 +1,4 @@
+#include "san/disk/disk_health.h"
 #include "san/disk/disk_private.h"
 
 #include "san/disk/disk_records.h"
@@ -84,6 +85,12 @@ void disk_replace(struct disk *disk)
     while (disk->fault_count > 0) {
         disk_end_fault(disk, disk->faults[0].setting.fault, disk->faults[0].setting.cause);
     }
+}
+
+bool disk_is_readable(const struct disk *disk)
+{
+    return disk_is_on(disk) && !disk_has_fault(disk, DISK_READ_ERROR) &&
+           !disk_has_fault(disk, DISK_STALL);
 }
 
 int64_t disk_fault_value(const struct disk *disk, enum disk_fault fault)

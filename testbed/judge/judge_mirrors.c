@@ -141,7 +141,8 @@ enum property { HEALTH, COPIES, REPAIRED, JOB_DONE, JOB_LEFT, DRIVE };
 
 static const struct property_row rows[] = {
     {VOLUME, "health", IN_WORDS(healths), .id = HEALTH,
-     .meaning = "Of a mirror. `degraded`: a drive is out of reach. `repairing`: all are back, and "
+     .meaning = "Of a mirror. `degraded`: a drive is out of reach, or its repair cannot read what "
+                "it lacks. `repairing`: all are back, and "
                 "some are stale. `offline`: it has no current copy of a slab, its pool has no "
                 "quorum, or it lacks both a drive and a coordinator."},
     {VOLUME, "copies", IN_UNIT(QUANTITY_COUNT), .id = COPIES,

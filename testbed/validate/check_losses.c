@@ -3,6 +3,7 @@
 #include "testbed/language/scenario_places.h"
 #include "testbed/validate/trial.h"
 
+#include "cluster/pool/pool_layout.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_memory.h"
 #include "testbed/language/scenario_networks.h"
@@ -69,6 +70,17 @@ static const char *quorum_remedy(const struct scenario_cluster *cluster)
                          : "Make sure that every node reaches all other nodes.";
 }
 
+/* The pool's quorum counts drives. */
+static bool has_most_drives(const struct scenario_cluster *cluster, uint32_t node)
+{
+    const struct pool_layout *layout = cluster->pool.layout;
+    uint32_t count = 0;
+    for (uint32_t i = 0; layout != NULL && i < layout->drive_count; i++) {
+        count += cluster->nodes.items[layout->drives[i].member].index == node;
+    }
+    return layout != NULL && 2 * count > layout->drive_count;
+}
+
 void check_quorum(struct validator *v)
 {
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
@@ -79,6 +91,12 @@ void check_quorum(struct validator *v)
             check_finds(v, v->is_proposed ? CHECK_WARNING : CHECK_FAIL, member_name(v, i),
                         "must not fail: after one such crash the cluster had no quorum",
                         quorum_remedy(cluster));
+        } else if (has_most_drives(cluster, v->nodes.items[i].index)) {
+            v->vital_members |= 1u << i;
+            check_finds(
+                v, CHECK_FAIL, member_name(v, i),
+                "must not fail: it has most drives of the pool, so all mirrors go offline with it",
+                "Spread the drives of the pool evenly over the nodes.");
         }
     }
     if (cluster->witness.kind == SCENARIO_NO_PART) {

@@ -226,6 +226,9 @@ static void see_coordinator(struct world_mirror *mirror, const struct pool_sight
     case POOL_ANSWERS:
         expect_equal(mirror, sight, false, "after a write was answered");
         break;
+    case POOL_SERVES:
+        expect_equal(mirror, sight, false, "when it is read");
+        break;
     case POOL_CLEARS:
         expect_equal(mirror, sight, true, "when its mark is cleared");
         break;

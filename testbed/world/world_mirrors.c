@@ -1,6 +1,7 @@
 /* testbed/world/world_mirrors.c - copies mirrors to and from their drives, and replaces drives. */
 #include "testbed/world/world_mirrors.h"
 
+#include "san/disk/disk_health.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
@@ -173,7 +174,7 @@ const char *world_mirror_depending_on(const struct world *world, uint32_t disk)
         for (uint32_t drive = 0; drive < mirror->layout->drive_count; drive++) {
             drive_set_put(&others, drive,
                           drive != pulled && is_good(mirror, drive) &&
-                              disk_is_on(mirror->drives[drive]));
+                              disk_is_readable(mirror->drives[drive]));
         }
         if (!pool_covers(mirror->layout, mirror->shape, &others)) {
             return mirror->shape->name;

@@ -43,7 +43,7 @@ void world_fill_mirror(const struct world_mirror *mirror, const struct memory_di
 /* As world_copy_place. */
 void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *out);
 
-/* The name of a mirror that has a slab whose only current copy on a running node is on this disk; or NULL. */
+/* The name of a mirror that has a slab whose only current and readable copy is on this disk; or NULL. */
 const char *world_mirror_depending_on(const struct world *world, uint32_t disk);
 void world_replace_drive(struct world *world, uint32_t disk);
 

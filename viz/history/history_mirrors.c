@@ -23,7 +23,7 @@ void history_add_health(struct report_text *text, const struct history_health *h
     static const char *const words[POOL_HEALTHS][2] = {
         [POOL_HEALTHY] = {"healthy", "healthy"},
         [POOL_REPAIRING] = {"being repaired", "repairing"},
-        [POOL_DEGRADED] = {"degraded (a drive is out of reach)", "degraded"},
+        [POOL_DEGRADED] = {"degraded (a copy is missing)", "degraded"},
         [POOL_NO_COPY] = {"offline (no current copy is in reach)", "offline"},
         [POOL_NO_QUORUM] = {"offline (the pool is without quorum)", "offline"}};
     char figure[REPORT_FIGURE_BYTES];

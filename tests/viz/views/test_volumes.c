@@ -1,6 +1,7 @@
 /* tests/viz/views/test_volumes.c - the window says how each node reaches a shared volume. */
 #include "tests/viz/views/seen.h"
 #include "viz/captions/caption.h"
+#include "viz/history/history_mirrors.h"
 #include "viz/history/history_volumes.h"
 
 #include <criterion/criterion.h>
@@ -54,5 +55,58 @@ Test(volumes, each_node_shows_its_way)
     }
     caption_at(seen.history, 0, SIM_NONE, 9 * SIM_S, caption);
     cr_expect(strstr(caption, "Volume1 is redirected through node1") != NULL, "%s", caption);
+    seen_close(&seen);
+}
+
+static const char pool[] =
+    "networks: {lan: 1Gbit/s}\n"
+    "nodes: {node1..node3: {memory: 1GiB, nics: [lan], disks: [{size: 1GiB, model: nvme}]}}\n"
+    "clusters: {office: {nodes: node*, pool: {disks: node*/disk*, slab: 1MiB, repair-rate: "
+    "1MB/s},\n"
+    "                    volumes: {V: {size: 96MiB, mirror: 2, coordinator: node1}}}}\n"
+    "vms:\n"
+    "  db: {cluster: office, node: node2, memory: 1MiB, guest: {io: [{rate: 4/s, writes: 100%}]},\n"
+    "       disks: [{size: 32MiB, place: office/V}]}\n"
+    "timeline:\n"
+    "  - {at: 2s, fault: {machine: node3, crash: true, for: 28s}}\n"
+    "  - {at: 70s, fault: {machine: node1, crash: true}}\n"
+    "end: {at: 71s}\n";
+
+Test(volumes, a_mirror_shows_its_health)
+{
+    static const struct {
+        sim_time at;
+        const char *words;
+    } rows[] = {{1 * SIM_S, "healthy"},
+                {20 * SIM_S, "degraded"},
+                {34 * SIM_S, "repairing"},
+                {69 * SIM_S, "healthy"},
+                {71 * SIM_S, ""}};
+    struct seen seen;
+    struct report_text way = {0};
+    char why[512];
+    seen_open(&seen, pool);
+    seen.selection.view = VIEW_STORAGE;
+    cr_assert_eq(seen.history->mirror_count, 1);
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct report_text text = {0};
+        const struct history_health *health =
+            history_health_at(seen.history, seen.history->mirrors, rows[i].at);
+        if (health != NULL) {
+            history_add_health(&text, health, true);
+        }
+        cr_expect(strcmp(text.bytes, rows[i].words) == 0, "row %zu: %s", i, text.bytes);
+        seen.selection.at = rows[i].at;
+        for (int32_t width = 800; width < 3000; width += 900) {
+            seen_draw(&seen, width, width * 5 / 8, 12);
+            cr_expect_not(seen_illegible(&seen.display, why, sizeof why), "row %zu: %s", i, why);
+        }
+    }
+    /* That its requests go through the coordinator is no trouble. */
+    const struct history_access *access =
+        history_access_at(seen.history, history_worst_mount(seen.history, 1, SIM_S), SIM_S);
+    history_add_access(&way, seen.history, access, true);
+    cr_expect(access->way == HISTORY_DIRECT && strcmp(way.bytes, "via node1") == 0, "%s",
+              way.bytes);
     seen_close(&seen);
 }
