@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "rt/posix_threads.h"
@@ -30,7 +31,7 @@ struct host_file {
     struct host_file *next;
     int fd;
     uint32_t users;
-    bool writes, has_lost_data;
+    bool writes, is_dirty, has_lost_data, has_lost_lock;
     bool is_syncing; /* the kernel reports a failure once, so those who sync take turns */
     struct rt_condition synced;
 };
@@ -39,6 +40,8 @@ struct host_folder {
     struct share_files base;
     struct rt *rt;
     int root;
+    uint64_t device;     /* of the root */
+    bool has_lost_names; /* O4 */
     struct host_file *files;
 };
 
@@ -67,6 +70,12 @@ static enum rt_error error_of(int number)
     case EISDIR:
     case ENAMETOOLONG:
         return RT_INVALID;
+    case EMFILE: /* the connection ends, and its descriptors with it */
+    case ENFILE:
+    case ENOMEM:
+        return RT_NO_MEMORY;
+    case ESTALE:
+        return RT_CLOSED;
     case FILE_LOCK_BUSY:
         return RT_WRONG_STATE;
     default:
@@ -89,25 +98,29 @@ static int open_beneath(int root, const char *path, int flags)
     return (int)syscall(SYS_openat2, root, path[0] != 0 ? path : ".", &how, sizeof how);
 }
 
-/* The directory that holds the path's last name. */
+/* The directory that holds the path's last name, which is about to change. */
 static int open_above(const struct host_folder *folder, const char *path, const char **name)
 {
     char above[SHARE_PATH_BYTES];
     snprintf(above, sizeof above, "%s", path);
     share_path_up(above);
     *name = path + strlen(above) + (above[0] != 0);
-    return open_beneath(folder->root, above, O_RDONLY | O_DIRECTORY);
+    errno = EIO;
+    return folder->has_lost_names ? -1 : open_beneath(folder->root, above, O_RDONLY | O_DIRECTORY);
 }
 
-/* O2. An id has the time of birth in it, because the number of an inode is used again. */
-static int describe(int directory, const char *name, struct share_status *out)
+/* O2. An id has the time of birth in it, because the number of an inode is used again. The root's
+ * device is not in it, because that may have another number after a reboot. */
+static int describe(const struct share_files *files, int directory, const char *name,
+                    struct share_status *out)
 {
     struct statx found;
     if (statx(directory, name, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH, STATX_BASIC_STATS | STATX_BTIME,
               &found) != 0) {
         return errno;
     }
-    uint64_t origin = (uint64_t)found.stx_dev_major << 52 ^ (uint64_t)found.stx_dev_minor << 32;
+    const uint64_t device = makedev(found.stx_dev_major, found.stx_dev_minor);
+    uint64_t origin = (device ^ ((const struct host_folder *)files)->device) << 32;
     if ((found.stx_mask & STATX_BTIME) != 0) {
         origin += (uint64_t)found.stx_btime.tv_sec * 1000000000u + found.stx_btime.tv_nsec;
     }
@@ -124,7 +137,7 @@ static int describe(int directory, const char *name, struct share_status *out)
 static enum rt_error look_up(struct share_files *files, const char *path, struct share_status *out)
 {
     int fd = open_beneath(((struct host_folder *)files)->root, path, O_PATH);
-    int number = fd < 0 ? errno : describe(fd, "", out);
+    int number = fd < 0 ? errno : describe(files, fd, "", out);
     if (fd >= 0) {
         (void)close(fd);
     }
@@ -145,9 +158,13 @@ static enum rt_error list(struct share_files *files, const char *path,
             number = errno;
             break;
         }
-        if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
-            describe(fd, entry->d_name, &status) == 0) {
+        bool is_dots = strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0;
+        int failure = is_dots ? ENOENT : describe(files, fd, entry->d_name, &status);
+        if (failure == 0) {
             found(context, entry->d_name, &status);
+        } else if (failure != ENOENT) {
+            number = failure;
+            break;
         }
     }
     (void)(directory != NULL ? closedir(directory) : fd >= 0 ? close(fd) : 0);
@@ -175,12 +192,6 @@ static void do_sync(void *context)
 {
     struct job *job = context;
     job->number = failure_of(fsync(job->fd));
-}
-
-static void do_sync_data(void *context)
-{
-    struct job *job = context;
-    job->number = failure_of(fdatasync(job->fd));
 }
 
 static void do_read(void *context)
@@ -230,21 +241,26 @@ static void do_resize(void *context)
 /* ---- changes of names ---- */
 
 /* Makes the change that has returned `number` durable, and closes its directory. */
-RT_BLOCKS static int end_change(const struct host_folder *folder, int directory, int number)
+RT_BLOCKS static int end_change(struct host_folder *folder, int directory, int number)
 {
     struct job job = {.fd = directory, .number = number};
-    if (number == 0) {
+    if (number == 0 || number == EEXIST) { /* the request may be a repetition */
         posix_on_thread(folder->rt, do_sync, &job);
+        if (job.number != 0 && !folder->has_lost_names) {
+            folder->has_lost_names = true;
+            terminal_complain(
+                "the flush of a directory failed, so no name can be changed any more");
+        }
     }
     if (directory >= 0) {
         (void)close(directory);
     }
-    return job.number;
+    return job.number != 0 ? job.number : number;
 }
 
 static enum rt_error make(struct share_files *files, const char *path, bool is_directory)
 {
-    const struct host_folder *folder = (struct host_folder *)files;
+    struct host_folder *folder = (struct host_folder *)files;
     const char *name;
     int above = open_above(folder, path, &name);
     int number = above < 0      ? errno
@@ -275,9 +291,14 @@ static int lock(int fd, bool writes)
     return file_lock_open(link_of(fd, link), writes ? O_RDWR : O_RDONLY);
 }
 
-/* A reader's lock becomes a writer's. If that is refused, it stays a reader's if it can. */
+/* A reader's lock becomes a writer's. If that is refused, it stays a reader's, or else the
+ * file is of no more use. */
 static int lock_to_write(struct host_file *file)
 {
+    char link[LINK_BYTES];
+    if (faccessat(AT_FDCWD, link_of(file->fd, link), W_OK, AT_EACCESS) != 0) {
+        return errno;
+    }
     (void)flock(file->fd, LOCK_UN);
     (void)fcntl(file->fd, F_OFD_SETLK, &(struct flock){.l_type = F_UNLCK});
     int fd = lock(file->fd, true), number = failure_of(fd);
@@ -287,22 +308,25 @@ static int lock_to_write(struct host_file *file)
         (void)close(fd);
     }
     file->writes = number == 0;
+    file->has_lost_lock |= fd < 0;
     return number;
 }
 
 /* O3. `*held` keeps others out until it is closed, or is -1. */
-static int claim(const struct host_folder *folder, int above, const char *name, int *held)
+static int claim(const struct host_folder *folder, int above, const char *name, bool loses_name,
+                 int *held)
 {
     struct share_status status = {0};
     char link[LINK_BYTES];
     int fd = open_beneath(above, name, O_PATH);
-    int number = fd < 0 ? errno : describe(fd, "", &status);
+    int number = fd < 0 ? errno : describe(&folder->base, fd, "", &status);
     struct host_file *own = number == 0 ? find_file(folder, status.id) : NULL;
     *held = -1;
     if (own != NULL && own->users > 0) {
-        number = own->writes ? 0 : lock_to_write(own);
+        number = loses_name ? FILE_LOCK_BUSY : own->writes ? 0 : lock_to_write(own);
     } else if (number == 0 && !status.is_directory) {
-        *held = file_lock_to_replace(link_of(fd, link));
+        *held = lock(fd, true); /* unlike the next, this never waits */
+        *held = *held < 0 && errno == EACCES ? file_lock_to_replace(link_of(fd, link)) : *held;
         number = failure_of(*held);
     }
     if (fd >= 0) {
@@ -320,10 +344,10 @@ static void release(int held)
 
 static enum rt_error remove_path(struct share_files *files, const char *path)
 {
-    const struct host_folder *folder = (struct host_folder *)files;
+    struct host_folder *folder = (struct host_folder *)files;
     const char *name;
     int above = open_above(folder, path, &name), held = -1;
-    int number = above < 0 ? errno : claim(folder, above, name, &held);
+    int number = above < 0 ? errno : claim(folder, above, name, true, &held);
     number = number != 0 ? number : failure_of(unlinkat(above, name, 0));
     number = number != EISDIR ? number : failure_of(unlinkat(above, name, AT_REMOVEDIR));
     release(held);
@@ -333,21 +357,22 @@ static enum rt_error remove_path(struct share_files *files, const char *path)
 static enum rt_error rename_path(struct share_files *files, const char *from, const char *to,
                                  bool replaces)
 {
-    const struct host_folder *folder = (struct host_folder *)files;
+    struct host_folder *folder = (struct host_folder *)files;
     const char *old_name, *new_name;
     int held[2] = {-1, -1};
     int source = open_above(folder, from, &old_name), number = failure_of(source);
     int target = open_above(folder, to, &new_name);
     number = number != 0 ? number : failure_of(target);
-    number = number != 0 ? number : claim(folder, source, old_name, &held[0]);
+    number = number != 0 ? number : claim(folder, source, old_name, false, &held[0]);
     if (number == 0 && replaces && strcmp(from, to) != 0) {
-        number = claim(folder, target, new_name, &held[1]);
+        number = claim(folder, target, new_name, true, &held[1]);
         replaces = number == 0; /* what clients do not see is not replaced */
         number = number == ENOENT || number == ELOOP ? 0 : number;
     }
     if (number == 0) {
         number = failure_of(
             renameat2(source, old_name, target, new_name, replaces ? 0 : RENAME_NOREPLACE));
+        number = number == EXDEV || number == ENOTDIR ? EINVAL : number;
     }
     release(held[0]);
     release(held[1]);
@@ -362,7 +387,7 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
     struct host_folder *folder = (struct host_folder *)files;
     struct share_status status = {0};
     int found = open_beneath(folder->root, path, O_PATH);
-    int number = found < 0 ? errno : describe(found, "", &status);
+    int number = found < 0 ? errno : describe(files, found, "", &status);
     number = number == 0 && status.is_directory ? EISDIR : number;
     struct host_file *file = number == 0 ? find_file(folder, status.id) : NULL;
     if (file != NULL && file->users > 0) {
@@ -370,6 +395,7 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
     } else if (file != NULL) {
         file->fd = lock(found, writes);
         file->writes = writes;
+        file->has_lost_lock = false;
         number = failure_of(file->fd);
     } else if (number == 0) {
         int fd = lock(found, writes);
@@ -384,17 +410,63 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
     }
     release(found);
     if (number == 0 && file != NULL) {
-        file->base = (struct share_file){files, status};
+        file->base = (struct share_file){.files = files, .status = status};
         file->users++;
         *out = &file->base;
     }
     return error_of(number);
 }
 
+static struct rt *rt_of(const struct share_file *file)
+{
+    return ((struct host_folder *)file->files)->rt;
+}
+
+RT_BLOCKS static enum rt_error run_job(struct share_file *base, void (*work)(void *),
+                                       struct job *job)
+{
+    struct host_file *file = (struct host_file *)base;
+    struct stat after = {.st_nlink = 1};
+    job->fd = file->fd;
+    job->number = FILE_LOCK_BUSY;
+    if (!file->has_lost_lock || work == do_sync) {
+        posix_on_thread(rt_of(base), work, job);
+    }
+    file->is_dirty |= work != do_sync && work != do_read;
+    (void)describe(base->files, job->fd, "", &base->status);
+    (void)fstat(job->fd, &after);
+    return error_of(after.st_nlink == 0 ? ESTALE : job->number);
+}
+
+static enum rt_error flush(struct share_file *base)
+{
+    struct host_file *file = (struct host_file *)base;
+    while (file->is_syncing) {
+        (void)!rt_wait(rt_of(base), &file->synced, RT_FOREVER);
+    }
+    file->is_syncing = true;
+    file->is_dirty = false;
+    enum rt_error err = run_job(base, do_sync, &(struct job){0});
+    file->is_syncing = false;
+    if (err != RT_OK && err != RT_CLOSED && !file->has_lost_data) {
+        file->has_lost_data = true; /* O4 */
+        char link[LINK_BYTES], path[PATH_MAX] = "";
+        (void)!readlink(link_of(file->fd, link), path, sizeof path - 1);
+        terminal_complain("%s: a flush failed, so writes may be lost; all later ones fail too",
+                          path);
+    }
+    rt_signal(rt_of(base), &file->synced);
+    return err == RT_OK && file->has_lost_data ? RT_MEDIUM : err;
+}
+
+/* A failure of the last writes would not be reported to a later open. */
 static void close_file(struct share_file *base)
 {
     struct host_folder *folder = (struct host_folder *)base->files;
     struct host_file *file = (struct host_file *)base, **link = &folder->files;
+    while (file->users == 1 && file->is_dirty) {
+        (void)flush(base);
+    }
     if (--file->users > 0) {
         return;
     }
@@ -407,40 +479,6 @@ static void close_file(struct share_file *base)
     }
     *link = file->next;
     rt_free(folder->rt, file);
-}
-
-static struct rt *rt_of(const struct share_file *file)
-{
-    return ((struct host_folder *)file->files)->rt;
-}
-
-RT_BLOCKS static enum rt_error run_job(struct share_file *file, void (*work)(void *),
-                                       struct job *job)
-{
-    job->fd = ((struct host_file *)file)->fd;
-    posix_on_thread(rt_of(file), work, job);
-    (void)describe(job->fd, "", &file->status);
-    return error_of(job->number);
-}
-
-static enum rt_error flush(struct share_file *base)
-{
-    struct host_file *file = (struct host_file *)base;
-    while (file->is_syncing) {
-        (void)!rt_wait(rt_of(base), &file->synced, RT_FOREVER);
-    }
-    file->is_syncing = true;
-    enum rt_error err = run_job(base, do_sync_data, &(struct job){0});
-    file->is_syncing = false;
-    if (err != RT_OK && !file->has_lost_data) {
-        char link[LINK_BYTES], path[PATH_MAX] = "";
-        (void)!readlink(link_of(file->fd, link), path, sizeof path - 1);
-        terminal_complain("%s: a flush failed, so writes may be lost; all later ones fail too",
-                          path);
-    }
-    file->has_lost_data |= err != RT_OK; /* O4 */
-    rt_signal(rt_of(base), &file->synced);
-    return err == RT_OK && file->has_lost_data ? RT_MEDIUM : err;
 }
 
 static enum rt_error read_file(struct share_file *file, struct share_range range,
@@ -514,15 +552,17 @@ struct share_files *host_folder_open(struct rt *rt, const char *path)
     };
     int given = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
     int root = given >= 0 ? open_beneath(given, "", O_RDONLY | O_DIRECTORY) : -1;
-    int number = root < 0 ? errno : ENOMEM;
-    struct host_folder *folder = root >= 0 ? rt_alloc(rt, sizeof *folder) : NULL;
+    struct stat status = {0};
+    int number = root < 0 ? errno : failure_of(fstat(root, &status));
+    struct host_folder *folder = number == 0 ? rt_alloc(rt, sizeof *folder) : NULL;
     release(given);
     if (folder == NULL) {
         release(root);
-        errno = number;
+        errno = number != 0 ? number : ENOMEM;
         return NULL;
     }
-    *folder = (struct host_folder){.base = {&kind}, .rt = rt, .root = root};
+    *folder =
+        (struct host_folder){.base = {&kind}, .rt = rt, .root = root, .device = status.st_dev};
     return &folder->base;
 }
 

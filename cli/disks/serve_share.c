@@ -1,10 +1,13 @@
 /* cli/disks/serve_share.c - `orrery serve share`: a folder for any client of SMB 3 or NFS 3. */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <libgen.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "cli/base/command.h"
 #include "cli/base/host_node.h"
@@ -50,6 +53,19 @@ static const struct argp_option options[] = {
      "make the share continuously available, and keep its persistent handles in this folder", 0},
     {0}};
 
+/* Whether the path, or the nearest directory above it that exists, lies within the folder. */
+static bool lies_within(const char *path, const char *folder)
+{
+    char given[PATH_MAX], own[PATH_MAX], other[PATH_MAX];
+    snprintf(given, sizeof given, "%s", path);
+    for (const char *at = given; realpath(at, own) == NULL; at = dirname(given)) {
+        if (strlen(at) <= 1 && at != given) {
+            return false;
+        }
+    }
+    return realpath(folder, other) != NULL && share_path_is_within(own + 1, other + 1);
+}
+
 static void check_arguments(struct argp_state *state, struct server *server)
 {
     if (server->folder == NULL) {
@@ -65,6 +81,11 @@ static void check_arguments(struct argp_state *state, struct server *server)
     if (server->state != NULL && server->smb.portal_count == 0) {
         argp_error(state, "--state is for SMB");
     }
+    if (server->state != NULL && server->folder != NULL &&
+        lies_within(server->state, server->folder)) {
+        argp_error(state, "--state: clients could change it within the folder that is served");
+    }
+    server->share.has_other_server = server->nfs.portal_count > 0;
     server->nfs_portals[1] = (struct rt_address){server->nfs_portals[0].ip4, NFS_PORTMAPPER_PORT};
     server->nfs.portal_count += server->has_portmapper;
 }
@@ -199,6 +220,11 @@ int serve_share(int argc, char **argv)
     server.nfs.portals = server.nfs_portals;
     if (argp_parse(&parser, argc, argv, 0, NULL, &server) != 0) {
         return COMMAND_WRONG_INPUT;
+    }
+    struct rlimit descriptors;
+    if (getrlimit(RLIMIT_NOFILE, &descriptors) == 0) {
+        descriptors.rlim_cur = descriptors.rlim_max;
+        (void)setrlimit(RLIMIT_NOFILE, &descriptors);
     }
     (void)signal(SIGPIPE, SIG_IGN);
     (void)signal(SIGXFSZ, SIG_IGN);

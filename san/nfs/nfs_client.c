@@ -1,6 +1,7 @@
 /* san/nfs/nfs_client.c - the calls of the client, and what it makes of their answers. */
 #include "san/nfs/nfs_client.h"
 
+#include "san/iscsi/iscsi_pdu.h"
 #include "san/nfs/nfs_wire.h"
 
 #include <string.h>
@@ -312,52 +313,82 @@ static void take_verifier(struct exchange *x)
     x->client->verifier = verifier;
 }
 
-RT_BLOCKS static enum rt_error read_file(struct share_client *client, struct share_handle *handle,
-                                         struct rt_disk_request *request, struct share_wait *wait)
+/* This and the next move the start of `left` past what the server has done. */
+RT_BLOCKS static enum rt_error read_some(struct share_client *client, struct share_handle *handle,
+                                         struct rt_disk_request *request, struct share_range *left,
+                                         struct share_wait *wait)
 {
-    const uint32_t bytes = (uint32_t)request->sectors * 512;
     struct exchange x;
     begin(&x, client, NFS_READ, handle);
-    SHARE_PUT(x.out, {8, request->sector * 512}, {4, bytes});
+    SHARE_PUT(x.out, {8, left->offset}, {4, left->bytes});
     enum rt_error err = call(&x, handle->connection, wait);
     if (err == RT_OK) {
         skip_optional(&x.in, NFS_ATTRIBUTE_BYTES);
         (void)share_take_bytes(&x.in, 8);
-        err = share_take32(&x.in) != bytes
+        const uint32_t bytes = share_take32(&x.in);
+        err = bytes == 0 || bytes > left->bytes
                   ? RT_INVALID /* the file is shorter */
                   : share_message_take(&x.call.answer, (struct share_range){x.in.at, bytes},
                                        &request->slices);
+        *left = (struct share_range){left->offset + bytes, left->bytes - bytes};
     }
     return end(&x, err);
 }
 
-RT_BLOCKS static enum rt_error write_file(struct share_client *client, struct share_handle *handle,
+RT_BLOCKS static enum rt_error write_some(struct share_client *client, struct share_handle *handle,
                                           const struct rt_disk_request *request,
-                                          struct share_wait *wait)
+                                          struct share_range *left, struct share_wait *wait)
 {
-    const uint32_t bytes = (uint32_t)request->sectors * 512;
+    const uint64_t done = left->offset - request->sector * 512;
+    struct rt_slices rest = {0};
     struct exchange x;
     begin(&x, client, NFS_WRITE, handle);
-    SHARE_PUT(x.out, {8, request->sector * 512}, {4, bytes},
-              {4, request->fua ? NFS_FILE_SYNC : NFS_UNSTABLE}, {4, bytes});
+    SHARE_PUT(x.out, {8, left->offset}, {4, left->bytes},
+              {4, request->fua ? NFS_FILE_SYNC : NFS_UNSTABLE}, {4, left->bytes});
     enum rt_error err = RT_OK;
-    x.out->data_bytes = bytes;
-    if (request->op == RT_DISK_WRITE) {
+    x.out->data_bytes = (uint32_t)left->bytes;
+    x.out->borrows_data = request->op == RT_DISK_WRITE;
+    if (request->op != RT_DISK_WRITE) {
+        err = share_slices_add(client->rt, &x.out->data, NULL, x.out->data_bytes);
+    } else if (done == 0) {
         x.out->data = request->slices;
-        x.out->borrows_data = true;
+    } else if (iscsi_slices_reserve(client->rt, &rest, request->slices.count)) {
+        rest.count = iscsi_slices_part(&request->slices, done, left->bytes, rest.items);
+        x.out->data = rest;
     } else {
-        err = share_slices_add(client->rt, &x.out->data, NULL, bytes);
+        err = RT_NO_MEMORY;
     }
     err = err != RT_OK ? err : call(&x, handle->connection, wait);
     if (err == RT_OK) {
         skip_optional(&x.in, WCC_BYTES);
         skip_optional(&x.in, NFS_ATTRIBUTE_BYTES);
-        err = share_take32(&x.in) == bytes ? RT_OK : RT_NO_SPACE;
+        const uint32_t bytes = share_take32(&x.in);
         bool is_stable = share_take32(&x.in) != NFS_UNSTABLE;
-        x.in.failed |= request->fua && !is_stable;
+        x.in.failed |= (request->fua && !is_stable) || bytes > left->bytes;
+        err = bytes > 0 ? RT_OK : RT_NO_SPACE;
+        *left = (struct share_range){left->offset + bytes, left->bytes - bytes};
         take_verifier(&x);
     }
-    return end(&x, err);
+    err = end(&x, err);
+    rt_free(client->rt, rest.items);
+    return err;
+}
+
+/* A server may read or write less than it is asked to. */
+RT_BLOCKS static enum rt_error transfer(struct share_client *client, struct share_handle *handle,
+                                        struct rt_disk_request *request, struct share_wait *wait)
+{
+    struct share_range left = {request->sector * 512, request->sectors * 512};
+    const uint32_t had = request->slices.count;
+    enum rt_error err = RT_OK;
+    while (err == RT_OK && left.bytes > 0) {
+        err = request->op == RT_DISK_READ ? read_some(client, handle, request, &left, wait)
+                                          : write_some(client, handle, request, &left, wait);
+    }
+    while (err != RT_OK && request->slices.count > had) {
+        rt_page_unref(client->rt, request->slices.items[--request->slices.count].page);
+    }
+    return err;
 }
 
 RT_BLOCKS static enum rt_error commit(struct share_client *client, struct share_handle *handle,
@@ -379,8 +410,6 @@ static enum rt_error run(struct share_client *client, struct share_handle *handl
                          struct rt_disk_request *request, struct share_wait *wait)
 {
     switch (request->op) {
-    case RT_DISK_READ:
-        return read_file(client, handle, request, wait);
     case RT_DISK_FLUSH:
         return commit(client, handle, wait);
     case RT_DISK_BLOCK_STATUS:
@@ -390,7 +419,7 @@ static enum rt_error run(struct share_client *client, struct share_handle *handl
     case RT_DISK_COMPARE_AND_WRITE:
         return RT_INVALID;
     default:
-        return write_file(client, handle, request, wait);
+        return transfer(client, handle, request, wait);
     }
 }
 

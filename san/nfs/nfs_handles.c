@@ -10,12 +10,14 @@
 #define NAMES_MAX    262144u
 #define SEARCH_MAX   100000u /* entries */
 #define DEPTH_MAX    64u
+#define MISSING_NS   (5 * SHARE_SECOND_NS)
 #define FILES_MAX    256u /* that a connection keeps open */
 
 struct nfs_name {
     struct nfs_name *next;
     const struct share *share;
     uint64_t id;
+    rt_time missing_until; /* it was not found, and is not searched for again before then */
     char path[];
 };
 
@@ -68,7 +70,7 @@ void nfs_remember(struct nfs_server *server, const struct nfs_object *object)
     }
     struct nfs_name *name = rt_alloc(server->base.rt, sizeof *name + bytes);
     if (name != NULL) {
-        *name = (struct nfs_name){*link, object->share, object->status.id};
+        *name = (struct nfs_name){*link, object->share, object->status.id, 0};
         memcpy(name->path, object->path, bytes);
         *link = name;
         server->name_count++;
@@ -103,7 +105,9 @@ RT_BLOCKS static enum rt_error search(struct rt *rt, struct nfs_object *object, 
             depth--;
         } else {
             bool is_below = share_path_add(object->path, entry->name, strlen(entry->name));
-            object->status = entry->status;
+            if (is_below || seen == 0) { /* the first is the root itself */
+                object->status = entry->status;
+            }
             share_listing_drop_first(rt, &levels[depth]);
             if (is_below && object->status.id != id && object->status.is_directory &&
                 depth + 1 < DEPTH_MAX) {
@@ -138,7 +142,10 @@ static uint32_t take_handle(struct nfs_request *request, const struct share **sh
 
 RT_BLOCKS static uint32_t resolve(struct nfs_server *server, struct nfs_object *object, uint64_t id)
 {
-    const struct nfs_name *name = *find_name(server, object->share, id);
+    struct nfs_name *name = *find_name(server, object->share, id);
+    if (name != NULL && rt_now(server->base.rt) < name->missing_until) {
+        return NFS_STALE;
+    }
     if (name != NULL) {
         memcpy(object->path, name->path, strlen(name->path) + 1);
         uint32_t status = nfs_look_up(object);
@@ -151,6 +158,8 @@ RT_BLOCKS static uint32_t resolve(struct nfs_server *server, struct nfs_object *
     enum rt_error err = search(server->base.rt, object, id);
     if (err == RT_OK) {
         nfs_remember(server, object);
+    } else if (err == RT_NOT_FOUND && (name = *find_name(server, object->share, id)) != NULL) {
+        name->missing_until = rt_now(server->base.rt) + MISSING_NS;
     }
     return err == RT_NOT_FOUND ? NFS_STALE : nfs_status_of(err);
 }
@@ -264,7 +273,7 @@ uint32_t nfs_take_file(struct nfs_request *request, bool writes, struct share_fi
 void nfs_release_file(struct nfs_request *request, const struct share_file *file)
 {
     struct nfs_file *kept = request->connection->files;
-    while (kept->file != file) {
+    while (kept->file != file || kept->users == 0) { /* any open of that file keeps it alive */
         kept = kept->next;
     }
     RT_ASSERT(request->rt, kept->users > 0);

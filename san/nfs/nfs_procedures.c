@@ -276,8 +276,32 @@ static void put_entry(struct nfs_request *request, const struct nfs_object *dire
     }
 }
 
-/* A cookie counts entries. One who goes on where the connection's last listing has stopped sees
- * the directory as it was at the beginning. */
+/* It follows from the name alone, so a listing can go on after any change of its directory. */
+static uint64_t cookie_of(const struct share_entry *entry)
+{
+    size_t length = strlen(entry->name);
+    return length <= 2 && memcmp(entry->name, "..", length) == 0
+               ? length
+               : (share_hash(entry->name) >> 2) + 3;
+}
+
+/* By their cookies, one bit after the other. */
+static void sort_entries(struct share_listing *listing)
+{
+    for (uint32_t bit = 0; bit < 63; bit++) {
+        struct share_entry *lists[2] = {NULL, NULL}, **ends[2] = {&lists[0], &lists[1]};
+        for (struct share_entry *entry = listing->first; entry != NULL; entry = entry->next) {
+            const uint64_t side = cookie_of(entry) >> bit & 1;
+            *ends[side] = entry;
+            ends[side] = &entry->next;
+        }
+        *ends[1] = NULL;
+        *ends[0] = lists[1];
+        listing->first = lists[0];
+    }
+}
+
+/* One who goes on where the connection's last listing has stopped saves reading it again. */
 static uint32_t list(struct nfs_request *request, struct nfs_object *directory)
 {
     struct nfs_connection *connection = request->connection;
@@ -296,19 +320,21 @@ static uint32_t list(struct nfs_request *request, struct nfs_object *directory)
         if (err != RT_OK) {
             return nfs_status_of(err);
         }
-        for (uint64_t i = 0; i < cookie && listing->first != NULL; i++) {
+        sort_entries(listing);
+        while (listing->first != NULL && cookie_of(listing->first) <= cookie) {
             share_listing_drop_first(request->rt, listing);
         }
     }
     describe(out, directory);
     SHARE_PUT(out, {8, 0});
     const uint32_t first = out->length;
-    for (uint32_t end = first; listing->first != NULL; end = out->length, cookie++) {
-        put_entry(request, directory, listing->first, cookie + 1);
+    for (uint32_t end = first; listing->first != NULL; end = out->length) {
+        put_entry(request, directory, listing->first, cookie_of(listing->first));
         if (out->length - start + 8 > room || out->length > SHARE_IO_BYTES) {
             out->length = end;
             break;
         }
+        cookie = cookie_of(listing->first);
         share_listing_drop_first(request->rt, listing);
     }
     connection->listed_id = directory->status.id;

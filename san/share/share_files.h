@@ -51,6 +51,8 @@ struct share_files_kind {
     enum rt_error (*rename)(struct share_files *files, const char *from, const char *to,
                             bool replaces);
     enum rt_error (*measure)(struct share_files *files, uint64_t *bytes, uint64_t *free_bytes);
+    /* Opens of one file may have the same pointer; each is closed once. A request to a file that
+     * has been removed meanwhile is CLOSED. */
     enum rt_error (*open)(struct share_files *files, const char *path, bool writes,
                           struct share_file **out);
 
@@ -74,7 +76,8 @@ struct share {
     const char *name;
     struct share_files *files;
     bool is_read_only;
-    bool is_continuous; /* SMB: handles outlast the server, and all writes go through */
+    bool is_continuous;    /* SMB: handles outlast the server, and all writes go through */
+    bool has_other_server; /* SMB: whose writes would break no oplock, so none is granted */
 };
 
 /* Appends a name of `length` bytes. False, with the path unchanged: it is no name, or too long. */

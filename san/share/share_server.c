@@ -5,6 +5,8 @@
 
 #define CONNECTIONS_MAX 1024u
 #define WORKING_MAX     256u
+#define CROWDED_TASKS   2048u /* H3: with more in all, a connection has only WORKING_MIN */
+#define WORKING_MIN     4u
 #define BACKLOG         64u
 #define ANSWER_NS       (60 * SHARE_SECOND_NS) /* for a client that does not read */
 #define KEY_BYTES       64u
@@ -102,7 +104,8 @@ static void converse(struct rt *rt, void *context)
 {
     struct share_connection *connection = context;
     struct share_server *server = connection->server;
-    while (await_fewer(connection, WORKING_MAX) && take_message(connection)) {
+    while (await_fewer(connection, server->tasks < CROWDED_TASKS ? WORKING_MAX : WORKING_MIN) &&
+           take_message(connection)) {
     }
     share_connection_end(connection);
     if (!await_fewer(connection, 1)) {

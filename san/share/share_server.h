@@ -4,7 +4,7 @@
  *  H1. A message that cannot be framed or understood ends its connection, and nothing else.
  *  H2. Once a connection has ended, none of its messages begins. It is freed when those that had
  *      begun are done.
- *  H3. Connections, and the messages under way on each, are bounded. Further ones wait. */
+ *  H3. Connections, and the messages under way on each and in all, are bounded. Further ones wait. */
 #ifndef ORRERY_SAN_SHARE_SHARE_SERVER_H
 #define ORRERY_SAN_SHARE_SHARE_SERVER_H
 

@@ -53,7 +53,7 @@ bool smb_take_path(struct share_reader name, char out[SHARE_PATH_BYTES])
     }
     for (const char *at = text; *at != 0;) {
         size_t length = 0;
-        while (at[length] != 0 && strchr("\\:*?\"<>|", at[length]) == NULL) {
+        while (at[length] != 0 && strchr(SMB_NOT_IN_NAMES, at[length]) == NULL) {
             length++;
         }
         if ((at[length] != 0 && at[length] != '\\') || !share_path_add(out, at, length)) {
@@ -144,7 +144,7 @@ static bool empties(const struct create *create)
 
 /* B1: 3.3.5.9.13, Handling the SMB2_CREATE_APP_INSTANCE_ID and SMB2_CREATE_APP_INSTANCE_VERSION
  * Create Contexts. A replay (3.3.5.9.10) does not get the open of its first attempt, but a new one
- * in its place. */
+ * in its place, which neither makes nor empties the file a second time. */
 RT_BLOCKS static uint32_t close_predecessors(struct create *create)
 {
     const struct smb_grant *own = &create->grant;
@@ -159,6 +159,8 @@ RT_BLOCKS static uint32_t close_predecessors(struct create *create)
             if (!is_replay) {
                 return SMB_DUPLICATE_OBJECTID;
             }
+            open->deletes_on_close = false;
+            create->disposition = create->disposition == SMB_OPEN ? SMB_OPEN : SMB_OPEN_IF;
         } else if (!has(create, SMB_INSTANCE) || !is_same(own->instance, other->instance) ||
                    strcmp(own->path, other->path) != 0) {
             continue;
@@ -369,7 +371,9 @@ static uint8_t grant_oplock(const struct create *create)
     }
     bool is_known = create->oplock == SMB_OPLOCK_II || create->oplock == SMB_OPLOCK_EXCLUSIVE ||
                     create->oplock == SMB_OPLOCK_BATCH;
-    return is_known && !create->status.is_directory ? create->oplock : SMB_OPLOCK_NONE;
+    return is_known && !create->status.is_directory && !create->share->share->has_other_server
+               ? create->oplock
+               : SMB_OPLOCK_NONE;
 }
 
 RT_BLOCKS static uint32_t open_anew(struct create *create, struct smb_open **out)
@@ -425,8 +429,11 @@ RT_BLOCKS static uint32_t reconnect(struct create *create, struct smb_open **out
     struct smb_open *open = smb_find_open(create->share, id);
     if (open == NULL || open->connection != NULL ||
         open->expires_at <= rt_now(create->request->rt) ||
-        (is_second && !is_same(guid, open->grant.create_guid))) {
+        (is_second ? !is_same(guid, open->grant.create_guid) : open->is_persistent)) {
         return SMB_NAME_NOT_FOUND;
+    }
+    if (create->share->share->is_read_only && (open->grant.access & ACCESS_TO_CHANGE) != 0) {
+        return SMB_ACCESS_DENIED; /* it was granted before a restart */
     }
     RT_REACHED("a handle is reconnected");
     smb_await_idle(create->share, open); /* B2 */

@@ -85,7 +85,37 @@ static void end_data(struct share_message *out, uint32_t start)
     share_patch(out, start - 4, (struct share_field){4, out->length - start});
 }
 
+/* CLOSED: others have moved or removed its file, and its path is no longer that of the open. */
+RT_BLOCKS static enum rt_error look_up_open(struct share_files *files, const struct smb_open *open,
+                                            struct share_status *out)
+{
+    enum rt_error err = files->kind->look_up(files, open->grant.path, out);
+    return err == RT_NOT_FOUND || (err == RT_OK && out->id != open->grant.file_id) ? RT_CLOSED
+                                                                                   : err;
+}
+
+enum rt_error smb_describe_open(const struct smb_request *request, struct share_status *out)
+{
+    const struct smb_open *open = request->open;
+    enum rt_error err = look_up_open(request->share->share->files, open, out);
+    if (err == RT_CLOSED && open->file != NULL) {
+        *out = open->file->status;
+        return RT_OK;
+    }
+    return err;
+}
+
 /* ---- directories ---- */
+
+RT_BLOCKS static enum rt_error read_listing(const struct smb_request *request,
+                                            struct share_listing *out)
+{
+    struct share_files *files = request->share->share->files;
+    struct share_status status;
+    enum rt_error err = look_up_open(files, request->open, &status);
+    return err != RT_OK ? err
+                        : share_listing_read(request->rt, files, request->open->grant.path, out);
+}
 
 static bool matches(const char *pattern, const char *name)
 {
@@ -94,7 +124,7 @@ static bool matches(const char *pattern, const char *name)
         if (*pattern == '*') {
             star = ++pattern;
             resume = name;
-        } else if (*pattern == '?' || smb_fold(*pattern) == smb_fold(*name)) {
+        } else if (*pattern == '?' || *pattern == *name) {
             pattern++, name++;
         } else if (star != NULL) {
             pattern = star;
@@ -135,7 +165,8 @@ static bool put_entries(struct smb_request *request, uint32_t class, uint32_t ro
     uint32_t start = begin_data(out), last = 0;
     for (; open->listing.first != NULL && !(only_one && last != 0);
          share_listing_drop_first(request->rt, &open->listing)) {
-        if (!matches(open->pattern, open->listing.first->name)) {
+        if (!matches(open->pattern, open->listing.first->name) ||
+            !smb_is_name(open->listing.first->name)) {
             continue;
         }
         const uint32_t end = out->length;
@@ -177,8 +208,7 @@ uint32_t smb_query_directory(struct smb_request *request)
             !smb_take_text(share_part(in, pattern_at, pattern_bytes), pattern, sizeof pattern)) {
             return SMB_NAME_INVALID;
         }
-        enum rt_error err = share_listing_read(request->rt, request->share->share->files,
-                                               open->grant.path, &open->listing);
+        enum rt_error err = read_listing(request, &open->listing);
         if (err != RT_OK) {
             return smb_status_of(err);
         }
@@ -237,11 +267,10 @@ RT_BLOCKS static uint32_t describe_file(struct smb_request *request, uint32_t cl
 {
     static const uint8_t parts[] = {BASIC,  STANDARD, INTERNAL, EA,
                                     ACCESS, POSITION, MODE,     ALIGNMENT};
-    struct share_files *files = request->share->share->files;
     const struct smb_open *open = request->open;
     struct share_message *out = request->out;
     struct share_status status;
-    enum rt_error err = files->kind->look_up(files, open->grant.path, &status);
+    enum rt_error err = smb_describe_open(request, &status);
     if (err != RT_OK || class != ALL) {
         return err != RT_OK                               ? smb_status_of(err)
                : put_file_info(out, class, open, &status) ? SMB_OK
@@ -318,8 +347,7 @@ RT_BLOCKS static uint32_t set_disposition(struct smb_request *request, bool dele
     }
     if (deletes && open->is_directory) {
         struct share_listing listing = {0};
-        enum rt_error err = share_listing_read(request->rt, request->share->share->files,
-                                               open->grant.path, &listing);
+        enum rt_error err = read_listing(request, &listing);
         bool has_entries = err == RT_OK && listing.first->next->next != NULL;
         share_listing_close(request->rt, &listing);
         if (err != RT_OK || has_entries) {
@@ -345,7 +373,9 @@ RT_BLOCKS static enum rt_error move(struct smb_share *share, struct smb_open *op
             return RT_WRONG_STATE;
         }
     }
-    enum rt_error err = files->kind->rename(files, open->grant.path, to, replaces);
+    struct share_status status;
+    enum rt_error err = look_up_open(files, open, &status);
+    err = err != RT_OK ? err : files->kind->rename(files, open->grant.path, to, replaces);
     if (err != RT_OK) {
         return err;
     }

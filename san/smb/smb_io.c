@@ -26,9 +26,8 @@ uint32_t smb_close(struct smb_request *request)
     struct smb_share *share = request->share;
     struct smb_open *open = request->open;
     struct share_status status;
-    bool describes =
-        (share_take16(&request->in) & WANTS_ATTRIBUTES) != 0 &&
-        kind_of(request)->look_up(share->share->files, open->grant.path, &status) == RT_OK;
+    bool describes = (share_take16(&request->in) & WANTS_ATTRIBUTES) != 0 &&
+                     smb_describe_open(request, &status) == RT_OK;
     uint64_t id = open->grant.id;
     smb_release_open(request);
     smb_take_turn(share);

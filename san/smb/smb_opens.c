@@ -107,7 +107,25 @@ enum rt_error smb_store_open(struct smb_share *share, const struct smb_open *ope
     return err;
 }
 
-static enum rt_error load_open(struct share_server *base, struct share_reader *record)
+/* Other programs are kept out of the file while its client is awaited. A failure shows when that
+ * reconnects. */
+RT_BLOCKS static void hold_file(const struct share *share, struct smb_open *open)
+{
+    const struct share_files_kind *kind = share->files->kind;
+    const bool writes = (open->grant.access & SMB_WRITES) != 0 && !share->is_read_only;
+    struct share_file *file = NULL;
+    if ((open->grant.access & (SMB_READS | SMB_WRITES)) == 0 ||
+        kind->open(share->files, open->grant.path, writes, &file) != RT_OK) {
+        return;
+    }
+    if (file->status.id == open->grant.file_id) {
+        open->file = file;
+    } else {
+        kind->close(file);
+    }
+}
+
+RT_BLOCKS static enum rt_error load_open(struct share_server *base, struct share_reader *record)
 {
     struct smb_server *server = (struct smb_server *)base;
     struct smb_open *open = rt_alloc(base->rt, sizeof *open);
@@ -132,6 +150,7 @@ static enum rt_error load_open(struct share_server *base, struct share_reader *r
         if (share_hash(server->shares[i].share->name) == share_name) {
             share_take_into(record, grant->path, record->length - record->at);
             open->is_durable = open->is_persistent = open->writes_through = true;
+            hold_file(server->shares[i].share, open);
             smb_add_open(&server->shares[i], open);
             smb_disconnect_open(&server->shares[i], open, true);
             return RT_OK;

@@ -29,7 +29,7 @@ struct smb_grant {
 struct smb_open {
     struct smb_open *next;
     struct smb_grant grant;
-    struct share_file *file; /* NULL without access to data, and until it is reconnected */
+    struct share_file *file; /* NULL without access to data, or if a restart could not open it */
     /* NULL while it is disconnected; then it is closed at `expires_at`. */
     struct smb_connection *connection;
     uint64_t session;
@@ -128,7 +128,7 @@ RT_BLOCKS void smb_close_expired(struct smb_share *share);
 RT_BLOCKS void smb_await_idle(struct smb_share *share, const struct smb_open *open);
 RT_CHECKED RT_BLOCKS enum rt_error smb_store_open(struct smb_share *share,
                                                   const struct smb_open *open);
-RT_CHECKED enum rt_error smb_load_opens(struct smb_server *server);
+RT_CHECKED RT_BLOCKS enum rt_error smb_load_opens(struct smb_server *server);
 /* No new request finds the open. With `keeps`, a durable one waits for its client. */
 void smb_disconnect_open(struct smb_share *share, struct smb_open *open, bool keeps);
 /* The same for the opens of a session, or of one of its trees. */
@@ -148,14 +148,11 @@ RT_BLOCKS uint32_t smb_control(struct smb_request *request);
 RT_BLOCKS uint32_t smb_query_directory(struct smb_request *request);
 RT_BLOCKS uint32_t smb_query_info(struct smb_request *request);
 RT_BLOCKS uint32_t smb_set_info(struct smb_request *request);
+/* The file of the request's open, even if another has its path by now. */
+RT_CHECKED RT_BLOCKS enum rt_error smb_describe_open(const struct smb_request *request,
+                                                     struct share_status *out);
 /* Four times, two sizes and the attributes, as CREATE and CLOSE answer them. */
 void smb_put_summary(struct share_message *out, const struct share_status *status);
 uint64_t smb_time(rt_time wall_clock);
-
-/* Names of shares, and patterns, ignore the case of ASCII letters. */
-static inline int smb_fold(char letter)
-{
-    return letter >= 'a' && letter <= 'z' ? letter - 'a' + 'A' : letter;
-}
 
 #endif

@@ -161,6 +161,7 @@ RT_BLOCKS static bool answer_all(struct smb_request *request)
         request->in.length = next > 0 ? next : request->in.length;
         if ((request->header.flags & SMB_IS_RELATED) == 0) {
             inherited = SMB_OK;
+            request->last_open = 0;
         } else {
             request->header.session = before.session;
             request->header.tree = before.tree;

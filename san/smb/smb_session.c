@@ -201,9 +201,15 @@ struct smb_tree *smb_tree_of(const struct smb_request *request)
     return id != 0 ? find_tree(smb_session_of(request), id) : NULL;
 }
 
+/* Names of shares ignore the case of ASCII letters. */
+static int fold(char letter)
+{
+    return letter >= 'a' && letter <= 'z' ? letter - 'a' + 'A' : letter;
+}
+
 static bool is_same_name(const char *a, const char *b)
 {
-    while (*a != 0 && smb_fold(*a) == smb_fold(*b)) {
+    while (*a != 0 && fold(*a) == fold(*b)) {
         a++, b++;
     }
     return *a == *b;

@@ -8,10 +8,11 @@ cc -shared -fPIC -o faulty.so "$root/tests/lib/tools/faulty-flush.c"
 mkdir folder outside
 : >smb.conf
 nfs=nfs://127.0.0.1/share
+also_nfs=(--nfs 127.0.0.1 --portmapper)
 
 serve() { # OPTION...
     [[ -z ${server:-} ]] || { kill "$server" && wait "$server"; [[ $? -eq 143 ]] || fail "the server ends badly: $(tail -n 1 said)"; }
-    LD_PRELOAD=$scratch/faulty.so "$orrery" serve share folder --smb 127.0.0.1 --nfs 127.0.0.1 --portmapper "$@" >said 2>&1 &
+    LD_PRELOAD=$scratch/faulty.so "$orrery" serve share folder --smb 127.0.0.1 "$@" >said 2>&1 &
     server=$!
     until grep -q 'there is no authentication' said; do
         kill -0 "$server" || { fail "the server does not begin: $(cat said)"; exit; }
@@ -33,15 +34,17 @@ smb.conf|Not a directory
 folder --name a/b|letters, digits
 folder --smb ::1|IPv6
 folder --nfs 127.0.0.1:0|a port is 1 to 65535
+folder --state folder/a/b|clients could change it
 folder --portmapper|needs --nfs
 CASES
+"$PYTHON" "$root/tests/lib/tools/share-cases.py" "$orrery" || fail "share-cases.py ends badly"
 "$orrery" serve share folder >said &
 server=$!
 await_port 445
 [[ $(ss -Hltn | awk '{ print $4 }') == 127.0.0.1:445 ]] || fail "by default it listens at $(ss -Hltn)"
 
 # ---- real clients ----
-serve
+serve "${also_nfs[@]}"
 seq 500000 >data
 for dialect in SMB2_02 SMB2_10 SMB3_00 SMB3_11; do
     expect_exit 0 smb 'mkdir d; put data d/a; rename d/a "d/é 😀"; ls d/*; get "d/é 😀" back' -m "$dialect"
@@ -55,11 +58,15 @@ expect_exit 0 nfs-cp data "$nfs/a"
 nfs-cat "$nfs/a" | cmp -s - data || fail "libnfs reads back something else"
 mkdir folder/many && touch folder/many/{1..700}
 [[ $(nfs-ls "$nfs/many" | wc -l) -eq 700 && $(smb 'ls many/*' | grep -c ' A ') -eq 700 ]] || fail "a long listing is not whole"
+mkdir folder/odd && touch folder/odd/{vm.img,VM.img,'a\b'}
+expect_exit 0 smb 'del odd/vm.img; ls odd/*'
+expect_said VM.img
 expect_exit 0 qemu-img create -f vhdx "$nfs/a.vhdx" 64M
 expect_exit 0 qemu-io -c 'write -P 7 1M 3M' -c flush -c 'read -P 7 1M 3M' "$nfs/a.vhdx"
-expect_exit 0 ./user smb share 0
 expect_exit 0 ./user nfs share 0
 serve
+expect_exit 0 ./user smb share 0
+serve "${also_nfs[@]}"
 expect_exit 0 qemu-io -c 'read -P 7 1M 3M' folder/a.vhdx
 
 # ---- no way out ----
@@ -89,6 +96,10 @@ echo 'write 0 512' >&"${COPROC[1]}"
 read -r -u "${COPROC[0]}" _
 expect_exit 1 qemu-io -c 'write 0 512' folder/a.vhdx
 expect_said lock
+smb 'del a.vhdx' >/dev/null 2>&1
+rm folder/a.vhdx || fail "a file was removed under another client"
+echo 'write 0 512' >&"${COPROC[1]}"
+timeout 60 grep -qm 1 'write failed' <&"${COPROC[0]}" || fail "a write to a removed file succeeds"
 echo quit >&"${COPROC[1]}"
 
 # ---- a failed flush is not forgotten when the file is closed ----
@@ -101,7 +112,7 @@ for protocol in smb nfs; do
     grep -q "$protocol: a flush failed" said || fail "the operator is not told of the failed flush"
 done
 
-serve --read-only
+serve "${also_nfs[@]}" --read-only
 before=$(state_of folder)
 for protocol in smb nfs; do for path in a new; do expect_exit 1 ./user "$protocol" share 0 "$path"; done; done
 smb 'del a; rename a b; mkdir c; put smb.conf a; deltree many' >/dev/null 2>&1

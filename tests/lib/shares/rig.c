@@ -68,7 +68,8 @@ static enum rt_error make(struct share_files *files, const char *path, bool is_d
         if (!file->exists && file->users == 0) {
             free(file->content);
             *file = (struct rig_file){
-                .base = {files, {.id = ++rig->last_id, .is_directory = is_directory}},
+                .base = {.files = files,
+                         .status = {.id = ++rig->last_id, .is_directory = is_directory}},
                 .exists = true};
             memcpy(file->path, path, strlen(path) + 1);
             return RT_OK;
@@ -201,8 +202,9 @@ static void host(struct rt *rt, void *context)
     struct rig *rig = context;
     const struct share share = {"vms", &rig->files, .is_continuous = rig->is_continuous};
     const struct rt_address portals[] = {{.port = SMB_PORT}, {.port = NFS_PORT}};
-    const struct share_server_options options[] = {{&portals[RIG_SMB], 1, &share, 1, NULL, NULL},
-                                                   {&portals[RIG_NFS], 1, &share, 1, NULL, NULL}};
+    const struct share_server_options options[] = {
+        {&portals[RIG_SMB], 1, &share, .share_count = 1},
+        {&portals[RIG_NFS], 1, &share, .share_count = 1}};
     while (!rig->is_over) {
         struct smb_server *smb = NULL;
         struct nfs_server *nfs = NULL;

@@ -1,4 +1,4 @@
-/* tests/lib/tools/faulty-flush.c - an fdatasync for LD_PRELOAD that fails or hangs on request.
+/* tests/lib/tools/faulty-flush.c - an fsync and fdatasync for LD_PRELOAD that fail or hang on request.
  *
  * A flush of FILE fails once if FILE.fail exists, and hangs as long as FILE.hang exists. */
 #include <errno.h>
@@ -24,4 +24,9 @@ int fdatasync(int fildes)
         return -1;
     }
     return (int)syscall(SYS_fdatasync, fildes);
+}
+
+int fsync(int fd)
+{
+    return fdatasync(fd);
 }

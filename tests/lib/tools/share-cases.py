@@ -1,0 +1,312 @@
+"""What `orrery serve share` does with sequences of requests that no tool sends on demand.
+
+usage: share-cases.py ORRERY      from serve-share.sh, in its namespaces and its directory
+"""
+
+import contextlib
+import fcntl
+import os
+import resource
+import shutil
+import socket
+import struct
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+FOLDER = Path("cases")
+NFS_PORT, SMB_PORT = 2050, 4450
+GETATTR, LOOKUP, READ, WRITE, CREATE, REMOVE, RENAME, READDIR, COMMIT = 1, 3, 6, 7, 8, 12, 14, 16, 21
+IO, ACCES, INVAL, STALE = 5, 13, 22, 70
+DENIED, NOT_FOUND, REPLAY = 0xC0000022, 0xC0000034, 0x20000000
+OPEN, CREATE_NEW, OVERWRITE_IF = 1, 2, 5
+
+
+def words(*values: int) -> bytes:
+    return struct.pack(f">{len(values)}I", *values)
+
+
+def opaque(data: bytes) -> bytes:
+    return words(len(data)) + data + bytes(-len(data) % 4)
+
+
+def number(data: bytes) -> int:
+    return int.from_bytes(data[:4], "big")
+
+
+def receive(peer: socket.socket) -> bytes:
+    def exactly(length: int) -> bytes:
+        data = b""
+        while len(data) < length:
+            part = peer.recv(length - len(data))
+            if not part:
+                raise ConnectionError("the connection has ended")
+            data += part
+        return data
+
+    return exactly(number(exactly(4)) & 0x7FFFFFFF)
+
+
+def record(body: bytes) -> bytes:
+    return words(len(body) | 1 << 31) + body
+
+
+class Nfs:
+    def __init__(self) -> None:
+        self.peer = socket.create_connection(("127.0.0.1", NFS_PORT))
+        self.peer.sendall(self.message(1, opaque(b"/share"), program=100005))
+        self.root = self.answer()[4:24]
+
+    @staticmethod
+    def message(procedure: int, arguments: bytes, program: int = 100003) -> bytes:
+        return record(words(1, 0, 2, program, 3, procedure, 0, 0, 0, 0) + arguments)
+
+    def answer(self) -> bytes:
+        return receive(self.peer)[24:]
+
+    def call(self, procedure: int, *arguments: bytes) -> bytes:
+        self.peer.sendall(self.message(procedure, b"".join(arguments)))
+        return self.answer()
+
+    def status(self, procedure: int, *arguments: bytes) -> int:
+        return number(self.call(procedure, *arguments))
+
+    def handle(self, path: str) -> bytes:
+        handle = self.root
+        for name in path.split("/"):
+            handle = self.call(LOOKUP, handle, opaque(name.encode()))[4:24]
+        return handle
+
+    def entry(self, name: str) -> bytes:
+        return self.root + opaque(name.encode())
+
+
+STABLE_WRITE = words(0, 0, 4, 2) + opaque(b"DATA")
+UNSTABLE_WRITE = words(0, 0, 4, 0) + opaque(b"DATA")
+FROM_START = words(0, 0, 65536)
+
+
+class Smb:
+    def __init__(self) -> None:
+        self.peer = socket.create_connection(("127.0.0.1", SMB_PORT))
+        self.session = self.tree = self.count = 0
+        self.last = b""
+        self.call(0, struct.pack("<HHHHI16sQH", 36, 1, 1, 0, 0, b"g" * 16, 0, 0x300))
+        for step in (1, 3):
+            token = b"NTLMSSP\0" + struct.pack("<I60x", step)
+            self.call(1, struct.pack("<HBBIIHHQ", 25, 0, 1, 0, 0, 88, len(token), 0) + token)
+            self.session = struct.unpack_from("<Q", self.last, 40)[0]
+        path = "\\\\x\\share".encode("utf-16le")
+        self.call(3, struct.pack("<HHHH", 9, 0, 72, len(path)) + path)
+        self.tree = struct.unpack_from("<I", self.last, 36)[0]
+
+    def call(self, command: int, body: bytes, flags: int = 0) -> int:
+        fields = (64, 1, 0, command, 10, flags, 0, self.count, 0, self.tree, self.session)
+        message = b"\xfeSMB" + struct.pack("<HHIHHIIQIIQ16x", *fields) + body
+        self.count += 1
+        self.peer.sendall(words(len(message)) + message)
+        self.last = receive(self.peer)
+        return int.from_bytes(self.last[8:12], "little")
+
+    def open(self, name: str, how: int = OPEN, context: bytes = b"", flags: int = 0) -> int:
+        """For reading, writing and deleting, with a batch oplock. A context begins with its tag."""
+        text = name.encode("utf-16le")
+        tail = text + bytes(-len(text) % 8)
+        if context:
+            head = struct.pack("<IHHHHI4s4x", 0, 16, 4, 0, 24, len(context) - 4, context[:4])
+            context = head + context[4:]
+        fields = (57, 0, 9, 2, 0x10083, 0, 0, how, 0, 120, len(text), 120 + len(tail), len(context))
+        return self.call(5, struct.pack("<HBBI16xIIIIIHHII", *fields) + tail + context, flags)
+
+    def opened(self, name: str, how: int = OPEN, context: bytes = b"", flags: int = 0) -> bytes:
+        assert self.open(name, how, context, flags) == 0
+        return self.last[128:144]
+
+    def write(self, file: bytes, data: bytes) -> int:
+        return self.call(9, struct.pack("<HHIQ16s12xI", 49, 112, len(data), 0, file, 1) + data)
+
+    def rename(self, file: bytes, name: str) -> int:
+        info = struct.pack("<16xI", 2 * len(name)) + name.encode("utf-16le")
+        return self.call(17, struct.pack("<HBBIHHI16s", 33, 1, 10, len(info), 96, 0, 0, file) + info)
+
+
+PERSISTENT = b"DH2Q" + struct.pack("<II8x16s", 0, 2, b"c" * 16)
+
+
+@contextlib.contextmanager
+def server(*options: str) -> Iterator[None]:
+    """It begins with few descriptors, as programs often do."""
+    portals = ["--nfs", f"127.0.0.1:{NFS_PORT}", "--smb", f"127.0.0.1:{SMB_PORT}"]
+    limited = ["prlimit", "--nofile=64:", "env", "LD_PRELOAD=./faulty.so"]
+    command = [*limited, sys.argv[1], "serve", "share", str(FOLDER), *portals, *options]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
+        try:
+            assert process.stdout and process.stdout.readline().startswith(b"serving")
+            yield
+        finally:
+            process.terminate()
+    assert process.returncode == 143
+
+
+def put(path: str, data: bytes = b"old") -> Path:
+    file = FOLDER / path
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_bytes(data)
+    return file
+
+
+def is_locked(file: Path) -> bool:
+    with file.open("rb") as opened:
+        try:
+            fcntl.flock(opened, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return True
+    return False
+
+
+# ---- the cases ----
+
+
+@server()
+def a_read_and_a_write_at_once() -> None:
+    put("a", bytes(65536))
+    nfs = Nfs()
+    file = nfs.handle("a")
+    nfs.peer.sendall(nfs.message(READ, file + FROM_START) + nfs.message(WRITE, file + STABLE_WRITE))
+    assert [number(nfs.answer()) for _ in range(2)] == [0, 0]
+
+
+@server()
+def no_write_succeeds_without_a_name() -> None:
+    nfs, smb = Nfs(), Smb()
+    put("a"), put("b")
+    by_nfs, by_smb = nfs.handle("a"), smb.opened("b")
+    assert smb.last[66] == 0, "an oplock is granted, which NFS would not break"
+    assert nfs.status(WRITE, by_nfs, STABLE_WRITE) == 0
+    assert nfs.status(REMOVE, nfs.entry("b")) == ACCES
+    assert nfs.status(RENAME, nfs.entry("a"), nfs.entry("b")) == ACCES
+    (FOLDER / "a").unlink(), (FOLDER / "b").unlink()
+    assert nfs.status(WRITE, by_nfs, STABLE_WRITE) == nfs.status(COMMIT, by_nfs, FROM_START) == STALE
+    assert nfs.status(GETATTR, by_nfs) == nfs.status(GETATTR, by_nfs) == STALE
+    assert smb.write(by_smb, b"new") != 0
+
+
+@server()
+def a_handle_never_names_another_file() -> None:
+    nfs, smb = Nfs(), Smb()
+    first = put("a")
+    file = smb.opened("a")
+    first.rename(FOLDER / "b"), put("a")
+    assert smb.rename(file, "c") != 0 and first.exists()
+    outer = "/".join(["t"] + ["d" * 250] * 3)
+    put(f"{outer}/v"), put(f"{outer}/{'d' * 250}/v")
+    inner = nfs.handle(f"{outer}/{'d' * 250}")
+    assert nfs.status(RENAME, nfs.entry("t"), nfs.entry("t" * 100)) == 0
+    assert nfs.status(REMOVE, inner, opaque(b"v")) == STALE, "its path has become too long"
+    assert nfs.status(RENAME, nfs.entry("t" * 100), nfs.entry("a")) == INVAL
+
+
+@server()
+def a_listing_goes_on_after_removals() -> None:
+    files = [put(f"d/{i}") for i in range(100)]
+    nfs = Nfs()
+    directory, cookie, is_over = nfs.handle("d"), bytes(8), 0
+    while not is_over:
+        rest = nfs.call(READDIR, directory, cookie, words(0, 0, 1024))[100:]
+        while number(rest):
+            name = rest[16 : 16 + number(rest[12:])]
+            rest = rest[12 + len(opaque(name)) :]
+            cookie, rest = rest[:8], rest[8:]
+            assert name.startswith(b".") or nfs.status(REMOVE, directory, opaque(name)) == 0
+        is_over = number(rest[4:])
+        nfs.call(READDIR, nfs.root, words(0, 0, 0, 0, 1024))
+    assert not any(file.exists() for file in files)
+
+
+@server()
+def many_files_are_read() -> None:
+    nfs = Nfs()
+    for i in range(min(100, resource.getrlimit(resource.RLIMIT_NOFILE)[1] - 40)):
+        assert nfs.status(READ, nfs.handle(put(str(i)).name), FROM_START) == 0
+
+
+@server()
+def failed_flushes_are_kept() -> None:
+    nfs = Nfs()
+    put("a"), put("a.fail")
+    file = nfs.handle("a")
+    assert nfs.status(WRITE, file, UNSTABLE_WRITE) == 0
+    assert nfs.status(RENAME, nfs.entry("a"), nfs.entry("a")) == 0  # which closes it
+    assert not (FOLDER / "a.fail").exists() and nfs.status(COMMIT, file, FROM_START) == IO
+    FOLDER.with_suffix(".fail").touch()
+    assert [nfs.status(CREATE, nfs.entry("b"), bytes(28)) for _ in range(2)] == [IO, IO]
+
+
+@server()
+def a_replay_changes_nothing() -> None:
+    smb = Smb()
+    assert smb.write(smb.opened("a", CREATE_NEW, PERSISTENT), b"new") == 0
+    for how in (CREATE_NEW, OVERWRITE_IF):
+        smb.opened("a", how, PERSISTENT, REPLAY)
+    assert (FOLDER / "a").read_bytes() == b"new"
+
+
+def a_persistent_handle_after_a_restart() -> None:
+    file = put("a")
+    with server("--state", "cases-state"):
+        handle = Smb().opened("a", OPEN, PERSISTENT)
+    again = b"DH2C" + handle + b"c" * 16 + struct.pack("<I", 2)
+    with server("--state", "cases-state", "--read-only"):
+        assert Smb().open("a", OPEN, again) == DENIED
+    with server("--state", "cases-state"):
+        assert is_locked(file)
+        smb = Smb()
+        assert smb.open("a", OPEN, b"DHnC" + handle) == NOT_FOUND
+        assert smb.write(smb.opened("a", OPEN, again), b"new") == 0
+
+
+def shorten(client: socket.socket, counts: list[int]) -> None:
+    """Between our client and our server: every long READ and WRITE asks for about half."""
+    with contextlib.suppress(ConnectionError), client:
+        nfs = Nfs()
+        while True:
+            call = bytearray(receive(client))
+            at = 32 + number(call[28:]) + 8 + 20 + 8
+            if number(call[20:]) in (READ, WRITE) and number(call[at:]) > 4096:
+                call[at : at + 4] = words(number(call[at:]) // 2 + 1)
+                counts.append(number(call[20:]))
+            nfs.peer.sendall(record(call))
+            client.sendall(record(receive(nfs.peer)))
+
+
+@server()
+def our_client_goes_on_after_short_answers() -> None:
+    shortened: list[int] = []
+    with socket.create_server(("127.0.0.1", 2049)) as listener:
+        with subprocess.Popen(["./user", "nfs", "share", "0"]) as user:
+            listener.settimeout(60)
+            for _ in range(2):  # it reconnects once
+                shorten(listener.accept()[0], shortened)
+    assert user.returncode == 0 and set(shortened) == {READ, WRITE}
+
+
+def main() -> None:
+    for case in (
+        a_read_and_a_write_at_once,
+        no_write_succeeds_without_a_name,
+        a_handle_never_names_another_file,
+        a_listing_goes_on_after_removals,
+        many_files_are_read,
+        failed_flushes_are_kept,
+        a_replay_changes_nothing,
+        a_persistent_handle_after_a_restart,
+        our_client_goes_on_after_short_answers,
+    ):
+        os.mkdir(FOLDER)
+        case()
+        shutil.rmtree(FOLDER)
+
+
+if __name__ == "__main__":
+    main()
