@@ -546,6 +546,14 @@ void migration_source_free(struct rt *rt, struct migration_source *m)
     rt_free(rt, m);
 }
 
+void migration_source_end(struct rt *rt, struct migration_source *m)
+{
+    const int64_t values[] = {(int64_t)m->order.request, strcmp(m->why, "completed") == 0,
+                              (int64_t)m->id};
+    rt_record(rt, &migration_record_kinds[MIGRATION_ENDED], values, m->why);
+    migration_source_free(rt, m);
+}
+
 /* One attempt, up to its settlement. IN_USE where the target has no place for it. */
 RT_BLOCKS static enum rt_error attempt(struct migration_source *m)
 {
@@ -636,8 +644,5 @@ void migration_source_run(struct rt *rt, void *context)
         while (attempt_in_turn(m) == RT_IN_USE && wait_for_target(m)) {
         }
     }
-    const int64_t values[] = {(int64_t)m->order.request, strcmp(m->why, "completed") == 0,
-                              (int64_t)m->id};
-    rt_record(rt, &migration_record_kinds[MIGRATION_ENDED], values, m->why);
-    migration_source_free(rt, m);
+    migration_source_end(rt, m);
 }

@@ -118,6 +118,7 @@ struct migration_incoming {
     uint64_t bundle;      /* the same for its neighbours (Q4); 0: none is known */
     bool was_read, stays; /* from its LUN; it or a neighbour could not be */
     bool is_given;        /* as a neighbour was (Q5) */
+    bool is_filled;       /* its saved memory and state are in `vm`, which takes them only once */
     uint32_t bad_reads;
     struct migration_timeouts timeouts; /* as the source has them */
     uint64_t entries_received;
@@ -163,6 +164,8 @@ RT_BLOCKS void migration_source_run_on(struct migration_source *source);
 /* After GIVEN: asks the target until DONE or DISCARDED (H2). Frees or takes back the VM. False if the task was cancelled. */
 RT_BLOCKS bool migration_source_settle(struct rt *rt, struct migration_source *source);
 void migration_source_free(struct rt *rt, struct migration_source *source);
+/* Records its end, which each migration owes once it is recorded as ordered, and frees it. */
+void migration_source_end(struct rt *rt, struct migration_source *source);
 
 /* ---- what its parts share (cluster/migration/live_migration.c) ---- */
 

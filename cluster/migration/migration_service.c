@@ -418,7 +418,8 @@ static enum rt_error begin(struct migration_service *service, const struct migra
     rt_record(rt, &migration_record_kinds[MIGRATION_ORDERED], values, order->vm);
     enum rt_error err = rt_spawn(rt, "live-migration", migration_source_run, source, &task);
     if (err != RT_OK) {
-        migration_source_free(rt, source);
+        migration_source_why(source, MIGRATION_NOT_ORDERED, "");
+        migration_source_end(rt, source);
         return err;
     }
     rt_detach(rt, task);

@@ -462,7 +462,10 @@ enum rt_error quick_migration_fill(struct rt *rt, struct migration_incoming *inc
     if (err == RT_NOT_FOUND) {
         return RT_INVALID;
     }
-    err = err == RT_OK ? vms_fill_arrival(incoming->record, &saved, incoming->vm) : err;
+    if (err == RT_OK && !incoming->is_filled) {
+        err = vms_fill_arrival(incoming->record, &saved, incoming->vm);
+        incoming->is_filled = err == RT_OK;
+    }
     return err == RT_MEDIUM && ++incoming->bad_reads >= READS_MAX ? RT_INVALID : err;
 }
 
