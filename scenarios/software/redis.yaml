@@ -1,5 +1,6 @@
-# Does Redis keep what it has acknowledged? docs/software.md goes through this file.
+# Redis syncs its log once a second, so a power cut loses writes. With sync=always it loses none.
 name: Redis keeps acknowledged writes
+vary: {sync: [everysec, always]}
 networks: {lan: 1Gbit/s}
 nodes:
   node1..node2: {memory: 4GiB, nics: [lan], disks: [20GiB]}
@@ -15,7 +16,7 @@ vms:
       image: redis
       services:
         redis:
-          run: redis-server --dir /data --protected-mode no --appendonly yes
+          run: redis-server --dir /data --protected-mode no --appendonly yes --appendfsync $sync
           ready: redis-cli -e ping
   client: {node: node2, memory: 128MiB, nics: [lan], guest: {image: redis}}
 timeline:
@@ -24,7 +25,7 @@ timeline:
     workload:
       vm: client
       servers: db
-      for: 10s
+      for: 5s
       add: redis-cli -e -h {server} sadd s {value}
       list: redis-cli -e -h {server} smembers s
 end: {when: writes.end, at-most: 2min}

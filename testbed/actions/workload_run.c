@@ -217,6 +217,7 @@ static bool others_go_on(const struct workload *w)
 {
     const struct scenario *scenario = w->world->scenario;
     bool go_on = false;
+    w->item->timeline->has_looked_ahead = true;
     for (uint32_t i = 0; i < scenario->item_count && !go_on; i++) {
         go_on = scenario_workload_of(&scenario->timeline[i]) == NULL &&
                 timeline_is_pending(&w->item->timeline->items[i]);

@@ -6,7 +6,7 @@
  *
  *  K1. A copy has the run hash of its scenario when that runs from time 0.
  *  K2. The parked run only goes forward, and one copy lives at a time. What a copy breaks is its own.
- *  K3. The run is never finished or freed: a checkpoint belongs in a job (jobs.h), and ends with it.
+ *  K3. Nothing here finishes or frees the run: most checkpoints are in a job (jobs.h), and end with it.
  *      Copies would share its outputs, so it has none. */
 #ifndef ORRERY_TESTBED_CHECKPOINT_H
 #define ORRERY_TESTBED_CHECKPOINT_H
@@ -20,7 +20,7 @@ struct checkpoint {
     bool is_over;
 };
 
-/* Builds the run of a scenario with a fixed end, which it takes over and may be NULL. */
+/* Builds the run of a scenario, which it takes over and may be NULL. */
 struct checkpoint checkpoint_open(struct scenario *scenario, struct run_options options);
 /* Runs all that comes before `time`, and the instant 0 in any case. */
 void checkpoint_advance(struct checkpoint *checkpoint, sim_time time);

@@ -5,9 +5,11 @@
 #include "testbed/campaign/command_status.h"
 #include "testbed/campaign/output_write.h"
 #include "testbed/campaign/repeat_command.h"
+#include "testbed/fuzz/trials/booted.h"
 #include "testbed/fuzz/trials/shrink.h"
 #include "testbed/language/yaml/yaml_flow.h"
 #include "words/file_name.h"
+#include "words/terminal.h"
 #include "words/text_file.h"
 
 #include <inttypes.h>
@@ -99,7 +101,8 @@ static void remove_stale(struct fuzz *fuzz, const struct fuzz_finding *finding, 
     if (same && (finding->known || fuzz->options.no_shrink)) {
         return;
     }
-    static const char *const stale[] = {"minimal.yaml", "passing.yaml", "run.orr", "passing.orr"};
+    static const char *const stale[] = {"minimal.yaml", "passing.yaml", "run.orr", "passing.orr",
+                                        "guests.log"};
     for (size_t i = 0; i < sizeof stale / sizeof stale[0]; i++) {
         (void)unlink(path_in(fuzz, finding, stale[i]));
     }
@@ -201,15 +204,21 @@ void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
     struct sketch sketch;
     sketch_from_text(&sketch, finding->text, finding->faults);
     struct shrink_result result = shrink(&fuzz->runner, &sketch, &subject->worlds, finding->picks,
-                                         &finding->verdict, subject->rules.recovery_ns);
+                                         &finding->verdict, &subject->rules);
+    booted_close(&fuzz->runner); /* a recording begins at time 0 */
     if (!result.verdict.timed_out) {
         set_file(fuzz, finding,
                  (struct repeat_options){.file = path_in(fuzz, finding, "minimal.yaml")});
         struct trial_batch recorded = {
             .sketch = &sketch, .count = 1, .artifacts = finding->folder, .repeat = finding->repeat};
-        sim_time onset = trial_run(&fuzz->runner, &recorded).onset;
-        if (onset > 0 && result.verdict.failure.at == SIM_NEVER) {
-            result.verdict.failure.at = onset;
+        const struct trial_verdict whole = trial_run(&fuzz->runner, &recorded);
+        if (whole.onset > 0 && result.verdict.failure.at == SIM_NEVER) {
+            result.verdict.failure.at = whole.onset;
+        }
+        if (subject->rules.has_servers && whole.simulated_ns > 0 &&
+            whole.run_hash != result.verdict.run_hash) {
+            terminal_complain("%s: its run differs from the one that failed; was an image rebuilt?",
+                              finding->file);
         }
         finding->explain = command_text(
             fuzz, (struct repeat_options){.command = "explain", .file = finding->folder});
@@ -227,6 +236,7 @@ void finding_confirm(struct fuzz *fuzz, const struct fuzz_subject *subject,
     struct sketch sketch;
     sketch_from_text(&sketch, finding->text, finding->faults);
     sketch_set(&sketch, "scale", "1");
+    booted_close(&fuzz->runner);
     fuzz->runner.cpu_limit = subject->cpu_limit * (double)subject->scale;
     struct trial_verdict verdict =
         trial_run(&fuzz->runner, &(struct trial_batch){.sketch = &sketch, .count = 1});

@@ -7,6 +7,7 @@
 #include "testbed/fuzz/trials/observer.h"
 #include "testbed/language/load/cells.h"
 #include "testbed/language/scale.h"
+#include "testbed/language/scenario_images.h"
 #include "words/terminal.h"
 #include "words/utf8.h"
 
@@ -70,9 +71,10 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
     subject->cell_number = subject->cell[0] != '\0' ? cell + 1 : 0;
     subject->scale = scale_of(scenario);
     subject->rules = fuzz->options.rules;
+    subject->rules.has_servers = scenario_boots_images(scenario);
     if (subject->rules.recovery_ns == 0) {
         subject->rules.recovery_ns = plan_default_recovery(scenario);
-        subject->rules.ends_early = true;
+        subject->rules.ends_early = !subject->rules.has_servers;
     }
     subject->tried = new_series(fuzz, &subject->rules);
     subject->worlds = worlds_of(cells, cell, fuzz->options.oracles_only);

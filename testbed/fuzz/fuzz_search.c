@@ -7,6 +7,7 @@
 #include "testbed/campaign/wall_clock.h"
 #include "testbed/fuzz/finding.h"
 #include "testbed/fuzz/plans/schedule.h"
+#include "testbed/fuzz/trials/booted.h"
 #include "words/terminal.h"
 
 #include <inttypes.h>
@@ -159,7 +160,8 @@ static void conclude_coverage(struct fuzz *fuzz, struct fuzz_subject *subject)
     }
     for (uint32_t i = 0; i < subject->coverage.count; i++) {
         const struct feature *feature = &subject->coverage.features[i];
-        if (feature->plans > 0 || feature->kind == FEATURE_POINT) {
+        if (feature->plans > 0 || feature->kind == FEATURE_POINT ||
+            feature->kind == FEATURE_PROBE) {
             coverage_feature(&fuzz->coverage, feature->kind, feature->name)->plans +=
                 feature->plans;
         }
@@ -214,7 +216,9 @@ static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subjec
     fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
     struct trial_verdict verdict = trial_run(&fuzz->runner, &batch);
     fuzz->runner.recovery_ns = subject->rules.recovery_ns;
-    subject->rules.window_ns = verdict.simulated_ns;
+    subject->rules.servers = verdict.window;
+    subject->rules.window_ns =
+        subject->rules.has_servers ? verdict.window.end : verdict.simulated_ns;
     return verdict;
 }
 
@@ -234,7 +238,7 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     fuzz->line.subject = subject;
     fuzz->line.stage = FUZZ_AS_WRITTEN;
     take_control(&search, 0, &(struct trial){.verdict = measure_window(fuzz, subject)});
-    if (subject->findings == NULL) {
+    if (subject->findings == NULL && subject->rules.recovery_ns > 0) {
         fuzz->line.stage = FUZZ_WITHOUT_FAULTS;
         trial_run(&fuzz->runner, &(struct trial_batch){.sketch = &subject->sketch,
                                                        .count = 1,
@@ -252,7 +256,7 @@ static uint32_t job_plans_max(const struct search *search, uint32_t count)
     const struct trial_runner *runner = &search->fuzz->runner;
     uint32_t parallel = runner->parallel > 0 ? runner->parallel : jobs_processors();
     double plans = (double)count / parallel;
-    if (search->deadline > 0) {
+    if (search->deadline > 0 && !search->subject->rules.has_servers) {
         double left = search->deadline - clock_of(search->fuzz);
         plans =
             MIN(plans, left / JOB_SHARE * (double)runner->runs / MAX(runner->cpu_seconds, 1e-3));
@@ -314,6 +318,9 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
         }
     }
     struct fuzz_subject *subject = search->subject;
+    if (size > 0 && subject->rules.has_servers && subject->worlds.range_count == 0) {
+        booted_park(&search->fuzz->runner, &subject->sketch, subject->rules.servers.begin);
+    }
     const struct trial_plans plans = {&subject->worlds, &subject->rules, search->drafts,
                                       search->bred, job_plans_max(search, size)};
     trial_run(&search->fuzz->runner, &(struct trial_batch){.sketch = &subject->sketch,
@@ -369,6 +376,7 @@ static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
             finding_confirm(fuzz, subject, each);
         }
     }
+    booted_close(&fuzz->runner);
     return clock_of(fuzz) - began;
 }
 
@@ -438,5 +446,6 @@ const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number)
     }
     fuzz->runner.cpu_limit = cpu_limit(fuzz, subject, fuzz->runner.cpu_seconds);
     run_plans(&search);
+    booted_close(&fuzz->runner);
     return *fuzz->runner.signal == 0 ? sketch_text(&subject->sketch) : NULL;
 }

@@ -28,12 +28,15 @@ static void tell_cost(struct fuzz_status_line *line, const struct run_progress *
     if (subject->cost_told || run->cpu_seconds < JUDGED_SECONDS || seconds < DEAR_SECONDS) {
         return;
     }
+    subject->cost_told = true;
+    if (subject->rules.has_servers) {
+        return; /* the pace of their boots says nothing about a plan */
+    }
     char simulated[QUANTITY_TEXT_BYTES];
     char cost[QUANTITY_TEXT_BYTES];
     struct scenario *scenario = sketch_load(&subject->sketch, NULL);
     int64_t scale = scenario != NULL ? run_progress_good_scale(scenario) : 1;
     scenario_free(scenario);
-    subject->cost_told = true;
     fuzz_status_line_erase(line);
     terminal_print(stderr,
                    "orrery: %s: a plan simulates %s, which at this pace takes %s of CPU time",

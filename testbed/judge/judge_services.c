@@ -90,14 +90,19 @@ static void take_boots(void *context, const struct record *record)
 
 static void take_booted(void *context, const struct record *record)
 {
-    (void)record;
-    ((struct judge_inside *)context)->is_booted = true;
+    struct judge_inside *inside = context;
+    inside->is_booted = true;
+    inside->first_ready_at = inside->first_ready_at == 0 ? record->time : inside->first_ready_at;
 }
 
 static void take_service(void *context, const struct record *record)
 {
     const struct guest_service_fields *said = record_fields(record);
-    struct judge_service *service = &((struct judge_inside *)context)->services[said->service];
+    struct judge_inside *inside = context;
+    struct judge_service *service = &inside->services[said->service];
+    if (said->state == AGENT_READY && !service->was_ready) {
+        inside->first_ready_at = record->time;
+    }
     service->state = (enum agent_state)said->state;
     service->was_ready |= said->state == AGENT_READY;
     service->probe_status = 0;
@@ -170,7 +175,8 @@ static struct judge_assertion *assertion_of(struct state *state, enum guest_asse
         **link =
             (struct judge_assertion){.kind = kind,
                                      .message = arena_copy(state->arena, message, strlen(message)),
-                                     .details = ""};
+                                     .details = "",
+                                     .met_in = ""};
         *(state->last != NULL ? &state->last->next : &state->assertions) = *link;
         state->last = *link;
     }
@@ -187,6 +193,12 @@ static void take_assertion(void *context, const struct record *record)
         assertion->has_failed = true;
         state->failed = assertion;
         state->failed_id = record->id;
+    }
+    struct scenario_part part = judge_part_of(state->judge, record->origin);
+    if (guest_assertion_is_met(said) && !assertion->is_met) {
+        assertion->met_at = record->time;
+        assertion->met_in =
+            part.kind == SCENARIO_VM ? judge_scenario(state->judge)->vms[part.index].name : "";
     }
     assertion->is_hit |= said->hit != 0;
     assertion->is_met |= guest_assertion_is_met(said);

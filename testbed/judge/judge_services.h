@@ -31,6 +31,8 @@ struct judge_inside {
     char digest[24];   /* of the image; empty before its first boot */
     sim_time boots_at; /* the last time */
     bool is_booted;
+    sim_time
+        first_ready_at; /* when it first had booted, or a service last became ready for the first time */
     struct judge_service *services;
     uint32_t refusals;
     char refused[RECORD_TEXT_MAX + 1]; /* the first */
@@ -48,6 +50,8 @@ struct judge_assertion {
     enum guest_assertion kind;
     const char *message;
     const char *details; /* of its first failure */
+    const char *met_in;  /* the VM in which it was first met */
+    sim_time met_at;
     bool is_hit, is_met, has_failed;
 };
 

@@ -443,7 +443,8 @@ bool run_grow(struct run *run, struct scenario *scenario, struct scenario *load,
 bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer)
 {
     SIM_ASSERT(run->driven == NULL);
-    bool can = longer->item_count > scenario->item_count &&
+    bool can = longer->item_count >= scenario->item_count &&
+               timeline_can_end_as(run->timeline, &longer->end) &&
                can_grow(run, longer, scenario->item_count, GROWTH_LAST);
     for (uint32_t i = scenario->item_count; i < longer->item_count && can; i++) {
         can = timeline_can_add(run->timeline, &longer->timeline[i]);
@@ -452,7 +453,9 @@ bool run_branch(struct run *run, struct scenario *scenario, struct scenario *lon
         return false;
     }
     scenario->end = longer->end;
-    run_move_end(run, longer->end.at_ns);
+    if (longer->end.kind == SCENARIO_END_AT) {
+        run_move_end(run, longer->end.at_ns);
+    }
     return true;
 }
 

@@ -415,6 +415,12 @@ static bool is_ahead(const struct timeline *timeline, const struct expression *w
     return ahead;
 }
 
+bool timeline_can_end_as(const struct timeline *timeline, const struct scenario_end *end)
+{
+    return end->kind == timeline->world->scenario->end.kind && !timeline->has_looked_ahead &&
+           (end->kind == SCENARIO_END_AT || !timeline->end_armed);
+}
+
 bool timeline_can_add(const struct timeline *timeline, const struct scenario_item *item)
 {
     SIM_ASSERT(timeline->has_begun);

@@ -17,6 +17,8 @@ struct timeline;
  * nobody is. */
 struct timeline *timeline_new(struct world *world, struct judge *judge,
                               const struct sweep_watch *watch);
+/* Whether all that has happened is the same with this end, and with further items that are not yet due. */
+bool timeline_can_end_as(const struct timeline *timeline, const struct scenario_end *end);
 /* Whether an item that the scenario has room for would not have started by now. */
 bool timeline_can_add(const struct timeline *timeline, const struct scenario_item *item);
 /* The scenario has grown by such items, from `first` on. */

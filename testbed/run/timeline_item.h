@@ -50,6 +50,7 @@ struct timeline {
     struct readings *readings;   /* of the items */
     uint32_t start_event, end_event, look_event, nodes_event;
     bool has_begun, end_armed, is_disarmed;
+    bool has_looked_ahead; /* an item has asked which others are yet to come */
     enum truth end_was;
     uint64_t news; /* the last record that a migration ended, or of a machine */
     const char *ended;

@@ -337,6 +337,10 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, pause: true, for: $D}"},
     {"stutter", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 2,
      "fault: {machine: $T, stutter: <100us|1ms|10ms|100ms>, for: $D}"},
+    {"all-stutter", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $W, stutter: <50us|500us|5ms>, for: $D}"},
+    {"server-cut-off", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_CUTS_SERVER, 4,
+     "fault: {between: $T, and: $E, partition: true<|||, one-way: true>, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

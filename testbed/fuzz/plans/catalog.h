@@ -34,6 +34,7 @@ enum catalog_effect {
     CATALOG_TAKES_TWO_DOWN, /* so does $N */
     CATALOG_MOVES_VM,
     CATALOG_NEEDS_IMAGE, /* disturbs a guest that has one */
+    CATALOG_CUTS_SERVER, /* takes down its target, in a world with such guests */
 };
 
 struct catalog_row {
@@ -51,6 +52,7 @@ struct catalog_row {
      *     $L  some latency       $C  some controller    $P  a clock drift that the clusters allow
      *     $I  the item's name    $R  a node other than $N
      *     $S  some place for disks                      $K  some client
+     *     $W  all VMs with an image                     $E  as $O, without the nodes of clients
      *     $A  the action of the target, an item of the timeline
      *     $G  a disk of the target, and a larger size; the same all through the pattern */
     const char *pattern;

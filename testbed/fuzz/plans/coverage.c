@@ -53,6 +53,9 @@ void coverage_note(struct coverage *coverage, const struct sighting *sighting, u
                    const struct plan *plan)
 {
     struct feature *feature = coverage_feature(coverage, sighting->kind, sighting->name);
+    if (sighting->at == SIM_NEVER) {
+        return;
+    }
     bool again = feature->last_plan == number;
     feature->plans += !again;
     feature->last_plan = number;

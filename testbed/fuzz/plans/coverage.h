@@ -27,7 +27,7 @@ enum feature_kind {
 /* A feature as one run reached it. */
 struct sighting {
     enum feature_kind kind;
-    sim_time at;
+    sim_time at; /* SIM_NEVER: the run has only learned of it */
     char name[FEATURE_NAME_BYTES];
     char machine[NAME_BYTES_MAX + 1];
 };

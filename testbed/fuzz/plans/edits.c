@@ -244,6 +244,33 @@ struct edits edits_list(struct sketch *sketch, enum edit_group group)
     return edits;
 }
 
+void edits_keep_from(struct edits *edits, sim_time time)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < edits->count; i++) {
+        const struct edit *edit = &edits->items[i];
+        const struct yaml_node value = {.text = edit->text};
+        bool is_early =
+            edit->kind == EDIT_SHIFT
+                ? time > 0 && edits_first_start(edits->sketch) - edit->shift_ns < time
+                : edit->text != NULL && has_key(edit->node, "at") && time_of(&value) < time;
+        if (!is_early) {
+            edits->items[kept++] = *edit;
+        }
+    }
+    edits->count = kept;
+}
+
+sim_time edits_first_start(const struct sketch *sketch)
+{
+    sim_time first = SIM_NEVER;
+    for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
+        sim_time at = sketch_is_undo(item) ? SIM_NEVER : time_of(yaml_tree_get(item, "at"));
+        first = at < first ? at : first;
+    }
+    return first != SIM_NEVER ? first : 0;
+}
+
 /* ---- applying ---- */
 
 static void rename_below(struct yaml_node *node, const char *from, const char *to)

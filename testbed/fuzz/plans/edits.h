@@ -33,6 +33,10 @@ struct edits {
 
 /* The boldest come first. They are valid until one is applied. The caller frees `items`. */
 struct edits edits_list(struct sketch *sketch, enum edit_group group);
+/* Drops those that would let an injected item start before this time. */
+void edits_keep_from(struct edits *edits, sim_time time);
+/* When the first injected item starts; 0 if there is none, or one has no fixed time. */
+sim_time edits_first_start(const struct sketch *sketch);
 void edit_apply(struct sketch *sketch, const struct edit *edit);
 
 #endif

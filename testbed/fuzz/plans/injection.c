@@ -3,6 +3,7 @@
 
 #include "sim/assert.h"
 #include "sim/chance.h"
+#include "testbed/fuzz/plans/servers.h"
 #include "testbed/language/action.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_images.h"
@@ -97,7 +98,8 @@ bool injection_fits(const struct scenario *scenario, const struct catalog_row *r
 {
     return injection_target_count(scenario, row->target) > 0 &&
            !stops_vms_for_good(scenario, row) &&
-           (row->effect != CATALOG_NEEDS_IMAGE || scenario_boots_images(scenario)) &&
+           ((row->effect != CATALOG_NEEDS_IMAGE && row->effect != CATALOG_CUTS_SERVER) ||
+            scenario_boots_images(scenario)) &&
            (scenario->node_count > 0 || strstr(row->pattern, "$N") == NULL) &&
            (scenario->node_count > 1 ||
             (strstr(row->pattern, "$R") == NULL && row->effect != CATALOG_TAKES_TWO_DOWN)) &&
@@ -116,7 +118,8 @@ void injection_add_down(const struct injection *injection, const struct scenario
                         struct scenario_parts *down)
 {
     enum catalog_effect effect = catalog[injection->row].effect;
-    if (effect == CATALOG_TAKES_DOWN || effect == CATALOG_TAKES_TWO_DOWN) {
+    if (effect == CATALOG_TAKES_DOWN || effect == CATALOG_CUTS_SERVER ||
+        effect == CATALOG_TAKES_TWO_DOWN) {
         down->items[down->count++] = injection_target(injection, scenario);
     }
     if (effect == CATALOG_TAKES_TWO_DOWN) {
@@ -138,6 +141,20 @@ static const char *node_list(struct writer *w, const struct scenario_parts *part
         if (scenario_lists_node(parts, i) == among) {
             list = arena_print(&w->sketch->arena, "%s%s, ", list,
                                name_of(w, (struct scenario_part){SCENARIO_NODE, i}));
+        }
+    }
+    return arena_print(&w->sketch->arena, "[%s]", list);
+}
+
+/* $W, or $E for a target of that kind. */
+static const char *guest_list(struct writer *w, enum scenario_part_kind kind, uint32_t target)
+{
+    const char *list = "";
+    for (uint32_t i = 0; i < scenario_part_count(w->scenario, kind); i++) {
+        const struct scenario_part part = {kind, i};
+        if (kind == SCENARIO_VM ? w->scenario->vms[i].guest.image != NULL
+                                : i != target && !servers_spare(w->scenario, part)) {
+            list = arena_print(&w->sketch->arena, "%s%s, ", list, name_of(w, part));
         }
     }
     return arena_print(&w->sketch->arena, "[%s]", list);
@@ -232,6 +249,9 @@ static const char *variable(struct writer *w, char letter)
         return name_of(w, injection_part(scenario, SCENARIO_CONTROLLER, details));
     case 'K':
         return name_of(w, injection_part(scenario, SCENARIO_CLIENT, details));
+    case 'W':
+    case 'E':
+        return guest_list(w, target.kind, target.index);
     case 'G':
         return larger_disk(w, &scenario->vms[target.index]);
     case 'M':

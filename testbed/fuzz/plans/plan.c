@@ -6,6 +6,8 @@
 #include "testbed/fuzz/plans/budget.h"
 #include "testbed/fuzz/plans/episode.h"
 #include "testbed/fuzz/plans/hard_settings.h"
+#include "testbed/language/scenario_expect.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_replica.h"
@@ -34,7 +36,9 @@ struct planner {
     const struct plan_parent *parent;
     struct scenario *scenario; /* the sketch as it is now, but for the order of its items */
     bool is_reordered;
-    sim_time from; /* no new fault starts before this */
+    struct scenario_end written_end; /* only its kind and its times */
+    uint32_t background;             /* so many faults at the front are not aimed at */
+    sim_time from;                   /* no new fault starts before this */
     struct chance chance;
     uint64_t draws;
     uint32_t weights[CATALOG_ROWS_MAX], weight_sum;
@@ -54,14 +58,22 @@ static sim_time draw_time(struct planner *p, sim_time limit)
     return (sim_time)chance_below(p->chance, p->draws++, (uint64_t)(limit / SIM_MS) + 1) * SIM_MS;
 }
 
+/* Among servers the first fault comes at the fork or soon after, for the time between would be paid twice. */
 static sim_time draw_start(struct planner *p)
 {
+    if (p->rules->has_servers && p->parent == NULL && p->plan.count == p->background) {
+        return p->from + (draw(p, 3) > 0 ? 0 : draw_time(p, SIM_S / 2));
+    }
     return roundup(p->from, SIM_MS) + draw_time(p, MAX(p->plan.window_ns - p->from, 0));
 }
 
 /* From a blip to longer than the time-outs of heartbeats, leases and storage paths. */
 static sim_time draw_duration(struct planner *p)
 {
+    if (p->rules->has_servers) {
+        sim_time window = MIN(p->rules->servers.end - p->rules->servers.begin, MINUTE_NS);
+        return SIM_MS + draw_time(p, draw(p, 4) == 0 ? SIM_S / 2 : MAX(window, 2 * SIM_S));
+    }
     const sim_time scales[] = {100 * SIM_MS, 2 * SIM_S, 10 * SIM_S,
                                20 * SIM_S,   MINUTE_NS, p->rules->window_ns / 4};
     return SIM_MS + draw_time(p, scales[draw(p, sizeof scales / sizeof scales[0])]);
@@ -84,6 +96,11 @@ static bool applies(const struct planner *p, const struct catalog_row *row)
 {
     return (p->rules->families >> row->family & 1U) != 0 && injection_fits(p->scenario, row) &&
            !(row->effect == CATALOG_MOVES_VM && expects_placement(p->scenario));
+}
+
+static uint32_t weight_of(const struct planner *p, const struct catalog_row *row)
+{
+    return p->rules->has_servers ? servers_weight(row) : row->weight;
 }
 
 static uint32_t draw_row(struct planner *p)
@@ -112,7 +129,7 @@ static void draw_swarm(struct planner *p)
     for (uint32_t i = 0; i < catalog_count; i++) {
         const struct catalog_row *row = &catalog[i];
         uint32_t weight = applies(p, row) && (style != SOME_FAMILIES || is_in_swarm(row, swarm))
-                              ? row->weight
+                              ? weight_of(p, row)
                               : 0;
         p->weights[i] = style == WEIGHTY ? weight * weight * weight : weight;
         p->weight_sum += p->weights[i];
@@ -266,8 +283,9 @@ static struct injection draw_injection(struct planner *p)
     if (may_aim_at_parent(p) && draw(p, 4) > 0) {
         next.start.at = draw_near(p, p->parent->moment);
         machine = p->parent->machine;
-    } else if (p->plan.count > 0 && (p->burst || draw(p, 3) == 0)) {
-        machine = aim_at_fault(p, &p->plan.injections[draw(p, p->plan.count)], &next);
+    } else if (p->plan.count > p->background && (p->burst || draw(p, 3) == 0)) {
+        uint32_t earlier = p->background + draw(p, p->plan.count - p->background);
+        machine = aim_at_fault(p, &p->plan.injections[earlier], &next);
     } else if (p->scenario->cluster_count > 0 && p->from == 0 && draw(p, 6) == 0) {
         next.start.at = draw_near(p, 0); /* while it forms */
     } else if (p->scenario->item_count > 0 && draw(p, 3) > 0) {
@@ -312,15 +330,27 @@ static bool is_within_budget(const struct planner *p, const struct injection *ne
 
 static void set_end(struct planner *p)
 {
+    if (p->rules->has_servers) {
+        servers_set_end(p->sketch, &p->written_end, p->plan.window_ns,
+                        healed_at(p) - p->plan.window_ns, p->rules->recovery_ns);
+        return;
+    }
     sim_time end = roundup(healed_at(p) + p->rules->recovery_ns, SIM_S);
     sketch_set(p->sketch, "end",
                arena_print(&p->sketch->arena, "{at: %s}", sketch_time(p->sketch, end)));
 }
 
+static bool is_spared(const struct planner *p, const struct injection *next)
+{
+    return p->rules->has_servers && strstr(catalog[next->row].pattern, "$T") != NULL &&
+           servers_spare(p->scenario, injection_target(next, p->scenario));
+}
+
 static void try_injection(struct planner *p, struct injection next)
 {
     bool allowed = next.start.at >= p->from && p->plan.count < p->rules->faults_max &&
-                   applies(p, &catalog[next.row]) && is_within_budget(p, &next);
+                   applies(p, &catalog[next.row]) && is_within_budget(p, &next) &&
+                   !is_spared(p, &next);
     const char *text = allowed ? injection_text(&next, p->scenario, p->sketch) : NULL;
     if (text == NULL || strstr(text, HARD_SETTINGS_BYSTANDER) != NULL) {
         return;
@@ -351,7 +381,7 @@ static struct injection outlast(struct planner *p, struct injection next)
     bool stops = strstr(pattern, "shut-down") != NULL || strstr(pattern, ", down: true") != NULL ||
                  strstr(pattern, "$T, crash: true") != NULL ||
                  strstr(pattern, "$T, freeze: true") != NULL;
-    if (stops && target.kind == SCENARIO_NODE &&
+    if (stops && !p->rules->has_servers && target.kind == SCENARIO_NODE &&
         scenario->nodes[target.index].cluster != SIM_NONE &&
         draw(p, scenario->san_count > 0 ? 8 : 3) == 0) {
         next.duration = (scenario->san_count > 0 ? 4 * MINUTE_NS : 2 * MINUTE_NS) + (10 * SIM_S);
@@ -414,10 +444,11 @@ static bool add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_t
     for (uint32_t i = 0;
          i < ATTEMPTS_PER_FAULT && p->plan.count == before && before < p->rules->faults_max; i++) {
         struct injection next = {.row = row_of(turn + i), .start = start};
-        if (applies(p, &catalog[next.row])) {
+        if (applies(p, &catalog[next.row]) && weight_of(p, &catalog[next.row]) > 0) {
             next.target = draw_target(p, next.row, machine);
             next.details = draw(p, 1U << 30);
-            next.duration = SIM_MS + draw_time(p, AIMED_NS_MAX);
+            next.duration =
+                p->rules->has_servers ? draw_duration(p) : SIM_MS + draw_time(p, AIMED_NS_MAX);
             try_injection(p, next);
         }
     }
@@ -674,6 +705,9 @@ static void add_sequel(struct planner *p, const struct point *point, bool has_fa
 static void add_world(struct planner *p, uint32_t seed)
 {
     choose_world(p);
+    if (p->rules->has_servers) {
+        return;
+    }
     seed = seed != 0 ? seed : 1 + draw(p, PLAN_SEED_MAX);
     p->plan.seed = p->parent != NULL ? p->parent->plan.seed : seed;
     sketch_set(p->sketch, "seed", arena_print(&p->sketch->arena, "%u", p->plan.seed));
@@ -685,11 +719,25 @@ static void add_world(struct planner *p, uint32_t seed)
     }
 }
 
+/* Forks of one run would otherwise all take the same turns. */
+static void add_stutter(struct planner *p)
+{
+    try_injection(p, (struct injection){
+                         .row = catalog_named("all-stutter"),
+                         .details = draw(p, 1U << 30),
+                         .start.at = p->from,
+                         .duration = roundup(MAX(p->plan.window_ns - p->from, 1), SIM_MS),
+                     });
+    p->background = p->plan.count;
+}
+
 static void add_random_faults(struct planner *p, uint32_t count_max)
 {
     uint32_t first = p->plan.count;
     if (p->parent != NULL) {
         inherit_faults(p, &p->parent->plan);
+    } else if (p->rules->has_servers && p->rules->faults_max > 1 && draw(p, 2) == 0) {
+        add_stutter(p);
     }
     p->burst = draw(p, 2) == 0;
     bool aimed = p->parent != NULL ? add_strike(p)
@@ -732,7 +780,8 @@ void planner_add(struct planner *planner, const struct draft *draft)
     } else if (draft->step == DRAFT_FAULTS) {
         /* A scout leaves room for a strike. */
         uint32_t room = p->rules->faults_max - draft->scouts;
-        add_random_faults(p, draft->scouts || p->parent != NULL ? MIN(FEW_FAULTS, room) : room);
+        bool has_few = draft->scouts || p->parent != NULL || p->rules->has_servers;
+        add_random_faults(p, has_few ? MIN(FEW_FAULTS, room) : room);
     } else if (draft->step == DRAFT_STRIKE) {
         add_point_strike(p, draft);
         enum call_name name = draft->point.name;
@@ -742,6 +791,10 @@ void planner_add(struct planner *planner, const struct draft *draft)
         if (p->plan.has_strike && !draft->scouts && (fails_write || draw(p, 5) < 2)) {
             add_sequel(p, &draft->point, fails_write);
         }
+    }
+    if (draft->stem == NULL && p->rules->has_servers) {
+        load(p);
+        p->written_end = p->scenario->end;
     }
     p->plan.healed_at = healed_at(p);
     set_end(p);
@@ -785,7 +838,8 @@ struct plan plan_write(struct sketch *sketch, const struct worlds *worlds,
 {
     const struct draft world = {.step = number > 0 ? DRAFT_WORLD : DRAFT_AS_WRITTEN,
                                 .number = number};
-    const struct draft faults = {.stem = &world, .step = DRAFT_FAULTS, .number = number};
+    const struct draft faults = {
+        .stem = &world, .step = DRAFT_FAULTS, .number = number, .from = rules->servers.begin};
     struct planner p = {.sketch = sketch, .worlds = worlds, .rules = rules, .parent = parent};
     add_with_stems(&p, number > 0 ? &faults : &world);
     scenario_free(p.scenario);
@@ -794,6 +848,9 @@ struct plan plan_write(struct sketch *sketch, const struct worlds *worlds,
 
 sim_time plan_default_recovery(const struct scenario *scenario)
 {
+    if (scenario_boots_images(scenario) && !servers_need_recovery(scenario)) {
+        return 0;
+    }
     sim_time recovery = scenario->san_count > 0 ? 3 * MINUTE_NS : MINUTE_NS;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_replica *replica = &scenario->vms[i].replica;

@@ -23,6 +23,7 @@
 
 #include "testbed/fuzz/plans/draft.h"
 #include "testbed/fuzz/plans/injection.h"
+#include "testbed/fuzz/plans/servers.h"
 #include "testbed/fuzz/plans/worlds.h"
 #include "testbed/language/yaml/name_range.h"
 
@@ -36,7 +37,9 @@ struct plan_rules {
     int64_t down_max;   /* as budget_allows takes it */
     sim_time window_ns; /* faults start before this time */
     sim_time recovery_ns;
-    bool ends_early; /* when all has settled (settle.h) */
+    bool ends_early;  /* when all has settled (settle.h) */
+    bool has_servers; /* its guests boot images (servers.h) */
+    struct servers_window servers;
 };
 
 struct plan {

@@ -15,7 +15,8 @@
 #define RANDOM_PLANS      48U /* of a lane */
 #define FIRST_RANDOM      24U
 #define RANDOM_GROUP_MAX  12U
-#define STRIKES_MAX       32U /* of a group */
+#define SERVER_PLANS      256U /* of a round */
+#define STRIKES_MAX       32U  /* of a group */
 #define STRIKES_MIN       4U
 #define STRIKES_IN_A_PLAN 3U
 
@@ -388,6 +389,28 @@ static void add_random_plans(struct schedule *s, uint32_t count, bool scouts)
     }
 }
 
+/* A group forks all through the window, mostly at answers. The first ones are small, so that a
+ * short campaign sees its end, too. */
+static void add_server_plans(struct schedule *s)
+{
+    const struct servers_window *window = &s->rules->servers;
+    uint64_t span = window->answer_count > 0 ? window->answer_count
+                                             : (uint64_t)((window->end - window->begin) / SIM_MS);
+    while (s->coming.count < SERVER_PLANS) {
+        uint64_t number = s->next + s->coming.count;
+        uint64_t size = MIN(4 + (number / 2), RANDOM_GROUP_MAX);
+        const struct draft *world =
+            new_draft(s, (struct draft){.step = DRAFT_WORLD, .number = number});
+        for (uint64_t i = 0; i < size; i++) {
+            uint64_t place = ((i * span) + (draw(s, "fuzz.fork", number, i) % MAX(span, 1))) / size;
+            sim_time from = window->answer_count > 0
+                                ? roundup(window->answers[place] + 1, SIM_US)
+                                : roundup(window->begin, SIM_MS) + ((sim_time)place * SIM_MS);
+            add(s, (struct draft){.stem = world, .step = DRAFT_FAULTS, .from = from});
+        }
+    }
+}
+
 static void begin_epoch(struct schedule *s)
 {
     arena_close(&s->arena);
@@ -405,7 +428,11 @@ const struct draft *const *schedule_round(struct schedule *schedule, uint32_t *c
     if (left == SCHEDULE_EPOCH) {
         begin_epoch(s);
     }
-    for (uint32_t lane = 0; lane < MIN(1 + (s->rounds / 3), LANES_MAX); lane++) {
+    if (s->rules->has_servers) {
+        add_server_plans(s);
+    }
+    uint32_t lanes = s->rules->has_servers ? 0 : MIN(1 + (s->rounds / 3), LANES_MAX);
+    for (uint32_t lane = 0; lane < lanes; lane++) {
         add_random_plans(s, s->rounds < 2 ? FIRST_RANDOM : RANDOM_PLANS,
                          scouts && s->rules->faults_max > 1);
         if (scouts) {

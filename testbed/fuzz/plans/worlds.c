@@ -1,6 +1,8 @@
 /* testbed/fuzz/plans/worlds.c - draws the values of ranges, and loads the scenario with them. */
 #include "testbed/fuzz/plans/worlds.h"
 
+#include "testbed/fuzz/plans/servers.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_load.h"
 #include "words/terminal.h"
 
@@ -87,6 +89,9 @@ bool worlds_sketch(const struct worlds *worlds, const struct world_picks *picks,
     }
     sketch_close(sketch);
     sketch_from_scenario(sketch, scenario);
+    if (scenario_boots_images(scenario)) {
+        servers_prepare(sketch, scenario);
+    }
     if (worlds->oracles_only) {
         yaml_tree_remove(sketch->root, "expect");
     }

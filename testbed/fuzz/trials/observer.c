@@ -6,6 +6,7 @@
 
 #include "rt/probes.h"
 #include "testbed/campaign/failure.h"
+#include "testbed/judge/judge_services.h"
 #include "testbed/language/record_names.h"
 #include "testbed/report/report.h"
 
@@ -242,10 +243,26 @@ static void see_unreached(struct observer *o, const struct run_result *result)
     }
 }
 
+/* A guest's `sometimes` and `reachable` are probes. They come from the judge, which also knows those of the boot. */
+static void write_assertions(const struct run_result *result, FILE *out)
+{
+    for (const struct judge_assertion *each = judge_assertions(result->judge); each != NULL;
+         each = each->next) {
+        struct sighting sighting = {.kind = FEATURE_PROBE,
+                                    .at = each->is_met ? each->met_at : SIM_NEVER};
+        if (each->kind == GUEST_SOMETIMES || each->kind == GUEST_REACHABLE) {
+            snprintf(sighting.name, sizeof sighting.name, "guests: %.200s", each->message);
+            snprintf(sighting.machine, sizeof sighting.machine, "%s", each->met_in);
+            fwrite(&sighting, sizeof sighting, 1, out);
+        }
+    }
+}
+
 void observer_finish(struct observer *observer, const struct run_result *result, FILE *out)
 {
     rt_probes_listen(NULL, NULL);
     see_unreached(observer, result);
+    write_assertions(result, out);
     for (uint32_t i = 0; i < BUCKETS; i++) {
         for (const struct entry *entry = observer->buckets[i]; entry != NULL; entry = entry->next) {
             if (entry->count > 0) {

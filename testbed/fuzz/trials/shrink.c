@@ -3,10 +3,13 @@
 
 #include "testbed/campaign/command_status.h"
 #include "testbed/fuzz/plans/edits.h"
+#include "testbed/fuzz/trials/booted.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+
+#define ROUNDING_RUNS 4U /* K3 */
 
 struct shrinker {
     struct trial_runner *runner;
@@ -14,6 +17,7 @@ struct shrinker {
     struct shrink_result result;
     uint64_t runs_max; /* of the runner */
     sim_time calm_ns_min;
+    sim_time parked_at; /* K3; else 0 */
     struct edits edits;
     uint32_t first; /* the edit that is variant 0 of a batch */
     uint32_t found; /* the first edit that kept the failure, or SIM_NONE */
@@ -42,6 +46,7 @@ static void list_edits(struct shrinker *s, enum edit_group group)
 {
     free(s->edits.items);
     s->edits = edits_list(s->sketch, group);
+    edits_keep_from(&s->edits, s->parked_at);
 }
 
 static struct trial_verdict try_edits(struct shrinker *s,
@@ -145,6 +150,25 @@ static void shrink_ranges(struct shrinker *s, const struct worlds *worlds, struc
     }
 }
 
+/* At a whole second before the first fault, which can so be rounded down. */
+static void park(struct shrinker *s, const struct servers_window *window)
+{
+    s->parked_at = MAX(edits_first_start(s->sketch) / SIM_S * SIM_S, window->begin);
+    booted_park(s->runner, s->sketch, s->parked_at);
+}
+
+/* K3 */
+static void shrink_among_servers(struct shrinker *s, const struct servers_window *window)
+{
+    do {
+        park(s, window);
+    } while (s->sketch->injected > 1 && pass(s, EDITS_FAULTS));
+    uint64_t runs_max = s->runs_max;
+    s->runs_max = MIN(runs_max, s->runner->runs + ROUNDING_RUNS);
+    pass(s, EDITS_TIMES);
+    s->runs_max = runs_max;
+}
+
 /* ---- neighbors ---- */
 
 /* The name of the injected item that is this node, or whose action lasts for it. */
@@ -195,22 +219,24 @@ static bool note_need(void *context, uint32_t index, const struct trial *trial)
 
 struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
                             const struct worlds *worlds, struct world_picks picks,
-                            const struct trial_verdict *verdict, sim_time recovery_ns)
+                            const struct trial_verdict *verdict, const struct plan_rules *rules)
 {
     struct shrinker s = {
         .runner = runner,
         .sketch = sketch,
         .result = {.verdict = *verdict, .needs = ""},
         .runs_max = runner->runs + SHRINK_RUNS_MAX,
-        .calm_ns_min = MIN(verdict->calm_ns, recovery_ns),
+        .calm_ns_min = MIN(verdict->calm_ns, rules->recovery_ns),
     };
-    if (worlds->range_count > 0 && !verdict->timed_out) {
+    if (worlds->range_count > 0 && !verdict->timed_out && !rules->has_servers) {
         pass(&s, EDITS_FAULTS);
         shrink_ranges(&s, worlds, picks);
     }
     if (verdict->timed_out || runner->play != NULL) {
         /* Each edit costs the whole limit, or a run of a script, so only the faults are removed. */
         settle(&s, (enum edit_group[]){EDITS_FAULTS}, 1);
+    } else if (rules->has_servers) {
+        shrink_among_servers(&s, &rules->servers);
     } else if (verdict->status == COMMAND_FAILED) {
         settle(&s, (enum edit_group[]){EDITS_FAULTS, EDITS_TIMES}, 2);
         settle(&s, (enum edit_group[]){EDITS_PARTS, EDITS_END}, 2);
@@ -220,7 +246,7 @@ struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
     s.result.complete = may_go_on(&s);
     if (s.result.complete) {
         s.first = 0;
-        if (!verdict->timed_out) {
+        if (!verdict->timed_out && !rules->has_servers) {
             list_edits(&s, EDITS_SHORTER);
             try_edits(&s, until_passing);
         }

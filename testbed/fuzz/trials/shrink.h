@@ -5,7 +5,9 @@
  *  K2. An oracle holds in every world, so anything may be removed. An expectation was written for
  *      its world, and would fail trivially in one that lacks a migration or ends too soon. So its
  *      faults are shrunk in the original world, the recovery time and the redundancy stay, and
- *      each smaller world must pass without the faults. */
+ *      each smaller world must pass without the faults.
+ *  K3. Where guests boot images, each change of the world would cost their boots. So only faults are
+ *      removed, and their times get a few tries. Those runs fork shortly before the first fault. */
 #ifndef ORRERY_TESTBED_SHRINK_H
 #define ORRERY_TESTBED_SHRINK_H
 
@@ -25,6 +27,6 @@ struct shrink_result {
 /* Shrinks the sketch, a plan in this world whose run had this verdict, in place. Blocks. */
 struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
                             const struct worlds *worlds, struct world_picks picks,
-                            const struct trial_verdict *verdict, sim_time recovery_ns);
+                            const struct trial_verdict *verdict, const struct plan_rules *rules);
 
 #endif

@@ -77,11 +77,13 @@ static int work_plans(const struct trials *trials, uint32_t first, uint32_t end,
                                       .work = work_copy,
                                       .done = pass_on,
                                       .context = &job};
-    if (end - first > 1) {
+    if (end - first > 1 || trials->runner->booted.run != NULL) {
         trial_child_open_stem(&job.child, needs_calls(plans, first, end));
     }
     while (job.child.index < end && !trials->board->is_stopped) {
-        checkpoint_advance(&job.child.checkpoint, plans->drafts[job.child.index]->from);
+        if (stem_of(trials, job.child.index) != NULL) {
+            checkpoint_advance(&job.child.checkpoint, plans->drafts[job.child.index]->from);
+        }
         int signal_number = jobs_run(&copy);
         if (signal_number != 0) {
             return 128 + signal_number;
@@ -104,8 +106,9 @@ static int work(void *context, uint32_t job, FILE *out)
     if (has_copies(trials)) {
         return work_plans(trials, first, trials->firsts[job + 1], out);
     }
-    return trial_child_work(
-        &(struct trial_child){trials->runner, trials->batch, trials->board, .index = first}, out);
+    struct trial_child child = {trials->runner, trials->batch, trials->board, .index = first,
+                                .checkpoint = trials->runner->booted};
+    return trial_child_work(&child, out);
 }
 
 /* ---- in the parent ---- */

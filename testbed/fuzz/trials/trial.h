@@ -10,6 +10,7 @@
 #ifndef ORRERY_TESTBED_TRIAL_H
 #define ORRERY_TESTBED_TRIAL_H
 
+#include "testbed/campaign/checkpoint.h"
 #include "testbed/campaign/run_summary.h"
 #include "testbed/campaign/wall_clock.h"
 #include "testbed/fuzz/plans/coverage.h"
@@ -31,6 +32,7 @@ struct trial_verdict {
     bool has_needs;   /* its script needed what is not simulated */
     bool missed_call; /* an item waited for one in vain */
     uint64_t run_hash;
+    struct servers_window window; /* of a run without faults whose guests boot images */
 };
 
 /* Its pointers are borrowed, and lead to structs that are not aligned. */
@@ -58,6 +60,7 @@ struct trial_runner {
     const char *const *script_words; /* of a script that plays: as in struct repeat_options */
     /* The signal that stopped the command, or 0. No trial starts once it is set. */
     volatile sig_atomic_t *signal;
+    struct checkpoint booted; /* booted.h; zero if there is none */
     uint64_t runs;
     double cpu_seconds;
 };

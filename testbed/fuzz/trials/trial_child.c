@@ -6,11 +6,13 @@
 
 #include "sim/assert.h"
 #include "testbed/campaign/command_status.h"
+#include "testbed/fuzz/trials/booted.h"
 #include "testbed/fuzz/trials/scout.h"
 #include "testbed/fuzz/trials/settle.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_onset.h"
 #include "testbed/judge/judge_replica.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/world/service_crash.h"
 #include "testbed/world/world.h"
 #include "words/utf8.h"
@@ -118,6 +120,9 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
                                     .run_hash = result->run_hash};
     judge_injected(result, child->batch->sketch, play->ended_early ? 0 : child->runner->recovery_ns,
                    &verdict);
+    if (child->batch->sketch->injected == 0 && scenario_boots_images(result->scenario)) {
+        verdict.window = booted_window(result);
+    }
     for (uint32_t i = 0; i < ORACLES; i++) {
         struct oracle_verdict oracle;
         oracles_verdict(result->oracles, (enum oracle)i, &oracle);
@@ -153,7 +158,7 @@ static void go(struct run *run, void *context)
     }
 }
 
-static struct run_options run_options_of(const struct trial_batch *batch)
+struct run_options trial_child_run_options(const struct trial_batch *batch)
 {
     return (struct run_options){.record = batch->record,
                                 .repeat = batch->repeat != NULL ? batch->repeat : "",
@@ -167,9 +172,13 @@ void trial_child_open_stem(struct trial_child *child, bool counts_calls)
 {
     const struct trial_batch *batch = child->batch;
     const struct trial_plans *plans = batch->plans;
-    child->planner =
-        planner_new(batch->sketch, plans->worlds, plans->rules, plans->drafts[child->index]->stem);
-    child->checkpoint = checkpoint_open(sketch_load(batch->sketch, NULL), run_options_of(batch));
+    child->checkpoint = child->runner->booted;
+    if (child->checkpoint.run == NULL) {
+        child->planner = planner_new(batch->sketch, plans->worlds, plans->rules,
+                                     plans->drafts[child->index]->stem);
+        child->checkpoint =
+            checkpoint_open(sketch_load(batch->sketch, NULL), trial_child_run_options(batch));
+    }
     struct run *run = child->checkpoint.run;
     if (run != NULL) {
         child->observer = observer_new(child->checkpoint.scenario, run_world(run)->recorder);
@@ -221,7 +230,7 @@ int trial_child_work(struct trial_child *child, FILE *out)
         return COMMAND_WRONG_INPUT;
     }
     struct run_summary_options options = {
-        .run = run_options_of(batch),
+        .run = trial_child_run_options(batch),
         .begun = checkpoint_branch(&child->checkpoint, scenario),
         .artifacts = batch->artifacts,
         .add = write_verdict,

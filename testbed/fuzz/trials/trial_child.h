@@ -25,7 +25,8 @@ struct trial_child {
     struct observer *observer;
 };
 
-/* Writes the stem of draft `index` into the sketch, and builds its run. */
+struct run_options trial_child_run_options(const struct trial_batch *batch);
+/* Takes the runner's booted run; or writes the stem of draft `index` into the sketch, and builds its run. */
 void trial_child_open_stem(struct trial_child *child, bool counts_calls);
 /* The work of a job. */
 int trial_child_work(struct trial_child *child, FILE *out);

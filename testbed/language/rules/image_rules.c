@@ -175,12 +175,15 @@ static int choice_of(const struct schema_choice *choices, const char *word)
 /* Each instruction of a boot costs time, so Linux is told what it would measure or test. */
 static const char *kernel_arguments(struct arena *arena, int64_t clock_hz)
 {
-    return arena_print(arena,
-                       "console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0 audit=0 "
-                       "cryptomgr.notests nowatchdog no_timer_check tsc=reliable "
-                       "tsc_early_khz=%" PRId64 " lpj=%" PRId64 " transparent_hugepage=madvise "
-                       "security=none ipv6.autoconf=0",
-                       clock_hz / 1000, clock_hz / KERNEL_HZ);
+    return arena_print(
+        arena,
+        "console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0 audit=0 "
+        "cryptomgr.notests nowatchdog no_timer_check tsc=reliable "
+        "tsc_early_khz=%" PRId64 " lpj=%" PRId64 " transparent_hugepage=madvise "
+        "security=none ipv6.autoconf=0 "
+        "initcall_blacklist=trace_eval_init,tracer_init_tracefs,init_blk_tracer,crypto_kdf108_init,"
+        "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list",
+        clock_hz / 1000, clock_hz / KERNEL_HZ);
 }
 
 static void make_pc(struct scenario *scenario, struct scenario_vm *vm)

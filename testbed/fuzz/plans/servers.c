@@ -1,0 +1,133 @@
+#include "testbed/fuzz/plans/servers.h"
+
+#include "testbed/language/expression.h"
+#include "testbed/language/files/image_store.h"
+#include "testbed/language/scenario_expect.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_timeline.h"
+#include "testbed/language/scenario_vms.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+/* ---- the text ---- */
+
+static void put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml)
+{
+    yaml_tree_put(map, key, (struct source_place){0}, sketch_parse(sketch, yaml));
+}
+
+void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->image_count; i++) {
+        const struct scenario_image *image = &scenario->images[i];
+        struct yaml_node *node = yaml_tree_get(yaml_tree_get(sketch->root, "images"), image->name);
+        struct boot_options boot;
+        char why[256]; /* the run says it again */
+        if (node != NULL && image_store_boot(scenario, image, &boot, why, sizeof why)) {
+            put(sketch, node, "digest", arena_print(&sketch->arena, "'%s'", boot.digest));
+        }
+    }
+    for (struct yaml_node *vm = yaml_tree_get(sketch->root, "vms")->first_child; vm != NULL;
+         vm = vm->next) {
+        if (yaml_tree_get(yaml_tree_get(vm, "guest"), "image") != NULL &&
+            yaml_tree_get(vm, "cluster") == NULL && yaml_tree_get(vm, "starts-with-node") == NULL) {
+            put(sketch, vm, "starts-with-node", "true");
+        }
+    }
+}
+
+bool servers_need_recovery(const struct scenario *scenario)
+{
+    bool need = false;
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct scenario_expect *expect = &scenario->expect[i];
+        if (expect->kind != SCENARIO_EXPECT_THAT) {
+            need |= expect->kind != SCENARIO_EXPECT_NEVER && expect->kind != SCENARIO_EXPECT_ALWAYS;
+            continue;
+        }
+        for (uint32_t k = 0; k < expect->holds->reference_count; k++) {
+            need |= expect->holds->references[k].part.kind != SCENARIO_ACTION;
+        }
+    }
+    return need;
+}
+
+void servers_set_end(struct sketch *sketch, const struct scenario_end *written, sim_time window_end,
+                     sim_time overtime, sim_time recovery_ns)
+{
+    if (written->kind != SCENARIO_END_WHEN) {
+        sketch_set(sketch, "end", "{}");
+    }
+    struct yaml_node *end = yaml_tree_get(sketch->root, "end");
+    if (written->kind == SCENARIO_END_AT) {
+        sim_time at = MAX(written->at_ns, window_end + recovery_ns) + overtime;
+        put(sketch, end, "at", sketch_time(sketch, roundup(at, SIM_MS)));
+        return;
+    }
+    if (written->kind == SCENARIO_END_AFTER_LAST) {
+        put(sketch, end, "after-last",
+            sketch_time(sketch, MAX(written->after_last_ns, recovery_ns)));
+    } else if (recovery_ns > written->then_ns) {
+        put(sketch, end, "then", sketch_time(sketch, recovery_ns));
+    }
+    put(sketch, end, "at-most",
+        sketch_time(sketch, written->at_most_ns + roundup(overtime, SIM_S) + recovery_ns));
+}
+
+/* ---- faults ---- */
+
+/* Left out are orders that take a VM back in time, errors of disks, after which ext4 stays
+ * read-only, and what reaches only the software of nodes. */
+uint32_t servers_weight(const struct catalog_row *row)
+{
+    static const struct {
+        const char *name;
+        uint32_t weight;
+    } weights[] = {
+        {"server-cut-off", 8},  {"partition", 3},       {"link-down", 4},     {"link-one-way", 2},
+        {"link-flap", 1},       {"link-delay", 3},      {"switch-crash", 1},  {"line-down", 4},
+        {"line-slow", 2},       {"site-cut-off", 4},    {"site-crash", 2},    {"loss", 2},
+        {"reorder", 1},         {"duplicate", 1},       {"node-crash", 7},    {"node-freeze", 2},
+        {"power-cut", 2},       {"vm-crash", 3},        {"vm-hang", 3},       {"vm-steal", 1},
+        {"vm-pause", 1},        {"service-kill", 6},    {"service-pause", 5}, {"stutter", 2},
+        {"disk-latency", 3},    {"disk-throttle", 1},   {"array-crash", 5},   {"array-hang", 1},
+        {"array-fail-over", 1}, {"controller-down", 1}, {"live-migrate", 2},  {"quick-migrate", 1},
+        {"shared-nothing", 1},
+    };
+    for (size_t i = 0; i < sizeof weights / sizeof *weights; i++) {
+        if (strcmp(weights[i].name, row->name) == 0) {
+            return weights[i].weight;
+        }
+    }
+    bool is_asked_for = (FAMILIES_DEFAULT >> row->family & 1U) == 0;
+    return is_asked_for ? row->weight : 0;
+}
+
+static bool is_client(const struct scenario *scenario, uint32_t vm)
+{
+    bool works = false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
+        works |= workload != NULL && workload->vm == vm;
+    }
+    return works && scenario->vms[vm].guest.program_count == 0;
+}
+
+bool servers_spare(const struct scenario *scenario, struct scenario_part part)
+{
+    if (part.kind == SCENARIO_VM) {
+        return is_client(scenario, part.index);
+    }
+    part = part.kind == SCENARIO_LINK   ? scenario->links[part.index].machine
+           : part.kind == SCENARIO_DISK ? scenario->disks[part.index]->machine
+                                        : part;
+    uint32_t vms = 0, clients = 0;
+    for (uint32_t i = 0; i < scenario->vm_count && part.kind == SCENARIO_NODE; i++) {
+        vms += scenario->vms[i].node == part.index;
+        clients += scenario->vms[i].node == part.index && is_client(scenario, i);
+    }
+    return vms > 0 && clients == vms;
+}

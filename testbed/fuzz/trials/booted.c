@@ -1,0 +1,95 @@
+#include "testbed/fuzz/trials/booted.h"
+
+#include "testbed/fuzz/trials/trial_child.h"
+#include "testbed/judge/judge_services.h"
+#include "testbed/judge/judge_workloads.h"
+#include "testbed/language/scenario_load.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#define SLICE_NS (50 * SIM_MS) /* between two looks at the signal */
+
+static bool is_answered_change(const struct operation *operation)
+{
+    return operation->is.type == OPERATION_OK &&
+           (operation->is.f == OPERATION_ADD || operation->is.f == OPERATION_WRITE);
+}
+
+/* Widens the window to the operations of a workload, and keeps every `every`-th answer. */
+static void add_history(struct servers_window *window, const struct op_history *history,
+                        uint32_t every)
+{
+    uint32_t seen = 0;
+    for (uint32_t i = 0; i < history->count; i++) {
+        const struct operation *each = &history->operations[i];
+        if (each->is.type == OPERATION_OK && each->is.f != OPERATION_LIST) {
+            window->begin = MIN(window->begin, each->completed_at);
+            window->end = MAX(window->end, each->completed_at);
+        }
+        if (is_answered_change(each) && seen++ % every == 0 &&
+            window->answer_count < SERVERS_ANSWERS_MAX) {
+            window->answers[window->answer_count++] = each->completed_at;
+        }
+    }
+}
+
+/* Without operations, the window begins when the last guest has become ready. */
+struct servers_window booted_window(const struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    struct servers_window window = {.begin = SIM_NEVER};
+    uint32_t acknowledged = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct judge_workload *workload = judge_workload(result->judge, i);
+        acknowledged += workload != NULL ? workload->acknowledged : 0;
+    }
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct judge_workload *workload = judge_workload(result->judge, i);
+        if (workload != NULL) {
+            add_history(&window, &workload->history, 1 + (acknowledged / SERVERS_ANSWERS_MAX));
+        }
+    }
+    if (window.begin >= window.end) {
+        window = (struct servers_window){.end = result->simulated_ns};
+        for (uint32_t i = 0; i < scenario->vm_count; i++) {
+            window.begin = MAX(window.begin, judge_inside(result->judge, i)->first_ready_at);
+        }
+    }
+    qsort(window.answers, window.answer_count, sizeof *window.answers, op_history_compare_values);
+    window.begin = MIN(window.begin + 1, window.end);
+    return window;
+}
+
+void booted_park(struct trial_runner *runner, struct sketch *sketch, sim_time time)
+{
+    struct checkpoint *booted = &runner->booted;
+    if (booted->run != NULL && run_now(booted->run) >= time) {
+        booted_close(runner);
+    }
+    if (booted->run == NULL && runner->play == NULL) {
+        struct sketch plain;
+        sketch_from_text(&plain, sketch_text(sketch), sketch->injected);
+        sketch_remove_injected(&plain);
+        *booted = checkpoint_open(sketch_load(&plain, NULL),
+                                  trial_child_run_options(&(struct trial_batch){0}));
+        sketch_close(&plain);
+    }
+    for (sim_time to = 0; to < time && booted->run != NULL && *runner->signal == 0;) {
+        to = MIN(run_now(booted->run) + SLICE_NS, time);
+        checkpoint_advance(booted, to);
+        to = booted->is_over || trial_is_overdue(runner) ? time : to;
+    }
+}
+
+void booted_close(struct trial_runner *runner)
+{
+    struct checkpoint *booted = &runner->booted;
+    if (booted->run != NULL) {
+        char ignored[256]; /* it has no outputs */
+        (void)!run_finish(booted->run, ignored, sizeof ignored);
+        run_free(booted->run);
+    }
+    scenario_free(booted->scenario);
+    *booted = (struct checkpoint){0};
+}

@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# `orrery fuzz` on guests with images: plans fork from one boot, and findings stand by themselves.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/stand-in.sh
+. tests/lib/tools/stand-in.sh
+expect_exit 0 "$orrery" image world.yaml
+digest=$(sed -n 's/^plain: digest \([0-9a-f]*\),.*/\1/p' out)
+
+write() { # END EXPECTATION [ITEM]
+    cat >it.yaml <<END
+extends: world.yaml
+timeline:
+  - {when: db.ready, as: w, workload: {vm: db, servers: db, every: 100ms, for: 1s, add: "add {value}", list: list}}
+  ${3:+- $3}
+end: $1
+expect: [$2]
+END
+}
+
+# The stand-in keeps its values in memory. Standard error would say if the run from time 0 had another hash.
+for end in '{when: w.end, at-most: 20s}' '{after-last: 100ms}' '{at: 3s}'; do
+    write "$end" 'w.lost == 0'
+    rm -rf findings
+    expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults machine --fail-fast
+    expect_said 'shrinks to 1 fault'
+    ! grep -q 'differs' out || fail "with the end $end: $(<out)"
+done
+expect_exit 1 "$orrery" run findings/*/minimal.yaml
+grep -q "digest: .\?$digest" findings/*/minimal.yaml || fail 'a finding does not name its image'
+grep -q 'db/store: listening' findings/*/guests.log || fail 'a finding lacks the output of the services'
+
+# Each plan gets to its list, also when its VM has lost power, and no result depends on the jobs.
+write '{when: w.end, at-most: 20s}' 'w.invented == 0'
+for jobs in 1 3; do
+    expect_exit 0 "$orrery" fuzz it.yaml --jobs $jobs --runs 24 --json $jobs.json
+    ! grep -q 'could not be judged' out || fail "plans did not end: $(<out)"
+done
+[[ $(jq -c '.. | .coverage? // empty' 1.json) == "$(jq -c '.. | .coverage? // empty' 3.json)" ]] || fail 'the coverage depends on the jobs'
+grep -q '"node-crash": [1-9]' 1.json || fail 'no node has crashed'
+grep -q '"all-stutter": [1-9]' 1.json || fail 'no plan varies the turns'
+
+# `sometimes` is a probe, also if it is never true.
+sometimes() { # CONDITION
+    echo "{\"antithesis_assert\": {\"assert_type\": \"sometimes\", \"condition\": $1, \"message\": \"it is $1\"}}"
+}
+write '{when: w.end, at-most: 20s}' 'w.invented == 0' "{when: db.ready, exec: {vm: other, run: $(jq -Rs . <<<"say $(sometimes true && sometimes false)")}}"
+expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --breed --json bred.json
