@@ -218,7 +218,9 @@ static const struct x86_row *escaped_row(const struct reader *reader, uint32_t o
     if (row->execute != NULL || row->group != NULL) {
         return prefix != 0 && (opcode == 0x177 || opcode == 0x1c3) ? &no_row : row;
     }
-    row = x86_vector_find(prefix, opcode, peek(reader, 0) >> 3 & 7);
+    /* If the ModRM byte is in the next page, any row that reads it will do. Each group has a /2. */
+    uint32_t digit = reader->position < reader->available ? peek(reader, 0) >> 3 & 7 : 2;
+    row = x86_vector_find(prefix, opcode, digit);
     return row != NULL ? row : &no_row;
 }
 
