@@ -219,6 +219,8 @@ struct pc *pc_new(const struct pc_options *options)
     struct pc *pc = calloc(1, sizeof *pc);
     SIM_ASSERT(pc != NULL);
     pc->with = *options;
+    /* The clock of the VM begins with each boot, and its RTC has gone on meanwhile. */
+    sim_time born_at = sim_now(options->net->sim) - machine_now(options->machine);
     struct board_options board = {
         .kind = spec->board,
         .processors = spec->processors,
@@ -231,7 +233,7 @@ struct pc *pc_new(const struct pc_options *options)
         .vmbus_balloon = spec->vmbus_balloon,
         .nic_count = options->nic_count,
         .disk_count = options->disk_count,
-        .wall_clock_s = (SIM_WALL_CLOCK_START + spec->date_ns) / SIM_S,
+        .wall_clock_s = (SIM_WALL_CLOCK_START + spec->date_ns + born_at + (SIM_S / 2)) / SIM_S,
         .entropy = entropy_of(options),
         .ports = &pc_ports,
         .context = pc,
