@@ -19,14 +19,15 @@ mount_image() { # DEVICE FOLDER
     mount -t ext4 -o ro,noatime "/dev/$1" "/.orrery/$2"
 }
 
-# Only a disk without a superblock is formatted: a damaged one is evidence.
+# Only a disk without a superblock is formatted: a damaged one is evidence. Names and sizes that
+# nobody syncs stay in memory for as long as data do, so that a power cut shows a missing fsync.
 mount_data() { # DEVICE
     [ -e "$1" ] || return
     if [ "$(od -An -j 1080 -N 2 -t x2 "$1")" = ' 0000' ]; then
         MKE2FS_CONFIG=/.orrery/e2fs/mke2fs.conf /.orrery/e2fs/ld-linux-x86-64.so.2 --library-path /.orrery/e2fs /.orrery/e2fs/mke2fs \
             -qF -t ext4 -b 4096 -E lazy_itable_init,lazy_journal_init,nodiscard "$1" || return
     fi
-    mount -t ext4 -o noinit_itable "$1" /data
+    mount -t ext4 -o noinit_itable,commit=30 "$1" /data
 }
 
 place_file() { # NUMBER PATH
