@@ -305,6 +305,17 @@ static void say_vm_totals(struct world *world, struct vm_instance *instance)
     }
 }
 
+/* What a PC writes are literal pages. Its node holds them while they are under way, or lie in an array's cache. */
+static bool serves_disks_of_pc(const struct world_machine *m)
+{
+    bool serves = false;
+    for (struct vm_instance *each = m->vm_host.instances; each != NULL && !serves;
+         each = vm_instance_neighbour(each)) {
+        serves = vm_instance_pc(each) != NULL && virtual_disks_count(vm_instance_disks(each)) > 0;
+    }
+    return serves;
+}
+
 /* An open VHD holds pages of its own, and the node may be reading its tables just now: then they say nothing of migrations. */
 uint64_t world_pages_held(const struct world_machine *m)
 {
@@ -321,7 +332,9 @@ uint64_t world_pages_held(const struct world_machine *m)
             }
         }
     }
-    return node_services_hold_pages(m) ? 0 : rt_page_ledger_held(m->side->page_ledger);
+    return node_services_hold_pages(m) || serves_disks_of_pc(m)
+               ? 0
+               : rt_page_ledger_held(m->side->page_ledger);
 }
 
 static void say_node_totals(struct world *world, const struct world_machine *m)

@@ -84,6 +84,17 @@ rm "$scratch/named" "$scratch/names"
 expect_exit 0 "$orrery" run "$scratch/ends.orr"
 [[ -n $first && $(hash_of) == "$first" ]] || fail "a recording without its files runs otherwise"
 
+# A write that is under way at the end is no leak. The sector writes itself with INT 13h, and halts.
+printf '\x31\xc0\x8e\xc0\xb8\x01\x03\xb9\x02\x00\xb6\x00\xbb\x00\x7c\xcd\x13\xfb\xf4\xeb\xfd%489s\x55\xaa%512s' '' '' >"$scratch/writes.img"
+cat >"$scratch/writes.yaml" <<'YAML'
+nodes: {node1: {memory: 1GiB, disks: [1GiB]}}
+vms:
+  pc: {node: node1, memory: 16MiB, disks: [1MiB], guest: {machine: pc, boot: {disk: writes.img}}}
+timeline: [{at: 0s, fault: {disk: node1/disk1, latency: 2s}}]
+end: {at: 3s}
+YAML
+expect_exit 0 "$orrery" run "$scratch/writes.yaml"
+
 # One boots from its disk, which lies on a LUN, and moves meanwhile. It tries what firmware offers, waits for a key, and ends with 0 where all was right.
 gcc -m32 -c -Wa,--defsym,DISK_SECTORS=2048 -o "$scratch/sector.o" tests/cpu/boot/sector.s
 objcopy -O binary -j .rodata "$scratch/sector.o" "$scratch/disk.img"
