@@ -172,7 +172,8 @@ static int choice_of(const struct schema_choice *choices, const char *word)
     return choices->value;
 }
 
-/* Each instruction of a boot costs time, so Linux is told what it would measure or test. */
+/* Each instruction of a boot costs time, so Linux is told what it would measure or test.
+ * Programs keep their addresses, and with them their decoded blocks. */
 static const char *kernel_arguments(struct arena *arena, int64_t clock_hz)
 {
     return arena_print(
@@ -180,7 +181,7 @@ static const char *kernel_arguments(struct arena *arena, int64_t clock_hz)
         "console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0 audit=0 "
         "cryptomgr.notests nowatchdog no_timer_check tsc=reliable "
         "tsc_early_khz=%" PRId64 " lpj=%" PRId64 " transparent_hugepage=madvise "
-        "security=none ipv6.autoconf=0 "
+        "security=none norandmaps ipv6.autoconf=0 "
         "initcall_blacklist=trace_eval_init,tracer_init_tracefs,init_blk_tracer,crypto_kdf108_init,"
         "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list",
         clock_hz / 1000, clock_hz / KERNEL_HZ);
