@@ -90,8 +90,10 @@ bool mirrored_put(struct mirrored *mirror, const struct rt_disk_request *request
         }
         bool lacks_current = false;
         for (uint32_t i = 0; i < count; i++) {
-            lacks_current |=
-                (*reached >> i & 1) == 0 && mirrored_is_current(mirror, targets[i].drive);
+            if ((*reached >> i & 1) == 0 && mirrored_is_current(mirror, targets[i].drive)) {
+                link_miss(&mirror->links[targets[i].drive]);
+                lacks_current = true;
+            }
         }
         if (!lacks_current || RT_PLANTED(pool_answers_early)) {
             return true;
@@ -102,10 +104,20 @@ bool mirrored_put(struct mirrored *mirror, const struct rt_disk_request *request
     return false;
 }
 
-/* This node's own copy, or else another for each region. `copies` if none is ready; `awaits` then says
- * whether one is about to be dropped. */
+bool mirrored_miss(struct mirrored *mirror, uint64_t sector, uint32_t copies)
+{
+    for (uint32_t i = 0; i < mirror->shape->copies; i++) {
+        if ((copies >> i & 1) != 0) {
+            link_miss(&mirror->links[mirrored_copies(mirror, sector)[i].drive]);
+        }
+    }
+    return mirrored_wait(mirror, &mirror->changed, RT_FOREVER); /* or the epoch ends */
+}
+
+/* This node's own copy, or else another for each region. `copies` if none is ready. `missing` gets a bit
+ * for each that would do if it were. */
 static uint32_t choose_copy(const struct mirrored *mirror, uint64_t sector, uint32_t shunned,
-                            bool *awaits)
+                            uint32_t *missing)
 {
     const struct pool_copy *copies = mirrored_copies(mirror, sector);
     const uint32_t count = mirror->shape->copies;
@@ -118,7 +130,7 @@ static uint32_t choose_copy(const struct mirrored *mirror, uint64_t sector, uint
             continue;
         }
         if (mirror->links[drive].state != LINK_READY) {
-            *awaits = true;
+            *missing |= 1U << copy;
         } else if (chosen == count ||
                    mirror->layout->drives[drive].member == mirror->service->self) {
             chosen = copy;
@@ -132,14 +144,13 @@ enum rt_error mirrored_get(struct mirrored *mirror, struct rt_disk_request *requ
 {
     const uint64_t sector = request->sector;
     while (!mirror->is_over) {
-        bool awaits = false;
-        *source = choose_copy(mirror, sector, shunned, &awaits);
+        uint32_t missing = 0;
+        *source = choose_copy(mirror, sector, shunned, &missing);
         if (*source == mirror->shape->copies) {
-            if (!awaits) {
+            if (missing == 0) {
                 return RT_MEDIUM;
             }
-            (void)mirrored_wait(mirror, &mirror->changed,
-                                RT_FOREVER); /* for its drop, or the epoch's end */
+            (void)mirrored_miss(mirror, sector, missing);
             continue;
         }
         const struct pool_copy copy = mirrored_copies(mirror, sector)[*source];
@@ -184,6 +195,7 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
     mirrored_show(mirror, (struct pool_sight){.what = POOL_WRITES,
                                               .sector = piece->sector,
                                               .sectors = piece->sectors});
+    const rt_time began = rt_now(mirror->rt);
     if (!mirrored_put(mirror, piece, targets, count, &reached)) {
         return false;
     }
@@ -192,9 +204,12 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
          missed != 0 && region * region_sectors < end; region++) {
         marks_set_owed(mirror, region, marks_owed(mirror, region) | missed);
     }
-    mirrored_show(mirror, (struct pool_sight){.what = POOL_ANSWERS,
-                                              .sector = piece->sector,
-                                              .sectors = piece->sectors});
+    mirrored_show(mirror,
+                  (struct pool_sight){.what = POOL_ANSWERS,
+                                      .waited_ns = rt_now(mirror->rt) - began,
+                                      .data = piece->op == RT_DISK_WRITE ? &piece->slices : NULL,
+                                      .sector = piece->sector,
+                                      .sectors = piece->sectors});
     return true;
 }
 

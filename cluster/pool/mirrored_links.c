@@ -5,8 +5,8 @@
  *       ▲                             not current: label it, erase its marks  │
  *       └─────────────── an error, a time-out, its node has gone ─────────────┘
  *
- * A request without a reply may still land. So a current drive is not attached again while the mirror
- * is online: it is dropped first, or the epoch ends. */
+ * A request without a reply may still land, but not after the next ATTACH is answered (P4). So a current
+ * drive that no request has missed is simply ready again. */
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/base/requests.h"
@@ -31,6 +31,14 @@ void link_break(struct drive_link *link)
         link->attach_tag = 0;
         link->has_marks = false;
         link->due = rt_now(link->mirror->rt) + (link->has_failed ? FAILED_RETRY_NS : POOL_RETRY_NS);
+        mirrored_changed(link->mirror);
+    }
+}
+
+void link_miss(struct drive_link *link)
+{
+    if (link->state != LINK_READY && !link->is_missed) {
+        link->is_missed = true;
         mirrored_changed(link->mirror);
     }
 }
@@ -176,6 +184,7 @@ RT_BLOCKS static bool give_label(struct drive_link *link)
                                     .sectors = 1,
                                     .slices = {&slice, 1, 1}};
     RT_ASSERT(mirror->rt, drive_set_has(&mirror->blank, link->drive)); /* P5 */
+    const rt_time began = rt_now(mirror->rt);
     if (!mirrored_confirm(mirror) || link->state != LINK_ADMITTED) {
         return false;
     }
@@ -184,7 +193,9 @@ RT_BLOCKS static bool give_label(struct drive_link *link)
     if (!repair_store_progress(link)) {
         return false;
     }
-    mirrored_show(mirror, (struct pool_sight){.what = POOL_LABELS, .drive = link->drive});
+    mirrored_show(mirror, (struct pool_sight){.what = POOL_LABELS,
+                                              .drive = link->drive,
+                                              .waited_ns = rt_now(mirror->rt) - began});
     link->has_label = link_run(link, &write) == RT_OK;
     return link->has_label;
 }
@@ -204,13 +215,17 @@ RT_BLOCKS static void make_ready(struct drive_link *link)
     if (link->has_label && !is_current && drive_set_has(&link->mirror->blank, link->drive)) {
         repair_load_progress(link);
     }
-    const bool is_prepared =
-        is_current ? marks_load(link) : (link->has_label || give_label(link)) && marks_erase(link);
+    const bool is_prepared = is_current
+                                 ? link->mirror->is_online || marks_load(link)
+                                 : (link->has_label || give_label(link)) && marks_erase(link);
     if (!is_prepared || link->state != LINK_ADMITTED) {
         link_break(link);
         return;
     }
+    RT_SOMETIMES(is_current && link->mirror->is_online,
+                 "a drive of a pool returns and has missed nothing");
     link->state = LINK_READY;
+    link->is_missed = false;
     if (!is_current) {
         marks_give(link);
     }
@@ -261,8 +276,7 @@ rt_time link_tend(struct drive_link *link)
         link->session->preparers < PREPARERS_MAX) {
         start_preparing(link);
     }
-    if (link->state != LINK_DOWN || link->users > 0 ||
-        (mirror->is_online && mirrored_is_current(mirror, link->drive))) {
+    if (link->state != LINK_DOWN || link->users > 0) {
         return RT_FOREVER;
     }
     if (rt_now(mirror->rt) >= link->due && link->attach_tag != 0) {

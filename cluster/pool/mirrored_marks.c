@@ -181,7 +181,9 @@ void marks_sweep(struct mirrored *mirror, bool all)
             }
         }
         for (struct pool_copy on = {0}; on.drive < mirror->layout->drive_count; on.drive++) {
-            (void)!(drive_set_has(&drives, on.drive) && store(mirror, number, &on, 1));
+            /* A missing drive may keep marks that it does not need. */
+            (void)!(drive_set_has(&drives, on.drive) &&
+                    mirror->links[on.drive].state == LINK_READY && store(mirror, number, &on, 1));
         }
         unlock(mirror, number);
         if (is_empty(chunk->bits)) {

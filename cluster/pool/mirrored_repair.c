@@ -169,8 +169,7 @@ enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first, uint64
         if (owed == 0) {
             first = next;
         } else if ((owed & copies_that_are(mirror, first, false)) == 0) {
-            /* Until the drive is dropped. */
-            err = mirrored_wait(mirror, &mirror->changed, RT_FOREVER) ? RT_OK : RT_RESET;
+            err = mirrored_miss(mirror, first, owed) ? RT_OK : RT_RESET;
         } else if ((err = copy_region(mirror, region, &done)) == RT_MEDIUM) {
             RT_REACHED("a read makes only its own sectors equal");
             err = copy_part(mirror, first, pool_min(end, next), &done);

@@ -1,6 +1,6 @@
 /* cluster/pool/mirrored_state.c - the life of a mirror on its coordinator, and which drives are current.
  *
- *     enter the epoch ──► wait for drives ──► drop the missing ──► online ──► over
+ *     enter the epoch ──► wait for drives ──► enough are fenced ─► online ──► over
  *                          ▲ │ no copy of a slab, or no quorum       │ the same
  *                          └─┘                                       └─► the next epoch waits
  *
@@ -24,6 +24,15 @@ static struct pool_volume *volume_of(const struct mirrored *mirror)
 static bool are_equal(const struct drive_set *a, const struct drive_set *b)
 {
     return memcmp(a, b, sizeof *a) == 0;
+}
+
+static bool includes(const struct drive_set *whole, const struct drive_set *part)
+{
+    uint64_t outside = 0;
+    for (size_t i = 0; i < sizeof whole->words / sizeof *whole->words; i++) {
+        outside |= part->words[i] & ~whole->words[i];
+    }
+    return outside == 0;
 }
 
 /* ---- tasks ---- */
@@ -93,6 +102,7 @@ void mirrored_stop(struct mirrored *mirror)
 
 struct census {
     struct drive_set usable; /* current, and ready */
+    struct drive_set kept;   /* those, and the current ones that nobody has missed */
     struct drive_set blank;
     uint32_t present;
     bool awaits; /* a current drive that may yet come */
@@ -127,8 +137,10 @@ static struct census take_census(const struct mirrored *mirror)
         const struct drive_link *link = &mirror->links[i];
         bool is_current = mirrored_is_current(mirror, i),
              is_usable = is_current && link->state == LINK_READY;
+        const bool is_blank = link->state == LINK_ADMITTED && !link->has_label;
         drive_set_put(&census.usable, i, is_usable);
-        if (is_usable || (link->state == LINK_ADMITTED && !link->has_label)) {
+        drive_set_put(&census.kept, i, is_current && !is_blank && !link->is_missed);
+        if (is_usable || is_blank) {
             drive_set_put(&census.blank, i, !is_usable);
         }
         census.present += link->state != LINK_DOWN;
@@ -142,7 +154,7 @@ static struct census take_census(const struct mirrored *mirror)
     }
     if (2 * census.present < mirror->layout->drive_count && !RT_PLANTED(pool_ignores_quorum)) {
         census.health = POOL_NO_QUORUM;
-    } else if (!are_equal(&census.usable, &mirror->current) && !RT_PLANTED(pool_drops_last_copy) &&
+    } else if (!includes(&census.usable, &mirror->enough) && !RT_PLANTED(pool_drops_last_copy) &&
                !pool_covers(mirror->layout, mirror->shape, &census.usable)) {
         census.health = POOL_NO_COPY;
     }
@@ -177,8 +189,9 @@ static void record_state(struct mirrored *mirror, const struct census *census)
 RT_BLOCKS static enum rt_error enter(struct mirrored *mirror)
 {
     struct mirror_entry next = volume_of(mirror)->entry;
-    mirror->was_clean = next.is_clean;
+    mirror->was_clean = next.is_clean || RT_PLANTED(pool_trusts_unclean);
     mirror->current = next.current;
+    mirror->enough = next.current;
     mirror->blank = next.blank;
     next.health = !next.is_clean && next.health == POOL_HEALTHY ? POOL_DEGRADED : next.health;
     next.epoch = mirror->epoch;
@@ -204,6 +217,10 @@ static void promote_repaired(struct mirrored *mirror)
 /* A drive is dropped only by a commit that succeeds: that also ends each proposal that is still about. */
 RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirror_entry *next)
 {
+    if (RT_PLANTED(pool_drops_uncommitted)) {
+        mirror->current = next->current;
+        mirrored_changed(mirror);
+    }
     enum rt_error err = pool_commit(volume_of(mirror), next);
     for (uint32_t i = 0; i < mirror->layout->drive_count && err == RT_OK; i++) {
         struct drive_link *link = &mirror->links[i];
@@ -225,7 +242,7 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
 static void go_online(struct mirrored *mirror)
 {
     mirror->is_online = true;
-    mirrored_show(mirror, (struct pool_sight){.what = POOL_CHOOSES});
+    mirrored_show(mirror, (struct pool_sight){.what = POOL_BEGINS});
     mirrored_changed(mirror);
     csv_medium_changed(mirror->service->csv, mirror->shape->volume);
 }
@@ -237,6 +254,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     promote_repaired(mirror);
     const struct census census = take_census(mirror);
     const bool can_serve = census.health < POOL_NO_COPY;
+    mirror->enough = can_serve ? census.usable : mirror->enough;
     if (!mirror->is_online && rt_now(mirror->rt) < mirror->began + GATHER_NS &&
         (census.awaits || !can_serve)) {
         *next_look = mirror->began + GATHER_NS;
@@ -254,7 +272,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
                                 mirror->epoch,
                                 census.health,
                                 false,
-                                can_serve ? census.usable : mirror->current,
+                                can_serve ? census.kept : mirror->current,
                                 can_serve ? census.blank : mirror->blank};
     if (next.health != entry->health || !are_equal(&next.current, &entry->current) ||
         !are_equal(&next.blank, &entry->blank) || !are_equal(&next.current, &mirror->current) ||

@@ -8,8 +8,8 @@
  *  P1. The database says which drives are current. A write is answered when all current copies have it.
  *  P2. Before a region is written, its mark is durable on all current copies. A mark is cleared only
  *      when all copies are equal there.
- *  P3. A drive is dropped in the entry that names the coordinator's epoch. The last current copy of a
- *      slab is never dropped: the volume goes offline.
+ *  P3. A drive is dropped when a request has to go without it, in the entry that names the coordinator's
+ *      epoch. The last current copy of a slab is never dropped: the volume goes offline.
  *  P4. A drive admits an epoch when nothing of an earlier session is under way, and never admits an
  *      earlier one again. A region that the last epoch left marked is made equal before it is read.
  *  P5. A drive that is not current is not read. It becomes current when its marked regions have been
@@ -33,22 +33,25 @@ struct pool_service;
 /* What a witness is shown, at the instant at which it happens. */
 struct pool_sight {
     enum {
-        POOL_CHOOSES, /* the coordinator has other `current` or `blank` drives, or begins to serve */
-        POOL_LABELS,  /* it has made a blank `drive` one of the mirror's */
+        POOL_APPLIES, /* a member's database has this `version` of the mirror's entry */
+        POOL_CHOOSES, /* the coordinator has other `current` or `blank` drives */
+        POOL_BEGINS,  /* it begins to serve */
+        POOL_LABELS,  /* it makes a blank `drive` one of the mirror's */
         POOL_WRITES,  /* it begins to write the range */
-        POOL_ANSWERS, /* it has written it */
+        POOL_ANSWERS, /* it has written it, with `data` unless that is NULL */
         POOL_SERVES,  /* it is about to read the range for a request, and nobody changes it */
         POOL_READS,   /* it reads the range from `drive` */
         POOL_CLEARS,  /* it takes the mark of the range back */
-        POOL_OPENS,   /* it lets a file be opened, which it was asked for `waited_ns` ago */
+        POOL_OPENS,   /* it lets a file be opened */
         POOL_ADMITS, /* the node of `drive` has admitted the epoch, and says whether it `has_label` */
         POOL_SUBMITS, /* it gives that drive a write of the epoch, to a range of its own sectors */
     } what;
     uint32_t mirror, drive;
-    uint64_t epoch;
-    rt_time waited_ns;
+    uint64_t epoch, version;
+    rt_time waited_ns; /* since it set out to label, write or open */
     bool has_label;
     uint64_t sector, sectors; /* within one slab */
+    const struct rt_slices *data;
     const struct drive_set *current, *blank;
 };
 

@@ -76,6 +76,7 @@ struct drive_link {
     enum link_state state;
     bool has_label, has_marks; /* the latter: all that a current drive would have */
     bool has_failed;           /* the drive has, and not the way to it */
+    bool is_missed;            /* a request has had to wait for it since it was last ready */
     uint64_t serial;           /* of the last ATTACH */
     uint32_t attach_tag;       /* while that has no reply; else 0 */
     rt_time due;               /* of that reply, or of the next ATTACH */
@@ -146,6 +147,7 @@ struct mirrored {
     bool is_entered, is_online, is_over;
     bool was_clean;
     struct drive_set current, blank; /* P1: `current` has all that the database may say */
+    struct drive_set enough;         /* known to have a copy of each slab */
     enum pool_health recorded;
 
     struct mark_chunk **chunks; /* NULL where nothing is marked */
@@ -267,6 +269,8 @@ void session_review(struct node_session *session);
 /* Takes the next step towards READY, if it may. Returns when to call it again at the latest. */
 RT_BLOCKS rt_time link_tend(struct drive_link *link);
 void link_break(struct drive_link *link);
+/* P3. A request cannot go on while this drive is current and not ready. `changed` tells when that ends. */
+void link_miss(struct drive_link *link);
 /* Takes its data. */
 void link_take_reply(struct drive_link *link, struct csv_message *reply);
 /* Sends a request; link_await follows. A read starts without slices. */
@@ -302,6 +306,8 @@ RT_CHECKED RT_BLOCKS bool mirrored_put(struct mirrored *mirror,
                                        const struct rt_disk_request *request,
                                        const struct target *targets, uint32_t count,
                                        uint32_t *reached);
+/* link_miss for these copies of a sector, a bit for each, and a wait for any change. False: the epoch is over. */
+RT_BLOCKS bool mirrored_miss(struct mirrored *mirror, uint64_t sector, uint32_t copies);
 /* A read or a status within one slab, from a current copy that is not among `shunned`, a bit for each.
  * `source` gets its number. MEDIUM, RESET. */
 RT_CHECKED RT_BLOCKS enum rt_error mirrored_get(struct mirrored *mirror,

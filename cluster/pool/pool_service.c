@@ -44,6 +44,11 @@ static bool load_entry(struct pool_volume *volume)
         entry->blank.words[i] = decode_u64(&in);
     }
     RT_ASSERT(volume->service->rt, version == ENTRY_VERSION && decode_finished(&in));
+    pool_show(volume->service, (struct pool_sight){.what = POOL_APPLIES,
+                                                   .mirror = volume->number,
+                                                   .epoch = entry->epoch,
+                                                   .version = entry->version,
+                                                   .current = &entry->current});
     return true;
 }
 
@@ -78,8 +83,9 @@ bool mirrored_confirm(struct mirrored *mirror)
                                         db_key_of(&mirror->service->volumes[mirror->number], key),
                                     .expected = DB_ANY_VERSION};
     const rt_time asked = rt_now(rt);
-    while (!mirror->is_over && db_commit(members_database(mirror->service->members), &check, 1,
-                                         rt_now(rt) + POOL_STEP_NS) != RT_OK) {
+    while (!mirror->is_over && !RT_PLANTED(pool_opens_unconfirmed) &&
+           db_commit(members_database(mirror->service->members), &check, 1,
+                     rt_now(rt) + POOL_STEP_NS) != RT_OK) {
         if (rt_now(rt) - asked > POOL_DRIVE_NS || !wait_for_memory(rt)) {
             mirrored_fail(mirror);
         }
@@ -168,7 +174,7 @@ RT_BLOCKS static enum rt_error confirm(void *context)
 {
     struct mirrored *mirror = ((struct pool_volume *)context)->mirror;
     const rt_time asked = rt_now(mirror->rt);
-    if (RT_PLANTED(pool_opens_unconfirmed) ? mirror->is_over : !mirrored_confirm(mirror)) {
+    if (!mirrored_confirm(mirror)) {
         return RT_RESET;
     }
     mirrored_show(mirror,

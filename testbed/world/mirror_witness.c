@@ -1,11 +1,13 @@
 /* testbed/world/mirror_witness.c - holds what the coordinator of a mirror does against what is on the
- * drives. The rules are those of cluster/pool/pool.h. Only whole pages are compared. */
+ * drives. The rules are those of cluster/pool/pool.h. Copies are compared with each
+ * other in whole pages, and with what was written in bytes. */
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/world/world_mirrors.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #define FEW_PAGES 64U /* that are compared one by one */
 
@@ -195,7 +197,71 @@ static void expect_marked(struct world_mirror *mirror, const struct pool_sight *
     }
 }
 
+/* Whether the drive has the slice from byte `at` on. */
+static bool has_slice(struct page_pool *pool, const struct disk *drive, uint64_t at,
+                      const struct rt_slice *slice)
+{
+    const struct page page = {slice->page.v};
+    if (slice->bytes == NULL && slice->offset == 0 && slice->length == PAGE_BYTES &&
+        at % PAGE_BYTES == 0) {
+        return page_equal(pool, page, disk_page_durable(drive, at / PAGE_BYTES));
+    }
+    uint8_t stored[PAGE_BYTES], of_page[PAGE_BYTES];
+    const uint8_t *written =
+        slice->bytes != NULL ? (const uint8_t *)slice->bytes + slice->offset : of_page;
+    bool has_all = true;
+    if (slice->bytes == NULL) {
+        page_copy_out(pool, page, slice->offset, slice->length, of_page);
+    }
+    for (uint32_t done = 0, length = 0; has_all && done < slice->length; done += length) {
+        const uint32_t offset = (uint32_t)((at + done) % PAGE_BYTES);
+        length =
+            slice->length - done < PAGE_BYTES - offset ? slice->length - done : PAGE_BYTES - offset;
+        page_copy_out(pool, disk_page_durable(drive, (at + done) / PAGE_BYTES), offset, length,
+                      stored);
+        has_all = memcmp(stored, written + done, length) == 0;
+    }
+    return has_all;
+}
+
+/* P1: on each drive that the coordinator or the database takes for current. */
+static void expect_written(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    const struct pool_copy *copies = pool_copies_at(mirror->layout, mirror->shape, sight->sector);
+    for (uint32_t i = 0; i < mirror->shape->copies; i++) {
+        const uint32_t drive = copies[i].drive;
+        uint64_t at =
+            pool_drive_sector(mirror->layout, copies[i], sight->sector) * POOL_SECTOR_BYTES;
+        if (drive_set_has(&mirror->replaced, drive) ||
+            !(drive_set_has(&mirror->current, drive) || drive_set_has(&mirror->named, drive))) {
+            continue;
+        }
+        for (uint32_t k = 0; k < sight->data->count && !mirror->is_wrong; k++) {
+            if (!has_slice(mirror->world->pages, mirror->drives[drive], at,
+                           &sight->data->items[k])) {
+                say_wrong(mirror, "a write to sector %" PRIu64 " is answered, and %s lacks it",
+                          sight->sector, name_of(mirror, drive));
+            }
+            at += sight->data->items[k].length;
+        }
+    }
+}
+
 /* ---- sights ---- */
+
+static void see_entry(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    if (sight->version <= mirror->entry_version) {
+        return;
+    }
+    if (sight->epoch < mirror->entry_epoch) {
+        say_wrong(mirror, "epoch %" PRIu64 " changes the entry of epoch %" PRIu64, sight->epoch,
+                  mirror->entry_epoch);
+    }
+    mirror->entry_version = sight->version;
+    mirror->entry_epoch = sight->epoch;
+    mirror->named = *sight->current;
+}
 
 static void see_choice(struct world_mirror *mirror, const struct pool_sight *sight)
 {
@@ -208,6 +274,10 @@ static void see_choice(struct world_mirror *mirror, const struct pool_sight *sig
     mirror->epoch_since =
         sight->epoch > mirror->epoch ? sim_now(mirror->world->sim) : mirror->epoch_since;
     mirror->epoch = sight->epoch;
+    if (sight->what == POOL_BEGINS) {
+        mirror->serving = sight->epoch;
+        mirror->serving_since = sim_now(mirror->world->sim);
+    }
     mirror->current = *sight->current;
     mirror->blank = *sight->blank;
     if (!pool_covers(mirror->layout, mirror->shape, &mirror->current)) {
@@ -220,11 +290,18 @@ static void see_choice(struct world_mirror *mirror, const struct pool_sight *sig
 static void see_coordinator(struct world_mirror *mirror, const struct pool_sight *sight)
 {
     switch (sight->what) {
+    case POOL_LABELS:
+        drive_set_put(&mirror->replaced, sight->drive, false);
+        break;
     case POOL_WRITES:
         expect_marked(mirror, sight);
         break;
     case POOL_ANSWERS:
-        expect_equal(mirror, sight, false, "after a write was answered");
+        if (sight->data != NULL) {
+            expect_written(mirror, sight);
+        } else {
+            expect_equal(mirror, sight, false, "after a write was answered");
+        }
         break;
     case POOL_SERVES:
         expect_equal(mirror, sight, false, "when it is read");
@@ -240,6 +317,25 @@ static void see_coordinator(struct world_mirror *mirror, const struct pool_sight
         break;
     default:
         break;
+    }
+}
+
+/* P4 and P7: it may finish only what it began in time. */
+static void see_old_coordinator(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    /* Its clock may be slow. */
+    const sim_time began = sim_now(mirror->world->sim) - (2 * sight->waited_ns);
+    const char *deed = NULL;
+    if (sight->what == POOL_ANSWERS && sight->epoch < mirror->serving &&
+        began > mirror->serving_since) {
+        deed = "a write is answered";
+    } else if ((sight->what == POOL_OPENS || sight->what == POOL_LABELS) &&
+               began > mirror->epoch_since) {
+        deed = sight->what == POOL_OPENS ? "a file is opened" : "a drive is labelled";
+    }
+    if (deed != NULL) {
+        say_wrong(mirror, "%s in epoch %" PRIu64 " after a later one has begun", deed,
+                  sight->epoch);
     }
 }
 
@@ -273,16 +369,14 @@ void mirror_witness_see(void *context, const struct pool_sight *sight)
     }
     if (sight->what == POOL_ADMITS || sight->what == POOL_SUBMITS) {
         see_drive(mirror, sight);
-    } else if (sight->what == POOL_CHOOSES && sight->epoch >= mirror->epoch) {
+    } else if (sight->what == POOL_APPLIES) {
+        see_entry(mirror, sight);
+    } else if (sight->epoch < mirror->epoch) {
+        see_old_coordinator(mirror, sight);
+    } else if (sight->what == POOL_CHOOSES || sight->what == POOL_BEGINS) {
         see_choice(mirror, sight);
-    } else if (sight->what == POOL_LABELS && sight->epoch == mirror->epoch) {
-        drive_set_put(&mirror->replaced, sight->drive, false);
-    } else if (sight->epoch == mirror->epoch) {
+    } else {
         see_coordinator(mirror, sight);
-    } else if (sight->what == POOL_OPENS && sim_now(mirror->world->sim) - mirror->epoch_since >
-                                                2 * sight->waited_ns) { /* its clock may be slow */
-        say_wrong(mirror, "a file is opened in epoch %" PRIu64 " after epoch %" PRIu64 " has begun",
-                  sight->epoch, mirror->epoch);
     }
 }
 

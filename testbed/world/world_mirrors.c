@@ -28,6 +28,7 @@ static void add_pool(struct world *world, const struct scenario_cluster *cluster
             .drives = drives,
             .touched = touched,
             .current = drive_set_all(layout->drive_count),
+            .named = drive_set_all(layout->drive_count),
             .admitted = arena_alloc(&world->arena, layout->drive_count * sizeof(uint64_t))};
     }
 }

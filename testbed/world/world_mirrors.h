@@ -17,6 +17,12 @@ struct world_mirror {
     uint64_t epoch;
     sim_time epoch_since;
     struct drive_set current, blank;
+    /* The latest epoch that has begun to serve, and when. */
+    uint64_t serving;
+    sim_time serving_since;
+    /* The latest entry that any member's database has had. */
+    uint64_t entry_version, entry_epoch;
+    struct drive_set named;
     struct drive_set replaced; /* and not yet labelled */
     uint64_t *admitted;        /* by drive: the latest epoch */
     /* By drive, for all mirrors of the pool: a bit for each slot that may have changed since the start. */
