@@ -53,6 +53,7 @@ $copied = @{
     'Get-VMSwitch'            = 'EmbeddedTeamingEnabled BandwidthReservationMode'
     'Get-ClusterNode'         = 'State FaultDomain'
     'Get-ClusterSharedVolume' = 'MaintenanceMode RedirectedAccess FaultState'
+    'Get-Disk'                = 'BusType'
     'Get-Cluster'             = 'ClusterEnforcedAntiAffinity AutoBalancerMode AutoBalancerLevel CsvBalancer QuarantineThreshold
         QuarantineDuration S2DEnabled DrainOnShutdown ResiliencyLevel PreferredSite LowerQuorumPriorityNodeId FixQuorum
         PreventQuorum BlockCacheSize RootMemoryReserved MinimumNeverPreemptPriority MinimumPreemptorPriority'
@@ -150,6 +151,12 @@ function Read-Volume($Found) {
         Add-Entry volumes $entry
         Copy-Setting $entry 'Get-ClusterSharedVolume' $info
     }
+}
+
+# The bus that most disks of the cluster have.
+function Read-Bus($Entry, [string] $Node) {
+    $buses = @(Get-Disk -CimSession $Node | Where-Object { $_.IsClustered } | Group-Object -Property BusType | Sort-Object -Property Count -Descending)
+    if ($buses) { Copy-Setting $Entry 'Get-Disk' $buses[0].Group[0] }
 }
 
 function Read-Switch([string] $Computer) {
@@ -272,7 +279,9 @@ if ($found) {
     if ($found.PSObject.TypeNames[0] -like 'Deserialized.*') { throw 'PowerShell 7 gets only copies of cluster objects; use powershell.exe.' }
     $nodes = @($found | Get-ClusterNode)
     Read-Part "The settings of $($found.Name)" { Read-Cluster $found }
-    Read-Part 'The networks' { Read-ClusterNetwork $found @($nodes | Where-Object { "$($_.State)" -eq 'Up' })[0].Name }
+    $up = @($nodes | Where-Object { "$($_.State)" -eq 'Up' })
+    Read-Part 'The networks' { Read-ClusterNetwork $found $up[0].Name }
+    Read-Part 'The bus of the storage' { Read-Bus $inventory.clusters[0] $up[0].Name }
     Read-Part 'The shared volumes' { Read-Volume $found }
     # Windows Server 2022 is the first to have such rules.
     if ((Get-Module -Name FailoverClusters).ExportedCommands['Get-ClusterAffinityRule'] -and $nodes[0].BuildNumber -ge 20348) {

@@ -168,6 +168,11 @@ static const struct column_rule volume[] = {
     {0},
 };
 
+static const struct column_rule cluster_disk[] = {
+    CHOICE("BusType", "iSCSI;Spaces", INVENTORY_BUS_KEY, "Fibre Channel=fibre-channel;SAS=sas"),
+    {0},
+};
+
 static const struct column_rule cluster[] = {
     EXPORTED("SameSubnetDelay;SameSubnetThreshold;ResiliencyDefaultPeriod", "`heartbeat` and `isolation`"),
     EXPORTED("DynamicQuorum;QuorumType;QuorumResource", "With Get-ClusterQuorum: `quorum` and `witness`"),
@@ -210,6 +215,7 @@ const struct table_kind hyperv_objects[] = {
     OBJECT("Get-VMSwitch", vswitch),
     OBJECT("Get-ClusterNode", node),
     OBJECT("Get-ClusterSharedVolume", volume),
+    OBJECT("Get-Disk", cluster_disk),
     OBJECT("Get-Cluster", cluster),
     {0},
 };

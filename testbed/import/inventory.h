@@ -60,11 +60,19 @@ struct inventory_part {
     void *namesake;     /* the part of this kind that was added before with this name */
 };
 
+/* How hosts reach an array. */
+enum inventory_bus { INVENTORY_ISCSI, INVENTORY_FIBRE_CHANNEL, INVENTORY_SAS, INVENTORY_BUSES };
+
+/* The setting of a cluster whose array is on a fabric. */
+#define INVENTORY_BUS_KEY "networks.kind"
+
 struct inventory_network {
     struct inventory_part part;
     int64_t rate_bps;
     const char *role; /* a word of the language */
     bool has_vms, has_storage;
+    enum inventory_bus bus;            /* of one that has storage */
+    const char *kind;                  /* a word of the language; NULL: Ethernet */
     struct inventory_network *carrier; /* the network that stands for this one, if another does */
 };
 
@@ -90,6 +98,7 @@ struct inventory_cluster {
     int64_t isolation_s; /* negative: unknown */
     const char *quorum;  /* a word of the language */
     struct inventory_list hosts, volumes, migration_networks;
+    enum inventory_bus bus;
     uint32_t guessed_count;      /* VMs whose host was guessed */
     int64_t copies, drive_bytes; /* of its pool; 0 if its volumes are on an array */
     const char *array_key, *share_key, *drain_key;

@@ -301,13 +301,38 @@ static struct inventory_network *first_lan(struct inventory *inventory)
     return lan;
 }
 
-static void add_storage_networks(struct inventory *inventory)
+/* The fabrics have the data rates of 16GFC, and of four lanes of SAS-3. */
+static const struct {
+    const char *name, *kind;
+    int64_t rate_bps;
+} buses[INVENTORY_BUSES] = {
+    [INVENTORY_ISCSI] = {"iscsi", NULL, GUESSED_BPS},
+    [INVENTORY_FIBRE_CHANNEL] = {"fabric", "fibre-channel", INT64_C(12800000000)},
+    [INVENTORY_SAS] = {"sas", "sas", INT64_C(38400000000)}};
+
+static enum inventory_bus bus_of(const struct inventory_cluster *cluster)
+{
+    INVENTORY_EACH(setting, setting, cluster->part.settings) {
+        for (enum inventory_bus bus = INVENTORY_FIBRE_CHANNEL; bus < INVENTORY_BUSES; bus++) {
+            if (strcmp(setting->key, INVENTORY_BUS_KEY) == 0 &&
+                strcmp(setting->value, buses[bus].kind) == 0) {
+                return bus;
+            }
+        }
+    }
+    return INVENTORY_ISCSI;
+}
+
+static void add_storage_networks(struct inventory *inventory, enum inventory_bus bus)
 {
     for (const char *side = "ab"; *side != '\0'; side++) {
-        struct inventory_network *network = inventory_add(
-            inventory, INVENTORY_NETWORKS, arena_print(&inventory->arena, "iscsi-%c", *side));
+        struct inventory_network *network =
+            inventory_add(inventory, INVENTORY_NETWORKS,
+                          arena_print(&inventory->arena, "%s-%c", buses[bus].name, *side));
         network->has_storage = true;
-        network->rate_bps = GUESSED_BPS;
+        network->bus = bus;
+        network->kind = buses[bus].kind;
+        network->rate_bps = buses[bus].rate_bps;
         inventory_note(inventory, &network->part, "guess: a path to the storage");
     }
 }
@@ -315,6 +340,11 @@ static void add_storage_networks(struct inventory *inventory)
 static void complete_networks(struct inventory *inventory)
 {
     uint32_t count = 0, storage_count = 0;
+    bool is_used[INVENTORY_BUSES] = {false};
+    INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
+        cluster->bus = bus_of(cluster);
+        is_used[cluster->bus] = true;
+    }
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         INVENTORY_EACH(network, network, vm->networks) {
             network->has_vms = true;
@@ -336,14 +366,17 @@ static void complete_networks(struct inventory *inventory)
         }
         inventory_limit(inventory, &network->part, "rate", &network->rate_bps, 1000000,
                         100 * GUESSED_BPS);
-        if (network->carrier == NULL && is_for_storage(network) && storage_count < 2) {
+        if (network->carrier == NULL && is_for_storage(network) && storage_count < 2 &&
+            (is_used[INVENTORY_ISCSI] || inventory->parts[INVENTORY_CLUSTERS].count == 0)) {
             inventory_note(inventory, &network->part, "guess: a path to the storage");
             network->has_storage = true;
             storage_count++;
         }
     }
-    if (storage_count == 0 && inventory->parts[INVENTORY_CLUSTERS].count > 0) {
-        add_storage_networks(inventory);
+    for (enum inventory_bus bus = INVENTORY_ISCSI; bus < INVENTORY_BUSES; bus++) {
+        if (is_used[bus] && (bus != INVENTORY_ISCSI || storage_count == 0)) {
+            add_storage_networks(inventory, bus);
+        }
     }
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         if (!vm->lists_networks) {

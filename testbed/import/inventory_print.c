@@ -101,13 +101,16 @@ static void print_setting_map(FILE *out, const struct inventory_part *part, cons
     fputs(print_settings(out, part, group, first, ", ") ? "}\n" : "", out);
 }
 
+/* The ways to the storage of `cluster`, which may be NULL, and with `others` all further networks that it has. */
 static void print_networks_with(FILE *out, const struct inventory *inventory, const char *before,
-                                bool storage, bool others)
+                                const struct inventory_cluster *cluster, bool others)
 {
     const char *separator = ": [";
     fputs(before, out);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
-        if (network->carrier == NULL && (network->has_storage ? storage : others)) {
+        const bool is_way = cluster != NULL && network->has_storage && network->bus == cluster->bus;
+        const bool is_other = !network->has_storage || (cluster != NULL && network->role != NULL);
+        if (network->carrier == NULL && (is_way || (others && is_other))) {
             fprintf(out, "%s%s", separator, network->part.key);
             separator = ", ";
         }
@@ -122,7 +125,7 @@ static void print_host(FILE *out, const struct inventory *inventory,
     print_size(out, "    memory: ", host->hardware.memory_bytes);
     fprintf(out, "\n    cores: %" PRId64 "\n    cpu: %s\n", host->hardware.cores,
             host->hardware.cpu);
-    print_networks_with(out, inventory, "    nics", host->cluster != NULL, true);
+    print_networks_with(out, inventory, "    nics", host->cluster, true);
     print_setting_map(out, &host->part, "migration");
     const char *before = "    disks: [";
     if (host->stored_bytes > 0) {
@@ -153,7 +156,7 @@ static void print_array(FILE *out, const struct inventory *inventory,
         total_bytes += volume->size_bytes;
     }
     fprintf(out, "  %s:\n    # guess: all but the sizes of its LUNs\n", cluster->array_key);
-    print_networks_with(out, inventory, "    portals", true, false);
+    print_networks_with(out, inventory, "    portals", cluster, false);
     fputs("    controllers: 2\n    disks:\n", out);
     /* A LUN lies on one disk, the one with the most free space. */
     uint32_t pools = total_bytes <= POOL_BYTES_MAX ? 1 : volumes.count;
@@ -392,7 +395,7 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
         if (cluster->witness == INVENTORY_WITNESS_SHARE) {
             fprintf(out, "%s  %s:\n    # guess: the server of the witness, and its networks\n",
                     heading, cluster->share_key);
-            print_networks_with(out, inventory, "    nics", false, true);
+            print_networks_with(out, inventory, "    nics", NULL, true);
             heading = "";
         }
     }
@@ -433,6 +436,9 @@ char *inventory_print(const struct inventory *inventory)
             print_head(out, &network->part);
             print_quantity(out, "    rate: ", QUANTITY_RATE, network->rate_bps);
             fputc('\n', out);
+            if (network->kind != NULL) {
+                fprintf(out, "    kind: %s\n", network->kind);
+            }
         }
     }
     fputs("\nnodes:\n  # guess: each host has one NIC on each network\n", out);

@@ -132,6 +132,22 @@ has 'the SMB file share \\filer7\vms' '{mirror: 2, size: ' 'failover: {strict-an
     "the rule 'racks'" 'the key colour' 'columns of Get-VMProcessor that Orrery does not know: Future' 'IovWeight of Get-VMNetworkAdapter'
 expect_exit 0 "$orrery" run site-drain.yaml
 
+# Each cluster gets the bus of its disks, also beside one that has another.
+cluster_on() { # NAME BUS
+    printf '{"format": "orrery-inventory", "version": 2, "clusters": [{"name": "%s", "settings": {"Get-Disk": {"BusType": "%s"}}}],
+        "networks": [{"name": "Storage", "role": "none"}], "hosts": [{"name": "%s1", "cluster": "%s"}],
+        "vms": [{"name": "%s-db", "host": "%s1", "clustered": true, "memory_bytes": 1073741824}]}' "$1" "$2" "$1" "$1" "$1" "$1" >"$1.json"
+}
+cluster_on f 'Fibre Channel'
+cluster_on s SAS
+cluster_on r RAID
+import f.json s.json r.json
+has 'portals: [fabric-a, fabric-b]' 'kind: fibre-channel' 'portals: [sas-a, sas-b]' 'kind: sas' 'portals: [Storage]' 'BusType of Get-Disk is RAID'
+expect_exit 0 "$orrery" run site.yaml --until 1s
+import f.json
+lacks 'portals: [Storage]'
+expect_exit 0 "$orrery" run site-switch-dies.yaml
+
 # The export script copies each property that is marked or that sets a key.
 "$orrery" docs inventory-columns | sed -n '/^## Hyper-V/,$p' |
     awk -F'|' '/^###/ { kind = substr($0, 5) } $3 ~ /marked/ || $5 ~ /`/ { gsub(/ or `[^`]*`|[`,]/, "", $2); n = split($2, names, " ")

@@ -14,3 +14,15 @@ expect_said 'after: OK Healthy, jobs [], 0 lost, pool Healthy, subsystem Healthy
 
 expect_exit 0 "$orrery" script "$examples/pool.yaml" "$examples/Update-Pool.ps1" --reboot-time 1min
 expect_exit 1 "$orrery" script "$examples/pool.yaml" "$examples/Update-Pool.ps1" --reboot-time 1min -Naive
+
+[[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
+
+# The kind of storage survives an export and an import.
+while read -r scenario said; do
+    expect_exit 0 "$orrery" script "$examples/../$scenario" "$root/powershell/Export-OrreryInventory.ps1" --start 55s -Path "$scratch/site.json" -Force
+    expect_exit 0 "$orrery" new --from "$scratch/site.json" -o -
+    expect_said "$said"
+done <<'CASES'
+powershell/pool.yaml {mirror: 3
+san/fibre-channel.yaml kind: fibre-channel
+CASES

@@ -9,7 +9,7 @@ $own = $ast.FindAll({ $args[0] -is [FunctionDefinitionAst] }, $true).Name
 # The commands that it may call, each with parameters that it has in 5.1 and Windows Server 2012 R2.
 $allowed = @{
     'ConvertTo-Json' = 'InputObject Depth'; 'ForEach-Object' = ''; 'Measure-Object' = 'Property Sum'; 'New-Object' = ''
-    'Select-Object' = 'First Last'; 'Set-StrictMode' = 'Version'; 'Sort-Object' = ''; 'Test-Path' = 'LiteralPath'
+    'Select-Object' = 'First Last'; 'Set-StrictMode' = 'Version'; 'Sort-Object' = 'Property Descending'; 'Test-Path' = 'LiteralPath'
     'Where-Object' = ''; 'Write-Warning' = ''; 'Get-CimInstance' = 'ClassName ComputerName'; 'Get-NetAdapter' = 'CimSession'
     'FailoverClusters\Get-Cluster' = 'Name'; 'Get-ClusterGroup' = 'Cluster VMId'; 'Get-ClusterNetwork' = ''
     'Get-ClusterNetworkInterface' = 'Node'; 'Get-ClusterNode' = ''; 'Get-ClusterOwnerNode' = ''; 'Get-ClusterParameter' = ''
@@ -17,6 +17,7 @@ $allowed = @{
     'Get-ClusterSharedVolume' = ''; 'Get-VHD' = 'Path ComputerName'; 'Hyper-V\Get-VM' = 'ComputerName'
     'Hyper-V\Get-VMHost' = 'ComputerName'; 'Get-VMNetworkAdapter' = 'ManagementOS ComputerName'; 'Get-VMProcessor' = ''
     'Get-VMReplication' = ''; 'Get-VMSwitch' = 'ComputerName'; 'Get-VMMemory' = ''; 'Get-Module' = 'Name'
+    'Get-Disk' = 'CimSession'; 'Group-Object' = 'Property'
     'Get-ClusterAffinityRule' = 'CimSession' # only where the module has it
 }
 $methods = 'Add', 'Ceiling', 'GetUnresolvedProviderPathFromPSPath', 'Min', 'Trim', 'WriteAllText'
