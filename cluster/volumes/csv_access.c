@@ -126,39 +126,39 @@ static void set_way(struct csv_volume *volume, enum csv_state way)
     }
 }
 
-struct wish {
+struct wanted_access {
     enum csv_state state;
     enum csv_reason reason;
 };
 
 /* If a backup redirects, the coordinator's own VMs take the redirected way, too: it must see each write. */
-static struct wish wish_of(const struct csv_volume *volume)
+static struct wanted_access wanted_access_of(const struct csv_volume *volume)
 {
     const struct csv_role *role = &volume->role;
     bool coordinates = role->key != 0 && fence_key_member(role->key) == volume->service->self;
     if ((role->modes & CSV_MODE_MAINTENANCE) != 0 &&
         (volume->is_vacated || !volume->settings->maintenance_stops)) {
-        return (struct wish){CSV_MAINTENANCE, CSV_ADMINISTRATOR};
+        return (struct wanted_access){CSV_MAINTENANCE, CSV_ADMINISTRATOR};
     }
     if (volume->path != CSV_PATH_UP) {
-        return (struct wish){CSV_REDIRECTED, CSV_NO_PATH};
+        return (struct wanted_access){CSV_REDIRECTED, CSV_NO_PATH};
     }
     if (volume->service->is_isolated) {
-        return (struct wish){CSV_PAUSED, CSV_NO_QUORUM};
+        return (struct wanted_access){CSV_PAUSED, CSV_NO_QUORUM};
     }
     if (!csv_has_direct_io(volume)) {
-        return (struct wish){CSV_REDIRECTED, CSV_MIRROR};
+        return (struct wanted_access){CSV_REDIRECTED, CSV_MIRROR};
     }
     if (role->backup != CSV_NO_BACKUP && volume->settings->backup_redirects) {
-        return (struct wish){CSV_REDIRECTED, CSV_BACKUP};
+        return (struct wanted_access){CSV_REDIRECTED, CSV_BACKUP};
     }
     if ((role->modes & CSV_MODE_REDIRECTED) != 0 && !coordinates) {
-        return (struct wish){CSV_REDIRECTED, CSV_ADMINISTRATOR};
+        return (struct wanted_access){CSV_REDIRECTED, CSV_ADMINISTRATOR};
     }
     if (volume->settings->needs_coordinator && !volume->link.up) {
-        return (struct wish){CSV_PAUSED, CSV_NO_COORDINATOR};
+        return (struct wanted_access){CSV_PAUSED, CSV_NO_COORDINATOR};
     }
-    return (struct wish){CSV_DIRECT, CSV_NO_REASON};
+    return (struct wanted_access){CSV_DIRECT, CSV_NO_REASON};
 }
 
 static bool way_works(const struct csv_volume *volume)
@@ -213,20 +213,20 @@ static void try_to_open(struct csv_volume *volume, enum csv_state way)
 }
 
 /* A pause that is merely the change from one way to another is not published. */
-static rt_time publish_pause(struct csv_volume *volume, struct wish wish)
+static rt_time publish_pause(struct csv_volume *volume, struct wanted_access wanted)
 {
     const struct csv_access *access = &volume->access;
     rt_time now = rt_now(volume->rt), paused_ns = now - access->paused_at;
     enum csv_reason reason = volume->link.up ? CSV_NO_REGISTRATION : CSV_NO_COORDINATOR;
-    reason = wish.reason == CSV_NO_PATH || wish.state == CSV_PAUSED ? wish.reason : reason;
-    if (wish.reason == CSV_MIRROR) {
+    reason = wanted.reason == CSV_NO_PATH || wanted.state == CSV_PAUSED ? wanted.reason : reason;
+    if (wanted.reason == CSV_MIRROR) {
         reason = volume->kind->trouble(volume->medium);
         reason = reason != CSV_NO_REASON ? reason : CSV_NO_COORDINATOR;
     }
     bool lacks_coordinator =
-        wish.state == CSV_PAUSED || (!volume->link.up && wish.reason == CSV_NO_PATH);
-    if (wish.state == CSV_MAINTENANCE) {
-        publish(volume, wish.state, wish.reason);
+        wanted.state == CSV_PAUSED || (!volume->link.up && wanted.reason == CSV_NO_PATH);
+    if (wanted.state == CSV_MAINTENANCE) {
+        publish(volume, wanted.state, wanted.reason);
         volume->access.paused_at = now;
     } else if (paused_ns >= volume->settings->pause_after_ns) {
         publish(volume, CSV_OFFLINE, reason);
@@ -237,16 +237,16 @@ static rt_time publish_pause(struct csv_volume *volume, struct wish wish)
     return now + CSV_SECOND_NS;
 }
 
-RT_BLOCKS static rt_time tend_open_way(struct csv_volume *volume, struct wish wish)
+RT_BLOCKS static rt_time tend_open_way(struct csv_volume *volume, struct wanted_access wanted)
 {
-    publish(volume, wish.state, wish.reason);
+    publish(volume, wanted.state, wanted.reason);
     if (volume->role.backup == CSV_BACKUP_FREEZE &&
         volume->frozen_for != volume->role.backup_serial &&
         spawn_detached(volume->rt, "volume freeze", csv_freeze_task, volume)) {
         volume->frozen_for = volume->role.backup_serial;
     }
     csv_files_return(volume);
-    if (wish.state != CSV_REDIRECTED) {
+    if (wanted.state != CSV_REDIRECTED) {
         return RT_FOREVER;
     }
     if (rt_now(volume->rt) - volume->access.carried.since >= CSV_SECOND_NS) {
@@ -266,27 +266,27 @@ RT_BLOCKS static rt_time steer(struct csv_volume *volume)
         access->paused_at = rt_now(rt);
     }
     /* Redirected I/O goes on while the node registers. */
-    if (wish_of(volume).state == CSV_DIRECT &&
+    if (wanted_access_of(volume).state == CSV_DIRECT &&
         lun_register(rt, volume->lun, rt_now(rt) + CSV_STEP_NS) != RT_OK && way_works(volume)) {
         return rt_now(rt) + CSV_SECOND_NS;
     }
-    struct wish wish = wish_of(volume);
-    if (access->way == wish.state && way_works(volume)) {
-        return tend_open_way(volume, wish);
+    struct wanted_access wanted = wanted_access_of(volume);
+    if (access->way == wanted.state && way_works(volume)) {
+        return tend_open_way(volume, wanted);
     }
     set_way(volume, CSV_PAUSED);
     if (access->running == 0) {
-        try_to_open(volume, wish.state);
+        try_to_open(volume, wanted.state);
     }
     if (access->way != CSV_PAUSED) {
         return rt_now(rt);
     }
-    rt_time next = publish_pause(volume, wish);
+    rt_time next = publish_pause(volume, wanted);
     if (access->running == 0 && access->direct_in_doubt) {
         RT_REACHED("direct requests in doubt have their key preempted");
         have_key_preempted(volume);
     }
-    if (wish.state == CSV_MAINTENANCE) {
+    if (wanted.state == CSV_MAINTENANCE) {
         csv_files_return(volume);
     }
     return next;

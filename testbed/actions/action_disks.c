@@ -102,7 +102,7 @@ static void resolve_name(struct scenario *scenario, struct scenario_item *item,
 static uint32_t node_of(const struct timeline_item *item)
 {
     const struct change *change = timeline_arguments(item);
-    return world_keeper_of_vm(item->timeline->world, change->vm);
+    return world_owner_of_vm(item->timeline->world, change->vm);
 }
 
 /* At the site of a replica disks can grow. One that the first site has left behind can be removed,
@@ -704,7 +704,7 @@ static void resize_start(struct timeline_item *item)
     if (change->side != AT_PRIMARY) {
         uint32_t site =
             change->side == AT_REPLICA ? replica_order_partner(&world->replicas[change->vm]) : 2;
-        node = world_keeper_at_site(world, world->scenario->vms[change->vm].replica.site_vms[site]);
+        node = world_owner_at_site(world, world->scenario->vms[change->vm].replica.site_vms[site]);
     }
     start_on(item, node, resize_work);
 }

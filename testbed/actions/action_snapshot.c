@@ -49,7 +49,7 @@ void snapshot_order_start(struct timeline_item *item,
                                                 struct world_machine *node))
 {
     const struct snapshot_action *action = timeline_arguments(item);
-    start_on(item, world_keeper_of_vm(item->timeline->world, action->vm), work);
+    start_on(item, world_owner_of_vm(item->timeline->world, action->vm), work);
 }
 
 enum rt_error snapshot_order_give(struct timeline_item *item, struct world_machine *node,
@@ -335,9 +335,9 @@ static void start_delete(struct timeline_item *item)
     const struct snapshot_action *action = timeline_arguments(item);
     const struct world *world = item->timeline->world;
     const struct scenario_replica *replica = &world->scenario->vms[action->vm].replica;
-    uint32_t node = world_keeper_of_vm(world, action->vm);
+    uint32_t node = world_owner_of_vm(world, action->vm);
     for (uint32_t site = 0; site < replica->site_count && !has_snapshot(item, node); site++) {
-        uint32_t other = world_keeper_at_site(world, replica->site_vms[site]);
+        uint32_t other = world_owner_at_site(world, replica->site_vms[site]);
         node = has_snapshot(item, other) ? other : node;
     }
     start_on(item, node, delete_snapshot);

@@ -319,15 +319,15 @@ static void take_forced(void *context, const struct record *record)
     keep(member, CLUSTER_FORCED, record)->others_had_quorum = member->cluster->quorum;
 }
 
-#define KEEPER(name, kind)                                                                         \
+#define KEEPS(name, kind)                                                                          \
     static void name(void *member, const struct record *record)                                    \
     {                                                                                              \
         keep(member, kind, record);                                                                \
     }
-KEEPER(take_adopted, CLUSTER_ADOPTED)
-KEEPER(take_clock, CLUSTER_CLOCK)
-KEEPER(take_refused, CLUSTER_REFUSED)
-KEEPER(take_stalled, CLUSTER_STALLED)
+KEEPS(take_adopted, CLUSTER_ADOPTED)
+KEEPS(take_clock, CLUSTER_CLOCK)
+KEEPS(take_refused, CLUSTER_REFUSED)
+KEEPS(take_stalled, CLUSTER_STALLED)
 
 static const struct reading readings[] = {
     READS_INTO(run_record_kinds[RUN_MACHINE], touch_member, take_machine),

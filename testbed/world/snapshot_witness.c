@@ -206,9 +206,9 @@ void world_note_backup(struct world *world, uint32_t vm, uint32_t node, struct s
     *kept =
         (struct backed_up_vm){backup->vms, here, parts, {.folder = memory_folder_of(world->pages)}};
     backup->vms = kept;
-    uint32_t keeper = world_keeper_at_site(world, here);
-    if (world_service(&world->nodes[keeper], &node_service_vms) != NULL &&
-        vms_has(world_vm_record(world, keeper, here), VMS_REVERT)) {
+    uint32_t owner = world_owner_at_site(world, here);
+    if (world_service(&world->nodes[owner], &node_service_vms) != NULL &&
+        vms_has(world_vm_record(world, owner, here), VMS_REVERT)) {
         return;
     }
     struct known_state *state = copy_present(world, here);

@@ -309,7 +309,7 @@ static bool open_folder(struct stored_vm *stored, struct view *view,
 
 static bool find_layout(const struct world *world, uint32_t vm, struct layout_view *view)
 {
-    uint32_t node = world_keeper_at_site(world, vm);
+    uint32_t node = world_owner_at_site(world, vm);
     return world_see_layout(world, node, vm, view) && !view->migrates &&
            (!world_is_group(world, node, vm) || world_has_quorum(world, node));
 }

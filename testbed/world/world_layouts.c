@@ -167,7 +167,7 @@ void world_rehome_vm(struct world *world, uint32_t vm, uint32_t from, uint32_t t
     }
 }
 
-uint32_t world_keeper_at_site(const struct world *world, uint32_t site_vm)
+uint32_t world_owner_at_site(const struct world *world, uint32_t site_vm)
 {
     const struct scenario *scenario = world->scenario;
     uint32_t vm = scenario_vm_original(scenario, site_vm), home = world_home_of_vm(world, vm);
@@ -187,12 +187,12 @@ bool world_is_on_at_site(const struct world *world, uint32_t site_vm)
 {
     bool is_filled = false;
     uint32_t node = world_find_instance(world, site_vm, &is_filled);
-    return is_filled && node == world_keeper_at_site(world, site_vm);
+    return is_filled && node == world_owner_at_site(world, site_vm);
 }
 
-uint32_t world_keeper_of_vm(const struct world *world, uint32_t vm)
+uint32_t world_owner_of_vm(const struct world *world, uint32_t vm)
 {
-    return world_keeper_at_site(
+    return world_owner_at_site(
         world, scenario_site_vm_of(world->scenario, world_vm_at_primary(world, vm)));
 }
 
@@ -204,7 +204,7 @@ const struct scenario_vm_disk *world_disk_location(const struct world *world,
         return &vm->disks[disk];
     }
     struct layout_view view;
-    bool is_known = world_see_layout(world, world_keeper_at_site(world, index), index, &view);
+    bool is_known = world_see_layout(world, world_owner_at_site(world, index), index, &view);
     return vm->layout->locations[is_known ? view.parts[disk].location : disk].disk;
 }
 

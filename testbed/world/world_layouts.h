@@ -31,9 +31,9 @@ uint32_t world_home_of_vm(const struct world *world, uint32_t vm);
 /* The target of a migration has become the owner. It may never come to run the VM. */
 void world_rehome_vm(struct world *world, uint32_t vm, uint32_t from, uint32_t to);
 /* The node that may change its layout: in a cluster its owner, otherwise its home. */
-uint32_t world_keeper_of_vm(const struct world *world, uint32_t vm);
+uint32_t world_owner_of_vm(const struct world *world, uint32_t vm);
 /* The same at one site of a replicated VM, primary or not: `entry` is the VM or a standby. */
-uint32_t world_keeper_at_site(const struct world *world, uint32_t entry);
+uint32_t world_owner_at_site(const struct world *world, uint32_t entry);
 /* Whether it is on at that node. A VM that is off, or was left behind by a failover, may have lost
  * what it had not flushed. */
 bool world_is_on_at_site(const struct world *world, uint32_t entry);

@@ -11,7 +11,7 @@
 #include <string.h>
 
 /* The state has one for each node. */
-struct tenure {
+struct lease_history {
     int64_t held, expired; /* incarnations */
     sim_time held_until;   /* at least */
     sim_time expired_at, thawed_at;
@@ -23,9 +23,9 @@ struct tenure {
 static void compare(struct oracle_run *oracle, const struct cluster_origin *from, uint32_t node,
                     sim_time now)
 {
-    const struct tenure *tenure = (struct tenure *)oracle->state + node;
-    if (tenure->held == tenure->expired && clusters_clocks_hold(oracle, from->index)) {
-        oracle_check(oracle, now, tenure->held_until <= tenure->expired_at,
+    const struct lease_history *history = (struct lease_history *)oracle->state + node;
+    if (history->held == history->expired && clusters_clocks_hold(oracle, from->index)) {
+        oracle_check(oracle, now, history->held_until <= history->expired_at,
                      "%s: %s still held its lease when the leader declared it expired",
                      from->cluster->name, oracle_node_name(oracle, node));
     }
@@ -39,14 +39,14 @@ static void take_quorum(void *context, const struct record *record)
     if (!clusters_origin(oracle, record, &from)) {
         return;
     }
-    struct tenure *tenure = (struct tenure *)oracle->state + from.node;
+    struct lease_history *history = (struct lease_history *)oracle->state + from.node;
     /* `late` was measured by a clock that may be slow. */
     sim_time late = said->late;
     late += (late / 1000000 + 1) * (2 * from.cluster->clock_error_ppb / 1000 + 1);
-    tenure->origin = from;
-    tenure->holds = said->has != 0;
-    tenure->held = said->incarnation;
-    tenure->held_until = record->time - late;
+    history->origin = from;
+    history->holds = said->has != 0;
+    history->held = said->incarnation;
+    history->held_until = record->time - late;
     compare(oracle, &from, from.node, record->time);
 }
 
@@ -59,10 +59,10 @@ static void take_member(void *context, const struct record *record)
         return;
     }
     uint32_t node = from.cluster->nodes.items[said->member].index;
-    struct tenure *tenure = (struct tenure *)oracle->state + node;
-    if (said->incarnation > tenure->expired) {
-        tenure->expired = said->incarnation;
-        tenure->expired_at = record->time;
+    struct lease_history *history = (struct lease_history *)oracle->state + node;
+    if (said->incarnation > history->expired) {
+        history->expired = said->incarnation;
+        history->expired_at = record->time;
         compare(oracle, &from, node, record->time);
     }
 }
@@ -70,11 +70,11 @@ static void take_member(void *context, const struct record *record)
 /* A node that runs notices the end of its lease within a heartbeat, unless a call holds it up. */
 static void look_at_holder(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
-    struct tenure *tenure = (struct tenure *)oracle->state + node;
-    if (tenure->holds && !tenure->frozen && !tenure->may_be_stuck &&
-        now > tenure->thawed_at + tenure->origin.cluster->heartbeat.interval_ns) {
-        tenure->held_until = now - tenure->origin.cluster->heartbeat.interval_ns;
-        compare(oracle, &tenure->origin, node, now);
+    struct lease_history *history = (struct lease_history *)oracle->state + node;
+    if (history->holds && !history->frozen && !history->may_be_stuck &&
+        now > history->thawed_at + history->origin.cluster->heartbeat.interval_ns) {
+        history->held_until = now - history->origin.cluster->heartbeat.interval_ns;
+        compare(oracle, &history->origin, node, now);
     }
 }
 
@@ -83,11 +83,11 @@ static void take_machine(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
     if (node != SIM_NONE) {
-        struct tenure *tenure = (struct tenure *)oracle->state + node;
+        struct lease_history *history = (struct lease_history *)oracle->state + node;
         look_at_holder(oracle, node, record->time);
-        tenure->holds &= power_state_of(record) != POWER_STATE_OFF;
-        tenure->frozen = power_state_of(record) == POWER_STATE_FROZEN;
-        tenure->thawed_at = record->time;
+        history->holds &= power_state_of(record) != POWER_STATE_OFF;
+        history->frozen = power_state_of(record) == POWER_STATE_FROZEN;
+        history->thawed_at = record->time;
     }
 }
 
@@ -102,7 +102,7 @@ static void take_fault(void *context, const struct record *record)
     const struct scenario_parts *machines = &oracle->scenario->timeline[item].action.fault.machines;
     for (uint32_t i = 0; i < machines->count; i++) {
         if (machines->items[i].kind == SCENARIO_NODE) {
-            ((struct tenure *)oracle->state)[machines->items[i].index].may_be_stuck = true;
+            ((struct lease_history *)oracle->state)[machines->items[i].index].may_be_stuck = true;
         }
     }
 }
@@ -116,7 +116,7 @@ static void finish(struct oracle_run *oracle, sim_time now)
 
 static void *open_state(struct oracle_run *oracle)
 {
-    return arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof(struct tenure));
+    return arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof(struct lease_history));
 }
 
 static const struct reading readings[] = {

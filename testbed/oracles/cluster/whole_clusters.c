@@ -38,7 +38,7 @@ struct member {
     bool is_paused, is_kept_out;
 };
 
-struct wish {
+struct vm_duty {
     bool should_run;
     bool is_released;     /* an order may have left it off, or taken it to another site */
     sim_time stranded_at; /* H5; 0: never */
@@ -48,7 +48,7 @@ struct wish {
 
 struct state {
     struct member *nodes;
-    struct wish *vms;
+    struct vm_duty *vms;
     bool *is_detoured;      /* by volume and node */
     bool has_broken_volume; /* or a full one */
     /* H4 */
@@ -146,7 +146,7 @@ static void take_volume_pause(void *context, const struct record *record)
     }
 }
 
-static struct wish *wish_of(const struct oracle_run *oracle, int64_t vm)
+static struct vm_duty *duty_of(const struct oracle_run *oracle, int64_t vm)
 {
     return &((const struct state *)oracle->state)->vms[vm];
 }
@@ -157,30 +157,30 @@ static void take_runs(void *context, const struct record *record)
     const struct instance *instance = instance_of(oracle, record);
     if (instance != NULL && instance->node != SIM_NONE) {
         const struct scenario_vm *vm = &oracle->scenario->vms[instance->vm];
-        struct wish *wish = wish_of(oracle, instance->vm);
-        wish->should_run = vm->cluster != SIM_NONE && vm->guest.machine != SCENARIO_PC &&
+        struct vm_duty *duty = duty_of(oracle, instance->vm);
+        duty->should_run = vm->cluster != SIM_NONE && vm->guest.machine != SCENARIO_PC &&
                            vm->cluster == oracle->scenario->nodes[instance->node].cluster;
-        wish->waits_for[0] = '\0';
+        duty->waits_for[0] = '\0';
     }
 }
 
 static void take_waits(void *context, const struct record *record)
 {
     const struct group_waits_fields *said = record_fields(record);
-    struct wish *wish = wish_of(context, said->vm);
-    (void)snprintf(wish->waits_for, sizeof wish->waits_for, "%s", record->text);
+    struct vm_duty *duty = duty_of(context, said->vm);
+    (void)snprintf(duty->waits_for, sizeof duty->waits_for, "%s", record->text);
 }
 
 static void take_offline(void *context, const struct record *record)
 {
     const struct group_offline_fields *said = record_fields(record);
-    wish_of(context, said->vm)->should_run = false;
+    duty_of(context, said->vm)->should_run = false;
 }
 
 static void take_owned(void *context, const struct record *record)
 {
     const struct group_owned_fields *said = record_fields(record);
-    wish_of(context, said->vm)->should_run &= said->online != 0;
+    duty_of(context, said->vm)->should_run &= said->online != 0;
 }
 
 static void change_order(const struct oracle_run *oracle, const struct record *record, bool starts)
@@ -194,7 +194,7 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     }
     uint32_t vm = order_terms_vm(item);
     if (vm != SIM_NONE) {
-        wish_of(oracle, vm)->is_released |= order_terms_is(item, "power import restore") ||
+        duty_of(oracle, vm)->is_released |= order_terms_is(item, "power import restore") ||
                                             (order_terms_is(item, "fail-over replicate") &&
                                              oracle->scenario->vms[vm].replica.site_count > 0);
     } else if (order_terms_is(item, "drain return pause-node resume-node")) {
@@ -325,16 +325,16 @@ static bool find_missing_vm(const struct scene *scene, char out[LACK_BYTES])
 {
     const struct oracle_run *oracle = scene->oracle;
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
-        const struct wish *wish = wish_of(oracle, i);
+        const struct vm_duty *duty = duty_of(oracle, i);
         const struct vm_instances *all = instances_of(oracle, i);
         bool is_missing = all->count == 0 || (all->count == 1 && scene->down != SIM_NONE &&
                                               all->items[0].node == scene->down);
-        bool waits = wish->waits_for[0] != '\0';
-        if (oracle->scenario->vms[i].cluster == scene->index && wish->should_run &&
-            !wish->is_released && is_missing) {
+        bool waits = duty->waits_for[0] != '\0';
+        if (oracle->scenario->vms[i].cluster == scene->index && duty->should_run &&
+            !duty->is_released && is_missing) {
             return leaves_no_doubt(scene) &&
                    snprintf(out, LACK_BYTES, "%s stays off%s%s%s", oracle_vm_name(oracle, i),
-                            waits ? " (" : "", wish->waits_for, waits ? ")" : "") > 0;
+                            waits ? " (" : "", duty->waits_for, waits ? ")" : "") > 0;
         }
     }
     return false;
@@ -436,11 +436,11 @@ static void note_stranded(const struct oracle_run *oracle, sim_time now)
     }
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         const struct vm_instances *all = instances_of(oracle, vm);
-        struct wish *wish = wish_of(oracle, vm);
-        if (wish->should_run && !wish->is_released && all->count == 1 &&
+        struct vm_duty *duty = duty_of(oracle, vm);
+        if (duty->should_run && !duty->is_released && all->count == 1 &&
             all->items[0].node == state->cut_off) {
-            wish->stranded_at = due;
-            wish->stranded_on = state->cut_off;
+            duty->stranded_at = due;
+            duty->stranded_on = state->cut_off;
         }
     }
 }
@@ -457,13 +457,13 @@ static void take_stall(void *context, const struct record *record)
         return;
     }
     note_stranded(oracle, record->time);
-    const struct wish *wish = wish_of(oracle, vm);
+    const struct vm_duty *duty = duty_of(oracle, vm);
     sim_time began = record->time - said->ended_ago - said->lasted;
-    if (wish->stranded_at > began + calm_patience(oracle->scenario)) {
+    if (duty->stranded_at > began + calm_patience(oracle->scenario)) {
         (void)snprintf(state->lack, sizeof state->lack, "%s stays without its disk",
                        oracle_vm_name(oracle, vm));
-        state->lacked_at = wish->stranded_at;
-        state->lacked_node = wish->stranded_on;
+        state->lacked_at = duty->stranded_at;
+        state->lacked_node = duty->stranded_on;
         state->lacked_links = true;
     }
 }
