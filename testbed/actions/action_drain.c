@@ -527,6 +527,9 @@ static void tell_drain(const struct teller *teller, uint32_t item)
     } else {
         (returns ? add_return : add_drain)(teller, &drain, node, began, ended, &text);
     }
+    if (drain.failed > 0 && strncmp(how, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)) == 0) {
+        report_add(&text, "; for the other VMs it %s", how);
+    }
     if (drain.longest_item != SIM_NONE) {
         const struct scenario_migrate *longest =
             &teller->scenario->timeline[drain.longest_item].action.migrate;
