@@ -33,8 +33,8 @@
          "A patch waits for a node (0), drains it (1), reboots it (2) or refills it (3); or the "  \
          "node is patched (4), has failed (5) or is skipped (6).", .text = "the node, or why")     \
     KIND(ORDERS_COMMITS, order_commits, "order.commits", FIELD(request, NUMBER),                   \
-         "An order for the disks or snapshots of a VM is stored, and may take effect from now "    \
-         "on.", .text = "VM")                                                                      \
+         "An order for the disks or snapshots of a VM, or for its failover to a replica, may "     \
+         "take effect from now on.", .text = "VM")                                                 \
     KIND(ORDERS_SETTLED, order_settled, "order.settled",                                           \
          FIELD(request, NUMBER) FIELD(failed, FLAG),                                               \
          "The node that has the VM now has found out what became of such an order.", .text = "why")

@@ -2,6 +2,7 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "cluster/orders/orders_records.h"
 
 #include <string.h>
 
@@ -77,6 +78,12 @@ void relation_answer(const struct relation *relation, uint32_t request, const ch
                                    : begun     ? REPLICA_FAILED
                                                : REPLICA_REFUSED;
     say(relation, REPLICA_ENDED, why != NULL ? why : "", (int64_t[8]){0, 0, request, outcome});
+}
+
+void site_say_commit(const struct site *site)
+{
+    const int64_t values[] = {site->state.start.request};
+    rt_record(site->rt, &orders_record_kinds[ORDERS_COMMITS], values, site->vm->name);
 }
 
 void site_step(struct site *site, const char *step)
@@ -227,6 +234,10 @@ static bool restore(struct site *site, const uint8_t *bytes)
 static void announce(struct site *site)
 {
     const struct site_receiving *in = &site->state.in;
+    const struct site_start *start = &site->state.start;
+    if (start->request != 0 && (start->how != REPLICA_HOW_NONE || site->state.handing_over)) {
+        site_say_commit(site);
+    }
     SITE_SAY(site, REPLICA_OPENED, "", (int64_t)in->latest.id, site->state.role == SITE_REPLICA,
              site->state.role == SITE_REPLICA && in->work == SITE_IDLE && in->latest.id != 0,
              site_points_offered(site, false), site_points_offered(site, true));

@@ -175,6 +175,8 @@ void site_say(struct site *site, enum replica_record kind, const char *text, int
 /* Ends an order; `why` NULL: it succeeded. Unless it had `begun`, it is refused. */
 void relation_answer(const struct relation *relation, uint32_t request, const char *why,
                      bool begun);
+/* A failover's order is about to enter the journal, or was found there. */
+void site_say_commit(const struct site *site);
 void site_step(struct site *site, const char *step);
 /* Records "what: the error". */
 void site_complain(struct site *site, const char *what, enum rt_error err);

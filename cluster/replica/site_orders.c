@@ -7,6 +7,7 @@
 #include "cluster/storage/layout.h"
 
 #define LOST_SITE   "the node has no access to the journal"
+#define LOST_COMMIT LOST_SITE "; the failover may still go on from there"
 #define NOT_PRIMARY "this site is not the primary"
 #define NO_SURVEY   "the node has no memory to ask the other sites"
 
@@ -154,11 +155,12 @@ RT_BLOCKS static const char *change_role(struct job *job)
     state->start = (struct site_start){
         .request = job->order.request, .cut = cut, .answer_by = site_clock(site) + SITE_POWER_NS};
     RT_ASSERT(site->rt, !site_is_active(site)); /* R6 */
+    site_say_commit(site);
     job->answered_later = site_commit(site);
     SITE_SAY(site, REPLICA_LOCKED, "", job->order.request, state->life.number, peer);
     SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)cut);
     site_step(site, "hand over");
-    return job->answered_later ? NULL : LOST_SITE;
+    return job->answered_later ? NULL : LOST_COMMIT;
 }
 
 RT_BLOCKS static const char *lock_primary(struct job *job)
@@ -386,8 +388,9 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
     state->life_before = state->life;
     state->life = (struct replica_life){latest.unplanned + 1, latest.number + 1, site->vm->site};
     site_sender_interrupt(site);
+    site_say_commit(site);
     job->answered_later = site_commit(site);
-    return job->answered_later ? NULL : LOST_SITE;
+    return job->answered_later ? NULL : LOST_COMMIT;
 }
 
 static const char *check_can_cancel(const struct site *site)

@@ -1,6 +1,7 @@
 /* testbed/actions/replica_order.c - finds the node that takes an order, and hears its answer. */
 #include "testbed/actions/replica_order.h"
 
+#include "testbed/judge/facts.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_replica.h"
@@ -66,6 +67,9 @@ void replica_order_give(struct timeline_item *item, uint32_t vm, uint32_t site,
     struct replica_service *service =
         order_service(item, world->replicas[vm].sites[site].node, &node_service_replica);
     order.request = order_request(item);
+    if (order.verb == REPLICA_PLANNED || order.verb == REPLICA_UNPLANNED) {
+        order_set_stage(item, STAGE_VOLATILE, NULL);
+    }
     if (service != NULL && world->stand_in == NULL) {
         sim_event_arm(world->sim, item->event, sim_now(world->sim) + MINUTE_NS);
     }
@@ -87,13 +91,41 @@ static void take_ended(void *context, const struct record *record)
     }
 }
 
-/* From here on the order is durable, and outlives a crash of the node that took it. */
+/* A site says so before it writes the order into its journal, and when it finds it there. */
+static void take_commit(void *context, const struct record *record)
+{
+    struct timeline_item *item = context;
+    const struct order_commits_fields *said = record_fields(record);
+    if (said->request == order_request(item) && item->stage != STAGE_OPEN) {
+        order_follow(item, judge_part_of(item->timeline->judge, record->origin).index);
+        order_set_stage(item, STAGE_COMMITS, NULL);
+    }
+}
+
+static void take_opened(void *context, const struct record *record)
+{
+    struct timeline_item *item = context;
+    const struct replica_opened_fields *said = record_fields(record);
+    uint32_t vm = timeline_vm_of(timeline_scenario_item(item));
+    if (item->stage == STAGE_UNSETTLED && said->vm == vm &&
+        said->site == site_with_order(item, vm)) {
+        order_end(item, ORDER_FAILED, "it was interrupted before it took effect");
+    }
+}
+
+/* From here on the order belongs to its sites, and to no node. */
+static void leave_node(struct timeline_item *item)
+{
+    item->target = SIM_NONE;
+    order_set_stage(item, STAGE_OPEN, NULL);
+}
+
 static void take_locked(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
     const struct replica_locked_fields *said = record_fields(record);
     if (said->request == order_request(item)) {
-        item->target = SIM_NONE;
+        leave_node(item);
     }
 }
 
@@ -103,12 +135,14 @@ static void take_life(void *context, const struct record *record)
     const struct replica_life_fields *said = record_fields(record);
     if (said->request == order_request(item) && said->how != REPLICA_HOW_TEST &&
         said->how != REPLICA_HOW_CANCELLED) {
-        item->target = SIM_NONE;
+        leave_node(item);
     }
 }
 
 const struct reading replica_order_readings[] = {
     READS(replica_record_kinds[REPLICA_ENDED], take_ended),
+    READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
+    READS(replica_record_kinds[REPLICA_OPENED], take_opened),
     READS(replica_record_kinds[REPLICA_LOCKED], take_locked),
     READS(replica_record_kinds[REPLICA_LIFE], take_life),
     {0},

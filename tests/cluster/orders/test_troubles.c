@@ -28,6 +28,12 @@ static const char with_volume[] =
     HARDWARE "sans: {s: {portals: [lan], disks: [1GiB], luns: {l: 64MiB}}}\n"
              "clusters: {c: {nodes: [n1, n3, n2], volumes: {v: s/l}}}\n"
              "timeline:\n";
+static const char with_replica[] =
+    "networks: {lan: {rate: 100Mbit/s, delay: 1ms}}\n"
+    "nodes: {n1..n2: {memory: 32MiB, nics: [lan], disks: [{size: 1GiB, model: sas-7200}]}}\n"
+    "vms: {a: {node: n2, memory: 256KiB, disks: [2MiB], starts-with-node: true,\n"
+    "          replica: {to: n1, every: 30s, first-copy: done}}}\n"
+    "timeline:\n";
 static const char alone[] = HARDWARE "vms: {a: {node: n2, memory: 256KiB},\n"
                                      "      b: {node: n2, memory: 256KiB}}\n"
                                      "timeline:\n";
@@ -210,6 +216,41 @@ Test(troubles, orders_of_lost_nodes_say_what_has_happened)
         cr_expect(starts_with(how, endings[i].how), "%s:\n%s", how, endings[i].rest);
         scenario_run_verdicts(&run, endings[i].rest, "p");
         scenario_run_close(&run);
+    }
+}
+
+/* Returns whether the crash has cut its commit short. */
+static bool crash_in_failover(const char *kind, const char *node, sim_time moment)
+{
+    char rest[512];
+    struct scenario_run run;
+    const char *how = "";
+    (void)snprintf(rest, sizeof rest,
+                   "  - {at: 9s, power: {machine: a, do: power-off}}\n"
+                   "  - {at: 10s, fail-over: {vm: a, how: %s}, as: it}\n"
+                   "  - {at: %" PRId64 "ns, fault: {machine: %s, crash: true, for: 2s}}\n"
+                   "end: {at: 40s}\nexpect: [a.node == n1 and a.state == running]\n",
+                   kind, ORDER_AT + moment, node);
+    scenario_run_open(&run, rest, with_replica, rest);
+    cr_expect_neq(
+        judge_action_end(run_judge(run.run), scenario_find(run.scenario, "it").index, &how),
+        SIM_NEVER, "it never ends:\n%s", rest);
+    cr_expect(!starts_with(how, ORDER_IN_DOUBT), "%s:\n%s", how, rest);
+    scenario_run_verdicts(&run, rest, has_succeeded(how) ? "p" : "f");
+    bool is_settled = strcmp(how, "failed: it was interrupted before it took effect") == 0;
+    scenario_run_close(&run);
+    return is_settled;
+}
+
+Test(troubles, a_failover_to_a_replica_has_a_true_result_after_a_crash)
+{
+    static const char *const cases[][2] = {{"planned", "n2"}, {"unplanned", "n1"}};
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        uint32_t settled = 0;
+        for (sim_time moment = SIM_MS; moment < 150 * SIM_MS; moment += 3 * SIM_MS) {
+            settled += crash_in_failover(cases[i][0], cases[i][1], moment);
+        }
+        cr_expect_gt(settled, 0, "no crash meets the commit of the %s failover", cases[i][0]);
     }
 }
 
