@@ -465,15 +465,18 @@ static void take_action_end(void *context, const struct record *record)
     change_order(context, record, false);
 }
 
-/* The tracker of calm has not heard this record yet. The fault or order behind it has been weighed. */
+/* The tracker of calm has not heard this record yet. If a fault or an order is behind it, that has
+ * been weighed. */
 static void take_machine(void *context, const struct record *record)
 {
+    const struct state *state = ((const struct oracle_run *)context)->state;
+    bool is_weighed = is_recent(state->any, record->time);
     struct scenario_part machine = oracle_part(context, record->origin);
     bool stops = power_state_of(record) == POWER_STATE_FROZEN ||
                  (power_state_of(record) == POWER_STATE_OFF && machine.kind != SCENARIO_VM);
     int by = (int)stops - (int)calm_is_stopped(context, machine);
     if (by != 0) {
-        touch_machine((struct change){context, record->time, by, true}, machine, false);
+        touch_machine((struct change){context, record->time, by, is_weighed}, machine, false);
     }
 }
 
