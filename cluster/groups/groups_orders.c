@@ -165,14 +165,20 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
     }
     format_text(why, PLACEMENT_WHY_BYTES, "the VM did not get to %s",
                 groups_member(groups, to).name);
+    bool runs = group->vm != NULL;
     if (!bundle_migrate(group, to, REASON_ADMINISTRATOR)) {
+        return false;
+    }
+    if (runs && group->entry.reason != REASON_MIGRATED) {
+        format_text(why, PLACEMENT_WHY_BYTES, "the VM left its node otherwise, because %s",
+                    group_reason_text(group->entry.reason));
         return false;
     }
     rt_time deadline = rt_now(groups->rt) + STOP_NS;
     while (group_is_mine(group) && groups_wait(groups, deadline)) {
         /* One that is off leaves when its disks are settled. */
     }
-    return !group_is_mine(group);
+    return true;
 }
 
 bool bundle_migrate(struct group *first, uint32_t to, enum group_reason reason)

@@ -57,7 +57,8 @@ void groups_record_pause(const struct groups *groups, uint32_t member, bool paus
  * MEMBER_NONE to the best one. After false `why` says why not. */
 RT_BLOCKS bool groups_move(struct groups *groups, const char *vm, uint32_t member,
                            char why[PLACEMENT_WHY_BYTES]);
-/* The same by migration, to the best member. It returns when the VM is there. */
+/* The same by migration, to the best member. It returns when the VM is there, or if one that is off
+ * takes minutes to leave; that still does. */
 RT_BLOCKS bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WHY_BYTES]);
 /* The same to a given member, as a part of a drain or of its undoing. It returns when the migration has
  * ended, or at once if the VM is not this node's. */

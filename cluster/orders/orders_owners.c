@@ -80,7 +80,7 @@ RT_BLOCKS static void tell_arrival(struct job *job)
     job_end_in_cluster(job, why[0] != 0 ? RESULT_FAILED : RESULT_SUCCEEDED, why);
 }
 
-/* On the leader (O9). */
+/* O9 */
 RT_BLOCKS static void tell_lateness(struct job *job)
 {
     char why[PLACEMENT_WHY_BYTES];
@@ -90,6 +90,16 @@ RT_BLOCKS static void tell_lateness(struct job *job)
         job_end_in_cluster(job, RESULT_IN_DOUBT,
                            format_text(why, sizeof why, "%s may still give the VM away",
                                        name_of(job, job->order.finisher)));
+    }
+}
+
+/* On the host. A VM that is off may still be waiting for its disks. */
+RT_BLOCKS static void tell_move(struct job *job)
+{
+    if (group_of(job).owner == job->order.finisher) {
+        tell_lateness(job);
+    } else {
+        job_end_in_cluster(job, RESULT_SUCCEEDED, "");
     }
 }
 
@@ -109,7 +119,7 @@ void job_hand_over(struct job *job)
         } else if (is_host && attempt == KEPT) {
             job_end_in_cluster(job, migrates ? RESULT_FAILED : RESULT_REFUSED, why);
         } else if (is_host && migrates) {
-            job_end_in_cluster(job, RESULT_SUCCEEDED, "");
+            tell_move(job);
         } else if (host_lives && migrates) { /* a migration ends by its own time-outs */
             job->changed_at = rt_now(orders->rt);
             job_idle(job);
