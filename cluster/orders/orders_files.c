@@ -1,8 +1,10 @@
 /* cluster/orders/orders_files.c - orders for the files of a shared volume, and for its size (O12).
  *
- *     taken ──► the coordinator answers, and has the name ──► `has_begun` ──► the request ──► ended
+ *     taken ──► the coordinator has the name ──► begun ──► the request ──► answered ──► ended
+ *                                                  └──► repeated ──┘
  *
- * Only the finisher asks the coordinator. When it is fenced, the leader becomes the finisher. */
+ * Only the finisher asks the coordinator. When it is fenced, the leader becomes the finisher. The
+ * answer is stored before it is told, so no request is repeated after its order has ended. */
 #include "cluster/orders/orders_parts.h"
 
 #include "cluster/base/format.h"
@@ -24,6 +26,16 @@ RT_BLOCKS static enum rt_error check(const struct job *job)
                               : csv_extend(volumes, file->volume, 0, deadline);
 }
 
+/* A put that is refused may have been admitted the first time. */
+RT_BLOCKS static enum rt_error put(const struct job *job, rt_time deadline)
+{
+    const struct file_order *file = &job->order.file;
+    bool is_repeated = false;
+    enum rt_error err = csv_put_file(job->orders->with.volumes, file->volume, file->path,
+                                     file->bytes, &is_repeated, deadline);
+    return err == RT_IN_USE && (is_repeated || file->stage == FILE_REPEATED) ? RT_RESET : err;
+}
+
 /* If the name has gone since `check`, an earlier attempt has removed it. */
 RT_BLOCKS static enum rt_error request(const struct job *job)
 {
@@ -31,9 +43,8 @@ RT_BLOCKS static enum rt_error request(const struct job *job)
     struct csv_service *volumes = job->orders->with.volumes;
     rt_time deadline = job->changed_at + job->order.limit_ns;
     if (!removes_name(file)) {
-        return file->verb == FILE_PUT
-                   ? csv_put_file(volumes, file->volume, file->path, file->bytes, deadline)
-                   : csv_extend(volumes, file->volume, file->bytes, deadline);
+        return file->verb == FILE_PUT ? put(job, deadline)
+                                      : csv_extend(volumes, file->volume, file->bytes, deadline);
     }
     if (file->verb == FILE_DELETE) {
         enum rt_error err = csv_delete_file(volumes, file->volume, file->path, deadline);
@@ -43,52 +54,78 @@ RT_BLOCKS static enum rt_error request(const struct job *job)
     return err == RT_NOT_FOUND ? csv_find_file(volumes, file->volume, file->to, deadline) : err;
 }
 
-RT_BLOCKS static void tell(struct job *job, enum rt_error err)
+RT_BLOCKS static void tell_answer(struct job *job)
 {
     const struct file_order *file = &job->order.file;
-    if (err == RT_IN_USE) {
+    switch (file->answer) {
+    case RT_OK:
+        job_end_in_cluster(job, RESULT_SUCCEEDED, "");
+        break;
+    case RT_IN_USE:
         job_end_in_cluster(
             job, RESULT_REFUSED,
             file->verb == FILE_RENAME
                 ? "a node has the file open, or its VM is on, or the new name is taken"
                 : "a node has the file open, or its VM is on");
-    } else if (err == RT_NOT_FOUND) {
+        break;
+    case RT_NOT_FOUND:
         job_end_in_cluster(job, RESULT_REFUSED, "there is no such file or directory");
-    } else if (err == RT_DENIED) {
+        break;
+    case RT_DENIED:
         job_end_in_cluster(job, RESULT_REFUSED,
                            "it is not a regular file, or the volume is read-only");
-    } else if (err == RT_TIMED_OUT) {
-        job_end_in_cluster(job, file->has_begun ? RESULT_IN_DOUBT : RESULT_FAILED,
-                           file->has_begun
-                               ? "the coordinator may have made the change, but did not answer"
-                               : "the volume has no coordinator");
-    } else {
-        job_end_in_cluster(job, RESULT_FAILED,
-                           err == RT_NO_SPACE ? "there is not enough free space"
-                                              : format_error(err));
+        break;
+    case RT_RESET:
+        job_end_in_cluster(job, RESULT_IN_DOUBT,
+                           "the coordinator may have made the change, but did not answer");
+        break;
+    case RT_TIMED_OUT:
+        job_end_in_cluster(job, RESULT_FAILED, "the volume has no coordinator");
+        break;
+    case RT_NO_SPACE:
+        job_end_in_cluster(job, RESULT_FAILED, "there is not enough free space");
+        break;
+    default:
+        job_end_in_cluster(job, RESULT_FAILED, format_error(file->answer));
+        break;
     }
 }
 
 static bool is_finisher(const struct job *job)
 {
     return job->order.finisher == orders_status(job->orders).self &&
-           job_member_lives(job, job->order.finisher) && orders_have_lease(job->orders);
+           job_member_lives(job, job->order.finisher);
 }
 
-/* A failure counts only while no other member can have taken the order over. */
+/* It is dropped if another member may have taken the order over. */
+RT_BLOCKS static void store_answer(struct job *job, enum rt_error answer)
+{
+    struct file_order *file = &job->order.file;
+    while (job_read_with_lease(job) && is_finisher(job) && file->stage != FILE_ANSWERED) {
+        file->stage = FILE_ANSWERED;
+        file->answer = answer;
+        (void)job_write(job);
+    }
+}
+
 RT_BLOCKS static void go_on(struct job *job)
 {
     struct file_order *file = &job->order.file;
-    enum rt_error err = job->orders->with.volumes == NULL ? RT_NO_MEMORY
-                        : file->has_begun                 ? request(job)
-                                                          : check(job);
-    if (err == RT_OK && file->has_begun) {
-        job_end_in_cluster(job, RESULT_SUCCEEDED, "");
-    } else if (err == RT_OK) {
-        file->has_begun = true;
+    if (job->orders->with.volumes == NULL) {
+        store_answer(job, file->stage == FILE_TAKEN ? RT_NO_MEMORY : RT_RESET);
+        return;
+    }
+    if (file->stage != FILE_TAKEN) {
+        enum rt_error err = request(job);
+        store_answer(job, err == RT_TIMED_OUT ? RT_RESET : err);
+        return;
+    }
+    enum rt_error err = check(job);
+    if (err == RT_OK) {
+        file->stage = FILE_BEGUN;
         (void)job_write(job);
-    } else if (is_finisher(job)) {
-        tell(job, err);
+    } else {
+        store_answer(job, err);
     }
 }
 
@@ -102,13 +139,18 @@ static bool finisher_is_fenced(const struct job *job)
 
 void job_change_file(struct job *job)
 {
+    struct file_order *file = &job->order.file;
     while (job_read_with_lease(job)) {
         bool leads = orders_status(job->orders).leads;
-        if (is_finisher(job)) {
+        bool is_left = !job_member_lives(job, job->order.finisher) || job_is_late(job);
+        if (file->stage == FILE_ANSWERED && (is_finisher(job) || (leads && is_left))) {
+            tell_answer(job);
+        } else if (is_finisher(job)) {
             go_on(job);
         } else if (leads && finisher_is_fenced(job)) {
             RT_REACHED("the leader takes over an order for a file");
             job_note_members(job);
+            file->stage = file->stage == FILE_BEGUN ? FILE_REPEATED : file->stage;
             (void)job_write(job);
         } else if (leads && job_is_late(job)) {
             job_end_in_cluster(job, RESULT_IN_DOUBT,

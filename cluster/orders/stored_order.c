@@ -61,7 +61,8 @@ static void encode_file(const struct file_order *file, struct encoder *out)
 {
     encode_u8(out, (uint8_t)file->verb);
     encode_u8(out, file->volume);
-    encode_u8(out, file->has_begun);
+    encode_u8(out, (uint8_t)file->stage);
+    encode_u8(out, (uint8_t)file->answer);
     encode_u64(out, file->bytes);
     encode_string(out, file->path);
     encode_string(out, file->to);
@@ -71,7 +72,8 @@ static void decode_file(struct decoder *in, struct file_order *out)
 {
     out->verb = (enum file_verb)decode_below(in, FILE_VERBS);
     out->volume = decode_u8(in);
-    out->has_begun = decode_below(in, 2) != 0;
+    out->stage = (enum file_stage)decode_below(in, FILE_STAGES);
+    out->answer = (enum rt_error)decode_below(in, RT_ERROR_COUNT);
     out->bytes = decode_u64(in);
     decode_string(in, out->path, sizeof out->path);
     decode_string(in, out->to, sizeof out->to);

@@ -91,10 +91,14 @@ struct hand_over {
 /* The numbers are stored. */
 enum file_verb { FILE_PUT, FILE_DELETE, FILE_RENAME, FILE_EXTEND_VOLUME, FILE_VERBS };
 
+/* orders_files.c draws them. The numbers are stored. */
+enum file_stage { FILE_TAKEN, FILE_BEGUN, FILE_REPEATED, FILE_ANSWERED, FILE_STAGES };
+
 struct file_order {
     enum file_verb verb;
     uint8_t volume; /* its number in the cluster */
-    bool has_begun; /* the coordinator may have got the request */
+    enum file_stage stage;
+    enum rt_error answer; /* once it is answered; RESET: it is in doubt */
     uint64_t bytes;
     char path[CSV_PATH_BYTES], to[CSV_PATH_BYTES];
 };

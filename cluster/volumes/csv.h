@@ -105,9 +105,10 @@ RT_CHECKED RT_BLOCKS enum rt_error csv_set_mode(struct csv_service *service, uin
                                                 enum csv_mode mode, bool on, rt_time deadline);
 
 /* Makes a file of that size, with the directories above it, or resizes it. NO_SPACE. IN_USE: a
- * node has it open, or it belongs to a VM that is on. */
+ * node has it open, or it belongs to a VM that is on. `is_repeated`: an attempt got no reply. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_put_file(struct csv_service *service, uint32_t number,
-                                                const char *path, uint64_t bytes, rt_time deadline);
+                                                const char *path, uint64_t bytes, bool *is_repeated,
+                                                rt_time deadline);
 /* NOT_FOUND. DENIED: it is no regular file. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_find_file(struct csv_service *service, uint32_t number,
                                                  const char *path, rt_time deadline);

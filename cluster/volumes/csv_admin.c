@@ -45,7 +45,8 @@ enum rt_error csv_set_mode(struct csv_service *service, uint32_t number, enum cs
 }
 
 RT_BLOCKS static enum rt_error ask(struct csv_volume *volume, struct csv_message *request,
-                                   const char *path, const char *to, rt_time deadline)
+                                   const char *path, const char *to, bool *is_repeated,
+                                   rt_time deadline)
 {
     struct csv_hold hold = {
         .volume = volume, .deadline = deadline, .incarnation = volume->service->incarnation};
@@ -57,21 +58,24 @@ RT_BLOCKS static enum rt_error ask(struct csv_volume *volume, struct csv_message
     format_text(request->to, sizeof request->to, "%s", to);
     enum rt_error err = csv_call(&hold, request, &reply);
     csv_message_release(volume->rt, &reply);
+    if (is_repeated != NULL) {
+        *is_repeated = hold.lost_reply;
+    }
     return err;
 }
 
 enum rt_error csv_put_file(struct csv_service *service, uint32_t number, const char *path,
-                           uint64_t bytes, rt_time deadline)
+                           uint64_t bytes, bool *is_repeated, rt_time deadline)
 {
     struct csv_message request = {.op = CSV_PUT, .bytes = bytes};
-    return ask(volume_at(service, number), &request, path, "", deadline);
+    return ask(volume_at(service, number), &request, path, "", is_repeated, deadline);
 }
 
 enum rt_error csv_find_file(struct csv_service *service, uint32_t number, const char *path,
                             rt_time deadline)
 {
     struct csv_message lookup = {.op = CSV_RENAME};
-    enum rt_error err = ask(volume_at(service, number), &lookup, path, path, deadline);
+    enum rt_error err = ask(volume_at(service, number), &lookup, path, path, NULL, deadline);
     return err == RT_IN_USE ? RT_OK : err;
 }
 
@@ -79,19 +83,19 @@ enum rt_error csv_delete_file(struct csv_service *service, uint32_t number, cons
                               rt_time deadline)
 {
     struct csv_message request = {.op = CSV_DELETE};
-    return ask(volume_at(service, number), &request, path, "", deadline);
+    return ask(volume_at(service, number), &request, path, "", NULL, deadline);
 }
 
 enum rt_error csv_rename_file(struct csv_service *service, uint32_t number, const char *path,
                               const char *to, rt_time deadline)
 {
     struct csv_message request = {.op = CSV_RENAME};
-    return ask(volume_at(service, number), &request, path, to, deadline);
+    return ask(volume_at(service, number), &request, path, to, NULL, deadline);
 }
 
 enum rt_error csv_extend(struct csv_service *service, uint32_t number, uint64_t bytes,
                          rt_time deadline)
 {
     struct csv_message request = {.op = CSV_EXTEND, .bytes = bytes};
-    return ask(volume_at(service, number), &request, "", "", deadline);
+    return ask(volume_at(service, number), &request, "", "", NULL, deadline);
 }

@@ -244,6 +244,7 @@ enum rt_error csv_call_once(struct csv_hold *hold, struct csv_message *request,
     /* Only a new link ends what has no reply. Growth that happens late harms nobody. */
     if (err == RT_RESET || (err != RT_OK && request->op != CSV_GROW)) {
         RT_REACHED("a call to the coordinator gets no reply");
+        hold->lost_reply = true;
         csv_link_break(volume);
     }
     forget_call(volume, &call);

@@ -284,7 +284,9 @@ RT_BLOCKS static enum rt_error put_file(struct csv_coordinator *coordinator,
 {
     struct ext4_file file;
     enum rt_error err = csv_guard_admit(coordinator->volume, request->path, false);
-    err = err != RT_OK ? err : find_file(coordinator, request->path, true, &file);
+    err = err != RT_OK ? err : find_file(coordinator, request->path, false, &file);
+    bool is_new = err == RT_NOT_FOUND;
+    err = is_new ? find_file(coordinator, request->path, true, &file) : err;
     if (err == RT_OK && file.bytes > 0) {
         err = check_unused(coordinator, file.inode);
         err = err != RT_OK ? err : csv_guard_admit(coordinator->volume, request->path, true);
@@ -299,6 +301,10 @@ RT_BLOCKS static enum rt_error put_file(struct csv_coordinator *coordinator,
                                                     RT_FOREVER);
     if (err == RT_OK && request->bytes != file.bytes) {
         record_change(coordinator, request->path, shrinks ? file.inode : 0);
+    }
+    if (err != RT_OK && is_new &&
+        ext4_delete(coordinator->fs, request->path, RT_FOREVER) == RT_OK) {
+        record_change(coordinator, request->path, file.inode);
     }
     if (err == RT_OK && is_foreign(request->path)) {
         warn_of_foreign(coordinator->volume, request->path, request->bytes);

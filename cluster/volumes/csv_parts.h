@@ -207,7 +207,7 @@ struct csv_hold {
     const struct csv_file *file; /* NULL: it is an administrator's */
     uint64_t incarnation;        /* not 0: it is given up when the node has another */
     rt_time deadline;
-    bool waited;
+    bool waited, lost_reply;
     rt_time since;
     struct csv_pause pause; /* VMS_FOR_VOLUME, from this request */
 };
