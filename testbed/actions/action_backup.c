@@ -173,7 +173,7 @@ static enum rt_error store(void *context, uint64_t sector, const struct rt_slice
     struct copy *copy = context;
     const struct backup *backup = timeline_arguments(copy->item);
     uint64_t before = copy->bytes;
-    if (copy->item->cancelled) {
+    if (copy->item->cancelled || copy->item->ended) {
         return RT_CANCELLED;
     }
     add_to_digest(copy, sector, data);
@@ -215,7 +215,7 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
     enum rt_error err = csv_backup(call.service, call.number, &order);
     char figure[REPORT_FIGURE_BYTES];
     report_size(copy.bytes * (uint64_t)node->world->scenario->divisor, figure);
-    err = err == RT_OK && item->cancelled ? RT_CANCELLED : err;
+    err = err == RT_OK && (item->cancelled || item->ended) ? RT_CANCELLED : err;
     if (node->world->snapshots != NULL) {
         world_export_of(node->world, item->number)->is_complete = err == RT_OK;
     }
@@ -260,6 +260,7 @@ static void start(struct timeline_item *item)
     if (coordinator == SIM_NONE) {
         order_end(item, ORDER_REFUSED, "the volume has no coordinator");
     } else {
+        order_set_stage(item, STAGE_PREPARES, NULL);
         order_run(item, coordinator, work);
     }
 }

@@ -1,6 +1,7 @@
 /* testbed/actions/action_volume_modes.c - `redirect` and `maintenance`: modes of a shared volume. */
 #include "testbed/actions/volume_order.h"
 #include "testbed/language/loader.h"
+#include "testbed/run/delivery.h"
 #include "testbed/world/service_groups.h"
 
 extern const struct action action_redirect;
@@ -123,15 +124,23 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
     if (err == RT_OK && time_left(item) > 0) {
         err = rt_sleep_until(rt, rt_now(rt) + time_left(item));
     }
-    return err != RT_OK ? err : turn(item, call, false);
+    err = err != RT_OK ? err : turn(item, call, false);
+    order_set_stage(item, STAGE_OPEN, NULL);
+    return err;
+}
+
+/* One that has failed for lack of quorum still turns its mode off when it can. */
+static bool has_to_turn_off(const struct timeline_item *item)
+{
+    const struct mode *mode = timeline_arguments(item);
+    return mode->for_ns != QUANTITY_ABSENT && (!item->ended || item->stage == STAGE_HALF_DONE);
 }
 
 /* Wakes a timed order each second after its time is up. Whatever order.c wants of the event comes first. */
 static void watch(struct timeline_item *item)
 {
-    const struct mode *mode = timeline_arguments(item);
     struct sim *sim = item->timeline->world->sim;
-    if (mode->for_ns != QUANTITY_ABSENT && !item->ended && !sim_event_queued(sim, item->event)) {
+    if (has_to_turn_off(item) && !sim_event_queued(sim, item->event)) {
         sim_event_arm(sim, item->event,
                       (time_left(item) > 0 ? end_of(item) : sim_now(sim)) + SIM_S);
     }
@@ -140,6 +149,9 @@ static void watch(struct timeline_item *item)
 static void start(struct timeline_item *item)
 {
     const struct mode *mode = timeline_arguments(item);
+    if (mode->for_ns != QUANTITY_ABSENT && !item->ended) {
+        item->stage = STAGE_HANDED_ON;
+    }
     order_insist(item, volume_order_node(item, mode->volume), work);
     watch(item);
 }
@@ -159,11 +171,14 @@ static void wake(struct timeline_item *item)
     const struct mode *mode = timeline_arguments(item);
     const struct world *world = item->timeline->world;
     order_wake(item);
-    if (!item->ended && mode->for_ns != QUANTITY_ABSENT && time_left(item) < 0 &&
-        !world_has_quorum(world, item->target)) {
+    if (has_to_turn_off(item) && time_left(item) < 0 &&
+        (order_lost_node(item) || !world_has_quorum(world, item->target))) {
         uint32_t node = volume_order_node(item, mode->volume);
         if (node != SIM_NONE && world_has_quorum(world, node)) {
             start(item);
+        } else if (!item->ended && time_left(item) <= -ORDER_PATIENCE_NS) {
+            order_set_stage(item, STAGE_HALF_DONE, NULL);
+            order_end(item, ORDER_MAY_HAPPEN, "the cluster has no quorum to turn the mode off");
         }
     }
     watch(item);

@@ -153,8 +153,9 @@ static sim_time look_at(struct timeline_item *item, uint32_t node)
     bool hangs = world->nodes[node].frozen;
     bool migrates = scenario_action_moves_one(own->kind);
     bool is_group = vm != SIM_NONE && world_is_group(world, node, vm);
-    bool is_silent = is_group ? !world_has_quorum(world, node)
-                              : hangs || (migrates && !machine_is_on(world->nodes[node].machine));
+    bool is_silent = is_group || timeline_argument(own, "volume") != SIM_NONE
+                         ? !world_has_quorum(world, node)
+                         : hangs || (migrates && !machine_is_on(world->nodes[node].machine));
     if (!is_silent && item->stage != STAGE_UNSETTLED) {
         item->unheard_since = SIM_NEVER;
         return SIM_NEVER;
@@ -185,7 +186,8 @@ sim_time lost_nodes_end_items(struct timeline *timeline)
                 ? judge_migration(timeline->judge, item->number)
                 : NULL;
         uint32_t node = m != NULL && m->ordered ? awaited_by_migration(item, m) : item->target;
-        if (!item->ended && node != SIM_NONE && (m == NULL || !m->ended)) {
+        if (!item->ended && item->stage != STAGE_HANDED_ON && node != SIM_NONE &&
+            (m == NULL || !m->ended)) {
             sim_time at = look_at(item, node);
             next = at < next ? at : next;
         }

@@ -1,7 +1,7 @@
 /* testbed/run/lost_nodes.h - ends the items whose node can no longer say how they ended.
  *
  * A node that loses power fails its orders at once, which each action sees for itself. Here are the
- * nodes that hang, and for an order about a VM of a cluster also those without quorum:
+ * nodes that hang, and for an order about a volume or a VM of a cluster also those without quorum:
  *
  *     the node is        the order fails after     may it still take effect?
  *     removed            ORDER_SILENCE_NS          not if it is about a VM: the node is fenced

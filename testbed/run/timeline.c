@@ -199,13 +199,17 @@ static void look_at_nodes(void *context)
     }
 }
 
+static bool may_need_quorum(const struct scenario_item *item)
+{
+    return timeline_vm_of(item) != SIM_NONE || timeline_argument(item, "volume") != SIM_NONE;
+}
+
 static void on_quorum(void *context, const struct record *record)
 {
     struct timeline *timeline = context;
     struct sim *sim = timeline->world->sim;
     const struct timeline_item *item = timeline->fired;
-    while (item != NULL &&
-           (item->ended || timeline_vm_of(timeline_scenario_item(item)) == SIM_NONE)) {
+    while (item != NULL && (item->ended || !may_need_quorum(timeline_scenario_item(item)))) {
         item = item->next_fired;
     }
     bool has_quorum = record->values[0] != 0;

@@ -70,6 +70,9 @@ static const struct order {
      true},
     {with_volume, HAS_FILE, "delete-file: {volume: c/v, path: f}", "c/v.free > 52MiB", true, true},
     {with_volume, HAS_FILE, "rename-file: {volume: c/v, path: f, to: g}", NULL, false, true},
+    {with_volume, "", "backup: c/v", NULL, false, true},
+    {with_volume, "", "move-volume: c/v", NULL, false, false},
+    {with_volume, "", "redirect: {volume: c/v, for: 70s}", NULL, false, true},
     {alone, "", "drain: {node: n2, parallel: 1}", NULL, false, false},
     {alone, DRAINED, "return: {drain: out, parallel: 1}", NULL, false, false},
     {alone, "", "shut-down: {machine: n2, for: 5s}", NULL, false, false},
@@ -194,6 +197,16 @@ static const struct {
      "  - {at: 10030ms, fault: {link: n2/lan, down: true, for: 1min}}\n"
      "end: {when: it.end, at-most: 7min}\nexpect: [a.state == running]\n",
      "failed: the cluster lost n2, and gave the VM to"},
+    {in_cluster,
+     "  - {at: 10s, move-vm: a, as: it}\n"
+     "  - {at: 10015ms, fault: {machine: a, crash: true, for: 1ms}}\n"
+     "end: {when: it.end, then: 5s, at-most: 7min}\nexpect: [a.state == running]\n",
+     "failed: the VM"},
+    {with_volume,
+     "  - {at: 9s, fault: {link: n*/lan, down: true}}\n"
+     "  - {at: 10s, backup: c/v, as: it}\n"
+     "end: {when: it.end, at-most: 6min}\nexpect: [it.outcome == failed]\n",
+     "failed: "},
     /* The database that a forced quorum starts from lacks the order. */
     {in_cluster,
      "  - {at: 9s, fault: {link: n3/lan, down: true}}\n"
