@@ -25,12 +25,12 @@ enum {
     LANES(v4f, ieee_single, 4)                                                                     \
     LANES(v2d, ieee_double, 2)                                                                     \
     LANES(v16i8, int8, 16)                                                                         \
-    LANES(v4i32, int32, 4) LANES(                                                                  \
-        v2i64, int64,                                                                              \
-        2) "<union id='vector'><field name='v4_float' type='v4f'/><field name='v2_double' "        \
-           "type='v2d'/>"                                                                          \
-           "<field name='v16_int8' type='v16i8'/><field name='v4_int32' type='v4i32'/>"            \
-           "<field name='v2_int64' type='v2i64'/><field name='uint128' type='uint128'/></union>"
+    LANES(v4i32, int32, 4)                                                                         \
+    LANES(v2i64, int64,                                                                            \
+          2) "<union id='vector'><field name='v4_float' type='v4f'/><field name='v2_double' "      \
+             "type='v2d'/>"                                                                        \
+             "<field name='v16_int8' type='v16i8'/><field name='v4_int32' type='v4i32'/>"          \
+             "<field name='v2_int64' type='v2i64'/><field name='uint128' type='uint128'/></union>"
 #define LANES(id, type, count) "<vector id='" #id "' type='" #type "' count='" #count "'/>"
 
 /* One walk over all registers gives both the description and the values, so they cannot disagree. */

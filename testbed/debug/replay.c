@@ -54,7 +54,7 @@ static struct copy fork_copy(const struct replay *replay, const struct copy *fro
     require(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) == 0);
     if (from != NULL) {
         require(copy_send(from->socket, &order, sizeof order, ends[1]));
-    } else if (fork() == 0) {
+    } else if (copy_fork() == 0) {
         for (uint32_t i = 0; i < replay->count; i++) {
             (void)close(replay->parked[i].socket);
         }
@@ -101,16 +101,15 @@ uint32_t replay_parked(const struct replay *replay, uint64_t *bytes)
 }
 
 /* R2: drops the one that leaves the smallest gap for its distance from that work. */
-static void thin_out(struct replay *replay, uint64_t work)
+static void thin_out(struct replay *replay, int64_t work)
 {
     struct copy *parked = replay->parked;
     uint32_t chosen = 1;
-    uint64_t best = 0;
+    int64_t best = 0;
     for (uint32_t i = 1; i < replay->count; i++) {
-        uint64_t own = parked[i].state.work, distance = own > work ? own - work : work - own;
-        uint64_t gap =
+        int64_t gap =
             parked[i + 1 < replay->count ? i + 1 : i].state.work - parked[i - 1].state.work;
-        uint64_t score = 1024 * distance / (gap + 1);
+        int64_t score = 1024 * llabs(parked[i].state.work - work) / (llabs(gap) + 1);
         chosen = score > best ? i : chosen;
         best = score > best ? score : best;
     }
@@ -118,15 +117,22 @@ static void thin_out(struct replay *replay, uint64_t work)
     memmove(&parked[chosen], &parked[chosen + 1], (--replay->count - chosen) * sizeof *parked);
 }
 
+/* How many of the parked ones come no later in the run. */
+static uint32_t rank_of(const struct replay *replay, const struct copy_state *state)
+{
+    uint32_t rank = replay->count;
+    while (rank > 0 && (replay->parked[rank - 1].state.steps > state->steps ||
+                        replay->parked[rank - 1].state.time > state->time)) {
+        rank--;
+    }
+    return rank;
+}
+
 static void park(struct replay *replay, struct copy copy)
 {
-    uint32_t at = replay->count++;
+    uint32_t at = rank_of(replay, &copy.state);
     uint64_t bytes = 0;
-    for (; at > 0 && (replay->parked[at - 1].state.work > copy.state.work ||
-                      replay->parked[at - 1].state.steps > copy.state.steps);
-         at--) {
-        replay->parked[at] = replay->parked[at - 1];
-    }
+    memmove(&replay->parked[at + 1], &replay->parked[at], (replay->count++ - at) * sizeof copy);
     replay->parked[at] = copy;
     while (replay->count > REPLAY_PARKED_MAX ||
            (replay_parked(replay, &bytes) > 2 && bytes > replay->with.memory_bytes)) {
@@ -144,16 +150,6 @@ static const struct copy *parked_by(const struct replay *replay, uint64_t steps)
     return &replay->parked[at];
 }
 
-static bool is_parked_near(const struct replay *replay, uint64_t work)
-{
-    for (uint32_t i = 0; i < replay->count; i++) {
-        if (work - replay->parked[i].state.work < COPY_PAUSE_WORK / 2) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* False if the run is over, or GDB has interrupted it. */
 static bool move(struct replay *replay, struct copy *copy, struct copy_order order)
 {
@@ -162,7 +158,8 @@ static bool move(struct replay *replay, struct copy *copy, struct copy_order ord
         if (!copy->state.has_paused || copy->state.is_over) {
             return !copy->state.has_paused;
         }
-        if (!is_parked_near(replay, copy->state.work)) {
+        if (copy->state.work - replay->parked[rank_of(replay, &copy->state) - 1].state.work >
+            COPY_PAUSE_WORK / 2) {
             park(replay, fork_copy(replay, copy, false));
         }
         if (gdb_server_is_interrupted(replay->with.server)) {

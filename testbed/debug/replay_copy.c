@@ -13,15 +13,14 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
-
-#define EVENT_WORK 100U
 
 static struct {
     struct run *run;
     uint32_t vm;
     int socket;
-    uint64_t pause_at;
+    int64_t inherited_work, pause_at;
     struct x86_watch watch;
     struct board *board; /* NULL: the VM runs nowhere */
     struct x86_where where;
@@ -87,9 +86,19 @@ static void answer(const void *bytes, size_t length)
 
 /* ---- looking ---- */
 
-uint64_t copy_work(void)
+int64_t copy_work(void)
 {
-    return copy.watch.steps + (EVENT_WORK * run_events(copy.run));
+    struct timespec used = {0};
+    (void)clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
+    return copy.inherited_work + (used.tv_sec * SIM_S) + used.tv_nsec;
+}
+
+pid_t copy_fork(void)
+{
+    int64_t work = copy_work();
+    pid_t child = fork();
+    copy.inherited_work = child == 0 ? work : copy.inherited_work;
+    return child;
 }
 
 static uint32_t present_processor(void)
@@ -166,7 +175,7 @@ static void begin(const struct copy_order *order)
 
 static void fork_copy(int socket)
 {
-    if (fork() == 0) {
+    if (copy_fork() == 0) {
         (void)close(copy.socket);
         copy.socket = socket;
         tell_state();

@@ -11,8 +11,8 @@
 
 #include <sys/types.h>
 
-/* A copy pauses after so much work: a step is 1, and an event of the run 100. */
-#define COPY_PAUSE_WORK UINT64_C(100000000)
+/* Work is the CPU time that it took to get somewhere, in ns. It decides where copies pause and are parked, and no result. */
+#define COPY_PAUSE_WORK (250 * SIM_MS)
 
 /* Whose instructions count. */
 struct copy_subject {
@@ -42,7 +42,8 @@ struct copy_order {
 
 struct copy_state {
     pid_t process;
-    uint64_t steps, work;
+    uint64_t steps;
+    int64_t work;
     sim_time time;
     bool has_paused, is_over;
     bool has_processors;  /* the VM runs somewhere */
@@ -58,8 +59,10 @@ struct copy_bytes {
 
 /* Counts the steps of a VM in this process. Before the run begins. */
 void copy_watch(struct run *run, uint32_t vm);
-/* The work of this process so far. */
-uint64_t copy_work(void);
+/* The work of this process so far, with that of those it was copied from. */
+int64_t copy_work(void);
+/* As fork, and the child keeps that work. */
+pid_t copy_fork(void);
 /* In a new process, between two calls of run_go: sends its state, and obeys. */
 _Noreturn void copy_serve(int socket, bool is_over);
 
