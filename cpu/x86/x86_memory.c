@@ -367,5 +367,8 @@ bool x86_segment_address(struct x86 *cpu, enum x86_segment_register segment, uin
     if (SIM_UNLIKELY((cpu->dr[7] & X86_DR7_ENABLED) != 0)) {
         x86_break_on(cpu, access == GUEST_WRITE ? X86_BREAK_WRITE : X86_BREAK_READ, *linear, bytes);
     }
+    if (SIM_UNLIKELY(cpu->watch != NULL) && cpu->watch->touches != NULL) {
+        cpu->attention |= cpu->watch->touches(cpu->watch, *linear, bytes);
+    }
     return true;
 }

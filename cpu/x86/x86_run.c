@@ -350,8 +350,10 @@ static __attribute__((noinline)) void run_watched(struct x86 *cpu, struct x86_wa
         follow_edition(cpu, watch);
     }
     uint64_t done = steps_of(cpu), exceptions = cpu->trail_count;
-    run_on(cpu, cpu->mode | (cpu->is_stepped ? X86_MODE_SINGLE : 0));
-    done = steps_of(cpu) - done + (cpu->trail_count != exceptions);
+    uint32_t mode = watch->touches != NULL ? cpu->mode & ~X86_MODE_FLAT : cpu->mode;
+    run_on(cpu, mode | (cpu->is_stepped ? X86_MODE_SINGLE : 0));
+    watch->has_faulted = cpu->trail_count != exceptions;
+    done = steps_of(cpu) - done + watch->has_faulted;
     if (done > 0) {
         watch->previous = watch->steps + (cpu->is_stepped ? 0 : done - 1);
         watch->steps += done;

@@ -5,6 +5,7 @@
  *  S2. Iterations are done together within one page of each operand, upwards, while the budget covers them all and no store needs attention. */
 #include "cpu/x86/x86_functions.h"
 #include "cpu/x86/x86_system.h"
+#include "cpu/x86/x86_watch.h"
 
 typedef bool x86_iteration(struct x86 *cpu, const struct x86_op *op, uint32_t bytes);
 /* Does up to `count` iterations at once, and says how many; 0: they have to be done one by one. */
@@ -157,7 +158,8 @@ static uint32_t within_page(struct x86 *cpu, const struct x86_op *op, enum x86_r
 static bool can_stretch(const struct x86 *cpu, const struct x86_op *op)
 {
     return (cpu->eflags & X86_DF) == 0 && x86_address_bytes(cpu, op) >= 4 &&
-           (cpu->dr[7] & X86_DR7_ENABLED) == 0 && !x86_checks_alignment(cpu);
+           (cpu->dr[7] & X86_DR7_ENABLED) == 0 && !x86_checks_alignment(cpu) &&
+           (cpu->watch == NULL || cpu->watch->touches == NULL);
 }
 
 static void fill(uint8_t *to, uint64_t value, uint32_t bytes, uint32_t count)

@@ -30,10 +30,14 @@ struct x86_watch {
     bool (*breaks_at)(struct x86_watch *watch, uint64_t linear);
     /* Whether the page of this address is guarded. With `stores`, a store to it is about to happen. */
     bool (*guards)(struct x86_watch *watch, uint64_t linear, bool stores);
+    /* NULL, or told of each operand in memory; true ends the stretch behind that step. Only plain functions
+     * run meanwhile, which is many times slower. `before` may change it. */
+    bool (*touches)(struct x86_watch *watch, uint64_t linear, uint32_t bytes);
     uint32_t edition; /* to be raised when there is a further breakpoint or guarded page */
     /* The processor keeps these. */
     uint64_t steps;
     uint64_t previous; /* the count before the last instruction or iteration */
+    bool has_faulted;  /* the last stretch ended in an exception */
     void *bus_context;
 };
 

@@ -22,16 +22,13 @@ enum {
         FLAG(TF, 8) FLAG(IF, 9) FLAG(DF, 10) FLAG(OF, 11) "</flags>"
 #define FLAG(name, bit) "<field name='" #name "' start='" #bit "' end='" #bit "'/>"
 #define VECTOR_TYPE                                                                                \
-    LANES(v4f, ieee_single, 4)                                                                     \
-    LANES(v2d, ieee_double, 2)                                                                     \
-    LANES(v16i8, int8, 16)                                                                         \
-    LANES(v4i32, int32, 4)                                                                         \
-    LANES(v2i64, int64,                                                                            \
-          2) "<union id='vector'><field name='v4_float' type='v4f'/><field name='v2_double' "      \
-             "type='v2d'/>"                                                                        \
-             "<field name='v16_int8' type='v16i8'/><field name='v4_int32' type='v4i32'/>"          \
-             "<field name='v2_int64' type='v2i64'/><field name='uint128' type='uint128'/></union>"
-#define LANES(id, type, count) "<vector id='" #id "' type='" #type "' count='" #count "'/>"
+    "<vector id='v4f' type='ieee_single' count='4'/>"                                              \
+    "<vector id='v2d' type='ieee_double' count='2'/>"                                              \
+    "<vector id='v16i8' type='int8' count='16'/><vector id='v4i32' type='int32' count='4'/>"       \
+    "<vector id='v2i64' type='int64' count='2'/>"                                                  \
+    "<union id='vector'><field name='v4_float' type='v4f'/><field name='v2_double' type='v2d'/>"   \
+    "<field name='v16_int8' type='v16i8'/><field name='v4_int32' type='v4i32'/>"                   \
+    "<field name='v2_int64' type='v2i64'/><field name='uint128' type='uint128'/></union>"
 
 /* One walk over all registers gives both the description and the values, so they cannot disagree. */
 struct walk {

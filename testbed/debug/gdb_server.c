@@ -198,7 +198,8 @@ static const char *tell_stop(struct gdb_server *server, const char *at, FILE *ou
 {
     static const char *const words[] = {[GDB_STEPPED] = "",
                                         [GDB_BREAK] = "swbreak:;",
-                                        [GDB_WATCH] = "",
+                                        [GDB_WATCH] = "watch:",
+                                        [GDB_ACCESS] = "awatch:",
                                         [GDB_INTERRUPTED] = "",
                                         [GDB_AT_BEGIN] = "replaylog:begin;",
                                         [GDB_AT_END] = "replaylog:end;"};
@@ -207,8 +208,8 @@ static const char *tell_stop(struct gdb_server *server, const char *at, FILE *ou
     server->thread = stop->thread;
     (void)fprintf(out, "T%02xthread:%x;%s", stop->reason == GDB_INTERRUPTED ? 2 : 5,
                   stop->thread + 1, words[stop->reason]);
-    if (stop->reason == GDB_WATCH) {
-        (void)fprintf(out, "watch:%" PRIx64 ";", stop->address);
+    if (stop->reason == GDB_WATCH || stop->reason == GDB_ACCESS) {
+        (void)fprintf(out, "%" PRIx64 ";", stop->address);
     }
     return "";
 }
@@ -314,7 +315,8 @@ static const char *tell_alive(struct gdb_server *server, const char *at, FILE *o
     return take_thread(server, &at, &thread) && *at == '\0' ? "OK" : MALFORMED;
 }
 
-/* Types 0 and 1 are breakpoints and 2 is a watchpoint for writes. The others are not supported. */
+/* Types 0 and 1 are breakpoints 2 is a watchpoint for writes, and 4 one for all accesses.
+ * As with a real x86, GDB makes one for reads (3) of that. */
 static const char *change_point(struct gdb_points *points, const char *at, bool adds)
 {
     uint64_t type, address, length;
@@ -323,7 +325,7 @@ static const char *change_point(struct gdb_points *points, const char *at, bool 
         !take_last_pair(&at, &address, &length)) {
         return MALFORMED;
     }
-    if (type > 2) {
+    if (type == 3 || type > 4) {
         return "";
     }
     if (type < 2) {
@@ -340,15 +342,15 @@ static const char *change_point(struct gdb_points *points, const char *at, bool 
         }
         return "OK";
     }
-    while (i < points->watch_count &&
-           (points->watches[i].address != address || points->watches[i].length != length)) {
+    const struct gdb_watch watch = {address, length, type == 4};
+    while (i < points->watch_count && memcmp(&points->watches[i], &watch, sizeof watch) != 0) {
         i++;
     }
     if (adds && (i == GDB_WATCHES_MAX || length == 0 || length > GDB_WATCH_BYTES)) {
         return NO_ROOM;
     }
     if (adds && i == points->watch_count) {
-        points->watches[points->watch_count++] = (struct gdb_watch){address, length};
+        points->watches[points->watch_count++] = watch;
     } else if (!adds && i < points->watch_count) {
         points->watches[i] = points->watches[--points->watch_count];
     }

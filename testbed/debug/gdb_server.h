@@ -21,6 +21,7 @@ struct gdb_points {
     uint64_t breaks[GDB_BREAKS_MAX];
     struct gdb_watch {
         uint64_t address, length;
+        uint64_t sees_all; /* 1: any access stops, and not only a change */
     } watches[GDB_WATCHES_MAX];
 };
 
@@ -36,6 +37,7 @@ struct gdb_stop {
         GDB_STEPPED,
         GDB_BREAK,
         GDB_WATCH,
+        GDB_ACCESS,
         GDB_INTERRUPTED,
         GDB_AT_BEGIN,
         GDB_AT_END

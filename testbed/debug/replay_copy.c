@@ -34,6 +34,7 @@ static struct {
     /* What the watchpoints held before the stores that may have changed them. */
     bool has_stored;
     struct copy_bytes before[GDB_WATCHES_MAX];
+    const struct gdb_watch *touched; /* by the stretch that runs; or NULL */
 } copy;
 
 /* ---- messages ---- */
@@ -240,6 +241,10 @@ static void look_at_watches(void)
     struct copy_bytes now;
     bool has_stored = copy.has_stored;
     copy.has_stored = false;
+    if (copy.touched != NULL && !copy.watch.has_faulted) {
+        meet(GDB_ACCESS, copy.watch.previous, copy.touched->address);
+        return;
+    }
     for (uint32_t i = 0; has_stored && i < copy.order.points.watch_count; i++) {
         const struct gdb_watch *watch = &copy.order.points.watches[i];
         read_memory(present_processor(), watch->address, watch->length, &now);
@@ -273,6 +278,29 @@ static bool guards(struct x86_watch *watch, uint64_t linear, bool stores)
     return is_guarded;
 }
 
+static bool touches(struct x86_watch *watch, uint64_t linear, uint32_t bytes)
+{
+    const struct gdb_points *points = &copy.order.points;
+    (void)watch;
+    for (uint32_t i = 0; i < points->watch_count; i++) {
+        const struct gdb_watch *each = &points->watches[i];
+        if (each->sees_all != 0 &&
+            (linear - each->address < each->length || each->address - linear < bytes)) {
+            copy.touched = each;
+        }
+    }
+    return copy.touched != NULL;
+}
+
+static bool sees_accesses(void)
+{
+    bool sees = false;
+    for (uint32_t i = 0; i < copy.order.points.watch_count; i++) {
+        sees |= copy.order.points.watches[i].sees_all != 0;
+    }
+    return sees && is_subject(&copy.order.breaker);
+}
+
 static bool breaks_at(struct x86_watch *watch, uint64_t linear)
 {
     (void)watch;
@@ -284,6 +312,7 @@ static bool before(struct x86_watch *watch, const struct x86_where *where)
     const struct copy_order *order = &copy.order;
     copy.board = watch->bus_context;
     copy.where = *where;
+    copy.touched = NULL;
     look_at_watches(); /* an interrupt has pushed */
     if (order->verb == COPY_FORWARD && breaks_here()) {
         meet(GDB_BREAK, watch->steps, 0);
@@ -297,6 +326,7 @@ static bool before(struct x86_watch *watch, const struct x86_where *where)
     if (order->verb == COPY_SCAN && breaks_here()) {
         meet(GDB_BREAK, watch->steps, 0);
     }
+    watch->touches = sees_accesses() ? touches : NULL;
     copy.is_stepper = order->steps && is_subject(&order->stepper);
     return order->verb == COPY_FORWARD ? copy.is_stepper
                                        : order->goal - watch->steps <= X86_STRETCH_STEPS;
@@ -305,6 +335,7 @@ static bool before(struct x86_watch *watch, const struct x86_where *where)
 static void after(struct x86_watch *watch)
 {
     const struct copy_order *order = &copy.order;
+    watch->touches = NULL;
     copy.has_stepped |= copy.is_stepper;
     if (order->verb == COPY_SCAN && copy.is_stepper && copy.state.found_at != watch->previous) {
         meet(GDB_STEPPED, watch->previous, 0);

@@ -66,6 +66,11 @@ under_gdb kernel "kernel.yaml --vm web --at 0s" 'watch account.balance' continue
 expect_lines 'New value = 0' '= 300' '= 1' '= 300' 'rename_account \(round=299\)' 'No more reverse-execution history' 'start in' \
     'No more reverse-execution history' 'Cannot access memory' "$hash"
 
+# Reads are watched too, in both directions. An access counts although it changes nothing.
+under_gdb kernel "kernel.yaml --vm web --at when:move.end" 'rwatch account.balance' continue 'print rounds' delete 'reverse-stepi 5' \
+    'awatch account.name[3]' reverse-continue 'print $rcx' delete 'awatch account.balance' reverse-continue reverse-continue 'monitor hash'
+expect_lines 'Value = 0' 'audit \(' '= 20000' 'Value = 0' ' clear ' '= 21' 'New value = 77' 'Value = 77' 'audit \(' "$hash"
+
 # The end of the run is the default, also of a VM that has died or lost its host.
 under_gdb kernel "kernel.yaml --vm web --set 'timeline=[{at: 50ms, fault: {machine: node1, crash: true}}]' --set expect=[]" bt reverse-stepi 'print rounds > 1000'
 expect_lines ' work ' '= 1'
