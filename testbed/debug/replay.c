@@ -15,6 +15,10 @@
 #define NEAR_STEPS 1024U /* a copy is parked so far before a point that is sought, ... */
 #define NEAR_RATIO 64U   /* ... another so many times as far, and so on */
 
+/* Kinds of a process's memory: what it alone has, and that with its share of the rest. */
+#define OWN   "Private_Dirty:"
+#define SHARE "Pss:"
+
 struct copy {
     int socket;
     struct copy_state state;
@@ -24,6 +28,7 @@ struct replay {
     struct replay_options with;
     struct copy parked[REPLAY_PARKED_MAX + 1]; /* in the order of the run */
     uint32_t count;
+    uint64_t bytes; /* that they take at most */
     struct copy present;
     uint64_t space;
     bool is_interrupted; /* the move that is under way */
@@ -75,15 +80,18 @@ static void drop(const struct copy *copy)
     }
 }
 
-/* Its share of the pages that it has in common with others, and all of its own. */
-static uint64_t memory_of(const struct copy *copy)
+/* This takes as long as a fork. `copy` is NULL for this process. */
+static uint64_t memory_of(const struct copy *copy, const char *kind)
 {
     char line[128];
     uint64_t bytes = 0;
-    (void)snprintf(line, sizeof line, "/proc/%d/smaps_rollup", (int)copy->state.process);
+    (void)snprintf(line, sizeof line, "/proc/%d/smaps_rollup",
+                   (int)(copy != NULL ? copy->state.process : getpid()));
     FILE *file = fopen(line, "re");
     while (file != NULL && fgets(line, sizeof line, file) != NULL) {
-        bytes += strncmp(line, "Pss:", 4) == 0 ? 1024 * strtoull(line + 4, NULL, 10) : 0;
+        if (strncmp(line, kind, strlen(kind)) == 0) {
+            bytes = 1024 * strtoull(line + strlen(kind), NULL, 10);
+        }
     }
     if (file != NULL) {
         (void)fclose(file);
@@ -95,15 +103,15 @@ uint32_t replay_parked(const struct replay *replay, uint64_t *bytes)
 {
     *bytes = 0;
     for (uint32_t i = 0; i < replay->count; i++) {
-        *bytes += memory_of(&replay->parked[i]);
+        *bytes += memory_of(&replay->parked[i], SHARE);
     }
     return replay->count;
 }
 
-/* R2: drops the one that leaves the smallest gap for its distance from that work. */
-static void thin_out(struct replay *replay, int64_t work)
+/* R2: the one that leaves the smallest gap for its distance from that work. */
+static uint32_t least_needed(const struct replay *replay, int64_t work)
 {
-    struct copy *parked = replay->parked;
+    const struct copy *parked = replay->parked;
     uint32_t chosen = 1;
     int64_t best = 0;
     for (uint32_t i = 1; i < replay->count; i++) {
@@ -113,8 +121,26 @@ static void thin_out(struct replay *replay, int64_t work)
         chosen = score > best ? i : chosen;
         best = score > best ? score : best;
     }
-    drop(&parked[chosen]);
-    memmove(&parked[chosen], &parked[chosen + 1], (--replay->count - chosen) * sizeof *parked);
+    return chosen;
+}
+
+static void unpark(struct replay *replay, uint32_t at)
+{
+    struct copy *parked = replay->parked;
+    drop(&parked[at]);
+    memmove(&parked[at], &parked[at + 1], (--replay->count - at) * sizeof *parked);
+}
+
+/* R2. To measure all takes long, so it leaves a quarter of the memory free for those to come. */
+static void make_room(struct replay *replay, int64_t work)
+{
+    (void)replay_parked(replay, &replay->bytes);
+    while (replay->count > 2 && replay->bytes > replay->with.memory_bytes / 4 * 3) {
+        uint32_t chosen = least_needed(replay, work);
+        uint64_t freed = memory_of(&replay->parked[chosen], OWN);
+        replay->bytes -= freed < replay->bytes ? freed : replay->bytes;
+        unpark(replay, chosen);
+    }
 }
 
 /* How many of the parked ones come no later in the run. */
@@ -128,16 +154,25 @@ static uint32_t rank_of(const struct replay *replay, const struct copy_state *st
     return rank;
 }
 
-static void park(struct replay *replay, struct copy copy)
+/* `bytes` is the memory that it has in common with no other that is parked. */
+static void park(struct replay *replay, struct copy copy, uint64_t bytes)
 {
     uint32_t at = rank_of(replay, &copy.state);
-    uint64_t bytes = 0;
     memmove(&replay->parked[at + 1], &replay->parked[at], (replay->count++ - at) * sizeof copy);
     replay->parked[at] = copy;
-    while (replay->count > REPLAY_PARKED_MAX ||
-           (replay_parked(replay, &bytes) > 2 && bytes > replay->with.memory_bytes)) {
-        thin_out(replay, copy.state.work);
+    replay->bytes += bytes;
+    if (replay->count > REPLAY_PARKED_MAX) {
+        unpark(replay, least_needed(replay, copy.state.work));
     }
+    if (replay->bytes > replay->with.memory_bytes) {
+        make_room(replay, copy.state.work);
+    }
+}
+
+static void park_fork(struct replay *replay, const struct copy *from)
+{
+    uint64_t bytes = memory_of(from, OWN); /* a fork shares it */
+    park(replay, fork_copy(replay, from, false), bytes);
 }
 
 /* The last one that has made at most so many steps. */
@@ -160,7 +195,7 @@ static bool move(struct replay *replay, struct copy *copy, struct copy_order ord
         }
         if (copy->state.work - replay->parked[rank_of(replay, &copy->state) - 1].state.work >
             COPY_PAUSE_WORK / 2) {
-            park(replay, fork_copy(replay, copy, false));
+            park_fork(replay, copy);
         }
         if (gdb_server_is_interrupted(replay->with.server)) {
             replay->is_interrupted = true;
@@ -181,7 +216,7 @@ static bool approach(struct replay *replay, uint64_t steps)
             drop(&copy);
             return false;
         }
-        park(replay, copy);
+        park(replay, copy, memory_of(&copy, OWN));
         if (parked_by(replay, steps)->socket != copy.socket) {
             break; /* there is no memory for it */
         }
@@ -331,7 +366,7 @@ static void on_passing(void *context)
 {
     struct replay *replay = context;
     if (copy_work() >= replay->parked[replay->count - 1].state.work + COPY_PAUSE_WORK) {
-        park(replay, fork_copy(replay, NULL, false));
+        park_fork(replay, NULL);
     }
 }
 
@@ -342,7 +377,7 @@ struct replay *replay_new(const struct replay_options *options, struct instant i
     replay->with = *options;
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
     copy_watch(options->run, options->vm);
-    park(replay, fork_copy(replay, NULL, false));
+    park_fork(replay, NULL);
     instant.passes = on_passing;
     instant.context = replay;
     struct arrival arrival = instant_reach(options->run, &instant);

@@ -15,6 +15,13 @@ grep -qE '^ *node1 .* waits at most [0-9.]+ m?s more' "$scratch/out" || fail "no
 ! grep -q node2 "$scratch/out" || fail '--node shows another machine'
 ! "$orrery" run "$root/tests/data/golden/small-migration.yaml" | grep -q '^debug' || fail 'a run that passes has a debug command'
 
+# ---- a finding, and its recording alone, are the same run ----
+mkdir "$scratch/finding" && cp "$outage" "$scratch/finding/minimal.yaml" && cp "$scratch/out" "$scratch/tasks"
+"$orrery" run "$outage" --quiet --record "$scratch/finding/run.orr"
+for each in finding finding/run.orr; do
+    "$orrery" debug "$scratch/$each" --at 3s --node node1 | cmp -s - "$scratch/tasks" || fail "$each has other tasks than its scenario"
+done
+
 # ---- doom ----
 expect_exit 0 "$orrery" explain "$outage" --doomed
 expect_said 'The run was doomed from '

@@ -71,6 +71,12 @@ under_gdb kernel "kernel.yaml --vm web --at when:move.end" 'rwatch account.balan
     'awatch account.name[3]' reverse-continue 'print $rcx' delete 'awatch account.balance' reverse-continue reverse-continue 'monitor hash'
 expect_lines 'Value = 0' 'audit \(' '= 20000' 'Value = 0' ' clear ' '= 21' 'New value = 77' 'Value = 77' 'audit \(' "$hash"
 
+# With no memory to spare it keeps two checkpoints, and comes to the same place.
+for memory in 1MiB:2 '1GiB:([3-9]|[1-3][0-9])'; do
+    under_gdb kernel "kernel.yaml --vm web --at 50ms --memory ${memory%:*}" reverse-stepi 'break audit' reverse-continue 'print rounds' 'monitor checkpoints'
+    expect_lines 'Breakpoint 1, audit' '= 0' $'\n'"${memory#*:} checkpoints"
+done
+
 # The end of the run is the default, also of a VM that has died or lost its host.
 under_gdb kernel "kernel.yaml --vm web --set 'timeline=[{at: 50ms, fault: {machine: node1, crash: true}}]' --set expect=[]" bt reverse-stepi 'print rounds > 1000'
 expect_lines ' work ' '= 1'
