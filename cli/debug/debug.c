@@ -265,7 +265,8 @@ static int copy_file(struct debug *d)
 {
     int status = 0;
     const char *path = d->output != NULL ? d->output : basename(d->copy);
-    int error = whole_file_write(path, d->output != NULL, fetch_file, &(struct fetch){d, &status});
+    path = d->output == NULL && strcmp(path, "-") == 0 ? "./-" : path;
+    int error = whole_file_write(path, false, fetch_file, &(struct fetch){d, &status});
     if (error == EEXIST) {
         terminal_complain("%s is there already; name another file with --output", path);
     } else if (error != 0 && error != ECANCELED) {

@@ -60,11 +60,25 @@ static void ring(struct agents *agents, uint32_t vm)
 void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds)
 {
     struct agent_service *own = &agents->of_vm[vm]->services[service];
+    holds |= agents->of_vm[vm]->is_paused ? AGENT_PAUSED | AGENT_DOWN : 0;
     if (holds != own->holds) {
         own->holds = holds | (own->holds & AGENT_KILLED); /* until it has been told */
         own->is_told = false;
         ring(agents, vm);
     }
+}
+
+void agents_pause(struct agents *agents, uint32_t vm)
+{
+    agents->of_vm[vm]->is_paused = true;
+    for (uint32_t i = 0; i < agents->of_vm[vm]->vm->guest.program_count; i++) {
+        agents_hold(agents, vm, i, 0);
+    }
+}
+
+bool agents_is_closed(const struct agents *agents, uint32_t vm)
+{
+    return agents->of_vm[vm]->is_closed;
 }
 
 void agents_run(struct agents *agents, struct agent_job *job)

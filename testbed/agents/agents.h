@@ -40,6 +40,10 @@ void agents_free(struct agents *agents);
 
 /* What faults do to a service from now on: a set of enum agent_hold. */
 void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds);
+/* For a debugger: all services stand still for good, whichever faults end. */
+void agents_pause(struct agents *agents, uint32_t vm);
+/* A2 */
+bool agents_is_closed(const struct agents *agents, uint32_t vm);
 
 /* ---- jobs ---- */
 

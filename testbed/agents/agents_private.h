@@ -25,7 +25,7 @@ struct agent {
     struct agent *next;
     const struct scenario_vm *vm;
     uint32_t origin, collector;
-    bool rings;
+    bool rings, is_paused;
     uint32_t added; /* services that this boot knows */
     struct agent_service *services;
     struct agent_job *jobs; /* that wait or run, the oldest first */

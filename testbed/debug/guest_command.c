@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PATIENCE_NS (120 * SIM_S) /* for a guest that boots, or whose host stands still */
+#define PATIENCE_NS (120 * SIM_S) /* for a guest that boots, or stands still */
 
 static void on_output(struct agent_job *job, bool is_error, const char *bytes, size_t length)
 {
@@ -32,21 +32,53 @@ struct pc *guest_command_pc(struct run *run, uint32_t vm)
     return instance != NULL ? vm_instance_pc(instance) : NULL;
 }
 
+/* The guest has taken the job, and runs. */
+static bool is_under_way(struct world *world, const struct agent_job *job)
+{
+    struct vm_instance *instance = vm_world_current(&world->vms, &world->vms.specs[job->vm]);
+    return job->state == JOB_RUNS && instance != NULL &&
+           machine_runs(vm_instance_machine(instance));
+}
+
 /* NULL while the job may yet end. */
-static const char *trouble_of(struct run *run, const struct agent_job *job, sim_time waited_ns)
+static const char *trouble_of(struct run *run, const struct agent_job *job, bool has_begun,
+                              sim_time stalled_ns)
 {
     const struct guest_command *command = job->context;
     const struct pc *pc = guest_command_pc(run, job->vm);
     if (job->state == JOB_LOST || pc == NULL || pc_has_stopped(pc)) {
-        return waited_ns == 0 ? "does not run then" : "went off under the command";
+        return has_begun ? "went off under the command" : "does not run then";
     }
-    if (job->state == JOB_WAITS && waited_ns >= PATIENCE_NS) {
-        return "takes no command within two minutes";
+    if (agents_is_closed(run_world(run)->agents, job->vm)) {
+        return "has flooded its channel, which is closed";
     }
-    if (ferror(command->output) != 0) {
-        return "has more to say, but that cannot be written";
+    if (stalled_ns >= PATIENCE_NS) {
+        return job->state == JOB_WAITS ? "takes no command within two minutes"
+                                       : "has stood still for two minutes under the command";
     }
     return command->goes_on == NULL || command->goes_on(command->context) ? NULL : "was left";
+}
+
+/* NULL if the job has exited, and all its output is written. */
+static const char *await(struct run *run, const struct agent_job *job)
+{
+    const struct guest_command *command = job->context;
+    struct world *world = run_world(run);
+    sim_time began = sim_now(world->sim), moved = began;
+    for (sim_time until = began; ferror(command->output) == 0;) {
+        if (job->state == JOB_EXITED) {
+            return NULL;
+        }
+        moved = is_under_way(world, job) ? until : moved;
+        const char *trouble = trouble_of(run, job, until > began, until - moved);
+        if (trouble != NULL) {
+            return trouble;
+        }
+        until += GUEST_COMMAND_SLICE_NS;
+        while (sim_run(world->sim, until) == SIM_STOP_ASKED) { /* the scenario's end */
+        }
+    }
+    return "has given output that cannot be written";
 }
 
 int guest_command_run(struct run *run, const struct guest_command *command, struct report_text *why)
@@ -64,17 +96,11 @@ int guest_command_run(struct run *run, const struct guest_command *command, stru
     if (!command->keeps_timeline) {
         (void)timeline_branch(run_timeline(run), &(struct timeline_branch){.calls_off_all = true});
     }
-    for (uint32_t i = 0; i < vm->guest.program_count && command->pauses_services; i++) {
-        agents_hold(world->agents, command->vm, i, AGENT_PAUSED | AGENT_DOWN);
+    if (command->pauses_services) {
+        agents_pause(world->agents, command->vm);
     }
     agents_run(world->agents, &job);
-    const char *trouble = NULL;
-    for (sim_time began = sim_now(world->sim), until = began;
-         job.state != JOB_EXITED && (trouble = trouble_of(run, &job, until - began)) == NULL;) {
-        until += GUEST_COMMAND_SLICE_NS;
-        while (sim_run(world->sim, until) == SIM_STOP_ASKED) { /* the scenario's end */
-        }
-    }
+    const char *trouble = await(run, &job);
     int status = trouble == NULL ? (int)job.status : -1;
     if (trouble != NULL) {
         report_add(why, "%s %s", vm->name, trouble);

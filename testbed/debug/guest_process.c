@@ -17,14 +17,17 @@
 #define KERNEL_ENTRY  (511U * 8) /* of a top-level table; all processes have the same */
 #define FETCH_LIMIT_S 120
 
-/* Prints the ID and the address of the mark, the program, the auxiliary vector, and the mappings. */
+/* Prints the ID, the address of the mark and the number of debug files where GDB looks for them; then
+ * the program, the auxiliary vector, and the mappings. */
 static const char questions[] =
     "\nPATH=/.orrery/bin\n"
     "case $p in '' | *[!0-9]*) p=$(pidof -- \"$p\" | tr ' ' '\\n' | sort -n | head -n 1) ;; esac\n"
     "[ -n \"$p\" ] && cd /proc/$p && [ -e exe ] || exit\n"
     "at=$(sed 's/.*) //' stat | cut -d ' ' -f 26)\n"
     "printf " MARK " | dd of=mem bs=1 seek=$at conv=notrunc || exit\n"
-    "echo $p $at && readlink exe && echo $(od -An -v -tx8 auxv) && cat maps\n";
+    "debug=$({ find /usr/lib/debug/; grep -o '/.*/' maps | sort -u | while read -r folder; do\n"
+    "    find \"$folder\" \"$folder.debug\" -maxdepth 1; done; } 2>&- | grep -c '[.]debug$')\n"
+    "echo $p $at $debug && readlink exe && echo $(od -An -v -tx8 auxv) && cat maps\n";
 
 struct fetched_file {
     struct fetched_file *next;
@@ -91,13 +94,21 @@ static int ask_file(const struct question *question, FILE *out)
     return guest_command_fetch(question->process->run, command, question->text, question->why);
 }
 
+/* A device may have no end. And GDB tries several debug files for each library, which cost a branch each. */
+static bool is_worth_asking(const struct guest_process *process, const char *path)
+{
+    const char *ending = strrchr(path, '.');
+    return strncmp(path, "/dev/", 5) != 0 &&
+           (process->has_debug_files || ending == NULL || strcmp(ending, ".debug") != 0);
+}
+
 static int file_of(struct guest_process *process, const char *path)
 {
     struct fetched_file *each = process->files;
     while (each != NULL && strcmp(each->path, path) != 0) {
         each = each->next;
     }
-    if (each == NULL && strncmp(path, "/dev/", 5) != 0) { /* a device may have no end */
+    if (each == NULL && is_worth_asking(process, path)) {
         struct report_text ignored = {0};
         each = malloc(sizeof *each + strlen(path) + 1);
         SIM_ASSERT(each != NULL);
@@ -216,6 +227,8 @@ bool guest_process_find(struct guest_process *process, struct run *run, uint32_t
     (void)close(file);
     process->space = strtoull(text, &at, 10);
     process->id = strtoull(at, &at, 10);
+    (void)strtoull(at, &at, 10);
+    process->has_debug_files = strtoull(at, &at, 10) > 0;
     (void)strsep(&at, "\n");
     (void)snprintf(process->program, sizeof process->program, "%s",
                    at != NULL ? strsep(&at, "\n") : "");

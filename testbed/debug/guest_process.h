@@ -18,7 +18,8 @@ struct guest_process {
     char program[PATH_MAX];
     uint64_t auxv[128];
     size_t auxv_bytes;
-    char *maps;                 /* as /proc has them */
+    char *maps; /* as /proc has them */
+    bool has_debug_files;
     struct fetched_file *files; /* so far */
 };
 

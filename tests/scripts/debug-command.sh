@@ -120,5 +120,24 @@ expect_exit 7 "$orrery" debug it.yaml --vm other --run 'exit 7'
 echo mine >log
 expect_exit 2 "$orrery" debug it.yaml --vm other --copy /data/log
 [[ $(<log) == mine ]] || fail '--copy has replaced a file'
-expect_exit 4 "$orrery" debug it.yaml --vm db --copy /data/log --output log
-[[ $(<log) == mine ]] || fail 'a failed --copy has replaced a file'
+expect_exit 2 "$orrery" debug it.yaml --vm other --copy /data/log --output log
+[[ $(<log) == mine ]] || fail '--output has replaced a file'
+expect_exit 4 "$orrery" debug it.yaml --vm db --copy /data/log --output new
+[[ ! -e new ]] || fail 'a failed --copy has left a file'
+! "$orrery" debug it.yaml --vm other --run 'print hello' >/dev/full 2>&1 || fail 'output is lost without a word'
+
+# ---- faults that go on in the branch ----
+cat >held.yaml <<'END'
+extends: world.yaml
+timeline:
+  - {at: 1s, fault: {machine: db, kill: true, for: 1ms}}
+  - {at: 2s, fault: {machine: db, freeze: true}}
+end: {at: 3s}
+END
+# The stand-in fails each job while its service is held.
+expect_exit 2 "$orrery" debug held.yaml --vm db --at 1000500us --copy /data/log --output new
+expect_exit 0 "$orrery" debug held.yaml --vm db --at 1000500us --run list
+expect_exit 4 "$orrery" debug held.yaml --vm db --at 1900ms --run hang --keep-timeline
+expect_said 'db has stood still for two minutes'
+expect_exit 4 "$orrery" debug held.yaml --vm other --run flood
+expect_said 'flooded its channel'
