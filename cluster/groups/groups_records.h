@@ -28,16 +28,14 @@ enum group_reason {
     REASON_VOLUME_SITE,
     GROUP_REASONS
 };
-/* A clause that can follow "because". */
-const char *group_reason_text(enum group_reason reason);
 
 /* clang-format off */
 #define GROUPS_RECORD_LIST(KIND, FIELD)                                                            \
     KIND(GROUPS_DEFINED, group_defined, "group.defined",                                           \
          FIELD(vm, NUMBER) FIELD(possible, NUMBER) FIELD(preferred, NUMBER)                        \
          FIELD(priority, NUMBER),                                                                  \
-         "The VM is a group of this node's cluster. The two sets have a bit for each member; "     \
-         "priorities go from 0 to 3.", .text = "VM")                                               \
+         "The VM is a group of this node's cluster. The two sets have a bit for each member.",     \
+         .text = "VM")                                                                             \
     KIND(GROUPS_OWNED, group_owned, "group.owned",                                                 \
          FIELD(vm, NUMBER) FIELD(epoch, NUMBER) FIELD(from, NUMBER) FIELD(reason, NUMBER)          \
          FIELD(online, FLAG),                                                                      \

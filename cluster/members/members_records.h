@@ -13,8 +13,7 @@
          "N for member N, and bit 16 for the witness.", .text = "cluster")                         \
     KIND(CLUSTER_NETWORK, cluster_network, "cluster.network",                                      \
          FIELD(network, NUMBER) FIELD(role, NUMBER) FIELD(metric, COUNT) FIELD(used, FLAG),        \
-         "Whether a node uses a network for the cluster. Roles: 0 none, 1 cluster, 3 cluster "     \
-         "and client.", .text = "network")                                                         \
+         "Whether a node uses a network for the cluster.", .text = "network")                      \
     KIND(CLUSTER_LINK, cluster_link, "cluster.link",                                               \
          FIELD(member, NUMBER) FIELD(network, NUMBER) FIELD(up, FLAG) FIELD(route, NUMBER),        \
          "A node has lost the heartbeats of a member on one network, or hears them again. "        \
@@ -27,7 +26,7 @@
          "A node has won an election with these votes and this last log entry.")                   \
     KIND(CLUSTER_LEADER, cluster_leader, "cluster.leader",                                         \
          FIELD(term, NUMBER) FIELD(member, NUMBER),                                                \
-         "The leader that a node knows has changed; -1 is none.", .text = "leader")                \
+         "A node knows of another leader, or of none.", .text = "leader")                          \
     KIND(CLUSTER_VOTES, cluster_votes, "cluster.votes",                                            \
          FIELD(voters, NUMBER) FIELD(count, COUNT) FIELD(forced, FLAG) FIELD(term, NUMBER),        \
          "The leader has committed a set of voters.")                                              \
@@ -46,10 +45,8 @@
     KIND(CLUSTER_MEMBER, cluster_member, "cluster.member",                                         \
          FIELD(member, NUMBER) FIELD(state, NUMBER) FIELD(reason, NUMBER)                          \
          FIELD(incarnation, NUMBER) FIELD(version, NUMBER),                                        \
-         "The leader has committed the state of a member. States: 0 absent, 1 up, 2 isolated, "    \
-         "3 out, 4 expired, 5 fenced, 6 quarantined, 7 evicted. Reasons: 0 none, 1 silent, 2 "     \
-         "rebooted, 3 left, 4 evicted, 5 forced quorum, 6 in quarantine although up. A later "     \
-         "leader may repeat a version.", .text = "member and state")                               \
+         "The leader has committed the state of a member. A later leader may repeat a version.",   \
+         .text = "member and state")                                                               \
     KIND(CLUSTER_FENCE_FAILED, cluster_fence_failed, "cluster.fence-failed",                       \
          FIELD(member, NUMBER),                                                                    \
          "A node could not preempt the keys of a member on all LUNs. It keeps trying.",            \

@@ -30,8 +30,7 @@
          "The node has shut down for a patch, and reboots now.")                                   \
     KIND(ORDERS_PATCH_STEP, patch_step, "patch.step",                                              \
          FIELD(order, NUMBER) FIELD(request, NUMBER) FIELD(host, NUMBER) FIELD(step, NUMBER),      \
-         "A patch waits for a node (0), drains it (1), reboots it (2) or refills it (3); or the "  \
-         "node is patched (4), has failed (5) or is skipped (6).", .text = "the node, or why")     \
+         "A patch begins a step with a node, or is done with it.", .text = "the node, or why")     \
     KIND(ORDERS_COMMITS, order_commits, "order.commits", FIELD(request, NUMBER),                   \
          "An order for the disks or snapshots of a VM, or for its failover to a replica, may "     \
          "take effect from now on.", .text = "VM")                                                 \

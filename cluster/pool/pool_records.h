@@ -29,13 +29,11 @@ enum pool_drive_state {
 #define POOL_RECORD_LIST(KIND, FIELD)                                                              \
     KIND(POOL_RECORD_HEALTH, mirror_health, "mirror.health",                                       \
          FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(health, NUMBER) FIELD(drives, COUNT),    \
-         "A mirror is: 0 healthy, 1 being repaired, 2 degraded, 3 offline for want of a current "  \
-         "copy, 4 offline because its pool is without quorum. Its coordinator reaches so many "    \
-         "`drives` of the pool.", .text = "volume")                                                \
+         "The health of a mirror. Its coordinator reaches so many `drives` of the pool.",          \
+         .text = "volume")                                                                         \
     KIND(POOL_RECORD_DRIVE, mirror_drive, "mirror.drive",                                          \
          FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(drive, NUMBER) FIELD(state, NUMBER),     \
-         "To a mirror, a drive of its pool is: 0 current, 1 stale or blank, 2 out of reach, 3 "    \
-         "failed.", .text = "drive")                                                               \
+         "What a drive of its pool is to a mirror.", .text = "drive")                              \
     KIND(POOL_RECORD_REPAIR, mirror_repair, "mirror.repair",                                       \
          FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(copied, BYTES) FIELD(left, BYTES),       \
          "What the repair of a mirror has copied since its last such record, and at most how "     \

@@ -33,8 +33,7 @@
     KIND(REPLICA_CYCLE, replica_cycle, "replica.cycle",                                            \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(to, NUMBER) FIELD(extended, FLAG)             \
          FIELD(cut, NUMBER) FIELD(kind, NUMBER) FIELD(logged, BYTES) FIELD(took, NS),              \
-         "The replica has acknowledged a cut. Kind 0: changes, 1: the first copy, 2: a "           \
-         "resynchronisation.")                                                                     \
+         "The replica has acknowledged a cut.")                                                    \
     KIND(REPLICA_RECEIVED, replica_received, "replica.received",                                   \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(cut, NUMBER),                                 \
          "This is now the latest cut that is durable at a replica; 0: it has none.")               \
@@ -56,16 +55,14 @@
     KIND(REPLICA_LIFE, replica_life, "replica.life",                                               \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(request, NUMBER) FIELD(cut, NUMBER)           \
          FIELD(how, NUMBER) FIELD(life, NUMBER),                                                   \
-         "The VM is about to boot from a cut. How 1: planned, 2: unplanned, 3: as a test copy; "   \
-         "4: the failover was cancelled instead.")                                                 \
+         "The VM is about to boot from a cut, or its failover was cancelled instead.")             \
     KIND(REPLICA_LOCKED, replica_locked, "replica.locked",                                         \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(request, NUMBER) FIELD(life, NUMBER)          \
          FIELD(at, NUMBER),                                                                        \
          "A former primary no longer lets the VM run, because of this later life at that site.")   \
     KIND(REPLICA_ENDED, replica_ended, "replica.ended",                                            \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(request, NUMBER) FIELD(outcome, NUMBER),      \
-         "An order has ended. Outcome 0: failed, 1: succeeded, 2: refused before it changed "      \
-         "anything.", .text = "why it failed")                                                     \
+         "An order has ended. One that was refused has changed nothing.", .text = "why it failed") \
     KIND(REPLICA_DAMAGED, replica_damaged, "replica.damaged",                                      \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(cut, NUMBER),                                 \
          "The timeline has damaged the recovery point of this cut.")

@@ -8,7 +8,7 @@
 /* clang-format off */
 #define VMS_RECORD_LIST(KIND, FIELD)                                                               \
     KIND(VMS_RECORD_STOPS, owner_stops, "owner.stops", FIELD(action, NUMBER),                      \
-         "A host that shuts down begins with the stop action of a VM: 1 shut down, 2 save.",       \
+         "A host that shuts down begins with the stop action of a VM.",                            \
          .text = "VM")                                                                             \
     KIND(VMS_RECORD_SAVED, owner_saved, "owner.saved", FIELD(time, NS),                            \
          "It has saved the VM, which took so long.", .text = "VM")                                 \

@@ -62,12 +62,8 @@ enum csv_event {
     KIND(CSV_RECORD_ACCESS, volume_access, "volume.access",                                        \
          FIELD(number, NUMBER) FIELD(state, NUMBER) FIELD(reason, NUMBER) FIELD(event, NUMBER)     \
          FIELD(through, NUMBER) FIELD(address, NUMBER),                                            \
-         "How a node reaches a shared volume. States: 1 direct, 2 redirected, 3 paused, 4 "        \
-         "offline, 5 maintenance. Reasons: 1 no path to the LUN, 2 by an administrator, 3 "        \
-         "backup, 4 no coordinator, 7 not registered with the LUN, 8 the node is without "         \
-         "quorum, 9 it is a mirror, 10 no current copy is in reach, 11 the pool is without "       \
-         "quorum. `event` is the number in the Windows event log, or 0. Redirected I/O goes "      \
-         "`through` a member, at that `address`.", .text = "volume")                               \
+         "How a node reaches a shared volume. `event` is the number in the Windows event log, "    \
+         "or 0. Redirected I/O goes `through` a member, at that `address`.", .text = "volume")     \
     KIND(CSV_RECORD_CARRIED, volume_carried, "volume.carried",                                     \
          FIELD(number, NUMBER) FIELD(requests, COUNT) FIELD(bytes, BYTES) FIELD(time, NS),         \
          "The redirected I/O of a node since its last such record, about once a second; `time` "   \
@@ -84,8 +80,7 @@ enum csv_event {
          "A write had to wait until the coordinator had grown its VHD file.", .text = "path")      \
     KIND(CSV_RECORD_VM_PAUSED, volume_vm_paused, "volume.vm-paused",                               \
          FIELD(number, NUMBER) FIELD(reason, NUMBER),                                              \
-         "A node has paused a VM whose request cannot be carried out, or for a backup. Reasons "   \
-         "are those of `volume.access`, and: 5 the volume is full, 6 the thin LUN is full.",       \
+         "A node has paused a VM whose request cannot be carried out, or for a backup.",           \
          .text = "VM")                                                                             \
     KIND(CSV_RECORD_VM_RESUMED, volume_vm_resumed, "volume.vm-resumed",                            \
          FIELD(number, NUMBER) FIELD(time, NS),                                                    \

@@ -9,6 +9,7 @@
 #include "testbed/language/scenario_memory.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "words/power_state.h"
+#include "words/records/value_words.h"
 
 #include <string.h>
 
@@ -192,11 +193,6 @@ enum {
 #define NODE  PROPERTY_CLASS(SCENARIO_NODE)
 #define BYTES IN_UNIT(QUANTITY_SIZE)
 
-static const char *const driver_words[] = {
-    [RT_BALLOON_STATIC] = "static",   [RT_BALLOON_STARTING] = "starting",
-    [RT_BALLOON_WORKS] = "works",     [RT_BALLOON_REFUSES] = "refuses",
-    [RT_BALLOON_MISSING] = "missing", NULL};
-
 static const struct property_row rows[] = {
     {VM | NODE, "memory.assigned", BYTES, .id = ASSIGNED,
      .meaning = "RAM that the VM has now; of a node, that all its VMs have."},
@@ -215,7 +211,7 @@ static const struct property_row rows[] = {
      .meaning = "Total time in which it had less than its demand."},
     {VM, "memory.smart-paging", IN_UNIT(QUANTITY_TIME), .id = PAGED_FOR, .grows = true,
      .meaning = "Total time in which its host kept a part of its startup memory on disk."},
-    {VM, "memory.balloon", IN_WORDS(driver_words), .id = BALLOON,
+    {VM, "memory.balloon", IN_WORDS(balloon_words), .id = BALLOON,
      .meaning = "The state of its balloon driver."},
     {0},
 };
@@ -256,7 +252,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     case PAGED_FOR:
         return number_if(state->tracks, judge_spell_ns(judge, &memory->paged));
     default:
-        return assigned->known ? value_word(driver_words[memory->driver]) : value_unknown();
+        return assigned->known ? value_word(balloon_words[memory->driver]) : value_unknown();
     }
 }
 

@@ -5,7 +5,7 @@
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_vms.h"
-#include "words/replica_words.h"
+#include "words/records/value_words.h"
 
 _Static_assert(REPLICA_STATE_WORDS == REPLICA_STATES, "each state has a word");
 

@@ -12,6 +12,7 @@
 #include "testbed/language/scenario_replica.h"
 #include "vm/vm_records.h"
 #include "words/power_state.h"
+#include "words/records/value_words.h"
 
 #include <string.h>
 
@@ -333,10 +334,6 @@ static const struct reading readings[] = {
 
 /* ---- properties ----------------------------------------------------------------------------- */
 
-/* By enum csv_state. */
-static const char *const states[] = {"unavailable", "direct",      "redirected", "paused",
-                                     "offline",     "maintenance", NULL};
-
 enum property {
     STATE,
     COORDINATOR,
@@ -359,7 +356,7 @@ enum property {
 #define VM     PROPERTY_CLASS(SCENARIO_VM)
 
 static const struct property_row rows[] = {
-    {VOLUME, "state", IN_WORDS(states + 1), .id = STATE,
+    {VOLUME, "state", IN_WORDS(volume_state_words + 1), .id = STATE,
      .meaning = "With a coordinator: `redirected` if any node's I/O is, else `direct`. Without "
                 "one: `paused`, and `offline` once a node reports that or a mount has failed."},
     {VOLUME, "coordinator", .type = PROPERTY_NODE, .id = COORDINATOR,
@@ -379,7 +376,7 @@ static const struct property_row rows[] = {
      .meaning = "Warnings about files that belong to no VM."},
     {VOLUME, "problems", IN_UNIT(QUANTITY_COUNT), .id = PROBLEMS,
      .meaning = "How often it, or a file on it, could not be used."},
-    {VM | NODE, "io.way", IN_WORDS(states), .id = WAY,
+    {VM | NODE, "io.way", IN_WORDS(volume_state_words), .id = WAY,
      .meaning = "How it reaches its shared volumes; of several, the worst way."},
     {VM, "io.pauses", IN_UNIT(QUANTITY_COUNT), .id = PAUSES,
      .meaning = "How often it was paused because a shared volume was full or out of reach."},
@@ -406,13 +403,14 @@ static bool has_state(const struct judge_volume *volume, enum csv_state state)
 const char *judge_volume_state(const struct judge_volume *volume)
 {
     if (has_state(volume, CSV_MAINTENANCE)) {
-        return states[CSV_MAINTENANCE];
+        return volume_state_words[CSV_MAINTENANCE];
     }
     if (volume->coordinator == SIM_NONE) {
-        return states[has_state(volume, CSV_OFFLINE) || volume->problems > 0 ? CSV_OFFLINE
-                                                                             : CSV_PAUSED];
+        return volume_state_words[has_state(volume, CSV_OFFLINE) || volume->problems > 0
+                                      ? CSV_OFFLINE
+                                      : CSV_PAUSED];
     }
-    return states[has_state(volume, CSV_REDIRECTED) ? CSV_REDIRECTED : CSV_DIRECT];
+    return volume_state_words[has_state(volume, CSV_REDIRECTED) ? CSV_REDIRECTED : CSV_DIRECT];
 }
 
 static struct expression_value volume_value(const struct scenario *scenario,
@@ -515,7 +513,7 @@ static struct expression_value value(const struct judge *judge, struct scenario_
     }
     switch (property->id) {
     case WAY:
-        return value_word(states[worst_way(state, part)]);
+        return value_word(volume_state_words[worst_way(state, part)]);
     case PAUSES:
         return value_count(state->vms[part.index].pauses);
     case EVENT:

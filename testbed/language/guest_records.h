@@ -15,8 +15,7 @@
          "A guest with an image has booted, and starts its services.")                             \
     KIND(GUEST_SERVICE, guest_service, "guest.service",                                            \
          FIELD(service, NUMBER) FIELD(state, NUMBER) FIELD(status, NUMBER),                        \
-         "A service of a guest: 0 is being set up, 1 could not be, 2 started, 4 is ready, 5 "      \
-         "ended by itself, 6 was killed.", .text = "name")                                         \
+         "A service of a guest changes its state.", .text = "name")                                \
     KIND(GUEST_OUTPUT, guest_output, "guest.output", FIELD(service, NUMBER),                       \
          "A service, or else (-1) the command of an action, wrote a line.", .text = "line")        \
     KIND(GUEST_PROBE, guest_probe, "guest.probe", FIELD(service, NUMBER) FIELD(status, NUMBER),    \
@@ -27,14 +26,12 @@
     KIND(GUEST_OPERATION, guest_operation, "guest.operation",                                      \
          FIELD(process, NUMBER) FIELD(type, NUMBER) FIELD(f, NUMBER) FIELD(key, NUMBER)            \
          FIELD(has_value, FLAG) FIELD(value, NUMBER),                                              \
-         "An operation of a workload (`f`: 0 add, 1 list, 2 write, 3 read) has the `type` 0 "      \
-         "invoked, 1 succeeded, 2 had no effect, 3 may have had one.", .text = "server")           \
+         "An operation of a workload is invoked, or has ended.", .text = "server")                 \
     KIND(GUEST_LISTED, guest_listed, "guest.listed", FIELD(first, NUMBER) FIELD(last, NUMBER),     \
          "The list that succeeds next has these values.")                                          \
     KIND(GUEST_ASSERTION, guest_assertion, "guest.assertion",                                      \
          FIELD(kind, NUMBER) FIELD(hit, FLAG) FIELD(condition, FLAG),                              \
-         "A program declared an assertion (0 always, 1 sometimes, 2 reachable, 3 unreachable), "   \
-         "or met it in a new way.", .text = "message")                                             \
+         "A program declared an assertion, or met it in a new way.", .text = "message")            \
     KIND(GUEST_EVENT, guest_event, "guest.event", ,                                                \
          "A program said something else on the channel; or the details of the assertion that "     \
          "has just failed.", .text = "json")                                                       \

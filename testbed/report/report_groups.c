@@ -7,6 +7,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
+#include "words/records/value_words.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -174,7 +175,7 @@ static struct cause cause_of_reason(enum group_reason reason)
         [REASON_QUORUM_LOST] = {"", " lost quorum", " lost quorum"},
     };
     return of_nodes[reason].lead != NULL ? of_nodes[reason]
-                                         : (struct cause){.lead = group_reason_text(reason)};
+                                         : (struct cause){.lead = group_reason_words[reason]};
 }
 
 static struct cause cause_of(const struct outage *outage)
@@ -436,7 +437,7 @@ static struct report_table *moves_table(const struct report_page *page)
                         move->by_memory ? "memory" : "CPU", move->before[0] / 10,
                         move->measured ? "then" : "expected", move->after[0] / 10);
         } else {
-            report_cell(table, "%s", group_reason_text(move->reason));
+            report_cell(table, "%s", group_reason_words[move->reason]);
         }
         report_row(table, NULL);
     }

@@ -5,7 +5,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
-#include "words/replica_words.h"
+#include "words/records/value_words.h"
 
 #define PARAGRAPHS_MAX 3u
 

@@ -6,9 +6,12 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
-#include "words/volume_words.h"
+#include "words/records/value_words.h"
 
-_Static_assert(CSV_REASONS == VOLUME_REASONS, "each reason has its words");
+static const char *reason_words(int64_t reason)
+{
+    return reason != CSV_NO_REASON ? volume_reason_words[reason] : "the LUN did not answer";
+}
 
 static const struct scenario_parts *members_of(const struct scenario *scenario, uint32_t volume)
 {
@@ -48,7 +51,7 @@ static void tell_redirection(const struct teller *teller, enum csv_reason reason
                    scenario->volume_count == 1 ? scenario->volumes[0]->label.shown
                                                : "shared volumes");
     }
-    report_add(&text, "%s (%s)", report_time(longest, figure), volume_reasons[reason].past);
+    report_add(&text, "%s (%s)", report_time(longest, figure), reason_words(reason));
     teller_say(teller, &text);
 }
 
@@ -80,8 +83,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
     report_add(&text, "%s on %s %s ", count == 1 ? name : report_plural(count, "VM", "VMs", figure),
                teller->scenario->volumes[volume]->label.shown,
                count == 1 ? "was paused for" : "were paused for up to");
-    report_add(&text, "%s (%s)", report_time(paused_ns, figure),
-               volume_reasons[longest->reason].past);
+    report_add(&text, "%s (%s)", report_time(paused_ns, figure), reason_words(longest->reason));
     if (longest->left_ns > 0) {
         report_add(&text, "; for %s of that there was room, and it waited to be resumed",
                    report_time(longest->left_ns, figure));
@@ -205,8 +207,6 @@ static void show_redirection(struct report_page *page)
 
 static void describe(struct report_table *table, const struct volume_event *event)
 {
-    static const char *const ways[] = {
-        [CSV_REDIRECTED] = "redirected", [CSV_PAUSED] = "paused", [CSV_OFFLINE] = "offline"};
     const struct volume_access_fields *access = &event->said.access;
     const struct volume_snapshot_fields *snapshot = &event->said.snapshot;
     char figure[REPORT_FIGURE_BYTES];
@@ -218,8 +218,8 @@ static void describe(struct report_table *table, const struct volume_event *even
     } else if (access->state == CSV_DIRECT) {
         report_cell(table, "%d direct again", (int)access->event);
     } else {
-        report_cell(table, "%d %s: %s", (int)access->event, ways[access->state],
-                    volume_reasons[access->reason].past);
+        report_cell(table, "%d %s: %s", (int)access->event, volume_state_words[access->state],
+                    reason_words(access->reason));
     }
 }
 

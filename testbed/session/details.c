@@ -18,6 +18,7 @@
 #include "testbed/language/yaml/yaml_tree.h"
 #include "testbed/world/world.h"
 #include "words/json_output.h"
+#include "words/records/value_words.h"
 
 #include <string.h>
 
@@ -186,11 +187,6 @@ static json_t *given_metrics_of(const struct scenario *scenario, uint32_t index)
 /* For each node of its cluster: how that reaches the volume, and why not directly. */
 static json_t *access_of(const struct session *session, uint32_t index)
 {
-    static const char *const ways[] = {[CSV_DIRECT] = "direct",
-                                       [CSV_REDIRECTED] = "redirected",
-                                       [CSV_PAUSED] = "paused",
-                                       [CSV_OFFLINE] = "offline",
-                                       [CSV_MAINTENANCE] = "maintenance"};
     const struct scenario *scenario = session_scenario(session);
     const struct judge_volume *volume = judge_volume(session_judge(session), index);
     const struct scenario_parts *nodes =
@@ -202,8 +198,10 @@ static json_t *access_of(const struct session *session, uint32_t index)
                              : access->reason == CSV_BACKUP      ? "backup"
                              : access->reason == CSV_MIRROR      ? "mirror"
                                                                  : "path";
+        const char *way =
+            access->state != CSV_UNAVAILABLE ? volume_state_words[access->state] : NULL;
         json_object_set_new(all, scenario_part_name(scenario, nodes->items[i]),
-                            json_pack("{ss?ss}", "way", ways[access->state], "reason", reason));
+                            json_pack("{ss?ss}", "way", way, "reason", reason));
     }
     return all;
 }

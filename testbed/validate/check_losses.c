@@ -9,6 +9,7 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
+#include "words/records/value_words.h"
 
 #include <string.h>
 
@@ -234,7 +235,7 @@ static void note_down(struct losses *losses, const struct trial *trial, uint32_t
         }
         if (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_PREEMPTED) {
             kind = DOWN_GAVE_WAY;
-            why = group_reason_text(REASON_PREEMPTED);
+            why = group_reason_words[REASON_PREEMPTED];
         } else if (outage->waited != NULL) {
             kind = DOWN_WAITS;
             why = outage->waited;

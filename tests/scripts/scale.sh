@@ -74,7 +74,7 @@ expect: [db.state == running]
 END
 expect_exit 0 "$orrery" run "$scratch/fills.yaml" --scale 8 --json "$scratch/run.json"
 expect_exit 0 jq -e '.carried[] | select(.name == "lan") | .migration_bytes > 1e9' "$scratch/run.json"
-expect_exit 1 "$orrery" run "$scratch/fills.yaml" --scale 8 --set end.at=60s && expect_said 'the volume was full'
+expect_exit 1 "$orrery" run "$scratch/fills.yaml" --scale 8 --set end.at=60s && expect_said 'a full volume'
 
 # A scaled search says so, and confirms its finding at full size.
 cat >"$scratch/pause.yaml" <<END

@@ -1,6 +1,10 @@
 /* The rows of words against the kinds of records (record_words.h, W1). */
+#include "cluster/groups/groups_records.h"
+#include "cluster/members/members_records.h"
+#include "cluster/volumes/csv_records.h"
 #include "testbed/language/record_names.h"
 #include "words/records/record_words.h"
+#include "words/records/value_words.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -64,5 +68,42 @@ Test(record_words, rows_name_what_their_kinds_have)
             check_braces(&kind, rule->sentence, true);
         }
         check_braces(&kind, rule->sentence, true);
+    }
+}
+
+Test(record_words, words_for_numbers_belong_to_fields)
+{
+    for (uint32_t i = 0; value_words_at(i) != NULL; i++) {
+        const struct value_words *row = value_words_at(i);
+        struct record_name kind;
+        cr_assert(record_names_find(row->kind, &kind), "%s is no kind of record", row->kind);
+        cr_expect(has_field(&kind, row->field, strlen(row->field)), "%s has no %s", row->kind,
+                  row->field);
+    }
+    cr_expect_null(value_word_of("volume.access", "state", -1));
+    cr_expect_null(value_word_of("volume.access", "number", 1));
+}
+
+Test(record_words, every_state_and_reason_has_its_word)
+{
+    for (int phase = 0; phase < MEMBER_PHASES; phase++) {
+        cr_expect_str_eq(value_word_of("cluster.member", "state", phase),
+                         member_phase_name((enum member_phase)phase));
+    }
+    for (int reason = 0; reason < GROUP_REASONS; reason++) {
+        cr_expect_not_null(value_word_of("group.moves", "reason", reason), "%d", reason);
+    }
+    for (int reason = CSV_NO_REASON + 1; reason < CSV_REASONS; reason++) {
+        cr_expect_not_null(value_word_of("volume.access", "reason", reason), "%d", reason);
+    }
+}
+
+/* The reference prints the lists, so a meaning that has one of its own would tell it twice. */
+Test(record_words, no_meaning_lists_numbers)
+{
+    struct record_name kind;
+    for (uint32_t i = 0; record_names_get(i, &kind); i++) {
+        cr_expect(strstr(kind.meaning, ", 2 ") == NULL && strstr(kind.meaning, ", 2: ") == NULL,
+                  "%s: give it a row in words/records/value_words.c", kind.name);
     }
 }

@@ -233,6 +233,18 @@ static void add_machines_off(struct report_text *text, const struct history *his
     }
 }
 
+static bool runs_a_vm(const struct history *history, uint32_t machine, sim_time at)
+{
+    for (uint32_t i = 0; i < history->vm_count; i++) {
+        const struct history_vm *vm = &history->vms[i];
+        uint32_t stay = history_stay_at(vm, at);
+        if (stay != SIM_NONE && vm->stays[stay].machine == machine) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_quiet(struct report_text *text, const struct history *history, sim_time at)
 {
     char vms[REPORT_FIGURE_BYTES], nodes[REPORT_FIGURE_BYTES];
@@ -242,7 +254,7 @@ static void add_quiet(struct report_text *text, const struct history *history, s
         running += stay != SIM_NONE && history->vms[i].stays[stay].kind == HISTORY_RUNS;
     }
     for (uint32_t i = 0; i < history->machine_count; i++) {
-        node_count += !history->machines[i].is_client;
+        node_count += runs_a_vm(history, i, at);
     }
     if (history->running && history->machine_count == 0) {
         report_add(text, "The run is starting");

@@ -1,6 +1,7 @@
 #include "viz/history/event_words.h"
 
 #include "words/records/record_words.h"
+#include "words/records/value_words.h"
 #include "words/report_text.h"
 
 #include <inttypes.h>
@@ -40,13 +41,15 @@ const char *event_drop_reason(const char *word)
     return word;
 }
 
-const char *event_value(const struct recording *recording, enum record_unit unit, int64_t value,
-                        char out[EVENT_VALUE_BYTES])
+const char *event_value(const struct recording *recording, const struct record *record,
+                        uint32_t field, char out[EVENT_VALUE_BYTES])
 {
+    const struct record_kind *kind = recording_kind(recording, record->kind);
+    int64_t value = record->values[field];
     char figure[REPORT_FIGURE_BYTES];
     uint64_t bits = (uint64_t)value;
     const char *words = figure;
-    switch (unit) {
+    switch (kind->fields[field].unit) {
     case RECORD_BYTES:
         report_size(bits, figure);
         break;
@@ -80,6 +83,8 @@ const char *event_value(const struct recording *recording, enum record_unit unit
         break;
     case RECORD_NUMBER:
         snprintf(figure, sizeof figure, "%" PRIu64, bits);
+        words = value == -1 ? "none" : value_word_of(kind->name, kind->fields[field].name, value);
+        words = words != NULL ? words : figure;
         break;
     default:
         report_count(bits, figure);
@@ -135,7 +140,7 @@ static bool add_value(struct words *words, const struct recording *recording,
             add(words, chosen, strcspn(chosen, "|}"));
         } else {
             char value[EVENT_VALUE_BYTES];
-            event_value(recording, kind->fields[i].unit, record->values[i], value);
+            event_value(recording, record, i, value);
             add(words, value, strlen(value));
         }
         return true;

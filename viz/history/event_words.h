@@ -10,9 +10,9 @@
 #define EVENT_WORDS_BYTES 512u
 #define EVENT_VALUE_BYTES 96u
 
-/* A value as its unit wants it: "7,757 pages", "137 ms", "10.1.0.4". */
-const char *event_value(const struct recording *recording, enum record_unit unit, int64_t value,
-                        char out[EVENT_VALUE_BYTES]);
+/* A field as its unit wants it: "7,757 pages", "137 ms", "10.1.0.4", "redirected". */
+const char *event_value(const struct recording *recording, const struct record *record,
+                        uint32_t field, char out[EVENT_VALUE_BYTES]);
 /* The phrase of a kind, with its values in braces, or NULL. */
 const char *event_phrase(const struct record_kind *kind);
 /* The phrase with the record's values; without one (NULL), name and text of its kind. Returns `out`. */

@@ -4,7 +4,7 @@
 #include "cluster/replica/replica_records.h"
 #include "testbed/language/replica_truth.h"
 #include "viz/history/history_book.h"
-#include "words/replica_words.h"
+#include "words/records/value_words.h"
 
 #include <stdlib.h>
 #include <string.h>

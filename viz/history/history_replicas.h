@@ -9,7 +9,7 @@
 struct history_replica_site {
     uint32_t machine;       /* that acts for it, or SIM_NONE */
     uint32_t to;            /* the site that it sends to; HISTORY_SITES: none */
-    uint32_t state, health; /* as words/replica_words.h numbers them */
+    uint32_t state, health; /* as words/records/value_words.h numbers them */
     const char *why;
     bool sending;
     sim_time latest; /* when the cut was made that it has; SIM_NEVER: it has none */

@@ -4,20 +4,18 @@
 #include "cluster/volumes/csv_records.h"
 #include "viz/history/history_book.h"
 #include "viz/history/view_facts.h"
-#include "words/volume_words.h"
+#include "words/records/value_words.h"
 
 #include <string.h>
 
 static const char *reason_of(int64_t number)
 {
-    return (uint64_t)number < VOLUME_REASONS ? volume_reasons[number].present : "";
+    return (uint64_t)number < CSV_REASONS ? volume_reason_words[number] : "";
 }
 
 void history_add_access(struct report_text *text, const struct history *history,
                         const struct history_access *access, bool brief)
 {
-    static const char *const ways[HISTORY_WAYS] = {"unavailable", "direct",  "redirected",
-                                                   "paused",      "offline", "in maintenance"};
     if (access->is_mirror && (access->coordinates || access->through == SIM_NONE)) {
         report_add(text, "%s", access->coordinates ? "coordinator" : "online");
     } else if ((access->is_mirror || access->way == HISTORY_REDIRECTED) &&
@@ -27,7 +25,7 @@ void history_add_access(struct report_text *text, const struct history *history,
     } else if (access->way == HISTORY_DIRECT && access->coordinates) {
         report_add(text, "%s", brief ? "coordinator" : "direct, as coordinator");
     } else {
-        report_add(text, "%s", ways[access->way]);
+        report_add(text, "%s", volume_state_words[access->way]);
     }
     if (!brief && access->way != HISTORY_DIRECT && access->reason[0] != '\0') {
         report_add(text, " (%s)", access->reason);

@@ -11,6 +11,9 @@
 #define ASCENT  928
 #define DESCENT 236
 
+#define ENDING_BYTES_MAX 6
+#define HEAD_BYTES_MIN   2
+
 static const char ellipsis[] = "…";
 
 /* ---- memory ------------------------------------------------------------------------------------------------------------------ */
@@ -252,12 +255,50 @@ static size_t fitting(const char *text, size_t length, int64_t width,
     return at;
 }
 
+/* Names often differ only in their ends. Returns the length of what tells the last word of a text
+ * from its like: "app4" of "records-app4", "12" of "terminal12". 0 if that word is no such name. */
+static size_t name_ending(const char *text, size_t length)
+{
+    size_t word = length, part = length, digits = length;
+    while (word > 0 && text[word - 1] != ' ') {
+        word--;
+    }
+    while (part > word && strchr("-_/", text[part - 1]) == NULL) {
+        part--;
+    }
+    while (digits > word && text[digits - 1] >= '0' && text[digits - 1] <= '9') {
+        digits--;
+    }
+    if ((unsigned char)text[word] < 'A') {
+        return 0;
+    }
+    return part > word && length - part <= ENDING_BYTES_MAX ? length - part : length - digits;
+}
+
+/* How a text is cut: so many bytes of its start, the ellipsis, and so many of its end. */
+struct cut {
+    size_t head, tail;
+};
+
+/* `room` is in thousandths of a pixel, without the ellipsis. */
+static struct cut cut_to(const char *text, size_t length, int64_t room,
+                         const struct text_style *style)
+{
+    size_t tail = name_ending(text, length);
+    int64_t tail_width = text_width_sum(text + length - tail, tail, style->face) * style->size;
+    size_t head = fitting(text, length - tail, room - tail_width, style);
+    if (head >= HEAD_BYTES_MIN && memchr(text + head, ' ', length - head) == NULL) {
+        return (struct cut){head, tail};
+    }
+    return (struct cut){fitting(text, length, room, style), 0};
+}
+
 int32_t display_text(struct display *display, int32_t x, int32_t y, int32_t width,
                      const struct text_style *style, const char *text)
 {
     SIM_ASSERT(style->size > 0 && style->ink < INKS && width >= 0);
     size_t length = strlen(text);
-    bool is_cut = false;
+    struct cut cut = {length, 0};
     int64_t sum = text_width_sum(text, length, style->face);
     if (width > 0 && sum * style->size > (int64_t)width * 1000) {
         int64_t dots = text_width_sum(ellipsis, sizeof ellipsis - 1, style->face);
@@ -265,9 +306,9 @@ int32_t display_text(struct display *display, int32_t x, int32_t y, int32_t widt
         if (room < 0) {
             return 0;
         }
-        length = fitting(text, length, room, style);
-        sum = text_width_sum(text, length, style->face) + dots;
-        is_cut = true;
+        cut = cut_to(text, length, room, style);
+        sum = text_width_sum(text, cut.head, style->face) + dots +
+              text_width_sum(text + length - cut.tail, cut.tail, style->face);
     }
     int32_t takes = (int32_t)((sum * style->size + 999) / 1000);
     int32_t left = style->align == DISPLAY_START    ? x
@@ -279,9 +320,10 @@ int32_t display_text(struct display *display, int32_t x, int32_t y, int32_t widt
         !shows(display, (struct box){left, y - above, takes, height})) {
         return takes;
     }
-    uint32_t first = add_text(display, text, length, false);
-    if (is_cut) {
+    uint32_t first = add_text(display, text, cut.head, false);
+    if (cut.head < length) {
         add_text(display, ellipsis, sizeof ellipsis - 1, false);
+        add_text(display, text + length - cut.tail, cut.tail, false);
     }
     add_item(display, &(struct display_item){.kind = DISPLAY_TEXT,
                                              .ink = style->ink,

@@ -135,7 +135,7 @@ struct text_style {
     enum display_align align;
     enum ink ink;
 };
-/* One line whose baseline is at `y`. Where `width` is not 0 and the text is wider it is cut and ends with "…", and is left out where not even
+/* One line whose baseline is at `y`. Where `width` is not 0 and the text is wider it is cut with "…", behind which a name keeps its ending ("prod…07"), and is left out where not even
  * that fits. Returns the width it takes. */
 int32_t display_text(struct display *display, int32_t x, int32_t y, int32_t width,
                      const struct text_style *style, const char *text);

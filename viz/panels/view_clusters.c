@@ -141,7 +141,8 @@ static void draw_frame(struct display *display, const struct scene *scene,
     write_part(display, view, &row, &rest, &small, clauses_fitting(view, votes, row.width).bytes);
     if (witness.length > 0 && row.width > parts_em(view, 40)) {
         draw_vote(display, view, &row, (status.votes.voters & HISTORY_WITNESS) != 0);
-        parts_write(display, row, &small, clauses_fitting(view, witness, row.width).bytes);
+        const struct report_text fits = clauses_fitting(view, witness, row.width);
+        parts_write(display, row, &small, fits.bytes[0] != '\0' ? fits.bytes : "witness");
     }
     report_add(&hint, "%s\n%s\n%s\na filled dot is a vote", title.bytes, votes.bytes,
                witness.length > 0 ? witness.bytes : "no witness");

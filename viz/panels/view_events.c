@@ -191,7 +191,7 @@ static void draw_row(struct display *display, const struct view *view, struct bo
 {
     const struct history *history = view->history;
     const struct history_event *event = &history->events[shown->event];
-    const struct record_kind *kind = recording_kind(history->recording, event->kind);
+    const struct box whole = row;
     bool later = event->at > view->selection->at, chosen = event->id == view->selection->event;
     if (chosen || is_now)
         display_fill(display, row, parts_em(view, 2), INK_RAISED);
@@ -200,11 +200,6 @@ static void draw_row(struct display *display, const struct view *view, struct bo
     if (is_now)
         display_fill(display, (struct box){row.x, row.y, parts_em(view, 2), row.height}, 0,
                      INK_ACCENT);
-    display_zone(
-        display,
-        &(struct display_zone){
-            .kind = ZONE_EVENT, .box = row, .value = (int64_t)event->id, .from = event->at},
-        kind->meaning);
     struct text_style time = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
     struct text_style words = parts_style(view, PARTS_SMALL, later ? INK_TEXT_DIM : INK_TEXT);
     struct text_style part = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
@@ -231,11 +226,18 @@ static void draw_row(struct display *display, const struct view *view, struct bo
     if (view->selection->filter[0] == '\0' && is_way_back(history, shown->event + 1))
         origin[strcspn(origin, ">")] = '\0';
     int32_t named = parts_width(view, PARTS_SMALL, origin);
-    int32_t most = row.width * 3 / 4; /* the open event has all the words */
+    int32_t most = row.width * 3 / 4;
     struct box place = parts_cut_left(&row, named < most ? named : most);
     parts_write(display, place, &part, origin);
     parts_cut_left(&row, parts_em(view, 6));
     parts_write(display, row, &words, line);
+    struct report_text hint = {0}; /* has what the row has no room for */
+    report_add(&hint, "%s %s", origin, line);
+    display_zone(
+        display,
+        &(struct display_zone){
+            .kind = ZONE_EVENT, .box = whole, .value = (int64_t)event->id, .from = event->at},
+        hint.bytes);
 }
 
 /* ---- an open event ----------------------------------------------------------------------------------------------- */
@@ -269,8 +271,7 @@ void view_event_values(struct history *history, uint32_t event,
         return;
     for (uint32_t i = 0; i < RECORD_VALUES_MAX && kind->fields[i].unit != RECORD_END; i++) {
         char text[EVENT_VALUE_BYTES];
-        put(context, kind->fields[i].name,
-            event_value(history->recording, kind->fields[i].unit, record.values[i], text));
+        put(context, kind->fields[i].name, event_value(history->recording, &record, i, text));
     }
     if (kind->text != NULL && record.text[0] != '\0')
         put(context, kind->text, record.text);

@@ -9,7 +9,7 @@
 #include "viz/history/history_replicas.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
-#include "words/replica_words.h"
+#include "words/records/value_words.h"
 #include "words/report_text.h"
 
 #define TITLE       "Replicas"
@@ -207,12 +207,24 @@ static void draw_line(const struct row *row, uint32_t first, struct box box)
     }
 }
 
+/* As wide as the longest name, up to a quarter of the row. */
+static int32_t names_width(const struct view *view, int32_t row_width)
+{
+    int32_t widest = parts_em(view, 80);
+    for (uint32_t i = 0; i < view->history->replica_count; i++) {
+        const char *name = view->history->vms[view->history->replicas[i].vm].name;
+        int32_t width = parts_width(view, PARTS_BOLD, name) + parts_em(view, 8);
+        widest = width > widest && width <= row_width / 4 ? width : widest;
+    }
+    return widest;
+}
+
 static void draw_row(const struct row *row, struct box box)
 {
     struct text_style style = parts_style(row->view, PARTS_BOLD, INK_TEXT);
     struct box (*cut)(struct box *, int32_t) = is_mirrored(row) ? parts_cut_right : parts_cut_left;
     uint32_t sites = row->replica->site_count;
-    parts_write(row->display, parts_cut_left(&box, parts_em(row->view, 80)), &style,
+    parts_write(row->display, parts_cut_left(&box, names_width(row->view, box.width)), &style,
                 row->view->history->vms[row->replica->vm].name);
     int32_t wide = box.width * 2 / (int32_t)(5 * sites - 3); /* lines are half as wide again */
     for (uint32_t site = 0; site < sites && wide >= parts_em(row->view, 30); site++) {

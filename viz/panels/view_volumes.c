@@ -3,6 +3,7 @@
 #include "viz/panels/view_scene.h"
 #include "viz/panels/view_strip.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define TITLE       "Shared volumes"
@@ -97,11 +98,17 @@ static uint32_t column_of(const struct table *table, uint32_t node)
     return column;
 }
 
+static int by_name(const void *one, const void *other)
+{
+    return strverscmp(*(const char *const *)one, *(const char *const *)other);
+}
+
 static struct table make_table(const struct view *view)
 {
     const struct history *history = view->history;
     struct table table = {.rows = 0};
     for (int direct = 0; direct < 2; direct++) {
+        uint32_t first = table.rows;
         for (uint32_t i = 0; i < history->mount_count && table.rows < ROWS_MAX; i++) {
             const struct history_mount *mount = &history->mounts[i];
             const struct history_access *access =
@@ -111,6 +118,7 @@ static struct table make_table(const struct view *view)
                 table.volumes[table.rows++] = mount->volume;
             }
         }
+        qsort((void *)(table.volumes + first), table.rows - first, sizeof *table.volumes, by_name);
     }
     for (uint32_t i = 0; i < history->machine_count && table.columns < COLUMNS_MAX; i++) {
         if (history->machines[i].member != NULL) {
@@ -118,6 +126,16 @@ static struct table make_table(const struct view *view)
         }
     }
     return table;
+}
+
+static int32_t names_width(const struct view *view, const struct table *table, int32_t whole)
+{
+    int32_t widest = parts_em(view, 80);
+    for (uint32_t i = 0; i < table->rows; i++) {
+        int32_t width = parts_width(view, PARTS_SMALL_BOLD, table->volumes[i]) + parts_em(view, 8);
+        widest = width > widest && width <= whole / 4 ? width : widest;
+    }
+    return widest;
 }
 
 int32_t view_volumes_height(const struct view *view)
@@ -132,7 +150,7 @@ void view_volumes(struct display *display, const struct view *view, struct box b
     const struct table table = make_table(view);
     struct text_style bold = parts_style(view, PARTS_SMALL_BOLD, INK_TEXT);
     struct box cells = parts_panel(display, view, box, TITLE);
-    struct box names = parts_cut_left(&cells, parts_em(view, 80));
+    struct box names = parts_cut_left(&cells, names_width(view, &table, cells.width));
     struct box healths = parts_cut_left(&cells, history->mirror_count > 0 ? cells.width / 4 : 0);
     int32_t high = parts_em(view, ROW_EM),
             wide = cells.width / (int32_t)(table.columns > 0 ? table.columns : 1);

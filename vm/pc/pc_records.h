@@ -37,8 +37,7 @@
     KIND(PC_VMBUS, pc_vmbus, "pc.vmbus",                                                           \
          FIELD(instance, NUMBER) FIELD(channel, NUMBER) FIELD(device, NUMBER)                      \
          FIELD(event, NUMBER) FIELD(fault, NUMBER),                                                \
-         "An event on a channel of the VMBus: 0 opened, 1 closed, 2 failed, 3 file systems "       \
-         "frozen, 4 thawed, 5 clock set, 6 shutdown accepted, 7 request refused.", .text = "name") \
+         "An event on a channel of the VMBus.", .text = "name")                                    \
     KIND(PC_HEARTBEAT, pc_heartbeat, "pc.heartbeat",                                               \
          FIELD(instance, NUMBER) FIELD(lost, FLAG) FIELD(silent, NS),                              \
          "The guest has not answered its heartbeat for too long, or answers again.")               \

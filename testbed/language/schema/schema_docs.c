@@ -10,6 +10,7 @@
 #include "testbed/language/schema.h"
 #include "testbed/language/schema/schema_prose.h"
 #include "testbed/language/versions.h"
+#include "words/records/value_words.h"
 
 /* The page that is being printed. */
 struct page {
@@ -237,6 +238,23 @@ static void print_classes(FILE *out, const struct property_row *row)
     }
 }
 
+static void print_value_words(FILE *out)
+{
+    const struct value_words *row;
+    fputs("\n## Numbers that stand for words\n\n| Record | Field | Values |\n|---|---|---|\n", out);
+    for (uint32_t i = 0; (row = value_words_at(i)) != NULL; i++) {
+        const char *before = "";
+        fprintf(out, "| `%s` | `%s` | ", row->kind, row->field);
+        for (uint32_t value = 0; row->words[value] != NULL; value++) {
+            if (row->words[value][0] != '\0') {
+                fprintf(out, "%s%u: %s", before, value, row->words[value]);
+                before = "; ";
+            }
+        }
+        fputs(" |\n", out);
+    }
+}
+
 static void print_records(FILE *out)
 {
     struct record_name name;
@@ -248,6 +266,7 @@ static void print_records(FILE *out)
         fprintf(out, "| `%s` | %s | %s |\n", name.name, name.meaning,
                 name.text != NULL ? name.text : "");
     }
+    print_value_words(out);
 }
 
 static void print_properties(FILE *out)

@@ -107,10 +107,18 @@ Test(display, a_text_that_is_too_wide_is_cut)
         int32_t width;
         const char *shown; /* NULL: nothing */
     } rows[] = {
-        {"migration", 0, "migration"},  {"migration", 60, "migration"},
-        {"migration", 40, "migra…"},    {"to node2", 28, "to…"},
-        {"migration", 10, "…"},         {"migration", 9, NULL},
-        {"a\tb\x01 \xFF", 0, "a b� �"}, {"", 0, NULL},
+        {"migration", 0, "migration"},
+        {"migration", 60, "migration"},
+        {"migration", 40, "migra…"},
+        {"to node2", 28, "to…"},
+        {"migration", 10, "…"},
+        {"migration", 9, NULL},
+        {"a\tb\x01 \xFF", 0, "a b� �"},
+        {"", 0, NULL},
+        {"prod-hyperv-07", 50, "prod…07"},
+        {"terminal12", 45, "ter…12"},
+        {"sent 4,194,304", 60, "sent 4,1…"},
+        {"prod-hyperv-07", 25, "pr…"},
     };
     struct text_style style = {10, DISPLAY_PLAIN, DISPLAY_END, INK_TEXT};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

@@ -1,11 +1,9 @@
-/* The window finds the outages that the report lists, and has the words of the reference. */
-#include "cluster/volumes/csv_records.h"
+/* The window finds the outages that the report lists. */
 #include "testbed/judge/judge_groups.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/run/run.h"
 #include "viz/history/outages.h"
-#include "words/volume_words.h"
 
 #include <criterion/criterion.h>
 #include <glob.h>
@@ -101,15 +99,4 @@ Test(outages, are_those_of_the_report_in_the_shipped_scenarios)
         (void)compare(found.gl_pathv[i]);
     }
     globfree(&found);
-}
-
-Test(outages, the_reference_names_each_reason_of_a_volume)
-{
-    for (uint32_t reason = 1; reason < VOLUME_REASONS; reason++) {
-        char words[64];
-        (void)snprintf(words, sizeof words, "%u %s", reason, volume_reasons[reason].present);
-        cr_expect(strstr(csv_record_kinds[CSV_RECORD_ACCESS].meaning, words) != NULL ||
-                      strstr(csv_record_kinds[CSV_RECORD_VM_PAUSED].meaning, words) != NULL,
-                  "%s", words);
-    }
 }

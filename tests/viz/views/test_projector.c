@@ -107,6 +107,22 @@ static const char long_names[] =
     "vms: {vm1..vm40: {cluster: production, memory: 1MiB}}\n"
     "end: {at: 1s}\n";
 
+/* Names that differ only in their ends. */
+static const char hospital[] =
+    "networks: {lan: 1Gbit/s, san: 1Gbit/s, far: 1Gbit/s}\n"
+    "lines: {fibre: {between: [lan, far], rate: 1Gbit/s}}\n"
+    "sans: {primary-array: {portals: [san], disks: [1GiB], luns: {data: 512MiB}}}\n"
+    "nodes:\n"
+    "  clinical-hyperv-01..clinical-hyperv-12: {memory: 1GiB, nics: [lan, san]}\n"
+    "  recovery-hyperv-01: {memory: 1GiB, nics: [far], disks: [1GiB]}\n"
+    "clusters: {clinical: {nodes: clinical-*, volumes: {Patient-Records-1: primary-array/data}}}\n"
+    "vms:\n"
+    "  patient-records-app1..patient-records-app3:\n"
+    "    {cluster: clinical, node: clinical-hyperv-01, memory: 2MiB,\n"
+    "     disks: [{size: 4MiB, place: clinical/Patient-Records-1}],\n"
+    "     replica: {to: recovery-hyperv-01, first-copy: done}}\n"
+    "end: {at: 2s}\n";
+
 static const struct {
     int32_t width, height, text;
 } screens[] = {{1280, 720, 12}, {1920, 1080, 15}};
@@ -276,6 +292,39 @@ Test(projector, no_name_is_cut_in_the_window_or_on_the_page)
         cr_expect_not(seen_says(&seen.display, "…"), "world %zu", i);
         seen_close(&seen);
     }
+}
+
+/* Whether a text is the start of both names, and then the ellipsis. */
+static bool hides_difference(const char *text, size_t length, const char *one, const char *other)
+{
+    const size_t dots = strlen("…");
+    return length > dots && memcmp(text + length - dots, "…", dots) == 0 &&
+           strncmp(text, one, length - dots) == 0 && strncmp(text, other, length - dots) == 0;
+}
+
+Test(projector, names_that_are_cut_still_differ)
+{
+    struct seen seen;
+    char why[256];
+    seen_open(&seen, hospital);
+    for (enum view_kind kind = 0; kind < VIEW_KINDS; kind++) {
+        seen.selection = control_begin(seen.history);
+        cr_assert(control_choose(&seen.selection, seen.history,
+                                 &(struct control_names){.view = view_rows[kind]->name}, why,
+                                 sizeof why));
+        control_go(&seen.selection, seen.history, seen.history->end);
+        seen_draw(&seen, 1280, 720, 12);
+        for (uint32_t i = 0; i < seen.display.item_count; i++) {
+            const struct display_item *item = &seen.display.items[i];
+            const char *text = item->kind == DISPLAY_TEXT ? seen.display.text + item->first : "";
+            size_t length = item->kind == DISPLAY_TEXT ? item->count : 0;
+            cr_expect_not(
+                hides_difference(text, length, "clinical-hyperv-01", "clinical-hyperv-12") ||
+                    hides_difference(text, length, "patient-records-app1", "patient-records-app2"),
+                "%s: %.*s", view_rows[kind]->name, (int)length, text);
+        }
+    }
+    seen_close(&seen);
 }
 
 Test(projector, long_names_of_vms_are_whole_beside_axes_and_in_events)

@@ -1,0 +1,127 @@
+/* words/records/value_words.c - the lists, and the fields that use them. */
+#include "words/records/value_words.h"
+
+#include "cluster/groups/groups_records.h"
+#include "cluster/volumes/csv_records.h"
+
+#include <string.h>
+
+#define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+const char *const replica_state_words[] = {
+    "waiting",  "copying",          "replicating", "paused",
+    "error",    "resync-required",  "resyncing",   "resync-paused",
+    "prepared", "failover-pending", "failed-over",
+};
+const char *const replica_health_words[] = {"normal", "warning", "critical"};
+
+const char *const volume_state_words[] = {
+    [CSV_UNAVAILABLE] = "unavailable",
+    [CSV_DIRECT] = "direct",
+    [CSV_REDIRECTED] = "redirected",
+    [CSV_PAUSED] = "paused",
+    [CSV_OFFLINE] = "offline",
+    [CSV_MAINTENANCE] = "maintenance",
+    NULL,
+};
+
+const char *const volume_reason_words[] = {
+    [CSV_NO_REASON] = "",
+    [CSV_NO_PATH] = "no path to the LUN",
+    [CSV_ADMINISTRATOR] = "an administrator's order",
+    [CSV_BACKUP] = "a backup",
+    [CSV_NO_COORDINATOR] = "no answer from a coordinator",
+    [CSV_VOLUME_FULL] = "a full volume",
+    [CSV_LUN_FULL] = "a full thin LUN",
+    [CSV_NO_REGISTRATION] = "no registration on the LUN",
+    [CSV_NO_QUORUM] = "no quorum",
+    [CSV_MIRROR] = "it is a mirror",
+    [CSV_NO_COPY] = "no current copy in reach",
+    [CSV_NO_POOL] = "a pool without quorum",
+    NULL,
+};
+
+const char *const balloon_words[] = {
+    [RT_BALLOON_STATIC] = "static",   [RT_BALLOON_STARTING] = "starting",
+    [RT_BALLOON_WORKS] = "works",     [RT_BALLOON_REFUSES] = "refuses",
+    [RT_BALLOON_MISSING] = "missing", NULL,
+};
+
+const char *const group_reason_words[GROUP_REASONS + 1] = {
+    [REASON_FIRST_START] = "the cluster started",
+    [REASON_OWNER_LOST] = "the cluster lost the node",
+    [REASON_VM_FAILED] = "the guest failed",
+    [REASON_ADMINISTRATOR] = "an administrator ordered it",
+    [REASON_MIGRATED] = "it was migrated",
+    [REASON_GIVEN_BACK] = "the target of a migration could not take over",
+    [REASON_HOST_SHUT_DOWN] = "the node was shut down",
+    [REASON_PREEMPTED] = "a VM of higher priority needed the memory",
+    [REASON_STORAGE_LOST] = "the node could not reach the LUN",
+    [REASON_DRAIN] = "the node was drained",
+    [REASON_FAILBACK] = "a preferred owner was back",
+    [REASON_BALANCE] = "the node was overloaded",
+    [REASON_QUARANTINE] = "its node was quarantined",
+    [REASON_NETWORK_LOST] = "the node had lost a protected network",
+    [REASON_QUORUM_LOST] = "the node lost quorum",
+    [REASON_GUEST_HUNG] = "the guest hung",
+    [REASON_VOLUME_SITE] = "its volume was at another site",
+};
+
+static const struct value_words rows[] = {
+    {"cluster.member", "state",
+     WORDS("absent", "up", "isolated", "out", "expired", "fenced", "quarantined", "evicted")},
+    {"cluster.member", "reason",
+     WORDS("none", "silent", "rebooted", "left", "evicted", "forced quorum",
+           "in quarantine although up")},
+    {"cluster.network", "role", WORDS("none", "cluster", "", "cluster-and-client")},
+    {"group.defined", "priority", WORDS("no automatic start", "low", "medium", "high")},
+    {"group.moves", "reason", group_reason_words},
+    {"group.owned", "reason", group_reason_words},
+    {"group.stops", "reason", group_reason_words},
+    {"guest.assertion", "kind", WORDS("always", "sometimes", "reachable", "unreachable")},
+    {"guest.operation", "f", WORDS("add", "list", "write", "read")},
+    {"guest.operation", "type", WORDS("invoked", "succeeded", "had no effect", "may have had one")},
+    {"guest.service", "state",
+     WORDS("is being set up", "could not be set up", "started", "", "is ready", "ended by itself",
+           "was killed")},
+    {"memory.vm", "driver", balloon_words},
+    {"mirror.drive", "state", WORDS("current", "stale or blank", "out of reach", "failed")},
+    {"mirror.health", "health",
+     WORDS("healthy", "being repaired", "degraded", "offline for want of a current copy",
+           "offline for want of quorum")},
+    {"owner.stops", "action", WORDS("", "shut down", "save")},
+    {"patch.step", "step",
+     WORDS("waits", "drains", "reboots", "refills", "patched", "failed", "skipped")},
+    {"pc.vmbus", "event",
+     WORDS("opened", "closed", "failed", "file systems frozen", "thawed", "clock set",
+           "shutdown accepted", "request refused")},
+    {"replica.cycle", "kind", WORDS("changes", "the first copy", "a resynchronisation")},
+    {"replica.ended", "outcome", WORDS("failed", "succeeded", "refused")},
+    {"replica.life", "how", WORDS("", "planned", "unplanned", "as a test copy", "cancelled")},
+    {"replica.status", "state", replica_state_words},
+    {"replica.status", "health", replica_health_words},
+    {"volume.access", "state", volume_state_words},
+    {"volume.access", "reason", volume_reason_words},
+    {"volume.vm-paused", "reason", volume_reason_words},
+};
+
+const struct value_words *value_words_at(uint32_t index)
+{
+    return index < sizeof rows / sizeof *rows ? &rows[index] : NULL;
+}
+
+const char *value_word_of(const char *kind, const char *field, int64_t value)
+{
+    const struct value_words *row = value_words_at(0);
+    for (uint32_t i = 1; row != NULL; row = value_words_at(i++)) {
+        if (strcmp(row->field, field) == 0 && strcmp(row->kind, kind) == 0) {
+            break;
+        }
+    }
+    for (int64_t i = 0; row != NULL && row->words[i] != NULL; i++) {
+        if (i == value) {
+            return row->words[i][0] != '\0' ? row->words[i] : NULL;
+        }
+    }
+    return NULL;
+}

@@ -1,0 +1,31 @@
+/* words/records/value_words.h - the words for which numbers in records stand.
+ *
+ * Reference, reports, properties, sessions and the window all print these lists, and keep none of
+ * their own. A list is indexed by the number and ends with NULL; a number that is not used has "". */
+#ifndef ORRERY_WORDS_RECORDS_VALUE_WORDS_H
+#define ORRERY_WORDS_RECORDS_VALUE_WORDS_H
+
+#include <stdint.h>
+
+#define REPLICA_STATE_WORDS  11U
+#define REPLICA_HEALTH_WORDS 3U
+
+extern const char *const replica_state_words[REPLICA_STATE_WORDS + 1];
+extern const char *const replica_health_words[REPLICA_HEALTH_WORDS + 1];
+extern const char *const volume_state_words[];
+extern const char *const volume_reason_words[];
+extern const char *const balloon_words[];
+/* Each can follow "because". */
+extern const char *const group_reason_words[];
+
+struct value_words {
+    const char *kind, *field;
+    const char *const *words;
+};
+
+/* The rows by number; NULL behind the last. */
+const struct value_words *value_words_at(uint32_t index);
+/* NULL if the field has no words, or none for this value. */
+const char *value_word_of(const char *kind, const char *field, int64_t value);
+
+#endif
