@@ -252,6 +252,12 @@ enum rt_error migration_source_pause(struct migration_source *m)
     return RT_OK;
 }
 
+/* What a product does while the VM is paused, and the model does not. */
+RT_BLOCKS static enum rt_error switch_over(struct migration_source *m)
+{
+    return migration_rounds_wait(m, rt_now(m->service->rt) + m->service->settings.switch_over_ns);
+}
+
 RT_BLOCKS static enum rt_error stop_and_copy(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
@@ -268,8 +274,13 @@ RT_BLOCKS static enum rt_error stop_and_copy(struct migration_source *m)
     if (err == RT_OK) {
         err = migration_rounds_confirm_rest(m);
     }
-    rt_time until = rt_now(rt) + m->service->settings.switch_over_ns;
-    return err == RT_OK ? migration_rounds_wait(m, until) : err;
+    return err == RT_OK ? switch_over(m) : err;
+}
+
+RT_BLOCKS static enum rt_error save_memory(struct migration_source *m)
+{
+    enum rt_error err = quick_migration_save(m);
+    return err == RT_OK && m->service->settings.switch_over_ns > 0 ? switch_over(m) : err;
 }
 
 /* Steps 4 and 5; the workers go with them. */
@@ -316,7 +327,7 @@ RT_BLOCKS static enum rt_error live_migrate(struct migration_source *m)
     if (err != RT_OK) {
         return err;
     }
-    err = m->order.quick ? quick_migration_save(m) : copy_memory(m);
+    err = m->order.quick ? save_memory(m) : copy_memory(m);
     if (err != RT_OK) {
         return err;
     }

@@ -24,8 +24,7 @@
     KIND(ORDERS_STAYS, order_stays, "order.stays", FIELD(order, NUMBER) FIELD(vm, NUMBER),         \
          "The cluster finds no target for a VM of an order.", .text = "why")                       \
     KIND(ORDERS_ENDS, order_ends, "order.ends", FIELD(order, NUMBER) FIELD(result, NUMBER),        \
-         "An order has succeeded (0), has failed (1), was refused (2), or has failed and may "     \
-         "still take effect (3). Its migrations have results of their own.", .text = "why")        \
+         "An order has ended. Its migrations have results of their own.", .text = "why")           \
     KIND(ORDERS_REBOOTS, order_reboots, "order.reboots", FIELD(order, NUMBER),                     \
          "The node has shut down for a patch, and reboots now.")                                   \
     KIND(ORDERS_PATCH_STEP, patch_step, "patch.step",                                              \

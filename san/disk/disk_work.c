@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#define STARVED_NS    (500 * SIM_MS)
 #define RUN_PAGES_MAX 256u /* what is written next to the last run joins it up to here */
 #define WINDOW_RUNS   64u  /* among so many of the oldest the arm chooses */
 
@@ -154,6 +155,20 @@ static struct disk_job *next_job(const struct disk *disk)
     return best;
 }
 
+/* A sequential stream is always nearest, and would keep the arm to itself. Returns the job that has
+ * waited longest, if that is too long. */
+static struct disk_job *starved_job(const struct disk *disk)
+{
+    struct disk_job *oldest = NULL;
+    for (uint32_t i = 0; i < disk->options.model->queue_depth; i++) {
+        struct disk_job *job = &disk->jobs[i];
+        if (job->state == JOB_FOR_ARM && (oldest == NULL || job->ready < oldest->ready)) {
+            oldest = job;
+        }
+    }
+    return oldest != NULL && sim_now(disk->sim) - oldest->ready > STARVED_NS ? oldest : NULL;
+}
+
 static void start_job(struct disk_job *job)
 {
     struct disk *disk = job->disk;
@@ -176,14 +191,17 @@ static void use_arm(struct disk *disk)
     }
     struct disk_job *job = next_job(disk);
     uint64_t run = job == NULL || write_back_is_urgent(disk) ? next_run(disk) : RUNS_NONE;
-    if (run != RUNS_NONE &&
-        (job == NULL || reach(disk, run_at(disk, run)->page * PAGE_BYTES) <
-                            reach(disk, job->request->sector * DISK_SECTOR_BYTES))) {
+    uint64_t to_job =
+        job != NULL ? reach(disk, job->request->sector * DISK_SECTOR_BYTES) : UINT64_MAX;
+    uint64_t to_run =
+        run != RUNS_NONE ? reach(disk, run_at(disk, run)->page * PAGE_BYTES) : UINT64_MAX;
+    struct disk_job *starved = to_job == 0 || to_run == 0 ? starved_job(disk) : NULL;
+    if (starved == NULL && to_run < to_job) {
         disk->arm_moves = true;
         start_run(disk, &disk->writers[0], run);
     } else if (job != NULL) {
         disk->arm_moves = true;
-        start_job(job);
+        start_job(starved != NULL ? starved : job);
     }
 }
 

@@ -5,7 +5,7 @@ name: a node with five VMs is drained
 extends: worlds/office.yaml
 vary:
   - {version: 2008-r2, db: medium, least: 15s, most: 20s, above: 500ms, below: 520ms}
-  - {version: 2012, db: low, least: 6s, most: 10s, above: 250ms, below: 450ms}
+  - {version: 2012, db: low, least: 6s, most: 10s, above: 750ms, below: 950ms}
   - {version: 2019, db: low, least: 9s, most: 13s, above: 500ms, below: 520ms}
   - {version: 2022, db: low, least: 15s, most: 20s, above: 500ms, below: 520ms}
 clusters:

@@ -5,7 +5,7 @@ name: a node is rebooted in order
 extends: worlds/office.yaml
 vary:
   - {version: none, moves: 0, least: 20s, most: 1min}
-  - {version: 2012, moves: 1, least: 250ms, most: 450ms}
+  - {version: 2012, moves: 1, least: 750ms, most: 950ms}
   - {version: 2012-r2, moves: 1, least: 500ms, most: 520ms}
 clusters:
   office: {version: $version}

@@ -9,9 +9,14 @@
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
+#include "testbed/report/name_list.h"
 #include "testbed/report/teller.h"
 #include "testbed/run/drain_plan.h"
 #include "testbed/world/service_groups.h"
+
+#include <stdlib.h>
+
+#define NAMES_TOLD 6U
 
 /* ---- the language ---- */
 
@@ -297,17 +302,39 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
     teller_say(teller, &text);
 }
 
+static void tell_left_away(const struct teller *teller, const struct patched_node *node)
+{
+    const struct scenario *scenario = teller->scenario;
+    const char **names = (const char **)calloc((size_t)scenario->vm_count + 1, sizeof *names);
+    uint32_t count = 0;
+    SIM_ASSERT(names != NULL);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (judge_patch_left_away(teller->judge, node, vm)) {
+            names[count++] = scenario->vms[vm].label.shown;
+        }
+    }
+    if (count > 0) {
+        struct report_text text = {0};
+        report_add(&text, "the patch did not bring ");
+        name_list_add(&text, names, count, NAMES_TOLD);
+        report_add(&text, " back to %s", teller_node(teller, node->node));
+        teller_say(teller, &text);
+    }
+    free((void *)names);
+}
+
 static void tell(const struct teller *teller, uint32_t item)
 {
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
+    const struct scenario_item *own = &teller->scenario->timeline[item];
+    const struct patch *given = action_arguments(own);
     struct judge_patch patch;
     judge_patch(teller->judge, item, &patch);
     order_tell(teller, item);
     if (patch.patched + patch.moved > 0) {
-        report_add(&text, "from %s on, ",
-                   report_moment(judge_item(teller->judge, item)->started_at, figure));
-        report_add(&text, "%s patched",
+        report_add(&text, "in %s, %s patched",
+                   teller->scenario->clusters[given->cluster].label.shown,
                    report_plural(patch.patched, "node was", "nodes were", figure));
         report_add(&text, " with %s",
                    report_plural(patch.moved, "migration", "migrations", figure));
@@ -316,12 +343,16 @@ static void tell(const struct teller *teller, uint32_t item)
                        teller->scenario->vms[patch.longest_vm].label.shown,
                        report_time(patch.longest_pause, figure));
         }
-        teller_say(teller, &text);
+        teller_say_as(teller, &text,
+                      (struct sentence_traits){teller->traits.harm, 0, own->name, own->name});
     }
     for (const struct patched_node *node = judge_patched_nodes(teller->judge); node != NULL;
          node = node->next) {
         if (node->item == item) {
             tell_node(teller, node);
+        }
+        if (node->item == item && node->step >= PATCH_DONE && given->refill) {
+            tell_left_away(teller, node);
         }
     }
 }

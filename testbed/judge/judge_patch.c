@@ -88,6 +88,18 @@ bool judge_patch_has_move(const struct judge *judge, const struct own_move *move
     return patch_of(judge, move) != SIM_NONE;
 }
 
+bool judge_patch_left_away(const struct judge *judge, const struct patched_node *node, uint32_t vm)
+{
+    bool is_away = false;
+    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
+        if (move->vm == vm && patch_of(judge, move) == node->item) {
+            is_away |= move->from == node->node && move->reason == REASON_DRAIN;
+            is_away &= move->to != node->node;
+        }
+    }
+    return is_away;
+}
+
 void judge_patch(const struct judge *judge, uint32_t item, struct judge_patch *out)
 {
     *out = (struct judge_patch){.longest_pause = SIM_NEVER, .longest_vm = SIM_NONE};

@@ -24,5 +24,7 @@ struct judge_patch {
 void judge_patch(const struct judge *judge, uint32_t item, struct judge_patch *out);
 /* Whether the `moved` of a patch counts it. */
 bool judge_patch_has_move(const struct judge *judge, const struct own_move *move);
+/* Whether its patch moved the VM off this node, and has not brought it back. */
+bool judge_patch_left_away(const struct judge *judge, const struct patched_node *node, uint32_t vm);
 
 #endif

@@ -18,6 +18,8 @@
 
 extern const struct facts facts_volumes;
 
+#define HAND_OVER_NS SIM_S /* a longer change of the coordinator is worth its events */
+
 struct state {
     struct judge *judge;
     const struct scenario *scenario;
@@ -91,6 +93,18 @@ static void note_vacancy(struct judge_volume *volume, sim_time now)
     }
 }
 
+static void mark_hand_over(struct judge_volume *volume)
+{
+    for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
+        struct volume_event *last = volume->access[member].last_event;
+        if (last != NULL && last->said.access.state == CSV_PAUSED &&
+            last->said.access.reason == CSV_NO_COORDINATOR &&
+            last->at >= volume->vacant_since - HAND_OVER_NS) {
+            last->is_of_hand_over = true;
+        }
+    }
+}
+
 static void take_mounted(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -105,6 +119,10 @@ static void take_mounted(void *context, const struct record *record)
         add_event(state, CSV_RECORD_MOUNTED, record)->vacant_ns =
             record->time - volume->vacant_since;
     }
+    if (volume->was_given_up && record->time - volume->vacant_since <= HAND_OVER_NS) {
+        mark_hand_over(volume);
+    }
+    volume->was_given_up = false;
     volume->coordinator = state->node;
     volume->epoch = said->epoch;
     volume->bytes = (uint64_t)said->size;
@@ -117,6 +135,7 @@ static void take_unmounted(void *context, const struct record *record)
     const struct volume_unmounted_fields *said = record_fields(record);
     if (said->epoch == state->volume->epoch) {
         vacate(state, state->volume, record->time);
+        state->volume->was_given_up = said->clean != 0;
     }
 }
 
@@ -174,7 +193,11 @@ static void take_access(void *context, const struct record *record)
     }
     if (said->event != CSV_NO_EVENT) {
         state->last_events[state->node] = (enum csv_event)said->event;
-        (void)add_event(state, CSV_RECORD_ACCESS, record);
+        const struct volume_event *last = state->access->last_event;
+        struct volume_event *event = add_event(state, CSV_RECORD_ACCESS, record);
+        event->is_of_hand_over = said->state == CSV_DIRECT && last != NULL &&
+                                 last->is_of_hand_over && event->at - last->at <= 2 * HAND_OVER_NS;
+        state->access->last_event = event;
     }
 }
 

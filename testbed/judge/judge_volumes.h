@@ -16,12 +16,14 @@ struct judge_access {
     uint64_t requests, bytes;
     sim_time busy_ns;
     uint32_t through, network; /* the node and the network that last carried it; SIM_NONE */
+    struct volume_event *last_event;
 };
 
 struct judge_volume {
     uint32_t coordinator; /* a node; SIM_NONE while the volume is not mounted */
     int64_t epoch;
     uint32_t mounts;
+    bool was_given_up; /* by its last coordinator, in order */
     sim_time vacant_since, longest_vacancy_ns;
     uint64_t bytes, free_bytes;
     uint32_t growth_waits, foreign_files, problems;
@@ -41,6 +43,8 @@ struct volume_event {
         struct volume_snapshot_fields snapshot;
     } said;
     sim_time vacant_ns; /* of a mount */
+    /* The short pause of a node, or its end, while the coordinator changes in order. Windows logs none. */
+    bool is_of_hand_over;
 };
 
 /* How a VM was paused for want of its volume. */

@@ -5,6 +5,8 @@
 #include "sim/assert.h"
 #include "testbed/language/expression_place.h"
 
+#define SIDE_BYTES 128
+
 struct shower {
     struct expression_evaluation evaluation;
     const struct scenario *scenario;
@@ -38,6 +40,13 @@ static bool is_written(const struct expression_node *node)
     return node->op == EXPRESSION_CONSTANT || node->op == EXPRESSION_NAME;
 }
 
+/* Also `3 * 5s`. */
+static bool is_fixed(const struct expression_node *node)
+{
+    return is_written(node) || (node->left != NULL && is_fixed(node->left) &&
+                                (node->right == NULL || is_fixed(node->right)));
+}
+
 /* Of a comparison the side that is not written down. */
 static const struct expression_node *side_of(const struct expression_node *node)
 {
@@ -45,6 +54,21 @@ static const struct expression_node *side_of(const struct expression_node *node)
         return node;
     }
     return is_written(node->left) && !is_written(node->right) ? node->right : node->left;
+}
+
+/* Whether something has become of both sides, so that one value alone explains nothing. */
+static bool has_two_sides(const struct expression_node *node)
+{
+    return expression_is_comparison(node) && !is_fixed(node->left) && !is_fixed(node->right);
+}
+
+static void add_other_side(char *out, size_t capacity, const char *other)
+{
+    size_t used = strlen(out);
+    if (strcmp(out, other) != 0) {
+        snprintf(out + used, capacity - used, " against %s",
+                 strncmp(other, "at ", strlen("at ")) == 0 ? other + strlen("at ") : other);
+    }
 }
 
 static const char *part_of(const struct shower *shower, const struct expression_node *quantifier,
@@ -127,7 +151,7 @@ static void print_each(struct shower *shower, const struct expression_node *node
     struct expression_evaluation *evaluation = &shower->evaluation;
     uint32_t parts = evaluation->expression->quantifiers[node->quantifier].part_count;
     enum truth whole = expression_truth(evaluation, node);
-    const struct expression_node *best_of = NULL;
+    const struct expression_node *best_of = NULL, *best_compared = NULL;
     struct expression_value best = {.known = false};
     uint32_t at = 0, others = 0;
     int upwards = 0;
@@ -146,12 +170,13 @@ static void print_each(struct shower *shower, const struct expression_node *node
                                 ((upwards > 0 && value.number > best.number) ||
                                  (upwards < 0 && value.number < best.number)))) {
             best_of = side;
+            best_compared = compared;
             best = value;
             at = i;
         }
     }
     SIM_ASSERT(best_of != NULL);
-    char value[64];
+    char value[2 * SIDE_BYTES];
     print_value(best_of, &best, value, sizeof(value));
     if (whole == (node->op == EXPRESSION_EACH ? TRUTH_TRUE : TRUTH_FALSE)) { /* nobody stands out */
         const char *bound = upwards > 0 ? "at most" : "at least";
@@ -162,10 +187,30 @@ static void print_each(struct shower *shower, const struct expression_node *node
         }
         return;
     }
+    if (has_two_sides(best_compared)) {
+        char other[SIDE_BYTES];
+        evaluation->part[node->quantifier] = at;
+        struct expression_value limit = expression_value(evaluation, best_compared->right);
+        print_value(best_compared->right, &limit, other, sizeof other);
+        add_other_side(value, sizeof value, other);
+    }
     int used = snprintf(out, capacity, "%s %s", part_of(shower, node, at),
                         best.known ? value : "has no value");
     if (others > 0 && used > 0 && (size_t)used < capacity) {
         snprintf(out + used, capacity - (size_t)used, ", and %u more", (unsigned)others);
+    }
+}
+
+static void print_side(struct shower *shower, const struct expression_node *node, char *out,
+                       size_t capacity)
+{
+    if (node->op == EXPRESSION_EACH || node->op == EXPRESSION_ANY) {
+        print_each(shower, node, out, capacity);
+    } else if (expression_is_quantifier(node)) {
+        print_folded(shower, node, out, capacity);
+    } else {
+        struct expression_value value = expression_value(&shower->evaluation, node);
+        print_value(node, &value, out, capacity);
     }
 }
 
@@ -177,14 +222,12 @@ const char *expression_actual(const struct expression *expression, const struct 
         .evaluation = {.expression = expression, .resolver = resolver, .context = context},
         .scenario = scenario,
     };
-    const struct expression_node *node = side_of(shown(&shower.evaluation, expression->root));
-    if (node->op == EXPRESSION_EACH || node->op == EXPRESSION_ANY) {
-        print_each(&shower, node, out, capacity);
-    } else if (expression_is_quantifier(node)) {
-        print_folded(&shower, node, out, capacity);
-    } else {
-        struct expression_value value = expression_value(&shower.evaluation, node);
-        print_value(node, &value, out, capacity);
+    const struct expression_node *node = shown(&shower.evaluation, expression->root);
+    print_side(&shower, side_of(node), out, capacity);
+    if (has_two_sides(node)) {
+        char other[SIDE_BYTES];
+        print_side(&shower, node->right, other, sizeof other);
+        add_other_side(out, capacity, other);
     }
     return out;
 }

@@ -82,6 +82,27 @@ static int candidate_compare(const void *a, const void *b)
     return name_compare(x->name, y->name);
 }
 
+/* Takes a key such as `vms/` off the start of a glob, and returns the kind of its parts. SCENARIO_NO_PART
+ * if there is none, or if a part has that name. */
+static enum scenario_part_kind take_kind(const struct scenario *scenario, const char **glob)
+{
+    static const struct {
+        const char *key;
+        enum scenario_part_kind kind;
+    } kinds[] = {{"vms", SCENARIO_VM},           {"nodes", SCENARIO_NODE},
+                 {"clients", SCENARIO_CLIENT},   {"sans", SCENARIO_SAN},
+                 {"clusters", SCENARIO_CLUSTER}, {"lines", SCENARIO_LINE}};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        size_t length = strlen(kinds[i].key);
+        if (strncmp(*glob, kinds[i].key, length) == 0 && (*glob)[length] == '/' &&
+            part_names_find(scenario, kinds[i].key) == NULL) {
+            *glob += length + 1;
+            return kinds[i].kind;
+        }
+    }
+    return SCENARIO_NO_PART;
+}
+
 /* What the glob matches, sorted; for the name of an item that fires several times its repetitions. */
 static struct candidate *find_candidates(const struct binder *binder, const char *glob,
                                          uint32_t *count)
@@ -89,9 +110,13 @@ static struct candidate *find_candidates(const struct binder *binder, const char
     const struct scenario *scenario = binder->scenario;
     uint32_t capacity = scenario->name_count + 1;
     struct candidate *found = arena_alloc(binder->arena, capacity * sizeof(*found));
+    enum scenario_part_kind kind = take_kind(scenario, &glob);
     *count = 0;
     for (uint32_t i = 0; i < scenario->name_count; i++) {
         const struct scenario_name *entry = &scenario->names[i];
+        if (kind != SCENARIO_NO_PART && entry->part.kind != kind) {
+            continue;
+        }
         uint32_t repetitions = part_names_repetitions(scenario, entry);
         if (repetitions > 1 && strcmp(entry->name, glob) == 0) {
             SIM_ASSERT(*count == 0);

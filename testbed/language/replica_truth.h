@@ -19,7 +19,6 @@
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(cut, NUMBER) FIELD(occasion, NUMBER)          \
          FIELD(pages, PAGES) FIELD(wrong, PAGES) FIELD(disk, NUMBER) FIELD(page, NUMBER),          \
          "The medium of a replica was compared with what the guest had written at a cut. "         \
-         "Occasion 0: after a merge, 1: before a boot, 2: after a restart, 3: after a test. "      \
          "Disk and page are those of the first difference.")                                       \
     KIND(REPLICA_LOSS, replica_loss, "replica.loss",                                               \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(request, NUMBER) FIELD(how, NUMBER)           \

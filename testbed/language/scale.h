@@ -43,6 +43,8 @@ bool scale_is_refused(const struct scenario *scenario, struct report_text *why);
 void scale_add_notice(struct report_text *text, int64_t scale, const struct scenario *scenario);
 /* The same as a paragraph of a report, behind the word "scaled". Nothing at full size. */
 void scale_print_notice(FILE *out, int64_t scale, const struct scenario *scenario);
+/* The shortest stall of a guest that is news: a second, or what the scale alone can cause. */
+sim_time scale_least_stall(const struct scenario *scenario);
 
 /* Asserts that each exception names a key of the schema. */
 void scale_check(void);

@@ -67,8 +67,11 @@ bool scale_is_refused(const struct scenario *scenario, struct report_text *why)
 
 /* ---- doubts ----------------------------------------------------------------------------------- */
 
-#define ADVISED_BPS   INT64_C(10000000)
-#define ADVISED_BYTES (INT64_C(8) << 20)
+/* So many requests of metadata may come at once, as for the first write to a VHDX. The scale does
+ * not make them fewer. */
+#define BURST_REQUESTS 32
+#define ADVISED_BPS    INT64_C(10000000)
+#define ADVISED_BYTES  (INT64_C(8) << 20)
 
 /* So many wait long for each other, or are more than the short queue of a port has room for. */
 static bool has_many_senders(const struct scenario *scenario)
@@ -88,6 +91,17 @@ static bool has_disk_loads(const struct scenario *scenario)
 static bool has_disks(const struct scenario *scenario)
 {
     return scenario->disk_count > 0;
+}
+
+static bool has_growing_disks(const struct scenario *scenario)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        for (uint32_t j = 0; j < scenario->vms[i].disk_count; j++) {
+            found |= scenario_as_grows(scenario->vms[i].disks[j].as);
+        }
+    }
+    return found;
 }
 
 static bool has_spinning_disks(const struct scenario *scenario)
@@ -125,6 +139,26 @@ static bool has_faults_of_frames(const struct scenario *scenario)
     return found;
 }
 
+/* The disk with the fewest `iops`, or NULL. */
+static const struct scenario_disk *slowest_disk(const struct scenario *scenario)
+{
+    const struct scenario_disk *slowest = NULL;
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        const struct scenario_disk *disk = scenario->disks[i];
+        if (disk->iops > 0 && (slowest == NULL || disk->iops < slowest->iops)) {
+            slowest = disk;
+        }
+    }
+    return slowest;
+}
+
+sim_time scale_least_stall(const struct scenario *scenario)
+{
+    const struct scenario_disk *disk = scale_of(scenario) > 1 ? slowest_disk(scenario) : NULL;
+    int64_t seconds = disk != NULL ? BURST_REQUESTS * scale_of(scenario) / disk->iops : 0;
+    return (seconds > 1 ? seconds : 1) * SIM_S;
+}
+
 /* Names the first network and the first VM that are left smaller than is advised. */
 static void add_too_small(struct report_text *text, int64_t scale, const struct scenario *scenario)
 {
@@ -145,6 +179,10 @@ static void add_too_small(struct report_text *text, int64_t scale, const struct 
             break;
         }
     }
+    if (scale_least_stall(scenario) > SIM_S) {
+        report_add(text, " The scale slows %s so much that stalls under %s are only in the table.",
+                   slowest_disk(scenario)->name, report_time(scale_least_stall(scenario), figure));
+    }
 }
 
 void scale_add_notice(struct report_text *text, int64_t scale, const struct scenario *scenario)
@@ -156,6 +194,7 @@ void scale_add_notice(struct report_text *text, int64_t scale, const struct scen
         {has_many_senders, "downtimes and time-outs while many migrations share a host"},
         {has_disk_loads, "disk latencies, short stalls and limits of requests a second"},
         {has_disks, "copies of disks that take only seconds"},
+        {has_growing_disks, "the space that dynamic disks take"},
         {has_spinning_disks, "the time that disks spend seeking"},
         {has_zipf_writers, "the dirty pages of `zipf` writers"},
         {has_faults_of_frames, "throughput while frames are lost or reordered"},

@@ -9,6 +9,7 @@
 #include <string.h>
 
 /* Of each kind of event so many get a sentence. The table has the rest. */
+#define SET_NAMES_TOLD   4U
 #define TOLD_MAX         3u
 #define LOST_OBJECTS_MAX 6u
 
@@ -40,7 +41,7 @@ static const char *name_of(const struct subject *subject, int64_t member)
 static void add_set(struct report_text *text, const struct subject *subject, uint32_t set)
 {
     uint32_t nodes = set_size(set & ~set_of(RAFT_WITNESS));
-    if (nodes > 4) {
+    if (nodes > SET_NAMES_TOLD) {
         report_add(text, "%u nodes%s", nodes, set_has(set, RAFT_WITNESS) ? " and the witness" : "");
         return;
     }
@@ -120,6 +121,10 @@ static void tell_quorum(struct report_text *text, const struct subject *subject,
     add_span(text, subject, event, next_event(event, CLUSTER_QUORUM, true));
     if (set_size(voters) == 1) {
         report_add(text, "; it needed the only vote, that of ");
+    } else if (set_size(voters & ~set_of(RAFT_WITNESS)) > SET_NAMES_TOLD) {
+        report_add(text, "; it needed %u of its %u votes", set_size(voters) / 2 + 1,
+                   set_size(voters));
+        return;
     } else {
         report_add(text, "; it needed %u of the %u votes of ", set_size(voters) / 2 + 1,
                    set_size(voters));

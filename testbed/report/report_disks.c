@@ -3,6 +3,7 @@
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/judge/judge_volumes.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
@@ -136,13 +137,14 @@ static void tell_stalls(const struct teller *teller)
     char figure[REPORT_FIGURE_BYTES];
     const struct judge_disks *worst = NULL;
     const char *name = NULL;
+    const sim_time least = scale_least_stall(teller->scenario);
     uint32_t stalled = 0;
     uint64_t failed = 0;
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         const struct judge_disks *disks = judge_disks(teller->judge, i);
         sim_time stall = disks->stall_until - disks->stall_from;
         /* The wait for an administrator is no part of a stall; the volume's sentence has both. */
-        if (stall < SIM_S ||
+        if (stall < (disks->failed > 0 ? SIM_S : least) ||
             (teller->scenario->volume_count > 0 && judge_held_vm(teller->judge, i)->left_ns > 0)) {
             continue;
         }
@@ -162,8 +164,9 @@ static void tell_stalls(const struct teller *teller)
     report_add(&text, ", from %s%s", report_moment(worst->stall_from, figure),
                worst->stall_cut_off ? " until it stopped or the run ended" : "");
     if (stalled > 1) {
-        report_add(&text, "; %s stalled for a second or more",
-                   report_plural(stalled - 1, "other VM", "other VMs", figure));
+        report_add(&text, "; %s stalled %s",
+                   report_plural(stalled - 1, "other VM", "other VMs", figure),
+                   least == SIM_S ? "for a second or more" : "too");
     }
     if (failed > 0) {
         report_add(&text, "; %s failed", report_plural(failed, "request", "requests", figure));
@@ -312,7 +315,8 @@ bool report_disks_suffered(const struct run_result *result)
 {
     for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
         const struct judge_disks *disks = judge_disks(result->judge, i);
-        if (disks->stall_until - disks->stall_from >= SIM_S || disks->failed > 0) {
+        if (disks->stall_until - disks->stall_from >= scale_least_stall(result->scenario) ||
+            disks->failed > 0) {
             return true;
         }
     }

@@ -8,6 +8,7 @@
 #include "testbed/report/name_list.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
+#include "testbed/report/teller.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -199,14 +200,53 @@ bool report_worst_outage(const struct run_result *result, struct report_worst *o
         return false;
     }
     struct row *rows = rows_of(result, count);
-    *out =
-        (struct report_worst){.vm = rows->name, .down_ns = rows->length, .lost_ns = loss_of(rows)};
-    for (uint32_t i = 0; i < count; i++) {
-        out->still_down += is_open(&rows[i]);
+    *out = (struct report_worst){.loser = rows->name, .lost_ns = loss_of(rows), .down_ns = -1};
+    for (const struct row *row = rows; row < rows + count; row++) {
+        out->still_down += is_open(row);
+        if (row->length > out->down_ns) {
+            out->vm = row->name;
+            out->down_ns = row->length;
+        }
     }
     free(rows);
     return true;
 }
 
+static bool is_down_at(const struct judge *judge, uint32_t vm, sim_time at)
+{
+    const struct outage *o = judge_outages(judge);
+    while (o != NULL && (o->vm != vm || o->began > at || o->ended <= at)) {
+        o = o->next;
+    }
+    return o != NULL;
+}
+
+/* Only a cluster keeps the start order, which matters after a failover to a lone host. */
+static void tell_early_start(const struct teller *teller, const struct outage *outage)
+{
+    const struct scenario_vm *vms = teller->scenario->vms;
+    const struct scenario_parts *needed = &vms[outage->vm].failover.start_after;
+    for (uint32_t i = 0; i < needed->count; i++) {
+        if (is_down_at(teller->judge, needed->items[i].index, outage->ended)) {
+            struct report_text text = {0};
+            report_add(&text,
+                       "%s started while %s was down, because a lone host ignores `start-after`",
+                       vms[outage->vm].label.shown, vms[needed->items[i].index].label.shown);
+            teller_say(teller, &text);
+            return;
+        }
+    }
+}
+
+static void tell(const struct teller *teller)
+{
+    for (const struct outage *o = judge_outages(teller->judge); o != NULL; o = o->next) {
+        if (o->to != SIM_NONE && teller->scenario->nodes[o->to].cluster == SIM_NONE &&
+            failover_of(teller->result, o) != NULL) {
+            tell_early_start(teller, o);
+        }
+    }
+}
+
 const struct report_section report_section_down = {
-    .title = "Who was down", .leads = true, .show = show};
+    .title = "Who was down", .leads = true, .tell = tell, .show = show};

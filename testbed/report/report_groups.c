@@ -436,6 +436,9 @@ static struct report_table *moves_table(const struct report_page *page)
             report_cell(table, "%s %" PRId64 "%%, %s %" PRId64 "%%",
                         move->by_memory ? "memory" : "CPU", move->before[0] / 10,
                         move->measured ? "then" : "expected", move->after[0] / 10);
+        } else if (judge_patch_has_move(page->result->judge, move)) {
+            report_cell(table, "the patch %s",
+                        move->reason == REASON_DRAIN ? "drained the node" : "brought it back");
         } else {
             report_cell(table, "%s", group_reason_words[move->reason]);
         }
@@ -551,7 +554,7 @@ static void json(json_t *document, const struct run_result *result)
 }
 
 const struct report_section report_section_groups = {
-    .title = "Failover",
+    .title = "Failovers and moves",
     .leads = true,
     .tell = tell,
     .show = show,

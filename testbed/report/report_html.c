@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "testbed/judge/judge_disks.h"
+#include "testbed/judge/judge_patch.h"
 #include "testbed/judge/judge_pcs.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/scale.h"
@@ -293,7 +294,7 @@ static bool print_worst_outage(const struct html_page *page)
         return false;
     }
     if (worst.lost_ns >= 0) {
-        print_figure(page, report_time(worst.lost_ns, figure), "of writes lost, %s", worst.vm);
+        print_figure(page, report_time(worst.lost_ns, figure), "of writes lost, %s", worst.loser);
     }
     if (worst.still_down > 0) {
         print_figure(page, report_plural(worst.still_down, "VM", "VMs", figure), "down at the end");
@@ -301,6 +302,36 @@ static bool print_worst_outage(const struct html_page *page)
         print_figure(page, report_time(worst.down_ns, figure), "down, %s", worst.vm);
     }
     return true;
+}
+
+/* Returns whether a patch has moved a VM. */
+static bool print_patches(const struct html_page *page)
+{
+    const struct scenario *scenario = page->result->scenario;
+    struct judge_patch worst = {.longest_vm = SIM_NONE};
+    char figure[REPORT_FIGURE_BYTES];
+    uint32_t patched = 0;
+    uint32_t item = SIM_NONE;
+    for (const struct patched_node *node = judge_patched_nodes(page->result->judge); node != NULL;
+         node = node->next) {
+        struct judge_patch patch;
+        patched += node->step == PATCH_DONE;
+        if (node->item != item) {
+            item = node->item;
+            judge_patch(page->result->judge, item, &patch);
+            bool is_worse = patch.moved > 0 && patch.longest_pause >= worst.longest_pause;
+            worst = is_worse ? patch : worst;
+        }
+    }
+    if (item != SIM_NONE) {
+        print_figure(page, report_plural(patched, "node", "nodes", figure), "patched");
+    }
+    if (worst.longest_vm != SIM_NONE) {
+        print_figure(page, report_time(worst.longest_pause, figure),
+                     "longest downtime in the patch, %s",
+                     scenario->vms[worst.longest_vm].label.shown);
+    }
+    return worst.longest_vm != SIM_NONE;
 }
 
 static void print_figures(const struct html_page *page)
@@ -313,6 +344,7 @@ static void print_figures(const struct html_page *page)
     uint32_t begun = report_migration_count(result);
     fputs("<dl class=\"figures\">\n", page->out);
     bool was_down = print_worst_outage(page);
+    was_down |= print_patches(page);
     if (count_unmoved(result) > 0) {
         print_figure(page, report_plural(count_unmoved(result), "VM", "VMs", figure),
                      "did not move");

@@ -24,7 +24,7 @@ static void show(struct report_page *page)
         report_row(table, NULL);
     }
     if (table != NULL && rows > page->rows_max) {
-        report_cell(table, "%u more", (unsigned)(rows - page->rows_max));
+        report_cell(table, "... %u more", (unsigned)(rows - page->rows_max));
         report_row(table, NULL);
     }
     page->table(page, table);

@@ -137,9 +137,10 @@ static void tell(const struct teller *teller)
         }
     }
     if (count > 0) {
-        report_add(&text, "at the end %s had %s of memory for a demand of %s",
-                   report_plural(count, "VM", "VMs", vms), report_size(assigned, has),
-                   report_size(demand, needs));
+        report_add(&text, "at the end %s%s had %s of memory for a demand of %s",
+                   report_plural(count, "VM", "VMs", vms),
+                   count < teller->scenario->vm_count ? " with a known demand" : "",
+                   report_size(assigned, has), report_size(demand, needs));
         teller_say(teller, &text);
     }
     for (size_t row = 0; row < sizeof troubles / sizeof *troubles; row++) {
@@ -190,6 +191,7 @@ static struct report_table *node_table(const struct run_result *result)
 struct ranked {
     uint32_t vm;
     sim_time short_ns;
+    bool has_demand;
 };
 
 static int by_shortage(const void *left, const void *right)
@@ -198,10 +200,13 @@ static int by_shortage(const void *left, const void *right)
     if (a->short_ns != b->short_ns) {
         return a->short_ns > b->short_ns ? -1 : 1;
     }
+    if (a->has_demand != b->has_demand) {
+        return a->has_demand ? -1 : 1;
+    }
     return (a->vm > b->vm) - (a->vm < b->vm);
 }
 
-/* Those that were short for longest come first. */
+/* Those that were short for longest come first, and those of which nothing is known last. */
 static struct report_table *vm_table(const struct run_result *result, uint32_t rows_max)
 {
     static const char *const headings[] = {"VM",    "startup", "assigned", "demand",
@@ -212,7 +217,8 @@ static struct report_table *vm_table(const struct run_result *result, uint32_t r
     char figure[REPORT_FIGURE_BYTES];
     SIM_ASSERT(order != NULL);
     for (uint32_t i = 0; i < count; i++) {
-        order[i] = (struct ranked){i, short_ns(result->judge, of_vm(result->judge, i))};
+        const struct judge_memory *vm = of_vm(result->judge, i);
+        order[i] = (struct ranked){i, short_ns(result->judge, vm), vm->demand.most > 0};
     }
     qsort(order, count, sizeof *order, by_shortage);
     for (uint32_t i = 0; i < count && i < rows_max; i++) {
@@ -228,7 +234,7 @@ static struct report_table *vm_table(const struct run_result *result, uint32_t r
         report_row(table, NULL);
     }
     if (count > rows_max) {
-        report_cell(table, "and %u more", count - rows_max);
+        report_cell(table, "... %u more", count - rows_max);
         report_row(table, NULL);
     }
     free(order);

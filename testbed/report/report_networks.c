@@ -93,7 +93,7 @@ static void show(struct report_page *page)
         add_row(table, page->result, row, kinds);
     }
     if (rows > 2 * page->rows_max) {
-        report_cell(table, "%u more", rows - 2 * page->rows_max);
+        report_cell(table, "... %u more", rows - 2 * page->rows_max);
         report_row(table, NULL);
     }
     page->table(page, table);

@@ -66,7 +66,7 @@ static void show(struct report_page *page)
         }
     }
     if (table != NULL && rows > page->rows_max) {
-        report_cell(table, "%u more", (unsigned)(rows - page->rows_max));
+        report_cell(table, "... %u more", (unsigned)(rows - page->rows_max));
         report_row(table, NULL);
     }
     page->table(page, table);

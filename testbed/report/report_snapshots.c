@@ -63,7 +63,7 @@ static void show_trees(struct report_page *page)
     }
     if (rows > page->rows_max) {
         report_cell(table, "%s", "");
-        report_cell(table, "and %u more", rows - page->rows_max);
+        report_cell(table, "... %u more", rows - page->rows_max);
         report_row(table, NULL);
     }
     if (rows > 0) {

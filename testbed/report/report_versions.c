@@ -76,6 +76,24 @@ __attribute__((format(printf, 4, 5))) static void decided(struct decisions *all,
 
 /* ---- outages ---- */
 
+/* For how much of that time the cluster had no quorum. */
+static sim_time time_without_quorum(const struct judge_cluster *cluster, sim_time from,
+                                    sim_time until)
+{
+    sim_time sum = 0;
+    sim_time since = from;
+    bool has = true;
+    for (const struct cluster_event *e = cluster->events; e != NULL && e->at < until; e = e->next) {
+        if (e->kind == CLUSTER_QUORUM) {
+            sim_time at = e->at > from ? e->at : from;
+            sum += has ? 0 : at - since;
+            since = at;
+            has = e->said.quorum.has != 0;
+        }
+    }
+    return sum + (has ? 0 : until - since);
+}
+
 /* The others give a node up when its lease is over: after the heartbeats, and the isolation. */
 static void explain_detection(struct decisions *all, const struct outage *outage, uint32_t index)
 {
@@ -96,6 +114,9 @@ static void explain_detection(struct decisions *all, const struct outage *outage
         }
         return;
     }
+    /* A cluster without quorum could not have acted sooner, whatever its settings. */
+    waited -= time_without_quorum(judge_cluster(all->result->judge, index), outage->began,
+                                  outage->began + waited);
     if (period > 0 && waited >= cluster->node_isolation_ns && length >= period && !has_own_period) {
         decided(all, "isolation", index, "%s of the downtime of %s is", report_time(period, figure),
                 name);
@@ -407,7 +428,8 @@ static void name_versions(uint32_t set, struct report_text *text)
 {
     for (enum scenario_version version = 1; version < SCENARIO_VERSIONS; version++) {
         if ((set >> version & 1) != 0) {
-            report_add(text, "%s%s", text->length == 0 ? "the defaults of " : " and ",
+            const char *between = set >> (version + 1) != 0 ? ", " : " and ";
+            report_add(text, "%s%s", text->length == 0 ? "the defaults of " : between,
                        version_name(version));
         }
     }

@@ -1,4 +1,5 @@
 /* testbed/report/report_volumes.c - shared volumes in the report: their state, redirected I/O, events. */
+#include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_volumes.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/scenario_clusters.h"
@@ -223,6 +224,24 @@ static void describe(struct report_table *table, const struct volume_event *even
     }
 }
 
+/* A node that leaves its cluster in order has lost nothing when it gives its volumes up. */
+static bool is_of_leaving(const struct run_result *result, const struct volume_event *event)
+{
+    if (event->kind != CSV_RECORD_ACCESS || event->said.access.reason != CSV_NO_QUORUM) {
+        return false;
+    }
+    uint32_t cluster = result->scenario->nodes[event->node].cluster;
+    uint32_t member = scenario_member_of(&result->scenario->clusters[cluster], event->node);
+    for (const struct cluster_event *e = judge_cluster(result->judge, cluster)->events;
+         e != NULL && e->at <= event->at + SIM_S; e = e->next) {
+        if (e->kind == CLUSTER_MEMBER && e->said.member.member == member &&
+            e->said.member.reason == OUT_LEFT && e->at >= event->at - SIM_S) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void show_events(struct report_page *page)
 {
     const struct scenario *scenario = page->result->scenario;
@@ -230,7 +249,7 @@ static void show_events(struct report_page *page)
     char figure[REPORT_FIGURE_BYTES];
     for (const struct volume_event *event = judge_volume_events(page->result->judge); event != NULL;
          event = event->next) {
-        if (begin_row(&listing)) {
+        if (!event->is_of_hand_over && !is_of_leaving(page->result, event) && begin_row(&listing)) {
             report_cell(listing.table, "%s", report_moment(event->at, figure));
             report_cell(listing.table, "%s", scenario->volumes[event->volume]->given);
             report_cell(listing.table, "%s", scenario->nodes[event->node].label.shown);

@@ -83,8 +83,10 @@ static void join(struct sentences *all, uint32_t first, const char **names,
         each->is_joined |= are_alike(each, greatest);
     }
     if (sizes_differ) {
-        report_add(text, "%s; it is the %s of ", greatest->text,
-                   rank_of(greatest) != HARM_NONE ? "worst" : "longest");
+        report_add(text, "%s; it %s of ", greatest->text,
+                   rank_of(greatest) == HARM_LOST_DATA ? "lost the most"
+                   : rank_of(greatest) != HARM_NONE    ? "is the worst"
+                                                       : "is the longest");
         name_list_add(text, names, count, NAMES_TOLD);
     } else {
         report_add(text, "%s; likewise ", greatest->text);

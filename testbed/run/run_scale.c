@@ -26,6 +26,7 @@ static const struct {
     {"vm.work", "loads", true},
     {"volume.carried", "requests", true},
     /* What was not divided. */
+    {"link.carried", "cluster", false},
     {"part.network", "mtu", false},
     /* A check says how much it really looked at. */
     {"io.witnessed", NULL, false},

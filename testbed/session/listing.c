@@ -177,10 +177,12 @@ static json_t *settings_of_item(const struct scenario *scenario, const struct sc
                      scenario->timeline[item->drain].name);
 }
 
-/* One that says nothing about its failover still has the defaults of that. */
+/* One that says nothing about its snapshots or failover still has the defaults of those. */
 static json_t *settings_of_vm(const struct scenario *scenario, const struct scenario_vm *vm)
 {
     json_t *settings = settings_under(scenario, "vms", NULL, vm);
+    json_object_set_new(settings, "snapshots",
+                        settings_under(scenario, "vms", "snapshots", &vm->snapshots));
     if (vm->cluster != SIM_NONE) {
         json_object_set_new(settings, "failover",
                             settings_under(scenario, "vms", "failover", &vm->failover));

@@ -97,6 +97,12 @@ static void list_network(struct validator *v, struct report_table *table, uint32
     const struct scenario_network *network = &v->scenario->networks[index];
     char figure[REPORT_FIGURE_BYTES];
     report_cell(table, "%s", network->name);
+    if (scenario_is_fabric(network)) { /* the addresses are those of the iSCSI that stands in */
+        report_cell(table, "a fabric");
+        report_cell(table, "%s", report_rate((uint64_t)network->rate_bps, figure));
+        report_row(table, NULL);
+        return;
+    }
     report_cell(table, "%s/%u", address_words(v, network->subnet.address), network->subnet.prefix);
     report_cell(table, "%s", report_rate((uint64_t)network->rate_bps, figure));
     report_cell(table, "%lld", (long long)network->mtu_bytes);
@@ -127,11 +133,14 @@ static void list_nic(const struct trial *trial, struct report_table *table, uint
         }
     }
     report_cell(table, "%s", link->name);
+    bool is_fabric = scenario_is_fabric(&trial->scenario->networks[link->network]);
     report_cell(
         table, "%s",
-        address_words(trial->v, world_address(trial->world, link->machine, link->network).v));
+        is_fabric
+            ? "-"
+            : address_words(trial->v, world_address(trial->world, link->machine, link->network).v));
     report_cell(table, "%s", link_is_down(trial->world->links[index].from) ? "down" : "up");
-    report_cell(table, "%s", uses.length > 0 ? uses.bytes : "nothing");
+    report_cell(table, "%s", is_fabric ? "storage" : uses.length > 0 ? uses.bytes : "nothing");
     report_row(table, NULL);
 }
 

@@ -75,12 +75,11 @@ static struct sums add_up(struct validator *v)
 {
     const struct scenario *scenario = v->scenario;
     int64_t *sizes = arena_alloc(&v->validation->arena, scenario->vm_count * sizeof *sizes);
-    struct sums sums = {.largest = MEMBER_NONE};
+    struct sums sums = {.used_bytes = trial_needed_bytes(v), .largest = MEMBER_NONE};
     int64_t largest_bytes = 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         if (scenario->vms[i].cluster == v->cluster && scenario->vms[i].running) {
             sizes[sums.vm_count++] = scenario->vms[i].startup_bytes;
-            sums.used_bytes += scenario->vms[i].startup_bytes;
         }
     }
     qsort(sizes, (size_t)sums.vm_count, sizeof *sizes, by_size);

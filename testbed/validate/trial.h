@@ -73,5 +73,7 @@ void trial_add_demands(const struct validator *v, int64_t percent_more, struct a
 void trial_grow(const struct validator *v, const struct trial_growth *growth, struct arena *arena,
                 struct yaml_node *root, struct diagnostics *diagnostics);
 int64_t trial_grown_bytes(int64_t bytes, int64_t percent);
+/* The memory of the cluster's VMs; of dynamic ones the demand, when all together need most. */
+int64_t trial_needed_bytes(const struct validator *v);
 
 #endif

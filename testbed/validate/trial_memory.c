@@ -33,6 +33,20 @@ static sim_time busiest_time(const struct scenario *scenario)
     return busiest;
 }
 
+int64_t trial_needed_bytes(const struct validator *v)
+{
+    sim_time at = busiest_time(v->scenario);
+    sim_time until = 0;
+    int64_t sum = 0;
+    for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &v->scenario->vms[i];
+        if (vm->cluster == v->cluster && vm->running) {
+            sum += vm->dynamic.source != NULL ? demand_at(vm, at, &until) : vm->startup_bytes;
+        }
+    }
+    return sum;
+}
+
 void trial_add_demands(const struct validator *v, int64_t percent_more, struct arena *arena,
                        struct yaml_node *root, struct diagnostics *diagnostics)
 {

@@ -65,9 +65,10 @@ static struct report_text headline_of(const struct validation *validation)
         report_add(&text, ". The nodes are no cluster yet, and were tested as if they formed one.");
     }
     if (validation->scale > 1) {
-        report_add(&text, "%s The tests of failures are scaled. ",
-                   validation->has_proposal ? "" : ".");
-        scale_add_notice(&text, validation->scale, NULL);
+        report_add(
+            &text,
+            "%s The tests of failures are scaled by %lld; confirm a narrow margin with --scale 1.",
+            validation->has_proposal ? "" : ".", (long long)validation->scale);
     }
     return text;
 }

@@ -51,7 +51,7 @@ const struct record_words cluster_rows[] = {
     {"group.waits", "a VM cannot start: {text}", STEP(STEP_MAJOR, "{guest} cannot start: {text}")},
     {"order.commits", NULL, ROUTINE},
     {"order.dropped", "drops an order: {text}", ORDINARY},
-    {"order.ends", "its order {failed?has failed|has ended}: {text}", ROUTINE},
+    {"order.ends", "its order {result}: {text}", ROUTINE},
     {"order.move-fails", "cannot migrate a VM: {text}", ROUTINE},
     {"order.moves", "migrates {text} for an order", ROUTINE},
     {"order.reboots", "reboots for a patch", ORDINARY},

@@ -207,7 +207,7 @@ public sealed class VirtualMachine(Part part, int site, bool isTest = false) : S
     public string AutomaticStartAction => !IsClustered && part.Text("starts-with-node") == "true" ? "StartIfRunning" : "Nothing";
     public int AutomaticStartDelay => 0;
     public string AutomaticStopAction => part.Text("stop-action") switch { "save" => "Save", "shut-down" => "ShutDown", _ => "TurnOff" };
-    public string CheckpointType => "Standard";
+    public string CheckpointType => part.Text("snapshots.type") == "production" ? "Production" : "Standard";
     public bool AutomaticCheckpointsEnabled => false;
     public bool ResourceMeteringEnabled => false;
     public Version IntegrationServicesVersion => new(0, 0);

@@ -204,6 +204,8 @@ const char schema_prose_conditions[] =
     "\n"
     "In a name, `*` matches any characters except `/`, and `?` matches one: `web*`, `node2/*`.\n"
     "A pattern selects all matching parts that have the property, and must match at least one.\n"
+    "`vms/*` selects only VMs, and `nodes/`, `clients/`, `sans/`, `clusters/` and `lines/` do the "
+    "like.\n"
     "The name of an item that fires several `times` selects all its firings. Use a pattern\n"
     "inside one of these functions:\n"
     "\n"

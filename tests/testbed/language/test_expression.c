@@ -169,7 +169,7 @@ static const struct {
     {"not ping.end", TRUTH_UNKNOWN, "unknown"},
     {"move.end - move.start == move.total-time", TRUTH_TRUE, "6.50 s"},
     {"move.end < 8s", TRUTH_TRUE, "at 7.50 s"},
-    {"move.start + 5s > move.end", TRUTH_FALSE, "at 6.00 s"},
+    {"move.start + 5s > move.end", TRUTH_FALSE, "at 6.00 s against 7.50 s"},
     {"ping.longest-gap < 600ms", TRUTH_UNKNOWN, "unknown"},
     {"ping.longest-gap < 600ms and move.rounds == 9", TRUTH_FALSE, "10"},
     {"ping.longest-gap < 600ms or move.rounds == 10", TRUTH_TRUE, "unknown"},

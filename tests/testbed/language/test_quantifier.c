@@ -137,7 +137,8 @@ static const struct {
     {"min(web?.pages-written) < 101", TRUTH_TRUE, "unknown for 1 of 9"},
     {"min(web?.pages-written) != 101", TRUTH_TRUE, "unknown for 1 of 9"},
     {"min(web?.pages-written) < 100", TRUTH_UNKNOWN, "unknown for 1 of 9"},
-    {"max(web?.pages-written) > min(web1*.pages-written)", TRUTH_TRUE, "unknown for 1 of 9"},
+    {"max(web?.pages-written) > min(web1*.pages-written)", TRUTH_TRUE,
+     "unknown for 1 of 9 against 100 (web1)"},
     {"sum(web1*.pages-written) == 2200", TRUTH_TRUE, "2200"},
     {"sum(web?.pages-written) > 5", TRUTH_UNKNOWN, "unknown for 1 of 9"},
     {"avg(web1*.pages-written) == 2200 / 3", TRUTH_TRUE, "733"},
@@ -158,7 +159,8 @@ static const struct {
     {"each(web1*.pages-written < max(web1*.pages-written) + 1)", TRUTH_TRUE,
      "at most 1100 (web11)"},
     {"each(web1*.pages-written) < max(web1*.pages-written)", TRUTH_FALSE, "web11 1100"},
-    {"each(web1*.pages-written <= ping.lost * 100)", TRUTH_FALSE, "web11 1100, and 1 more"},
+    {"each(web1*.pages-written <= ping.lost * 100)", TRUTH_FALSE,
+     "web11 1100 against 800, and 1 more"},
     {"count(web1*.pages-written < avg(web1*.pages-written)) == 1", TRUTH_TRUE, "1 of 3"},
 };
 

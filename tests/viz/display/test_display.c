@@ -115,9 +115,9 @@ Test(display, a_text_that_is_too_wide_is_cut)
         {"migration", 9, NULL},
         {"a\tb\x01 \xFF", 0, "a b� �"},
         {"", 0, NULL},
-        {"prod-hyperv-07", 50, "prod…07"},
+        {"prod-hyperv-07", 50, "prod-…07"},
         {"terminal12", 45, "ter…12"},
-        {"sent 4,194,304", 60, "sent 4,1…"},
+        {"sent 4,194,304", 60, "sent 4,19…"},
         {"prod-hyperv-07", 25, "pr…"},
     };
     struct text_style style = {10, DISPLAY_PLAIN, DISPLAY_END, INK_TEXT};

@@ -71,7 +71,7 @@ static const struct row {
     {"two-at-once", NULL, 1327000,
      "web1 is paused: the last 61 pages and its state go to node2; 2 more migrations are under "
      "way."},
-    {"drain", NULL, 900000, "5 VMs run on 4 nodes, and no fault affects them."},
+    {"drain", NULL, 900000, "5 VMs run on 1 node, and no fault affects them."},
     {"drain", NULL, 1100000,
      "Round 1: sending all 16,384 pages of web1 while it runs; node1 is being drained."},
     {"drain", NULL, 1700000,
