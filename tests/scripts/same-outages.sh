@@ -4,7 +4,7 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
 
-files=(scenarios/cluster/{host-crashes,host-cut-off}.yaml scenarios/volumes/coordinator-crashes.yaml)
+files=(scenarios/cluster/{host-crashes,host-cut-off,power-cut}.yaml)
 [[ -z ${ORRERY_TEST_LONG:-} ]] || mapfile -t files < <(grep -L '^vary:\|^sweep:' scenarios/cluster/*.yaml)
 compared=0
 for file in "${files[@]}"; do

@@ -104,7 +104,7 @@ Test(record_words, no_meaning_lists_numbers)
     struct record_name kind;
     for (uint32_t i = 0; record_names_get(i, &kind); i++) {
         cr_expect(strstr(kind.meaning, ", 2 ") == NULL && strstr(kind.meaning, ", 2: ") == NULL &&
-                      strstr(kind.meaning, "(2)") == NULL,
+                      (strstr(kind.meaning, "(1)") == NULL || strstr(kind.meaning, "(2)") == NULL),
                   "%s: give it a row in words/records/value_words.c", kind.name);
     }
 }

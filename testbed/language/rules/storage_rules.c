@@ -322,6 +322,9 @@ void storage_place_disk(struct scenario *scenario, const struct scenario_vm *vm,
             return;
         }
     }
+    if (scenario_is_place(part) && scenario_place(scenario, part).size_bytes == QUANTITY_ABSENT) {
+        return; /* its size was refused, and that is reported */
+    }
     if (scenario_place(scenario, part).holds_files) {
         take_file(scenario, vm, disk, part, diagnostics);
     } else if (scenario_is_place(part)) {
