@@ -24,5 +24,5 @@ while read -r scenario said; do
     expect_said "$said"
 done <<'CASES'
 powershell/pool.yaml {mirror: 3
-san/fibre-channel.yaml kind: fibre-channel
+san/fibre-channel.yaml nics: [lan, fabric-a, fabric-b]
 CASES

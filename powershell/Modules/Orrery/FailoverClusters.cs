@@ -81,7 +81,7 @@ public sealed class Cluster(Part part) : ClusterObject(part)
     internal IEnumerable<ClusterGroup> Groups => World.Vms.Where(vm => vm.Cluster == Part)
         .Select(vm => new ClusterGroup(vm, GroupType.VirtualMachine))
         .Concat([new(Part, GroupType.AvailableStorage), new(Part, GroupType.Cluster)]).Order();
-    internal IEnumerable<ClusterNetwork> Networks => World.Networks.Where(network => Part.Has("networks." + network.Key))
+    internal IEnumerable<ClusterNetwork> Networks => World.Networks.Where(network => Part.Has("networks." + network.Key) && !network.IsFabric)
         .Select(network => new ClusterNetwork(network, Part));
     internal IEnumerable<ClusterSharedVolume> Volumes =>
         World.Volumes.Where(volume => volume.Cluster == Part).Select(volume => new ClusterSharedVolume(volume));

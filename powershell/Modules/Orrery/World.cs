@@ -35,8 +35,11 @@ public sealed class Part(string kind, JsonNode listed)
     public long? Figure(string property) => Session.IntegerOf(Session.Value($"{Key}.{property}"));
     internal JsonNode Details => Session.Details(kind, Key);
 
+    /// Fibre Channel and SAS are no networks to Windows.
+    public bool IsFabric => Text("kind") is "fibre-channel" or "sas";
+    public string[] Adapters => Texts("nics").Where(network => !World.Get(network).IsFabric).ToArray();
     public string AddressOn(string network) => (string)Details["addresses"]?[network];
-    public string[] Addresses => kind == "clusters" ? [new Cluster(this).Address] : Texts("nics").Select(AddressOn).ToArray();
+    public string[] Addresses => kind == "clusters" ? [new Cluster(this).Address] : Adapters.Select(AddressOn).ToArray();
     /// What has run since the start of the scenario has run for 45 days before it.
     public TimeSpan Uptime => Session.IntegerOf(Details["uptime_ns"]) is not long time ? TimeSpan.Zero
         : Session.Span(time) + TimeSpan.FromDays(time == Session.Nanoseconds ? 45 : 0);
@@ -174,7 +177,7 @@ public static class World
     /// Those of its networks that are not just for the cluster or the storage, and on which it has a link.
     static string[] WaysTo(Part computer)
     {
-        string[] all = computer.Texts("nics");
+        string[] all = computer.Adapters;
         string[] open = all.Where(network => computer.Kind != "nodes" || computer.Cluster?.Text($"networks.{network}.role") is null or "cluster-and-client").ToArray();
         return all.Length == 0 ? [""] : (open.Length > 0 ? open : all).Where(network => IsStopped(computer) || IsLinked(MachineOf(computer), network)).ToArray();
     }

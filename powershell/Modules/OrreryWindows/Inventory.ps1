@@ -39,7 +39,7 @@ function Get-NetAdapter {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [string[]] $Name, [switch] $Physical, [string[]] $CimSession)
     foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
-        $networks = [Orrery.Part[]] $computer.Texts('nics').ForEach{ [Orrery.World]::Get($_) }
+        $networks = [Orrery.Part[]] $computer.Adapters.ForEach{ [Orrery.World]::Get($_) }
         foreach ($network in [Orrery.Given]::Pick[Orrery.Part]($PSCmdlet, 'Name', 'adapter', $networks, $null)) {
             $rate = $network.Number('rate')
             New-OrreryRecord Orrery.NetAdapter $network.Name ([ordered]@{
