@@ -179,6 +179,9 @@ static void on_members(void *context, enum members_event event)
     struct groups *groups = context;
     bool had_lease = groups_have_lease(groups);
     members_status(groups->with.members, &groups->status);
+    if (groups->first_incarnation == 0) {
+        groups->first_incarnation = groups->status.incarnation;
+    }
     /* VMs outlive a dead cluster service only by the time of isolation. */
     bool is_cut_short = groups->status.stopped && groups->status.incarnation != 0 &&
                         groups->status.lease_until < groups->lease_until;
@@ -244,11 +247,14 @@ static bool leads_bundle(const struct group *group)
 }
 
 /* An instance that has waited for its claim since the cluster began may go on, unless quorum was
- * forced: the database may then have lost that the VM ran elsewhere. */
+ * forced: the database may then have lost that the VM ran elsewhere. Nor may it once the node has been
+ * fenced, for that has closed its files. */
 static bool needs_new_run(const struct group *group)
 {
     if (group->vm != NULL) {
-        return group->groups->status.incarnation >> FENCE_ERA_SHIFT != 0;
+        const uint64_t incarnation = group->groups->status.incarnation;
+        return incarnation >> FENCE_ERA_SHIFT != 0 ||
+               incarnation != group->groups->first_incarnation;
     }
     if (group->entry.state == GROUP_ONLINE) {
         RT_REACHED("a node reboots before it has claimed its first VMs");
