@@ -44,11 +44,14 @@ uint32_t pool_copy_on(const struct pool_mirror *mirror, const struct pool_copy *
 bool pool_covers(const struct pool_layout *layout, const struct pool_mirror *mirror,
                  const struct drive_set *drives)
 {
-    uint32_t lacking = 0; /* members */
-    for (uint32_t i = 0; i < layout->drive_count; i++) {
-        lacking |= drive_set_has(drives, i) ? 0 : 1U << layout->drives[i].member;
+    uint32_t lacking = 0; /* members, whose drives follow one another */
+    for (uint32_t i = 0, last = UINT32_MAX; i < layout->drive_count; i++) {
+        if (!drive_set_has(drives, i) && layout->drives[i].member != last) {
+            last = layout->drives[i].member;
+            lacking++;
+        }
     }
-    if ((uint32_t)__builtin_popcount(lacking) < mirror->copies) {
+    if (lacking < mirror->copies) {
         return true;
     }
     for (uint64_t slab = 0, slabs = pool_slab_count(layout, mirror); slab < slabs; slab++) {
