@@ -78,6 +78,8 @@ static void take_result(struct workload *w, struct client *client)
                  is_list ? "a whole number on each line" : "one whole number or nothing",
                  numbers.are_all ? "several" : numbers.other);
         complete(w, client, OPERATION_FAIL, NULL);
+        agents_say(w->world->agents, GUEST_REFUSED, w->origin, (const int64_t[]){false},
+                   "an answer that is no whole number");
     } else {
         client->event.has_value = !is_list && numbers.count == 1;
         client->event.value = client->event.has_value ? *numbers.values : 0;
@@ -245,10 +247,13 @@ static sim_time look_at_clients(struct workload *w)
     return next;
 }
 
-/* All operations are over. Returns when to look again. */
+/* All operations are over. Returns when to look again. A client may have escaped its end, and
+ * what it adds until the list is not invented. */
 static sim_time conclude(struct workload *w)
 {
-    stop_collecting(w);
+    if (w->as->list == NULL || w->is_listed || w->failure[0] != '\0') {
+        stop_collecting(w);
+    }
     if (w->failure[0] == '\0' && w->lists == 0 && others_go_on(w)) {
         return SIM_NEVER;
     }

@@ -7,7 +7,9 @@
 #include "testbed/agents/agents_private.h"
 
 #include "sim/assert.h"
+#include "words/utf8.h"
 
+#include <ctype.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -67,6 +69,18 @@ static void say_details(struct agent *agent, const json_t *assertion)
     }
 }
 
+/* It may have been a false one, so it fails the run. */
+static void refuse_assertion(struct agent *agent, const char *what)
+{
+    static const char message[] = "an assertion that cannot be read";
+    const struct guest_assertion_fields fields = {GUEST_UNREACHABLE, true, false};
+    if (is_news(agent, &fields, message)) {
+        agents_say(agent->all, GUEST_ASSERTION, agent->origin,
+                   (const int64_t[]){fields.kind, fields.hit, fields.condition}, message);
+        agents_say(agent->all, GUEST_EVENT, agent->origin, NULL, what);
+    }
+}
+
 static void hear_assertion(struct agent *agent, const json_t *assertion)
 {
     static const char *const types[] = {[GUEST_ALWAYS] = "always",
@@ -80,7 +94,7 @@ static void hear_assertion(struct agent *agent, const json_t *assertion)
     said = said[0] != '\0' ? said : text_of(assertion, "id");
     if (kind == GUEST_UNREACHABLE || said[0] == '\0' ||
         (kind != GUEST_REACHABLE && is_hit && !json_is_boolean(condition))) {
-        agent_refuse(agent, "an assertion without its assert_type, message or condition");
+        refuse_assertion(agent, "it lacks its assert_type, message or condition");
         return;
     }
     if (kind == GUEST_REACHABLE && json_is_false(json_object_get(assertion, "must_hit"))) {
@@ -184,15 +198,66 @@ static void hear_operation(struct agent *agent, const json_t *message)
     free(listed);
 }
 
+/* ---- messages ---- */
+
+void agent_drop_message(struct agent *agent, const char *bytes, size_t length, const char *what)
+{
+    static const char key[] = "antithesis_assert";
+    if (memmem(bytes, length, key, strlen(key)) != NULL) {
+        refuse_assertion(agent, what);
+    }
+    refuse_operation(agent, what);
+}
+
+/* The length of what libraries write at `at` though JSON does not have it, or 0. */
+static size_t foreign_length(const char *at, size_t left, bool in_text)
+{
+    size_t taken = 0;
+    if (!in_text) {
+        return left >= 3 && memcmp(at, "NaN", 3) == 0        ? 3
+               : left >= 8 && memcmp(at, "Infinity", 8) == 0 ? 8
+                                                             : 0;
+    }
+    if (left >= 6 && at[0] == '\\' && at[1] == 'u' && tolower((unsigned char)at[2]) == 'd') {
+        return 6; /* a surrogate may be alone */
+    }
+    return utf8_decode(at, left, &taken) == UTF8_INVALID ? taken : 0;
+}
+
+/* The details of an assertion may have any number and any bytes. No operation passes this way, for
+ * all numbers become reals. */
+static json_t *read_leniently(const char *bytes, size_t length)
+{
+    char *copy = malloc(length + 1);
+    SIM_ASSERT(copy != NULL);
+    size_t used = 0;
+    bool in_text = false;
+    for (size_t at = 0, taken = 0; at < length; at += taken) {
+        taken = foreign_length(bytes + at, length - at, in_text);
+        if (taken > 0) {
+            copy[used++] = in_text ? '?' : '0';
+            continue;
+        }
+        in_text ^= bytes[at] == '"';
+        (void)utf8_decode(bytes + at, length - at, &taken);
+        taken += bytes[at] == '\\' && at + 1 < length;
+        memcpy(copy + used, bytes + at, taken);
+        used += taken;
+    }
+    json_t *message = json_loadb(copy, used, JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL, NULL);
+    free(copy);
+    return message;
+}
+
 void agent_hear_message(struct agent *agent, const char *bytes, size_t length)
 {
     char text[RECORD_TEXT_MAX + 1];
     json_t *message = json_loadb(bytes, length, 0, NULL);
-    if (message == NULL) { /* the details of an assertion may have numbers beyond 64 bits */
-        message = json_loadb(bytes, length, JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL, NULL);
+    if (message == NULL && length > 0 && bytes[0] == '{') {
+        message = read_leniently(bytes, length);
     }
     if (!json_is_object(message)) {
-        refuse_operation(agent, "a message that is no JSON object");
+        agent_drop_message(agent, bytes, length, "a message that is no JSON object");
     } else if (json_object_get(message, "antithesis_assert") != NULL) {
         hear_assertion(agent, json_object_get(message, "antithesis_assert"));
     } else if (json_object_get(message, "process") != NULL ||

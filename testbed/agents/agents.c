@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define REFUSALS_SAID 100U
+#define HEAD_BYTES    64U /* tell what kind of message it is */
 #define JOB_NUMBERS   (UINT32_C(1) << 24)
 
 _Static_assert(CHANNEL_MARK == X86_CHANNEL_MARK, "both ends have the same mark");
@@ -346,7 +347,9 @@ static int64_t take(struct agent *agent, const struct pc_call *call, enum channe
     }
     agent->messages++;
     if (call->length > CHANNEL_BYTES_MAX) {
-        agent_refuse(agent, "a message of more than 1 MiB");
+        bool has_head = what == CHANNEL_SAY && pc_call_read(call, agent->all->buffer, HEAD_BYTES);
+        agent_drop_message(agent, agent->all->buffer, has_head ? HEAD_BYTES : 0,
+                           "a message of more than 1 MiB");
         return CHANNEL_REFUSED;
     }
     agent->bytes += call->length;

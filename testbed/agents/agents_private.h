@@ -55,6 +55,8 @@ void agent_refuse(struct agent *agent, const char *what);
 void agent_close(struct agent *agent, const char *what);
 
 void agent_hear_message(struct agent *agent, const char *bytes, size_t length);
+/* A1, for a message that begins with these bytes. It may have been an assertion, or an operation. */
+void agent_drop_message(struct agent *agent, const char *bytes, size_t length, const char *what);
 
 /* Copies a text as it can be shown: valid UTF-8, without control functions. */
 const char *agent_clean(const char *bytes, size_t length, char out[RECORD_TEXT_MAX + 1]);

@@ -67,6 +67,13 @@ static void complete(struct op_history *history, struct operation *operation,
     }
 }
 
+/* A completion need not repeat the key and the value. */
+static bool fits(const struct operation_event *invoked, const struct operation_event *event)
+{
+    return invoked->f == event->f && (event->key == 0 || event->key == invoked->key) &&
+           (!invoked->has_value || !event->has_value || event->value == invoked->value);
+}
+
 const struct operation *op_history_add(struct op_history *history,
                                        const struct operation_event *event)
 {
@@ -77,7 +84,7 @@ const struct operation *op_history_add(struct op_history *history,
             forget_open(history, i);
         }
     }
-    bool completes = event->type != OPERATION_INVOKE && open != NULL && open->is.f == event->f;
+    bool completes = event->type != OPERATION_INVOKE && open != NULL && fits(&open->is, event);
     if (event->type == OPERATION_INVOKE) {
         invoke(history, event);
     } else if (completes) {

@@ -10,7 +10,7 @@
 
 /* An operation that counts: a read that succeeded, or a write that may have. */
 struct step {
-    uint32_t operation;
+    uint32_t operation;   /* HISTORY_NEVER: of another history (L3) */
     int64_t key, written; /* as the history has them */
     bool has_value, writes;
     bool is_kept;
@@ -264,6 +264,9 @@ static void find_witness(struct step *steps, uint32_t count, uint64_t steps_left
         count = reduce(steps, reduce(steps, count, true, &steps_left), false, &steps_left);
     }
     qsort(steps, count, sizeof *steps, by_operation);
+    while (steps[count - 1].operation == HISTORY_NEVER) {
+        count--;
+    }
     uint32_t hidden = count > REGISTER_WITNESS_SHOWN ? count - REGISTER_WITNESS_SHOWN : 0;
     out->witness_count = count;
     for (uint32_t i = hidden; i < count; i++) {
@@ -273,40 +276,76 @@ static void find_witness(struct step *steps, uint32_t count, uint64_t steps_left
 
 /* ---- the history ---- */
 
-/* Returns their number. `reads` is set if any is one. */
-static uint32_t list_steps(const struct op_history *history, struct step *steps, bool *reads)
+static bool may_write(const struct operation_event *is)
 {
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < history->count; i++) {
+    return is->f == OPERATION_WRITE && is->type != OPERATION_FAIL;
+}
+
+/* Adds its steps behind `count` others, and returns their new number. */
+static uint32_t add_steps(const struct op_history *history, bool is_own, struct step *steps,
+                          uint32_t count)
+{
+    for (uint32_t i = 0; history != NULL && i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         const struct operation_event *is = &operation->is;
-        bool writes = is->f == OPERATION_WRITE && is->type != OPERATION_FAIL;
-        if (writes || (is->f == OPERATION_READ && is->type == OPERATION_OK)) {
-            *reads |= !writes;
-            steps[count++] = (struct step){
-                .operation = i,
-                .key = is->key,
-                .written = is->value,
-                .has_value = is->has_value,
-                .writes = writes,
-                .is_kept = true,
-                .invoked = operation->invoked,
-                .completed = is->type == OPERATION_OK ? operation->completed : HISTORY_NEVER};
+        bool is_certain = is_own && is->type == OPERATION_OK;
+        if (may_write(is) || (is->f == OPERATION_READ && is_certain)) {
+            steps[count++] =
+                (struct step){.operation = is_own ? i : HISTORY_NEVER,
+                              .key = is->key,
+                              .written = is->value,
+                              .has_value = is->has_value,
+                              .writes = may_write(is),
+                              .is_kept = true,
+                              .invoked = is_own ? operation->invoked : 0,
+                              .completed = is_certain ? operation->completed : HISTORY_NEVER};
         }
     }
-    qsort(steps, count, sizeof *steps, by_value);
     return count;
 }
 
-void register_check(const struct op_history *history, uint64_t steps_max,
-                    struct register_check *out)
+/* L3. The steps are sorted by value, and those of other histories come last. */
+static uint32_t drop_rivals(struct step *steps, uint32_t count)
 {
-    struct step *steps = take(history->count, sizeof *steps);
-    bool reads = false;
-    uint32_t count = list_steps(history, steps, &reads);
+    const struct step *own = NULL; /* the latest write */
+    for (struct step *step = steps; step < steps + count; step++) {
+        if (step->operation != HISTORY_NEVER) {
+            own = step->writes ? step : own;
+        } else {
+            step->is_kept = own == NULL || own->key != step->key || own->written != step->written;
+        }
+    }
+    return drop_others(steps, count);
+}
+
+/* Reads of nothing show nothing, unless some write has succeeded. */
+static bool has_telling_read(const struct step *steps, uint32_t count)
+{
+    bool reads = false, has_value = false;
+    for (const struct step *step = steps; step < steps + count; step++) {
+        reads |= !step->writes;
+        has_value |= step->has_value && step->completed != HISTORY_NEVER;
+    }
+    return reads && has_value;
+}
+
+void register_check(const struct op_history *history, const struct op_history *const *all,
+                    uint32_t all_count, uint64_t steps_max, struct register_check *out)
+{
+    size_t room = history->count;
+    for (uint32_t i = 0; i < all_count; i++) {
+        room += all[i] != NULL && all[i] != history ? all[i]->count : 0;
+    }
+    struct step *steps = take(room, sizeof *steps);
+    uint32_t count = add_steps(history, true, steps, 0);
+    for (uint32_t i = 0; i < all_count; i++) {
+        count = all[i] != history ? add_steps(all[i], false, steps, count) : count;
+    }
+    qsort(steps, count, sizeof *steps, by_value);
+    count = drop_rivals(steps, count);
     uint64_t steps_left = steps_max;
-    *out =
-        (struct register_check){.verdict = reads ? REGISTER_LINEARIZABLE : REGISTER_NOTHING_READ};
+    *out = (struct register_check){
+        .verdict = has_telling_read(steps, count) ? REGISTER_LINEARIZABLE : REGISTER_NOTHING_READ};
     for (uint32_t first = 0, end = 0; first < count && out->verdict == REGISTER_LINEARIZABLE;
          first = end) {
         while (end < count && steps[end].key == steps[first].key) {

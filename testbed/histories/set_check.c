@@ -17,8 +17,11 @@ static void find_lost(const struct op_history *history, const struct operation *
 {
     for (uint32_t i = 0; i < history->count; i++) {
         const struct operation *add = &history->operations[i];
-        if (add->is.f != OPERATION_ADD || add->is.type != OPERATION_OK ||
-            add->completed > list->invoked) {
+        if (add->is.f != OPERATION_ADD || add->is.type != OPERATION_OK) {
+            continue;
+        }
+        if (add->completed > list->invoked) {
+            out->later++;
             continue;
         }
         out->owed++;

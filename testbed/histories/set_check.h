@@ -14,7 +14,8 @@ struct set_values {
 struct set_check {
     uint32_t list;                  /* the operation; HISTORY_NEVER: no list has succeeded */
     uint32_t owed;                  /* adds that were acknowledged before it began */
-    struct set_values lost;         /* of those, what it lacks; in the order of the history */
+    uint32_t later;                 /* adds that were acknowledged afterwards */
+    struct set_values lost;         /* of the owed, what it lacks; in the order of the history */
     struct set_values invented;     /* what it has, though no add could have had that effect */
     struct set_values duplicated;   /* what it has more often than it was added */
     uint32_t first_lost, last_lost; /* operations */

@@ -49,7 +49,7 @@ static void check(struct state *state, uint32_t item)
     workload->set.list = HISTORY_NEVER;
     if (workload->holes == 0) {
         set_check(&workload->history, state->histories, state->end, &workload->set);
-        register_check(&workload->history,
+        register_check(&workload->history, state->histories, state->end,
                        (uint64_t)scenario_workload_of(&state->scenario->timeline[item])->steps_max,
                        &workload->registers);
     }

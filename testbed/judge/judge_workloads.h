@@ -1,7 +1,7 @@
 /* testbed/judge/judge_workloads.h - the histories of workloads, and what their checks say.
  *
  *  K1. A history is checked when its workload ends, or else when the run does.
- *  K2. One that lacks an event, because its client wrote it wrongly, has no verdict. */
+ *  K2. One that lacks an event, because its client wrote it wrongly or an answer was no number, has no verdict. */
 #ifndef ORRERY_TESTBED_JUDGE_WORKLOADS_H
 #define ORRERY_TESTBED_JUDGE_WORKLOADS_H
 

@@ -93,7 +93,8 @@ static bool add_verdicts(struct report_text *text, const struct scenario_workloa
     enum register_verdict verdict = workload->registers.verdict;
     const char *lack = NULL;
     if (workload->holes > 0) {
-        lack = "its client reported operations wrongly, so nothing was checked";
+        lack = as->run != NULL ? "its client reported operations wrongly, so nothing was checked"
+                               : "nothing was checked";
     } else if (verdict == REGISTER_UNKNOWN) {
         lack = "`check-steps` did not suffice to tell whether they are linearizable";
     } else if (as->list != NULL && set->list == HISTORY_NEVER) {
@@ -106,6 +107,10 @@ static bool add_verdicts(struct report_text *text, const struct scenario_workloa
     }
     if (set->owed > 0 && set->lost.count == 0) {
         report_add(text, "; no acknowledged value was lost");
+    }
+    if (set->owed > 0 && set->later > 0) {
+        report_add(text, "; %u more came after the last list began, and %s not checked", set->later,
+                   set->later == 1 ? "was" : "were");
     }
     if (verdict == REGISTER_LINEARIZABLE) {
         report_add(text, "; they are linearizable");

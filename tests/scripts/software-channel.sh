@@ -49,6 +49,10 @@ expect_said 'there was nothing to check'
 register='{when: db.ready, as: r, workload: {vm: db, servers: db, every: 50ms, for: 2s, write: "write {value}", read: read}}'
 expect_run 0 "$register" 'r.linearizable and r.reads > 5'
 expect_run 4 "${register/read: read/read: read, check-steps: 5}" r.linearizable
+expect_run 4 "${register/read: read/read: print corrupt}" r.linearizable
+expect_run 0 "$register, {at: 1s, exec: {vm: db, run: exit 0}}, ${register/as: r/as: s}" 'r.linearizable and s.linearizable'
+expect_run 4 "${register/write \{value\}/exit 1 \{value\}}" r.linearizable
+expect_said 'there was nothing to check'
 expect_run 1 "${register/read: read/read: stale}" r.linearizable --record stale.orr
 grep -qE 'not linearizable: write ([0-9]+) on db at [0-9.]+ s, then write [0-9]+ on db at [0-9.]+ s, then read \1 from db' out ||
     fail "the witness is not the stale read: $(<out)"
@@ -74,6 +78,12 @@ expect_run 1 "$(client "${writes[@]}" "$(event 0 fail write 1)" "$(event 1 ok re
 expect_run 4 "$(client "$(event 0 invoke write '"one"')" "${writes[1]}" "$(event 1 ok read 1)")" c.linearizable
 expect_said 'its client reported operations wrongly'
 expect_run 0 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 0 invoke list null)" "$(event 0 ok list '[5]')")" 'c.lost == 1 and c.invented == 1'
+expect_run 0 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 0 invoke list null)" "$(event 0 ok list '[4]')" \
+    "$(event 0 invoke add 5)" "$(event 0 ok add 5)")" 'c.lost == 0'
+expect_said '1 more came after the last list began'
+# Another job stands for a client that has outlived its workload's `for`.
+late=$(jq -Rs . <<<"say $(event 7 invoke add 8)")
+expect_run 0 "{at: 0s, as: c, workload: {vm: db, servers: db, for: 1s, run: hang, list: print 8}}, {at: 2s, exec: {vm: db, run: $late}}" 'c.invented == 0'
 
 # ---- assertions ----
 assertion() { # TYPE MUST_HIT HIT CONDITION
@@ -88,6 +98,19 @@ expect_run 5 "$(assertion always true true false)" db.ready
 expect_said "in db, 'it is always' was false"
 expect_said 'a.go:7'
 expect_run 5 "$(assertion reachability false true false)" db.ready
+# Details that are no JSON decide nothing, and an assertion that cannot be read may have been false.
+for details in NaN '[-Infinity, "NaN \"", "\ud800"]'; do
+    odd=$(assertion always true true CONDITION)
+    odd=${odd/18446744073709551615/"$details"}
+    expect_run 0 "${odd/CONDITION/true}" db.ready
+    expect_said 'always held it is always'
+    expect_run 5 "${odd/CONDITION/false}" db.ready
+    expect_said "'it is always' was false"
+done
+for condition in 0 'false, ]'; do
+    expect_run 5 "$(assertion always true true "$condition")" db.ready
+    expect_said 'an assertion that cannot be read'
+done
 
 # ---- a guest that writes anything ----
 expect_run 0 '{at: 0s, exec: {vm: db, run: junk}, as: junk}' 'junk.status == 0' --html page.html --verbose

@@ -76,7 +76,7 @@ Test(histories, the_verdict_is_that_of_all_orders_and_a_witness_fails_alone)
         struct register_check check;
         uint32_t witness = 0;
         draw_history(&history, seed);
-        register_check(&history, STEPS, &check);
+        register_check(&history, NULL, 0, STEPS, &check);
         verdicts[check.verdict]++;
         cr_assert_eq(check.verdict != REGISTER_NOT_LINEARIZABLE,
                      has_order(&history, (1U << history.count) - 1, 0), "seed %u", (unsigned)seed);
@@ -103,7 +103,7 @@ Test(histories, one_stale_read_among_many_operations_has_a_witness_of_three)
         add(&history, 1, OPERATION_INVOKE, OPERATION_READ, 0);
         add(&history, 1, OPERATION_OK, OPERATION_READ, value == 3000 ? value - 1 : value);
     }
-    register_check(&history, STEPS, &check);
+    register_check(&history, NULL, 0, STEPS, &check);
     cr_assert_eq(check.verdict, REGISTER_NOT_LINEARIZABLE);
     cr_assert_eq(check.witness_count, 3);
     cr_assert_eq(history.operations[check.witness[2]].is.value, 2999);
@@ -120,7 +120,7 @@ Test(histories, a_search_that_runs_out_of_steps_says_unknown)
     }
     add(&history, 0, OPERATION_INVOKE, OPERATION_READ, 0);
     add(&history, 0, OPERATION_OK, OPERATION_READ, 0);
-    register_check(&history, STEPS / 10, &check);
+    register_check(&history, NULL, 0, STEPS / 10, &check);
     cr_assert_eq(check.verdict, REGISTER_UNKNOWN);
     op_history_close(&history);
 }
@@ -135,9 +135,60 @@ Test(histories, each_key_is_a_register_of_its_own)
     add(&history, 0, OPERATION_OK, OPERATION_READ, 0);
     for (int64_t key = 0; key < 2; key++) {
         history.operations[1].is.key = key;
-        register_check(&history, STEPS, &check);
+        register_check(&history, NULL, 0, STEPS, &check);
         cr_assert_eq(check.verdict, key == 0 ? REGISTER_NOT_LINEARIZABLE : REGISTER_LINEARIZABLE);
     }
+    op_history_close(&history);
+}
+
+static void perform(struct op_history *history, enum operation_f f, int64_t value)
+{
+    add(history, 0, OPERATION_INVOKE, f, value);
+    add(history, 0, OPERATION_OK, f, value);
+}
+
+Test(histories, a_write_of_another_history_explains_one_stretch_of_reads)
+{
+    /* A positive number is written, and a negative one read. The other history writes 1 and 9. */
+    static const struct {
+        int64_t steps[4];
+        enum register_verdict verdict;
+    } cases[] = {
+        {{-9, -9, 2, -2}, REGISTER_LINEARIZABLE},      {{2, -2, -9, -9}, REGISTER_LINEARIZABLE},
+        {{-9, 2, -2, -9}, REGISTER_NOT_LINEARIZABLE},  {{1, -1, 2, -1}, REGISTER_NOT_LINEARIZABLE},
+        {{-9, -9, -9, -8}, REGISTER_NOT_LINEARIZABLE}, {{0, 0, 0, 0}, REGISTER_NOTHING_READ},
+    };
+    struct op_history other = {0};
+    perform(&other, OPERATION_WRITE, 1);
+    perform(&other, OPERATION_WRITE, 9);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct op_history history = {0};
+        struct register_check check;
+        for (const int64_t *step = cases[i].steps; step < cases[i].steps + 4; step++) {
+            perform(&history, *step > 0 ? OPERATION_WRITE : OPERATION_READ,
+                    *step > 0 ? *step : -*step);
+        }
+        register_check(&history, (const struct op_history *[]){&other, NULL, &history}, 3, STEPS,
+                       &check);
+        cr_expect_eq(check.verdict, cases[i].verdict, "case %zu", i);
+        for (uint32_t k = 0; k < check.witness_count; k++) {
+            cr_expect_lt(check.witness[k], history.count, "case %zu", i);
+        }
+        op_history_close(&history);
+    }
+    op_history_close(&other);
+}
+
+Test(histories, a_completion_of_another_value_or_key_is_a_stray)
+{
+    struct op_history history = {0};
+    add(&history, 0, OPERATION_INVOKE, OPERATION_ADD, 1);
+    add(&history, 0, OPERATION_INVOKE, OPERATION_ADD, 2);
+    add(&history, 0, OPERATION_OK, OPERATION_ADD, 1);
+    add(&history, 1, OPERATION_INVOKE, OPERATION_READ, 0);
+    (void)op_history_add(&history,
+                         &(struct operation_event){1, OPERATION_OK, OPERATION_READ, .key = 7});
+    cr_assert_eq(history.strays, 2);
     op_history_close(&history);
 }
 
@@ -158,7 +209,8 @@ Test(histories, a_list_owes_only_what_was_acknowledged_before_it)
     op_history_add_listed(&history, 2, 3);
     add(&history, 1, OPERATION_OK, OPERATION_LIST, 0);
     set_check(&history, (const struct op_history *[]){NULL, &history}, 2, &check);
-    cr_assert(check.owed == 2 && check.lost.count == 1 && check.lost.values[0] == 1);
+    cr_assert(check.owed == 2 && check.later == 1 && check.lost.count == 1 &&
+              check.lost.values[0] == 1);
     cr_assert(check.invented.count == 1 && check.invented.values[0] == 5 &&
               check.duplicated.count == 0);
     op_history_close(&history);
