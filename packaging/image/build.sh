@@ -144,9 +144,11 @@ tree_of_oci() { # ARCHIVE
     descriptor=$(add_blob "$work/manifest" manifest.v1+json) || exit 1
     jq '{schemaVersion: 2, manifests: [.annotations = {"org.opencontainers.image.ref.name": "it"}]}' <<<"$descriptor" >"$work/layout/index.json"
     echo '{"imageLayoutVersion": "1.0.0"}' >"$work/layout/oci-layout"
-    umoci raw unpack "${rootless[@]}" --image "$work/layout:it" "$tree/root" || fail "umoci could not unpack $1"
+    umoci raw unpack "${rootless[@]}" --image "$work/layout:it" "$tree/root" 2>"$work/log" ||
+        fail "umoci could not unpack $1: $(tail -n 1 "$work/log")"
     jq -r '.config // {} | (.Env // [] | .[] | select(test("^[A-Za-z_][A-Za-z0-9_]*=")) | @sh "export \(.)"),
         (.WorkingDir // "" | select(. != "") | @sh "directory=\(.)")' "$config" >"$tree/environment" &&
+        jq -r '.config.Volumes // {} | keys[] | select(test("^/[^/\\n][^\\n]*\\z"))' "$config" >"$tree/volumes" &&
         jq -r '.config // {} | "#!/bin/sh", @sh "[ $# -gt 0 ] || set -- \(.Cmd // [])", @sh "exec \(.Entrypoint // []) \"$@\""' "$config" >"$tree/entrypoint"
 }
 
@@ -228,7 +230,8 @@ mkdir "$out" || exit 1
 if [[ $source == kernel || $source == debian ]]; then
     [[ ${ORRERY_OFFLINE:-0} != 1 ]] || fail "ORRERY_OFFLINE=1 forbids to fetch Debian's packages"
 else
-    content=$source-$(content_of "$@") || fail "cannot read $*"
+    chmod 700 "$out" # the user's files may be private
+    content=${name%-*}-$(content_of "$@") || fail "cannot read $*"
     if [[ -d $cache/names/$content ]]; then
         name_part "$name" "$(basename "$(readlink "$cache/names/$content")")"
         exit
@@ -242,6 +245,7 @@ else
     [[ $source != debian ]] || fetch_debian "$@"
     as_root build_disk "$@" || exit 1
 fi
+[[ $content == "$name" || $content == *-"$(content_of "$@")" ]] || fail "$* changed during the build; build it again"
 digest=$(cat "$out"/* | b2sum -l 128 | cut -c 1-32) && sync "$out"/* || exit 1
 mv -T "$out" "$cache/parts/$digest" 2>/dev/null || [[ -d $cache/parts/$digest ]] || fail "cannot write to $cache"
 name_part "$content" "$digest" && name_part "$name" "$digest"

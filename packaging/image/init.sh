@@ -55,6 +55,17 @@ make_writable() { # NUMBER PATH
     mount --bind "$kept" "$2"
 }
 
+# The image of a container names the folders that its program writes to.
+add_volumes() {
+    local number=0 volume
+    while read -r volume; do
+        case $volume/ in
+        /data/* | /tmp/* | /run/* | /dev/*) mkdir -p "$volume" ;;
+        *) make_writable "volume-$((number += 1))" "$volume" ;;
+        esac
+    done </.orrery/image/volumes
+}
+
 enter_root() {
     /.orrery/busybox mkdir -p /.orrery/bin /.orrery/changes /dev /proc /new
     /.orrery/busybox mount -t proc proc /proc
@@ -117,9 +128,13 @@ add_files() {
     [ -e /bin/sh ] || ln -sf /.orrery/busybox /bin/sh
     ln -s /.orrery/libvoidstar.so /usr/lib/
     ln -s /.orrery/agent /.orrery/bin/orrery-report
-    [ ! -e /.orrery/image/entrypoint ] || install -m 755 /.orrery/image/entrypoint /.orrery/bin/
+    if [ -e /.orrery/image/entrypoint ]; then
+        cp /.orrery/image/entrypoint /.orrery/bin/
+        chmod 755 /.orrery/bin/entrypoint
+    fi
     mkdir /run/orrery
     mkfifo -m 666 /run/orrery/sdk.jsonl
+    [ ! -e /.orrery/image/volumes ] || add_volumes
     add_own_files
     mount -o remount,bind,ro /
     mount -o remount,bind,ro /.orrery

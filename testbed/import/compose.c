@@ -10,6 +10,7 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define SERVICES_MAX  64U
 #define MEMORY_MIB    512U
@@ -29,6 +30,7 @@ struct converter {
     const char *folder;
     struct text head, nodes, images, vms, ready; /* the parts of the scenario */
     uint32_t left_out;
+    json_t *volumes; /* the named ones, each with the first service that has it */
     /* Of the present service. */
     json_t *unused;
     const char *name;
@@ -76,13 +78,18 @@ static void leave_out(struct converter *c, FILE *out, const char *what, const ch
 
 /* ---- values ---- */
 
-/* A variable of the environment becomes its default, or nothing. */
+/* A variable of the environment becomes its default, which may have variables itself, or nothing. */
 static const char *text_of(struct converter *c, const json_t *value)
 {
     struct text text;
+    uint32_t defaults = 0; /* that have begun, and not ended */
     text_open(&text);
     for (const char *at = json_is_string(value) ? json_string_value(value) : ""; *at != '\0';
          at++) {
+        if (*at == '}' && defaults > 0) {
+            defaults--;
+            continue;
+        }
         const char *name = at + 1 + (at[1] == '{');
         size_t length =
             at[0] == '$' && !isdigit((unsigned char)*name) ? strspn(name, NAME_LETTERS) : 0;
@@ -94,14 +101,20 @@ static const char *text_of(struct converter *c, const json_t *value)
         }
         const char *otherwise = name + length + (name[length] == ':');
         if (otherwise < end && *otherwise == '-') {
-            fwrite(otherwise + 1, 1, (size_t)(end - otherwise - 1), text.out);
+            defaults++;
+            at = otherwise;
         } else {
             leave_out(c, c->vms.out, arena_copy(c->arena, name, length),
                       "this variable has no default");
+            at = end;
         }
-        at = end;
     }
     return text_close(c->arena, &text);
+}
+
+static bool is_true(struct converter *c, const json_t *map, const char *key)
+{
+    return strcasecmp(text_of(c, json_object_get(map, key)), "true") == 0;
 }
 
 /* The value of a key of the present service, which then counts as used. */
@@ -198,17 +211,25 @@ static const char *run_of(struct converter *c, const json_t *service, const char
     struct text text;
     text_open(&text);
     fprintf(text.out, "%sexec%s", preamble, entrypoint == NULL ? " entrypoint" : "");
+    long length = ftell(text.out);
     print_words(c, text.out, entrypoint, 0);
     print_words(c, text.out, use(c, service, "command"), 0);
+    if (entrypoint != NULL && ftell(text.out) == length) {
+        leave_out(c, c->vms.out, "entrypoint", "it is empty, and there is no command");
+        fputs(" entrypoint", text.out);
+    }
     return text_close(c->arena, &text);
 }
 
 /* NULL if it has no health check. */
 static const char *ready_of(struct converter *c, const json_t *service, const char *preamble)
 {
-    const json_t *test = json_object_get(use(c, service, "healthcheck"), "test");
+    const json_t *check = use(c, service, "healthcheck"), *test = json_object_get(check, "test");
     const char *how = text_of(c, json_array_get(test, 0));
     struct text text;
+    if (is_true(c, check, "disable")) {
+        return NULL;
+    }
     if (json_is_string(test) || strcmp(how, "CMD-SHELL") == 0) {
         return arena_print(c->arena, "%s%s", preamble,
                            text_of(c, json_is_string(test) ? test : json_array_get(test, 1)));
@@ -243,13 +264,29 @@ static uint32_t memory_of(struct converter *c, const json_t *service)
     return (uint32_t)mebibytes + KERNEL_MIB;
 }
 
+static void add_writable(struct converter *c, const char *volume, const char *target, FILE *out)
+{
+    const char *first = json_string_value(json_object_get(c->volumes, volume));
+    if (first != NULL) {
+        leave_out(c, c->vms.out, volume,
+                  arena_print(c->arena, "this volume is not shared with %s", first));
+    } else if (volume[0] != '\0') {
+        json_object_set_new(c->volumes, volume, json_string(c->name));
+    }
+    if (strcmp(target, "/data") != 0) {
+        fputs(ftell(out) > 0 ? ", " : "", out);
+        print_value(out, target);
+    }
+}
+
 /* A volume becomes a folder that can be written, and a path of the host a part of the image. */
 static void add_volume(struct converter *c, const json_t *volume, FILE *files, FILE *writable)
 {
     const char *source = text_of(c, json_object_get(volume, "source"));
     const char *target =
         text_of(c, json_is_object(volume) ? json_object_get(volume, "target") : volume);
-    bool is_read_only = strcmp(text_of(c, json_object_get(volume, "read_only")), "true") == 0;
+    bool is_read_only = is_true(c, volume, "read_only");
+    bool is_bind = strcmp(text_of(c, json_object_get(volume, "type")), "bind") == 0;
     if (!json_is_object(volume) && strchr(target, ':') != NULL) {
         const char *second = strchr(target, ':') + 1, *mode = strchrnul(second, ':');
         source = arena_copy(c->arena, target, strcspn(target, ":"));
@@ -260,10 +297,9 @@ static void add_volume(struct converter *c, const json_t *volume, FILE *files, F
         target = arena_copy(c->arena, target, strlen(target) - 1);
     }
     if (target[0] != '/' || target[1] == '\0' || source[0] == '/' || source[0] == '~' ||
-        fnmatch("/proc*", target, 0) == 0 || fnmatch("/sys*", target, 0) == 0 ||
-        fnmatch("/dev*", target, 0) == 0) {
+        fnmatch("/@(proc|sys|dev)", target, FNM_EXTMATCH | FNM_LEADING_DIR) == 0) {
         leave_out(c, c->vms.out, target, "a guest has none of the host's own files");
-    } else if (source[0] == '.') {
+    } else if (source[0] == '.' || is_bind) {
         fputs("      - {from: ", files);
         print_value(files, arena_print(c->arena, "%s%s", c->folder, source));
         fputs(", to: ", files);
@@ -273,9 +309,8 @@ static void add_volume(struct converter *c, const json_t *volume, FILE *files, F
             leave_out(c, c->vms.out, target,
                       "it cannot be written; if it holds data, move it to `writable`");
         }
-    } else if (strcmp(target, "/data") != 0) {
-        fputs(ftell(writable) > 0 ? ", " : "", writable);
-        print_value(writable, target);
+    } else {
+        add_writable(c, source, target, writable);
     }
 }
 
@@ -294,6 +329,17 @@ static void print_setting(FILE *out, const char *key, const char *value)
         fprintf(out, "          %s: ", key);
         print_value(out, value);
         fputc('\n', out);
+    }
+}
+
+static void mark_placeholders(struct converter *c, const char *command)
+{
+    static const char *const placeholders[] = {"{name}", "{address}"};
+    for (size_t i = 0; i < 2 && command != NULL; i++) {
+        const char *at = strstr(command, placeholders[i]);
+        if (at != NULL && (at == command || at[-1] != '$')) {
+            leave_out(c, c->vms.out, placeholders[i], "in a command it stands for that of the VM");
+        }
     }
 }
 
@@ -353,6 +399,8 @@ static void add_service(struct converter *c, const char *given, json_t *service)
     if (strchr(user, ':') != NULL) {
         leave_out(c, out, strchr(user, ':') + 1, "a service has the group of its user");
     }
+    mark_placeholders(c, run);
+    mark_placeholders(c, ready);
     print_unused(c);
     json_decref(c->unused);
     fprintf(c->nodes.out, "  %s-host: {memory: %uMiB, nics: [compose-net], disks: [20GiB]}\n",
@@ -435,7 +483,7 @@ struct compose_result compose_import(struct arena *arena, const struct import_fi
                                      const char *folder)
 {
     struct compose_result result = {0};
-    struct converter c = {.arena = arena, .folder = folder};
+    struct converter c = {.arena = arena, .folder = folder, .volumes = json_object()};
     json_t *root = compose_tree_read(arena, file, &result.error);
     result.vm_count = (uint32_t)json_object_size(json_object_get(root, "services"));
     if (root != NULL && (result.vm_count == 0 || result.vm_count > SERVICES_MAX)) {
@@ -448,5 +496,6 @@ struct compose_result compose_import(struct arena *arena, const struct import_fi
         result.left_out = c.left_out;
     }
     json_decref(root);
+    json_decref(c.volumes);
     return result;
 }

@@ -124,6 +124,10 @@ json_t *compose_tree_read(struct arena *arena, const struct import_file *file, c
     bool has_document = advance(&reader) && advance(&reader) &&
                         reader.event.type == YAML_DOCUMENT_START_EVENT && advance(&reader);
     json_t *root = has_document ? read_value(&reader, 0) : json_null();
+    if (has_document && advance(&reader) && advance(&reader) &&
+        reader.event.type == YAML_DOCUMENT_START_EVENT) {
+        reader.trouble = "a second document begins; merge them with `docker compose config`";
+    }
     if (reader.trouble != NULL) {
         yaml_mark_t at =
             reader.parser.problem != NULL ? reader.parser.problem_mark : reader.parser.mark;

@@ -29,6 +29,10 @@ expect_exit 2 "$orrery" run world.yaml
 expect_said 'has not been built from its files as they are now'
 [[ $(digest_of 'folder: root') != "$first" ]] || fail 'a changed folder is the same image'
 [[ -n $(digest_of 'folder: root, files: [{from: copy/file, to: /etc/own}]') && $(in_newest 'cat 0') == one ]] || fail "files are missing: $(<said)"
+[[ -z $(find images/parts -mindepth 1 -maxdepth 1 ! -name stand-in -perm /077) ]] || fail "others can read the user's files"
+mkdir editor && printf '#!/bin/sh\necho saved >>copy/file && exec %s "$@"\n' "$(type -P cp)" >editor/cp && chmod +x editor/cp
+echo unsaved >copy/new
+PATH=$scratch/editor:$PATH expect_refusal 'folder: copy' 'changed during the build'
 expect_refusal 'folder: absent' 'absent: No such file'
 expect_refusal 'debian: [redis-server]' ORRERY_OFFLINE
 
@@ -55,7 +59,18 @@ expect_said "export 'PASSWORD=a b'\\\\''\$\$c'; export LEVEL=info; exec entrypoi
 for word in 'memory: 1120MiB' '- /var/lib/db' 'to: /etc/db.conf' 'exec ping -q' 'run: exec /web'; do
     expect_said "$word"
 done
-for text in 'services: [' 'services: {a: &a {x: *a}}' 'services: 5' 'services: {a.b: {}, a-b: {}}'; do
+cat >odd.yaml <<'END'
+services:
+  one: {image: a, entrypoint: [], volumes: [both:/system/x, {type: bind, source: copy, target: /copy, read_only: true}]}
+  two: {image: a, command: "${A:-${B:-z}} {name}", volumes: [both:/b], healthcheck: {test: never, disable: true}}
+END
+expect_exit 0 "$orrery" new --from odd.yaml
+expect_exit 0 cat odd-orrery.yaml
+for word in 'not shared with one' 'writable: ["/system/x"]' 'to: "/copy"' 'it is empty' "entrypoint z '{name}'" 'stands for that of the VM'; do
+    expect_said "$word"
+done
+! grep -q never out || fail 'a disabled health check is used'
+for text in $'services: {a: {}}\n---\nservices: {b: {}}' 'services: [' 'services: {a: &a {x: *a}}' 'services: 5' 'services: {a.b: {}, a-b: {}}'; do
     echo "$text" >bad.yaml
     expect_exit 2 "$orrery" new --from bad.yaml
     expect_said bad.yaml
@@ -83,7 +98,8 @@ def digest(data: bytes) -> str:
     return "sha256:" + hashlib.sha256(data).hexdigest()
 
 def config(layers: list[bytes]) -> bytes:
-    return json.dumps({"architecture": "amd64", "os": "linux", "config": {"Env": ["A=b c"], "Entrypoint": ["/it"]},
+    return json.dumps({"architecture": "amd64", "os": "linux", "config": {"Env": ["A=b c"], "Entrypoint": ["/it"],
+                       "Volumes": {"/var/lib/it": {}, "/": {}, "/two\nlines": {}}},
                        "rootfs": {"type": "layers", "diff_ids": [digest(each) for each in layers]}}).encode()
 
 def saved(layers: list[bytes], names: list[str] | None = None) -> list[tuple[str, bytes | str]]:
@@ -109,6 +125,7 @@ END
 first=$(digest_of 'oci: saved.tar')
 [[ $(in_newest 'cat root/etc/kept') == kept && $(in_newest 'ls root/etc') != *gone* ]] || fail "the layers are not applied: $(<said)"
 [[ $(in_newest 'cat environment') == "export 'A=b c'" ]] || fail "the environment is: $(in_newest 'cat environment')"
+[[ $(in_newest 'cat volumes') == /var/lib/it ]] || fail "the volumes are: $(in_newest 'cat volumes')"
 [[ -n $first && $(digest_of 'oci: oci.tar') == "$first" ]] || fail "an OCI archive of the same layers is another image: $(<said)"
 [[ -n $(digest_of 'oci: escapes.tar') ]] || fail "links within a layer are refused: $(<said)"
 [[ -z $(digest_of 'oci: outer.tar') && -z $(ls outside) ]] || fail "an archive wrote outside its image: $(ls outside)"
