@@ -4,6 +4,7 @@
 #include "testbed/judge/judge_pcs.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
@@ -705,7 +706,9 @@ static void print_consoles(const struct text_page *page)
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct judge_pc *pc = judge_pc(page->result->judge, i);
         uint64_t first = pc->line_count > JUDGE_PC_LINES ? pc->line_count - JUDGE_PC_LINES : 0;
-        if (scenario->vms[i].guest.machine != SCENARIO_PC) {
+        bool is_quiet_server = scenario->vms[i].guest.image != NULL && pc->line_count == 0 &&
+                               pc->stopped_at == SIM_NEVER;
+        if (scenario->vms[i].guest.machine != SCENARIO_PC || is_quiet_server) {
             continue;
         }
         fprintf(page->out, "\nconsole of %s: %llu line%s\n", scenario->vms[i].label.shown,
@@ -820,8 +823,10 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     }
     print_sections(&page, false);
     print_consoles(&page);
-    print_table(&page, report_pcs(result));
-    print_table(&page, report_pc_exits(result));
+    if (result->verbose || !scenario_boots_images(result->scenario)) {
+        print_table(&page, report_pcs(result));
+        print_table(&page, report_pc_exits(result));
+    }
     print_oracles(&page);
     print_expectations(&page);
     report_versions_tell(result, result->verbose ? UINT32_MAX : DEFAULTS_TOLD, print_version_line,
