@@ -1,9 +1,11 @@
 /* That every property gets a value in some run, and when conditions of time are judged. */
+#include "testbed/language/files/image_store.h"
 #include "testbed/language/property_table.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* A run in which everything happens that a property can speak of. */
 static const char busy[] =
@@ -56,6 +58,48 @@ static const char pc_base[] =
 static const char pc[] = "  - {at: 0s, console: {vm: worker, wait-for: digest}}\n"
                          "end: {at: 1s}\n";
 
+/* A guest with an image. Its kernel is a stand-in, which has these commands built in. */
+static const char server_base[] =
+    "nodes: {node1: {memory: 1GiB}}\n"
+    "images: {plain: {debian: [none]}}\n"
+    "vms: {db: {node: node1, memory: 96MiB, guest: {image: plain, services: {it: {run: it}}}}}\n"
+    "timeline:\n";
+static const char server[] =
+    "  - {at: 0s, exec: {vm: db, run: print 1}}\n"
+    "  - {at: 0s, workload: {vm: db, servers: db, for: 1s, add: 'add {value}', list: list}}\n"
+    "  - {at: 2s, workload: {vm: db, servers: db, for: 1s, every: 100ms, write: 'write {value}', "
+    "read: read}}\n"
+    "end: {at: 4s}\n";
+
+static char cache[] = "/tmp/orrery-images-XXXXXX";
+
+static void make_cache(void)
+{
+    struct scenario_word package = {.text = "none"};
+    const struct scenario_image image = {
+        .kind = SCENARIO_DEBIAN, .packages = &package, .package_count = 1};
+    struct image_part parts[IMAGE_PARTS];
+    struct arena arena;
+    char why[256];
+    arena_init(&arena);
+    cr_assert(mkdtemp(cache) != NULL && setenv("ORRERY_IMAGES", cache, 1) == 0);
+    cr_assert(image_store_parts(&arena, NULL, &image, parts, why, sizeof why));
+    int status = system(arena_print(
+        &arena, "tests/lib/tools/stand-in-kernel.sh %s && mkdir %s && truncate -s 4K %s/disk",
+        parts[IMAGE_KERNEL].link, parts[IMAGE_ROOT].link, parts[IMAGE_ROOT].link));
+    arena_close(&arena);
+    if (status != 0) {
+        cr_skip_test("gcc does not compile for i386");
+    }
+}
+
+static void remove_cache(void)
+{
+    char command[64];
+    snprintf(command, sizeof command, "rm -r %s", cache);
+    cr_expect_eq(system(command), 0);
+}
+
 /* Who could be asked for it, and who knows. */
 static void ask(const struct scenario_run *run, const struct property_row *property,
                 uint32_t *asked, uint32_t *known)
@@ -80,6 +124,7 @@ static const struct {
     {"disks", disks_base, disks},
     {"lun", lun_base, lun},
     {"pc", pc_base, pc},
+    {"server", server_base, server},
     {"dynamic memory", "extends: scenarios/memory/settings.yaml\n", ""},
     {"shared NIC", "extends: tests/nic/networks/classes.yaml\n", ""},
     {"moving disks", "extends: tests/cluster/layouts/refusals.yaml\n", ""},
@@ -102,9 +147,10 @@ static const struct {
 };
 #define WORLDS (sizeof worlds / sizeof *worlds)
 
-Test(judge_value, every_property_has_a_value)
+Test(judge_value, every_property_has_a_value, .fini = remove_cache)
 {
     struct scenario_run runs[WORLDS];
+    make_cache();
     for (size_t i = 0; i < WORLDS; i++) {
         scenario_run_open(&runs[i], worlds[i].name, worlds[i].base, worlds[i].rest);
     }

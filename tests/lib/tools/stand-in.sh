@@ -5,10 +5,7 @@
 export ORRERY_IMAGES=$scratch/images ORRERY_OFFLINE=1
 mkdir -p "$ORRERY_IMAGES"/{parts/stand-in,names} "$scratch/root"
 ln -s ../parts/stand-in "$ORRERY_IMAGES/names/kernel-1"
-printf '\0\0\0\0' >"$ORRERY_IMAGES/parts/stand-in/initrd"
-gcc -std=c11 -m32 -march=i686 -mgeneral-regs-only -O1 -ffreestanding -fno-pic -fno-stack-protector -fcf-protection=none -I. \
-    -nostdlib -static -no-pie -Wl,--build-id=none,-T,scenarios/guests/guest.ld -o "$ORRERY_IMAGES/parts/stand-in/vmlinux" \
-    tests/data/software/stand-in.c scenarios/guests/{start.s,guest.c} 2>/dev/null || skip 'gcc does not compile for i386'
+tests/lib/tools/stand-in-kernel.sh "$ORRERY_IMAGES/parts/stand-in" || skip 'gcc does not compile for i386'
 ((EUID == 0)) || unshare -r true 2>/dev/null || skip 'there are no user namespaces'
 cd "$scratch" || exit 1
 echo one >root/file
