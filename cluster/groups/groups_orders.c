@@ -171,7 +171,7 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
     }
     if (runs && group->entry.reason != REASON_MIGRATED) {
         format_text(why, PLACEMENT_WHY_BYTES, "the VM left its node otherwise, because %s",
-                    group_reason_text(group->entry.reason));
+                    group_reason_words[group->entry.reason]);
         return false;
     }
     rt_time deadline = rt_now(groups->rt) + STOP_NS;

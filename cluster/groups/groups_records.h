@@ -28,6 +28,8 @@ enum group_reason {
     REASON_VOLUME_SITE,
     GROUP_REASONS
 };
+/* For each a clause that can follow "because", and then NULL. */
+extern const char *const group_reason_words[GROUP_REASONS + 1];
 
 /* clang-format off */
 #define GROUPS_RECORD_LIST(KIND, FIELD)                                                            \

@@ -47,26 +47,6 @@ const char *const balloon_words[] = {
     [RT_BALLOON_MISSING] = "missing", NULL,
 };
 
-const char *const group_reason_words[GROUP_REASONS + 1] = {
-    [REASON_FIRST_START] = "the cluster started",
-    [REASON_OWNER_LOST] = "the cluster lost the node",
-    [REASON_VM_FAILED] = "the guest failed",
-    [REASON_ADMINISTRATOR] = "an administrator ordered it",
-    [REASON_MIGRATED] = "it was migrated",
-    [REASON_GIVEN_BACK] = "the target of a migration could not take over",
-    [REASON_HOST_SHUT_DOWN] = "the node was shut down",
-    [REASON_PREEMPTED] = "a VM of higher priority needed the memory",
-    [REASON_STORAGE_LOST] = "the node could not reach the LUN",
-    [REASON_DRAIN] = "the node was drained",
-    [REASON_FAILBACK] = "a preferred owner was back",
-    [REASON_BALANCE] = "the node was overloaded",
-    [REASON_QUARANTINE] = "its node was quarantined",
-    [REASON_NETWORK_LOST] = "the node had lost a protected network",
-    [REASON_QUORUM_LOST] = "the node lost quorum",
-    [REASON_GUEST_HUNG] = "the guest hung",
-    [REASON_VOLUME_SITE] = "its volume was at another site",
-};
-
 static const struct value_words rows[] = {
     {"cluster.member", "state",
      WORDS("absent", "up", "isolated", "out", "expired", "fenced", "quarantined", "evicted")},

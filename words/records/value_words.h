@@ -15,8 +15,6 @@ extern const char *const replica_health_words[REPLICA_HEALTH_WORDS + 1];
 extern const char *const volume_state_words[];
 extern const char *const volume_reason_words[];
 extern const char *const balloon_words[];
-/* Each can follow "because". */
-extern const char *const group_reason_words[];
 
 struct value_words {
     const char *kind, *field;
