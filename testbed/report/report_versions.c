@@ -118,14 +118,14 @@ static void explain_detection(struct decisions *all, const struct outage *outage
     waited -= time_without_quorum(judge_cluster(all->result->judge, index), outage->began,
                                   outage->began + waited);
     if (period > 0 && waited >= cluster->node_isolation_ns && length >= period && !has_own_period) {
-        decided(all, "isolation", index, "%s of the downtime of %s is", report_time(period, figure),
+        decided(all, "isolation", index, "%s of %s's downtime is", report_time(period, figure),
                 name);
     }
     if (waited >= cluster->node_isolation_ns + silence - heartbeat->interval_ns) {
         bool is_across = heartbeat->lease_threshold > heartbeat->threshold;
         decided(all, is_across ? "heartbeat.cross-subnet-threshold" : "heartbeat.threshold", index,
-                "%s of the downtime of %s is",
-                report_time(silence < length ? silence : length, figure), name);
+                "%s of %s's downtime is", report_time(silence < length ? silence : length, figure),
+                name);
     }
 }
 

@@ -55,7 +55,7 @@ grep -q '>down, db<' page.html || fail 'the page does not name db as down for lo
 expect_exit 0 "$orrery" run clinic.yaml --set end.at=6min --set 'timeline=[{at: 10s, fault: {machine: hv*, crash: true, for: 5min}}]'
 denies '`isolation`'
 expect_exit 0 "$orrery" run clinic.yaml --set end.at=6min --set 'timeline=[{at: 10s, fault: {machine: hv1, crash: true, for: 5min}}]'
-says '4 min of the downtime of db is `isolation`'
+says '4 min of db'\''s downtime is `isolation`'
 
 # A patch moves coordinators in order, and names a VM that it does not bring back.
 cat >patch.yaml <<'END'

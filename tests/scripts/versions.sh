@@ -35,7 +35,7 @@ hash_of() { "$orrery" run "$@" | sed -n 's/.* hash //p'; }
 
 expect_exit 0 "$orrery" run scenarios/versions/isolation.yaml --cell version=2022 --json "$scratch/run.json"
 expect_said 'version the defaults of Windows Server 2022 applied'
-expect_said '4 min of the downtime of db is `isolation` (ResiliencyDefaultPeriod)'
+expect_said '4 min of db'\''s downtime is `isolation` (ResiliencyDefaultPeriod)'
 grep -q '"property": *"ResiliencyDefaultPeriod"' "$scratch/run.json" || fail "the JSON names no default"
 # A key that is given overrides the version, and is no default.
 expect_exit 0 "$orrery" run scenarios/versions/isolation.yaml --cell version=2022 \
