@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Lines of a report that an administrator would check: who was worst off, what decided it, and what was left undone.
+# shellcheck disable=SC2016 # backquotes are the report's
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
