@@ -10,6 +10,27 @@ static uint64_t least(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
+enum rt_error file_map_read(struct rt *rt, struct ext4 *fs, uint32_t inode, struct file_map *map,
+                            rt_time deadline)
+{
+    for (uint32_t capacity = map->count + 16;; capacity *= 2) {
+        uint32_t count = 0;
+        struct ext4_extent *extents = rt_alloc(rt, capacity * sizeof *extents);
+        enum rt_error err = extents == NULL
+                                ? RT_NO_MEMORY
+                                : ext4_map(fs, inode, 0, extents, capacity, &count, deadline);
+        if (err == RT_OK && count < capacity) {
+            rt_free(rt, map->extents);
+            *map = (struct file_map){extents, count};
+            return RT_OK;
+        }
+        rt_free(rt, extents);
+        if (err != RT_OK) {
+            return err;
+        }
+    }
+}
+
 /* Where a sector of the file lies on the medium, or HOLE. Shortens `sectors` to one extent. */
 static uint64_t translate(const struct file_map *map, uint64_t sector, uint64_t *sectors)
 {

@@ -17,6 +17,9 @@ struct mapped_file {
     uint64_t sectors_max; /* of one read or write of the medium */
 };
 
+/* Replaces the map with that of the file as it is now. Its extents are the caller's to free. */
+RT_CHECKED RT_BLOCKS enum rt_error file_map_read(struct rt *rt, struct ext4 *fs, uint32_t inode,
+                                                 struct file_map *map, rt_time deadline);
 RT_CHECKED RT_BLOCKS enum rt_error file_map_run(struct rt *rt, const struct mapped_file *file,
                                                 struct rt_disk_request *request, rt_time deadline);
 

@@ -80,22 +80,7 @@ RT_BLOCKS static enum rt_error read_map(struct file *file, rt_time deadline)
 {
     struct rt *rt = file->in->rt;
     RT_ASSERT(rt, file->in->turn.held);
-    for (uint32_t capacity = file->map.count + 16;; capacity *= 2) {
-        uint32_t count = 0;
-        struct ext4_extent *extents = rt_alloc(rt, capacity * sizeof *extents);
-        enum rt_error err = extents == NULL ? RT_NO_MEMORY
-                                            : ext4_map(file->in->fs, file->inode, 0, extents,
-                                                       capacity, &count, deadline);
-        if (err == RT_OK && count < capacity) {
-            rt_free(rt, file->map.extents);
-            file->map = (struct file_map){extents, count};
-            return RT_OK;
-        }
-        rt_free(rt, extents);
-        if (err != RT_OK) {
-            return err;
-        }
-    }
+    return file_map_read(rt, file->in->fs, file->inode, &file->map, deadline);
 }
 
 static enum rt_error run_file(struct rt *rt, void *context, struct rt_disk_request *request,

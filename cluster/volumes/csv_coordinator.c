@@ -76,7 +76,7 @@ static bool is_handing_over(const struct csv_volume *volume)
     uint64_t key = volume->role.key;
     uint32_t member = fence_key_member(key);
     return key != 0 && member != volume->service->self && csv_reaches_lun(volume, member) &&
-           fence_key_incarnation(key) > csv_fenced_up_to(volume->service, member);
+           fence_key_incarnation(key) > members_fenced_up_to(volume->service->members, member);
 }
 
 /* C1. WRONG_STATE: the role has changed meanwhile. */
@@ -233,7 +233,7 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
     struct rt *rt = volume->rt;
     const struct csv_service *service = volume->service;
     if (volume->role.owner != service->self || volume->path != CSV_PATH_UP ||
-        service->incarnation <= csv_fenced_up_to(service, service->self)) {
+        service->incarnation <= members_fenced_up_to(service->members, service->self)) {
         return RT_FOREVER;
     }
     struct csv_coordinator coordinator = {.volume = volume};

@@ -155,7 +155,7 @@ enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volu
     for (uint32_t member = 0; member < service->member_count; member++) {
         /* The coordinator is to learn of a fence that is left together with what is left (F5). */
         bool is_left = volume->lun != NULL && lun_is_behind(volume->lun, member);
-        fenced[member] = is_left ? 0 : csv_fenced_up_to(service, member);
+        fenced[member] = is_left ? 0 : members_fenced_up_to(service->members, member);
     }
     struct csv_message request = {.op = CSV_OPEN,
                                   .handle = file->handle,

@@ -164,8 +164,6 @@ void csv_changed(struct csv_volume *volume);
 RT_BLOCKS void csv_follow(struct csv_volume *volume, rt_time (*step)(struct csv_volume *));
 /* Sleeps. False: the task was cancelled. */
 RT_BLOCKS bool csv_back_off(struct rt *rt, rt_time duration_ns);
-/* The last incarnation of a member that is fenced, as far as this node knows. */
-uint64_t csv_fenced_up_to(const struct csv_service *service, uint32_t member);
 /* The values that follow the volume's number. */
 struct csv_values {
     int64_t of[7];

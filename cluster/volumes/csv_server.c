@@ -39,7 +39,7 @@ void csv_sessions_review(struct csv_coordinator *coordinator)
     const struct csv_service *service = coordinator->volume->service;
     for (uint32_t member = 0; member < service->member_count; member++) {
         struct csv_client *client = &coordinator->clients[member];
-        note_fenced(client, csv_fenced_up_to(service, member));
+        note_fenced(client, members_fenced_up_to(service->members, member));
         if (coordinator->stopping || client->incarnation <= client->fenced_up_to) {
             close_session(client->session);
         }

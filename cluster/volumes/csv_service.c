@@ -52,14 +52,6 @@ void csv_problem(const struct csv_volume *volume, const char *format, ...)
 
 /* ---- news ----------------------------------------------------------------------------------- */
 
-uint64_t csv_fenced_up_to(const struct csv_service *service, uint32_t member)
-{
-    struct member_info info;
-    members_info(service->members, member, &info);
-    bool may_write = info.state == MEMBER_IN || info.state == MEMBER_OUT;
-    return may_write && info.incarnation > 0 ? info.incarnation - 1 : info.incarnation;
-}
-
 static void review(struct csv_volume *volume)
 {
     csv_link_review(volume);
