@@ -322,7 +322,9 @@ static uint8_t traffic_of(const struct frame *frame)
     if (SIM_LIKELY(frame->protocol == IP_TCP && frame->fragment_offset == 0)) {
         uint32_t from = frame->tcp.source_port, to = frame->tcp.destination_port;
         uint32_t storage = (uint32_t)(from == PORT_ISCSI) | (uint32_t)(to == PORT_ISCSI) |
-                           (uint32_t)(from == PORT_VOLUMES) | (uint32_t)(to == PORT_VOLUMES);
+                           (uint32_t)(from == PORT_VOLUMES) | (uint32_t)(to == PORT_VOLUMES) |
+                           (uint32_t)(from == PORT_SMB) | (uint32_t)(to == PORT_SMB) |
+                           (uint32_t)(from == PORT_NFS) | (uint32_t)(to == PORT_NFS);
         uint32_t migration = (uint32_t)(from == PORT_MIGRATION) | (uint32_t)(to == PORT_MIGRATION);
         uint32_t http = (uint32_t)(from == PORT_REPLICA) | (uint32_t)(to == PORT_REPLICA);
         uint32_t other = storage != 0 ? FRAME_OF_STORAGE : http * FRAME_OF_HTTP;

@@ -90,6 +90,8 @@ struct arp_header {
 
 enum service_port {
     PORT_REPLICA = 80,
+    PORT_SMB = 445,
+    PORT_NFS = 2049,
     PORT_ISCSI = 3260,
     PORT_CLUSTER = 3343,
     PORT_VOLUMES = 5445,
@@ -100,7 +102,7 @@ enum service_port {
 enum frame_traffic {
     FRAME_OF_CLIENTS,   /* all that is nothing of the below: guests, pings, ARP */
     FRAME_OF_MIGRATION, /* TCP 6600 */
-    FRAME_OF_STORAGE,   /* TCP 3260: iSCSI, RFC 7143; TCP 5445: redirected I/O */
+    FRAME_OF_STORAGE,   /* TCP 3260: iSCSI, RFC 7143; 5445: redirected I/O; 445, 2049: shares */
     FRAME_OF_CLUSTER,   /* UDP 3343 */
     FRAME_OF_HTTP,      /* TCP 80: replication, and requests of clients */
     FRAME_TRAFFICS

@@ -38,6 +38,7 @@ NEAR = {
     "cluster/orders": f"orders scenarios/cluster @busy-cluster {REGRESS}",
     "cluster/pool": f"scenarios/pools tests/cluster/pool/cases @pool {REGRESS}",
     "cluster/replica": f"promises replica @replica tests/cluster/replica/cases scenarios/replica @chain {REGRESS}",
+    "cluster/shares": "tests/cluster/shares/cases scenarios/shares @shares",
     "cluster/snapshots": f"promises tests/cluster/snapshots/cases scenarios/snapshots @local-snapshots @snapshots {REGRESS}",
     "cluster/storage": f"promises storage scenarios/disks scenarios/snapshots cluster {VOLUMES} @san {LAYOUTS} {REGRESS} groups initiator",
     "cluster/vms": f"tests/cluster/memory vms @busy-cluster {VOLUMES} scenarios/cluster {REGRESS}",

@@ -60,6 +60,14 @@ struct member_info {
     uint64_t pages, pages_free;
 };
 void members_info(const struct members *members, uint32_t member, struct member_info *out);
+/* The last incarnation of a member that is fenced, or 0. */
+static inline uint64_t members_fenced_up_to(const struct members *members, uint32_t member)
+{
+    struct member_info info;
+    members_info(members, member, &info);
+    bool may_write = info.state == MEMBER_IN || info.state == MEMBER_OUT;
+    return may_write && info.incarnation > 0 ? info.incarnation - 1 : info.incarnation;
+}
 /* A condition for db_commit: state and incarnation of the member are still what members_info says now. */
 struct db_change members_unchanged(const struct members *members, uint32_t member);
 /* The member's addresses on the cluster networks on which it is heard, the lowest metric first. Returns how many there are. */

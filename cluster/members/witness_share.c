@@ -13,11 +13,15 @@ struct share {
     char key[32];
     struct raft_witness state;
     bool is_unreadable; /* it may have voted, so it stays silent */
+    uint64_t tenure;    /* in which it was read */
+    bool was_put;       /* since */
     uint32_t defender;
     rt_time election_ns, defended_at;
 };
 
 struct witness_share {
+    const struct witness_share_settings *settings;
+    struct witness_store store;
     struct rt_socket *socket;
     uint64_t refusals[REFUSALS];
     uint8_t bytes[MEMBERS_DATAGRAM_BYTES_MAX];
@@ -25,17 +29,28 @@ struct witness_share {
     struct share shares[];
 };
 
-static void open_share(struct rt *rt, struct share *share, const struct members_settings *cluster)
+static uint64_t tenure_of(const struct witness_store *store)
 {
+    return store->tenure != NULL ? store->tenure(store->context) : 1;
+}
+
+static void open_share(struct rt *rt, struct witness_share *server, uint32_t index)
+{
+    const struct members_settings *cluster = &server->settings->clusters[index];
+    const struct witness_store *store = &server->store;
+    struct share *share = &server->shares[index];
     uint8_t bytes[STATE_BYTES];
-    struct decoder in = {.bytes = bytes};
+    struct decoder in = {.bytes = bytes, .length = sizeof bytes};
+    *share = (struct share){.tenure = tenure_of(store)};
     share->cluster_id = members_cluster_id(rt, cluster->cluster);
     share->election_ns = members_election_ns(cluster);
     share->defended_at = RAFT_LONG_AGO;
     share->state.vote = RAFT_NOBODY;
     share->defender = RAFT_NOBODY;
     format_text(share->key, sizeof share->key, "witness/%08x", share->cluster_id);
-    enum rt_error err = rt_store_get(rt, share->key, bytes, sizeof bytes, &in.length);
+    enum rt_error err = store->get != NULL
+                            ? store->get(store->context, share->key, bytes, &in.length)
+                            : rt_store_get(rt, share->key, bytes, sizeof bytes, &in.length);
     share->is_unreadable = err != RT_OK && err != RT_NOT_FOUND;
     if (err == RT_OK) {
         witness_state_decode(&in, &share->state);
@@ -45,9 +60,10 @@ static void open_share(struct rt *rt, struct share *share, const struct members_
 }
 
 /* Replaces the request with its reply. False if there is none. */
-RT_BLOCKS static bool answer(struct rt *rt, struct share *share, struct raft_message *message)
+RT_BLOCKS static bool answer(struct rt *rt, const struct witness_store *store, struct share *share,
+                             struct raft_message *message)
 {
-    if (share->is_unreadable) {
+    if (share->is_unreadable || share->tenure == 0) {
         return false;
     }
     struct raft_witness state = share->state;
@@ -59,9 +75,14 @@ RT_BLOCKS static bool answer(struct rt *rt, struct share *share, struct raft_mes
         struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
         witness_state_encode(&out, &state);
         /* Only the store's answer ends this wait. The members do not wait for it. */
-        if (rt_store_put(rt, share->key, bytes, out.length, RT_FOREVER) != RT_OK) {
+        enum rt_error err =
+            store->put != NULL
+                ? store->put(store->context, share->key, bytes, out.length, !share->was_put)
+                : rt_store_put(rt, share->key, bytes, out.length, RT_FOREVER);
+        if (err != RT_OK || tenure_of(store) != share->tenure) {
             return false;
         }
+        share->was_put = true;
         share->state = state;
     }
     if (result.defended) {
@@ -87,7 +108,10 @@ RT_BLOCKS static enum refusal serve(struct rt *rt, struct witness_share *server,
         if (server->shares[i].cluster_id != datagram.cluster) {
             continue;
         }
-        if (answer(rt, &server->shares[i], &datagram.raft)) {
+        if (server->shares[i].tenure != tenure_of(&server->store)) {
+            open_share(rt, server, i);
+        }
+        if (answer(rt, &server->store, &server->shares[i], &datagram.raft)) {
             datagram.to = datagram.from;
             datagram.from = RAFT_WITNESS;
             const struct rt_slice slice = {.bytes = server->bytes,
@@ -117,7 +141,8 @@ RT_BLOCKS static void run(struct rt *rt, void *context)
 }
 
 struct witness_share *witness_share_start(struct rt *rt,
-                                          const struct witness_share_settings *settings)
+                                          const struct witness_share_settings *settings,
+                                          const struct witness_store *store)
 {
     struct witness_share *server =
         rt_alloc(rt, sizeof *server + settings->count * sizeof server->shares[0]);
@@ -125,9 +150,11 @@ struct witness_share *witness_share_start(struct rt *rt,
         rt_free(rt, server);
         return NULL;
     }
+    server->settings = settings;
+    server->store = store != NULL ? *store : server->store;
     server->count = settings->count;
     for (uint32_t i = 0; i < settings->count; i++) {
-        open_share(rt, &server->shares[i], &settings->clusters[i]);
+        open_share(rt, server, i);
     }
     if (!spawn_detached(rt, "witness-share", run, server)) {
         rt_close_socket(rt, server->socket);

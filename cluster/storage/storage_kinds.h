@@ -12,6 +12,7 @@ enum storage_kind {
     STORAGE_ON_DISK,   /* of the node */
     STORAGE_ON_LUN,    /* a range of its blocks */
     STORAGE_ON_VOLUME, /* a file of a shared volume */
+    STORAGE_ON_SHARE,  /* a file on a file server */
     STORAGE_KINDS
 };
 
@@ -28,6 +29,7 @@ static inline struct storage_traits storage_traits(enum storage_kind kind)
         [STORAGE_ON_DISK] = {.has_blocks = true},
         [STORAGE_ON_LUN] = {.has_blocks = true, .is_remote = true},
         [STORAGE_ON_VOLUME] = {.holds_files = true, .is_remote = true},
+        [STORAGE_ON_SHARE] = {.holds_files = true, .is_remote = true},
     };
     return rows[kind];
 }

@@ -148,7 +148,7 @@ static uint32_t write_file(struct nfs_request *request, struct share_file *file)
     enum rt_error err =
         share_message_take(request->message, (struct share_range){in->at, range.bytes}, &data);
     if (err == RT_OK && range.bytes > 0) {
-        err = file->files->kind->write(file, range, &data, through);
+        err = share_write(&request->connection->base, file, range, &data, through);
     }
     rt_release_all(request->rt, &data);
     SHARE_PUT(request->out, {8, 0}, {4, range.bytes}, {4, through ? NFS_FILE_SYNC : NFS_UNSTABLE},

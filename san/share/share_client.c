@@ -131,6 +131,7 @@ RT_BLOCKS static void watch_server(struct share_client *client, rt_time since)
     }
     if (client->has_pinged && now - client->pinged_at >= PING_NS) {
         RT_REACHED("a file server gives no sign of life");
+        client->portal = (client->portal + 1) % client->options->portal_count;
         share_line_end(client->rt, &client->line);
     } else if (!client->has_pinged) {
         client->has_pinged = true;

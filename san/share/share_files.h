@@ -30,6 +30,7 @@ struct share_files {
 struct share_file {
     struct share_files *files;
     struct share_status status; /* as of its last request */
+    uint32_t last_writer;       /* for the server's `has_written` */
 };
 
 struct share_range {

@@ -51,6 +51,17 @@ void share_answer(struct share_connection *connection, const struct share_messag
                       ANSWER_NS);
 }
 
+enum rt_error share_write(const struct share_connection *connection, struct share_file *file,
+                          struct share_range range, const struct rt_slices *data, bool through)
+{
+    const struct share_server_options *options = connection->server->options;
+    enum rt_error err = file->files->kind->write(file, range, data, through);
+    if (err == RT_OK && options->has_written != NULL) {
+        options->has_written(options->context, file, connection->ip4);
+    }
+    return err;
+}
+
 static void free_job(struct rt *rt, struct job *job)
 {
     share_message_close(&job->message);
@@ -86,6 +97,7 @@ RT_BLOCKS static bool take_message(struct share_connection *connection)
         free_job(server->rt, job);
         return false;
     }
+    connection->heard_at = rt_now(server->rt);
     connection->working++;
     return true;
 }
@@ -126,7 +138,7 @@ static void converse(struct rt *rt, void *context)
     share_server_leave(server);
 }
 
-static void admit(struct share_server *server, struct rt_stream *stream)
+static void admit(struct share_server *server, struct rt_stream *stream, uint32_t ip4)
 {
     struct share_connection *connection =
         !server->stops && server->connection_count < CONNECTIONS_MAX
@@ -137,10 +149,26 @@ static void admit(struct share_server *server, struct rt_stream *stream)
         rt_close(server->rt, stream);
         return;
     }
-    *connection = (struct share_connection){
-        .server = server, .next = server->connections, .line = {.stream = stream}};
+    *connection = (struct share_connection){.server = server,
+                                            .next = server->connections,
+                                            .line = {.stream = stream},
+                                            .ip4 = ip4,
+                                            .heard_at = rt_now(server->rt)};
     server->connections = connection;
     server->connection_count++;
+}
+
+/* Returns when to look again. */
+static rt_time end_idle(struct share_server *server)
+{
+    const rt_time now = rt_now(server->rt), idle_ns = server->options->idle_ns;
+    for (struct share_connection *each = server->connections; idle_ns > 0 && each != NULL;
+         each = each->next) {
+        if (each->working == 0 && now - each->heard_at >= idle_ns) {
+            share_connection_end(each);
+        }
+    }
+    return idle_ns > 0 ? now + idle_ns / 4 : RT_FOREVER;
 }
 
 static void accept_all(struct rt *rt, void *context)
@@ -149,9 +177,10 @@ static void accept_all(struct rt *rt, void *context)
     while (!portal->server->stops) {
         struct rt_stream *stream = NULL;
         struct rt_address peer;
-        enum rt_error err = rt_accept(rt, portal->listener, RT_FOREVER, &stream, &peer);
+        enum rt_error err =
+            rt_accept(rt, portal->listener, end_idle(portal->server), &stream, &peer);
         if (err == RT_OK) {
-            admit(portal->server, stream);
+            admit(portal->server, stream, peer.ip4);
         } else if (err == RT_CANCELLED ||
                    rt_sleep_until(rt, rt_now(rt) + SHARE_SECOND_NS / 10) != RT_OK) {
             break;

@@ -18,6 +18,9 @@ struct share_server_options {
     uint32_t portal_count;
     const struct share *shares;
     uint32_t share_count;
+    rt_time idle_ns; /* a connection without messages is ended after about so long; 0: never */
+    /* May be NULL. A write of the client at that address has ended. */
+    void (*has_written)(void *context, struct share_file *file, uint32_t ip4);
     /* May be NULL. Whether another controller has taken over the shares and the store. */
     bool (*is_elsewhere)(void *context);
     void *context;
@@ -28,6 +31,8 @@ struct share_connection {
     struct share_server *server;
     struct share_connection *next;
     struct share_line line;
+    uint32_t ip4;
+    rt_time heard_at;
     uint32_t working; /* messages */
     struct rt_condition changed;
 };
@@ -67,6 +72,10 @@ void share_server_leave(struct share_server *server);
 /* Ends all connections, and waits for what is under way. The calling task is not cancelled. */
 RT_BLOCKS void share_server_stop(struct share_server *server);
 
+/* As the `write` of the file. */
+RT_CHECKED RT_BLOCKS enum rt_error share_write(const struct share_connection *connection,
+                                               struct share_file *file, struct share_range range,
+                                               const struct rt_slices *data, bool through);
 RT_BLOCKS void share_answer(struct share_connection *connection,
                             const struct share_message *message);
 void share_connection_end(struct share_connection *connection);

@@ -106,7 +106,7 @@ uint32_t smb_write(struct smb_request *request)
     enum rt_error err =
         share_message_take(request->message, (struct share_range){data_at, range.bytes}, &data);
     if (err == RT_OK && range.bytes > 0) {
-        err = kind_of(request)->write(open->file, range, &data, through);
+        err = share_write(&request->connection->base, open->file, range, &data, through);
     }
     rt_release_all(request->rt, &data);
     SHARE_PUT(request->out, {2, 17}, {2, 0}, {4, range.bytes}, {8, 0});

@@ -101,7 +101,7 @@ static const struct schema_key migrate_keys[] = {
     {.name = "storage",
      AT(scenario_migrate, storage),
      .type = SCHEMA_TEXT,
-     .parts = PART(SCENARIO_DISK) | PART(SCENARIO_LUN) | PART(SCENARIO_VOLUME),
+     .parts = ANY_PLACE,
      .derived = "the disks stay where they are",
      .meaning = "Moves the VM's disks along, over the same network: to `local`, the first disk of "
                 "the target that has room, or to a disk or LUN that the target reaches. In a "

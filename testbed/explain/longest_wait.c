@@ -224,7 +224,7 @@ static void name_disk_wait(struct search *search)
     const struct history *history = search->run->history;
     const struct scenario *scenario = search->run->scenario;
     struct wait wait = {0};
-    for (uint32_t i = 0; scenario != NULL && search->saw_tcp_timeout && i < scenario->san_count;
+    for (uint32_t i = 0; scenario != NULL && search->saw_tcp_timeout && i < scenario->array_count;
          i++) {
         if (episode->until - episode->from <= scenario_path_wait(&scenario->sans[i]) + FELT_NS) {
             begin_wait(search, &wait, episode->from, "for a dead path to ", scenario->sans[i].name,

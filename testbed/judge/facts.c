@@ -14,6 +14,7 @@
     ROW(groups) \
     ROW(volumes) \
     ROW(mirrors) \
+    ROW(shares) \
     ROW(cluster) \
     ROW(replica) \
     ROW(user) \

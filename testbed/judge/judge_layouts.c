@@ -175,7 +175,8 @@ static const struct property_row rows[] = {
      .meaning = "SCSI disks that are attached, if it has any SCSI disk."},
     {PROPERTY_CLASS(SCENARIO_VM), "disk-size", IN_UNIT(QUANTITY_SIZE), .id = DISK_SIZE,
      .meaning = "The size of its attached disks together, as its guest last saw them."},
-    {PROPERTY_CLASS(SCENARIO_DISK) | PROPERTY_CLASS(SCENARIO_LUN) | PROPERTY_CLASS(SCENARIO_VOLUME),
+    {PROPERTY_CLASS(SCENARIO_DISK) | PROPERTY_CLASS(SCENARIO_LUN) |
+         PROPERTY_CLASS(SCENARIO_VOLUME) | PROPERTY_CLASS(SCENARIO_SHARE),
      "vm-disks", IN_UNIT(QUANTITY_COUNT), .id = VM_DISKS,
      .meaning =
          "Disks of VMs that are stored there, in a scenario that adds, removes or moves disks."},

@@ -4,6 +4,7 @@
 #include "testbed/judge/facts.h"
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_layouts.h"
+#include "testbed/judge/judge_shares.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
@@ -402,7 +403,8 @@ static const struct property_row rows[] = {
     {VM | NODE, "io.way", IN_WORDS(volume_state_words), .id = WAY,
      .meaning = "How it reaches its shared volumes; of several, the worst way."},
     {VM, "io.pauses", IN_UNIT(QUANTITY_COUNT), .id = PAUSES,
-     .meaning = "How often it was paused because a shared volume was full or out of reach."},
+     .meaning =
+         "How often it was paused because a shared volume or share was full or out of reach."},
     {NODE, "coordinates", IN_UNIT(QUANTITY_COUNT), .id = COORDINATES,
      .meaning = "How many shared volumes it coordinates."},
     {NODE, "volume-event", IN_UNIT(QUANTITY_COUNT), .id = EVENT,
@@ -469,11 +471,14 @@ static struct expression_value volume_value(const struct scenario *scenario,
     }
 }
 
-static bool may_have_file(const struct scenario *scenario, const struct scenario_vm *vm)
+/* Only the way to a shared volume is known. */
+static bool may_have_file(const struct scenario *scenario, const struct scenario_vm *vm,
+                          const struct property_row *property)
 {
     const struct scenario_vm_disk *disk;
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL));) {
-        if (scenario_place_of(scenario, disk).holds_files) {
+        const struct scenario_place place = scenario_place_of(scenario, disk);
+        if (place.holds_files && (property->id != WAY || place.cluster != SIM_NONE)) {
             return true;
         }
     }
@@ -496,15 +501,16 @@ static bool has_file_on(const struct state *state, uint32_t index, uint32_t node
 static bool applies(const struct scenario *scenario, struct scenario_part part,
                     const struct property_row *property)
 {
-    (void)property;
     if (part.kind == SCENARIO_NODE) {
         const struct scenario_cluster *cluster = cluster_of(scenario, part.index);
         return cluster != NULL && cluster->volume_count > 0;
     }
-    bool has = part.kind != SCENARIO_VM || may_have_file(scenario, &scenario->vms[part.index]);
+    bool has =
+        part.kind != SCENARIO_VM || may_have_file(scenario, &scenario->vms[part.index], property);
     for (uint32_t site = 1; !has && site < scenario->vms[part.index].replica.site_count; site++) {
         has = may_have_file(
-            scenario, scenario_site_vm(scenario, scenario->vms[part.index].replica.site_vms[site]));
+            scenario, scenario_site_vm(scenario, scenario->vms[part.index].replica.site_vms[site]),
+            property);
     }
     return has;
 }
@@ -538,7 +544,8 @@ static struct expression_value value(const struct judge *judge, struct scenario_
     case WAY:
         return value_word(volume_state_words[worst_way(state, part)]);
     case PAUSES:
-        return value_count(state->vms[part.index].pauses);
+        return value_count(state->vms[part.index].pauses +
+                           judge_share_vm(judge, part.index)->pauses);
     case EVENT:
         return value_count(state->last_events[part.index]);
     case COORDINATES:

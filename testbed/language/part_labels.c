@@ -4,6 +4,7 @@
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
@@ -41,6 +42,8 @@ static struct bearer bearer_of(const struct scenario *scenario, struct scenario_
         return BEARER(&scenario->clusters[part.index]);
     case SCENARIO_VOLUME:
         return BEARER(scenario->volumes[part.index]);
+    case SCENARIO_SHARE:
+        return BEARER(scenario->shares[part.index]);
     case SCENARIO_SITE:
         return BEARER(&scenario->sites[part.index]);
     case SCENARIO_LINE:

@@ -11,6 +11,7 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_replay.h"
 #include "testbed/language/scenario_replica.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/shipped_traces.h"
@@ -63,6 +64,7 @@ uint32_t scenario_part_count(const struct scenario *scenario, enum scenario_part
         [SCENARIO_SITE] = scenario->site_count,
         [SCENARIO_LINE] = scenario->line_count,
         [SCENARIO_ONE_SWITCH] = scenario->switch_count,
+        [SCENARIO_SHARE] = scenario->share_count,
     };
     return counts[kind];
 }
@@ -103,6 +105,9 @@ const char *scenario_part_name(const struct scenario *scenario, struct scenario_
     case SCENARIO_VOLUME:
         SIM_ASSERT(part.index < scenario->volume_count);
         return scenario->volumes[part.index]->name;
+    case SCENARIO_SHARE:
+        SIM_ASSERT(part.index < scenario->share_count);
+        return scenario->shares[part.index]->name;
     case SCENARIO_SITE:
         SIM_ASSERT(part.index < scenario->site_count);
         return scenario->sites[part.index].name;
@@ -142,7 +147,8 @@ const char *scenario_part_kind_name(enum scenario_part_kind kind)
                                                            "shared volume",
                                                            "site",
                                                            "line",
-                                                           "switch"};
+                                                           "switch",
+                                                           "share"};
     SIM_ASSERT(kind < SCENARIO_PART_KINDS);
     return names[kind];
 }

@@ -34,7 +34,8 @@ struct scenario_disk; /* scenario_storage.h */
 struct scenario_san;
 struct scenario_controller;
 struct scenario_lun;
-struct scenario_cluster; /* scenario_clusters.h */
+struct scenario_file_share; /* scenario_shares.h */
+struct scenario_cluster;    /* scenario_clusters.h */
 struct scenario_volume;
 struct scenario_vm; /* scenario_vms.h */
 struct scenario_guest;
@@ -83,8 +84,12 @@ struct scenario {
     uint32_t node_count;
     struct scenario_client *clients;
     uint32_t client_count;
-    struct scenario_san *sans;
-    uint32_t san_count;
+    struct scenario_san *sans; /* the arrays, and then the file servers */
+    uint32_t san_count, array_count;
+    struct scenario_san *file_servers; /* among those */
+    uint32_t file_server_count;
+    struct scenario_file_share **shares; /* of all file servers, in their order */
+    uint32_t share_count;
     struct scenario_controller *controllers; /* of all arrays, in their order */
     uint32_t controller_count;
     struct scenario_lun **luns; /* the same */

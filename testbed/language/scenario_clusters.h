@@ -100,6 +100,7 @@ struct scenario_cluster {
     int64_t isolation_ns, clock_error_ppb;
     int64_t node_isolation_ns; /* decided: the shortest that any of its VMs has */
     enum { SCENARIO_ISOLATED_RUN, SCENARIO_ISOLATED_PAUSE } when_isolated;
+    int64_t share_pause_limit_ns; /* QUANTITY_ABSENT: none */
     enum without_quorum without_quorum;
     int on_shutdown; /* enum groups_shutdown, or SCENARIO_SHUTDOWN_CONDITIONAL */
     bool spreads_volumes;

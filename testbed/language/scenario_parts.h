@@ -16,7 +16,7 @@ enum scenario_part_kind {
     SCENARIO_LINK, /* `node2/migration`: a NIC of a node or client and its wire, by index into scenario.links */
     SCENARIO_ACTION, /* an item of the timeline, by index */
     SCENARIO_DISK,   /* `node2/disk1`: a disk of a node or an array, by index into scenario.disks */
-    SCENARIO_SAN,    /* an array: the enclosure, in which its controllers and disks are */
+    SCENARIO_SAN, /* an array or a file server: the enclosure, in which its controllers and disks are */
     SCENARIO_CONTROLLER, /* `array/controller1`, by index into scenario.controllers */
     SCENARIO_LUN,        /* `array/vms`, by index into scenario.luns */
     SCENARIO_CLUSTER,
@@ -24,6 +24,7 @@ enum scenario_part_kind {
     SCENARIO_SITE,
     SCENARIO_LINE,
     SCENARIO_ONE_SWITCH, /* `lan/2`, by index into scenario.switches */
+    SCENARIO_SHARE,      /* `filer/vms`, by index into scenario.shares */
     SCENARIO_PART_KINDS
 };
 

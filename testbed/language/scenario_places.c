@@ -2,6 +2,8 @@
 #include "testbed/language/scenario_places.h"
 
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_shares.h"
+#include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 
@@ -21,7 +23,7 @@ static void describe_disk(const struct scenario *scenario, uint32_t index,
     out->server = disk->machine;
     out->disk = index;
     out->size_bytes = disk->size_bytes;
-    out->taken_bytes = &disk->taken_bytes;
+    out->taken_bytes = disk->size_bytes != QUANTITY_ABSENT ? &disk->taken_bytes : NULL;
 }
 
 static bool reaches_disk(const struct scenario *scenario, uint32_t index, uint32_t node)
@@ -98,6 +100,55 @@ bool scenario_has_mirrors(const struct scenario *scenario)
     return i < scenario->volume_count;
 }
 
+/* ---- a share of a file server ---- */
+
+static void describe_share(const struct scenario *scenario, uint32_t index,
+                           struct scenario_place *out)
+{
+    struct scenario_file_share *share = scenario->shares[index];
+    out->name = out->medium = share->name;
+    out->kind = STORAGE_ON_SHARE;
+    out->holds_files = out->is_remote = true;
+    out->server = (struct scenario_part){SCENARIO_SAN, share->server};
+    out->disk = share->disk;
+    out->start_bytes = share->start_bytes;
+    out->size_bytes = share->size_bytes;
+    out->taken_bytes = share->disk != SIM_NONE ? &share->taken_bytes : NULL;
+}
+
+static bool reaches_share(const struct scenario *scenario, uint32_t index, uint32_t node)
+{
+    return scenario_meeting(scenario, &scenario->nodes[node].nics,
+                            &scenario->sans[scenario->shares[index]->server].portals) != SIM_NONE;
+}
+
+/* ---- file systems ---- */
+
+uint32_t scenario_file_system_count(const struct scenario *scenario)
+{
+    return scenario->volume_count + scenario->share_count;
+}
+
+struct scenario_part scenario_file_system_at(const struct scenario *scenario, uint32_t number)
+{
+    return number < scenario->volume_count
+               ? (struct scenario_part){SCENARIO_VOLUME, number}
+               : (struct scenario_part){SCENARIO_SHARE, number - scenario->volume_count};
+}
+
+struct scenario_volume scenario_file_system(const struct scenario *scenario,
+                                            struct scenario_part part)
+{
+    if (part.kind == SCENARIO_VOLUME) {
+        return *scenario->volumes[part.index];
+    }
+    const struct scenario_file_share *share = scenario->shares[part.index];
+    return (struct scenario_volume){.source = share->source,
+                                    .given = share->given,
+                                    .name = share->name,
+                                    .size_bytes = QUANTITY_ABSENT};
+}
+
 /* ---- all of them ---- */
 
 static const struct {
@@ -108,6 +159,7 @@ static const struct {
     [SCENARIO_DISK] = {describe_disk, reaches_disk},
     [SCENARIO_LUN] = {describe_lun, reaches_lun},
     [SCENARIO_VOLUME] = {describe_volume, reaches_volume},
+    [SCENARIO_SHARE] = {describe_share, reaches_share},
 };
 
 uint32_t scenario_place_kinds(void)

@@ -1,7 +1,7 @@
 /* testbed/language/scenario_places.h - what the disks of VMs lie on, whatever its kind.
  *
- * A *place* is a part of the scenario that `place:` may name: a disk of a node, a LUN or a shared
- * volume. Each kind is a row of scenario_places.c. All other code asks what a place is like, and
+ * A *place* is a part of the scenario that `place:` may name: a disk of a node, a LUN, a shared
+ * volume or a share. Each kind is a row of scenario_places.c. All other code asks what a place is like, and
  * not which kind it is; scripts/check-walls.sh sees to that. */
 #ifndef ORRERY_TESTBED_SCENARIO_PLACES_H
 #define ORRERY_TESTBED_SCENARIO_PLACES_H
@@ -48,6 +48,20 @@ bool scenario_reaches(const struct scenario *scenario, uint32_t node, struct sce
 static inline bool scenario_place_is_mirror(struct scenario_place place)
 {
     return place.server.kind == SCENARIO_CLUSTER;
+}
+
+/* The places that hold files, numbered together: the volumes, then the shares. */
+uint32_t scenario_file_system_count(const struct scenario *scenario);
+struct scenario_part scenario_file_system_at(const struct scenario *scenario, uint32_t number);
+/* The keys that say what it holds at the start. Those of a share are a plain volume's. */
+struct scenario_volume scenario_file_system(const struct scenario *scenario,
+                                            struct scenario_part part);
+
+/* The array or file server that a witness is on; a client is its own. */
+static inline struct scenario_part scenario_witness_server(const struct scenario *scenario,
+                                                           struct scenario_part witness)
+{
+    return scenario_is_place(witness) ? scenario_place(scenario, witness).server : witness;
 }
 
 bool scenario_has_mirrors(const struct scenario *scenario);

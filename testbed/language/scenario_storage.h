@@ -56,6 +56,8 @@ struct scenario_lun {
     uint32_t cluster;    /* that reserves it, or SIM_NONE; a witness is not reserved */
 };
 
+struct scenario_file_share; /* scenario_shares.h */
+
 /* Which path a node takes; in the order of enum iscsi_policy (san/iscsi/iscsi_paths.h). */
 enum scenario_path_policy {
     SCENARIO_PATHS_FAILOVER_ONLY,
@@ -80,6 +82,8 @@ struct scenario_san {
     uint32_t disk_count;
     struct scenario_lun *luns;
     uint32_t lun_count;
+    struct scenario_file_share *shares; /* of a file server, which has none of the keys of iSCSI */
+    uint32_t share_count;
     uint32_t first_controller; /* into scenario.controllers */
     uint32_t first_lun;        /* into scenario.luns */
 };

@@ -10,6 +10,7 @@
  *     schema_images.c     images, and the services of their guests
  *     schema_storage.c    disks of nodes and VMs, and what guests do with them
  *     schema_sans.c       storage arrays
+ *     schema_shares.c     file servers
  *     schema_clusters.c   failover clusters and their shared volumes
  *     schema_replica.c    replicas of VMs
  *     schema_timeline.c   items; what each action takes is in testbed/actions/
@@ -38,11 +39,13 @@
         .meaning = "Any text of up to 255 bytes, which reports and the window show for its name."  \
     }
 
-#define KIB         INT64_C(1024)
-#define MIB         (KIB * 1024)
-#define GIB         (MIB * 1024)
-#define TIB         (GIB * 1024)
-#define HOURS       (3600 * SIM_S)
+#define KIB   INT64_C(1024)
+#define MIB   (KIB * 1024)
+#define GIB   (MIB * 1024)
+#define TIB   (GIB * 1024)
+#define HOURS (3600 * SIM_S)
+#define ANY_PLACE                                                                                  \
+    (PART(SCENARIO_DISK) | PART(SCENARIO_LUN) | PART(SCENARIO_VOLUME) | PART(SCENARIO_SHARE))
 #define ANY_POWERED (ANY_MACHINE | PART(SCENARIO_SAN) | PART(SCENARIO_CONTROLLER))
 #define YEAR        (8760 * HOURS) /* longer than any run, and far from the end of sim_time */
 
@@ -63,6 +66,7 @@ extern const struct schema_map schema_replica;                 /* schema_replica
 extern const struct schema_map schema_call, schema_thresholds; /* schema_calls.c */
 extern const struct schema_map schema_software;                /* schema_software.c */
 extern const struct schema_map schema_san;                     /* schema_sans.c */
+extern const struct schema_map schema_file_server;             /* schema_shares.c */
 extern const struct schema_map schema_item;                    /* schema_timeline.c */
 extern const struct schema_map schema_fault;                   /* schema_faults.c */
 extern const struct schema_map schema_policy, schema_compress; /* schema_policy.c */

@@ -8,6 +8,7 @@
 #include "cluster/orders/orders_records.h"
 #include "cluster/pool/pool_records.h"
 #include "cluster/replica/replica_records.h"
+#include "cluster/shares/shares_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "cluster/storage/storage_records.h"
 #include "cluster/vms/vms_records.h"
@@ -21,5 +22,6 @@ const struct service_records service_records[] = {
     {replica_truth_kinds, REPLICA_TRUTHS},       {disks_record_kinds, DISKS_RECORDS},
     {snapshot_record_kinds, SNAPSHOT_RECORDS},   {vms_record_kinds, VMS_RECORDS},
     {orders_record_kinds, ORDERS_RECORDS},       {pool_record_kinds, POOL_RECORDS},
+    {shares_record_kinds, SHARES_RECORDS},
 };
 const uint32_t service_records_count = sizeof service_records / sizeof *service_records;

@@ -101,7 +101,7 @@ static void show(struct report_page *page)
 
 static const struct report_field row_fields[] = {
     {"migration_bytes", FIELD_INTEGER, "Frames of migrations.", NULL, false},
-    {"storage_bytes", FIELD_INTEGER, "Frames of iSCSI and of redirected I/O.", NULL, false},
+    {"storage_bytes", FIELD_INTEGER, "Frames of iSCSI, SMB, NFS and redirected I/O.", NULL, false},
     {"cluster_bytes", FIELD_INTEGER, "Heartbeats and the cluster database.", NULL, false},
     {"http_bytes", FIELD_INTEGER, "TCP port 80: replication, and requests to that port.", NULL,
      false},

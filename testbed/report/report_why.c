@@ -447,7 +447,7 @@ static void add_disk_timeouts(const struct why_facts *facts, struct report_text 
     char waits[QUANTITY_TEXT_BYTES], path[QUANTITY_TEXT_BYTES];
     report_add(text, "A migration waits %s for the VM's disks. ",
                quantity_print(QUANTITY_TIME, facts->migrate->policy.disk_wait_ns, waits));
-    for (uint32_t i = 0; i < scenario->san_count; i++) {
+    for (uint32_t i = 0; i < scenario->array_count; i++) {
         const struct scenario_san *san = &scenario->sans[i];
         if (scenario_path_wait(san) >= facts->migrate->policy.disk_wait_ns) {
             report_add(text,

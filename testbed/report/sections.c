@@ -18,6 +18,7 @@
     ROW(fabrics) \
     ROW(volumes) \
     ROW(mirrors) \
+    ROW(shares) \
     ROW(replica) \
     ROW(snapshots) \
     ROW(empty_disks) \

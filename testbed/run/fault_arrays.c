@@ -1,9 +1,11 @@
 /* Faults of storage arrays: what their targets do to commands, and what arrays do when they are told to. */
 #include "testbed/run/fault_private.h"
 
+#include "cluster/shares/file_server.h"
 #include "sim/assert.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/world/node_services.h"
 
 /* Of faults of one kind the one that began last acts. */
 static void apply(struct fault_driver *driver, uint32_t lun)
@@ -42,6 +44,13 @@ void fault_arrays_strike(struct fault_driver *driver, const struct scenario_faul
             &driver->world->scenario->sans[fault->machines.items[i].index];
         for (uint32_t j = 0; j < san->controllers; j++) {
             struct world_machine *m = &driver->world->controllers[san->first_controller + j];
+            struct file_server *server = world_service(m, &node_service_file_server);
+            if (server != NULL && fault_has(fault, FAULT_FAIL_OVER)) {
+                file_server_hand_over(server);
+            }
+            if (server != NULL && fault_has(fault, FAULT_TARGET_RESET)) {
+                file_server_reset(server);
+            }
             if (m->target != NULL && fault_has(fault, FAULT_FAIL_OVER)) {
                 (void)!iscsi_array_hand_over(m->rt, m->target); /* the other one is not asked */
             }

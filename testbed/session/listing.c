@@ -4,6 +4,7 @@
 #include "testbed/language/resolved.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
@@ -42,7 +43,8 @@ const struct listing_kind listing_kinds[] = {
     {"clusters", SCENARIO_CLUSTER, NULL},     {"cluster", SCENARIO_CLUSTER, NULL},
     {"volumes", SCENARIO_VOLUME, NULL},       {"vms", SCENARIO_VM, NULL},
     {"replicas", SCENARIO_VM, is_replicated}, {"timeline", SCENARIO_ACTION, is_used},
-    {"orders", SCENARIO_ACTION, is_order},    {NULL, SCENARIO_NO_PART, NULL},
+    {"orders", SCENARIO_ACTION, is_order},    {"shares", SCENARIO_SHARE, NULL},
+    {NULL, SCENARIO_NO_PART, NULL},
 };
 
 /* ---- settings --------------------------------------------------------------------------------- */
@@ -205,11 +207,15 @@ static json_t *settings_of(const struct scenario *scenario, struct scenario_part
     case SCENARIO_CLIENT:
         return settings_under(scenario, "clients", NULL, &scenario->clients[i]);
     case SCENARIO_SAN:
-        return settings_under(scenario, "sans", NULL, &scenario->sans[i]);
+        return settings_under(scenario,
+                              scenario_is_file_server(scenario, i) ? "file-servers" : "sans", NULL,
+                              &scenario->sans[i]);
     case SCENARIO_DISK:
         return settings_under(scenario, "sans", "disks", scenario->disks[i]);
     case SCENARIO_LUN:
         return settings_under(scenario, "sans", "luns", scenario->luns[i]);
+    case SCENARIO_SHARE:
+        return settings_under(scenario, "file-servers", "shares", scenario->shares[i]);
     case SCENARIO_CLUSTER:
         return settings_under(scenario, "clusters", NULL, &scenario->clusters[i]);
     case SCENARIO_VOLUME:

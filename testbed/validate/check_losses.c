@@ -104,9 +104,7 @@ void check_quorum(struct validator *v)
         return;
     }
     const char *server =
-        cluster->witness.kind == SCENARIO_LUN
-            ? v->scenario->sans[v->scenario->luns[cluster->witness.index]->san].name
-            : cluster->witness_name;
+        scenario_part_name(v->scenario, scenario_witness_server(v->scenario, cluster->witness));
     if (survivors_of(v, crash_of(v, server)) == 0) {
         check_finds(v, CHECK_WARNING, cluster->witness_name,
                     "is a single point of failure: without this witness the cluster had no quorum",

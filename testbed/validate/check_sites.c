@@ -177,11 +177,8 @@ static uint32_t members_at(const struct validator *v, uint32_t site)
 
 static uint32_t site_of_witness(const struct validator *v)
 {
-    struct scenario_part witness = cluster_of(v)->witness;
-    if (witness.kind == SCENARIO_LUN) {
-        witness = (struct scenario_part){SCENARIO_SAN, v->scenario->luns[witness.index]->san};
-    }
-    return scenario_site_holding(v->scenario, witness);
+    return scenario_site_holding(v->scenario,
+                                 scenario_witness_server(v->scenario, cluster_of(v)->witness));
 }
 
 /* Whether VMs have disks on the LUN, and each of those has a replica at another site. */

@@ -35,6 +35,7 @@ struct node_service {
 /* clang-format off */
 #define NODE_SERVICES(ROW) \
     ROW(array) \
+    ROW(file_server) \
     ROW(memory) \
     ROW(storage) \
     ROW(vms) \
@@ -42,6 +43,7 @@ struct node_service {
     ROW(members) \
     ROW(volumes) \
     ROW(pool) \
+    ROW(shares) \
     ROW(migration) \
     ROW(groups) \
     ROW(replica) \

@@ -1,10 +1,14 @@
 /* testbed/world/service_array.c - the iSCSI target of a controller; world_sans.c fills in its
  * settings. */
+#include "testbed/language/scenario_shares.h"
 #include "testbed/world/node_services.h"
 
 static const void *settings_of(struct world *world, struct scenario_part machine)
 {
-    return machine.kind == SCENARIO_CONTROLLER ? &world->controllers[machine.index].array : NULL;
+    const struct scenario *scenario = world->scenario;
+    bool is_of_array = machine.kind == SCENARIO_CONTROLLER &&
+                       !scenario_is_file_server(scenario, scenario->controllers[machine.index].san);
+    return is_of_array ? &world->controllers[machine.index].array : NULL;
 }
 
 static void *start(struct world_machine *machine, const void *settings)

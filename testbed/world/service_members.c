@@ -1,11 +1,13 @@
 /* testbed/world/service_members.c - the cluster service, on the nodes of a cluster, and the
- * file-share witness, on clients that a cluster names. */
+ * file-share witness, on the clients and file servers that a cluster names. */
 #include "testbed/world/service_members.h"
 
 #include "cluster/members/raft/raft.h"
 #include "cluster/members/witness_share.h"
+#include "cluster/shares/file_server.h"
 #include "testbed/language/rules/cluster_networks.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/world/bindings.h"
 #include "testbed/world/node_services.h"
@@ -70,6 +72,20 @@ static void add_networks(struct world *world, const struct scenario_cluster *clu
     }
 }
 
+/* The client that is a witness, or the controllers of the file server that has it. */
+static uint32_t witness_machines(const struct scenario *scenario, struct scenario_part witness,
+                                 struct scenario_part *first)
+{
+    const struct scenario_part server = scenario_witness_server(scenario, witness);
+    if (witness.kind != SCENARIO_SHARE) {
+        *first = witness;
+        return witness.kind == SCENARIO_CLIENT;
+    }
+    *first =
+        (struct scenario_part){SCENARIO_CONTROLLER, scenario->sans[server.index].first_controller};
+    return (uint32_t)scenario->sans[server.index].controllers;
+}
+
 static struct members_witness witness_of(struct world *world, struct scenario_part part)
 {
     struct members_witness witness = {.kind = WITNESS_NONE};
@@ -77,10 +93,12 @@ static struct members_witness witness_of(struct world *world, struct scenario_pa
         witness.kind = part.kind == SCENARIO_LUN ? WITNESS_DISK : WITNESS_FILE_SHARE;
         witness.name = scenario_part_name(world->scenario, part);
     }
-    if (witness.kind == WITNESS_FILE_SHARE) {
-        const struct world_machine *server = world_machine(world, part);
-        for (uint32_t i = 0; i < server->link_count && i < MEMBERS_NETWORKS_MAX; i++) {
-            witness.ip4[i] = server->addresses[i].v;
+    struct scenario_part machine;
+    for (uint32_t left = witness_machines(world->scenario, part, &machine), count = 0; left > 0;
+         left--, machine.index++) {
+        const struct world_machine *server = world_machine(world, machine);
+        for (uint32_t i = 0; i < server->link_count && count < MEMBERS_NETWORKS_MAX; i++) {
+            witness.ip4[count++] = server->addresses[i].v;
         }
     }
     return witness;
@@ -288,7 +306,9 @@ static const void *share_settings(struct world *world, struct scenario_part mach
     struct members_settings *clusters = NULL;
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         const struct scenario_cluster *cluster = &scenario->clusters[i];
-        if (cluster->witness.kind != machine.kind || cluster->witness.index != machine.index) {
+        struct scenario_part first;
+        uint32_t count = witness_machines(scenario, cluster->witness, &first);
+        if (first.kind != machine.kind || machine.index - first.index >= count) {
             continue;
         }
         if (settings == NULL) {
@@ -303,7 +323,12 @@ static const void *share_settings(struct world *world, struct scenario_part mach
 
 static void *start_share(struct world_machine *machine, const void *settings)
 {
-    return witness_share_start(machine->rt, settings);
+    if (world_service_settings(machine, &node_service_file_server) == NULL) {
+        return witness_share_start(machine->rt, settings, NULL);
+    }
+    struct file_server *server = world_service(machine, &node_service_file_server);
+    const struct witness_store store = file_server_witness_store(server);
+    return server != NULL ? witness_share_start(machine->rt, settings, &store) : NULL;
 }
 
 const struct node_service node_service_witness_share = {

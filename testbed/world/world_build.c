@@ -6,6 +6,7 @@
 #include "testbed/agents/agents.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/user_services.h"
@@ -97,6 +98,9 @@ static void add_origins(struct world *world)
     }
     for (uint32_t i = 0; i < scenario->lun_count; i++) {
         add_origin(world, scenario->luns[i]->name, "");
+    }
+    for (uint32_t i = 0; i < scenario->share_count; i++) {
+        add_origin(world, scenario->shares[i]->name, "");
     }
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         add_origin(world, scenario->clusters[i].name, "");

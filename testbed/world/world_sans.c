@@ -4,6 +4,8 @@
 #include "sim/assert.h"
 #include "testbed/language/rules/storage_rules.h"
 #include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 
@@ -91,7 +93,19 @@ static uint32_t or_default(int64_t setting)
     return setting == QUANTITY_ABSENT ? 0 : (uint32_t)setting;
 }
 
-/* A controller has all LUNs of its array, and a portal on each of its networks. */
+static void wire(struct world *world, struct world_machine *controller, struct scenario_part part)
+{
+    const struct scenario_place place = scenario_place(world->scenario, part);
+    rt_disks_add(controller->side,
+                 &(struct rt_disk_place){
+                     .name = place.name,
+                     .disk = world->disks[place.disk].disk,
+                     .first_sector = (uint64_t)place.start_bytes / DISK_SECTOR_BYTES,
+                     .sectors = (uint64_t)place.size_bytes / DISK_SECTOR_BYTES,
+                 });
+}
+
+/* A controller has all LUNs or shares of its array, and a portal on each of its networks. */
 static void fill_controller(struct world *world, uint32_t index)
 {
     const struct scenario *scenario = world->scenario;
@@ -108,14 +122,11 @@ static void fill_controller(struct world *world, uint32_t index)
     }
     rt_disks_attach(m->side);
     for (uint32_t i = 0; i < san->lun_count; i++) {
-        const struct scenario_lun *lun = &san->luns[i];
-        fill_unit(world, lun, &units[i]);
-        rt_disks_add(m->side, &(struct rt_disk_place){
-                                  .name = lun->name,
-                                  .disk = world->disks[lun->disk].disk,
-                                  .first_sector = (uint64_t)lun->start_bytes / DISK_SECTOR_BYTES,
-                                  .sectors = (uint64_t)lun->size_bytes / DISK_SECTOR_BYTES,
-                              });
+        fill_unit(world, &san->luns[i], &units[i]);
+        wire(world, m, (struct scenario_part){SCENARIO_LUN, san->first_lun + i});
+    }
+    for (uint32_t i = 0; i < san->share_count; i++) {
+        wire(world, m, scenario_find(scenario, san->shares[i].name));
     }
     m->array = (struct iscsi_array_settings){.name = target_of(world, controller->san),
                                              .portals = portals,

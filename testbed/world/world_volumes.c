@@ -21,14 +21,13 @@ struct plain_file {
 void world_fill_volumes(struct world *world, const struct volume_files *volumes)
 {
     for (uint32_t i = 0; i < volumes->volume_count; i++) {
-        const struct world_mirror *mirror =
-            world_mirror_of(world, (struct scenario_part){SCENARIO_VOLUME, i});
+        const struct scenario_part part = scenario_file_system_at(world->scenario, i);
+        const struct world_mirror *mirror = world_mirror_of(world, part);
         if (mirror != NULL) {
             world_fill_mirror(mirror, &volumes->volumes[i]);
             continue;
         }
-        const struct scenario_place place =
-            scenario_volume_place(world->scenario, world->scenario->volumes[i]);
+        const struct scenario_place place = scenario_place(world->scenario, part);
         disk_fill_pages(world->disks[place.disk].disk, (uint64_t)place.start_bytes / PAGE_BYTES,
                         &volumes->volumes[i].pages, memory_disk_page_count(&volumes->volumes[i]));
     }
@@ -132,23 +131,23 @@ static bool check_files(const struct world *world, uint32_t volume, struct volum
 
 void world_record_volumes(struct world *world)
 {
-    for (uint32_t i = 0; i < world->scenario->volume_count; i++) {
-        const struct scenario_volume *volume = world->scenario->volumes[i];
+    for (uint32_t i = 0; i < scenario_file_system_count(world->scenario); i++) {
+        const struct scenario_part part = scenario_file_system_at(world->scenario, i);
+        const struct scenario_place place = scenario_place(world->scenario, part);
         struct memory_disk copy;
         struct volume_image image;
-        struct world_mirror *mirror =
-            world_mirror_of(world, (struct scenario_part){SCENARIO_VOLUME, i});
+        struct world_mirror *mirror = world_mirror_of(world, part);
         if (mirror != NULL) {
             mirror_witness_finish(mirror);
         }
-        world_copy_place(world, (struct scenario_part){SCENARIO_VOLUME, i}, &copy);
+        world_copy_place(world, part, &copy);
         const int64_t values[] = {volume_image_open(&image, &copy) &&
                                   check_files(world, i, &image)};
         volume_image_close(&image);
         memory_disk_close(&copy);
         image.why[RECORD_TEXT_MAX] = '\0';
-        if (!image.is_blank || !volume->blank) {
-            world_say(world, RUN_VOLUME_CHECKED, world_origin_of(world, volume->name), 0, values,
+        if (!image.is_blank || !place.is_blank) {
+            world_say(world, RUN_VOLUME_CHECKED, world_origin_of(world, place.name), 0, values,
                       image.why);
         }
     }

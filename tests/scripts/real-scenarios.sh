@@ -11,7 +11,7 @@ files=(scenarios/{idle,sixteen-mebibytes,templates/host-fails}.yaml
     scenarios/cluster/{force-quorum,force-quorum-split,host-crashes,last-man-standing}.yaml
     scenarios/cluster/{pause-and-move,preferred-owners,reboot-or-shut-down}.yaml
     scenarios/disks/{controllers,drain,shared-nothing}.yaml scenarios/memory/{failover,migration,settings}.yaml
-    scenarios/{snapshots/cluster,versions/watchdog,volumes/path-lost}.yaml tests/data/real/{replica,merge-after-failover,stale-target,left-behind}.yaml)
+    scenarios/{snapshots/cluster,versions/watchdog,volumes/path-lost}.yaml tests/data/real/{replica,merge-after-failover,stale-target,left-behind,shares}.yaml)
 for file in "${files[@]}"; do
     timeout 600 "$orrery" run "$file" --real --compare >"$scratch/${file//\//-}.out" 2>&1 &
     sleep 2

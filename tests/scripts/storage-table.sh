@@ -4,4 +4,4 @@
 [[ -n $orrery ]] || skip "there is no program"
 
 expect_exit 0 "$PYTHON" tests/lib/tools/storage-table.py "$orrery" "$scratch"
-grep "^FAIL" "$scratch/out" || true
+grep -E "^(FAIL|SKIP)" "$scratch/out" || true

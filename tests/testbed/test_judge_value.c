@@ -133,6 +133,7 @@ static const struct {
     {"snapshots", "extends: scenarios/snapshots/clones.yaml\n", ""},
     {"volume files", "extends: tests/cluster/volumes/cases/files.yaml\n", ""},
     {"volume modes", "extends: tests/cluster/volumes/cases/modes.yaml\n", ""},
+    {"shares", "extends: tests/cluster/shares/cases/power-loss.yaml\n", ""},
     {"replica", "extends: scenarios/replica/exercise.yaml\n", ""},
     {"third site", "extends: scenarios/replica/third-site.yaml\n",
      "timeline: null\nexpect: null\n"},

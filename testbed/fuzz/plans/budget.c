@@ -3,6 +3,7 @@
 
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 
@@ -18,7 +19,8 @@ static struct scenario_part owner_of(const struct scenario *scenario, struct sce
     case SCENARIO_CONTROLLER:
         return (struct scenario_part){SCENARIO_SAN, scenario->controllers[part.index].san};
     case SCENARIO_LUN:
-        return (struct scenario_part){SCENARIO_SAN, scenario->luns[part.index]->san};
+    case SCENARIO_SHARE:
+        return scenario_place(scenario, part).server;
     case SCENARIO_LINE: /* it cuts off its second network */
         return (struct scenario_part){SCENARIO_NETWORK,
                                       scenario->lines[part.index].between.items[1]};

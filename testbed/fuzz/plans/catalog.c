@@ -110,6 +110,11 @@ const struct catalog_row catalog[] = {
      "true, for: 1ms}"},
     {"iscsi-refused", FAMILY_MESSAGE, SCENARIO_NODE, CATALOG_DISTURBS, 1,
      "fault: {connection: {from: $T, to: $C, port: 3260}, tcp-<refuse|hang>: true, for: $D}"},
+    {"share-reset", FAMILY_MESSAGE, SCENARIO_SHARE, CATALOG_DISTURBS, 4,
+     "fault: {connection: {from: $N, to: $C, port: <445|2049>}, "
+     "tcp-<reset|half-open|blind-reset>: true, for: 1ms}"},
+    {"share-refused", FAMILY_MESSAGE, SCENARIO_SHARE, CATALOG_DISTURBS, 2,
+     "fault: {connection: {from: $N, to: $C, port: <445|2049>}, tcp-<refuse|hang>: true, for: $D}"},
     {"request-fault", FAMILY_MESSAGE, SCENARIO_VM, CATALOG_DISTURBS, 1,
      "fault: {connection: {from: $K, to: $T, port: 80}, "
      "tcp-<reset|half-open|blind-reset|refuse|hang>: true, for: $D}"},

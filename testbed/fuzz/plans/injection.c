@@ -8,6 +8,7 @@
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/yaml/yaml_flow.h"
 
@@ -171,13 +172,13 @@ static const char *allowed_drift(struct writer *w)
                           arena_alloc(&w->sketch->arena, QUANTITY_TEXT_BYTES));
 }
 
-/* A shared volume if there are any; else a LUN or a disk. Without those, the item does not load. */
+/* A shared volume or a share if there are any; else a LUN or a disk. Without those, the item does not load. */
 static struct scenario_part some_place(struct writer *w)
 {
     const struct scenario *scenario = w->scenario;
     uint32_t details = w->injection->details;
-    if (scenario->volume_count > 0) {
-        return injection_part(scenario, SCENARIO_VOLUME, details);
+    if (scenario_file_system_count(scenario) > 0) {
+        return scenario_file_system_at(scenario, details % scenario_file_system_count(scenario));
     }
     if (scenario->lun_count > 0 && draw(w, 3) > 0) {
         return injection_part(scenario, SCENARIO_LUN, details);

@@ -40,9 +40,10 @@ struct maker {
     struct volume_files *out;
     struct replay_files *files;
     const struct scenario *scenario;
-    const struct scenario_volume *volume;
-    struct scenario_part on; /* the same, as a place */
-    const char *subject;     /* of the error: the volume or the disk that is being made */
+    struct scenario_volume keys;
+    const struct scenario_volume *volume; /* those */
+    struct scenario_part on;              /* the same, as a place */
+    const char *subject; /* of the error: the volume or the disk that is being made */
     struct volume_image image;
     bool only_checks;          /* nobody will use the volumes */
     bool in_miniature;         /* this one has its files by name, but they are small and empty */
@@ -516,7 +517,7 @@ static bool check_space(struct maker *maker, uint32_t index)
         return true;
     }
     for (uint32_t i = 0; i < maker->out->volume_count; i++) {
-        if (scenario_volume_place(scenario, scenario->volumes[i]).disk == index) {
+        if (scenario_place(scenario, scenario_file_system_at(scenario, i)).disk == index) {
             bytes += (int64_t)memory_disk_used_bytes(&maker->out->volumes[i]);
         }
     }
@@ -542,13 +543,14 @@ static bool make_all(struct maker *maker)
         return true;
     }
     out->pool = page_pool_new();
-    out->volumes = calloc(scenario->volume_count + 1, sizeof *out->volumes);
+    out->volumes = calloc(scenario_file_system_count(scenario) + 1, sizeof *out->volumes);
     out->unknown_disks = calloc(scenario_site_vm_count(scenario) + 1, sizeof *out->unknown_disks);
     SIM_ASSERT(out->volumes != NULL && out->unknown_disks != NULL);
     bool ok = true;
-    while (ok && out->volume_count < scenario->volume_count) {
-        maker->volume = scenario->volumes[out->volume_count];
-        maker->on = (struct scenario_part){SCENARIO_VOLUME, out->volume_count};
+    while (ok && out->volume_count < scenario_file_system_count(scenario)) {
+        maker->on = scenario_file_system_at(scenario, out->volume_count);
+        maker->keys = scenario_file_system(scenario, maker->on);
+        maker->volume = &maker->keys;
         maker->subject = maker->volume->name;
         ok = make_volume(maker, &out->volumes[out->volume_count++]) &&
              check_space(maker, scenario_place(scenario, maker->on).disk);

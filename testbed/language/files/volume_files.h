@@ -30,7 +30,7 @@ struct volume_area {
 struct volume_files {
     struct volume_area *areas;
     struct page_pool *pool;
-    struct memory_disk *volumes; /* as in the scenario */
+    struct memory_disk *volumes; /* by scenario_file_system_at */
     uint32_t volume_count;
     uint64_t (*unknown_disks)[VM_DISKS_MAX / 64]; /* by VM: a bit for each disk from an image */
     struct volume_parent *parents;

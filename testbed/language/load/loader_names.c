@@ -6,6 +6,7 @@
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_qos.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 
@@ -15,7 +16,8 @@ static void resolve(struct loader *loader, bool links)
          reference = reference->next) {
         uint32_t made = UINT32_C(1) << SCENARIO_LINK | UINT32_C(1) << SCENARIO_DISK |
                         UINT32_C(1) << SCENARIO_CONTROLLER | UINT32_C(1) << SCENARIO_LUN |
-                        UINT32_C(1) << SCENARIO_VOLUME | UINT32_C(1) << SCENARIO_ONE_SWITCH;
+                        UINT32_C(1) << SCENARIO_VOLUME | UINT32_C(1) << SCENARIO_ONE_SWITCH |
+                        UINT32_C(1) << SCENARIO_SHARE;
         bool to_link = (reference->key->parts & made) != 0;
         struct scenario_part part;
         if (to_link == links && reference->parts != NULL) {
@@ -197,6 +199,35 @@ static void make_disks(struct loader *loader)
 
 /* ---- arrays -------------------------------------------------------------------------------------------------------- */
 
+/* File servers follow the arrays in one list. Nothing that is yet to be resolved lies in their structs. */
+static void join_file_servers(struct loader *loader)
+{
+    struct scenario *scenario = loader->scenario;
+    scenario->san_count = scenario->array_count + scenario->file_server_count;
+    if (scenario->file_server_count == 0) {
+        return;
+    }
+    struct scenario_san *all = arena_alloc(&scenario->arena, scenario->san_count * sizeof *all);
+    struct scenario_name *names =
+        arena_alloc(&scenario->arena, scenario->san_count * sizeof *names);
+    for (uint32_t i = 0; i < scenario->array_count; i++) {
+        all[i] = scenario->sans[i];
+    }
+    for (uint32_t i = scenario->array_count; i < scenario->san_count; i++) {
+        all[i] = scenario->file_servers[i - scenario->array_count];
+        all[i].link_down_ns = QUANTITY_ABSENT;
+        all[i].keeps_reservations = true;
+        names[i] = (struct scenario_name){all[i].name,
+                                          {SCENARIO_SAN, i},
+                                          all[i].source != NULL ? all[i].source->key_place
+                                                                : scenario->source->place};
+    }
+    scenario->sans = all;
+    scenario->file_servers = all + scenario->array_count;
+    part_names_add(scenario, names + scenario->array_count, scenario->file_server_count,
+                   loader->diagnostics);
+}
+
 /* ARRAY/controller1, ARRAY/controller2, ... */
 static void make_controllers(struct loader *loader)
 {
@@ -250,6 +281,32 @@ static void make_luns(struct loader *loader)
     part_names_add(scenario, names, total, loader->diagnostics);
 }
 
+/* SERVER/NAME */
+static void make_shares(struct loader *loader)
+{
+    struct scenario *scenario = loader->scenario;
+    uint32_t total = 0;
+    for (uint32_t i = 0; i < scenario->san_count; i++) {
+        total += scenario->sans[i].share_count;
+    }
+    scenario->shares = arena_alloc(&scenario->arena, total * sizeof(struct scenario_file_share *));
+    struct scenario_name *names = arena_alloc(&scenario->arena, total * sizeof(*names));
+    for (uint32_t i = 0; i < scenario->san_count; i++) {
+        const struct scenario_san *server = &scenario->sans[i];
+        for (uint32_t j = 0; j < server->share_count; j++) {
+            struct scenario_file_share *share = &server->shares[j];
+            share->name = arena_print(&scenario->arena, "%s/%s", server->name, share->given);
+            share->server = i;
+            names[scenario->share_count] =
+                (struct scenario_name){share->name,
+                                       {SCENARIO_SHARE, scenario->share_count},
+                                       loader_place(share->source, "size")};
+            scenario->shares[scenario->share_count++] = share;
+        }
+    }
+    part_names_add(scenario, names, total, loader->diagnostics);
+}
+
 /* CLUSTER/NAME */
 static void make_volumes(struct loader *loader)
 {
@@ -279,12 +336,14 @@ static void make_volumes(struct loader *loader)
 
 void loader_look_up_names(struct loader *loader)
 {
+    join_file_servers(loader);
     resolve(loader, false);
     make_controllers(loader);
     make_links(loader);
     make_switches(loader);
     make_disks(loader);
     make_luns(loader);
+    make_shares(loader);
     make_volumes(loader);
     resolve(loader, true);
 }

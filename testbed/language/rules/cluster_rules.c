@@ -74,8 +74,8 @@ static void claim_nodes(struct scenario *scenario, uint32_t index, struct diagno
 static bool reaches_witness(const struct scenario *scenario, const struct scenario_cluster *cluster,
                             struct scenario_part node)
 {
-    if (cluster->witness.kind == SCENARIO_LUN) {
-        return storage_sees(scenario->luns[cluster->witness.index], node.index);
+    if (scenario_is_place(cluster->witness)) {
+        return scenario_reaches(scenario, node.index, cluster->witness);
     }
     return scenario_meeting(scenario, scenario_part_nics(scenario, node),
                             scenario_part_nics(scenario, cluster->witness)) != SIM_NONE;
@@ -86,7 +86,8 @@ static void decide_witness(const struct scenario *scenario, struct scenario_clus
 {
     static const struct schema_key key = {.name = "witness",
                                           .type = SCHEMA_PART,
-                                          .parts = PART(SCENARIO_LUN) | PART(SCENARIO_CLIENT)};
+                                          .parts = PART(SCENARIO_LUN) | PART(SCENARIO_CLIENT) |
+                                                   PART(SCENARIO_SHARE)};
     struct source_place place = loader_place(cluster->source, "witness");
     if (cluster->witness_name == NULL || strcmp(cluster->witness_name, "none") == 0 ||
         !part_names_resolve(scenario, &key, cluster->witness_name, place, diagnostics,

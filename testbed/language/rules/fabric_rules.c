@@ -70,7 +70,7 @@ void fabric_rules_decide(struct scenario *scenario, struct diagnostics *diagnost
             decide_network(&scenario->networks[i], diagnostics);
         }
     }
-    for (uint32_t i = 0; i < scenario->san_count; i++) {
+    for (uint32_t i = 0; i < scenario->array_count; i++) {
         decide_array(scenario, &scenario->sans[i], diagnostics);
     }
 }
@@ -127,6 +127,10 @@ void fabric_rules_check_users(const struct scenario *scenario, struct diagnostic
     const struct checker checker = {scenario, diagnostics};
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         keep_off(&checker, &scenario->clients[i].nics, scenario->clients[i].source, "nics");
+    }
+    for (uint32_t i = 0; i < scenario->file_server_count; i++) {
+        const struct scenario_san *server = &scenario->file_servers[i];
+        keep_off(&checker, &server->portals, server->source, "portals");
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         keep_off(&checker, &scenario->vms[i].networks, scenario->vms[i].source, "nics");

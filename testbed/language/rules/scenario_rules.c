@@ -19,6 +19,7 @@
 #include "testbed/language/rules/pool_rules.h"
 #include "testbed/language/rules/qos_rules.h"
 #include "testbed/language/rules/replica_rules.h"
+#include "testbed/language/rules/share_rules.h"
 #include "testbed/language/rules/snapshot_rules.h"
 #include "testbed/language/rules/storage_rules.h"
 #include "testbed/language/rules/timeline_rules.h"
@@ -504,6 +505,7 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     volume_rules_apply(scenario, diagnostics);
     layout_rules_apply(scenario, diagnostics);
     cluster_rules_check_storage(scenario, diagnostics);
+    share_rules_check(scenario, diagnostics);
     software_rules_apply(scenario, diagnostics);
     pc_rules_check(scenario, diagnostics);
     group_rules_apply(scenario, diagnostics);

@@ -15,6 +15,7 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_replica.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "vm/guest/virtual_disk.h"
@@ -106,26 +107,50 @@ static void decide_nodes(struct scenario *scenario, struct scenario_lun *lun,
     }
 }
 
-static void place_lun(struct scenario *scenario, struct scenario_lun *lun,
-                      struct diagnostics *diagnostics)
+/* A LUN or a share. */
+struct portion {
+    const struct yaml_node *source;
+    const char *name;
+    uint32_t san;
+    int64_t size_bytes;
+};
+
+/* Returns the disk of its array that it lies on, or SIM_NONE after an error. */
+static uint32_t cut_portion(struct scenario *scenario, struct portion portion, int64_t *start_bytes,
+                            struct diagnostics *diagnostics)
 {
     char size[QUANTITY_TEXT_BYTES];
-    decide_nodes(scenario, lun, diagnostics);
-    lun->disk = SIM_NONE;
-    if (lun->size_bytes == QUANTITY_ABSENT) {
-        return; /* reported */
+    if (portion.size_bytes == QUANTITY_ABSENT) {
+        return SIM_NONE; /* reported */
     }
-    lun->disk = find_room(scenario, SCENARIO_SAN, lun->san, lun->size_bytes);
-    if (lun->disk == SIM_NONE) {
-        diagnostics_error(diagnostics, loader_place(lun->source, "size"),
+    uint32_t disk = find_room(scenario, SCENARIO_SAN, portion.san, portion.size_bytes);
+    if (disk == SIM_NONE) {
+        diagnostics_error(diagnostics, loader_place(portion.source, "size"),
                           "'%s' needs %s, and no disk of '%s' has that much free (for thin "
                           "provisioning write {size: 10TiB, space: 1TiB})",
-                          lun->name, quantity_print(QUANTITY_SIZE, lun->size_bytes, size),
-                          scenario->sans[lun->san].name);
-        return;
+                          portion.name, quantity_print(QUANTITY_SIZE, portion.size_bytes, size),
+                          scenario->sans[portion.san].name);
+        return SIM_NONE;
     }
-    lun->start_bytes = scenario->disks[lun->disk]->taken_bytes;
-    scenario->disks[lun->disk]->taken_bytes += lun->size_bytes;
+    *start_bytes = scenario->disks[disk]->taken_bytes;
+    scenario->disks[disk]->taken_bytes += portion.size_bytes;
+    return disk;
+}
+
+static void place_portions(struct scenario *scenario, struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0; i < scenario->lun_count; i++) {
+        struct scenario_lun *lun = scenario->luns[i];
+        const struct portion portion = {lun->source, lun->name, lun->san, lun->size_bytes};
+        decide_nodes(scenario, lun, diagnostics);
+        lun->disk = cut_portion(scenario, portion, &lun->start_bytes, diagnostics);
+    }
+    for (uint32_t i = 0; i < scenario->share_count; i++) {
+        struct scenario_file_share *share = scenario->shares[i];
+        const struct portion portion = {share->source, share->name, share->server,
+                                        share->size_bytes};
+        share->disk = cut_portion(scenario, portion, &share->start_bytes, diagnostics);
+    }
 }
 
 /* ---- where disks of VMs lie ---------------------------------------------------------------------------------------------- */
@@ -279,8 +304,9 @@ static void take_file(struct scenario *scenario, const struct scenario_vm *vm,
     }
     if (disk->as == SCENARIO_AS_WHOLE || disk->size_bytes > VHDX_BYTES_MAX) {
         diagnostics_error(diagnostics, loader_place(disk->source, "place"),
-                          "a disk on a shared volume is a VHD or VHDX file of at most 64TiB; a "
-                          "pass-through disk, or a larger one, needs a LUN");
+                          "a disk on a %s is a VHD or VHDX file of at most 64TiB; a "
+                          "pass-through disk, or a larger one, needs a LUN",
+                          scenario_part_kind_name(part.kind));
         return;
     }
 
@@ -599,9 +625,7 @@ void storage_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         check_disk(scenario->disks[i], diagnostics);
     }
-    for (uint32_t i = 0; i < scenario->lun_count; i++) {
-        place_lun(scenario, scenario->luns[i], diagnostics);
-    }
+    place_portions(scenario, diagnostics);
     file_space_share_out(scenario);
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         struct scenario_vm *vm = scenario_site_vm(scenario, i);

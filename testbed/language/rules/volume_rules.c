@@ -104,8 +104,7 @@ static void decide_paths(struct scenario *scenario, const struct scenario_vm *vm
         }
         return;
     }
-    const struct scenario_volume *volume =
-        scenario->volumes[scenario_find(scenario, disk->place).index];
+    const struct scenario_volume keys = scenario_file_system(scenario, disk->on), *volume = &keys;
     if (disk->file != NULL && volume_path_check(volume, disk->file, path,
                                                 loader_place(disk->source, "file"), diagnostics)) {
         disk->path = arena_print(&scenario->arena, "%s", path);
@@ -193,8 +192,8 @@ static void check_state_files(const struct scenario *scenario, uint32_t index,
     if (diagnostics_count(diagnostics) > 0) {
         return; /* a size that was refused is no number */
     }
-    const struct scenario_volume *volume = scenario->volumes[index];
-    const struct scenario_part on = {SCENARIO_VOLUME, index};
+    const struct scenario_part on = scenario_file_system_at(scenario, index);
+    const struct scenario_volume keys = scenario_file_system(scenario, on), *volume = &keys;
     int64_t size = volume->size_bytes != QUANTITY_ABSENT ? volume->size_bytes
                                                          : scenario_place(scenario, on).size_bytes;
     int64_t left = size - size / METADATA_SHARE - volume->pause_below_bytes, files = 0;
@@ -223,6 +222,8 @@ void volume_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
 {
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         check_volume(scenario, scenario->volumes[i], diagnostics);
+    }
+    for (uint32_t i = 0; i < scenario_file_system_count(scenario); i++) {
         check_state_files(scenario, i, diagnostics);
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {

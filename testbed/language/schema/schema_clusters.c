@@ -353,7 +353,8 @@ static const struct schema_key cluster_keys[] = {
      .type = SCHEMA_TEXT,
      .parts = PART(SCENARIO_LUN) | PART(SCENARIO_CLIENT),
      .default_text = "none",
-     .meaning = "One more vote: a LUN is a disk witness, a client is a file-share witness."},
+     .meaning =
+         "One more vote: a LUN is a disk witness, a share or a client is a file-share witness."},
     {.name = "version",
      AT(scenario_cluster, version),
      .type = SCHEMA_CHOICE,
@@ -403,6 +404,15 @@ static const struct schema_key cluster_keys[] = {
      .default_text = "run",
      .meaning = "What VMs with a disk on a shared volume do while their node is without quorum, "
                 "during `isolation`."},
+    {.name = "share-pause-limit",
+     AT(scenario_cluster, share_pause_limit_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = YEAR,
+     .derived = "none",
+     .meaning =
+         "How long a VM stays paused for an SMB share before it is turned off and restarted. "
+         "With `0s` that also happens when the server has forgotten its open files."},
     {.name = "without-quorum",
      AT(scenario_cluster, without_quorum),
      .type = SCHEMA_CHOICE,

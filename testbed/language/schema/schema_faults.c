@@ -38,7 +38,8 @@ static const struct schema_key connection_keys[] = {
      .min = 1,
      .max = 65535,
      .required = true,
-     .meaning = "The server's TCP port: 6600 for live migration, 3260 for iSCSI."},
+     .meaning = "The server's TCP port: 6600 for live migration, 3260 for iSCSI, 445 for SMB, 2049 "
+                "for NFS."},
     {.name = "end",
      AT(scenario_connection, end),
      .type = SCHEMA_CHOICE,

@@ -128,7 +128,8 @@ static json_t *parts_schema(const struct schema_key *key)
 static const char *part_pattern(const struct schema_key *key, bool globs)
 {
     const uint32_t within_others = UINT32_C(1) << SCENARIO_LINK | UINT32_C(1) << SCENARIO_DISK |
-                                   UINT32_C(1) << SCENARIO_LUN | UINT32_C(1) << SCENARIO_VOLUME;
+                                   UINT32_C(1) << SCENARIO_LUN | UINT32_C(1) << SCENARIO_VOLUME |
+                                   UINT32_C(1) << SCENARIO_SHARE;
     if ((key->parts & ~within_others) == 0) {
         return globs ? "^[A-Za-z*][A-Za-z0-9_*.-]*(/[A-Za-z*][A-Za-z0-9_*.-]*)+(/[0-9]+)?$"
                      : "^[A-Za-z][A-Za-z0-9_.-]*(/[A-Za-z][A-Za-z0-9_.-]*)+(/[0-9]+)?$";

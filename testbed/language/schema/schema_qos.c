@@ -88,7 +88,7 @@ static const struct schema_key qos_keys[] = {
      AT(scenario_qos, storage),
      .type = SCHEMA_MAP,
      .map = &schema_share,
-     .meaning = "iSCSI and redirected I/O."},
+     .meaning = "iSCSI, SMB, NFS and redirected I/O."},
     {.name = "cluster",
      AT(scenario_qos, cluster),
      .type = SCHEMA_MAP,

@@ -8,8 +8,7 @@
 #define RATE_LIMIT                                                                                 \
     .type = SCHEMA_QUANTITY, .unit = QUANTITY_RATE, .min = 64000, .max = INT64_C(1000000000000)
 #define NETWORK .type = SCHEMA_INDEX, .parts = PART(SCENARIO_NETWORK)
-#define PLACE                                                                                      \
-    .type = SCHEMA_TEXT, .parts = PART(SCENARIO_DISK) | PART(SCENARIO_LUN) | PART(SCENARIO_VOLUME)
+#define PLACE   .type = SCHEMA_TEXT, .parts = ANY_PLACE
 
 static const struct schema_key nic_keys[] = {
     {.name = "network",

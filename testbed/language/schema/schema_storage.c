@@ -148,11 +148,12 @@ static const struct schema_key vm_disk_keys[] = {
     {.name = "place",
      AT(scenario_vm_disk, place),
      .type = SCHEMA_TEXT,
-     .parts = PART(SCENARIO_DISK) | PART(SCENARIO_LUN) | PART(SCENARIO_VOLUME),
+     .parts = ANY_PLACE,
      .default_text = "local",
-     .meaning = "Where it is stored: `local`, the first disk of its node that has room for it, or "
-                "the name of a disk, a LUN or a shared volume, as in `node1/disk2`, `array/vms` "
-                "and `office/Volume1`."},
+     .meaning =
+         "Where it is stored: `local`, the first disk of its node that has room for it, or "
+         "the name of a disk, a LUN, a shared volume or a share, as in `node1/disk2`, `array/vms`, "
+         "`office/Volume1` and `filer/vms`."},
     {.name = "bus",
      AT(scenario_vm_disk, bus),
      .type = SCHEMA_CHOICE,
@@ -168,15 +169,16 @@ static const struct schema_key vm_disk_keys[] = {
      AT(scenario_vm_disk, file),
      .type = SCHEMA_TEXT,
      .derived = "`VM/diskN.vhd`, or `.vhdx`",
-     .meaning = "On a shared volume: the path of its VHD. If the volume's `image` has that file, "
-                "the VM uses it."},
+     .meaning =
+         "On a shared volume or share: the path of its VHD. If the volume's `image` has that file, "
+         "the VM uses it."},
     {.name = "parent",
      AT(scenario_vm_disk, parent),
      .type = SCHEMA_TEXT,
      .derived = "none",
-     .meaning = "On a shared volume: makes it a differencing VHD on top of the VHD with this path, "
-                "which many disks may share. Unless the volume's `image` has that file, it is made "
-                "as a fixed VHD."},
+     .meaning = "On a shared volume or share: makes it a differencing VHD on top of the VHD with "
+                "this path, which many disks may share. Unless the volume's `image` has that file, "
+                "it is made as a fixed VHD."},
     {.name = "used",
      AT(scenario_vm_disk, used_bytes),
      .rounding = SCHEMA_ROUND_ALL,

@@ -6,6 +6,7 @@
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
+#include "cluster/shares/shares_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "nic/link/nic.h"
@@ -227,17 +228,26 @@ static void take_waits(void *context, const struct record *record)
     debt_of(context, said->vm)->since = SIM_NEVER;
 }
 
-/* A VM that a full volume has paused waits for room, which no healing of faults brings. */
-static void take_volume_pause(void *context, const struct record *record)
+/* A VM that a full volume or share has paused waits for room, which no healing of faults brings. */
+static void note_pause(const struct oracle_run *oracle, const struct record *record, bool is_full)
 {
-    const struct oracle_run *oracle = context;
-    const struct volume_vm_paused_fields *said = record_fields(record);
     struct scenario_part vm = scenario_find(oracle->scenario, record->text);
-    if (vm.kind == SCENARIO_VM &&
-        (said->reason == CSV_VOLUME_FULL || said->reason == CSV_LUN_FULL)) {
+    if (vm.kind == SCENARIO_VM && is_full) {
         debt_of(oracle, vm.index)->since = SIM_NEVER;
         debt_of(oracle, vm.index)->lacks_room = true;
     }
+}
+
+static void take_volume_pause(void *context, const struct record *record)
+{
+    const struct volume_vm_paused_fields *said = record_fields(record);
+    note_pause(context, record, said->reason == CSV_VOLUME_FULL || said->reason == CSV_LUN_FULL);
+}
+
+static void take_share_pause(void *context, const struct record *record)
+{
+    const struct share_vm_paused_fields *said = record_fields(record);
+    note_pause(context, record, said->full != 0);
 }
 
 /* A host that shuts down takes as long as its slowest guest. */
@@ -317,6 +327,7 @@ static const struct reading readings[] = {
     READS(groups_record_kinds[GROUPS_WAITS], take_waits),
     READS(groups_record_kinds[GROUPS_STOPS], take_stops),
     READS(csv_record_kinds[CSV_RECORD_VM_PAUSED], take_volume_pause),
+    READS(shares_record_kinds[SHARE_VM_PAUSED], take_share_pause),
     READS(migration_record_kinds[MIGRATION_STEP], take_step),
     READS(snapshot_record_kinds[SNAPSHOT_STEP], take_snapshot_step),
     {0},

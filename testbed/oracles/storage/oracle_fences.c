@@ -1,8 +1,15 @@
 /* testbed/oracles/storage/oracle_fences.c - reservations keep other nodes from writing, as the witnesses
- * of LUNs saw it (san/disk/lun_witness.h). */
+ * of LUNs saw it (san/disk/lun_witness.h); and file servers do, by the order in which writes landed. */
+#include "cluster/shares/shares_records.h"
 #include "testbed/language/run_records.h"
+#include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/oracle.h"
+#include "testbed/oracles/trackers/instances.h"
+
+#include <string.h>
 
 static void take_wrong(void *context, const struct record *record)
 {
@@ -23,15 +30,58 @@ static void take_totals(void *context, const struct record *record)
     }
 }
 
+static bool has_disk_at(const struct scenario *scenario, const struct scenario_vm *vm,
+                        const char *path)
+{
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        if (scenario_place_of(scenario, disk).holds_files && strcmp(disk->path, path) == 0) {
+            return true;
+        }
+    }
+    size_t length = strlen(vm->name);
+    return strncmp(path, vm->name, length) == 0 && path[length] == '/';
+}
+
+static bool runs_on(const struct vm_instances *instances, int64_t node)
+{
+    for (uint32_t i = 0; i < instances->count; i++) {
+        if (instances->items[i].node == node && instances->items[i].running) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Two instances that run are a matter for `one-instance`. */
+static void take_writer(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct scenario *scenario = oracle->scenario;
+    const struct share_writer_fields *said = record_fields(record);
+    for (uint32_t vm = 0; said->node >= 0 && said->before >= 0 && vm < scenario->vm_count; vm++) {
+        const struct vm_instances *instances = instances_of(oracle, vm);
+        if (has_disk_at(scenario, &scenario->vms[vm], record->text)) {
+            oracle_check(oracle, record->time,
+                         runs_on(instances, said->node) || !runs_on(instances, said->before),
+                         "a write of %s to %s landed after one of %s, where %s runs",
+                         scenario->nodes[said->node].name, record->text,
+                         scenario->nodes[said->before].name, scenario->vms[vm].name);
+        }
+    }
+}
+
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_LUN_WRONG], take_wrong),
     READS(run_record_kinds[RUN_LUN_WITNESSED], take_totals),
+    READS(shares_record_kinds[SHARE_WRITER], take_writer),
     {0},
 };
 
 const struct oracle_row fences_oracle = {
     .name = "fences",
-    .meaning = "no node writes to a LUN from which it is fenced, no aborted write lands, and "
-               "no two nodes of a cluster write a sector at once",
+    .meaning =
+        "no node writes to a LUN or share from which it is fenced, no aborted write lands, and "
+        "no two nodes of a cluster write a sector at once",
     .readings = readings,
 };

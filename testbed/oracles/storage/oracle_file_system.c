@@ -1,19 +1,17 @@
 /* testbed/oracles/storage/oracle_file_system.c - the file systems of shared volumes are sound at the end of
  * the run (testbed/world/world_volumes.h). */
 #include "testbed/language/run_records.h"
-#include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_places.h"
-#include "testbed/language/scenario_storage.h"
 #include "testbed/oracles/trackers/damage.h"
 
 static void take_checked(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     const struct volume_checked_fields *said = record_fields(record);
-    const struct scenario_volume *volume =
-        oracle->scenario->volumes[oracle_index(oracle, record->origin, SCENARIO_VOLUME)];
-    if (!damage_on_place(oracle, scenario_volume_place(oracle->scenario, volume))) {
-        oracle_check(oracle, record->time, said->sound != 0, "%s: %s", volume->name, record->text);
+    const struct scenario_place place =
+        scenario_place(oracle->scenario, oracle_part(oracle, record->origin));
+    if (!damage_on_place(oracle, place)) {
+        oracle_check(oracle, record->time, said->sound != 0, "%s: %s", place.name, record->text);
     }
 }
 
@@ -24,7 +22,7 @@ static const struct reading readings[] = {
 
 const struct oracle_row file_system_oracle = {
     .name = "file-system",
-    .meaning = "the journal of a shared volume replays, its metadata is intact, a block "
+    .meaning = "the journal of a shared volume or share replays, its metadata is intact, a block "
                "belongs to one file, and a file of `put-file` holds only zeroes",
     .readings = readings,
 };

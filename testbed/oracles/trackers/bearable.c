@@ -4,13 +4,17 @@
 #include "testbed/language/fault_table.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_storage.h"
 
-#define ENDLESS_NS (3600 * SIM_S)
-#define PAUSED_NS  (300 * SIM_S) /* a VM that waits longer for its disks may be turned off */
-#define INSTANT_NS (100 * SIM_MS)
-#define UNHEARD_NS (5 * SIM_S) /* an end that has forgotten its connection tells nobody */
+#define ENDLESS_NS  (3600 * SIM_S)
+#define PAUSED_NS   (300 * SIM_S) /* a VM that waits longer for its disks may be turned off */
+#define INSTANT_NS  (100 * SIM_MS)
+#define UNHEARD_NS  (5 * SIM_S)  /* an end that has forgotten its connection tells nobody */
+#define TAKEOVER_NS (10 * SIM_S) /* until a node has found the other controller of a share */
 
 enum weight { DELAYS, FAILS_REQUESTS, COSTS_MEMORY };
 
@@ -125,10 +129,33 @@ static bool outlasts_requests(const struct burden *burden, const struct scenario
     return outlasts;
 }
 
+/* E4 */
+static bool outlasts_shares(const struct burden *burden, const struct scenario *scenario,
+                            const struct scenario_vm *vm)
+{
+    bool restarts =
+        vm->cluster != SIM_NONE && scenario->clusters[vm->cluster].share_pause_limit_ns == 0;
+    bool outlasts = false;
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        if (disk->on.kind != SCENARIO_SHARE || burden->delays_ns == 0) {
+            continue;
+        }
+        const struct scenario_file_share *share = scenario->shares[disk->on.index];
+        bool is_late = burden->delays_ns + TAKEOVER_NS > share->timeout_ns / 2;
+        bool may_forget = !share->is_continuous && burden->delays_ns > burden->node_delays_ns;
+        outlasts |= share->protocol == SCENARIO_SMB
+                        ? restarts && (is_late || may_forget)
+                        : share->mount == SCENARIO_MOUNT_SOFT && is_late;
+    }
+    return outlasts;
+}
+
 bool burden_excuses(const struct burden *burden, const struct scenario *scenario,
                     const struct scenario_vm *vm, enum harm harm)
 {
-    bool is_hard = burden->may_fail_requests || outlasts_requests(burden, scenario);
+    bool is_hard = burden->may_fail_requests || outlasts_requests(burden, scenario) ||
+                   outlasts_shares(burden, scenario, vm);
     if (vm->cluster == SIM_NONE) {
         return burden->reboots_nodes ||
                (harm == HARM_TO_REQUESTS
@@ -137,7 +164,7 @@ bool burden_excuses(const struct burden *burden, const struct scenario *scenario
     }
     const struct scenario_cluster *cluster = &scenario->clusters[vm->cluster];
     sim_time noticed =
-        cluster->witness.kind == SCENARIO_LUN ? burden->delays_ns : burden->node_delays_ns;
+        scenario_is_place(cluster->witness) ? burden->delays_ns : burden->node_delays_ns;
     return is_hard || (burden->reboots_nodes && burden->delays_ns > 0) ||
            noticed > cluster->heartbeat.interval_ns * (cluster->heartbeat.threshold - 1) / 4;
 }

@@ -6,7 +6,9 @@
  *  E2. Its requests wait through faults that only delay or lose messages, also a crash of the array,
  *      if these last no longer than a sixth of `disk-timeout` in all.
  *  E3. A VM of a cluster comes through the same faults with its memory and its requests, if they last
- *      no longer than a quarter of a lease, or concern only an array that has no witness. */
+ *      no longer than a quarter of a lease, or concern only an array that has no witness.
+ *  E4. A soft mount fails requests after its share's `timeout`. With a `share-pause-limit` of 0 that
+ *      restarts a VM on SMB, and so does a fault of a server whose share is not continuous. */
 #ifndef ORRERY_TESTBED_BEARABLE_H
 #define ORRERY_TESTBED_BEARABLE_H
 

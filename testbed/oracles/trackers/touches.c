@@ -3,6 +3,7 @@
 
 #include "cluster/groups/groups_records.h"
 #include "cluster/replica/replica_records.h"
+#include "cluster/shares/shares_records.h"
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "nic/net_records.h"
@@ -108,8 +109,9 @@ static sim_time last_of_cluster(const struct oracle_run *oracle, const struct st
                      (cluster->without_quorum == WITHOUT_QUORUM_PAUSE ||
                       cluster->heartbeat.threshold >= ELECTIONS_HEARTBEATS);
     sim_time last = bears_one ? second : newest;
-    if (witness.kind == SCENARIO_LUN) {
-        last = calm_later(last, last_of(state->arrays[scenario->luns[witness.index]->san]));
+    if (scenario_is_place(witness)) {
+        last = calm_later(last,
+                          last_of(state->arrays[scenario_place(scenario, witness).server.index]));
     }
     return last;
 }
@@ -553,6 +555,14 @@ static void take_lack_of_room(void *context, const struct record *record)
     touch_vm(oracle, scenario_find(oracle->scenario, record->text).index, record->time, true);
 }
 
+static void take_share_pause(void *context, const struct record *record)
+{
+    const struct share_vm_paused_fields *said = record_fields(record);
+    if (said->full != 0) {
+        take_lack_of_room(context, record);
+    }
+}
+
 /* A replicated VM may write only while its journal can say so. */
 static void take_replica_error(void *context, const struct record *record)
 {
@@ -595,6 +605,7 @@ static const struct reading readings[] = {
     READS(vm_record_kinds[VM_GONE], take_gone),
     READS(io_record_kinds[IO_REFUSED], take_refused),
     READS(csv_record_kinds[CSV_RECORD_VM_PAUSED], take_volume_pause),
+    READS(shares_record_kinds[SHARE_VM_PAUSED], take_share_pause),
     READS(vms_record_kinds[VMS_RECORD_LACKS_ROOM], take_lack_of_room),
     READS(groups_record_kinds[GROUPS_STOPS], take_stops),
     READS(replica_record_kinds[REPLICA_LIFE], take_life),

@@ -22,9 +22,11 @@ PLACES = {
     "sas": "office/sas",
     "mirror-2": "office/two",
     "mirror-3": "office/three",
+    "smb": "filer/smb",
+    "nfs": "filer/nfs",
 }
 FABRICS = {"fibre": "fibre-channel", "sas": "sas"}
-NO_VOLUMES, MIRRORS = ("local", "lun"), ("mirror-2", "mirror-3")
+NO_VOLUMES, MIRRORS = ("local", "lun", "smb", "nfs"), ("mirror-2", "mirror-3")
 SHARED = tuple(kind for kind in PLACES if kind != "local")
 # What the refusal says, by feature and kinds.
 REFUSED = {
@@ -32,6 +34,8 @@ REFUSED = {
     ("hardware snapshot", NO_VOLUMES): "expected the name of a shared volume",
     ("hardware snapshot", MIRRORS): "there is no array to take a hardware snapshot",
     ("extend-volume", NO_VOLUMES): "expected the name of a shared volume",
+    ("--real", tuple(FABRICS)): "--real cannot run the fabric",
+    ("--real", MIRRORS): "--real cannot run the pool",
     ("move to local", SHARED): "in a cluster a disk moves to a shared volume",
 } | {(f"move to {kind}", ("local",)): "in a cluster a disk can leave only" for kind in SHARED}
 
@@ -42,12 +46,16 @@ def world(*kinds: str) -> Map:
     networks: Map = {"lan": "10Gbit/s"}
     office: Map = {"nodes": "node*", "volumes": {}}
     sans: Map = {}
+    filers: Map = {}
     for kind in kinds:
         name = PLACES[kind].split("/")[-1]
         if kind.startswith("mirror"):
             node["disks"] = ["1GiB", {"size": "2GiB", "model": "nvme"}]
             office["pool"] = {"disks": "node*/disk2", "slab": "1MiB"}
             office["volumes"][name] = {"size": "256MiB", "mirror": int(kind[-1])}
+        elif kind in ("smb", "nfs"):
+            filers.setdefault("filer", {"portals": ["lan"], "disks": ["2GiB"], "shares": {}})
+            filers["filer"]["shares"][kind] = {"size": "256MiB", "protocol": kind}
         elif kind == "lun":
             luns = {"plain": {"size": "1GiB", "shared": True}}
             sans["array"] = {"portals": ["lan"], "disks": ["2GiB"], "luns": luns}
@@ -60,7 +68,7 @@ def world(*kinds: str) -> Map:
             office["volumes"][name] = {"lun": f"{kind}-array/v", "size": "256MiB"}
     branch = {"memory": "256MiB", "nics": ["lan"], "disks": ["1GiB"]}
     result = {"networks": networks, "nodes": {"node1..node3": node, "branch": branch}}
-    return result | {"sans": sans, "clusters": {"office": office}}
+    return result | {"sans": sans, "file-servers": filers, "clusters": {"office": office}}
 
 
 def tour(kind: str, orders: list[Map], *others: str, **keys: object) -> Map:
@@ -154,6 +162,7 @@ FEATURES: dict[str, tuple[Callable[[str], Map], str]] = {
     ),
     "PC guest": (pc, "run"),
     "--scale": (migration, "run --scale 2"),
+    "--real": (migration, "run --real"),
     "--html": (migration, "run --html page.html"),
     "validate": (migration, "validate"),
 } | {f"move to {target}": (move_to(target), "run") for target in PLACES}
@@ -177,6 +186,10 @@ def cell(orrery: str, directory: Path, feature: str, kind: str) -> str:
 
 def main() -> int:
     orrery, directory = str(Path(sys.argv[1]).resolve()), Path(sys.argv[2])
+    namespaces = ["unshare", "--user", "--map-root-user", "--net", "--pid", "--fork", "true"]
+    if subprocess.run(namespaces, capture_output=True, check=False).returncode != 0:
+        print("SKIP storage-table.py: --real, for namespaces are forbidden")
+        del FEATURES["--real"]
     table = {f: [cell(orrery, directory, f, kind) for kind in PLACES] for f in FEATURES}
     for feature, cells in ({"": list(PLACES)} | table).items():
         print(f"{feature:20}", *(f"{text:9}" for text in cells))

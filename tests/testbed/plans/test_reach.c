@@ -195,10 +195,11 @@ Test(reach, every_fault_of_lines_and_sites)
 }
 
 static const char stretched_text[] =
-    "sites: {a: [node1, array], b: [node2, share]}\n"
+    "sites: {a: [node1, array], b: [node2, share, filer]}\n"
     "networks: {lan-a: {rate: 1Gbit/s, switches: 2}, lan-b: 1Gbit/s}\n"
     "lines: {ab: {between: [lan-a, lan-b], rate: 100Mbit/s, delay: 1ms}}\n"
     "sans: {array: {portals: [lan-a], disks: [2GiB], luns: {vms: 1GiB}}}\n"
+    "file-servers: {filer: {portals: [lan-b], disks: [1GiB], shares: {vms: 64MiB}}}\n"
     "nodes: {node1: {memory: 1GiB, nics: [lan-a]}, node2: {memory: 1GiB, nics: [lan-b]}}\n"
     "clients: {share: {nics: [lan-b]}}\n"
     "clusters: {metro: {nodes: node*, witness: share, volumes: {One: array/vms}}}\n"

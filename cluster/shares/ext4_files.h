@@ -1,0 +1,19 @@
+/* cluster/shares/ext4_files.h - an ext4 file system as the files of a share.
+ *
+ * It is made for disks of VMs: ranges are whole sectors, and a file has blocks for all of its size.
+ * The medium is mounted when it is first needed, and again after a failed write. Nothing is
+ * answered, not even from memory, while the medium `is_elsewhere`. */
+#ifndef ORRERY_CLUSTER_SHARES_EXT4_FILES_H
+#define ORRERY_CLUSTER_SHARES_EXT4_FILES_H
+
+#include "san/scsi/scsi.h"
+#include "san/share/share_files.h"
+
+/* NULL if there is no memory. */
+struct share_files *ext4_files_new(struct rt *rt, const struct scsi_medium *medium);
+/* The path by which an open file was first opened. */
+const char *ext4_files_path(const struct share_file *file);
+/* Its files are closed. Writes nothing. */
+void ext4_files_free(struct share_files *files);
+
+#endif

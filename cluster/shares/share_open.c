@@ -1,0 +1,200 @@
+/* cluster/shares/share_open.c - opens and reconnects files, and fences who had them before (S1 to S3). */
+#include "cluster/base/format.h"
+#include "cluster/groups/group_entry.h"
+#include "cluster/shares/shares_parts.h"
+
+void mount_name_node(const struct mount *mount, const char *node, char out[MOUNT_NAME_BYTES])
+{
+    format_text(out, MOUNT_NAME_BYTES, "%s.%s", node, mount->settings->share);
+}
+
+enum rt_error mount_connect(struct mount *mount, struct share_wait *wait)
+{
+    struct share_client *client = mount->client;
+    if (mount->said_connection != 0 && !share_client_is_connected(client)) {
+        mount->said_connection = 0;
+        mount_record(mount, SHARE_CONNECTED, false, mount->settings->medium);
+    }
+    enum rt_error err = share_client_connect(client, wait);
+    if (err == RT_OK && mount->said_connection != client->connection) {
+        mount->said_connection = client->connection;
+        mount_record(mount, SHARE_CONNECTED, true, mount->settings->medium);
+    }
+    return err;
+}
+
+/* ---- the cluster ---- */
+
+static uint32_t self_of(const struct members *members)
+{
+    struct members_status status;
+    members_status(members, &status);
+    return status.self;
+}
+
+/* As far as this node's database knows. */
+static bool is_fenced(const struct hold *hold)
+{
+    const struct members *members = hold->mount->service->members;
+    return members != NULL &&
+           members_fenced_up_to(members, self_of(members)) >= hold->file->incarnation &&
+           !RT_PLANTED(share_open_not_confirmed);
+}
+
+/* S1, S4. An instance with the node's name in it lets the node have its files back after a crash. */
+static void name_instance(const struct hold *hold)
+{
+    struct members *members = hold->mount->service->members;
+    struct remote_file *file = hold->file;
+    char key[DB_KEY_BYTES];
+    format_text(key, sizeof key, GROUP_PREFIX "%s", file->vm);
+    const struct db_object *entry = members != NULL ? db_get(members_database(members), key) : NULL;
+    uint64_t instance = share_hash(file->vm) ^ (entry == NULL ? share_hash(hold->mount->name) : 0);
+    file->handle.instance = file->handle.writes ? instance : 0;
+    file->handle.version[0] = entry != NULL ? entry->version : 0;
+    file->handle.version[1] = entry != NULL ? file->incarnation : 0;
+}
+
+/* S2 */
+RT_BLOCKS static enum rt_error confirm(struct hold *hold)
+{
+    struct members *members = hold->mount->service->members;
+    if (members == NULL || !hold->file->handle.writes || hold->mount->client->kind->bar != NULL ||
+        RT_PLANTED(share_open_not_confirmed)) {
+        return RT_OK;
+    }
+    if (is_fenced(hold)) {
+        return RT_DENIED;
+    }
+    const struct db_change unchanged = members_unchanged(members, self_of(members));
+    rt_time limit = rt_now(hold->mount->rt) + SHARE_SECOND_NS;
+    enum rt_error err = db_commit(members_database(members), &unchanged, 1,
+                                  limit < hold->wait.deadline ? limit : hold->wait.deadline);
+    return err == RT_OK || err == RT_CANCELLED ? err : RT_WRONG_STATE;
+}
+
+/* S3 */
+RT_BLOCKS static enum rt_error bar_the_fenced(struct hold *hold)
+{
+    struct mount *mount = hold->mount;
+    const struct members *members = mount->service->members;
+    struct members_status status = {0};
+    if (members != NULL && mount->client->kind->bar != NULL && !RT_PLANTED(share_bars_nobody)) {
+        members_status(members, &status);
+    }
+    for (uint32_t member = 0; member < status.count; member++) {
+        const uint64_t up_to = members_fenced_up_to(members, member);
+        struct member_info info;
+        char name[MOUNT_NAME_BYTES];
+        if (up_to <= mount->barred[member]) {
+            continue;
+        }
+        members_info(members, member, &info);
+        mount_name_node(mount, info.name, name);
+        enum rt_error err = mount->client->kind->bar(mount->client, name, up_to, &hold->wait);
+        if (err != RT_OK) {
+            return err == RT_MEDIUM || err == RT_NO_SPACE ? RT_WRONG_STATE : err; /* of its store */
+        }
+        mount->barred[member] = up_to > mount->barred[member] ? up_to : mount->barred[member];
+        rt_record(mount->rt, &shares_record_kinds[SHARE_BARRED],
+                  (const int64_t[]){member, (int64_t)up_to}, mount->settings->medium);
+    }
+    return RT_OK;
+}
+
+/* ---- files ---- */
+
+enum rt_error file_begin_change(struct hold *hold)
+{
+    enum rt_error err = RT_OK;
+    while (hold->file->is_changing && err == RT_OK) {
+        err = share_wait_on(hold->mount->rt, &hold->mount->changed, &hold->wait);
+        err = err != RT_OK ? err : hold->wait.is_wanted(&hold->wait);
+    }
+    hold->file->is_changing |= err == RT_OK;
+    return err;
+}
+
+void file_end_change(struct hold *hold)
+{
+    hold->file->is_changing = false;
+    rt_signal_all(hold->mount->rt, &hold->mount->changed);
+}
+
+RT_BLOCKS static enum rt_error resume(struct hold *hold)
+{
+    struct mount *mount = hold->mount;
+    struct remote_file *file = hold->file;
+    enum rt_error err = mount->client->kind->resume(mount->client, &file->handle, &hold->wait);
+    if (err != RT_CLOSED) {
+        return err;
+    }
+    RT_REACHED("a file server has forgotten a handle");
+    file->handle.connection = 0;
+    if (file->handle.writes && file->is_confirmed && file->users > 0) {
+        mount_record(mount, SHARE_HANDLE_LOST, 0, file->vm);
+        file->is_lost = mount->settings->pause_limit_ns == 0 && mount->service->members != NULL;
+    }
+    return RT_OK;
+}
+
+RT_BLOCKS static enum rt_error open_anew(struct hold *hold)
+{
+    struct share_client *client = hold->mount->client;
+    struct remote_file *file = hold->file;
+    enum rt_error err = bar_the_fenced(hold);
+    if (err != RT_OK || is_fenced(hold)) {
+        return err != RT_OK ? err : RT_DENIED;
+    }
+    name_instance(hold);
+    file->is_confirmed = false;
+    err = client->kind->open(client, &file->handle, &hold->wait);
+    if (err == RT_OK) {
+        file->handle.creates = false;
+        file->bytes = file->handle.bytes;
+    }
+    return err == RT_CLOSED ? RT_WRONG_STATE : err;
+}
+
+/* WRONG_STATE: it cannot be had yet. */
+RT_BLOCKS static enum rt_error prepare(struct hold *hold)
+{
+    struct remote_file *file = hold->file;
+    const struct share_client *client = hold->mount->client;
+    enum rt_error err = RT_OK;
+    if (file->handle.connection != 0 && file->handle.connection != client->connection) {
+        err = resume(hold);
+    }
+    if (err == RT_OK && file->handle.connection == 0) {
+        err = file->is_lost || hold->disk == NULL ? RT_WRONG_STATE : open_anew(hold);
+    }
+    if (err == RT_OK && !file->is_confirmed && hold->disk != NULL) {
+        err = confirm(hold);
+        file->is_confirmed = err == RT_OK;
+    }
+    return err;
+}
+
+enum rt_error file_make_ready(struct hold *hold)
+{
+    const struct remote_file *file = hold->file;
+    const struct share_client *client = hold->mount->client;
+    if (file->incarnation != hold->mount->service->incarnation) {
+        return RT_DENIED;
+    }
+    if (file->is_confirmed && file->handle.connection == client->connection &&
+        share_client_is_connected(client)) {
+        return RT_OK;
+    }
+    enum rt_error err = mount_connect(hold->mount, &hold->wait);
+    err = err != RT_OK ? err : file_begin_change(hold);
+    if (err == RT_OK) {
+        err = prepare(hold);
+        file_end_change(hold);
+    }
+    if (err == RT_WRONG_STATE && hold->disk != NULL) {
+        err = hold_back_off(hold);
+        return err != RT_OK ? err : RT_RESET;
+    }
+    return err;
+}

@@ -1,0 +1,216 @@
+/* cluster/shares/shares.c - keeps a node's shares mounted, and opens places and folders on them. */
+#include "cluster/base/format.h"
+#include "cluster/base/tasks.h"
+#include "cluster/shares/shares_parts.h"
+#include "cluster/storage/file_disk.h"
+#include "san/nfs/nfs_client.h"
+#include "san/smb/smb_client.h"
+
+#include <string.h>
+
+#define GREETING_NS (10 * SHARE_SECOND_NS)
+
+/* The storage service has no volume on a share that the node does not reach. */
+static struct mount *mount_under(struct shares_service *service, const struct storage_volume *disk)
+{
+    const char *medium = storage_medium_name(service->storage, disk);
+    struct mount *mount = service->mounts;
+    while (strcmp(mount->settings->medium, medium) != 0) {
+        mount++;
+        RT_ASSERT(service->rt, mount < service->mounts + service->count);
+    }
+    return mount;
+}
+
+/* ---- disks ---- */
+
+static enum rt_error open_part(void *mount, const struct storage_volume *disk, const char *path,
+                               bool writes, rt_time deadline, struct file_disk_part *out)
+{
+    out->salt = share_hash(path);
+    return file_open(mount, disk, path, writes ? FILE_TO_MAKE : FILE_TO_SHARE, deadline,
+                     &out->file);
+}
+
+static void tell_problem(void *mount, const char *text)
+{
+    mount_record(mount, SHARE_PROBLEM, 0, text);
+}
+
+static enum rt_error open_disk(struct rt *rt, void *service, const struct storage_volume *disk,
+                               rt_time deadline, struct place **out)
+{
+    const struct file_disk_home home = {open_part, tell_problem, mount_under(service, disk),
+                                        "share"};
+    return file_disk_open(rt, &home, disk, deadline, out);
+}
+
+static enum rt_error await_room(void *service, const struct storage_volume *disk,
+                                enum rt_error (*retry)(void *request), void *request)
+{
+    struct hold hold = hold_begin(mount_under(service, disk), disk, NULL, RT_FOREVER);
+    enum rt_error err = RT_NO_SPACE;
+    hold.lacks_room = true;
+    while (err == RT_NO_SPACE) {
+        err = hold_back_off(&hold);
+        err = err != RT_OK ? err : retry(request);
+    }
+    hold_end(&hold);
+    return err;
+}
+
+/* S3. On SMB the next open ends such a request. */
+static bool is_in_doubt(void *context, const char *vm)
+{
+    const struct shares_service *service = context;
+    for (const struct mount *mount = service->mounts; mount < service->mounts + service->count;
+         mount++) {
+        for (const struct remote_file *file = mount->files; file != NULL; file = file->next) {
+            if (file->is_in_doubt && mount->client->kind->bar != NULL &&
+                file->incarnation == service->incarnation && strcmp(file->vm, vm) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* ---- folders ---- */
+
+struct directory {
+    struct folder base;
+    struct mount *mount;
+    const struct storage_volume *disk;
+    uint64_t incarnation; /* in which it was first used */
+    char path[FOLDER_PATH_BYTES];
+};
+
+/* DENIED: the node was fenced since it first used the folder. */
+static enum rt_error find_path(struct directory *directory, const char *name,
+                               char out[FOLDER_PATH_BYTES])
+{
+    uint64_t incarnation = directory->mount->service->incarnation;
+    directory->incarnation = directory->incarnation != 0 ? directory->incarnation : incarnation;
+    return !folder_join(directory->path, name, out) ? RT_NOT_FOUND
+           : directory->incarnation == incarnation  ? RT_OK
+                                                    : RT_DENIED;
+}
+
+/* A file that is only read is opened like any other, for its last writer has to be fenced too. */
+static enum rt_error open_in_folder(struct folder *folder, const char *name, bool writes,
+                                    rt_time deadline, struct folder_file **out)
+{
+    struct directory *directory = (struct directory *)folder;
+    char path[FOLDER_PATH_BYTES];
+    enum rt_error err = find_path(directory, name, path);
+    return err != RT_OK ? err
+                        : file_open(directory->mount, directory->disk, path,
+                                    writes ? FILE_TO_MAKE : FILE_TO_USE, deadline, out);
+}
+
+static enum rt_error remove_from_folder(struct folder *folder, const char *name, rt_time deadline)
+{
+    struct directory *directory = (struct directory *)folder;
+    char path[FOLDER_PATH_BYTES];
+    enum rt_error err = find_path(directory, name, path);
+    err = err != RT_OK ? err : file_remove(directory->mount, directory->disk, path, deadline);
+    return err == RT_NOT_FOUND ? RT_OK : err;
+}
+
+static void close_folder(struct folder *folder)
+{
+    rt_free(((struct directory *)folder)->mount->rt, folder);
+}
+
+static struct folder *open_folder(void *service, const struct storage_volume *disk,
+                                  const char *path)
+{
+    static const struct folder_kind kind = {open_in_folder, remove_from_folder, close_folder,
+                                            .grows_slowly = true};
+    struct mount *mount = mount_under(service, disk);
+    struct directory *directory = rt_alloc(mount->rt, sizeof *directory);
+    if (directory == NULL) {
+        return NULL;
+    }
+    *directory = (struct directory){.base = {&kind}, .mount = mount, .disk = disk};
+    format_text(directory->path, sizeof directory->path, "%s", path);
+    return &directory->base;
+}
+
+/* ---- mounts ---- */
+
+/* A VM that comes finds the connection made, and the handles of an idle one do not expire. */
+static void keep_mounted(struct rt *rt, void *context)
+{
+    struct mount *mount = context;
+    do {
+        struct share_wait wait = {.deadline = rt_now(rt) + GREETING_NS};
+        if (mount_connect(mount, &wait) == RT_OK &&
+            (!share_client_is_settled(mount->client) ||
+             rt_now(rt) - mount->client->heard_at >= FILE_SERVER_IDLE_NS / 4)) {
+            (void)!share_client_ping(mount->client, &wait);
+        }
+        files_tend(mount);
+        hold_forgive(mount);
+    } while (rt_wait(rt, &mount->has_work, rt_now(rt) + SHARE_SECOND_NS) != RT_CANCELLED);
+}
+
+static bool start_mount(struct shares_service *service, const struct share_settings *settings)
+{
+    struct mount *mount = &service->mounts[service->count++];
+    *mount = (struct mount){.rt = service->rt,
+                            .service = service,
+                            .settings = settings,
+                            .options = {.portals = settings->portals,
+                                        .portal_count = settings->portal_count,
+                                        .server = settings->server,
+                                        .share = settings->share,
+                                        .name = mount->name}};
+    mount_name_node(mount, rt_id(service->rt), mount->name);
+    mount->client = settings->protocol == SHARE_BY_SMB
+                        ? smb_client_new(service->rt, &mount->options)
+                        : nfs_client_new(service->rt, &mount->options);
+    return mount->client != NULL && spawn_detached(service->rt, "share", keep_mounted, mount);
+}
+
+static void on_members(void *context, enum members_event event)
+{
+    struct shares_service *service = context;
+    struct members_status status;
+    (void)event;
+    members_status(service->members, &status);
+    if (status.incarnation > service->incarnation) {
+        service->incarnation = status.incarnation;
+    }
+}
+
+struct shares_service *shares_start(struct rt *rt, const struct shares_settings *settings,
+                                    struct members *members, struct storage_service *storage,
+                                    struct vms_service *vms)
+{
+    struct shares_service *service =
+        rt_alloc(rt, sizeof *service + settings->count * sizeof *service->mounts);
+    if (service == NULL) {
+        return NULL;
+    }
+    *service = (struct shares_service){
+        .rt = rt,
+        .members = members,
+        .storage = storage,
+        .vms = vms,
+        .incarnation = members == NULL,
+        .opener = {open_disk, open_folder, await_room, is_in_doubt, service},
+        .watch = {.happened = on_members, .context = service},
+    };
+    for (uint32_t i = 0; i < settings->count; i++) {
+        if (!start_mount(service, &settings->shares[i])) {
+            return NULL;
+        }
+    }
+    if (members != NULL) {
+        members_watch(members, &service->watch);
+        on_members(service, MEMBERS_CHANGED);
+    }
+    storage_set_file_opener(storage, STORAGE_ON_SHARE, &service->opener);
+    return service;
+}

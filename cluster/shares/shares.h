@@ -1,0 +1,54 @@
+/* cluster/shares/shares.h - the disks and folders of a node's VMs as files on shares.
+ *
+ *     place ─► VHD ─► kept writes ─► hold ─► open, reconnect ─► SMB or NFS ─► file server
+ *
+ *  S1. SMB: a file is opened for its VM as the instance, with the version of the VM's entry in the
+ *      cluster database, and then the node's incarnation. A node reads that version only while the
+ *      same database has not fenced it, so the VM's next owner has a higher one, and its open closes
+ *      the older.
+ *  S2. SMB: versions are compared only while a file is open. So after each open, and before any
+ *      request, the database confirms that the node is not fenced.
+ *  S3. NFS: before a file is opened, all members that the node knows to be fenced are barred. A
+ *      request that is given up may still land, and the node says so (storage_is_in_doubt).
+ *  S4. Without a cluster the share mode refuses a second writer on SMB, and nothing does on NFS.
+ *  S5. Unless the server writes through, writes are kept until a flush, and sent again after each
+ *      new connection.
+ *  S6. A guest sees no error of a connection, except on a soft mount. Its request is held. On SMB
+ *      its VM is paused if that lasts, and may be given up.
+ *
+ * docs/internals/never-two.md has the whole argument. */
+#ifndef ORRERY_CLUSTER_SHARES_SHARES_H
+#define ORRERY_CLUSTER_SHARES_SHARES_H
+
+#include "cluster/shares/file_server.h"
+
+struct members;
+struct storage_service;
+struct vms_service;
+
+struct share_settings {
+    const char *medium;         /* its name among the holders of the storage service */
+    const char *server, *share; /* "filer", "vms" */
+    enum share_protocol_kind protocol;
+    const struct rt_address *portals; /* of all its controllers */
+    uint32_t portal_count;
+    bool is_soft;           /* NFS: a request fails after `timeout_ns` */
+    rt_time timeout_ns;     /* SMB: then its VM is paused */
+    rt_time pause_limit_ns; /* ... and so much later given up; 0: also when a handle is lost */
+};
+
+/* Borrowed, with all that it points to, for as long as the node runs. */
+struct shares_settings {
+    const struct share_settings *shares;
+    uint32_t count;
+    bool is_clustered;
+};
+
+struct shares_service;
+
+/* `members` is NULL outside of a cluster. Does not block. NULL if the node has no memory for it. */
+struct shares_service *shares_start(struct rt *rt, const struct shares_settings *settings,
+                                    struct members *members, struct storage_service *storage,
+                                    struct vms_service *vms);
+
+#endif

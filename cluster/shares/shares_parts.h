@@ -1,0 +1,105 @@
+/* cluster/shares/shares_parts.h - what the files of a node's service share; everybody else sees shares.h.
+ *
+ *   shares.c        the mounts, and the opener of places and folders
+ *   share_file.c    files: their requests, and their life
+ *   share_open.c    opening a file so that no stale node writes to it (S1 to S3)
+ *   share_hold.c    requests that wait, and their VMs (S6) */
+#ifndef ORRERY_CLUSTER_SHARES_SHARES_PARTS_H
+#define ORRERY_CLUSTER_SHARES_SHARES_PARTS_H
+
+#include "cluster/members/members.h"
+#include "cluster/shares/shares.h"
+#include "cluster/shares/shares_records.h"
+#include "cluster/storage/folder.h"
+#include "cluster/storage/place.h"
+#include "cluster/storage/storage_service.h"
+#include "cluster/storage/unflushed.h"
+#include "san/share/share_client.h"
+
+#define MOUNT_NAME_BYTES 200u
+
+struct mount {
+    struct rt *rt;
+    struct shares_service *service;
+    const struct share_settings *settings;
+    char name[MOUNT_NAME_BYTES]; /* of this node, for the server */
+    struct share_client_options options;
+    struct share_client *client;
+    uint64_t said_connection; /* of which a record says that it stands, or 0 */
+    struct remote_file *files;
+    uint64_t barred[MEMBERS_MAX]; /* S3: up to that incarnation */
+    bool has_lost_vms;            /* by vms_set_storage_lost */
+    struct rt_condition changed, has_work;
+};
+
+struct shares_service {
+    struct rt *rt;
+    struct members *members;
+    struct storage_service *storage;
+    struct vms_service *vms;
+    uint64_t incarnation; /* the node's latest; 0 until it has one */
+    struct place_opener opener;
+    struct members_watch watch;
+    uint32_t count;
+    struct mount mounts[];
+};
+
+/* The one open of a path. Without users it stays until the server has been told. */
+struct remote_file {
+    struct remote_file *next;
+    const char *vm;
+    struct share_handle handle;
+    uint64_t incarnation, bytes;
+    struct unflushed unflushed;
+    uint32_t users;
+    bool is_changing;  /* a task opens, grows or closes it */
+    bool is_confirmed; /* S2 */
+    bool is_lost;      /* the server has forgotten it, and its VM is to be restarted */
+    bool is_in_doubt;  /* S3 */
+    char path[FOLDER_PATH_BYTES];
+};
+
+/* A request, for as long as it waits. */
+struct hold {
+    struct share_wait wait; /* first */
+    struct mount *mount;
+    const struct storage_volume *disk; /* NULL: it is no VM's */
+    struct remote_file *file;          /* may be NULL */
+    uint64_t incarnation;
+    rt_time since, paused_at;
+    struct rt_vm *paused;
+    bool lacks_room;
+};
+
+/* ---- share_hold.c ---- */
+struct hold hold_begin(struct mount *mount, const struct storage_volume *disk,
+                       struct remote_file *file, rt_time deadline);
+/* Waits a while before the next attempt. Errors: there is to be none. */
+RT_CHECKED RT_BLOCKS enum rt_error hold_back_off(struct hold *hold);
+RT_BLOCKS void hold_end(struct hold *hold);
+/* If the share is in reach, the VMs that have lost it may start on this node again. */
+void hold_forgive(struct mount *mount);
+void mount_record(const struct mount *mount, enum shares_record kind, int64_t value,
+                  const char *text);
+
+/* ---- share_open.c ---- */
+void mount_name_node(const struct mount *mount, const char *node, char out[MOUNT_NAME_BYTES]);
+RT_CHECKED RT_BLOCKS enum rt_error mount_connect(struct mount *mount, struct share_wait *wait);
+/* One attempt to have the hold's file open on the present connection. RESET: another may follow. */
+RT_CHECKED RT_BLOCKS enum rt_error file_make_ready(struct hold *hold);
+/* The file is the caller's to change after RT_OK, until file_end_change. */
+RT_CHECKED RT_BLOCKS enum rt_error file_begin_change(struct hold *hold);
+void file_end_change(struct hold *hold);
+
+/* ---- share_file.c ---- */
+enum file_purpose { FILE_TO_SHARE, FILE_TO_USE, FILE_TO_MAKE };
+RT_CHECKED RT_BLOCKS enum rt_error file_open(struct mount *mount, const struct storage_volume *disk,
+                                             const char *path, enum file_purpose purpose,
+                                             rt_time deadline, struct folder_file **out);
+RT_CHECKED RT_BLOCKS enum rt_error file_remove(struct mount *mount,
+                                               const struct storage_volume *disk, const char *path,
+                                               rt_time deadline);
+/* Reconnects files that no request does, and closes those without users. */
+RT_BLOCKS void files_tend(struct mount *mount);
+
+#endif

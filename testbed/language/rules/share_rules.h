@@ -1,0 +1,10 @@
+/* testbed/language/rules/share_rules.h - the keys of shares that do not go together. */
+#ifndef ORRERY_TESTBED_SHARE_RULES_H
+#define ORRERY_TESTBED_SHARE_RULES_H
+
+#include "testbed/language/scenario.h"
+#include "words/diagnostics.h"
+
+void share_rules_check(const struct scenario *scenario, struct diagnostics *diagnostics);
+
+#endif

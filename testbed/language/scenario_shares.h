@@ -1,0 +1,34 @@
+/* testbed/language/scenario_shares.h - the shares of file servers.
+ *
+ * A file server is an array (scenario_storage.h) that has shares in place of LUNs. The rules S1 to
+ * S6 of scenario.h hold here. */
+#ifndef ORRERY_TESTBED_SCENARIO_SHARES_H
+#define ORRERY_TESTBED_SCENARIO_SHARES_H
+
+#include "testbed/language/scenario.h"
+#include "testbed/language/scenario_storage.h"
+
+/* A part of one of its server's disks, which the loader chooses, with a file system on it. */
+struct scenario_file_share {
+    const struct yaml_node *source;
+    const char *given; /* "vms" */
+    struct scenario_label label;
+    int64_t size_bytes;
+    enum { SCENARIO_SMB, SCENARIO_NFS } protocol;
+    bool is_continuous;
+    enum { SCENARIO_MOUNT_HARD, SCENARIO_MOUNT_SOFT } mount;
+    int64_t timeout_ns;
+    /* Decided. */
+    const char *name;    /* "filer/vms" */
+    uint32_t server;     /* into scenario.sans */
+    uint32_t disk;       /* into scenario.disks */
+    int64_t start_bytes; /* there */
+    int64_t taken_bytes; /* by disks of VMs */
+};
+
+static inline bool scenario_is_file_server(const struct scenario *scenario, uint32_t san)
+{
+    return san >= scenario->array_count;
+}
+
+#endif

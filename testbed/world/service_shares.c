@@ -1,0 +1,135 @@
+/* testbed/world/service_shares.c - the software of file servers, and of the nodes that mount their shares. */
+#include "cluster/shares/shares.h"
+#include "san/nfs/nfs_wire.h"
+#include "san/smb/smb_wire.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_shares.h"
+#include "testbed/language/scenario_sites.h"
+#include "testbed/world/node_services.h"
+
+static enum share_protocol_kind protocol_of(const struct scenario_file_share *share)
+{
+    return share->protocol == SCENARIO_NFS ? SHARE_BY_NFS : SHARE_BY_SMB;
+}
+
+/* ---- controllers ---- */
+
+static void add_clients(struct world *world, struct file_server_settings *out)
+{
+    struct file_server_client *clients =
+        arena_alloc(&world->arena, world->scenario->link_count * sizeof *clients);
+    for (uint32_t node = 0; node < world->scenario->node_count; node++) {
+        for (uint32_t i = 0; i < world->nodes[node].link_count; i++) {
+            clients[out->client_count++] =
+                (struct file_server_client){world->nodes[node].addresses[i].v, node};
+        }
+    }
+    out->clients = clients;
+}
+
+static const void *server_settings(struct world *world, struct scenario_part machine)
+{
+    const struct scenario *scenario = world->scenario;
+    if (machine.kind != SCENARIO_CONTROLLER ||
+        !scenario_is_file_server(scenario, scenario->controllers[machine.index].san)) {
+        return NULL;
+    }
+    const struct scenario_san *server = &scenario->sans[scenario->controllers[machine.index].san];
+    struct file_server_settings *settings = arena_alloc(&world->arena, sizeof *settings);
+    struct file_server_share *shares =
+        arena_alloc(&world->arena, server->share_count * sizeof *shares);
+    for (uint32_t i = 0; i < server->share_count; i++) {
+        const struct scenario_file_share *share = &server->shares[i];
+        shares[i] = (struct file_server_share){share->given, share->name, protocol_of(share),
+                                               share->is_continuous};
+    }
+    *settings = (struct file_server_settings){.shares = shares,
+                                              .share_count = server->share_count,
+                                              .has_partner = server->controllers > 1,
+                                              .number = machine.index - server->first_controller};
+    add_clients(world, settings);
+    return settings;
+}
+
+static void *start_server(struct world_machine *machine, const void *settings)
+{
+    return file_server_start(machine->rt, settings);
+}
+
+const struct node_service node_service_file_server = {
+    .name = "file-server",
+    .settings = server_settings,
+    .start = start_server,
+    .holds_pages = true,
+};
+
+/* ---- nodes ---- */
+
+/* The controllers take turns in the list, so the standby is tried second. */
+static void add_portals(struct world *world, uint32_t node, const struct scenario_file_share *share,
+                        struct share_settings *out)
+{
+    const struct scenario_san *server = &world->scenario->sans[share->server];
+    const uint16_t port = share->protocol == SCENARIO_NFS ? NFS_PORT : SMB_PORT;
+    struct rt_address *portals = arena_alloc(
+        &world->arena, (size_t)server->controllers * server->portals.count * sizeof *portals);
+    for (uint32_t i = 0; i < server->portals.count; i++) {
+        bool is_used = scenario_path_to_portal(world->scenario, node, share->server, i) != SIM_NONE;
+        for (uint32_t k = 0; is_used && k < server->controllers; k++) {
+            portals[out->portal_count++] = (struct rt_address){
+                world->controllers[server->first_controller + k].addresses[i].v, port};
+        }
+    }
+    out->portals = portals;
+}
+
+static const void *node_settings(struct world *world, struct scenario_part machine)
+{
+    const struct scenario *scenario = world->scenario;
+    if (machine.kind != SCENARIO_NODE || scenario->share_count == 0) {
+        return NULL;
+    }
+    const uint32_t cluster = scenario->nodes[machine.index].cluster;
+    const int64_t limit_ns =
+        cluster != SIM_NONE ? scenario->clusters[cluster].share_pause_limit_ns : QUANTITY_ABSENT;
+    struct shares_settings *settings = arena_alloc(&world->arena, sizeof *settings);
+    struct share_settings *mounts =
+        arena_alloc(&world->arena, scenario->share_count * sizeof *mounts);
+    for (uint32_t i = 0; i < scenario->share_count; i++) {
+        const struct scenario_file_share *share = scenario->shares[i];
+        if (!scenario_reaches(scenario, machine.index, (struct scenario_part){SCENARIO_SHARE, i})) {
+            continue;
+        }
+        mounts[settings->count] = (struct share_settings){
+            .medium = share->name,
+            .server = scenario->sans[share->server].name,
+            .share = share->given,
+            .protocol = protocol_of(share),
+            .is_soft = share->mount == SCENARIO_MOUNT_SOFT,
+            .timeout_ns = share->timeout_ns,
+            .pause_limit_ns = limit_ns != QUANTITY_ABSENT ? limit_ns : RT_FOREVER};
+        add_portals(world, machine.index, share, &mounts[settings->count++]);
+    }
+    settings->shares = mounts;
+    settings->is_clustered = cluster != SIM_NONE;
+    return settings->count > 0 ? settings : NULL;
+}
+
+static void *start_mounts(struct world_machine *machine, const void *context)
+{
+    const struct shares_settings *settings = context;
+    struct members *members = world_service(machine, &node_service_members);
+    struct storage_service *storage = world_service(machine, &node_service_storage);
+    return storage != NULL && (members != NULL || !settings->is_clustered)
+               ? shares_start(machine->rt, settings, members, storage,
+                              world_service(machine, &node_service_vms))
+               : NULL;
+}
+
+const struct node_service node_service_shares = {
+    .name = "shares",
+    .settings = node_settings,
+    .start = start_mounts,
+    .holds_pages = true,
+};

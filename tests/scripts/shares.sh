@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# VMs on file shares: the shipped scenarios, and the cases of fences and caches.
+. "${0%/*}/../lib/tools/script-test.sh"
+
+expect_exit 0 "$orrery" test scenarios/shares tests/cluster/shares/cases
+expect_exit 2 "$orrery" run --real scenarios/shares/controller-fails.yaml --cell protocol=smb
+expect_said "the two \`controllers\` of 'filer'"
