@@ -38,6 +38,7 @@ enum field {
     FIELD_PROCESSOR,
     FIELD_EVC,
     FIELD_BEST_EVC,
+    FIELD_TYPE,
     /* Whole numbers. */
     FIELD_CPUS,
     FIELD_LOAD,

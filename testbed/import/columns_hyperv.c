@@ -79,7 +79,7 @@ static const struct column_rule memory[] = {
 };
 
 static const struct column_rule drive[] = {
-    EXPORTED("Path", "`place`; a file that several VMs have counts once, and an SMB share is marked"),
+    EXPORTED("Path", "`place`; a file that several VMs have counts once, and a UNC path of a clustered VM is a share"),
     EXPORTED("ControllerType", "`bus`"),
     MARKED("DiskNumber", "", "the pass-through disk is a file here"),
     MARKED("SupportPersistentReservations", "False", "no VMs share a disk here"),

@@ -191,10 +191,10 @@ static const struct column_rule vusb[] = {
 };
 
 static const struct column_rule vdatastore[] = {
-    MAPPED("Name", FIELD_NAME, "A shared volume of each cluster that has disks on it"),
+    MAPPED("Name", FIELD_NAME, "A shared volume or share of each cluster that has disks on it"),
     MAPPED("Capacity", FIELD_CAPACITY, "The size of its LUN"),
     MAPPED("# Hosts|NumberofHosts", FIELD_COUNT, "A comment at each VM on a datastore of one host"),
-    MARKED("Type", "VMFS", "it is a shared volume over iSCSI here"),
+    MAPPED("Type", FIELD_TYPE, "NFS makes it a share of a file server; a comment names other types than VMFS"),
     MARKED("Accessible", "True", "all nodes reach it here"),
     MARKED("SIOC enabled|SIOCFlag", "False", NO_SHARES),
     MARKED("Cluster name", "", "no disk moves by itself here"),

@@ -97,11 +97,11 @@ struct inventory_cluster {
     int64_t heartbeat_ms, heartbeat_threshold;
     int64_t isolation_s; /* negative: unknown */
     const char *quorum;  /* a word of the language */
-    struct inventory_list hosts, volumes, migration_networks;
+    struct inventory_list hosts, volumes, shares, migration_networks;
     enum inventory_bus bus;
     uint32_t guessed_count;      /* VMs whose host was guessed */
     int64_t copies, drive_bytes; /* of its pool; 0 if its volumes are on an array */
-    const char *array_key, *share_key, *drain_key;
+    const char *array_key, *filer_key, *share_key, *drain_key;
 };
 
 struct inventory_hardware {
@@ -130,6 +130,7 @@ struct inventory_volume {
     struct inventory_part part;
     struct inventory_cluster *cluster; /* NULL: a datastore, which any cluster may use */
     const char *title;                 /* its name as a resource, where `part` has its folder */
+    const char *protocol;              /* of a share, as a word of the language; else NULL */
     struct inventory_host *owner;
     bool is_local, is_used; /* of a datastore: one host has it; it has become a volume */
     int64_t size_bytes, stored_bytes;

@@ -131,6 +131,7 @@ void inventory_name_parts(struct inventory *inventory)
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
         const char *scope = arena_print(&inventory->arena, "%s/", cluster->part.key);
         cluster->array_key = unique(&names, "", "array", false);
+        cluster->filer_key = cluster->shares.count > 0 ? unique(&names, "", "filer", false) : NULL;
         cluster->share_key = unique(&names, "", "witness", false);
         cluster->drain_key = unique(&names, "", "empty", false);
         /* A volume's LUN has its name, beside these parts of the array. */
@@ -144,6 +145,9 @@ void inventory_name_parts(struct inventory *inventory)
         INVENTORY_EACH(volume, volume, cluster->volumes) {
             name_part(&names, &volume->part, scope, "volume",
                       volume->title != NULL ? volume->title : volume->part.name);
+        }
+        INVENTORY_EACH(volume, share, cluster->shares) {
+            name_part(&names, &share->part, scope, "share", share->part.name);
         }
     }
     json_decref(names.taken);

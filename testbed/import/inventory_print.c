@@ -147,16 +147,13 @@ static struct inventory_list volumes_on_luns(const struct inventory_cluster *clu
     return cluster->copies > 0 ? (struct inventory_list){0} : cluster->volumes;
 }
 
-static void print_array(FILE *out, const struct inventory *inventory,
-                        const struct inventory_cluster *cluster)
+/* Of an array or a file server that is to hold these. */
+static void print_hardware(FILE *out, struct inventory_list volumes)
 {
-    const struct inventory_list volumes = volumes_on_luns(cluster);
     int64_t total_bytes = 2 * INVENTORY_GIB;
     INVENTORY_EACH(volume, volume, volumes) {
         total_bytes += volume->size_bytes;
     }
-    fprintf(out, "  %s:\n    # guess: all but the sizes of its LUNs\n", cluster->array_key);
-    print_networks_with(out, inventory, "    portals", cluster, false);
     fputs("    controllers: 2\n    disks:\n", out);
     /* A LUN lies on one disk, the one with the most free space. */
     uint32_t pools = total_bytes <= POOL_BYTES_MAX ? 1 : volumes.count;
@@ -166,6 +163,39 @@ static void print_array(FILE *out, const struct inventory *inventory,
                              : (total_bytes + INVENTORY_TIB - 1) / INVENTORY_TIB * INVENTORY_TIB);
         fputs(", iops: 100000, latency: 400us, throughput: 2GB/s}\n", out);
     }
+}
+
+static void print_file_server(FILE *out, const struct inventory *inventory,
+                              const struct inventory_cluster *cluster)
+{
+    fprintf(out,
+            "  %s:\n    # guess: all but the names and protocols of its shares, and the sizes of "
+            "datastores\n",
+            cluster->filer_key);
+    const bool has_fabric = cluster->bus != INVENTORY_ISCSI; /* which carries no share */
+    print_networks_with(out, inventory, "    portals", has_fabric ? NULL : cluster, has_fabric);
+    print_hardware(out, cluster->shares);
+    fputs("    shares:\n", out);
+    INVENTORY_EACH(volume, share, cluster->shares) {
+        print_notes(out, "      ", &share->part);
+        fprintf(out, "      %s: {protocol: %s%s", share->part.key, share->protocol,
+                strcmp(share->protocol, "smb") == 0 ? ", continuous: true" : "");
+        print_size(out, ", size: ", share->size_bytes);
+        if (share->part.label != NULL) {
+            fputs(", label: ", out);
+            print_text(out, share->part.label, true);
+        }
+        fputs("}\n", out);
+    }
+}
+
+static void print_array(FILE *out, const struct inventory *inventory,
+                        const struct inventory_cluster *cluster)
+{
+    const struct inventory_list volumes = volumes_on_luns(cluster);
+    fprintf(out, "  %s:\n    # guess: all but the sizes of its LUNs\n", cluster->array_key);
+    print_networks_with(out, inventory, "    portals", cluster, false);
+    print_hardware(out, volumes);
     fputs("    luns:\n", out);
     INVENTORY_EACH(volume, volume, volumes) {
         print_notes(out, "      ", &volume->part);
@@ -291,7 +321,10 @@ static void print_disks(FILE *out, const struct inventory_vm *vm)
         fputs(disk->fixed ? ", as: fixed-vhdx" : ", as: vhdx", out);
         fputs(disk->is_scsi || disk_at >= IDE_DISKS_MAX ? ", bus: scsi" : "", out);
         if (disk->volume != NULL) {
-            fprintf(out, ", place: %s/%s", disk->volume->cluster->part.key, disk->volume->part.key);
+            const struct inventory_cluster *cluster = disk->volume->cluster;
+            fprintf(out, ", place: %s/%s",
+                    disk->volume->protocol != NULL ? cluster->filer_key : cluster->part.key,
+                    disk->volume->part.key);
         }
         fputs("}\n", out);
     }
@@ -387,6 +420,14 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
         if (has_array(cluster)) {
             fputs(heading, out);
             print_array(out, inventory, cluster);
+            heading = "";
+        }
+    }
+    heading = "\nfile-servers:\n";
+    INVENTORY_EACH(cluster, cluster, *clusters) {
+        if (cluster->shares.count > 0) {
+            fputs(heading, out);
+            print_file_server(out, inventory, cluster);
             heading = "";
         }
     }

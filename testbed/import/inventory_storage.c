@@ -170,7 +170,11 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
     struct inventory_volume *datastore = datastore_of(inventory, cluster, name);
     volume = inventory_add(inventory, INVENTORY_VOLUMES, name);
     volume->cluster = cluster;
-    inventory_append(inventory, &cluster->volumes, volume);
+    volume->protocol = share_in(inventory, name) != NULL ? "smb"
+                       : datastore != NULL               ? datastore->protocol
+                                                         : NULL;
+    inventory_append(inventory, volume->protocol != NULL ? &cluster->shares : &cluster->volumes,
+                     volume);
     if (overflows) {
         inventory_note(inventory, &volume->part,
                        "guess: a further part of %s, which is too large for one LUN here", name);
@@ -200,9 +204,11 @@ static const char *place_of(struct inventory *inventory, struct inventory_vm *vm
                        "left out: that a disk is a raw LUN; it is a file on %s here", instead);
         return RAW_VOLUME;
     }
-    if (share != NULL) {
+    if (share != NULL && !vm->clustered) {
         inventory_note(inventory, &vm->part, "left out: the SMB file share %s; it is %s here",
                        share, instead);
+    }
+    if (share != NULL) {
         return share;
     }
     if (!vm->clustered && name != NULL) {

@@ -161,7 +161,7 @@ static bool ask_switch_dies(FILE *out, const struct subject *subject)
         first = network->has_storage && count++ == 0 ? network : first;
     }
     INVENTORY_EACH(host, host, subject->hosts) {
-        volume_count += host->cluster->volumes.count;
+        volume_count += host->cluster->volumes.count + host->cluster->shares.count;
     }
     if (first == NULL || count < 2 || volume_count == 0) {
         return false;

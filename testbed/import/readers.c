@@ -158,6 +158,12 @@ struct inventory_part *read_vdatastore(struct inventory *inventory, struct row *
     volume->part.server = row_kept(row, FIELD_SERVER);
     volume->size_bytes = row_value(row, FIELD_CAPACITY);
     volume->is_local = row_value(row, FIELD_COUNT) == 1;
+    const char *type = row_kept(row, FIELD_TYPE);
+    volume->protocol = type != NULL && strncasecmp(type, "NFS", 3) == 0 ? "nfs" : NULL;
+    if (type != NULL && strcasecmp(type, "NFS") != 0 && strcasecmp(type, "VMFS") != 0) {
+        inventory_note(inventory, &volume->part, "left out: that its type is %s; it is %s here",
+                       type, volume->protocol != NULL ? "NFS 3" : "a shared volume over iSCSI");
+    }
     return &volume->part;
 }
 

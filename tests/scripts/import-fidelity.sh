@@ -117,7 +117,7 @@ a,41943040,False,False,sharingNone,[big] a/2.vmdk
 END
 printf '%s\n' 'Name,Type,Capacity MiB,# Hosts' ds,NFS,1572864,2 own,VMFS,102400,1 big,vsan,209715200,2 iso,NFS,1024,2 >vDatastore.csv
 import two.csv vDisk.csv vDatastore.csv
-has 'ds: 1536GiB' 'which it shares with a; it counts once' 'place: C/raw-luns' 'Type of vDatastore is NFS' 'place: C/big-2' \
+has 'ds: {protocol: nfs, size: 1536GiB}' 'place: filer/ds' 'which it shares with a; it counts once' 'place: C/raw-luns' 'its type is vsan' 'place: C/big-2' \
     'only one host has its datastore own' '1 datastore without a disk of these clusters, such as iso'
 
 # Dynamic memory keeps what it has.
@@ -126,7 +126,7 @@ import vms.csv
 has 'demand: {size: 40GiB}' 'demand: {size: 5GiB}' '# guess: demand'
 
 import "$data/inventory-2.json"
-has 'the SMB file share \\filer7\vms' '{mirror: 2, size: ' 'failover: {strict-anti-affinity: true}' 'balance: {mode: none}' \
+has 'vms: {protocol: smb, continuous: true' '\\filer7\vms' 'place: filer/filer7-vms' '{mirror: 2, size: ' 'failover: {strict-anti-affinity: true}' 'balance: {mode: none}' \
     'quarantine: {threshold: 5}' 'buffer: 35%, priority: 80}' 'period: 2h' 'failback: 0s' 'stop-action: shut-down' " affinity: 'pair'" \
     'migration: {max-storage-moves: 4, compress: 0, max-per-pair: 3}' 'which it shares with web' 'MaximumIOPS of Get-VMHardDiskDrive is 500' \
     "the rule 'racks'" 'the key colour' 'columns of Get-VMProcessor that Orrery does not know: Future' 'IovWeight of Get-VMNetworkAdapter'
@@ -147,6 +147,10 @@ expect_exit 0 "$orrery" run site.yaml --until 1s
 import f.json
 lacks 'portals: [Storage]'
 expect_exit 0 "$orrery" run site-switch-dies.yaml
+sed -i 's/1073741824/&, "disks": [{"path": "\\\\\\\\nas\\\\vms\\\\db.vhdx", "size_bytes": &}]/' f.json
+import f.json
+has 'place: filer/nas-vms'
+expect_exit 0 "$orrery" run site.yaml --until 1s
 
 # The export script copies each property that is marked or that sets a key.
 "$orrery" docs inventory-columns | sed -n '/^## Hyper-V/,$p' |
