@@ -7,7 +7,6 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
-#include "words/records/value_words.h"
 
 #include <inttypes.h>
 #include <jansson.h>

@@ -9,7 +9,6 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
-#include "words/records/value_words.h"
 
 #include <string.h>
 
