@@ -73,19 +73,32 @@ static bool print_page(const char *name)
     return false;
 }
 
+static void print_usage(FILE *out)
+{
+    fputs("Usage: orrery docs PAGE\n"
+          "Print a page of the manual that is generated from this program's tables.\n\n"
+          "PAGE is one of these, or a name that scenario-pages lists:\n",
+          out);
+    for (size_t i = 0; i < PAGE_COUNT; i++) {
+        fprintf(out, "    %s\n", pages[i].name);
+    }
+    fputs("\nExample:\n"
+          "  orrery docs versions\n\n"
+          "Exit status: 0 printed, 2 wrong usage or an output that could not be written.\n",
+          out);
+}
+
 int cmd_docs(int argc, char **argv)
 {
-    if (argc == 2 && print_page(argv[1])) {
-        if (fflush(stdout) != 0) {
-            perror("orrery: standard output");
-            return COMMAND_WRONG_INPUT;
-        }
-        return COMMAND_HELD;
+    if (argc == 2 && strcmp(argv[1], "--help") == 0) {
+        print_usage(stdout);
+    } else if (argc != 2 || !print_page(argv[1])) {
+        print_usage(stderr);
+        return COMMAND_WRONG_INPUT;
     }
-    fputs("usage: orrery docs", stderr);
-    for (size_t i = 0; i < PAGE_COUNT; i++) {
-        fprintf(stderr, "%c%s", i == 0 ? ' ' : '|', pages[i].name);
+    if (fflush(stdout) != 0) {
+        perror("orrery: standard output");
+        return COMMAND_WRONG_INPUT;
     }
-    fputc('\n', stderr);
-    return COMMAND_WRONG_INPUT;
+    return COMMAND_HELD;
 }

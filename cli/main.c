@@ -17,7 +17,7 @@
 struct command {
     const char *name;
     int (*run)(int argc, char **argv);
-    const char *meaning; /* NULL: not for users */
+    const char *meaning;
 };
 
 static const struct command commands[] = {
@@ -44,7 +44,7 @@ static const struct command commands[] = {
     {"boot", cmd_boot, "boot one x86 guest, its console on the terminal"},
     {"schema", cmd_schema, "print the JSON Schema of scenarios, or the reference"},
     {"bench", cmd_bench, "measure Orrery's speed and memory"},
-    {"docs", cmd_docs, NULL},
+    {"docs", cmd_docs, "print a generated page of the manual"},
 };
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
 
@@ -55,9 +55,7 @@ static void print_help(FILE *out)
           "that migrate and fail over. The same scenario always gives exactly the same run.\n\n",
           out);
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        if (commands[i].meaning != NULL) {
-            fprintf(out, "  %-8s %s\n", commands[i].name, commands[i].meaning);
-        }
+        fprintf(out, "  %-8s %s\n", commands[i].name, commands[i].meaning);
     }
     fputs("\n"
           "A scenario is a YAML file that describes the cluster, a timeline and the\n"
@@ -77,9 +75,7 @@ static int unknown_command(const char *name)
     char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];
     nearest_word_init(&nearest, name);
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        if (commands[i].meaning != NULL) {
-            nearest_word_offer(&nearest, commands[i].name);
-        }
+        nearest_word_offer(&nearest, commands[i].name);
     }
     terminal_complain("there is no command %s%s", diagnostics_quote(name, quoted),
                       nearest_word_hint(&nearest, hint));

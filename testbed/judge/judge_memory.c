@@ -205,7 +205,9 @@ static const struct property_row rows[] = {
     {VM | NODE, "memory.demand.max", BYTES, .id = DEMAND_MAX, .meaning = "The highest demand."},
     {VM | NODE, "memory.pressure", IN_UNIT(QUANTITY_SHARE), .id = PRESSURE,
      .meaning = "Demand divided by assigned memory. Above 100% guests are paging."},
-    {NODE, "memory.free", BYTES, .id = FREE, .meaning = "RAM that it could assign now."},
+    {NODE, "memory.free", BYTES, .id = FREE,
+     .meaning = "RAM that it could assign now. Like all of `memory.*`, it has a value only if some "
+                "VM has `dynamic-memory` or a `demand`."},
     {NODE, "memory.free.min", BYTES, .id = FREE_MIN, .meaning = "The least that was free."},
     {VM, "memory.short-for", IN_UNIT(QUANTITY_TIME), .id = SHORT_FOR, .grows = true,
      .meaning = "Total time in which it had less than its demand."},

@@ -38,4 +38,6 @@ expect_exit 0 "$orrery" check --help
 expect_said '--set=PATH=VALUE'
 expect_exit 0 "$orrery" --version
 expect_exit 2 "$orrery" docs
+expect_exit 0 "$orrery" docs --help
+expect_said operations
 expect_exit 0 "$orrery" docs scenario

@@ -329,8 +329,8 @@ static const struct schema_map reserve_map = {
     .bytes = sizeof(struct scenario_reserve),
     KEYS(reserve_keys),
     .shorthand = "size",
-    .meaning = "No VM gets this memory. A size may stand in place of the map. Whoever writes "
-               "`reserve` gets no part of the default of a version.",
+    .meaning = "No VM gets this memory. A size may stand in place of the map. Setting either "
+               "key drops both defaults of a version.",
 };
 
 static const struct schema_key migration_rules_keys[] = {

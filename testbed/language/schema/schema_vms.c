@@ -615,7 +615,9 @@ static const struct schema_key vm_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = stop_action_choices,
      .default_text = "turn-off",
-     .meaning = "Outside a cluster: what becomes of it when its node shuts down."},
+     .meaning =
+         "What becomes of it when its node shuts down outside a cluster. In a cluster too, it "
+         "can decide whether the VM has a `state-file`."},
     {.name = "state-file",
      AT(scenario_vm, state_file),
      .type = SCHEMA_CHOICE,
