@@ -37,6 +37,7 @@ bool mirrored_claim(struct mirrored *mirror, struct claim *claim, uint64_t first
     bool goes_on = !mirror->is_over;
     while (goes_on && first_claim(mirror, first, end) != claim) {
         RT_REACHED("changes of the same sectors of a mirror take turns");
+        /* Until the earlier change has its answers, or the epoch ends. */
         goes_on = mirrored_wait(mirror, &mirror->released, RT_FOREVER);
     }
     return goes_on;

@@ -62,6 +62,7 @@ RT_BLOCKS static bool mark(struct mirrored *mirror, uint64_t region, uint8_t fla
 RT_BLOCKS static bool lock(struct mirrored *mirror, uint64_t number)
 {
     while (mirror->chunks[number] != NULL && mirror->chunks[number]->is_storing) {
+        /* Until that store has its answers, or the epoch ends. */
         if (!mirrored_wait(mirror, &mirror->released, RT_FOREVER)) {
             return false;
         }

@@ -27,6 +27,7 @@ static void set_path(struct csv_volume *volume, enum csv_path path)
     csv_roles_wake(volume->service);
 }
 
+/* It only watches, and nobody waits for it. */
 void csv_path_task(struct rt *rt, void *context)
 {
     struct csv_volume *volume = context;

@@ -393,6 +393,7 @@ RT_BLOCKS static enum rt_error carry_out_in_turn(const struct csv_session *sessi
     struct csv_coordinator *coordinator = session->coordinator;
     struct csv_volume *volume = coordinator->volume;
     while (coordinator->changing) {
+        /* Until the change that has the turn ends; so does each whose medium fails. */
         if (rt_wait(volume->rt, &coordinator->turn, RT_FOREVER) != RT_OK) {
             return RT_RESET;
         }
