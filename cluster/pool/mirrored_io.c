@@ -6,36 +6,34 @@
 
 /* ---- claims ---- */
 
-static bool overlaps(const struct claim *claim, uint64_t first, uint64_t end)
+/* By an earlier claim, or by any if this one is not listed. */
+static bool is_held_up(const struct mirrored *mirror, const struct claim *claim)
 {
-    return claim->first < end && first < claim->end;
-}
-
-/* The oldest claim on any of these sectors, or NULL. */
-static const struct claim *first_claim(const struct mirrored *mirror, uint64_t first, uint64_t end)
-{
-    const struct claim *claim = mirror->claims;
-    while (claim != NULL && !overlaps(claim, first, end)) {
-        claim = claim->next;
+    for (const struct claim *other = mirror->claims; other != NULL && other != claim;
+         other = other->next) {
+        if (other->first < claim->end && claim->first < other->end &&
+            !(other->reads && claim->reads)) {
+            return true;
+        }
     }
-    return claim;
+    return false;
 }
 
-bool mirrored_is_claimed(const struct mirrored *mirror, uint64_t first, uint64_t end)
+bool mirrored_is_changing(const struct mirrored *mirror, uint64_t first, uint64_t end)
 {
-    return first_claim(mirror, first, end) != NULL;
+    return is_held_up(mirror, &(struct claim){.first = first, .end = end, .reads = true});
 }
 
-bool mirrored_claim(struct mirrored *mirror, struct claim *claim, uint64_t first, uint64_t end)
+bool mirrored_claim(struct mirrored *mirror, struct claim *claim)
 {
     struct claim **last = &mirror->claims;
     while (*last != NULL) {
         last = &(*last)->next;
     }
-    *claim = (struct claim){NULL, first, end};
+    claim->next = NULL;
     *last = claim;
     bool goes_on = !mirror->is_over;
-    while (goes_on && first_claim(mirror, first, end) != claim) {
+    while (goes_on && is_held_up(mirror, claim)) {
         RT_REACHED("changes of the same sectors of a mirror take turns");
         /* Until the earlier change has its answers, or the epoch ends. */
         goes_on = mirrored_wait(mirror, &mirror->released, RT_FOREVER);
@@ -50,7 +48,7 @@ void mirrored_release(struct mirrored *mirror, const struct claim *claim)
         at = &(*at)->next;
     }
     *at = claim->next;
-    if (mirrored_is_claimed(mirror, claim->first, claim->end)) {
+    if (is_held_up(mirror, claim)) {
         rt_signal_all(mirror->rt, &mirror->released);
     }
 }
@@ -214,25 +212,38 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
     return true;
 }
 
+/* P8 */
+RT_BLOCKS static enum rt_error read_piece(struct mirrored *mirror, struct rt_disk_request *piece)
+{
+    const uint64_t end = RT_PLANTED(pool_reads_unanswered) ? 0 : piece->sector + piece->sectors;
+    struct claim claim = {.first = piece->sector, .end = end, .reads = true};
+    enum rt_error err = RT_RESET;
+    uint32_t source = 0;
+    if (mirrored_claim(mirror, &claim)) {
+        mirrored_show(mirror, (struct pool_sight){.what = POOL_SERVES,
+                                                  .sector = piece->sector,
+                                                  .sectors = piece->sectors});
+        err = mirrored_get(mirror, piece, 0, &source);
+    }
+    mirrored_release(mirror, &claim);
+    return err;
+}
+
 /* Within one slab. */
 RT_BLOCKS static enum rt_error run_piece(struct mirrored *mirror, struct rt_disk_request *piece)
 {
     const uint64_t end = piece->sector + piece->sectors;
     if (request_changes_blocks(piece)) {
-        struct claim claim;
-        bool is_written =
-            mirrored_claim(mirror, &claim, piece->sector, end) && write_claimed(mirror, piece);
+        struct claim claim = {.first = piece->sector, .end = end};
+        bool is_written = mirrored_claim(mirror, &claim) && write_claimed(mirror, piece);
         mirrored_release(mirror, &claim);
         return is_written ? RT_OK : RT_RESET;
     }
     uint32_t source = 0;
     enum rt_error err =
         RT_PLANTED(pool_reads_unequal) ? RT_OK : repair_before_read(mirror, piece->sector, end);
-    if (err == RT_OK && piece->op == RT_DISK_READ &&
-        !mirrored_is_claimed(mirror, piece->sector, end)) {
-        mirrored_show(mirror, (struct pool_sight){.what = POOL_SERVES,
-                                                  .sector = piece->sector,
-                                                  .sectors = piece->sectors});
+    if (err == RT_OK && piece->op == RT_DISK_READ) {
+        return read_piece(mirror, piece);
     }
     return err != RT_OK ? err : mirrored_get(mirror, piece, 0, &source);
 }

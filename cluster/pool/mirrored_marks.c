@@ -150,7 +150,7 @@ static void clear_if_idle(struct mirrored *mirror, uint64_t region, bool all,
     bool is_recent = (chunk->regions[at] & REGION_RECENT) != 0 && !all;
     chunk->regions[at] &= (uint8_t)~REGION_RECENT;
     if (is_recent || (marks_owed(mirror, region) != 0 && !RT_PLANTED(pool_clears_early)) ||
-        mirrored_is_claimed(mirror, first, end)) {
+        mirrored_is_changing(mirror, first, end)) {
         return;
     }
     mirrored_show(

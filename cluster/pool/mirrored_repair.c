@@ -137,10 +137,10 @@ RT_BLOCKS static enum rt_error copy_part(struct mirrored *mirror, uint64_t first
                                          struct transfer *out)
 {
     const uint64_t region_sectors = mirror->layout->region_sectors, region = first / region_sectors;
-    struct claim claim;
+    struct claim claim = {.first = first, .end = end};
     *out = (struct transfer){0};
     enum rt_error err =
-        mirrored_claim(mirror, &claim, first, end) ? make_equal(mirror, first, end, out) : RT_RESET;
+        mirrored_claim(mirror, &claim) ? make_equal(mirror, first, end, out) : RT_RESET;
     if (out->targets != 0 && first % region_sectors == 0 &&
         end == pool_min(first + region_sectors, mirror->shape->sectors)) {
         marks_set_owed(mirror, region, marks_owed(mirror, region) & ~out->targets);
@@ -205,7 +205,6 @@ RT_BLOCKS static bool fill_some(struct drive_link *link, uint32_t copy, uint64_t
     struct rt_disk_request request = {
         .op = RT_DISK_BLOCK_STATUS, .sector = *at, .sectors = end - *at};
     struct transfer done = {.targets = 1U << copy};
-    struct claim claim;
     uint32_t source = 0;
     if (mirrored_get(mirror, &request, 0, &source) != RT_OK) {
         return false;
@@ -213,7 +212,8 @@ RT_BLOCKS static bool fill_some(struct drive_link *link, uint32_t copy, uint64_t
     const bool is_hole = !request.allocated;
     request.sectors = is_hole ? request.allocated_sectors
                               : pool_min(request.allocated_sectors, mirror->layout->region_sectors);
-    bool goes_on = mirrored_claim(mirror, &claim, *at, *at + request.sectors);
+    struct claim claim = {.first = *at, .end = *at + request.sectors};
+    bool goes_on = mirrored_claim(mirror, &claim);
     if (goes_on && is_hole) {
         /* It may have been written meanwhile. */
         goes_on = mirrored_get(mirror, &request, 0, &source) == RT_OK;
@@ -269,7 +269,8 @@ void repair_load_progress(struct drive_link *link)
 RT_BLOCKS static bool fill_next_slab(struct drive_link *link)
 {
     struct mirrored *mirror = link->mirror;
-    struct claim fill = {link->fills, link->fill_slab, link->fill_slab + 1}, **place = &link->fills;
+    struct claim fill = {.next = link->fills, .first = link->fill_slab, .end = link->fill_slab + 1};
+    struct claim **place = &link->fills;
     uint64_t at = fill.first * mirror->layout->slab_sectors;
     const uint64_t end = pool_slab_end(mirror->layout, mirror->shape, at);
     const uint32_t copy = pool_copy_on(mirror->shape, mirrored_copies(mirror, at), link->drive);

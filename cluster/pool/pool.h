@@ -16,6 +16,7 @@
  *      copied; a blank one, when all its slabs have.
  *  P6. A mirror is used only while its coordinator reaches half of the pool's drives.
  *  P7. A file is opened, and a blank drive labelled, only after the database has confirmed the epoch.
+ *  P8. A read and a write that overlap take turns, so no read brings what only some copies have.
  *
  * docs/internals/pools.md has the argument, and pool_parts.h lists the files of this folder. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_H
@@ -39,7 +40,7 @@ struct pool_sight {
         POOL_LABELS,  /* it makes a blank `drive` one of the mirror's */
         POOL_WRITES,  /* it begins to write the range */
         POOL_ANSWERS, /* it has written it, with `data` unless that is NULL */
-        POOL_SERVES,  /* it is about to read the range for a request, and nobody changes it */
+        POOL_SERVES,  /* it is about to read the range for a request */
         POOL_READS,   /* it reads the range from `drive` */
         POOL_CLEARS,  /* it takes the mark of the range back */
         POOL_OPENS,   /* it lets a file be opened */

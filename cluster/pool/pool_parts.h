@@ -117,10 +117,11 @@ struct mark_chunk {
     uint8_t regions[POOL_MARKS_PER_SECTOR];
 };
 
-/* Sectors that one task changes. Claims that overlap take turns. */
+/* Sectors that one task changes or reads. Claims that overlap take turns, unless both read. */
 struct claim {
     struct claim *next;
     uint64_t first, end;
+    bool reads;
 };
 
 struct repair {
@@ -288,11 +289,10 @@ RT_BLOCKS void link_probe(struct drive_link *link);
 /* Errors of a disk, and RESET: the epoch is over. */
 RT_CHECKED RT_BLOCKS enum rt_error mirrored_run(struct mirrored *mirror,
                                                 struct rt_disk_request *request);
-/* Waits for the earlier claims that overlap. mirrored_release follows, whatever the result. */
-RT_CHECKED RT_BLOCKS bool mirrored_claim(struct mirrored *mirror, struct claim *claim,
-                                         uint64_t first, uint64_t end);
+/* Waits for the earlier claims that are in its way. mirrored_release follows, whatever the result. */
+RT_CHECKED RT_BLOCKS bool mirrored_claim(struct mirrored *mirror, struct claim *claim);
 void mirrored_release(struct mirrored *mirror, const struct claim *claim);
-bool mirrored_is_claimed(const struct mirrored *mirror, uint64_t first, uint64_t end);
+bool mirrored_is_changing(const struct mirrored *mirror, uint64_t first, uint64_t end);
 
 /* A sector of a drive. */
 struct target {

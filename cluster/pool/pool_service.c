@@ -67,8 +67,8 @@ enum rt_error pool_commit(struct pool_volume *volume, const struct mirror_entry 
         encode_u64(&out, next->blank.words[i]);
     }
     RT_ASSERT(rt, !out.failed && next->epoch >= volume->entry.epoch); /* P3 */
-    const struct db_change change = {DB_PUT, db_key_of(volume, key), next->version, bytes,
-                                     out.length};
+    const uint64_t expected = RT_PLANTED(pool_commits_unchecked) ? DB_ANY_VERSION : next->version;
+    const struct db_change change = {DB_PUT, db_key_of(volume, key), expected, bytes, out.length};
     return db_commit(members_database(volume->service->members), &change, 1,
                      rt_now(rt) + POOL_STEP_NS);
 }

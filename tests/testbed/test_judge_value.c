@@ -130,6 +130,7 @@ static const struct {
     {"moving disks", "extends: tests/cluster/layouts/refusals.yaml\n", ""},
     {"moving files", "extends: tests/cluster/layouts/cluster-tour.yaml\n", ""},
     {"controllers", "extends: scenarios/disks/controllers.yaml\n", ""},
+    {"pool", "extends: tests/cluster/pool/small.yaml\n", "end: {at: 1s}\n"},
     {"snapshots", "extends: scenarios/snapshots/clones.yaml\n", ""},
     {"volume files", "extends: tests/cluster/volumes/cases/files.yaml\n", ""},
     {"volume modes", "extends: tests/cluster/volumes/cases/modes.yaml\n", ""},
