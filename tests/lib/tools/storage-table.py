@@ -142,7 +142,7 @@ def move_to(target: str) -> Callable[[str], Map]:
     def make(kind: str) -> Map:
         place = "node1/disk1" if target == "local" else PLACES[target]
         order = {"move-storage": {"vm": "db", "to": place}}
-        return tour(kind, [order], target) if kind != target else tour(kind, [])
+        return tour(kind, [order], target)
 
     return make
 
@@ -164,16 +164,22 @@ FEATURES: dict[str, tuple[Callable[[str], Map], str]] = {
     "--scale": (migration, "run --scale 2"),
     "--real": (migration, "run --real"),
     "--html": (migration, "run --html page.html"),
+    "window": (migration, "run --record run.orr"),
     "validate": (migration, "validate"),
 } | {f"move to {target}": (move_to(target), "run") for target in PLACES}
 
 
 def cell(orrery: str, directory: Path, feature: str, kind: str) -> str:
+    if feature == f"move to {kind}":
+        return "-"
     make, command = FEATURES[feature]
     path = directory / f"{feature.strip('-').replace(' ', '-')}_{kind}.yaml"
     path.write_text(json.dumps(make(kind), indent=1))
     words = [orrery, *command.split(), path.name]
     run = subprocess.run(words, capture_output=True, text=True, check=False, cwd=directory)
+    if feature == "window" and run.returncode == 0:
+        words = [f"{orrery}-viz", "run.orr", "--view", "storage", "--png", "view.png"]
+        run = subprocess.run(words, capture_output=True, text=True, check=False, cwd=directory)
     refusal = next((why for (f, k), why in REFUSED.items() if f == feature and kind in k), None)
     if refusal is None and run.returncode == 0:
         return "works"
@@ -190,6 +196,9 @@ def main() -> int:
     if subprocess.run(namespaces, capture_output=True, check=False).returncode != 0:
         print("SKIP storage-table.py: --real, for namespaces are forbidden")
         del FEATURES["--real"]
+    if not Path(f"{orrery}-viz").exists():
+        print("SKIP storage-table.py: the window, for there is no orrery-viz")
+        del FEATURES["window"]
     table = {f: [cell(orrery, directory, f, kind) for kind in PLACES] for f in FEATURES}
     for feature, cells in ({"": list(PLACES)} | table).items():
         print(f"{feature:20}", *(f"{text:9}" for text in cells))
