@@ -88,7 +88,7 @@ vms: {web: {node: node1, memory: 16MiB, vcpus: 4, guest: {machine: pc, board: ac
 end: {at: 30ms}
 END
 under_gdb '' 'four.yaml --vm web --at 20ms' 'info threads' 'thread 3' 'set $was = $eip' 'set scheduler-locking on' 'stepi 3' 'reverse-stepi 3' \
-    'print $eip == $was' 'print $_thread' 'watch -l *(int *)$esp' continue reverse-continue 'monitor hash'
+    'print $eip == $was' 'print $_thread' 'watch -l *(int *)$esp' continue reverse-continue delete 'awatch -l *(int *)$esp' continue 'monitor hash'
 expect_lines 'processor 0' 'processor 3' '= 1' '= 3' "$(hash_of four.yaml)"
 
 # ---- node software ----
