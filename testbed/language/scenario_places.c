@@ -136,6 +136,11 @@ struct scenario_part scenario_file_system_at(const struct scenario *scenario, ui
                : (struct scenario_part){SCENARIO_SHARE, number - scenario->volume_count};
 }
 
+uint32_t scenario_file_system_number(const struct scenario *scenario, struct scenario_part part)
+{
+    return part.index + (part.kind == SCENARIO_SHARE ? scenario->volume_count : 0);
+}
+
 struct scenario_volume scenario_file_system(const struct scenario *scenario,
                                             struct scenario_part part)
 {

@@ -53,6 +53,7 @@ static inline bool scenario_place_is_mirror(struct scenario_place place)
 /* The places that hold files, numbered together: the volumes, then the shares. */
 uint32_t scenario_file_system_count(const struct scenario *scenario);
 struct scenario_part scenario_file_system_at(const struct scenario *scenario, uint32_t number);
+uint32_t scenario_file_system_number(const struct scenario *scenario, struct scenario_part part);
 /* The keys that say what it holds at the start. Those of a share are a plain volume's. */
 struct scenario_volume scenario_file_system(const struct scenario *scenario,
                                             struct scenario_part part);

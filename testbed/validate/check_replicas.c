@@ -213,7 +213,7 @@ static void check_journal(struct validator *v, const struct scenario_vm *standby
     }
 }
 
-/* By disk of a machine, then by shared volume. */
+/* By disk of a machine, then by file system. */
 static void add_disks(struct validator *v, const struct scenario_vm *vm, struct demand *demands)
 {
     const struct scenario *scenario = v->replicated;
@@ -232,8 +232,9 @@ static void add_disks(struct validator *v, const struct scenario_vm *vm, struct 
             add_demand(&demands[under], used, later, disk->size_bytes);
             demands[under].has_replica |= is_standby;
         }
-        if (place.kind == SCENARIO_VOLUME) {
-            struct demand *volume = &demands[scenario->disk_count + place.index];
+        if (scenario_place(scenario, place).holds_files) {
+            struct demand *volume =
+                &demands[scenario->disk_count + scenario_file_system_number(scenario, place)];
             add_demand(volume, grows ? used : disk->size_bytes, later, disk->size_bytes);
             volume->has_replica |= is_standby;
         } else if (is_standby && grows) {
@@ -249,7 +250,8 @@ void check_replica_space(struct validator *v)
 {
     const struct scenario *scenario = v->replicated;
     struct demand *demands = arena_alloc(
-        &v->validation->arena, (scenario->disk_count + scenario->volume_count) * sizeof *demands);
+        &v->validation->arena,
+        (scenario->disk_count + scenario_file_system_count(scenario)) * sizeof *demands);
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         const struct scenario_vm *vm = scenario_site_vm(scenario, i);
         add_disks(v, vm, demands);
@@ -261,9 +263,10 @@ void check_replica_space(struct validator *v)
             if (under != SIM_NONE) {
                 add_demand(&demands[under], 0, bytes, vm->journal.size_bytes);
             }
-            if (place.kind == SCENARIO_VOLUME) {
-                add_demand(&demands[scenario->disk_count + place.index], 0, bytes,
-                           vm->journal.size_bytes);
+            if (scenario_place(scenario, place).holds_files) {
+                add_demand(
+                    &demands[scenario->disk_count + scenario_file_system_number(scenario, place)],
+                    0, bytes, vm->journal.size_bytes);
             }
         }
     }
@@ -273,12 +276,13 @@ void check_replica_space(struct validator *v)
                          scenario->disks[i]->space_bytes);
         }
     }
-    for (uint32_t i = 0; i < scenario->volume_count; i++) {
-        const struct scenario_volume *volume = scenario->volumes[i];
-        int64_t size = volume->size_bytes != QUANTITY_ABSENT
-                           ? volume->size_bytes
-                           : scenario_volume_place(scenario, volume).size_bytes;
-        judge_demand(v, &demands[scenario->disk_count + i], NULL, volume->name, size);
+    for (uint32_t i = 0; i < scenario_file_system_count(scenario); i++) {
+        const struct scenario_part part = scenario_file_system_at(scenario, i);
+        const struct scenario_volume keys = scenario_file_system(scenario, part);
+        int64_t size = keys.size_bytes != QUANTITY_ABSENT
+                           ? keys.size_bytes
+                           : scenario_place(scenario, part).size_bytes;
+        judge_demand(v, &demands[scenario->disk_count + i], NULL, keys.name, size);
     }
 }
 

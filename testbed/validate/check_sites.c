@@ -7,8 +7,11 @@
 #include "testbed/language/rules/timeline_rules.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_replica.h"
+#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
+
+#include <string.h>
 
 /* A preferred network is a poor choice if another is so many times as fast. */
 #define MUCH_FASTER 4
@@ -181,8 +184,8 @@ static uint32_t site_of_witness(const struct validator *v)
                                  scenario_witness_server(v->scenario, cluster_of(v)->witness));
 }
 
-/* Whether VMs have disks on the LUN, and each of those has a replica at another site. */
-static bool is_replicated_away(const struct validator *v, uint32_t lun, uint32_t site)
+/* Whether VMs have disks on the LUN or share, and each of those has a replica at another site. */
+static bool is_replicated_away(const struct validator *v, const char *medium, uint32_t site)
 {
     const struct scenario *all = v->replicated;
     bool is_used = false;
@@ -190,7 +193,8 @@ static bool is_replicated_away(const struct validator *v, uint32_t lun, uint32_t
         const struct scenario_vm *vm = &all->vms[i];
         bool is_on_it = false, is_safe = false;
         for (uint32_t j = 0; j < vm->disk_count; j++) {
-            is_on_it = is_on_it || scenario_place_of(all, &vm->disks[j]).lun == lun;
+            const char *own = scenario_place_of(all, &vm->disks[j]).medium;
+            is_on_it = is_on_it || (own != NULL && strcmp(own, medium) == 0);
         }
         for (uint32_t j = 1; j < vm->replica.site_count; j++) {
             const struct scenario_part node = {
@@ -205,20 +209,41 @@ static bool is_replicated_away(const struct validator *v, uint32_t lun, uint32_t
     return is_used;
 }
 
+static void check_place_at(struct validator *v, struct scenario_part part, uint32_t site)
+{
+    const struct scenario_place place = scenario_place(v->scenario, part);
+    if (scenario_site_holding(v->scenario, place.server) == site &&
+        !is_replicated_away(v, place.medium, site)) {
+        check_finds(
+            v, CHECK_WARNING, place.name,
+            WORDS(v, "would be lost with the site %s, and no other site could run the VMs there",
+                  v->scenario->sites[site].name),
+            "Give those of them that have none a `replica` at another site.");
+    }
+}
+
+static bool holds_disks(const struct validator *v, const char *name)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < v->written->vm_count; i++) {
+        const struct scenario_vm *vm = &v->written->vms[i];
+        for (uint32_t j = 0; vm->cluster == v->cluster && j < vm->disk_count; j++) {
+            has |= vm->disks[j].place != NULL && strcmp(vm->disks[j].place, name) == 0;
+        }
+    }
+    return has;
+}
+
 static void check_storage_at(struct validator *v, uint32_t site)
 {
     for (uint32_t i = 0; i < v->scenario->lun_count; i++) {
-        const struct scenario_lun *lun = v->scenario->luns[i];
-        if (lun->cluster == v->cluster &&
-            scenario_site_holding(v->scenario, (struct scenario_part){SCENARIO_SAN, lun->san}) ==
-                site &&
-            !is_replicated_away(v, i, site)) {
-            check_finds(
-                v, CHECK_WARNING, lun->name,
-                WORDS(v,
-                      "would be lost with the site %s, and no other site could run the VMs there",
-                      v->scenario->sites[site].name),
-                "Give those of them that have none a `replica` at another site.");
+        if (v->scenario->luns[i]->cluster == v->cluster) {
+            check_place_at(v, (struct scenario_part){SCENARIO_LUN, i}, site);
+        }
+    }
+    for (uint32_t i = 0; i < v->scenario->share_count; i++) {
+        if (holds_disks(v, v->scenario->shares[i]->name)) {
+            check_place_at(v, (struct scenario_part){SCENARIO_SHARE, i}, site);
         }
     }
 }

@@ -92,8 +92,9 @@ void setup_keep_steps(struct yaml_node *root, enum setup_step last)
     for (uint32_t step = last + 1; step < STEP_TIMELINE; step++) {
         yaml_tree_remove(root, steps[step].key);
     }
-    if (last < STEP_STORAGE) { /* they may name arrays */
+    if (last < STEP_STORAGE) { /* sites may name arrays */
         yaml_tree_remove(root, "sites");
+        yaml_tree_remove(root, "file-servers");
     }
     if (last < STEP_VMS) { /* it may name VMs as domain controllers */
         setup_remove_key(root, "clusters", "failover");

@@ -213,9 +213,10 @@ static void add_world(struct edits *edits, bool details)
         const char *key;
         bool redundancy; /* of a cluster */
     } sections[] = {
-        {"expect", false},  {"timeline", false}, {"vms", false},  {"clients", false},
-        {"clusters", true}, {"sites", true},     {"lines", true}, {"sans", true},
-        {"nodes", true},    {"networks", true},  {"seed", false}, {"thresholds", false},
+        {"expect", false},      {"timeline", false}, {"vms", false},     {"clients", false},
+        {"clusters", true},     {"sites", true},     {"lines", true},    {"sans", true},
+        {"file-servers", true}, {"nodes", true},     {"networks", true}, {"seed", false},
+        {"thresholds", false},
     };
     bool clustered = yaml_tree_get(edits->sketch->root, "clusters") != NULL;
     for (size_t i = 0; i < sizeof sections / sizeof sections[0]; i++) {
