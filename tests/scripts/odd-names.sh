@@ -106,5 +106,5 @@ done
 expect_exit 1 "$orrery" test many --artifacts tested
 [[ $(find tested -name report.txt | wc -l) == 5 && -d tested/many/日本.yaml ]] || fail "folders of test: $(ls tested/many)"
 sed -i 's/^expect: .*/expect: [web.node == node2]/' many/*
-expect_exit 1 "$orrery" fuzz many --runs 12 --fail-fast --no-shrink --artifacts found
+expect_exit 1 "$orrery" fuzz many --runs 60 --fail-fast --no-shrink --artifacts found
 [[ $(find found -name plan.yaml | wc -l) -ge 1 && $(ls found) != *--* ]] || fail "folders of fuzz: $(ls found)"
