@@ -5,9 +5,11 @@
 #include "testbed/campaign/scenario_name.h"
 #include "testbed/campaign/test_child.h"
 #include "testbed/fuzz/trials/observer.h"
+#include "testbed/language/files/image_store.h"
 #include "testbed/language/load/cells.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_images.h"
+#include "testbed/language/scenario_vms.h"
 #include "words/terminal.h"
 #include "words/utf8.h"
 
@@ -82,6 +84,22 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
            worlds_check(&subject->worlds);
 }
 
+/* Says which image is missing. The run of a plan would not know the file that names it. */
+static bool has_its_images(const struct scenario *scenario, bool is_skipped)
+{
+    struct boot_options boot;
+    char why[PATH_MAX];
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_image *image = scenario->vms[i].guest.image;
+        if (image != NULL && !image_store_boot(scenario, image, &boot, why, sizeof why)) {
+            terminal_complain("%s: %s%s", scenario->file, is_skipped ? "skipped, because " : "",
+                              why);
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
 {
     struct diagnostics *diagnostics = diagnostics_new();
@@ -90,12 +108,14 @@ static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
     bool may_be_profile = file->walked && !test_child_has_story(file->path, cells != NULL);
     bool good = cells != NULL;
     bool added = false;
+    bool has_images = true;
     diagnostics_mute_warnings(diagnostics);
-    for (uint32_t i = 0; good && i < scenario_cells_count(cells); i++) {
+    for (uint32_t i = 0; good && has_images && i < scenario_cells_count(cells); i++) {
         struct scenario *scenario = scenario_cell_load(cells, i, diagnostics);
         good = scenario != NULL &&
                (scenario->vm_count > 0 || scenario->cluster_count > 0 || !may_be_profile);
-        if (good) {
+        has_images = !good || has_its_images(scenario, file->walked);
+        if (good && has_images) {
             good = add_subject(fuzz, scenario, cells, i);
             added = true;
             may_be_profile = false;
@@ -111,7 +131,7 @@ static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
         scenario_cells_free(cells);
     }
     diagnostics_free(diagnostics);
-    return good || may_be_profile;
+    return has_images ? good || may_be_profile : file->walked;
 }
 
 static bool is_below(const char *file, const char *folder)

@@ -4,6 +4,12 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 # shellcheck source=tests/lib/tools/stand-in.sh
 . tests/lib/tools/stand-in.sh
+expect_exit 2 "$orrery" fuzz world.yaml
+expect_said 'build it with: orrery image world.yaml'
+mkdir folder && echo '{extends: ../world.yaml, end: {at: 1s}}' >folder/server.yaml
+echo '{nodes: {node1: {memory: 1GiB}}, vms: {web: {node: node1, memory: 4MiB}}, end: {at: 1s}}' >folder/model.yaml
+expect_exit 0 "$orrery" fuzz folder --jobs 1 --runs 1
+expect_said "skipped, because the image 'plain' has not been built"
 expect_exit 0 "$orrery" image world.yaml
 digest=$(sed -n 's/^plain: digest \([0-9a-f]*\),.*/\1/p' out)
 
