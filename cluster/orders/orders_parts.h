@@ -150,6 +150,8 @@ struct placement *job_picture(const struct job *job);
 void job_plan(struct job *job, struct placement *picture);
 /* Given an equal picture, records why VMs stay. */
 void job_explain_plan(const struct job *job, struct placement *picture);
+/* Names a VM that is still on the drained host and fits nowhere, and says why. False if there is none. */
+bool job_explain_rest(const struct job *job, char *out, size_t capacity);
 
 /* ---- orders_moves.c ---- */
 

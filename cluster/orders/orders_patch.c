@@ -154,7 +154,9 @@ RT_BLOCKS static void draining(struct job *job)
         fail_host(job, "it left the cluster while it was being drained");
     } else if (job->order.host != job->orders->settings->self ||
                !groups_evacuate(job->orders->with.groups, 0)) {
-        fail_host(job, "not all its VMs could move away");
+        char why[PLACEMENT_WHY_BYTES];
+        bool is_known = job_explain_rest(job, why, sizeof why);
+        fail_host(job, is_known ? why : "not all its VMs could move away");
     } else {
         set_phase(job, PATCH_BEFORE_REBOOT);
         (void)job_write(job);

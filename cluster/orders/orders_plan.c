@@ -3,6 +3,7 @@
  * The plan is made once. What it has given to a member counts as taken. */
 #include "cluster/orders/orders_parts.h"
 
+#include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
 
 struct placement *job_picture(const struct job *job)
@@ -102,4 +103,25 @@ void job_explain_plan(const struct job *job, struct placement *picture)
             orders_record(job->orders, ORDERS_STAYS, job->order.id, move->vm, why);
         }
     }
+}
+
+bool job_explain_rest(const struct job *job, char *out, size_t capacity)
+{
+    const struct order_move *moves = job->order.moves;
+    struct placement *picture = job_picture(job);
+    char why[PLACEMENT_WHY_BYTES];
+    bool found = false;
+    if (picture == NULL) {
+        return false;
+    }
+    for (uint32_t i = 0; !found && i < job->order.move_count; i++) {
+        found = source_of(job, picture, &moves[i]) != HOST_NONE &&
+                place(job, picture, &moves[i], why) == MEMBER_NONE;
+        if (found) {
+            format_text(out, capacity, "%s could not move away, because %s",
+                        job->orders->settings->vms[moves[i].vm].name, why);
+        }
+    }
+    rt_free(job->orders->rt, picture);
+    return found;
 }

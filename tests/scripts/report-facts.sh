@@ -77,6 +77,19 @@ END
 expect_exit 0 "$orrery" run crowded.yaml --set 'timeline.night.patch.nodes=[hv1]'
 says 'the patch did not bring db back to hv1'
 
+# It names the VM that keeps it from a node, and what that VM lacks at full size.
+cat >full.yaml <<'END'
+extends: patch.yaml
+nodes: {hv1..hv3: {memory: 16GiB}}
+sans: {array: {disks: [200GiB], luns: {vms: 100GiB}}}
+vms:
+  db: {memory: 8GiB}
+  app1..app3: {memory: 3GiB}
+  mail: {cluster: prod, node: hv3, memory: 10GiB}
+END
+expect_exit 0 "$orrery" run full.yaml --scale 8
+says 'db could not move away, because hv1 is paused, hv2 has only 6292 MiB free, hv3 has only 5268 MiB free'
+
 # With a version, no way to move a VM is without the blackout.
 expect_exit 0 "$orrery" run clinic.yaml --set 'timeline=[{at: 5s, quick-migrate: {vm: app1, to: hv3}, as: move}]' \
     --set 'expect=[move.downtime > 500ms]'
