@@ -69,7 +69,7 @@ bool scale_is_refused(const struct scenario *scenario, struct report_text *why)
 
 /* So many requests of metadata may come at once, as for the first write to a VHDX. The scale does
  * not make them fewer. */
-#define BURST_REQUESTS 32
+#define BURST_REQUESTS 64
 #define ADVISED_BPS    INT64_C(10000000)
 #define ADVISED_BYTES  (INT64_C(8) << 20)
 

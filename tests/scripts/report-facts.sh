@@ -113,6 +113,6 @@ expect: [db.io.latency.max > 1s]
 END
 expect_exit 0 "$orrery" run slow.yaml
 denies 'had no disk'
-says 'stalls under 16.0 s are only in the table'
-expect_exit 0 "$orrery" run slow.yaml --set 'timeline=[{at: 20s, fault: {disk: node1/disk1, stuck: true, for: 30s}}]'
+says 'stalls under 32.0 s are only in the table'
+expect_exit 0 "$orrery" run slow.yaml --set 'timeline=[{at: 20s, fault: {disk: node1/disk1, stuck: true, for: 35s}}]'
 says 'had no disk'
