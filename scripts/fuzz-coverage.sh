@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The lines of cluster/ and san/ that orrery fuzz reaches by itself, by folder. Run `make` first.
 #
-# usage: scripts/fuzz-coverage.sh [ARGUMENTS OF orrery fuzz]      default: scenarios/fuzz --cpu-time 10min
+# usage: scripts/fuzz-coverage.sh [ARGUMENTS OF orrery fuzz]      default: the plans of scripts/fuzz-worlds.sh
 #
 # The two folders are compiled again with Clang, whose counters lie in a file that all forks share.
 # build/fuzz-coverage/lines.txt then has the count of each line. The status is that of the search.
@@ -9,7 +9,6 @@ set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2
 build=${B:-build}
 folder=$build/fuzz-coverage
-[[ $# -gt 0 ]] || set -- scenarios/fuzz --cpu-time 10min
 
 IFS='|' read -r compiler _ _ link_flags libraries <"$build/options.stamp"
 mapfile -t sources < <(find cluster san -name '*.c' | sort)
@@ -27,7 +26,12 @@ $compiler -o "$folder/orrery" "${objects[@]}" "${program[@]}" "$build"/generated
     -u __llvm_profile_runtime "$(clang -print-runtime-dir)/libclang_rt.profile-$(uname -m).a" $link_flags $libraries || exit 2
 
 rm -f "$folder/counts.profraw"
-LLVM_PROFILE_FILE=$folder/counts%c.profraw "$folder/orrery" fuzz --artifacts "$folder/findings" "$@"
+export LLVM_PROFILE_FILE=$folder/counts%c.profraw
+if [[ $# -gt 0 ]]; then
+    "$folder/orrery" fuzz --artifacts "$folder/findings" "$@"
+else
+    B=$folder scripts/fuzz-worlds.sh
+fi
 status=$?
 llvm-profdata merge -o "$folder/counts.profdata" "$folder/counts.profraw" || exit 2
 llvm-cov show "$folder/orrery" -instr-profile "$folder/counts.profdata" "${sources[@]}" >"$folder/lines.txt" || exit 2

@@ -105,6 +105,8 @@ const struct catalog_row catalog[] = {
      "fault: {connection: {from: $N, to: $R, port: 5445}, tcp-<refuse|hang>: true, for: $D}"},
     {"replica-reset", FAMILY_MESSAGE, SCENARIO_NODE, CATALOG_DISTURBS, 1,
      "fault: {connection: {from: $T, to: $N, port: 80}, tcp-<reset|half-open>: true, for: 1ms}"},
+    {"replica-refused", FAMILY_MESSAGE, SCENARIO_NODE, CATALOG_DISTURBS, 1,
+     "fault: {connection: {from: $T, to: $N, port: 80}, tcp-<refuse|hang>: true, for: $D}"},
     {"iscsi-reset", FAMILY_MESSAGE, SCENARIO_NODE, CATALOG_DISTURBS, 2,
      "fault: {connection: {from: $T, to: $C, port: 3260}, tcp-<reset|half-open|blind-reset>: "
      "true, for: 1ms}"},

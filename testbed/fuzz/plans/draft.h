@@ -34,7 +34,7 @@ enum blow {
     BLOW_CRASH,
     BLOW_PEER_CRASH,
     BLOW_FREEZE,
-    BLOW_OTHER, /* any row of the catalog */
+    BLOW_OTHER, /* its machine is cut off, its order gets a rival, or any row of the catalog */
     BLOWS
 };
 

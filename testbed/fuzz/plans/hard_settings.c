@@ -47,9 +47,8 @@ static const struct row rows[] = {
      {"size: 260KiB, rate: 20/min", "size: 68KiB, rate: 1/s", "size: 28KiB, rate: 1/s",
       "size: 12KiB, rate: 2/s", "size: 512B, rate: 4/s", "size: 9728B, align: 512B, rate: 2/s",
       "size: 1536B, align: 512B, rate: 4/s"}},
-    {"vms/*/guest/io/*",
-     "rate",
-     {"burst: 8, depth: 32", "burst: 4", "fua: 20%", "burst: 80, depth: 80"}},
+    {"vms/*/guest/io/*", "rate", {"burst: 8, depth: 32", "burst: 4", "burst: 80, depth: 80"}},
+    {"vms/*/guest/io/*", "rate", {"fua: 20%", "fua: 50%", "fua: 0%"}},
     {"vms/*/guest/io/*", NULL, {"flush-every: 3"}},
     {"vms/*/guest/io/*", "rate", {"depth: 4"}},
     {"clusters/*/volumes/*", NULL, {"write-through: false", "backup-redirects: false"}},
@@ -73,9 +72,19 @@ static const struct row policies[] = {
      NULL,
      {"on-shutdown: save", "on-shutdown: fail-over", "failover: {starts-at-once: 1}",
       "balance: {above: 1%, gain: 1%, every: 5s, cool-down: 60s}"}},
+    {"clusters/*",
+     "!version",
+     {"failover: {live-from: high, place-by: fewest-vms}", "failover: {start-wait: 5s}",
+      "failover: {starts-needed: true, start-delay: 1s}", "spread-volumes: false"}},
+    {"vms/*",
+     "cluster",
+     {"failover: {protected-networks: true}", "backup-service: false", "state-file: always"}},
+    /* Writes meet others that no flush has covered yet. */
+    {"vms/*/guest/io/*", "span", {"span: 32KiB"}},
     {"clusters/*/volumes/*",
      NULL,
-     {"needs-coordinator: true", "pause-after: 3s", "backup-saves: true"}},
+     {"needs-coordinator: true", "pause-after: 3s", "backup-saves: true",
+      "pause-after: 3s, pause-limit: 3s"}},
 };
 
 struct change {

@@ -13,6 +13,7 @@
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/oracles/trackers/order_terms.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -371,8 +372,8 @@ static void try_injection(struct planner *p, struct injection next)
     p->is_reordered = false;
 }
 
-/* P11 */
-static struct injection outlast(struct planner *p, struct injection next)
+/* P11. Long outages are dear where an array makes the oracles patient. */
+static struct injection outlast(struct planner *p, struct injection next, bool is_keen)
 {
     const struct scenario *scenario = p->scenario;
     const char *pattern = catalog[next.row].pattern;
@@ -383,7 +384,9 @@ static struct injection outlast(struct planner *p, struct injection next)
                  strstr(pattern, "$T, freeze: true") != NULL;
     if (stops && !p->rules->has_servers && target.kind == SCENARIO_NODE &&
         scenario->nodes[target.index].cluster != SIM_NONE &&
-        draw(p, scenario->san_count > 0 ? 8 : 3) == 0) {
+        draw(p, is_keen                   ? 2
+                : scenario->san_count > 0 ? 8
+                                          : 3) == 0) {
         next.duration = (scenario->san_count > 0 ? 4 * MINUTE_NS : 2 * MINUTE_NS) + (10 * SIM_S);
     }
     return next;
@@ -397,7 +400,7 @@ static void add_faults(struct planner *p, uint32_t count)
         draw_swarm(p);
         for (uint32_t i = 0;
              i < count * ATTEMPTS_PER_FAULT && p->plan.count < wanted && p->weight_sum > 0; i++) {
-            try_injection(p, outlast(p, draw_injection(p)));
+            try_injection(p, outlast(p, draw_injection(p), false));
         }
     }
 }
@@ -485,13 +488,15 @@ static bool add_twice(struct planner *p)
     if (draw(p, 2) == 0) {
         add_faults(p, 1);
     } else {
-        struct injection next = {.row = catalog_interruption(draw(p, UINT32_MAX))};
+        struct injection next = {.row = draw(p, 3) == 0
+                                            ? catalog_named("link-down")
+                                            : catalog_interruption(draw(p, UINT32_MAX))};
         if (applies(p, &catalog[next.row])) {
             next.start.at = draw_start(p);
             next.target = draw_target(p, next.row, "");
             next.details = draw(p, 1U << 30);
             next.duration = draw_duration(p);
-            try_injection(p, outlast(p, next));
+            try_injection(p, outlast(p, next, true));
         }
     }
     if (p->plan.count == before) {
@@ -572,6 +577,60 @@ static uint32_t draw_peer(struct planner *p, const struct point *point)
     return point->peer != SIM_NONE ? point->peer : point->machine + 1 + draw(p, MAX(count - 1, 1));
 }
 
+/* Both ends then time out while they live, which neither a crash nor a freeze brings about. */
+static uint32_t draw_cut(struct planner *p)
+{
+    static const char *const names[] = {"isolation", "node-unplugged", "link-down", "link-one-way"};
+    return catalog_named(names[draw(p, sizeof names / sizeof names[0])]);
+}
+
+/* Leaves weights only to the rows of the family `admin`. */
+static void weigh_orders(struct planner *p)
+{
+    p->weight_sum = 0;
+    for (uint32_t i = 0; i < catalog_count; i++) {
+        bool fits = catalog[i].family == FAMILY_ADMIN && applies(p, &catalog[i]);
+        p->weights[i] = fits ? catalog[i].weight : 0;
+        p->weight_sum += p->weights[i];
+    }
+}
+
+/* A row for BLOW_OTHER, or `otherwise` if the rules allow none. */
+static uint32_t draw_other_blow(struct planner *p, const struct point *point, uint32_t otherwise)
+{
+    static const char *const stops[] = {"cancel", "cancel", "vm-crash", "vm-pause", "restart"};
+    enum { CUT, STOP, RIVAL, ANY, SORTS };
+    uint32_t sort = draw(p, SORTS);
+    if (sort == CUT || (sort == STOP && point->order == SIM_NONE)) {
+        uint32_t cut = draw_cut(p);
+        if (applies(p, &catalog[cut])) {
+            return cut;
+        }
+    } else if (sort == STOP) {
+        bool can_cancel = scenario_action_moves_one(p->scenario->timeline[point->order].kind);
+        return catalog_named(stops[can_cancel ? draw(p, 5) : 2 + draw(p, 3)]);
+    }
+    if (sort == RIVAL) {
+        weigh_orders(p);
+    } else {
+        draw_swarm(p);
+    }
+    return p->weight_sum > 0 ? draw_row(p) : otherwise;
+}
+
+/* What strikes during an order concerns that order, or its VM. */
+static uint32_t draw_blow_target(struct planner *p, const struct point *point, uint32_t row,
+                                 const char *machine)
+{
+    if (point->order != SIM_NONE && catalog[row].target == SCENARIO_ACTION) {
+        return point->order;
+    }
+    uint32_t vm = point->order != SIM_NONE && catalog[row].target == SCENARIO_VM
+                      ? order_terms_vm(&p->scenario->timeline[point->order])
+                      : SIM_NONE;
+    return vm != SIM_NONE ? vm : draw_target(p, row, machine);
+}
+
 static void try_blow(struct planner *p, const struct point *point, enum blow blow)
 {
     static const char *const rows[BLOW_OTHER] = {"call-fails", "call-hangs", "caller-crash",
@@ -587,8 +646,7 @@ static void try_blow(struct planner *p, const struct point *point, enum blow blo
     next.details = draw(p, 1U << 30);
     next.duration = draw_blow_duration(p, blow);
     if (blow == BLOW_OTHER) {
-        draw_swarm(p);
-        next.row = p->weight_sum > 0 ? draw_row(p) : catalog_named(rows[BLOW_CRASH]);
+        next.row = draw_other_blow(p, point, catalog_named(rows[BLOW_CRASH]));
     } else {
         /* A wait fails by the disk that it may be waiting for. */
         bool waits = blow == BLOW_FAILS && point->name == CALL_WAIT;
@@ -601,13 +659,44 @@ static void try_blow(struct planner *p, const struct point *point, enum blow blo
     if (blow == BLOW_PEER_CRASH) {
         next.target = draw_peer(p, point);
     } else if (catalog[next.row].target != CATALOG_MACHINE) {
-        next.target = draw_target(p, next.row, machine);
+        next.target = draw_blow_target(p, point, next.row, machine);
     }
     /* What was sent before the call has then left the machine, and the call is under way. */
     if (blow == BLOW_CRASH && draw(p, 3) > 0) {
         next.start.delay = draw(p, 3) > 0 ? 100 * SIM_US : SIM_MS;
     }
-    try_injection(p, outlast(p, next));
+    try_injection(p, outlast(p, next, false));
+}
+
+/* P13. The row that refuses connections to the point's port, or SIM_NONE. */
+static uint32_t refusal_of(const struct point *point)
+{
+    static const char key[] = "object: \"port ";
+    const char *object = strstr(point->kind, key);
+    char wanted[48];
+    snprintf(wanted, sizeof wanted, "port: %lu}, tcp-<refuse",
+             object != NULL ? strtoul(object + strlen(key), NULL, 10) : 0);
+    for (uint32_t row = 0; row < catalog_count; row++) {
+        if (strstr(catalog[row].pattern, wanted) != NULL) {
+            return row;
+        }
+    }
+    return SIM_NONE;
+}
+
+/* P13. A point does not say which end has connected, so each that is a node is refused. */
+static void add_refusals(struct planner *p, const struct point *point)
+{
+    const uint32_t ends[] = {point->machine, point->peer};
+    struct injection next = {.row = refusal_of(point), .start.at = roundup(point->at + 1, SIM_US)};
+    next.duration = SIM_S + draw_time(p, AIMED_NS_MAX);
+    for (uint32_t i = 0; i < 2 && next.row != SIM_NONE && point->peer != SIM_NONE; i++) {
+        if (ends[i] < p->scenario->node_count) {
+            next.target = ends[i];
+            next.details = ends[1 - i] + (p->scenario->node_count * draw(p, 1U << 16));
+            try_injection(p, next);
+        }
+    }
 }
 
 /* Where the budget or the loader refuses a blow, the next is tried, and at last a random fault. */
@@ -629,12 +718,7 @@ static void add_point_strike(struct planner *p, const struct draft *draft)
 static void add_order(struct planner *p, sim_time at)
 {
     uint32_t before = p->plan.count;
-    p->weight_sum = 0;
-    for (uint32_t i = 0; i < catalog_count; i++) {
-        bool fits = catalog[i].family == FAMILY_ADMIN && applies(p, &catalog[i]);
-        p->weights[i] = fits ? catalog[i].weight : 0;
-        p->weight_sum += p->weights[i];
-    }
+    weigh_orders(p);
     for (uint32_t i = 0; i < ATTEMPTS_PER_FAULT && p->plan.count == before && p->weight_sum > 0;
          i++) {
         struct injection next = {.row = draw_row(p), .start.at = at};
@@ -697,6 +781,19 @@ static void add_sequel(struct planner *p, const struct point *point, bool has_fa
         (void)add_one_of(p, sequel == ARRAY ? array_row : reboot_row,
                          sequel == ARRAY ? 0 : draw(p, 2), start,
                          sequel == ANY_NODE ? "" : machine);
+    }
+}
+
+static void follow_strike(struct planner *p, const struct draft *draft)
+{
+    enum call_name name = draft->point.name;
+    bool fails = draft->blow == BLOW_FAILS;
+    bool fails_write =
+        fails && (name == CALL_STORE_PUT || name == CALL_STORE_REMOVE || name == CALL_DISK_SUBMIT);
+    if (fails && call_table[name].error == RT_RESET && draw(p, 2) == 0) {
+        add_refusals(p, &draft->point);
+    } else if (fails_write || draw(p, 5) < 2) {
+        add_sequel(p, &draft->point, fails_write);
     }
 }
 
@@ -784,12 +881,8 @@ void planner_add(struct planner *planner, const struct draft *draft)
         add_random_faults(p, has_few ? MIN(FEW_FAULTS, room) : room);
     } else if (draft->step == DRAFT_STRIKE) {
         add_point_strike(p, draft);
-        enum call_name name = draft->point.name;
-        bool fails_write =
-            draft->blow == BLOW_FAILS &&
-            (name == CALL_STORE_PUT || name == CALL_STORE_REMOVE || name == CALL_DISK_SUBMIT);
-        if (p->plan.has_strike && !draft->scouts && (fails_write || draw(p, 5) < 2)) {
-            add_sequel(p, &draft->point, fails_write);
+        if (p->plan.has_strike && !draft->scouts) {
+            follow_strike(p, draft);
         }
     }
     if (draft->stem == NULL && p->rules->has_servers) {

@@ -17,7 +17,8 @@
  *      always has one.
  * P11. Some nodes of a cluster stay down, or without a link, for longer than the oracles let the others
  *      wait for them.
- * P12. Some plans have the same fault twice, with time to recover between them. */
+ * P12. Some plans have the same fault twice, with time to recover between them.
+ * P13. When a strike breaks a stream, the next connections between its two ends often fail as well. */
 #ifndef ORRERY_TESTBED_PLAN_H
 #define ORRERY_TESTBED_PLAN_H
 

@@ -130,9 +130,9 @@ static uint32_t patience_of(enum call_name name, enum blow blow)
     enum { WRITES, SENDS, RECEIVES, WAITS, HYPERVISOR, OTHERS };
     static const uint32_t table[][BLOWS] = {
         /*             fails, hangs, crash, peer, freeze, other */
-        [WRITES] = {2, 2, 1, 6, 8, 8},      [SENDS] = {4, 6, 4, 4, 8, 8},
-        [RECEIVES] = {6, 6, 12, 8, 12, 12}, [WAITS] = {4, 0, 4, 6, 8, 8},
-        [HYPERVISOR] = {3, 6, 4, 6, 6, 8},  [OTHERS] = {5, 0, 24, 32, 32, 32},
+        [WRITES] = {2, 2, 1, 6, 8, 5},      [SENDS] = {3, 6, 4, 4, 8, 5},
+        [RECEIVES] = {5, 6, 12, 8, 12, 10}, [WAITS] = {4, 0, 4, 6, 8, 6},
+        [HYPERVISOR] = {3, 6, 4, 6, 6, 6},  [OTHERS] = {5, 0, 24, 32, 32, 32},
     };
     if ((blow == BLOW_FAILS && call_table[name].error == RT_OK && name != CALL_WAIT) ||
         (blow == BLOW_HANGS && !call_table[name].hangs)) {

@@ -194,9 +194,11 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     }
     uint32_t vm = order_terms_vm(item);
     if (vm != SIM_NONE) {
-        duty_of(oracle, vm)->is_released |= order_terms_is(item, "power import restore") ||
-                                            (order_terms_is(item, "fail-over replicate") &&
-                                             oracle->scenario->vms[vm].replica.site_count > 0);
+        bool may_stop = item->kind == SCENARIO_POWER ? item->action.power.verb != SCENARIO_POWER_ON
+                                                     : order_terms_is(item, "import restore");
+        duty_of(oracle, vm)->is_released |=
+            may_stop || (order_terms_is(item, "fail-over replicate") &&
+                         oracle->scenario->vms[vm].replica.site_count > 0);
     } else if (order_terms_is(item, "drain return pause-node resume-node")) {
         state->stored_order = starts ? item : NULL;
     } else if (order_terms_is(item, "shut-down power patch") && (starts || state->stopping > 0)) {

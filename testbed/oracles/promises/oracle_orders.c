@@ -204,13 +204,11 @@ static bool has_any(const char *text, const char *const *parts)
 static bool blames_what_is_over(const struct oracle_run *oracle, const struct order *order,
                                 const char *how)
 {
-    static const char *const faults[] = {"not answer in time",
-                                         "the deadline passed",
-                                         "connection was reset",
-                                         "medium failed",
-                                         "refused the connection",
-                                         "are not valid",
-                                         NULL};
+    static const char *const faults[] = {"not answer in time",       "the deadline passed",
+                                         "connection was reset",     "medium failed",
+                                         "refused the connection",   "are not valid",
+                                         "peer finished the stream", "task was cancelled",
+                                         "found other data",         NULL};
     static const char *const orders[] = {"is being", "VM is migrating", "already on its way",
                                          "another migration", NULL};
     const struct state *state = oracle->state;

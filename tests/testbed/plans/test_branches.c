@@ -168,6 +168,49 @@ Test(branches, a_strike_is_followed_by_a_reboot_or_by_its_order_again)
     scenario_free(world);
 }
 
+/* How many of 40 such strikes during the first order of hand-over.yaml have each of the texts. */
+static void count_strikes(struct point point, enum blow blow, const char *const texts[3],
+                          uint32_t counts[3])
+{
+    const struct plan_rules rules = {.families = FAMILIES_DEFAULT,
+                                     .faults_max = 8,
+                                     .down_max = INT64_MAX,
+                                     .window_ns = 5 * SIM_S};
+    struct scenario *world = load_world("scenarios/fuzz/hand-over.yaml");
+    const struct draft stem = {.step = DRAFT_AS_WRITTEN};
+    for (uint32_t number = 1; number <= 40; number++) {
+        struct sketch sketch;
+        const struct draft strike = {
+            .stem = &stem, .step = DRAFT_STRIKE, .number = number, .point = point, .blow = blow};
+        const char *added = strstr(text_of(&sketch, world, &rules, &strike), "{call: ");
+        for (uint32_t i = 0; i < 3 && added != NULL; i++) {
+            counts[i] += strstr(added, texts[i]) != NULL;
+        }
+        sketch_close(&sketch);
+    }
+    scenario_free(world);
+}
+
+Test(branches, a_broken_stream_cannot_be_opened_again_from_either_end)
+{
+    const char *const texts[] = {"call-fails", "{from: node1, to: node2, port: 6600}",
+                                 "{from: node2, to: node1, port: 6600}"};
+    uint32_t counts[3] = {0};
+    count_strikes((struct point){CALL_WRITE, ", object: \"port 6600\"", .peer = 1, .nth = 1},
+                  BLOW_FAILS, texts, counts);
+    cr_expect(counts[0] == 40 && counts[1] > 10 && counts[1] < 30 && counts[2] == counts[1],
+              "%u, %u, %u", counts[0], counts[1], counts[2]);
+}
+
+Test(branches, other_blows_cut_the_caller_off_or_stop_its_order)
+{
+    const char *const texts[] = {"link: node1/", "cancel: quick-migrate1", "machine: db"};
+    uint32_t counts[3] = {0};
+    count_strikes((struct point){CALL_WRITE, .peer = 1, .nth = 1}, BLOW_OTHER, texts, counts);
+    cr_expect(counts[0] > 2 && counts[1] > 1 && counts[2] > 1, "%u, %u, %u", counts[0], counts[1],
+              counts[2]);
+}
+
 /* Software whose three writes are all that it does, but for a fourth after the second has failed. */
 Test(branches, every_blow_is_tried_at_every_point_and_in_the_recovery)
 {
