@@ -320,6 +320,10 @@ RT_BLOCKS static void recover(struct rt *rt, void *context)
     /* The journal is settled before the first peer can ask: an answer must not depend on how far this has come. */
     for (;;) {
         enum rt_error err = migration_journal_next(rt, after, &entry);
+        if (err == RT_MEDIUM &&
+            rt_sleep_until(rt, rt_now(rt) + service->settings.retry_ns) == RT_OK) {
+            continue; /* unlike damage, an error of the store may pass */
+        }
         is_whole = is_whole && (err == RT_OK || err == RT_NOT_FOUND);
         if (entry.id == after) {
             break;
@@ -336,7 +340,7 @@ RT_BLOCKS static void recover(struct rt *rt, void *context)
             recover_prepared(rt, &entry);
         }
     }
-    /* H4 and H5 answer from what is absent. If OWNED or GIVEN cannot be read, such an answer would
+    /* H4 and H5 answer from what is absent. If OWNED or GIVEN is damaged, such an answer would
      * have a stale copy resumed or the only one discarded, so peers get none. */
     RT_ASSERT(rt, service->incoming == NULL ||
                       service->incoming->state == MIGRATION_INCOMING_OWNED); /* H4 */
