@@ -784,12 +784,28 @@ static void add_sequel(struct planner *p, const struct point *point, bool has_fa
     }
 }
 
+/* P14. False if the order cannot be given again. */
+static bool add_retry(struct planner *p, const struct point *point)
+{
+    uint32_t before = p->plan.count;
+    sim_time over =
+        MAX(point->at + injection_lasts(&p->plan.injections[before - 1]), p->plan.window_ns);
+    try_injection(p, (struct injection){.row = catalog_named("again"),
+                                        .target = point->order,
+                                        .start.at = roundup(over, SIM_MS) + CALM_NS});
+    return p->plan.count > before;
+}
+
 static void follow_strike(struct planner *p, const struct draft *draft)
 {
     enum call_name name = draft->point.name;
     bool fails = draft->blow == BLOW_FAILS;
     bool fails_write =
         fails && (name == CALL_STORE_PUT || name == CALL_STORE_REMOVE || name == CALL_DISK_SUBMIT);
+    bool meets_order = (fails || draft->blow == BLOW_HANGS) && draft->point.order != SIM_NONE;
+    if (meets_order && !fails_write && draw(p, 3) == 0 && add_retry(p, &draft->point)) {
+        return;
+    }
     if (fails && call_table[name].error == RT_RESET && draw(p, 2) == 0) {
         add_refusals(p, &draft->point);
     } else if (fails_write || draw(p, 5) < 2) {

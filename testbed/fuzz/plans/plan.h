@@ -18,7 +18,9 @@
  * P11. Some nodes of a cluster stay down, or without a link, for longer than the oracles let the others
  *      wait for them.
  * P12. Some plans have the same fault twice, with time to recover between them.
- * P13. When a strike breaks a stream, the next connections between its two ends often fail as well. */
+ * P13. When a strike breaks a stream, the next connections between its two ends often fail as well.
+ * P14. An order in which a call has failed or hung is often given again once all is calm, and so meets
+ *      whatever its first attempt has not given back. */
 #ifndef ORRERY_TESTBED_PLAN_H
 #define ORRERY_TESTBED_PLAN_H
 

@@ -209,8 +209,11 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
                                          "refused the connection",   "are not valid",
                                          "peer finished the stream", "task was cancelled",
                                          "found other data",         NULL};
-    static const char *const orders[] = {"is being", "VM is migrating", "already on its way",
-                                         "another migration", NULL};
+    static const char *const orders[] = {"is being",           "VM is migrating",
+                                         "already on its way", "another migration",
+                                         "is in use by",       "is under way",
+                                         "is saved for",       "its host is s",
+                                         "is failing over",    NULL};
     const struct state *state = oracle->state;
     sim_time since = order->started_at - TOUCHES_ECHO_NS;
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
