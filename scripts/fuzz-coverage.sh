@@ -25,15 +25,15 @@ mapfile -t program < <(tr ' ' '\n' <"$build/names.stamp" | sed -n "s|^\(cli/.*\)
 $compiler -o "$folder/orrery" "${objects[@]}" "${program[@]}" "$build"/generated/{templates,commit}.o "$build/liborrery.a" \
     -u __llvm_profile_runtime "$(clang -print-runtime-dir)/libclang_rt.profile-$(uname -m).a" $link_flags $libraries || exit 2
 
-rm -f "$folder/counts.profraw"
-export LLVM_PROFILE_FILE=$folder/counts%c.profraw
+rm -f "$folder"/*.profraw
+export LLVM_PROFILE_FILE=$folder/counts-%p%c.profraw # a new program would begin its file anew
 if [[ $# -gt 0 ]]; then
     "$folder/orrery" fuzz --artifacts "$folder/findings" "$@"
 else
     B=$folder scripts/fuzz-worlds.sh
 fi
 status=$?
-llvm-profdata merge -o "$folder/counts.profdata" "$folder/counts.profraw" || exit 2
+llvm-profdata merge -o "$folder/counts.profdata" "$folder"/*.profraw || exit 2
 llvm-cov show "$folder/orrery" -instr-profile "$folder/counts.profdata" "${sources[@]}" >"$folder/lines.txt" || exit 2
 awk -F'|' -v root="$PWD/" '
     /^\// { split(substr($0, length(root) + 1), path, "/"); name = path[1] "/" path[2] }
