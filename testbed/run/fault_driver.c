@@ -148,13 +148,13 @@ static void set_frozen(struct fault_driver *driver, struct scenario_part part, b
     }
 }
 
-static void note_release(struct fault_driver *driver, const struct scenario_power *power,
+/* The faults that have begun before `cause` no longer hold it without power, or frozen. */
+static void note_release(struct fault_driver *driver, struct scenario_part machine, bool of_power,
                          uint64_t cause)
 {
     struct release *release = malloc(sizeof *release);
     SIM_ASSERT(release != NULL);
-    *release =
-        (struct release){driver->releases, power->machine, power->verb != SCENARIO_THAW, cause};
+    *release = (struct release){driver->releases, machine, of_power, cause};
     driver->releases = release;
 }
 
@@ -257,6 +257,7 @@ static void strike_power(struct fault_driver *driver, const struct active *activ
     if (begins) {
         bool was_on = is_on(driver, machine);
         set_power(driver, machine, false, active->cause);
+        note_release(driver, machine, false, active->cause); /* it will not boot frozen */
         if (was_on) {
             note_taken(driver, machine, true);
         }
@@ -563,7 +564,7 @@ struct vm_order *fault_driver_power(struct fault_driver *driver, const struct sc
                                           [SCENARIO_RESUME] = VMS_ORDER_RESUME};
     if (power->verb == SCENARIO_POWER_ON || power->verb == SCENARIO_REBOOT ||
         power->verb == SCENARIO_THAW) {
-        note_release(driver, power, order.cause);
+        note_release(driver, power->machine, power->verb != SCENARIO_THAW, order.cause);
     }
     /* Any other order for a VM may be refused. */
     bool is_certain = power->machine.kind != SCENARIO_VM || power->verb == SCENARIO_CRASH;
