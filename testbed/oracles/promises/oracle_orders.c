@@ -6,6 +6,7 @@
 #include "cluster/disks/disks_records.h"
 #include "cluster/groups/groups_records.h"
 #include "cluster/migration/migration_records.h"
+#include "cluster/orders/orders_records.h"
 #include "cluster/replica/replica_records.h"
 #include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
@@ -21,6 +22,9 @@
 
 #include <string.h>
 
+/* So long the result of a change of a VM is awaited, if its node was lost and could not store it. */
+#define UNSTORED_NS (300 * SIM_S)
+
 /* What has happened to the subject of an order while that was under way. */
 enum evidence {
     WAS_ON = 1, /* at its start */
@@ -31,6 +35,7 @@ enum evidence {
     REPLICATED = 32,
     LOST_POWER = 64,
     STOPPED = 128,
+    COMMITTED = 256, /* it came to its commit point while a fault acted */
 };
 
 struct order {
@@ -133,6 +138,14 @@ static void take_machine(void *context, const struct record *record)
                        power_state_of(record) == POWER_STATE_OFF;
     for (struct order *o = first_order(context); o != NULL && is_node_off; o = o->next) {
         o->evidence |= LOST_POWER;
+    }
+}
+
+static void take_commit(void *context, const struct record *record)
+{
+    uint32_t vm = scenario_find(((const struct oracle_run *)context)->scenario, record->text).index;
+    for (struct order *o = first_order(context); o != NULL; o = o->next) {
+        o->evidence |= o->vm == vm && calm_of(context)->faults > 0 ? COMMITTED : 0;
     }
 }
 
@@ -313,7 +326,8 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
     const struct scenario *scenario = oracle->scenario;
     const struct scenario_item *item = item_of(oracle, order);
     int64_t rate_bps = order_terms_rate(item);
-    sim_time waits = 0;
+    const uint32_t unstored = COMMITTED | LOST_POWER;
+    sim_time waits = (order->evidence & unstored) == unstored ? UNSTORED_NS : 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (order->vm == SIM_NONE || order->vm == i) {
@@ -420,6 +434,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(migration_record_kinds[MIGRATION_ROUND], take_progress),
     READS(disks_record_kinds[DISKS_ROUND], take_progress),
+    READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
     READS(groups_record_kinds[GROUPS_MOVES], take_own_move),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},
