@@ -69,7 +69,8 @@ RT_BLOCKS static bool begin_moves(struct job *job, enum patch_phase phase)
     }
     job_plan(job, picture);
     rt_free(job->orders->rt, picture);
-    return job_write_with_pause(job, drains || order->patch.was_paused);
+    /* A pause that was there before is the administrator's, who may have ended it meanwhile. */
+    return !drains && order->patch.was_paused ? job_write(job) : job_write_with_pause(job, drains);
 }
 
 RT_BLOCKS static bool next_host(struct job *job)
