@@ -79,6 +79,7 @@ static const struct row policies[] = {
     {"vms/*",
      "cluster",
      {"failover: {protected-networks: true}", "backup-service: false", "state-file: always"}},
+    {"clusters/*/volumes/*", NULL, {"after-full: stay-paused"}},
     /* Writes meet others that no flush has covered yet. */
     {"vms/*/guest/io/*", "span", {"span: 32KiB"}},
     {"clusters/*/volumes/*",

@@ -75,8 +75,11 @@ static void judge_injected(const struct run_result *result, const struct sketch 
         const struct judge_item *item = judge_item(result->judge, index);
         sim_time at = item->ended_at != SIM_NEVER ? item->ended_at : item->started_at;
         last = at != SIM_NEVER ? MAX(last, at) : last;
-        /* A fault that waits for a migration can start much later than its plan has allowed for. */
-        if (yaml_tree_get(node, "fault") != NULL && item->started_at != SIM_NEVER &&
+        /* A fault that waits for a migration, or a shutdown for a node that hangs, can come much
+         * later than its plan has allowed for. */
+        bool takes_down =
+            yaml_tree_get(node, "fault") != NULL || yaml_tree_get(node, "shut-down") != NULL;
+        if (takes_down && item->started_at != SIM_NEVER &&
             item->ended_at > result->simulated_ns - (recovery_ns / 2)) {
             verdict->healed = false;
         }

@@ -172,7 +172,7 @@ static enum evidence claim_of(const struct scenario_item *item, const struct ord
         has_text(item, "side", "primary")) {
         return REPLICATED;
     }
-    return order_terms_is(item, "shut-down") ? LOST_POWER : 0;
+    return order_terms_is(item, "shut-down patch") ? LOST_POWER : 0;
 }
 
 static const char *lack_of(enum evidence evidence)

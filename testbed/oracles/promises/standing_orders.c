@@ -4,11 +4,13 @@
  *  S1. A VM that was switched off stays off, and one that was paused does not go on.
  *  S2. A node that was resumed, also by a return, is not left paused.
  *  S3. A VM has the snapshots that were taken and not deleted, and no others.
- *  S4. A VM of a cluster runs only on its possible owners. */
+ *  S4. A VM of a cluster runs only on its possible owners.
+ *  S5. Files are where their orders have left them (standing_files.h). */
 #include "cluster/groups/groups_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/oracles/promises/standing_files.h"
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/damage.h"
 #include "testbed/oracles/trackers/instances.h"
@@ -37,11 +39,17 @@ struct node_promises {
 struct state {
     struct vm_promises *vms;
     struct node_promises *nodes;
+    struct standing_files files;
 };
 
 static struct vm_promises *promises_of(const struct oracle_run *oracle, uint32_t vm)
 {
     return &((const struct state *)oracle->state)->vms[vm];
+}
+
+static struct standing_files *files_of(const struct oracle_run *oracle)
+{
+    return &((struct state *)oracle->state)->files;
 }
 
 static const struct scenario_item *item_of(const struct oracle_run *oracle,
@@ -214,6 +222,7 @@ static void take_snapshots(void *context, const struct record *record)
 static void forget_all(const struct oracle_run *oracle)
 {
     const struct state *state = oracle->state;
+    files_of(oracle)->is_forgotten = true;
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
         state->vms[i].stopped_by = NULL;
         state->vms[i].orders += 2;
@@ -231,6 +240,7 @@ static void take_start(void *context, const struct record *record)
     if (item == NULL || !order_terms_is_order(item)) {
         return;
     }
+    standing_files_start(files_of(context), context, item);
     if (order_terms_vm(item) != SIM_NONE) {
         start_for_vm(promises_of(context, order_terms_vm(item)), item);
         count_at_start(promises_of(context, order_terms_vm(item)), item);
@@ -251,6 +261,7 @@ static void take_end(void *context, const struct record *record)
     if (item == NULL || !order_terms_is_order(item)) {
         return;
     }
+    standing_files_end(files_of(context), context, item, record);
     bool succeeded = order_terms_is_success(record->text);
     struct node_promises *node = node_of(context, item);
     if (order_terms_vm(item) != SIM_NONE) {
