@@ -8,6 +8,7 @@
 #include "cluster/migration/migration_records.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/replica/replica_records.h"
+#include "nic/net_records.h"
 #include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
@@ -49,7 +50,7 @@ struct order {
 
 struct state {
     struct order *orders;
-    sim_time progress_at, own_move_at;
+    sim_time progress_at, own_move_at, link_changed_at;
     bool is_tampered;            /* files come from outside, or an administrator has changed them */
     const struct order *blaming; /* the first that blamed a trouble which was not there */
     const char *excuse;
@@ -230,8 +231,8 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
     const struct state *state = oracle->state;
     sim_time since = order->started_at - TOUCHES_ECHO_NS;
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
-                   state->own_move_at < since && touches_count(oracle) == 0 &&
-                   oracle->scenario->software_count == 0;
+                   calm_later(state->own_move_at, state->link_changed_at) < since &&
+                   touches_count(oracle) == 0 && oracle->scenario->software_count == 0;
     return is_calm && !order_terms_is_success(how) &&
            (has_any(how, faults) ||
             (calm_later(order->stirred_at, 0) < since && has_any(how, orders)));
@@ -319,6 +320,15 @@ static void take_own_move(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
     ((struct state *)oracle->state)->own_move_at = record->time;
+}
+
+/* A link says itself when it is cut, whoever has done that. */
+static void take_link_state(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    if (record->time > 0) {
+        ((struct state *)oracle->state)->link_changed_at = record->time;
+    }
 }
 
 static sim_time time_for(const struct oracle_run *oracle, const struct order *order)
@@ -412,7 +422,7 @@ static void *open_state(struct oracle_run *oracle)
 {
     const struct scenario *scenario = oracle->scenario;
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
-    state->own_move_at = CALM_LONG_AGO;
+    state->own_move_at = state->link_changed_at = CALM_LONG_AGO;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->is_tampered |= scenario->vms[i].from.source != NULL;
     }
@@ -434,6 +444,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(migration_record_kinds[MIGRATION_ROUND], take_progress),
     READS(disks_record_kinds[DISKS_ROUND], take_progress),
+    READS(net_record_kinds[NET_LINK_STATE], take_link_state),
     READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
     READS(groups_record_kinds[GROUPS_MOVES], take_own_move),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
