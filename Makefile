@@ -90,6 +90,7 @@ WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/
                cpu/board/board_turns.c cpu/board/board_interrupts.c cpu/chipset/apic.c vm/guest/% vm/hypervisor/balloon.c \
                san/vhd/vhd_blocks.c san/vhd/vhd_run.c $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs super) \
                $(patsubst %,cluster/%.c,base/codec groups/groups memory/shares migration/migration_wire storage/storage_service) \
+               cluster/volumes/csv_channel.c cluster/volumes/csv_wire.c san/share/share_wire.c \
                $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line) \
                testbed/bench/bench_yardstick.c testbed/world/stored_vm.c viz/pagemap/% viz/paint/raster%
 LEVEL        = -O$(if $(filter $(WARM_FILES) $(HOT_FILES),$<),$O,$(COLD_O))
