@@ -6,7 +6,9 @@ vary:
   - {version: none, memory: 8000MiB, runs: true}
   - {version: 2008-r2, memory: 7600MiB, runs: false}
   - {version: 2012-r2, memory: 7600MiB, runs: true}
-  - {version: 2012-r2, memory: 8000MiB, runs: false}
+  - {version: 2012-r2, memory: 7800MiB, runs: false}
+  - {version: 2022, memory: 7800MiB, runs: true}
+  - {version: 2022, memory: 8000MiB, runs: false}
 networks: {lan: 1Gbit/s}
 nodes:
   node1..node2: {memory: 16GiB, nics: [lan]}
