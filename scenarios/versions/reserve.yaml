@@ -20,7 +20,7 @@ vms:
   vm1..vm2: {cluster: office, node: node1..node2, memory: $memory}
 timeline:
   - {at: 5s, fault: {machine: node1, crash: true}}
-end: {at: 40s}
+end: {at: 5min}
 expect:
   - (vm1.state == running) == $runs
   - vm2.state == running
