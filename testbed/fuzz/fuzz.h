@@ -62,11 +62,14 @@ struct fuzz_subject {
     uint64_t plans, bred, failed, unknown, faults;
     uint64_t with_needs;  /* plans whose script needed what is not simulated */
     uint64_t ended_early; /* of those plans */
+    /* Plans that went without the expectations which the scenario has. */
+    uint64_t without_expectations;
     uint64_t injected[CATALOG_ROWS_MAX];
     uint64_t judged[ORACLES]; /* in so many plans */
     double cpu_limit;         /* for each run, in seconds */
     double wall_seconds;
     int64_t scale;
+    bool has_expectations;
     bool cost_told;   /* by fuzz_status_line.c */
     bool out_of_time; /* no plan had ended when the campaign's time was over */
 };

@@ -134,6 +134,7 @@ static json_t *subject_json(const struct fuzz_subject *subject)
     set_count(object, "failed", subject->failed);
     set_count(object, "unknown", subject->unknown);
     set_count(object, "with_needs", subject->with_needs);
+    set_count(object, "without_expectations", subject->without_expectations);
     json_t *findings = nest(object, "findings", json_array());
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         json_array_append_new(findings, finding_json(each));

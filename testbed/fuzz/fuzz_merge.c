@@ -324,6 +324,7 @@ static void merge_subject(struct reader *r, const json_t *object)
     subject->bred += optional_count(r, object, "bred");
     subject->ended_early += optional_count(r, object, "ended_early");
     subject->with_needs += optional_count(r, object, "with_needs");
+    subject->without_expectations += optional_count(r, object, "without_expectations");
     subject->failed += number_at(r, object, "failed", plans);
     subject->unknown += number_at(r, object, "unknown", plans);
     for (uint32_t i = 0; i < catalog_count; i++) {

@@ -106,6 +106,11 @@ void fuzz_output_subject(const struct fuzz_subject *subject)
         }
         putchar('\n');
     }
+    if (subject->without_expectations > 0 && subject->findings == NULL) {
+        printf("      its expectations judged %" PRIu64
+               " of them; only the oracles judge plans with hard settings\n",
+               subject->plans - subject->without_expectations);
+    }
     print_reach(&subject->coverage);
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         print_finding(each);

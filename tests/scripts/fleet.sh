@@ -24,7 +24,11 @@ expect_plans 'two nights' 6
 expect_exit 0 fleet/parallel.sh 'two nights' 2 scenarios --runs 6 --oracles-only
 expect_plans 'two nights' 12
 
-expect_exit 1 fleet/parallel.sh found 2 scenarios --runs 8 --no-shrink
+# The first plans have hard settings, and a PASS says that the expectation has not judged them.
+expect_exit 0 fleet/parallel.sh few 2 scenarios --runs 4
+expect_said 'its expectations judged 0 of them'
+
+expect_exit 1 fleet/parallel.sh found 2 scenarios --runs 16 --no-shrink
 grep -q '<failure' found/campaign.xml || fail 'the finding is not in the JUnit file'
 findings=(found/findings/*/)
 expect_exit 0 orrery explain "${findings[0]}"
@@ -36,9 +40,9 @@ expect_exit 4 fleet/merge.sh half
 
 # Pods with findings succeed, and the merge fails.
 job=("$PYTHON" "$root/tests/testbed/fleet/job.py")
-expect_exit 0 "${job[@]}" fleet/kubernetes-fuzz.yaml --runs=8 --no-shrink
+expect_exit 0 "${job[@]}" fleet/kubernetes-fuzz.yaml --runs=16 --no-shrink
 expect_exit 1 "${job[@]}" fleet/kubernetes-merge.yaml
-expect_plans results 8
+expect_plans results 16
 sed 's/claimName/claimname/' fleet/kubernetes-merge.yaml >misspelt.yaml
 expect_exit 1 "${job[@]}" misspelt.yaml
 expect_said "misspelt.yaml: 'claimName' is a required property"

@@ -815,6 +815,12 @@ static void follow_strike(struct planner *p, const struct draft *draft)
 
 /* ---- steps ---- */
 
+bool plan_has_hard_settings(const struct plan *plan, const struct plan_rules *rules)
+{
+    return !rules->has_servers && (rules->families >> FAMILY_SETTINGS & 1U) != 0 &&
+           hard_settings_apply(plan->seed);
+}
+
 static void add_world(struct planner *p, uint32_t seed)
 {
     choose_world(p);

@@ -64,6 +64,8 @@ struct plan_parent {
 
 /* A recovery time that is long enough for the oracles to judge this scenario. */
 sim_time plan_default_recovery(const struct scenario *scenario);
+/* Such a plan has lost the scenario's expectations. */
+bool plan_has_hard_settings(const struct plan *plan, const struct plan_rules *rules);
 
 struct planner;
 /* Turns a sketch of the first world into the plan of a draft. Borrows all. */
