@@ -108,7 +108,8 @@ static void decide_witness(const struct scenario *scenario, struct scenario_clus
 
 /* What the VMs that have a node so far have taken. */
 struct dealing {
-    int64_t *free_bytes;  /* by node */
+    int64_t
+        *free_bytes; /* by node, with its reserve: that bars a VM, but does not move the others */
     uint32_t *lun_owners; /* by LUN: the node of its VMs, or SIM_NONE */
 };
 
@@ -158,9 +159,9 @@ static uint32_t choose_node(const struct scenario *scenario, const struct scenar
     }
     for (uint32_t i = 0; i < nodes->count; i++) {
         uint32_t node = nodes->items[i].index;
-        int64_t dislike = dealing->free_bytes[node] > vm->startup_bytes
-                              ? group_rules_dislike(scenario, vm, node)
-                              : INT32_MAX;
+        int64_t room = dealing->free_bytes[node] - scenario_node_reserve(&scenario->nodes[node]);
+        int64_t dislike =
+            room > vm->startup_bytes ? group_rules_dislike(scenario, vm, node) : INT32_MAX;
         if (dislike < INT32_MAX) {
             dislike = 2 * dislike +
                       scenario_is_elsewhere(scenario, &scenario->clusters[vm->cluster], node);
@@ -182,7 +183,8 @@ static void deal_vms(struct scenario *scenario, struct diagnostics *diagnostics)
     dealing.free_bytes = arena_alloc(&scenario->arena, scenario->node_count * sizeof(int64_t));
     dealing.lun_owners = arena_alloc(&scenario->arena, scenario->lun_count * sizeof(uint32_t));
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        dealing.free_bytes[i] = scenario_node_room(&scenario->nodes[i]);
+        int64_t bytes = scenario->nodes[i].memory_bytes;
+        dealing.free_bytes[i] = bytes == QUANTITY_ABSENT ? 0 : bytes;
     }
     for (uint32_t i = 0; i < scenario->lun_count; i++) {
         dealing.lun_owners[i] = SIM_NONE;
