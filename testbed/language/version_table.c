@@ -508,10 +508,10 @@ const struct version_row version_rows[] = {
     {"nodes",
      "reserve.share",
      "MemoryReserve",
-     {NULL, "6.25%", "3%", "3%", "1.5%", "1.5%", "1.5%", "1.5%"},
+     {NULL, "6.25%", "3%", "3%", "1%", "1%", "1%", "1%"},
      .implied = true,
      .source = &reserve,
-     .ours = "the 1.5%, as later versions decide by a rule that is not published",
+     .ours = "the 1%, as later versions decide by a rule that is not published",
      .test = "reserve"},
     /* ---- snapshots ---- */
     {"vms",
