@@ -7,7 +7,8 @@
  *      whatever it says that it waits for, if no node of its cluster can lack what a VM needs.
  *  H4. A cluster does not wait for a node that is down, beyond `reboot-wait`. While that is the only trouble, H2 and H3
  *      hold for the other nodes, and orders about hosts end. So does H1, if it is the first trouble
- *      of a cluster with three nodes.
+ *      of a cluster with three nodes. With a mirror, H3 holds only in the first trouble, because an
+ *      earlier one may have left the only current copy on that node.
  *  H5. While the only trouble is that links of one node are down, the others take over what it can no
  *      longer do: its VMs do not stay without their disks. */
 #include "cluster/groups/groups_records.h"
@@ -262,6 +263,22 @@ static bool set_scene(const struct oracle_run *oracle, uint32_t index, struct sc
     return is && calm->stopped + calm->orders + touches_count(oracle) == 0;
 }
 
+static bool is_first_trouble(const struct scene *scene)
+{
+    const struct state *state = scene->oracle->state;
+    return state->first_trouble_at == calm_of(scene->oracle)->disturbed_at &&
+           state->first_trouble_at >= FORMING_NS;
+}
+
+static bool may_lack_a_copy(const struct scene *scene)
+{
+    bool has_mirror = false;
+    for (uint32_t i = 0; i < scene->cluster->volume_count; i++) {
+        has_mirror |= scene->cluster->volumes[i].lun == SIM_NONE;
+    }
+    return has_mirror && scene->down != SIM_NONE && !is_first_trouble(scene);
+}
+
 /* H3: each node could run all VMs of the cluster, with memory to spare. */
 static bool leaves_no_doubt(const struct scene *scene)
 {
@@ -269,7 +286,7 @@ static bool leaves_no_doubt(const struct scene *scene)
     const struct scenario_cluster *cluster = scene->cluster;
     const struct state *state = scene->oracle->state;
     bool is_plain = !cluster->placement.strict_anti_affinity &&
-                    cluster->placement.domain_controllers.count == 0;
+                    cluster->placement.domain_controllers.count == 0 && !may_lack_a_copy(scene);
     for (uint32_t i = 0; i < cluster->nodes.count && is_plain; i++) {
         uint32_t node = cluster->nodes.items[i].index;
         int64_t room = scenario->nodes[node].memory_bytes / 2;
@@ -300,10 +317,8 @@ static bool is_owed_quorum(const struct scene *scene, uint32_t node)
 {
     const struct state *state = scene->oracle->state;
     const struct scenario_cluster *cluster = scene->cluster;
-    bool is_first = state->first_trouble_at == calm_of(scene->oracle)->disturbed_at &&
-                    state->first_trouble_at >= FORMING_NS;
     return state->nodes[node].had_quorum &&
-           (scene->down == SIM_NONE || (is_first && cluster->nodes.count >= 3 &&
+           (scene->down == SIM_NONE || (is_first_trouble(scene) && cluster->nodes.count >= 3 &&
                                         cluster->no_vote.count + cluster->joins_later.count == 0));
 }
 
