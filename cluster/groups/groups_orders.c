@@ -68,6 +68,21 @@ bool bundle_refuses(const struct group *first, uint32_t member, bool migrates,
     return bundle_choose(first, ~(1u << member), migrates, why) == MEMBER_NONE;
 }
 
+/* The target of a migration owns the VM before it has its instance. That VM is not off. */
+static bool arrives(const struct group *group)
+{
+    return group->hold.ticket != 0 && group->hold.incoming;
+}
+
+static bool bundle_arrives(const struct group *first)
+{
+    const struct group *group = first;
+    while (group != NULL && !arrives(group)) {
+        group = bundle_next(first, group);
+    }
+    return group != NULL;
+}
+
 /* Waits up to one lease for this node to be the owner. NULL, and why, if it is not. */
 RT_BLOCKS static struct group *own_group(struct groups *groups, const char *vm,
                                          char why[PLACEMENT_WHY_BYTES])
@@ -138,6 +153,12 @@ RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reaso
                               bool quick)
 {
     uint32_t running = 0;
+    rt_time deadline = rt_now(first->groups->rt) + STOP_NS;
+    while (bundle_arrives(first)) {
+        if (!groups_wait(first->groups, deadline) || !group_is_mine(first)) {
+            return false;
+        }
+    }
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         running += group->vm != NULL;
     }
@@ -165,7 +186,7 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
     }
     format_text(why, PLACEMENT_WHY_BYTES, "the VM did not get to %s",
                 groups_member(groups, to).name);
-    bool runs = group->vm != NULL;
+    bool runs = group->vm != NULL || arrives(group);
     if (!bundle_migrate(group, to, REASON_ADMINISTRATOR)) {
         return false;
     }
