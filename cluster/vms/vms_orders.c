@@ -84,13 +84,13 @@ RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, struct vms_order *or
         return err == RT_MEDIUM ? "the guest could not flush its disks"
                                 : "the guest did not flush its disks in time";
     }
-    if (err == RT_OK && order->operation.ended == NULL) {
-        err = rt_vm_memory_reserve(rt, instance, 0);
-    }
+    bool lacks_memory = err == RT_OK && order->operation.ended == NULL &&
+                        rt_vm_memory_reserve(rt, instance, 0) != RT_OK;
     if (err != RT_OK || vms_instance(vm) != instance) {
         return "the VM no longer runs on its node";
     }
-    const char *why = order->operation.ended;
+    const char *why =
+        lacks_memory ? "its node cannot keep the VM's memory" : order->operation.ended;
     if (why == NULL && order->may_stop != NULL && !order->may_stop(order)) {
         why = "the order was given up";
     }
