@@ -14,7 +14,7 @@
 #define PAUSED_NS   (300 * SIM_S) /* a VM that waits longer for its disks may be turned off */
 #define INSTANT_NS  (100 * SIM_MS)
 #define UNHEARD_NS  (5 * SIM_S)  /* an end that has forgotten its connection tells nobody */
-#define TAKEOVER_NS (10 * SIM_S) /* until a node has found the other controller of a share */
+#define TAKEOVER_NS (10 * SIM_S) /* until a node has found another way to its storage */
 
 enum weight { DELAYS, FAILS_REQUESTS, COSTS_MEMORY };
 
@@ -151,6 +151,20 @@ static bool outlasts_shares(const struct burden *burden, const struct scenario *
     return outlasts;
 }
 
+/* E5. After the fault a node needs a path and a coordinator again. */
+static bool outlasts_volumes(const struct burden *burden, const struct scenario *scenario,
+                             uint32_t cluster)
+{
+    bool outlasts = false;
+    for (uint32_t i = 0; i < scenario->volume_count && burden->delays_ns > 0; i++) {
+        const struct scenario_volume *volume = scenario->volumes[i];
+        outlasts |=
+            volume->cluster == cluster && volume->pause_limit_ns != QUANTITY_ABSENT &&
+            burden->delays_ns + TAKEOVER_NS > volume->pause_after_ns + volume->pause_limit_ns;
+    }
+    return outlasts;
+}
+
 bool burden_excuses(const struct burden *burden, const struct scenario *scenario,
                     const struct scenario_vm *vm, enum harm harm)
 {
@@ -165,6 +179,7 @@ bool burden_excuses(const struct burden *burden, const struct scenario *scenario
     const struct scenario_cluster *cluster = &scenario->clusters[vm->cluster];
     sim_time noticed =
         scenario_is_place(cluster->witness) ? burden->delays_ns : burden->node_delays_ns;
-    return is_hard || (burden->reboots_nodes && burden->delays_ns > 0) ||
+    return is_hard || outlasts_volumes(burden, scenario, vm->cluster) ||
+           (burden->reboots_nodes && burden->delays_ns > 0) ||
            noticed > cluster->heartbeat.interval_ns * (cluster->heartbeat.threshold - 1) / 4;
 }

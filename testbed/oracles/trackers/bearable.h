@@ -8,7 +8,8 @@
  *  E3. A VM of a cluster comes through the same faults with its memory and its requests, if they last
  *      no longer than a quarter of a lease, or concern only an array that has no witness.
  *  E4. A soft mount fails requests after its share's `timeout`. With a `share-pause-limit` of 0 that
- *      restarts a VM on SMB, and so does a fault of a server whose share is not continuous. */
+ *      restarts a VM on SMB, and so does a fault of a server whose share is not continuous.
+ *  E5. A volume with a `pause-limit` turns its VMs off when it has been away for that long. */
 #ifndef ORRERY_TESTBED_BEARABLE_H
 #define ORRERY_TESTBED_BEARABLE_H
 
