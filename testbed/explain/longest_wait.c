@@ -216,6 +216,15 @@ static void read_record(struct search *search, const struct record *record)
     }
 }
 
+static bool may_have_timed_out(const struct scenario *scenario, const struct episode *episode)
+{
+    bool may = scenario == NULL;
+    for (uint32_t i = 0; !may && i < scenario->node_count; i++) {
+        may = episode->until - episode->from + FELT_NS >= scenario->nodes[i].disk_timeout_ns;
+    }
+    return may;
+}
+
 /* Nodes do not record their paths. A request that succeeds in the time of a path's time-out, while
  * TCP retransmits and nothing is repaired, has gone another way. */
 static void name_disk_wait(struct search *search)
@@ -245,7 +254,10 @@ static void name_disk_wait(struct search *search)
     if (episode->ends_in_error) {
         wait.what[0] = '\0';
         begin_wait(search, &wait, episode->from,
-                   "for its requests to time out and fail (`disk-timeout`)", "", "");
+                   may_have_timed_out(scenario, episode)
+                       ? "for its requests to time out and fail (`disk-timeout`)"
+                       : "for its storage to stop failing its requests",
+                   "", "");
     }
     if (search->longest.until - search->longest.from < (episode->until - episode->from) / 2) {
         end_wait(search, &wait, episode->until);
