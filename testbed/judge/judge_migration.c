@@ -268,6 +268,23 @@ void judge_note_downtime(struct judge *judge, uint32_t vm, sim_time downtime)
     }
 }
 
+/* The VM was sent to this node. A drain or a return whose own migration had no part in that has got what it wanted, or lost it again. */
+static void note_other_move(struct judge *judge, uint32_t vm, uint32_t node)
+{
+    for (uint32_t n = 0; n < judge->move_count; n++) {
+        uint32_t i = judge->moves[n];
+        const struct scenario_item *item = &judge->scenario->timeline[i];
+        struct judge_migration *m = &judge->items[i].migration;
+        if (item->of_drain && item->action.migrate.vm == vm &&
+            (m->ended ? !m->completed : m->step < JUDGE_STOP_COPY) &&
+            judge->items[item->drain].ended_at == SIM_NEVER) {
+            const struct scenario_item *order = &judge->scenario->timeline[item->drain];
+            m->made_good = (node == order->action.drain.node) == (order->kind == SCENARIO_RETURN);
+            judge_migration_changed(judge, i);
+        }
+    }
+}
+
 static void note_run(struct judge *judge, uint32_t vm, uint32_t node, bool is_loaded, sim_time now)
 {
     for (uint32_t n = 0; n < judge->move_count; n++) {
@@ -386,6 +403,9 @@ static void take_vm_runs(void *context, const struct record *record)
     }
     v->node = v->lost_with = node;
     note_run(judge, part.index, node, said->instance == v->loaded, record->time);
+    if (said->instance == v->loaded) {
+        note_other_move(judge, part.index, node);
+    }
     judge_changed(judge, part);
 }
 
@@ -547,15 +567,8 @@ static void take_group_owned(void *context, const struct record *record)
 {
     struct judge *judge = context;
     const struct group_owned_fields *said = record_fields(record);
-    for (uint32_t n = 0; said->reason == REASON_MIGRATED && n < judge->move_count; n++) {
-        uint32_t i = judge->moves[n];
-        const struct scenario_item *item = &judge->scenario->timeline[i];
-        struct judge_migration *m = &judge->items[i].migration;
-        if (item->of_drain && item->action.migrate.vm == said->vm && m->ended && !m->completed &&
-            judge->items[item->drain].ended_at == SIM_NEVER) {
-            m->made_good = true;
-            judge_migration_changed(judge, i);
-        }
+    if (said->reason == REASON_MIGRATED || said->reason == REASON_ADMINISTRATOR) {
+        note_other_move(judge, (uint32_t)said->vm, judge_part_of(judge, record->origin).index);
     }
 }
 
