@@ -39,7 +39,21 @@
     ROW(REPLICA_REQUEST, "replica-request", BYTES, 16 << 10, 256 << 20, \
         "A replica makes its position in a transfer durable after so much.") \
     ROW(RECOVERY_POINT, "recovery-point", NS, INT64_C(10000000000), INT64_C(3600000000000), \
-        "A replica keeps a recovery point this often. Its `consistent` hours shrink alike.")
+        "A replica keeps a recovery point this often. Its `consistent` hours shrink alike.") \
+    ROW(JOURNAL_BLOCKS, "journal-blocks", COUNT, 12, 1024, \
+        "A file system empties its journal by a checkpoint when that has so many blocks.") \
+    ROW(STEP_BLOCKS, "step-blocks", COUNT, 2, 256, \
+        "A long operation of a file system commits when it has changed so many blocks.") \
+    ROW(MAP_EXTENTS, "map-extents", COUNT, 1, 64, \
+        "The coordinator of a volume looks up so many extents of a file at a time.") \
+    ROW(LOG_MESSAGE, "log-message", BYTES, 256, 8192, \
+        "The leader of a cluster sends its log and its snapshot in pieces of this size.") \
+    ROW(DISK_WORKERS, "disk-workers", COUNT, 4, 64, \
+        "A node works on so many requests of guests to one disk or LUN at a time.") \
+    ROW(MOVE_REST, "move-rest", COUNT, 1, 16, \
+        "A storage move copies in rounds until no more than so many blocks have changed.") \
+    ROW(BITMAP_PAGES, "bitmap-pages", COUNT, 1, 256, \
+        "A differencing VHDX keeps so many pages of its bitmaps in memory.")
 /* clang-format on */
 
 #define RT_THRESHOLD_NAME(name, ...) RT_THRESHOLD_##name,

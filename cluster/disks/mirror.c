@@ -10,7 +10,6 @@
 #define BLOCK_PAGES_MIN 16u
 #define BLOCKS_MAX      (UINT64_C(1) << 24) /* beyond 1 TiB, blocks grow instead of bitmaps */
 #define ROUNDS_MAX      5u                  /* before mirroring */
-#define FEW_BLOCKS      16u
 #define SECOND_NS       INT64_C(1000000000)
 #define POLL_NS         (SECOND_NS / 10) /* for a cancellation */
 
@@ -165,12 +164,13 @@ RT_BLOCKS static void mark_allocated(struct mirrored_part *part)
 RT_BLOCKS static void copy_while_shrinking(struct mirrored_part *part)
 {
     uint64_t blocks = 0;
+    uint64_t few = rt_threshold(part->mirror->rt, RT_THRESHOLD_MOVE_REST);
     do {
         blocks = part->changed_count;
         copy_round(part);
-    } while (part->rounds < ROUNDS_MAX && part->changed_count > FEW_BLOCKS &&
+    } while (part->rounds < ROUNDS_MAX && part->changed_count > few &&
              part->changed_count <= blocks / 2);
-    RT_SOMETIMES(part->changed_count > FEW_BLOCKS, "a guest writes faster than its disk is copied");
+    RT_SOMETIMES(part->changed_count > few, "a guest writes faster than its disk is copied");
 }
 
 enum rt_error mirror_converge(struct mirror *mirror)

@@ -7,11 +7,9 @@
  * What is left behind its head has older sequence numbers. */
 #include "cluster/ext4/ext4_journal.h"
 
-/* A checkpoint comes after so many blocks even in a larger journal: it bounds the time of a replay,
- * and so of a failover. */
-#define LOG_BLOCKS 1024u
+#include "rt/thresholds.h"
+
 /* Long operations commit after so many blocks. */
-#define STEP_JOURNALED_BLOCKS    256u
 #define STEP_UNREFERENCED_BLOCKS 1024u
 
 #define CHECKSUM_CRC32C 4u
@@ -279,7 +277,9 @@ static bool log_transaction(struct ext4 *fs)
         return EXT4_REFUSE(fs, "the change needs %" PRIu64 " blocks of the journal, which has %u",
                            blocks, journal->end);
     }
-    if (journal->head + blocks >= ext4_min(journal->end, LOG_BLOCKS) && !checkpoint(fs, true)) {
+    /* A larger journal is not filled: that bounds the time of a replay, and so of a failover. */
+    uint64_t end = ext4_min(journal->end, rt_threshold(fs->rt, RT_THRESHOLD_JOURNAL_BLOCKS));
+    if (journal->head + blocks >= end && !checkpoint(fs, true)) {
         return false;
     }
     uint8_t *log = ext4_alloc(fs, blocks * fs->block_bytes);
@@ -290,7 +290,7 @@ static bool log_transaction(struct ext4 *fs)
 
 bool ext4_transaction_is_large(const struct ext4 *fs)
 {
-    return fs->transaction.journaled_count >= STEP_JOURNALED_BLOCKS ||
+    return fs->transaction.journaled_count >= rt_threshold(fs->rt, RT_THRESHOLD_STEP_BLOCKS) ||
            fs->transaction.unreferenced_count >= STEP_UNREFERENCED_BLOCKS;
 }
 

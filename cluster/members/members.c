@@ -8,8 +8,6 @@
 
 #include <string.h>
 
-#define MESSAGE_BYTES 8192u
-
 void members_wake(struct members *m)
 {
     m->wake_at = RAFT_LONG_AGO;
@@ -232,7 +230,7 @@ static void init_raft(struct members *m)
     const struct raft_options options = {
         .self = m->self,
         .voters = votes_initial(m->settings),
-        .message_bytes = MESSAGE_BYTES,
+        .message_bytes = (uint32_t)rt_threshold(m->rt, RT_THRESHOLD_LOG_MESSAGE),
         .heartbeat_ns = m->interval_ns,
         .election_ns = members_election_ns(m->settings),
         .quorum_ns = m->lease_ns,

@@ -2,11 +2,11 @@
 
 #include "cluster/storage/lun_owner.h"
 #include "cluster/storage/storage_parts.h"
+#include "rt/thresholds.h"
 
 #include <string.h>
 
-#define WORKERS_MAX 64u
-#define TIMEOUT_NS  INT64_C(60000000000)
+#define TIMEOUT_NS INT64_C(60000000000)
 
 /* ---- disks and LUNs --------------------------------------------------------------------------------------------------------- */
 
@@ -383,7 +383,9 @@ struct storage_service *storage_service_start(struct rt *rt,
     }
     service->rt = rt;
     service->settings = *settings;
-    service->settings.workers_max = settings->workers_max > 0 ? settings->workers_max : WORKERS_MAX;
+    service->settings.workers_max = settings->workers_max > 0
+                                        ? settings->workers_max
+                                        : (uint32_t)rt_threshold(rt, RT_THRESHOLD_DISK_WORKERS);
     service->settings.timeout_ns = settings->timeout_ns > 0 ? settings->timeout_ns : TIMEOUT_NS;
     if (!add_volumes(service) || !storage_start_layouts(service) ||
         !storage_start_owners(service)) {

@@ -6,6 +6,7 @@
  * the turn. */
 #include "cluster/base/format.h"
 #include "cluster/volumes/csv_coordinator.h"
+#include "rt/thresholds.h"
 
 #include <string.h>
 
@@ -98,12 +99,14 @@ RT_BLOCKS static enum rt_error reply_with_map(struct csv_coordinator *coordinato
                                               struct csv_message *reply)
 {
     struct ext4_extent extents[EXTENTS_AT_ONCE];
+    uint32_t at_once = (uint32_t)csv_min(
+        EXTENTS_AT_ONCE, rt_threshold(coordinator->volume->rt, RT_THRESHOLD_MAP_EXTENTS));
     reply->inode = file->inode;
     reply->bytes = file->bytes;
     for (uint64_t sector = 0;;) {
         uint32_t count = 0;
-        enum rt_error err = ext4_map(coordinator->fs, file->inode, sector, extents, EXTENTS_AT_ONCE,
-                                     &count, RT_FOREVER);
+        enum rt_error err =
+            ext4_map(coordinator->fs, file->inode, sector, extents, at_once, &count, RT_FOREVER);
         if (err != RT_OK || count == 0) {
             return err;
         }

@@ -4,6 +4,8 @@
  * bitmaps are read when they are needed, and each has one place in `bitmaps`. */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/thresholds.h"
+
 #define PAGE_BITS (UINT64_C(8) * VHDX_PAGE_BYTES)
 
 static bool bit_of(const struct vhdx_page *page, uint64_t index)
@@ -50,7 +52,8 @@ RT_BLOCKS static enum rt_error fetch(struct vhdx *x, struct vhdx_page **slot, ui
 RT_BLOCKS static enum rt_error find_page(struct vhdx *x, uint64_t sector, rt_time deadline,
                                          struct vhdx_page **out)
 {
-    struct vhdx_page **slot = &x->bitmaps[sector / PAGE_BITS % VHDX_BITMAP_PAGES];
+    uint64_t kept = vhdx_least(VHDX_BITMAP_PAGES, rt_threshold(x->rt, RT_THRESHOLD_BITMAP_PAGES));
+    struct vhdx_page **slot = &x->bitmaps[sector / PAGE_BITS % kept];
     uint32_t block = (uint32_t)(sector * x->vhd->sector_bytes / x->vhd->block_bytes);
     uint64_t entry = vhdx_entry(x, vhdx_bitmap_index(x, block));
     uint64_t at = vhdx_offset_of(entry) + sector % VHDX_CHUNK_SECTORS / PAGE_BITS * VHDX_PAGE_BYTES;
