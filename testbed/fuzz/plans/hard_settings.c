@@ -88,6 +88,47 @@ static const struct row policies[] = {
       "pause-after: 3s, pause-limit: 3s"}},
 };
 
+/* Likewise, for a sixth. */
+static const struct row rarities[] = {
+    {"",
+     NULL,
+     {"policy: xen", "policy: qemu", "policy: xen-2005", "policy: {redirtied: skip, look-every: 4}",
+      "policy: {threshold: 0s, rounds: 3}",
+      "policy: {threshold: 0s, rounds: 2, when-not-converging: abort}"}},
+    {"nodes/*",
+     NULL,
+     {"migration: {max-per-pair: 2, max-at-once: 2}",
+      "migration: {max-at-once: 1, max-storage-moves: 1}", "migration: {compress: 2}",
+      "migration: {when-busy: refuse, switch-over: 200ms}",
+      "migration: {spacing: 500ms, setup: 300ms, clean-up: 500ms}"}},
+    {"nodes/*", NULL, {"dirty-log: write-protect", "dirty-log: pml", "dirty-log: dirty-bits"}},
+    {"clusters/*", NULL, {"clock-error: 200000ppm"}},
+    {"clusters/*", "!version", {"failover: {preemption: false}", "failover: {network-check: 5s}"}},
+    {"clusters/*/pool", NULL, {"repair-depth: 1", "repair-depth: 16"}},
+    {"vms/*",
+     "disks",
+     {"snapshots: {type: production}", "snapshots: {live-merge: false}", "when-full: pause"}},
+    {"vms/*",
+     "cluster",
+     {"failover: {restarts: 0}", "failover: {restart-period: 5s, period: 20s}"}},
+    {"vms/*/guest",
+     "!machine",
+     {"writers: [{pages: 64KiB, touch: 2000/s}]",
+      "content: {zero: 50%, compressible: 25%, zero-at: scattered}"}},
+    {"vms/*/guest/io/*",
+     "rate",
+     {"order: sequential", "class: compressible", "size: 1092KiB, rate: 6/min"}},
+    {"vms/*/replica",
+     "to",
+     {"points: 2, consistent-every: 1h", "consistent-every: 1h", "compress: false"}},
+    {"vms/*/replica",
+     "to",
+     {"first-copy: {by: media, takes: 2s}", "first-copy: {by: backup, differs: 30%}", "as: vhd"}},
+    {"timeline/*/quick-migrate", NULL, {"zero-pages: skipped"}},
+    {"timeline/*/backup", NULL, {"snapshot-time: 2s"}},
+    {"timeline/*/patch", NULL, {"refill: false", "stop-after: 5s"}},
+};
+
 struct change {
     struct sketch *sketch;
     const char *needs;
@@ -235,13 +276,9 @@ static int64_t needed_bytes(const struct scenario *scenario)
 }
 
 /* The loader does not know how large a volume's files are, and a run refuses a volume that is too small. */
-static void change_format(struct sketch *sketch, uint64_t choice)
+static void keep_if_files_fit(struct sketch *sketch, const char *before)
 {
-    static const char *const formats[] = {"as: vhdx", "as: vhd", "as: fixed-vhd", "as: vhdx"};
-    const char *before = sketch_text(sketch);
-    struct change change = {sketch, "size", formats[choice % 4], false};
-    change_below(&change, sketch->root, "vms/*/disks/*");
-    struct scenario *scenario = change.made ? sketch_load(sketch, NULL) : NULL;
+    struct scenario *scenario = sketch_load(sketch, NULL);
     bool fits = scenario != NULL;
     for (uint32_t i = 0; fits && i < scenario->volume_count; i++) {
         const struct scenario_volume *volume = scenario->volumes[i];
@@ -252,6 +289,74 @@ static void change_format(struct sketch *sketch, uint64_t choice)
     }
     scenario_free(scenario);
     sketch->root = fits ? sketch->root : sketch_parse(sketch, before);
+}
+
+static void change_format(struct sketch *sketch, uint64_t choice)
+{
+    static const char *const formats[] = {"as: vhdx", "as: vhd", "as: fixed-vhd", "as: vhdx"};
+    const char *before = sketch_text(sketch);
+    struct change change = {sketch, "size", formats[choice % 4], false};
+    change_below(&change, sketch->root, "vms/*/disks/*");
+    if (change.made) {
+        keep_if_files_fit(sketch, before);
+    }
+}
+
+/* Returns its number in the list, from 1. */
+static uint32_t append(struct sketch *sketch, struct yaml_node *map, const char *key,
+                       const char *item)
+{
+    if (yaml_tree_get(map, key) == NULL) {
+        yaml_tree_put(map, key, map->key_place, sketch_parse(sketch, "[]"));
+    }
+    struct yaml_node *list = yaml_tree_get(map, key);
+    if (list->kind == YAML_NODE_SEQUENCE) {
+        yaml_tree_append(list, sketch_parse(sketch, item));
+    }
+    return list->child_count;
+}
+
+/* Each guest with a disk gets another beside it. That ends just behind the border of a block, and its guest writes there. */
+static void add_odd_disks(struct sketch *sketch)
+{
+    struct arena *arena = &sketch->arena;
+    const char *before = sketch_text(sketch);
+    const struct yaml_node *vms = yaml_tree_get(sketch->root, "vms");
+    for (struct yaml_node *vm = vms != NULL ? vms->first_child : NULL; vm != NULL; vm = vm->next) {
+        const struct yaml_node *disks = yaml_tree_get(vm, "disks");
+        struct yaml_node *guest = yaml_tree_get(vm, "guest");
+        if (disks == NULL || disks->first_child == NULL || guest == NULL ||
+            guest->kind != YAML_NODE_MAPPING) {
+            continue;
+        }
+        const struct yaml_node *place = yaml_tree_get(disks->first_child, "place");
+        uint32_t disk = append(sketch, vm, "disks",
+                               arena_print(arena, "{size: 2068KiB, bus: scsi%s%s}",
+                                           place != NULL ? ", place: " : "",
+                                           place != NULL ? yaml_flow_text(arena, place) : ""));
+        (void)append(
+            sketch, guest, "io",
+            arena_print(
+                arena,
+                "{disk: %u, start: 2028KiB, size: 12KiB, align: 4KiB, writes: 70%%, rate: 1/s}",
+                disk));
+    }
+    keep_if_files_fit(sketch, before);
+}
+
+/* Memory is sent and saved in batches, of which a tiny VM fills not even one. */
+static void enlarge_memory(struct sketch *sketch)
+{
+    struct scenario *scenario = sketch_load(sketch, stderr);
+    SIM_ASSERT(scenario != NULL);
+    bool are_tiny = scenario->vm_count <= 4;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        are_tiny = are_tiny && scenario->vms[i].memory_bytes <= MIB;
+    }
+    scenario_free(scenario);
+    if (are_tiny) {
+        (void)hard_settings_try(sketch, "vms/*", "memory", "memory: 1164KiB");
+    }
 }
 
 /* Disks become dynamic, and volumes have room for a few more blocks than these begin with. */
@@ -366,6 +471,12 @@ static void change_equipment(struct sketch *sketch, uint32_t seed)
     const struct chance chance = chance_key(seed, "fuzz.equipment", "");
     bool overcommits = chance_hit(chance_key(seed, "fuzz.overcommit", ""), 0, 1, 3);
     add_requests(sketch, chance_at(chance, 0), overcommits);
+    if (chance_hit(chance, 3, 1, 3)) {
+        add_odd_disks(sketch);
+    }
+    if (chance_hit(chance, 4, 1, 4)) {
+        enlarge_memory(sketch);
+    }
     draw_table(sketch, rows, sizeof rows / sizeof rows[0], chance_key(seed, "fuzz.rows", ""), 2);
     if (overcommits) {
         overcommit(sketch);
@@ -388,6 +499,10 @@ void hard_settings_draw(struct sketch *sketch, uint32_t seed)
     yaml_tree_remove(sketch->root, "expect");
     draw_table(sketch, policies, sizeof policies / sizeof policies[0],
                chance_key(seed, "fuzz.policies", ""), 1);
+    if (chance_hit(chance, 3, 1, 2)) {
+        draw_table(sketch, rarities, sizeof rarities / sizeof rarities[0],
+                   chance_key(seed, "fuzz.rarities", ""), 1);
+    }
     if (chance_hit(chance, 0, 1, 2)) {
         add_bystander(sketch, seed);
     }

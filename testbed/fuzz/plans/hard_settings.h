@@ -1,7 +1,7 @@
 /* testbed/fuzz/plans/hard_settings.h - settings under which bugs show, for worlds that lack them.
  *
  *  H1. They follow from the plan's seed, so a bred plan has those of its parent.
- *  H2. No key that the scenario sets is changed, except the rate of requests that are made larger.
+ *  H2. No key that the scenario sets is changed, except the rate and span of requests, and the memory of tiny VMs.
  *  H3. A plan with any of them has no expectations: those were written for other equipment. */
 #ifndef ORRERY_TESTBED_HARD_SETTINGS_H
 #define ORRERY_TESTBED_HARD_SETTINGS_H

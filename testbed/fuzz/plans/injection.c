@@ -164,7 +164,7 @@ static const char *guest_list(struct writer *w, enum scenario_part_kind kind, ui
 /* Leases are only safe while clocks keep to the error that their cluster assumes. */
 static const char *allowed_drift(struct writer *w)
 {
-    int64_t drift_ppb = QUANTITY_WHOLE_PPB / 100;
+    int64_t drift_ppb = QUANTITY_WHOLE_PPB / (w->scenario->cluster_count > 0 ? 5 : 100);
     for (uint32_t i = 0; i < w->scenario->cluster_count; i++) {
         drift_ppb = MIN(drift_ppb, w->scenario->clusters[i].clock_error_ppb);
     }
