@@ -88,9 +88,10 @@ HOT_FILES   := $(filter-out $(RARE_FILES),$(filter sim/kernel/% sim/machine/% si
 # These take more than a few percent of some benchmark, and are optimised one by one. All other files are cold.
 WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/run_hash.c mmu/% cpu/x86/% cpu/float/% \
                cpu/board/board_turns.c cpu/board/board_interrupts.c cpu/chipset/apic.c vm/guest/% vm/hypervisor/balloon.c \
-               san/vhd/vhd_blocks.c san/vhd/vhd_run.c $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs super) \
+               san/vhd/vhd_blocks.c san/vhd/vhd_run.c $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs space super) \
                $(patsubst %,cluster/%.c,base/codec groups/groups memory/shares migration/migration_wire storage/storage_service) \
-               cluster/volumes/csv_channel.c cluster/volumes/csv_wire.c san/share/share_wire.c \
+               $(patsubst %,cluster/volumes/csv_%.c,access channel file wire) san/share/share_wire.c vm/runtime/rt_vms.c \
+               cluster/storage/file_map.c san/vhdx/vhdx_table.c \
                $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line) \
                testbed/bench/bench_yardstick.c testbed/world/stored_vm.c viz/pagemap/% viz/paint/raster%
 LEVEL        = -O$(if $(filter $(WARM_FILES) $(HOT_FILES),$<),$O,$(COLD_O))

@@ -25,13 +25,18 @@ struct event_tally {
     uint64_t events;
 };
 
+static inline bool is_same(const char *a, const char *b)
+{
+    return a == b || (a[0] == b[0] && (a[0] == '\0' || strcmp(a, b) == 0));
+}
+
 static void count_event(void *context, struct sim_purpose purpose)
 {
     struct event_tally *tally = context;
     const char *kind = purpose.kind != NULL ? purpose.kind : OTHERS;
     const char *name = purpose.name != NULL ? purpose.name : "";
     struct cause *cause = tally->causes, *end = cause + tally->count;
-    while (cause < end && (strcmp(cause->kind, kind) != 0 || strcmp(cause->name, name) != 0)) {
+    while (cause < end && !(is_same(cause->name, name) && is_same(cause->kind, kind))) {
         cause++;
     }
     tally->events++;
