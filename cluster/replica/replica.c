@@ -82,6 +82,16 @@ RT_BLOCKS static enum rt_error arrive(struct relation *relation)
     return err == RT_OK ? site_open(relation) : err;
 }
 
+/* A cluster makes no node the owner without VMS_ACQUIRED. After that, a new lease is enough, of which nobody tells. */
+static rt_time next_look(const struct relation *relation)
+{
+    if (relation->site != NULL) {
+        return site_tick(relation->site);
+    }
+    bool may_hold = relation->was_acquired || vms_owns(relation->record);
+    return may_hold ? rt_now(relation->service->rt) + POLL_NS : RT_FOREVER;
+}
+
 static void supervise(struct rt *rt, void *context)
 {
     struct relation *relation = context;
@@ -100,8 +110,7 @@ static void supervise(struct rt *rt, void *context)
             next_try = rt_now(rt) + (has_failed ? SITE_RETRY_NS : POLL_NS);
             rt_signal_all(rt, &relation->changed);
         } else {
-            site_wait(rt, &relation->wake,
-                      relation->site != NULL ? site_tick(relation->site) : rt_now(rt) + POLL_NS);
+            site_wait(rt, &relation->wake, next_look(relation));
         }
     }
 }
@@ -114,8 +123,9 @@ static void on_vm(void *context, const struct vms_event *event)
     if (relation == NULL) {
         return;
     }
-    if (event->what == VMS_ACQUIRED && relation->vm->follows_vm) {
-        relation->wanted = true;
+    relation->was_acquired |= event->what == VMS_ACQUIRED;
+    if (event->what == VMS_ACQUIRED && (relation->vm->follows_vm || relation->site == NULL)) {
+        relation->wanted |= relation->vm->follows_vm;
         rt_signal(service->rt, &relation->wake);
     } else if (relation->site != NULL) {
         rt_signal_all(service->rt, &relation->site->changed);

@@ -75,6 +75,7 @@ struct relation {
     bool wanted, leaving;  /* the supervisor is asked to open the site, or to close it cleanly */
     enum rt_error error;   /* how that ended */
     bool unlogged;         /* the guest may write without a site: the journal says "log open" */
+    bool was_acquired;     /* the node has had the VM's disks since it started */
     bool chooses_again;    /* a failover is being cancelled only to go to another point */
     struct site_lock orders;
     uint32_t last_address[REPLICA_SITES_MAX]; /* at which each site answered */

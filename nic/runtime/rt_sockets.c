@@ -125,7 +125,11 @@ enum rt_error rt_sockets_receive(struct rt *rt, struct rt_socket *socket, rt_tim
     enum task_wake wake = TASK_SIGNALLED;
     rt_side_charge(side->costs->call);
     socket->waiters++;
-    rt_side_pay(side);
+    if (socket->first == NULL) {
+        rt_side_will_wait(side);
+    } else {
+        rt_side_pay(side);
+    }
     while (socket->first == NULL && !socket->closing && wake == TASK_SIGNALLED) {
         wake = task_wait(&socket->waiting, deadline);
     }

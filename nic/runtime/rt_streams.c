@@ -374,6 +374,19 @@ static inline void enter(struct rt_stream *stream)
     rt_side_pay(stream->side);
 }
 
+/* The same for a read. One that has to wait pays while it does. */
+static inline void enter_to_read(struct rt_stream *stream, uint64_t length)
+{
+    recall_reader(stream);
+    stream->waiters++;
+    if (stream->connection != NULL && readable(stream) < length &&
+        tcp_state(stream->connection) == TCP_ESTABLISHED) {
+        rt_side_will_wait(stream->side);
+    } else {
+        rt_side_pay(stream->side);
+    }
+}
+
 static void leave(struct rt_stream *stream)
 {
     SIM_ASSERT(stream->waiters > 0);
@@ -655,7 +668,7 @@ static enum rt_error streams_read_bytes(struct rt *rt, struct rt_stream *stream,
     if (length == 0) {
         return RT_INVALID;
     }
-    enter(stream);
+    enter_to_read(stream, length);
     enum rt_error err = wait_readable(stream, length, deadline);
     if (err != RT_OK) {
         leave(stream);

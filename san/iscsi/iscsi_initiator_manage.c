@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#define KEEPER_SHARE 16 /* it looks so many times in the time of a command */
+#define KEEPER_SHARE 16 /* it looks at most so many times in the time of a command */
 
 /* ---- questions with one answer -------------------------------------------------------------------------------------------------------------- */
 
@@ -223,13 +223,32 @@ RT_BLOCKS static void log_out_leaving(struct rt *rt, struct iscsi_session *sessi
     }
 }
 
+/* A healthy session needs no look before its oldest command, or one that is sent now, can be overdue. All trouble calls the keeper. */
+static rt_time next_look(struct rt *rt, const struct iscsi_session *session)
+{
+    rt_time now = rt_now(rt), oldest = now, timeout_ns = session->options.command_timeout_ns;
+    bool is_healthy = session->state == ISCSI_LOGGED_IN;
+    for (uint32_t i = 0; i < session->connection_count; i++) {
+        is_healthy &= session->connections[i]->up && !session->connections[i]->leaves;
+    }
+    for (uint32_t i = 0; i < session->tasks_used; i++) {
+        const struct initiator_task *task = &session->tasks[i];
+        if (task->state == INITIATOR_WAITING || task->state == INITIATOR_SENT) {
+            is_healthy &= task->awaited && !task->orphan;
+            oldest = task->sent_at < oldest ? task->sent_at : oldest;
+        }
+    }
+    rt_time step_ns = (timeout_ns + KEEPER_SHARE - 1) / KEEPER_SHARE;
+    rt_time steps = (timeout_ns - (now - oldest)) / step_ns;
+    return now + (is_healthy && steps > 1 ? steps : 1) * step_ns;
+}
+
 void initiator_keep(struct rt *rt, void *context)
 {
     struct iscsi_session *session = context;
     const struct iscsi_session_options *options = &session->options;
     while (session->called ||
-           rt_wait(rt, &session->overdue,
-                   rt_now(rt) + options->command_timeout_ns / KEEPER_SHARE) != RT_CANCELLED) {
+           rt_wait(rt, &session->overdue, next_look(rt, session)) != RT_CANCELLED) {
         if (session->closing) {
             return;
         }

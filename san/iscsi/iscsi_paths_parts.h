@@ -27,6 +27,7 @@ struct path {
     enum path_registration registration;
     struct iscsi_session *session; /* NULL until it could be opened */
     uint32_t looked_at;            /* the login after which it was; 0: never */
+    uint32_t located_at;           /* the login after which `port` and `group` were asked for */
     bool suspect;                  /* a command took too long: not used before a check has passed */
     uint16_t port, group;
     uint8_t access; /* enum scsi_access_state */

@@ -148,6 +148,7 @@ enum rt_error path_look(struct rt *rt, struct path *path, rt_time deadline)
     struct question question = {.rt = rt, .path = path, .deadline = deadline};
     uint32_t login = iscsi_session_logins(path->session);
     enum rt_error err = look_at_identity(&question);
+    path->located_at = err == RT_OK ? login : 0;
     err = err != RT_OK ? err : look_at_capacity(&question);
     err = err != RT_OK ? err : look_at_limits(&question);
     err = err != RT_OK ? err : look_at_access(&question);
@@ -170,6 +171,20 @@ static bool is_check_due(struct rt *rt, const struct path *path)
 {
     rt_time since = path->depth > 0 ? path->heard_at : path->pooled->checked_at;
     return rt_now(rt) - since >= path->disk->options.check_interval_ns;
+}
+
+/* A path that stands by needs no whole look until its port says otherwise. */
+RT_BLOCKS static enum rt_error look_if_active(struct rt *rt, struct path *path, rt_time deadline)
+{
+    if (path->access > SCSI_ACTIVE_NON_OPTIMIZED && path->disk->known &&
+        path->located_at == iscsi_session_logins(path->session)) {
+        enum rt_error err =
+            look_at_access(&(struct question){.rt = rt, .path = path, .deadline = deadline});
+        if (err != RT_OK || path->access > SCSI_ACTIVE_NON_OPTIMIZED) {
+            return err;
+        }
+    }
+    return path_look(rt, path, deadline);
 }
 
 /* Opens a session, or looks at a new one, or asks an idle unit whether it is ready. */
@@ -195,7 +210,7 @@ RT_BLOCKS static void look_after(struct rt *rt, struct path *path)
         return;
     }
     if (path->looked_at != iscsi_session_logins(path->session) || path->suspect) {
-        path->err = path_look(rt, path, deadline);
+        path->err = look_if_active(rt, path, deadline);
         path->why = path->err == RT_WRONG_STATE ? "the path leads to another disk"
                                                 : "the disk does not say what it is";
     } else if (is_check_due(rt, path)) {

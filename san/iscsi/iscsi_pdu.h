@@ -55,6 +55,7 @@ uint32_t iscsi_slices_copy(struct rt *rt, const struct rt_slices *slices, void *
 
 /* What leaves in one write. Slices point into headers and tails here, and to pages of the owners. */
 struct iscsi_output {
+    uint32_t pdu_count, slice_count;
     struct {
         uint8_t header[ISCSI_HEADER_BYTES + ISCSI_SENT_AHS_BYTES + ISCSI_DIGEST_BYTES];
         uint8_t tail[3 + ISCSI_DIGEST_BYTES];
@@ -62,7 +63,6 @@ struct iscsi_output {
         void *owner; /* NULL: none */
     } pdus[ISCSI_OUTPUT_PDUS];
     struct rt_slice slices[ISCSI_OUTPUT_SLICES];
-    uint32_t pdu_count, slice_count;
 };
 /* The data of one PDU: a few bytes that are copied, or `length` bytes from `offset` of slices that stay where they are. */
 struct iscsi_segment {

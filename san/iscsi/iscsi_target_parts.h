@@ -162,8 +162,8 @@ struct target_session {
     rt_time lost_at; /* when its last connection was */
     struct rt_condition ended;
 
-    uint32_t workers, idle, called; /* called: woken or made, and not yet at work */
-    struct rt_condition work;
+    uint32_t workers, called;    /* called: woken or made, and not yet at work */
+    struct target_idler *idlers; /* workers that wait to be called, the latest first */
 
     /* CmdSN: 4.2.2.1. `limit` numbers may be under way. */
     uint32_t exp_cmd_sn, max_cmd_sn, limit;

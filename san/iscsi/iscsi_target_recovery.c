@@ -332,6 +332,18 @@ RT_BLOCKS static void look_for_silence(struct rt *rt, struct target_session *ses
     }
 }
 
+/* Below level 2 no task waits to be reassigned, so only silence has to be found in time. */
+static rt_time next_look(struct rt *rt, const struct target_session *session)
+{
+    rt_time now = rt_now(rt), heard_at = now;
+    for (const struct target_connection *c = session->connections; c != NULL; c = c->next) {
+        heard_at = c->heard_at < heard_at ? c->heard_at : heard_at;
+    }
+    rt_time steps = (heard_at + TARGET_SILENCE_NS - now) / TARGET_KEEPER_NS;
+    bool may_rest = level_of(session) < 2 && has_connection(session) && steps > 1;
+    return now + (may_rest ? steps : 1) * TARGET_KEEPER_NS;
+}
+
 void target_keep(struct rt *rt, void *context)
 {
     struct target_session *session = context;
@@ -340,7 +352,7 @@ void target_keep(struct rt *rt, void *context)
     rt_time retained_ns = INT64_C(1000000000) * (agreed->of[ISCSI_KEY_TIME_TO_WAIT] +
                                                  agreed->of[ISCSI_KEY_TIME_TO_RETAIN]);
     while (!session->ending &&
-           rt_wait(rt, &session->ended, rt_now(rt) + TARGET_KEEPER_NS) == RT_TIMED_OUT) {
+           rt_wait(rt, &session->ended, next_look(rt, session)) == RT_TIMED_OUT) {
         if (has_connection(session)) {
             give_up_orphans(rt, session, retained_ns);
             look_for_silence(rt, session);

@@ -201,6 +201,38 @@ bool target_reserve(struct rt *rt, struct target_session *session, struct target
 
 /* ---- workers ------------------------------------------------------------------------------------------------------------------------------ */
 
+/* On the stack of its worker. The latest is called first, so that a few workers do all the work and stay in the cache. */
+struct target_idler {
+    struct rt_condition woken;
+    bool called;
+    struct target_idler *next;
+};
+
+static void call_idler(struct rt *rt, struct target_session *session)
+{
+    struct target_idler *idler = session->idlers;
+    session->idlers = idler->next;
+    session->called++;
+    idler->called = true;
+    rt_signal(rt, &idler->woken);
+}
+
+RT_BLOCKS static enum rt_error await_call(struct rt *rt, struct target_session *session)
+{
+    struct target_idler idler = {.next = session->idlers}, **link = &session->idlers;
+    *link = &idler;
+    enum rt_error err = rt_wait(rt, &idler.woken, RT_FOREVER);
+    if (idler.called) {
+        session->called--;
+        return err;
+    }
+    while (*link != &idler) {
+        link = &(*link)->next;
+    }
+    *link = idler.next;
+    return err;
+}
+
 static void start_work(struct rt *rt, void *context)
 {
     struct target_session *session = context;
@@ -226,9 +258,8 @@ void target_call(struct rt *rt, struct target_session *session)
 {
     uint32_t jobs = session->ready_count + neglected(rt, session);
     while (session->called < jobs && !session->ending) {
-        if (session->idle > session->called) {
-            session->called++;
-            rt_signal(rt, &session->work);
+        if (session->idlers != NULL) {
+            call_idler(rt, session);
             continue;
         }
         if (session->workers > session->limit + TARGET_IMMEDIATE_MAX + TARGET_CONNECTIONS_MAX ||
@@ -287,14 +318,7 @@ RT_BLOCKS static bool work_once(struct rt *rt, struct target_session *session)
 void target_work(struct rt *rt, struct target_session *session)
 {
     while (!session->ending) {
-        if (work_once(rt, session)) {
-            continue;
-        }
-        session->idle++;
-        enum rt_error err = rt_wait(rt, &session->work, RT_FOREVER);
-        session->idle--;
-        session->called -= session->called > 0;
-        if (err != RT_OK) {
+        if (!work_once(rt, session) && await_call(rt, session) != RT_OK) {
             break;
         }
     }
@@ -421,7 +445,9 @@ void target_end(struct rt *rt, struct target_session *session)
         rt_signal_all(rt, &session->requests[i].arrived);
     }
     rt_signal_all(rt, &session->room);
-    rt_signal_all(rt, &session->work);
+    while (session->idlers != NULL) {
+        call_idler(rt, session);
+    }
     rt_signal_all(rt, &session->ended);
     if (session->nexus != NULL) {
         struct scsi_nexus *nexus = session->nexus;

@@ -19,6 +19,7 @@ struct core_set {
     bool running;             /* as the news has it: what is on a core is being served */
     struct core_list on_core; /* in the order in which turns began */
     struct core_list queue;   /* in the order in which they came   */
+    uint32_t unattended;      /* of those on a core */
     struct core_hold *holds;
     uint32_t hold_count;
     const struct core_reserve *reserve;
@@ -71,11 +72,29 @@ static sim_time core_turn_end(const struct core_user *user)
     return user->since + turns * CORE_SLICE_NS - user->turn_used;
 }
 
+/* The event that it saves counts as worked out, unless it is needed after all. */
+static inline void core_begin_unattended(struct core_user *user)
+{
+    user->unattended = true;
+    user->cores->unattended++;
+    sim_clock(user->cores->sim)->events_run++;
+}
+
+static inline void core_end_unattended(struct core_user *user)
+{
+    if (user->unattended) {
+        user->unattended = false;
+        user->cores->unattended--;
+        sim_clock(user->cores->sim)->events_run--;
+    }
+}
+
 /* Queues the event of a user on a core: when it is served or, if somebody waits, when its turn ends. */
 static void core_arm(struct core_user *user)
 {
     const struct core_set *cores = user->cores;
     sim_time at = user->since + user->demand;
+    core_end_unattended(user);
     if (cores->queue.count > 0) {
         sim_time turn_end = core_turn_end(user);
         at = turn_end < at ? turn_end : at;
@@ -160,11 +179,37 @@ static void core_user_on_event(void *context)
     core_give_next(cores);
 }
 
+/* Frees the cores of unattended demands that have been served. It comes before any look at who is on a core. */
+static void core_sweep(const struct core_set *cores)
+{
+    struct core_user *user = cores->on_core.last, *previous;
+    for (uint32_t left = cores->unattended; left > 0; user = previous) {
+        previous = user->previous;
+        left -= user->unattended;
+        if (user->unattended && user->since + user->demand <= sim_now(cores->sim)) {
+            user->cores->busy_ns += user->demand;
+            user->cores->unattended--;
+            core_list_remove(&user->cores->on_core, user);
+            user->unattended = false;
+            user->demand = 0;
+            user->state = CORE_USER_IDLE;
+        }
+    }
+}
+
 /* ---- holds and the reserve ---- */
 
 static uint32_t core_taken(const struct core_set *cores)
 {
     return cores->on_core.count + cores->hold_count + cores->reserved;
+}
+
+static inline bool core_is_free(const struct core_set *cores)
+{
+    if (SIM_UNLIKELY(core_taken(cores) >= cores->count)) {
+        core_sweep(cores);
+    }
+    return core_taken(cores) < cores->count;
 }
 
 static void core_recall_holds(const struct core_set *cores)
@@ -204,7 +249,7 @@ static void core_recall_reserve(const struct core_set *cores)
 
 bool core_hold_begin(struct core_set *cores, struct core_hold *hold)
 {
-    if (core_taken(cores) >= cores->count || cores->slowness_ppb != 0 || !cores->running) {
+    if (!core_is_free(cores) || cores->slowness_ppb != 0 || !cores->running) {
         return false;
     }
     hold->next = cores->holds;
@@ -274,6 +319,7 @@ void core_set_slow(struct core_set *cores, uint64_t slowness_ppb)
     if (before == after) {
         return;
     }
+    core_sweep(cores);
     core_recall_holds(cores);
     core_recall_reserve(cores);
     for (struct core_user *user = cores->on_core.first; user != NULL; user = user->next) {
@@ -314,7 +360,7 @@ void core_user_close(struct core_user *user)
     user->event = SIM_NONE;
 }
 
-void core_user_demand(struct core_user *user, sim_time cpu_ns)
+static inline void core_demand(struct core_user *user, sim_time cpu_ns, bool attended)
 {
     struct core_set *cores = user->cores;
     SIM_ASSERT(user->state == CORE_USER_IDLE);
@@ -325,7 +371,7 @@ void core_user_demand(struct core_user *user, sim_time cpu_ns)
     if (SIM_UNLIKELY(cores->slowness_ppb != 0)) {
         user->demand = core_stretch(cpu_ns, CORE_WHOLE, CORE_WHOLE - cores->slowness_ppb);
     }
-    if (SIM_UNLIKELY(core_taken(cores) >= cores->count)) {
+    if (SIM_UNLIKELY(!core_is_free(cores))) {
         core_recall_holds(cores); /* first, for that changes no result */
     }
     if (SIM_UNLIKELY(core_taken(cores) >= cores->count)) {
@@ -333,7 +379,12 @@ void core_user_demand(struct core_user *user, sim_time cpu_ns)
     }
     if (cores->on_core.count < cores->count) {
         SIM_ASSERT(cores->queue.count == 0);
-        core_put_on(user);
+        if (attended || !cores->running) {
+            core_put_on(user);
+        } else {
+            core_seat(user);
+            core_begin_unattended(user);
+        }
         return;
     }
     core_list_append(&cores->queue, user);
@@ -346,11 +397,32 @@ void core_user_demand(struct core_user *user, sim_time cpu_ns)
     }
 }
 
+void core_user_demand(struct core_user *user, sim_time cpu_ns)
+{
+    core_demand(user, cpu_ns, true);
+}
+
+void core_user_demand_unattended(struct core_user *user, sim_time cpu_ns)
+{
+    core_sweep(user->cores);
+    core_demand(user, cpu_ns, false);
+}
+
+bool core_user_attend(struct core_user *user)
+{
+    if (user->unattended) {
+        core_sweep(user->cores);
+    }
+    if (user->unattended) {
+        core_arm(user);
+    }
+    return user->state != CORE_USER_IDLE;
+}
+
 bool core_user_serve(struct core_user *user, sim_time cpu_ns)
 {
     struct core_set *cores = user->cores;
-    if (SIM_UNLIKELY(core_taken(cores) >= cores->count || cores->slowness_ppb != 0 ||
-                     !cores->running)) {
+    if (SIM_UNLIKELY(!core_is_free(cores) || cores->slowness_ppb != 0 || !cores->running)) {
         core_user_demand(user, cpu_ns);
         return false;
     }
@@ -369,13 +441,14 @@ bool core_user_serve(struct core_user *user, sim_time cpu_ns)
 sim_time core_user_left(const struct core_user *user)
 {
     bool served = user->state == CORE_USER_ON_CORE && user->cores->running;
-    return user->demand - (served ? sim_now(user->cores->sim) - user->since : 0);
+    sim_time left = user->demand - (served ? sim_now(user->cores->sim) - user->since : 0);
+    return left > 0 ? left : 0;
 }
 
 sim_time core_user_cancel(struct core_user *user)
 {
     struct core_set *cores = user->cores;
-    if (user->state == CORE_USER_ON_CORE) {
+    if (core_user_attend(user) && user->state == CORE_USER_ON_CORE) {
         if (cores->running) {
             core_account(user);
         }
@@ -421,10 +494,12 @@ static void core_set_stop(struct core_set *cores)
     if (!cores->running) {
         return;
     }
+    core_sweep(cores);
     core_recall_reserve(cores);
     for (struct core_user *user = cores->on_core.first; user != NULL; user = user->next) {
         core_account(user);
         sim_event_cancel(cores->sim, user->event);
+        core_end_unattended(user);
     }
     cores->running = false;
 }
@@ -477,6 +552,7 @@ uint32_t core_set_count(const struct core_set *cores)
 
 sim_time core_set_busy_ns(const struct core_set *cores)
 {
+    core_sweep(cores);
     core_recall_holds(cores);
     if (cores->reserved > 0) {
         cores->reserve->catch_up(cores->reserve->context);
@@ -492,6 +568,7 @@ sim_time core_set_busy_ns(const struct core_set *cores)
 
 uint32_t core_set_load(const struct core_set *cores)
 {
+    core_sweep(cores);
     core_recall_holds(cores);
     return cores->on_core.count + cores->queue.count;
 }
@@ -501,13 +578,16 @@ void core_set_check(const struct core_set *cores)
     SIM_ASSERT(cores->on_core.count <= cores->count);
     SIM_ASSERT(cores->queue.count == 0 || cores->on_core.count == cores->count);
     SIM_ASSERT(cores->running == machine_runs(cores->machine));
-    uint32_t count = 0;
+    SIM_ASSERT(cores->unattended == 0 || (cores->running && cores->queue.count == 0));
+    uint32_t count = 0, unattended = 0;
     for (const struct core_user *user = cores->on_core.first; user != NULL; user = user->next) {
         SIM_ASSERT(user->cores == cores);
         SIM_ASSERT(user->state == CORE_USER_ON_CORE);
         SIM_ASSERT(user->turn_used <= CORE_SLICE_NS);
-        SIM_ASSERT(sim_event_queued(cores->sim, user->event) == cores->running);
-        if (cores->running) {
+        SIM_ASSERT(sim_event_queued(cores->sim, user->event) ==
+                   (cores->running && !user->unattended));
+        unattended += user->unattended;
+        if (cores->running && !user->unattended) {
             SIM_ASSERT(sim_event_time(cores->sim, user->event) <= user->since + user->demand);
             SIM_ASSERT(cores->queue.count == 0 ||
                        sim_event_time(cores->sim, user->event) <= core_turn_end(user));
@@ -515,6 +595,7 @@ void core_set_check(const struct core_set *cores)
         count++;
     }
     SIM_ASSERT(count == cores->on_core.count);
+    SIM_ASSERT(unattended == cores->unattended);
     count = 0;
     for (const struct core_user *user = cores->queue.first; user != NULL; user = user->next) {
         SIM_ASSERT(user->state == CORE_USER_QUEUED);

@@ -8,7 +8,8 @@
  *  Q1. A user has at most one demand. A core serves one user at a time; none idles while a user is queued.
  *  Q2. A turn is CORE_SLICE_NS long, counted from when the user got the core. At its end the user goes behind all who wait; if
  *      nobody does, a new turn begins. Whoever comes in the middle of a turn waits for its end.
- *  Q3. Only turns that end while somebody waits cost an event: a demand served on a free core that nobody else wants costs exactly one.
+ *  Q3. Only turns that end while somebody waits cost an event: a demand served on a free core that nobody else wants costs exactly one,
+ *      and none if it is unattended.
  *  Q4. Turns that began and end together, end in the order in which they began. What else happens to meet in one nanosecond has the
  *      order in which the kernel was told of it (K2), which repeats and means nothing.
  *  Q5. While the machine stands still nothing is served; turns go on where they stood. A crash forgets all demands without `done`.
@@ -51,7 +52,8 @@ struct core_user {
     sim_time turn_used; /* what had passed of its turn at `since` */
     sim_time came_on;   /* when it got the core */
     uint32_t event;
-    uint8_t state; /* enum core_user_state */
+    uint8_t state;   /* enum core_user_state */
+    bool unattended; /* on a core without an event, also when it has long been served */
     struct core_user *previous, *next;
 };
 void core_user_init(struct core_user *user, struct core_set *cores, sim_callback *done,
@@ -63,6 +65,10 @@ void core_user_demand(struct core_user *user, sim_time cpu_ns);
 /* The same as the last act of a callback of the machine's origin. If the demand would be served before
  * any other event, this serves it and returns true: the callback goes on as its `done` (sim_run_on). */
 bool core_user_serve(struct core_user *user, sim_time cpu_ns);
+/* A demand whose end nobody waits for: `done` may never be called. The user attends to it, or cancels it, before its next one. */
+void core_user_demand_unattended(struct core_user *user, sim_time cpu_ns);
+/* False if the demand has been served. Otherwise `done` will be called. */
+bool core_user_attend(struct core_user *user);
 /* What is left of its demand now; 0 without one. */
 sim_time core_user_left(const struct core_user *user);
 /* Takes the demand back, if there is one; what is left of it is returned. */

@@ -20,8 +20,8 @@
  *   running    ended      its body returned
  *   waiting    ready      task_wake_*, deadline (task_on_deadline), task_cancel
  *   waiting    running    deadline of a sleep, which nothing can signal
+ *   waiting    paying     the wait ends before a core has served what it owed
  *   paying     running    a core served it (task_on_paid)
- *   paying     waiting    the same, before a wait that nothing has ended
  *   running    absent     task_leave
  *   absent     paying, waiting or ready: task_return_*
  *   any        free       crash; join and detach of an ended one   */
@@ -44,8 +44,9 @@ static const bool task_moves[TASK_STATES][TASK_STATES] = {
                       [TASK_ABSENT] = true,
                       [TASK_ENDED] = true,
                       [TASK_FREE] = true},
-    [TASK_WAITING] = {[TASK_READY] = true, [TASK_RUNNING] = true, [TASK_FREE] = true},
-    [TASK_PAYING] = {[TASK_RUNNING] = true, [TASK_WAITING] = true, [TASK_FREE] = true},
+    [TASK_WAITING] =
+        {[TASK_READY] = true, [TASK_RUNNING] = true, [TASK_PAYING] = true, [TASK_FREE] = true},
+    [TASK_PAYING] = {[TASK_RUNNING] = true, [TASK_FREE] = true},
     [TASK_ABSENT] = {[TASK_PAYING] = true, [TASK_WAITING] = true, [TASK_READY] = true},
     [TASK_ENDED] = {[TASK_FREE] = true},
 };
@@ -79,11 +80,10 @@ struct task {
     bool detached;
     bool doomed; /* its incarnation is gone, and it has not been switched away from yet (T6) */
     uint32_t cancelled_waits;
-    sim_time charged;  /* since it began, without the debt */
-    uint64_t cause;    /* of what it does next (T7) ... */
-    uint64_t signal;   /* ... and that of who woke it */
-    uint64_t resumed;  /* the cause with which it last began to run */
-    sim_time deadline; /* of the wait that it pays for */
+    sim_time charged; /* since it began, without the debt */
+    uint64_t cause;   /* of what it does next (T7) ... */
+    uint64_t signal;  /* ... and that of who woke it */
+    uint64_t resumed; /* the cause with which it last began to run */
     struct core_user core;
     const struct core_hold *hold; /* while it is absent */
     struct machine_timer timer;   /* deadline of the wait                */
@@ -301,10 +301,12 @@ static void task_on_deadline(void *context)
     SIM_ASSERT(task->state == TASK_WAITING);
     SIM_ASSERT(task->progress == TASK_PENDING);
     task->progress = TASK_OVERDUE;
-    if (task->queue == NULL) {
+    sim_event_is_of("task times out", task->name);
+    if (core_user_attend(&task->core)) {
+        task_move(task, TASK_PAYING);
+    } else if (task->queue == NULL) {
         task_run(task);
     } else {
-        sim_event_is_of("task times out", task->name);
         task_make_ready(task);
     }
 }
@@ -312,16 +314,10 @@ static void task_on_deadline(void *context)
 static void task_on_paid(void *context)
 {
     struct task *task = context;
-    SIM_ASSERT(task->state == TASK_PAYING);
-    if (task->progress != TASK_PENDING) {
+    if (task->state != TASK_WAITING) {
+        SIM_ASSERT(task->state == TASK_PAYING);
         task_run(task);
-        return;
     }
-    sim_event_is_of("task begins to wait", task->name);
-    /* It would only begin to wait, which needs no switch to its stack. */
-    task_recall_cause(task);
-    machine_timer_arm(&task->timer, task->deadline);
-    task_move(task, TASK_WAITING);
 }
 
 static SIM_INLINE void task_end_turn(struct task *task)
@@ -378,8 +374,12 @@ static sim_time task_take_debt(struct task *task)
     return debt;
 }
 
-static SIM_INLINE void task_pay_debt(struct task *task)
+void task_pay(void)
 {
+    struct task *task = task_self();
+    if (SIM_UNLIKELY(task->doomed)) {
+        task_exit(task);
+    }
     sim_time debt = task_take_debt(task);
     if (debt == 0) {
         return;
@@ -391,15 +391,6 @@ static SIM_INLINE void task_pay_debt(struct task *task)
         return;
     }
     task_block(task, TASK_PAYING);
-}
-
-void task_pay(void)
-{
-    struct task *task = task_self();
-    if (SIM_UNLIKELY(task->doomed)) {
-        task_exit(task);
-    }
-    task_pay_debt(task);
 }
 
 /* ---- waiting ------------------------------------------------------------------------------------------------------- */
@@ -432,15 +423,14 @@ static enum task_wake task_wait_in(struct task_queue *queue, sim_time deadline)
         return TASK_CANCELLED;
     }
     task->progress = TASK_PENDING;
-    task->deadline = deadline;
     if (queue != NULL) {
         task_enqueue(task, queue);
     }
-    task_pay_debt(task);
-    if (task->progress == TASK_PENDING) {
-        machine_timer_arm(&task->timer, deadline);
-        task_block(task, TASK_WAITING);
+    if (task_turn.debt > 0) {
+        core_user_demand_unattended(&task->core, task_take_debt(task));
     }
+    machine_timer_arm(&task->timer, deadline);
+    task_block(task, TASK_WAITING);
     return task_finish_wait(task);
 }
 
@@ -465,7 +455,7 @@ enum task_wake task_sleep_until(sim_time deadline)
     return task_wait_in(NULL, deadline);
 }
 
-/* Ends the wait of a task, which may still be paying before it, or be ready because of its deadline. */
+/* Ends the wait of a task, which may already be paying or ready because of its deadline. */
 static inline void task_end_wait(struct task *task, enum task_progress progress)
 {
     SIM_ASSERT(task->progress == TASK_PENDING || task->progress == TASK_OVERDUE);
@@ -475,7 +465,11 @@ static inline void task_end_wait(struct task *task, enum task_progress progress)
     task_dequeue(task);
     if (task->state == TASK_WAITING) {
         machine_timer_cancel(&task->timer);
-        task_make_ready(task);
+        if (core_user_attend(&task->core)) {
+            task_move(task, TASK_PAYING);
+        } else {
+            task_make_ready(task);
+        }
     }
 }
 
@@ -484,6 +478,17 @@ void task_wake_one(struct task_queue *queue)
     if (queue->first != NULL) {
         SIM_ASSERT(queue->first->queue == queue);
         task_end_wait(queue->first, TASK_WOKEN);
+    }
+}
+
+void task_wake_last(struct task_queue *queue)
+{
+    struct task *task = queue->last;
+    while (task != queue->first && core_user_left(&task->core) > 0) {
+        task = task->queue_previous; /* one that still pays would begin late */
+    }
+    if (task != NULL) {
+        task_end_wait(task, TASK_WOKEN);
     }
 }
 
@@ -870,7 +875,9 @@ struct task_view task_view(const struct task *task)
                                                                [TASK_ABSENT] = TASK_IS_RECEIVING};
     struct task_view view = {task->name, activities[task->state], SIM_NEVER,
                              fiber_frame(task->fiber)};
-    if (task->state == TASK_WAITING && task->queue == NULL) {
+    if (core_user_left(&task->core) > 0) {
+        view.activity = TASK_IS_COMPUTING;
+    } else if (task->state == TASK_WAITING && task->queue == NULL) {
         view.activity = TASK_IS_SLEEPING;
     }
     if (machine_timer_armed(&task->timer)) {
@@ -889,7 +896,8 @@ static void task_check(const struct task *task)
     SIM_ASSERT(!task->doomed);
     SIM_ASSERT((task->state == TASK_RUNNING) == (task == task_turn.task));
     SIM_ASSERT((task->state == TASK_ENDED) == (task->fiber == NULL));
-    SIM_ASSERT((task->state == TASK_PAYING) == (task->core.state != CORE_USER_IDLE));
+    SIM_ASSERT(task->state == TASK_WAITING ||
+               (task->state == TASK_PAYING) == (task->core.state != CORE_USER_IDLE));
     SIM_ASSERT(task->state != TASK_WAITING || task->progress == TASK_PENDING);
     SIM_ASSERT(task->queue == NULL || waits);
     SIM_ASSERT(!machine_timer_armed(&task->timer) || task->state == TASK_WAITING);

@@ -19,7 +19,7 @@
  *      CORE_SLICE_NS, first come first served. A charge of a frozen machine goes on at the thaw. Code itself takes no
  *      simulated time, and so needs no core to run.
  *  T3. Small charges are gathered and paid before the task next acts on the world (its caller's task_pay), waits or ends. A wait has
- *      begun before it pays: what is signalled meanwhile is not lost.
+ *      begun before it pays: what is signalled meanwhile is not lost, and the task goes on when it has paid.
  *  T4. A wait that a signal and a deadline end at once reports the signal: any signal that comes before the task has run again. A wait
  *      that was signalled is not cancelled any more, so that no signal is lost with it; the next one is.
  *  T5. Waiters wake in the order in which they began to wait, each in an event of its own.
@@ -109,6 +109,8 @@ enum task_wake task_wait(struct task_queue *queue, sim_time deadline);
 void task_look_again(void);
 /* Wakes the first waiter, or all. Callable from tasks and from events. */
 void task_wake_one(struct task_queue *queue);
+/* For tasks that are all alike: wakes the last waiter, whose stack is still in the cache. */
+void task_wake_last(struct task_queue *queue);
 static inline void task_wake_all(struct task_queue *queue)
 {
     while (queue->first != NULL) {

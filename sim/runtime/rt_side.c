@@ -46,7 +46,7 @@ static rt_time node_wall_clock(struct rt *rt)
 
 static enum rt_error node_sleep_until(struct rt *rt, rt_time deadline)
 {
-    rt_side_pay(rt_side_of(rt));
+    rt_side_will_wait(rt_side_of(rt));
     enum task_wake wake = task_sleep_until(deadline);
     return wake == TASK_CANCELLED ? RT_CANCELLED : RT_OK;
 }
@@ -132,6 +132,12 @@ static void node_signal(struct rt *rt, struct rt_condition *condition, bool all)
     } else {
         task_wake_one(queue_of(condition));
     }
+}
+
+void rt_side_signal_last(struct rt_side *side, struct rt_condition *condition)
+{
+    rt_side_charge(side->costs->call);
+    task_wake_last(queue_of(condition));
 }
 
 static void *node_alloc(struct rt *rt, size_t bytes)

@@ -110,17 +110,24 @@ static inline void rt_side_probe(struct rt_side *side)
 }
 /* Blocks until `hangs_until`, or until the task is cancelled. */
 void rt_side_hang(struct rt_side *side);
-/* Pays what the running task owes, before it acts on the world or waits; the machine may have been frozen meanwhile. */
-static inline void rt_side_pay(struct rt_side *side)
+/* In the place of rt_side_pay, for a call that is about to wait: the wait pays (sim/machine/task.h T3). */
+static inline void rt_side_will_wait(struct rt_side *side)
 {
     rt_side_probe(side);
     if (SIM_UNLIKELY(side->hangs_until != 0)) {
         rt_side_hang(side);
     }
+}
+/* Pays what the running task owes, before it acts on the world; the machine may have been frozen meanwhile. */
+static inline void rt_side_pay(struct rt_side *side)
+{
+    rt_side_will_wait(side);
     if (task_running() != NULL) {
         task_pay();
     }
 }
+/* As rt_signal, but by task_wake_last. */
+void rt_side_signal_last(struct rt_side *side, struct rt_condition *condition);
 static inline enum rt_error rt_side_wake(enum task_wake wake)
 {
     return wake == TASK_SIGNALLED ? RT_OK : wake == TASK_TIMED_OUT ? RT_TIMED_OUT : RT_CANCELLED;

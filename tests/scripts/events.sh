@@ -19,3 +19,19 @@ turns
 ((turns < 100)) || fail "$turns turns on a host with room"
 turns --set nodes.node1.cores=2
 ((turns >= 12000)) || fail "only $turns turns of 12 vCPUs in 1,000 periods on a crowded host"
+
+# Idle paths and disk requests keep to a budget of events.
+cat >"$scratch/array.yaml" <<END
+networks: {storage: {rate: 10Gbit/s, mtu: 9000B}}
+sans: {array: {portals: [storage], controllers: 2, disks: [10GiB], luns: {vms: 5GiB}}}
+nodes: {node1: {memory: 8GiB, nics: [storage]}}
+vms: {db: {node: node1, memory: 64MiB, disks: [{size: 1GiB, place: array/vms}]}}
+end: {at: 1000s}
+END
+count() { # PATTERN [OPTION...]
+    "$orrery" run "$scratch/array.yaml" "${@:2}" --quiet --events 2>&1 | awk "NR > 1 && /$1/"' { n += $1 } END { print n + 0 }'
+}
+idle=$(count iSCSI)
+((idle > 0 && idle < 10000)) || fail "$idle events of iSCSI's tasks in 200 checks of two idle paths"
+busy=$(count . --set end.at=10s --set 'vms.db.guest={io: [{rate: 1000/s, writes: 0%}]}')
+((busy > 10000 && busy < 150000)) || fail "$busy events for 10,000 reads"

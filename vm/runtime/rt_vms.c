@@ -537,7 +537,9 @@ static enum rt_error vms_disk_drain(struct rt *rt, struct rt_vm *vm, uint32_t di
 static void on_disks(void *context)
 {
     struct vms *vms = context;
-    rt_signal(&vms->side->rt, &vms->asked);
+    if (vms->host->disks.first != NULL) {
+        rt_side_signal_last(vms->side, &vms->asked);
+    }
     rt_signal_all(&vms->side->rt, &vms->settled);
 }
 
@@ -635,7 +637,7 @@ static enum rt_error vms_disk_next(struct rt *rt, rt_time deadline, struct rt_vm
         }
         rt_side_charge(side->costs->call);
         if (vms->host->disks.first != NULL) {
-            rt_signal(rt, &vms->asked); /* there is more than one task can see */
+            rt_side_signal_last(side, &vms->asked); /* there is more than one task can see */
         }
         enum rt_error err = show(side, request);
         if (err == RT_OK) {
