@@ -268,8 +268,9 @@ void judge_note_downtime(struct judge *judge, uint32_t vm, sim_time downtime)
     }
 }
 
-/* The VM was sent to this node. A drain or a return whose own migration had no part in that has got what it wanted, or lost it again. */
-static void note_other_move(struct judge *judge, uint32_t vm, uint32_t node)
+/* The VM has come to this node. A drain or a return whose own migration had no part in that has got
+ * what it wanted, if the VM was sent there. It can lose that again in any way. */
+static void note_other_move(struct judge *judge, uint32_t vm, uint32_t node, bool was_sent)
 {
     for (uint32_t n = 0; n < judge->move_count; n++) {
         uint32_t i = judge->moves[n];
@@ -279,7 +280,8 @@ static void note_other_move(struct judge *judge, uint32_t vm, uint32_t node)
             (m->ended ? !m->completed : m->step < JUDGE_STOP_COPY) &&
             judge->items[item->drain].ended_at == SIM_NEVER) {
             const struct scenario_item *order = &judge->scenario->timeline[item->drain];
-            m->made_good = (node == order->action.drain.node) == (order->kind == SCENARIO_RETURN);
+            m->made_good = (was_sent || m->made_good) &&
+                           (node == order->action.drain.node) == (order->kind == SCENARIO_RETURN);
             judge_migration_changed(judge, i);
         }
     }
@@ -404,7 +406,7 @@ static void take_vm_runs(void *context, const struct record *record)
     v->node = v->lost_with = node;
     note_run(judge, part.index, node, said->instance == v->loaded, record->time);
     if (said->instance == v->loaded) {
-        note_other_move(judge, part.index, node);
+        note_other_move(judge, part.index, node, true);
     }
     judge_changed(judge, part);
 }
@@ -567,9 +569,8 @@ static void take_group_owned(void *context, const struct record *record)
 {
     struct judge *judge = context;
     const struct group_owned_fields *said = record_fields(record);
-    if (said->reason == REASON_MIGRATED || said->reason == REASON_ADMINISTRATOR) {
-        note_other_move(judge, (uint32_t)said->vm, judge_part_of(judge, record->origin).index);
-    }
+    note_other_move(judge, (uint32_t)said->vm, judge_part_of(judge, record->origin).index,
+                    said->reason == REASON_MIGRATED || said->reason == REASON_ADMINISTRATOR);
 }
 
 static void take_drain_stay(void *context, const struct record *record)
