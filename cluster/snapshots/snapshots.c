@@ -211,7 +211,7 @@ RT_BLOCKS static enum rt_error open_active(struct keeper *keeper, rt_time deadli
         return err;
     }
     if (tree->manifest.incomplete) {
-        format_text(tree->why, sizeof tree->why, "its import was interrupted; import it again");
+        format_text(tree->why, sizeof tree->why, SNAPSHOT_PROBLEM_INCOMPLETE);
         return RT_INVALID;
     }
     *out = tree_find(tree, tree->manifest.active);

@@ -55,4 +55,7 @@ extern const struct rt_record_kind snapshot_record_kinds[SNAPSHOT_RECORDS];
 #define SNAPSHOT_STEP_BOOT        "boot"
 #define SNAPSHOT_STEP_PUT_OFF     "put off" /* a merge waits until its VM is off */
 
+/* The SNAPSHOT_PROBLEM that no further attempt mends. */
+#define SNAPSHOT_PROBLEM_INCOMPLETE "its import was interrupted; import it again"
+
 #endif

@@ -4,6 +4,7 @@
  * the work can stop after any step, or within one, and go on later on any node. */
 #include "cluster/snapshots/snapshots_parts.h"
 
+#include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 
 #define REST_NS  (SNAPSHOTS_S / 4)
@@ -163,6 +164,10 @@ RT_BLOCKS static enum rt_error take_step(struct keeper *keeper)
         err = tree_remove_disks(keeper->tree, keeper->tree->manifest.next);
         keeper->swept = err == RT_OK;
         return err;
+    }
+    if (keeper->tree->manifest.incomplete) { /* somebody may be waiting for a merge */
+        format_text(keeper->tree->why, sizeof keeper->tree->why, SNAPSHOT_PROBLEM_INCOMPLETE);
+        keeper_problem(keeper, RT_INVALID);
     }
     keeper->look_again = next != NULL;
     return next != NULL ? next(keeper, layer) : RT_OK;

@@ -372,8 +372,13 @@ static void take_tree(void *context, const struct record *record)
 
 static void take_problem(void *context, const struct record *record)
 {
-    order_end(context, ORDER_FAILED, "the snapshot is gone, but %s; the merge will be tried again",
-              record->text);
+    if (record_says(record, SNAPSHOT_PROBLEM_INCOMPLETE)) {
+        order_end(context, ORDER_FAILED,
+                  "the snapshot is gone, but an import or a restore has left the disks incomplete");
+    } else {
+        order_end(context, ORDER_FAILED,
+                  "the snapshot is gone, but %s; the merge will be tried again", record->text);
+    }
 }
 
 static void take_put_off(void *context, const struct record *record)
