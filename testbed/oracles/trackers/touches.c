@@ -302,6 +302,28 @@ static void touch_with_fault(struct change change, const struct scenario_fault *
     }
 }
 
+/* T2. A fault in the cluster service of one of two nodes is a partition between them. */
+static void touch_partner(struct change change, const struct scenario_item *item)
+{
+    const struct scenario *scenario = change.oracle->scenario;
+    const struct scenario_fault *fault = &item->action.fault;
+    bool is_at_call = fault->value[FAULT_CALL_FAILS] != QUANTITY_ABSENT ||
+                      fault->value[FAULT_CALL_HANGS] != QUANTITY_ABSENT;
+    const char *task = item->call.task;
+    bool silences = is_at_call ? task == NULL || strcmp(task, "cluster") == 0 ||
+                                     strcmp(task, "cluster-receive") == 0
+                               : fault->value[FAULT_FAILED_ALLOCATIONS] != QUANTITY_ABSENT;
+    for (uint32_t i = 0; silences && i < fault->machines.count; i++) {
+        struct scenario_part node = fault->machines.items[i];
+        uint32_t cluster =
+            node.kind == SCENARIO_NODE ? scenario->nodes[node.index].cluster : SIM_NONE;
+        if (cluster != SIM_NONE && scenario->clusters[cluster].nodes.count == 2) {
+            const struct scenario_part *pair = scenario->clusters[cluster].nodes.items;
+            touch_machine(change, pair[pair[0].index == node.index], true);
+        }
+    }
+}
+
 /* ---- records ---- */
 
 /* Whether the record is the first to say so of its item. */
@@ -331,7 +353,9 @@ static void change_fault(const struct oracle_run *oracle, const struct record *r
         const struct scenario_item *item = &oracle->scenario->timeline[index];
         int by = !calm_is_lasting_fault(item) ? 0 : starts ? 1 : -1;
         struct state *state = oracle->state;
-        touch_with_fault((struct change){oracle, record->time, by, true}, &item->action.fault);
+        const struct change change = {oracle, record->time, by, true};
+        touch_with_fault(change, &item->action.fault);
+        touch_partner(change, item);
         if (starts && !is_of_vms(&item->action.fault)) {
             burden_add_fault(join_episode(state, record->time), oracle->scenario, item);
         }
