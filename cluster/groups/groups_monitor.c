@@ -42,7 +42,8 @@ RT_BLOCKS static void publish_foreign_memory(struct groups *groups)
     if (own.spare == groups->spare_seen && rt_memory_list(rt, NULL, 0) == 0) {
         return;
     }
-    entry.foreign_pages = own.withheld;
+    entry.foreign_pages =
+        placement_unusable(groups_member(groups, groups->status.self).pages, own.withheld);
     while (rt_vm_next(rt, info.name, &vm) == RT_OK) {
         rt_vm_info(rt, vm, &info);
         if (groups_find(groups, info.name) == NULL) {

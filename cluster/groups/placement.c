@@ -41,6 +41,12 @@ int64_t placement_footprint(uint64_t pages)
     return (int64_t)(large_pages * LARGE_PAGE_PAGES + large_pages / LARGE_PAGE_PAGES + 3);
 }
 
+uint64_t placement_unusable(uint64_t pages, uint64_t withheld_pages)
+{
+    return withheld_pages +
+           (pages > withheld_pages ? (pages - withheld_pages) % LARGE_PAGE_PAGES : 0);
+}
+
 static const struct group_settings *settings_of(const struct placement *placement, uint32_t group)
 {
     return &placement->settings->groups[group];
