@@ -123,13 +123,22 @@ static void yield(struct group *group)
     bundle_leave(group, MEMBER_NONE, REASON_PREEMPTED);
 }
 
+/* Its target was chosen before the VM stopped, and may have filled up since. The source of a
+ * migration still has the VM's memory. */
+static bool target_still_suits(const struct group *group)
+{
+    char why[PLACEMENT_WHY_BYTES];
+    uint32_t to = group->leave.to;
+    return to != MEMBER_NONE && groups_member(group->groups, to).state == MEMBER_IN &&
+           (group->leave.reason == REASON_GIVEN_BACK || !bundle_refuses(group, to, false, why));
+}
+
 RT_BLOCKS static void give_away(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group_is_mine(group));                     /* G3 */
     RT_ASSERT(group->groups->rt, group->vm == NULL && !group->holds_disks); /* G3 */
-    uint32_t to = group->leave.to;
-    bool is_there = to != MEMBER_NONE && groups_member(group->groups, to).state == MEMBER_IN;
-    (void)bundle_give(group, is_there ? to : MEMBER_NONE, group->leave.reason);
+    (void)bundle_give(group, target_still_suits(group) ? group->leave.to : MEMBER_NONE,
+                      group->leave.reason);
 }
 
 /* It has come while the node shuts down. */
@@ -322,12 +331,22 @@ RT_BLOCKS static void wait_for_turn(struct group *group)
     (void)groups_wait(group->groups, in(group, GROUPS_S));
 }
 
+/* No VM of the bundle has memory here that a move would cost. */
+static bool bundle_is_down(const struct group *first)
+{
+    const struct group *group = bundle_next(first, first);
+    while (group != NULL && vms_is_off(group->record)) {
+        group = bundle_next(first, group);
+    }
+    return group == NULL;
+}
+
 void group_fail_start(struct group *group, const char *why)
 {
     group->cannot_start = true;
     group_record_wait(group, why);
     groups_sleep(group->groups, 2 * GROUPS_S);
-    if (group_is_mine(group) && bundle_next(group, group) == NULL) {
+    if (group_is_mine(group) && bundle_is_down(group)) {
         bundle_leave(group, MEMBER_NONE, group->entry.reason);
     }
 }
@@ -349,7 +368,10 @@ RT_BLOCKS static void boot_vm(struct group *group)
     group->groups->booting++;
     enum rt_error err = vms_boot(group->record, &why);
     group->groups->booting--;
-    if (err == RT_CANCELLED && group->vm != NULL && group->end == GUEST_LIVES) {
+    if (err == RT_CANCELLED && group_vm_is_current(group) &&
+        group->entry.state == GROUP_TURNED_OFF) { /* G6 */
+        stop_vm(group);
+    } else if (err == RT_CANCELLED && group->vm != NULL && group->end == GUEST_LIVES) {
         RT_REACHED("a lease expires during a boot");
         group_destroy_vm(group);
         group->vm_epoch = 0;

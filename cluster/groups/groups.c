@@ -92,6 +92,23 @@ void group_set_holds_disks(struct group *group, bool holds)
     }
 }
 
+/* The worker stops an instance that runs. But it may itself be waiting for one that does not run yet. */
+static bool stays_still(const struct group *group)
+{
+    struct rt_vm_info info;
+    if (group->entry.state != GROUP_TURNED_OFF) {
+        return false;
+    }
+    rt_vm_info(group->groups->rt, group->vm, &info);
+    return info.state != RT_VM_RUNNING;
+}
+
+void group_renew_lease(const struct group *group)
+{
+    rt_time until = RT_PLANTED(vm_lease_endless) ? RT_FOREVER : group->groups->vm_lease_until;
+    rt_vm_lease(group->groups->rt, group->vm, stays_still(group) ? 0 : until);
+}
+
 void group_attach(struct group *group, struct rt_vm *vm)
 {
     struct groups *groups = group->groups;
@@ -106,7 +123,7 @@ void group_attach(struct group *group, struct rt_vm *vm)
     group->vm_epoch = group->entry.epoch;
     group->busy_ns = RT_FOREVER;
     group->cannot_start = false;
-    rt_vm_lease(groups->rt, vm, groups->vm_lease_until);
+    group_renew_lease(group);
     groups_set_watchdog(groups);
 }
 
@@ -192,8 +209,7 @@ static void on_members(void *context, enum members_event event)
         groups_set_watchdog(groups);
         for (struct group *group = groups->residents; group != NULL; group = group->next_resident) {
             if (group_vm_is_current(group)) {
-                rt_vm_lease(groups->rt, group->vm,
-                            RT_PLANTED(vm_lease_endless) ? RT_FOREVER : groups->vm_lease_until);
+                group_renew_lease(group);
             }
         }
     }

@@ -15,7 +15,8 @@
  *      committed, from any member, and whoever owns them then carries it out. One that a node could
  *      not commit is void once a later one of another member is. An administrator's order ends only
  *      with that commit, and counts once however many members get it. What a service requests as
- *      the owner ends with its ownership, for the next owner may have decided otherwise. */
+ *      the owner ends with its ownership, for the next owner may have decided otherwise.
+ *  G6. Once its owner knows that a VM is turned off, no boot, restore or migration makes it run. */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_H
 #define ORRERY_CLUSTER_GROUPS_GROUPS_H
 

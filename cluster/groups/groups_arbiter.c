@@ -43,6 +43,9 @@ static void end(struct group *first, uint64_t ticket)
         if (group_vm_is_current(first)) {
             group_set_holds_disks(first, true);
         } else if (first->vm != NULL) {
+            if (first->entry.state == GROUP_TURNED_OFF && !vms_is_off(first->record)) {
+                group_record(first, GROUPS_STOPS, REASON_ADMINISTRATOR);
+            }
             group_destroy_vm(first);
         }
     }
@@ -172,14 +175,17 @@ RT_BLOCKS static void give(struct group *first)
 static enum arbiter_verdict verdict(struct group *group, uint64_t ticket)
 {
     const struct group_entry *entry = &group->entry;
+    bool is_off = entry->state == GROUP_TURNED_OFF; /* G6 */
     if (entry->ticket != ticket || group->hold.ticket != ticket) {
-        return ARBITER_VOID;
+        return is_off ? ARBITER_OFF : ARBITER_VOID;
     }
     if (entry->owner != group->groups->status.self) {
         return entry->moving ? ARBITER_THERE : ARBITER_TAKEN;
     }
-    return group_is_mine(group) && groups_have_lease(group->groups) ? ARBITER_HERE
-                                                                    : ARBITER_UNKNOWN;
+    if (!group_is_mine(group) || !groups_have_lease(group->groups)) {
+        return ARBITER_UNKNOWN;
+    }
+    return is_off ? ARBITER_OFF : ARBITER_HERE;
 }
 
 static rt_time unmount_ns(const struct group *group)

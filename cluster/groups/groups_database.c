@@ -85,7 +85,7 @@ static void on_group(void *context, const char *key)
         group->owned_since = rt_now(groups->rt);
     }
     if (group_vm_is_current(group)) {
-        rt_vm_lease(groups->rt, group->vm, groups->vm_lease_until); /* it may be newly claimed */
+        group_renew_lease(group); /* it may be newly claimed, or turned off */
     }
     if (group->settings->is_needed || groups->parking == PARKING_CLUSTER) {
         groups_wake_all(groups);

@@ -160,6 +160,8 @@ bool group_is_mine(const struct group *group);
 bool group_is_owned(const struct group *group);
 /* G2: the instance here is the one that may run. */
 bool group_vm_is_current(const struct group *group);
+/* G2, G6: passes this node's lease on to the instance. */
+void group_renew_lease(const struct group *group);
 /* Makes `vm` the instance of the present epoch, under this node's lease. */
 void group_attach(struct group *group, struct rt_vm *vm);
 void group_destroy_vm(struct group *group);

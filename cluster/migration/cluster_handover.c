@@ -98,6 +98,10 @@ void cluster_handover_conclude(struct migration_source *m)
     RT_ASSERT(m->service->rt, m->group != NULL && m->paused && m->released); /* A2 */
     for (;;) {
         enum arbiter_verdict verdict = m->service->arbiter->verdict(m->group, m->id);
+        if (verdict == ARBITER_OFF) {
+            migration_source_why(m, "the VM was switched off", "");
+            return;
+        }
         if (verdict == ARBITER_VOID) {
             migration_source_why(
                 m, "the cluster lost a node during the hand-over, and restarts the VM", "");
@@ -138,7 +142,7 @@ RT_BLOCKS static bool await_ownership(struct migration_incoming *incoming, struc
     for (bool listens = true;;) {
         struct migration_message message;
         enum arbiter_verdict verdict = arbiter->verdict(incoming->group, incoming->entry.id);
-        if (verdict == ARBITER_VOID || verdict == ARBITER_TAKEN) {
+        if (verdict == ARBITER_VOID || verdict == ARBITER_OFF || verdict == ARBITER_TAKEN) {
             return false;
         }
         if (verdict == ARBITER_HERE && go_by == RT_FOREVER) {

@@ -30,6 +30,7 @@ enum arbiter_verdict {
     ARBITER_THERE,   /* the ticket is open, and the other end is the owner */
     ARBITER_TAKEN,   /* the other end has claimed the VM */
     ARBITER_VOID,    /* the memory is of no use any more */
+    ARBITER_OFF,     /* the same, because the VM was turned off */
 };
 
 struct migration_arbiter {

@@ -1,7 +1,8 @@
 /* testbed/oracles/promises/standing_orders.c - the part of the oracle `orders` that judges what a success
  * promises for the time after it, until another order takes that back.
  *
- *  S1. A VM that was switched off stays off, and one that was paused does not go on.
+ *  S1. A VM that was switched off stays off, and one that was paused does not go on. In a cluster the
+ *      order ends when the database has it, and the VM may run until that has reached its owner.
  *  S2. A node that was resumed, also by a return, is not left paused.
  *  S3. A VM has the snapshots that were taken and not deleted, and no others.
  *  S4. A VM of a cluster runs only on its possible owners.
@@ -27,6 +28,7 @@ struct vm_promises {
     uint32_t orders;                        /* under way that may start it */
     bool is_contested;                      /* there was more than one of them at once */
     bool is_needed;                         /* by a VM that was switched on: it promises no more */
+    bool owner_knows;                       /* that it is to be off */
     int64_t fewest, most;                   /* snapshots */
 };
 
@@ -87,6 +89,7 @@ static void start_for_vm(struct vm_promises *vm, const struct scenario_item *ite
 {
     if (!touches_spares(item)) {
         vm->stopped_by = NULL;
+        vm->owner_knows &= is_power(item, SCENARIO_POWER_OFF);
         vm->is_contested = ++vm->orders > 1;
     }
 }
@@ -123,19 +126,33 @@ static void take_runs(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     const struct instance *instance = instance_of(oracle, record);
     struct vm_promises *vm = instance != NULL ? promises_of(oracle, instance->vm) : NULL;
-    if (instance != NULL && !instance->ran) {
+    if (vm == NULL) {
+        return;
+    }
+    if (!instance->ran) {
         judge_owner(oracle, instance, record->time);
     }
-    if (vm == NULL || vm->stopped_by == NULL) {
+    if (vm->stopped_by == NULL) {
+        vm->owner_knows = false;
         return;
     }
     bool is_paused = is_power(vm->stopped_by, SCENARIO_PAUSE);
+    if (!is_paused && !vm->owner_knows &&
+        scenario_vm_on(oracle->scenario, instance->vm, instance->node)->cluster != SIM_NONE) {
+        return; /* it still has to stop */
+    }
     if (!is_paused || instance->ran) {
         oracle_check(oracle, record->time, false, "%s runs on %s again, although '%s' has %s",
                      oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
                      vm->stopped_by->name, is_paused ? "paused it" : "switched it off");
     }
     vm->stopped_by = NULL;
+}
+
+static void take_offline(void *context, const struct record *record)
+{
+    const struct group_offline_fields *said = record_fields(record);
+    promises_of(context, (uint32_t)said->vm)->owner_knows = true;
 }
 
 /* A reboot starts a VM that is off, too. */
@@ -340,6 +357,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_FAULT_STOPS], take_fault),
     READS(vm_record_kinds[VM_RUNS], take_runs),
     READS(vm_record_kinds[VM_SNAPSHOTS_FOUND], take_snapshots),
+    READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
     READS(groups_record_kinds[GROUPS_HOST_PAUSED], take_host_paused),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},
