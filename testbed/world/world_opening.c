@@ -87,8 +87,9 @@ void world_opening_end(struct world *world)
     for (uint32_t node = 0; node < world->scenario->node_count; node++) {
         for (struct vm_instance *instance = world->nodes[node].vm_host.instances; instance != NULL;
              instance = vm_instance_neighbour(instance)) {
+            /* The state of a paused guest may be on its way to another node. */
             if (virtual_disks_admit(vm_instance_disks(instance)) &&
-                vm_instance_guest(instance) != NULL) {
+                vm_instance_state(instance) == VM_RUNNING && vm_instance_guest(instance) != NULL) {
                 guest_begin_disks_now(vm_instance_guest(instance));
             }
         }
