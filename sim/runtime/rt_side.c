@@ -136,6 +136,10 @@ static void node_signal(struct rt *rt, struct rt_condition *condition, bool all)
 
 void rt_side_signal_last(struct rt_side *side, struct rt_condition *condition)
 {
+    if (side->rt.node->signal != node_signal) {
+        rt_signal(&side->rt, condition); /* a real process has conditions of its own */
+        return;
+    }
     rt_side_charge(side->costs->call);
     task_wake_last(queue_of(condition));
 }
