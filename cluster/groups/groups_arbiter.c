@@ -30,10 +30,22 @@ static bool is_at_rest(const struct group *first)
            groups_have_lease(first->groups);
 }
 
+/* G6: a hand-over has ended without letting the VM go on. It may have been switched on again since. */
+static bool is_given_up(const struct group *group)
+{
+    return group->hold.pinned && group->end == GUEST_LIVES &&
+           (vms_instance(group->record) == NULL ||
+            (vms_pauses(group->record) & VMS_FOR_MIGRATION) != 0);
+}
+
 static void end(struct group *first, uint64_t ticket)
 {
     if (first->hold.ticket == ticket) {
         bool may_have_taken = first->hold.pinned && first->hold.incoming;
+        if (group_vm_is_current(first) && !first->doomed && is_given_up(first)) {
+            first->doomed = true;
+            first->doom = REASON_ADMINISTRATOR;
+        }
         first->hold.ticket = 0;
         first->hold.pinned = false;
         if (may_have_taken && !group_vm_is_current(first)) {
