@@ -286,11 +286,23 @@ enum rt_error lun_send(struct rt *rt, struct lun *lun, uint64_t key,
 
 /* ---- the protocols of plain LUNs ------------------------------------------------------------ */
 
+/* A registration ends with its path, while other commands wait for the next. This waits, and tells
+ * whether to try again: nobody can carry I/O to a plain LUN meanwhile. */
+RT_BLOCKS static bool regains_path(struct rt *rt, struct lun *lun, enum rt_error err,
+                                   rt_time deadline)
+{
+    return err == RT_RESET && lun_await_reachable(rt, lun, true, deadline) == RT_OK;
+}
+
 RT_BLOCKS static enum rt_error take_shared(struct rt *rt, struct lun *lun,
                                            const struct lun_taker *taker, rt_time deadline)
 {
     (void)taker;
-    return lun_register(rt, lun, deadline);
+    enum rt_error err;
+    do {
+        err = lun_register(rt, lun, deadline);
+    } while (regains_path(rt, lun, err, deadline));
+    return err;
 }
 
 /* A member loses its key on a shared LUN without being fenced if the array forgets registrations. */
@@ -300,7 +312,7 @@ RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
     uint64_t incarnation = lun->host->self.incarnation;
     enum rt_error err = lun_send(rt, lun, lun->key, request, deadline);
     while (err == RT_WRONG_STATE) {
-        err = lun_register(rt, lun, deadline);
+        err = take_shared(rt, lun, NULL, deadline);
         if (lun->host->self.incarnation != incarnation) {
             RT_REACHED("a request outlives its node's membership");
             return RT_DENIED;
@@ -318,7 +330,11 @@ RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
 RT_BLOCKS static enum rt_error take_owned(struct rt *rt, struct lun *lun,
                                           const struct lun_taker *taker, rt_time deadline)
 {
-    return preempt(rt, lun, ALL_OTHERS, taker, deadline); /* L2 */
+    enum rt_error err;
+    do {
+        err = preempt(rt, lun, ALL_OTHERS, taker, deadline); /* L2 */
+    } while (regains_path(rt, lun, err, deadline));
+    return err;
 }
 
 RT_BLOCKS static enum rt_error run_owned(struct rt *rt, struct lun *lun,
