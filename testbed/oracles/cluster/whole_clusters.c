@@ -5,6 +5,7 @@
  *  H2. A node that reaches a shared volume uses it directly, unless an administrator says otherwise.
  *  H3. A VM that has run, and that neither an order nor the cluster has left off, exists somewhere,
  *      whatever it says that it waits for, if no node of its cluster can lack what a VM needs.
+ *      So does one whose latest order was to switch it on, and reported success.
  *  H4. A cluster does not wait for a node that is down, beyond `reboot-wait`. While that is the only trouble, H2 and H3
  *      hold for the other nodes, and orders about hosts end. So does H1, if it is the first trouble
  *      of a cluster with three nodes. With a mirror, H3 holds only in the first trouble, because an
@@ -41,8 +42,10 @@ struct member {
 
 struct vm_duty {
     bool should_run;
-    bool is_released;     /* an order may have left it off, or taken it to another site */
-    sim_time stranded_at; /* H5; 0: never */
+    bool is_released; /* an order may have left it off, or taken it to another site */
+    const struct scenario_item *latest; /* order about its power */
+    bool may_be_off;                    /* by such an order */
+    sim_time stranded_at;               /* H5; 0: never */
     uint32_t stranded_on;
     char waits_for[RECORD_TEXT_MAX + 1];
 };
@@ -184,6 +187,35 @@ static void take_owned(void *context, const struct record *record)
     duty_of(context, said->vm)->should_run &= said->online != 0;
 }
 
+/* `how` it has ended; NULL at its start. */
+static void change_duty(const struct oracle_run *oracle, const struct scenario_item *order,
+                        const char *how)
+{
+    const struct scenario_vm *vm = &oracle->scenario->vms[order_terms_vm(order)];
+    struct vm_duty *duty = duty_of(oracle, order_terms_vm(order));
+    if (order->kind != SCENARIO_POWER) {
+        duty->is_released |=
+            order_terms_is(order, "import restore") ||
+            (order_terms_is(order, "fail-over replicate") && vm->replica.site_count > 0);
+        return;
+    }
+    enum scenario_power_verb verb = order->action.power.verb;
+    if (how == NULL && verb != SCENARIO_PAUSE && verb != SCENARIO_RESUME) {
+        duty->latest = order;
+        duty->may_be_off |= verb != SCENARIO_POWER_ON;
+    } else if (how != NULL && order == duty->latest && verb == SCENARIO_POWER_ON &&
+               order_terms_is_success(how)) {
+        duty->may_be_off = false;
+        duty->should_run |= vm->cluster != SIM_NONE && vm->guest.machine != SCENARIO_PC &&
+                            vm->replica.site_count == 0;
+    }
+}
+
+static bool is_owed(const struct vm_duty *duty)
+{
+    return duty->should_run && !duty->is_released && !duty->may_be_off;
+}
+
 static void change_order(const struct oracle_run *oracle, const struct record *record, bool starts)
 {
     struct state *state = oracle->state;
@@ -195,11 +227,7 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     }
     uint32_t vm = order_terms_vm(item);
     if (vm != SIM_NONE) {
-        bool may_stop = item->kind == SCENARIO_POWER ? item->action.power.verb != SCENARIO_POWER_ON
-                                                     : order_terms_is(item, "import restore");
-        duty_of(oracle, vm)->is_released |=
-            may_stop || (order_terms_is(item, "fail-over replicate") &&
-                         oracle->scenario->vms[vm].replica.site_count > 0);
+        change_duty(oracle, item, starts ? NULL : record->text);
     } else if (order_terms_is(item, "drain return pause-node resume-node")) {
         state->stored_order = starts ? item : NULL;
     } else if (order_terms_is(item, "shut-down power patch") && (starts || state->stopping > 0)) {
@@ -347,8 +375,7 @@ static bool find_missing_vm(const struct scene *scene, char out[LACK_BYTES])
         bool is_missing = all->count == 0 || (all->count == 1 && scene->down != SIM_NONE &&
                                               all->items[0].node == scene->down);
         bool waits = duty->waits_for[0] != '\0';
-        if (oracle->scenario->vms[i].cluster == scene->index && duty->should_run &&
-            !duty->is_released && is_missing) {
+        if (oracle->scenario->vms[i].cluster == scene->index && is_owed(duty) && is_missing) {
             return leaves_no_doubt(scene) &&
                    snprintf(out, LACK_BYTES, "%s stays off%s%s%s", oracle_vm_name(oracle, i),
                             waits ? " (" : "", duty->waits_for, waits ? ")" : "") > 0;
@@ -454,8 +481,7 @@ static void note_stranded(const struct oracle_run *oracle, sim_time now)
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         const struct vm_instances *all = instances_of(oracle, vm);
         struct vm_duty *duty = duty_of(oracle, vm);
-        if (duty->should_run && !duty->is_released && all->count == 1 &&
-            all->items[0].node == state->cut_off) {
+        if (is_owed(duty) && all->count == 1 && all->items[0].node == state->cut_off) {
             duty->stranded_at = due;
             duty->stranded_on = state->cut_off;
         }

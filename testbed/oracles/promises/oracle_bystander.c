@@ -22,7 +22,7 @@
 struct life {
     int64_t instance;               /* that ran last; 0: none has */
     sim_time paused_at, resumed_at; /* last */
-    sim_time served_at;             /* when a request last succeeded */
+    sim_time served_at, failed_at;  /* when a request last did */
     bool is_owed;                   /* it stands still, and is to go on from there */
     bool is_held;                   /* by an administrator's pause */
 };
@@ -125,12 +125,13 @@ static void take_stall(void *context, const struct record *record)
     if (vm == SIM_NONE || (said->failed == 0 && said->lasted <= calm_patience(oracle->scenario))) {
         return;
     }
-    const struct life *life = life_of(oracle, vm);
+    struct life *life = life_of(oracle, vm);
     sim_time touched = touches_last(oracle, vm), stood = life->resumed_at - life->paused_at;
     sim_time ended = (stood < 0 ? life->paused_at : record->time) - said->ended_ago;
     ended -= stood > 0 && ended < life->resumed_at ? stood : 0;
     sim_time began = ended - said->lasted;
     began -= stood > 0 && began <= life->resumed_at && ended >= life->resumed_at ? stood : 0;
+    life->failed_at = said->failed > 0 ? began : life->failed_at;
     if (said->failed > 0 && is_untouched_since(oracle, vm, began, HARM_TO_REQUESTS)) {
         oracle_check(oracle, began, false,
                      "%" PRId64 " requests of %s to disk %" PRId64 " failed, although %s",
@@ -169,7 +170,7 @@ static void take_served(void *context, const struct record *record)
 }
 
 /* A stall is recorded only when it ends. So this waits until a guest is served again, or until that
- * is overdue. */
+ * is overdue. Where requests still fail after the trouble, it waits until that excuses them no more. */
 static bool waits(const struct oracle_run *oracle, sim_time now)
 {
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count; vm++) {
@@ -180,7 +181,9 @@ static bool waits(const struct oracle_run *oracle, sim_time now)
                          (life->served_at <= since || life->served_at < now - SERVED_EVERY_NS) &&
                          instances_running(oracle, vm);
         sim_time silent_since = calm_later(since, life->served_at);
-        if (calm_is_pending(due_at(oracle, vm), now) ||
+        bool keeps_failing =
+            life->failed_at > since && now - since <= TOUCHES_ECHO_NS + SERVED_EVERY_NS;
+        if (calm_is_pending(due_at(oracle, vm), now) || keeps_failing ||
             (may_stall &&
              now - silent_since <= calm_patience(oracle->scenario) + SERVED_EVERY_NS)) {
             return true;

@@ -43,6 +43,8 @@ struct order {
     struct order *next; /* of those under way */
     uint32_t item, vm;
     uint32_t evidence;
+    /* Site VMs: where it ran when this began as the only order, and where it has booted since. */
+    const struct scenario_vm *ran_at, *booted_at;
     sim_time started_at;
     sim_time stirred_at, touched_at; /* before that: the last order at all, and trouble of its VM */
     int64_t cut;                     /* the first since then */
@@ -77,11 +79,22 @@ static struct order *first_order(const struct oracle_run *oracle)
     return ((const struct state *)oracle->state)->orders;
 }
 
+static const struct scenario_vm *site_of(const struct oracle_run *oracle,
+                                         const struct instance *instance)
+{
+    return instance->node != SIM_NONE
+               ? scenario_vm_on(oracle->scenario, instance->vm, instance->node)
+               : NULL;
+}
+
 static void take_runs(void *context, const struct record *record)
 {
     const struct instance *instance = instance_of(context, record);
     for (struct order *o = first_order(context); o != NULL && instance != NULL; o = o->next) {
-        o->evidence |= o->vm == instance->vm && !instance->ran && !instance->is_loaded ? BOOTED : 0;
+        if (o->vm == instance->vm && !instance->ran && !instance->is_loaded) {
+            o->evidence |= BOOTED;
+            o->booted_at = site_of(context, instance);
+        }
     }
 }
 
@@ -205,6 +218,38 @@ static void judge_drained(struct oracle_run *oracle, const struct order *order, 
     }
 }
 
+/* A drain sends its VMs only where its order lets it. */
+static void judge_target(struct oracle_run *oracle, const struct order *order, sim_time now)
+{
+    const struct scenario_item *drain = &oracle->scenario->timeline[item_of(oracle, order)->drain];
+    const struct scenario_indices *allowed = &drain->action.drain.to;
+    uint32_t target = instances_target(oracle, order->item), i = 0;
+    while (i < allowed->count && allowed->items[i] != target) {
+        i++;
+    }
+    if (drain->kind == SCENARIO_DRAIN && target != SIM_NONE && i == allowed->count) {
+        oracle_check(oracle, now, false, "the drain '%s' sent %s to %s, which it had ruled out",
+                     drain->name, oracle_vm_name(oracle, order->vm),
+                     oracle_node_name(oracle, target));
+    }
+}
+
+/* An unplanned failover is refused while the VM runs at a site that can be asked. */
+static void judge_unplanned(struct oracle_run *oracle, const struct order *order, sim_time now)
+{
+    const struct state *state = oracle->state;
+    const struct calm *calm = calm_of(oracle);
+    if (order->ran_at != NULL && order->booted_at != NULL && order->booted_at != order->ran_at &&
+        calm->ordered_at <= order->started_at &&
+        oracle->scenario->vms[order->vm].replica.site_count == 2 &&
+        calm_later(calm->disturbed_at, state->link_changed_at) == CALM_LONG_AGO) {
+        oracle_check(
+            oracle, now, false,
+            "the fail-over '%s' started %s, although it ran at a site that nothing had cut off",
+            item_of(oracle, order)->name, oracle_vm_name(oracle, order->vm));
+    }
+}
+
 static bool has_any(const char *text, const char *const *parts)
 {
     while (*parts != NULL && strstr(text, *parts) == NULL) {
@@ -218,16 +263,31 @@ static bool has_any(const char *text, const char *const *parts)
 static bool blames_what_is_over(const struct oracle_run *oracle, const struct order *order,
                                 const char *how)
 {
-    static const char *const faults[] = {"not answer in time",       "the deadline passed",
-                                         "connection was reset",     "medium failed",
-                                         "refused the connection",   "are not valid",
-                                         "peer finished the stream", "task was cancelled",
-                                         "found other data",         NULL};
-    static const char *const orders[] = {"is being",           "VM is migrating",
-                                         "already on its way", "another migration",
-                                         "is in use by",       "is under way",
-                                         "is saved for",       "its host is s",
-                                         "is failing over",    NULL};
+    static const char *const faults[] = {"not answer in time",
+                                         "the deadline passed",
+                                         "connection was reset",
+                                         "medium failed",
+                                         "refused the connection",
+                                         "are not valid",
+                                         "peer finished the stream",
+                                         "task was cancelled",
+                                         "found other data",
+                                         "did not get ready",
+                                         "it timed out",
+                                         "no access to the journal",
+                                         "has no quorum",
+                                         NULL};
+    static const char *const orders[] = {"is being",
+                                         "VM is migrating",
+                                         "already on its way",
+                                         "another migration",
+                                         "is in use by",
+                                         "is under way",
+                                         "is saved for",
+                                         "its host is s",
+                                         "is failing over",
+                                         "it was turned off",
+                                         NULL};
     const struct state *state = oracle->state;
     sim_time since = order->started_at - TOUCHES_ECHO_NS;
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
@@ -275,6 +335,10 @@ static void take_start(void *context, const struct record *record)
     *order = (struct order){state->orders, item, order_terms_vm(&oracle->scenario->timeline[item]),
                             .started_at = record->time};
     order->evidence = order->vm != SIM_NONE && instances_running(oracle, order->vm) ? WAS_ON : 0;
+    if (state->orders == NULL && order->evidence == WAS_ON &&
+        instances_of(oracle, order->vm)->count == 1) {
+        order->ran_at = site_of(oracle, instances_of(oracle, order->vm)->items);
+    }
     order->stirred_at = calm_of(oracle)->ordered_at;
     order->touched_at = order->vm != SIM_NONE ? touches_last(oracle, order->vm) : CALM_LONG_AGO;
     state->orders = order;
@@ -304,6 +368,12 @@ static void take_end(void *context, const struct record *record)
     if (item->kind == SCENARIO_DRAIN && order_terms_is_success(record->text) &&
         calm_of(oracle)->orders == 1) {
         judge_drained(oracle, order, record->time);
+    }
+    if (item->of_drain) {
+        judge_target(oracle, order, record->time);
+    }
+    if (claim == BOOTED && has_text(item, "how", "unplanned")) {
+        judge_unplanned(oracle, order, record->time);
     }
     judge_excuse(oracle, order, record);
 }
