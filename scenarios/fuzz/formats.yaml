@@ -2,7 +2,7 @@
 # tables, and beyond what 32 bits can count.
 name: a large dynamic disk grows, and its host reboots
 ranges:
-  format: [vhdx, vhd]
+  format: [vhdx, vhd, fixed-vhdx, fixed-vhd]
   atomic: [4KiB, 512B]
   keeps: [subset, none]
 nodes:

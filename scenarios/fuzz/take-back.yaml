@@ -26,5 +26,7 @@ timeline:
   - {at: 32s, power: {machine: db, do: power-off}}
   - {at: 33s, fail-over: {vm: db, how: unplanned, to: office}}
   - {at: 35s, replicate: {vm: db, do: reverse}}
+  - {at: 38s, fail-over: {vm: db, how: planned}}
+  - {at: 39s, fail-over: {vm: db, how: unplanned}} # refused, for the VM still runs
 end: {at: 40s}
 expect: [db.state != paused]

@@ -2,7 +2,7 @@
 name: recovery points, an unplanned failover and the way home
 ranges:
   format: [part, vhd]
-  point: [2, 1]
+  point: [3, 2, 1]
 thresholds: {recovery-point: 10s}
 networks: {line: {rate: 10Mbit/s, delay: 2ms}}
 nodes:
@@ -16,7 +16,7 @@ vms:
     disks: [{size: 1MiB, as: $format}, {size: 1MiB, bus: scsi}]
     guest:
       ledgers: [{records: 64, batch: 1, every: 3s}]
-      io: [{disk: 2, writes: 100%, rate: 30/min, span: 64KiB}]
+      io: [{disk: 2, writes: 100%, rate: 30/min, span: 32KiB}]
     replica: {to: branch, every: 30s, points: 3, consistent-every: 1h, as: $format, resync: {from: 0s, for: 24h}}
 timeline:
   - {at: 1s, every: 11s, times: 4, replicate: db}
@@ -25,5 +25,6 @@ timeline:
   - {at: 39s, fail-over: {vm: db, how: unplanned, point: $point}}
   - {at: 43s, replicate: {vm: db, do: reverse}}
   - {at: 48s, fail-over: {vm: db, how: planned}}
+  - {at: 50s, fail-over: {vm: db, how: unplanned}} # refused, for the VM still runs
 end: {at: 52s}
 expect: [db.state != paused, db.ledger.damaged == 0]

@@ -45,7 +45,7 @@ struct catalog_row {
     uint32_t
         weight; /* from 1 to 8; high for what interrupts a protocol at once. 0: only at a call */
     /* `<a|b>` is one of its alternatives. What follows `;` undoes the action, $D after its end;
-     * after `;?` it follows only if the action has succeeded. A further step follows at once.
+     * after `;?` it follows only if the action has succeeded, and after `;&` just behind its start. A further step follows at once.
      *
      *     $T  the target         $N  another node       $O  all nodes that it does not take down
      *     $D  the duration       $V  some VM            $M  the nodes of the target, a cluster

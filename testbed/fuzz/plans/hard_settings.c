@@ -101,6 +101,7 @@ static const struct row rarities[] = {
       "migration: {max-at-once: 1, max-storage-moves: 1}", "migration: {compress: 2}",
       "migration: {when-busy: refuse, switch-over: 200ms}",
       "migration: {spacing: 500ms, setup: 300ms, clean-up: 500ms}"}},
+    {"timeline/*/live-migrate", NULL, {"policy: {disk-wait: 1s, silence-timeout: 3s}"}},
     {"nodes/*", NULL, {"dirty-log: write-protect", "dirty-log: pml", "dirty-log: dirty-bits"}},
     {"clusters/*", NULL, {"clock-error: 200000ppm"}},
     {"clusters/*", "!version", {"failover: {preemption: false}", "failover: {network-check: 5s}"}},

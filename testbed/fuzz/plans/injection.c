@@ -350,13 +350,14 @@ const char *injection_text(const struct injection *injection, const struct scena
     const char *items = arena_print(&sketch->arena, "%.*s, as: $I}", length, action);
     const char *before = "$I", *delay = " delay: $D,";
     for (action += length; *action == ';'; action += length) {
-        bool needs_success = action[1] == '?';
-        action += 1 + needs_success;
+        bool needs_success = action[1] == '?', overlaps = action[1] == '&';
+        const char *when = needs_success ? "outcome == succeeded" : overlaps ? "start" : "end";
+        delay = overlaps ? " delay: <100us|1ms|5ms|50ms>," : delay;
+        action += 1 + (needs_success || overlaps);
         length = (int)strcspn(action, ";");
         const char *name = arena_print(&sketch->arena, "%s" SKETCH_UNDO, before);
-        items = arena_print(&sketch->arena, "%s, {when: %s.%s,%s%.*s, as: %s}", items, before,
-                            needs_success ? "outcome == succeeded" : "end", delay, length, action,
-                            name);
+        items = arena_print(&sketch->arena, "%s, {when: %s.%s,%s%.*s, as: %s}", items, before, when,
+                            delay, length, action, name);
         before = name;
         delay = "";
     }
