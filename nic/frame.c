@@ -323,6 +323,7 @@ static uint8_t traffic_of(const struct frame *frame)
         uint32_t from = frame->tcp.source_port, to = frame->tcp.destination_port;
         uint32_t storage = (uint32_t)(from == PORT_ISCSI) | (uint32_t)(to == PORT_ISCSI) |
                            (uint32_t)(from == PORT_VOLUMES) | (uint32_t)(to == PORT_VOLUMES) |
+                           (uint32_t)(from == PORT_POOL) | (uint32_t)(to == PORT_POOL) |
                            (uint32_t)(from == PORT_SMB) | (uint32_t)(to == PORT_SMB) |
                            (uint32_t)(from == PORT_NFS) | (uint32_t)(to == PORT_NFS);
         uint32_t migration = (uint32_t)(from == PORT_MIGRATION) | (uint32_t)(to == PORT_MIGRATION);
@@ -339,7 +340,8 @@ static uint8_t traffic_of(const struct frame *frame)
 bool frame_is_redirected_io(const struct frame *frame)
 {
     return frame->traffic == FRAME_OF_STORAGE &&
-           (frame->tcp.source_port == PORT_VOLUMES || frame->tcp.destination_port == PORT_VOLUMES);
+           (frame->tcp.source_port == PORT_VOLUMES || frame->tcp.destination_port == PORT_VOLUMES ||
+            frame->tcp.source_port == PORT_POOL || frame->tcp.destination_port == PORT_POOL);
 }
 
 void frame_seal(struct frame_pool *pool, struct frame *frame)

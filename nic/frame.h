@@ -95,6 +95,7 @@ enum service_port {
     PORT_ISCSI = 3260,
     PORT_CLUSTER = 3343,
     PORT_VOLUMES = 5445,
+    PORT_POOL = 5446,
     PORT_MIGRATION = 6600,
 };
 
@@ -102,9 +103,9 @@ enum service_port {
 enum frame_traffic {
     FRAME_OF_CLIENTS,   /* all that is nothing of the below: guests, pings, ARP */
     FRAME_OF_MIGRATION, /* TCP 6600 */
-    FRAME_OF_STORAGE,   /* TCP 3260: iSCSI, RFC 7143; 5445: redirected I/O; 445, 2049: shares */
-    FRAME_OF_CLUSTER,   /* UDP 3343 */
-    FRAME_OF_HTTP,      /* TCP 80: replication, and requests of clients */
+    FRAME_OF_STORAGE, /* TCP 3260: iSCSI, RFC 7143; 5445, 5446: between nodes; 445, 2049: shares */
+    FRAME_OF_CLUSTER, /* UDP 3343 */
+    FRAME_OF_HTTP,    /* TCP 80: replication, and requests of clients */
     FRAME_TRAFFICS
 };
 
@@ -144,7 +145,7 @@ struct frame {
     struct slice slices[FRAME_SLICES_MAX];
 };
 
-/* The part of FRAME_OF_STORAGE that is not iSCSI. */
+/* The part of FRAME_OF_STORAGE that goes between nodes. */
 bool frame_is_redirected_io(const struct frame *frame);
 
 struct frame_pool;

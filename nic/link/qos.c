@@ -24,7 +24,7 @@ enum qos_class qos_class_of_ports(uint8_t protocol, uint16_t source, uint16_t de
         {IP_TCP, PORT_MIGRATION, QOS_MIGRATION}, {IP_TCP, PORT_ISCSI, QOS_STORAGE},
         {IP_TCP, PORT_VOLUMES, QOS_STORAGE},     {IP_UDP, PORT_CLUSTER, QOS_CLUSTER},
         {IP_TCP, PORT_REPLICA, QOS_REPLICA},     {IP_TCP, PORT_SMB, QOS_STORAGE},
-        {IP_TCP, PORT_NFS, QOS_STORAGE},
+        {IP_TCP, PORT_NFS, QOS_STORAGE},         {IP_TCP, PORT_POOL, QOS_STORAGE},
     };
     for (size_t i = 0; i < sizeof services / sizeof services[0]; i++) {
         if (services[i].protocol == protocol &&
