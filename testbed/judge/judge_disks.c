@@ -40,10 +40,10 @@ static void judge_io_done(void *context, const struct record *record)
     disks->first = disks->done == 0 || began < disks->first ? began : disks->first;
     take_wait(disks, began, record->time);
     disks->last = record->time;
-    disks->done +=
-        disks->scale == 1
-            ? 1
-            : (uint64_t)scale_request_weight(disks->vm, (uint32_t)said->load, disks->scale);
+    disks->done += disks->scale == 1
+                       ? 1
+                       : (uint64_t)scale_request_weight(disks->scenario, disks->vm,
+                                                        (uint32_t)said->load, disks->scale);
     if (said->writes != 0) {
         disks->written_bytes += bytes;
     } else {
@@ -264,6 +264,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->vms = arena_alloc(arena, scenario->vm_count * sizeof *state->vms);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->vms[i].vm = &scenario->vms[i];
+        state->vms[i].scenario = scenario;
         state->vms[i].scale = scale_of(scenario);
     }
     state->hardware = arena_alloc(arena, scenario->disk_count * sizeof *state->hardware);

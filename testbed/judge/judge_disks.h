@@ -8,6 +8,7 @@
 
 /* A VM's. */
 struct judge_disks {
+    const struct scenario *scenario;
     const struct scenario_vm *vm;
     int64_t scale;
     uint64_t done, failed;

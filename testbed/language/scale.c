@@ -3,6 +3,7 @@
 #include "cluster/migration/migration_wire.h"
 #include "sim/assert.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
@@ -47,6 +48,7 @@ static const struct exception {
     /* The sizes of single frames, blocks and protocol messages. */
     {"networks.NAME", "mtu", KEPT},
     {"nodes.NAME.disks", "atomic", KEPT},
+    {"clusters.NAME.pool", "region", KEPT},
     {"sans.NAME", "max-burst", KEPT},
     {"sans.NAME", "first-burst", KEPT},
     {"timeline.fault", "black-hole", KEPT},
@@ -161,19 +163,22 @@ static void keep_time_limit(struct scenario_policy *policy, int64_t small_bytes,
     *limit = *limit / small_gib <= INT64_MAX / gib ? *limit / small_gib * gib : INT64_MAX;
 }
 
-/* A scattered write makes a dynamic disk grow by a whole block, however small it is. Such requests
- * have to become fewer, or the disk would fill its place too early. */
-static bool allocates(const struct scenario_vm *vm, const struct scenario_io *io)
+/* A scattered write makes a dynamic disk grow by a whole block, and a mirror repair a whole region,
+ * however small it is. Such requests have to become fewer, or those would count too often. */
+static bool costs_blocks(const struct scenario *scenario, const struct scenario_vm *vm,
+                         const struct scenario_io *io)
 {
     return io->writes_ppb > 0 && io->order != SCENARIO_SEQUENTIAL &&
            io->requests_per_hour != QUANTITY_ABSENT && io->disk <= vm->disk_count &&
-           scenario_as_grows(vm->disks[io->disk - 1].as);
+           (scenario_as_grows(vm->disks[io->disk - 1].as) ||
+            scenario_place_is_mirror(scenario_place_of(scenario, &vm->disks[io->disk - 1])));
 }
 
-int64_t scale_request_weight(const struct scenario_vm *vm, uint32_t load, int64_t divisor)
+int64_t scale_request_weight(const struct scenario *scenario, const struct scenario_vm *vm,
+                             uint32_t load, int64_t divisor)
 {
     const struct scenario_io *io = &vm->guest.io[load];
-    if (allocates(vm, io)) {
+    if (costs_blocks(scenario, vm, io)) {
         return divisor;
     }
     int64_t least = io->requests_per_hour == QUANTITY_ABSENT ? PAGE : REQUEST_BYTES_MIN;
@@ -184,10 +189,11 @@ int64_t scale_request_weight(const struct scenario_vm *vm, uint32_t load, int64_
     return shrink > 1 ? divisor / shrink : divisor;
 }
 
-static void divide_io(struct scenario_vm *vm, uint32_t load, int64_t divisor)
+static void divide_io(const struct scenario *small, struct scenario_vm *vm, uint32_t load,
+                      int64_t divisor)
 {
     struct scenario_io *io = &vm->guest.io[load];
-    int64_t weight = scale_request_weight(vm, load, divisor);
+    int64_t weight = scale_request_weight(small, vm, load, divisor);
     io->size_bytes /= divisor / weight;
     if (io->requests_per_hour != QUANTITY_ABSENT) {
         io->requests_per_hour = divide(io->requests_per_hour, weight, 1, 1);
@@ -271,7 +277,7 @@ void scale_decided(struct scenario *small)
     shorten_windows(small);
     for (uint32_t i = 0; i < small->vm_count; i++) {
         for (uint32_t j = 0; j < small->vms[i].guest.io_count; j++) {
-            divide_io(&small->vms[i], j, divisor);
+            divide_io(small, &small->vms[i], j, divisor);
         }
     }
     divide_policy(&small->policy, false, divisor);

@@ -35,7 +35,8 @@ int64_t scale_value(const struct schema_map *map, const struct schema_key *key, 
 /* After the rules: divides what they decided, and what depends on several keys. */
 void scale_decided(struct scenario *small);
 /* How many requests at full size one request of the divided load stands for. */
-int64_t scale_request_weight(const struct scenario_vm *vm, uint32_t load, int64_t divisor);
+int64_t scale_request_weight(const struct scenario *scenario, const struct scenario_vm *vm,
+                             uint32_t load, int64_t divisor);
 
 /* True, with the reason, if the scenario has something that cannot be divided. */
 bool scale_is_refused(const struct scenario *scenario, struct report_text *why);

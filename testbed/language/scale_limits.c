@@ -4,6 +4,7 @@
 #include "san/disk/disk.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/user_services.h"
@@ -15,8 +16,9 @@
 
 /* ---- refusals --------------------------------------------------------------------------------- */
 
-static const char *refusal_of_vm(const struct scenario_vm *vm, int64_t scale)
+static const char *refusal_of_vm(const struct scenario *scenario, const struct scenario_vm *vm)
 {
+    const int64_t scale = scale_of(scenario);
     const struct scenario_guest *guest = &vm->guest;
     if (guest->machine == SCENARIO_PC) {
         return "is a PC guest, whose software needs all its memory";
@@ -35,7 +37,8 @@ static const char *refusal_of_vm(const struct scenario_vm *vm, int64_t scale)
     }
     for (uint32_t i = 0; i < guest->io_count; i++) {
         const struct scenario_io *io = &guest->io[i];
-        if (io->requests_per_hour == QUANTITY_ABSENT && scale_request_weight(vm, i, scale) > 1) {
+        if (io->requests_per_hour == QUANTITY_ABSENT &&
+            scale_request_weight(scenario, vm, i, scale) > 1) {
             return "has `io` without a `rate`, and its requests are too small to be divided";
         }
     }
@@ -45,7 +48,7 @@ static const char *refusal_of_vm(const struct scenario_vm *vm, int64_t scale)
 bool scale_is_refused(const struct scenario *scenario, struct report_text *why)
 {
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        const char *refusal = refusal_of_vm(&scenario->vms[i], scale_of(scenario));
+        const char *refusal = refusal_of_vm(scenario, &scenario->vms[i]);
         if (refusal != NULL) {
             report_add(why, "the VM '%s' %s", scenario->vms[i].name, refusal);
             return true;
@@ -70,8 +73,11 @@ bool scale_is_refused(const struct scenario *scenario, struct report_text *why)
 /* So many requests of metadata may come at once, as for the first write to a VHDX. The scale does
  * not make them fewer. */
 #define BURST_REQUESTS 64
-#define ADVISED_BPS    INT64_C(10000000)
-#define ADVISED_BYTES  (INT64_C(8) << 20)
+/* A write to a mirror crosses a link for each copy, and waits for other writes that do. */
+#define MIRROR_CROSSINGS 16
+
+#define ADVISED_BPS   INT64_C(10000000)
+#define ADVISED_BYTES (INT64_C(8) << 20)
 
 /* So many wait long for each other, or are more than the short queue of a port has room for. */
 static bool has_many_senders(const struct scenario *scenario)
@@ -152,14 +158,42 @@ static const struct scenario_disk *slowest_disk(const struct scenario *scenario)
     return slowest;
 }
 
-sim_time scale_least_stall(const struct scenario *scenario)
+static int64_t burst_seconds(const struct scenario *scenario)
 {
-    const struct scenario_disk *disk = scale_of(scenario) > 1 ? slowest_disk(scenario) : NULL;
-    int64_t seconds = disk != NULL ? BURST_REQUESTS * scale_of(scenario) / disk->iops : 0;
-    return (seconds > 1 ? seconds : 1) * SIM_S;
+    const struct scenario_disk *disk = slowest_disk(scenario);
+    return disk != NULL ? BURST_REQUESTS * scale_of(scenario) / disk->iops : 0;
 }
 
-/* Names the first network and the first VM that are left smaller than is advised. */
+/* Of the largest request to a mirror, on the fastest network. */
+static int64_t mirror_seconds(const struct scenario *scenario)
+{
+    int64_t bytes = 0, bps = 1;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        for (uint32_t j = 0; j < vm->guest.io_count; j++) {
+            const struct scenario_io *io = &vm->guest.io[j];
+            if (io->disk <= vm->disk_count &&
+                scenario_place_is_mirror(scenario_place_of(scenario, &vm->disks[io->disk - 1]))) {
+                int64_t own =
+                    io->size_bytes * scale_request_weight(scenario, vm, j, scale_of(scenario));
+                bytes = own > bytes ? own : bytes;
+            }
+        }
+    }
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        bps = scenario->networks[i].rate_bps > bps ? scenario->networks[i].rate_bps : bps;
+    }
+    return MIRROR_CROSSINGS * bytes * 8 / bps;
+}
+
+sim_time scale_least_stall(const struct scenario *scenario)
+{
+    int64_t burst = burst_seconds(scenario), mirror = mirror_seconds(scenario);
+    int64_t seconds = burst > mirror ? burst : mirror;
+    return (scale_of(scenario) > 1 && seconds > 1 ? seconds : 1) * SIM_S;
+}
+
+/* Names the first network, VM and pool that are left smaller than is advised. */
 static void add_too_small(struct report_text *text, int64_t scale, const struct scenario *scenario)
 {
     char figure[REPORT_FIGURE_BYTES];
@@ -179,9 +213,20 @@ static void add_too_small(struct report_text *text, int64_t scale, const struct 
             break;
         }
     }
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        const struct scenario_pool *pool = &scenario->clusters[i].pool;
+        if (pool->layout != NULL && pool->slab_bytes / scale < pool->region_bytes) {
+            report_add(text, " Above the scale %lld, the repairs of %s are too short.",
+                       (long long)(pool->slab_bytes / pool->region_bytes),
+                       scenario->clusters[i].name);
+            break;
+        }
+    }
     if (scale_least_stall(scenario) > SIM_S) {
         report_add(text, " The scale slows %s so much that stalls under %s are only in the table.",
-                   slowest_disk(scenario)->name, report_time(scale_least_stall(scenario), figure));
+                   burst_seconds(scenario) > mirror_seconds(scenario) ? slowest_disk(scenario)->name
+                                                                      : "the mirrors",
+                   report_time(scale_least_stall(scenario), figure));
     }
 }
 
@@ -195,6 +240,7 @@ void scale_add_notice(struct report_text *text, int64_t scale, const struct scen
         {has_disk_loads, "disk latencies, short stalls and limits of requests a second"},
         {has_disks, "copies of disks that take only seconds"},
         {has_growing_disks, "the space that dynamic disks take"},
+        {scenario_has_mirrors, "short repairs of mirrors"},
         {has_spinning_disks, "the time that disks spend seeking"},
         {has_zipf_writers, "the dirty pages of `zipf` writers"},
         {has_faults_of_frames, "throughput while frames are lost or reordered"},

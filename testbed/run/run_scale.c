@@ -25,6 +25,7 @@ static const struct {
     {"vm.totals", "splits", true},
     {"vm.work", "loads", true},
     {"volume.carried", "requests", true},
+    {"volume.carried", "time", true}, /* a sum over those requests */
     /* What was not divided. */
     {"link.carried", "cluster", false},
     {"part.network", "mtu", false},

@@ -65,3 +65,23 @@ expect_said 'give it at least 3.00 GiB'
 expect_exit 0 "$orrery" run world.yaml --scale 2048 --until 1s --set 'expect=[]'
 tr -s ' \n' ' ' <out | grep -q 'leaves iscsi only 4.88 Mbit/s.*leaves db only 2.00 MiB' ||
     fail 'nothing says that the scale is too large'
+
+# Each of the 6,000 writes that a mirror misses costs it a region of 1 MiB, at any scale.
+cat >mirror.yaml <<'END'
+networks: {lan: 10Gbit/s}
+nodes: {hv1..hv3: {memory: 64GiB, nics: [lan], disks: [{size: 2TiB, model: nvme}]}}
+clusters: {prod: {nodes: hv*, pool: hv*/disk*, volumes: {V: {size: 1TiB, mirror: 3}}}}
+vms:
+  db:
+    {cluster: prod, node: hv2, memory: 4GiB, disks: [{size: 200GiB, place: prod/V}],
+     guest: {io: [{size: 64KiB, rate: 100/s, writes: 100%}]}}
+timeline: [{at: 5s, fault: {machine: hv3, crash: true, for: 60s}}]
+end: {at: 2min}
+expect: [prod/V.repaired > 5GiB and prod/V.repaired < 7GiB]
+END
+for scale in 16 256; do
+    expect_exit 0 "$orrery" run mirror.yaml --scale $scale --verbose
+    grep -qE '^hv2 +V .* ms$' out || fail 'the latency of redirected I/O was divided by the scale'
+done
+expect_exit 0 "$orrery" run mirror.yaml --scale 256 --set 'timeline=[]' --set 'expect=[]' --set vms.db.guest.io.0.size=1MiB
+expect_said 'PASS  prod kept its quorum'
