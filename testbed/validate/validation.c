@@ -59,6 +59,8 @@ static const struct check_row checks[] = {
      "crashed each LUN's owner and read its data"},
     {"storage.multipath", check_multipath, NEEDS_LUNS, "failed each path and each controller"},
     {"storage.volumes", check_volumes, NEEDS_QUORUM, "mounted each shared volume"},
+    {"storage.shares", check_shares, NEEDS_QUORUM,
+     "failed each path and controller of file servers"},
     {"system.processors", check_processors, NEEDS_QUORUM,
      "migrated between all kinds of processors"},
     {"system.clocks", check_clocks, NEEDS_HOSTS, "compared the clocks over 100 s"},
@@ -281,8 +283,9 @@ void show_progress(const struct validator *v)
 static void run_check(struct validator *v, const struct check_row *row, const char *cluster)
 {
     v->progress.step++;
-    if (!is_wanted(row, v->only) ||
-        (row->need == NEEDS_REPLICAS && v->only == NULL && !has_replica(v->written))) {
+    bool is_moot = row->need == NEEDS_REPLICAS ? !has_replica(v->written)
+                                               : row->run == check_shares && !uses_shares(v);
+    if (!is_wanted(row, v->only) || (is_moot && v->only == NULL)) {
         return;
     }
     struct validation *validation = v->validation;

@@ -18,6 +18,11 @@
     "nodes={node1..node2: {memory: 16GiB, " NICS "}, node3: {memory: 16GiB, " keys "}}"
 #define NICS "nics: [lan, cluster, san1, san2]"
 
+#define ON_NAS(keys)                                                                               \
+    "file-servers.nas={disks: [1TiB], shares: {vms: 10GiB}, " keys "}",                            \
+        "vms.pacs={cluster: office, memory: 1GiB, disks: [{size: 4GiB, used: 1GiB, place: "        \
+        "nas/vms, as: vhdx}]}"
+
 static const struct mistake {
     const char *check;
     enum check_result result;
@@ -49,6 +54,14 @@ static const struct mistake {
      CHECK_FAIL,
      "node2 could not exchange packets of 9000 bytes",
      {FAULT("link: node2/san2, black-hole: 1500B")}},
+    {"storage.shares",
+     CHECK_WARNING,
+     "when nas/controller1 failed",
+     {ON_NAS("portals: [san1, san2]")}},
+    {"storage.shares",
+     CHECK_WARNING,
+     "when the network san1 failed",
+     {ON_NAS("portals: [san1], controllers: 2")}},
     {"network.heartbeats", CHECK_FAIL, "node3 had no quorum", {UNBIND("node3/*", "cluster")}},
     {"network.redundancy",
      CHECK_WARNING,
@@ -204,6 +217,16 @@ Test(checks, all_pass_on_a_sound_cluster_and_each_has_a_mistake_to_find)
         cr_expect_lt(i, MISTAKES, "%s never fails", check->name);
         cr_expect_eq(check->result, CHECK_PASS, "%s", check->name);
     }
+    validation_free(validation);
+}
+
+Test(checks, pass_a_redundant_file_server_and_give_the_room_on_its_share)
+{
+    static const char *const sets[SETS_MAX] = {ON_NAS("portals: [san1, san2], controllers: 2")};
+    struct validation *validation = validate(sets, "storage.shares");
+    cr_expect_eq(validation->result, CHECK_PASS);
+    cr_assert_not_null(validation->margins);
+    cr_expect_eq(validation->margins->value, INT64_C(9) << 30);
     validation_free(validation);
 }
 
