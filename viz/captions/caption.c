@@ -287,11 +287,21 @@ static void add_vms_down(struct report_text *text, const struct history *history
     }
 }
 
+static bool has_outage(const struct history *history, sim_time at)
+{
+    bool found = false;
+    for (struct failover one = {0};
+         !found && history->vm_count > 1 && failover_next(history, &one);) {
+        found = one.vm != SIM_NONE && !one.planned && one.from <= at && at < one.until;
+    }
+    return found;
+}
+
 static void add_all(struct report_text *text, const struct history *history, sim_time at)
 {
     char figure[REPORT_FIGURE_BYTES];
     uint32_t others, move = first_move(history, at, &others);
-    if (move != SIM_NONE) {
+    if (move != SIM_NONE && !has_outage(history, at)) {
         add_move(text, history, &history->moves[move], at);
         if (others > 0) {
             report_add(text, "; %s under way",

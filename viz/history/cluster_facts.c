@@ -88,12 +88,24 @@ struct history_group_state cluster_group_at(const struct history_vm *vm, sim_tim
     return state;
 }
 
+/* A node that leaves in order gives up its quorum a moment before the others know why. */
+static bool leaves(const struct history_member *member, uint32_t state)
+{
+    bool left = false;
+    for (uint32_t i = state;
+         i < member->state_count && member->states[i].at - member->states[state].at < SIM_S; i++) {
+        left |= member->states[i].left;
+    }
+    return left;
+}
+
 static sim_time first_loss(const struct history_member *member)
 {
     for (uint32_t i = 1; i < member->state_count; i++) {
         const struct history_member_state *before = &member->states[i - 1], *now = before + 1;
-        if ((before->quorum && !now->quorum) ||
-            (before->phase == HISTORY_UP && now->phase != HISTORY_UP)) {
+        bool loses = (before->quorum && !now->quorum) ||
+                     (before->phase == HISTORY_UP && now->phase != HISTORY_UP);
+        if (loses && !leaves(member, i)) {
             return now->at;
         }
     }

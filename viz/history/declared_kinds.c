@@ -7,6 +7,7 @@
 #include "cluster/orders/orders_records.h"
 #include "cluster/pool/pool_records.h"
 #include "cluster/replica/replica_records.h"
+#include "cluster/shares/shares_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "cluster/storage/storage_records.h"
 #include "cluster/vms/vms_records.h"
@@ -36,6 +37,7 @@ __extension__ static const struct declared_kind kinds[] = {
     ORDERS_RECORD_LIST(KIND, FIELD)
     POOL_RECORD_LIST(KIND, FIELD)
     REPLICA_RECORD_LIST(KIND, FIELD)
+    SHARES_RECORD_LIST(KIND, FIELD)
     SNAPSHOT_RECORD_LIST(KIND, FIELD)
     STORAGE_RECORD_LIST(KIND, FIELD)
     VMS_RECORD_LIST(KIND, FIELD)

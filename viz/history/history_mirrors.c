@@ -2,10 +2,21 @@
 #include "viz/history/history_mirrors.h"
 
 #include "viz/history/history_book.h"
+#include "viz/history/history_clusters.h"
 #include "viz/history/history_volumes.h"
 #include "viz/history/view_facts.h"
 
 #include <string.h>
+
+bool history_mirror_is_of(const struct history_mirror *mirror,
+                          const struct history_cluster *cluster)
+{
+    bool found = false;
+    for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
+        found |= cluster->members[__builtin_ctz(set)].machine == mirror->changes[0].coordinator;
+    }
+    return found;
+}
 
 const struct history_health *history_health_at(const struct history *history,
                                                const struct history_mirror *mirror, sim_time at)
@@ -33,13 +44,18 @@ void history_add_health(struct report_text *text, const struct history_health *h
     }
 }
 
+static uint64_t key_of(const struct record *record)
+{
+    return history_hash(record->text, strlen(record->text));
+}
+
 /* Appends a copy of the mirror's present state, for the caller to change. NULL for old news of a
  * coordinator that hung or was cut off. */
 static struct history_health *change(struct history_book *book, const struct record *record,
                                      int64_t epoch)
 {
     struct history *history = &book->history;
-    const uint64_t key = history_hash(record->text, strlen(record->text));
+    const uint64_t key = key_of(record);
     const uint32_t machine = history_machine(book, record->origin, true);
     uint32_t index = history_map_find(&book->mirrors, key);
     if (machine == SIM_NONE || (index != SIM_NONE && epoch < history->mirrors[index].epoch)) {
@@ -63,6 +79,36 @@ static struct history_health *change(struct history_book *book, const struct rec
     return &mirror->changes[mirror->change_count - 1];
 }
 
+/* When a node of the coordinator's cluster lost its power after `since`; SIM_NEVER if none is off. */
+static sim_time node_lost_at(const struct history *history, uint32_t coordinator, sim_time since)
+{
+    const struct history_member *own = history->machines[coordinator].member;
+    sim_time first = SIM_NEVER;
+    for (uint32_t i = 0; own != NULL && i < history->machine_count; i++) {
+        const struct history_machine *node = &history->machines[i];
+        if (node->member != NULL && node->member->cluster == own->cluster &&
+            node->power_count > 0) {
+            const struct history_power_change *last = &node->power[node->power_count - 1];
+            first = last->power == HISTORY_OFF && last->at >= since && last->at < first ? last->at
+                                                                                        : first;
+        }
+    }
+    return first;
+}
+
+/* As in the report, a copy is missing from when its node lost power, however late that is noticed. */
+static void date_back(struct history_book *book, const struct record *record)
+{
+    struct history_mirror *mirror =
+        &book->history.mirrors[history_map_find(&book->mirrors, key_of(record))];
+    struct history_health *last = &mirror->changes[mirror->change_count - 1];
+    if (mirror->change_count > 1 && last->health == POOL_DEGRADED &&
+        last[-1].health < POOL_DEGRADED) {
+        sim_time lost = node_lost_at(&book->history, last->coordinator, last[-1].at);
+        last->at = lost < last->at ? lost : last->at;
+    }
+}
+
 static void take_health(struct history_book *book, const struct record *record)
 {
     const struct mirror_health_fields *said = record_fields(record);
@@ -71,6 +117,7 @@ static void take_health(struct history_book *book, const struct record *record)
     if (next != NULL && next->health != (enum pool_health)said->health) {
         next->health = (enum pool_health)said->health;
         next->left_bytes = 0;
+        date_back(book, record);
     }
 }
 

@@ -20,6 +20,9 @@ struct history_mirror {
     uint32_t change_count;
 };
 
+/* Whether the mirror is a volume of that cluster. */
+bool history_mirror_is_of(const struct history_mirror *mirror,
+                          const struct history_cluster *cluster);
 /* NULL before the first news, and from the loss of a coordinator until the next has some. */
 const struct history_health *history_health_at(const struct history *history,
                                                const struct history_mirror *mirror, sim_time at);

@@ -1,8 +1,10 @@
 #include "viz/history/history_patches.h"
 
 #include "cluster/orders/orders_records.h"
+#include "viz/history/failovers.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_memory.h"
+#include "viz/history/history_mirrors.h"
 #include "viz/history/view_facts.h"
 
 /* A step may be said again, by any member. */
@@ -64,13 +66,41 @@ struct patch_night patch_night_of(const struct history *history)
 
 /* ---- what is to spare ---- */
 
+const char *const spare_costs[SPARE_LACKS] = {
+    [SPARE_NO_COPY] = "hit a mirror that already lacked a copy",
+    [SPARE_NO_MEMORY] = "left VMs without memory",
+    [SPARE_NO_VOTE] = "cost the quorum",
+};
+
+/* It has memory, or is down against its will and waits for some. */
+static bool needs_memory(const struct history *history, uint32_t vm, sim_time at)
+{
+    bool needs = history_stay_at(&history->vms[vm], at) != SIM_NONE;
+    for (struct failover one = {0}; !needs && failover_next_of(history, vm, &one);) {
+        needs = !one.planned && one.from <= at && at < one.until;
+    }
+    return needs;
+}
+
+static bool lacks_copy(const struct history *history, const struct history_cluster *cluster,
+                       sim_time at)
+{
+    bool lacks = false;
+    for (uint32_t i = 0; i < history->mirror_count; i++) {
+        const struct history_health *health = history_health_at(history, &history->mirrors[i], at);
+        lacks |= health != NULL && health->health != POOL_HEALTHY &&
+                 history_mirror_is_of(&history->mirrors[i], cluster);
+    }
+    return lacks;
+}
+
 static uint64_t memory_of_vms(const struct history *history, const struct history_cluster *cluster,
                               sim_time at)
 {
     uint64_t bytes = 0;
     for (uint32_t i = 0; i < history->vm_count; i++) {
         const struct history_vm *vm = &history->vms[i];
-        if (cluster_of_vm(history, i) == cluster && history_stay_at(vm, at) != SIM_NONE) {
+        if (cluster_of_vm(history, i) == cluster && needs_memory(history, i, at)) {
             uint64_t assigned = history_memory_at(&vm->memory, at).assigned;
             bytes += assigned > 0 ? assigned : vm->pages * RT_PAGE_BYTES;
         }
@@ -96,7 +126,9 @@ static enum spare_lack lack_at(const struct history *history, const struct histo
         all += bytes;
         largest = bytes > largest ? bytes : largest;
     }
-    return memory_of_vms(history, cluster, at) > all - largest ? SPARE_NO_MEMORY : SPARE_ENOUGH;
+    return memory_of_vms(history, cluster, at) > all - largest ? SPARE_NO_MEMORY
+           : lacks_copy(history, cluster, at)                  ? SPARE_NO_COPY
+                                                               : SPARE_ENOUGH;
 }
 
 static sim_time sooner(sim_time next, const void *items, uint32_t count, size_t bytes, sim_time at)
@@ -107,7 +139,7 @@ static sim_time sooner(sim_time next, const void *items, uint32_t count, size_t 
     return *when < next ? *when : next;
 }
 
-/* The next change of the votes or of a host. The memory of the VMs is looked at only then. */
+/* The next change of the votes, a host or a mirror. The memory of the VMs is looked at only then. */
 static sim_time next_change(const struct history *history, const struct history_cluster *cluster,
                             sim_time at)
 {
@@ -118,6 +150,18 @@ static sim_time next_change(const struct history *history, const struct history_
         const struct history_machine *host = &history->machines[member->machine];
         next = sooner(next, member->states, member->state_count, sizeof *member->states, at);
         next = sooner(next, host->power, host->power_count, sizeof *host->power, at);
+    }
+    for (uint32_t i = 0; i < history->mirror_count; i++) {
+        const struct history_mirror *mirror = &history->mirrors[i];
+        uint32_t nth =
+            facts_first(mirror->changes, mirror->change_count, sizeof *mirror->changes, at + 1);
+        while (nth > 0 && nth < mirror->change_count && mirror->changes[nth].at < next &&
+               mirror->changes[nth].health == mirror->changes[nth - 1].health &&
+               mirror->changes[nth].coordinator == mirror->changes[nth - 1].coordinator) {
+            nth++; /* the progress of a repair */
+        }
+        next = sooner(next, mirror->changes + nth, mirror->change_count - nth,
+                      sizeof *mirror->changes, at);
     }
     return next;
 }

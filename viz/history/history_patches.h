@@ -22,10 +22,13 @@ struct patch_night patch_night_of(const struct history *history);
 /* What one more crash would have cost. */
 enum spare_lack {
     SPARE_ENOUGH,
+    SPARE_NO_COPY,   /* a mirror is not healthy */
     SPARE_NO_MEMORY, /* the VMs need more than the hosts in service have, without the largest */
     SPARE_NO_VOTE,   /* and perhaps no memory */
     SPARE_LACKS
 };
+/* Words that follow "One more crash could have". */
+extern const char *const spare_costs[SPARE_LACKS];
 
 struct spare_span {
     sim_time from, until;

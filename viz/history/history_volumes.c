@@ -1,6 +1,7 @@
-/* viz/history/history_volumes.c - reads the records of shared volumes. */
+/* viz/history/history_volumes.c - reads the records of shared volumes, and of connections to shares. */
 #include "viz/history/history_volumes.h"
 
+#include "cluster/shares/shares_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "viz/history/history_book.h"
 #include "viz/history/view_facts.h"
@@ -62,8 +63,9 @@ const struct history_mount *history_worst_mount(const struct history *history, u
     uint32_t worst_rank = 0;
     for (uint32_t i = 0; i < history->mount_count; i++) {
         const struct history_mount *mount = &history->mounts[i];
-        const struct history_access *access =
-            mount->machine == machine ? history_access_at(history, mount, at) : NULL;
+        const struct history_access *access = mount->machine == machine && !mount->is_share
+                                                  ? history_access_at(history, mount, at)
+                                                  : NULL;
         uint32_t rank = access != NULL ? 2 * access->way + access->coordinates : 0;
         if (rank > worst_rank) {
             worst = mount;
@@ -171,6 +173,19 @@ static void take_access(struct history_book *book, const struct record *record)
     history_event_says(book, record, text.bytes);
 }
 
+static void take_connected(struct history_book *book, const struct record *record)
+{
+    const struct share_connected_fields *said = record_fields(record);
+    uint32_t index = mount_of(book, record);
+    if (index != SIM_NONE) {
+        struct history_access *access = change(book, index, record->time);
+        access->way = said->on ? HISTORY_DIRECT : HISTORY_OFFLINE;
+        access->reason = said->on ? "" : "no connection";
+        book->history.mounts[index].is_share = true;
+        book->history.mounts[index].volume = history_text(book, record->text);
+    }
+}
+
 static void take_vm_paused(struct history_book *book, const struct record *record)
 {
     const struct volume_vm_paused_fields *said = record_fields(record);
@@ -179,8 +194,7 @@ static void take_vm_paused(struct history_book *book, const struct record *recor
     history_event_says(book, record, text.bytes);
 }
 
-const struct history_reading history_volume_readings[] = {{"volume.mounted", take_mounted},
-                                                          {"volume.unmounted", take_unmounted},
-                                                          {"volume.access", take_access},
-                                                          {"volume.vm-paused", take_vm_paused},
-                                                          {0}};
+const struct history_reading history_volume_readings[] = {
+    {"volume.mounted", take_mounted},    {"volume.unmounted", take_unmounted},
+    {"volume.access", take_access},      {"volume.vm-paused", take_vm_paused},
+    {"share.connected", take_connected}, {0}};

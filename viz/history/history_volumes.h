@@ -25,12 +25,13 @@ struct history_access {
     bool is_mirror; /* its best way leads through the coordinator, and counts as HISTORY_DIRECT */
 };
 
-/* One volume on one node. */
+/* One volume or share on one node. */
 struct history_mount {
     const char *volume; /* "Volume1" */
     uint32_t machine;
     struct history_access *changes;
     uint32_t change_count;
+    bool is_share;
     bool was_disturbed; /* it was redirected, or something changed while it was direct */
 };
 
@@ -39,7 +40,8 @@ bool history_went_off(const struct history_machine *machine, sim_time from, sim_
 /* NULL while the node has no access, as after a loss of power. */
 const struct history_access *history_access_at(const struct history *history,
                                                const struct history_mount *mount, sim_time at);
-/* The mount of a node that is worst off; among equals, one that it coordinates. NULL for none. */
+/* The mount of a node that is worst off; among equals, one that it coordinates. NULL for none.
+ * Shares do not count, because a node also connects to those that it does not use. */
 const struct history_mount *history_worst_mount(const struct history *history, uint32_t machine,
                                                 sim_time at);
 /* "redirected through node1 (no path to the LUN)", or in brief "via node1". */

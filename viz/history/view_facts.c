@@ -65,18 +65,33 @@ uint64_t facts_written_bytes(const struct history_vm *vm, sim_time at)
     return last == SIM_NONE ? 0 : vm->io[last].written_bytes_before + vm->io[last].written_bytes;
 }
 
+/* Over the samples that reach into that time. */
+static uint64_t busy_permille(const struct history_disk *disk, sim_time from, sim_time at)
+{
+    sim_time busy = 0, until = at;
+    for (uint32_t i = facts_first(disk->use, disk->use_count, sizeof disk->use[0], from);
+         i < disk->use_count && disk->use[i].at - disk->use[i].interval_ns <= at; i++) {
+        const struct history_disk_use *use = &disk->use[i];
+        busy += use->busy_ns;
+        from = use->at - use->interval_ns < from ? use->at - use->interval_ns : from;
+        if (use->at >= at) {
+            until = use->at;
+            break;
+        }
+    }
+    return until > from ? facts_scale((uint64_t)busy, 1000, (uint64_t)(until - from)) : 0;
+}
+
 uint32_t facts_disk_permille(const struct history *history, uint32_t owner, sim_time at)
 {
+    /* The requests of a scaled run are so few that a single sample has none, or far too many. */
+    const sim_time span = history->scale > 1 ? (sim_time)history->scale * 20 * SIM_MS : 0;
     uint32_t most = SIM_NONE;
     for (uint32_t i = 0; i < history->disk_count; i++) {
         const struct history_disk *disk = &history->disks[i];
         if (disk->owner != owner)
             continue;
-        uint32_t next = facts_first(disk->use, disk->use_count, sizeof disk->use[0], at);
-        const struct history_disk_use *use = next < disk->use_count ? &disk->use[next] : NULL;
-        uint64_t busy = use != NULL && use->at - use->interval_ns <= at
-                            ? facts_scale((uint64_t)use->busy_ns, 1000, (uint64_t)use->interval_ns)
-                            : 0;
+        uint64_t busy = busy_permille(disk, at > span ? at - span : 0, at);
         uint32_t permille = busy < 1000 ? (uint32_t)busy : 1000;
         most = most == SIM_NONE || permille > most ? permille : most;
     }

@@ -156,6 +156,7 @@ int32_t view_world_height(const struct view *view, int32_t width, bool least);
 int32_t view_failovers_height(const struct view *view, int32_t width);
 int32_t view_patch_height(const struct view *view, int32_t width);
 int32_t view_volumes_height(const struct view *view); /* 0: there are none */
+int32_t view_volumes_width(const struct view *view);  /* with which no name is cut */
 int32_t view_replicas_height(const struct view *view);
 int32_t view_strips_height(const struct view *view); /* 0: all would be empty */
 int32_t view_timeline_height(const struct view *view);

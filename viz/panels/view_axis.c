@@ -11,7 +11,7 @@
 #define MINUTE (60 * SIM_S)
 #define HOUR   (60 * MINUTE)
 
-/* As wide as the longest name of a VM or a node needs, within bounds. */
+/* As wide as the longest name of a VM or a node needs with a word or two behind it, within bounds. */
 static int32_t labels_width(const struct view *view)
 {
     const struct history *history = view->history;
@@ -22,7 +22,7 @@ static int32_t labels_width(const struct view *view)
         bool has_row = i < history->vm_count || !history->machines[i - history->vm_count].is_client;
         longest = has_row && strlen(name) > strlen(longest) ? name : longest;
     }
-    int32_t wide = parts_width(view, PARTS_SMALL_BOLD, longest) + parts_em(view, 10);
+    int32_t wide = parts_width(view, PARTS_SMALL_BOLD, longest) + parts_em(view, 70);
     return wide < parts_em(view, 110)   ? parts_em(view, 110)
            : wide < parts_em(view, 240) ? wide
                                         : parts_em(view, 240);

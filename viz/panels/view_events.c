@@ -15,6 +15,9 @@
 #define LOOKS_MAX   200000u /* records that are looked at on each side for rows that match */
 #define KINDS_KNOWN 1024u
 
+/* In tenths of an em. */
+enum { ONE_LINE = 15, TWO_LINES = 26, WORDS_LEAST = 160 };
+
 /* ---- the filter -------------------------------------------------------------------------------------------------- */
 
 struct filter {
@@ -34,7 +37,8 @@ static bool is_routine(const char *name)
         "ledger.durable", "pc.totals",       "pc.exits",        "pc.clocks",
         "io.stalled",     "cluster.applied", "group.defined",   "storage.progress",
         "volume.changed", "volume.mapped",   "volume.unmapped", "volume.carried",
-        "replica.sent",   "cluster.network", "mirror.repair"};
+        "replica.sent",   "cluster.network", "mirror.repair",   "net.egress_shared",
+        "replica.step",   "group.moves"};
     for (uint32_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (strcmp(name, names[i]) == 0)
             return true;
@@ -166,7 +170,8 @@ static uint32_t choose_rows(const struct history *history, const struct filter *
     uint32_t past = now == SIM_NONE ? 0 : collect(history, filter, now, -1, room, before);
     uint32_t future = collect(history, filter, now == SIM_NONE ? 0 : now + 1, 1, room, after);
     /* Two thirds for what was, unless there is less of one of them. */
-    uint32_t shown = past < room * 2 / 3 ? past : room * 2 / 3, count = 0;
+    uint32_t wanted = room == 1 ? 1 : room * 2 / 3;
+    uint32_t shown = past < wanted ? past : wanted, count = 0;
     if (future < room - shown)
         shown = room - future < past ? room - future : past;
     for (uint32_t i = shown; i-- > 0;)
@@ -186,6 +191,19 @@ static void row_words(const struct history *history, const struct history_event 
              named && event->words[0] != '\0' ? ": " : "", event->words);
 }
 
+/* Where the instant and the name of a node leave the words too little room, these get a line of their own. */
+static int32_t row_height(const struct view *view, int32_t width)
+{
+    const struct history *history = view->history;
+    int32_t for_name = width - parts_moment_width(view) - parts_em(view, WORDS_LEAST);
+    for (uint32_t i = 0; i < history->machine_count; i++) {
+        if (!history->machines[i].is_client &&
+            parts_width(view, PARTS_SMALL, history->machines[i].name) > for_name)
+            return parts_em(view, TWO_LINES);
+    }
+    return parts_em(view, ONE_LINE);
+}
+
 static void draw_row(struct display *display, const struct view *view, struct box row,
                      const struct view_event_row *shown, bool is_now)
 {
@@ -200,15 +218,17 @@ static void draw_row(struct display *display, const struct view *view, struct bo
     if (is_now)
         display_fill(display, (struct box){row.x, row.y, parts_em(view, 2), row.height}, 0,
                      INK_ACCENT);
-    struct text_style time = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
+    struct text_style time = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     struct text_style words = parts_style(view, PARTS_SMALL, later ? INK_TEXT_DIM : INK_TEXT);
     struct text_style part = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     char at[REPORT_FIGURE_BYTES];
-    parts_cut_left(&row, parts_em(view, 3));
+    bool has_two = row.height > parts_em(view, ONE_LINE);
+    row = parts_inset(row, parts_em(view, has_two ? 5 : 3), has_two ? parts_em(view, 2) : 0);
+    const struct box below = parts_cut_bottom(&row, has_two ? row.height / 2 : 0);
+    time.align = has_two ? DISPLAY_START : DISPLAY_END;
     parts_write(display, parts_cut_left(&row, parts_moment_width(view)), &time,
                 report_moment(event->at, at));
     parts_cut_left(&row, parts_em(view, 6));
-    parts_cut_right(&row, parts_em(view, 3));
     char line[512], more[REPORT_FIGURE_BYTES] = "";
     row_words(history, event, line, sizeof line);
     if (shown->more > 0 && strncmp(event->words, "frame ", strlen("frame ")) == 0) {
@@ -226,11 +246,11 @@ static void draw_row(struct display *display, const struct view *view, struct bo
     if (view->selection->filter[0] == '\0' && is_way_back(history, shown->event + 1))
         origin[strcspn(origin, ">")] = '\0';
     int32_t named = parts_width(view, PARTS_SMALL, origin);
-    int32_t most = row.width * 3 / 4;
+    int32_t most = has_two ? row.width : row.width * 3 / 4;
     struct box place = parts_cut_left(&row, named < most ? named : most);
     parts_write(display, place, &part, origin);
     parts_cut_left(&row, parts_em(view, 6));
-    parts_write(display, row, &words, line);
+    parts_write(display, has_two ? below : row, &words, line);
     struct report_text hint = {0}; /* has what the row has no room for */
     report_add(&hint, "%s %s", origin, line);
     display_zone(
@@ -376,10 +396,10 @@ void view_events(struct display *display, const struct view *view, struct box bo
     filter_begin(&filter, history, selection->filter);
     uint32_t now = history_event_at(history, selection->at);
     struct view_event_row rows[ROWS_MAX];
-    int32_t line = parts_em(view, 15), room = inner.height / line;
+    int32_t line = row_height(view, inner.width), room = inner.height / line;
     room = room < ROWS_MAX ? room : ROWS_MAX;
     uint32_t count = choose_rows(history, &filter, now, (uint32_t)room, rows);
-    if (count == 0) {
+    if (count == 0 && room > 0) {
         parts_nothing(display, view, inner,
                       filter.count > 0 ? "No event has all these words." : "No events.");
         return;

@@ -3,8 +3,8 @@
  *     hv1              [heartbeats missed][isolated          ][lease][fencing]
  *     sql2 → hv4       [heartbeats missed][isolated          ][lease][fencing][waits][boots]  6 min
  *
- * The selected VM comes first, then those that were down longest. Where not all have room for a
- * name, the others are thin bars. */
+ * The selected VM comes first, then those that were down longest, and what was planned comes last.
+ * Where not all have room for a name, the others are thin bars. */
 #include "viz/history/failovers.h"
 #include "viz/panels/view_parts.h"
 #include "words/report_text.h"
@@ -49,11 +49,9 @@ static int compare(const void *one, const void *other)
 {
     const struct bar *a = one, *b = other;
     const struct failover *p = &a->failover, *q = &b->failover;
-    const int64_t keys[][2] = {{a->rank, b->rank},
-                               {q->until - q->from, p->until - p->from},
-                               {p->vm, q->vm},
-                               {p->source, q->source},
-                               {p->from, q->from}};
+    const int64_t keys[][2] = {
+        {p->planned, q->planned}, {a->rank, b->rank},     {q->until - q->from, p->until - p->from},
+        {p->vm, q->vm},           {p->source, q->source}, {p->from, q->from}};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (keys[i][0] != keys[i][1]) {
             return keys[i][0] < keys[i][1] ? -1 : 1;

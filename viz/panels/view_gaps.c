@@ -190,7 +190,8 @@ void strip_draw_probe(const struct strip *strip, uint32_t number)
              probe->vm == SIM_NONE ? "" : history->vms[probe->vm].name);
     if (probe->vm != SIM_NONE && parts_width(strip->view, PARTS_SMALL, name) >
                                      strip->labels.width - parts_em(strip->view, 6)) {
-        snprintf(name, sizeof name, "%s", history->vms[probe->vm].name);
+        snprintf(name, sizeof name, "%s %s", history->vms[probe->vm].name,
+                 probe->is_ping ? "pings" : "requests");
     }
     draw_answers(
         strip, &(struct answers){probe->tries, probe->try_count, sizeof probe->tries[0], try_took},

@@ -2,7 +2,7 @@
  *
  *     [sql2] [app1] [app6] [dc1]       [sql2] [app ×2 down] [web ×14]     [2 down] [61 running]
  *
- * Room that is left shows a square for each VM. */
+ * Where not even those fit, the most urgent says [2 of 63 down]. Room that is left shows a square for each VM. */
 #include "viz/panels/view_tile.h"
 
 #include "words/report_text.h"
@@ -28,6 +28,7 @@ struct groups {
     struct group items[GROUPS_MAX];
     uint32_t count;
     bool is_brief; /* "3 boot" for "3 booting" */
+    uint32_t of;   /* all VMs of the node, if some groups have no room; else 0 */
 };
 
 static const char *name_of(const struct groups *groups, const struct tile *tile)
@@ -78,7 +79,11 @@ static void add_words(struct report_text *text, const struct groups *groups,
         report_add(text, "%.*s ×%u%s%s", (int)family_length(name), name, group->count,
                    state == TILE_RUNS ? "" : " ", state == TILE_RUNS ? "" : words[state]);
     } else {
-        report_add(text, "%u %s", group->count, (groups->is_brief ? briefs : words)[state]);
+        report_add(text, "%u", group->count);
+        if (groups->of > group->count) {
+            report_add(text, "%s%u", groups->is_brief ? "/" : " of ", groups->of);
+        }
+        report_add(text, " %s", (groups->is_brief ? briefs : words)[state]);
     }
 }
 
@@ -134,6 +139,26 @@ static uint32_t flow(struct groups *groups, struct box area)
     return groups->count;
 }
 
+/* For groups by state that do not all fit. Those that arrive give way: their source still counts them. */
+static uint32_t flow_most_urgent(struct groups *groups, struct box area)
+{
+    uint32_t kept = 0, all = 0, placed = 0;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        if (groups->items[i].first->state != TILE_ARRIVES || groups->count == 1) {
+            all += groups->items[i].count;
+            groups->items[kept++] = groups->items[i];
+        }
+    }
+    groups->count = kept;
+    enum { WHOLE, BRIEF, WITHOUT_ALL, WORDINGS };
+    for (int wording = WHOLE; wording < WORDINGS && placed == 0; wording++) {
+        groups->is_brief = wording != WHOLE;
+        groups->of = wording != WITHOUT_ALL ? all : 0;
+        placed = flow(groups, area);
+    }
+    return placed;
+}
+
 static void draw_group(struct display *display, const struct groups *groups,
                        const struct group *group)
 {
@@ -187,9 +212,8 @@ void tile_draw_groups(struct display *display, const struct view *view, const st
             break;
         }
     }
-    if (placed == 0) {
-        groups.is_brief = true;
-        placed = flow(&groups, area);
+    if (placed < groups.count) {
+        placed = flow_most_urgent(&groups, area);
     }
     for (uint32_t i = 0; i < placed; i++) {
         draw_group(display, &groups, &groups.items[i]);

@@ -223,6 +223,8 @@ void scene_draw_client(struct display *display, const struct view *view, uint32_
     bool any = feeling(view->history, number, view->selection->at, false, words, &bad);
     if (any && parts_width(view, PARTS_SMALL, words) > inner.width)
         feeling(view->history, number, view->selection->at, true, words, &bad);
+    if (any && bad && parts_width(view, PARTS_SMALL, words) > inner.width)
+        words[strcspn(words, ":")] = '\0';
     any = any && (bad || parts_width(view, PARTS_SMALL, words) <= inner.width);
     draw_case(display, view, box, machine->array != SIM_NONE ? parts_em(view, 4) : box.height / 2,
               bad, history_is_shut_down(machine, view->selection->at));

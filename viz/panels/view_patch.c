@@ -18,7 +18,7 @@
 #define TITLE "Hosts"
 
 /* In tenths of an em. */
-enum { ROW_LEAST = 22, ROW_MOST = 44, LEGEND = 15, AXIS = 14, EDGES = 29 };
+enum { ROW_LEAST = 22, ROW_USUAL = 33, ROW_MOST = 70, LEGEND = 15, AXIS = 14, EDGES = 29 };
 
 enum look {
     LOOK_WAITS = PATCH_WAITS,
@@ -28,6 +28,7 @@ enum look {
     LOOK_PAUSED,
     LOOK_OFF,
     LOOK_DOWN,
+    LOOK_NO_COPY,
     LOOK_NO_MEMORY,
     LOOK_NO_VOTE,
     LOOKS
@@ -44,6 +45,8 @@ static const struct {
     [LOOK_PAUSED] = {"paused", {.ink = INK_OFF, .hatched = true, .over = INK_PANEL}},
     [LOOK_OFF] = {"off", {.ink = INK_OFF}},
     [LOOK_DOWN] = {"down", {.ink = INK_ALARM}},
+    [LOOK_NO_COPY] = {"a copy is missing",
+                      {.ink = INK_STORAGE, .hatched = true, .over = INK_PANEL}},
     [LOOK_NO_MEMORY] = {"no memory to spare",
                         {.ink = INK_WARNING, .hatched = true, .over = INK_PANEL}},
     [LOOK_NO_VOTE] = {"no vote to spare", {.ink = INK_ALARM, .hatched = true, .over = INK_PANEL}},
@@ -149,8 +152,7 @@ static void draw_memory(const struct chart *chart, uint32_t machine, struct box 
         const struct history_vm *vm = &history->vms[number];
         for (uint32_t nth = 0; nth < vm->stay_count; nth++) {
             const struct history_stay *stay = &vm->stays[nth];
-            if (stay->machine == machine &&
-                (stay->kind == HISTORY_RUNS || stay->kind == HISTORY_PAUSED)) {
+            if (stay->machine == machine && stay->kind != HISTORY_LEFT) {
                 gains[x_of(chart, stay->from) - box.x] += vm->pages * RT_PAGE_BYTES;
                 gains[x_of(chart, stay->until) - box.x] -= vm->pages * RT_PAGE_BYTES;
             }
@@ -207,15 +209,18 @@ static void draw_host(struct chart *chart, uint32_t machine, const struct row *r
 static void draw_reserve(struct chart *chart, const struct history_cluster *cluster,
                          const struct row *row)
 {
+    static const enum look look_of[SPARE_LACKS] = {[SPARE_NO_COPY] = LOOK_NO_COPY,
+                                                   [SPARE_NO_MEMORY] = LOOK_NO_MEMORY,
+                                                   [SPARE_NO_VOTE] = LOOK_NO_VOTE};
     struct report_text name = {0};
     char figure[REPORT_FIGURE_BYTES];
     sim_time all = 0;
     for (struct spare_span span = {0}; spare_next_lack(chart->view->history, cluster, &span);) {
+        struct report_text why = {0};
+        report_add(&why, "One more crash could have %s.", spare_costs[span.lack]);
         all += span.until - span.from;
         draw_span(chart, parts_inset(row->bar, 0, row->bar.height / 5), span.from, span.until,
-                  span.lack == SPARE_NO_VOTE ? LOOK_NO_VOTE : LOOK_NO_MEMORY,
-                  span.lack == SPARE_NO_VOTE ? "One more crash could end the quorum."
-                                             : "One more crash could leave VMs down.");
+                  look_of[span.lack], why.bytes);
     }
     report_add(&name, "%s at risk", cluster->name);
     write_row(chart, row,
@@ -332,5 +337,5 @@ int32_t view_patch_height(const struct view *view, int32_t width)
 {
     int32_t rows = row_count(view->history);
     return parts_em(view, EDGES + AXIS) + legend_height(view, width) +
-           rows * parts_em(view, rows <= 9 ? (ROW_LEAST + ROW_MOST) / 2 : ROW_LEAST);
+           rows * parts_em(view, rows <= 9 ? ROW_USUAL : ROW_LEAST);
 }

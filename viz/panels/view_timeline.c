@@ -24,6 +24,24 @@ static void name_lane(const struct lane *lane, const char *name)
 
 /* ---- faults ------------------------------------------------------------------------------------------------------ */
 
+/* The words behind the flag of a fault, at `x`. They count the faults whose flags they hide. */
+static struct report_text fault_label(const struct lane *lane, uint32_t first, int32_t x)
+{
+    const struct history *history = lane->view->history;
+    for (uint32_t next = first + 1, hidden = 0;; next++) {
+        struct report_text text = {0};
+        report_add(&text, "%s %s", history->faults[first].where, history->faults[first].what);
+        if (hidden > 0)
+            report_add(&text, " (+%u)", hidden);
+        int32_t end =
+            x + parts_width(lane->view, PARTS_SMALL, text.bytes) + parts_em(lane->view, 8);
+        if (next == history->fault_count || history->faults[next].from > lane->axis.until ||
+            parts_axis_x(&lane->axis, history->faults[next].from) >= end)
+            return text;
+        hidden += history->faults[next].until >= lane->axis.from;
+    }
+}
+
 static void draw_faults(const struct lane *lane)
 {
     const struct history *history = lane->view->history;
@@ -41,10 +59,12 @@ static void draw_faults(const struct lane *lane)
                      INK_ALARM);
         char words[256], from[REPORT_FIGURE_BYTES], until[REPORT_FIGURE_BYTES];
         snprintf(words, sizeof words, "%s %s", fault->where, fault->what);
-        int32_t wide = display_text_width(words, style.size, style.face);
         int32_t x = left > lane->axis.x ? left : lane->axis.x;
         if (x >= end) {
-            int32_t gap = parts_em(lane->view, 3), before = x - gap - wide - end;
+            int32_t gap = parts_em(lane->view, 3);
+            const struct report_text label = fault_label(lane, i, x + side + gap);
+            int32_t wide = parts_width(lane->view, PARTS_SMALL, label.bytes),
+                    before = x - gap - wide - end;
             struct box place = {x + side + gap, lane->box.y, wide, high * 3 / 4};
             int32_t room = lane->axis.x + lane->axis.width - place.x;
             parts_sign(lane->display, (struct box){x, lane->box.y, side, high * 3 / 4}, PARTS_FLAG,
@@ -52,10 +72,11 @@ static void draw_faults(const struct lane *lane)
             end = place.x;
             if (wide > room && before >= 0) {
                 place.x = x - gap - wide;
-                parts_write(lane->display, place, &style, words);
+                parts_write(lane->display, place, &style, label.bytes);
             } else if (room > parts_em(lane->view, 40)) {
                 place.width = wide < room ? wide : room;
-                end += parts_write(lane->display, place, &style, words) + parts_em(lane->view, 8);
+                end += parts_write(lane->display, place, &style, label.bytes) +
+                       parts_em(lane->view, 8);
             }
         }
         char hint[512];

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TITLE       "Shared volumes"
 #define ROWS_MAX    256u
 #define COLUMNS_MAX 64u
 #define ROW_EM      15
@@ -36,6 +35,8 @@ static void draw_access(struct display *display, const struct view *view, struct
         struct report_text text = {0};
         if (volume != NULL && wording != WITHOUT_VOLUME) {
             report_add(&text, "%s: ", volume);
+        } else if (volume != NULL && access->way > HISTORY_REDIRECTED) {
+            report_add(&text, "I/O "); /* it is not the node that is paused or offline */
         }
         history_add_access(&text, view->history, access, wording != WHOLE);
         if (wording == WHOLE && volume != NULL) {
@@ -51,7 +52,10 @@ static void draw_access(struct display *display, const struct view *view, struct
     if (access->way == HISTORY_DIRECT && access->coordinates) {
         parts_write(display, inner, &style,
                     parts_fitting(view, PARTS_SMALL, inner.width, PARTS_WORDINGS("coord.", "C")));
-    } else if (access->way != HISTORY_DIRECT) {
+    } else if (access->way == HISTORY_DIRECT) {
+        parts_write(display, inner, &style,
+                    parts_fitting(view, PARTS_SMALL, inner.width, PARTS_WORDINGS("online")));
+    } else {
         display_hatch(display, box, parts_em(view, 1), INK_PANEL);
     }
 }
@@ -66,9 +70,12 @@ void scene_draw_volumes(struct display *display, const struct view *view, uint32
     if (access == NULL || access->way == HISTORY_DIRECT) {
         return;
     }
-    struct box row =
-        parts_cut_bottom(rest, parts_em(view, rest->height >= parts_em(view, 32) ? 13 : 3));
-    parts_cut_bottom(rest, parts_em(view, 2));
+    /* In a low box it is a stripe in the margin, so that the VMs keep their line. */
+    struct box row = {rest->x, rest->y + rest->height, rest->width, parts_em(view, 3)};
+    if (rest->height >= parts_em(view, 32)) {
+        row = parts_cut_bottom(rest, parts_em(view, 13));
+        parts_cut_bottom(rest, parts_em(view, 2));
+    }
     draw_access(display, view, row, mount->volume, access);
 }
 
@@ -98,6 +105,15 @@ static uint32_t column_of(const struct table *table, uint32_t node)
     return column;
 }
 
+static bool has_mount(const struct history *history, uint32_t machine)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < history->mount_count; i++) {
+        found |= history->mounts[i].machine == machine;
+    }
+    return found;
+}
+
 static int by_name(const void *one, const void *other)
 {
     return strverscmp(*(const char *const *)one, *(const char *const *)other);
@@ -121,11 +137,17 @@ static struct table make_table(const struct view *view)
         qsort((void *)(table.volumes + first), table.rows - first, sizeof *table.volumes, by_name);
     }
     for (uint32_t i = 0; i < history->machine_count && table.columns < COLUMNS_MAX; i++) {
-        if (history->machines[i].member != NULL) {
+        if (history->machines[i].member != NULL || has_mount(history, i)) {
             table.nodes[table.columns++] = i;
         }
     }
     return table;
+}
+
+static int32_t healths_width(const struct view *view, int32_t whole)
+{
+    int32_t wanted = view->history->mirror_count > 0 ? parts_em(view, 160) : 0;
+    return wanted < whole / 4 ? wanted : whole / 4;
 }
 
 static int32_t names_width(const struct view *view, const struct table *table, int32_t whole)
@@ -136,6 +158,47 @@ static int32_t names_width(const struct view *view, const struct table *table, i
         widest = width > widest && width <= whole / 4 ? width : widest;
     }
     return widest;
+}
+
+static const char *title_of(const struct history *history)
+{
+    uint32_t shares = 0;
+    for (uint32_t i = 0; i < history->mount_count; i++) {
+        shares += history->mounts[i].is_share;
+    }
+    return shares == 0                     ? "Shared volumes"
+           : shares < history->mount_count ? "Shared volumes and shares"
+                                           : "Shares";
+}
+
+static void draw_cell(struct display *display, const struct view *view, struct box cell,
+                      const struct history_mount *mount)
+{
+    const sim_time at = view->selection->at;
+    const struct history_access *access = history_access_at(view->history, mount, at);
+    if (access == NULL) {
+        const struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+        bool is_off = history_power_at(&view->history->machines[mount->machine], at) == HISTORY_OFF;
+        parts_write(display, parts_inset(cell, parts_em(view, 3), 0), &dim, is_off ? "off" : "");
+        return;
+    }
+    draw_access(display, view, cell, NULL, access);
+    if (access->coordinates) {
+        display_outline(display, cell, 0, parts_em(view, 1), INK_STORAGE);
+    }
+}
+
+int32_t view_volumes_width(const struct view *view)
+{
+    const struct table table = make_table(view);
+    int32_t cells = 0;
+    for (uint32_t i = 0; i < table.columns; i++) {
+        int32_t name =
+            parts_width(view, PARTS_SMALL_BOLD, view->history->machines[table.nodes[i]].name);
+        cells += parts_em(view, 8) + (name > parts_em(view, 45) ? name : parts_em(view, 45));
+    }
+    return parts_em(view, 16) + names_width(view, &table, INT32_MAX) + cells +
+           healths_width(view, INT32_MAX);
 }
 
 int32_t view_volumes_height(const struct view *view)
@@ -149,9 +212,9 @@ void view_volumes(struct display *display, const struct view *view, struct box b
     const struct history *history = view->history;
     const struct table table = make_table(view);
     struct text_style bold = parts_style(view, PARTS_SMALL_BOLD, INK_TEXT);
-    struct box cells = parts_panel(display, view, box, TITLE);
+    struct box cells = parts_panel(display, view, box, title_of(history));
     struct box names = parts_cut_left(&cells, names_width(view, &table, cells.width));
-    struct box healths = parts_cut_left(&cells, history->mirror_count > 0 ? cells.width / 4 : 0);
+    struct box healths = parts_cut_left(&cells, healths_width(view, cells.width));
     int32_t high = parts_em(view, ROW_EM),
             wide = cells.width / (int32_t)(table.columns > 0 ? table.columns : 1);
     struct box head = parts_cut_top(&cells, high);
@@ -172,22 +235,16 @@ void view_volumes(struct display *display, const struct view *view, struct box b
     }
     for (uint32_t i = 0; i < history->mount_count; i++) {
         const struct history_mount *mount = &history->mounts[i];
-        const struct history_access *access =
-            history_access_at(history, mount, view->selection->at);
         uint32_t row = row_of(&table, mount->volume), column = column_of(&table, mount->machine);
-        if (access != NULL && row < rows && column < table.columns) {
+        if (row < rows && column < table.columns) {
             struct box cell = {cells.x + (int32_t)column * wide, cells.y + (int32_t)row * high,
                                wide, high};
-            draw_access(display, view, parts_inset(cell, 1, 1), NULL, access);
-            if (access->coordinates) {
-                display_outline(display, parts_inset(cell, 1, 1), 0, parts_em(view, 1),
-                                INK_STORAGE);
-            }
+            draw_cell(display, view, parts_inset(cell, 1, 1), mount);
         }
     }
     if (rows < table.rows) {
         struct text_style dim = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
-        parts_print(display, parts_beside_title(view, box, TITLE), &dim,
+        parts_print(display, parts_beside_title(view, box, title_of(history)), &dim,
                     "%u more; key 1 makes room", table.rows - rows);
     }
 }
@@ -215,7 +272,10 @@ void strip_draw_mount(const struct strip *strip, uint32_t number)
     const struct history_mount *mount = &strip->history->mounts[number];
     struct report_text name = {0};
     report_add(&name, "%s on %s", mount->volume, strip->history->machines[mount->machine].name);
-    strip_label(strip, name.bytes, "");
+    bool fits = parts_width(strip->view, PARTS_SMALL, name.bytes) <=
+                strip->labels.width - parts_em(strip->view, 6);
+    strip_label(strip, fits ? name.bytes : mount->volume,
+                fits ? "" : name.bytes + strlen(mount->volume) + 1);
     struct box bar =
         parts_inset(strip->box, 0, (strip->box.height - parts_em(strip->view, 16)) / 2);
     for (int32_t x = strip->axis.x, end = x + strip->axis.width; x < end;) {

@@ -17,6 +17,7 @@
 
 /* Pixels; a page scales them to its own width. */
 #define WIDE      880
+#define BROAD     1200 /* beyond the column of text, for a large world */
 #define NARROW    400
 #define TEXT      13
 #define HIGH_MOST 640
@@ -312,19 +313,17 @@ bool report_picture_hurt(FILE *out, struct report_pictures *pictures)
 static void print_risk(FILE *out, const struct history *history,
                        const struct history_cluster *cluster)
 {
-    static const char *const costs[SPARE_LACKS] = {
-        [SPARE_NO_MEMORY] = "left VMs without memory", [SPARE_NO_VOTE] = "cost the quorum"};
     sim_time lasted[SPARE_LACKS] = {0};
     char figure[REPORT_FIGURE_BYTES];
     for (struct spare_span span = {0}; spare_next_lack(history, cluster, &span);) {
         lasted[span.lack] += span.until - span.from;
     }
-    for (enum spare_lack lack = SPARE_NO_MEMORY; lack < SPARE_LACKS; lack++) {
+    for (enum spare_lack lack = SPARE_ENOUGH + 1; lack < SPARE_LACKS; lack++) {
         if (lasted[lack] > 0) {
             fprintf(out, "<p class=\"caption\">For %s, one more crash in ",
                     report_time(lasted[lack], figure));
             xml_print(out, cluster->name);
-            fprintf(out, " could have %s.</p>\n", costs[lack]);
+            fprintf(out, " could have %s.</p>\n", spare_costs[lack]);
         }
     }
 }
@@ -452,8 +451,9 @@ static void print_world(FILE *out, struct report_pictures *pictures, struct sele
     struct view view = view_of(pictures, &selection);
     char sentence[CAPTION_BYTES], figure[REPORT_FIGURE_BYTES];
     /* Nodes cannot stand closer: on a narrow screen the picture is moved sideways. */
-    fputs("<div class=\"sideways\">", out);
-    print_svg(out, pictures, &selection, view_world, WIDE, view_world_height(&view, WIDE, false),
+    const int32_t width = view_world_width(&view) > (WIDE + BROAD) / 2 ? BROAD : WIDE;
+    fprintf(out, "<div class=\"sideways%s\">", width == BROAD ? " broad" : "");
+    print_svg(out, pictures, &selection, view_world, width, view_world_height(&view, width, false),
               "Nodes, VMs and networks at the instant named below");
     fputs("</div>\n", out);
     print_values(out, &pictures->display);

@@ -59,8 +59,12 @@ static void draw(struct display *display, const struct view *view, struct box re
 {
     int32_t volumes = view_volumes_height(view), strips = arrange_strips_height(view, topics);
     arrange_world(display, view, &rest, volumes + strips + parts_em(view, 100));
-    if (volumes > 0 && rest.height >= parts_em(view, 60)) {
-        int32_t most = rest.height - (strips > 0 ? parts_em(view, 105) : 0);
+    int32_t most = rest.height - (strips > 0 ? parts_em(view, 105) : 0);
+    bool has_table = volumes > 0 && rest.height >= parts_em(view, 60);
+    if (has_table && volumes > most && view_volumes_width(view) <= rest.width / 2) {
+        view_volumes(display, view, parts_cut_left(&rest, rest.width / 2));
+        parts_cut_left(&rest, parts_em(view, 5));
+    } else if (has_table) {
         view_volumes(display, view,
                      arrange_cut_top(view, &rest,
                                      volumes < most              ? volumes

@@ -8,6 +8,7 @@
 #include "words/report_text.h"
 
 #include <stdio.h>
+#include <string.h>
 
 const struct view_row *const view_rows[VIEW_KINDS] = {
     [VIEW_OVERVIEW] = &overview_row, [VIEW_MIGRATION] = &migration_row,
@@ -96,6 +97,28 @@ void view_sentence(const struct view *view, char *out, size_t capacity)
     snprintf(out, capacity, "%s", now);
 }
 
+/* A sentence that is too long loses whole clauses, and has them in its hint. */
+static void write_clauses(struct display *display, struct box box, const struct text_style *style,
+                          const char *sentence)
+{
+    char shown[CAPTION_BYTES + sizeof " …"];
+    size_t length = strlen(sentence);
+    snprintf(shown, sizeof shown, "%s", sentence);
+    if (display_text_width(shown, style->size, style->face) > box.width) {
+        char lines[CAPTION_BYTES];
+        snprintf(lines, sizeof lines, "%s", sentence);
+        for (char *end = strstr(lines, "; "); end != NULL; end = strstr(end, "; "))
+            end[1] = '\n';
+        display_zone(display, &(struct display_zone){.kind = ZONE_HINT, .box = box}, lines);
+    }
+    while (length-- > 0) {
+        if (sentence[length] == ';' &&
+            display_text_width(shown, style->size, style->face) > box.width)
+            snprintf(shown, sizeof shown, "%.*s; …", (int)length, sentence);
+    }
+    parts_write(display, box, style, shown);
+}
+
 static void draw_caption(struct display *display, const struct view *view, struct box box)
 {
     char now[CAPTION_BYTES], run[CAPTION_BYTES];
@@ -108,10 +131,10 @@ static void draw_caption(struct display *display, const struct view *view, struc
     struct text_style style = parts_style(view, PARTS_LARGE, INK_TEXT);
     while (style.size > view->text && display_text_width(now, style.size, style.face) > inner.width)
         style.size--;
-    parts_write(display, parts_cut_top(&inner, parts_em(view, 22)), &style, now);
+    write_clauses(display, parts_cut_top(&inner, parts_em(view, 22)), &style, now);
     struct text_style dim = parts_style(view, PARTS_PLAIN, INK_TEXT_DIM);
-    parts_write(display, parts_cut_top(&inner, parts_em(view, 14)), &dim,
-                view->selection->hides_verdict ? "V shows the verdict." : run);
+    write_clauses(display, parts_cut_top(&inner, parts_em(view, 14)), &dim,
+                  view->selection->hides_verdict ? "V shows the verdict." : run);
 }
 
 /* ---- the window -------------------------------------------------------------------------------------------------- */

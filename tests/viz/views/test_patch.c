@@ -43,6 +43,7 @@ Test(patch, shows_each_host_and_each_move)
     cr_expect_not(seen_illegible(&seen.display, why, sizeof why), "%s", why);
     cr_expect(seen_says(&seen.display, "reboots") && seen_says(&seen.display, "never"));
     cr_expect_not(seen_says(&seen.display, "no power"), "a reboot is no crash");
+    cr_expect_eq(cluster_first_trouble(seen.history), SIM_NEVER);
     view_patch(&seen.display, &seen.view, view_begin(&seen.display, 880, 400));
     for (uint32_t i = 0; i < seen.display.zone_count; i++) {
         moves += seen.display.zones[i].kind == ZONE_MOVE;
@@ -70,4 +71,23 @@ Test(patch, finds_the_time_without_reserve)
         cr_expect(seen_says(&seen.display, nights[i].words));
         seen_close(&seen);
     }
+}
+
+/* The cluster notices the crash only after 5 s. */
+Test(patch, a_mirror_is_at_risk_from_the_crash_of_a_node)
+{
+    struct seen seen;
+    struct spare_span span = {0};
+    seen_open(&seen,
+              "networks: {lan: 10Gbit/s}\n"
+              "nodes: {hv1..hv5: {memory: 1GiB, nics: [lan], disks: [8GiB]}}\n"
+              "clusters:\n"
+              "  prod: {nodes: hv*, pool: hv*/disk*, volumes: {V: {size: 4GiB, mirror: 2}}}\n"
+              "timeline: [{at: 5s, fault: {machine: hv3, crash: true, for: 20s}}]\n"
+              "end: {at: 40s}\n");
+    cr_assert(spare_next_lack(seen.history, &seen.history->clusters[0], &span));
+    cr_expect_eq(span.lack, SPARE_NO_COPY);
+    cr_expect_eq(span.from, 5 * SIM_S);
+    cr_expect(span.until >= 25 * SIM_S && span.until < 30 * SIM_S);
+    seen_close(&seen);
 }

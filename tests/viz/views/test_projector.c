@@ -146,7 +146,7 @@ static bool has_text_in(const struct display *display, struct box box, const cha
     return false;
 }
 
-/* How many VMs a label within a node stands for: "web17", "web ×12 down", "63 running". */
+/* How many VMs a label within a node stands for: "web17", "web ×12 down", "63 running", "1 of 9 down". */
 static uint32_t vms_in(const struct history *history, const char *label)
 {
     const char *times = strstr(label, "×");
@@ -158,6 +158,9 @@ static uint32_t vms_in(const struct history *history, const char *label)
         if (strcmp(history->vms[i].name, label) == 0) {
             return 1;
         }
+    }
+    if (count > 0 && (*end == '/' || strncmp(end, " of ", 4) == 0)) {
+        return (uint32_t)strtoul(end + strcspn(end, "123456789"), NULL, 10);
     }
     return times != NULL || (*end == ' ' && end[1] >= 'a' && end[1] <= 'z') ? count : 0;
 }
@@ -351,6 +354,35 @@ Test(projector, long_names_of_vms_are_whole_beside_axes_and_in_events)
         const char *name = strstr(text, "pati");
         cr_expect(name == NULL || strstr(name, "patient-records-db1") != NULL, "%s", text);
     }
+    seen_close(&seen);
+}
+
+/* Hosts with room for one label boot some VMs while they run others, and a file server is away. */
+Test(projector, crowded_hosts_events_faults_and_shares_lose_nothing)
+{
+    struct seen seen;
+    seen_open(&seen,
+              "networks: {lan: 1Gbit/s}\n"
+              "file-servers: {nas: {portals: [lan], disks: [1GiB], shares: {images: 256MiB}}}\n"
+              "nodes: {clinical-hv-01..clinical-hv-16: {memory: 1GiB, nics: [lan]}}\n"
+              "clusters: {prod: {nodes: clinical-*}}\n"
+              "vms:\n"
+              "  vm1..vm200: {cluster: prod, memory: 1MiB, failover: {boot-time: 60s}}\n"
+              "  pacs: {cluster: prod, node: clinical-hv-01, memory: 1MiB,\n"
+              "         disks: [{size: 4MiB, place: nas/images}], guest: {io: [{rate: 2/s}]}}\n"
+              "timeline:\n"
+              "  - {at: 2s, fault: {machine: clinical-hv-02, crash: true}}\n"
+              "  - {at: 2100ms, fault: {machine: nas, crash: true}}\n"
+              "end: {at: 30s}\n");
+    check_views(&seen, 29 * SIM_S);
+    seen.selection.view = VIEW_STORAGE;
+    seen_draw(&seen, 1280, 720, 12);
+    cr_expect(has_text_in(&seen.display, seen.display.whole, "nas/images"));
+    cr_expect(has_text_in(&seen.display, seen.display.whole, "offline"));
+    cr_expect(seen_says(&seen.display, "clinical-hv-02 has no power (+1)"));
+    (void)snprintf(seen.selection.filter, sizeof seen.selection.filter, "longer hears");
+    view_events(&seen.display, &seen.view, view_begin(&seen.display, 330, 300));
+    cr_expect(seen_says(&seen.display, "no longer hears clinical-hv-02 on lan"));
     seen_close(&seen);
 }
 
