@@ -606,7 +606,7 @@ static const struct schema_map move_map = {
     .name = "timeline.move-storage",
     .bytes = sizeof(struct change),
     KEYS(move_keys),
-    .meaning = "Moves a VM's disks to another disk, LUN or shared volume while the VM runs on its "
+    .meaning = "Moves a VM's disks to another disk, LUN, volume or share while the VM runs on its "
                "node. All switch at once; after `cancel`, or a failure that is not in doubt, all "
                "stay where they were.",
 };

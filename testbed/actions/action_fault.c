@@ -109,7 +109,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     if (ended != SIM_NEVER && ended > began) {
         report_add(&text, " for %s", report_time(ended - began, figure));
     } else if (!swept && i->action.fault.for_ns == QUANTITY_ABSENT &&
-               report_fault_lasts(&i->action.fault)) {
+               report_fault_lasts(teller->scenario, &i->action.fault)) {
         report_add(&text, " until the end");
     }
     if (i->trigger == SCENARIO_CALL) {

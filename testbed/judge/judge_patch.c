@@ -68,14 +68,13 @@ const struct patched_node *judge_patched_nodes(const struct judge *judge)
     return ((const struct state *)judge_facts(judge, &facts_patch))->nodes;
 }
 
-/* The patch that completed it, or SIM_NONE. It leads from a node that is drained, or to one that is refilled. */
+/* The patch that began it, or SIM_NONE. It leads from a node that is drained, or to one that is refilled. */
 static uint32_t patch_of(const struct judge *judge, const struct own_move *move)
 {
     uint32_t drained = move->reason == REASON_DRAIN ? move->from : SIM_NONE;
     uint32_t host = move->reason == REASON_ADMINISTRATOR ? move->to : drained;
     for (const struct patched_node *n = judge_patched_nodes(judge); n != NULL; n = n->next) {
-        if (move->completed && n->node == host &&
-            move->began >= judge_item(judge, n->item)->started_at &&
+        if (n->node == host && move->began >= judge_item(judge, n->item)->started_at &&
             move->began <= judge_item(judge, n->item)->ended_at) {
             return n->item;
         }
@@ -92,7 +91,7 @@ bool judge_patch_left_away(const struct judge *judge, const struct patched_node 
 {
     bool is_away = false;
     for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
-        if (move->vm == vm && patch_of(judge, move) == node->item) {
+        if (move->vm == vm && move->completed && patch_of(judge, move) == node->item) {
             is_away |= move->from == node->node && move->reason == REASON_DRAIN;
             is_away &= move->to != node->node;
         }
@@ -109,7 +108,7 @@ void judge_patch(const struct judge *judge, uint32_t item, struct judge_patch *o
         out->skipped += n->item == item && n->step == PATCH_SKIPPED;
     }
     for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
-        if (patch_of(judge, move) != item) {
+        if (!move->completed || patch_of(judge, move) != item) {
             continue;
         }
         out->moved++;

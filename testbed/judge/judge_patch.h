@@ -22,7 +22,7 @@ struct judge_patch {
     uint32_t longest_vm;
 };
 void judge_patch(const struct judge *judge, uint32_t item, struct judge_patch *out);
-/* Whether the `moved` of a patch counts it. */
+/* Whether a patch began it. */
 bool judge_patch_has_move(const struct judge *judge, const struct own_move *move);
 /* Whether its patch moved the VM off this node, and has not brought it back. */
 bool judge_patch_left_away(const struct judge *judge, const struct patched_node *node, uint32_t vm);

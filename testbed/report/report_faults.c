@@ -7,6 +7,7 @@
 #include "testbed/language/part_labels.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/language/schema.h"
 #include "words/fault_words.h"
 
@@ -16,6 +17,22 @@
 static const char *whose(const struct scenario_fault *fault)
 {
     return fault->links.count + fault->machines.count + fault->luns.count > 1 ? "their" : "its";
+}
+
+static bool names_several(const struct scenario_fault *fault)
+{
+    switch (fault->written) {
+    case SCENARIO_FAULT_LINK:
+        return fault->links.count > 1;
+    case SCENARIO_FAULT_LINE:
+        return fault->lines.count > 1;
+    case SCENARIO_FAULT_MACHINE:
+        return fault->machines.count > 1;
+    case SCENARIO_FAULT_DISK:
+        return fault->disks.count > 1;
+    default:
+        return false;
+    }
 }
 
 static void add_bursts(struct report_text *text, const struct scenario_fault *fault)
@@ -48,8 +65,9 @@ static void add_kind(struct report_text *text, const struct scenario *scenario,
         report_add(text, "claimed the address of %s", part_shown(scenario, fault->claims));
     } else {
         char words[FAULT_WORDS_BYTES];
-        report_add(text, "%s",
-                   fault_words(kind, fault->value[kind], FAULT_DID, whose(fault), words));
+        fault_words(kind, fault->value[kind], FAULT_DID, whose(fault), words);
+        bool were = names_several(fault) && strncmp(words, "was ", strlen("was ")) == 0;
+        report_add(text, "%s%s", were ? "were " : "", words + (were ? strlen("was ") : 0));
     }
 }
 
@@ -193,8 +211,13 @@ void report_add_call(struct report_text *text, const struct scenario *scenario, 
     report_add(text, " on %s", scenario_part_name(scenario, call->machine));
 }
 
-bool report_fault_lasts(const struct scenario_fault *fault)
+bool report_fault_lasts(const struct scenario *scenario, const struct scenario_fault *fault)
 {
+    for (uint32_t i = 0; i < fault->disks.count; i++) {
+        if (scenario->disks[fault->disks.items[i].index]->is_pooled) {
+            return false; /* the drive may have been replaced */
+        }
+    }
     return fault_is(fault, FAULT_LASTS) && fault->target != SCENARIO_FAULT_MACHINE &&
            fault->nth == QUANTITY_ABSENT;
 }

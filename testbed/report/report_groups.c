@@ -279,7 +279,11 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
                                             : "tried to move";
     report_add(&text, "at %s the cluster %s %s to %s", report_moment(move->began, figure), verb,
                teller->scenario->vms[move->vm].label.shown, teller_node(teller, move->to));
-    add_because(&text, cause_of_reason(move->reason), &from);
+    if (move->reason == REASON_ADMINISTRATOR && judge_patch_has_move(teller->judge, move)) {
+        report_add(&text, " because the patch refilled that node");
+    } else {
+        add_because(&text, cause_of_reason(move->reason), &from);
+    }
     if (move->completed) {
         report_add(&text, " (downtime %s)", report_time(move->downtime, figure));
     }
@@ -300,6 +304,12 @@ static uint32_t count_moves(const struct judge *judge)
     return count;
 }
 
+/* Of the moves of a patch, only one that has failed gets a sentence of its own. */
+static bool is_told_by_patch(const struct judge *judge, const struct own_move *move)
+{
+    return (move->completed || move->how == NULL) && judge_patch_has_move(judge, move);
+}
+
 static void tell_moves(const struct teller *teller)
 {
     struct report_text text = {0};
@@ -308,11 +318,11 @@ static void tell_moves(const struct teller *teller)
     sim_time longest = 0;
     for (const struct own_move *move = judge_own_moves(teller->judge); move != NULL;
          move = move->next) {
-        count -= judge_patch_has_move(teller->judge, move); /* the patch tells of it */
+        count -= is_told_by_patch(teller->judge, move);
     }
     for (const struct own_move *move = judge_own_moves(teller->judge); move != NULL;
          move = move->next) {
-        if (judge_patch_has_move(teller->judge, move)) {
+        if (is_told_by_patch(teller->judge, move)) {
             continue;
         }
         completed += move->completed;
@@ -437,7 +447,9 @@ static struct report_table *moves_table(const struct report_page *page)
                         move->measured ? "then" : "expected", move->after[0] / 10);
         } else if (judge_patch_has_move(page->result->judge, move)) {
             report_cell(table, "the patch %s",
-                        move->reason == REASON_DRAIN ? "drained the node" : "brought it back");
+                        move->reason == REASON_DRAIN ? "drained the node"
+                        : move->completed            ? "brought it back"
+                                                     : "refilled the node");
         } else {
             report_cell(table, "%s", group_reason_words[move->reason]);
         }

@@ -38,7 +38,7 @@ void report_add_call(struct report_text *text, const struct scenario *scenario, 
 void report_add_hits(struct report_text *text, const struct run_result *result, uint32_t item,
                      uint64_t hits);
 /* Whether it goes on until somebody ends it. */
-bool report_fault_lasts(const struct scenario_fault *fault);
+bool report_fault_lasts(const struct scenario *scenario, const struct scenario_fault *fault);
 /* Items of the timeline that are migrations, and began. */
 uint32_t report_migration_count(const struct run_result *result);
 /* A property of a part by its name; unknown where the part has none of that name. */

@@ -10,7 +10,9 @@
 #include "testbed/report/precopy_estimate.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
+
 #include "words/json_output.h"
+#include <string.h>
 
 #include <string.h>
 
@@ -152,9 +154,13 @@ static void add_range(const struct run_result *result, uint32_t item, struct rep
         report_add(text, "goes about the same, whichever pages are rewritten.");
         return;
     }
-    report_add(text, "takes between %s and %s, depending on which pages are rewritten. ",
-               report_time(range.time.least, least),
-               range.may_never_end ? "never" : report_time(range.time.most, most));
+    const char *longest = range.may_never_end ? "never" : report_time(range.time.most, most);
+    if (strcmp(report_time(range.time.least, least), longest) == 0) {
+        report_add(text, "takes %s, whichever pages are rewritten. ", least);
+    } else {
+        report_add(text, "takes between %s and %s, depending on which pages are rewritten. ", least,
+                   longest);
+    }
     report_add(text, "%s downtime is between %s and %s.",
                range.may_never_end ? "If it completes, its" : "Its",
                report_time(range.downtime.least, least), report_time(range.downtime.most, most));
