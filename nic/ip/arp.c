@@ -38,7 +38,8 @@ static uint32_t arp_bucket(uint32_t interface, struct ip4 address)
 static uint32_t arp_find(const struct ip_stack *stack, uint32_t interface, struct ip4 address)
 {
     const struct arp_table *arp = &stack->arp;
-    uint32_t number = arp->buckets[arp_bucket(interface, address)];
+    /* A broadcast reaches every idle guest, whose buckets are empty and not in the cache. */
+    uint32_t number = arp->count > 0 ? arp->buckets[arp_bucket(interface, address)] : SIM_NONE;
     while (number != SIM_NONE) {
         const struct arp_entry *entry = &arp->entries[number];
         if (entry->address.v == address.v && entry->interface == interface) {

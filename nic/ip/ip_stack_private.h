@@ -104,7 +104,7 @@ struct ip_stack {
     /* What every frame touches. */
     struct net *net;
     uint32_t epoch; /* changes whenever a number of a neighbour loses its meaning */
-    uint32_t interface_count;
+    uint32_t interface_count, claim_count;
     uint16_t next_id;
     bool runs; /* of the machine, as its news said last */
     struct arp_table arp;
@@ -128,7 +128,6 @@ struct ip_stack {
         uint64_t cause;
         uint64_t said;       /* the record that it last said so */
     } claims[IP_CLAIMS_MAX]; /* in the order of their begin */
-    uint32_t claim_count;
 };
 
 /* Seals the frame and sends it to a neighbour's MAC. */
