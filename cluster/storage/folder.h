@@ -33,6 +33,8 @@ struct folder_file_kind {
     /* Optional: a write has waited so long for the file to grow. */
     void (*waited)(struct folder_file *file, rt_time waited_ns);
     void (*close)(struct folder_file *file);
+    /* `grow` writes to the medium itself, so its task must not be cancelled. */
+    bool grows_here;
 };
 
 struct folder {

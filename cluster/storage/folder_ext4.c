@@ -165,8 +165,11 @@ RT_BLOCKS static enum rt_error find_file(struct file *file, const char *name, bo
 static enum rt_error open_file(struct folder *folder, const char *name, bool writes,
                                rt_time deadline, struct folder_file **out)
 {
-    static const struct folder_file_kind kind = {
-        .run = run_file, .grow = grow_file, .settle = settle_file, .close = close_file};
+    static const struct folder_file_kind kind = {.run = run_file,
+                                                 .grow = grow_file,
+                                                 .settle = settle_file,
+                                                 .close = close_file,
+                                                 .grows_here = true};
     struct mounted *in = (struct mounted *)folder;
     struct file *file = rt_alloc(in->rt, sizeof *file);
     enum rt_error err = file != NULL ? enter(in, writes, deadline) : RT_NO_MEMORY;

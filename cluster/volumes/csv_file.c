@@ -131,8 +131,11 @@ static void record_wait(struct folder_file *base, rt_time waited_ns)
     csv_record(file->volume, CSV_RECORD_GROWTH_WAIT, file->path, (struct csv_values){{waited_ns}});
 }
 
-static const struct folder_file_kind kind = {csv_file_run, csv_file_grow, settle_file, record_wait,
-                                             close_file};
+static const struct folder_file_kind kind = {.run = csv_file_run,
+                                             .grow = csv_file_grow,
+                                             .settle = settle_file,
+                                             .waited = record_wait,
+                                             .close = close_file};
 
 enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volume *disk,
                             const char *path, bool writes, rt_time deadline, struct csv_file **out)
