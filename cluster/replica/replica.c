@@ -68,7 +68,7 @@ RT_BLOCKS static enum rt_error leave(struct relation *relation)
     }
     relation->unlogged = false;
     await_own_requests(relation);
-    return site_host_remember(relation, false);
+    return relation->has_parted ? site_host_remember(relation, false) : RT_OK;
 }
 
 RT_BLOCKS static enum rt_error arrive(struct relation *relation)
@@ -124,6 +124,7 @@ static void on_vm(void *context, const struct vms_event *event)
         return;
     }
     relation->was_acquired |= event->what == VMS_ACQUIRED;
+    relation->has_parted &= event->what != VMS_ACQUIRED;
     if (event->what == VMS_ACQUIRED && (relation->vm->follows_vm || relation->site == NULL)) {
         relation->wanted |= relation->vm->follows_vm;
         rt_signal(service->rt, &relation->wake);
@@ -138,6 +139,17 @@ RT_BLOCKS static enum rt_error settle_vm(void *service, const char *vm, rt_time 
 {
     struct relation *relation = relation_find(service, vm);
     return relation != NULL ? relation_leave(relation, deadline) : RT_OK;
+}
+
+/* Until now a reboot would have found the VM here, or its hand-over under way. */
+RT_BLOCKS static enum rt_error part_with_vm(void *service, const char *vm, rt_time deadline)
+{
+    struct relation *relation = relation_find(service, vm);
+    if (relation == NULL || site_host_has_vm(relation)) { /* it may be back already */
+        return RT_OK;
+    }
+    relation->has_parted = true;
+    return relation_leave(relation, deadline);
 }
 
 RT_BLOCKS static void close_vm(void *service, const char *vm)
@@ -186,7 +198,7 @@ struct replica_service *replica_service_start(struct rt *rt,
     service->filter = (struct place_filter){.wrap = site_filter_wrap,
                                             .settle = settle_vm,
                                             .close = close_vm,
-
+                                            .part = part_with_vm,
                                             .context = service};
     storage_add_filter(storage, &service->filter);
     bool started = rt_listen(rt, (struct rt_address){.port = REPLICA_PORT}, BACKLOG,

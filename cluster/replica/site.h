@@ -73,6 +73,7 @@ struct relation {
     struct flight *own;    /* requests of this service, as opposed to the guest's */
     struct flight *writes; /* to the disks, newest first */
     bool wanted, leaving;  /* the supervisor is asked to open the site, or to close it cleanly */
+    bool has_parted;       /* a migration has given the VM away, and it has not come back */
     enum rt_error error;   /* how that ended */
     bool unlogged;         /* the guest may write without a site: the journal says "log open" */
     bool was_acquired;     /* the node has had the VM's disks since it started */

@@ -334,6 +334,10 @@ enum rt_error storage_part(struct storage_service *service, const char *vm)
 {
     enum rt_error err = RT_OK;
     storage_tell(service, vm, STORAGE_PARTS);
+    for (const struct place_filter *filter = service->filters; filter != NULL && err == RT_OK;
+         filter = filter->next) {
+        err = filter->part(filter->context, vm, rt_now(service->rt) + STORE_NS);
+    }
     for (uint32_t i = 0; i < service->settings.lun_count && err == RT_OK; i++) {
         struct lun_owner *owner = service->sources[i].owner;
         err = owner != NULL ? lun_owner_store(owner, rt_now(service->rt) + STORE_NS) : RT_OK;

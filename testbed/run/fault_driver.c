@@ -1,3 +1,4 @@
+#include "testbed/language/scenario_replica.h"
 #include "testbed/run/fault_private.h"
 
 #include "sim/assert.h"
@@ -111,7 +112,10 @@ static void restart_vms(struct fault_driver *driver, uint32_t node, uint64_t cau
             continue;
         }
         driver->restarts_on[vm] = SIM_NONE;
-        if (world_home_of_vm(world, vm) == node && world_node_of_vm(world, vm) == SIM_NONE) {
+        uint32_t host = world_node_of_vm(world, vm); /* a migration's target may have a copy */
+        if (world_home_of_vm(world, vm) == node &&
+            (host == SIM_NONE || scenario_site_of(world->scenario, vm, host) ==
+                                     scenario_site_of(world->scenario, vm, node))) {
             struct restart restart = world->stand_in == NULL ? (struct restart){driver, vm, cause}
                                                              : (struct restart){.vm = vm};
             world_tell(world, node, restart_vm, &restart, sizeof restart);
