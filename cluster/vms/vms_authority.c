@@ -113,7 +113,9 @@ RT_BLOCKS static const char *start_here(struct vms_vm *vm)
             return "it was turned off";
         }
     }
-    if (vms_boot(vm, &why) != RT_OK) {
+    enum rt_error err = vms_boot(vm, &why);
+    vms_notify(vm->service);
+    if (err != RT_OK) {
         return why;
     }
     vms_tell(vm, VMS_SWITCHED_ON);
@@ -134,10 +136,18 @@ RT_BLOCKS static const char *set_power_here(void *context, enum vms_power power,
     return NULL;
 }
 
-static const char *is_done(void *context, enum vms_power power, rt_time deadline)
+/* All is done, unless the start has found another under way. */
+RT_BLOCKS static const char *await_power_here(void *context, enum vms_power power, rt_time deadline)
 {
-    (void)context, (void)power, (void)deadline;
-    return NULL;
+    struct vms_vm *vm = context;
+    struct rt *rt = vm->service->rt;
+    if (power != VMS_START || vms_state(vm) != VMS_STARTING) {
+        return NULL;
+    }
+    while (vms_state(vm) == VMS_STARTING && rt_now(rt) < deadline &&
+           vms_wait(vm->service, deadline)) {
+    }
+    return vms_instance(vm) != NULL ? NULL : "the VM did not boot";
 }
 
 static bool yes(void *context)
@@ -160,7 +170,7 @@ static void do_nothing(void *context)
 const struct vms_authority vms_node_authority = {
     .owns = yes,
     .set_power = set_power_here,
-    .await_power = is_done,
+    .await_power = await_power_here,
     .admit = yes_to,
     .lend = yes,
     .take_back = do_nothing,
