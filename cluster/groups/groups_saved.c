@@ -86,7 +86,7 @@ bool group_save(struct group *group, enum group_reason reason)
             RT_REACHED("a cluster saves a VM that it stops");
             mark(group, id); /* S1 */
         } else if (vms_instance(group->record) == group->vm) {
-            (void)!rt_vm_disks_acquire(groups->rt, group->vm, rt_now(groups->rt) + GROUPS_DISK_NS);
+            vms_regain_disks(group->record, group->vm);
             (void)vms_resume(group->record, group->vm, VMS_FOR_MIGRATION);
         }
     }

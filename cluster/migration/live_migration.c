@@ -633,8 +633,7 @@ RT_BLOCKS static void settle_after_reboot(struct rt *rt, struct migration_source
         const char *lost = quick_migration_restore(m);
         if (lost != NULL) {
             migration_source_why(m, "lost with its host", lost);
-            while (migration_journal_remove(rt, m->id) == RT_TIMED_OUT) {
-            }
+            (void)!migration_journal_purge(rt, m->id, m->service->settings.retry_ns);
             vms_end(&m->operation);
             vms_acquire(m->record); /* its disks are still here */
         }

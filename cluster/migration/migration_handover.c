@@ -7,6 +7,7 @@
 #include <string.h>
 
 #define LEAVE_NS INT64_C(30000000000) /* for flushing what guests had written */
+#define LOOK_NS  INT64_C(1000000)
 #define DOUBT_NS INT64_C(60000000000) /* then a start no longer waits for the target */
 
 /* Disks have no progress to look at: an answer has to come. */
@@ -154,7 +155,11 @@ enum rt_error migration_source_disown_arrivals(struct migration_source *m)
         }
         i = m->service->incoming;
     }
-    return RT_OK;
+    enum rt_error err = RT_OK;
+    while (m->service->forgetting > 0 && err == RT_OK) { /* one of them may name this VM */
+        err = migration_source_take_time(m, rt_now(m->service->rt) + LOOK_NS);
+    }
+    return err;
 }
 
 /* The VM runs at the target: nothing of it stays here. */
@@ -165,6 +170,7 @@ RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
         vms_destroy(m->record, m->vm);
         m->vm = NULL;
     }
+    vms_set_restorable(m->record, false);
     vms_part(m->record);
     struct storage_service *storage = m->service->settings.storage;
     while (storage != NULL && storage_part(storage, m->order.vm) != RT_OK) {
@@ -221,20 +227,19 @@ RT_BLOCKS static void take_back(struct rt *rt, struct migration_source *m)
     RT_ASSERT(rt, m->given && m->sure); /* H2 */
     m->sure = false;                    /* whoever asks now gets no GO any more */
     const char *lost = m->vm == NULL ? quick_migration_restore(m) : NULL;
-    while (!m->noted && migration_journal_remove(rt, m->id) == RT_TIMED_OUT) {
+    if (m->vm != NULL) {
+        migration_record_handover(rt, m->order.request, m->id, HANDOVER_TAKEN_BACK);
+        migration_source_why(m, "the target discarded it; it runs on at the source", "");
+        migration_source_run_on(m);
     }
+    /* GIVEN would have a later boot take the VM back once more, wherever it is by then. */
+    (void)!migration_journal_purge(rt, m->id, m->service->settings.retry_ns);
     if (lost != NULL) {
         migration_record_handover(rt, m->order.request, m->id, HANDOVER_LOST_WITH_ITS_HOST);
         migration_source_why(m, "lost: the source rebooted and the target had discarded it", lost);
         vms_end(&m->operation);
         vms_acquire(m->record); /* its disks are still here */
     }
-    if (m->vm == NULL) {
-        return;
-    }
-    migration_record_handover(rt, m->order.request, m->id, HANDOVER_TAKEN_BACK);
-    migration_source_why(m, "the target discarded it; it runs on at the source", "");
-    migration_source_run_on(m);
 }
 
 /* The answer to GO. A target that mounts LUNs, and reads a VM from them, has nothing to say for long: it is told again, and that its system takes

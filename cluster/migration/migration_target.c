@@ -569,8 +569,9 @@ RT_BLOCKS static void forget(struct rt *rt, struct migration_service *service, u
                       incoming->group == NULL); /* H4, A3 */
     uint64_t request = incoming->entry.request;
     drop_entry(rt, incoming);
-    while (migration_journal_remove(rt, id) == RT_TIMED_OUT) {
-    }
+    service->forgetting++;
+    (void)!migration_journal_purge(rt, id, service->settings.retry_ns);
+    service->forgetting--;
     migration_record_handover(rt, request, id, HANDOVER_FORGOTTEN);
 }
 

@@ -12,10 +12,10 @@
 
 /* ---- neighbours (Q3) ------------------------------------------------------------------------------------------------------------ */
 
-/* The order that takes a VM the same way; NULL: there is none. */
+/* The order that takes a VM the same way; NULL: there is none. A live migration waits for nobody. */
 static struct migration_source *companion(const struct migration_source *m, const char *vm)
 {
-    struct migration_source *s = m->service->outgoing;
+    struct migration_source *s = m->order.quick ? m->service->outgoing : NULL;
     while (s != NULL && !(strcmp(s->order.vm, vm) == 0 && s->order.quick &&
                           strcmp(s->order.target.name, m->order.target.name) == 0)) {
         s = s->next;
@@ -278,6 +278,7 @@ enum rt_error quick_migration_save(struct migration_source *m)
     err = err == RT_OK && m->group == NULL ? migration_source_wanted(m) : err;
     if (err == RT_OK && m->group == NULL) {
         m->noted = true;
+        vms_set_restorable(m->record, true);
         err = note_saved(m);
     }
     return err == RT_OK ? quick_migration_join(m, QUICK_MIGRATION_SAVED) : err;
@@ -307,6 +308,7 @@ void quick_migration_forget(struct migration_source *m)
         }
     }
     m->noted = false;
+    vms_set_restorable(m->record, false);
     m->stage = QUICK_MIGRATION_BEGUN;
 }
 
@@ -365,8 +367,8 @@ const char *quick_migration_restore(struct migration_source *m)
     migration_record_handover(rt, m->order.request, m->id, HANDOVER_RESTORED);
     migration_source_why(m, "the source rebooted and restored it", "");
     vms_acquire(m->record);
-    /* It waits until the array is back. */
-    if (rt_vm_disks_acquire(rt, m->vm, RT_FOREVER) == RT_OK && vms_run(m->record, m->vm) == RT_OK) {
+    vms_regain_disks(m->record, m->vm);
+    if (vms_run(m->record, m->vm) == RT_OK) {
         rt_vm_announce(rt, m->vm, &announcement);
     }
     m->vm = NULL; /* no longer this migration's */
@@ -375,22 +377,29 @@ const char *quick_migration_restore(struct migration_source *m)
 
 /* ---- after a reboot (Q5) ---------------------------------------------------------------------------------------------------------- */
 
-/* The first entry above `entry->id` that can be read. */
-static bool next_entry(struct rt *rt, struct migration_entry *entry)
+/* The first entry above `entry->id` that is not damaged. */
+RT_BLOCKS static bool next_entry(const struct migration_service *service,
+                                 struct migration_entry *entry)
 {
+    struct rt *rt = service->rt;
     for (uint64_t after = entry->id;; after = entry->id) {
         enum rt_error err = migration_journal_next(rt, after, entry);
+        while (err == RT_MEDIUM &&
+               rt_sleep_until(rt, rt_now(rt) + service->settings.retry_ns) == RT_OK) {
+            err = migration_journal_next(rt, after, entry);
+        }
         if (err == RT_OK || entry->id == after) {
             return err == RT_OK;
         }
     }
 }
 
-static bool has_neighbour_at(const struct migration_service *service,
-                             const struct migration_entry *entry, enum migration_stage stage)
+RT_BLOCKS static bool has_neighbour_at(const struct migration_service *service,
+                                       const struct migration_entry *entry,
+                                       enum migration_stage stage)
 {
     struct migration_entry other = {0};
-    while (next_entry(service->rt, &other)) {
+    while (next_entry(service, &other)) {
         if (other.stage == stage && strcmp(other.vm, entry->vm) != 0 &&
             strcmp(other.peer.name, entry->peer.name) == 0 &&
             storage_share_lun(service->settings.storage, entry->vm, other.vm)) {
@@ -444,7 +453,7 @@ void quick_migration_align(struct migration_service *service)
     for (bool more = service->settings.storage != NULL; more;) { /* O2: neighbours of neighbours */
         struct migration_entry entry = {0};
         more = false;
-        while (next_entry(service->rt, &entry)) {
+        while (next_entry(service, &entry)) {
             more = catch_up(service, &entry) || more;
         }
     }

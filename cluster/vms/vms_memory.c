@@ -57,6 +57,14 @@ enum rt_error vms_secure_disks(struct vms_vm *vm, struct rt_vm *instance)
                : storage_settle(storage, vm->settings->name, rt_now(rt) + VMS_DISK_NS);
 }
 
+void vms_regain_disks(struct vms_vm *vm, struct rt_vm *instance)
+{
+    struct rt *rt = vm->service->rt;
+    while (rt_vm_disks_acquire(rt, instance, rt_now(rt) + VMS_DISK_NS) != RT_OK &&
+           rt_sleep_until(rt, rt_now(rt) + VMS_S) == RT_OK && vm->instance == instance) {
+    }
+}
+
 static uint32_t logins_of(const struct area *area)
 {
     return area->disk == NULL ? storage_saved_logins(&area->medium) : 0;
@@ -103,6 +111,14 @@ void vms_void_memory(struct vms_vm *vm)
 }
 
 /* ---- going on ---- */
+
+void vms_set_restorable(struct vms_vm *vm, bool is_restorable)
+{
+    vm->is_restorable = is_restorable;
+    if (vms_has(vm, VMS_POWER_OFF)) {
+        vms_notify(vm->service);
+    }
+}
 
 enum rt_error vms_find_saved(struct vms_vm *vm, uint64_t id, struct saved_vm *out)
 {

@@ -20,12 +20,17 @@ RT_CHECKED RT_BLOCKS enum rt_error vms_save(struct vms_vm *vm, struct rt_vm *ins
 /* Releases, flushes and settles the disks of such an instance. That comes before a save which has to
  * outlast a loss of power. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_secure_disks(struct vms_vm *vm, struct rt_vm *instance);
+/* Gives an instance its disks, and tries until it has them or is gone. */
+RT_BLOCKS void vms_regain_disks(struct vms_vm *vm, struct rt_vm *instance);
 /* As saved_vm_mark. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_stamp_saved(struct vms_vm *vm, struct saved_vm *saved,
                                                    enum saved_vm_stage stage);
 
 /* Says whether there is a mark. It moves a VM between VMS_OFF and VMS_SAVED, and leaves any other. */
 void vms_follow_mark(struct vms_vm *vm, bool is_marked);
+/* Says whether a reboot would restore a VM that still has its instance. An order to switch it off
+ * does not end meanwhile. */
+void vms_set_restorable(struct vms_vm *vm, bool is_restorable);
 /* NOT_FOUND: its area holds no whole state of that id. Errors of the medium. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_find_saved(struct vms_vm *vm, uint64_t id,
                                                   struct saved_vm *out);

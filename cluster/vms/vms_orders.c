@@ -58,7 +58,7 @@ RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *or
     return failed_if(set_power_here(vm, VMS_START));
 }
 
-static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
+RT_BLOCKS static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
 {
     bool stops_here = !vm->authority->places && !vms_is_off(vm) && vm->instance != NULL;
     if (stops_here) {
@@ -68,6 +68,9 @@ static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
     RT_ASSERT(vm->service->rt, vm->authority->places || vm->state == VMS_OFF); /* V5 */
     if (stops_here) {
         vms_tell(vm, VMS_SWITCHED_OFF);
+    }
+    /* Until the migration that this order has ended has removed its mark. */
+    while (vm->is_restorable && vms_wait(vm->service, RT_FOREVER)) {
     }
     return failed_if(why);
 }
@@ -199,7 +202,7 @@ static bool has_to_wait(const struct vms_vm *vm, const struct vms_order *order)
         return is_saved_here(vm) || (vm->veto != NULL && !vm->veto->knows(vm->veto_context)) ||
                (!vm->authority->places && vms_lacks_free_memory(vm));
     }
-    return order->verb != VMS_ORDER_OFF && vm->switchers > 0;
+    return order->verb == VMS_ORDER_OFF ? vm->is_restorable : vm->switchers > 0;
 }
 
 void vms_order(struct vms_vm *vm, struct vms_order *order)

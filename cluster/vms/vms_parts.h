@@ -32,6 +32,7 @@ struct vms_vm {
     bool storage_lost;
     const char *saved_disk;           /* of vms_settings */
     bool is_marked;                   /* the store may tell the next boot that it is saved */
+    bool is_restorable;               /* vms_set_restorable */
     struct vms_operation marking;     /* holds all others off while it does */
     rt_time silent_since;             /* 0: its guest was well when it was last looked at */
     struct vms_operation *operations; /* under way or waiting, the earliest first */

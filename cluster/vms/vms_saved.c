@@ -103,7 +103,7 @@ RT_BLOCKS static bool save(struct vms_vm *vm, struct rt_vm *instance)
         vms_destroy(vm, instance);
         vms_follow_mark(vm, true);
     } else if (vms_instance(vm) == instance) {
-        (void)!rt_vm_disks_acquire(rt, instance, in(vm, VMS_DISK_NS));
+        vms_regain_disks(vm, instance);
         (void)vms_resume(vm, instance, VMS_FOR_SNAPSHOT);
     }
     return is_saved;
