@@ -21,7 +21,7 @@ vms:
 timeline:
   - {at: 1s, power: {machine: web1, do: power-off}}
   - {at: 1s, power: {machine: db, do: power-off}}
-  - {at: 2s, power: {machine: web1, do: power-on}}
+  - {at: 2500ms, power: {machine: web1, do: power-on}}
   - {at: 5s, drain: {node: node1, to: [node2, node3]}, as: out}
   - {at: 6s, return: out}
   - {at: 8s, shut-down: {machine: office, for: 1s}}

@@ -57,6 +57,7 @@
 #define ORACLE_TRACKERS(ROW) \
     ROW(standing_orders) \
     ROW(standing_replicas) \
+    ROW(standing_hosts) \
     ROW(whole_clusters) \
     ROW(restraints) \
     ROW(idle_memory) \

@@ -1,0 +1,178 @@
+/* testbed/oracles/promises/standing_hosts.c - the part of the oracle `orders` that judges what hosts
+ * promise when they stop and start.
+ *
+ *  N1. A VM that its host has saved goes on from that memory, unless a fault or an order about it
+ *      comes between.
+ *  N2. A node that a patch calls patched has been off since that patch began.
+ *  N3. Until the first fault, a cluster boots no VM while one of its `start-after` is switched off. */
+#include "cluster/groups/groups_records.h"
+#include "cluster/orders/orders_records.h"
+#include "cluster/vms/vms_records.h"
+#include "testbed/language/run_records.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/oracles/trackers/calm.h"
+#include "testbed/oracles/trackers/damage.h"
+#include "testbed/oracles/trackers/instances.h"
+#include "testbed/oracles/trackers/order_terms.h"
+#include "testbed/oracles/trackers/touches.h"
+#include "vm/vm_records.h"
+#include "words/power_state.h"
+
+#define NEWS_NS SIM_S /* until every member knows that a VM is off */
+
+struct vm_times {
+    sim_time saved_at, offline_at; /* 0 once it runs again */
+};
+
+struct state {
+    struct vm_times *vms;
+    sim_time *off_at;  /* by node: when it last lost power */
+    sim_time fault_at; /* when the latest started or stopped */
+    sim_time patch_at; /* when the first of those under way began */
+    uint32_t patches;
+};
+
+static struct state *state_of(const void *oracle)
+{
+    return ((const struct oracle_run *)oracle)->state;
+}
+
+static void take_fault(void *context, const struct record *record)
+{
+    state_of(context)->fault_at = record->time;
+}
+
+/* ---- N1 ---- */
+
+static void take_saved(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    struct scenario_part vm = scenario_find(oracle->scenario, record->text);
+    if (vm.kind == SCENARIO_VM) {
+        state_of(oracle)->vms[vm.index].saved_at = record->time;
+    }
+}
+
+static void take_runs(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct state *state = oracle->state;
+    const struct instance *instance = instance_of(oracle, record);
+    if (instance == NULL) {
+        return;
+    }
+    sim_time saved_at = state->vms[instance->vm].saved_at;
+    state->vms[instance->vm] = (struct vm_times){0};
+    if (saved_at > 0 && !instance->ran && !instance->is_loaded &&
+        state->fault_at < saved_at - TOUCHES_ECHO_NS &&
+        calm_of(oracle)->faults + calm_of(oracle)->stopped == 0 &&
+        touches_last_order(oracle, instance->vm) < saved_at && !damage_on_any_disk(oracle) &&
+        oracle->scenario->software_count == 0) {
+        oracle_check(oracle, record->time, false, "%s booted on %s, although its host had saved it",
+                     oracle_vm_name(oracle, instance->vm),
+                     oracle_node_name(oracle, instance->node));
+    }
+}
+
+/* ---- N2 ---- */
+
+static const struct scenario_item *item_of(const struct oracle_run *oracle,
+                                           const struct record *record)
+{
+    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
+    return index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
+}
+
+/* To pull a machine's plug is as good as a fault. */
+static void take_start(void *context, const struct record *record)
+{
+    struct state *state = state_of(context);
+    const struct scenario_item *item = item_of(context, record);
+    if (item != NULL && order_terms_is(item, "patch") && state->patches++ == 0) {
+        state->patch_at = record->time;
+    }
+    if (item != NULL && order_terms_is(item, "power unbind force-quorum") &&
+        order_terms_vm(item) == SIM_NONE) {
+        take_fault(context, record);
+    }
+}
+
+/* One that has failed may still go on in its cluster. */
+static void take_end(void *context, const struct record *record)
+{
+    const struct scenario_item *item = item_of(context, record);
+    state_of(context)->patches -=
+        item != NULL && order_terms_is(item, "patch") && order_terms_is_success(record->text);
+}
+
+static void take_machine(void *context, const struct record *record)
+{
+    uint32_t node = oracle_index(context, record->origin, SCENARIO_NODE);
+    if (node != SIM_NONE && power_state_of(record) == POWER_STATE_OFF) {
+        state_of(context)->off_at[node] = record->time;
+    }
+}
+
+static void take_patch_step(void *context, const struct record *record)
+{
+    const struct state *state = state_of(context);
+    const struct patch_step_fields *said = record_fields(record);
+    if (said->step == PATCH_DONE && state->off_at[said->host] < state->patch_at) {
+        oracle_check(context, record->time, false, "%s counts as patched, but it has not rebooted",
+                     oracle_node_name(context, (uint32_t)said->host));
+    }
+}
+
+/* ---- N3 ---- */
+
+static void take_offline(void *context, const struct record *record)
+{
+    const struct group_offline_fields *said = record_fields(record);
+    state_of(context)->vms[said->vm].offline_at = record->time;
+}
+
+static void take_boots(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct state *state = oracle->state;
+    const struct group_boots_fields *said = record_fields(record);
+    const struct scenario_vm *vm = scenario_vm_on(
+        oracle->scenario, (uint32_t)said->vm, oracle_index(oracle, record->origin, SCENARIO_NODE));
+    for (uint32_t i = 0; i < vm->failover.start_after.count && state->fault_at == CALM_LONG_AGO;
+         i++) {
+        uint32_t needed = vm->failover.start_after.items[i].index;
+        sim_time offline_at = state->vms[needed].offline_at;
+        if (offline_at > 0 && offline_at < record->time - NEWS_NS) {
+            oracle_check(oracle, record->time, false,
+                         "%s boots before %s, which it is to start after", vm->name,
+                         oracle_vm_name(oracle, needed));
+        }
+    }
+}
+
+static void *open_state(struct oracle_run *oracle)
+{
+    struct state *state = arena_alloc(oracle->arena, sizeof *state);
+    state->vms = arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof *state->vms);
+    state->off_at =
+        arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->off_at);
+    state->fault_at = CALM_LONG_AGO;
+    return state;
+}
+
+static const struct reading readings[] = {
+    READS(run_record_kinds[RUN_FAULT_STARTS], take_fault),
+    READS(run_record_kinds[RUN_FAULT_STOPS], take_fault),
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_start),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_end),
+    READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(vms_record_kinds[VMS_RECORD_SAVED], take_saved),
+    READS(vm_record_kinds[VM_RUNS], take_runs),
+    READS(orders_record_kinds[ORDERS_PATCH_STEP], take_patch_step),
+    READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
+    READS(groups_record_kinds[GROUPS_BOOTS], take_boots),
+    {0},
+};
+
+const struct oracle_row standing_hosts_tracker = {
+    .part_of = &orders_oracle, .readings = readings, .open = open_state};
