@@ -25,6 +25,14 @@ RT_BLOCKS static void pause_vm(struct hold *hold, struct vms_vm *vm)
     }
 }
 
+static void give_up(struct mount *mount, struct vms_vm *vm)
+{
+    RT_REACHED("a VM is given up with its share");
+    mount->has_lost_vms = true;
+    vms_set_storage_lost(vm, true);
+    vms_give_up(vm, false);
+}
+
 /* Only the requests of guests have no deadline. */
 RT_BLOCKS static void treat_vm(struct hold *hold, rt_time waited_ns)
 {
@@ -40,10 +48,7 @@ RT_BLOCKS static void treat_vm(struct hold *hold, rt_time waited_ns)
     pause_vm(hold, vm);
     bool is_overdue = is_away && waited_ns - settings->timeout_ns >= settings->pause_limit_ns;
     if (mount->service->members != NULL && (is_overdue || is_lost)) {
-        RT_REACHED("a VM is given up with its share");
-        mount->has_lost_vms = true;
-        vms_set_storage_lost(vm, true);
-        vms_give_up(vm, false);
+        give_up(mount, vm);
     }
 }
 
@@ -71,8 +76,9 @@ static enum rt_error is_wanted(struct share_wait *wait)
     }
     if (wait->deadline == RT_FOREVER) {
         treat_vm(hold, waited_ns);
+        return RT_OK;
     }
-    return RT_OK;
+    return hold->file != NULL && hold->file->is_lost ? RT_UNREACHABLE : RT_OK;
 }
 
 struct hold hold_begin(struct mount *mount, const struct storage_volume *disk,
@@ -110,7 +116,16 @@ void hold_end(struct hold *hold)
     hold->paused = NULL;
 }
 
-void hold_forgive(struct mount *mount)
+static bool has_lost_file(const struct mount *mount, const char *vm)
+{
+    const struct remote_file *file = mount->files;
+    while (file != NULL && !(file->is_lost && file->users > 0 && strcmp(file->vm, vm) == 0)) {
+        file = file->next;
+    }
+    return file != NULL;
+}
+
+void mount_tend_vms(struct mount *mount)
 {
     const struct shares_service *service = mount->service;
     const struct storage_volume *disk = NULL;
@@ -124,7 +139,9 @@ void hold_forgive(struct mount *mount)
             strcmp(storage_medium_name(service->storage, disk), mount->settings->medium) != 0) {
             continue;
         }
-        if ((vms_pauses(vm) & VMS_FOR_VOLUME) != 0) {
+        if (vms_instance(vm) != NULL && has_lost_file(mount, disk->vm)) {
+            give_up(mount, vm);
+        } else if ((vms_pauses(vm) & VMS_FOR_VOLUME) != 0) {
             mount->has_lost_vms = true; /* it is yet to be turned off */
         } else {
             vms_set_storage_lost(vm, false);

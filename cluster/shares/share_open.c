@@ -2,6 +2,7 @@
 #include "cluster/base/format.h"
 #include "cluster/groups/group_entry.h"
 #include "cluster/shares/shares_parts.h"
+#include "cluster/vms/vms.h"
 
 void mount_name_node(const struct mount *mount, const char *node, char out[MOUNT_NAME_BYTES])
 {
@@ -41,7 +42,8 @@ static bool is_fenced(const struct hold *hold)
            !RT_PLANTED(share_open_not_confirmed);
 }
 
-/* S1, S4. An instance with the node's name in it lets the node have its files back after a crash. */
+/* S1, S4. An instance with a lone host's name in it lets that have its files back after a crash. A VM
+ * of a cluster that is still forming has no entry yet, and so the lowest version. */
 static void name_instance(const struct hold *hold)
 {
     struct members *members = hold->mount->service->members;
@@ -49,10 +51,11 @@ static void name_instance(const struct hold *hold)
     char key[DB_KEY_BYTES];
     format_text(key, sizeof key, GROUP_PREFIX "%s", file->vm);
     const struct db_object *entry = members != NULL ? db_get(members_database(members), key) : NULL;
-    uint64_t instance = share_hash(file->vm) ^ (entry == NULL ? share_hash(hold->mount->name) : 0);
+    uint64_t instance =
+        share_hash(file->vm) ^ (members == NULL ? share_hash(hold->mount->name) : 0);
     file->handle.instance = file->handle.writes ? instance : 0;
     file->handle.version[0] = entry != NULL ? entry->version : 0;
-    file->handle.version[1] = entry != NULL ? file->incarnation : 0;
+    file->handle.version[1] = members != NULL ? file->incarnation : 0;
 }
 
 /* S2 */
@@ -133,7 +136,10 @@ RT_BLOCKS static enum rt_error resume(struct hold *hold)
     file->handle.connection = 0;
     if (file->handle.writes && file->is_confirmed && file->users > 0) {
         mount_record(mount, SHARE_HANDLE_LOST, 0, file->vm);
-        file->is_lost = mount->settings->pause_limit_ns == 0 && mount->service->members != NULL;
+        struct vms_vm *vm = vms_find(mount->service->vms, file->vm);
+        file->is_lost = mount->settings->pause_limit_ns == 0 && mount->service->members != NULL &&
+                        vm != NULL && vms_instance(vm) != NULL;
+        mount->has_lost_vms |= file->is_lost;
     }
     return RT_OK;
 }

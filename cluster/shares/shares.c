@@ -151,7 +151,7 @@ static void keep_mounted(struct rt *rt, void *context)
             (void)!share_client_ping(mount->client, &wait);
         }
         files_tend(mount);
-        hold_forgive(mount);
+        mount_tend_vms(mount);
     } while (rt_wait(rt, &mount->has_work, rt_now(rt) + SHARE_SECOND_NS) != RT_CANCELLED);
 }
 

@@ -28,7 +28,7 @@ struct mount {
     uint64_t said_connection; /* of which a record says that it stands, or 0 */
     struct remote_file *files;
     uint64_t barred[MEMBERS_MAX]; /* S3: up to that incarnation */
-    bool has_lost_vms;            /* by vms_set_storage_lost */
+    bool has_lost_vms;            /* for mount_tend_vms */
     struct rt_condition changed, has_work;
 };
 
@@ -77,8 +77,9 @@ struct hold hold_begin(struct mount *mount, const struct storage_volume *disk,
 /* Waits a while before the next attempt. Errors: there is to be none. */
 RT_CHECKED RT_BLOCKS enum rt_error hold_back_off(struct hold *hold);
 RT_BLOCKS void hold_end(struct hold *hold);
-/* If the share is in reach, the VMs that have lost it may start on this node again. */
-void hold_forgive(struct mount *mount);
+/* Gives up the VMs whose handles are lost, whether or not a request waits. If the share is in reach,
+ * those that are off may start on this node again. */
+void mount_tend_vms(struct mount *mount);
 void mount_record(const struct mount *mount, enum shares_record kind, int64_t value,
                   const char *text);
 
