@@ -34,6 +34,8 @@ class Site:
     is_cluster: bool
     places: list[str] = field(default_factory=list)  # of disks, besides `local`
     volumes: list[str] = field(default_factory=list)
+    shares: list[str] = field(default_factory=list)
+    has_pool: bool = False  # of each node's second disk
 
     @property
     def replica_target(self) -> str:
@@ -44,12 +46,16 @@ class World:
     def __init__(self, seed: int) -> None:
         self.seed = seed
         self.random = random.Random(seed)
-        self.parts: dict[str, Map] = {key: {} for key in ("networks", "sans", "nodes", "clients", "clusters", "vms")}
+        self.parts: dict[str, Map] = {key: {} for key in ("networks", "sans", "file-servers", "nodes", "clients", "clusters", "vms")}
         self.timeline: list[Map] = []
         self.stopped: set[str] = set()  # VMs that an order may leave off or paused
         self.version = self.one(*VERSIONS) if self.chance(40) else None
         for name in ("lan", "san1", "san2"):
             self.parts["networks"][name] = {"rate": self.one("1Gbit/s", "100Mbit/s"), "delay": self.one("5us", "500us", "5ms")}
+        if self.chance(25):
+            kind = self.one("fibre-channel", "sas")
+            for name in ("san1", "san2"):
+                self.parts["networks"][name] = {"rate": "1Gbit/s", "kind": kind}
         self.is_tight = self.chance(15)  # a node has no room for all VMs
         self.sites = [self.add_site("a", self.chance(65), self.one(2, 3, 3, 4))]
         if self.chance(50):
@@ -84,11 +90,21 @@ class World:
         luns = {"own": {"size": "256MiB", **times}, "other": {"size": "256MiB", **times},
                 "plain": {"size": "256MiB", "shared": True}}
         site.places += [f"{array}/{lun}" for lun in luns]
+        timer = "link-down-timeout" if "kind" in self.parts["networks"]["san1"] else "path-timeout"
         self.parts["sans"][array] = {
-            "portals": portals, "path-timeout": self.one("2s", "4s", "10s"), "disks": [self.disk()],
+            "portals": portals, timer: self.one("2s", "4s", "10s"), "disks": [self.disk()],
             "luns": {**luns, "one": "1GiB", "two": "1GiB", "vote": "512MiB"},
             **self.some(controllers=[2], paths=["round-robin", "failover-only"], keeps_reservations=[False])}
         return portals
+
+    def add_file_server(self, site: Site) -> None:
+        shares = {"smb": {"size": "1GiB", "continuous": self.chance(50), **self.some(timeout=["10s"])},
+                  "nfs": {"size": "1GiB", "protocol": "nfs"}}
+        site.shares = [f"{site.name}-filer/{share}" for share in shares]
+        site.places += site.shares * 3
+        self.parts["networks"]["nas"] = {"rate": "1Gbit/s", "delay": self.one("5us", "500us")}
+        self.parts["file-servers"][f"{site.name}-filer"] = {
+            "portals": self.one(["nas"], ["nas"], ["nas", "lan"]), "controllers": self.one(1, 2), "disks": [self.disk()], "shares": shares}
 
     def add_cluster(self, site: Site) -> None:
         volumes = {name: {"lun": f"{site.name}-array/{name.lower()}", "after-limit": "restart", "after-full": "resume",
@@ -96,13 +112,18 @@ class World:
                           **self.some(blank=[True, False, False], needs_coordinator=[True], write_through=[False], pause_after=["3s"],
                                       pause_limit=["4s"], backup_redirects=[False], backup_saves=[True])}
                    for name in self.one(["One"], ["One", "Two"])}
+        pool = {"disks": f"{site.name}*/disk2", "slab": "16MiB", **self.some(region=["64KiB"], repair_depth=[1], repair_rate=["2MB/s"])}
+        if site.has_pool:
+            del volumes["One"]["lun"]
+            volumes["One"] |= {"size": "1GiB", "mirror": self.one(2, min(3, len(site.nodes)))}
         site.volumes = [f"{site.name}/{name}" for name in volumes]
         site.places += site.volumes * 3
-        witness = self.one(f"{site.name}-array/vote", "share", *(["none"] if len(site.nodes) > 2 else []))
+        witness = self.one("share" if site.has_pool else f"{site.name}-array/vote", "share", *site.shares[:1],
+                           *(["none"] if len(site.nodes) > 2 else []))
         if witness == "share":
             self.parts["clients"]["share"] = {"nics": ["lan"]}
         self.parts["clusters"][site.name] = {
-            "nodes": site.nodes, "witness": witness, "volumes": volumes,
+            "nodes": site.nodes, "witness": witness, "volumes": volumes, **({"pool": pool} if site.has_pool else {}),
             "heartbeat": {"interval": self.one("500ms", "1s"), "threshold": self.one(3, 5)},
             "isolation": self.one("0s", "0s", "5s"), "quarantine": {"threshold": self.one(0, 2), "duration": "15s"},
             **({"version": self.version} if self.version else {}),
@@ -112,11 +133,14 @@ class World:
                         failover=[{"starts-at-once": 1}, {"live-from": "high"}, {"reboot-wait": "10s"}])}
 
     def add_site(self, name: str, is_cluster: bool, count: int) -> Site:
-        site = Site(name, [f"{name}{number + 1}" for number in range(count)], is_cluster)
+        site = Site(name, [f"{name}{number + 1}" for number in range(count)], is_cluster, has_pool=is_cluster and self.chance(30))
         portals = self.add_array(site) if is_cluster or (name == "a" and self.chance(50)) else []
+        if self.chance(35):
+            self.add_file_server(site)
+        nics = ["lan", *portals, *(["nas"] if site.shares else [])]
         for node in site.nodes:
             self.parts["nodes"][node] = {
-                "memory": "8MiB" if self.is_tight else "16MiB", "nics": ["lan", *portals], "disks": [self.disk()],
+                "memory": "8MiB" if self.is_tight else "16MiB", "nics": nics, "disks": [self.disk() for _ in range(1 + site.has_pool)],
                 "migration": {"setup": self.one("0s", "1s"), "clean-up": self.one("0s", "1s"), **self.some(max_per_pair=[2])},
                 **({"version": self.version} if self.version and not is_cluster else {})}
         if is_cluster:
@@ -130,7 +154,7 @@ class World:
         disks = [{"size": self.one("2MiB", "4MiB"), "as": self.one(*FORMATS), "bus": "scsi" if number else self.one("ide", "scsi"),
                   "place": place if self.chance(70) else self.one(*places), **self.some(used=["256KiB"])}
                  for number in range(self.one(1, 2, 2, 3))]
-        if disks[0]["place"] in home.volumes and self.chance(20):
+        if disks[0]["place"] in home.volumes + home.shares and self.chance(20):
             disks[0] = {"size": "4MiB", "place": disks[0]["place"], "parent": "gold/base.vhd"}
         if len(disks) == 3 and self.chance(50):
             disks[1] |= self.one({"attached": False}, {"replicate": False} if len(self.sites) > 1 else {})
@@ -217,6 +241,8 @@ class World:
                 lambda: [{"backup": {"volume": volume, **self.some(rate=["20Mbit/s"])}}],
                 lambda: [{"backup": {"volume": volume}}, {"restore": {"vm": vm, "from": name}}],
             ]
+        if home.has_pool:
+            stories.append(lambda: [{"replace-disk": f"{home.nodes[0]}/disk2"}])
         if "replica" in self.parts["vms"][vm]:
             stories += 2 * [
                 lambda: fail_over("planned"),
