@@ -167,7 +167,17 @@ const struct facts facts_workloads = {
 
 /* ---- properties ---- */
 
-enum { OPERATIONS, ACKNOWLEDGED, READS, UNANSWERED, LOST, INVENTED, DUPLICATED, LINEARIZABLE };
+enum {
+    OPERATIONS,
+    ACKNOWLEDGED,
+    READS,
+    UNANSWERED,
+    LOST,
+    STALE,
+    INVENTED,
+    DUPLICATED,
+    LINEARIZABLE
+};
 
 static const struct property_row rows[] = {
     {.name = "operations",
@@ -186,15 +196,20 @@ static const struct property_row rows[] = {
     {.name = "lost",
      IN_UNIT(QUANTITY_COUNT),
      .id = LOST,
-     .meaning = "Acknowledged adds that the list lacks. Unknown if no list succeeded, or no add."},
+     .meaning =
+         "Acknowledged adds that the last list lacks. Unknown if no list succeeded, or no add."},
+    {.name = "stale",
+     IN_UNIT(QUANTITY_COUNT),
+     .id = STALE,
+     .meaning = "Acknowledged adds that a later list lacked, though the last one has them."},
     {.name = "invented",
      IN_UNIT(QUANTITY_COUNT),
      .id = INVENTED,
-     .meaning = "Values in the list that nobody added."},
+     .meaning = "Values in a list that nobody added."},
     {.name = "duplicated",
      IN_UNIT(QUANTITY_COUNT),
      .id = DUPLICATED,
-     .meaning = "Values that the list has once more than they were added."},
+     .meaning = "Values that a list has once more than they were added."},
     {.name = "linearizable",
      .type = PROPERTY_FLAG,
      .id = LINEARIZABLE,
@@ -219,6 +234,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
         [READS] = {.known = true, .number = workload->reads},
         [UNANSWERED] = {.known = true, .number = workload->unanswered},
         [LOST] = {.known = is_listed && set->owed > 0, .number = set->lost.count},
+        [STALE] = {.known = is_listed && set->owed > 0, .number = set->stale.count},
         [INVENTED] = {.known = is_listed, .number = set->invented.count},
         [DUPLICATED] = {.known = is_listed, .number = set->duplicated.count},
         [LINEARIZABLE] = {.known = verdict == REGISTER_LINEARIZABLE ||

@@ -108,6 +108,10 @@ void contradiction_of(const struct run_result *result, uint32_t item, struct con
         add_operation(out, &operations[set->list],
                       set->lost.count > 1 ? ", without them" : ", without it");
     }
+    if (out->count == 0 && set->stale.count > 0) {
+        add_operation(out, &operations[set->first_stale], "");
+        add_operation(out, &operations[set->stale_list], ", without it");
+    }
     if (out->count > 0) {
         (void)add_actions(result, out, true,
                           add_actions(result, out, false, CONTRADICTION_ACTIONS_MAX));

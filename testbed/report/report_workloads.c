@@ -48,11 +48,21 @@ static void tell_set(const struct teller *teller, const char *name, const struct
         add_values(&text, &set->lost);
         say_harm(teller, &text, set->lost.count);
     }
+    if (set->stale.count > 0) {
+        struct report_text text = {0};
+        report_add(
+            &text, "lists of %s lacked %s that came back later: ", name,
+            report_plural(set->stale.count, "acknowledged value", "acknowledged values", figure));
+        add_values(&text, &set->stale);
+        say_harm(teller, &text, 0);
+    }
     for (size_t i = 0; i < 2; i++) {
         struct report_text text = {0};
         if (extras[i]->count > 0) {
-            report_add(&text, "the list of %s has %s %s: ", name,
-                       report_plural(extras[i]->count, "value", "values", figure),
+            report_add(&text,
+                       set->list_count > 1 ? "the lists of %s have %s %s: "
+                                           : "the list of %s has %s %s: ",
+                       name, report_plural(extras[i]->count, "value", "values", figure),
                        i == 0 ? "that nobody added" : "more often than added");
             add_values(&text, extras[i]);
             say_harm(teller, &text, 0);

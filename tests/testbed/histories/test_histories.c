@@ -215,3 +215,35 @@ Test(histories, a_list_owes_only_what_was_acknowledged_before_it)
               check.duplicated.count == 0);
     op_history_close(&history);
 }
+
+Test(histories, every_list_is_checked)
+{
+    /* Value n is added before list n. */
+    static const struct {
+        const char *lists[3];
+        uint32_t lost, stale, invented, duplicated;
+    } cases[] = {
+        {{"1", "12", "123"}, 0, 0, 0, 0},    {{"", "12", "123"}, 0, 1, 0, 0},
+        {{"1", "", "123"}, 0, 2, 0, 0},      {{"", "12", "23"}, 1, 0, 0, 0},
+        {{"19", "1289", "123"}, 0, 0, 2, 0}, {{"111", "112", "123"}, 0, 0, 0, 2},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct op_history history = {0};
+        struct set_check check;
+        for (int64_t n = 1; n <= 3; n++) {
+            add(&history, 0, OPERATION_INVOKE, OPERATION_ADD, n);
+            add(&history, 0, OPERATION_OK, OPERATION_ADD, n);
+            add(&history, 0, OPERATION_INVOKE, OPERATION_LIST, 0);
+            for (const char *digit = cases[i].lists[n - 1]; *digit != '\0'; digit++) {
+                op_history_add_listed(&history, *digit - '0', *digit - '0');
+            }
+            add(&history, 0, OPERATION_OK, OPERATION_LIST, 0);
+        }
+        set_check(&history, (const struct op_history *[]){&history}, 1, &check);
+        cr_expect(check.lost.count == cases[i].lost && check.stale.count == cases[i].stale &&
+                      check.invented.count == cases[i].invented &&
+                      check.duplicated.count == cases[i].duplicated,
+                  "case %zu", i);
+        op_history_close(&history);
+    }
+}
