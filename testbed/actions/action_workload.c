@@ -162,5 +162,6 @@ const struct action action_workload = {
     .start = workload_start,
     .wake = workload_go_on,
     .go_on = workload_go_on,
+    .cut_short = workload_cut_short,
     .close = workload_close,
 };

@@ -1,6 +1,7 @@
 #include "testbed/actions/workload_run.h"
 
 #include "testbed/agents/numbers.h"
+#include "testbed/judge/judge_workloads.h"
 #include "testbed/language/scenario_images.h"
 
 #include <inttypes.h>
@@ -314,6 +315,31 @@ void workload_start(struct timeline_item *item)
         start_own(w);
     }
     workload_go_on(item);
+}
+
+/* A client that makes its own lists may have the decisive one still to come. */
+static bool lists_by_itself(const struct workload *w)
+{
+    const struct op_history *history =
+        &judge_workload(w->item->timeline->judge, w->item->number)->history;
+    bool adds = false;
+    for (uint32_t i = 0; i < history->count; i++) {
+        adds |= history->operations[i].is.f == OPERATION_ADD;
+    }
+    return adds && w->as->list == NULL;
+}
+
+bool workload_cut_short(struct timeline_item *item)
+{
+    struct workload *w = item->state;
+    sim_time soon = now_of(w) + 1;
+    if (w->until <= soon || lists_by_itself(w)) {
+        return false;
+    }
+    w->until = soon;
+    w->clients->deadline = w->clients->is_own ? soon : w->clients->deadline;
+    sim_event_arm(w->world->sim, item->event, soon);
+    return true;
 }
 
 void workload_close(struct timeline_item *item)

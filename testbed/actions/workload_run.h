@@ -13,6 +13,7 @@
 /* As struct action has them. */
 void workload_start(struct timeline_item *item);
 void workload_go_on(struct timeline_item *item);
+bool workload_cut_short(struct timeline_item *item);
 void workload_close(struct timeline_item *item);
 
 #endif

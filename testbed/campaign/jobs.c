@@ -57,8 +57,9 @@ struct jobs {
     struct ended *ended;
     uint32_t ended_capacity; /* of `ended`, in the order of handing on */
     bool stopped;            /* `done` wants no more */
-    double told_at;          /* 0, or when children were told to end */
-    sigset_t waiting_mask;   /* signals as they were: in children, and while the parent waits */
+    bool has_heard_enough;
+    double told_at;        /* 0, or when children were told to end */
+    sigset_t waiting_mask; /* signals as they were: in children, and while the parent waits */
 };
 
 static volatile sig_atomic_t signal_seen;
@@ -281,7 +282,8 @@ static void hand_on(struct jobs *jobs)
     for (uint32_t i = 0; options->hear != NULL && i < jobs->parallel; i++) {
         const struct slot *slot = &jobs->slots[i];
         if (slot->pid != 0 && slot->index == jobs->reported && slot->texts[0].length > 0) {
-            options->hear(options->context, slot->texts[0].bytes, slot->texts[0].length);
+            jobs->has_heard_enough |=
+                !options->hear(options->context, slot->texts[0].bytes, slot->texts[0].length);
         }
     }
 }
@@ -320,7 +322,8 @@ static double look_at_limits(struct jobs *jobs)
     if (now < deadline) {
         next = deadline - now;
     }
-    if ((signal_seen != 0 || (deadline > 0 && now >= deadline)) && jobs->told_at == 0) {
+    if ((signal_seen != 0 || jobs->has_heard_enough || (deadline > 0 && now >= deadline)) &&
+        jobs->told_at == 0) {
         jobs->stopped = true;
         jobs->told_at = now;
         tell(jobs, SIGTERM);

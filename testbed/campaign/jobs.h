@@ -40,8 +40,9 @@ struct jobs_options {
     void (*tick)(void *context);
     /* In the child: does job `index`, writes its result to `out`, returns its exit status. */
     int (*work)(void *context, uint32_t index, FILE *out);
-    /* In the parent: all that the job whose `done` is next has written so far. May be NULL; not with `any_order`. */
-    void (*hear)(void *context, const char *output, size_t length);
+    /* In the parent: all that the job whose `done` is next has written so far. False: all are ended as at
+     * the deadline. May be NULL; not with `any_order`. */
+    bool (*hear)(void *context, const char *output, size_t length);
     /* In the parent. False: begin no more jobs. */
     bool (*done)(void *context, uint32_t index, const struct job_end *end);
     void *context;

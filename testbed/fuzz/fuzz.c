@@ -77,7 +77,7 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
     subject->rules.has_servers = scenario_boots_images(scenario);
     if (subject->rules.recovery_ns == 0) {
         subject->rules.recovery_ns = plan_default_recovery(scenario);
-        subject->rules.ends_early = !subject->rules.has_servers;
+        subject->rules.ends_early = true;
     }
     subject->tried = new_series(fuzz, &subject->rules);
     subject->worlds = worlds_of(cells, cell, fuzz->options.oracles_only);

@@ -53,6 +53,8 @@ struct action {
     void (*go_on)(struct timeline_item *item);
     /* The action `stop` names it. It has started, and may have ended. */
     void (*stop)(struct timeline_item *item);
+    /* It is under way, and a search has seen enough of it. Returns whether it will end sooner. */
+    bool (*cut_short)(struct timeline_item *item);
     /* The run is over and is judged next: the last chance for a record. item->state is not NULL. */
     void (*finish)(struct timeline_item *item);
     /* Frees item->state, which is not NULL, at the end of the run. */

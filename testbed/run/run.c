@@ -554,6 +554,11 @@ bool run_is_at_rest(const struct run *run)
     return timeline_is_at_rest(run->timeline);
 }
 
+bool run_cut_short(struct run *run)
+{
+    return timeline_cut_short(run->timeline);
+}
+
 bool run_reached_end(const struct run *run)
 {
     return timeline_ended(run->timeline) != NULL;

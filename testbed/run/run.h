@@ -88,6 +88,8 @@ sim_time run_end_at_most(const struct run *run);
 bool run_reached_end(const struct run *run);
 /* No item is due, and none is under way that ends by itself. */
 bool run_is_at_rest(const struct run *run);
+/* Workloads begin no more operations. True if one would have: the run then differs from its scenario's. */
+bool run_cut_short(struct run *run);
 /* Asks run_go to return soon; the one call that a signal handler may make. */
 void run_interrupt(struct run *run);
 

@@ -174,6 +174,17 @@ static void end_judged(struct timeline *timeline)
     }
 }
 
+bool timeline_cut_short(struct timeline *timeline)
+{
+    bool is_cut = false;
+    for (struct timeline_item *item = timeline->fired; item != NULL; item = item->next_fired) {
+        if (is_under_way(item) && timeline_row(item)->cut_short != NULL) {
+            is_cut |= timeline_row(item)->cut_short(item);
+        }
+    }
+    return is_cut;
+}
+
 void timeline_go_on(struct timeline *timeline)
 {
     struct sim *sim = timeline->world->sim;

@@ -35,6 +35,8 @@ sim_time timeline_at_most(const struct timeline *timeline);
 void timeline_finish(struct timeline *timeline);
 /* No item is due, and none is under way that ends by itself. */
 bool timeline_is_at_rest(const struct timeline *timeline);
+/* As run_cut_short. */
+bool timeline_cut_short(struct timeline *timeline);
 /* Why the run was stopped, NULL if it was not. */
 const char *timeline_ended(const struct timeline *timeline);
 

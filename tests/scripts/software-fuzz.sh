@@ -46,6 +46,15 @@ done
 grep -q '"node-crash": [1-9]' 1.json || fail 'no node has crashed'
 grep -q '"all-stutter": [1-9]' 1.json || fail 'no plan varies the turns'
 
+# A plan ends its workload once the servers have recovered, but not before it has done what is expected.
+write '{when: w.end, at-most: 60s}' 'w.invented == 0, w.operations > 40' && sed -i 's/for: 1s/for: 10s/' it.yaml
+expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 8 --json short.json
+expect_exit 0 jq -e '.scenarios[0].ended_early > 0' short.json
+# What fails then is run again as it is written, so the hash of a finding is that of its file.
+sed -i 's/w.invented/w.lost/' it.yaml && rm -rf findings
+expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults machine --fail-fast
+! grep -q 'differs' out || fail "after a workload was cut short: $(<out)"
+
 # `sometimes` is a probe, also if it is never true.
 sometimes() { # CONDITION
     echo "{\"antithesis_assert\": {\"assert_type\": \"sometimes\", \"condition\": $1, \"message\": \"it is $1\"}}"

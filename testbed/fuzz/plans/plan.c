@@ -38,7 +38,6 @@ struct planner {
     struct scenario *scenario; /* the sketch as it is now, but for the order of its items */
     bool is_reordered;
     struct scenario_end written_end; /* only its kind and its times */
-    uint32_t background;             /* so many faults at the front are not aimed at */
     sim_time from;                   /* no new fault starts before this */
     struct chance chance;
     uint64_t draws;
@@ -59,11 +58,21 @@ static sim_time draw_time(struct planner *p, sim_time limit)
     return (sim_time)chance_below(p->chance, p->draws++, (uint64_t)(limit / SIM_MS) + 1) * SIM_MS;
 }
 
-/* Among servers the first fault comes at the fork or soon after, for the time between would be paid twice. */
+/* When the faults so far are over, if none has to wait. */
+static sim_time faults_end(const struct planner *p)
+{
+    sim_time end = p->from;
+    for (uint32_t i = 0; i < p->plan.count; i++) {
+        end = MAX(end, p->plan.injections[i].start.at + injection_lasts(&p->plan.injections[i]));
+    }
+    return end;
+}
+
 static sim_time draw_start(struct planner *p)
 {
-    if (p->rules->has_servers && p->parent == NULL && p->plan.count == p->background) {
-        return p->from + (draw(p, 3) > 0 ? 0 : draw_time(p, SIM_S / 2));
+    if (p->rules->has_servers && p->parent == NULL) { /* servers.h V6 */
+        sim_time span = MAX(MIN(faults_end(p), p->plan.window_ns) - p->from, 0) + (SIM_S / 2);
+        return p->from + (p->plan.count == 0 && draw(p, 3) > 0 ? 0 : draw_time(p, span));
     }
     return roundup(p->from, SIM_MS) + draw_time(p, MAX(p->plan.window_ns - p->from, 0));
 }
@@ -73,7 +82,9 @@ static sim_time draw_duration(struct planner *p)
 {
     if (p->rules->has_servers) {
         sim_time window = MIN(p->rules->servers.end - p->rules->servers.begin, MINUTE_NS);
-        return SIM_MS + draw_time(p, draw(p, 4) == 0 ? SIM_S / 2 : MAX(window, 2 * SIM_S));
+        sim_time whole = MAX(window, 2 * SIM_S), part = MIN(whole, MAX(window / 4, 5 * SIM_S));
+        const sim_time limits[] = {SIM_S / 2, part, part, whole};
+        return SIM_MS + draw_time(p, limits[draw(p, sizeof limits / sizeof limits[0])]);
     }
     const sim_time scales[] = {100 * SIM_MS, 2 * SIM_S, 10 * SIM_S,
                                20 * SIM_S,   MINUTE_NS, p->rules->window_ns / 4};
@@ -284,8 +295,8 @@ static struct injection draw_injection(struct planner *p)
     if (may_aim_at_parent(p) && draw(p, 4) > 0) {
         next.start.at = draw_near(p, p->parent->moment);
         machine = p->parent->machine;
-    } else if (p->plan.count > p->background && (p->burst || draw(p, 3) == 0)) {
-        uint32_t earlier = p->background + draw(p, p->plan.count - p->background);
+    } else if (p->plan.count > 0 && (p->burst || draw(p, 3) == 0)) {
+        uint32_t earlier = draw(p, p->plan.count);
         machine = aim_at_fault(p, &p->plan.injections[earlier], &next);
     } else if (p->scenario->cluster_count > 0 && p->from == 0 && draw(p, 6) == 0) {
         next.start.at = draw_near(p, 0); /* while it forms */
@@ -485,7 +496,7 @@ static bool add_pair(struct planner *p)
 static bool add_twice(struct planner *p)
 {
     uint32_t before = p->plan.count;
-    if (draw(p, 2) == 0) {
+    if (p->rules->has_servers || draw(p, 2) == 0) {
         add_faults(p, 1);
     } else {
         struct injection next = {.row = draw(p, 3) == 0
@@ -503,7 +514,8 @@ static bool add_twice(struct planner *p)
         return false;
     }
     struct injection again = p->plan.injections[before];
-    sim_time pause = draw(p, 2) == 0 && again.duration < MINUTE_NS
+    sim_time pause = p->rules->has_servers ? draw_duration(p)
+                     : draw(p, 2) == 0 && again.duration < MINUTE_NS
                          ? draw_time(p, REJOIN_NS)
                          : REJOIN_NS + draw_time(p, CALM_NS);
     again.start = (struct injection_start){.at = again.start.at + injection_lasts(&again) + pause};
@@ -845,9 +857,9 @@ static void add_stutter(struct planner *p)
                          .row = catalog_named("all-stutter"),
                          .details = draw(p, 1U << 30),
                          .start.at = p->from,
-                         .duration = roundup(MAX(p->plan.window_ns - p->from, 1), SIM_MS),
+                         .duration = roundup(
+                             MAX(MIN(faults_end(p), p->plan.window_ns) - p->from, SIM_S), SIM_MS),
                      });
-    p->background = p->plan.count;
 }
 
 static void add_random_faults(struct planner *p, uint32_t count_max)
@@ -855,8 +867,6 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
     uint32_t first = p->plan.count;
     if (p->parent != NULL) {
         inherit_faults(p, &p->parent->plan);
-    } else if (p->rules->has_servers && p->rules->faults_max > 1 && draw(p, 2) == 0) {
-        add_stutter(p);
     }
     p->burst = draw(p, 2) == 0;
     bool aimed = p->parent != NULL ? add_strike(p)
@@ -864,6 +874,9 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
                                    : count_max > 1 && draw(p, 5) == 0 && add_twice(p);
     if (!aimed) {
         add_faults(p, 1 + draw(p, count_max));
+    }
+    if (p->rules->has_servers && p->parent == NULL && draw(p, 2) == 0) {
+        add_stutter(p);
     }
     sort_by_time(p, first);
     for (uint32_t i = first; i < p->plan.count; i++) {

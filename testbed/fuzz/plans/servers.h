@@ -8,7 +8,8 @@
  *  V2. They keep the kind of its end, so a plan is over when its workload is.
  *  V3. They draw only faults that a server should survive, and none that hits only a client.
  *  V4. A VM boots again when its node has power again, unless the scenario says otherwise.
- *  V5. Their text has the digest of each image. */
+ *  V5. Their text has the digest of each image.
+ *  V6. Their faults begin at the fork and stay close together, for even idle servers are dear. */
 #ifndef ORRERY_TESTBED_SERVERS_H
 #define ORRERY_TESTBED_SERVERS_H
 

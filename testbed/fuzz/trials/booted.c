@@ -57,6 +57,9 @@ struct servers_window booted_window(const struct run_result *result)
         }
     }
     qsort(window.answers, window.answer_count, sizeof *window.answers, op_history_compare_values);
+    /* With the last answer a workload may ask for its list, and no plan can branch after that. */
+    window.answer_count -=
+        window.answer_count > 1 && window.answers[window.answer_count - 1] == window.end;
     window.begin = MIN(window.begin + 1, window.end);
     return window;
 }

@@ -2,6 +2,11 @@
 
 #include "cluster/migration/migration_wire.h"
 #include "testbed/judge/judge_replica.h"
+#include "testbed/judge/judge_services.h"
+#include "testbed/judge/judge_workloads.h"
+#include "testbed/language/scenario_images.h"
+#include "testbed/language/scenario_timeline.h"
+#include "testbed/language/scenario_vms.h"
 #include "testbed/world/world.h"
 
 #include <sys/param.h>
@@ -9,6 +14,9 @@
 /* No round time, at which paced guests would always be busy. */
 #define LOOK_NS  (INT64_C(331) * SIM_MS)
 #define QUIET_NS (3 * SIM_S)
+/* A workload has recovered after so many successes in a row, and two for each server, over so long. */
+#define SUCCESSES_MIN 4U
+#define SUCCESSES_NS  SIM_S
 
 /* With a guest's request, or with what is left of a migration: all that the oracle `leaks` would count. */
 static bool a_node_is_busy(const struct world *world)
@@ -87,6 +95,67 @@ bool settle_run(struct run *run, const struct observer *observer, sim_time from)
             run_move_end(run, now + 1);
             (void)run_go(run, SIM_NEVER);
             return true;
+        }
+    }
+    return false;
+}
+
+/* ---- among servers ---- */
+
+static bool has_recovered(const struct op_history *history, uint32_t servers, sim_time since)
+{
+    uint32_t successes = 0;
+    bool has_changed = false;
+    for (uint32_t i = history->count; i-- > 0 && history->operations[i].is.at >= since;) {
+        const struct operation *each = &history->operations[i];
+        if (each->is.type == OPERATION_OK) {
+            successes++;
+            has_changed |= each->is.f == OPERATION_ADD || each->is.f == OPERATION_WRITE;
+        } else if (each->completed != HISTORY_NEVER) {
+            break;
+        }
+    }
+    return has_changed && successes >= MAX(SUCCESSES_MIN, 2 * servers);
+}
+
+/* Whether workloads are all that is left of the timeline, and each has recovered. */
+static bool workloads_have_settled(const struct judge *judge, const struct scenario *scenario,
+                                   sim_time now)
+{
+    sim_time since = last_disturbance(judge, scenario);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const char *how = NULL;
+        const struct judge_workload *workload = judge_workload(judge, i);
+        if (judge_action_end(judge, i, &how) == SIM_NEVER &&
+            (workload == NULL ||
+             !has_recovered(&workload->history,
+                            scenario_workload_of(&scenario->timeline[i])->servers.count, since))) {
+            return false;
+        }
+    }
+    return since <= now - SUCCESSES_NS;
+}
+
+static bool guests_are_ready(const struct judge *judge, const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        if (scenario->vms[i].guest.image != NULL && !judge_is_ready(judge, i)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool settle_servers(struct run *run, sim_time from)
+{
+    const struct scenario *scenario = run_world(run)->scenario;
+    const struct judge *judge = run_judge(run);
+    for (sim_time now = from; run_go(run, now) == RUN_GOES_ON; now += LOOK_NS) {
+        if (guests_are_ready(judge, scenario) && workloads_have_settled(judge, scenario, now) &&
+            may_pass(judge, scenario)) {
+            bool is_cut = run_cut_short(run);
+            (void)run_go(run, SIM_NEVER);
+            return is_cut;
         }
     }
     return false;

@@ -13,5 +13,8 @@
 /* Runs to the end, which it moves forward if all has settled after `from`, a time that the run
  * has not passed. Returns whether it did. */
 bool settle_run(struct run *run, const struct observer *observer, sim_time from);
+/* The same among servers, which tell by their answers: once all other items are over, every guest is
+ * ready and each workload has had a series of successes, the workloads go on to their lists. */
+bool settle_servers(struct run *run, sim_time from);
 
 #endif

@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/param.h>
+#include <time.h>
 
 struct trials {
     struct trial_runner *runner;
@@ -17,6 +19,8 @@ struct trials {
     size_t taken;     /* of the output of its job */
     uint32_t alone_until; /* a job has lost its stem, and ends here; or 0 */
     struct trial_verdict last;
+    double cpu_before,
+        cpu_of_ended; /* the runner's seconds at the start, and those of jobs since */
 };
 
 /* NULL if the plan starts at time 0. */
@@ -35,6 +39,7 @@ struct plan_job {
     struct trial_child child;
     FILE *out;
     bool is_premature;
+    double posted_seconds; /* of its own CPU time */
 };
 
 static int work_copy(void *context, uint32_t index, FILE *out)
@@ -48,9 +53,13 @@ static bool pass_on(void *context, uint32_t index, const struct job_end *end)
 {
     (void)index;
     struct plan_job *job = context;
+    double own = (double)clock() / CLOCKS_PER_SEC;
+    job->child.board->spent_us += (uint64_t)(1e6 * (end->cpu_seconds + own - job->posted_seconds));
     const struct trial_verdict verdict = trial_child_read(end).verdict;
-    job->is_premature = verdict.ended_early && verdict.status != COMMAND_HELD &&
-                        verdict.failure.at >= verdict.simulated_ns;
+    job->posted_seconds = own;
+    job->is_premature =
+        verdict.ended_early && verdict.status != COMMAND_HELD &&
+        (verdict.failure.at >= verdict.simulated_ns || job->child.batch->plans->rules->has_servers);
     if (!job->is_premature) {
         checkpoint_write_end(end, job->out);
     }
@@ -113,6 +122,13 @@ static int work(void *context, uint32_t job, FILE *out)
 
 /* ---- in the parent ---- */
 
+/* A job of plans may run for minutes, so its time counts before it has ended. */
+static void count_cpu(const struct trials *trials)
+{
+    trials->runner->cpu_seconds =
+        trials->cpu_before + MAX(trials->cpu_of_ended, 1e-6 * (double)trials->board->spent_us);
+}
+
 static void hand_on(struct trials *trials, const struct job_end *end)
 {
     const struct trial_batch *batch = trials->batch;
@@ -125,29 +141,34 @@ static void hand_on(struct trials *trials, const struct job_end *end)
     trials->runner->runs += trial.verdict.status != COMMAND_WRONG_INPUT;
     trials->last = trial.verdict;
     bool goes_on = batch->done == NULL || batch->done(batch->context, index, &trial);
-    *trials->board = (struct trial_board){.oldest = trials->next, .is_stopped = !goes_on};
+    trials->board->oldest = trials->next;
+    trials->board->progress = (struct run_progress){0};
+    trials->board->is_stopped = !goes_on;
 }
 
-static void hear(void *context, const char *output, size_t length)
+static bool hear(void *context, const char *output, size_t length)
 {
     struct trials *trials = context;
     struct job_end end;
+    count_cpu(trials);
     while (!trials->board->is_stopped) {
         size_t taken = checkpoint_read_end(output + trials->taken, length - trials->taken, &end);
         if (taken == 0) {
-            return;
+            return true;
         }
         trials->taken += taken;
         hand_on(trials, &end);
     }
+    return false;
 }
 
 static bool done(void *context, uint32_t job, const struct job_end *end)
 {
     struct trials *trials = context;
-    trials->runner->cpu_seconds += end->cpu_seconds;
+    trials->cpu_of_ended += end->cpu_seconds;
+    count_cpu(trials);
     if (has_copies(trials)) {
-        hear(trials, end->output, end->length);
+        (void)hear(trials, end->output, end->length);
     }
     trials->taken = 0;
     uint32_t behind = trials->firsts[job + 1];
@@ -210,7 +231,10 @@ static void run_jobs(struct trials *trials)
 
 struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_batch *batch)
 {
-    struct trials trials = {.runner = runner, .batch = batch, .last.status = COMMAND_UNKNOWN};
+    struct trials trials = {.runner = runner,
+                            .batch = batch,
+                            .last.status = COMMAND_UNKNOWN,
+                            .cpu_before = runner->cpu_seconds};
     if (*runner->signal != 0 || batch->count == 0 || trial_is_overdue(runner)) {
         return trials.last;
     }

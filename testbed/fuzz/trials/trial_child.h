@@ -8,7 +8,8 @@
 
 /* Memory that children share with the parent. It is only shown or asked, so a torn read does no harm. */
 struct trial_board {
-    uint32_t oldest; /* the trial that may write */
+    _Atomic uint64_t spent_us; /* CPU time of all jobs of plans, up to the last plan of each */
+    uint32_t oldest;           /* the trial that may write */
     struct run_progress progress;
     bool is_stopped; /* no more trials are wanted */
 };
