@@ -70,6 +70,10 @@ fetch_debian() { # PACKAGE...
         --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/'{doc,info,man,locale}'/*' \
         --dpkgopt='path-include=/usr/share/man/man[0-9]' \
         bookworm "$work/debian.tar" "${sources[@]}" >"$work/log" 2>&1 </dev/null && return
+    if grep -q 'unable to pick chroot mode' "$work/log"; then
+        need newuidmap uidmap
+        fail "Debian's packages need root, or user namespaces and a range for $(id -un) in /etc/subuid and /etc/subgid"
+    fi
     grep -E '^(E|W|dpkg):|Depends:' "$work/log" | uniq | head -n 12 >&2
     fail "mmdebstrap could not install $*"
 }
