@@ -78,9 +78,37 @@ fetch_debian() { # PACKAGE...
     fail "mmdebstrap could not install $*"
 }
 
+# Prints "FOLDER MODE USER GROUP" for what systemd would make in /run, by tmpfiles.d and by units.
+run_folders() {
+    find "$tree/root/usr/lib/tmpfiles.d" "$tree/root/usr/lib/systemd/system" -maxdepth 1 -type f \( -name '*.conf' -o -name '*.service' \) 2>/dev/null |
+        sort | while read -r file; do
+        awk -F '[= \t]+' '$1 ~ /^[dD]!?$/ && sub("^(/var)?/run/", "", $2) { print $2, $3, $4, $5 }
+            $1 == "RuntimeDirectory" { for (i = 2; i <= NF; i++) folders[++count] = $i }
+            { said[$1] = $2 }
+            END { for (i = 1; i <= count; i++) print folders[i], "0" said["RuntimeDirectoryMode"], said["User"], said["Group"] }' "$file"
+    done
+}
+
+id_in() { # passwd|group NAME
+    awk -F : -v name="$2" '$1 == name { id = $3 } END { print id + 0 }' "$tree/root/etc/$1"
+}
+
+# Servers keep their sockets there. Where the owner cannot be set, every user may write.
+add_run_folders() {
+    local folder mode user group
+    while read -r folder mode user group; do
+        [[ $folder =~ ^([[:alnum:]][[:alnum:]_.-]*/?)+$ ]] || continue
+        [[ $mode =~ ^[0-7]{3,5}$ ]] || mode=755
+        folder=$tree/root/run/$folder
+        mkdir -p "$folder" || return
+        chown "$(id_in passwd "$user"):$(id_in group "$group")" "$folder" 2>/dev/null || mode=1777
+        chmod "$mode" "$folder" || return
+    done < <(run_folders)
+}
+
 tree_of_debian() {
     mkdir "$tree/root" && tar -xf "$work/debian.tar" -C "$tree/root" --numeric-owner --exclude='./dev/*' --exclude=./etc/apt \
-        --exclude=./etc/hostname --exclude=./etc/resolv.conf
+        --exclude=./etc/hostname --exclude=./etc/resolv.conf && add_run_folders
 }
 
 is_within() { # FOLDER PATH

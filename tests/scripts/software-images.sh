@@ -30,6 +30,22 @@ expect_said 'has not been built from its files as they are now'
 [[ $(digest_of 'folder: root') != "$first" ]] || fail 'a changed folder is the same image'
 [[ -n $(digest_of 'folder: root, files: [{from: copy/file, to: /etc/own}]') && $(in_newest 'cat 0') == one ]] || fail "files are missing: $(<said)"
 [[ -z $(find images/parts -mindepth 1 -maxdepth 1 ! -name stand-in -perm /077) ]] || fail "others can read the user's files"
+
+# ---- packages get the folders in /run that systemd would make; a script stands in for mmdebstrap ----
+mkdir -p bin debian/{etc,usr/lib/{tmpfiles.d,systemd/system}}
+echo 'db:x:7:8' | tee debian/etc/passwd >debian/etc/group
+printf '%s\n' 'd /run/one 0750 db - -' 'd /run/../stray' 'f /run/stray' >debian/usr/lib/tmpfiles.d/db.conf
+printf '%s\n' 'RuntimeDirectory=two stray-%i' User=db >debian/usr/lib/systemd/system/db.service
+cat >bin/mmdebstrap <<END
+#!/bin/sh
+for word; do case \$word in *.tar) tar -cf "\$word" -C "$scratch/debian" --owner=0 --group=0 . ;; esac; done
+END
+chmod +x bin/mmdebstrap
+[[ -n $(PATH=$scratch/bin:$PATH ORRERY_OFFLINE=0 digest_of 'debian: [db]') ]] || fail "packages make no image: $(<said)"
+for folder in one two; do
+    [[ $(in_newest "stat root/run/$folder") =~ User:\ +7\ |Mode:\ +01777 ]] || fail "/run/$folder is not open to its user"
+done
+[[ $(in_newest 'ls root' && in_newest 'ls root/run') != *stray* ]] || fail 'an image has a folder that nobody asked for'
 mkdir editor && printf '#!/bin/sh\necho saved >>copy/file && exec %s "$@"\n' "$(type -P cp)" >editor/cp && chmod +x editor/cp
 echo unsaved >copy/new
 PATH=$scratch/editor:$PATH expect_refusal 'folder: copy' 'changed during the build'
