@@ -221,6 +221,11 @@ static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subjec
     subject->rules.servers = verdict.window;
     subject->rules.window_ns =
         subject->rules.has_servers ? verdict.window.end : verdict.simulated_ns;
+    if (verdict.status == COMMAND_UNKNOWN && verdict.window.obstacle[0] != '\0') {
+        struct failure *failure = &verdict.failure; /* no plan could be judged either */
+        snprintf(failure->message, sizeof failure->message, "%s", verdict.window.obstacle);
+        memcpy(failure->signature, failure->message, sizeof failure->signature);
+    }
     return verdict;
 }
 

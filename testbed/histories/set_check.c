@@ -3,7 +3,6 @@
 #include "sim/assert.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 static void note(struct set_values *values, int64_t value)
 {
@@ -109,7 +108,7 @@ static void count_list(const struct tallies *tallies, const struct op_history *h
     for (uint32_t i = 0, times = 0; i < list->listed_count; i++) {
         struct tally *tally = tally_of(tallies, history->listed[list->first_listed + i]);
         times = tally->seen_in == number ? times + 1 : 1;
-        tally->listed = MAX(tally->listed, times);
+        tally->listed = times > tally->listed ? times : tally->listed;
         tally->missed_in = tally->seen_in + 1 < number ? number - 1 : tally->missed_in;
         tally->seen_in = number;
     }

@@ -81,6 +81,10 @@ expect_run 0 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 
 expect_run 0 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 0 invoke list null)" "$(event 0 ok list '[4]')" \
     "$(event 0 invoke add 5)" "$(event 0 ok add 5)")" 'c.lost == 0'
 expect_said '1 more came after the last list began'
+expect_run 1 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 0 invoke list null)" "$(event 0 ok list '[]')" \
+    "$(event 0 invoke list null)" "$(event 0 ok list '[4]')")" 'c.stale == 0'
+expect_said 'lacked 1 acknowledged value that came back later: 4'
+expect_said 'list, without it'
 # Another job stands for a client that has outlived its workload's `for`.
 late=$(jq -Rs . <<<"say $(event 7 invoke add 8)")
 expect_run 0 "{at: 0s, as: c, workload: {vm: db, servers: db, for: 1s, run: hang, list: print 8}}, {at: 2s, exec: {vm: db, run: $late}}" 'c.invented == 0'

@@ -55,6 +55,15 @@ sed -i 's/w.invented/w.lost/' it.yaml && rm -rf findings
 expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults machine --fail-fast
 ! grep -q 'differs' out || fail "after a workload was cut short: $(<out)"
 
+# No time goes into servers that do not work without faults.
+write '{when: w.end, at-most: 20s}' 'w.lost == 0' && sed -i 's/"add {value}"/"exit {value}"/' it.yaml
+expect_exit 4 "$orrery" fuzz it.yaml --jobs 1
+expect_said 'not fuzzed'
+expect_said 'no operation of w succeeded'
+echo 'vms: {db: {guest: {services: {store: {run: fails}}}}}' >>it.yaml
+expect_exit 4 "$orrery" fuzz it.yaml --jobs 1
+expect_said 'the service store of db never became ready'
+
 # `sometimes` is a probe, also if it is never true.
 sometimes() { # CONDITION
     echo "{\"antithesis_assert\": {\"assert_type\": \"sometimes\", \"condition\": $1, \"message\": \"it is $1\"}}"

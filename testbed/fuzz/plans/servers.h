@@ -24,6 +24,7 @@ struct servers_window {
     /* When changes were acknowledged: an even sample. A crash right then loses most. */
     sim_time answers[SERVERS_ANSWERS_MAX];
     uint32_t answer_count;
+    char obstacle[160]; /* what did not work even then, or empty */
 };
 
 /* V4 and V5, on the sketch of this scenario. */

@@ -3,7 +3,10 @@
 #include "testbed/fuzz/trials/trial_child.h"
 #include "testbed/judge/judge_services.h"
 #include "testbed/judge/judge_workloads.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/scenario_timeline.h"
+#include "testbed/language/scenario_vms.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -30,6 +33,30 @@ static void add_history(struct servers_window *window, const struct op_history *
         if (is_answered_change(each) && seen++ % every == 0 &&
             window->answer_count < SERVERS_ANSWERS_MAX) {
             window->answers[window->answer_count++] = each->completed_at;
+        }
+    }
+}
+
+static void find_obstacle(const struct run_result *result, char *out, size_t capacity)
+{
+    const struct scenario *scenario = result->scenario;
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct scenario_guest *guest = &scenario->vms[vm].guest;
+        const struct judge_inside *inside = judge_inside(result->judge, vm);
+        for (uint32_t i = 0; i < guest->program_count && inside->digest[0] != '\0'; i++) {
+            if (!inside->services[i].was_ready) {
+                snprintf(out, capacity, "the service %s of %s never became ready",
+                         guest->programs[i].name, scenario->vms[vm].name);
+                return;
+            }
+        }
+    }
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct judge_workload *workload = judge_workload(result->judge, i);
+        if (workload != NULL && workload->invoked > 0 &&
+            workload->acknowledged + workload->reads == 0) {
+            snprintf(out, capacity, "no operation of %s succeeded", scenario->timeline[i].name);
+            return;
         }
     }
 }
@@ -61,6 +88,7 @@ struct servers_window booted_window(const struct run_result *result)
     window.answer_count -=
         window.answer_count > 1 && window.answers[window.answer_count - 1] == window.end;
     window.begin = MIN(window.begin + 1, window.end);
+    find_obstacle(result, window.obstacle, sizeof window.obstacle);
     return window;
 }
 
