@@ -172,10 +172,15 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
                                  .member = service->self,
                                  .incarnation = link->incarnation,
                                  .serial = link->serial};
+    rt_time again_at = rt_now(volume->rt) + CSV_RETRY_NS;
     bool was_up =
         list_maps(volume, &attach) &&
         (link->member == service->self ? run_local(volume, &attach) : run_remote(volume, &attach));
     csv_message_release(volume->rt, &attach);
+    /* A coordinator that lacks memory takes each link, and drops it at the first request. */
+    while (was_up && is_current(volume) && rt_now(volume->rt) < again_at &&
+           rt_wait(volume->rt, &volume->changed, again_at) == RT_OK) {
+    }
     return rt_now(volume->rt) + (was_up ? 0 : CSV_SECOND_NS);
 }
 
