@@ -31,9 +31,10 @@
 
 #include <stdio.h>
 
-#define LACK_BYTES (2 * RECORD_TEXT_MAX)
-#define FORMING_NS (5 * SIM_S)
-#define REMOVED_NS (60 * SIM_S) /* that an order may wait for a node which was removed */
+#define LACK_BYTES   (2 * RECORD_TEXT_MAX)
+#define REGION_BYTES (INT64_C(2) << 20)
+#define FORMING_NS   (5 * SIM_S)
+#define REMOVED_NS   (60 * SIM_S) /* that an order may wait for a node which was removed */
 
 struct member {
     bool had_quorum, has_quorum;
@@ -318,12 +319,17 @@ static bool leaves_no_doubt(const struct scene *scene)
     for (uint32_t i = 0; i < cluster->nodes.count && is_plain; i++) {
         uint32_t node = cluster->nodes.items[i].index;
         int64_t room = scenario->nodes[node].memory_bytes / 2;
+        /* A host gives out whole regions, and needs one for page tables. */
+        int64_t regions = scenario_node_room(&scenario->nodes[node]) / REGION_BYTES - 1;
         for (uint32_t k = 0; k < scenario->vm_count && room >= 0; k++) {
             const struct scenario_vm *vm = &scenario->vms[k];
-            room -= calm_later(vm->memory_bytes, vm->dynamic.maximum_bytes);
+            int64_t bytes = calm_later(vm->memory_bytes, vm->dynamic.maximum_bytes);
+            room -= bytes;
+            regions -= (bytes + REGION_BYTES - 1) / REGION_BYTES;
             is_plain &= vm->cluster != scene->index || has_all_of(scenario, node, vm);
         }
-        is_plain &= room >= 0 && (node == scene->down || !state->nodes[node].is_paused);
+        is_plain &=
+            room >= 0 && regions >= 0 && (node == scene->down || !state->nodes[node].is_paused);
     }
     return is_plain;
 }

@@ -15,6 +15,7 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/user_services.h"
 #include "testbed/oracles/trackers/calm.h"
+#include "testbed/oracles/trackers/clusters.h"
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "vm/guest/guest_disk.h"
@@ -60,7 +61,8 @@ struct state {
     struct node_troubles *nodes;
     struct vm_troubles *vms;
     struct trouble *arrays, *clients;
-    bool *acts; /* by item */
+    const struct node_troubles **coordinators; /* by volume: who mounted it last */
+    bool *acts;                                /* by item */
 };
 
 /* A trouble begins (1), ends (-1), or is over at once (0). */
@@ -601,12 +603,46 @@ static void take_replica_error(void *context, const struct record *record)
     }
 }
 
-/* Its priority says that it makes room for others. */
+static void take_mounted(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct state *state = oracle->state;
+    const struct volume_mounted_fields *said = record_fields(record);
+    struct cluster_origin from;
+    if (clusters_origin(oracle, record, &from)) {
+        state->coordinators[from.cluster->first_volume + (uint32_t)said->number] =
+            &state->nodes[oracle_index(oracle, record->origin, SCENARIO_NODE)];
+    }
+}
+
+/* T2 */
+static bool may_lack_coordinator(const struct oracle_run *oracle, uint32_t index, sim_time now)
+{
+    const struct scenario *scenario = oracle->scenario;
+    const struct state *state = oracle->state;
+    const struct scenario_vm *vm = scenario_vm_on(scenario, index, state->vms[index].node);
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        const struct node_troubles *node =
+            disk->on.kind == SCENARIO_VOLUME ? state->coordinators[disk->on.index] : NULL;
+        if (node != NULL && scenario->volumes[disk->on.index]->pause_limit_ns != QUANTITY_ABSENT &&
+            (is_recent(node->own, now) || is_recent(node->links, now))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void take_stops(void *context, const struct record *record)
 {
     const struct group_stops_fields *said = record_fields(record);
-    if (said->reason == REASON_PREEMPTED) {
-        touch_vm(context, (uint32_t)said->vm, record->time, false);
+    struct oracle_run *oracle = context;
+    uint32_t vm = (uint32_t)said->vm;
+    if (said->reason == REASON_PREEMPTED) { /* its priority says that it makes room for others */
+        touch_vm(oracle, vm, record->time, false);
+    } else if (said->reason == REASON_STORAGE_LOST &&
+               may_lack_coordinator(oracle, vm, record->time)) {
+        expose(oracle->state, vm, record->time);
     }
 }
 
@@ -628,6 +664,7 @@ static const struct reading readings[] = {
     READS(vm_record_kinds[VM_RUNS], take_runs),
     READS(vm_record_kinds[VM_GONE], take_gone),
     READS(io_record_kinds[IO_REFUSED], take_refused),
+    READS(csv_record_kinds[CSV_RECORD_MOUNTED], take_mounted),
     READS(csv_record_kinds[CSV_RECORD_VM_PAUSED], take_volume_pause),
     READS(shares_record_kinds[SHARE_VM_PAUSED], take_share_pause),
     READS(vms_record_kinds[VMS_RECORD_LACKS_ROOM], take_lack_of_room),
@@ -659,6 +696,8 @@ static void *open_state(struct oracle_run *oracle)
         .vms = arena_alloc(oracle->arena, scenario->vm_count * sizeof *state->vms),
         .arrays = untroubled(oracle->arena, scenario->san_count),
         .clients = untroubled(oracle->arena, scenario->client_count),
+        .coordinators =
+            arena_alloc(oracle->arena, scenario->volume_count * sizeof(struct node_troubles *)),
         .acts = arena_alloc(oracle->arena, scenario_item_capacity(scenario)),
     };
     for (uint32_t i = 0; i < scenario->node_count; i++) {
