@@ -72,8 +72,8 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
         fuzz_subject(fuzz, scenario->file, scenario_cell_text(cells, cell), NULL);
     subject->cell_number = subject->cell[0] != '\0' ? cell + 1 : 0;
     subject->scale = scale_of(scenario);
-    subject->has_expectations = scenario->expect_count > 0 && !fuzz->options.oracles_only;
     subject->rules = fuzz->options.rules;
+    subject->rules.has_expectations = scenario->expect_count > 0 && !fuzz->options.oracles_only;
     subject->rules.has_servers = scenario_boots_images(scenario);
     if (subject->rules.recovery_ns == 0) {
         subject->rules.recovery_ns = plan_default_recovery(scenario);

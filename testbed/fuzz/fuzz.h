@@ -69,7 +69,6 @@ struct fuzz_subject {
     double cpu_limit;         /* for each run, in seconds */
     double wall_seconds;
     int64_t scale;
-    bool has_expectations;
     bool cost_told;   /* by fuzz_status_line.c */
     bool out_of_time; /* no plan had ended when the campaign's time was over */
 };

@@ -180,7 +180,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     subject->unknown += !failed && trial->verdict.status == COMMAND_UNKNOWN;
     subject->with_needs += trial->verdict.has_needs;
     subject->without_expectations +=
-        subject->has_expectations && plan_has_hard_settings(&trial->plan, &subject->rules);
+        subject->rules.has_expectations && plan_has_hard_settings(&trial->plan, &subject->rules);
     subject->faults += trial->plan.count;
     for (uint32_t i = 0; i < trial->plan.count; i++) {
         subject->injected[trial->plan.injections[i].row]++;

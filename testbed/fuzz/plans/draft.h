@@ -53,6 +53,7 @@ struct draft {
     uint32_t seed;   /* of DRAFT_WORLD; 0: it is drawn */
     sim_time from;   /* its step changes nothing before this time */
     bool scouts;     /* its run lists the points that come after its step */
+    bool is_dense;   /* it has as many random faults as it may, from two swarms */
     struct point point;
     enum blow blow;
 };

@@ -42,7 +42,8 @@ struct planner {
     struct chance chance;
     uint64_t draws;
     uint32_t weights[CATALOG_ROWS_MAX], weight_sum;
-    bool burst; /* each fault follows from an earlier one */
+    bool burst;    /* each fault follows from an earlier one */
+    bool is_dense; /* as its draft; a long outage would use up its budget */
     struct plan plan;
     const char *texts[PLAN_FAULTS_MAX];
 };
@@ -393,7 +394,7 @@ static struct injection outlast(struct planner *p, struct injection next, bool i
     bool stops = strstr(pattern, "shut-down") != NULL || strstr(pattern, ", down: true") != NULL ||
                  strstr(pattern, "$T, crash: true") != NULL ||
                  strstr(pattern, "$T, freeze: true") != NULL;
-    if (stops && !p->rules->has_servers && target.kind == SCENARIO_NODE &&
+    if (stops && !p->is_dense && !p->rules->has_servers && target.kind == SCENARIO_NODE &&
         scenario->nodes[target.index].cluster != SIM_NONE &&
         draw(p, is_keen                   ? 2
                 : scenario->san_count > 0 ? 8
@@ -873,7 +874,10 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
                  : draw(p, 4) == 0 ? add_pair(p)
                                    : count_max > 1 && draw(p, 5) == 0 && add_twice(p);
     if (!aimed) {
-        add_faults(p, 1 + draw(p, count_max));
+        add_faults(p, 1 + draw(p, p->is_dense ? howmany(count_max, 2) : count_max));
+    }
+    if (p->is_dense && p->plan.count < count_max) {
+        add_faults(p, count_max - p->plan.count);
     }
     if (p->rules->has_servers && p->parent == NULL && draw(p, 2) == 0) {
         add_stutter(p);
@@ -903,6 +907,7 @@ void planner_add(struct planner *planner, const struct draft *draft)
     snprintf(entity, sizeof entity, "%" PRIu64, draft->number);
     p->chance = chance_key(p->rules->seed, site, entity);
     p->draws = 0;
+    p->is_dense = draft->is_dense;
     p->from = p->plan.changed_at = draft->from;
     p->plan.window_ns = draft->stem == NULL ? p->rules->window_ns : p->plan.window_ns;
     if (draft->step == DRAFT_WORLD) {

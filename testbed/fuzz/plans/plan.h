@@ -40,6 +40,7 @@ struct plan_rules {
     int64_t down_max;   /* as budget_allows takes it */
     sim_time window_ns; /* faults start before this time */
     sim_time recovery_ns;
+    bool has_expectations;
     bool ends_early;  /* when all has settled (settle.h) */
     bool has_servers; /* its guests boot images (servers.h) */
     struct servers_window servers;

@@ -366,15 +366,31 @@ static void add_scouts(struct schedule *s)
     }
 }
 
+/* S4. Each has a seed of its own, and faults at any time. */
+static void add_opening_plans(struct schedule *s, uint64_t count)
+{
+    for (uint64_t i = 0; i < count; i++) {
+        uint64_t number = s->next + s->coming.count;
+        uint32_t turn = 1 + (uint32_t)(draw(s, "fuzz.opening", number, 0) % (PLAN_SEED_MAX / 4));
+        const struct draft world = {
+            .step = DRAFT_WORLD, .number = number, .seed = turn * HARD_SETTINGS_ROUND};
+        add(s, (struct draft){.stem = new_draft(s, world), .step = DRAFT_FAULTS, .is_dense = true});
+    }
+}
+
 /* The later half of a group leaves more and more of the episode's beginning alone. Early groups are
  * small, so that a short campaign sees many worlds. */
 static void add_random_plans(struct schedule *s, uint32_t count, bool scouts)
 {
+    uint64_t least = s->worlds->range_count > 0 ? 2 : 4;
+    bool opens = s->next == 1 && s->rules->has_expectations;
     while (count > 0) {
+        if (opens) {
+            add_opening_plans(s, 2 * least);
+        }
         uint64_t number = s->next + s->coming.count;
-        uint64_t least = s->worlds->range_count > 0 ? 2 : 4;
         uint32_t size =
-            (uint32_t)MIN(MIN(number < 64 ? least : number / 12, RANDOM_GROUP_MAX), count);
+            (uint32_t)MIN(MIN(opens || number < 64 ? least : number / 12, RANDOM_GROUP_MAX), count);
         struct episode episode;
         const struct draft *world = new_draft(s, next_world(s, "fuzz.drawn", &s->drawn, &episode));
         sim_time step = (episode.end - episode.begin) / size;
@@ -384,7 +400,7 @@ static void add_random_plans(struct schedule *s, uint32_t count, bool scouts)
             add(s, (struct draft){.stem = world,
                                   .step = DRAFT_FAULTS,
                                   .from = from,
-                                  .scouts = scouts && count == 0 && i == 0});
+                                  .scouts = scouts && !opens && count == 0 && i == 0});
         }
     }
 }

@@ -9,7 +9,9 @@
  *  S2. Each scout's group gets the blows that have been tried least at each kind of point, those at
  *      rare calls and at writes first. Blows at other kinds in the same function count a little.
  *  S3. After SCHEDULE_EPOCH plans all is forgotten and tried anew, in other worlds. That bounds the
- *      scouts which a resumed campaign has to run again. */
+ *      scouts which a resumed campaign has to run again.
+ *  S4. Plans with hard settings have no expectations. If the scenario has some, each random plan of
+ *      the very first round comes with two more that leave the world as it is. */
 #ifndef ORRERY_TESTBED_SCHEDULE_H
 #define ORRERY_TESTBED_SCHEDULE_H
 
