@@ -237,7 +237,9 @@ uint32_t page_crc32c(const struct page_pool *pool, struct page page)
     }
     if (page_is_literal(page)) {
         const struct page_literal *literal = page_literal_of(pool, page);
-        return crc32c(0, literal->bytes, literal->length);
+        if (!literal->zero || literal->length < PAGE_BYTES) {
+            return crc32c(0, literal->bytes, literal->length);
+        }
     }
     return CRC32C_OF_ZERO;
 }

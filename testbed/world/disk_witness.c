@@ -47,7 +47,7 @@ struct page disk_reader_page(void *context, uint64_t number)
     return reader->page;
 }
 
-/* A bit for each page that does not have the handle which it began with. */
+/* A bit for each page that may not be as it began. All of them began as zeroes, or none. */
 static uint64_t changes_in_chunk(struct disk_reader *reader, const struct block_fill *fill,
                                  uint64_t first, uint64_t count)
 {
@@ -56,9 +56,11 @@ static uint64_t changes_in_chunk(struct disk_reader *reader, const struct block_
     for (uint32_t i = 0; i < slices->count; at += slices->items[i++].length) {
         const struct rt_slice *slice = &slices->items[i];
         uint64_t page = at / PAGE_BYTES, last = (at + slice->length - 1) / PAGE_BYTES;
+        const struct page found = rt_pages_of(slice->page),
+                          was = block_fill_page(fill, first + page);
         bool is_as_before = slice->bytes == NULL &&
-                            (slice->page.v == 0 || slice->offset == at % PAGE_BYTES) &&
-                            slice->page.v == block_fill_page(fill, first + page).v;
+                            (was.v == 0 ? page_is_zero(reader->pool, found)
+                                        : found.v == was.v && slice->offset == at % PAGE_BYTES);
         for (; !is_as_before && page <= last; page++) {
             changes |= UINT64_C(1) << page;
         }
@@ -159,7 +161,7 @@ void disk_witness_compare(struct disk_reader *reader, struct disk_comparison com
 
 /* ---- the present disks of VMs ---- */
 
-/* The active layer of a VM with snapshots, as stored_vm_open_disk gives the disk of another. */
+/* The active layer of a VM with snapshots, as stored_disks_open gives the disk of another. */
 static struct tree *open_active(struct world *world, uint32_t site_vm, uint32_t number,
                                 enum stored_view how, struct scsi_medium *out)
 {
@@ -179,9 +181,10 @@ static struct tree *open_active(struct world *world, uint32_t site_vm, uint32_t 
     return tree;
 }
 
-static struct disk_findings look_at(struct world *world, uint32_t site_vm, uint32_t number,
-                                    enum stored_view how, struct disk_comparison comparison)
+static struct disk_findings look_at(struct stored_disks *disks, uint32_t site_vm, uint32_t number,
+                                    struct disk_comparison comparison)
 {
+    struct world *world = disks->world;
     struct disk_findings found = {0};
     struct disk_reader reader = {.pool = world->pages};
     const struct block_witness *judge =
@@ -189,15 +192,20 @@ static struct disk_findings look_at(struct world *world, uint32_t site_vm, uint3
     if (block_witness_count(judge) == 0 && block_witness_fill(judge).count == 0) {
         return found; /* its file may not even have been made */
     }
-    struct tree *stored = scenario_site_vm(world->scenario, site_vm)->folder.name != NULL
-                              ? open_active(world, site_vm, number, how, &reader.medium)
-                              : stored_vm_open_disk(world, site_vm, number, how, &reader.medium);
-    if (stored != NULL) {
-        reader.rt = stored->rt;
+    struct tree *tree = NULL;
+    if (scenario_site_vm(world->scenario, site_vm)->folder.name != NULL) {
+        tree = open_active(world, site_vm, number, disks->how, &reader.medium);
+        reader.rt = tree != NULL ? tree->rt : NULL;
+    } else {
+        reader.rt = stored_disks_open(disks, site_vm, number, &reader.medium);
+    }
+    if (reader.rt != NULL) {
         comparison.judge = judge;
         disk_witness_compare(&reader, comparison, &found);
         disk_reader_close(&reader);
-        stored_vm_close(stored);
+    }
+    if (tree != NULL) {
+        stored_vm_close(tree);
     }
     return found;
 }
@@ -244,8 +252,9 @@ static void on_look(void *context, const struct vm_spec *spec, uint32_t disk, en
         .may_lack_unflushed =
             is_flushed || (occasion == VM_LOOK_AFTER_WRITE && spec->disks[disk].has_host_cache),
         .skips_unwritten = true};
-    enum stored_view how = is_flushed ? STORED_DURABLE : STORED_SEEN;
-    say_wrong(world, site_vm, disk, look_at(world, site_vm, disk, how, comparison), when[occasion]);
+    struct stored_disks disks = {.world = world, .how = is_flushed ? STORED_DURABLE : STORED_SEEN};
+    say_wrong(world, site_vm, disk, look_at(&disks, site_vm, disk, comparison), when[occasion]);
+    stored_disks_close(&disks);
 }
 
 /* An error that is swallowed does harm only if the power fails before the next flush. A look at what
@@ -271,19 +280,22 @@ void world_witness_disks(struct world *world)
 }
 
 /* snapshot_witness.c looks at the disks of a VM with a folder, here and in a backup. */
-static struct disk_findings look_at_whole(struct world *world, uint32_t site_vm, uint32_t number)
+static struct disk_findings look_at_whole(struct stored_disks *disks, uint32_t site_vm,
+                                          uint32_t number)
 {
+    struct world *world = disks->world;
     bool has_host_cache = world->vm_specs[site_vm].disks[number].has_host_cache;
     return scenario_site_vm(world->scenario, site_vm)->folder.name == NULL
-               ? look_at(world, site_vm, number, STORED_SEEN,
+               ? look_at(disks, site_vm, number,
                          (struct disk_comparison){.may_lack_unflushed = has_host_cache})
                : (struct disk_findings){0};
 }
 
-static void record_disk(struct world *world, uint32_t site_vm, uint32_t number)
+static void record_disk(struct stored_disks *disks, uint32_t site_vm, uint32_t number)
 {
+    struct world *world = disks->world;
     const struct vm_spec *spec = &world->vm_specs[site_vm];
-    const struct disk_findings found = look_at_whole(world, site_vm, number);
+    const struct disk_findings found = look_at_whole(disks, site_vm, number);
     int64_t judged = (int64_t)block_witness_judged(vm_world_witness(&world->vms, spec, number));
     RECORD(world->recorder, world->vms.io_record_base + IO_WITNESSED, spec->origin, 0, "", number,
            judged, found.pages, found.wrong, found.lost);
@@ -291,24 +303,28 @@ static void record_disk(struct world *world, uint32_t site_vm, uint32_t number)
 
 void world_record_lodgers(struct world *world, uint32_t disk)
 {
+    struct stored_disks disks = {.world = world, .how = STORED_SEEN};
     for (uint32_t site_vm = 0; site_vm < scenario_site_vm_count(world->scenario); site_vm++) {
         const struct scenario_vm *vm = scenario_site_vm(world->scenario, site_vm);
         for (uint32_t i = 0; i < vm->disk_count; i++) {
             if (scenario_place_of(world->scenario, &vm->disks[i]).disk == disk) {
-                record_disk(world, site_vm, i);
+                record_disk(&disks, site_vm, i);
             }
         }
     }
+    stored_disks_close(&disks);
 }
 
 void world_witness_backup(struct world *world, struct scenario_part place)
 {
+    struct stored_disks disks = {.world = world, .how = STORED_SEEN};
     for (uint32_t site_vm = 0; site_vm < scenario_site_vm_count(world->scenario); site_vm++) {
         const struct scenario_vm *vm = scenario_site_vm(world->scenario, site_vm);
         for (uint32_t i = 0; i < vm->disk_count; i++) {
             if (scenario_same_part(world_disk_location(world, vm, i)->on, place)) {
-                say_wrong(world, site_vm, i, look_at_whole(world, site_vm, i), "in a backup");
+                say_wrong(world, site_vm, i, look_at_whole(&disks, site_vm, i), "in a backup");
             }
         }
     }
+    stored_disks_close(&disks);
 }

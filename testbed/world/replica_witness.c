@@ -235,27 +235,25 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
     struct tree *tree =
         there->folder.name != NULL ? stored_vm_open(world, site_vm, STORED_SEEN) : NULL;
     const struct open_layer *active = open_active(tree);
+    struct stored_disks plain = {.world = world, .how = STORED_SEEN};
     const bool *lacking = lacking_at(witness, site);
     for (uint32_t i = there->disk_count; i-- > 0;) {
         struct comparing c = {cut->era->disks[i], cut->mark, .reader = {.pool = world->pages}};
-        struct tree *plain = NULL;
         if (c.history == NULL || is_left_out(cut, lacking, i)) {
             continue;
         }
         if (active != NULL) {
             c.reader.medium = vhd_medium(active->disks[i].vhd);
-        } else if (there->folder.name != NULL ||
-                   (plain = stored_vm_open_disk(world, site_vm, i, STORED_SEEN,
-                                                &c.reader.medium)) == NULL) {
+            c.reader.rt = tree->rt;
+        } else if (there->folder.name == NULL) {
+            c.reader.rt = stored_disks_open(&plain, site_vm, i, &c.reader.medium);
+        }
+        if (c.reader.rt == NULL) {
             continue;
         }
-        c.reader.rt = (plain != NULL ? plain : tree)->rt;
         uint32_t test = witness->replica->first_test + site;
         compare_disk(&c, since,
                      occasion == REPLICA_AFTER_TEST ? disk_witness(witness, test, i) : NULL);
-        if (plain != NULL) {
-            stored_vm_close(plain);
-        }
         values[4] += (int64_t)c.found.pages;
         values[5] += (int64_t)c.found.wrong;
         if (c.found.wrong > 0) {
@@ -263,6 +261,7 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
             values[7] = (int64_t)c.found.first_wrong;
         }
     }
+    stored_disks_close(&plain);
     if (tree != NULL) {
         stored_vm_close(tree);
     }

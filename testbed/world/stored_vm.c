@@ -50,9 +50,10 @@ struct stored_vm {
     struct offline_node node;
     struct tree_disk *disks;
     struct directory directory;
-    struct folder *own_root; /* of a folder that is no directory of a shared volume */
-    bool lacks_room;         /* for a file that no node has made yet */
-    struct view views[];     /* of each disk, then of the folder */
+    struct folder *own_root;    /* of a folder that is no directory of a shared volume */
+    bool lacks_room;            /* for a file that no node has made yet */
+    struct scenario_part place; /* of the one disk of stored_disks_open */
+    struct view views[];        /* of each disk, then of the folder */
 };
 
 /* ---- the medium ---- */
@@ -230,7 +231,7 @@ static struct folder *root_of(struct stored_vm *stored, struct view *view,
            first->first_sector != view->first_sector) {
         first++;
     }
-    if (first == view) {
+    if (first == view && view->root == NULL) {
         view->root = folder_on_medium(&stored->node.rt, &medium, false, "");
     }
     return first->root;
@@ -415,37 +416,6 @@ struct tree *stored_vm_open_copy(struct world *world, uint32_t vm,
     return open_parts(world, vm, parts, STORED_SEEN, copy);
 }
 
-struct tree *stored_vm_open_disk(struct world *world, uint32_t vm, uint32_t number,
-                                 enum stored_view how, struct scsi_medium *out)
-{
-    const struct scenario_vm *of = scenario_site_vm(world->scenario, vm);
-    bool moves = scenario_disk_moves(of, number);
-    struct layout_view layout;
-    bool is_known = moves && find_layout(world, vm, &layout);
-    const struct scenario_vm_disk *disk = locate(of, is_known ? &layout : NULL, number);
-    if ((moves && !is_known) || (scenario_place_of(world->scenario, disk).holds_files &&
-                                 world_has_noted_file(world, disk->path))) {
-        return NULL;
-    }
-    struct stored_vm *stored = world_take(1, sizeof *stored + sizeof *stored->views);
-    struct tree_disk found = {0};
-    stored->world = world;
-    stored->node = offline_node_of(world->pages);
-    stored->views[0].how = how;
-    tree_init(&stored->tree, &stored->node.rt, NULL, NULL, 0);
-    if (!open_disk(stored, stored->views, disk, &found.base)) {
-        found.base.run = NULL;
-    } else if (disk->grown_bytes > 0) {
-        find_size(stored, stored->views, disk, 0, &found);
-    }
-    if (stored->lacks_room) {
-        stored_vm_close(&stored->tree);
-        return NULL;
-    }
-    *out = found.base;
-    return &stored->tree;
-}
-
 void stored_vm_close(struct tree *tree)
 {
     struct stored_vm *stored = (struct stored_vm *)tree;
@@ -471,4 +441,63 @@ void stored_vm_close(struct tree *tree)
     SIM_ASSERT(stored->node.allocations == 0);
     free(stored->disks);
     free(stored);
+}
+
+/* ---- single disks ---- */
+
+/* Returns whether the volume of the last disk serves this one too. */
+static bool turn_to(struct stored_disks *disks, const struct scenario_vm_disk *disk)
+{
+    struct stored_vm *stored = disks->last;
+    if (stored != NULL && stored->views->chain != NULL &&
+        scenario_same_part(stored->place, disk->on)) {
+        vhd_chain_close(&stored->node.rt, stored->views->chain);
+        stored->views->chain = NULL;
+        return true;
+    }
+    stored_disks_close(disks);
+    stored = disks->last = world_take(1, sizeof *stored + sizeof *stored->views);
+    stored->world = disks->world;
+    stored->node = offline_node_of(disks->world->pages);
+    stored->place = disk->on;
+    stored->views->how = disks->how;
+    tree_init(&stored->tree, &stored->node.rt, NULL, NULL, 0);
+    return false;
+}
+
+struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t number,
+                             struct scsi_medium *out)
+{
+    struct world *world = disks->world;
+    const struct scenario_vm *of = scenario_site_vm(world->scenario, vm);
+    bool moves = scenario_disk_moves(of, number);
+    struct layout_view layout;
+    bool is_known = moves && find_layout(world, vm, &layout);
+    const struct scenario_vm_disk *disk = locate(of, is_known ? &layout : NULL, number);
+    if ((moves && !is_known) || (scenario_place_of(world->scenario, disk).holds_files &&
+                                 world_has_noted_file(world, disk->path))) {
+        return NULL;
+    }
+    bool was_mounted = turn_to(disks, disk);
+    struct stored_vm *stored = disks->last;
+    struct tree_disk found = {0};
+    if (!open_disk(stored, stored->views, disk, &found.base)) {
+        found.base.run = NULL;
+    } else if (disk->grown_bytes > 0) {
+        find_size(stored, stored->views, disk, 0, &found);
+    }
+    if (stored->lacks_room) { /* which the files made for earlier disks may have taken */
+        stored_disks_close(disks);
+        return was_mounted ? stored_disks_open(disks, vm, number, out) : NULL;
+    }
+    *out = found.base;
+    return &stored->node.rt;
+}
+
+void stored_disks_close(struct stored_disks *disks)
+{
+    if (disks->last != NULL) {
+        stored_vm_close(&disks->last->tree);
+        disks->last = NULL;
+    }
 }

@@ -25,10 +25,20 @@ const struct scenario_vm_disk **stored_vm_parts_on(struct world *world, uint32_t
 struct tree *stored_vm_open_copy(struct world *world, uint32_t vm,
                                  const struct scenario_vm_disk *const *parts,
                                  struct memory_disk *copy);
-/* One disk of a VM without a folder, in a tree that has nothing else. A medium without `run` did not
- * open. NULL as above, and if an administrator has touched its file. */
-struct tree *stored_vm_open_disk(struct world *world, uint32_t vm, uint32_t number,
-                                 enum stored_view how, struct scsi_medium *out);
 void stored_vm_close(struct tree *tree);
+
+/* Disks of VMs without a folder, one after the other within one instant. A volume stays mounted for
+ * as long as they lie on it. Start with the first two members. */
+struct stored_disks {
+    struct world *world;
+    enum stored_view how;
+    struct stored_vm *last;
+};
+
+/* Closes the one before, and returns the node that reads this one. A medium without `run` did not
+ * open. NULL as of stored_vm_open, and if an administrator has touched its file. */
+struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t number,
+                             struct scsi_medium *out);
+void stored_disks_close(struct stored_disks *disks);
 
 #endif
