@@ -12,6 +12,8 @@
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_onset.h"
 #include "testbed/judge/judge_replica.h"
+#include "testbed/language/action.h"
+#include "testbed/language/run_records.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/world/service_crash.h"
 #include "testbed/world/world.h"
@@ -65,22 +67,39 @@ static bool has_stopped_replication(const struct run_result *result, const struc
     return false;
 }
 
+/* A fault that waits for a migration, or the reboot of a node that hangs, can end much later than
+ * its plan has allowed for. */
+static bool ends_late(const struct run_result *result, uint32_t index, sim_time recovery_ns)
+{
+    const struct judge_item *item = judge_item(result->judge, index);
+    return item->started_at != SIM_NEVER &&
+           item->ended_at > result->simulated_ns - (recovery_ns / 2);
+}
+
+/* The scenario's own orders count too, for faults hold them up just the same. */
+static bool reboots_late(const struct run_result *result, sim_time recovery_ns)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const char *word = action_of(&result->scenario->timeline[i])->word;
+        if ((strcmp(word, ACTION_SHUT_DOWN) == 0 || strcmp(word, "patch") == 0) &&
+            ends_late(result, i, recovery_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void judge_injected(const struct run_result *result, const struct sketch *sketch,
                            sim_time recovery_ns, struct trial_verdict *verdict)
 {
     sim_time last = 0;
-    verdict->healed = true;
+    verdict->healed = sketch->injected == 0 || !reboots_late(result, recovery_ns);
     for (const struct yaml_node *node = sketch_injected(sketch); node != NULL; node = node->next) {
         uint32_t index = scenario_find(result->scenario, yaml_tree_get(node, "as")->text).index;
         const struct judge_item *item = judge_item(result->judge, index);
         sim_time at = item->ended_at != SIM_NEVER ? item->ended_at : item->started_at;
         last = at != SIM_NEVER ? MAX(last, at) : last;
-        /* A fault that waits for a migration, or a shutdown for a node that hangs, can come much
-         * later than its plan has allowed for. */
-        bool takes_down =
-            yaml_tree_get(node, "fault") != NULL || yaml_tree_get(node, "shut-down") != NULL;
-        if (takes_down && item->started_at != SIM_NEVER &&
-            item->ended_at > result->simulated_ns - (recovery_ns / 2)) {
+        if (yaml_tree_get(node, "fault") != NULL && ends_late(result, index, recovery_ns)) {
             verdict->healed = false;
         }
         if ((sketch_is_undo(node) && !is_undone(judge_item(result->judge, index - 1), item)) ||
