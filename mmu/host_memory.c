@@ -1,6 +1,7 @@
 #include "mmu/host_memory.h"
 
 #include "mmu/resident.h"
+#include "sim/kernel/sparse_array.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -100,27 +101,14 @@ static bool set_lowest(struct region_set *set, uint64_t *out)
 
 /* ---- life ----------------------------------------------------------------------------------------------------------- */
 
-static void *reserve(uint64_t bytes)
-{
-    void *memory = mmap(NULL, bytes, PROT_READ | PROT_WRITE,
-                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-    if (memory == MAP_FAILED) {
-        sim_out_of_memory("the memory of the nodes");
-    }
-    /* What is reserved is touched here and there; huge pages would make it real all at once. Where the system does not know
-     * them, there is nothing to refuse. */
-    (void)madvise(memory, bytes, MADV_NOHUGEPAGE);
-    return memory;
-}
-
 /* The 512 frames of a table region. A large host takes a huge page of the system: its guests' leaves are read in random order. */
 static uint64_t *reserve_tables(const struct host_memory *memory)
 {
     if (memory->region_count < LARGE_HOST_REGIONS) {
-        return reserve(MMU_LARGE_BYTES);
+        return sparse_array_new(MMU_LARGE_BYTES);
     }
     /* Twice as much, of which the aligned half is kept. */
-    uint8_t *wide = reserve(2 * MMU_LARGE_BYTES);
+    uint8_t *wide = sparse_array_new(2 * MMU_LARGE_BYTES);
     uint64_t before = (MMU_LARGE_BYTES - (uintptr_t)wide % MMU_LARGE_BYTES) % MMU_LARGE_BYTES;
     if (before > 0) {
         munmap(wide, before);
@@ -134,10 +122,10 @@ static void memory_open(struct host_memory *memory)
 {
     uint64_t regions = memory->region_count;
     page_map_init(&memory->map, memory->pages, regions * MMU_LARGE_PAGES);
-    memory->use = reserve(regions * sizeof *memory->use);
-    memory->truth = reserve(regions * TRUTH_WORDS * sizeof *memory->truth);
-    memory->table_regions = reserve(regions * sizeof *memory->table_regions);
-    memory->resident = reserve(regions * sizeof(struct resident_region *));
+    memory->use = sparse_array_new(regions * sizeof *memory->use);
+    memory->truth = sparse_array_new(regions * TRUTH_WORDS * sizeof *memory->truth);
+    memory->table_regions = sparse_array_new(regions * sizeof *memory->table_regions);
+    memory->resident = sparse_array_new(regions * sizeof(struct resident_region *));
     set_open(&memory->free, regions);
     set_open(&memory->with_room, regions);
     memory->free.count = regions - regions % WORD_BITS;
@@ -162,10 +150,10 @@ static void memory_shut(struct host_memory *memory)
     }
     free(memory->with_room.words);
     free(memory->free.words);
-    munmap(memory->resident, regions * sizeof(struct resident_region *));
-    munmap(memory->table_regions, regions * sizeof *memory->table_regions);
-    munmap(memory->truth, regions * TRUTH_WORDS * sizeof *memory->truth);
-    munmap(memory->use, regions * sizeof *memory->use);
+    sparse_array_free(memory->resident, regions * sizeof(struct resident_region *));
+    sparse_array_free(memory->table_regions, regions * sizeof *memory->table_regions);
+    sparse_array_free(memory->truth, regions * TRUTH_WORDS * sizeof *memory->truth);
+    sparse_array_free(memory->use, regions * sizeof *memory->use);
     page_map_close(&memory->map);
 }
 

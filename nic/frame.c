@@ -5,7 +5,7 @@
 
 /* Frames come in slabs that are never given back before the pool is closed, each frame on cache lines of its own. */
 #define FRAME_STRIDE      256u
-#define FRAME_SLAB_FRAMES 256u
+#define FRAME_SLAB_FRAMES 64u
 
 /* What enum frame_traffic goes by. */
 

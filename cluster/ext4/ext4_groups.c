@@ -125,12 +125,16 @@ bool ext4_group_write(struct ext4 *fs, struct ext4_group *group)
 
 uint32_t ext4_bits_find(const uint8_t *bits, uint32_t from, uint32_t end, bool value)
 {
-    uint8_t other = value ? 0 : 0xff;
+    const uint64_t others = value ? 0 : UINT64_MAX;
+    uint8_t other = (uint8_t)others;
     if (from >= end || ext4_is_filled(bits + from / 8, (end + 7) / 8 - from / 8, other)) {
         return end;
     }
     while (from < end && (bits[from / 8] >> from % 8 & 1) != value) {
         from = bits[from / 8] == other ? (from | 7) + 1 : from + 1;
+        while (from % 64 == 0 && from + 64 <= end && memcmp(bits + from / 8, &others, 8) == 0) {
+            from += 64;
+        }
     }
     return from < end ? from : end;
 }

@@ -251,7 +251,7 @@ struct tcp_listener {
     void *context;
 };
 
-#define TCP_CHUNK 16u /* connections; they never move */
+#define TCP_CHUNK 4u /* connections; they never move */
 
 struct tcp_layer {
     struct tcp_connection *last; /* to which the last segment belonged */

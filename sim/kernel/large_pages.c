@@ -1,6 +1,8 @@
 #include "sim/kernel/large_pages.h"
 
+#include <limits.h>
 #include <malloc.h>
+#include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -11,10 +13,45 @@
 #endif
 
 #define HEAP_BYTES_MIN (4 * LARGE_PAGE_BYTES)
+#define ROOM_BYTES     (8 * LARGE_PAGE_BYTES)
+#define GAP_BYTES_MAX  ((size_t)256 << 10)
+#define GAP_BYTES_MIN  ((size_t)16 << 10)
+
+static size_t taken_bytes;
+static void *volatile filler; /* is never used or freed */
+
+/* The free blocks below `border` are on small pages, which are shared with the parent. */
+static void fill_gaps(uintptr_t border)
+{
+    for (size_t bytes = GAP_BYTES_MAX; bytes >= GAP_BYTES_MIN; bytes /= 4) {
+        do {
+            filler = malloc(bytes);
+        } while (filler != NULL && (uintptr_t)filler < border);
+        free(filler);
+    }
+}
+
+void large_pages_begin_heap(void)
+{
+    if (mallopt(M_TRIM_THRESHOLD, INT_MAX) != 1 || mallopt(M_MMAP_THRESHOLD, 2 * ROOM_BYTES) != 1) {
+        return; /* another allocator, such as that of a sanitizer */
+    }
+    char *room = malloc(ROOM_BYTES);
+    uintptr_t start = (uintptr_t)room;
+    (void)mallopt(M_MMAP_THRESHOLD, LARGE_PAGE_BYTES / 2);
+    if (start == 0 || start > (uintptr_t)sbrk(0)) {
+        free(room);
+        return;
+    }
+    size_t skipped = LARGE_PAGE_BYTES - start % LARGE_PAGE_BYTES;
+    (void)madvise(room + skipped, ROOM_BYTES - LARGE_PAGE_BYTES, MADV_HUGEPAGE);
+    filler = realloc(room, skipped); /* gives the rest back to the top of the heap */
+    fill_gaps(start);
+    taken_bytes = mallinfo2().arena;
+}
 
 void large_pages_take_heap(void)
 {
-    static size_t taken_bytes;
     static const char *seen_top;
     char *top = sbrk(0);
     if (top == seen_top) {
@@ -38,6 +75,10 @@ void large_pages_take_heap(void)
 }
 
 #else
+
+void large_pages_begin_heap(void)
+{
+}
 
 void large_pages_take_heap(void)
 {

@@ -33,6 +33,10 @@
 #endif
 #endif
 
+#ifndef MADV_GUARD_INSTALL
+#define MADV_GUARD_INSTALL 102 /* since Linux 6.13 */
+#endif
+
 /* Stacks begin at different lines of a page, or their busy ends would compete for the same sets of the cache. */
 #define FIBER_LINE_BYTES     64u
 #define FIBER_EXPECTED_LINES 12u
@@ -314,7 +318,9 @@ static struct fiber *fiber_make(struct fiber_pool *pool)
     if (base == MAP_FAILED) {
         goto release;
     }
-    if (mprotect(base, pool->guard_bytes, PROT_NONE) != 0) {
+    /* Guards that are no mappings of their own let all stacks be one, which a fork copies faster. */
+    if (madvise(base, pool->guard_bytes, MADV_GUARD_INSTALL) != 0 &&
+        mprotect(base, pool->guard_bytes, PROT_NONE) != 0) {
         goto unmap;
     }
     fiber->pool = pool;

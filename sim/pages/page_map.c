@@ -1,5 +1,6 @@
 #include "sim/pages/page_map.h"
 
+#include "sim/kernel/sparse_array.h"
 #include "sim/pages/page_run.h"
 
 #include <stdlib.h>
@@ -29,14 +30,6 @@ struct page_map_slab {
 
 /* ---- memory ----------------------------------------------------------------------------------------------------- */
 
-static void *reserve(uint64_t bytes)
-{
-    void *memory = mmap(NULL, bytes, PROT_READ | PROT_WRITE,
-                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-    SIM_ASSERT(memory != MAP_FAILED);
-    return memory;
-}
-
 void page_map_init(struct page_map *map, struct page_pool *pool, uint64_t page_count)
 {
     SIM_ASSERT(page_count > 0);
@@ -44,8 +37,8 @@ void page_map_init(struct page_map *map, struct page_pool *pool, uint64_t page_c
     uint64_t regions = (page_count + REGION_PAGES - 1) / REGION_PAGES;
     *map = (struct page_map){
         .pool = pool,
-        .regions = reserve(regions * sizeof *map->regions),
-        .runs = reserve(regions * sizeof *map->runs),
+        .regions = sparse_array_new(regions * sizeof *map->regions),
+        .runs = sparse_array_new(regions * sizeof *map->runs),
         .page_count = page_count,
         .region_count = regions,
     };
@@ -73,8 +66,8 @@ void page_map_close(struct page_map *map)
         free(slab->arrays);
         free(slab);
     }
-    munmap(map->regions, map->region_count * sizeof *map->regions);
-    munmap(map->runs, map->region_count * sizeof *map->runs);
+    sparse_array_free(map->regions, map->region_count * sizeof *map->regions);
+    sparse_array_free(map->runs, map->region_count * sizeof *map->runs);
     *map = (struct page_map){0};
 }
 

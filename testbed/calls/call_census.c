@@ -139,6 +139,12 @@ static struct call_site *site_by_texts(const struct tapped *tapped, const struct
     return *link;
 }
 
+static bool is_same_key(const struct shortcut_key *a, const struct shortcut_key *b)
+{
+    return a->function == b->function && a->machine == b->machine && a->task == b->task &&
+           a->object == b->object && a->after == b->after && a->name_and_port == b->name_and_port;
+}
+
 static struct call_site *site_of(const struct tapped *tapped, const struct call *call,
                                  const struct task_notes *notes)
 {
@@ -155,7 +161,7 @@ static struct call_site *site_of(const struct tapped *tapped, const struct call 
                    (3 * (uintptr_t)key.after) + key.name_and_port;
     struct shortcut **link =
         &census->shortcuts[(sum * UINT64_C(0x9e3779b97f4a7c15) >> 40) % BUCKETS];
-    while (*link != NULL && memcmp(&(*link)->key, &key, sizeof key) != 0) {
+    while (*link != NULL && !is_same_key(&(*link)->key, &key)) {
         link = &(*link)->next;
     }
     if (*link == NULL) {

@@ -18,7 +18,7 @@ const struct schema_key *schema_key_at(const struct schema_map *map, uint32_t in
     if (index < map->key_count) {
         return &map->keys[index];
     }
-    SIM_ASSERT(index < schema_key_count(map));
+    SIM_ASSERT_SLOW(index < schema_key_count(map));
     return map->more_key(index - map->key_count);
 }
 

@@ -2,6 +2,7 @@
 #include "testbed/fuzz/trials/trial.h"
 
 #include "sim/assert.h"
+#include "sim/kernel/large_pages.h"
 #include "testbed/campaign/command_status.h"
 #include "testbed/fuzz/trials/trial_child.h"
 
@@ -45,6 +46,7 @@ struct plan_job {
 static int work_copy(void *context, uint32_t index, FILE *out)
 {
     (void)index;
+    large_pages_begin_heap();
     return trial_child_work(&((struct plan_job *)context)->child, out);
 }
 
@@ -86,6 +88,7 @@ static int work_plans(const struct trials *trials, uint32_t first, uint32_t end,
                                       .work = work_copy,
                                       .done = pass_on,
                                       .context = &job};
+    large_pages_begin_heap();
     if (end - first > 1 || trials->runner->booted.run != NULL) {
         trial_child_open_stem(&job.child, needs_calls(plans, first, end));
     }

@@ -423,7 +423,7 @@ static void fill_map(struct loader *loader, const struct schema_map *map,
         loader_check_keys(loader, map, node);
     }
     uint32_t groups_given = 0;
-    for (uint32_t i = 0; i < schema_key_count(map); i++) {
+    for (uint32_t i = 0, count = schema_key_count(map); i < count; i++) {
         const struct schema_key *key = schema_key_at(map, i);
         const struct yaml_node *value = yaml_tree_get(node, key->name);
         if (shorthand && strcmp(key->name, map->shorthand) == 0) {

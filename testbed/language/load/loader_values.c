@@ -26,18 +26,19 @@ static void fill_quantity(struct loader *loader, const struct schema_key *key,
     char quoted[DIAGNOSTICS_QUOTE_BYTES], error[QUANTITY_ERROR_BYTES], low[QUANTITY_TEXT_BYTES],
         high[QUANTITY_TEXT_BYTES];
     int64_t value;
-    diagnostics_quote(node->text, quoted);
     *out = QUANTITY_ABSENT;
     if (!quantity_parse(key->unit, node->text, &value, error)) {
-        LOADER_ERROR(loader, node->place, "%s: %s %s", key->name, quoted, error);
+        LOADER_ERROR(loader, node->place, "%s: %s %s", key->name,
+                     diagnostics_quote(node->text, quoted), error);
         return;
     }
     if (quantity_is_doubtful(key->unit, node->text, error)) {
-        diagnostics_warning(loader->diagnostics, node->place, "%s: %s %s", key->name, quoted,
-                            error);
+        diagnostics_warning(loader->diagnostics, node->place, "%s: %s %s", key->name,
+                            diagnostics_quote(node->text, quoted), error);
     }
     if (value < 0 && !key->signed_value) {
-        LOADER_ERROR(loader, node->place, "%s: %s is below 0", key->name, quoted);
+        LOADER_ERROR(loader, node->place, "%s: %s is below 0", key->name,
+                     diagnostics_quote(node->text, quoted));
         return;
     }
     if (is_rounded(key, node->text)) {
@@ -45,7 +46,8 @@ static void fill_quantity(struct loader *loader, const struct schema_key *key,
     }
     if ((key->min != 0 || key->max != 0) && (value < key->min || value > key->max)) {
         LOADER_ERROR(loader, node->place, "%s: %s is out of range; expected %s to %s", key->name,
-                     quoted, quantity_print(key->unit, key->min, low),
+                     diagnostics_quote(node->text, quoted),
+                     quantity_print(key->unit, key->min, low),
                      quantity_print(key->unit, key->max, high));
         return;
     }

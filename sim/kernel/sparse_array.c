@@ -1,0 +1,32 @@
+#include "sim/kernel/sparse_array.h"
+
+#include "sim/assert.h"
+
+#include <stdlib.h>
+#include <sys/mman.h>
+
+#define HEAP_BYTES_MAX 8192U
+
+void *sparse_array_new(uint64_t bytes)
+{
+    void *array = bytes <= HEAP_BYTES_MAX
+                      ? calloc(1, bytes)
+                      : mmap(NULL, bytes, PROT_READ | PROT_WRITE,
+                             MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    if (array == NULL || array == MAP_FAILED) {
+        sim_out_of_memory("the memory of the nodes");
+    }
+    if (bytes > HEAP_BYTES_MAX) {
+        (void)madvise(array, bytes, MADV_NOHUGEPAGE); /* they would make it real all at once */
+    }
+    return array;
+}
+
+void sparse_array_free(void *array, uint64_t bytes)
+{
+    if (bytes <= HEAP_BYTES_MAX) {
+        free(array);
+    } else {
+        munmap(array, bytes);
+    }
+}
