@@ -139,3 +139,19 @@ done <<'CASES'
 4|move.yaml --faults array --runs 2|no fault fits
 0|pair.yaml --runs 1 --shard 2/2|no plan was run
 CASES
+
+# A plan that ends while faults hold up the scenario's own reboots says nothing about its end.
+cat >late.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+nodes: {node1..node3: {memory: 64MiB, nics: [lan]}}
+clusters: {all: {nodes: node*}}
+timeline: [{at: 2s, patch: {cluster: all, reboot: 20s, rejoin: 1min}}]
+end: {at: 70s}
+expect: [each(node*.state == running)]
+YAML
+expect_exit 0 "$orrery" fuzz late.yaml --faults machine --recovery 10s --runs 20 --json late.json
+holds '.[0].scenarios[0] | .unknown > 0 and .unknown < .plans' late.json
+
+# Expectations judge most plans of a short campaign, which still has hard settings.
+expect_exit 0 "$orrery" fuzz late.yaml --runs 36 --json short.json
+holds '.[0].scenarios[0] | .without_expectations > 0 and .without_expectations <= .plans / 4' short.json
