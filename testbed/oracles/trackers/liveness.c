@@ -584,11 +584,23 @@ void liveness_vm_runs(struct liveness *liveness, uint32_t vm, sim_time now)
         return;
     }
     way->switched_off = false;
+    for (uint32_t i = 0; i < liveness->scenario->item_count; i++) {
+        if (liveness->migrations[i].stop_copy && migrate_of(liveness, i)->vm == vm) {
+            liveness_ends(liveness, i); /* a source that loses power does not say so */
+        }
+    }
     look(liveness, way, now);
     if (way->phase != SETTLED) {
         liveness->judged++;
         settle(liveness, way);
     }
+}
+
+/* V3 */
+static bool is_left_on_lun(const struct liveness *liveness, const struct vm_way *way)
+{
+    return way->phase == GIVEN && way->cut_off &&
+           liveness->migrations[way->item].save_began != SIM_NEVER;
 }
 
 void liveness_vm_gone(struct liveness *liveness, uint32_t vm, uint32_t node, uint32_t left,
@@ -605,7 +617,7 @@ void liveness_vm_gone(struct liveness *liveness, uint32_t vm, uint32_t node, uin
                                           : left == 0;
     if (way->phase != SETTLED && vanished && liveness->nodes[node] == LIVENESS_OFF) {
         settle(liveness, way); /* lost with its host: nobody's fault */
-    } else if (way->phase != SETTLED && vanished) {
+    } else if (way->phase != SETTLED && vanished && !is_left_on_lun(liveness, way)) {
         way->vanished_at = now;
         way->vanished_from = node;
     }

@@ -11,7 +11,7 @@
  *      migration may use, such a link that goes down or up, a frame that a fault takes there.
  *  V2. While a fault other than `down` acts on such a link nothing is judged: how long the pages take is then the fault's business.
  *  V3. A VM whose last instance is destroyed on its way by anything but a loss of power or an administrator is a violation at once:
- *      nothing is left that could run.
+ *      nothing is left that could run. But a target that cannot read a saved VM, for trouble at the array, leaves it to its source to restore.
  *  V4. A VM with disks on LUNs needs its array, too: while that is off or frozen, or a fault of any kind acts on the way there, nothing is judged, and
  *      afterwards initiators have a minute to find their way back. Mounting and unmounting its LUNs is allowed as the scenario has it, and after a
  *      quick migration's save twice the time that this took, for reading it again.
