@@ -78,12 +78,27 @@ const struct scenario_fault *fault_of(const struct fault_driver *driver, uint32_
 
 /* ---- machines -------------------------------------------------------------------------------------------------------------------- */
 
+static bool is_same_site(const struct world *world, uint32_t vm, uint32_t node, uint32_t other)
+{
+    return scenario_site_of(world->scenario, vm, node) ==
+           scenario_site_of(world->scenario, vm, other);
+}
+
+/* Late in a migration the current instance is the target's, before that has run. */
+static bool is_on_at(const struct world *world, uint32_t vm, uint32_t node)
+{
+    bool is_filled = false;
+    uint32_t host = world_find_instance(world, vm, &is_filled);
+    return host == node || (is_filled && world_home_of_vm(world, vm) == node &&
+                            is_same_site(world, vm, host, node));
+}
+
 void fault_driver_note_running(struct fault_driver *driver, uint32_t node)
 {
     struct world *world = driver->world;
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         if (world->scenario->vms[vm].starts_with_node && !world_is_group(world, node, vm) &&
-            world_node_of_vm(world, vm) == node) {
+            is_on_at(world, vm, node)) {
             driver->restarts_on[vm] = node;
         }
     }
@@ -114,8 +129,7 @@ static void restart_vms(struct fault_driver *driver, uint32_t node, uint64_t cau
         driver->restarts_on[vm] = SIM_NONE;
         uint32_t host = world_node_of_vm(world, vm); /* a migration's target may have a copy */
         if (world_home_of_vm(world, vm) == node &&
-            (host == SIM_NONE || scenario_site_of(world->scenario, vm, host) ==
-                                     scenario_site_of(world->scenario, vm, node))) {
+            (host == SIM_NONE || is_same_site(world, vm, host, node))) {
             struct restart restart = world->stand_in == NULL ? (struct restart){driver, vm, cause}
                                                              : (struct restart){.vm = vm};
             world_tell(world, node, restart_vm, &restart, sizeof restart);

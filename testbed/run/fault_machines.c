@@ -140,14 +140,28 @@ static void apply_slow(struct fault_machines *machines, struct scenario_part par
     say_processor(machines->world, m->origin, QUANTITY_WHOLE_PPB - slow, "cores", cause);
 }
 
+/* The next instance, from `*node` on, that a change of a fault reaches; NULL after the last. A fault
+ * acts on the current one, but ends on all: the source of a hand-over may get the VM back. */
+static struct vm_instance *next_reached(struct world *world, uint32_t vm, bool ends, uint32_t *node)
+{
+    const struct vm_spec *spec = &world->vm_specs[vm];
+    while (*node < world->scenario->node_count) {
+        struct vm_instance *instance = vm_host_find(&world->nodes[(*node)++].vm_host, spec->name);
+        if (instance != NULL && (ends || instance == vm_world_current(&world->vms, spec))) {
+            return instance;
+        }
+    }
+    return NULL;
+}
+
 static void apply_steal(struct fault_machines *machines, uint32_t vm, uint64_t cause)
 {
     struct world *world = machines->world;
-    struct vm_instance *instance = vm_world_current(&world->vms, &world->vm_specs[vm]);
+    struct vm_instance *instance;
     int64_t stolen =
         effective(machines, (struct scenario_part){SCENARIO_VM, vm}, FAULT_STEAL, &cause);
     stolen = stolen != QUANTITY_ABSENT ? stolen : 0;
-    if (instance != NULL) {
+    for (uint32_t node = 0; (instance = next_reached(world, vm, stolen == 0, &node)) != NULL;) {
         vm_instance_set_stolen(instance, QUANTITY_WHOLE_PPB - stolen);
     }
     say_processor(world, world->vm_specs[vm].origin, QUANTITY_WHOLE_PPB - stolen, "vCPUs", cause);
@@ -158,12 +172,13 @@ static void apply_steal(struct fault_machines *machines, uint32_t vm, uint64_t c
 static void apply_stutter(struct fault_machines *machines, uint32_t vm)
 {
     struct world *world = machines->world;
-    struct vm_instance *instance = vm_world_current(&world->vms, &world->vm_specs[vm]);
+    struct vm_instance *instance;
     uint64_t cause = 0;
     int64_t most_ns =
         effective(machines, (struct scenario_part){SCENARIO_VM, vm}, FAULT_STUTTER, &cause);
-    if (instance != NULL) {
-        pc_set_stutter(vm_instance_pc(instance), most_ns != QUANTITY_ABSENT ? most_ns : 0);
+    most_ns = most_ns != QUANTITY_ABSENT ? most_ns : 0;
+    for (uint32_t node = 0; (instance = next_reached(world, vm, most_ns == 0, &node)) != NULL;) {
+        pc_set_stutter(vm_instance_pc(instance), most_ns);
     }
 }
 
@@ -224,11 +239,9 @@ uint32_t fault_machines_memory_victim(struct fault_machines *machines, uint32_t 
 
 /* ---- VMs that move (M4) ------------------------------------------------------------------------------------------------------ */
 
-static void freeze_instance(struct fault_machines *machines, uint32_t vm, bool frozen,
-                            uint64_t cause)
+static void freeze_machine(struct world *world, uint32_t vm, struct machine *machine, bool frozen,
+                           uint64_t cause)
 {
-    struct world *world = machines->world;
-    struct machine *machine = world_clock(world, (struct scenario_part){SCENARIO_VM, vm});
     if (machine == NULL || !machine_is_on(machine) || machine_is_frozen(machine) == frozen) {
         return;
     }
@@ -242,6 +255,16 @@ static void freeze_instance(struct fault_machines *machines, uint32_t vm, bool f
         machine_thaw(machine);
     }
     (void)sim_because(world->sim, before);
+}
+
+static void freeze_instance(struct fault_machines *machines, uint32_t vm, bool frozen,
+                            uint64_t cause)
+{
+    struct world *world = machines->world;
+    struct vm_instance *instance;
+    for (uint32_t node = 0; (instance = next_reached(world, vm, !frozen, &node)) != NULL;) {
+        freeze_machine(world, vm, vm_instance_machine(instance), frozen, cause);
+    }
 }
 
 void fault_machines_set_frozen(struct fault_machines *machines, uint32_t vm, bool frozen,
