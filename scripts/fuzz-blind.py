@@ -109,6 +109,8 @@ def measure(bug: Path, build: Build, options: argparse.Namespace) -> bool | None
             share = (began + options.seconds - cpu_seconds()) / (len(worlds) - done)
             if changed and not found:
                 found = search(changed, build.folder / "orrery", world, share, options.seed, build.folder / "blind" / bug.name)
+    if cpu_seconds() - began > options.seconds:  # a plan that hangs runs beyond its share
+        found = None
     outcome = found or ("not found" if changed else "the patch no longer applies")
     print(f"| `{bug.name}` | {Path(source).parent} | {cpu_seconds() - began:.0f} s | {outcome} |", flush=True)
     return found is not None if changed else None

@@ -167,7 +167,8 @@ void group_request_task(struct rt *rt, void *context)
         } else if (has_last && is_overtaken(group, &last)) {
             RT_REACHED("a request for power is overtaken by that of another member");
             group_close_request(group, REQUEST_OVERTAKEN);
-        } else if (commit_request(group, &last) && request->serial == serial &&
+        } else if (commit_request(group, &last) &&
+                   (request->serial == serial || RT_PLANTED(later_power_order_lost)) &&
                    request->state == REQUEST_OPEN) {
             if (request->power == VMS_START && !request->as_owner) {
                 start_needed(group);

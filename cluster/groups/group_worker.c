@@ -455,7 +455,8 @@ static bool has_to_wait(struct group *group)
     }
     for (uint32_t i = 0; i < group->settings->need_count; i++) {
         const struct group *needed = &group->groups->all[group->settings->needs[i]];
-        if (!needed->entry.ready || !group_owner_lives(needed)) {
+        if ((!needed->entry.ready && !RT_PLANTED(start_after_ignored)) ||
+            !group_owner_lives(needed)) {
             group_record_wait(
                 group, format_text(why, sizeof why, "%s has to run first", needed->settings->name));
             return true;

@@ -182,7 +182,8 @@ static bool has_rebooted(const struct job *job, const uint8_t id[sizeof(uint64_t
     uint8_t stored[sizeof(uint64_t)];
     uint32_t length = 0;
     return rt_store_get(job->orders->rt, REBOOTED_KEY, stored, sizeof stored, &length) == RT_OK &&
-           length == sizeof stored && memcmp(stored, id, sizeof stored) == 0;
+           length == sizeof stored &&
+           (memcmp(stored, id, sizeof stored) == 0 || RT_PLANTED(old_reboot_counts));
 }
 
 /* A host that has merely crashed meanwhile begins again. */

@@ -51,7 +51,7 @@ static uint32_t place(const struct job *job, struct placement *picture,
         .group = group,
         .from = MEMBER_NONE,
         .favourite = follows_another(job, move) ? picture->groups[group].member : MEMBER_NONE,
-        .excluded = job->order.excluded,
+        .excluded = RT_PLANTED(drain_targets_ignored) ? 0 : job->order.excluded,
         .migrates = true,
     };
     uint32_t member = placement_choose(picture, &request);

@@ -443,7 +443,7 @@ RT_BLOCKS static const char *check_nobody_runs(struct job *job)
         return NO_SURVEY;
     }
     for (uint32_t peer = 0; peer < vm->site_count; peer++) {
-        if (survey.runs_vm[peer]) {
+        if (survey.runs_vm[peer] && !RT_PLANTED(replica_overtakes_running)) {
             return format_text(job->why, sizeof job->why, "the VM is still running at %s",
                                vm->sites[peer].name);
         }

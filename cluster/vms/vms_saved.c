@@ -158,7 +158,7 @@ RT_BLOCKS static void stop_with_host(struct rt *rt, void *context)
         vms_record(vm, VMS_RECORD_STOPS, VMS_STOP_SHUT_DOWN);
         (void)!vms_shut_down(vm, vm->instance, in(vm, SHUT_DOWN_NS));
     }
-    if (has_turn && vm->state == VMS_SAVED) {
+    if (has_turn && vm->state == VMS_SAVED && !RT_PLANTED(saved_vm_not_marked)) {
         vm->is_marked = true;
         (void)!rt_store_put(rt, key_of(vm, key), &mark, sizeof mark, in(vm, VMS_DISK_NS));
     }

@@ -1,0 +1,17 @@
+networks: {lan: 1Gbit/s, st: 1Gbit/s}
+nodes:
+  n1..n3: {memory: 1GiB, nics: [lan, st], disks: [20GiB]}
+sans:
+  array: {max-burst: 256KiB, portals: [st], disks: [{size: 20GiB, model: flash, keeps: none}], luns: {a: 2GiB, b: 2GiB}}
+vms:
+  db:
+    node: n1
+    memory: 2MiB
+    disks: [{size: 16MiB, place: array/a}]
+    guest: {io: [{writes: 50%, start: 8MiB, span: 4MiB, rate: 2/s, size: 512KiB}], ledgers: [{every: 200ms, records: 512}]}
+timeline:
+  - {at: 100s, power: {machine: db, do: reboot}}
+end: {at: 103s}
+expect:
+  - db.state == running and db.io.failed == 0 and db.ledger.missing == 0 and db.ledger.damaged == 0
+  - db.io.longest-stall < 5s

@@ -1,0 +1,20 @@
+networks: {lan: 1Gbit/s, st: 1Gbit/s}
+nodes:
+  n1..n3: {memory: 1GiB, nics: [lan, st], disks: [20GiB]}
+sans:
+  array: {portals: [st], disks: [{size: 20GiB, model: flash, keeps: none}], luns: {a: 2GiB, b: 2GiB}}
+clusters:
+  c: {nodes: n*, volumes: {V: array/a}}
+vms:
+  db:
+    node: n1
+    memory: 2MiB
+    disks: [{size: 16MiB, place: c/V, as: vhd}]
+    guest: {io: [{writes: 50%, start: 8MiB, span: 4MiB, rate: 30/s}], ledgers: [{every: 200ms, records: 512}]}
+    cluster: c
+timeline:
+  - {call: {machine: n1, name: rt_alloc, in: csv_freeze_task}, fault: {machine: n1, call-fails: true}}
+  - {at: 3s, backup: {volume: c/V}, as: b}
+end: {at: 100s}
+expect:
+  - b.outcome == succeeded and b.duration < 10s

@@ -1,0 +1,19 @@
+networks: {lan: 1Gbit/s, st: 1Gbit/s}
+nodes:
+  n1..n3: {memory: 1GiB, nics: [lan, st], disks: [20GiB]}
+sans:
+  array: {portals: [st], disks: [{size: 20GiB, model: flash, keeps: none}], luns: {a: 2GiB, b: 2GiB}}
+clusters:
+  c: {nodes: n*, volumes: {V: array/a}}
+vms:
+  db:
+    node: n1
+    memory: 2MiB
+    disks: [{size: 16MiB, place: c/V, as: vhd}]
+    guest: {io: [{writes: 50%, start: 8MiB, span: 4MiB, rate: 200/s}], ledgers: [{every: 10s, records: 512}]}
+    cluster: c
+timeline:
+  - {at: 3s, live-migrate: {vm: db, to: n2}}
+end: {at: 12s}
+expect:
+  - db.state == running and db.io.failed == 0 and db.ledger.missing == 0 and db.ledger.damaged == 0

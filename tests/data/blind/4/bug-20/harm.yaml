@@ -1,0 +1,16 @@
+networks: {lan: 1Gbit/s, st: 1Gbit/s}
+nodes:
+  n1..n3: {memory: 1GiB, nics: [lan, st], disks: [20GiB]}
+vms:
+  db:
+    node: n1
+    memory: 2MiB
+    disks: [{size: 16MiB, as: vhd, bus: scsi}]
+    guest: {io: [{writes: 50%, start: 8MiB, rate: 30/s}], ledgers: [{every: 200ms, records: 512}]}
+timeline:
+  - {at: 2s, resize-disk: {vm: db, size: 64MiB}, as: r}
+  - {at: 4s, power: {machine: db, do: reboot}}
+end: {at: 8s}
+expect:
+  - db.state == running and db.io.failed == 0 and db.ledger.missing == 0 and db.ledger.damaged == 0
+  - r.outcome == succeeded
