@@ -259,7 +259,7 @@ static bool has_all_of(const struct scenario *scenario, uint32_t node, const str
         has &= scenario_link_find(scenario, (struct scenario_part){SCENARIO_NODE, node},
                                   vm->nics.items[i]) != SIM_NONE;
     }
-    return has && vm->failover.possible.count + vm->failover.start_after.count == 0;
+    return has;
 }
 
 /* A cluster at a moment at which nothing keeps it from being whole, but for the node that is down. */
@@ -306,6 +306,24 @@ static bool may_lack_a_copy(const struct scene *scene)
         has_mirror |= scene->cluster->volumes[i].lun == SIM_NONE;
     }
     return has_mirror && scene->down != SIM_NONE && !is_first_trouble(scene);
+}
+
+/* Whether a rule of its own may keep the VM off. Those on its LUN share its possible owners. */
+static bool may_have_to_wait(const struct scene *scene, uint32_t index)
+{
+    const struct scenario *scenario = scene->oracle->scenario;
+    const struct scenario_vm *vm = &scenario->vms[index];
+    bool may = false;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        may |= (i == index ? scene->down != SIM_NONE || scene->cluster->joins_later.count > 0
+                           : vm->disk_count > 0) &&
+               scenario->vms[i].failover.possible.count > 0;
+    }
+    for (uint32_t i = 0; i < vm->failover.start_after.count; i++) {
+        may |= scene->cluster->placement.start_delay_ns > 0 ||
+               !instances_running(scene->oracle, vm->failover.start_after.items[i].index);
+    }
+    return may;
 }
 
 /* H3: each node could run all VMs of the cluster, with memory to spare. */
@@ -381,7 +399,8 @@ static bool find_missing_vm(const struct scene *scene, char out[LACK_BYTES])
         bool is_missing = all->count == 0 || (all->count == 1 && scene->down != SIM_NONE &&
                                               all->items[0].node == scene->down);
         bool waits = duty->waits_for[0] != '\0';
-        if (oracle->scenario->vms[i].cluster == scene->index && is_owed(duty) && is_missing) {
+        if (oracle->scenario->vms[i].cluster == scene->index && is_owed(duty) && is_missing &&
+            !may_have_to_wait(scene, i)) {
             return leaves_no_doubt(scene) &&
                    snprintf(out, LACK_BYTES, "%s stays off%s%s%s", oracle_vm_name(oracle, i),
                             waits ? " (" : "", duty->waits_for, waits ? ")" : "") > 0;
@@ -487,7 +506,8 @@ static void note_stranded(const struct oracle_run *oracle, sim_time now)
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         const struct vm_instances *all = instances_of(oracle, vm);
         struct vm_duty *duty = duty_of(oracle, vm);
-        if (is_owed(duty) && all->count == 1 && all->items[0].node == state->cut_off) {
+        if (is_owed(duty) && !may_have_to_wait(&scene, vm) && all->count == 1 &&
+            all->items[0].node == state->cut_off) {
             duty->stranded_at = due;
             duty->stranded_on = state->cut_off;
         }
