@@ -465,14 +465,22 @@ static bool has_to_wait(struct group *group)
     return false;
 }
 
+/* A member that has rebooted or hung may know nothing of the cluster's shutdown. */
+static bool is_about_to_stop(const struct group *group)
+{
+    const struct group_entry *entry = &group->entry;
+    return entry->state == GROUP_ONLINE && group_owner_lives(group) &&
+           (group->groups->expects_stops ||
+            group->groups->hosts[entry->owner].entry.stopping == entry->incarnation);
+}
+
 static bool is_still_needed(const struct group *group)
 {
     const struct groups *groups = group->groups;
     for (uint32_t i = 0; group->settings->is_needed && i < groups->settings->count; i++) {
         const struct group *other = &groups->all[i];
         for (uint32_t n = 0; n < other->settings->need_count; n++) {
-            if (other->settings->needs[n] == group_index(group) &&
-                other->entry.state == GROUP_ONLINE && group_owner_lives(other)) {
+            if (other->settings->needs[n] == group_index(group) && is_about_to_stop(other)) {
                 return true;
             }
         }

@@ -4,8 +4,9 @@
 #include "cluster/base/format.h"
 #include "cluster/migration/migration_service.h"
 
-#define STOP_NS (300 * GROUPS_S)  /* for VMs to shut down and give up their disks */
-#define SAVE_NS (3600 * GROUPS_S) /* and so much longer while some are being saved */
+#define ANNOUNCE_NS (20 * GROUPS_S)   /* for all members to say that they shut down */
+#define STOP_NS     (300 * GROUPS_S)  /* for VMs to shut down and give up their disks */
+#define SAVE_NS     (3600 * GROUPS_S) /* and so much longer while some are being saved */
 
 /* ---- pause ---- */
 
@@ -91,7 +92,8 @@ RT_BLOCKS static struct group *own_group(struct groups *groups, const char *vm,
     rt_time deadline = rt_now(groups->rt) + groups->settings->lease_ns;
     while (group == NULL || !group_is_mine(group) || !groups_have_lease(groups)) {
         if (!groups_wait(groups, deadline)) {
-            format_text(why, PLACEMENT_WHY_BYTES, "%s has no quorum, or no longer owns the VM",
+            format_text(why, PLACEMENT_WHY_BYTES,
+                        groups_have_lease(groups) ? "%s no longer owns the VM" : "%s has no quorum",
                         rt_id(groups->rt));
             return NULL;
         }
@@ -344,7 +346,9 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
         }
     }
     groups->parking = how == SHUTDOWN_CLUSTER ? PARKING_CLUSTER : PARKING_NODE;
+    groups->expects_stops = how == SHUTDOWN_CLUSTER;
     groups_wake_all(groups);
+    rt_time announced_by = rt_now(groups->rt) + ANNOUNCE_NS;
     rt_time deadline = rt_now(groups->rt) + STOP_NS, last_deadline = deadline + SAVE_NS;
     while (!is_quiet(groups)) {
         const struct host_entry *host = &groups->hosts[groups->status.self].entry;
@@ -354,9 +358,14 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
         }
         bool saves = groups->saving > 0 && rt_now(groups->rt) < last_deadline;
         deadline = saves ? rt_now(groups->rt) + STOP_NS : deadline;
-        if (!groups_wait(groups, deadline)) {
+        if (groups_wait(groups, groups->expects_stops ? announced_by : deadline)) {
+            continue;
+        }
+        if (!groups->expects_stops) {
             return false;
         }
+        groups->expects_stops = false;
+        groups_wake_all(groups);
     }
     return how == SHUTDOWN_CLUSTER ||
            members_leave(groups->with.members,

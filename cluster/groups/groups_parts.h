@@ -125,6 +125,7 @@ struct groups {
     uint32_t booting;          /* VMs */
     uint32_t saving;           /* VMs */
     bool parks_saved;          /* this shutdown saves the VMs that it stops */
+    bool expects_stops;        /* other members may be about to announce their shutdown */
     bool parks_here;           /* ... and keeps them for this node's return */
     rt_time networks_check_at; /* the next look at protected networks */
     bool lacks_worker;         /* a group has work, and there was no memory for its task */

@@ -124,6 +124,11 @@ static void cut_power_when_stopped(struct timeline_item *item)
     bool are_over = true;
     for (uint32_t i = 0; i < shutdown->count; i++) {
         struct given_order *given = &shutdown->orders[i];
+        const struct machine *machine = world->nodes[given->node].machine;
+        if (given->item == NULL && machine_runs(machine) &&
+            machine_incarnation(machine) == shutdown->incarnations[i]) {
+            given_order_start(item, given); /* it hung at the start */
+        }
         are_over = (given->item == NULL || given_order_is_over(given)) && are_over;
     }
     if (!are_over) {
