@@ -492,8 +492,10 @@ enum rt_error iscsi_disk_open(struct rt *rt, const struct iscsi_disk_options *op
         for (uint32_t i = 0; i < count; i++) {
             tried += disk->paths[i].tried;
         }
-        err = tried == count ? disk->paths[0].err : rt_wait(rt, &disk->changed, RT_FOREVER);
-        *why = tried == count ? disk->paths[0].why : "nobody waits for the disk any more";
+        /* The first path has no error if it is trying again, and has logged in this time. */
+        const bool has_failed = tried == count && disk->paths[0].err != RT_OK;
+        err = has_failed ? disk->paths[0].err : rt_wait(rt, &disk->changed, RT_FOREVER);
+        *why = has_failed ? disk->paths[0].why : "nobody waits for the disk any more";
     }
     if (err == RT_OK) {
         *out = disk;
