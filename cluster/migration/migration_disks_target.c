@@ -15,6 +15,7 @@ struct session {
     rt_time silence_ns; /* the source's time-out */
     struct disk_order order;
     struct move move;
+    bool is_prepared; /* pages follow, so the source confirms nothing more */
     struct migration_batch batch;
     struct rt_slices slices;
 };
@@ -55,7 +56,7 @@ RT_BLOCKS static enum rt_error confirm(void *context, rt_time deadline)
 {
     const struct session *session = context;
     struct migration_message answer;
-    enum rt_error err = say(session, MIGRATION_CONFIRM);
+    enum rt_error err = session->is_prepared ? RT_DENIED : say(session, MIGRATION_CONFIRM);
     if (err == RT_OK) {
         err = migration_receive(session->rt, session->stream, &answer, deadline);
     }
@@ -121,6 +122,7 @@ RT_BLOCKS static enum rt_error take_disks(struct session *session)
     const struct move *move = &session->move;
     struct disk_order *order = &session->order;
     enum rt_error err = destination_prepare(move, order->incarnation, order->why);
+    session->is_prepared = true;
     if (err == RT_OK) {
         err = layout_commit(move->vm, order->incarnation, move->to); /* S1 */
     }

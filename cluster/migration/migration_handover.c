@@ -117,6 +117,10 @@ enum rt_error migration_source_release_disks(struct migration_source *m)
     }
     if (err != RT_OK) {
         migration_source_why(m, "its disks could not be flushed: ", disk_reason(m, err));
+    } else if (storage != NULL && m->group == NULL && storage_is_in_doubt(storage, m->order.vm)) {
+        /* Their file is closed, as after a move that has failed. A cluster asks this itself. */
+        migration_source_why(m, "its earlier writes may still reach the storage", "");
+        err = RT_WRONG_STATE;
     }
     return err;
 }

@@ -158,11 +158,14 @@ static enum rt_error grow_file(struct folder_file *base, uint64_t bytes, uint64_
     const struct user *user = (struct user *)base;
     struct hold hold = hold_begin(user->mount, user->disk, user->file, deadline);
     wanted_bytes = wanted_bytes / RT_PAGE_BYTES * RT_PAGE_BYTES;
+    user->file->growths++;
     enum rt_error err =
         wanted_bytes > bytes ? persist(&hold, true, send_size, &wanted_bytes) : RT_NO_SPACE;
     if (err == RT_NO_SPACE) {
         err = persist(&hold, true, send_size, &bytes);
     }
+    user->file->growths--;
+    rt_signal_all(user->mount->rt, &user->mount->changed);
     base->bytes = user->file->bytes;
     hold_end(&hold);
     return err;
@@ -181,12 +184,11 @@ static enum rt_error settle_file(struct folder_file *base, rt_time deadline)
     enum rt_error err =
         unflushed_settle(user->mount->rt, &user->file->unflushed, &medium, deadline);
     struct hold hold = hold_begin(user->mount, user->disk, user->file, deadline);
-    if (err == RT_OK && (user->file->is_changing || user->file->is_in_doubt)) {
-        err = file_begin_change(&hold); /* it may be growing in the background */
-        if (err == RT_OK) {
-            file_end_change(&hold);
-            err = persist(&hold, false, send_ping, NULL); /* share_client.h K1, K2 */
-        }
+    while (err == RT_OK && user->file->growths > 0) { /* a late size would cut the file short */
+        err = share_wait_on(user->mount->rt, &user->mount->changed, &hold.wait);
+    }
+    if (err == RT_OK && user->file->is_in_doubt) {
+        err = persist(&hold, false, send_ping, NULL); /* share_client.h K1, K2 */
     }
     hold_end(&hold);
     return err;

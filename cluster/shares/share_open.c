@@ -2,6 +2,7 @@
 #include "cluster/base/format.h"
 #include "cluster/groups/group_entry.h"
 #include "cluster/shares/shares_parts.h"
+#include "cluster/storage/lun_permit.h"
 #include "cluster/vms/vms.h"
 
 void mount_name_node(const struct mount *mount, const char *node, char out[MOUNT_NAME_BYTES])
@@ -105,6 +106,44 @@ RT_BLOCKS static enum rt_error bar_the_fenced(struct hold *hold)
     return RT_OK;
 }
 
+/* ---- permits (S7) ---- */
+
+static const struct lun_permit_giver *giver_of(const struct hold *hold)
+{
+    return hold->file->handle.writes && !RT_PLANTED(share_permit_not_asked)
+               ? storage_giver(hold->mount->service->storage, hold->file->vm)
+               : NULL;
+}
+
+RT_BLOCKS static enum rt_error get_permit(struct hold *hold)
+{
+    struct share_client *client = hold->mount->client;
+    const struct lun_permit_giver *giver = giver_of(hold);
+    if (giver == NULL) {
+        return RT_OK;
+    }
+    enum rt_error err = client->kind->claim != NULL
+                            ? client->kind->claim(client, hold->file->path, true, &hold->wait)
+                            : RT_OK;
+    return err != RT_OK || giver->confirm(giver->context, hold->wait.deadline) == RT_OK ? err
+                                                                                        : RT_DENIED;
+}
+
+enum rt_error mount_revoke_permits(struct mount *mount, const struct storage_volume *disk,
+                                   rt_time deadline)
+{
+    struct share_client *client = mount->client;
+    struct hold hold = hold_begin(mount, disk, NULL, deadline);
+    enum rt_error err =
+        client->kind->claim != NULL && !RT_PLANTED(share_permit_not_revoked) ? RT_RESET : RT_OK;
+    while (err == RT_RESET) {
+        err = mount_connect(mount, &hold.wait);
+        err = err != RT_OK ? err : client->kind->claim(client, disk->path, false, &hold.wait);
+    }
+    hold_end(&hold);
+    return err;
+}
+
 /* ---- files ---- */
 
 enum rt_error file_begin_change(struct hold *hold)
@@ -128,6 +167,7 @@ RT_BLOCKS static enum rt_error resume(struct hold *hold)
 {
     struct mount *mount = hold->mount;
     struct remote_file *file = hold->file;
+    file->is_confirmed &= mount->client->kind->claim == NULL || giver_of(hold) == NULL; /* S7 */
     enum rt_error err = mount->client->kind->resume(mount->client, &file->handle, &hold->wait);
     if (err != RT_CLOSED) {
         return err;
@@ -176,6 +216,7 @@ RT_BLOCKS static enum rt_error prepare(struct hold *hold)
     }
     if (err == RT_OK && !file->is_confirmed && hold->disk != NULL) {
         err = confirm(hold);
+        err = err != RT_OK ? err : get_permit(hold);
         file->is_confirmed = err == RT_OK;
     }
     return err;

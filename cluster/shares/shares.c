@@ -75,6 +75,12 @@ static bool is_in_doubt(void *context, const char *vm)
     return false;
 }
 
+static enum rt_error revoke_permits(void *service, const struct storage_volume *disk,
+                                    rt_time deadline)
+{
+    return mount_revoke_permits(mount_under(service, disk), disk, deadline);
+}
+
 /* ---- folders ---- */
 
 struct directory {
@@ -199,7 +205,7 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
         .storage = storage,
         .vms = vms,
         .incarnation = members == NULL,
-        .opener = {open_disk, open_folder, await_room, is_in_doubt, service},
+        .opener = {open_disk, open_folder, await_room, is_in_doubt, service, revoke_permits},
         .watch = {.happened = on_members, .context = service},
     };
     for (uint32_t i = 0; i < settings->count; i++) {

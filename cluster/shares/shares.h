@@ -15,6 +15,9 @@
  *      new connection.
  *  S6. A guest sees no error of a connection, except on a soft mount. Its request is held. On SMB
  *      its VM is paused if that lasts, and may be given up.
+ *  S7. The target of a migration has a permit for a file once it holds it, and the source has then
+ *      confirmed that it still wants the migration. On SMB it holds its open, which keeps later moves
+ *      out. On NFS it holds a claim of its connection, which each later move ends first.
  *
  * docs/internals/never-two.md has the whole argument. */
 #ifndef ORRERY_CLUSTER_SHARES_SHARES_H

@@ -2,7 +2,7 @@
  *
  *   shares.c        the mounts, and the opener of places and folders
  *   share_file.c    files: their requests, and their life
- *   share_open.c    opening a file so that no stale node writes to it (S1 to S3)
+ *   share_open.c    opening a file so that no stale node writes to it (S1 to S3, S7)
  *   share_hold.c    requests that wait, and their VMs (S6) */
 #ifndef ORRERY_CLUSTER_SHARES_SHARES_PARTS_H
 #define ORRERY_CLUSTER_SHARES_SHARES_PARTS_H
@@ -52,8 +52,9 @@ struct remote_file {
     uint64_t incarnation, bytes;
     struct unflushed unflushed;
     uint32_t users;
+    uint32_t growths;  /* under way, also between their attempts */
     bool is_changing;  /* a task opens, grows or closes it */
-    bool is_confirmed; /* S2 */
+    bool is_confirmed; /* S2, S7 */
     bool is_lost;      /* the server has forgotten it, and its VM is to be restarted */
     bool is_in_doubt;  /* S3 */
     char path[FOLDER_PATH_BYTES];
@@ -86,6 +87,9 @@ void mount_record(const struct mount *mount, enum shares_record kind, int64_t va
 /* ---- share_open.c ---- */
 void mount_name_node(const struct mount *mount, const char *node, char out[MOUNT_NAME_BYTES]);
 RT_CHECKED RT_BLOCKS enum rt_error mount_connect(struct mount *mount, struct share_wait *wait);
+RT_CHECKED RT_BLOCKS enum rt_error mount_revoke_permits(struct mount *mount,
+                                                        const struct storage_volume *disk,
+                                                        rt_time deadline);
 /* One attempt to have the hold's file open on the present connection. RESET: another may follow. */
 RT_CHECKED RT_BLOCKS enum rt_error file_make_ready(struct hold *hold);
 /* The file is the caller's to change after RT_OK, until file_end_change. */

@@ -150,8 +150,8 @@ RT_CHECKED RT_BLOCKS enum rt_error location_check(struct vm_layout *vm, uint32_t
 bool location_explain(const struct vm_layout *vm, uint32_t location, char *out, uint32_t capacity);
 /* Takes its LUN, and keeps other VMs from taking that along to another node. A part has one claim
  * at a time. IN_USE: such a VM is migrating. location_release follows, whatever the result.
- * `giver` is NULL but at the target of a migration. There requests to a LUN go under a permit
- * (lun_permit.h) until layout_return_permits. */
+ * `giver` is NULL but at the target of a migration. There requests to a LUN or a share go under a
+ * permit (lun_permit.h, shares.h S7) until layout_return_permits. */
 RT_CHECKED RT_BLOCKS enum rt_error location_claim(struct vm_layout *vm, uint32_t location,
                                                   const struct lun_permit_giver *giver,
                                                   rt_time deadline);

@@ -120,6 +120,15 @@ static bool has_permits(const struct vm_layout *vm, uint32_t location)
     return lun != NULL && !lun->clustered;
 }
 
+/* NULL unless it is a file whose opener has permits of its own. */
+static const struct place_opener *permit_opener(const struct vm_layout *vm, uint32_t location)
+{
+    const struct place_opener *files =
+        is_reached(vm, location) ? vm->service->openers[vm->locations[location].settings->kind]
+                                 : NULL;
+    return files != NULL && files->revoke_permits != NULL ? files : NULL;
+}
+
 /* NULL unless it is on a LUN that has one. */
 static struct lun_owner *owner_of(const struct vm_layout *vm, uint32_t location)
 {
@@ -143,6 +152,9 @@ bool location_explain(const struct vm_layout *vm, uint32_t location, char *out, 
 RT_BLOCKS static enum rt_error get_permit(struct vm_layout *vm, uint32_t location,
                                           const struct lun_permit_giver *giver, rt_time deadline)
 {
+    if (giver != NULL && permit_opener(vm, location) != NULL) {
+        storage_find_vm(vm->service, vm->settings->vm)->giver = giver;
+    }
     if (giver == NULL || !has_permits(vm, location)) {
         return RT_OK;
     }
@@ -206,9 +218,23 @@ void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
 
 /* ---- permits ---- */
 
+const struct lun_permit_giver *storage_giver(struct storage_service *service, const char *vm)
+{
+    const struct storage_vm *record = storage_find_vm(service, vm);
+    return record != NULL ? record->giver : NULL;
+}
+
 void layout_return_permits(struct vm_layout *vm)
 {
     const uint32_t count = vm->settings->location_count;
+    if (storage_giver(vm->service, vm->settings->vm) != NULL) {
+        for (uint32_t i = 0; i < count; i++) {
+            if (permit_opener(vm, i) != NULL) {
+                location_close(vm, i);
+            }
+        }
+        storage_find_vm(vm->service, vm->settings->vm)->giver = NULL;
+    }
     for (uint32_t first = 0; first < count; first++) {
         struct lun_permit *permit = vm->locations[first].permit;
         if (permit == NULL) {
@@ -226,6 +252,10 @@ void layout_return_permits(struct vm_layout *vm)
 
 enum rt_error location_revoke_permits(struct vm_layout *vm, uint32_t location, rt_time deadline)
 {
+    const struct place_opener *files = permit_opener(vm, location);
+    if (files != NULL) {
+        return files->revoke_permits(files->context, vm->locations[location].settings, deadline);
+    }
     if (!has_permits(vm, location)) {
         return RT_OK;
     }

@@ -12,6 +12,7 @@
 #include "rt/rt.h"
 
 struct folder;
+struct lun_permit_giver;
 struct place;
 struct storage_service;
 struct storage_volume;
@@ -46,6 +47,9 @@ struct place_opener {
                                 enum rt_error (*retry)(void *request), void *request);
     bool (*is_in_doubt)(void *context, const char *vm); /* as storage_is_in_doubt */
     void *context;
+    /* May be NULL where only clusters have such files. As location_revoke_permits. */
+    enum rt_error (*revoke_permits)(void *context, const struct storage_volume *volume,
+                                    rt_time deadline);
 };
 /* As `await_room`, for volumes that are no files. NO_SPACE lets the request fail. */
 typedef enum rt_error storage_room_waiter(void *context, const struct storage_volume *volume,
@@ -140,6 +144,8 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_settle(struct storage_service *servic
 /* Whether a request of the VM that was given up may still reach an array, even though its place is
  * closed. No other node may use the VM's disks until that has ended. */
 bool storage_is_in_doubt(const struct storage_service *service, const char *vm);
+/* The node that has the VM, while this one fills files for it as the target of a migration. Else NULL. */
+const struct lun_permit_giver *storage_giver(struct storage_service *service, const char *vm);
 /* Waits for the requests that are under way, and closes the places of a VM. The next request opens them anew. */
 RT_BLOCKS void storage_close(struct storage_service *service, const char *vm);
 /* The same for a VM that has no instance here and may run elsewhere: a request that still waits, for

@@ -39,9 +39,10 @@ struct storage_vm {
     const struct storage_vm_settings *settings;
     struct storage_service *service;
     enum storage_vm_state state;
-    struct volume *volumes;       /* in the order of their names */
-    const uint16_t *destinations; /* by storage_plan_departure */
-    bool is_abandoned;            /* by vm_abandon, in whatever state */
+    struct volume *volumes;               /* in the order of their names */
+    const uint16_t *destinations;         /* by storage_plan_departure */
+    const struct lun_permit_giver *giver; /* as storage_giver */
+    bool is_abandoned;                    /* by vm_abandon, in whatever state */
 };
 
 /* A guest's request under way; it lies on the stack of its worker. */

@@ -156,7 +156,7 @@ struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings
         .self = status.self,
         .member_count = status.count,
         .incarnation = status.incarnation,
-        .opener = {csv_disk_open, csv_folder_open, csv_await_room, csv_is_in_doubt, service},
+        .opener = {csv_disk_open, csv_folder_open, csv_await_room, csv_is_in_doubt, service, NULL},
         .db_watch = {.prefix = CSV_DB_PREFIX, .changed = on_database, .context = service},
         .host_watch = {.prefix = HOST_PREFIX, .changed = on_database, .context = service},
         .members_watch = {.happened = on_members, .context = service},

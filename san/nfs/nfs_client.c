@@ -304,6 +304,18 @@ static enum rt_error bar(struct share_client *client, const char *name, uint64_t
     return end(&x, call(&x, client->connection, wait));
 }
 
+static enum rt_error claim(struct share_client *client, const char *path, bool keeps,
+                           struct share_wait *wait)
+{
+    struct exchange x;
+    if (!share_client_is_connected(client)) {
+        return RT_RESET;
+    }
+    begin_program(&x, client, RPC_BAR, NFS_CLAIM, NFS_ANY_INCARNATION);
+    SHARE_PUT(x.out, {8, 3 * share_hash(client->options->share) + share_hash(path)}, {4, keeps});
+    return end(&x, call(&x, client->connection, wait));
+}
+
 /* ---- content ---- */
 
 static void take_verifier(struct exchange *x)
@@ -439,6 +451,7 @@ struct share_client *nfs_client_new(struct rt *rt, const struct share_client_opt
         .resize = resize,
         .close = close_file,
         .bar = bar,
+        .claim = claim,
     };
     struct share_client *client = share_client_new(rt, &kind, options, sizeof(struct nfs_client));
     if (client != NULL) { /* a server may remember the calls of the node's last boot */

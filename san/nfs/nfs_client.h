@@ -3,7 +3,7 @@
  * It caches nothing, and keeps no write for COMMIT: its user does, by `losses` of the client. NFS 3
  * cannot clear a range or tell of holes, so zeroes are written, and all of a file counts as data.
  *
- * share_client.h K1 and `bar` hold with Orrery's server (nfs_server.h N1, N2). */
+ * share_client.h K1, `bar` and `claim` hold with Orrery's server (nfs_server.h N1, N2, N4). */
 #ifndef ORRERY_SAN_NFS_NFS_CLIENT_H
 #define ORRERY_SAN_NFS_NFS_CLIENT_H
 

@@ -186,3 +186,60 @@ void nfs_free_bars(struct nfs_server *server)
         rt_free(server->base.rt, bar);
     }
 }
+
+/* ---- claims (N4) ---- */
+
+struct nfs_claim {
+    struct nfs_claim *next;
+    struct nfs_connection *connection;
+    uint64_t key;
+};
+
+static struct nfs_claim *find_claim(const struct nfs_server *server, uint64_t key)
+{
+    struct nfs_claim *claim = server->claims;
+    while (claim != NULL && claim->key != key) {
+        claim = claim->next;
+    }
+    return claim;
+}
+
+uint32_t nfs_claim(struct nfs_request *request)
+{
+    struct nfs_server *server = request->server;
+    const uint64_t key = share_take(&request->in, 8);
+    const bool keeps = share_take32(&request->in) != 0;
+    struct nfs_claim *claim = NULL;
+    while ((claim = find_claim(server, key)) != NULL && claim->connection != request->connection) {
+        if (request->in.failed || request->connection->base.line.stream == NULL) {
+            return NFS_DISCONNECT; /* so no two connections wait for each other */
+        }
+        RT_REACHED("an NFS server ends the connection that has claimed a file");
+        share_connection_end(&claim->connection->base);
+        enum rt_error err = rt_wait(request->rt, &server->call_ended, RT_FOREVER);
+        RT_ASSERT(request->rt, err == RT_OK);
+    }
+    if (keeps && claim == NULL) {
+        if ((claim = rt_alloc(request->rt, sizeof *claim)) == NULL) {
+            return NFS_DISCONNECT;
+        }
+        *claim = (struct nfs_claim){server->claims, request->connection, key};
+        server->claims = claim;
+    }
+    return NFS_OK;
+}
+
+void nfs_drop_claims(struct nfs_connection *connection)
+{
+    struct nfs_server *server = (struct nfs_server *)connection->base.server;
+    for (struct nfs_claim **link = &server->claims; *link != NULL;) {
+        struct nfs_claim *claim = *link;
+        if (claim->connection == connection) {
+            *link = claim->next;
+            rt_free(server->base.rt, claim);
+            rt_signal_all(server->base.rt, &server->call_ended);
+        } else {
+            link = &claim->next;
+        }
+    }
+}

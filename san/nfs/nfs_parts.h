@@ -1,7 +1,7 @@
 /* san/nfs/nfs_parts.h - what the files of the server share; everybody else sees nfs_server.h.
  *
  *   nfs_server.c       calls, and the programs other than NFS
- *   nfs_nodes.c        the connections of nodes, and their bars
+ *   nfs_nodes.c        the connections of nodes, their bars and their claims
  *   nfs_handles.c      from a file handle to a path, and to an open file
  *   nfs_procedures.c   the procedures of NFS */
 #ifndef ORRERY_SAN_NFS_NFS_PARTS_H
@@ -16,6 +16,7 @@ struct nfs_server {
     struct share_server base;
     bool keeps_bars;
     struct nfs_bar *bars;
+    struct nfs_claim *claims;
     struct nfs_request *under_way; /* of nodes */
     struct rt_condition call_ended;
     uint32_t awaiting;
@@ -60,6 +61,9 @@ void nfs_end_call(struct nfs_request *request);
 RT_BLOCKS uint32_t nfs_bar(struct nfs_request *request);
 RT_CHECKED enum rt_error nfs_load_bars(struct nfs_server *server);
 void nfs_free_bars(struct nfs_server *server);
+RT_BLOCKS uint32_t nfs_claim(struct nfs_request *request);
+/* The connection has ended, and has no call under way. */
+void nfs_drop_claims(struct nfs_connection *connection);
 
 /* ---- nfs_handles.c ---- */
 void nfs_put_handle(struct nfs_request *request, const struct nfs_object *object);

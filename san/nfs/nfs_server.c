@@ -75,7 +75,9 @@ static uint32_t serve_portmapper(struct nfs_request *request)
 
 RT_BLOCKS static uint32_t serve_bar(struct nfs_request *request)
 {
-    uint32_t status = request->server->keeps_bars ? nfs_bar(request) : NFS_NOTSUPP;
+    uint32_t status = !request->server->keeps_bars    ? NFS_NOTSUPP
+                      : request->procedure == NFS_BAR ? nfs_bar(request)
+                                                      : nfs_claim(request);
     SHARE_PUT(request->out, {4, status});
     return status;
 }
@@ -89,7 +91,7 @@ static const struct program {
     {RPC_NFS, 3, NFS_GETATTR, NFS_COMMIT, nfs_carry_out},
     {RPC_MOUNT, 3, NFS_MOUNT, NFS_EXPORT, serve_mount},
     {RPC_PORTMAPPER, 2, NFS_GETPORT, NFS_GETPORT, serve_portmapper},
-    {RPC_BAR, 1, NFS_BAR, NFS_BAR, serve_bar},
+    {RPC_BAR, 1, NFS_BAR, NFS_CLAIM, serve_bar},
 };
 
 /* False: the connection is to end. */
@@ -172,6 +174,7 @@ static void forget(struct share_connection *base)
 {
     struct nfs_connection *connection = (struct nfs_connection *)base;
     nfs_close_files(connection);
+    nfs_drop_claims(connection);
     share_listing_close(base->server->rt, &connection->listing);
 }
 

@@ -9,7 +9,9 @@
  *      begins before theirs have ended. So a repeated write overtakes nothing.
  *  N2. BAR is answered when the calls of that node, up to that incarnation, have ended and the bar
  *      is in the store. Later ones are refused, also after a restart.
- *  N3. The write verifier is new each time that the server starts. */
+ *  N3. The write verifier is new each time that the server starts.
+ *  N4. A key is claimed by at most one connection. CLAIM ends the one that had it, and is answered
+ *      when the calls of that have ended. */
 #ifndef ORRERY_SAN_NFS_NFS_SERVER_H
 #define ORRERY_SAN_NFS_NFS_SERVER_H
 

@@ -2,7 +2,7 @@
  *
  * Spec: RFC 5531 (RPC), RFC 1813 (NFS 3, and MOUNT in its appendix I). The program BAR and the mark
  * in a credential are Orrery's own. BAR takes a machine name and an incarnation of 8 bytes, and
- * returns a status of NFS. */
+ * its second procedure, CLAIM, a key of 8 bytes and whether to keep it. Both return a status of NFS. */
 #ifndef ORRERY_SAN_NFS_NFS_WIRE_H
 #define ORRERY_SAN_NFS_NFS_WIRE_H
 
@@ -66,7 +66,7 @@ enum nfs_procedure {
     NFS_PROCEDURES
 };
 enum { NFS_MOUNT = 1, NFS_DUMP, NFS_UNMOUNT, NFS_UNMOUNT_ALL, NFS_EXPORT };
-enum { NFS_GETPORT = 3, NFS_BAR = 1 };
+enum { NFS_GETPORT = 3, NFS_BAR = 1, NFS_CLAIM };
 
 enum nfs_status {
     NFS_OK = 0,

@@ -115,6 +115,10 @@ struct share_client_kind {
      * incarnation, changes anything. */
     RT_BLOCKS enum rt_error (*bar)(struct share_client *client, const char *name,
                                    uint64_t incarnation, struct share_wait *wait);
+    /* NULL where an open keeps others out. After RT_OK the other connection that had claimed the path
+     * has ended, and so have its requests. With `keeps` the present one has the claim instead. */
+    RT_BLOCKS enum rt_error (*claim)(struct share_client *client, const char *path, bool keeps,
+                                     struct share_wait *wait);
 };
 
 /* Tries one address, unless it is connected. RESET: that has failed. Errors of the wait. */
