@@ -64,6 +64,7 @@ bool groups_info(const struct groups *groups, const char *vm, struct group_info 
         .epoch = group->entry.epoch,
         .online = state == GROUP_ONLINE || state == GROUP_PARKED || state == GROUP_YIELDING,
         .lost_owner = group->entry.reason == REASON_OWNER_LOST ? group->entry.peer : MEMBER_NONE,
+        .unplaced_ns = group->unplaced_since != 0 ? rt_now(groups->rt) - group->unplaced_since : 0,
     };
     return true;
 }

@@ -29,6 +29,7 @@ struct group_info {
     uint64_t epoch;
     bool online;         /* its VM should run */
     uint32_t lost_owner; /* whose loss has begun this epoch; or MEMBER_NONE */
+    rt_time unplaced_ns; /* on the leader: for how long no node has been suitable */
 };
 /* As this node has applied it. False where the VM is no group of this cluster. */
 bool groups_info(const struct groups *groups, const char *vm, struct group_info *out);

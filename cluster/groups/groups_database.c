@@ -75,7 +75,7 @@ static void on_group(void *context, const char *key)
         (group->entry.epoch == before.epoch && group->entry.owner != before.owner)) {
         group_record(group, GROUPS_REVERTED, (int64_t)before.epoch);
     }
-    group->orphan_since = 0;
+    group->orphan_since = group->unplaced_since = 0;
     if (group->entry.epoch != before.epoch) {
         group->end = GUEST_LIVES;
     }

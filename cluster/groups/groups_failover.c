@@ -199,7 +199,12 @@ static void place(struct pass *pass, struct group *group)
     }
     if (member != MEMBER_NONE) {
         assign(pass, group, member);
-    } else if (pass->placement->groups[request.group].online) {
+        return;
+    }
+    if (group->unplaced_since == 0) {
+        group->unplaced_since = rt_now(pass->groups->rt);
+    }
+    if (pass->placement->groups[request.group].online) {
         placement_explain(pass->placement, &request, nodes);
         group_record_wait(group, format_text(why, sizeof why, "no node is suitable: %s", nodes));
     }

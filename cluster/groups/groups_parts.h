@@ -77,8 +77,9 @@ struct group {
     rt_time restarts_since;
 
     struct power_request request;
-    bool requesting;   /* the request has a task */
-    bool cannot_start; /* its last start here has failed, so others do not wait for it */
+    bool requesting;        /* the request has a task */
+    rt_time unplaced_since; /* as the leader has found; 0: it is not */
+    bool cannot_start;      /* its last start here has failed, so others do not wait for it */
     /* The VM is to stop here, and the group to go to a member, or to whom the leader chooses. */
     struct {
         bool wanted;

@@ -8,7 +8,8 @@
 #include "cluster/groups/groups_orders.h"
 #include "cluster/vms/vms.h"
 
-#define LOOK_NS (ORDERS_S / 100)
+#define LOOK_NS     (ORDERS_S / 100)
+#define UNPLACED_NS (20 * ORDERS_S) /* other VMs may be about to make room */
 
 static const char *vm_name(const struct job *job)
 {
@@ -125,6 +126,8 @@ void job_hand_over(struct job *job)
             job_idle(job);
         } else if (has_arrived(job)) {
             tell_arrival(job);
+        } else if (orders_status(orders).leads && group_of(job).unplaced_ns >= UNPLACED_NS) {
+            job_end_in_cluster(job, RESULT_FAILED, "the VM is off, and no node can take it");
         } else if (orders_status(orders).leads && job_is_late(job)) {
             tell_lateness(job);
         } else {
