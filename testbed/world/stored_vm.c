@@ -53,6 +53,7 @@ struct stored_vm {
     struct folder *own_root;    /* of a folder that is no directory of a shared volume */
     bool lacks_room;            /* for a file that no node has made yet */
     struct scenario_part place; /* of the one disk of stored_disks_open */
+    struct stored_vm *next;     /* on another place */
     struct view views[];        /* of each disk, then of the folder */
 };
 
@@ -445,24 +446,31 @@ void stored_vm_close(struct tree *tree)
 
 /* ---- single disks ---- */
 
-/* Returns whether the volume of the last disk serves this one too. */
-static bool turn_to(struct stored_disks *disks, const struct scenario_vm_disk *disk)
+/* With no disk open, but with the volume mounted if an earlier one lay on it. */
+static struct stored_vm *turn_to(struct stored_disks *disks, struct scenario_part place)
 {
-    struct stored_vm *stored = disks->last;
-    if (stored != NULL && stored->views->chain != NULL &&
-        scenario_same_part(stored->place, disk->on)) {
-        vhd_chain_close(&stored->node.rt, stored->views->chain);
-        stored->views->chain = NULL;
-        return true;
+    for (struct stored_vm **link = &disks->places; *link != NULL;) {
+        struct stored_vm *each = *link;
+        if (each->views->chain == NULL) { /* no volume, or one that may have failed */
+            *link = each->next;
+            stored_vm_close(&each->tree);
+        } else if (scenario_same_part(each->place, place)) {
+            vhd_chain_close(&each->node.rt, each->views->chain);
+            each->views->chain = NULL;
+            return each;
+        } else {
+            link = &each->next;
+        }
     }
-    stored_disks_close(disks);
-    stored = disks->last = world_take(1, sizeof *stored + sizeof *stored->views);
+    struct stored_vm *stored = world_take(1, sizeof *stored + sizeof *stored->views);
     stored->world = disks->world;
     stored->node = offline_node_of(disks->world->pages);
-    stored->place = disk->on;
+    stored->place = place;
     stored->views->how = disks->how;
     tree_init(&stored->tree, &stored->node.rt, NULL, NULL, 0);
-    return false;
+    stored->next = disks->places;
+    disks->places = stored;
+    return stored;
 }
 
 struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t number,
@@ -478,8 +486,8 @@ struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t n
                                  world_has_noted_file(world, disk->path))) {
         return NULL;
     }
-    bool was_mounted = turn_to(disks, disk);
-    struct stored_vm *stored = disks->last;
+    struct stored_vm *stored = turn_to(disks, disk->on);
+    bool was_mounted = stored->views->root != NULL;
     struct tree_disk found = {0};
     if (!open_disk(stored, stored->views, disk, &found.base)) {
         found.base.run = NULL;
@@ -496,8 +504,9 @@ struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t n
 
 void stored_disks_close(struct stored_disks *disks)
 {
-    if (disks->last != NULL) {
-        stored_vm_close(&disks->last->tree);
-        disks->last = NULL;
+    while (disks->places != NULL) {
+        struct stored_vm *first = disks->places;
+        disks->places = first->next;
+        stored_vm_close(&first->tree);
     }
 }

@@ -27,15 +27,15 @@ struct tree *stored_vm_open_copy(struct world *world, uint32_t vm,
                                  struct memory_disk *copy);
 void stored_vm_close(struct tree *tree);
 
-/* Disks of VMs without a folder, one after the other within one instant. A volume stays mounted for
- * as long as they lie on it. Start with the first two members. */
+/* Disks of VMs without a folder, one after the other within one instant. Each volume is mounted
+ * only once. Start with the first two members. */
 struct stored_disks {
     struct world *world;
     enum stored_view how;
-    struct stored_vm *last;
+    struct stored_vm *places;
 };
 
-/* Closes the one before, and returns the node that reads this one. A medium without `run` did not
+/* Returns the node that reads it, until the next call. A medium without `run` did not
  * open. NULL as of stored_vm_open, and if an administrator has touched its file. */
 struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t number,
                              struct scsi_medium *out);
