@@ -1,7 +1,7 @@
 #include "mmu/host_memory.h"
 
 #include "mmu/resident.h"
-#include "sim/kernel/sparse_array.h"
+#include "sim/pages/sparse_array.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "sim/pages/page_map.h"
 
-#include "sim/kernel/sparse_array.h"
 #include "sim/pages/page_run.h"
+#include "sim/pages/sparse_array.h"
 
 #include <stdlib.h>
 #include <string.h>

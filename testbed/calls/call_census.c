@@ -27,6 +27,7 @@ struct shortcut {
 
 struct call_census {
     struct world *world;
+    struct tapped *tapped;
     struct call_fate (*judge)(void *context, const struct call_site *site);
     void *judge_context;
     void (*watch)(void *context, struct call_site *site, uint32_t peer_ip4);
@@ -39,6 +40,7 @@ struct call_census {
 struct tapped {
     struct call_census *census;
     struct scenario_part machine;
+    struct tapped *next;
 };
 
 /* The one copy of a text. */
@@ -216,9 +218,10 @@ struct call_census *call_census_new(struct world *world,
     for (size_t k = 0; k < sizeof kinds / sizeof kinds[0]; k++) {
         for (uint32_t i = 0; i < scenario_part_count(world->scenario, kinds[k]); i++) {
             struct tapped *tapped = arena_alloc(&world->arena, sizeof *tapped);
-            *tapped = (struct tapped){census, {kinds[k], i}};
+            *tapped = (struct tapped){census, {kinds[k], i}, census->tapped};
             struct rt_side *side = world_machine(world, tapped->machine)->side;
             if (side != NULL) {
+                census->tapped = tapped;
                 call_tap_attach(side, &world->arena,
                                 (struct call_listener){on_call, on_record, tapped});
             }
@@ -233,6 +236,13 @@ void call_census_watch(struct call_census *census,
 {
     census->watch = watch;
     census->watch_context = context;
+}
+
+void call_census_end(struct call_census *census)
+{
+    for (; census->watch == NULL && census->tapped != NULL; census->tapped = census->tapped->next) {
+        call_tap_detach(world_machine(census->world, census->tapped->machine)->side);
+    }
 }
 
 uint64_t call_census_count(const struct call_census *census, const struct scenario_call *pattern)

@@ -29,6 +29,8 @@ struct call_census *call_census_new(struct world *world,
 void call_census_watch(struct call_census *census,
                        void (*watch)(void *context, struct call_site *site, uint32_t peer_ip4),
                        void *context);
+/* Unless it has a watcher, no further call is counted or judged. */
+void call_census_end(struct call_census *census);
 
 bool call_matches(const struct scenario_call *pattern, const struct call_site *site);
 /* How many calls so far match. */

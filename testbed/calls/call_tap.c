@@ -411,3 +411,9 @@ void call_tap_attach(struct rt_side *side, struct arena *arena, struct call_list
         tap_hypervisor(tap, &side->rt);
     }
 }
+
+void call_tap_detach(struct rt_side *side)
+{
+    SIM_ASSERT(side->rt.node == &tap_of(&side->rt)->node);
+    side->rt = *inner(&side->rt);
+}

@@ -36,5 +36,7 @@ struct call_listener {
 
 /* To a side that has all its tables. The arena outlives it. */
 void call_tap_attach(struct rt_side *side, struct arena *arena, struct call_listener listener);
+/* For good. Calls that are under way end as they would have. */
+void call_tap_detach(struct rt_side *side);
 
 #endif

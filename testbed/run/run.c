@@ -452,6 +452,7 @@ bool run_branch(struct run *run, struct scenario *scenario, struct scenario *lon
     if (!can || !grow(run, scenario, longer, scenario->item_count)) {
         return false;
     }
+    timeline_calls_wind_down(run->timeline);
     scenario->end = longer->end;
     if (longer->end.kind == SCENARIO_END_AT) {
         run_move_end(run, longer->end.at_ns);

@@ -17,7 +17,7 @@ struct call_item {
 struct timeline_calls {
     struct call_census *census;
     struct call_item *items;
-    bool from_start;
+    bool from_start, winds_down;
 };
 
 static bool is_fault(const struct scenario_item *item, uint32_t ways)
@@ -81,11 +81,14 @@ static struct call_fate judge_call(void *context, const struct call_site *site)
 {
     const struct timeline *timeline = context;
     struct call_fate fate = {RT_OK, 0};
+    bool needs_taps = !timeline->calls->winds_down;
     for (struct call_item *each = timeline->calls->items; each != NULL; each = each->next) {
         const struct timeline_item *item = each->item;
         if (item->ended || item->called_off) {
             continue;
         }
+        needs_taps = needs_taps || !item->fired || is_fault(each->written, FAULT_OF_CALL) ||
+                     is_fault(each->written, FAULT_OF_STORE);
         bool matches =
             each->written->trigger == SCENARIO_CALL && call_matches(&each->written->call, site);
         if (matches && ++each->calls == (uint64_t)each->written->nth) {
@@ -98,6 +101,9 @@ static struct call_fate judge_call(void *context, const struct call_site *site)
             fate.error = fate.error != RT_OK ? fate.error : own.error;
             fate.hangs_ns = MAX(fate.hangs_ns, own.hangs_ns);
         }
+    }
+    if (!needs_taps) {
+        call_census_end(timeline->calls->census);
     }
     return fate;
 }
@@ -128,6 +134,13 @@ void timeline_calls_add(struct timeline_item *item)
     **link = (struct call_item){.item = item, .written = written};
     if (written->trigger == SCENARIO_CALL) {
         (*link)->calls = call_census_count(census, &written->call);
+    }
+}
+
+void timeline_calls_wind_down(struct timeline *timeline)
+{
+    if (timeline->calls != NULL) {
+        timeline->calls->winds_down = true;
     }
 }
 

@@ -15,6 +15,8 @@ struct timeline_item;
 struct call_census *timeline_calls_census(struct timeline *timeline);
 /* For each item, when the timeline gets it. */
 void timeline_calls_add(struct timeline_item *item);
+/* No item will be added: the taps go once neither an item nor a watcher needs them. */
+void timeline_calls_wind_down(struct timeline *timeline);
 /* Whether calls were counted, and the one that such an item would wait for is yet to come. */
 bool timeline_calls_is_ahead(const struct timeline *timeline, const struct scenario_item *item);
 

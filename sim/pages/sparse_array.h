@@ -1,4 +1,4 @@
-/* sim/kernel/sparse_array.h - zeroed arrays that may be far larger than the part that is ever used.
+/* sim/pages/sparse_array.h - zeroed arrays that may be far larger than the part that is ever used.
  *
  * A large one costs memory only where it is touched. A small one lies on the heap, because a mapping
  * of its own would cost each fork and each boot of a small world more than the array. */

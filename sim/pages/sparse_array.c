@@ -1,4 +1,4 @@
-#include "sim/kernel/sparse_array.h"
+#include "sim/pages/sparse_array.h"
 
 #include "sim/assert.h"
 
