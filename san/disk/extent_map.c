@@ -445,15 +445,24 @@ uint64_t extent_map_count(const struct extent_map *map, uint64_t first, uint64_t
 
 uint64_t extent_map_change(const struct extent_map *map, uint64_t page, uint64_t end)
 {
-    bool is_hole = !extent_map_has(map, page);
-    while (page < end) {
-        struct extent extent = extent_map_at(map, page, end);
-        if ((extent.shape == EXTENT_HOLE) != is_hole) {
-            break;
-        }
-        page += extent.count;
+    if (page >= end) {
+        return page;
     }
-    return page;
+    struct position at = seek(map->index, page);
+    uint64_t reached = page + count_of(body_at(map->index, at, page));
+    if (reached == page) {
+        return page + extent_map_at(map, page, end).count;
+    }
+    /* Scattered writes cut a stretch into many thousands of extents: too many to search for each. */
+    while (step_to_next(map->index, &at)) {
+        for (const struct leaf *leaf = leaf_at(map->index, at); at.slot < leaf->count; at.slot++) {
+            if (leaf->firsts[at.slot] != reached || reached >= end) {
+                return least(reached, end);
+            }
+            reached += count_of(leaf->bodies[at.slot]);
+        }
+    }
+    return least(reached, end);
 }
 
 uint64_t extent_map_difference(const struct extent_map *a, const struct extent_map *b, uint64_t end)
