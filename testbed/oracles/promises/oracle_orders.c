@@ -317,7 +317,9 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
                    calm_later(state->own_move_at, state->link_changed_at) < since &&
                    touches_count(oracle) == 0 && oracle->scenario->software_count == 0;
-    return is_calm && !order_terms_is_success(how) &&
+    /* Its own `time-limit` ends whatever it is waiting for. */
+    bool is_cut_short = strstr(how, "the time limit passed") != NULL;
+    return is_calm && !is_cut_short && !order_terms_is_success(how) &&
            (has_any(how, faults) ||
             (calm_later(order->stirred_at, 0) < since && has_any(how, orders)));
 }
