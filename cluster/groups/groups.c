@@ -52,21 +52,41 @@ bool group_vm_is_current(const struct group *group)
                                  RT_PLANTED(renews_without_epoch));
 }
 
+static bool is_online(const struct group *group)
+{
+    enum group_state state = group->entry.state;
+    return state == GROUP_ONLINE || state == GROUP_PARKED || state == GROUP_YIELDING;
+}
+
 bool groups_info(const struct groups *groups, const char *vm, struct group_info *out)
 {
     const struct group *group = groups_find(groups, vm);
     if (group == NULL) {
         return false;
     }
-    enum group_state state = group->entry.state;
     *out = (struct group_info){
         .owner = group->entry.owner,
         .epoch = group->entry.epoch,
-        .online = state == GROUP_ONLINE || state == GROUP_PARKED || state == GROUP_YIELDING,
+        .online = is_online(group),
         .lost_owner = group->entry.reason == REASON_OWNER_LOST ? group->entry.peer : MEMBER_NONE,
         .unplaced_ns = group->unplaced_since != 0 ? rt_now(groups->rt) - group->unplaced_since : 0,
     };
     return true;
+}
+
+const char *groups_needed_off(const struct groups *groups, const char *vm)
+{
+    const struct group_settings *own = groups->all[groups_index(groups, vm)].settings;
+    const char *off = NULL;
+    for (uint32_t i = 0; i < own->need_count && off == NULL; i++) {
+        const struct group *needed = &groups->all[own->needs[i]];
+        if (!is_online(needed)) {
+            off = needed->settings->name;
+        } else if (!needed->entry.ready) {
+            off = groups_needed_off(groups, needed->settings->name);
+        }
+    }
+    return off;
 }
 
 bool group_is_owned(const struct group *group)

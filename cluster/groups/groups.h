@@ -33,6 +33,8 @@ struct group_info {
 };
 /* As this node has applied it. False where the VM is no group of this cluster. */
 bool groups_info(const struct groups *groups, const char *vm, struct group_info *out);
+/* A VM that has to run before this one starts, and is left off; or NULL. */
+const char *groups_needed_off(const struct groups *groups, const char *vm);
 /* Whether this node may use the VM's disks now: it is the owner, holds a lease, has the VM's LUNs,
  * and is not giving it away. To be asked again after each blocking call. */
 bool groups_owns(const struct groups *groups, const char *vm);

@@ -9,7 +9,7 @@
 #include "cluster/vms/vms.h"
 
 #define LOOK_NS     (ORDERS_S / 100)
-#define UNPLACED_NS (20 * ORDERS_S) /* other VMs may be about to make room */
+#define HOPELESS_NS (20 * ORDERS_S) /* other VMs may be about to make room, or to start */
 
 static const char *vm_name(const struct job *job)
 {
@@ -60,6 +60,21 @@ static bool has_arrived(const struct job *job)
     const struct group_info group = group_of(job);
     return group.epoch != job->order.hand_over.epoch && groups_owns(with->groups, vm_name(job)) &&
            (!group.online || vms_state(vms_find(with->vms, vm_name(job))) == VMS_RUNNING);
+}
+
+/* Whether it has the VM, and waits for another that nobody starts. Then it says which. */
+static bool waits_in_vain(const struct job *job, char why[PLACEMENT_WHY_BYTES])
+{
+    const struct orders_services *with = &job->orders->with;
+    bool waits = rt_now(job->orders->rt) - job->changed_at >= HOPELESS_NS &&
+                 group_of(job).epoch != job->order.hand_over.epoch &&
+                 groups_owns(with->groups, vm_name(job)) &&
+                 vms_is_off(vms_find(with->vms, vm_name(job)));
+    const char *needed = waits ? groups_needed_off(with->groups, vm_name(job)) : NULL;
+    if (needed != NULL) {
+        format_text(why, PLACEMENT_WHY_BYTES, "the VM starts only after %s, which is off", needed);
+    }
+    return needed != NULL;
 }
 
 /* On the next owner. */
@@ -126,7 +141,9 @@ void job_hand_over(struct job *job)
             job_idle(job);
         } else if (has_arrived(job)) {
             tell_arrival(job);
-        } else if (orders_status(orders).leads && group_of(job).unplaced_ns >= UNPLACED_NS) {
+        } else if (waits_in_vain(job, why)) {
+            job_end_in_cluster(job, RESULT_FAILED, why);
+        } else if (orders_status(orders).leads && group_of(job).unplaced_ns >= HOPELESS_NS) {
             job_end_in_cluster(job, RESULT_FAILED, "the VM is off, and no node can take it");
         } else if (orders_status(orders).leads && job_is_late(job)) {
             tell_lateness(job);
