@@ -30,17 +30,18 @@ static size_t size_of(const struct x86_block *block)
     return (size + BLOCK_ALIGN - 1) & ~(size_t)(BLOCK_ALIGN - 1);
 }
 
-static struct x86_block **bucket_of(struct x86_blocks *blocks, uint64_t page, uint32_t offset,
-                                    uint32_t mode)
-{
-    uint64_t mixed = ((page ^ page >> 29) + ((uint64_t)offset << 20) + ((uint64_t)mode << 32)) *
-                     UINT64_C(0x9e3779b97f4a7c15);
-    return &blocks->buckets[mixed >> (64 - blocks->bucket_bits)];
-}
-
 static size_t bucket_count(const struct x86_blocks *blocks)
 {
     return (size_t)1 << blocks->bucket_bits;
+}
+
+/* Neighbors in a page get neighboring buckets, which the host's caches mostly have already. */
+static struct x86_block **bucket_of(struct x86_blocks *blocks, uint64_t page, uint32_t offset,
+                                    uint32_t mode)
+{
+    uint64_t mixed = ((page ^ page >> 29) + ((uint64_t)mode << 32)) * UINT64_C(0x9e3779b97f4a7c15);
+    return &blocks->buckets[((mixed >> (64 - blocks->bucket_bits)) + offset / 8) &
+                            (bucket_count(blocks) - 1)];
 }
 
 /* ---- life ------------------------------------------------------------------------------------------------------------------------- */
@@ -226,7 +227,7 @@ void x86_blocks_keep(struct x86_blocks *blocks, struct x86_block *block)
     SIM_ASSERT(block->count >= 1 && block->count <= X86_BLOCK_OPS);
     blocks->used += size_of(block);
     blocks->cpu->statistics.blocks_decoded++;
-    if (++blocks->count > bucket_count(blocks)) {
+    if (++blocks->count > bucket_count(blocks) / 2) {
         grow_buckets(blocks);
     }
     add_to_bucket(blocks, block);

@@ -5,7 +5,8 @@ enum { REX_B = 1, REX_X = 2, REX_R = 4, REX_W = 8 };
 struct reader {
     const uint8_t *code;
     uint32_t available, position;
-    bool ended, too_long;
+    uint32_t limit; /* of the position: no instruction has more than 15 bytes */
+    bool ended;
     bool is_64; /* 64-bit mode */
     uint64_t features;
 };
@@ -17,17 +18,18 @@ struct prefixes {
     uint8_t segment; /* X86_SEGMENTS: none */
 };
 
-static uint32_t take(struct reader *reader, uint32_t bytes)
+static inline uint32_t take(struct reader *reader, uint32_t bytes)
 {
+    if (reader->position + bytes > reader->limit) {
+        reader->position = reader->limit;
+        reader->ended = true;
+        return 0;
+    }
     uint32_t value = 0;
     for (uint32_t i = 0; i < bytes; i++) {
-        reader->too_long |= reader->position >= X86_INSTRUCTION_BYTES;
-        reader->ended |= reader->position >= reader->available;
-        if (reader->too_long || reader->ended) {
-            return 0;
-        }
-        value |= (uint32_t)reader->code[reader->position++] << i * 8;
+        value |= (uint32_t)reader->code[reader->position + i] << i * 8;
     }
+    reader->position += bytes;
     return value;
 }
 
@@ -335,6 +337,8 @@ enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode
 {
     struct reader reader = {.code = code,
                             .available = available,
+                            .limit = available < X86_INSTRUCTION_BYTES ? available
+                                                                       : X86_INSTRUCTION_BYTES,
                             .is_64 = (mode & X86_MODE_64) != 0,
                             .features = features};
     struct prefixes prefixes = {.segment = X86_SEGMENTS};
@@ -351,8 +355,8 @@ enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode
     uint32_t segment = has_modrm(out->row) ? take_modrm(&reader, &prefixes, out) : X86_DS;
     op->form |= operand_size(out->row, &prefixes, mode);
     take_immediate(&reader, out->row->format, out);
-    if (reader.too_long || reader.ended) {
-        return reader.too_long ? X86_PARSE_LONG : X86_PARSE_SHORT;
+    if (reader.ended) {
+        return reader.limit == X86_INSTRUCTION_BYTES ? X86_PARSE_LONG : X86_PARSE_SHORT;
     }
     if (!is_defined(out, &prefixes, &reader)) {
         out->lacks |= out->row->feature & ~features;

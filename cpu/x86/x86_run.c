@@ -196,7 +196,7 @@ static struct x86_block *recall_block(const struct x86 *cpu, uint32_t mode)
         page = cpu->tlb[guest_tlb_index(cpu->eip)].execute;
     }
     bool same = block->eip == cpu->eip && block->mode == mode && block->place == page;
-    return same && cpu->link == NULL && block->cost <= cpu->budget ? block : NULL;
+    return same && block->cost <= cpu->budget ? block : NULL;
 }
 
 /* A second look at the same instruction: what its fetch costs has been charged. */
@@ -301,7 +301,7 @@ static SIM_INLINE void run_on(struct x86 *cpu, uint32_t mode)
         cpu->attention = true;
         mode |= X86_MODE_SINGLE;
     }
-    struct x86_block *block = recall_block(cpu, mode);
+    struct x86_block *block = cpu->link == NULL ? recall_block(cpu, mode) : NULL;
     if (block == NULL && !choose_block(cpu, mode, &block)) {
         deliver_fault(cpu);
         return;
