@@ -54,6 +54,7 @@ struct draft {
     sim_time from;   /* its step changes nothing before this time */
     bool scouts;     /* its run lists the points that come after its step */
     bool is_dense;   /* it has as many random faults as it may, from two swarms */
+    bool is_bare;    /* a strike without a sequel, which might change the run before its call */
     struct point point;
     enum blow blow;
 };

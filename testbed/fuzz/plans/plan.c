@@ -921,7 +921,7 @@ void planner_add(struct planner *planner, const struct draft *draft)
         add_random_faults(p, has_few ? MIN(FEW_FAULTS, room) : room);
     } else if (draft->step == DRAFT_STRIKE) {
         add_point_strike(p, draft);
-        if (p->plan.has_strike && !draft->scouts) {
+        if (p->plan.has_strike && !draft->scouts && !draft->is_bare) {
             follow_strike(p, draft);
         }
     }

@@ -19,12 +19,19 @@
 #define STRIKES_MAX       32U  /* of a group */
 #define STRIKES_MIN       4U
 #define STRIKES_IN_A_PLAN 3U
+#define GLEAN_AFTER       2048U /* plans of an epoch */
+#define CLOSING_PLANS     192U
 
-/* A kind of point during a kind of order; or the family of all kinds with one call and function. */
+/* A kind of point during a kind of order; or during any; or the family of all kinds with one call and
+ * function. */
 struct kind {
     struct kind *next;
     const struct point *like;
-    struct kind *family;
+    struct kind *any, *family;
+    /* Of one that is `any`: the scout that had it first, and its first strike, or 0. */
+    const struct draft *finder;
+    uint64_t struck_in;
+    struct kind *next_found;
     uint32_t tries[BLOWS], stems[BLOWS], all_tries;
     bool needs_no_fault;
     /* While one scout is heard: how many of its points are of this kind, and one of them for each blow. */
@@ -55,6 +62,7 @@ struct schedule {
     uint32_t scouted, drawn; /* worlds of scouts and of random plans in the epoch */
     struct drafts round, coming;
     struct kind *kinds[BUCKETS];
+    struct kind *found, **found_end; /* by their finders, and then by time */
 };
 
 static uint64_t draw(const struct schedule *s, const char *site, uint64_t number, uint64_t ordinal)
@@ -104,15 +112,23 @@ static struct kind *find_kind(struct schedule *s, const struct point *point)
     return *link;
 }
 
-static struct kind *kind_of(struct schedule *s, const struct point *point)
+static struct kind *kind_of(struct schedule *s, const struct draft *scout,
+                            const struct point *point)
 {
     struct kind *kind = find_kind(s, point);
     if (kind->family == NULL) {
         struct point like = *point;
+        like.during = UINT32_MAX - 1;
+        kind->any = find_kind(s, &like);
         char *task = strstr(like.kind, ", task: ");
         *(task != NULL ? task : strchr(like.kind, 0)) = '\0';
         like.during = UINT32_MAX;
         kind->family = find_kind(s, &like);
+    }
+    if (kind->any->finder == NULL) {
+        kind->any->finder = scout;
+        *s->found_end = kind->any;
+        s->found_end = &kind->any->next_found;
     }
     return kind;
 }
@@ -201,7 +217,7 @@ static uint32_t list_candidates(struct schedule *s, const struct draft *scout,
     uint32_t listed = 0;
     uint64_t draws = 0;
     for (uint32_t i = 0; i < count; i++) {
-        struct kind *kind = kind_of(s, &points[i]);
+        struct kind *kind = kind_of(s, scout, &points[i]);
         kind->needs_no_fault |= has_no_fault(scout);
         kind->point_count = kind->heard_in == scout->number ? kind->point_count + 1 : 1;
         kind->heard_in = scout->number;
@@ -286,6 +302,30 @@ static void choose_blows(struct candidate *candidates, uint32_t count, uint32_t 
     }
 }
 
+static struct draft *add_strike(struct schedule *s, const struct draft *scout, struct kind *any,
+                                const struct point *point, enum blow blow)
+{
+    struct draft *strike = add(
+        s,
+        (struct draft){
+            .stem = scout, .step = DRAFT_STRIKE, .from = point->at, .point = *point, .blow = blow});
+    any->struck_in = any->struck_in != 0 ? any->struck_in : strike->number;
+    return strike;
+}
+
+/* S5. A strike with a number that is free again was cut from its round. */
+static void glean(struct schedule *s)
+{
+    const uint64_t first_free = s->next + s->coming.count;
+    for (struct kind *any = s->found; any != NULL; any = any->next_found) {
+        if (any->struck_in == 0 || any->struck_in >= first_free) {
+            bool can_fail = call_table[any->like->name].error != RT_OK;
+            add_strike(s, any->finder, any, any->like, can_fail ? BLOW_FAILS : BLOW_CRASH)
+                ->is_bare = true;
+        }
+    }
+}
+
 static void deal(struct schedule *s, const struct draft *scout, const struct point *points,
                  struct candidate *candidates, uint32_t count)
 {
@@ -304,11 +344,7 @@ static void deal(struct schedule *s, const struct draft *scout, const struct poi
     for (uint32_t i = 0; i < count; i++) {
         struct kind *kind = candidates[i].kind;
         enum blow blow = candidates[i].blow;
-        group[i] = add(s, (struct draft){.stem = scout,
-                                         .step = DRAFT_STRIKE,
-                                         .from = candidates[i].at,
-                                         .point = points[kind->points[blow]],
-                                         .blow = blow});
+        group[i] = add_strike(s, scout, kind->any, &points[kind->points[blow]], blow);
     }
     choose_scouts(group, candidates, count, scouts_wanted(s, scout, untried));
 }
@@ -432,6 +468,8 @@ static void begin_epoch(struct schedule *s)
     arena_close(&s->arena);
     arena_init(&s->arena);
     memset((void *)s->kinds, 0, sizeof s->kinds);
+    s->found = NULL;
+    s->found_end = &s->found;
     s->coming.count = 0;
     s->rounds = s->scouted = s->drawn = 0;
 }
@@ -443,6 +481,12 @@ const struct draft *const *schedule_round(struct schedule *schedule, uint32_t *c
     bool scouts = (s->rules->families >> FAMILY_CALLS & 1U) != 0;
     if (left == SCHEDULE_EPOCH) {
         begin_epoch(s);
+    }
+    if (scouts && !s->rules->has_servers && SCHEDULE_EPOCH - left >= GLEAN_AFTER) {
+        scouts = left > CLOSING_PLANS;
+        s->coming.count = scouts ? s->coming.count : 0;
+        left -= scouts ? CLOSING_PLANS : 0;
+        glean(s);
     }
     if (s->rules->has_servers) {
         add_server_plans(s);

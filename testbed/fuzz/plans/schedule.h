@@ -11,7 +11,9 @@
  *  S3. After SCHEDULE_EPOCH plans all is forgotten and tried anew, in other worlds. That bounds the
  *      scouts which a resumed campaign has to run again.
  *  S4. Plans with hard settings have no expectations. If the scenario has some, each random plan of
- *      the very first round comes with two more that leave the world as it is. */
+ *      the very first round comes with two more that leave the world as it is.
+ *  S5. S2 never gets to many kinds: they are dull, or only one scout has had them. So later rounds
+ *      also strike every kind that is still untried, and the last of an epoch has no scouts. */
 #ifndef ORRERY_TESTBED_SCHEDULE_H
 #define ORRERY_TESTBED_SCHEDULE_H
 
