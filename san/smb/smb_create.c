@@ -1,16 +1,12 @@
 /* san/smb/smb_create.c - CREATE, in the order of [MS-SMB2] 3.3.5.9:
  *
  *     reconnect ─► or ─► close the open of an older instance ─► break oplocks ─► check share modes
- *                        ─► make, open and empty the file ─► store the handle ─► answer
- *
- * An oplock is granted only to the one open of a file, and the next open breaks it to none. */
+ *                        ─► make, open and empty the file ─► store the handle ─► answer */
 #include "san/smb/smb_parts.h"
 
 #include <string.h>
 
 #define OPENS_MAX          16384u /* of a share */
-#define BREAK_NS           (35 * SHARE_SECOND_NS)
-#define BREAK_POLL_NS      (SHARE_SECOND_NS / 50)
 #define TIMEOUT_MS         180000u
 #define TIMEOUT_MS_MAX     300000u
 #define MAXIMUM_ALLOWED    0x02000000u
@@ -26,6 +22,7 @@ struct create {
     struct smb_grant grant; /* as it is asked for */
     uint32_t disposition, options;
     uint8_t oplock;
+    struct smb_lease lease;
     bool wants_persistence;
     struct share_reader contexts[SMB_CONTEXTS];
     struct share_status status;
@@ -35,6 +32,11 @@ struct create {
 static bool has(const struct create *create, enum smb_context context)
 {
     return create->contexts[context].bytes != NULL;
+}
+
+static bool reconnects(const struct create *create)
+{
+    return has(create, SMB_RECONNECT) || has(create, SMB_RECONNECT_V2);
 }
 
 static bool is_same(const uint8_t a[SMB_GUID_BYTES], const uint8_t b[SMB_GUID_BYTES])
@@ -97,6 +99,10 @@ static bool take_contexts(struct create *create)
     grant->timeout_ms = grant->timeout_ms == 0               ? TIMEOUT_MS
                         : grant->timeout_ms < TIMEOUT_MS_MAX ? grant->timeout_ms
                                                              : TIMEOUT_MS_MAX;
+    if (has(create, SMB_LEASE) && (create->oplock == SMB_OPLOCK_LEASE || reconnects(create)) &&
+        !smb_take_lease(all[SMB_LEASE], &create->lease)) {
+        return false;
+    }
     bool is_first = has(create, SMB_DURABLE) || has(create, SMB_RECONNECT);
     return !all[SMB_DURABLE_V2].failed && !all[SMB_INSTANCE].failed &&
            !all[SMB_INSTANCE_VERSION].failed &&
@@ -123,8 +129,9 @@ static uint32_t take_request(struct create *create)
         !take_contexts(create)) {
         return SMB_INVALID_PARAMETER;
     }
-    if (has(create, SMB_RECONNECT) || has(create, SMB_RECONNECT_V2)) {
-        return SMB_OK; /* all other fields are ignored */
+    if (reconnects(create)) { /* all other fields are ignored, but for the name of a leased file */
+        return create->lease.version == 0 || smb_take_path(name, grant->path) ? SMB_OK
+                                                                              : SMB_NAME_INVALID;
     }
     bool is_directory = (create->options & SMB_WANTS_DIRECTORY) != 0;
     if (create->disposition > SMB_OVERWRITE_IF || grant->share_mode > 7 ||
@@ -210,68 +217,19 @@ static uint32_t check_sharing(const struct create *create)
     return SMB_OK;
 }
 
-/* Without the turn, for a client that does not read must hold up nobody else. */
-RT_BLOCKS static void send_break(struct smb_share *share, const struct smb_open *open)
-{
-    struct share_connection *connection = &open->connection->base;
-    struct share_message out;
-    share_message_init(&out, connection->server->rt, false);
-    smb_put_header(&out, &(struct smb_header){.command = SMB_OPLOCK_BREAK,
-                                              .flags = SMB_IS_ANSWER,
-                                              .message_id = SMB_UNASKED});
-    SHARE_PUT(&out, {2, 24}, {1, SMB_OPLOCK_NONE}, {5, 0}, {8, open->grant.id},
-              {8, open->grant.id});
-    connection->working++;
-    smb_end_turn(share);
-    share_answer(connection, &out);
-    connection->working--;
-    rt_signal(out.rt, &connection->changed);
-    share_message_close(&out);
-    smb_take_turn(share);
-}
-
-/* Does one step towards the end of the file's oplock. False: it has none. */
+/* Does one step towards the end of the file's oplock. False: it has none that is in the way. */
 RT_BLOCKS static bool break_oplock(struct create *create)
 {
-    struct smb_share *share = create->share;
-    struct rt *rt = create->request->rt;
-    struct smb_open *open = share->opens;
-    while (open != NULL && (open->grant.file_id != create->status.id || open->oplock == 0)) {
+    struct smb_open *open = create->share->opens;
+    while (open != NULL && (open->grant.file_id != create->status.id || open->oplock == 0 ||
+                            smb_has_lease(open, create->grant.client, &create->lease))) {
         open = open->next;
     }
     if (open == NULL || ((create->grant.access & ACCESS_THAT_SHARES) == 0 && !empties(create))) {
         return false;
     }
-    if (open->connection == NULL) {
-        open->oplock = SMB_OPLOCK_NONE;
-        open->expires_at = open->is_persistent ? open->expires_at : 0;
-    } else if (open->break_ends_at == 0) {
-        bool needs_answer = open->oplock != SMB_OPLOCK_II;
-        open->oplock = needs_answer ? open->oplock : SMB_OPLOCK_NONE;
-        open->break_ends_at = needs_answer ? rt_now(rt) + BREAK_NS : 0;
-        send_break(share, open);
-    } else if (rt_now(rt) >= open->break_ends_at) {
-        open->oplock = SMB_OPLOCK_NONE;
-        open->break_ends_at = 0;
-    } else {
-        smb_end_turn(share);
-        (void)!rt_sleep_until(rt, rt_now(rt) + BREAK_POLL_NS);
-        smb_take_turn(share);
-    }
+    smb_break_oplock(create->share, open);
     return true;
-}
-
-uint32_t smb_acknowledge_break(struct smb_request *request)
-{
-    struct smb_open *open = request->open;
-    if (open->break_ends_at == 0) {
-        return SMB_INVALID_OPLOCK;
-    }
-    open->oplock = SMB_OPLOCK_NONE;
-    open->break_ends_at = 0;
-    SHARE_PUT(request->out, {2, 24}, {1, SMB_OPLOCK_NONE}, {5, 0}, {8, open->grant.id},
-              {8, open->grant.id});
-    return SMB_OK;
 }
 
 /* ---- the file ---- */
@@ -331,6 +289,11 @@ RT_BLOCKS static uint32_t clear_the_way(struct create *create)
         if (status != SMB_OK) {
             return status;
         }
+        const struct smb_open *holder =
+            smb_find_lease(create->share, create->grant.client, &create->lease);
+        if (holder != NULL && strcmp(holder->grant.path, create->grant.path) != 0) {
+            return SMB_INVALID_PARAMETER; /* a lease is for one file */
+        }
         enum rt_error err =
             create->files->kind->look_up(create->files, create->grant.path, &create->status);
         if (err == RT_NOT_FOUND) {
@@ -362,20 +325,6 @@ RT_BLOCKS static enum rt_error open_file(struct create *create, struct smb_open 
     return err;
 }
 
-static uint8_t grant_oplock(const struct create *create)
-{
-    for (const struct smb_open *open = create->share->opens; open != NULL; open = open->next) {
-        if (open->grant.file_id == create->status.id) {
-            return SMB_OPLOCK_NONE;
-        }
-    }
-    bool is_known = create->oplock == SMB_OPLOCK_II || create->oplock == SMB_OPLOCK_EXCLUSIVE ||
-                    create->oplock == SMB_OPLOCK_BATCH;
-    return is_known && !create->status.is_directory && !create->share->share->has_other_server
-               ? create->oplock
-               : SMB_OPLOCK_NONE;
-}
-
 RT_BLOCKS static uint32_t open_anew(struct create *create, struct smb_open **out)
 {
     const struct share *share = create->share->share;
@@ -395,7 +344,6 @@ RT_BLOCKS static uint32_t open_anew(struct create *create, struct smb_open **out
     open->grant.file_id = create->status.id;
     open->is_directory = create->status.is_directory;
     open->writes_through = share->is_continuous || (create->options & SMB_WANTS_WRITE_THROUGH);
-    open->oplock = grant_oplock(create);
     open->expires_at = RT_FOREVER;
     smb_add_open(create->share, open);
     enum rt_error err = open_file(create, open, create->action != CREATED && empties(create));
@@ -407,10 +355,11 @@ RT_BLOCKS static uint32_t open_anew(struct create *create, struct smb_open **out
         (void)!smb_close_open(create->share, open);
         return smb_status_of(err);
     }
+    smb_grant_oplock(create->share, open, create->oplock, &create->lease);
     open->deletes_on_close = deletes;
     open->is_durable =
-        open->is_persistent || (open->oplock == SMB_OPLOCK_BATCH &&
-                                (has(create, SMB_DURABLE) || has(create, SMB_DURABLE_V2)));
+        open->is_persistent ||
+        (smb_caches_handle(open) && (has(create, SMB_DURABLE) || has(create, SMB_DURABLE_V2)));
     *out = open;
     return SMB_OK;
 }
@@ -432,6 +381,14 @@ RT_BLOCKS static uint32_t reconnect(struct create *create, struct smb_open **out
         (is_second ? !is_same(guid, open->grant.create_guid) : open->is_persistent)) {
         return SMB_NAME_NOT_FOUND;
     }
+    /* The store has no leases, so after a restart a persistent handle comes back without its own. */
+    if (open->lease.version != 0 ? !smb_has_lease(open, create->grant.client, &create->lease)
+                                 : create->lease.version != 0 && !open->is_persistent) {
+        return SMB_NAME_NOT_FOUND;
+    }
+    if (open->lease.version != 0 && strcmp(open->grant.path, create->grant.path) != 0) {
+        return SMB_INVALID_PARAMETER;
+    }
     if (create->share->share->is_read_only && (open->grant.access & ACCESS_TO_CHANGE) != 0) {
         return SMB_ACCESS_DENIED; /* it was granted before a restart */
     }
@@ -450,7 +407,8 @@ static void put_answer(const struct create *create, const struct smb_open *open)
 {
     struct share_message *out = create->request->out;
     uint32_t last = 0;
-    SHARE_PUT(out, {2, 89}, {1, open->oplock}, {1, 0}, {4, create->action});
+    SHARE_PUT(out, {2, 89}, {1, open->lease.version != 0 ? SMB_OPLOCK_LEASE : open->oplock}, {1, 0},
+              {4, create->action});
     smb_put_summary(out, &create->status);
     SHARE_PUT(out, {4, 0}, {8, open->grant.id}, {8, open->grant.id}, {8, 0});
     const uint32_t first = out->length;
@@ -461,6 +419,9 @@ static void put_answer(const struct create *create, const struct smb_open *open)
     } else if (open->is_durable && has(create, SMB_DURABLE) && !has(create, SMB_RECONNECT)) {
         smb_put_context(out, &last, SMB_DURABLE, 8);
         SHARE_PUT(out, {8, 0});
+    }
+    if (open->lease.version != 0) {
+        smb_put_lease(out, &last, open);
     }
     if (has(create, SMB_MAXIMAL_ACCESS)) {
         smb_put_context(out, &last, SMB_MAXIMAL_ACCESS, 8);
@@ -486,9 +447,7 @@ uint32_t smb_create(struct smb_request *request)
         return status;
     }
     smb_take_turn(create.share);
-    status = has(&create, SMB_RECONNECT) || has(&create, SMB_RECONNECT_V2)
-                 ? reconnect(&create, &open)
-                 : open_anew(&create, &open);
+    status = reconnects(&create) ? reconnect(&create, &open) : open_anew(&create, &open);
     if (status == SMB_OK && open != NULL && !is_awaited(&create)) {
         smb_disconnect_open(create.share, open, true);
         status = SMB_USER_SESSION_DELETED;

@@ -169,9 +169,8 @@ enum rt_error smb_load_opens(struct smb_server *server)
 
 void smb_disconnect_open(struct smb_share *share, struct smb_open *open, bool keeps)
 {
-    keeps = keeps &&
-            (open->is_persistent ||
-             (open->is_durable && open->oplock == SMB_OPLOCK_BATCH && open->break_ends_at == 0));
+    keeps = keeps && (open->is_persistent ||
+                      (open->is_durable && smb_caches_handle(open) && open->break_ends_at == 0));
     open->connection = NULL;
     open->session = 0;
     open->break_ends_at = 0;

@@ -2,7 +2,8 @@
  *
  *   smb_server.c    messages, and the table of commands
  *   smb_session.c   dialects, sessions and trees
- *   smb_create.c    opening: instances, oplocks, share modes, reconnects
+ *   smb_create.c    opening: instances, share modes, reconnects
+ *   smb_oplocks.c   what clients may cache: oplocks and leases
  *   smb_opens.c     the opens of a share: finding, storing, disconnecting and closing them
  *   smb_io.c        the content of files
  *   smb_info.c      what is asked and set of files and directories */
@@ -26,6 +27,14 @@ struct smb_grant {
     char path[SHARE_PATH_BYTES];
 };
 
+/* The opens of one client with the same key have equal copies of it. */
+struct smb_lease {
+    uint8_t version; /* 0: there is none */
+    uint8_t key[SMB_GUID_BYTES];
+    uint16_t epoch;
+    uint32_t state;
+};
+
 struct smb_open {
     struct smb_open *next;
     struct smb_grant grant;
@@ -35,8 +44,9 @@ struct smb_open {
     uint64_t session;
     uint32_t tree;
     rt_time expires_at;
-    uint32_t busy; /* requests */
-    uint8_t oplock;
+    uint32_t busy;  /* requests */
+    uint8_t oplock; /* SMB_OPLOCK_LEASE while its lease has a state */
+    struct smb_lease lease;
     rt_time break_ends_at; /* 0: its oplock is not being broken */
     bool is_directory, is_durable, is_persistent, writes_through;
     bool deletes_on_close, is_delete_pending;
@@ -112,9 +122,29 @@ struct smb_tree *smb_tree_of(const struct smb_request *request);
 
 /* ---- smb_create.c ---- */
 RT_BLOCKS uint32_t smb_create(struct smb_request *request);
-uint32_t smb_acknowledge_break(struct smb_request *request);
 /* False: it is no path within a share. */
 RT_CHECKED bool smb_take_path(struct share_reader name, char out[SHARE_PATH_BYTES]);
+
+/* ---- smb_oplocks.c ---- */
+/* False: the context is malformed. */
+RT_CHECKED bool smb_take_lease(struct share_reader context, struct smb_lease *out);
+/* As smb_put_context, with its data. */
+void smb_put_lease(struct share_message *out, uint32_t *last, const struct smb_open *open);
+bool smb_has_lease(const struct smb_open *open, const uint8_t client[SMB_GUID_BYTES],
+                   const struct smb_lease *lease);
+/* One of the opens that have it, or NULL. */
+struct smb_open *smb_find_lease(const struct smb_share *share, const uint8_t client[SMB_GUID_BYTES],
+                                const struct smb_lease *lease);
+/* To an open that has just been added. */
+void smb_grant_oplock(struct smb_share *share, struct smb_open *open, uint8_t oplock,
+                      const struct smb_lease *lease);
+/* Only such an open can be durable without being persistent. */
+bool smb_caches_handle(const struct smb_open *open);
+/* Does one step towards the end of the open's oplock or lease. The caller has the turn, which others
+ * may get meanwhile. */
+RT_BLOCKS void smb_break_oplock(struct smb_share *share, struct smb_open *open);
+uint32_t smb_acknowledge_break(struct smb_request *request);
+uint32_t smb_acknowledge_lease_break(struct smb_request *request);
 
 /* ---- smb_opens.c ---- */
 RT_BLOCKS void smb_take_turn(struct smb_share *share);

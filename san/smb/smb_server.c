@@ -36,6 +36,15 @@ static const struct command {
     [SMB_OPLOCK_BREAK] = {smb_acknowledge_break, 24, SHARE, 8},
 };
 
+/* Two have one number, and differ in their size. */
+static const struct command *command_of(uint16_t number, struct share_reader body)
+{
+    static const struct command lease_break = {smb_acknowledge_lease_break, 36, SHARE, 0};
+    return number == SMB_OPLOCK_BREAK && share_take16(&body) == lease_break.structure_size
+               ? &lease_break
+               : &commands[number];
+}
+
 static uint32_t take_open(struct smb_request *request, uint32_t at)
 {
     struct share_reader field = share_part(&request->in, SMB_HEADER_BYTES + at, 16);
@@ -73,7 +82,7 @@ RT_BLOCKS static uint32_t carry_out(struct smb_request *request)
         (request->connection->dialect == 0) != (number == SMB_NEGOTIATE)) {
         return SMB_DISCONNECT;
     }
-    const struct command *command = &commands[number];
+    const struct command *command = command_of(number, request->in);
     if (command->carry_out == NULL) {
         return SMB_NOT_SUPPORTED;
     }

@@ -1,7 +1,7 @@
 /* san/smb/smb_server.h - a file server for the dialects 2.0.2 to 3.1.1 of SMB.
  *
- * It has share modes, oplocks, and durable and persistent handles. Everybody is a guest: nothing is
- * authenticated, signed or encrypted. There are no leases, byte-range locks or notifications.
+ * It has share modes, oplocks, leases, and durable and persistent handles. Everybody is a guest:
+ * nothing is authenticated, signed or encrypted. There are no byte-range locks or notifications.
  *
  *  B1. An open with the AppInstanceId of another client's open closes that one, unless that has a
  *      version which is as high or higher.

@@ -28,7 +28,7 @@ static void put_negotiation(struct smb_request *request, uint16_t dialect)
     uint64_t name = share_hash(rt_id(request->rt));
     bool has_context = dialect == SMB_DIALECT_311;
     uint32_t io_bytes = dialect == DIALECT_202 ? SMB_CREDIT_BYTES : SHARE_IO_BYTES;
-    uint32_t capabilities = (dialect > DIALECT_202 ? SMB_CAP_LARGE_MTU : 0) |
+    uint32_t capabilities = (dialect > DIALECT_202 ? SMB_CAP_LEASING | SMB_CAP_LARGE_MTU : 0) |
                             (dialect >= DIALECT_300 ? SMB_CAP_PERSISTENT : 0);
     SHARE_PUT(out, {2, 65}, {2, 1}, {2, dialect}, {2, has_context}, {8, name}, {8, ~name},
               {4, capabilities}, {4, io_bytes}, {4, io_bytes}, {4, io_bytes},

@@ -69,6 +69,7 @@ static const struct {
                               16},
     [SMB_MAXIMAL_ACCESS] = {"MxAc", 4},
     [SMB_FILE_ID] = {"QFid", 4},
+    [SMB_LEASE] = {"RqLs", 4},
 };
 
 bool smb_take_contexts(struct share_reader list, struct share_reader out[SMB_CONTEXTS])

@@ -56,6 +56,7 @@ enum {
 #define SMB_PENDING                0x00000103u
 #define SMB_BUFFER_OVERFLOW        0x80000005u
 #define SMB_NO_MORE_FILES          0x80000006u
+#define SMB_UNSUCCESSFUL           0xc0000001u
 #define SMB_INVALID_INFO_CLASS     0xc0000003u
 #define SMB_INFO_LENGTH_MISMATCH   0xc0000004u
 #define SMB_INVALID_PARAMETER      0xc000000du
@@ -78,6 +79,7 @@ enum {
 #define SMB_NOT_SUPPORTED          0xc00000bbu
 #define SMB_NETWORK_NAME_DELETED   0xc00000c9u
 #define SMB_BAD_NETWORK_NAME       0xc00000ccu
+#define SMB_REQUEST_NOT_ACCEPTED   0xc00000d0u
 #define SMB_INVALID_OPLOCK         0xc00000e3u
 #define SMB_UNEXPECTED_IO_ERROR    0xc00000e9u
 #define SMB_DIRECTORY_NOT_EMPTY    0xc0000101u
@@ -89,6 +91,7 @@ enum {
 #define SMB_DISCONNECT 0xffffffffu
 
 enum {
+    SMB_CAP_LEASING = 0x02,
     SMB_CAP_LARGE_MTU = 0x04,
     SMB_CAP_PERSISTENT = 0x10,
     SMB_SHARE_IS_CONTINUOUS = 0x10,
@@ -117,6 +120,11 @@ enum {
     SMB_OPLOCK_II = 1,
     SMB_OPLOCK_EXCLUSIVE = 8,
     SMB_OPLOCK_BATCH = 9,
+    SMB_OPLOCK_LEASE = 0xff,
+
+    SMB_CACHES_READS = 1,
+    SMB_CACHES_HANDLES = 2,
+    SMB_CACHES_WRITES = 4,
 
     SMB_HANDLE_IS_PERSISTENT = 2,
     SMB_WRITE_THROUGH = 1,
@@ -161,6 +169,7 @@ enum smb_context {
     SMB_INSTANCE_VERSION,
     SMB_MAXIMAL_ACCESS,
     SMB_FILE_ID,
+    SMB_LEASE,
     SMB_CONTEXTS
 };
 /* The data of each that the list has; `bytes` is NULL for the others. False: it is malformed. */
