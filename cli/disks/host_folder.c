@@ -23,6 +23,7 @@
 #include "words/terminal.h"
 
 #define LINK_BYTES 32u
+#define DEPTH_MAX  64u
 
 /* All opens of a file share one descriptor, or their locks would refuse each other. One that
  * has lost data stays in the list without users and without a descriptor (O4). */
@@ -144,12 +145,28 @@ static enum rt_error look_up(struct share_files *files, const char *path, struct
     return error_of(number);
 }
 
+/* NULL, with errno. */
+static DIR *open_directory(int above, const char *path)
+{
+    int fd = open_beneath(above, path, O_RDONLY | O_DIRECTORY);
+    DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
+    if (fd >= 0 && directory == NULL) {
+        (void)close(fd);
+        errno = ENOMEM;
+    }
+    return directory;
+}
+
+static bool is_dots(const char *name)
+{
+    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0;
+}
+
 static enum rt_error list(struct share_files *files, const char *path,
                           void (*found)(void *, const char *, const struct share_status *),
                           void *context)
 {
-    int fd = open_beneath(((struct host_folder *)files)->root, path, O_RDONLY | O_DIRECTORY);
-    DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
+    DIR *directory = open_directory(((struct host_folder *)files)->root, path);
     int number = directory == NULL ? errno : 0;
     for (const struct dirent *entry; directory != NULL;) {
         struct share_status status;
@@ -158,8 +175,9 @@ static enum rt_error list(struct share_files *files, const char *path,
             number = errno;
             break;
         }
-        bool is_dots = strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0;
-        int failure = is_dots ? ENOENT : describe(files, fd, entry->d_name, &status);
+        int failure = is_dots(entry->d_name)
+                          ? ENOENT
+                          : describe(files, dirfd(directory), entry->d_name, &status);
         if (failure == 0) {
             found(context, entry->d_name, &status);
         } else if (failure != ENOENT) {
@@ -167,7 +185,7 @@ static enum rt_error list(struct share_files *files, const char *path,
             break;
         }
     }
-    (void)(directory != NULL ? closedir(directory) : fd >= 0 ? close(fd) : 0);
+    (void)(directory != NULL ? closedir(directory) : 0);
     return error_of(number);
 }
 
@@ -342,6 +360,34 @@ static void release(int held)
     }
 }
 
+/* O3, for the files below a directory, one at a time. What clients cannot open is passed over. */
+static int claim_below(const struct host_folder *folder, int above, const char *name)
+{
+    DIR *levels[DEPTH_MAX] = {open_directory(above, name)};
+    int number = levels[0] == NULL && error_of(errno) == RT_NO_MEMORY ? errno : 0;
+    for (uint32_t depth = levels[0] != NULL; depth > 0;) {
+        DIR *directory = levels[depth - 1];
+        const struct dirent *entry = number == 0 ? readdir(directory) : NULL;
+        if (entry == NULL) {
+            (void)closedir(levels[--depth]);
+        } else if (depth == DEPTH_MAX) {
+            number = ENAMETOOLONG;
+        } else if (is_dots(entry->d_name)) {
+            continue;
+        } else if ((levels[depth] = open_directory(dirfd(directory), entry->d_name)) != NULL) {
+            depth++;
+        } else {
+            int held = -1;
+            number = errno != ENOTDIR
+                         ? errno
+                         : claim(folder, dirfd(directory), entry->d_name, false, &held);
+            number = number == FILE_LOCK_BUSY || error_of(number) == RT_NO_MEMORY ? number : 0;
+            release(held);
+        }
+    }
+    return number;
+}
+
 static enum rt_error remove_path(struct share_files *files, const char *path)
 {
     struct host_folder *folder = (struct host_folder *)files;
@@ -364,6 +410,7 @@ static enum rt_error rename_path(struct share_files *files, const char *from, co
     int target = open_above(folder, to, &new_name);
     number = number != 0 ? number : failure_of(target);
     number = number != 0 ? number : claim(folder, source, old_name, false, &held[0]);
+    number = number != 0 ? number : claim_below(folder, source, old_name);
     if (number == 0 && replaces && strcmp(from, to) != 0) {
         number = claim(folder, target, new_name, true, &held[1]);
         replaces = number == 0; /* what clients do not see is not replaced */

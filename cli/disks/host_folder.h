@@ -4,8 +4,9 @@
  *      (openat2). So no name leads outside, whatever other programs do meanwhile.
  *  O2. Only regular files and directories exist for clients.
  *  O3. An open file has the lock of sim/file_lock.h, and one that another program has locked is
- *      neither removed, renamed nor replaced. Its directory can be renamed. A file that a client has
- *      open is not removed or replaced either; if another program does that, its requests fail.
+ *      neither removed, renamed nor replaced, nor is a directory above it renamed. A file that a
+ *      client has open is not removed or replaced either; if another program does that, its
+ *      requests fail.
  *  O4. After a failed flush all later ones of that file fail, also after it is opened again, for
  *      its data may be gone. After that of a directory, no name is changed any more. */
 #ifndef ORRERY_CLI_DISKS_HOST_FOLDER_H

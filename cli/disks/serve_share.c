@@ -10,6 +10,7 @@
 #include <sys/resource.h>
 
 #include "cli/base/command.h"
+#include "cli/base/command_line.h"
 #include "cli/base/host_node.h"
 #include "cli/disks/host_folder.h"
 #include "cli/disks/serve.h"
@@ -19,6 +20,7 @@
 #include "san/smb/smb_wire.h"
 #include "words/terminal.h"
 
+#define FILE_IDLE_NS   (600 * SHARE_SECOND_NS)
 #define NAME_BYTES_MAX 80u
 #define NAME_LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 
@@ -28,7 +30,8 @@ enum {
     OPTION_STATE = 's',
     OPTION_SMB = 256,
     OPTION_NFS,
-    OPTION_PORTMAPPER
+    OPTION_PORTMAPPER,
+    OPTION_CLOSE_IDLE
 };
 
 struct server {
@@ -47,6 +50,10 @@ static const struct argp_option options[] = {
     {"nfs", OPTION_NFS, "ADDR[:PORT]", 0, "serve NFS and MOUNT there; the usual port is 2049", 0},
     {"portmapper", OPTION_PORTMAPPER, NULL, 0,
      "also tell the port of NFS at port 111 of its address, for clients that ask", 0},
+    {"close-idle", OPTION_CLOSE_IDLE, "TIME", 0,
+     "close and unlock a file that NFS clients have not used for so long, or `never` (default: "
+     "10min)",
+     0},
     {"name", OPTION_NAME, "NAME", 0, "the name of the share (default: share)", 0},
     {"read-only", OPTION_READ_ONLY, NULL, 0, "let no client change anything", 0},
     {"state", OPTION_STATE, "FOLDER", 0,
@@ -90,6 +97,18 @@ static void check_arguments(struct argp_state *state, struct server *server)
     server->nfs.portal_count += server->has_portmapper;
 }
 
+static rt_time take_idle_time(struct argp_state *state, const char *text)
+{
+    if (strcmp(text, "never") == 0) {
+        return 0;
+    }
+    rt_time time = text[0] == '-' ? 0 : command_line_time(state, "close-idle", text);
+    if (time < SHARE_SECOND_NS / 100) {
+        argp_error(state, "--close-idle: at least 10ms, or `never`, is expected");
+    }
+    return time;
+}
+
 static error_t parse_option(int key, char *arg, struct argp_state *state)
 {
     struct server *server = state->input;
@@ -104,6 +123,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case OPTION_PORTMAPPER:
         server->has_portmapper = true;
+        return 0;
+    case OPTION_CLOSE_IDLE:
+        server->nfs.file_idle_ns = take_idle_time(state, arg);
         return 0;
     case OPTION_NAME:
         if (arg[0] == 0 || strlen(arg) > NAME_BYTES_MAX || arg[strspn(arg, NAME_LETTERS)] != 0) {
@@ -218,6 +240,7 @@ int serve_share(int argc, char **argv)
         (struct share_server_options){.shares = &server.share, .share_count = 1};
     server.smb.portals = &server.smb_portal;
     server.nfs.portals = server.nfs_portals;
+    server.nfs.file_idle_ns = FILE_IDLE_NS;
     if (argp_parse(&parser, argc, argv, 0, NULL, &server) != 0) {
         return COMMAND_WRONG_INPUT;
     }

@@ -12,6 +12,7 @@
 #define DEPTH_MAX    64u
 #define MISSING_NS   (5 * SHARE_SECOND_NS)
 #define FILES_MAX    256u /* that a connection keeps open */
+#define IDLE_LOOKS   4u
 
 struct nfs_name {
     struct nfs_name *next;
@@ -27,6 +28,7 @@ struct nfs_file {
     struct share_file *file;
     uint32_t users;
     bool writes, is_doomed;
+    uint32_t idle_looks; /* since it was last used */
 };
 
 /* ---- names ---- */
@@ -211,6 +213,24 @@ void nfs_close_everywhere(struct nfs_server *server, const struct nfs_object *ob
     }
 }
 
+void nfs_close_idle(struct rt *rt, void *context)
+{
+    struct share_server *server = context;
+    const rt_time step_ns = server->options->file_idle_ns / IDLE_LOOKS;
+    while (!server->stops && rt_wait(rt, &server->changed, rt_now(rt) + step_ns) == RT_TIMED_OUT) {
+        for (struct share_connection *each = server->connections; each != NULL; each = each->next) {
+            for (struct nfs_file *kept = ((struct nfs_connection *)each)->files; kept != NULL;
+                 kept = kept->next) {
+                kept->is_doomed |= kept->users == 0 && ++kept->idle_looks > IDLE_LOOKS;
+            }
+        }
+        for (struct share_connection *each = server->connections; each != NULL;) {
+            each = close_one((struct nfs_connection *)each) ? server->connections : each->next;
+        }
+    }
+    share_server_leave(server);
+}
+
 static struct share_file *use_kept(struct nfs_connection *connection, const struct share *share,
                                    uint64_t id, bool writes)
 {
@@ -222,6 +242,7 @@ static struct share_file *use_kept(struct nfs_connection *connection, const stru
             kept->next = connection->files;
             connection->files = kept;
             kept->users++;
+            kept->idle_looks = 0;
             return kept->file;
         }
     }
@@ -251,7 +272,7 @@ uint32_t nfs_open(struct nfs_request *request, const struct nfs_object *object, 
         rt_free(request->rt, kept);
         return err == RT_NOT_FOUND ? NFS_STALE : nfs_status_of(err);
     }
-    *kept = (struct nfs_file){connection->files, object->share, *out, 1, writes, false};
+    *kept = (struct nfs_file){connection->files, object->share, *out, 1, writes, false, 0};
     connection->files = kept;
     (void)close_one(connection);
     return NFS_OK;

@@ -3,6 +3,7 @@
  *   nfs_server.c       calls, and the programs other than NFS
  *   nfs_nodes.c        the connections of nodes, their bars and their claims
  *   nfs_handles.c      from a file handle to a path, and to an open file
+ *   nfs_replies.c      calls that come again
  *   nfs_procedures.c   the procedures of NFS */
 #ifndef ORRERY_SAN_NFS_NFS_PARTS_H
 #define ORRERY_SAN_NFS_NFS_PARTS_H
@@ -17,6 +18,8 @@ struct nfs_server {
     bool keeps_bars;
     struct nfs_bar *bars;
     struct nfs_claim *claims;
+    struct nfs_reply *replies; /* the latest first */
+    struct rt_condition replied;
     struct nfs_request *under_way; /* of nodes */
     struct rt_condition call_ended;
     uint32_t awaiting;
@@ -77,11 +80,19 @@ RT_BLOCKS void nfs_release_file(struct nfs_request *request, const struct share_
 /* No connection keeps the file open for longer than its calls under way need it. */
 RT_BLOCKS void nfs_close_everywhere(struct nfs_server *server, const struct nfs_object *object);
 RT_BLOCKS void nfs_close_files(struct nfs_connection *connection);
+/* The task that closes files after `file_idle_ns`. */
+void nfs_close_idle(struct rt *rt, void *server);
 void nfs_remember(struct nfs_server *server, const struct nfs_object *object);
 void nfs_forget_names(struct nfs_server *server);
 
 /* ---- nfs_procedures.c ---- */
 /* Puts the status, too. */
 RT_BLOCKS uint32_t nfs_carry_out(struct nfs_request *request);
+bool nfs_changes(uint32_t procedure);
+
+/* ---- nfs_replies.c ---- */
+/* As nfs_carry_out, with N5. */
+RT_BLOCKS uint32_t nfs_carry_out_once(struct nfs_request *request);
+void nfs_free_replies(struct nfs_server *server);
 
 #endif

@@ -376,6 +376,11 @@ static const struct procedure {
     [NFS_COMMIT] = {NULL, commit, false, 2},
 };
 
+bool nfs_changes(uint32_t procedure)
+{
+    return procedures[procedure].changes;
+}
+
 RT_BLOCKS static uint32_t run(struct nfs_request *request, const struct procedure *procedure)
 {
     uint32_t status = NFS_NOTSUPP;

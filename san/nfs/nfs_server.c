@@ -88,7 +88,7 @@ static const struct program {
     uint32_t number, version, first, last; /* procedures, besides NULL */
     uint32_t (*serve)(struct nfs_request *request);
 } programs[] = {
-    {RPC_NFS, 3, NFS_GETATTR, NFS_COMMIT, nfs_carry_out},
+    {RPC_NFS, 3, NFS_GETATTR, NFS_COMMIT, nfs_carry_out_once},
     {RPC_MOUNT, 3, NFS_MOUNT, NFS_EXPORT, serve_mount},
     {RPC_PORTMAPPER, 2, NFS_GETPORT, NFS_GETPORT, serve_portmapper},
     {RPC_BAR, 1, NFS_BAR, NFS_CLAIM, serve_bar},
@@ -195,6 +195,10 @@ enum rt_error nfs_server_start(struct rt *rt, const struct share_server_options 
     share_server_init(&server->base, rt, &protocol, options);
     server->keeps_bars = keeps_bars;
     enum rt_error err = keeps_bars ? nfs_load_bars(server) : RT_OK;
+    if (err == RT_OK && options->file_idle_ns > 0 &&
+        !share_server_spawn(&server->base, nfs_close_idle, server)) {
+        err = RT_NO_MEMORY;
+    }
     err = err != RT_OK ? err : share_server_listen(&server->base);
     if (err != RT_OK) {
         nfs_server_stop(server);
@@ -208,6 +212,7 @@ void nfs_server_stop(struct nfs_server *server)
 {
     share_server_stop(&server->base);
     nfs_free_bars(server);
+    nfs_free_replies(server);
     nfs_forget_names(server);
     rt_free(server->base.rt, server);
 }

@@ -11,7 +11,12 @@
  *      is in the store. Later ones are refused, also after a restart.
  *  N3. The write verifier is new each time that the server starts.
  *  N4. A key is claimed by at most one connection. CLAIM ends the one that had it, and is answered
- *      when the calls of that have ended. */
+ *      when the calls of that have ended.
+ *
+ * Other clients repeat a call that has no answer, under its old number:
+ *
+ *  N5. A repeated change waits for its first attempt, and gets the reply to that, as long as it is one
+ *      of the latest and the server has not restarted. */
 #ifndef ORRERY_SAN_NFS_NFS_SERVER_H
 #define ORRERY_SAN_NFS_NFS_SERVER_H
 

@@ -36,13 +36,18 @@ bool share_path_is_within(const char *path, const char *directory)
 }
 
 /* FNV-1a */
-uint64_t share_hash(const char *text)
+uint64_t share_hash_bytes(const uint8_t *bytes, size_t length)
 {
     uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    for (; *text != 0; text++) {
-        hash = (hash ^ (uint8_t)*text) * UINT64_C(0x100000001b3);
+    for (size_t i = 0; i < length; i++) {
+        hash = (hash ^ bytes[i]) * UINT64_C(0x100000001b3);
     }
     return hash;
+}
+
+uint64_t share_hash(const char *text)
+{
+    return share_hash_bytes((const uint8_t *)text, strlen(text));
 }
 
 /* ---- listings ---- */

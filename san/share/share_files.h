@@ -89,6 +89,7 @@ void share_path_up(char *path);
 bool share_path_is_within(const char *path, const char *directory);
 /* The same on every machine; for the keys of the store, and for identifiers. */
 uint64_t share_hash(const char *text);
+uint64_t share_hash_bytes(const uint8_t *bytes, size_t length);
 
 static inline bool share_range_is_valid(struct share_range range)
 {

@@ -18,7 +18,8 @@ struct share_server_options {
     uint32_t portal_count;
     const struct share *shares;
     uint32_t share_count;
-    rt_time idle_ns; /* a connection without messages is ended after about so long; 0: never */
+    rt_time idle_ns;      /* a connection without messages is ended after about so long; 0: never */
+    rt_time file_idle_ns; /* NFS: a file without calls is closed after about so long; 0: never */
     /* May be NULL. A write of the client at that address has ended. */
     void (*has_written)(void *context, struct share_file *file, uint32_t ip4);
     /* May be NULL. Whether another controller has taken over the shares and the store. */

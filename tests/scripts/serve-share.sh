@@ -36,6 +36,7 @@ folder --smb ::1|IPv6
 folder --nfs 127.0.0.1:0|a port is 1 to 65535
 folder --state folder/a/b|clients could change it
 folder --portmapper|needs --nfs
+folder --close-idle 0s|at least 10ms
 CASES
 "$PYTHON" "$root/tests/lib/tools/share-cases.py" "$orrery" || fail "share-cases.py ends badly"
 "$orrery" serve share folder >said &
@@ -126,5 +127,5 @@ sed -nE 's/^(skip|failure|error): ([^ ]*).*/\2 \1/p' torture | sort >found
 awk '!/^#/ { print $1, $2 }' "$root/tests/data/smbtorture.txt" | sort | diff - found | grep '^[<>]' | while read -r line; do
     fail "smbtorture differs from its table: $line"
 done
-[[ $(grep -c '^success: ' torture) -ge 18 ]] || fail "only $(grep -c '^success: ' torture) tests of smbtorture pass"
+[[ $(grep -c '^success: ' torture) -ge 24 ]] || fail "only $(grep -c '^success: ' torture) tests of smbtorture pass"
 serve

@@ -5,6 +5,7 @@ usage: share-cases.py ORRERY      from serve-share.sh, in its namespaces and its
 
 import contextlib
 import fcntl
+import itertools
 import os
 import resource
 import shutil
@@ -12,7 +13,9 @@ import socket
 import struct
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 FOLDER = Path("cases")
@@ -21,6 +24,7 @@ GETATTR, LOOKUP, READ, WRITE, CREATE, REMOVE, RENAME, READDIR, COMMIT = 1, 3, 6,
 IO, ACCES, INVAL, STALE = 5, 13, 22, 70
 DENIED, NOT_FOUND, REPLAY = 0xC0000022, 0xC0000034, 0x20000000
 OPEN, CREATE_NEW, OVERWRITE_IF = 1, 2, 5
+CALL_NUMBERS = itertools.count(1)
 
 
 def words(*values: int) -> bytes:
@@ -60,7 +64,7 @@ class Nfs:
 
     @staticmethod
     def message(procedure: int, arguments: bytes, program: int = 100003) -> bytes:
-        return record(words(1, 0, 2, program, 3, procedure, 0, 0, 0, 0) + arguments)
+        return record(words(next(CALL_NUMBERS), 0, 2, program, 3, procedure, 0, 0, 0, 0) + arguments)
 
     def answer(self) -> bytes:
         return receive(self.peer)[24:]
@@ -110,13 +114,14 @@ class Smb:
         return int.from_bytes(self.last[8:12], "little")
 
     def open(self, name: str, how: int = OPEN, context: bytes = b"", flags: int = 0) -> int:
-        """For reading, writing and deleting, with a batch oplock. A context begins with its tag."""
+        """For reading, writing and deleting, with a batch oplock or a lease. A context begins with its tag."""
+        oplock, share_mode = (255, 7) if context.startswith(b"RqLs") else (9, 0)
         text = name.encode("utf-16le")
         tail = text + bytes(-len(text) % 8)
         if context:
             head = struct.pack("<IHHHHI4s4x", 0, 16, 4, 0, 24, len(context) - 4, context[:4])
             context = head + context[4:]
-        fields = (57, 0, 9, 2, 0x10083, 0, 0, how, 0, 120, len(text), 120 + len(tail), len(context))
+        fields = (57, 0, oplock, 2, 0x10083, 0, share_mode, how, 0, 120, len(text), 120 + len(tail), len(context))
         return self.call(5, struct.pack("<HBBI16xIIIIIHHII", *fields) + tail + context, flags)
 
     def opened(self, name: str, how: int = OPEN, context: bytes = b"", flags: int = 0) -> bytes:
@@ -135,9 +140,9 @@ PERSISTENT = b"DH2Q" + struct.pack("<II8x16s", 0, 2, b"c" * 16)
 
 
 @contextlib.contextmanager
-def server(*options: str) -> Iterator[None]:
+def server(*options: str, has_nfs: bool = True) -> Iterator[None]:
     """It begins with few descriptors, as programs often do."""
-    portals = ["--nfs", f"127.0.0.1:{NFS_PORT}", "--smb", f"127.0.0.1:{SMB_PORT}"]
+    portals = ["--nfs", f"127.0.0.1:{NFS_PORT}"] * has_nfs + ["--smb", f"127.0.0.1:{SMB_PORT}"]
     limited = ["prlimit", "--nofile=64:", "env", "LD_PRELOAD=./faulty.so"]
     command = [*limited, sys.argv[1], "serve", "share", str(FOLDER), *portals, *options]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
@@ -252,6 +257,68 @@ def a_replay_changes_nothing() -> None:
     assert (FOLDER / "a").read_bytes() == b"new"
 
 
+@server()
+def a_repeated_call_gets_its_first_reply() -> None:
+    first, second = Nfs(), Nfs()
+    file = put("a")
+    for procedure, arguments in (
+        (WRITE, first.handle("a") + STABLE_WRITE),
+        (CREATE, first.entry("b") + words(1) + bytes(24)),
+        (RENAME, first.entry("a") + first.entry("c")),
+        (REMOVE, first.entry("a")),
+    ):
+        call = Nfs.message(procedure, arguments)
+        first.peer.sendall(call * 2)
+        reply = first.answer()
+        assert number(reply) == 0 and first.answer() == reply
+        put("a", b"newer")
+        second.peer.sendall(call)
+        assert second.answer() == reply and file.read_bytes() == b"newer"
+    assert second.status(REMOVE, second.entry("a")) == 0 and not file.exists()
+
+
+@server()
+def no_directory_above_a_locked_file_is_renamed() -> None:
+    nfs, smb = Nfs(), Smb()
+    file = put("d/e/a")
+    put("d/b"), os.mkfifo(FOLDER / "d/pipe"), (FOLDER / "d/loop").symlink_to(".")
+    with file.open("rb") as held:
+        fcntl.flock(held, fcntl.LOCK_SH)
+        assert nfs.status(RENAME, nfs.entry("d"), nfs.entry("x")) == ACCES
+        assert smb.rename(smb.opened("d"), "x") != 0 and file.exists()
+    assert nfs.status(RENAME, nfs.entry("d"), nfs.entry("x")) == 0
+
+
+@server("--close-idle", "40ms")
+def an_idle_file_is_closed() -> None:
+    nfs, file = Nfs(), put("a")
+    handle = nfs.handle("a")
+    for _ in range(2):
+        assert nfs.status(WRITE, handle, UNSTABLE_WRITE) == 0
+        while is_locked(file):
+            time.sleep(0.02)
+    assert nfs.status(COMMIT, handle, FROM_START) == 0 and file.read_bytes() == b"DATA"
+
+
+@server(has_nfs=False)
+def a_lease_is_broken_before_another_open() -> None:
+    def leased(smb: Smb, key: bytes) -> tuple[bytes, int]:
+        """The file, and what may be cached of it."""
+        return smb.opened("a", OPEN, b"RqLs" + key * 16 + struct.pack("<I12x", 7)), smb.last[-16]
+
+    put("a")
+    first, second = Smb(), Smb()
+    file, state = leased(first, b"1")
+    assert state == leased(first, b"1")[1] == 7
+    with ThreadPoolExecutor() as threads:
+        rival = threads.submit(leased, second, b"2")
+        assert receive(first.peer)[68:96] == struct.pack("<I16sII", 1, b"1" * 16, 7, 0)
+        assert first.write(file, b"cached") == 0
+        assert first.call(18, struct.pack("<H6x16s12x", 36, b"1" * 16)) == 0
+        assert rival.result()[1] == 0 and second.last[112] == len(b"cached")
+    assert leased(first, b"1")[1] == 0
+
+
 def a_persistent_handle_after_a_restart() -> None:
     file = put("a")
     with server("--state", "cases-state"):
@@ -300,6 +367,10 @@ def main() -> None:
         many_files_are_read,
         failed_flushes_are_kept,
         a_replay_changes_nothing,
+        a_repeated_call_gets_its_first_reply,
+        no_directory_above_a_locked_file_is_renamed,
+        an_idle_file_is_closed,
+        a_lease_is_broken_before_another_open,
         a_persistent_handle_after_a_restart,
         our_client_goes_on_after_short_answers,
     ):
