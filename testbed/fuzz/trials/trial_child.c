@@ -170,7 +170,9 @@ static void go(struct run *run, void *context)
     const struct draft *draft = play->draft;
     if (draft->scouts) {
         sim_time until = play->plan.healed_at + SCOUTED_NS;
-        play->scout = scout_new(run, play->plan.changed_at, until);
+        /* Random faults may or may not run in a fork, which is past time 0. */
+        sim_time from = MAX(play->plan.changed_at, draft->step == DRAFT_FAULTS ? 1 : 0);
+        play->scout = scout_new(run, from, until);
     }
     if (rules->ends_early && !play->child->runs_to_end && draft->number % WHOLE_RUNS_EVERY != 0) {
         play->ended_early = rules->has_servers ? settle_servers(run, draft->from)
