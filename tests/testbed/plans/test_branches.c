@@ -243,3 +243,37 @@ Test(branches, every_blow_is_tried_at_every_point_and_in_the_recovery)
     }
     schedule_free(schedule);
 }
+
+/* Two scouts of each round have more kinds of their own than their groups have strikes. */
+Test(branches, an_epoch_ends_with_every_kind_struck)
+{
+    enum { KINDS = 40 };
+    static uint64_t untried[SCHEDULE_EPOCH + 1]; /* a bit for each kind of a scout */
+    const struct plan_rules rules = {
+        .families = FAMILIES_DEFAULT, .faults_max = 1, .window_ns = SIM_S};
+    struct schedule *schedule = schedule_new(&rules, &one_world, 1);
+    for (uint64_t next = 1; next <= SCHEDULE_EPOCH;) {
+        uint32_t count = 0;
+        uint32_t heard = 0;
+        const struct draft *const *drafts = schedule_round(schedule, &count);
+        for (uint32_t i = 0; i < count; i++) {
+            const struct draft *draft = drafts[i];
+            struct point points[KINDS];
+            cr_assert_eq(draft->number, next++);
+            if (draft->step == DRAFT_STRIKE) {
+                untried[draft->stem->number] &= ~(UINT64_C(1) << draft->point.at);
+            } else if (draft->scouts && heard++ < 2) {
+                for (uint32_t k = 0; k < KINDS; k++) {
+                    points[k] = (struct point){CALL_STORE_PUT, .at = k};
+                    snprintf(points[k].kind, sizeof points[k].kind, "%u.%u", (unsigned)next, k);
+                }
+                untried[draft->number] = (UINT64_C(1) << KINDS) - 1;
+                schedule_hear(schedule, draft, (const char *)points, KINDS);
+            }
+        }
+    }
+    for (uint32_t i = 1; i <= SCHEDULE_EPOCH; i++) {
+        cr_assert_eq(untried[i], 0, "scout %u", i);
+    }
+    schedule_free(schedule);
+}
