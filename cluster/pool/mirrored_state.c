@@ -172,6 +172,9 @@ static void record_state(struct mirrored *mirror, const struct census *census)
             rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_DRIVE], values,
                       mirror->layout->drives[i].name);
             link->recorded = state_of(link);
+            mirrored_show(mirror, (struct pool_sight){
+                                      .what = link->state == LINK_DOWN ? POOL_MISSES : POOL_REACHES,
+                                      .drive = i});
             differs = true;
         }
     }

@@ -37,6 +37,8 @@ struct pool_sight {
         POOL_APPLIES, /* a member's database has this `version` of the mirror's entry */
         POOL_CHOOSES, /* the coordinator has other `current` or `blank` drives */
         POOL_BEGINS,  /* it begins to serve */
+        POOL_MISSES,  /* it does not reach `drive`, which its next request may drop */
+        POOL_REACHES, /* it does */
         POOL_LABELS,  /* it makes a blank `drive` one of the mirror's */
         POOL_WRITES,  /* it begins to write the range */
         POOL_ANSWERS, /* it has written it, with `data` unless that is NULL */

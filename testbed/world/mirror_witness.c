@@ -303,6 +303,10 @@ static void see_coordinator(struct world_mirror *mirror, const struct pool_sight
             expect_equal(mirror, sight, false, "after a write was answered");
         }
         break;
+    case POOL_MISSES:
+    case POOL_REACHES:
+        drive_set_put(&mirror->missed, sight->drive, sight->what == POOL_MISSES);
+        break;
     case POOL_SERVES:
         expect_equal(mirror, sight, false, "when it is read");
         break;

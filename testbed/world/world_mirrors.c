@@ -175,6 +175,7 @@ const char *world_mirror_depending_on(const struct world *world, uint32_t disk)
         for (uint32_t drive = 0; drive < mirror->layout->drive_count; drive++) {
             drive_set_put(&others, drive,
                           drive != pulled && is_good(mirror, drive) &&
+                              !drive_set_has(&mirror->missed, drive) &&
                               disk_is_readable(mirror->drives[drive]));
         }
         if (!pool_covers(mirror->layout, mirror->shape, &others)) {

@@ -24,6 +24,7 @@ struct world_mirror {
     uint64_t entry_version, entry_epoch;
     struct drive_set named;
     struct drive_set replaced; /* and not yet labelled */
+    struct drive_set missed;   /* out of the coordinator's reach */
     uint64_t *admitted;        /* by drive: the latest epoch */
     /* By drive, for all mirrors of the pool: a bit for each slot that may have changed since the start. */
     uint8_t **touched;
@@ -49,7 +50,7 @@ void world_fill_mirror(const struct world_mirror *mirror, const struct memory_di
 /* As world_copy_place. */
 void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *out);
 
-/* The name of a mirror that has a slab whose only current and readable copy is on this disk; or NULL. */
+/* The name of a mirror that has a slab whose only current, readable copy in reach is on this disk; or NULL. */
 const char *world_mirror_depending_on(const struct world *world, uint32_t disk);
 void world_replace_drive(struct world *world, uint32_t disk);
 
