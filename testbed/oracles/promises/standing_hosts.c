@@ -131,6 +131,17 @@ static void take_offline(void *context, const struct record *record)
     state_of(context)->vms[said->vm].offline_at = record->time;
 }
 
+/* A power-on may overtake the order to stop it. */
+static bool is_still_there(const struct oracle_run *oracle, uint32_t vm)
+{
+    const struct vm_instances *all = instances_of(oracle, vm);
+    bool ran = false;
+    for (uint32_t i = 0; i < all->count; i++) {
+        ran |= all->items[i].ran;
+    }
+    return ran;
+}
+
 static void take_boots(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -142,7 +153,8 @@ static void take_boots(void *context, const struct record *record)
          i++) {
         uint32_t needed = vm->failover.start_after.items[i].index;
         sim_time offline_at = state->vms[needed].offline_at;
-        if (offline_at > 0 && offline_at < record->time - NEWS_NS) {
+        if (offline_at > 0 && offline_at < record->time - NEWS_NS &&
+            !is_still_there(oracle, needed)) {
             oracle_check(oracle, record->time, false,
                          "%s boots before %s, which it is to start after", vm->name,
                          oracle_vm_name(oracle, needed));
