@@ -9,7 +9,7 @@
  *  H4. A cluster does not wait for a node that is down, beyond `reboot-wait`. While that is the only trouble, H2 and H3
  *      hold for the other nodes, and orders about hosts end. So does H1, if it is the first trouble
  *      of a cluster with three nodes. With a mirror, H3 holds only in the first trouble, because an
- *      earlier one may have left the only current copy on that node.
+ *      earlier one, or the replacement of a drive, may have left the only current copy on that node.
  *  H5. While the only trouble is that links of one node are down, the others take over what it can no
  *      longer do: its VMs do not stay without their disks. */
 #include "cluster/groups/groups_records.h"
@@ -58,6 +58,7 @@ struct state {
     bool has_broken_volume; /* or a full one */
     /* H4 */
     sim_time first_trouble_at;
+    bool has_new_drive;
     uint32_t stopping;                        /* orders under way that may switch a node off */
     bool is_ordered_off;                      /* there was one when a node last stopped */
     const struct scenario_item *stored_order; /* the latest, while it is under way */
@@ -229,6 +230,8 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     uint32_t vm = order_terms_vm(item);
     if (vm != SIM_NONE) {
         change_duty(oracle, item, starts ? NULL : record->text);
+    } else if (order_terms_is(item, "replace-disk")) {
+        state->has_new_drive = true;
     } else if (order_terms_is(item, "drain return pause-node resume-node")) {
         state->stored_order = starts ? item : NULL;
     } else if (order_terms_is(item, "shut-down power patch") && (starts || state->stopping > 0)) {
@@ -301,11 +304,13 @@ static bool is_first_trouble(const struct scene *scene)
 
 static bool may_lack_a_copy(const struct scene *scene)
 {
+    const struct state *state = scene->oracle->state;
     bool has_mirror = false;
     for (uint32_t i = 0; i < scene->cluster->volume_count; i++) {
         has_mirror |= scene->cluster->volumes[i].lun == SIM_NONE;
     }
-    return has_mirror && scene->down != SIM_NONE && !is_first_trouble(scene);
+    return has_mirror && scene->down != SIM_NONE &&
+           (state->has_new_drive || !is_first_trouble(scene));
 }
 
 /* Whether a rule of its own may keep the VM off. Those on its LUN share its possible owners. */
