@@ -20,7 +20,6 @@
 #include "san/smb/smb_wire.h"
 #include "words/terminal.h"
 
-#define FILE_IDLE_NS   (600 * SHARE_SECOND_NS)
 #define NAME_BYTES_MAX 80u
 #define NAME_LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 
@@ -51,9 +50,7 @@ static const struct argp_option options[] = {
     {"portmapper", OPTION_PORTMAPPER, NULL, 0,
      "also tell the port of NFS at port 111 of its address, for clients that ask", 0},
     {"close-idle", OPTION_CLOSE_IDLE, "TIME", 0,
-     "close and unlock a file that NFS clients have not used for so long, or `never` (default: "
-     "10min)",
-     0},
+     "close and unlock a file that NFS clients have not used for so long (default: never)", 0},
     {"name", OPTION_NAME, "NAME", 0, "the name of the share (default: share)", 0},
     {"read-only", OPTION_READ_ONLY, NULL, 0, "let no client change anything", 0},
     {"state", OPTION_STATE, "FOLDER", 0,
@@ -240,7 +237,6 @@ int serve_share(int argc, char **argv)
         (struct share_server_options){.shares = &server.share, .share_count = 1};
     server.smb.portals = &server.smb_portal;
     server.nfs.portals = server.nfs_portals;
-    server.nfs.file_idle_ns = FILE_IDLE_NS;
     if (argp_parse(&parser, argc, argv, 0, NULL, &server) != 0) {
         return COMMAND_WRONG_INPUT;
     }
