@@ -58,6 +58,7 @@
     ROW(standing_orders) \
     ROW(standing_replicas) \
     ROW(standing_hosts) \
+    ROW(standing_snapshots) \
     ROW(whole_clusters) \
     ROW(restraints) \
     ROW(idle_memory) \

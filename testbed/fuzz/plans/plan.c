@@ -514,13 +514,20 @@ static bool add_twice(struct planner *p)
     if (p->plan.count == before) {
         return false;
     }
-    struct injection again = p->plan.injections[before];
-    sim_time pause = p->rules->has_servers ? draw_duration(p)
-                     : draw(p, 2) == 0 && again.duration < MINUTE_NS
+    const struct injection *first = &p->plan.injections[before];
+    sim_time pause = draw(p, 2) == 0 && first->duration < MINUTE_NS
                          ? draw_time(p, REJOIN_NS)
                          : REJOIN_NS + draw_time(p, CALM_NS);
-    again.start = (struct injection_start){.at = again.start.at + injection_lasts(&again) + pause};
-    try_injection(p, again);
+    if (!p->rules->has_servers && p->rules->faults_max >= before + 5 && draw(p, 2) == 0) {
+        (void)add_one_of(p, catalog_interruption, draw(p, UINT32_MAX), first->start, "");
+    }
+    uint32_t end = p->plan.count;
+    sim_time lasts = MAX(injection_lasts(first), injection_lasts(&p->plan.injections[end - 1]));
+    for (uint32_t i = before; i < end; i++) {
+        struct injection again = p->plan.injections[i];
+        again.start = (struct injection_start){.at = again.start.at + lasts + pause};
+        try_injection(p, again);
+    }
     return true;
 }
 

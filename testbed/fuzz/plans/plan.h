@@ -17,7 +17,7 @@
  *      always has one.
  * P11. Some nodes of a cluster stay down, or without a link, for longer than the oracles let the others
  *      wait for them.
- * P12. Some plans have the same fault twice, with time to recover between them.
+ * P12. Some plans have the same fault, or the same two at once, twice, with time to recover between them.
  * P13. When a strike breaks a stream, the next connections between its two ends often fail as well.
  * P14. An order in which a call has failed or hung is often given again once all is calm, and so meets
  *      whatever its first attempt has not given back. */

@@ -1,0 +1,14 @@
+networks: {lan: 1Gbit/s, st: 1Gbit/s}
+nodes:
+  n1..n2: {memory: 1GiB, nics: [lan, st], disks: [1GiB]}
+sans:
+  array: {portals: [st], disks: [2GiB], luns: {a: 256MiB, b: 256MiB}, digests: true, first-burst: 64KiB}
+vms:
+  db: {node: n1, memory: 2MiB, disks: [{size: 16MiB, place: array/a}], guest: {ledgers: [{records: 1024, batch: 2, every: 500ms}]}}
+timeline:
+  - {at: 5s, fault: {link: n1/st, direction: from, frames: greater 1000, corrupt-repaired: 20%, for: 5s}}
+  - {at: 30s, power: {machine: db, do: reboot}}
+end: {at: 40s}
+expect:
+  - db.state == running
+  - db.ledger.missing == 0 and db.ledger.damaged == 0

@@ -1,0 +1,13 @@
+networks: {lan: 1Gbit/s, st: 1Gbit/s}
+nodes:
+  n1..n2: {memory: 1GiB, nics: [lan, st], disks: [1GiB]}
+sans:
+  array: {portals: [st], disks: [2GiB], luns: {a: 256MiB, b: 256MiB}}
+vms:
+  db: {node: n1, memory: 2MiB, disks: [{size: 16MiB, place: array/a}], guest: {ledgers: [{records: 1024, batch: 2, every: 500ms}]}}
+timeline:
+  - {at: 5s, quick-migrate: {vm: db, to: n2}, as: o}
+  - {call: {machine: n2, name: rt_store_put, object: "migration/*"}, fault: {machine: n1, crash: true, for: 2s}}
+end: {at: 90s}
+expect:
+  - db.state == running
