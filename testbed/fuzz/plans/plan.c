@@ -6,6 +6,7 @@
 #include "testbed/fuzz/plans/budget.h"
 #include "testbed/fuzz/plans/episode.h"
 #include "testbed/fuzz/plans/hard_settings.h"
+#include "testbed/fuzz/plans/planner.h"
 #include "testbed/language/scenario_expect.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_load.h"
@@ -13,51 +14,17 @@
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
-#include "testbed/oracles/trackers/order_terms.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#define MINUTE_NS          (60 * SIM_S)
-#define REJOIN_NS          (10 * SIM_S) /* a part counts as down for this long after its fault */
-#define AIMED_NS_MAX       (15 * SIM_S) /* of strikes and pairs: beyond the usual lease */
-#define ATTEMPTS_PER_FAULT 8U
-#define SWARMS_MAX         32U
-#define FEW_KINDS_COUNT    3U
-#define WORLD_ATTEMPTS     64U
-#define FEW_FAULTS         3U
-#define CALM_NS            (35 * SIM_S) /* after so long the oracles excuse no order */
-
-struct planner {
-    struct sketch *sketch;
-    const struct worlds *worlds;
-    const struct plan_rules *rules;
-    const struct plan_parent *parent;
-    struct scenario *scenario; /* the sketch as it is now, but for the order of its items */
-    bool is_reordered;
-    struct scenario_end written_end; /* only its kind and its times */
-    sim_time from;                   /* no new fault starts before this */
-    struct chance chance;
-    uint64_t draws;
-    uint32_t weights[CATALOG_ROWS_MAX], weight_sum;
-    bool burst;    /* each fault follows from an earlier one */
-    bool is_dense; /* as its draft; a long outage would use up its budget */
-    struct plan plan;
-    const char *texts[PLAN_FAULTS_MAX];
-};
-
-static uint32_t draw(struct planner *p, uint32_t bound)
-{
-    return (uint32_t)chance_below(p->chance, p->draws++, bound);
-}
-
-/* Whole milliseconds, up to `limit`. */
-static sim_time draw_time(struct planner *p, sim_time limit)
-{
-    return (sim_time)chance_below(p->chance, p->draws++, (uint64_t)(limit / SIM_MS) + 1) * SIM_MS;
-}
+#define MINUTE_NS       (60 * SIM_S)
+#define SWARMS_MAX      32U
+#define FEW_KINDS_COUNT 3U
+#define WORLD_ATTEMPTS  64U
+#define FEW_FAULTS      3U
 
 /* When the faults so far are over, if none has to wait. */
 static sim_time faults_end(const struct planner *p)
@@ -105,7 +72,7 @@ static bool expects_placement(const struct scenario *scenario)
     return false;
 }
 
-static bool applies(const struct planner *p, const struct catalog_row *row)
+bool planner_applies(const struct planner *p, const struct catalog_row *row)
 {
     return (p->rules->families >> row->family & 1U) != 0 && injection_fits(p->scenario, row) &&
            !(row->effect == CATALOG_MOVES_VM && expects_placement(p->scenario));
@@ -116,7 +83,7 @@ static uint32_t weight_of(const struct planner *p, const struct catalog_row *row
     return p->rules->has_servers ? servers_weight(row) : row->weight;
 }
 
-static uint32_t draw_row(struct planner *p)
+uint32_t planner_draw_row(struct planner *p)
 {
     uint32_t row = 0;
     for (uint32_t left = draw(p, p->weight_sum); left >= p->weights[row]; row++) {
@@ -133,7 +100,7 @@ static bool is_in_swarm(const struct catalog_row *row, uint32_t swarm)
 }
 
 /* P2. A swarm has many kinds of some families, mostly the weighty kinds, or only a few kinds. */
-static void draw_swarm(struct planner *p)
+void planner_draw_swarm(struct planner *p)
 {
     enum { SOME_FAMILIES, WEIGHTY, FEW_KINDS, STYLES };
     uint32_t style = draw(p, STYLES);
@@ -141,16 +108,17 @@ static void draw_swarm(struct planner *p)
     p->weight_sum = 0;
     for (uint32_t i = 0; i < catalog_count; i++) {
         const struct catalog_row *row = &catalog[i];
-        uint32_t weight = applies(p, row) && (style != SOME_FAMILIES || is_in_swarm(row, swarm))
-                              ? weight_of(p, row)
-                              : 0;
+        uint32_t weight =
+            planner_applies(p, row) && (style != SOME_FAMILIES || is_in_swarm(row, swarm))
+                ? weight_of(p, row)
+                : 0;
         p->weights[i] = style == WEIGHTY ? weight * weight * weight : weight;
         p->weight_sum += p->weights[i];
     }
     if (style == FEW_KINDS && p->weight_sum > 0) {
         uint32_t few[CATALOG_ROWS_MAX] = {0};
         for (uint32_t i = 0; i < FEW_KINDS_COUNT; i++) {
-            few[draw_row(p)]++;
+            few[planner_draw_row(p)]++;
         }
         memcpy(p->weights, few, sizeof few);
         p->weight_sum = FEW_KINDS_COUNT;
@@ -158,7 +126,7 @@ static void draw_swarm(struct planner *p)
 }
 
 /* A part of this machine, if it has one of that kind. */
-static uint32_t draw_target(struct planner *p, uint32_t row, const char *machine)
+uint32_t planner_draw_target(struct planner *p, uint32_t row, const char *machine)
 {
     uint32_t count = injection_target_count(p->scenario, catalog[row].target);
     uint32_t target = draw(p, count);
@@ -288,7 +256,7 @@ static bool may_aim_at_parent(const struct planner *p)
 
 static struct injection draw_injection(struct planner *p)
 {
-    struct injection next = {.row = draw_row(p)};
+    struct injection next = {.row = planner_draw_row(p)};
     next.details = draw(p, 1U << 30);
     next.start.at = draw_start(p);
     next.duration = draw_duration(p);
@@ -304,7 +272,7 @@ static struct injection draw_injection(struct planner *p)
     } else if (p->scenario->item_count > 0 && draw(p, 3) > 0) {
         aim_at_item(p, draw_item(p), &next.start);
     }
-    next.target = draw_target(p, next.row, draw(p, 2) == 0 ? machine : "");
+    next.target = planner_draw_target(p, next.row, draw(p, 2) == 0 ? machine : "");
     if (catalog[next.row].target == SCENARIO_ACTION && next.start.move == 0 && draw(p, 2) == 0) {
         aim_at_item(p, next.target, &next.start);
     }
@@ -359,10 +327,10 @@ static bool is_spared(const struct planner *p, const struct injection *next)
            servers_spare(p->scenario, injection_target(next, p->scenario));
 }
 
-static void try_injection(struct planner *p, struct injection next)
+void planner_try_injection(struct planner *p, struct injection next)
 {
     bool allowed = next.start.at >= p->from && p->plan.count < p->rules->faults_max &&
-                   applies(p, &catalog[next.row]) && is_within_budget(p, &next) &&
+                   planner_applies(p, &catalog[next.row]) && is_within_budget(p, &next) &&
                    !is_spared(p, &next);
     const char *text = allowed ? injection_text(&next, p->scenario, p->sketch) : NULL;
     if (text == NULL || strstr(text, HARD_SETTINGS_BYSTANDER) != NULL) {
@@ -385,7 +353,7 @@ static void try_injection(struct planner *p, struct injection next)
 }
 
 /* P11. Long outages are dear where an array makes the oracles patient. */
-static struct injection outlast(struct planner *p, struct injection next, bool is_keen)
+struct injection planner_outlast(struct planner *p, struct injection next, bool is_keen)
 {
     const struct scenario *scenario = p->scenario;
     const char *pattern = catalog[next.row].pattern;
@@ -404,15 +372,15 @@ static struct injection outlast(struct planner *p, struct injection next, bool i
     return next;
 }
 
-static void add_faults(struct planner *p, uint32_t count)
+void planner_add_faults(struct planner *p, uint32_t count)
 {
     uint32_t before = p->plan.count;
     uint32_t wanted = MIN(before + count, p->rules->faults_max);
     for (uint32_t swarms = 0; swarms < SWARMS_MAX && p->plan.count == before; swarms++) {
-        draw_swarm(p);
+        planner_draw_swarm(p);
         for (uint32_t i = 0;
              i < count * ATTEMPTS_PER_FAULT && p->plan.count < wanted && p->weight_sum > 0; i++) {
-            try_injection(p, outlast(p, draw_injection(p), false));
+            planner_try_injection(p, planner_outlast(p, draw_injection(p), false));
         }
     }
 }
@@ -446,25 +414,25 @@ static void inherit_faults(struct planner *p, const struct plan *parent)
         uint32_t fate = p->parent->strike > 0 ? KEPT : draw(p, 4 * parent->count);
         bool too_late = each.start.at > p->parent->moment; /* to have led there */
         if (fate != DROPPED && !too_late) {
-            try_injection(p, fate == MUTATED ? mutate(p, each) : each);
+            planner_try_injection(p, fate == MUTATED ? mutate(p, each) : each);
         }
     }
 }
 
 /* Adds the first row from `turn` on that the scenario and the rules allow. False if none does. */
-static bool add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_t turn,
-                       struct injection_start start, const char *machine)
+bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_t turn,
+                        struct injection_start start, const char *machine)
 {
     uint32_t before = p->plan.count;
     for (uint32_t i = 0;
          i < ATTEMPTS_PER_FAULT && p->plan.count == before && before < p->rules->faults_max; i++) {
         struct injection next = {.row = row_of(turn + i), .start = start};
-        if (applies(p, &catalog[next.row]) && weight_of(p, &catalog[next.row]) > 0) {
-            next.target = draw_target(p, next.row, machine);
+        if (planner_applies(p, &catalog[next.row]) && weight_of(p, &catalog[next.row]) > 0) {
+            next.target = planner_draw_target(p, next.row, machine);
             next.details = draw(p, 1U << 30);
             next.duration =
                 p->rules->has_servers ? draw_duration(p) : SIM_MS + draw_time(p, AIMED_NS_MAX);
-            try_injection(p, next);
+            planner_try_injection(p, next);
         }
     }
     return p->plan.count > before;
@@ -475,21 +443,22 @@ static bool add_strike(struct planner *p)
 {
     const struct injection_start start = {.at = roundup(p->parent->moment + 1, SIM_US)};
     return p->parent->strike > 0 && may_aim_at_parent(p) &&
-           add_one_of(p, catalog_interruption, p->parent->strike - 1, start, p->parent->machine);
+           planner_add_one_of(p, catalog_interruption, p->parent->strike - 1, start,
+                              p->parent->machine);
 }
 
 /* P8 */
 static bool add_pair(struct planner *p)
 {
     struct injection_start start = {.at = draw_start(p)};
-    if (!add_one_of(p, catalog_stall, draw(p, UINT32_MAX), start, "")) {
+    if (!planner_add_one_of(p, catalog_stall, draw(p, UINT32_MAX), start, "")) {
         return false;
     }
     const struct injection *stall = &p->plan.injections[p->plan.count - 1];
     const char *name = scenario_part_name(p->scenario, injection_target(stall, p->scenario));
     const char *machine = draw(p, 2) == 0 ? arena_print(&p->sketch->arena, "%s", name) : "";
     start.at += draw_time(p, stall->duration / 2);
-    (void)add_one_of(p, catalog_interruption, draw(p, UINT32_MAX), start, machine);
+    (void)planner_add_one_of(p, catalog_interruption, draw(p, UINT32_MAX), start, machine);
     return true;
 }
 
@@ -498,17 +467,17 @@ static bool add_twice(struct planner *p)
 {
     uint32_t before = p->plan.count;
     if (p->rules->has_servers || draw(p, 2) == 0) {
-        add_faults(p, 1);
+        planner_add_faults(p, 1);
     } else {
         struct injection next = {.row = draw(p, 3) == 0
                                             ? catalog_named("link-down")
                                             : catalog_interruption(draw(p, UINT32_MAX))};
-        if (applies(p, &catalog[next.row])) {
+        if (planner_applies(p, &catalog[next.row])) {
             next.start.at = draw_start(p);
-            next.target = draw_target(p, next.row, "");
+            next.target = planner_draw_target(p, next.row, "");
             next.details = draw(p, 1U << 30);
             next.duration = draw_duration(p);
-            try_injection(p, outlast(p, next, true));
+            planner_try_injection(p, planner_outlast(p, next, true));
         }
     }
     if (p->plan.count == before) {
@@ -519,14 +488,14 @@ static bool add_twice(struct planner *p)
                          ? draw_time(p, REJOIN_NS)
                          : REJOIN_NS + draw_time(p, CALM_NS);
     if (!p->rules->has_servers && p->rules->faults_max >= before + 5 && draw(p, 2) == 0) {
-        (void)add_one_of(p, catalog_interruption, draw(p, UINT32_MAX), first->start, "");
+        (void)planner_add_one_of(p, catalog_interruption, draw(p, UINT32_MAX), first->start, "");
     }
     uint32_t end = p->plan.count;
     sim_time lasts = MAX(injection_lasts(first), injection_lasts(&p->plan.injections[end - 1]));
     for (uint32_t i = before; i < end; i++) {
         struct injection again = p->plan.injections[i];
         again.start = (struct injection_start){.at = again.start.at + lasts + pause};
-        try_injection(p, again);
+        planner_try_injection(p, again);
     }
     return true;
 }
@@ -566,273 +535,6 @@ static void sort_by_time(struct planner *p, uint32_t first)
     }
 }
 
-/* ---- strikes ---- */
-
-/* A single failure, or one that outlasts a few attempts; a hang beyond one of the usual time-outs. */
-static sim_time draw_blow_duration(struct planner *p, enum blow blow)
-{
-    static const uint32_t table_ms[BLOWS][8] = {
-        [BLOW_FAILS] = {1, 1, 1, 1, 100, 1000, 3000, 12000},
-        [BLOW_HANGS] = {20, 200, 1000, 2000, 6000, 6000, 12000, 35000},
-        [BLOW_CRASH] = {1, 1, 100, 1000, 1000, 1000, 6000, 15000},
-        [BLOW_PEER_CRASH] = {1, 1, 100, 1000, 1000, 1000, 6000, 15000},
-        [BLOW_FREEZE] = {200, 1000, 3000, 6000, 6000, 12000, 12000, 25000},
-        [BLOW_OTHER] = {1, 100, 1000, 1000, 3000, 6000, 12000, 15000},
-    };
-    return table_ms[blow][draw(p, 8)] * SIM_MS;
-}
-
-/* The machine that its task last spoke to; without one, an array or any other machine. */
-static uint32_t draw_peer(struct planner *p, const struct point *point)
-{
-    const struct scenario *scenario = p->scenario;
-    uint32_t count = injection_target_count(scenario, CATALOG_MACHINE);
-    bool is_controller =
-        point->peer != SIM_NONE &&
-        injection_part(scenario, CATALOG_MACHINE, point->peer).kind == SCENARIO_CONTROLLER;
-    if ((point->peer == SIM_NONE || is_controller) && scenario->san_count > 0 && draw(p, 2) == 0) {
-        return injection_machine(
-            scenario, (struct scenario_part){SCENARIO_SAN, draw(p, scenario->san_count)});
-    }
-    return point->peer != SIM_NONE ? point->peer : point->machine + 1 + draw(p, MAX(count - 1, 1));
-}
-
-/* Both ends then time out while they live, which neither a crash nor a freeze brings about. */
-static uint32_t draw_cut(struct planner *p)
-{
-    static const char *const names[] = {"isolation", "node-unplugged", "link-down", "link-one-way"};
-    return catalog_named(names[draw(p, sizeof names / sizeof names[0])]);
-}
-
-/* Leaves weights only to the rows of the family `admin`. */
-static void weigh_orders(struct planner *p)
-{
-    p->weight_sum = 0;
-    for (uint32_t i = 0; i < catalog_count; i++) {
-        bool fits = catalog[i].family == FAMILY_ADMIN && applies(p, &catalog[i]);
-        p->weights[i] = fits ? catalog[i].weight : 0;
-        p->weight_sum += p->weights[i];
-    }
-}
-
-/* A row for BLOW_OTHER, or `otherwise` if the rules allow none. */
-static uint32_t draw_other_blow(struct planner *p, const struct point *point, uint32_t otherwise)
-{
-    static const char *const stops[] = {"cancel", "cancel", "vm-crash", "vm-pause", "restart"};
-    enum { CUT, STOP, RIVAL, ANY, SORTS };
-    uint32_t sort = draw(p, SORTS);
-    if (sort == CUT || (sort == STOP && point->order == SIM_NONE)) {
-        uint32_t cut = draw_cut(p);
-        if (applies(p, &catalog[cut])) {
-            return cut;
-        }
-    } else if (sort == STOP) {
-        bool can_cancel = scenario_action_moves_one(p->scenario->timeline[point->order].kind);
-        return catalog_named(stops[can_cancel ? draw(p, 5) : 2 + draw(p, 3)]);
-    }
-    if (sort == RIVAL) {
-        weigh_orders(p);
-    } else {
-        draw_swarm(p);
-    }
-    return p->weight_sum > 0 ? draw_row(p) : otherwise;
-}
-
-/* What strikes during an order concerns that order, or its VM. */
-static uint32_t draw_blow_target(struct planner *p, const struct point *point, uint32_t row,
-                                 const char *machine)
-{
-    if (point->order != SIM_NONE && catalog[row].target == SCENARIO_ACTION) {
-        return point->order;
-    }
-    uint32_t vm = point->order != SIM_NONE && catalog[row].target == SCENARIO_VM
-                      ? order_terms_vm(&p->scenario->timeline[point->order])
-                      : SIM_NONE;
-    return vm != SIM_NONE ? vm : draw_target(p, row, machine);
-}
-
-static void try_blow(struct planner *p, const struct point *point, enum blow blow)
-{
-    static const char *const rows[BLOW_OTHER] = {"call-fails", "call-hangs", "caller-crash",
-                                                 "peer-crash", "caller-freeze"};
-    const char *machine =
-        arena_print(&p->sketch->arena, "%s",
-                    scenario_part_name(
-                        p->scenario, injection_part(p->scenario, CATALOG_MACHINE, point->machine)));
-    struct injection next = {.target = point->machine, .start.at = point->at};
-    next.start.call =
-        arena_print(&p->sketch->arena, "call: {machine: \"%s\", name: %s%s}, nth: %" PRIu64,
-                    machine, call_table[point->name].word, point->kind, point->nth);
-    next.details = draw(p, 1U << 30);
-    next.duration = draw_blow_duration(p, blow);
-    if (blow == BLOW_OTHER) {
-        next.row = draw_other_blow(p, point, catalog_named(rows[BLOW_CRASH]));
-    } else {
-        /* A wait fails by the disk that it may be waiting for. */
-        bool waits = blow == BLOW_FAILS && point->name == CALL_WAIT;
-        next.row = catalog_named(waits ? "disk-fails" : rows[blow]);
-        next.duration = waits ? MAX(next.duration, SIM_S / 2) : next.duration;
-    }
-    if (!applies(p, &catalog[next.row])) {
-        return;
-    }
-    if (blow == BLOW_PEER_CRASH) {
-        next.target = draw_peer(p, point);
-    } else if (catalog[next.row].target != CATALOG_MACHINE) {
-        next.target = draw_blow_target(p, point, next.row, machine);
-    }
-    /* What was sent before the call has then left the machine, and the call is under way. */
-    if (blow == BLOW_CRASH && draw(p, 3) > 0) {
-        next.start.delay = draw(p, 3) > 0 ? 100 * SIM_US : SIM_MS;
-    }
-    try_injection(p, outlast(p, next, false));
-}
-
-/* P13. The row that refuses connections to the point's port, or SIM_NONE. */
-static uint32_t refusal_of(const struct point *point)
-{
-    static const char key[] = "object: \"port ";
-    const char *object = strstr(point->kind, key);
-    char wanted[48];
-    snprintf(wanted, sizeof wanted, "port: %lu}, tcp-<refuse",
-             object != NULL ? strtoul(object + strlen(key), NULL, 10) : 0);
-    for (uint32_t row = 0; row < catalog_count; row++) {
-        if (strstr(catalog[row].pattern, wanted) != NULL) {
-            return row;
-        }
-    }
-    return SIM_NONE;
-}
-
-/* P13. A point does not say which end has connected, so each that is a node is refused. */
-static void add_refusals(struct planner *p, const struct point *point)
-{
-    const uint32_t ends[] = {point->machine, point->peer};
-    struct injection next = {.row = refusal_of(point), .start.at = roundup(point->at + 1, SIM_US)};
-    next.duration = SIM_S + draw_time(p, AIMED_NS_MAX);
-    for (uint32_t i = 0; i < 2 && next.row != SIM_NONE && point->peer != SIM_NONE; i++) {
-        if (ends[i] < p->scenario->node_count) {
-            next.target = ends[i];
-            next.details = ends[1 - i] + (p->scenario->node_count * draw(p, 1U << 16));
-            try_injection(p, next);
-        }
-    }
-}
-
-/* Where the budget or the loader refuses a blow, the next is tried, and at last a random fault. */
-static void add_point_strike(struct planner *p, const struct draft *draft)
-{
-    uint32_t before = p->plan.count;
-    for (uint32_t i = 0; i < BLOWS && p->plan.count == before; i++) {
-        try_blow(p, &draft->point, (enum blow)((draft->blow + i) % BLOWS));
-    }
-    p->plan.has_strike = p->plan.count > before;
-    if (!p->plan.has_strike) {
-        add_faults(p, 1);
-    }
-}
-
-/* ---- orders ---- */
-
-/* Tries rows of the family `admin` until one loads. */
-static void add_order(struct planner *p, sim_time at)
-{
-    uint32_t before = p->plan.count;
-    weigh_orders(p);
-    for (uint32_t i = 0; i < ATTEMPTS_PER_FAULT && p->plan.count == before && p->weight_sum > 0;
-         i++) {
-        struct injection next = {.row = draw_row(p), .start.at = at};
-        next.target = draw_target(p, next.row, "");
-        next.details = draw(p, 1U << 30);
-        next.duration = (100 * SIM_MS) + draw_time(p, 2 * SIM_S);
-        try_injection(p, next);
-    }
-}
-
-static void add_encore(struct planner *p)
-{
-    sim_time at = p->from;
-    for (uint32_t left = 2 + draw(p, 2); left > 0; left--) {
-        add_order(p, at);
-        at += draw_time(p, draw(p, 3) == 0 ? 50 * SIM_MS : 2 * SIM_S);
-    }
-}
-
-static uint32_t reboot_row(uint64_t turn)
-{
-    return catalog_named(turn % 2 == 0 ? "reboot-and-start" : "node-crash");
-}
-
-static uint32_t array_row(uint64_t turn)
-{
-    return turn == 0 ? catalog_named("array-crash") : reboot_row(turn);
-}
-
-/* P10 */
-static void add_sequel(struct planner *p, const struct point *point, bool has_failed_to_write)
-{
-    enum { SAME_MACHINE, ANY_NODE, ARRAY, ANY_ORDER, SAME_ORDER, SEQUELS = SAME_ORDER + 2 };
-    const struct injection *strike = &p->plan.injections[p->plan.count - 1];
-    const char *machine =
-        arena_print(&p->sketch->arena, "%s",
-                    scenario_part_name(p->scenario, injection_target(strike, p->scenario)));
-    uint32_t before = p->plan.count;
-    uint32_t sequel = draw(p, SEQUELS);
-    if (has_failed_to_write && draw(p, 3) > 0) {
-        bool is_node =
-            injection_part(p->scenario, CATALOG_MACHINE, point->machine).kind == SCENARIO_NODE;
-        sequel = is_node ? SAME_MACHINE : ARRAY;
-    }
-    sim_time pause = sequel >= ANY_ORDER && draw(p, 2) == 0 ? CALM_NS
-                     : sequel == ANY_NODE                   ? REJOIN_NS
-                                                            : 0;
-    sim_time over = point->at + injection_lasts(strike);
-    over = pause == CALM_NS ? MAX(over, p->plan.window_ns) + pause : over + pause;
-    const struct injection_start start = {.at = roundup(over, SIM_MS) +
-                                                draw_time(p, draw(p, 2) == 0 ? SIM_S : 8 * SIM_S)};
-    if (sequel >= SAME_ORDER && point->order != SIM_NONE) {
-        try_injection(p, (struct injection){.row = catalog_named("again"),
-                                            .target = point->order,
-                                            .start = start});
-    }
-    if (sequel >= ANY_ORDER && p->plan.count == before) {
-        add_order(p, start.at);
-    } else if (sequel < ANY_ORDER) {
-        (void)add_one_of(p, sequel == ARRAY ? array_row : reboot_row,
-                         sequel == ARRAY ? 0 : draw(p, 2), start,
-                         sequel == ANY_NODE ? "" : machine);
-    }
-}
-
-/* P14. False if the order cannot be given again. */
-static bool add_retry(struct planner *p, const struct point *point)
-{
-    uint32_t before = p->plan.count;
-    sim_time over =
-        MAX(point->at + injection_lasts(&p->plan.injections[before - 1]), p->plan.window_ns);
-    try_injection(p, (struct injection){.row = catalog_named("again"),
-                                        .target = point->order,
-                                        .start.at = roundup(over, SIM_MS) + CALM_NS});
-    return p->plan.count > before;
-}
-
-static void follow_strike(struct planner *p, const struct draft *draft)
-{
-    enum call_name name = draft->point.name;
-    bool fails = draft->blow == BLOW_FAILS;
-    bool fails_write =
-        fails && (name == CALL_STORE_PUT || name == CALL_STORE_REMOVE || name == CALL_DISK_SUBMIT);
-    bool meets_order = (fails || draft->blow == BLOW_HANGS) && draft->point.order != SIM_NONE;
-    if (meets_order && !fails_write && draw(p, 3) == 0 && add_retry(p, &draft->point)) {
-        return;
-    }
-    if (fails && call_table[name].error == RT_RESET && draw(p, 2) == 0) {
-        add_refusals(p, &draft->point);
-    } else if (fails_write || draw(p, 5) < 2) {
-        add_sequel(p, &draft->point, fails_write);
-    }
-}
-
 /* ---- steps ---- */
 
 bool plan_has_hard_settings(const struct plan *plan, const struct plan_rules *rules)
@@ -861,13 +563,14 @@ static void add_world(struct planner *p, uint32_t seed)
 /* Forks of one run would otherwise all take the same turns. */
 static void add_stutter(struct planner *p)
 {
-    try_injection(p, (struct injection){
-                         .row = catalog_named("all-stutter"),
-                         .details = draw(p, 1U << 30),
-                         .start.at = p->from,
-                         .duration = roundup(
-                             MAX(MIN(faults_end(p), p->plan.window_ns) - p->from, SIM_S), SIM_MS),
-                     });
+    planner_try_injection(
+        p, (struct injection){
+               .row = catalog_named("all-stutter"),
+               .details = draw(p, 1U << 30),
+               .start.at = p->from,
+               .duration =
+                   roundup(MAX(MIN(faults_end(p), p->plan.window_ns) - p->from, SIM_S), SIM_MS),
+           });
 }
 
 static void add_random_faults(struct planner *p, uint32_t count_max)
@@ -881,10 +584,10 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
                  : draw(p, 4) == 0 ? add_pair(p)
                                    : count_max > 1 && draw(p, 5) == 0 && add_twice(p);
     if (!aimed) {
-        add_faults(p, 1 + draw(p, p->is_dense ? howmany(count_max, 2) : count_max));
+        planner_add_faults(p, 1 + draw(p, p->is_dense ? howmany(count_max, 2) : count_max));
     }
     if (p->is_dense && p->plan.count < count_max) {
-        add_faults(p, count_max - p->plan.count);
+        planner_add_faults(p, count_max - p->plan.count);
     }
     if (p->rules->has_servers && p->parent == NULL && draw(p, 2) == 0) {
         add_stutter(p);
@@ -920,16 +623,16 @@ void planner_add(struct planner *planner, const struct draft *draft)
     if (draft->step == DRAFT_WORLD) {
         add_world(p, draft->seed);
     } else if (draft->step == DRAFT_ENCORE) {
-        add_encore(p);
+        planner_add_encore(p);
     } else if (draft->step == DRAFT_FAULTS) {
         /* A scout leaves room for a strike. */
         uint32_t room = p->rules->faults_max - draft->scouts;
         bool has_few = draft->scouts || p->parent != NULL || p->rules->has_servers;
         add_random_faults(p, has_few ? MIN(FEW_FAULTS, room) : room);
     } else if (draft->step == DRAFT_STRIKE) {
-        add_point_strike(p, draft);
+        planner_add_point_strike(p, draft);
         if (p->plan.has_strike && !draft->scouts && !draft->is_bare) {
-            follow_strike(p, draft);
+            planner_follow_strike(p, draft);
         }
     }
     if (draft->stem == NULL && p->rules->has_servers) {
