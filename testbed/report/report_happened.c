@@ -82,7 +82,10 @@ static const struct judge_migration *next_migration(const struct teller *teller,
     const struct judge_migration *m = judge_migration(teller->judge, item), *next = NULL;
     for (uint32_t i = 0; i < teller->scenario->item_count && m->ended; i++) {
         const struct judge_migration *other = judge_migration(teller->judge, i);
-        if (i != item && scenario_action_moves_one(items[i].kind) &&
+        /* The target may get an order for what is left there of this migration. */
+        bool met_remains =
+            other->from_node == m->to_node && report_last_step(other) == JUDGE_WAITING;
+        if (i != item && !met_remains && scenario_action_moves_one(items[i].kind) &&
             items[i].action.migrate.vm == items[item].action.migrate.vm && other->ordered &&
             other->from_node != SIM_NONE && other->started >= m->ended_at &&
             (next == NULL || other->started < next->started)) {

@@ -36,6 +36,9 @@ expect_exit 0 "$orrery" run scenarios/regress/drain-of-a-hung-node.yaml
 expect_said 'node2 was not fully drained'
 ! grep -q 'longest downtime' "$scratch/out" || fail "the drain is charged with the failover"
 
+expect_exit 0 "$orrery" run scenarios/regress/next-order-meets-remains-at-the-target.yaml
+! tr -s ' \n' ' ' <"$scratch/out" | grep -q 'stayed on node2' || fail "db never ran on node2"
+
 # Whichever node of a quick migration is down, a VM that was said to be switched off stays off.
 told=0
 for step in save disks restore; do
