@@ -7,6 +7,7 @@
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "nic/net_records.h"
+#include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_layout.h"
@@ -304,24 +305,57 @@ static void touch_with_fault(struct change change, const struct scenario_fault *
     }
 }
 
-/* T2. A fault in the cluster service of one of two nodes is a partition between them. */
-static void touch_partner(struct change change, const struct scenario_item *item)
+static bool strikes_service(const struct scenario_item *item, struct scenario_part node)
 {
-    const struct scenario *scenario = change.oracle->scenario;
     const struct scenario_fault *fault = &item->action.fault;
     bool is_at_call = fault->value[FAULT_CALL_FAILS] != QUANTITY_ABSENT ||
                       fault->value[FAULT_CALL_HANGS] != QUANTITY_ABSENT;
     const char *task = item->call.task;
-    bool silences = is_at_call ? task == NULL || strcmp(task, "cluster") == 0 ||
-                                     strcmp(task, "cluster-receive") == 0
-                               : fault->value[FAULT_FAILED_ALLOCATIONS] != QUANTITY_ABSENT;
-    for (uint32_t i = 0; silences && i < fault->machines.count; i++) {
-        struct scenario_part node = fault->machines.items[i];
-        uint32_t cluster =
-            node.kind == SCENARIO_NODE ? scenario->nodes[node.index].cluster : SIM_NONE;
-        if (cluster != SIM_NONE && scenario->clusters[cluster].nodes.count == 2) {
-            const struct scenario_part *pair = scenario->clusters[cluster].nodes.items;
-            touch_machine(change, pair[pair[0].index == node.index], true);
+    return fault_has_part(&fault->machines, node) &&
+           (is_at_call ? task == NULL || strcmp(task, "cluster") == 0 ||
+                             strcmp(task, "cluster-receive") == 0
+                       : fault->value[FAULT_FAILED_ALLOCATIONS] != QUANTITY_ABSENT);
+}
+
+static bool carries_heartbeats(const struct scenario_cluster *cluster, uint32_t network)
+{
+    uint32_t i = 0;
+    while (i < cluster->network_count && cluster->networks[i].network != network) {
+        i++;
+    }
+    return i < cluster->network_count && cluster->networks[i].role != SCENARIO_ROLE_NONE;
+}
+
+/* It spares no link with heartbeats, but another, which may lead to the witness. */
+static bool strikes_heartbeats(const struct scenario *scenario, const struct scenario_fault *fault,
+                               struct scenario_part node)
+{
+    const struct scenario_cluster *cluster =
+        &scenario->clusters[scenario->nodes[node.index].cluster];
+    bool spares_one = false;
+    for (uint32_t i = 0; i < scenario->link_count; i++) {
+        if (scenario_same_part(scenario->links[i].machine, node) &&
+            !fault_has_part(&fault->links, (struct scenario_part){SCENARIO_LINK, i})) {
+            if (carries_heartbeats(cluster, scenario->links[i].network)) {
+                return false;
+            }
+            spares_one = true;
+        }
+    }
+    return spares_one;
+}
+
+/* T2. What keeps one of two nodes from its heartbeats is a partition between them. */
+static void touch_partner(struct change change, const struct scenario_item *item)
+{
+    const struct scenario *scenario = change.oracle->scenario;
+    for (uint32_t c = 0; c < scenario->cluster_count; c++) {
+        const struct scenario_parts *nodes = &scenario->clusters[c].nodes;
+        for (uint32_t i = 0; nodes->count == 2 && i < 2; i++) {
+            if (strikes_service(item, nodes->items[i]) ||
+                strikes_heartbeats(scenario, &item->action.fault, nodes->items[i])) {
+                touch_machine(change, nodes->items[1 - i], true);
+            }
         }
     }
 }
