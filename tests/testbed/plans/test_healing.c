@@ -24,7 +24,8 @@ Test(healing, replication_goes_on_after_both_sites_have_resized)
     cr_assert_not_null(world);
     uint32_t rows = 0;
     for (uint32_t row = 0; row < catalog_count; row++) {
-        if (strstr(catalog[row].pattern, "side: replica") == NULL) {
+        if (strstr(catalog[row].pattern, "resize-disk") == NULL ||
+            strstr(catalog[row].pattern, "side: replica") == NULL) {
             continue;
         }
         const struct injection injection = {
