@@ -124,6 +124,28 @@ static bool wraps_around(const struct suspect *s)
     return again.outcome.vector == X86_PAGE && again.outcome.cr2 > 0u - longest_operand;
 }
 
+/* If both operands of CMPS are bad, Intel reports the one at EDI, and some of AMD's the one at ESI.
+ * That is the fault of a LODS in its place. */
+static bool compares_source_first(const struct suspect *s)
+{
+    const uint8_t cmps = 0xa6, lods = 0xac;
+    if ((s->instruction.opcode & ~1u) != cmps || !host_stopped_here(s) ||
+        s->own->registers.eip != s->host->registers.eip)
+        return false;
+    struct host_case load = *s->c;
+    load.code[s->offset + s->instruction.bytes - 1] ^= cmps ^ lods;
+    own_machine_run(s->machine, &load);
+    struct host_outcome fault = *s->own;
+    fault.vector = load.outcome.vector;
+    fault.error_code = load.outcome.error_code;
+    fault.cr2 = load.outcome.cr2;
+    struct suspect as_load = *s;
+    load.outcome = *s->host;
+    as_load.c = &load;
+    as_load.own = &fault;
+    return host_agrees(s, &fault, 0) || wraps_around(&as_load);
+}
+
 /* An x87 store that raises an unmasked exception writes nothing. AMD still faults on a bad
  * destination, and Intel does not. */
 static bool checks_suppressed_store(const struct suspect *s)
@@ -160,7 +182,8 @@ bool case_differs_by_vendor(struct own_machine *machine, const struct host_case 
             return false;
         if (pushes_segment(&s) || pops_segment(&s) || reads_undefined_af(&s) ||
             shifts_too_far(&s) || interrupts_repetition(&s) || calls_beyond_limit(&s) ||
-            wraps_around(&s) || checks_suppressed_store(&s) || has_special_x87_operands(&s))
+            wraps_around(&s) || compares_source_first(&s) || checks_suppressed_store(&s) ||
+            has_special_x87_operands(&s))
             return true;
         s.shifted |= (s.instruction.opcode & ~1u) == 0xd0 && (s.instruction.modrm >> 3 & 7) >= 4;
     }
