@@ -6,11 +6,18 @@
 
 #include "sim/assert.h"
 
-static void print_scalar(FILE *out, const struct yaml_node *node)
+static bool looks_like_syntax(const char *text, size_t length)
+{
+    return strchr("*&!|>%@`'#?", text[0]) != NULL || text[length - 1] == ':' ||
+           strstr(text, ": ") != NULL || strstr(text, " #") != NULL;
+}
+
+static void print_scalar(FILE *out, const struct yaml_node *node, bool is_nested)
 {
     size_t length = strlen(node->text);
     bool spaced = length > 0 && (node->text[0] == ' ' || node->text[length - 1] == ' ');
-    if (length > 0 && !spaced && strpbrk(node->text, ",[]{}\"\n") == NULL) {
+    if (length > 0 && !spaced && strpbrk(node->text, ",[]{}\"\n") == NULL &&
+        !(is_nested && looks_like_syntax(node->text, length))) {
         fputs(node->text, out);
         return;
     }
@@ -24,10 +31,10 @@ static void print_scalar(FILE *out, const struct yaml_node *node)
     fputc('"', out);
 }
 
-static void print_node(FILE *out, const struct yaml_node *node)
+static void print_node(FILE *out, const struct yaml_node *node, bool is_nested)
 {
     if (node->kind == YAML_NODE_SCALAR) {
-        print_scalar(out, node);
+        print_scalar(out, node, is_nested);
         return;
     }
     bool list = node->kind == YAML_NODE_SEQUENCE;
@@ -36,7 +43,7 @@ static void print_node(FILE *out, const struct yaml_node *node)
         if (!list) {
             fprintf(out, "%s: ", child->key);
         }
-        print_node(out, child);
+        print_node(out, child, true);
         fputs(child->next != NULL ? ", " : "", out);
     }
     fputc(list ? ']' : '}', out);
@@ -48,7 +55,7 @@ const char *yaml_flow_text(struct arena *arena, const struct yaml_node *node)
     size_t length = 0;
     FILE *out = open_memstream(&text, &length);
     SIM_ASSERT(out != NULL);
-    print_node(out, node);
+    print_node(out, node, false);
     int closed = fclose(out);
     SIM_ASSERT(closed == 0);
     const char *copy = arena_copy(arena, text, length);
