@@ -35,6 +35,9 @@ RT_BLOCKS static const char *reopen(struct job *job)
     struct relation *relation = job->relation;
     rt_time deadline = rt_now(relation->service->rt) + SITE_DISK_NS;
     while (relation->site == NULL || relation->leaving) {
+        if (relation->has_parted) {
+            return "the VM has moved to another node";
+        }
         if (!site_wait(relation->service->rt, &relation->changed, deadline)) {
             return LOST_SITE;
         }
