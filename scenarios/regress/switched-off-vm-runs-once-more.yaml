@@ -2,7 +2,10 @@
 # Afterwards the VM has to start again, with its LUN.
 name: switched off VM runs once more
 vary:
-  move: [fail-over, live-migrate, quick-migrate]
+  move:
+    fail-over: {at: 1s, fail-over: {vm: db, to: node2}}
+    live-migrate: {at: 1s, live-migrate: {vm: db, to: node2}}
+    quick-migrate: {at: 1s, quick-migrate: {vm: db, to: node2}}
   time: [2500ms, 3500ms]
 networks: {lan: 1Gbit/s}
 sans:
@@ -20,7 +23,7 @@ vms:
     guest: {ledgers: [{disk: 1, records: 64, every: 100ms}]}
     failover: {boot-time: 2s}
 timeline:
-- {at: 1s, $move: {vm: db, to: node2}}
+- $move
 - {at: $time, power: {machine: db, do: power-off}}
 - {at: 10s, power: {machine: db, do: power-on}}
 end: {at: 15s}
