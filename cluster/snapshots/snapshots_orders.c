@@ -181,11 +181,11 @@ static struct layer *find_snapshot(struct manifest *manifest, struct snapshot_or
                               ? manifest_named(manifest, order->name)
                               : manifest_latest(manifest);
     if (layer == NULL && order->name != NULL) {
-        snapshot_refuse(order, "the VM has no snapshot '%s'", order->name);
+        snapshot_refuse(order, SNAPSHOTS_NONE_TEXT " '%s'", order->name);
     } else if (layer == NULL) {
         snapshot_refuse(order, "%s",
                         manifest_snapshots(manifest) == 0
-                            ? "the VM has no snapshot"
+                            ? SNAPSHOTS_NONE_TEXT
                             : "the VM descends from none of its snapshots; name one");
     }
     return layer;

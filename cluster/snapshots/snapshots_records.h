@@ -58,4 +58,7 @@ extern const struct rt_record_kind snapshot_record_kinds[SNAPSHOT_RECORDS];
 /* The SNAPSHOT_PROBLEM that no further attempt mends. */
 #define SNAPSHOT_PROBLEM_INCOMPLETE "its import was interrupted; import it again"
 
+/* How the reason begins for which an order about a missing snapshot is refused. */
+#define SNAPSHOTS_NONE_TEXT "the VM has no snapshot"
+
 #endif

@@ -23,7 +23,8 @@
 
 #include <string.h>
 
-/* So long the result of a change of a VM is awaited, if its node was lost and could not store it. */
+/* So long the result of a change of a VM is awaited, if its node was lost and could not store it.
+ * A planned failover waits as long for the other site to take over. */
 #define UNSTORED_NS (300 * SIM_S)
 
 /* What has happened to the subject of an order while that was under way. */
@@ -37,6 +38,7 @@ enum evidence {
     LOST_POWER = 64,
     STOPPED = 128,
     COMMITTED = 256, /* it came to its commit point while a fault acted */
+    OVERTAKEN = 512, /* by an unplanned failover, which may yet be cancelled */
 };
 
 struct order {
@@ -143,6 +145,15 @@ static void take_received(void *context, const struct record *record)
     for (struct order *o = first_order(context); o != NULL; o = o->next) {
         bool is_recent = (o->evidence & WAS_CUT) != 0 && said->cut >= o->cut;
         o->evidence |= o->vm == said->vm && is_recent ? REPLICATED : 0;
+    }
+}
+
+static void take_life(void *context, const struct record *record)
+{
+    const struct replica_life_fields *said = record_fields(record);
+    for (struct order *o = first_order(context); o != NULL; o = o->next) {
+        bool is_planned = o->vm == said->vm && has_text(item_of(context, o), "how", "planned");
+        o->evidence |= is_planned && said->how == REPLICA_HOW_UNPLANNED ? OVERTAKEN : 0;
     }
 }
 
@@ -273,13 +284,11 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
                                          "task was cancelled",
                                          "found other data",
                                          "did not get ready",
-                                         "unexpected answer",
                                          "another number of pages",
                                          "arrived garbled",
                                          "out of order",
                                          "broke off",
                                          "could not be fenced",
-                                         "store failed",
                                          "is not settled",
                                          "was interrupted",
                                          "lost power",
@@ -300,7 +309,7 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
                                          "it was turned off",
                                          NULL};
     const struct state *state = oracle->state;
-    sim_time since = order->started_at - TOUCHES_ECHO_NS;
+    sim_time since = order->started_at - TOUCHES_ECHO_NS - calm_handle_time(oracle->scenario);
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
                    calm_later(state->own_move_at, state->link_changed_at) < since &&
                    touches_count(oracle) == 0 && oracle->scenario->software_count == 0;
@@ -420,7 +429,9 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
     const struct scenario_item *item = item_of(oracle, order);
     int64_t rate_bps = order_terms_rate(item);
     const uint32_t unstored = COMMITTED | LOST_POWER;
-    sim_time waits = (order->evidence & unstored) == unstored ? UNSTORED_NS : 0;
+    sim_time waits = (order->evidence & unstored) == unstored || (order->evidence & OVERTAKEN) != 0
+                         ? UNSTORED_NS
+                         : 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (order->vm == SIM_NONE || order->vm == i) {
@@ -522,6 +533,7 @@ static const struct reading readings[] = {
     READS(vm_record_kinds[VM_GONE], take_gone),
     READS(vm_record_kinds[VM_CREATED], take_created),
     READS(vm_record_kinds[VM_DISKS_WENT_BACK], take_went_back),
+    READS(replica_record_kinds[REPLICA_LIFE], take_life),
     READS(replica_record_kinds[REPLICA_CUT], take_cut),
     READS(replica_record_kinds[REPLICA_RECEIVED], take_received),
     READS(run_record_kinds[RUN_MACHINE], take_machine),

@@ -5,6 +5,7 @@
  *  P2. No order succeeds with one that was deleted.
  *  P3. The tree is unknown from the moment that two of these orders overlap, one of them fails or
  *      repeats, or the VM gets other files. */
+#include "cluster/snapshots/snapshots_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_vms.h"
@@ -118,8 +119,7 @@ static void take_end(void *context, const struct record *record)
     bool has_succeeded = order_terms_is_success(record->text);
     tree->is_busy = false;
     tree->is_unknown |=
-        damage_on_any_disk(oracle) ||
-        (!has_succeeded && strncmp(record->text, "refused", strlen("refused")) != 0);
+        damage_on_any_disk(oracle) || (!has_succeeded && !order_terms_is_refusal(record->text));
     if (tree->is_unknown) {
         return;
     }
@@ -127,7 +127,7 @@ static void take_end(void *context, const struct record *record)
     if (has_succeeded && !follow(tree, item, oracle->arena)) {
         oracle_check(oracle, record->time, false,
                      "'%s' reported success with a snapshot that is gone", item->name);
-    } else if (meant != NULL && strstr(record->text, "has no snapshot") != NULL) {
+    } else if (meant != NULL && strstr(record->text, SNAPSHOTS_NONE_TEXT) != NULL) {
         oracle_check(oracle, record->time, false,
                      "'%s' misses the snapshot '%s', which no order has deleted", item->name,
                      meant->name);

@@ -37,7 +37,8 @@ struct vm_way {
 
 struct migration_way {
     bool stop_copy;
-    uint32_t to; /* node */
+    bool is_owned; /* the source may say only afterwards that it has given the VM */
+    uint32_t to;   /* node */
     sim_time predicted_pause;
     sim_time save_began; /* SIM_NEVER: it saves nothing */
 };
@@ -535,7 +536,8 @@ void liveness_save_begins(struct liveness *liveness, uint32_t item, sim_time now
 void liveness_given(struct liveness *liveness, uint32_t item, uint32_t source, sim_time now)
 {
     uint32_t vm = migrate_of(liveness, item)->vm;
-    if (!liveness->finished && !liveness->vms[vm].switched_off) {
+    if (!liveness->finished && !liveness->vms[vm].switched_off &&
+        !liveness->migrations[item].is_owned) {
         set_out(liveness, vm, item, source, GIVEN, now);
     }
 }
@@ -544,6 +546,7 @@ void liveness_owned(struct liveness *liveness, uint32_t item, sim_time now)
 {
     struct vm_way *way = &liveness->vms[migrate_of(liveness, item)->vm];
     liveness_ends(liveness, item); /* a pause while the source cleans up is somebody else's */
+    liveness->migrations[item].is_owned = true;
     if (!liveness->finished && way->phase == GIVEN && way->item == item) {
         disturb(liveness, way, now);
         if (way->phase == GIVEN) {

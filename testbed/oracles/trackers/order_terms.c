@@ -35,6 +35,11 @@ bool order_terms_is_success(const char *how)
     return false;
 }
 
+bool order_terms_is_refusal(const char *how)
+{
+    return strncmp(how, "refused", strlen("refused")) == 0;
+}
+
 static const void *member_of(const void *arguments, const struct schema_key *key)
 {
     return (const char *)arguments + key->offset;

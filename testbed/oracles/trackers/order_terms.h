@@ -12,6 +12,8 @@ bool order_terms_is_order(const struct scenario_item *item);
 bool order_terms_is(const struct scenario_item *item, const char *words);
 /* Whether an order that ends with this text says that it has done what was asked. */
 bool order_terms_is_success(const char *how);
+/* Whether it says that it has changed nothing. */
+bool order_terms_is_refusal(const char *how);
 /* The VM that it is about, or SIM_NONE. */
 uint32_t order_terms_vm(const struct scenario_item *item);
 /* Calls `visit` for each part that it names, but for those that it may choose among. */

@@ -44,6 +44,7 @@ struct trouble {
 struct node_troubles {
     struct trouble own, links;
     bool is_evicted;
+    sim_time stopped_at; /* last; 0: never */
 };
 
 struct vm_troubles {
@@ -451,9 +452,8 @@ static void order_vm(struct change change, const struct scenario_item *item, uin
 /* T5. An import that is interrupted leaves disks that fail all requests, until the next succeeds. */
 static void end_import(struct vm_troubles *vm, const char *how)
 {
-    bool is_half_replaced = strncmp(how, "refused", strlen("refused")) == 0
-                                ? vm->is_half_replaced
-                                : !order_terms_is_success(how);
+    bool is_half_replaced =
+        order_terms_is_refusal(how) ? vm->is_half_replaced : !order_terms_is_success(how);
     vm->own.count = vm->own.count + is_half_replaced - vm->is_half_replaced;
     vm->is_half_replaced = is_half_replaced;
 }
@@ -527,6 +527,21 @@ static void take_action_end(void *context, const struct record *record)
     change_order(context, record, false);
 }
 
+/* T2. A node that stops again may have won the election that its first stop began. */
+static void note_stop(struct change change, uint32_t node)
+{
+    const struct scenario *scenario = change.oracle->scenario;
+    sim_time *stopped_at = &((struct state *)change.oracle->state)->nodes[node].stopped_at;
+    uint32_t index = scenario->nodes[node].cluster;
+    if (index != SIM_NONE && *stopped_at > 0) {
+        const struct scenario_heartbeat *heartbeat = &scenario->clusters[index].heartbeat;
+        if (change.now - *stopped_at < heartbeat->interval_ns * heartbeat->lease_threshold) {
+            touch(&change, (struct scenario_part){SCENARIO_CLUSTER, index});
+        }
+    }
+    *stopped_at = change.now;
+}
+
 /* The tracker of calm has not heard this record yet. If a fault or an order is behind it, that has
  * been weighed. */
 static void take_machine(void *context, const struct record *record)
@@ -539,6 +554,9 @@ static void take_machine(void *context, const struct record *record)
     int by = (int)stops - (int)calm_is_stopped(context, machine);
     if (by != 0) {
         touch_machine((struct change){context, record->time, by, is_weighed}, machine, false);
+    }
+    if (by > 0 && machine.kind == SCENARIO_NODE) {
+        note_stop((struct change){context, record->time, 0, is_weighed}, machine.index);
     }
 }
 
