@@ -24,9 +24,9 @@ expect_plans 'two nights' 6
 expect_exit 0 fleet/parallel.sh 'two nights' 2 scenarios --runs 6 --oracles-only
 expect_plans 'two nights' 12
 
-# The first plans have hard settings, and a PASS says that the expectation has not judged them.
-expect_exit 0 fleet/parallel.sh few 2 scenarios --runs 4
-expect_said 'its expectations judged 0 of them'
+# Some plans have hard settings, and a PASS says that the expectation has not judged those.
+expect_exit 0 fleet/parallel.sh few 2 scenarios --runs 30 --faults clock,settings
+expect_said 'its expectations judged 22 of them'
 
 expect_exit 1 fleet/parallel.sh found 2 scenarios --runs 16 --no-shrink
 grep -q '<failure' found/campaign.xml || fail 'the finding is not in the JUnit file'
