@@ -200,7 +200,8 @@ static bool number_scale(const struct numeral *number, const struct unit *unit, 
 static const struct unit *unit_find(const char *name, size_t length)
 {
     for (size_t i = 0; i < UNIT_COUNT && length > 0; i++) {
-        if (strlen(units[i].name) == length && memcmp(units[i].name, name, length) == 0) {
+        if (units[i].name[0] == name[0] && strlen(units[i].name) == length &&
+            memcmp(units[i].name, name, length) == 0) {
             return &units[i];
         }
     }

@@ -45,7 +45,9 @@ static const struct schema_key *take_key(const struct schema_map *map, const cha
 {
     char name[NAME_BYTES];
     size_t length = strcspn(*path, ".");
-    (void)snprintf(name, sizeof name, "%.*s", (int)length, *path);
+    SIM_ASSERT(length < sizeof name);
+    memcpy(name, *path, length);
+    name[length] = '\0';
     *path = (*path)[length] == '.' ? *path + length + 1 : NULL;
     const struct schema_key *key = schema_key_find(map, name);
     SIM_ASSERT(key != NULL);

@@ -67,7 +67,7 @@ static void cut_item(struct sketch *sketch, struct yaml_node *item, sim_time cut
 /* Returns the scenario, or NULL with the sketch as it was if the rest needs what would be left out. */
 static struct scenario *cut_timeline(struct sketch *sketch, sim_time cut, bool keeps_conditions)
 {
-    const char *before = sketch_text(sketch);
+    struct yaml_node *before = sketch_save(sketch);
     const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
     struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL;
     for (struct yaml_node *next = NULL; item != NULL; item = next) {
@@ -78,9 +78,9 @@ static struct scenario *cut_timeline(struct sketch *sketch, sim_time cut, bool k
             sketch_remove(sketch, item);
         }
     }
-    struct scenario *scenario = sketch_load(sketch, NULL);
+    struct scenario *scenario = sketch_load_tree(sketch);
     if (scenario == NULL) {
-        sketch->root = sketch_parse(sketch, before);
+        sketch->root = before;
     }
     return scenario;
 }

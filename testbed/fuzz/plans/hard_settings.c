@@ -200,11 +200,11 @@ static void change_below(struct change *change, struct yaml_node *node, const ch
     }
 }
 
-static bool keep_if_valid(struct sketch *sketch, const char *before)
+static bool keep_if_valid(struct sketch *sketch, struct yaml_node *before)
 {
-    struct scenario *scenario = sketch_load(sketch, NULL);
+    struct scenario *scenario = sketch_load_tree(sketch);
     if (scenario == NULL) {
-        sketch->root = sketch_parse(sketch, before);
+        sketch->root = before;
         return false;
     }
     scenario_free(scenario);
@@ -214,7 +214,7 @@ static bool keep_if_valid(struct sketch *sketch, const char *before)
 static bool try_change(struct change change, const char *path)
 {
     struct sketch *sketch = change.sketch;
-    const char *before = sketch_text(sketch);
+    struct yaml_node *before = sketch_save(sketch);
     change_below(&change, sketch->root, path);
     return change.made && keep_if_valid(sketch, before);
 }
@@ -234,7 +234,7 @@ static void add_requests(struct sketch *sketch, uint64_t choice, bool all_over)
         "size: 12KiB, align: 4KiB, writes: 70%, rate: 1/s",
         "size: 512B, writes: 80%, rate: 1/s, flush-every: 5",
         "size: 5632B, align: 512B, writes: 70%, rate: 2/s, burst: 4, depth: 8, fua: 20%"};
-    struct scenario *scenario = sketch_load(sketch, stderr);
+    struct scenario *scenario = sketch_load_tree(sketch);
     int64_t end = 0;
     SIM_ASSERT(scenario != NULL);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
@@ -281,9 +281,9 @@ static int64_t needed_bytes(const struct scenario *scenario)
 }
 
 /* The loader does not know how large a volume's files are, and a run refuses a volume that is too small. */
-static void keep_if_files_fit(struct sketch *sketch, const char *before)
+static void keep_if_files_fit(struct sketch *sketch, struct yaml_node *before)
 {
-    struct scenario *scenario = sketch_load(sketch, NULL);
+    struct scenario *scenario = sketch_load_tree(sketch);
     bool fits = scenario != NULL;
     for (uint32_t i = 0; fits && i < scenario->volume_count; i++) {
         const struct scenario_volume *volume = scenario->volumes[i];
@@ -293,13 +293,13 @@ static void keep_if_files_fit(struct sketch *sketch, const char *before)
         fits = volume->image == NULL && needed_bytes(scenario) * scale_of(scenario) <= bytes;
     }
     scenario_free(scenario);
-    sketch->root = fits ? sketch->root : sketch_parse(sketch, before);
+    sketch->root = fits ? sketch->root : before;
 }
 
 static void change_format(struct sketch *sketch, uint64_t choice)
 {
     static const char *const formats[] = {"as: vhdx", "as: vhd", "as: fixed-vhd", "as: vhdx"};
-    const char *before = sketch_text(sketch);
+    struct yaml_node *before = sketch_save(sketch);
     struct change change = {sketch, "size", formats[choice % 4], false};
     change_below(&change, sketch->root, "vms/*/disks/*");
     if (change.made) {
@@ -325,7 +325,7 @@ static uint32_t append(struct sketch *sketch, struct yaml_node *map, const char 
 static void add_odd_disks(struct sketch *sketch)
 {
     struct arena *arena = &sketch->arena;
-    const char *before = sketch_text(sketch);
+    struct yaml_node *before = sketch_save(sketch);
     const struct yaml_node *vms = yaml_tree_get(sketch->root, "vms");
     for (struct yaml_node *vm = vms != NULL ? vms->first_child : NULL; vm != NULL; vm = vm->next) {
         const struct yaml_node *disks = yaml_tree_get(vm, "disks");
@@ -352,7 +352,7 @@ static void add_odd_disks(struct sketch *sketch)
 /* Memory is sent and saved in batches, of which a tiny VM fills not even one. */
 static void enlarge_memory(struct sketch *sketch)
 {
-    struct scenario *scenario = sketch_load(sketch, stderr);
+    struct scenario *scenario = sketch_load_tree(sketch);
     SIM_ASSERT(scenario != NULL);
     bool are_tiny = scenario->vm_count <= 4;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
@@ -368,7 +368,7 @@ static void enlarge_memory(struct sketch *sketch)
 static void overcommit(struct sketch *sketch)
 {
     (void)try_change((struct change){sketch, "place", "as: vhd", false}, "vms/*/disks/*");
-    struct scenario *scenario = sketch_load(sketch, stderr);
+    struct scenario *scenario = sketch_load_tree(sketch);
     SIM_ASSERT(scenario != NULL);
     bool has_image = false;
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
@@ -405,7 +405,7 @@ static void lower_thresholds(struct sketch *sketch, uint32_t seed)
 /* A small VM beside one of the others, with a disk where that has its first if the loader allows. */
 static void add_bystander(struct sketch *sketch, uint32_t seed)
 {
-    struct scenario *scenario = sketch_load(sketch, stderr);
+    struct scenario *scenario = sketch_load_tree(sketch);
     SIM_ASSERT(scenario != NULL);
     if (scenario->vm_count > 0 &&
         scenario_find(scenario, HARD_SETTINGS_BYSTANDER).kind == SCENARIO_NO_PART) {
@@ -464,7 +464,7 @@ static void draw_rows(struct sketch *sketch, const struct row *table, size_t row
 static void draw_table(struct sketch *sketch, const struct row *table, size_t row_count,
                        struct chance chance, uint32_t thirds)
 {
-    const char *before = sketch_text(sketch);
+    struct yaml_node *before = sketch_save(sketch);
     draw_rows(sketch, table, row_count, chance, thirds, false);
     if (!keep_if_valid(sketch, before)) {
         draw_rows(sketch, table, row_count, chance, thirds, true);

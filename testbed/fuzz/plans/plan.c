@@ -340,7 +340,7 @@ void planner_try_injection(struct planner *p, struct injection next)
     p->texts[p->plan.count] = text;
     p->plan.injections[p->plan.count++] = next;
     set_end(p);
-    struct scenario *loaded = sketch_load(p->sketch, NULL);
+    struct scenario *loaded = sketch_load_tree(p->sketch);
     if (loaded == NULL) {
         sketch_remove(p->sketch, item);
         p->plan.count--;
@@ -602,7 +602,7 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
 static void load(struct planner *p)
 {
     scenario_free(p->scenario);
-    p->scenario = sketch_load(p->sketch, stderr);
+    p->scenario = sketch_load_tree(p->sketch);
     p->is_reordered = false;
     SIM_ASSERT(p->scenario != NULL);
 }
@@ -669,8 +669,10 @@ struct planner *planner_new(struct sketch *sketch, const struct worlds *worlds,
 struct plan planner_finish(struct planner *planner, struct scenario **scenario)
 {
     const struct plan plan = planner->plan;
-    *scenario = planner->is_reordered ? NULL : planner->scenario;
-    scenario_free(planner->is_reordered ? planner->scenario : NULL);
+    if (planner->is_reordered) {
+        load(planner);
+    }
+    *scenario = planner->scenario;
     free(planner);
     return plan;
 }

@@ -74,7 +74,7 @@ struct planner *planner_new(struct sketch *sketch, const struct worlds *worlds,
                             const struct plan_rules *rules, const struct draft *draft);
 /* Goes on to a draft whose stem that is. */
 void planner_add(struct planner *planner, const struct draft *draft);
-/* Frees it. The caller gets the sketch's scenario, or NULL if that has yet to be loaded. */
+/* Frees it. The caller gets the sketch's scenario. */
 struct plan planner_finish(struct planner *planner, struct scenario **scenario);
 
 /* The same in one step, for random faults in a world of their own. Plan 0 has no faults and keeps

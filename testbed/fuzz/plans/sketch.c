@@ -3,6 +3,7 @@
 
 #include "sim/assert.h"
 #include "testbed/language/load/portable.h"
+#include "testbed/language/load/scenario_tree.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/yaml/yaml_flow.h"
 #include "testbed/language/yaml/yaml_print.h"
@@ -165,4 +166,33 @@ struct scenario *sketch_load(struct sketch *sketch, FILE *errors)
     }
     diagnostics_free(diagnostics);
     return scenario;
+}
+
+struct scenario *sketch_load_tree(const struct sketch *sketch)
+{
+    const struct scenario_tree tree = {
+        .file = "plan", .directory = ".", .good = true, .root = sketch->root, .vary.cell_count = 1};
+    struct diagnostics *diagnostics = diagnostics_new();
+    diagnostics_mute_warnings(diagnostics);
+    (void)diagnostics_add_source(diagnostics, SOURCE_FILE, tree.file, "", 0);
+    struct scenario *scenario = scenario_tree_load(&tree, 0, 0, diagnostics);
+    diagnostics_free(diagnostics);
+    return scenario;
+}
+
+static struct yaml_node *copy_of(struct arena *arena, const struct yaml_node *node)
+{
+    struct yaml_node *copy = arena_alloc(arena, sizeof *copy);
+    *copy = *node;
+    copy->first_child = copy->last_child = copy->next = NULL;
+    copy->child_count = 0;
+    for (const struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
+        yaml_tree_append(copy, copy_of(arena, child));
+    }
+    return copy;
+}
+
+struct yaml_node *sketch_save(struct sketch *sketch)
+{
+    return copy_of(&sketch->arena, sketch->root);
 }

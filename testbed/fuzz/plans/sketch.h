@@ -1,8 +1,8 @@
 /* testbed/fuzz/plans/sketch.h - a scenario as a YAML tree that can be edited and printed again.
  *
  * Plans and shrinking edit the tree instead of the loaded structs. So they keep the author's
- * ranges and shorthands, and the loader alone decides what is valid. What runs is always the
- * printed text, which is why `orrery run` repeats it exactly. */
+ * ranges and shorthands, and the loader alone decides what is valid. What runs for a finding is
+ * always the printed text, which is why `orrery run` repeats it exactly. */
 #ifndef ORRERY_TESTBED_SKETCH_H
 #define ORRERY_TESTBED_SKETCH_H
 
@@ -48,5 +48,9 @@ const char *sketch_text(struct sketch *sketch);
 const char *sketch_time(struct sketch *sketch, sim_time time);
 /* NULL if the loader refuses it; the reasons go to `errors` unless that is NULL. */
 struct scenario *sketch_load(struct sketch *sketch, FILE *errors);
+/* The same scenario in half the time, straight from the tree, whose places mean nothing. */
+struct scenario *sketch_load_tree(const struct sketch *sketch);
+/* A copy of the tree. To undo all edits since, make it the root. */
+struct yaml_node *sketch_save(struct sketch *sketch);
 
 #endif

@@ -202,7 +202,7 @@ void trial_child_open_stem(struct trial_child *child, bool counts_calls)
         child->planner = planner_new(batch->sketch, plans->worlds, plans->rules,
                                      plans->drafts[child->index]->stem);
         child->checkpoint =
-            checkpoint_open(sketch_load(batch->sketch, NULL), trial_child_run_options(batch));
+            checkpoint_open(sketch_load_tree(batch->sketch), trial_child_run_options(batch));
     }
     struct run *run = child->checkpoint.run;
     if (run != NULL) {

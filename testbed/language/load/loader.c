@@ -361,9 +361,7 @@ static void fill_absent(struct loader *loader, const struct schema_key *key, voi
 {
     void *member = (char *)out + key->offset;
     if (key->default_text != NULL) {
-        struct yaml_node value = {.kind = YAML_NODE_SCALAR, .text = key->default_text};
-        value.length = (uint32_t)strlen(key->default_text);
-        loader_fill_scalar(loader, key, &value, member);
+        loader_fill_default(loader, key, member);
     } else if (key->type == SCHEMA_MAP && key->group == 0) {
         fill_map(loader, key->map, NULL, member);
     } else {

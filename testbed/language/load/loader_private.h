@@ -79,6 +79,7 @@ void loader_report_no_map(struct loader *loader, const struct schema_map *map,
 /* Fills one member from a single value. */
 void loader_fill_scalar(struct loader *loader, const struct schema_key *key,
                         const struct yaml_node *node, void *member);
+void loader_fill_default(struct loader *loader, const struct schema_key *key, void *member);
 /* A name to be looked up; the caller says where the answer goes. NULL after an error. */
 struct loader_reference *loader_add_reference(struct loader *loader, const struct schema_key *key,
                                               const struct yaml_node *node);

@@ -12,6 +12,8 @@
 #include "words/ip6_text.h"
 #include "words/numeral.h"
 
+#define DEFAULTS_KEPT 1024u
+
 static bool is_rounded(const struct schema_key *key, const char *text)
 {
     struct numeral number;
@@ -255,5 +257,28 @@ void loader_fill_scalar(struct loader *loader, const struct schema_key *key,
         SIM_ASSERT(key->type == SCHEMA_CONDITION || key->type == SCHEMA_VALUE);
         fill_condition(loader, key, node, member);
         break;
+    }
+}
+
+/* Most values of a scenario are defaults, and a campaign loads thousands of scenarios. So the
+ * quantities among them are remembered. */
+void loader_fill_default(struct loader *loader, const struct schema_key *key, void *member)
+{
+    static struct {
+        const struct schema_key *key;
+        int64_t value;
+    } known[DEFAULTS_KEPT];
+    size_t slot = (uintptr_t)key / sizeof *key % DEFAULTS_KEPT;
+    if (known[slot].key == key) {
+        *(int64_t *)member = known[slot].value;
+        return;
+    }
+    const struct yaml_node value = {.kind = YAML_NODE_SCALAR,
+                                    .text = key->default_text,
+                                    .length = (uint32_t)strlen(key->default_text)};
+    loader_fill_scalar(loader, key, &value, member);
+    if (key->type == SCHEMA_QUANTITY) {
+        known[slot].key = key;
+        known[slot].value = *(const int64_t *)member;
     }
 }

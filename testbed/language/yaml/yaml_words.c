@@ -79,7 +79,7 @@ static const char *number_ambiguity(const char *text)
 const char *yaml_plain_ambiguity(const char *text)
 {
     for (size_t i = 0; i < sizeof(truth_words) / sizeof(truth_words[0]); i++) {
-        if (strcmp(text, truth_words[i]) == 0) {
+        if (text[0] == truth_words[i][0] && strcmp(text, truth_words[i]) == 0) {
             return "is a truth value in YAML 1.1 and a word in YAML 1.2; quote it";
         }
     }
