@@ -49,7 +49,7 @@ struct node_troubles {
 
 struct vm_troubles {
     struct trouble own, orders;
-    sim_time carried_at;   /* the last trouble at the nodes where it ran before */
+    sim_time carried_at;   /* the last trouble where it ran before, or while it was exposed */
     bool is_half_replaced; /* T5 */
     uint32_t node;         /* where it ran last */
     uint64_t episode;      /* to which it is exposed */
@@ -202,9 +202,14 @@ static void apply(struct trouble *trouble, struct change change)
 }
 
 /* Before a trouble of the world begins. Returns what its episode has brought so far. */
-static struct burden *join_episode(struct state *state, sim_time now)
+static struct burden *join_episode(const struct oracle_run *oracle, sim_time now)
 {
+    struct state *state = oracle->state;
     if (!is_recent(state->any, now)) {
+        for (struct vm_troubles *vm = state->vms; vm < state->vms + oracle->scenario->vm_count;
+             vm++) {
+            vm->carried_at = vm->episode == state->episode ? state->any.last : vm->carried_at;
+        }
         state->episode++;
         state->burden = (struct burden){0};
         state->before_at = state->any.last;
@@ -216,7 +221,7 @@ static struct burden *join_episode(struct state *state, sim_time now)
 static void apply_to_world(struct trouble *trouble, struct change change)
 {
     struct state *state = change.oracle->state;
-    struct burden *burden = join_episode(state, change.now);
+    struct burden *burden = join_episode(change.oracle, change.now);
     if (!change.is_weighed) {
         burden_add_grave(burden);
     }
@@ -389,12 +394,11 @@ static void change_fault(const struct oracle_run *oracle, const struct record *r
     if (is_news(oracle, index, starts)) {
         const struct scenario_item *item = &oracle->scenario->timeline[index];
         int by = !calm_is_lasting_fault(item) ? 0 : starts ? 1 : -1;
-        struct state *state = oracle->state;
         const struct change change = {oracle, record->time, by, true};
         touch_with_fault(change, &item->action.fault);
         touch_partner(change, item);
         if (starts && !is_of_vms(&item->action.fault)) {
-            burden_add_fault(join_episode(state, record->time), oracle->scenario, item);
+            burden_add_fault(join_episode(oracle, record->time), oracle->scenario, item);
         }
     }
 }
@@ -496,7 +500,7 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     }
     struct change change = {oracle, record->time, starts ? 1 : -1, order_terms_is(item, "patch")};
     if (change.is_weighed) {
-        join_episode(oracle->state, record->time)->reboots_nodes = true;
+        join_episode(oracle, record->time)->reboots_nodes = true;
     }
     if (order_terms_vm(item) != SIM_NONE) {
         order_vm(change, item, order_terms_vm(item));
