@@ -28,6 +28,13 @@ static bool is_overruled(const struct group *group, enum vms_power power)
     return is_off == (power == VMS_START);
 }
 
+static bool keeps_running(void *context)
+{
+    const struct group *group = context;
+    return group->request.state == REQUEST_OPEN ? group->request.power == VMS_START
+                                                : !is_overruled(group, VMS_START);
+}
+
 static bool is_under_way(const struct group *group, enum vms_power power)
 {
     return group->request.state == REQUEST_OPEN || group->working ||
@@ -136,6 +143,7 @@ void groups_take_authority(struct groups *groups)
     static const struct vms_authority authority = {
         .places = true,
         .owns = owns,
+        .keeps_running = keeps_running,
         .set_power = set_power,
         .take_order = take_order,
         .await_power = await_power,

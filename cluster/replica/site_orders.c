@@ -185,7 +185,7 @@ RT_BLOCKS static const char *lock_primary(struct job *job)
 /* If anything fails from here on, the role task starts the VM again where it was. */
 RT_BLOCKS static const char *shut_down_and_lock(struct job *job)
 {
-    job->site->state.start = (struct site_start){.due = site_host_has_vm(job->relation)};
+    job->site->state.start = (struct site_start){.due = vms_should_run(job->relation->record)};
     const char *why = commit(job);
     if (why == NULL && !RT_PLANTED(replica_source_runs_on)) {
         site_step(job->site, REPLICA_STEP_SHUT_DOWN);
@@ -241,6 +241,11 @@ RT_BLOCKS static const char *planned(struct job *job)
         why = check_replicates(site) != NULL ? check_replicates(site) : check_replica(job);
     }
     why = why != NULL ? why : shut_down_and_lock(job);
+    if (why != NULL && operation.met_power_off && job->site->state.start.due) {
+        RT_REACHED("a VM is switched off during its planned failover");
+        job->site->state.start.due = false;
+        site_commit(job->site);
+    }
     vms_end(&operation);
     if (job->relation->site != NULL) {
         rt_signal_all(job->site->rt, &job->relation->site->changed);

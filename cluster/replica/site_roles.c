@@ -81,7 +81,7 @@ bool site_heed_rival(struct site *site)
         site_fail_start(site, SITE_REPLACED);
         state->role = SITE_SUPERSEDED;
         if (!state->start.due) { /* the VM starts again if that failover is cancelled */
-            state->start = (struct site_start){.due = site_host_has_vm(site->relation)};
+            state->start = (struct site_start){.due = vms_should_run(site->relation->record)};
         }
         SITE_SAY(site, REPLICA_LOCKED, "", 0, rival.number, rival.site);
     } else if (!is_behind && state->role == SITE_SUPERSEDED) {

@@ -193,7 +193,8 @@ struct vms_operation {
     rt_time patience_ns; /* how long it waits for others; 0: for ever */
     void (*interrupt)(void *context); /* may be NULL; `ended` has been set */
     void *context;
-    const char *ended; /* not NULL: it has to give up, for this reason */
+    const char *ended;  /* not NULL: it has to give up, for this reason */
+    bool met_power_off; /* an administrator has switched the VM off meanwhile */
     /* The rest is private. */
     struct vms_vm *vm;
     struct vms_operation *next;
@@ -252,6 +253,8 @@ struct vms_authority {
     bool places;
     /* Whether this node may use the VM's disks now. */
     bool (*owns)(void *context);
+    /* Whether it would start the VM by itself, if that did not run. May be NULL. */
+    bool (*keeps_running)(void *context);
     /* The request is void once this node has lost the VM, and `await_power` then fails. */
     RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, rt_time deadline);
     /* Of one that `places`: an administrator's ON or OFF, on any node. It ends the order. */
@@ -274,6 +277,8 @@ void vms_notify(struct vms_service *service);
 
 /* To be asked again after each blocking call. */
 bool vms_owns(const struct vms_vm *vm);
+/* Whether the VM is here, or is only down until its authority can start it again. */
+bool vms_should_run(struct vms_vm *vm);
 /* Whether a start can be expected to find its memory. */
 bool vms_has_room(const struct vms_vm *vm);
 /* For services; an administrator gives orders, below. The first has the authority start or stop the

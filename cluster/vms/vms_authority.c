@@ -24,6 +24,12 @@ bool vms_has_room(const struct vms_vm *vm)
     return vm->authority->places || host.room >= vm->settings->pages;
 }
 
+bool vms_should_run(struct vms_vm *vm)
+{
+    return vms_instance(vm) != NULL || (vm->authority->keeps_running != NULL &&
+                                        vm->authority->keeps_running(vm->authority_context));
+}
+
 const char *vms_set_power(struct vms_vm *vm, enum vms_power power, rt_time deadline)
 {
     return vm->authority->set_power(vm->authority_context, power, deadline);

@@ -61,6 +61,9 @@ RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *or
 RT_BLOCKS static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
 {
     bool stops_here = !vm->authority->places && !vms_is_off(vm) && vm->instance != NULL;
+    for (struct vms_operation *each = vm->operations; each != NULL; each = each->next) {
+        each->met_power_off |= each->begun;
+    }
     if (stops_here) {
         order->stops(order, vm->instance);
     }
