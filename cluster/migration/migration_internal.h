@@ -136,6 +136,7 @@ struct migration_service {
     struct migration_incoming *incoming;
     rt_time begin_at;       /* the next outgoing migration begins no earlier */
     bool found_entries;     /* in the journal, at the boot */
+    bool is_taken_up;       /* each hand-over among them is an operation on its VM */
     uint32_t forgetting;    /* entries OWNED that are in the store only, and being removed */
     bool numbering;         /* a task takes an id from the journal, and waits for its store, ... */
     bool numbering_awaited; /* ... and others wait for it */

@@ -229,22 +229,53 @@ static void take_up(struct migration_service *service, struct migration_source *
     service->outgoing = source;
 }
 
-/* Before any task runs: a start that is ordered in the instant of the boot must find the hand-over
- * under way, or it would boot the VM from disks that have moved on. */
-static void take_up_all(struct rt *rt, struct migration_service *service)
+static struct migration_source *find_taken_up(const struct migration_service *service, uint64_t id)
+{
+    struct migration_source *source = service->outgoing;
+    while (source != NULL && !(source->given && source->id == id)) {
+        source = source->next;
+    }
+    return source;
+}
+
+/* H7. False: it has to be tried again, for an entry could not be read or there was no memory. */
+static bool take_up_all(struct rt *rt, struct migration_service *service)
 {
     struct migration_entry entry;
     for (uint64_t after = 0;; after = entry.id) {
         enum rt_error err = migration_journal_next(rt, after, &entry);
+        if (err == RT_MEDIUM) {
+            return false;
+        }
         if (entry.id == after) {
-            return;
+            service->is_taken_up = true;
+            vms_hold_back(service->settings.vms, VMS_PROCEEDS);
+            return true;
         }
         service->found_entries = true;
         struct vms_vm *record =
             err == RT_OK && is_of_source(&entry) ? vms_find(service->settings.vms, entry.vm) : NULL;
-        struct migration_source *source = record != NULL ? rt_alloc(rt, sizeof *source) : NULL;
-        if (source != NULL) { /* otherwise recover_source waits for memory */
+        if (record != NULL && find_taken_up(service, entry.id) == NULL) {
+            struct migration_source *source = rt_alloc(rt, sizeof *source);
+            if (source == NULL) {
+                return false;
+            }
             take_up(service, source, record, &entry);
+        }
+    }
+}
+
+/* H7: nobody will settle a hand-over in this boot. */
+static void do_without_service(struct rt *rt, const struct migration_settings *settings)
+{
+    struct migration_entry entry;
+    for (uint64_t after = 0;; after = entry.id) {
+        enum rt_error err = migration_journal_next(rt, after, &entry);
+        if (err == RT_MEDIUM || (err == RT_OK && is_of_source(&entry))) {
+            vms_hold_back(settings->vms, VMS_REFUSED);
+        }
+        if (entry.id == after) {
+            return;
         }
     }
 }
@@ -254,20 +285,9 @@ RT_BLOCKS static void recover_source(struct rt *rt, struct migration_service *se
                                      const struct migration_entry *entry)
 {
     RT_REACHED("the source reboots with a hand-over in its journal");
-    struct vms_vm *record = vms_find(service->settings.vms, entry->vm);
-    if (record == NULL) {
-        return; /* no VM of this node any more; the entry stays, to answer the target (H5) */
-    }
-    struct migration_source *source = service->outgoing;
-    while (source != NULL && !(source->given && source->id == entry->id)) {
-        source = source->next;
-    }
+    struct migration_source *source = find_taken_up(service, entry->id);
     if (source == NULL) {
-        source = alloc_eventually(rt, sizeof *source);
-        if (source == NULL) {
-            return;
-        }
-        take_up(service, source, record, entry);
+        return; /* no VM of this node any more; the entry stays, to answer the target (H5) */
     }
     take_stage(source, entry); /* it may have followed a neighbour's since the boot (Q5) */
     if (!spawn_eventually(rt, "migration-settle", migration_source_run, source)) {
@@ -314,6 +334,12 @@ RT_BLOCKS static void recover(struct rt *rt, void *context)
     struct migration_entry entry;
     uint64_t after = 0;
     bool is_whole = true;
+    while (!service->is_taken_up && !take_up_all(rt, service)) {
+        RT_REACHED("a node that boots cannot take up its journal");
+        if (rt_sleep_until(rt, rt_now(rt) + service->settings.retry_ns) != RT_OK) {
+            return;
+        }
+    }
     if (service->found_entries) {
         quick_migration_align(service);
     }
@@ -357,6 +383,7 @@ struct migration_service *migration_service_start(struct rt *rt,
     struct migration_service *service = rt_alloc(rt, sizeof *service);
     struct rt_task *task = NULL;
     if (service == NULL) {
+        do_without_service(rt, settings);
         return NULL;
     }
     service->rt = rt;
@@ -370,10 +397,13 @@ struct migration_service *migration_service_start(struct rt *rt,
     }
     if (rt_spawn(rt, "migration-service", recover, service, &task) != RT_OK) {
         rt_free(rt, service);
+        do_without_service(rt, settings);
         return NULL;
     }
     rt_detach(rt, task);
-    take_up_all(rt, service);
+    if (!take_up_all(rt, service)) {
+        vms_hold_back(settings->vms, VMS_WAITS);
+    }
     return service;
 }
 

@@ -22,7 +22,8 @@
  *  H4. A target that lost PREPARED's memory in a reboot removes the entry, and answers GO with DISCARDED ever after: ids are never
  *      used twice.
  *  H5. A source without an entry for an id answers a query about PREPARED with DISCARD: it never gave, or has heard DONE.
- *  H6. Of a VM that lies on a LUN the LUN says GIVEN, too: a target that cannot reach the source reads it there (cluster/migration/quick_migration.h Q1). */
+ *  H6. Of a VM that lies on a LUN the LUN says GIVEN, too: a target that cannot reach the source reads it there (cluster/migration/quick_migration.h Q1).
+ *  H7. After a boot nothing is done with a VM before the journal has been read, or it might start from disks that have moved on. */
 #ifndef ORRERY_CLUSTER_MIGRATION_SERVICE_H
 #define ORRERY_CLUSTER_MIGRATION_SERVICE_H
 

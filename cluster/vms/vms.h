@@ -205,8 +205,12 @@ struct vms_operation {
 /* Waits for its turn and, if it changes the VM's disks, some seconds for the authority. Returns
  * NULL, and then vms_end follows; or a constant sentence, why it is refused. */
 RT_CHECKED RT_BLOCKS const char *vms_begin(struct vms_vm *vm, struct vms_operation *operation);
-/* Begins, whatever the table says, what was under way before the node rebooted. */
+/* Begins, whatever the table says, what was under way before the node rebooted. It goes before all
+ * that wait. */
 void vms_continue(struct vms_vm *vm, struct vms_operation *operation);
+/* While the node has not continued all that was under way, operations on VMs without a cluster
+ * follow this rule: VMS_WAITS or VMS_REFUSED, and then VMS_PROCEEDS. `service` may be NULL. */
+void vms_hold_back(struct vms_service *service, enum vms_rule rule);
 /* From now on it refuses operations of that kind, whatever the table says, also those that wait.
  * `why` is a constant sentence; NULL takes that back. */
 void vms_refuse(struct vms_operation *operation, enum vms_kind kind, const char *why);
@@ -275,6 +279,8 @@ void vms_set_authority(struct vms_vm *vm, const struct vms_authority *authority,
 /* Has all who wait look again. An authority calls it when `owns` or `lend` may have become true. */
 void vms_notify(struct vms_service *service);
 
+/* Whether its authority is a cluster, and not the node. */
+bool vms_is_clustered(const struct vms_vm *vm);
 /* To be asked again after each blocking call. */
 bool vms_owns(const struct vms_vm *vm);
 /* Whether the VM is here, or is only down until its authority can start it again. */

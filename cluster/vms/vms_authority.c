@@ -12,6 +12,11 @@ void vms_set_authority(struct vms_vm *vm, const struct vms_authority *authority,
     vm->authority_context = context;
 }
 
+bool vms_is_clustered(const struct vms_vm *vm)
+{
+    return vm->authority->places;
+}
+
 bool vms_owns(const struct vms_vm *vm)
 {
     return vm->authority->owns(vm->authority_context);

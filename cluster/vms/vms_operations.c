@@ -110,6 +110,26 @@ static const struct vms_operation *find_earlier(const struct vms_operation *seco
     return first != second ? first : NULL;
 }
 
+void vms_hold_back(struct vms_service *service, enum vms_rule rule)
+{
+    if (service != NULL && service->held_back != rule) {
+        service->held_back = rule;
+        vms_notify(service);
+    }
+}
+
+/* Why it has to wait or is refused, as the rule says; or NULL. */
+static const char *find_obstacle(const struct vms_operation *second, enum vms_rule rule)
+{
+    const struct vms_operation *first = find_earlier(second, rule);
+    if (first != NULL) {
+        return first->doing;
+    }
+    return second->vm->service->held_back == rule && !vms_is_clustered(second->vm)
+               ? "its node does not know whether it has handed the VM over"
+               : NULL;
+}
+
 /* Why an earlier operation refuses this one, or NULL. */
 static const char *find_refusal(const struct vms_operation *second)
 {
@@ -119,8 +139,7 @@ static const char *find_refusal(const struct vms_operation *second)
             return first->refusals[second->kind];
         }
     }
-    const struct vms_operation *refuser = find_earlier(second, VMS_REFUSED);
-    return refuser != NULL ? refuser->doing : NULL;
+    return find_obstacle(second, VMS_REFUSED);
 }
 
 void vms_refuse(struct vms_operation *operation, enum vms_kind kind, const char *why)
@@ -139,24 +158,29 @@ static bool needs_luns(const struct vms_operation *operation)
 bool vms_has_to_wait(const struct vms_operation *operation)
 {
     const struct vms_vm *vm = operation->vm;
-    return find_earlier(operation, VMS_WAITS) != NULL || kinds[operation->kind].needs_owner ||
+    return find_obstacle(operation, VMS_WAITS) != NULL || kinds[operation->kind].needs_owner ||
            (needs_luns(operation) && !storage_has_luns(vm->service->storage, vm->settings->name));
 }
 
 /* ---- beginning and ending ---- */
 
-void vms_enlist(struct vms_vm *vm, struct vms_operation *operation)
+static void enlist(struct vms_vm *vm, struct vms_operation *operation, bool overtakes)
 {
     struct vms_operation **link = &vm->operations;
     RT_ASSERT(vm->service->rt, operation->vm == NULL && operation->doing != NULL);
-    while (*link != NULL) {
+    while (*link != NULL && ((*link)->begun || !overtakes)) {
         link = &(*link)->next;
     }
+    operation->next = *link;
     *link = operation;
     operation->vm = vm;
-    operation->next = NULL;
     operation->ended = NULL;
     operation->begun = operation->moves_storage = false;
+}
+
+void vms_enlist(struct vms_vm *vm, struct vms_operation *operation)
+{
+    enlist(vm, operation, false);
 }
 
 static void tell_storage(const struct vms_vm *vm, enum storage_news news)
@@ -232,10 +256,10 @@ const char *vms_await_turn(struct vms_operation *operation)
         operation->patience_ns > 0 ? since + operation->patience_ns : RT_FOREVER;
     for (;;) {
         const char *refusal = find_refusal(operation);
-        const struct vms_operation *ahead = find_earlier(operation, VMS_WAITS);
+        const char *ahead = find_obstacle(operation, VMS_WAITS);
         const char *why = operation->ended != NULL ? operation->ended
                           : refusal != NULL        ? refusal
-                          : ahead != NULL          ? ahead->doing
+                          : ahead != NULL          ? ahead
                                                    : ask_authority(operation);
         if (why == NULL) {
             begin(operation);
@@ -261,7 +285,7 @@ const char *vms_begin(struct vms_vm *vm, struct vms_operation *operation)
 void vms_continue(struct vms_vm *vm, struct vms_operation *operation)
 {
     RT_ASSERT(vm->service->rt, !kinds[operation->kind].borrows);
-    vms_enlist(vm, operation);
+    enlist(vm, operation, true);
     begin(operation);
     if (operation->kind == VMS_MIGRATION) {
         tell_storage(vm, STORAGE_RECALLS);

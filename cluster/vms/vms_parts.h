@@ -46,6 +46,7 @@ struct vms_service {
     struct storage_service *storage;
     struct vms_watch *watches;
     struct rt_condition changed;
+    enum vms_rule held_back; /* vms_hold_back */
     uint32_t stopping;       /* tasks of vms_stop_host */
     uint32_t waiting;        /* tasks, for that */
     uint32_t starting;       /* VMs in that state */
