@@ -119,6 +119,24 @@ void link_probe(struct drive_link *link)
     rt_release_all(link->mirror->rt, &read.slices);
 }
 
+RT_BLOCKS static void prove(struct rt *rt, void *context)
+{
+    struct drive_link *link = context;
+    (void)rt;
+    link_probe(link);
+    link->proof = link->state == LINK_READY ? PROOF_GIVEN : PROOF_NONE;
+    mirrored_task_ends(link->mirror);
+}
+
+bool link_ask_proof(struct drive_link *link)
+{
+    if (link->proof == PROOF_NONE &&
+        mirrored_spawn(link->mirror, "pool proof", prove, link, NULL)) {
+        link->proof = PROOF_ASKED;
+    }
+    return link->proof != PROOF_NONE;
+}
+
 /* Takes the data of a reply. False: the drive has failed a write, or sent the link away. */
 static bool deliver(struct drive_link *link, struct csv_message *reply)
 {

@@ -242,6 +242,31 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
     return err;
 }
 
+/* P3. The drives that stay may have died since they last answered, and one that is dropped then would
+ * take the last copy with it. WRONG_STATE: too few have answered yet. NO_MEMORY. */
+static enum rt_error check_drop(struct mirrored *mirror, const struct census *census)
+{
+    struct drive_set proven = {0};
+    bool drops = false, has_asked_all = true;
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        drops |= mirrored_is_current(mirror, i) && mirror->links[i].is_missed;
+    }
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        struct drive_link *link = &mirror->links[i];
+        if (drops && drive_set_has(&census->usable, i)) {
+            has_asked_all &= link_ask_proof(link);
+            drive_set_put(&proven, i, link->proof == PROOF_GIVEN);
+        } else if (link->proof == PROOF_GIVEN) {
+            link->proof = PROOF_NONE;
+        }
+    }
+    if (!drops || RT_PLANTED(pool_drops_last_copy) ||
+        pool_covers(mirror->layout, mirror->shape, &proven)) {
+        return RT_OK;
+    }
+    return has_asked_all ? RT_WRONG_STATE : RT_NO_MEMORY;
+}
+
 static void go_online(struct mirrored *mirror)
 {
     mirror->is_online = true;
@@ -270,6 +295,10 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
         RT_REACHED("a mirror goes offline");
         mirrored_fail(mirror);
         return RT_OK;
+    }
+    const enum rt_error err = can_serve ? check_drop(mirror, &census) : RT_OK;
+    if (err != RT_OK) {
+        return err == RT_WRONG_STATE ? RT_OK : err; /* each answer is a change */
     }
     struct mirror_entry next = {entry->version,
                                 mirror->epoch,

@@ -9,7 +9,8 @@
  *  P2. Before a region is written, its mark is durable on all current copies. A mark is cleared only
  *      when all copies are equal there.
  *  P3. A drive is dropped when a request has to go without it, in the entry that names the coordinator's
- *      epoch. The last current copy of a slab is never dropped: the volume goes offline.
+ *      epoch. The last current copy of a slab is never dropped: the volume goes offline. So another copy
+ *      of each slab has to answer a read first.
  *  P4. A drive admits an epoch when nothing of an earlier session is under way, and never admits an
  *      earlier one again. A region that the last epoch left marked is made equal before it is read.
  *  P5. A drive that is not current is not read. It becomes current when its marked regions have been
