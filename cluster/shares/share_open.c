@@ -1,9 +1,11 @@
-/* cluster/shares/share_open.c - opens and reconnects files, and fences who had them before (S1 to S3). */
+/* cluster/shares/share_open.c - opens and reconnects files, and fences who had them before (S1 to S4). */
 #include "cluster/base/format.h"
 #include "cluster/groups/group_entry.h"
 #include "cluster/shares/shares_parts.h"
 #include "cluster/storage/lun_permit.h"
 #include "cluster/vms/vms.h"
+
+#define LONE_VERSION_MAX 256u /* S4: beyond it the other open has to end by itself */
 
 void mount_name_node(const struct mount *mount, const char *node, char out[MOUNT_NAME_BYTES])
 {
@@ -43,20 +45,23 @@ static bool is_fenced(const struct hold *hold)
            !RT_PLANTED(share_open_not_confirmed);
 }
 
-/* S1, S4. An instance with a lone host's name in it lets that have its files back after a crash. A VM
- * of a cluster that is still forming has no entry yet, and so the lowest version. */
+static bool is_lone(const struct hold *hold)
+{
+    const struct vms_vm *vm = vms_find(hold->mount->service->vms, hold->file->vm);
+    return hold->mount->service->members == NULL || (vm != NULL && !vms_is_clustered(vm));
+}
+
+/* S1, S4. A VM of a cluster that is still forming has no entry yet, and so the lowest version. */
 static void name_instance(const struct hold *hold)
 {
-    struct members *members = hold->mount->service->members;
+    struct members *members = is_lone(hold) ? NULL : hold->mount->service->members;
     struct remote_file *file = hold->file;
     char key[DB_KEY_BYTES];
     format_text(key, sizeof key, GROUP_PREFIX "%s", file->vm);
     const struct db_object *entry = members != NULL ? db_get(members_database(members), key) : NULL;
-    uint64_t instance =
-        share_hash(file->vm) ^ (members == NULL ? share_hash(hold->mount->name) : 0);
-    file->handle.instance = file->handle.writes ? instance : 0;
+    file->handle.instance = file->handle.writes ? share_hash(file->vm) : 0;
     file->handle.version[0] = entry != NULL ? entry->version : 0;
-    file->handle.version[1] = members != NULL ? file->incarnation : 0;
+    file->handle.version[1] = members != NULL ? file->incarnation : 1;
 }
 
 /* S2 */
@@ -184,6 +189,38 @@ RT_BLOCKS static enum rt_error resume(struct hold *hold)
     return RT_OK;
 }
 
+static void note_scratch(void *is_scratch, const char *vm, enum file_use use)
+{
+    (void)vm;
+    *(bool *)is_scratch |= use == FILE_SCRATCH;
+}
+
+/* S4. Both ends of a quick migration use the file in which the VM is saved. */
+static bool may_take_over(const struct hold *hold)
+{
+    const struct mount *mount = hold->mount;
+    bool is_scratch = false;
+    storage_file_users(mount->service->storage, mount->settings->medium, hold->file->path,
+                       note_scratch, &is_scratch);
+    return is_lone(hold) && (!hold->file->was_open || is_scratch);
+}
+
+/* S4. The target of a migration asks first, or one that was abandoned would disturb the VM. */
+RT_BLOCKS static enum rt_error take_over(struct hold *hold)
+{
+    struct share_client *client = hold->mount->client;
+    struct share_handle *handle = &hold->file->handle;
+    enum rt_error err = RT_REFUSED;
+    while (err == RT_REFUSED && handle->version[1] < LONE_VERSION_MAX) {
+        RT_REACHED("a lone host takes a file over from another");
+        handle->version[1]++;
+        err = get_permit(hold);
+        err = err != RT_OK ? err : hold->wait.is_wanted(&hold->wait);
+        err = err != RT_OK ? err : client->kind->open(client, handle, &hold->wait);
+    }
+    return err;
+}
+
 RT_BLOCKS static enum rt_error open_anew(struct hold *hold)
 {
     struct share_client *client = hold->mount->client;
@@ -195,11 +232,15 @@ RT_BLOCKS static enum rt_error open_anew(struct hold *hold)
     name_instance(hold);
     file->is_confirmed = false;
     err = client->kind->open(client, &file->handle, &hold->wait);
+    if (err == RT_REFUSED && may_take_over(hold)) {
+        err = take_over(hold);
+    }
     if (err == RT_OK) {
+        file->was_open = true;
         file->handle.creates = false;
         file->bytes = file->handle.bytes;
     }
-    return err == RT_CLOSED ? RT_WRONG_STATE : err;
+    return err == RT_CLOSED || err == RT_REFUSED ? RT_WRONG_STATE : err;
 }
 
 /* WRONG_STATE: it cannot be had yet. */

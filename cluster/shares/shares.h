@@ -10,14 +10,16 @@
  *      request, the database confirms that the node is not fenced.
  *  S3. NFS: before a file is opened, all members that the node knows to be fenced are barred. A
  *      request that is given up may still land, and the node says so (storage_is_in_doubt).
- *  S4. Without a cluster the share mode refuses a second writer on SMB, and nothing does on NFS.
+ *  S4. Without a cluster only the hand-over says whose a VM is. On SMB that node raises its version
+ *      until its open closes what another has left behind. A node from which a disk was taken does
+ *      not take it back.
  *  S5. Unless the server writes through, writes are kept until a flush, and sent again after each
  *      new connection.
  *  S6. A guest sees no error of a connection, except on a soft mount. Its request is held. On SMB
  *      its VM is paused if that lasts, and may be given up.
  *  S7. The target of a migration has a permit for a file once it holds it, and the source has then
- *      confirmed that it still wants the migration. On SMB it holds its open, which keeps later moves
- *      out. On NFS it holds a claim of its connection, which each later move ends first.
+ *      confirmed that it still wants the migration. It holds its open on SMB, and a claim of its
+ *      connection on NFS. Each later move ends that first.
  *
  * docs/internals/never-two.md has the whole argument. */
 #ifndef ORRERY_CLUSTER_SHARES_SHARES_H

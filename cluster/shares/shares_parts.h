@@ -55,6 +55,7 @@ struct remote_file {
     uint32_t growths;  /* under way, also between their attempts */
     bool is_changing;  /* a task opens, grows or closes it */
     bool is_confirmed; /* S2, S7 */
+    bool was_open;     /* since it last had no users (S4) */
     bool is_lost;      /* the server has forgotten it, and its VM is to be restarted */
     bool is_in_doubt;  /* S3 */
     char path[FOLDER_PATH_BYTES];

@@ -96,7 +96,8 @@ struct share_client_kind {
     void (*make_ping)(struct share_client *client, struct share_call *call);
     RT_BLOCKS enum rt_error (*greet)(struct share_client *client, struct share_wait *wait);
 
-    /* WRONG_STATE: another has it open. DENIED: this client is barred. */
+    /* WRONG_STATE: another has it open. REFUSED: the same instance has, with no lower a version.
+     * DENIED: this client is barred. */
     RT_BLOCKS enum rt_error (*open)(struct share_client *client, struct share_handle *handle,
                                     struct share_wait *wait);
     /* Carries an open over to this connection. CLOSED: the server no longer knows it. */

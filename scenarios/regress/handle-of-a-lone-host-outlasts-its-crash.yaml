@@ -1,4 +1,4 @@
-# The share keeps the persistent handle of node2 for three minutes, and moves fail meanwhile. The oracle orders saw no trouble.
+# The share keeps the persistent handle of node2 for three minutes, and moves failed meanwhile.
 name: handle of a lone host outlasts its crash
 networks: {lan: 100Mbit/s, storage: 1Gbit/s}
 file-servers:
@@ -17,3 +17,4 @@ timeline:
 - {when: second.end, move-storage: {vm: db, to: filer/vms}}
 - {at: 1.1s, fault: {machine: node2, crash: true, for: 1s}, as: fuzz1}
 end: {at: 100s}
+expect: [second.outcome == succeeded]

@@ -309,7 +309,7 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
                                          "it was turned off",
                                          NULL};
     const struct state *state = oracle->state;
-    sim_time since = order->started_at - TOUCHES_ECHO_NS - calm_handle_time(oracle->scenario);
+    sim_time since = order->started_at - TOUCHES_ECHO_NS;
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
                    calm_later(state->own_move_at, state->link_changed_at) < since &&
                    touches_count(oracle) == 0 && oracle->scenario->software_count == 0;

@@ -6,7 +6,6 @@
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_networks.h"
-#include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
@@ -16,7 +15,6 @@
 #include <string.h>
 
 #define PATIENCE_NS       (45 * SIM_S)
-#define HANDLE_NS         (180 * SIM_S)
 #define ARRAY_PATIENCE_NS (150 * SIM_S) /* initiators log in again, and old requests time out */
 #define SLOW_DISK_BPS     INT64_C(80000000)
 #define BUSY_NS           (30 * SIM_S)
@@ -76,21 +74,9 @@ bool calm_is_disturbing_loss(const struct record *frame_lost)
     return record_says(frame_lost, NIC_UNBOUND_TEXT) || record_says(frame_lost, NET_LOST_IN_QUEUE);
 }
 
-sim_time calm_handle_time(const struct scenario *scenario)
-{
-    bool is_continuous = false, has_lone_host = false;
-    for (uint32_t i = 0; i < scenario_part_count(scenario, SCENARIO_SHARE); i++) {
-        is_continuous |= scenario->shares[i]->is_continuous;
-    }
-    for (uint32_t i = 0; i < scenario->node_count && is_continuous; i++) {
-        has_lone_host |= scenario->nodes[i].cluster == SIM_NONE;
-    }
-    return has_lone_host ? HANDLE_NS : 0;
-}
-
 sim_time calm_patience(const struct scenario *scenario)
 {
-    return scenario->san_count > 0 ? ARRAY_PATIENCE_NS + calm_handle_time(scenario) : PATIENCE_NS;
+    return scenario->san_count > 0 ? ARRAY_PATIENCE_NS : PATIENCE_NS;
 }
 
 static int64_t slower(int64_t bps, int64_t other_bps)

@@ -31,9 +31,7 @@ bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machi
 bool calm_is_lasting_fault(const struct scenario_item *item);
 /* C1, of a net.frame_lost. */
 bool calm_is_disturbing_loss(const struct record *frame_lost);
-/* How long a share keeps the persistent handle of a lost host that no cluster fences; 0 where there is none. */
-sim_time calm_handle_time(const struct scenario *scenario);
-/* How long node software may take to settle: 45 s, or 150 s and that time with an array. */
+/* How long node software may take to settle: 45 s, or 150 s with an array. */
 sim_time calm_patience(const struct scenario *scenario);
 /* Ample time to copy a VM's memory and disks, or those of all VMs, at `rate_bps` at most. */
 sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t rate_bps);

@@ -144,10 +144,10 @@ static void take_over(struct rig *rig, struct party *old, struct party *next)
     cr_assert_eq(put(next, 2, 9000), RT_OK);
     cr_assert_eq(put(old, 3, 9000), RT_CLOSED);
     expect_content(rig, 2);
-    cr_assert_eq(user_open(old->client, &old->file), RT_WRONG_STATE);
+    cr_assert_eq(user_open(old->client, &old->file), RT_REFUSED);
     rig_restart(rig);
     cr_assert_eq(resume(old), RT_CLOSED);
-    cr_assert_eq(user_open(old->client, &old->file), RT_WRONG_STATE);
+    cr_assert_eq(user_open(old->client, &old->file), RT_REFUSED);
     cr_assert_eq(resume(next), RT_OK);
 }
 
