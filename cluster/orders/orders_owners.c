@@ -62,6 +62,14 @@ static bool has_arrived(const struct job *job)
            (!group.online || vms_state(vms_find(with->vms, vm_name(job))) == VMS_RUNNING);
 }
 
+/* The first owner of a VM keeps its epoch, also if it joins only after the order was taken. */
+static bool has_joined_late(const struct job *job)
+{
+    return !job_member_lives(job, job->order.finisher) &&
+           group_of(job).epoch == job->order.hand_over.epoch &&
+           groups_owns(job->orders->with.groups, vm_name(job));
+}
+
 /* Whether it has the VM, and waits for another that nobody starts. Then it says which. */
 static bool waits_in_vain(const struct job *job, char why[PLACEMENT_WHY_BYTES])
 {
@@ -141,6 +149,8 @@ void job_hand_over(struct job *job)
             job_idle(job);
         } else if (has_arrived(job)) {
             tell_arrival(job);
+        } else if (has_joined_late(job)) {
+            job_end_in_cluster(job, RESULT_FAILED, "its node had yet to join the cluster");
         } else if (waits_in_vain(job, why)) {
             job_end_in_cluster(job, RESULT_FAILED, why);
         } else if (orders_status(orders).leads && group_of(job).unplaced_ns >= HOPELESS_NS) {
