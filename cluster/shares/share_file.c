@@ -217,18 +217,19 @@ static struct remote_file **find_file(struct mount *mount, const char *path)
     return link;
 }
 
-/* One that was left without users is opened anew: others may have had it since. So is a parent that
- * outlives an incarnation, which no fence concerns. */
+/* One that was left without users is opened anew: others may have had it since. No fence concerns a
+ * parent, which several VMs may read. */
 RT_BLOCKS static enum rt_error take_file(struct hold *hold, const char *path,
                                          enum file_purpose purpose)
 {
     struct mount *mount = hold->mount;
-    const uint64_t *incarnation = &mount->service->incarnation;
+    const struct shares_service *service = mount->service;
     const bool writes = purpose != FILE_TO_SHARE;
     struct remote_file *file = *find_file(mount, path);
-    while (*incarnation == 0 || (file != NULL && file->users == 0 && file->is_changing) ||
+    while (vm_incarnation(service, hold->disk->vm) == 0 ||
+           (file != NULL && file->users == 0 && file->is_changing) ||
            (file != NULL && file->users > 0 && writes &&
-            (file->incarnation != *incarnation || !file->handle.writes))) {
+            (incarnation_is_over(service, file->incarnation) || !file->handle.writes))) {
         enum rt_error err = hold_back_off(hold);
         if (err != RT_OK) {
             return err;
@@ -246,11 +247,12 @@ RT_BLOCKS static enum rt_error take_file(struct hold *hold, const char *path,
             .next = file->next,
             .vm = hold->disk->vm,
             .handle = {.path = file->path, .writes = writes, .creates = purpose == FILE_TO_MAKE},
+            .incarnation = writes ? vm_incarnation(service, hold->disk->vm) : UNFENCED,
             .users = 1,
             .is_in_doubt = file->is_in_doubt};
         format_text(file->path, sizeof file->path, "%s", path);
     }
-    hold->incarnation = file->incarnation = file->handle.incarnation = *incarnation;
+    hold->incarnation = file->handle.incarnation = file->incarnation;
     hold->file = file;
     return RT_OK;
 }
@@ -329,7 +331,7 @@ static bool needs_tending(const struct mount *mount, const struct remote_file *f
     uint64_t connection = file->handle.connection;
     return !file->is_changing && connection != 0 &&
            (file->users == 0 || (connection != mount->client->connection &&
-                                 file->incarnation == mount->service->incarnation));
+                                 !incarnation_is_over(mount->service, file->incarnation)));
 }
 
 /* Only this task frees files, so the list can be walked while it blocks. */

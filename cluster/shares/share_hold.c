@@ -47,7 +47,7 @@ RT_BLOCKS static void treat_vm(struct hold *hold, rt_time waited_ns)
     }
     pause_vm(hold, vm);
     bool is_overdue = is_away && waited_ns - settings->timeout_ns >= settings->pause_limit_ns;
-    if (mount->service->members != NULL && (is_overdue || is_lost)) {
+    if (!vm_is_lone(mount->service, hold->disk->vm) && (is_overdue || is_lost)) {
         give_up(mount, vm);
     }
 }
@@ -59,7 +59,7 @@ static enum rt_error is_wanted(struct share_wait *wait)
     const struct share_settings *settings = hold->mount->settings;
     const rt_time waited_ns = rt_now(service->rt) - hold->since;
     struct rt_vm *instance = NULL;
-    if (hold->incarnation != 0 && hold->incarnation != service->incarnation) {
+    if (hold->incarnation != 0 && incarnation_is_over(service, hold->incarnation)) {
         return RT_DENIED;
     }
     if (hold->disk == NULL) {
@@ -88,8 +88,8 @@ struct hold hold_begin(struct mount *mount, const struct storage_volume *disk,
                          .mount = mount,
                          .disk = disk,
                          .file = file,
-                         .incarnation =
-                             file != NULL ? file->incarnation : mount->service->incarnation,
+                         .incarnation = file != NULL ? file->incarnation
+                                                     : vm_incarnation(mount->service, disk->vm),
                          .since = rt_now(mount->rt)};
 }
 

@@ -47,8 +47,7 @@ static bool is_fenced(const struct hold *hold)
 
 static bool is_lone(const struct hold *hold)
 {
-    const struct vms_vm *vm = vms_find(hold->mount->service->vms, hold->file->vm);
-    return hold->mount->service->members == NULL || (vm != NULL && !vms_is_clustered(vm));
+    return vm_is_lone(hold->mount->service, hold->file->vm);
 }
 
 /* S1, S4. A VM of a cluster that is still forming has no entry yet, and so the lowest version. */
@@ -68,7 +67,7 @@ static void name_instance(const struct hold *hold)
 RT_BLOCKS static enum rt_error confirm(struct hold *hold)
 {
     struct members *members = hold->mount->service->members;
-    if (members == NULL || !hold->file->handle.writes || hold->mount->client->kind->bar != NULL ||
+    if (hold->file->incarnation == UNFENCED || hold->mount->client->kind->bar != NULL ||
         RT_PLANTED(share_open_not_confirmed)) {
         return RT_OK;
     }
@@ -182,8 +181,8 @@ RT_BLOCKS static enum rt_error resume(struct hold *hold)
     if (file->handle.writes && file->is_confirmed && file->users > 0) {
         mount_record(mount, SHARE_HANDLE_LOST, 0, file->vm);
         struct vms_vm *vm = vms_find(mount->service->vms, file->vm);
-        file->is_lost = mount->settings->pause_limit_ns == 0 && mount->service->members != NULL &&
-                        vm != NULL && vms_instance(vm) != NULL;
+        file->is_lost = mount->settings->pause_limit_ns == 0 && !is_lone(hold) && vm != NULL &&
+                        vms_instance(vm) != NULL;
         mount->has_lost_vms |= file->is_lost;
     }
     return RT_OK;
@@ -267,7 +266,7 @@ enum rt_error file_make_ready(struct hold *hold)
 {
     const struct remote_file *file = hold->file;
     const struct share_client *client = hold->mount->client;
-    if (file->incarnation != hold->mount->service->incarnation) {
+    if (incarnation_is_over(hold->mount->service, file->incarnation)) {
         return RT_DENIED;
     }
     if (file->is_confirmed && file->handle.connection == client->connection &&

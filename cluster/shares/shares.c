@@ -3,6 +3,8 @@
 #include "cluster/base/tasks.h"
 #include "cluster/shares/shares_parts.h"
 #include "cluster/storage/file_disk.h"
+#include "cluster/storage/lun_fence.h"
+#include "cluster/vms/vms.h"
 #include "san/nfs/nfs_client.h"
 #include "san/smb/smb_client.h"
 
@@ -20,6 +22,17 @@ static struct mount *mount_under(struct shares_service *service, const struct st
         RT_ASSERT(service->rt, mount < service->mounts + service->count);
     }
     return mount;
+}
+
+bool vm_is_lone(const struct shares_service *service, const char *vm)
+{
+    const struct vms_vm *record = vms_find(service->vms, vm);
+    return service->members == NULL || (record != NULL && !vms_is_clustered(record));
+}
+
+uint64_t vm_incarnation(const struct shares_service *service, const char *vm)
+{
+    return vm_is_lone(service, vm) ? UNFENCED : service->incarnation;
 }
 
 /* ---- disks ---- */
@@ -67,7 +80,7 @@ static bool is_in_doubt(void *context, const char *vm)
          mount++) {
         for (const struct remote_file *file = mount->files; file != NULL; file = file->next) {
             if (file->is_in_doubt && mount->client->kind->bar != NULL &&
-                file->incarnation == service->incarnation && strcmp(file->vm, vm) == 0) {
+                !incarnation_is_over(service, file->incarnation) && strcmp(file->vm, vm) == 0) {
                 return true;
             }
         }
@@ -95,7 +108,7 @@ struct directory {
 static enum rt_error find_path(struct directory *directory, const char *name,
                                char out[FOLDER_PATH_BYTES])
 {
-    uint64_t incarnation = directory->mount->service->incarnation;
+    uint64_t incarnation = vm_incarnation(directory->mount->service, directory->disk->vm);
     directory->incarnation = directory->incarnation != 0 ? directory->incarnation : incarnation;
     return !folder_join(directory->path, name, out) ? RT_NOT_FOUND
            : directory->incarnation == incarnation  ? RT_OK
@@ -190,6 +203,17 @@ static void on_members(void *context, enum members_event event)
     }
 }
 
+/* S4 */
+static void spare_lone_vms(const struct shares_service *service)
+{
+    const struct storage_volume *disk = NULL;
+    for (uint32_t at = 0; (disk = storage_next_disk(service->storage, &at)) != NULL;) {
+        if (vm_is_lone(service, disk->vm)) {
+            fence_spare_vm(service->storage, disk->vm);
+        }
+    }
+}
+
 struct shares_service *shares_start(struct rt *rt, const struct shares_settings *settings,
                                     struct members *members, struct storage_service *storage,
                                     struct vms_service *vms)
@@ -204,7 +228,6 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
         .members = members,
         .storage = storage,
         .vms = vms,
-        .incarnation = members == NULL,
         .opener = {open_disk, open_folder, await_room, is_in_doubt, service, revoke_permits},
         .watch = {.happened = on_members, .context = service},
     };
@@ -214,6 +237,7 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
         }
     }
     if (members != NULL) {
+        spare_lone_vms(service);
         members_watch(members, &service->watch);
         on_members(service, MEMBERS_CHANGED);
     }

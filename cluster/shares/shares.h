@@ -12,7 +12,7 @@
  *      request that is given up may still land, and the node says so (storage_is_in_doubt).
  *  S4. Without a cluster only the hand-over says whose a VM is. On SMB that node raises its version
  *      until its open closes what another has left behind. A node from which a disk was taken does
- *      not take it back.
+ *      not take it back. That also holds for such a VM on a member, whose fence leaves its files alone.
  *  S5. Unless the server writes through, writes are kept until a flush, and sent again after each
  *      new connection.
  *  S6. A guest sees no error of a connection, except on a soft mount. Its request is held. On SMB

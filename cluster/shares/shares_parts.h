@@ -14,9 +14,11 @@
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_service.h"
 #include "cluster/storage/unflushed.h"
+#include "san/nfs/nfs_wire.h"
 #include "san/share/share_client.h"
 
 #define MOUNT_NAME_BYTES 200u
+#define UNFENCED         NFS_ANY_INCARNATION /* that of a file which no fence concerns */
 
 struct mount {
     struct rt *rt;
@@ -72,6 +74,17 @@ struct hold {
     struct rt_vm *paused;
     bool lacks_room;
 };
+
+static inline bool incarnation_is_over(const struct shares_service *service, uint64_t incarnation)
+{
+    return incarnation != UNFENCED && incarnation != service->incarnation;
+}
+
+/* ---- shares.c ---- */
+/* S4: no cluster has the VM. */
+bool vm_is_lone(const struct shares_service *service, const char *vm);
+/* In which the VM's files are written from now on; 0: the node has yet to join. */
+uint64_t vm_incarnation(const struct shares_service *service, const char *vm);
 
 /* ---- share_hold.c ---- */
 struct hold hold_begin(struct mount *mount, const struct storage_volume *disk,

@@ -316,9 +316,9 @@ static enum rt_error run_part(struct rt *rt, struct place *place, struct rt_disk
     struct vm_layout *vm = part->vm;
     while (vm->held) {
         const struct source *source = part->volume->source;
-        uint64_t generation = source->generation;
+        uint64_t generation = generation_for(part->volume->vm, source);
         enum rt_error err = rt_wait(rt, &vm->changed, deadline);
-        if (err != RT_OK || source->generation != generation) {
+        if (err != RT_OK || generation_for(part->volume->vm, source) != generation) {
             return err != RT_OK ? err : RT_DENIED; /* a place that is opened now would not know */
         }
     }

@@ -25,6 +25,11 @@ void fence_set_authority(struct storage_service *service, const struct fence_aut
     service->host.authority = *authority;
 }
 
+void fence_spare_vm(struct storage_service *service, const char *vm)
+{
+    storage_find_vm(service, vm)->is_spared = true;
+}
+
 void fence_admit(struct storage_service *service, struct fence_identity self)
 {
     struct rt *rt = service->rt;
@@ -39,7 +44,8 @@ void fence_admit(struct storage_service *service, struct fence_identity self)
     service->host.self = self;
     for (uint32_t i = 0; i < service->settings.volume_count && !is_first; i++) {
         const struct volume *volume = &service->volumes[i];
-        if (volume->source->is_clustered && (volume->users > 0 || volume->place != NULL)) {
+        if (volume->source->is_clustered && !volume->vm->is_spared &&
+            (volume->users > 0 || volume->place != NULL)) {
             vm_abandon(volume->vm);
         }
     }

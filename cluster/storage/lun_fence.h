@@ -22,6 +22,9 @@
 
 /* Is called once, before the first fence_admit. The structure is copied. */
 void fence_set_authority(struct storage_service *service, const struct fence_authority *authority);
+/* The VM is not the cluster's, so its work on a share goes on when the node is fenced. Before the
+ * node first blocks. */
+void fence_spare_vm(struct storage_service *service, const char *vm);
 /* From now on this node registers with keys of this incarnation. Requests from an earlier one fail,
  * and are never sent under the new keys. Does not block; requests wait for the registration. */
 void fence_admit(struct storage_service *service, struct fence_identity self);

@@ -258,7 +258,7 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
                                       rt_time deadline)
 {
     const struct source *source = volume->source;
-    uint64_t generation = source->generation;
+    uint64_t generation = generation_for(volume->vm, source);
     if (volume->vm->is_abandoned) {
         RT_REACHED("work on a VM goes on after the VM is gone");
         return RT_DENIED; /* or it would take the LUN from the VM's next owner */
@@ -267,7 +267,7 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
     enum rt_error err = volume->part == NULL && traits_of(volume).has_blocks
                             ? volume_open_source(volume, deadline)
                             : RT_OK;
-    if (source->generation != generation) {
+    if (generation_for(volume->vm, source) != generation) {
         RT_REACHED("a node is fenced while a request waits for its LUN");
         err = RT_DENIED; /* a place that is opened now would not know */
     }

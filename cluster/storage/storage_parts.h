@@ -43,7 +43,14 @@ struct storage_vm {
     const uint16_t *destinations;         /* by storage_plan_departure */
     const struct lun_permit_giver *giver; /* as storage_giver */
     bool is_abandoned;                    /* by vm_abandon, in whatever state */
+    bool is_spared;                       /* fence_spare_vm */
 };
+
+/* What the VM has asked of the source before this last changed is void. */
+static inline uint64_t generation_for(const struct storage_vm *vm, const struct source *source)
+{
+    return vm->is_spared ? 0 : source->generation;
+}
 
 /* A guest's request under way; it lies on the stack of its worker. */
 struct guest_request {

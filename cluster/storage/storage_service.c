@@ -243,7 +243,7 @@ static void enqueue(struct storage_service *service, const struct storage_job *j
     }
     service->spare_jobs = queued->next;
     *queued = *job;
-    queued->generation = source->generation;
+    queued->generation = generation_for(job->volume->vm, source);
     *(source->first_job == NULL ? &source->first_job : &source->last_job->next) = queued;
     source->last_job = queued;
     job->volume->users++;
@@ -263,8 +263,8 @@ RT_BLOCKS static void work_off_queue(struct storage_service *service, struct sou
         struct storage_job *job = source->first_job;
         source->first_job = job->next;
         enum rt_error err = volume_of(service, job->request) != job->volume ? RT_NOT_FOUND
-                            : job->generation != source->generation         ? RT_DENIED
-                            : rt_now(rt) >= job->deadline                   ? RT_TIMED_OUT
+                            : job->generation != generation_for(job->volume->vm, source) ? RT_DENIED
+                            : rt_now(rt) >= job->deadline ? RT_TIMED_OUT
                                                           : carry_out(service, job);
         rt_vm_disk_done(rt, job->request, err);
         storage_end_use(service, job->volume);
