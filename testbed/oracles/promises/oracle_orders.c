@@ -210,7 +210,8 @@ static const char *lack_of(enum evidence evidence)
                                     : "no node was switched off";
 }
 
-/* A drain that reports an empty node has left none of its VMs running there. */
+/* A drain that reports an empty node has left none of its VMs running there. Outside of a cluster
+ * one that is still on its way is not yet among them. */
 static void judge_drained(struct oracle_run *oracle, const struct order *order, sim_time now)
 {
     const struct scenario_item *item = item_of(oracle, order);
@@ -218,8 +219,9 @@ static void judge_drained(struct oracle_run *oracle, const struct order *order, 
         const struct vm_instances *all = instances_of(oracle, vm);
         for (const struct instance *each = all->items;
              all->count > 0 && each < all->items + all->count; each++) {
+            bool came_alone = each->is_loaded && oracle->scenario->vms[vm].cluster == SIM_NONE;
             if (each->node == item->action.drain.node && each->running &&
-                each->created_at < order->started_at) {
+                (came_alone ? each->first_ran_at : each->created_at) < order->started_at) {
                 oracle_check(oracle, now, false,
                              "the drain '%s' reported an empty node, but %s still runs on %s",
                              item->name, oracle_vm_name(oracle, vm),

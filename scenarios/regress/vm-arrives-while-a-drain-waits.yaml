@@ -1,0 +1,22 @@
+# The drain waits for the cluster, and a VM that was on its way arrives. It stays, as the manual says; the oracle orders objected.
+name: VM arrives while a drain waits
+networks: {storage: 1Gbit/s}
+file-servers:
+  filer: {portals: [storage], controllers: 1, disks: [1GiB], shares: {vms: {size: 256MiB}}}
+nodes:
+  node1..node3: {memory: 16MiB, nics: [storage]}
+clusters:
+  office: {nodes: node*}
+vms:
+  db:
+    node: node1
+    memory: 128KiB
+    starts-with-node: true
+    disks: [{size: 2MiB, place: filer/vms}]
+timeline:
+- {at: 1s, quick-migrate: {vm: db, to: node2}, as: first}
+- {when: first.end, live-migrate: {vm: db, to: node3}, as: second}
+- {when: second.step == stop-copy, drain: {node: node3}, as: fuzz1}
+- {when: fuzz1.end, return: fuzz1, as: fuzz1-undo}
+- {call: {machine: "node1", name: rt_alloc, in: "allocate", task: "cluster", after: "cluster.quorum"}, fault: {machine: node1, call-fails: true, for: 1ms}, as: fuzz3}
+end: {at: 2s}
