@@ -179,21 +179,28 @@ static void core_user_on_event(void *context)
     core_give_next(cores);
 }
 
-/* Frees the cores of unattended demands that have been served. It comes before any look at who is on a core. */
+/* Frees the core of an unattended demand, if that has been served. */
+static inline void core_retire(struct core_user *user)
+{
+    struct core_set *cores = user->cores;
+    if (user->unattended && user->since + user->demand <= sim_now(cores->sim)) {
+        cores->busy_ns += user->demand;
+        cores->unattended--;
+        core_list_remove(&cores->on_core, user);
+        user->unattended = false;
+        user->demand = 0;
+        user->state = CORE_USER_IDLE;
+    }
+}
+
+/* The same for all of them. It comes before any look at who is on a core. */
 static void core_sweep(const struct core_set *cores)
 {
     struct core_user *user = cores->on_core.last, *previous;
     for (uint32_t left = cores->unattended; left > 0; user = previous) {
         previous = user->previous;
         left -= user->unattended;
-        if (user->unattended && user->since + user->demand <= sim_now(cores->sim)) {
-            user->cores->busy_ns += user->demand;
-            user->cores->unattended--;
-            core_list_remove(&user->cores->on_core, user);
-            user->unattended = false;
-            user->demand = 0;
-            user->state = CORE_USER_IDLE;
-        }
+        core_retire(user);
     }
 }
 
@@ -404,15 +411,12 @@ void core_user_demand(struct core_user *user, sim_time cpu_ns)
 
 void core_user_demand_unattended(struct core_user *user, sim_time cpu_ns)
 {
-    core_sweep(user->cores);
     core_demand(user, cpu_ns, false);
 }
 
 bool core_user_attend(struct core_user *user)
 {
-    if (user->unattended) {
-        core_sweep(user->cores);
-    }
+    core_retire(user);
     if (user->unattended) {
         core_arm(user);
     }
