@@ -528,7 +528,9 @@ void sim_event_run_late(struct sim *sim, uint32_t event)
     sim->clock.wave = (uint32_t)(record->due->order >> 32);
     sim->clock.events_run++;
     record->due->time = SIM_NEVER;
+    struct sim_purpose purpose = sim_purpose; /* of the event that catches up */
     record->callback(record->context);
+    sim_purpose = purpose;
 }
 
 void sim_event_arm_first_wave(struct sim *sim, uint32_t event, sim_time at)

@@ -20,6 +20,17 @@ turns
 turns --set nodes.node1.cores=2
 ((turns >= 12000)) || fail "only $turns turns of 12 vCPUs in 1,000 periods on a crowded host"
 
+# What trains work out within an event does not count as the cause of that event.
+cat >"$scratch/move.yaml" <<END
+networks: {lan: {rate: 10Gbit/s, qos: {migration: 30, vms: 70}}}
+nodes: {node1..node2: {memory: 1GiB, nics: [lan]}}
+vms: {vm: {node: node1, memory: 256MiB}}
+timeline: [{at: 0s, live-migrate: {vm: vm, to: node2}}]
+END
+"$orrery" run "$scratch/move.yaml" --quiet --events 2>"$scratch/table"
+grep -q 'trains of frames' "$scratch/table" || fail "a migration has no trains"
+! grep -q 'share of a link: ' "$scratch/table" || fail "the runs of tasks count as turns on a link"
+
 # Idle paths and disk requests keep to a budget of events.
 cat >"$scratch/array.yaml" <<END
 networks: {storage: {rate: 10Gbit/s, mtu: 9000B}}
