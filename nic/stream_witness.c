@@ -175,9 +175,22 @@ static inline uint64_t word_at(const uint8_t *bytes)
     return word;
 }
 
+/* As mix, in one multiplication, for it is done for each word and page of a stream. */
+static inline uint64_t scatter(uint64_t x)
+{
+    __extension__ unsigned __int128 product = (unsigned __int128)x * UINT64_C(0xd6e8feb86659fd93);
+    return (uint64_t)product ^ (uint64_t)(product >> 64);
+}
+
+/* Of the word with that byte. The next word's is GOLDEN_RATIO more. */
+static inline uint64_t place_of(uint64_t offset)
+{
+    return (offset / WORD_BYTES + 1) * GOLDEN_RATIO;
+}
+
 static inline uint64_t term_of(uint64_t word, uint64_t place)
 {
-    return word * (mix(place + GOLDEN_RATIO) | 1);
+    return word * (scatter(place) | 1);
 }
 
 /* Bytes of a short literal by their content: words of the stream, absent bytes as zero, each times an odd factor. The sum is linear
@@ -187,20 +200,21 @@ static uint64_t sum_bytes(const uint8_t *bytes, uint32_t length, uint64_t offset
     uint64_t sum = 0;
     if (SIM_UNLIKELY(length < WORD_BYTES)) {
         for (uint64_t at = offset; at < offset + length; at++) {
-            sum += term_of((uint64_t)*bytes++ << 8 * (at % WORD_BYTES), at / WORD_BYTES);
+            sum += term_of((uint64_t)*bytes++ << 8 * (at % WORD_BYTES), place_of(at));
         }
         return sum;
     }
-    uint64_t place = offset / WORD_BYTES;
+    uint64_t place = place_of(offset);
     size_t before = offset % WORD_BYTES, done = WORD_BYTES - before;
-    sum = term_of(word_at(bytes) << 8 * before, place++);
+    sum = term_of(word_at(bytes) << 8 * before, place);
 #pragma GCC unroll 4
     for (size_t words = (length - done) / WORD_BYTES; words > 0; words--, done += WORD_BYTES) {
-        sum += term_of(word_at(bytes + done), place++);
+        place += GOLDEN_RATIO;
+        sum += term_of(word_at(bytes + done), place);
     }
     if (done < length) {
         uint64_t last = word_at(bytes + length - WORD_BYTES);
-        sum += term_of(last >> 8 * (done + WORD_BYTES - length), place);
+        sum += term_of(last >> 8 * (done + WORD_BYTES - length), place + GOLDEN_RATIO);
     }
     return sum;
 }
@@ -210,11 +224,12 @@ static uint64_t sum_further_pages(uint64_t key, uint32_t length)
 {
     const uint64_t step = 1 + PAGE_BYTES * GOLDEN_RATIO;
     uint64_t sum = 0;
+#pragma GCC unroll 4
     for (uint32_t pages = length / PAGE_BYTES; pages > 0; pages--) {
         key += step;
-        sum += mix(key);
+        sum += scatter(key);
     }
-    return sum * PAGE_BYTES + length % PAGE_BYTES * mix(key + step);
+    return sum * PAGE_BYTES + length % PAGE_BYTES * scatter(key + step);
 }
 
 static inline uint64_t sum_slice(const struct page_pool *pages, struct slice run, uint64_t offset)
@@ -228,7 +243,7 @@ static inline uint64_t sum_slice(const struct page_pool *pages, struct slice run
         key = page_identity(pages, run.page);
     }
     key += (offset - first.offset) * GOLDEN_RATIO;
-    return first.length * mix(key) +
+    return first.length * scatter(key) +
            (run.length > first.length ? sum_further_pages(key, run.length - first.length) : 0);
 }
 
@@ -301,7 +316,7 @@ static inline const struct slice *add_single_pages(struct stream_witness_end *en
     for (; slice < last && slice->length == PAGE_BYTES && slice->offset == 0 &&
            !page_is_literal(slice->page) && offset + PAGE_BYTES < checkpoint;
          slice++, offset += PAGE_BYTES) {
-        sum += mix(slice->page.v + offset * GOLDEN_RATIO);
+        sum += scatter(slice->page.v + offset * GOLDEN_RATIO);
     }
     end->offset = offset;
     end->sum += sum * PAGE_BYTES;
