@@ -267,6 +267,12 @@ RT_CHECKED RT_BLOCKS static inline enum rt_error rt_read_bytes(struct rt *rt,
 {
     return rt->streams->read_bytes(rt, stream, bytes, length, deadline);
 }
+/* So many bytes a write takes without waiting for the peer, unless another task writes first. It may be fewer than there is room
+ * for, and is 0 where the system cannot tell. Costs nothing. */
+static inline uint64_t rt_writable(struct rt *rt, struct rt_stream *stream)
+{
+    return rt->streams->writable != NULL ? rt->streams->writable(rt, stream) : 0;
+}
 /* Writes all slices, waiting for room in the send buffer (R1). After a failure the stream is of no more use: some may be
  * under way. RESET, TIMED_OUT, CANCELLED. */
 RT_CHECKED RT_BLOCKS static inline enum rt_error rt_write(struct rt *rt, struct rt_stream *stream,

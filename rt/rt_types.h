@@ -274,6 +274,7 @@ struct rt_stream_table {
     /* May be NULL. */
     enum rt_error (*read_pages)(struct rt *, struct rt_stream *, struct rt_page_reads *,
                                 struct rt_slices *, rt_time);
+    uint64_t (*writable)(struct rt *, struct rt_stream *); /* may be NULL */
 };
 struct rt_disk_table {
     enum rt_error (*open)(struct rt *, const char *, struct rt_disk **);

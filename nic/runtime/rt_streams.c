@@ -777,6 +777,13 @@ static void send_burst(struct rt_stream *stream, const struct rt_slice *slices, 
     }
 }
 
+static uint64_t streams_writable(struct rt *rt, struct rt_stream *stream)
+{
+    (void)rt;
+    recall_reader(stream);
+    return stream->connection != NULL ? tcp_send_space(stream->connection) : 0;
+}
+
 static enum rt_error streams_write(struct rt *rt, struct rt_stream *stream,
                                    const struct rt_slice *slices, uint32_t count, rt_time deadline)
 {
@@ -868,6 +875,7 @@ static const struct rt_stream_table stream_table = {
     .receive = rt_sockets_receive,
     .close_socket = rt_sockets_close,
     .readable = streams_readable,
+    .writable = streams_writable,
     .nic_info = streams_nic_info,
 };
 

@@ -39,7 +39,7 @@ struct iscsi_session_options {
     rt_time login_timeout_ns; /* 0: 15 s */
     rt_time
         command_timeout_ns; /* 0: 30 s; then it is aborted, then the unit reset, then the session made anew */
-    rt_time ping_interval_ns; /* NOP-Out after so long without traffic; 0: 5 s */
+    rt_time ping_interval_ns; /* NOP-Out after about so long without traffic; 0: 5 s */
     rt_time ping_timeout_ns;  /* 0: 5 s; then the connection is given up */
     rt_time
         recovery_ns; /* how long a broken session is tried again before commands fail; 0: 120 s; negative: they fail at once */

@@ -90,7 +90,7 @@ struct initiator_connection *initiator_choose(const struct iscsi_session *sessio
     return best;
 }
 
-/* Data-Out for [from, until) of the task's data: a sequence. */
+/* Data-Out for [from, until) of the task's data: a sequence. It leaves together with what was added before it. */
 RT_BLOCKS static enum rt_error send_sequence(struct rt *rt, struct initiator_task *task,
                                              uint32_t transfer_tag, uint32_t from, uint32_t until,
                                              rt_time deadline)
@@ -112,8 +112,9 @@ RT_BLOCKS static enum rt_error send_sequence(struct rt *rt, struct initiator_tas
         iscsi_set_transfer_tag(header, transfer_tag);
         iscsi_set_data_sn(header, sn);
         iscsi_set_buffer_offset(header, from);
-        initiator_put(rt, connection, header, &data, task);
+        initiator_add(rt, connection, header, &data, task);
     }
+    initiator_flush(rt, connection);
     return RT_OK;
 }
 
@@ -171,7 +172,7 @@ RT_BLOCKS static enum rt_error send_command(struct rt *rt, struct iscsi_session 
         task->connection = connection;
         connection->task_count++;
         initiator_move(rt, task, INITIATOR_SENT);
-        initiator_put(rt, connection, task->header, &data, task);
+        initiator_add(rt, connection, task->header, &data, task);
         return send_sequence(rt, task, ISCSI_NO_TAG, immediate, burst, deadline);
     }
 }

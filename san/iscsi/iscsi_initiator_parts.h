@@ -13,7 +13,8 @@
  *   iscsi_initiator_recovery.c   lost connections: what becomes of their tasks
  *
  * Who does the work. A command is sent, and its data too, by the task that called iscsi_run: it wakes when the target asks for data. So a command that
- * nobody waits for any more sends no data any more, and whoever reads never writes.
+ * nobody waits for any more sends no data any more, and whoever reads never writes. Only the connection's writer waits for room in the
+ * stream, because a write that ends halfway, at a command's deadline, would take the connection with it.
  *
  *  N4. A task is ended by its answer, by the answer to a task management function that ended it, or by the end of its session: the target has
  *      accepted a login that takes the old one's place. What has not ended by one of these is *loose*: data of it has left, and it may still
@@ -176,7 +177,13 @@ RT_CHECKED RT_BLOCKS enum rt_error initiator_login(struct rt *rt,
 /* ---- iscsi_initiator_stream.c ---- */
 /* Starts the two tasks of a connection. */
 RT_CHECKED enum rt_error initiator_start(struct rt *rt, struct initiator_connection *connection);
-/* Puts a PDU into the output; its ExpStatSN, and for an immediate one its CmdSN, is filled in. There must be room. */
+/* Adds a PDU to the output; its ExpStatSN, and for an immediate one its CmdSN, is filled in. There must be room. The caller blocks
+ * next in initiator_make_room or initiator_flush. */
+void initiator_add(struct rt *rt, struct initiator_connection *connection, uint8_t *header,
+                   const struct iscsi_segment *data, struct initiator_task *owner);
+/* Writes the output if that needs no wait for the target, and else leaves it to the writer. */
+RT_BLOCKS void initiator_flush(struct rt *rt, struct initiator_connection *connection);
+/* initiator_add for a PDU that the writer writes. */
 void initiator_put(struct rt *rt, struct initiator_connection *connection, uint8_t *header,
                    const struct iscsi_segment *data, struct initiator_task *owner);
 bool initiator_has_room(const struct initiator_connection *connection,

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#define PING_DELAY_SHARE 1024 /* of its interval */
+
 /* ---- output ----------------------------------------------------------------------------------------------------------------------------- */
 
 static struct iscsi_output *filling(struct initiator_connection *connection)
@@ -21,12 +23,13 @@ enum rt_error initiator_make_room(struct rt *rt, struct initiator_connection *co
     enum rt_error err = RT_OK;
     while (err == RT_OK && connection->up && !initiator_has_room(connection, data)) {
         RT_REACHED("a PDU waits for room in its connection");
+        rt_signal(rt, &connection->work);
         err = initiator_wait(rt, connection->session, deadline);
     }
     return err == RT_OK && !connection->up ? RT_RESET : err;
 }
 
-void initiator_put(struct rt *rt, struct initiator_connection *connection, uint8_t *header,
+void initiator_add(struct rt *rt, struct initiator_connection *connection, uint8_t *header,
                    const struct iscsi_segment *data, struct initiator_task *owner)
 {
     uint8_t opcode = iscsi_opcode(header);
@@ -42,7 +45,19 @@ void initiator_put(struct rt *rt, struct initiator_connection *connection, uint8
     }
     iscsi_output_add(rt, filling(connection), header, data, connection->header_digest,
                      connection->data_digest, owner);
+}
+
+void initiator_put(struct rt *rt, struct initiator_connection *connection, uint8_t *header,
+                   const struct iscsi_segment *data, struct initiator_task *owner)
+{
+    initiator_add(rt, connection, header, data, owner);
     rt_signal(rt, &connection->work);
+}
+
+/* Whoever is writing sees to what comes meanwhile. */
+static bool awaits_writer(struct initiator_connection *connection)
+{
+    return connection->up && !connection->writing && filling(connection)->pdu_count > 0;
 }
 
 RT_BLOCKS static void write_out(struct rt *rt, struct initiator_connection *connection)
@@ -70,6 +85,17 @@ RT_BLOCKS static void write_out(struct rt *rt, struct initiator_connection *conn
     }
 }
 
+void initiator_flush(struct rt *rt, struct initiator_connection *connection)
+{
+    if (awaits_writer(connection) &&
+        iscsi_output_bytes(filling(connection)) <= rt_writable(rt, connection->stream)) {
+        write_out(rt, connection);
+    }
+    if (awaits_writer(connection)) {
+        rt_signal(rt, &connection->work);
+    }
+}
+
 /* 11.18: asks a silent target whether it is there; its answer also takes what we acknowledge. */
 static void ping(struct rt *rt, struct initiator_connection *connection)
 {
@@ -84,22 +110,28 @@ static void ping(struct rt *rt, struct initiator_connection *connection)
     connection->heard_at = rt_now(rt);
 }
 
+/* A ping is a little late, so that the check of an idle path, which has the same interval, makes it needless. */
+static rt_time silence_max(const struct initiator_connection *connection)
+{
+    const struct iscsi_session_options *options = &connection->session->options;
+    return connection->pinged
+               ? options->ping_timeout_ns
+               : options->ping_interval_ns + options->ping_interval_ns / PING_DELAY_SHARE;
+}
+
 /* Writes what there is to write, and pings when nothing comes. */
 static void write_on(struct rt *rt, void *context)
 {
     struct initiator_connection *connection = context;
-    const struct iscsi_session_options *options = &connection->session->options;
     enum rt_error err = RT_OK;
     while (err != RT_CANCELLED) {
-        if (connection->up && filling(connection)->pdu_count > 0) {
+        if (awaits_writer(connection)) {
             write_out(rt, connection);
             continue;
         }
-        rt_time silence = connection->pinged ? options->ping_timeout_ns : options->ping_interval_ns;
-        rt_time due = connection->up ? connection->heard_at + silence : RT_FOREVER;
+        rt_time due = connection->up ? connection->heard_at + silence_max(connection) : RT_FOREVER;
         err = rt_wait(rt, &connection->work, due);
-        silence = connection->pinged ? options->ping_timeout_ns : options->ping_interval_ns;
-        if (connection->up && rt_now(rt) - connection->heard_at >= silence) {
+        if (connection->up && rt_now(rt) - connection->heard_at >= silence_max(connection)) {
             if (connection->pinged) {
                 initiator_break(rt, connection);
             } else {

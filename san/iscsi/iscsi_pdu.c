@@ -242,6 +242,15 @@ void iscsi_output_add(struct rt *rt, struct iscsi_output *output, uint8_t *heade
     }
 }
 
+uint64_t iscsi_output_bytes(const struct iscsi_output *output)
+{
+    uint64_t bytes = 0;
+    for (uint32_t i = 0; i < output->slice_count; i++) {
+        bytes += output->slices[i].length;
+    }
+    return bytes;
+}
+
 void iscsi_output_empty(struct rt *rt, struct iscsi_output *output,
                         void (*settle)(struct rt *rt, void *context, void *owner), void *context)
 {

@@ -77,6 +77,7 @@ bool iscsi_output_has_room(const struct iscsi_output *output, const struct iscsi
 void iscsi_output_add(struct rt *rt, struct iscsi_output *output, uint8_t *header,
                       const struct iscsi_segment *data, bool header_digest, bool data_digest,
                       void *owner);
+uint64_t iscsi_output_bytes(const struct iscsi_output *output);
 /* Forgets the PDUs, and calls `settle` for each owner. */
 void iscsi_output_empty(struct rt *rt, struct iscsi_output *output,
                         void (*settle)(struct rt *rt, void *context, void *owner), void *context);

@@ -247,6 +247,31 @@ static void looks_first(struct rt_part *part)
     rt_close(part->rt, stream);
 }
 
+/* What rt_writable promises needs no wait, though the peer reads nothing. */
+static void writes_what_fits(struct rt_part *part)
+{
+    static const uint8_t bytes[50000];
+    struct rt_stream *stream = join(part);
+    uint64_t written = 0, room;
+    while (written < LONG_BYTES && (room = rt_writable(part->rt, stream)) > 0) {
+        const struct rt_slice slice = {
+            .bytes = bytes, .length = room < sizeof bytes ? (uint32_t)room : sizeof bytes};
+        CHECK(part, rt_write(part->rt, stream, &slice, 1, rt_now(part->rt)) == RT_OK);
+        written += slice.length;
+    }
+    CHECK(part, written < LONG_BYTES);
+    CHECK(part, rt_finish(part->rt, stream) == RT_OK);
+    CHECK(part, rt_writable(part->rt, stream) == 0);
+    rt_close(part->rt, stream);
+}
+
+static void only_waits(struct rt_part *part)
+{
+    struct rt_stream *stream = meet(part);
+    nap(part, 500 * RT_CASE_MS);
+    rt_close(part->rt, stream);
+}
+
 /* A portal at one address is another one than at the next. */
 static void listens_at_one(struct rt_part *part)
 {
@@ -776,6 +801,7 @@ const struct rt_case rt_cases_streams[] = {
     {"listening, twice and in vain", listens, NULL},
     {"listening at one address", listens_at_one, NULL},
     {"what could be read at once", writes_ten, looks_first},
+    {"what could be written at once", writes_what_fits, only_waits},
     {"a long write waits for its reader", writes_much, reads_much_late},
     {"a long write without a reader", writes_in_vain, reads_nothing},
     {"patience with a writer", trickles, reads_patiently},

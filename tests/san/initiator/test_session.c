@@ -264,3 +264,48 @@ Test(session, numbers_commands_over_all_its_connections)
             &rig);
     cr_expect_str_eq(rig.log, "");
 }
+
+/* ---- a stream without room ---- */
+
+static const struct rt_stream_table *real_streams;
+
+static uint64_t has_no_room(struct rt *rt, struct rt_stream *stream)
+{
+    (void)rt, (void)stream;
+    return 0;
+}
+
+static enum rt_error write_late(struct rt *rt, struct rt_stream *stream,
+                                const struct rt_slice *slices, uint32_t count, rt_time deadline)
+{
+    enum rt_error err = rt_sleep_until(rt, rt_now(rt) + 3 * RIG_S);
+    return err != RT_OK ? err : real_streams->write(rt, stream, slices, count, deadline);
+}
+
+static void finds_no_room(struct client *client)
+{
+    struct iscsi_session_options options = user_options(client, 1);
+    struct iscsi_session *session = user_open(client, &options);
+    if (session == NULL) {
+        return;
+    }
+    real_streams = client->rt->streams;
+    struct rt_stream_table full = *real_streams;
+    full.writable = has_no_room;
+    full.write = write_late;
+    client->rt->streams = &full;
+    struct iscsi_command command = {.cdb = {SCSI_TEST_UNIT_READY}, .cdb_length = 6};
+    rt_time deadline = user_in(client, 1);
+    CHECK(client, iscsi_run(client->rt, session, &command, deadline) == RT_TIMED_OUT);
+    CHECK(client, rt_now(client->rt) < deadline + RIG_S);
+    client->rt->streams = real_streams;
+    CHECK(client, iscsi_run(client->rt, session, &command, user_in(client, 5)) == RT_OK);
+    CHECK(client, iscsi_session_logins(session) == 1);
+    user_close(client, session);
+}
+
+Test(session, keeps_a_deadline_while_its_stream_has_no_room)
+{
+    struct rig rig = {0};
+    rig_run(&(struct rig_options){.bodies = {finds_no_room}}, &rig);
+}
