@@ -1,7 +1,7 @@
 /* san/disk/extent_map.h - which pages of a disk are allocated, and what they hold.
  *
  * An extent is a range of pages with a rule that gives the handle of each. A terabyte of data is one
- * extent. A write into it cuts it in two and lies between them, and what is copied in order grows
+ * extent. A write into it is one more, and what is copied in order grows
  * together again. So memory follows the number of scattered writes, and not the amount of data.
  *
  *     pages    | a  a+1  a+2 | x | a+4  a+5 |         | g  b  b+1  g  b+2  b+3 | 0  0 |
@@ -43,7 +43,7 @@ void extent_skip(struct extent *extent, uint64_t count);
 struct extent_map {
     struct page_pool *pool;
     uint64_t used; /* pages that are allocated */
-    struct extent_index *index;
+    struct extent_layers *layers;
 };
 
 void extent_map_init(struct extent_map *map, struct page_pool *pool);

@@ -1,0 +1,561 @@
+/* san/disk/extent_tree.c - sorted arrays: of branches, of their leaves, of their extents. */
+#include "san/disk/extent_tree.h"
+
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LEAF_EXTENTS     64u
+#define BRANCH_LEAVES    128u
+#define CACHE_LINE_BYTES 64u
+#define RULE_BITS        24u
+
+/* An extent without its beginning. From EXTENT_STRIPES on, a rule is a row of the stripes. */
+struct body {
+    uint64_t value; /* the first handle; of stripes, how many of their pages are skipped */
+    uint64_t count_and_rule;
+};
+
+struct leaf {
+    uint32_t count; /* not 0 */
+    uint64_t firsts[LEAF_EXTENTS];
+    struct body bodies[LEAF_EXTENTS];
+};
+
+struct extent_branch {
+    uint32_t count;                 /* not 0 */
+    uint64_t starts[BRANCH_LEAVES]; /* of each leaf, its first page */
+    struct leaf *leaves[BRANCH_LEAVES];
+};
+
+struct extent_stripes {
+    struct page page, gap; /* holds a reference to the gap */
+    uint64_t stripe_pages;
+};
+
+static uint64_t least(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+/* ---- bodies ---- */
+
+static uint64_t count_of(struct body body)
+{
+    return body.count_and_rule >> RULE_BITS;
+}
+
+static uint32_t rule_of(struct body body)
+{
+    return (uint32_t)body.count_and_rule & ((1u << RULE_BITS) - 1);
+}
+
+static struct body body_of(uint64_t value, uint64_t count, uint32_t rule)
+{
+    return (struct body){value, count << RULE_BITS | rule};
+}
+
+/* What is left of it behind so many pages. */
+static struct body behind(struct body body, uint64_t count)
+{
+    uint64_t step = rule_of(body) == EXTENT_SAME ? 0 : count;
+    return body_of(body.value + step, count_of(body) - count, rule_of(body));
+}
+
+/* Whether `b`, put right behind `a`, follows its rule. */
+static bool continues(struct body a, struct body b)
+{
+    return rule_of(a) == rule_of(b) && behind(a, count_of(a)).value == b.value;
+}
+
+/* The handle to which it holds a reference, or zero. */
+static struct page held_by(struct body body)
+{
+    return (struct page){rule_of(body) == EXTENT_SAME ? body.value : 0};
+}
+
+/* ---- leaves ---- */
+
+/* How many of the sorted numbers are at most `page`. */
+static uint32_t rank(const uint64_t *numbers, uint32_t count, uint64_t page)
+{
+    uint32_t low = 0;
+    for (; count > 1; count -= count / 2) {
+        low += count / 2 & -(uint32_t)(numbers[low + count / 2 - 1] <= page); /* without a branch */
+    }
+    return low + (count > 0 && numbers[low] <= page);
+}
+
+/* The last of the sorted numbers that is at most `page`, or else the first. */
+static uint32_t holder(const uint64_t *starts, uint32_t count, uint64_t page)
+{
+    return rank(starts + 1, count - 1, page);
+}
+
+static bool is_holder(const uint64_t *starts, uint32_t count, uint32_t at, uint64_t page)
+{
+    return at < count && starts[at] <= page && (at + 1 == count || starts[at + 1] > page);
+}
+
+/* A search would wait for these lines one after the other. */
+static void prefetch(const void *first, size_t bytes)
+{
+    for (size_t at = 0; at < bytes; at += CACHE_LINE_BYTES) {
+        __builtin_prefetch((const char *)first + at);
+    }
+}
+
+static struct leaf *leaf_at(const struct extent_tree *tree, struct extent_position at)
+{
+    return tree->branches[at.branch]->leaves[at.leaf];
+}
+
+/* Where the extent behind `at` begins. */
+static uint64_t next_start(const struct extent_tree *tree, struct extent_position at)
+{
+    const struct extent_branch *branch = tree->branches[at.branch];
+    if (at.slot < branch->leaves[at.leaf]->count) {
+        return branch->leaves[at.leaf]->firsts[at.slot];
+    }
+    if (at.leaf + 1 < branch->count) {
+        return branch->starts[at.leaf + 1];
+    }
+    return at.branch + 1 < tree->branch_count ? tree->starts[at.branch + 1] : UINT64_MAX;
+}
+
+static struct extent_position search(struct extent_tree *tree, uint64_t page)
+{
+    struct extent_position at = tree->hint;
+    if (tree->branch_count == 0) {
+        return (struct extent_position){0};
+    }
+    if (!is_holder(tree->starts, tree->branch_count, at.branch, page)) {
+        at.branch = holder(tree->starts, tree->branch_count, page);
+    }
+    const struct extent_branch *branch = tree->branches[at.branch];
+    if (!is_holder(branch->starts, branch->count, at.leaf, page)) {
+        at.leaf = holder(branch->starts, branch->count, page);
+        prefetch(branch->leaves[at.leaf], offsetof(struct leaf, bodies));
+    }
+    const struct leaf *leaf = branch->leaves[at.leaf];
+    if (at.slot == 0 || !is_holder(leaf->firsts, leaf->count, at.slot - 1, page)) {
+        at.slot = rank(leaf->firsts, leaf->count, page);
+    }
+    tree->hint = at;
+    tree->hint_first = at.slot > 0 ? leaf->firsts[at.slot - 1] : 0;
+    tree->hint_end = next_start(tree, at);
+    return at;
+}
+
+/* Behind the last extent that begins at `page` or before. Its slot is 0 only if there is none. */
+static inline struct extent_position seek(struct extent_tree *tree, uint64_t page)
+{
+    return page >= tree->hint_first && page < tree->hint_end ? tree->hint : search(tree, page);
+}
+
+/* Moves to the leaf of the extent behind it. False if there is none. */
+static bool step_to_next(const struct extent_tree *tree, struct extent_position *at)
+{
+    if (at->branch == tree->branch_count) {
+        return false;
+    }
+    const struct extent_branch *branch = tree->branches[at->branch];
+    if (at->leaf < branch->count && at->slot == branch->leaves[at->leaf]->count) {
+        *at = (struct extent_position){.branch = at->branch, .leaf = at->leaf + 1};
+    }
+    if (at->leaf == branch->count) {
+        *at = (struct extent_position){.branch = at->branch + 1};
+    }
+    return at->branch < tree->branch_count;
+}
+
+/* After the beginnings of extents in a leaf have changed. */
+static void note_start(struct extent_tree *tree, struct extent_position at)
+{
+    struct extent_branch *branch = tree->branches[at.branch];
+    branch->starts[at.leaf] = branch->leaves[at.leaf]->firsts[0];
+    tree->starts[at.branch] = branch->starts[0];
+    tree->hint_end = 0;
+}
+
+static void move_branches(struct extent_tree *tree, uint32_t to, uint32_t first)
+{
+    uint32_t count = tree->branch_count - first;
+    memmove((void *)&tree->branches[to], (void *)&tree->branches[first],
+            count * sizeof(struct extent_branch *));
+    memmove(&tree->starts[to], &tree->starts[first], count * sizeof *tree->starts);
+    tree->branch_count = to + count;
+}
+
+/* Those from `first` on become the last ones of `to`, from `at` on. */
+static void move_leaves(struct extent_branch *to, uint32_t at, struct extent_branch *from,
+                        uint32_t first)
+{
+    uint32_t count = from->count - first;
+    memmove((void *)&to->leaves[at], (void *)&from->leaves[first], count * sizeof(struct leaf *));
+    memmove(&to->starts[at], &from->starts[first], count * sizeof *to->starts);
+    from->count = first;
+    to->count = at + count;
+}
+
+static void move_extents(struct leaf *to, uint32_t at, const struct leaf *from, uint32_t first,
+                         uint32_t count)
+{
+    memmove(&to->firsts[at], &from->firsts[first], count * sizeof *to->firsts);
+    memmove(&to->bodies[at], &from->bodies[first], count * sizeof *to->bodies);
+}
+
+/* The caller fills it, and sets its start. */
+static struct extent_branch *add_branch(struct extent_tree *tree, uint32_t number)
+{
+    if (tree->branch_count == tree->branch_capacity) {
+        tree->branch_capacity = 2 * tree->branch_capacity + 4;
+        tree->branches = (struct extent_branch **)realloc(
+            (void *)tree->branches, tree->branch_capacity * sizeof(struct extent_branch *));
+        tree->starts = realloc(tree->starts, tree->branch_capacity * sizeof *tree->starts);
+        SIM_ASSERT(tree->branches != NULL && tree->starts != NULL);
+    }
+    move_branches(tree, number + 1, number);
+    tree->branches[number] = malloc(sizeof(struct extent_branch));
+    SIM_ASSERT(tree->branches[number] != NULL);
+    tree->branches[number]->count = 0;
+    return tree->branches[number];
+}
+
+/* The same for a leaf. */
+static struct leaf *add_leaf(struct extent_branch *branch, uint32_t number)
+{
+    SIM_ASSERT(branch->count < BRANCH_LEAVES);
+    move_leaves(branch, number + 1, branch, number);
+    branch->leaves[number] = malloc(sizeof(struct leaf));
+    SIM_ASSERT(branch->leaves[number] != NULL);
+    branch->leaves[number]->count = 0;
+    return branch->leaves[number];
+}
+
+static struct extent_position split_branch(struct extent_tree *tree, struct extent_position at)
+{
+    struct extent_branch *next = add_branch(tree, at.branch + 1), *full = tree->branches[at.branch];
+    move_leaves(next, 0, full, BRANCH_LEAVES / 2);
+    tree->starts[at.branch + 1] = next->starts[0];
+    return at.leaf < full->count
+               ? at
+               : (struct extent_position){at.branch + 1, at.leaf - full->count, at.slot};
+}
+
+/* At the end of the tree a leaf stays full, for more will follow in order. */
+static struct extent_position split_leaf(struct extent_tree *tree, struct extent_position at)
+{
+    if (tree->branches[at.branch]->count == BRANCH_LEAVES) {
+        at = split_branch(tree, at);
+    }
+    struct extent_position after = at;
+    bool appends = !step_to_next(tree, &after);
+    struct leaf *full = leaf_at(tree, at);
+    struct leaf *next = add_leaf(tree->branches[at.branch], at.leaf + 1);
+    full->count = appends ? LEAF_EXTENTS - 1 : LEAF_EXTENTS / 2;
+    next->count = LEAF_EXTENTS - full->count;
+    move_extents(next, 0, full, full->count, next->count);
+    after = (struct extent_position){at.branch, at.leaf + 1, at.slot - full->count};
+    note_start(tree, after);
+    return at.slot > full->count ? after : at;
+}
+
+static void insert(struct extent_tree *tree, struct extent_position at, uint64_t first,
+                   struct body body)
+{
+    if (tree->branch_count == 0) {
+        (void)add_leaf(add_branch(tree, 0), 0);
+    } else if (leaf_at(tree, at)->count == LEAF_EXTENTS) {
+        at = split_leaf(tree, at);
+    }
+    struct leaf *leaf = leaf_at(tree, at);
+    move_extents(leaf, at.slot + 1, leaf, at.slot, leaf->count - at.slot);
+    leaf->count++;
+    leaf->firsts[at.slot] = first;
+    leaf->bodies[at.slot] = body;
+    note_start(tree, at);
+    tree->hint = (struct extent_position){at.branch, at.leaf, at.slot + 1};
+}
+
+/* Takes the extent behind `at` out. The position stays before the next one. */
+static void take_out(struct extent_tree *tree, struct extent_position at)
+{
+    struct extent_branch *branch = tree->branches[at.branch];
+    struct leaf *leaf = branch->leaves[at.leaf];
+    page_unref(tree->pool, held_by(leaf->bodies[at.slot]));
+    if (--leaf->count > 0) {
+        move_extents(leaf, at.slot, leaf, at.slot + 1, leaf->count - at.slot);
+        note_start(tree, at);
+        return;
+    }
+    free(leaf);
+    tree->hint_end = 0;
+    move_leaves(branch, at.leaf, branch, at.leaf + 1);
+    if (branch->count > 0) {
+        tree->starts[at.branch] = branch->starts[0];
+        return;
+    }
+    free(branch);
+    move_branches(tree, at.branch, at.branch + 1);
+}
+
+/* ---- life ---- */
+
+static void free_branch(struct page_pool *pool, struct extent_branch *branch)
+{
+    for (uint32_t i = 0; i < branch->count; i++) {
+        for (uint32_t slot = 0; slot < branch->leaves[i]->count; slot++) {
+            page_unref(pool, held_by(branch->leaves[i]->bodies[slot]));
+        }
+        free(branch->leaves[i]);
+    }
+    free(branch);
+}
+
+void extent_tree_close(struct extent_tree *tree)
+{
+    for (uint32_t i = 0; i < tree->branch_count; i++) {
+        free_branch(tree->pool, tree->branches[i]);
+    }
+    for (uint32_t i = 0; i < tree->stripes_count; i++) {
+        page_unref(tree->pool, tree->stripes[i].gap);
+    }
+    free((void *)tree->branches);
+    free(tree->starts);
+    free(tree->stripes);
+}
+
+/* ---- reading ---- */
+
+/* What is left of the extent before `at` from `page` on; no pages if it ends before. */
+static inline struct body body_at(const struct extent_tree *tree, struct extent_position at,
+                                  uint64_t page)
+{
+    if (at.slot == 0) {
+        return (struct body){0};
+    }
+    const struct leaf *leaf = leaf_at(tree, at);
+    uint64_t before = page - leaf->firsts[at.slot - 1];
+    return before < count_of(leaf->bodies[at.slot - 1]) ? behind(leaf->bodies[at.slot - 1], before)
+                                                        : (struct body){0};
+}
+
+struct extent extent_tree_at(struct extent_tree *tree, uint64_t page, uint64_t end)
+{
+    SIM_ASSERT(page < end);
+    struct extent_position at = seek(tree, page);
+    struct body body = body_at(tree, at, page);
+    struct extent extent = {.first = page, .count = least(count_of(body), end - page)};
+    if (count_of(body) == 0) {
+        bool is_last = !step_to_next(tree, &at);
+        extent.count = (is_last ? end : least(leaf_at(tree, at)->firsts[at.slot], end)) - page;
+    } else if (rule_of(body) < EXTENT_STRIPES) {
+        extent.shape = (enum extent_shape)rule_of(body);
+        extent.page.v = body.value;
+    } else {
+        const struct extent_stripes *stripes = &tree->stripes[rule_of(body) - EXTENT_STRIPES];
+        extent.shape = EXTENT_STRIPES;
+        extent.page = stripes->page;
+        extent.gap = stripes->gap;
+        extent.stripe_pages = stripes->stripe_pages;
+        extent.skipped = body.value;
+    }
+    return extent;
+}
+
+bool extent_tree_find(struct extent_tree *tree, uint64_t page, struct page *out)
+{
+    struct body body = body_at(tree, seek(tree, page), page);
+    out->v = body.value;
+    if (rule_of(body) >= EXTENT_STRIPES) {
+        const struct extent stripes = extent_tree_at(tree, page, page + 1);
+        *out = extent_page(&stripes, 0);
+    }
+    return count_of(body) > 0;
+}
+
+uint64_t extent_tree_length(struct extent_tree *tree, uint64_t page)
+{
+    struct extent_position at = seek(tree, page);
+    return count_of(body_at(tree, at, page)) > 0 ? count_of(leaf_at(tree, at)->bodies[at.slot - 1])
+                                                 : 0;
+}
+
+void extent_tree_expect(const struct extent_tree *tree, uint64_t page)
+{
+    if (tree->branch_count > 1) { /* less than that stays in the cache */
+        const struct extent_branch *branch =
+            tree->branches[holder(tree->starts, tree->branch_count, page)];
+        prefetch(branch, offsetof(struct extent_branch, leaves));
+        prefetch(branch->leaves[holder(branch->starts, branch->count, page)], sizeof(struct leaf));
+    }
+}
+
+uint64_t extent_tree_change(struct extent_tree *tree, uint64_t page, uint64_t end)
+{
+    if (page >= end) {
+        return page;
+    }
+    struct extent_position at = seek(tree, page);
+    uint64_t reached = page + count_of(body_at(tree, at, page));
+    if (reached == page) {
+        return page + extent_tree_at(tree, page, end).count;
+    }
+    /* Scattered writes cut a stretch into many thousands of extents: too many to search for each. */
+    while (step_to_next(tree, &at)) {
+        for (const struct leaf *leaf = leaf_at(tree, at); at.slot < leaf->count; at.slot++) {
+            if (leaf->firsts[at.slot] != reached || reached >= end) {
+                return least(reached, end);
+            }
+            reached += count_of(leaf->bodies[at.slot]);
+        }
+    }
+    return least(reached, end);
+}
+
+/* ---- writing ---- */
+
+/* Makes a hole of the range. */
+static void carve(struct extent_tree *tree, uint64_t first, uint64_t end)
+{
+    struct extent_position at = seek(tree, first);
+    uint64_t overlap = count_of(body_at(tree, at, first));
+    if (overlap > 0 && leaf_at(tree, at)->firsts[at.slot - 1] < first) {
+        struct body *body = &leaf_at(tree, at)->bodies[at.slot - 1];
+        struct body tail = body_at(tree, at, end);
+        *body = body_of(body->value, count_of(*body) - overlap, rule_of(*body));
+        tree->used -= overlap - count_of(tail);
+        if (count_of(tail) > 0) {
+            (void)page_ref(tree->pool, held_by(tail));
+            insert(tree, at, end, tail);
+            return;
+        }
+    } else if (overlap > 0) {
+        at.slot--;
+    }
+    while (step_to_next(tree, &at) && leaf_at(tree, at)->firsts[at.slot] < end) {
+        struct leaf *leaf = leaf_at(tree, at);
+        uint64_t count = least(count_of(leaf->bodies[at.slot]), end - leaf->firsts[at.slot]);
+        tree->used -= count;
+        if (count == count_of(leaf->bodies[at.slot])) {
+            take_out(tree, at);
+        } else {
+            leaf->firsts[at.slot] = end;
+            leaf->bodies[at.slot] = behind(leaf->bodies[at.slot], count);
+            note_start(tree, at);
+        }
+    }
+}
+
+/* Puts an extent into a hole, and joins it with its neighbours. Takes over the reference. */
+static void fill(struct extent_tree *tree, uint64_t first, struct body body)
+{
+    struct extent_position at = seek(tree, first), next = at;
+    tree->used += count_of(body);
+    if (step_to_next(tree, &next) &&
+        leaf_at(tree, next)->firsts[next.slot] == first + count_of(body) &&
+        continues(body, leaf_at(tree, next)->bodies[next.slot])) {
+        body.count_and_rule += count_of(leaf_at(tree, next)->bodies[next.slot]) << RULE_BITS;
+        take_out(tree, next);
+        at = seek(tree, first);
+    }
+    struct leaf *leaf = at.slot > 0 ? leaf_at(tree, at) : NULL;
+    struct body *before = leaf != NULL ? &leaf->bodies[at.slot - 1] : NULL;
+    if (before != NULL && leaf->firsts[at.slot - 1] + count_of(*before) == first &&
+        continues(*before, body)) {
+        before->count_and_rule += count_of(body) << RULE_BITS;
+        page_unref(tree->pool, held_by(body));
+    } else {
+        insert(tree, at, first, body);
+    }
+}
+
+void extent_tree_put(struct extent_tree *tree, uint64_t page, struct page content)
+{
+    SIM_ASSERT(page < EXTENT_PAGES_MAX);
+    struct body body = body_of(content.v, 1, page_is_pattern(content) ? EXTENT_RUN : EXTENT_SAME);
+    struct extent_position at = seek(tree, page);
+    struct leaf *leaf = at.slot > 1 ? leaf_at(tree, at) : NULL;
+    /* A single page that stays single, as most do under random writes, keeps its slot. */
+    if (leaf != NULL && leaf->firsts[at.slot - 1] == page &&
+        count_of(leaf->bodies[at.slot - 1]) == 1 && !continues(leaf->bodies[at.slot - 2], body)) {
+        page_unref(tree->pool, held_by(leaf->bodies[at.slot - 1]));
+        leaf->bodies[at.slot - 1] = body;
+        return;
+    }
+    /* In a copy, each page passes from the front of one extent to the end of the one before. */
+    if (leaf != NULL && leaf->firsts[at.slot - 1] == page &&
+        count_of(leaf->bodies[at.slot - 1]) > 1 &&
+        leaf->firsts[at.slot - 2] + count_of(leaf->bodies[at.slot - 2]) == page &&
+        continues(leaf->bodies[at.slot - 2], body) &&
+        !continues(body, behind(leaf->bodies[at.slot - 1], 1))) {
+        leaf->bodies[at.slot - 2].count_and_rule += UINT64_C(1) << RULE_BITS;
+        leaf->bodies[at.slot - 1] = behind(leaf->bodies[at.slot - 1], 1);
+        tree->hint_first = ++leaf->firsts[at.slot - 1];
+        page_unref(tree->pool, held_by(body));
+        return;
+    }
+    carve(tree, page, page + 1);
+    fill(tree, page, body);
+}
+
+static uint32_t rule_of_stripes(struct extent_tree *tree, const struct extent *extent)
+{
+    const struct extent_stripes wanted = {extent->page, extent->gap, extent->stripe_pages};
+    uint32_t count = tree->stripes_count;
+    if (count == 0 || memcmp(&tree->stripes[count - 1], &wanted, sizeof wanted) != 0) {
+        SIM_ASSERT(count < (1u << RULE_BITS) - EXTENT_STRIPES);
+        tree->stripes = realloc(tree->stripes, (count + 1) * sizeof wanted);
+        SIM_ASSERT(tree->stripes != NULL);
+        tree->stripes[tree->stripes_count++] = wanted;
+        (void)page_ref(tree->pool, wanted.gap);
+    }
+    return EXTENT_STRIPES + tree->stripes_count - 1;
+}
+
+void extent_tree_set(struct extent_tree *tree, struct extent extent)
+{
+    SIM_ASSERT(extent.first + extent.count <= EXTENT_PAGES_MAX);
+    SIM_ASSERT(extent.shape <= EXTENT_SAME || page_is_pattern(extent.page));
+    if (extent.count == 0) {
+        return;
+    }
+    struct body body = extent.shape == EXTENT_STRIPES
+                           ? body_of(extent.skipped, extent.count, rule_of_stripes(tree, &extent))
+                           : body_of(extent.page.v, extent.count, extent.shape);
+    (void)page_ref(tree->pool, held_by(body));
+    carve(tree, extent.first, extent.first + extent.count);
+    if (extent.shape != EXTENT_HOLE) {
+        fill(tree, extent.first, body);
+    }
+}
+
+void extent_tree_allocate(struct extent_tree *tree, uint64_t first, uint64_t count)
+{
+    for (uint64_t at = first; at < first + count;) {
+        struct extent extent = extent_tree_at(tree, at, first + count);
+        if (extent.shape == EXTENT_HOLE) {
+            fill(tree, at, body_of(page_zero().v, extent.count, EXTENT_SAME));
+        }
+        at += extent.count;
+    }
+}
+
+void extent_tree_check(const struct extent_tree *tree)
+{
+    uint64_t end = 0, used = 0;
+    for (struct extent_position at = {0}; step_to_next(tree, &at); at.slot++) {
+        const struct extent_branch *branch = tree->branches[at.branch];
+        const struct leaf *leaf = leaf_at(tree, at);
+        SIM_ASSERT(at.slot < leaf->count);
+        SIM_ASSERT(branch->starts[at.leaf] == leaf->firsts[0]);
+        SIM_ASSERT(tree->starts[at.branch] == branch->starts[0]);
+        SIM_ASSERT(leaf->firsts[at.slot] >= end); /* X1 */
+        SIM_ASSERT(count_of(leaf->bodies[at.slot]) > 0);
+        SIM_ASSERT(rule_of(leaf->bodies[at.slot]) != EXTENT_HOLE);
+        end = leaf->firsts[at.slot] + count_of(leaf->bodies[at.slot]);
+        used += count_of(leaf->bodies[at.slot]);
+    }
+    SIM_ASSERT(used == tree->used);
+}
