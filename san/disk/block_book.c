@@ -1,6 +1,6 @@
 #include "san/disk/block_book.h"
 
-#include "sim/assert.h"
+#include "san/disk/array_room.h"
 
 #include <stddef.h>
 #include <stdlib.h>
@@ -11,26 +11,28 @@
 #define NUMBER_MASK ((UINT32_C(1) << NUMBER_BITS) - 1)
 _Static_assert(BLOCK_BOOK_MAX < NUMBER_MASK, "a slot holds any number");
 
-enum entry_flag { IS_LISTED = 1, IS_LONG = 2, HAS_FIRST = 4, IS_DURABLE = 8 };
+#define DURATION_BITS 11u
 
 /* Packed, it has one version, and perhaps the page's first one before that. */
 struct block_entry {
     uint32_t page_low;
-    uint8_t page_high;
-    uint8_t flags;
-    uint8_t state;
-    uint8_t gone; /* the one bit that is set, + 1 */
-    uint32_t next_changed;
+    unsigned page_high : 8;
+    unsigned is_listed : 1, is_long : 1, has_first : 1, is_durable : 1;
+    unsigned state : 2;
+    unsigned gone : 7; /* the one bit that is set, + 1 */
+    unsigned duration
+        : DURATION_BITS; /* tickets from `begun` to `ended`, both counted; 0: it is under way */
     union {
         struct {
-            uint32_t first_crc, crc, begun, ended, changed_at;
+            uint32_t crc, begun;
+            uint32_t before; /* the CRC of the first version if it has that, else `changed_at` */
         };
         struct {
-            uint32_t word, versions; /* IS_LONG */
+            uint32_t word, versions; /* is_long */
         };
     };
 };
-_Static_assert(sizeof(struct block_entry) == 32, "as the header says");
+_Static_assert(sizeof(struct block_entry) == 20, "as the header says");
 
 static void *duplicate(const void *items, size_t bytes)
 {
@@ -47,6 +49,7 @@ void block_book_close(struct block_book *book)
     free(book->entries);
     free(book->slots);
     free(book->words);
+    free(book->changed);
     *book = (struct block_book){0};
 }
 
@@ -58,6 +61,8 @@ struct block_book block_book_copy(const struct block_book *book)
     copy.slots = duplicate(book->slots, book->slot_count * sizeof *book->slots);
     copy.word_capacity = book->word_count;
     copy.words = duplicate(book->words, book->word_count * sizeof *book->words);
+    copy.changed_capacity = book->changed_count;
+    copy.changed = duplicate(book->changed, book->changed_count * sizeof *book->changed);
     return copy;
 }
 
@@ -116,11 +121,8 @@ uint32_t block_book_add(struct block_book *book, uint64_t page, uint32_t crc)
 {
     SIM_ASSERT(book->count < BLOCK_BOOK_MAX);
     SIM_ASSERT(page >> 40 == 0);
-    if (book->count == book->capacity) {
-        book->capacity = 2 * book->capacity + 64;
-        book->entries = realloc(book->entries, book->capacity * sizeof *book->entries);
-        SIM_ASSERT(book->entries != NULL);
-    }
+    book->entries =
+        array_with_room(book->entries, book->count + 1, &book->capacity, sizeof *book->entries);
     if (4 * (book->count + 1) > 3 * book->slot_count) {
         free(book->slots);
         book->slot_count = book->slot_count == 0 ? 128 : 2 * book->slot_count;
@@ -132,10 +134,10 @@ uint32_t block_book_add(struct block_book *book, uint64_t page, uint32_t crc)
     }
     book->entries[book->count] = (struct block_entry){.page_low = (uint32_t)page,
                                                       .page_high = (uint8_t)(page >> 32),
-                                                      .flags = IS_DURABLE,
+                                                      .is_durable = true,
                                                       .state = BLOCK_DONE,
                                                       .crc = crc,
-                                                      .ended = 1};
+                                                      .duration = 2};
     enter(book, book->count++);
     return book->count - 1;
 }
@@ -151,18 +153,25 @@ void block_book_load(const struct block_book *book, uint32_t number, struct bloc
 {
     SIM_ASSERT(number < book->count);
     const struct block_entry *entry = &book->entries[number];
-    if ((entry->flags & IS_LONG) != 0) {
+    if (entry->is_long) {
         memcpy(out, &book->words[entry->word], long_bytes(entry->versions));
         return;
     }
     memset(out, 0, long_bytes(0));
     out->gone = entry->gone > 0 ? UINT64_C(1) << (entry->gone - 1) : 0;
-    out->changed_at = entry->changed_at;
-    if ((entry->flags & HAS_FIRST) != 0) {
-        out->versions[out->count++] = block_first_version(entry->first_crc);
+    if (entry->has_first) {
+        out->versions[out->count++] = block_first_version(entry->before);
+    } else {
+        out->changed_at = entry->before;
     }
-    out->versions[out->count++] = (struct block_version){
-        entry->begun, entry->ended, entry->crc, entry->state, (entry->flags & IS_DURABLE) != 0};
+    uint64_t ended = entry->duration > 0 ? (uint64_t)entry->begun + entry->duration - 1 : 0;
+    out->versions[out->count++] =
+        (struct block_version){entry->begun, ended, entry->crc, entry->state, entry->is_durable};
+}
+
+static uint64_t duration_of(const struct block_version *version)
+{
+    return version->ended != 0 ? version->ended - version->begun + 1 : 0;
 }
 
 static bool fits_entry(const struct block_page *page)
@@ -170,9 +179,10 @@ static bool fits_entry(const struct block_page *page)
     const struct block_version *first = &page->versions[0],
                                *last = &page->versions[page->count - 1];
     bool has_first = page->count == 2 && first->begun == 0; /* no write has that ticket */
-    return (page->count == 1 || has_first) && page->fixed_at == 0 && !page->forgot &&
+    return (page->count == 1 || (has_first && page->changed_at == 0)) &&
+           duration_of(last) >> DURATION_BITS == 0 && page->fixed_at == 0 && !page->forgot &&
            !page->partial && (page->gone & (page->gone - 1)) == 0 &&
-           (last->begun | last->ended | page->changed_at) <= UINT32_MAX;
+           (last->begun | page->changed_at) <= UINT32_MAX;
 }
 
 static uint32_t take_words(struct block_book *book, uint32_t versions)
@@ -184,12 +194,9 @@ static uint32_t take_words(struct block_book *book, uint32_t versions)
         *unused = (uint32_t)book->words[word];
         return word;
     }
-    if (book->word_count + words > book->word_capacity) {
-        book->word_capacity = 2 * (book->word_capacity + words);
-        book->words = realloc(book->words, book->word_capacity * sizeof *book->words);
-        SIM_ASSERT(book->words != NULL);
-    }
     book->word_count += words;
+    book->words =
+        array_with_room(book->words, book->word_count, &book->word_capacity, sizeof *book->words);
     return book->word_count - words;
 }
 
@@ -198,14 +205,14 @@ void block_book_store(struct block_book *book, uint32_t number, const struct blo
     SIM_ASSERT(page->count > 0 && page->count <= BLOCK_WITNESS_VERSIONS);
     struct block_entry *entry = &book->entries[number];
     bool fits = fits_entry(page);
-    if ((entry->flags & IS_LONG) != 0 && (fits || entry->versions != page->count)) {
+    if (entry->is_long && (fits || entry->versions != page->count)) {
         book->words[entry->word] = book->unused[entry->versions - 1];
         book->unused[entry->versions - 1] = entry->word + 1;
-        entry->flags &= IS_LISTED;
+        entry->is_long = false;
     }
     if (!fits) {
-        if ((entry->flags & IS_LONG) == 0) {
-            entry->flags |= IS_LONG;
+        if (!entry->is_long) {
+            entry->is_long = true;
             entry->word = take_words(book, page->count);
             entry->versions = page->count;
         }
@@ -213,36 +220,45 @@ void block_book_store(struct block_book *book, uint32_t number, const struct blo
         return;
     }
     const struct block_version *last = &page->versions[page->count - 1];
-    entry->flags = (uint8_t)((entry->flags & IS_LISTED) | (page->count == 2 ? HAS_FIRST : 0) |
-                             (last->durable ? IS_DURABLE : 0));
-    entry->state = last->state;
-    entry->gone = (uint8_t)__builtin_ffsll((long long)page->gone);
-    entry->first_crc = page->versions[0].crc;
-    entry->crc = last->crc;
-    entry->begun = (uint32_t)last->begun;
-    entry->ended = (uint32_t)last->ended;
-    entry->changed_at = (uint32_t)page->changed_at;
+    *entry = (struct block_entry){
+        .page_low = entry->page_low,
+        .page_high = entry->page_high,
+        .is_listed = entry->is_listed,
+        .has_first = page->count == 2,
+        .is_durable = last->durable,
+        .state = last->state & 3u,
+        .gone = (unsigned)__builtin_ffsll((long long)page->gone) & 127u,
+        .duration = duration_of(last) & ((1u << DURATION_BITS) - 1),
+        .crc = last->crc,
+        .begun = (uint32_t)last->begun,
+        .before = page->count == 2 ? page->versions[0].crc : (uint32_t)page->changed_at,
+    };
 }
 
 /* ---- changed pages ---- */
 
 void block_book_list_changed(struct block_book *book, uint32_t number)
 {
-    struct block_entry *entry = &book->entries[number];
-    if ((entry->flags & IS_LISTED) == 0) {
-        entry->flags |= IS_LISTED;
-        entry->next_changed = book->first_changed;
-        book->first_changed = number + 1;
+    if (book->lists_changes && !book->entries[number].is_listed) {
+        book->entries[number].is_listed = true;
+        book->changed = array_with_room(book->changed, book->changed_count + 1,
+                                        &book->changed_capacity, sizeof *book->changed);
+        book->changed[book->changed_count++] = number;
     }
 }
 
 uint32_t block_book_take_changed(struct block_book *book)
 {
-    if (book->first_changed == 0) {
+    if (!book->lists_changes) {
+        book->lists_changes = true;
+        for (uint32_t number = 0; number < book->count; number++) {
+            block_book_list_changed(book, number);
+        }
+    }
+    if (book->changed_count == 0) {
         return SIM_NONE;
     }
-    uint32_t number = book->first_changed - 1;
-    book->first_changed = book->entries[number].next_changed;
-    book->entries[number].flags &= (uint8_t)~IS_LISTED;
+    uint32_t number = book->changed[--book->changed_count];
+    book->entries[number].is_listed = false;
     return number;
 }

@@ -3,7 +3,7 @@
  * To the book every block is a page, also where the witness judges sectors.
  * Pages are numbered from 0 in the order in which they were added. The witness loads one, changes it
  * and stores it again. Most pages of a large disk are written once and never read, so that case is
- * packed into 32 bytes; any other takes as much more as it has versions. */
+ * packed into 20 bytes; any other takes as much more as it has versions. */
 #ifndef ORRERY_SAN_DISK_BLOCK_BOOK_H
 #define ORRERY_SAN_DISK_BLOCK_BOOK_H
 
@@ -49,7 +49,9 @@ struct block_book {
     uint64_t *words; /* the pages that are not packed */
     uint32_t word_count, word_capacity;
     uint32_t unused[BLOCK_WITNESS_VERSIONS]; /* by versions - 1: a list of free places there, + 1 */
-    uint32_t first_changed;                  /* number + 1 */
+    bool lists_changes;                      /* somebody has asked for them */
+    uint32_t *changed;
+    uint32_t changed_count, changed_capacity;
 };
 
 /* It is empty afterwards. */
@@ -68,7 +70,8 @@ uint64_t block_book_page(const struct block_book *book, uint32_t number);
 void block_book_load(const struct block_book *book, uint32_t number, struct block_page *out);
 void block_book_store(struct block_book *book, uint32_t number, const struct block_page *page);
 
-/* A list of pages, each at most once. Taking gives the last one first, and then SIM_NONE. */
+/* A list of pages, each at most once. Taking gives the last one first, and then SIM_NONE. Until the
+ * first is taken, all pages count as listed. */
 void block_book_list_changed(struct block_book *book, uint32_t number);
 uint32_t block_book_take_changed(struct block_book *book);
 

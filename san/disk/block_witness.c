@@ -16,9 +16,11 @@
 
 /* Writes that are done, oldest first: a flush looks at them once. */
 struct unflushed {
-    uint32_t number; /* of the page */
-    uint32_t begun;  /* the low bits of its ticket */
+    unsigned number : 24, count : 8; /* of pages that follow each other in the book */
+    uint32_t begun;                  /* the low bits of its ticket */
 };
+
+_Static_assert(BLOCK_BOOK_MAX < 1u << 24, "it holds any number");
 
 struct block_witness {
     struct page_pool *pages;
@@ -470,8 +472,20 @@ uint64_t block_witness_begin(struct block_witness *witness, const struct disk_re
     return ticket;
 }
 
+static struct unflushed *unflushed_at(const struct block_witness *witness, uint64_t position)
+{
+    return &witness->unflushed[position & (witness->capacity - 1)];
+}
+
 static void remember_unflushed(struct block_witness *witness, uint32_t number, uint64_t begun)
 {
+    struct unflushed *latest =
+        witness->first < witness->last ? unflushed_at(witness, witness->last - 1) : NULL;
+    if (latest != NULL && latest->begun == (uint32_t)begun && latest->count < UINT8_MAX &&
+        (uint32_t)(latest->number + latest->count) == number) {
+        latest->count++;
+        return;
+    }
     if (witness->last - witness->first == witness->capacity) {
         uint32_t capacity = witness->capacity == 0 ? 256 : 2 * witness->capacity;
         if (capacity > UNFLUSHED_MAX) {
@@ -480,15 +494,15 @@ static void remember_unflushed(struct block_witness *witness, uint32_t number, u
             struct unflushed *ring = calloc(capacity, sizeof *ring);
             SIM_ASSERT(ring != NULL);
             for (uint64_t i = witness->first; i < witness->last; i++) {
-                ring[i & (capacity - 1)] = witness->unflushed[i & (witness->capacity - 1)];
+                ring[i & (capacity - 1)] = *unflushed_at(witness, i);
             }
             free(witness->unflushed);
             witness->unflushed = ring;
             witness->capacity = capacity;
         }
     }
-    witness->unflushed[witness->last++ & (witness->capacity - 1)] =
-        (struct unflushed){number, (uint32_t)begun};
+    *unflushed_at(witness, witness->last++) =
+        (struct unflushed){number & 0xffffffu, 1, (uint32_t)begun};
 }
 
 static void end_write(struct block_witness *witness, uint64_t ticket,
@@ -530,8 +544,7 @@ static void end_write(struct block_witness *witness, uint64_t ticket,
 static void end_flush(struct block_witness *witness, uint64_t ticket)
 {
     while (witness->first < witness->last) {
-        const struct unflushed *next =
-            &witness->unflushed[witness->first & (witness->capacity - 1)];
+        struct unflushed *next = unflushed_at(witness, witness->first);
         struct block_page page;
         block_book_load(&witness->book, next->number, &page);
         struct block_version *version = find_version(&page, next->begun);
@@ -547,7 +560,8 @@ static void end_flush(struct block_witness *witness, uint64_t ticket)
             }
             block_book_store(&witness->book, next->number, &page);
         }
-        witness->first++;
+        next->number++;
+        witness->first += --next->count == 0;
     }
 }
 

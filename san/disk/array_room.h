@@ -1,0 +1,24 @@
+/* san/disk/array_room.h - arrays that grow with every write of a run, and so by small steps. */
+#ifndef ORRERY_SAN_DISK_ARRAY_ROOM_H
+#define ORRERY_SAN_DISK_ARRAY_ROOM_H
+
+#include "sim/assert.h"
+#include "sim/types.h"
+
+#include <stdlib.h>
+
+/* The array, which may have moved, with room for `count` items. At most a fifth of a large one is unused. */
+static inline void *array_with_room(void *items, uint32_t count, uint32_t *capacity,
+                                    size_t item_bytes)
+{
+    if (SIM_LIKELY(count <= *capacity)) {
+        return items;
+    }
+    SIM_ASSERT(count < UINT32_MAX / 2);
+    *capacity = count + (count < 4096 ? count + 64 : count / 4);
+    void *larger = realloc(items, *capacity * item_bytes);
+    SIM_ASSERT(larger != NULL);
+    return larger;
+}
+
+#endif
