@@ -16,6 +16,11 @@
 #define CHUNK_PAGES 64u /* a bit for each in a word */
 #define CHUNKS_MAX  (DISK_WITNESS_WHOLE_BYTES / PAGE_BYTES / CHUNK_PAGES)
 
+static uint64_t least(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
 /* ---- reading ---- */
 
 static uint64_t pages_of(const struct disk_reader *reader)
@@ -69,24 +74,51 @@ static uint64_t changes_in_chunk(struct disk_reader *reader, const struct block_
     return changes;
 }
 
+/* The end of the pages from `first` on that take no space, and so read as zeroes. */
+static uint64_t end_of_hole(struct disk_reader *reader, uint64_t first, uint64_t end)
+{
+    struct rt_disk_request status = {.op = RT_DISK_BLOCK_STATUS,
+                                     .sector = first * DISK_PAGE_SECTORS,
+                                     .sectors = (end - first) * DISK_PAGE_SECTORS};
+    bool is_hole =
+        reader->medium.run != NULL &&
+        reader->medium.run(reader->rt, reader->medium.context, &status, RT_FOREVER) == RT_OK &&
+        !status.allocated;
+    return first + (is_hole ? status.allocated_sectors / DISK_PAGE_SECTORS : 0);
+}
+
+/* All pages of the range began as zeroes, or none. */
+static void changes_in_range(struct disk_reader *reader, const struct block_fill *fill,
+                             uint64_t first, uint64_t end,
+                             void (*visit)(void *context, uint64_t page), void *context)
+{
+    uint64_t chunks = (end - first + CHUNK_PAGES - 1) / CHUNK_PAGES, hole_end = 0;
+    bool was_zeroes = block_fill_page(fill, first).v == 0;
+    for (uint64_t i = 0; i < chunks && i < CHUNKS_MAX; i++) {
+        uint64_t chunk = chunks > CHUNKS_MAX ? i * (chunks - 1) / (CHUNKS_MAX - 1) : i;
+        uint64_t at = first + chunk * CHUNK_PAGES, chunk_end = least(at + CHUNK_PAGES, end);
+        if (was_zeroes && hole_end <= at) {
+            hole_end = end_of_hole(reader, at, least(at + CHUNKS_MAX * CHUNK_PAGES, end));
+        }
+        at = hole_end > at ? hole_end : at;
+        uint64_t count = chunk_end > at ? chunk_end - at : 0;
+        uint64_t changes = count > 0 ? changes_in_chunk(reader, fill, at, count) : 0;
+        for (uint64_t k = 0; k < count && changes >> k != 0; k++) {
+            if ((changes >> k & 1) != 0) {
+                visit(context, at + k);
+            }
+        }
+    }
+}
+
 void disk_reader_changes(struct disk_reader *reader, struct block_fill fill,
                          void (*visit)(void *context, uint64_t page), void *context)
 {
     const uint64_t borders[] = {0, fill.first, fill.first + fill.count, UINT64_MAX};
     for (size_t range = 1; range < sizeof borders / sizeof *borders && !fill.unknown; range++) {
-        uint64_t first = borders[range - 1];
-        uint64_t end = borders[range] < pages_of(reader) ? borders[range] : pages_of(reader);
-        uint64_t chunks = end > first ? (end - first + CHUNK_PAGES - 1) / CHUNK_PAGES : 0;
-        for (uint64_t i = 0; i < chunks && i < CHUNKS_MAX; i++) {
-            uint64_t chunk = chunks > CHUNKS_MAX ? i * (chunks - 1) / (CHUNKS_MAX - 1) : i;
-            uint64_t at = first + chunk * CHUNK_PAGES;
-            uint64_t count = end - at < CHUNK_PAGES ? end - at : CHUNK_PAGES;
-            uint64_t changes = changes_in_chunk(reader, &fill, at, count);
-            for (uint64_t k = 0; k < count && changes >> k != 0; k++) {
-                if ((changes >> k & 1) != 0) {
-                    visit(context, at + k);
-                }
-            }
+        uint64_t first = borders[range - 1], end = least(borders[range], pages_of(reader));
+        if (first < end) {
+            changes_in_range(reader, &fill, first, end, visit, context);
         }
     }
 }

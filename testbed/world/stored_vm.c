@@ -2,7 +2,7 @@
 #include "testbed/world/stored_vm.h"
 
 #include "cluster/storage/storage_vhd.h"
-#include "san/disk/page_index.h"
+#include "san/disk/extent_map.h"
 #include "san/scsi/scsi_device.h"
 #include "testbed/images/offline_node.h"
 #include "testbed/images/vhd_chain.h"
@@ -28,10 +28,8 @@ struct view {
     const struct world_mirror *mirror; /* in place of that */
     uint64_t first_sector;
     enum stored_view how;
-    struct page_index
-        written; /* unless it is writable, the pages that were written are kept here */
-    struct page *pages;
-    struct folder *root; /* of a shared volume */
+    struct extent_map written; /* unless it is writable, what was written is kept here */
+    struct folder *root;       /* of a shared volume */
     struct vhd_chain *chain;
     struct storage_vhd *vhd;
 };
@@ -77,14 +75,15 @@ static uint64_t next_used_page(const struct view *view, uint64_t number)
     struct world_spot spots[POOL_COPIES_MAX];
     (void)spots_of(view, number, spots);
     uint64_t skipped = disk_next_used_page(spots->disk, spots->page) - spots->page;
-    return number + (skipped < spots->pages ? skipped : spots->pages);
+    uint64_t used = number + (skipped < spots->pages ? skipped : spots->pages);
+    return extent_map_has(&view->written, number) ? number
+                                                  : extent_map_change(&view->written, number, used);
 }
 
 static struct page page_at(const struct view *view, uint64_t number)
 {
-    uint32_t kept = page_index_get(&view->written, number);
-    if (kept != SIM_NONE) {
-        return view->pages[kept];
+    if (view->written.used > 0 && extent_map_has(&view->written, number)) {
+        return extent_map_get(&view->written, number);
     }
     struct world_spot spots[POOL_COPIES_MAX];
     (void)spots_of(view, number, spots);
@@ -95,7 +94,6 @@ static struct page page_at(const struct view *view, uint64_t number)
 /* Takes over the reference. */
 static void put_page(struct view *view, uint64_t number, struct page page)
 {
-    uint32_t kept = page_index_get(&view->written, number), count = view->written.count;
     if (view->how == STORED_WRITABLE) {
         struct rope data;
         rope_init(&data);
@@ -105,17 +103,8 @@ static void put_page(struct view *view, uint64_t number, struct page page)
             disk_fill(spots[i].disk, spots[i].page * DISK_PAGE_SECTORS, &data);
         }
         rope_close(&data, view->pool);
-    } else if (kept != SIM_NONE) {
-        page_unref(view->pool, view->pages[kept]);
-        view->pages[kept] = page;
     } else {
-        if ((count & (count - 1)) == 0) {
-            struct page *more = realloc(view->pages, (2 * (size_t)count + 1) * sizeof page);
-            SIM_ASSERT(more != NULL);
-            view->pages = more;
-        }
-        view->pages[count] = page;
-        page_index_set(&view->written, number, count);
+        extent_map_put(&view->written, number, page);
     }
 }
 
@@ -144,6 +133,17 @@ static struct page patch(struct rt *rt, const struct view *view, struct rt_slice
     return page_literal(view->pool, bytes, PAGE_BYTES);
 }
 
+/* Only a hole is measured: whoever finds data reads on anyway. */
+static void tell_status(const struct view *view, struct rt_disk_request *request)
+{
+    uint64_t first = view->first_sector + request->sector, page = first / DISK_PAGE_SECTORS;
+    uint64_t hole_pages = next_used_page(view, page) - page;
+    uint64_t hole_sectors = (page + hole_pages) * DISK_PAGE_SECTORS - first;
+    request->allocated = hole_pages == 0;
+    request->allocated_sectors =
+        hole_pages > 0 && hole_sectors < request->sectors ? hole_sectors : request->sectors;
+}
+
 static enum rt_error run_view(struct rt *rt, void *context, struct rt_disk_request *request,
                               rt_time deadline)
 {
@@ -153,9 +153,11 @@ static enum rt_error run_view(struct rt *rt, void *context, struct rt_disk_reque
     bool clears = request->op == RT_DISK_UNMAP || request->op == RT_DISK_WRITE_ZEROES;
     enum rt_error err = RT_OK;
     (void)deadline;
-    request->allocated = true;
-    request->allocated_sectors = request->sectors;
-    for (uint64_t at = start; at < end && err == RT_OK && request->op != RT_DISK_BLOCK_STATUS;) {
+    if (request->op == RT_DISK_BLOCK_STATUS) {
+        tell_status(view, request);
+        return RT_OK;
+    }
+    for (uint64_t at = start; at < end && err == RT_OK;) {
         uint64_t number = at / PAGE_BYTES, room = PAGE_BYTES - at % PAGE_BYTES;
         uint64_t used = clears ? next_used_page(view, number) : number;
         const struct rt_slice piece = {.page = {page_at(view, number).v},
@@ -203,12 +205,25 @@ static enum rt_error remove_below(struct folder *folder, const char *name, rt_ti
 
 /* ---- opening ---- */
 
+/* With a view of each of so many disks, and one more. */
+static struct stored_vm *stored_vm_new(struct world *world, uint32_t disks, enum stored_view how)
+{
+    struct stored_vm *stored = world_take(1, sizeof *stored + (disks + 1) * sizeof *stored->views);
+    stored->world = world;
+    stored->node = offline_node_of(world->pages);
+    for (uint32_t i = 0; i <= disks; i++) {
+        stored->views[i].pool = world->pages;
+        stored->views[i].how = how;
+        extent_map_init(&stored->views[i].written, world->pages);
+    }
+    return stored;
+}
+
 static struct scsi_medium medium_of(const struct stored_vm *stored, struct view *view,
                                     const struct scenario_vm_disk *disk)
 {
     const struct scenario_place place = scenario_place_of(stored->world->scenario, disk);
     int64_t bytes = place.holds_files ? place.size_bytes : disk->takes_bytes;
-    view->pool = stored->world->pages;
     view->mirror = world_mirror_of(stored->world, disk->on);
     view->disk = view->mirror == NULL ? stored->world->disks[place.disk].disk : NULL;
     view->first_sector = (uint64_t)disk->start_bytes / DISK_SECTOR_BYTES;
@@ -350,11 +365,9 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
     static const struct folder_kind kind = {.open = open_below, .remove = remove_below};
     const struct snapshot_vm *settings = world->snapshots->vms[vm].settings;
     uint32_t count = settings->disk_count;
-    struct stored_vm *stored = world_take(1, sizeof *stored + (count + 1) * sizeof *stored->views);
+    struct stored_vm *stored = stored_vm_new(world, count, how);
     bool good = true;
-    stored->world = world;
     stored->copy = copy;
-    stored->node = offline_node_of(world->pages);
     stored->node.draws = settings->identity;
     stored->disks = world_take(count, sizeof *stored->disks);
     stored->directory = (struct directory){.folder = {&kind}, .path = settings->name};
@@ -362,7 +375,6 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
     stored->tree.identity = settings->identity;
     stored->tree.hardware = settings->hardware;
     for (uint32_t i = 0; i < count && good; i++) {
-        stored->views[i].how = how;
         stored->disks[i].file = settings->disks[i].file;
         stored->disks[i].format = settings->disks[i].format;
         good = open_disk(stored, &stored->views[i], parts[i], &stored->disks[i].base);
@@ -372,7 +384,6 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
                       find_layout(world, vm, &view) ? view.parts[i].bytes : 0, &stored->disks[i]);
         }
     }
-    stored->views[count].how = how;
     if (good && open_folder(stored, &stored->views[count], parts[count])) {
         (void)!tree_load(&stored->tree, RT_FOREVER);
     }
@@ -433,11 +444,7 @@ void stored_vm_close(struct tree *tree)
         if (view->root != NULL) {
             view->root->kind->close(view->root);
         }
-        for (uint32_t j = 0; j < view->written.count; j++) {
-            page_unref(view->pool, view->pages[j]);
-        }
-        page_index_close(&view->written);
-        free(view->pages);
+        extent_map_close(&view->written);
     }
     SIM_ASSERT(stored->node.allocations == 0);
     free(stored->disks);
@@ -462,11 +469,8 @@ static struct stored_vm *turn_to(struct stored_disks *disks, struct scenario_par
             link = &each->next;
         }
     }
-    struct stored_vm *stored = world_take(1, sizeof *stored + sizeof *stored->views);
-    stored->world = disks->world;
-    stored->node = offline_node_of(disks->world->pages);
+    struct stored_vm *stored = stored_vm_new(disks->world, 0, disks->how);
     stored->place = place;
-    stored->views->how = disks->how;
     tree_init(&stored->tree, &stored->node.rt, NULL, NULL, 0);
     stored->next = disks->places;
     disks->places = stored;
