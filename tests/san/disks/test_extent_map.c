@@ -158,6 +158,50 @@ Test(extent_map, keeps_much_data_in_one_extent)
     page_pool_close(pool);
 }
 
+/* What is left of a long extent may become short, while a write still lies on it. */
+Test(extent_map, keeps_writes_apart_from_what_they_hide)
+{
+    const struct page first = page_pattern(PAGE_RANDOM, 0),
+                      one = page_pattern(PAGE_COMPRESSIBLE, 1),
+                      two = page_pattern(PAGE_COMPRESSIBLE, 2);
+    struct page_pool *pool = page_pool_new();
+    struct extent_map map;
+    extent_map_init(&map, pool);
+    extent_map_set(&map, (struct extent){.count = PAGES, .shape = EXTENT_RUN, .page = first});
+    extent_map_put(&map, 3, one);
+    extent_map_put(&map, 20, one);
+    extent_map_set(&map, (struct extent){.first = 10, .count = PAGES});
+    extent_map_put(&map, 3, two);
+    extent_map_check(&map);
+    cr_assert_eq(map.used, 10);
+    cr_assert_eq(extent_map_at(&map, 0, PAGES).count, 3);
+    cr_assert_eq(extent_map_get(&map, 3).v, two.v);
+    cr_assert_eq(extent_map_get(&map, 4).v, first.v + 4);
+    cr_assert_eq(extent_map_get(&map, 20).v, 0);
+    extent_map_close(&map);
+    page_pool_close(pool);
+}
+
+Test(extent_map, brings_equal_literals_into_another_pool_once)
+{
+    struct page_pool *pool = page_pool_new(), *other_pool = page_pool_new();
+    struct extent_map map, there;
+    extent_map_init(&map, pool);
+    extent_map_init(&there, other_pool);
+    for (uint64_t page = 0; page < 12; page++) {
+        const uint8_t bytes[PAGE_BYTES] = {(uint8_t)(page % 3)};
+        extent_map_put(&map, 2 * page, page_literal(pool, bytes, PAGE_BYTES));
+    }
+    extent_map_overlay(&there, 0, &map, 0, PAGES);
+    cr_assert_eq(there.used, 12);
+    cr_assert_eq(page_pool_live(other_pool), 3);
+    cr_assert_eq(page_literal_bytes(other_pool, extent_map_get(&there, 22))[0], 2);
+    extent_map_close(&map);
+    extent_map_close(&there);
+    page_pool_close(pool);
+    page_pool_close(other_pool);
+}
+
 Test(extent_map, puts_a_gap_before_each_stripe)
 {
     const struct page first = page_pattern(PAGE_RANDOM, 10), gap = page_pattern(PAGE_RANDOM, 99);
