@@ -1,5 +1,6 @@
 #include "san/disk/block_witness.h"
 
+#include "san/disk/array_room.h"
 #include "san/disk/block_book.h"
 #include "sim/assert.h"
 #include "sim/crc32c.h"
@@ -40,8 +41,8 @@ struct block_witness {
     struct block_fill fill;
     struct block_book book;
     uint32_t last_opened;        /* pages are often written again in the order of the first time */
-    struct unflushed *unflushed; /* a ring */
-    uint64_t first, last;
+    struct unflushed *unflushed; /* those from `first` to before `last` */
+    uint32_t first, last;
     uint32_t capacity;
     block_relay *relay;
     void *relay_context;
@@ -472,36 +473,29 @@ uint64_t block_witness_begin(struct block_witness *witness, const struct disk_re
     return ticket;
 }
 
-static struct unflushed *unflushed_at(const struct block_witness *witness, uint64_t position)
-{
-    return &witness->unflushed[position & (witness->capacity - 1)];
-}
-
 static void remember_unflushed(struct block_witness *witness, uint32_t number, uint64_t begun)
 {
     struct unflushed *latest =
-        witness->first < witness->last ? unflushed_at(witness, witness->last - 1) : NULL;
+        witness->first < witness->last ? &witness->unflushed[witness->last - 1] : NULL;
     if (latest != NULL && latest->begun == (uint32_t)begun && latest->count < UINT8_MAX &&
         (uint32_t)(latest->number + latest->count) == number) {
         latest->count++;
         return;
     }
-    if (witness->last - witness->first == witness->capacity) {
-        uint32_t capacity = witness->capacity == 0 ? 256 : 2 * witness->capacity;
-        if (capacity > UNFLUSHED_MAX) {
-            witness->first++; /* it is held against nobody that this one was not durable */
-        } else {
-            struct unflushed *ring = calloc(capacity, sizeof *ring);
-            SIM_ASSERT(ring != NULL);
-            for (uint64_t i = witness->first; i < witness->last; i++) {
-                ring[i & (capacity - 1)] = *unflushed_at(witness, i);
-            }
-            free(witness->unflushed);
-            witness->unflushed = ring;
-            witness->capacity = capacity;
-        }
+    uint32_t count = witness->last - witness->first;
+    if (count == UNFLUSHED_MAX) {
+        witness->first++; /* it is held against nobody that this one was not durable */
+        count--;
     }
-    *unflushed_at(witness, witness->last++) =
+    if (witness->first > count / 4) {
+        memmove(witness->unflushed, &witness->unflushed[witness->first],
+                count * sizeof *witness->unflushed);
+        witness->first = 0;
+        witness->last = count;
+    }
+    witness->unflushed = array_with_room(witness->unflushed, witness->last + 1, &witness->capacity,
+                                         sizeof *witness->unflushed);
+    witness->unflushed[witness->last++] =
         (struct unflushed){number & 0xffffffu, 1, (uint32_t)begun};
 }
 
@@ -544,7 +538,7 @@ static void end_write(struct block_witness *witness, uint64_t ticket,
 static void end_flush(struct block_witness *witness, uint64_t ticket)
 {
     while (witness->first < witness->last) {
-        struct unflushed *next = unflushed_at(witness, witness->first);
+        struct unflushed *next = &witness->unflushed[witness->first];
         struct block_page page;
         block_book_load(&witness->book, next->number, &page);
         struct block_version *version = find_version(&page, next->begun);

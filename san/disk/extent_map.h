@@ -1,8 +1,8 @@
 /* san/disk/extent_map.h - which pages of a disk are allocated, and what they hold.
  *
- * An extent is a range of pages with a rule that gives the handle of each. A terabyte of data is one
- * extent. A write into it is one more, and what is copied in order grows
- * together again. So memory follows the number of scattered writes, and not the amount of data.
+ * An extent is a range of pages with a rule that gives the handle of each. A terabyte of data is a few
+ * dozen extents. A write into it is one more, and what is copied in order grows together again. So memory
+ * follows the number of scattered writes, and not the amount of data.
  *
  *     pages    | a  a+1  a+2 | x | a+4  a+5 |         | g  b  b+1  g  b+2  b+3 | 0  0 |
  *     extents        RUN      SAME     RUN      HOLE            STRIPES          SAME

@@ -8,18 +8,28 @@
 #define LEAF_EXTENTS     64u
 #define BRANCH_LEAVES    128u
 #define CACHE_LINE_BYTES 64u
-#define RULE_BITS        24u
+#define ROOM_TO_SHARE                                                                              \
+    4u /* that a full leaf's neighbour must have, to be given some of its extents */
 
-/* An extent without its beginning. From EXTENT_STRIPES on, a rule is a row of the stripes. */
+/* A key has an extent's first page, its count and its shape. A longer extent takes several. */
+#define SHAPE_BITS  2u
+#define FIRST_SHIFT 25u
+#define COUNT_MAX   ((UINT64_C(1) << (FIRST_SHIFT - SHAPE_BITS)) - 1)
+#define ROW_SHIFT   40u
+_Static_assert(EXTENT_PAGES_MAX >> (64 - FIRST_SHIFT) <= 1, "a key holds any page");
+
+/* An extent without its beginning. */
 struct body {
-    uint64_t value; /* the first handle; of stripes, how many of their pages are skipped */
-    uint64_t count_and_rule;
+    /* The first handle. Of stripes: their row in the tree's table, and below it how many of their pages are skipped. */
+    uint64_t value;
+    uint64_t count;
+    enum extent_shape shape;
 };
 
 struct leaf {
     uint32_t count; /* not 0 */
-    uint64_t firsts[LEAF_EXTENTS];
-    struct body bodies[LEAF_EXTENTS];
+    uint64_t keys[LEAF_EXTENTS];
+    uint64_t values[LEAF_EXTENTS];
 };
 
 struct extent_branch {
@@ -40,41 +50,59 @@ static uint64_t least(uint64_t a, uint64_t b)
 
 /* ---- bodies ---- */
 
-static uint64_t count_of(struct body body)
-{
-    return body.count_and_rule >> RULE_BITS;
-}
-
-static uint32_t rule_of(struct body body)
-{
-    return (uint32_t)body.count_and_rule & ((1u << RULE_BITS) - 1);
-}
-
-static struct body body_of(uint64_t value, uint64_t count, uint32_t rule)
-{
-    return (struct body){value, count << RULE_BITS | rule};
-}
-
 /* What is left of it behind so many pages. */
 static struct body behind(struct body body, uint64_t count)
 {
-    uint64_t step = rule_of(body) == EXTENT_SAME ? 0 : count;
-    return body_of(body.value + step, count_of(body) - count, rule_of(body));
+    return (struct body){body.value + (body.shape == EXTENT_SAME ? 0 : count), body.count - count,
+                         body.shape};
 }
 
-/* Whether `b`, put right behind `a`, follows its rule. */
+/* Whether `b`, put right behind `a`, can become a part of it. */
 static bool continues(struct body a, struct body b)
 {
-    return rule_of(a) == rule_of(b) && behind(a, count_of(a)).value == b.value;
+    return a.shape == b.shape && behind(a, a.count).value == b.value &&
+           a.count + b.count <= COUNT_MAX;
 }
 
 /* The handle to which it holds a reference, or zero. */
 static struct page held_by(struct body body)
 {
-    return (struct page){rule_of(body) == EXTENT_SAME ? body.value : 0};
+    return (struct page){body.shape == EXTENT_SAME ? body.value : 0};
 }
 
 /* ---- leaves ---- */
+
+static uint64_t first_in(const struct leaf *leaf, uint32_t slot)
+{
+    return leaf->keys[slot] >> FIRST_SHIFT;
+}
+
+static uint64_t count_in(const struct leaf *leaf, uint32_t slot)
+{
+    return leaf->keys[slot] >> SHAPE_BITS & COUNT_MAX;
+}
+
+static uint64_t end_in(const struct leaf *leaf, uint32_t slot)
+{
+    return first_in(leaf, slot) + count_in(leaf, slot);
+}
+
+static struct body body_in(const struct leaf *leaf, uint32_t slot)
+{
+    return (struct body){leaf->values[slot], count_in(leaf, slot),
+                         (enum extent_shape)(leaf->keys[slot] % (1u << SHAPE_BITS))};
+}
+
+static void store(struct leaf *leaf, uint32_t slot, uint64_t first, struct body body)
+{
+    leaf->keys[slot] = first << FIRST_SHIFT | body.count << SHAPE_BITS | body.shape;
+    leaf->values[slot] = body.value;
+}
+
+static void set_count(struct leaf *leaf, uint32_t slot, uint64_t count)
+{
+    leaf->keys[slot] += (count - count_in(leaf, slot)) << SHAPE_BITS;
+}
 
 /* How many of the sorted numbers are at most `page`. */
 static uint32_t rank(const uint64_t *numbers, uint32_t count, uint64_t page)
@@ -115,7 +143,7 @@ static uint64_t next_start(const struct extent_tree *tree, struct extent_positio
 {
     const struct extent_branch *branch = tree->branches[at.branch];
     if (at.slot < branch->leaves[at.leaf]->count) {
-        return branch->leaves[at.leaf]->firsts[at.slot];
+        return first_in(branch->leaves[at.leaf], at.slot);
     }
     if (at.leaf + 1 < branch->count) {
         return branch->starts[at.leaf + 1];
@@ -135,14 +163,16 @@ static struct extent_position search(struct extent_tree *tree, uint64_t page)
     const struct extent_branch *branch = tree->branches[at.branch];
     if (!is_holder(branch->starts, branch->count, at.leaf, page)) {
         at.leaf = holder(branch->starts, branch->count, page);
-        prefetch(branch->leaves[at.leaf], offsetof(struct leaf, bodies));
+        prefetch(branch->leaves[at.leaf], offsetof(struct leaf, values));
     }
     const struct leaf *leaf = branch->leaves[at.leaf];
-    if (at.slot == 0 || !is_holder(leaf->firsts, leaf->count, at.slot - 1, page)) {
-        at.slot = rank(leaf->firsts, leaf->count, page);
+    uint64_t last_key =
+        (least(page, EXTENT_PAGES_MAX - 1) << FIRST_SHIFT) + (UINT64_C(1) << FIRST_SHIFT) - 1;
+    if (at.slot == 0 || !is_holder(leaf->keys, leaf->count, at.slot - 1, last_key)) {
+        at.slot = rank(leaf->keys, leaf->count, last_key);
     }
     tree->hint = at;
-    tree->hint_first = at.slot > 0 ? leaf->firsts[at.slot - 1] : 0;
+    tree->hint_first = at.slot > 0 ? first_in(leaf, at.slot - 1) : 0;
     tree->hint_end = next_start(tree, at);
     return at;
 }
@@ -173,7 +203,7 @@ static bool step_to_next(const struct extent_tree *tree, struct extent_position 
 static void note_start(struct extent_tree *tree, struct extent_position at)
 {
     struct extent_branch *branch = tree->branches[at.branch];
-    branch->starts[at.leaf] = branch->leaves[at.leaf]->firsts[0];
+    branch->starts[at.leaf] = first_in(branch->leaves[at.leaf], 0);
     tree->starts[at.branch] = branch->starts[0];
     tree->hint_end = 0;
 }
@@ -201,8 +231,8 @@ static void move_leaves(struct extent_branch *to, uint32_t at, struct extent_bra
 static void move_extents(struct leaf *to, uint32_t at, const struct leaf *from, uint32_t first,
                          uint32_t count)
 {
-    memmove(&to->firsts[at], &from->firsts[first], count * sizeof *to->firsts);
-    memmove(&to->bodies[at], &from->bodies[first], count * sizeof *to->bodies);
+    memmove(&to->keys[at], &from->keys[first], count * sizeof *to->keys);
+    memmove(&to->values[at], &from->values[first], count * sizeof *to->values);
 }
 
 /* The caller fills it, and sets its start. */
@@ -261,19 +291,57 @@ static struct extent_position split_leaf(struct extent_tree *tree, struct extent
     return at.slot > full->count ? after : at;
 }
 
+/* Evens out the leaf of `at` and the next one of its branch. `at.slot` counts through both. */
+static struct extent_position share(struct extent_tree *tree, struct extent_position at)
+{
+    struct extent_position next = {at.branch, at.leaf + 1, 0};
+    struct leaf *left = leaf_at(tree, at), *right = leaf_at(tree, next);
+    uint32_t all = left->count + right->count, half = all / 2;
+    if (left->count > half) {
+        move_extents(right, left->count - half, right, 0, right->count);
+        move_extents(right, 0, left, half, left->count - half);
+    } else {
+        move_extents(left, left->count, right, 0, half - left->count);
+        move_extents(right, 0, right, half - left->count, all - half);
+    }
+    left->count = half;
+    right->count = all - half;
+    note_start(tree, next);
+    next.slot = at.slot - half;
+    return at.slot > half ? next : at;
+}
+
+static bool has_room(const struct extent_branch *branch, uint32_t leaf)
+{
+    return leaf < branch->count && branch->leaves[leaf]->count + ROOM_TO_SHARE <= LEAF_EXTENTS;
+}
+
+/* Splits alone would leave a third of all room unused. */
+static struct extent_position make_room(struct extent_tree *tree, struct extent_position at)
+{
+    const struct extent_branch *branch = tree->branches[at.branch];
+    if (has_room(branch, at.leaf + 1)) {
+        return share(tree, at);
+    }
+    if (at.leaf > 0 && has_room(branch, at.leaf - 1)) {
+        return share(tree, (struct extent_position){at.branch, at.leaf - 1,
+                                                    branch->leaves[at.leaf - 1]->count + at.slot});
+    }
+    return split_leaf(tree, at);
+}
+
 static void insert(struct extent_tree *tree, struct extent_position at, uint64_t first,
                    struct body body)
 {
     if (tree->branch_count == 0) {
         (void)add_leaf(add_branch(tree, 0), 0);
     } else if (leaf_at(tree, at)->count == LEAF_EXTENTS) {
-        at = split_leaf(tree, at);
+        at = make_room(tree, at);
     }
     struct leaf *leaf = leaf_at(tree, at);
     move_extents(leaf, at.slot + 1, leaf, at.slot, leaf->count - at.slot);
     leaf->count++;
-    leaf->firsts[at.slot] = first;
-    leaf->bodies[at.slot] = body;
+    store(leaf, at.slot, first, body);
     note_start(tree, at);
     tree->hint = (struct extent_position){at.branch, at.leaf, at.slot + 1};
 }
@@ -283,7 +351,7 @@ static void take_out(struct extent_tree *tree, struct extent_position at)
 {
     struct extent_branch *branch = tree->branches[at.branch];
     struct leaf *leaf = branch->leaves[at.leaf];
-    page_unref(tree->pool, held_by(leaf->bodies[at.slot]));
+    page_unref(tree->pool, held_by(body_in(leaf, at.slot)));
     if (--leaf->count > 0) {
         move_extents(leaf, at.slot, leaf, at.slot + 1, leaf->count - at.slot);
         note_start(tree, at);
@@ -306,7 +374,7 @@ static void free_branch(struct page_pool *pool, struct extent_branch *branch)
 {
     for (uint32_t i = 0; i < branch->count; i++) {
         for (uint32_t slot = 0; slot < branch->leaves[i]->count; slot++) {
-            page_unref(pool, held_by(branch->leaves[i]->bodies[slot]));
+            page_unref(pool, held_by(body_in(branch->leaves[i], slot)));
         }
         free(branch->leaves[i]);
     }
@@ -332,13 +400,11 @@ void extent_tree_close(struct extent_tree *tree)
 static inline struct body body_at(const struct extent_tree *tree, struct extent_position at,
                                   uint64_t page)
 {
-    if (at.slot == 0) {
+    if (at.slot == 0 || page >= end_in(leaf_at(tree, at), at.slot - 1)) {
         return (struct body){0};
     }
     const struct leaf *leaf = leaf_at(tree, at);
-    uint64_t before = page - leaf->firsts[at.slot - 1];
-    return before < count_of(leaf->bodies[at.slot - 1]) ? behind(leaf->bodies[at.slot - 1], before)
-                                                        : (struct body){0};
+    return behind(body_in(leaf, at.slot - 1), page - first_in(leaf, at.slot - 1));
 }
 
 struct extent extent_tree_at(struct extent_tree *tree, uint64_t page, uint64_t end)
@@ -346,20 +412,20 @@ struct extent extent_tree_at(struct extent_tree *tree, uint64_t page, uint64_t e
     SIM_ASSERT(page < end);
     struct extent_position at = seek(tree, page);
     struct body body = body_at(tree, at, page);
-    struct extent extent = {.first = page, .count = least(count_of(body), end - page)};
-    if (count_of(body) == 0) {
+    struct extent extent = {.first = page, .count = least(body.count, end - page)};
+    if (body.count == 0) {
         bool is_last = !step_to_next(tree, &at);
-        extent.count = (is_last ? end : least(leaf_at(tree, at)->firsts[at.slot], end)) - page;
-    } else if (rule_of(body) < EXTENT_STRIPES) {
-        extent.shape = (enum extent_shape)rule_of(body);
+        extent.count = (is_last ? end : least(first_in(leaf_at(tree, at), at.slot), end)) - page;
+    } else if (body.shape != EXTENT_STRIPES) {
+        extent.shape = body.shape;
         extent.page.v = body.value;
     } else {
-        const struct extent_stripes *stripes = &tree->stripes[rule_of(body) - EXTENT_STRIPES];
+        const struct extent_stripes *stripes = &tree->stripes[body.value >> ROW_SHIFT];
         extent.shape = EXTENT_STRIPES;
         extent.page = stripes->page;
         extent.gap = stripes->gap;
         extent.stripe_pages = stripes->stripe_pages;
-        extent.skipped = body.value;
+        extent.skipped = body.value % (UINT64_C(1) << ROW_SHIFT);
     }
     return extent;
 }
@@ -368,18 +434,17 @@ bool extent_tree_find(struct extent_tree *tree, uint64_t page, struct page *out)
 {
     struct body body = body_at(tree, seek(tree, page), page);
     out->v = body.value;
-    if (rule_of(body) >= EXTENT_STRIPES) {
+    if (body.shape == EXTENT_STRIPES) {
         const struct extent stripes = extent_tree_at(tree, page, page + 1);
         *out = extent_page(&stripes, 0);
     }
-    return count_of(body) > 0;
+    return body.count > 0;
 }
 
 uint64_t extent_tree_length(struct extent_tree *tree, uint64_t page)
 {
     struct extent_position at = seek(tree, page);
-    return count_of(body_at(tree, at, page)) > 0 ? count_of(leaf_at(tree, at)->bodies[at.slot - 1])
-                                                 : 0;
+    return body_at(tree, at, page).count > 0 ? count_in(leaf_at(tree, at), at.slot - 1) : 0;
 }
 
 void extent_tree_expect(const struct extent_tree *tree, uint64_t page)
@@ -398,17 +463,17 @@ uint64_t extent_tree_change(struct extent_tree *tree, uint64_t page, uint64_t en
         return page;
     }
     struct extent_position at = seek(tree, page);
-    uint64_t reached = page + count_of(body_at(tree, at, page));
+    uint64_t reached = page + body_at(tree, at, page).count;
     if (reached == page) {
         return page + extent_tree_at(tree, page, end).count;
     }
     /* Scattered writes cut a stretch into many thousands of extents: too many to search for each. */
     while (step_to_next(tree, &at)) {
         for (const struct leaf *leaf = leaf_at(tree, at); at.slot < leaf->count; at.slot++) {
-            if (leaf->firsts[at.slot] != reached || reached >= end) {
+            if (first_in(leaf, at.slot) != reached || reached >= end) {
                 return least(reached, end);
             }
-            reached += count_of(leaf->bodies[at.slot]);
+            reached += count_in(leaf, at.slot);
         }
     }
     return least(reached, end);
@@ -420,13 +485,12 @@ uint64_t extent_tree_change(struct extent_tree *tree, uint64_t page, uint64_t en
 static void carve(struct extent_tree *tree, uint64_t first, uint64_t end)
 {
     struct extent_position at = seek(tree, first);
-    uint64_t overlap = count_of(body_at(tree, at, first));
-    if (overlap > 0 && leaf_at(tree, at)->firsts[at.slot - 1] < first) {
-        struct body *body = &leaf_at(tree, at)->bodies[at.slot - 1];
+    uint64_t overlap = body_at(tree, at, first).count;
+    if (overlap > 0 && first_in(leaf_at(tree, at), at.slot - 1) < first) {
         struct body tail = body_at(tree, at, end);
-        *body = body_of(body->value, count_of(*body) - overlap, rule_of(*body));
-        tree->used -= overlap - count_of(tail);
-        if (count_of(tail) > 0) {
+        set_count(leaf_at(tree, at), at.slot - 1, first - first_in(leaf_at(tree, at), at.slot - 1));
+        tree->used -= overlap - tail.count;
+        if (tail.count > 0) {
             (void)page_ref(tree->pool, held_by(tail));
             insert(tree, at, end, tail);
             return;
@@ -434,84 +498,92 @@ static void carve(struct extent_tree *tree, uint64_t first, uint64_t end)
     } else if (overlap > 0) {
         at.slot--;
     }
-    while (step_to_next(tree, &at) && leaf_at(tree, at)->firsts[at.slot] < end) {
+    while (step_to_next(tree, &at) && first_in(leaf_at(tree, at), at.slot) < end) {
         struct leaf *leaf = leaf_at(tree, at);
-        uint64_t count = least(count_of(leaf->bodies[at.slot]), end - leaf->firsts[at.slot]);
+        uint64_t count = least(count_in(leaf, at.slot), end - first_in(leaf, at.slot));
         tree->used -= count;
-        if (count == count_of(leaf->bodies[at.slot])) {
+        if (count == count_in(leaf, at.slot)) {
             take_out(tree, at);
         } else {
-            leaf->firsts[at.slot] = end;
-            leaf->bodies[at.slot] = behind(leaf->bodies[at.slot], count);
+            store(leaf, at.slot, end, behind(body_in(leaf, at.slot), count));
             note_start(tree, at);
         }
     }
 }
 
-/* Puts an extent into a hole, and joins it with its neighbours. Takes over the reference. */
-static void fill(struct extent_tree *tree, uint64_t first, struct body body)
+/* Puts an extent that fits a key into a hole, and joins it with its neighbours. Takes over the reference. */
+static void fill_once(struct extent_tree *tree, uint64_t first, struct body body)
 {
     struct extent_position at = seek(tree, first), next = at;
-    tree->used += count_of(body);
+    tree->used += body.count;
     if (step_to_next(tree, &next) &&
-        leaf_at(tree, next)->firsts[next.slot] == first + count_of(body) &&
-        continues(body, leaf_at(tree, next)->bodies[next.slot])) {
-        body.count_and_rule += count_of(leaf_at(tree, next)->bodies[next.slot]) << RULE_BITS;
+        first_in(leaf_at(tree, next), next.slot) == first + body.count &&
+        continues(body, body_in(leaf_at(tree, next), next.slot))) {
+        body.count += count_in(leaf_at(tree, next), next.slot);
         take_out(tree, next);
         at = seek(tree, first);
     }
     struct leaf *leaf = at.slot > 0 ? leaf_at(tree, at) : NULL;
-    struct body *before = leaf != NULL ? &leaf->bodies[at.slot - 1] : NULL;
-    if (before != NULL && leaf->firsts[at.slot - 1] + count_of(*before) == first &&
-        continues(*before, body)) {
-        before->count_and_rule += count_of(body) << RULE_BITS;
+    if (leaf != NULL && end_in(leaf, at.slot - 1) == first &&
+        continues(body_in(leaf, at.slot - 1), body)) {
+        set_count(leaf, at.slot - 1, count_in(leaf, at.slot - 1) + body.count);
         page_unref(tree->pool, held_by(body));
     } else {
         insert(tree, at, first, body);
     }
 }
 
+/* The same for one of any length. */
+static void fill(struct extent_tree *tree, uint64_t first, struct body body)
+{
+    for (; body.count > COUNT_MAX; body = behind(body, COUNT_MAX), first += COUNT_MAX) {
+        (void)page_ref(tree->pool, held_by(body));
+        fill_once(tree, first, (struct body){body.value, COUNT_MAX, body.shape});
+    }
+    fill_once(tree, first, body);
+}
+
 void extent_tree_put(struct extent_tree *tree, uint64_t page, struct page content)
 {
     SIM_ASSERT(page < EXTENT_PAGES_MAX);
-    struct body body = body_of(content.v, 1, page_is_pattern(content) ? EXTENT_RUN : EXTENT_SAME);
+    struct body body = {content.v, 1, page_is_pattern(content) ? EXTENT_RUN : EXTENT_SAME};
     struct extent_position at = seek(tree, page);
     struct leaf *leaf = at.slot > 1 ? leaf_at(tree, at) : NULL;
-    /* A single page that stays single, as most do under random writes, keeps its slot. */
-    if (leaf != NULL && leaf->firsts[at.slot - 1] == page &&
-        count_of(leaf->bodies[at.slot - 1]) == 1 && !continues(leaf->bodies[at.slot - 2], body)) {
-        page_unref(tree->pool, held_by(leaf->bodies[at.slot - 1]));
-        leaf->bodies[at.slot - 1] = body;
-        return;
-    }
-    /* In a copy, each page passes from the front of one extent to the end of the one before. */
-    if (leaf != NULL && leaf->firsts[at.slot - 1] == page &&
-        count_of(leaf->bodies[at.slot - 1]) > 1 &&
-        leaf->firsts[at.slot - 2] + count_of(leaf->bodies[at.slot - 2]) == page &&
-        continues(leaf->bodies[at.slot - 2], body) &&
-        !continues(body, behind(leaf->bodies[at.slot - 1], 1))) {
-        leaf->bodies[at.slot - 2].count_and_rule += UINT64_C(1) << RULE_BITS;
-        leaf->bodies[at.slot - 1] = behind(leaf->bodies[at.slot - 1], 1);
-        tree->hint_first = ++leaf->firsts[at.slot - 1];
-        page_unref(tree->pool, held_by(body));
-        return;
+    if (leaf != NULL && first_in(leaf, at.slot - 1) == page) {
+        struct body old = body_in(leaf, at.slot - 1), before = body_in(leaf, at.slot - 2);
+        /* A single page that stays single, as most do under random writes, keeps its slot. */
+        if (old.count == 1 && !continues(before, body)) {
+            page_unref(tree->pool, held_by(old));
+            store(leaf, at.slot - 1, page, body);
+            return;
+        }
+        /* In a copy, each page passes from the front of one extent to the end of the one before. */
+        if (old.count > 1 && end_in(leaf, at.slot - 2) == page && continues(before, body) &&
+            !continues(body, behind(old, 1))) {
+            set_count(leaf, at.slot - 2, before.count + 1);
+            store(leaf, at.slot - 1, page + 1, behind(old, 1));
+            tree->hint_first = page + 1;
+            page_unref(tree->pool, held_by(body));
+            return;
+        }
     }
     carve(tree, page, page + 1);
-    fill(tree, page, body);
+    fill_once(tree, page, body);
 }
 
-static uint32_t rule_of_stripes(struct extent_tree *tree, const struct extent *extent)
+static uint64_t value_of_stripes(struct extent_tree *tree, const struct extent *extent)
 {
     const struct extent_stripes wanted = {extent->page, extent->gap, extent->stripe_pages};
     uint32_t count = tree->stripes_count;
     if (count == 0 || memcmp(&tree->stripes[count - 1], &wanted, sizeof wanted) != 0) {
-        SIM_ASSERT(count < (1u << RULE_BITS) - EXTENT_STRIPES);
+        SIM_ASSERT(count >> (64 - ROW_SHIFT) == 0);
         tree->stripes = realloc(tree->stripes, (count + 1) * sizeof wanted);
         SIM_ASSERT(tree->stripes != NULL);
         tree->stripes[tree->stripes_count++] = wanted;
         (void)page_ref(tree->pool, wanted.gap);
     }
-    return EXTENT_STRIPES + tree->stripes_count - 1;
+    SIM_ASSERT((extent->skipped + extent->count) >> ROW_SHIFT == 0);
+    return (uint64_t)(tree->stripes_count - 1) << ROW_SHIFT | extent->skipped;
 }
 
 void extent_tree_set(struct extent_tree *tree, struct extent extent)
@@ -521,9 +593,9 @@ void extent_tree_set(struct extent_tree *tree, struct extent extent)
     if (extent.count == 0) {
         return;
     }
-    struct body body = extent.shape == EXTENT_STRIPES
-                           ? body_of(extent.skipped, extent.count, rule_of_stripes(tree, &extent))
-                           : body_of(extent.page.v, extent.count, extent.shape);
+    struct body body = {extent.shape == EXTENT_STRIPES ? value_of_stripes(tree, &extent)
+                                                       : extent.page.v,
+                        extent.count, extent.shape};
     (void)page_ref(tree->pool, held_by(body));
     carve(tree, extent.first, extent.first + extent.count);
     if (extent.shape != EXTENT_HOLE) {
@@ -536,7 +608,7 @@ void extent_tree_allocate(struct extent_tree *tree, uint64_t first, uint64_t cou
     for (uint64_t at = first; at < first + count;) {
         struct extent extent = extent_tree_at(tree, at, first + count);
         if (extent.shape == EXTENT_HOLE) {
-            fill(tree, at, body_of(page_zero().v, extent.count, EXTENT_SAME));
+            fill(tree, at, (struct body){page_zero().v, extent.count, EXTENT_SAME});
         }
         at += extent.count;
     }
@@ -549,13 +621,13 @@ void extent_tree_check(const struct extent_tree *tree)
         const struct extent_branch *branch = tree->branches[at.branch];
         const struct leaf *leaf = leaf_at(tree, at);
         SIM_ASSERT(at.slot < leaf->count);
-        SIM_ASSERT(branch->starts[at.leaf] == leaf->firsts[0]);
+        SIM_ASSERT(branch->starts[at.leaf] == first_in(leaf, 0));
         SIM_ASSERT(tree->starts[at.branch] == branch->starts[0]);
-        SIM_ASSERT(leaf->firsts[at.slot] >= end); /* X1 */
-        SIM_ASSERT(count_of(leaf->bodies[at.slot]) > 0);
-        SIM_ASSERT(rule_of(leaf->bodies[at.slot]) != EXTENT_HOLE);
-        end = leaf->firsts[at.slot] + count_of(leaf->bodies[at.slot]);
-        used += count_of(leaf->bodies[at.slot]);
+        SIM_ASSERT(first_in(leaf, at.slot) >= end); /* X1 */
+        SIM_ASSERT(count_in(leaf, at.slot) > 0);
+        SIM_ASSERT(body_in(leaf, at.slot).shape != EXTENT_HOLE);
+        end = end_in(leaf, at.slot);
+        used += count_in(leaf, at.slot);
     }
     SIM_ASSERT(used == tree->used);
 }

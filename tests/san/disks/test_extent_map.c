@@ -137,8 +137,8 @@ Test(extent_map, keeps_many_scattered_pages)
     page_pool_close(pool);
 }
 
-/* 64 TiB are one extent, and so is what is copied page by page, in pieces that overtake each other. */
-Test(extent_map, keeps_much_data_in_one_extent)
+/* 64 TiB take little room, and what is copied page by page, in pieces that overtake each other, is one extent. */
+Test(extent_map, keeps_much_data_in_few_extents)
 {
     const uint64_t pages = UINT64_C(1) << 34;
     struct page_pool *pool = page_pool_new();
@@ -150,6 +150,7 @@ Test(extent_map, keeps_much_data_in_one_extent)
                                          .page = page_pattern(PAGE_RANDOM, 0)});
     cr_assert_eq(extent_map_change(&map, 5, pages), pages - 1);
     cr_assert_eq(map.used, pages - 1);
+    cr_assert_eq(page_pattern_number(extent_map_get(&map, pages - 2)), pages - 2);
     for (uint64_t i = 0; i < 4096; i++) {
         extent_map_put(&map, 100 + (i ^ 16), page_pattern(PAGE_COMPRESSIBLE, i ^ 16));
     }
