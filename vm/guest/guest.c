@@ -744,9 +744,14 @@ void guest_statistics(struct guest *guest, struct guest_statistics *out)
     };
 }
 
-sim_time guest_being_served(struct guest *guest)
+sim_time guest_served(struct guest *guest)
 {
     guest_cpu_catch_up(&guest->cpu);
+    return guest_cpu_served(&guest->cpu);
+}
+
+sim_time guest_being_served(const struct guest *guest)
+{
     return guest_cpu_being_served(&guest->cpu);
 }
 

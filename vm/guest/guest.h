@@ -113,8 +113,9 @@ void guest_begin_disks_now(struct guest *guest);
 /* Records what it still waits for, if it has disks: at the end of a run. */
 void guest_record_disks(const struct guest *guest);
 void guest_free(struct guest *guest);
-/* being_served_ns of its statistics, more cheaply. */
-sim_time guest_being_served(struct guest *guest);
+/* served_ns and being_served_ns of its statistics, more cheaply. */
+sim_time guest_served(struct guest *guest);
+sim_time guest_being_served(const struct guest *guest);
 /* Counts the events that it has spared until now (U8). */
 void guest_catch_up(struct guest *guest);
 /* The spec's figures as memory is filled by them. */

@@ -181,7 +181,7 @@ sim_time guest_cpu_served(const struct guest_cpu *cpu)
 sim_time guest_cpu_being_served(const struct guest_cpu *cpu)
 {
     sim_time served = 0;
-    for (uint32_t i = 0; i < cpu->count; i++) {
+    for (uint32_t i = 0; i < cpu->count && cpu->outstanding > 0; i++) {
         const struct guest_vcpu *vcpu = &cpu->vcpus[i];
         served +=
             vcpu->user.state == CORE_USER_IDLE ? 0 : vcpu->asked - core_user_left(&vcpu->user);

@@ -32,14 +32,22 @@
 /* Who takes time away. */
 enum guest_cpu_taker { GUEST_CPU_HYPERVISOR, GUEST_CPU_FAULT, GUEST_CPU_PAGING, GUEST_CPU_TAKERS };
 
+/* Processor time that is served at an even rate. */
+struct guest_flow {
+    int64_t rate_ppb;   /* of one core */
+    sim_time since;     /* global time */
+    sim_time booked_ns; /* of what was served since then */
+};
+
 /* The cores of a host, as its guests see them. */
 struct guest_cores {
     struct core_set *set; /* shared with the node's tasks; NULL: vCPUs need none */
-    sim_time served_ns;   /* to vCPUs, without what is being served */
+    sim_time served_ns;   /* to vCPUs; guest_cores_served has the rest */
     bool allow_coasting;  /* vm/guest/guest.h, U8 */
     bool is_steady;
     sim_time retry_at;         /* before which it does not try to become so */
     struct guest_cpu *members; /* a list of the started guests that can be steady */
+    struct guest_flow flow;    /* to those that are, together: to ask the host touches no guest */
     struct core_reserve reserve;
 };
 
@@ -55,9 +63,8 @@ struct guest_steady {
     sim_callback *replan;
     void *context;
     bool is_member, on;
-    sim_time since;     /* global time */
-    sim_time booked_ns; /* of what it was served since then */
-    sim_time owed_ns;   /* what it is served in this period without asking, booked at its end */
+    struct guest_flow flow;
+    sim_time owed_ns; /* what it is served in this period without asking, booked at its end */
     struct guest_cpu *next;
 };
 
@@ -114,6 +121,8 @@ static inline bool guest_cpu_stands(const struct guest_cpu *cpu)
 /* ---- steady guests (G6) ---- */
 /* Brings what was served up to date. */
 void guest_cpu_catch_up(struct guest_cpu *cpu);
+/* To all vCPUs until now, without what guest_cpu_being_served has. */
+sim_time guest_cores_served(const struct guest_cores *cores);
 
 /* Between guest_cpu.c and guest_steady.c. */
 void guest_cpu_join(struct guest_cpu *cpu);

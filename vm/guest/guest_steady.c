@@ -49,33 +49,58 @@ void guest_cpu_grant(struct guest_cpu *cpu, sim_time served_ns)
     core_set_book(cpu->cores->set, served_ns);
 }
 
-void guest_cpu_catch_up(struct guest_cpu *cpu)
+static sim_time unbooked(const struct guest_flow *flow, sim_time now)
 {
-    struct guest_steady *steady = &cpu->steady;
-    if (!steady->on) {
-        return;
-    }
-    sim_time all = (sim_time)((steady_int128)(now_of(cpu) - steady->since) * cpu->count *
-                              cpu->load_ppb / GUEST_CPU_WHOLE);
-    guest_cpu_grant(cpu, all - steady->booked_ns);
-    steady->booked_ns = all;
+    return (sim_time)((steady_int128)(now - flow->since) * flow->rate_ppb / GUEST_CPU_WHOLE) -
+           flow->booked_ns;
 }
 
-static void catch_up_all(void *context)
+void guest_cpu_catch_up(struct guest_cpu *cpu)
 {
-    const struct guest_cores *cores = context;
-    for (struct guest_cpu *cpu = cores->members; cpu != NULL; cpu = cpu->steady.next) {
-        guest_cpu_catch_up(cpu);
+    if (cpu->steady.on) {
+        sim_time served_ns = unbooked(&cpu->steady.flow, now_of(cpu));
+        cpu->steady.flow.booked_ns += served_ns;
+        cpu->served_ns += served_ns;
     }
+}
+
+static sim_time unbooked_on_host(const struct guest_cores *cores)
+{
+    return cores->flow.rate_ppb > 0 ? unbooked(&cores->flow, now_of(cores->members)) : 0;
+}
+
+sim_time guest_cores_served(const struct guest_cores *cores)
+{
+    return cores->served_ns + unbooked_on_host(cores);
+}
+
+static void catch_up_host(void *context)
+{
+    struct guest_cores *cores = context;
+    sim_time served_ns = unbooked_on_host(cores);
+    cores->flow.booked_ns += served_ns;
+    cores->served_ns += served_ns;
+    core_set_book(cores->set, served_ns);
 }
 
 /* ---- one guest -------------------------------------------------------------------------------- */
 
+static void set_steady(struct guest_cpu *cpu, bool on)
+{
+    struct guest_cores *cores = cpu->cores;
+    int64_t rate_ppb = on ? cpu->count * cpu->load_ppb : 0;
+    guest_cpu_catch_up(cpu);
+    catch_up_host(cores);
+    cores->flow =
+        (struct guest_flow){.rate_ppb = cores->flow.rate_ppb - cpu->steady.flow.rate_ppb + rate_ppb,
+                            .since = now_of(cpu)};
+    cpu->steady.flow = (struct guest_flow){.rate_ppb = rate_ppb, .since = now_of(cpu)};
+    cpu->steady.on = on;
+}
+
 static void become_steady(struct guest_cpu *cpu)
 {
-    cpu->steady.on = true;
-    cpu->steady.since = now_of(cpu);
-    cpu->steady.booked_ns = 0;
+    set_steady(cpu, true);
     cpu->end = SIM_NEVER;
     cpu->last_ns = GUEST_CPU_PERIOD_NS;
 }
@@ -83,8 +108,7 @@ static void become_steady(struct guest_cpu *cpu)
 void guest_cpu_unsteady(struct guest_cpu *cpu)
 {
     if (cpu->steady.on) {
-        guest_cpu_catch_up(cpu);
-        cpu->steady.on = false;
+        set_steady(cpu, false);
         cpu->steady.replan(cpu->steady.context);
     }
 }
@@ -136,7 +160,7 @@ static void settle_host(struct guest_cores *cores)
         guest_cpu_drop_demands(cpu);
     }
     cores->is_steady = true;
-    cores->reserve = (struct core_reserve){lose_room, catch_up_all, cores};
+    cores->reserve = (struct core_reserve){lose_room, catch_up_host, cores};
     core_reserve(cores->set, &cores->reserve, cores_needed(cores));
 }
 
@@ -173,8 +197,9 @@ void guest_cpu_leave(struct guest_cpu *cpu)
     if (!cpu->steady.is_member) {
         return;
     }
-    guest_cpu_catch_up(cpu);
-    cpu->steady.on = false;
+    if (cpu->steady.on) {
+        set_steady(cpu, false);
+    }
     cpu->steady.is_member = false;
     struct guest_cpu **link = &cpu->cores->members;
     while (*link != cpu) {

@@ -387,6 +387,16 @@ void vm_instance_statistics(const struct vm_instance *instance, struct guest_sta
     }
 }
 
+sim_time vm_instance_served(const struct vm_instance *instance)
+{
+    if (instance->pc == NULL) {
+        return guest_served(instance->guest);
+    }
+    struct guest_statistics statistics;
+    pc_statistics(instance->pc, &statistics);
+    return statistics.served_ns;
+}
+
 struct pc *vm_instance_pc(struct vm_instance *instance)
 {
     return instance->pc;

@@ -204,6 +204,8 @@ struct machine *vm_instance_machine(struct vm_instance *instance);
 struct guest *vm_instance_guest(struct vm_instance *instance); /* NULL: it is a PC */
 /* What its guest did, and what it was given. */
 void vm_instance_statistics(const struct vm_instance *instance, struct guest_statistics *out);
+/* Their `served_ns` alone, which costs less. */
+sim_time vm_instance_served(const struct vm_instance *instance);
 struct pc *vm_instance_pc(struct vm_instance *instance); /* NULL: it is a model */
 /* Hears of pages that node software takes and puts, where vm_world.page_writers is there. */
 struct page_states *vm_instance_pages(struct vm_instance *instance);

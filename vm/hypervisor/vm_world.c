@@ -262,7 +262,7 @@ sim_time vm_host_served(const struct vm_host *host)
         vm_instance_statistics(i, &statistics);
         served += statistics.being_served_ns;
     }
-    return served + host->cores.served_ns; /* in which steady guests have just booked theirs */
+    return served + guest_cores_served(&host->cores);
 }
 
 void vm_host_catch_up(const struct vm_host *host)

@@ -208,7 +208,6 @@ static enum rt_error vms_find(struct rt *rt, const char *name, struct rt_vm **ou
 static void vms_info(struct rt *rt, struct rt_vm *vm, struct rt_vm_info *out)
 {
     struct vm_instance *instance = instance_of(rt, vm);
-    struct guest_statistics guest;
     *out = (struct rt_vm_info){.name = "", .state = RT_VM_FAILED};
     if (instance == NULL) {
         return;
@@ -220,7 +219,6 @@ static void vms_info(struct rt *rt, struct rt_vm *vm, struct rt_vm_info *out)
         [VM_RUNNING] = RT_VM_RUNNING,
         [VM_PAUSED_STATE] = RT_VM_PAUSED,
     };
-    vm_instance_statistics(instance, &guest);
     *out = (struct rt_vm_info){
         .name = spec->name,
         .pages = spec->guest.page_count,
@@ -229,7 +227,7 @@ static void vms_info(struct rt *rt, struct rt_vm *vm, struct rt_vm_info *out)
         .stopped_by_lease = vm_instance_lease(instance)->stopped,
         .hangs = vm_instance_state(instance) == VM_RUNNING &&
                  machine_is_frozen(vm_instance_machine(instance)),
-        .busy_ns = guest.served_ns,
+        .busy_ns = vm_instance_served(instance),
     };
 }
 
