@@ -85,7 +85,8 @@ RT_BLOCKS static bool measure(struct balance *balance)
     uint64_t before = fingerprint(groups);
     groups_sleep(groups, 2 * GROUPS_S); /* heartbeats tell of the time before them */
     balance->since = rt_now(groups->rt);
-    for (struct group *group = groups->residents; group != NULL; group = group->next_resident) {
+    for (struct group *group = groups->residents; group != NULL && before != 0;
+         group = group->next_resident) {
         group->busy_ns = busy_ns_of(group);
     }
     for (int sample = 0; sample < SAMPLES && before != 0 && before == fingerprint(groups);

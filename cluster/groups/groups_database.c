@@ -37,6 +37,7 @@ static void read_group(struct group *group, const struct db_object *object)
                                               group->groups->status.count, &group->entry)) {
         group->entry.incarnation = UINT64_MAX;
     }
+    group->groups->has_failed |= group->entry.state == GROUP_FAILED;
 }
 
 void group_record_news(struct group *group)

@@ -49,19 +49,31 @@ bool group_retry_is_due(const struct group *group)
            rt_now(group->groups->rt) - group->failed_since >= group->settings->retry_ns;
 }
 
-static void look_at(struct group *group)
+static void find_hung(struct groups *groups)
 {
-    const struct group_settings *own = group->settings;
-    if (own->heartbeat_timeout_ns > 0 && group_vm_is_current(group) &&
-        vms_silence_ns(group->record) >= own->heartbeat_timeout_ns) {
-        doom(group, REASON_GUEST_HUNG);
+    for (struct group *group = groups->residents; group != NULL; group = group->next_resident) {
+        rt_time timeout_ns = group->settings->heartbeat_timeout_ns;
+        if (timeout_ns > 0 && group_vm_is_current(group) &&
+            vms_silence_ns(group->record) >= timeout_ns) {
+            doom(group, REASON_GUEST_HUNG);
+        }
     }
-    if (own->retry_ns == 0 || group->entry.state != GROUP_FAILED || !group_is_mine(group)) {
-        group->failed_since = 0;
-    } else if (group->failed_since == 0) {
-        group->failed_since = rt_now(group->groups->rt);
-    } else if (group_retry_is_due(group)) {
-        group_wake(group);
+}
+
+static void retry_failed(struct groups *groups)
+{
+    groups->has_failed = false;
+    for (uint32_t i = 0; i < groups->settings->count; i++) {
+        struct group *group = &groups->all[i];
+        bool may_retry = group->entry.state == GROUP_FAILED && group->settings->retry_ns > 0;
+        groups->has_failed |= may_retry;
+        if (!may_retry || !group_is_mine(group)) {
+            group->failed_since = 0;
+        } else if (group->failed_since == 0) {
+            group->failed_since = rt_now(groups->rt);
+        } else if (group_retry_is_due(group)) {
+            group_wake(group);
+        }
     }
 }
 
@@ -101,8 +113,12 @@ void groups_watch_health(struct rt *rt, void *context)
         groups_sleep(groups,
                      wake_ready(groups, left_ns > 0 && left_ns < LOOK_NS ? left_ns : LOOK_NS));
         groups_check_lease(groups);
-        for (uint32_t i = 0; i < groups->settings->count && groups_have_lease(groups); i++) {
-            look_at(&groups->all[i]);
+        if (!groups_have_lease(groups)) {
+            continue;
+        }
+        find_hung(groups);
+        if (groups->has_failed) {
+            retry_failed(groups);
         }
     }
 }

@@ -111,6 +111,7 @@ struct groups {
     struct members_status status;
     uint64_t first_incarnation; /* since it booted; 0: none yet */
     rt_time lease_until, vm_lease_until;
+    bool has_failed; /* false: no group waits for another try */
     /* When it first had a lease after a reboot; 0: not yet, or it has run since the cluster began. */
     rt_time started_at;
     bool has_rebooted;
