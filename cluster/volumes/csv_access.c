@@ -110,6 +110,7 @@ static void publish(struct csv_volume *volume, enum csv_state state, enum csv_re
     access->state = state;
     access->reason = reason;
     access->recorded_serial = access->link_serial;
+    csv_watch_wake(volume->service, false);
 }
 
 /* ---- choosing the way ----------------------------------------------------------------------- */

@@ -168,6 +168,7 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
     }
     RT_ASSERT(volume->rt, volume->mounted == NULL); /* C1 */
     volume->mounted = coordinator;
+    csv_watch_wake(volume->service, false);
     csv_sessions_review(coordinator);
     csv_changed(volume);
     if (coordinator->epoch == 1) {

@@ -119,6 +119,7 @@ struct csv_service {
     uint32_t last_handle;
     bool is_isolated;               /* it has lost quorum, and the settings make that matter */
     struct rt_condition look_again; /* for csv_watch.c */
+    bool looks_at_once;
     struct place_opener opener;
     struct db_watch db_watch, host_watch;
     struct members_watch members_watch;
@@ -224,6 +225,9 @@ RT_BLOCKS void csv_end_pause(struct csv_volume *volume, const char *name, struct
 /* Whether the settings give its task anything to do. */
 bool csv_needs_watch(const struct csv_settings *settings);
 RT_BLOCKS void csv_watch_task(struct rt *rt, void *service);
+/* A volume may have become lost, nearly full or vacated, or is mounted here. Unless that is urgent,
+ * it is seen at the watch's next beat. */
+void csv_watch_wake(struct csv_service *service, bool is_urgent);
 
 /* ---- csv_link.c ---- */
 RT_BLOCKS void csv_link_task(struct rt *rt, void *volume);

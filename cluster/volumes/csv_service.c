@@ -67,10 +67,11 @@ static void on_database(void *context, const char *key)
     (void)key;
     for (uint32_t i = 0; i < service->volume_count; i++) {
         if (csv_role_load(&service->volumes[i])) {
+            csv_watch_wake(service, false);
             review(&service->volumes[i]);
         }
         if (csv_is_being_vacated(&service->volumes[i])) {
-            rt_signal(service->rt, &service->look_again);
+            csv_watch_wake(service, true);
         }
     }
     csv_roles_wake(service);
@@ -85,7 +86,7 @@ static void on_members(void *context, enum members_event event)
     service->is_isolated =
         service->settings->pauses_when_isolated && service->incarnation != 0 && !status.quorum;
     if (service->is_isolated != was_isolated) {
-        rt_signal(service->rt, &service->look_again);
+        csv_watch_wake(service, true);
     }
     if (status.incarnation > service->incarnation) {
         service->incarnation = status.incarnation;

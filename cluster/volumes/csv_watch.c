@@ -2,7 +2,8 @@
  *
  * csv_hold.c pauses a VM when one of its requests waits. This task does not wait for a request: a
  * real guest is never idle for long. It also gives a VM up whose volume stays lost (vms.h V8),
- * and has the VMs of a volume shut down before its maintenance. */
+ * and has the VMs of a volume shut down before its maintenance. It looks once a second while there is
+ * trouble or free space to judge, and otherwise rests. */
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_coordinator.h"
 
@@ -20,6 +21,7 @@ struct watch {
     struct csv_service *service;
     struct watched *vms; /* those that have ever had a disk on a volume in trouble */
     uint32_t count;
+    bool saw_trouble; /* at the last look, so the next has VMs to look after */
 };
 
 bool csv_needs_watch(const struct csv_settings *settings)
@@ -46,13 +48,26 @@ static bool is_nearly_full(const struct csv_volume *volume)
     return (volume->role.modes & CSV_MODE_NEARLY_FULL) != 0;
 }
 
+static bool has_trouble(const struct csv_service *service)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < service->volume_count; i++) {
+        const struct csv_volume *volume = &service->volumes[i];
+        any = any || is_lost(volume) || is_nearly_full(volume) || csv_is_being_vacated(volume);
+    }
+    return any;
+}
+
+static bool judges_room(const struct csv_volume *volume)
+{
+    return volume->mounted != NULL && volume->settings->pause_below_bytes > 0 &&
+           !volume->service->is_isolated;
+}
+
 /* Only the coordinator knows the free space. After a failure the next look tries again. */
 RT_BLOCKS static void publish_room(struct csv_volume *volume)
 {
     struct ext4_info info;
-    if (volume->mounted == NULL) {
-        return;
-    }
     ext4_info(volume->mounted->fs, &info);
     if ((info.free_bytes < volume->settings->pause_below_bytes) != is_nearly_full(volume)) {
         struct csv_role next = volume->role;
@@ -169,15 +184,13 @@ RT_BLOCKS static void treat(struct watched *watched)
 RT_BLOCKS static void look(struct watch *watch)
 {
     struct csv_service *service = watch->service;
-    bool any = false;
     for (uint32_t i = 0; i < service->volume_count; i++) {
-        if (service->volumes[i].settings->pause_below_bytes > 0 && !service->is_isolated) {
+        if (judges_room(&service->volumes[i])) {
             publish_room(&service->volumes[i]);
         }
-        any = any || is_lost(&service->volumes[i]) || is_nearly_full(&service->volumes[i]) ||
-              csv_is_being_vacated(&service->volumes[i]);
     }
-    if (any) {
+    watch->saw_trouble = has_trouble(service);
+    if (watch->saw_trouble) {
         find_troubles(watch);
     }
     for (uint32_t i = 0; i < service->volume_count; i++) {
@@ -189,6 +202,38 @@ RT_BLOCKS static void look(struct watch *watch)
     }
 }
 
+/* ---- the task ---- */
+
+static bool may_rest(const struct watch *watch)
+{
+    bool rests = !watch->saw_trouble && !has_trouble(watch->service);
+    for (uint32_t i = 0; i < watch->service->volume_count; i++) {
+        rests = rests && !judges_room(&watch->service->volumes[i]);
+    }
+    return rests;
+}
+
+void csv_watch_wake(struct csv_service *service, bool is_urgent)
+{
+    service->looks_at_once |= is_urgent;
+    rt_signal(service->rt, &service->look_again);
+}
+
+/* False if the task is cancelled. */
+RT_BLOCKS static bool await_look(struct watch *watch)
+{
+    struct csv_service *service = watch->service;
+    rt_time since = rt_now(service->rt);
+    enum rt_error err = RT_OK;
+    while (err == RT_OK && !service->looks_at_once) {
+        rt_time now = rt_now(service->rt);
+        rt_time beat = now + CSV_SECOND_NS - (now - since) % CSV_SECOND_NS;
+        err = rt_wait(service->rt, &service->look_again, may_rest(watch) ? RT_FOREVER : beat);
+    }
+    service->looks_at_once = false;
+    return err != RT_CANCELLED;
+}
+
 void csv_watch_task(struct rt *rt, void *context)
 {
     struct watch watch = {.service = context};
@@ -197,8 +242,7 @@ void csv_watch_task(struct rt *rt, void *context)
         disks++;
     }
     watch.vms = alloc_eventually(rt, disks * sizeof *watch.vms);
-    while (watch.vms != NULL &&
-           rt_wait(rt, &watch.service->look_again, rt_now(rt) + CSV_SECOND_NS) != RT_CANCELLED) {
+    while (watch.vms != NULL && await_look(&watch)) {
         look(&watch);
     }
 }
