@@ -31,6 +31,19 @@ static void take_wait(struct judge_disks *disks, sim_time began, sim_time now)
     }
 }
 
+static uint64_t weight_of(struct judge_disks *disks, uint32_t load)
+{
+    if (disks->scale == 1) {
+        return 1;
+    }
+    SIM_ASSERT(load < sizeof disks->weights / sizeof *disks->weights);
+    if (disks->weights[load] == 0) {
+        disks->weights[load] =
+            (uint64_t)scale_request_weight(disks->scenario, disks->vm, load, disks->scale);
+    }
+    return disks->weights[load];
+}
+
 static void judge_io_done(void *context, const struct record *record)
 {
     struct judge_disks *disks = context;
@@ -40,10 +53,7 @@ static void judge_io_done(void *context, const struct record *record)
     disks->first = disks->done == 0 || began < disks->first ? began : disks->first;
     take_wait(disks, began, record->time);
     disks->last = record->time;
-    disks->done += disks->scale == 1
-                       ? 1
-                       : (uint64_t)scale_request_weight(disks->scenario, disks->vm,
-                                                        (uint32_t)said->load, disks->scale);
+    disks->done += weight_of(disks, (uint32_t)said->load);
     if (said->writes != 0) {
         disks->written_bytes += bytes;
     } else {
