@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-/* The array, which may have moved, with room for `count` items. At most a fifth of a large one is unused. */
+/* The array, which may have moved, with room for `count` items. At most a ninth of a large one is unused. */
 static inline void *array_with_room(void *items, uint32_t count, uint32_t *capacity,
                                     size_t item_bytes)
 {
@@ -15,7 +15,7 @@ static inline void *array_with_room(void *items, uint32_t count, uint32_t *capac
         return items;
     }
     SIM_ASSERT(count < UINT32_MAX / 2);
-    *capacity = count + (count < 4096 ? count + 64 : count / 4);
+    *capacity = count + (count < 4096 ? count + 64 : count / 8);
     void *larger = realloc(items, *capacity * item_bytes);
     SIM_ASSERT(larger != NULL);
     return larger;

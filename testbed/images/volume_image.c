@@ -3,6 +3,7 @@
 
 #include "rt/wire_bytes.h"
 #include "san/scsi/scsi_device.h"
+#include "san/vhd/vhd_file.h"
 #include "san/vhd/vhd_format.h"
 
 #include <inttypes.h>
@@ -35,16 +36,18 @@ static bool succeeded(struct volume_image *image, enum rt_error err, const char 
 
 /* ---- the file system ---- */
 
-static struct scsi_medium begin(struct volume_image *image, struct memory_disk *disk)
+static struct vhd_file whole_medium(const struct volume_image *image)
 {
-    *image = (struct volume_image){.node = offline_node_of(disk->pages.pool), .disk = disk};
-    return memory_disk_medium(disk);
+    return (struct vhd_file){.medium = image->medium,
+                             .bytes = image->medium.info.sectors * SECTOR_BYTES};
 }
 
 bool volume_image_format(struct volume_image *image, struct memory_disk *disk, const char *name,
                          const char *label)
 {
-    const struct scsi_medium medium = begin(image, disk);
+    const struct scsi_medium medium = memory_disk_medium(disk);
+    *image = (struct volume_image){
+        .node = offline_node_of(disk->pages.pool), .medium = medium, .disk = disk};
     struct ext4_format_options options = {.label = label};
     identify(name, options.uuid);
     return succeeded(image, ext4_format(&image->node.rt, &medium, &options, image->why, RT_FOREVER),
@@ -67,8 +70,11 @@ static void explain_other_format(struct volume_image *image)
         {510, "\x55\xaa", "a disk with a partition table or a boot sector"},
     };
     uint8_t start[SECTOR_BYTES] = {0};
-    memory_disk_read(image->disk, 0, start,
-                     image->disk->bytes < sizeof start ? image->disk->bytes : sizeof start);
+    const struct vhd_file whole = whole_medium(image);
+    if (whole.bytes < sizeof start ||
+        vhd_file_read(&image->node.rt, &whole, 0, start, sizeof start, RT_FOREVER) != RT_OK) {
+        return;
+    }
     for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
         if (memcmp(start + formats[i].offset, formats[i].magic, strlen(formats[i].magic)) == 0) {
             size_t length = strlen(image->why);
@@ -79,9 +85,10 @@ static void explain_other_format(struct volume_image *image)
     }
 }
 
-bool volume_image_open(struct volume_image *image, struct memory_disk *disk)
+bool volume_image_open_medium(struct volume_image *image, struct page_pool *pool,
+                              struct scsi_medium medium)
 {
-    const struct scsi_medium medium = begin(image, disk);
+    *image = (struct volume_image){.node = offline_node_of(pool), .medium = medium};
     struct ext4_info info;
     enum rt_error err = ext4_mount(&image->node.rt, &medium, &image->fs, image->why, RT_FOREVER);
     if (!succeeded(image, err, "")) {
@@ -91,6 +98,13 @@ bool volume_image_open(struct volume_image *image, struct memory_disk *disk)
     }
     ext4_info(image->fs, &info);
     return !info.read_only && succeeded(image, ext4_check(image->fs, RT_FOREVER), "");
+}
+
+bool volume_image_open(struct volume_image *image, struct memory_disk *disk)
+{
+    bool is_sound = volume_image_open_medium(image, disk->pages.pool, memory_disk_medium(disk));
+    image->disk = disk;
+    return is_sound;
 }
 
 void volume_image_close(struct volume_image *image)
@@ -125,7 +139,7 @@ bool volume_image_has(struct volume_image *image, const char *path)
 
 bool volume_image_check_zeroes(struct volume_image *image, const char *path)
 {
-    const uint64_t page_sectors = PAGE_BYTES / SECTOR_BYTES;
+    const struct vhd_file whole = whole_medium(image);
     struct ext4_file file;
     struct ext4_extent extent = {0};
     uint32_t count = 0;
@@ -135,13 +149,13 @@ bool volume_image_check_zeroes(struct volume_image *image, const char *path)
     while (ext4_map(image->fs, file.inode, extent.file_sector + extent.sectors, &extent, 1, &count,
                     RT_FOREVER) == RT_OK &&
            count > 0) {
-        uint64_t first = extent.medium_sector / page_sectors,
-                 end = first + extent.sectors / page_sectors;
-        uint64_t found = memory_disk_next_data(image->disk, first, end);
-        if (found < end) {
+        uint64_t at = extent.medium_sector * SECTOR_BYTES, bytes = extent.sectors * SECTOR_BYTES,
+                 zeroes = 0;
+        if (vhd_file_find_data(&image->node.rt, &whole, at, bytes, &zeroes, RT_FOREVER) != RT_OK ||
+            zeroes < bytes) {
             snprintf(image->why, sizeof image->why,
-                     "block %" PRIu64 " holds data that was never written to its file, %s", found,
-                     path);
+                     "block %" PRIu64 " holds data that was never written to its file, %s",
+                     (at + zeroes) / PAGE_BYTES, path);
             return false;
         }
     }

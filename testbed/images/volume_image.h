@@ -14,7 +14,8 @@
 
 struct volume_image {
     struct offline_node node;
-    struct memory_disk *disk; /* borrowed */
+    struct scsi_medium medium;
+    struct memory_disk *disk; /* borrowed; NULL if it was opened on a medium */
     struct ext4 *fs;
     bool is_blank; /* the reason why it could not be opened */
     char why[VOLUME_IMAGE_WHY_BYTES];
@@ -25,6 +26,9 @@ struct volume_image {
 SIM_CHECKED bool volume_image_format(struct volume_image *image, struct memory_disk *disk,
                                      const char *name, const char *label);
 SIM_CHECKED bool volume_image_open(struct volume_image *image, struct memory_disk *disk);
+/* The same on any medium that needs no time. Such an image can only be checked. */
+SIM_CHECKED bool volume_image_open_medium(struct volume_image *image, struct page_pool *pool,
+                                          struct scsi_medium medium);
 /* Leaves the file system clean, unless it is damaged. */
 void volume_image_close(struct volume_image *image);
 

@@ -506,6 +506,14 @@ struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t n
     return &stored->node.rt;
 }
 
+struct scsi_medium stored_disks_place(struct stored_disks *disks, struct scenario_part place)
+{
+    const struct scenario_vm_disk all = {
+        .on = place, .start_bytes = scenario_place(disks->world->scenario, place).start_bytes};
+    struct stored_vm *stored = turn_to(disks, place);
+    return medium_of(stored, stored->views, &all);
+}
+
 void stored_disks_close(struct stored_disks *disks)
 {
     while (disks->places != NULL) {

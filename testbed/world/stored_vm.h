@@ -39,6 +39,8 @@ struct stored_disks {
  * open. NULL as of stored_vm_open, and if an administrator has touched its file. */
 struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t number,
                              struct scsi_medium *out);
+/* All of a place that holds files, until the next call. What is written to it stays in memory. */
+struct scsi_medium stored_disks_place(struct stored_disks *disks, struct scenario_part place);
 void stored_disks_close(struct stored_disks *disks);
 
 #endif

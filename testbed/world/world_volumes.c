@@ -6,6 +6,7 @@
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/world/stored_vm.h"
 #include "testbed/world/world_mirrors.h"
 #include "testbed/world/world_private.h"
 
@@ -134,17 +135,17 @@ void world_record_volumes(struct world *world)
     for (uint32_t i = 0; i < scenario_file_system_count(world->scenario); i++) {
         const struct scenario_part part = scenario_file_system_at(world->scenario, i);
         const struct scenario_place place = scenario_place(world->scenario, part);
-        struct memory_disk copy;
+        struct stored_disks disks = {.world = world, .how = STORED_SEEN};
         struct volume_image image;
         struct world_mirror *mirror = world_mirror_of(world, part);
         if (mirror != NULL) {
             mirror_witness_finish(mirror);
         }
-        world_copy_place(world, part, &copy);
-        const int64_t values[] = {volume_image_open(&image, &copy) &&
-                                  check_files(world, i, &image)};
+        const int64_t values[] = {
+            volume_image_open_medium(&image, world->pages, stored_disks_place(&disks, part)) &&
+            check_files(world, i, &image)};
         volume_image_close(&image);
-        memory_disk_close(&copy);
+        stored_disks_close(&disks);
         image.why[RECORD_TEXT_MAX] = '\0';
         if (!image.is_blank || !place.is_blank) {
             world_say(world, RUN_VOLUME_CHECKED, world_origin_of(world, place.name), 0, values,
