@@ -92,6 +92,9 @@ WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/
                $(patsubst %,cluster/%.c,base/codec groups/groups memory/shares migration/migration_wire storage/storage_service) \
                $(patsubst %,cluster/volumes/csv_%.c,access channel file wire) san/share/share_wire.c vm/runtime/rt_vms.c \
                cluster/storage/file_map.c san/vhdx/vhdx_table.c \
+               $(patsubst %,cluster/members/%.c,heartbeats leases members members_wire transport raft/raft raft/raft_leader raft/raft_log) \
+               $(patsubst %,testbed/%.c,calls/call_census calls/call_tap judge/readings fuzz/trials/observer world/disk_witness) \
+               $(patsubst %,testbed/language/%.c,schema load/loader yaml/yaml_tree) \
                $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line) \
                testbed/bench/bench_yardstick.c testbed/world/stored_vm.c viz/pagemap/% viz/paint/raster%
 LEVEL        = -O$(if $(filter $(WARM_FILES) $(HOT_FILES),$<),$O,$(COLD_O))
