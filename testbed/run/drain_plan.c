@@ -92,7 +92,6 @@ static bool was_moved(const struct drain *drain, uint32_t vm)
     return moved;
 }
 
-/* A cluster knows where its VMs are by the time that it takes the order. */
 /* It has gone down with its member, which the cluster may hold for its owner for minutes. */
 static bool is_lost(struct world *world, uint32_t vm)
 {
@@ -102,6 +101,13 @@ static bool is_lost(struct world *world, uint32_t vm)
            contact != SIM_NONE && world_has_quorum(world, contact);
 }
 
+static bool is_at_other_site(const struct drain *drain, uint32_t vm)
+{
+    return scenario_vm_on(scenario_of(drain), vm, drain->order->node) !=
+           world_vm_at_primary(drain->world, vm);
+}
+
+/* A cluster knows where its VMs are by the time that it takes the order. */
 static bool is_to_move(const struct drain *drain, uint32_t vm)
 {
     uint32_t node = world_node_of_vm(drain->world, vm);
@@ -112,7 +118,8 @@ static bool is_to_move(const struct drain *drain, uint32_t vm)
                 world_home_of_vm(drain->world, vm) == drain->order->node);
     }
     return was_moved(drain, vm) &&
-           (is_group ? !is_lost(drain->world, vm) : node != SIM_NONE && node != drain->order->node);
+           (is_group ? !is_at_other_site(drain, vm) && !is_lost(drain->world, vm)
+                     : node != SIM_NONE && node != drain->order->node);
 }
 
 bool drain_plan_goes_before(const struct scenario_vm *a, const struct scenario_vm *b)

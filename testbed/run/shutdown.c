@@ -158,9 +158,7 @@ static bool is_back(const struct timeline *timeline, struct shutdown *shutdown, 
 {
     const struct world *world = timeline->world;
     uint32_t node = shutdown->orders[index].node;
-    uint32_t contact = world->scenario->nodes[node].cluster != SIM_NONE
-                           ? world_groups_contact(world, node)
-                           : SIM_NONE;
+    uint32_t contact = world_groups_contact(world, node);
     if (contact != SIM_NONE && world_has_quorum(world, contact)) {
         shutdown->are_members[index] = is_member(timeline, node);
     }

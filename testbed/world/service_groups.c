@@ -365,6 +365,9 @@ bool world_has_quorum(const struct world *world, uint32_t node)
 
 uint32_t world_groups_contact(const struct world *world, uint32_t node)
 {
+    if (world->scenario->nodes[node].cluster == SIM_NONE) {
+        return SIM_NONE;
+    }
     const struct scenario_parts *members =
         &world->scenario->clusters[world->scenario->nodes[node].cluster].nodes;
     uint32_t contact = world_groups_answers(world, node) ? node : SIM_NONE;

@@ -12,7 +12,7 @@ bool world_groups_answers(const struct world *world, uint32_t node);
 /* Whether it runs, and holds a lease of its cluster. */
 bool world_has_quorum(const struct world *world, uint32_t node);
 /* The node that takes orders for a node's cluster: that node if it has quorum, else the first that
- * has, else one that runs. SIM_NONE if none does. */
+ * has, else one that runs. SIM_NONE if none does, or if the node is in no cluster. */
 uint32_t world_groups_contact(const struct world *world, uint32_t node);
 /* Whether the node's cluster has the VM as a group. */
 bool world_is_group(const struct world *world, uint32_t node, uint32_t vm);
