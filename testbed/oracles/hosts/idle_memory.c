@@ -115,6 +115,9 @@ static void take_vm(void *context, const struct record *record)
     const struct memory_vm_fields before = memory_ledger_take(&state->ledger, record);
     uint32_t node = oracle_index(oracle, (uint32_t)said->host, SCENARIO_NODE);
     uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
+    if (said->assigned == 0) { /* it has left, and nothing tells any more whether it was held */
+        host_of(oracle, node)->stirred_at = record->time;
+    }
     if (vm != SIM_NONE) {
         struct host *host = host_of(oracle, node);
         int64_t lacked = host->lacking;
@@ -124,7 +127,7 @@ static void take_vm(void *context, const struct record *record)
         host->hoards_since = host->lacking < lacked ? SIM_NEVER : host->hoards_since;
         note_shortage(oracle, node, record->time);
     }
-    if (said->assigned == 0 || before.assigned == 0 || said->paged > 0) {
+    if (before.assigned == 0 || said->paged > 0) {
         host_of(oracle, node)->stirred_at = record->time;
     }
 }
