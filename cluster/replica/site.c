@@ -118,7 +118,9 @@ bool site_commit(struct site *site)
     site_state_encode(&site->state, bytes);
     memcpy(site->stored_claims, site->state.claims, sizeof site->stored_claims);
     bool is_primary = site->state.role == SITE_PRIMARY;
+    bool tells_of_start = site->relation->has_started;
     enum rt_error err = spool_commit(&site->spool, bytes);
+    site->relation->has_started &= err != RT_OK || !tells_of_start;
     /* After a failure the journal may hold either state. */
     site->is_primary_durably = is_primary && (err == RT_OK || site->is_primary_durably);
     if (err != RT_OK && !site->closed) {
@@ -217,6 +219,12 @@ static bool restore(struct site *site, const uint8_t *bytes)
     }
     if (state->life.site == REPLICA_NO_SITE) {
         state->life.site = state->role != SITE_REPLICA ? site->vm->site : 0;
+    }
+    /* An administrator may have switched the VM off since. */
+    if (state->start.due && site->relation->has_started &&
+        site->relation->started_for == state->start.request) {
+        RT_REACHED("a journal calls for a start that has been done");
+        state->start.due = false;
     }
     memcpy(site->stored_claims, state->claims, sizeof site->stored_claims);
     struct spool_file files[3 + SITE_POINTS_MAX] = {state->out.sealed, state->out.log,

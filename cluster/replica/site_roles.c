@@ -136,6 +136,8 @@ RT_BLOCKS static void start_vm(struct site *site)
         return;
     }
     start->due = false;
+    site->relation->has_started = true;
+    site->relation->started_for = start->request;
     rt_signal_all(site->rt, &site->changed);
     site_commit(site);
 }
