@@ -5,6 +5,7 @@
 #include "testbed/language/scenario_replica.h"
 #include "testbed/world/world_private.h"
 
+#include <string.h>
 #include <strings.h>
 
 /* An array of these has one for each disk, and then one for each ledger. */
@@ -186,6 +187,14 @@ void replica_losses_go_back(struct replica_losses *losses, uint32_t site,
     }
 }
 
+static bool descends(const struct branch *branch, const struct branch *ancestor)
+{
+    while (branch != NULL && branch != ancestor) {
+        branch = branch->parent;
+    }
+    return branch != NULL;
+}
+
 /* ---- failovers ---- */
 
 static const struct branch *loser_of(const struct failover *failover)
@@ -304,20 +313,51 @@ static void say_lacking(const struct replica_losses *losses, const struct failov
     }
 }
 
+/* Makes `next` a failover from another branch. That of a disk that is not replicated is left as it is. */
+static void rebase(const struct replica_losses *losses, struct failover *next,
+                   const struct branch *former)
+{
+    const struct replica_mark start = {next->own, next->own->start};
+    next->former = former;
+    for (uint32_t i = 0; i < losses->counters; i++) {
+        if (is_replicated(losses->vm, i)) {
+            next->kept[i] = shared(losses, former, &start, i);
+        }
+    }
+}
+
+/* L7. Where a failover from that cut belongs in the list: at the end, or before the one that has overtaken it. */
+static struct failover **place_of(struct replica_losses *losses, int64_t how,
+                                  const struct replica_mark *cut)
+{
+    struct failover **link = &losses->failovers;
+    while (*link != NULL && (*link)->later != NULL) {
+        link = &(*link)->later;
+    }
+    const struct failover *last = *link;
+    bool is_overtaken = how == REPLICA_HOW_PLANNED && last != NULL &&
+                        last->how == REPLICA_HOW_UNPLANNED && last->yielded == NULL &&
+                        !descends(cut->branch, last->own);
+    return last == NULL || is_overtaken ? link : &(*link)->later;
+}
+
 void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life,
                               const struct replica_mark *cut, const bool *lacking)
 {
     uint32_t site = (uint32_t)life[1];
     const struct replica_mark *last_there = replica_losses_mark(losses, site);
     struct branch *own = new_branch(losses, site, cut->branch);
+    struct failover **place = place_of(losses, life[4], cut);
     struct failover *failover = arena_alloc(&losses->world->arena, sizeof *failover);
-    *failover = (struct failover){.site = site,
-                                  .request = life[2],
-                                  .how = life[4],
-                                  .former = losses->branches[losses->replica->primary],
-                                  .own = own,
-                                  .kept = new_counts(losses),
-                                  .said_bytes = -1};
+    *failover = (struct failover){
+        .later = *place,
+        .site = site,
+        .request = life[2],
+        .how = life[4],
+        .former = *place != NULL ? (*place)->former : losses->branches[losses->replica->primary],
+        .own = own,
+        .kept = new_counts(losses),
+        .said_bytes = -1};
     for (uint32_t i = 0; i < losses->counters; i++) {
         if (!is_replicated(losses->vm, i)) { /* L5 */
             failover->kept[i] = lost_before(losses, failover->former->site, i);
@@ -334,16 +374,15 @@ void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life
     if (failover->how == REPLICA_HOW_TEST) {
         return;
     }
-    struct failover **end = &losses->failovers;
-    while (*end != NULL) {
-        end = &(*end)->later;
-    }
-    *end = failover;
+    *place = failover;
     if (last_there != NULL) {
         losses->branches[site]->end = last_there->counts;
     }
     losses->branches[site] = own;
     replica_losses_boot(losses, site);
+    if (failover->later != NULL) {
+        rebase(losses, failover->later, own);
+    }
     replica_losses_record(losses); /* L6 */
 }
 
@@ -357,13 +396,25 @@ static struct failover **last_to(struct replica_losses *losses, uint32_t site)
     return last;
 }
 
-bool replica_losses_knows(const struct replica_losses *losses, int64_t request)
+static const struct failover *find(const struct replica_losses *losses, int64_t request)
 {
     const struct failover *failover = losses->failovers;
     while (failover != NULL && failover->request != request) {
         failover = failover->later;
     }
-    return failover != NULL;
+    return failover;
+}
+
+bool replica_losses_knows(const struct replica_losses *losses, int64_t request)
+{
+    return find(losses, request) != NULL;
+}
+
+bool replica_losses_is_overtaken(const struct replica_losses *losses, int64_t request)
+{
+    const struct failover *failover = find(losses, request);
+    return failover != NULL && failover->how == REPLICA_HOW_PLANNED && failover->later != NULL &&
+           failover->later->how == REPLICA_HOW_UNPLANNED;
 }
 
 /* Where another failover has followed, the loss stays. One that had yielded to it stands again. */
@@ -380,22 +431,10 @@ void replica_losses_cancel(struct replica_losses *losses, uint32_t site)
             continue;
         }
         next->yielded = NULL;
-        next->former = cancelled->former;
-        for (uint32_t i = 0; i < losses->counters; i++) {
-            const struct replica_mark start = {next->own, next->own->start};
-            next->kept[i] = is_replicated(losses->vm, i) ? shared(losses, next->former, &start, i)
-                                                         : cancelled->kept[i];
-        }
+        memcpy(next->kept, cancelled->kept, losses->counters * sizeof *next->kept);
+        rebase(losses, next, cancelled->former);
     }
     replica_losses_record(losses);
-}
-
-static bool descends(const struct branch *branch, const struct branch *ancestor)
-{
-    while (branch != NULL && branch != ancestor) {
-        branch = branch->parent;
-    }
-    return branch != NULL;
 }
 
 /* L4. Planned failovers may have taken the VM on since. */

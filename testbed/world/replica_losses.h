@@ -16,7 +16,8 @@
  *  L5. Of a disk that is not replicated each site keeps its own. A failover that is not planned
  *      loses all of one that was added later. Other such writes are recorded as left behind.
  *  L6. What a later failover boots with is no longer lost, be it a newer copy or the disks of a site that
- *      takes the VM back. If it is lost again, that counts for the failover that loses it then. */
+ *      takes the VM back. If it is lost again, that counts for the failover that loses it then.
+ *  L7. A planned failover that an unplanned one has overtaken counts as the earlier of the two. */
 #ifndef ORRERY_TESTBED_REPLICA_LOSSES_H
 #define ORRERY_TESTBED_REPLICA_LOSSES_H
 
@@ -35,6 +36,7 @@ const struct replica_mark *replica_losses_mark(struct replica_losses *losses, ui
 void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life,
                               const struct replica_mark *cut, const bool *lacking);
 bool replica_losses_knows(const struct replica_losses *losses, int64_t request);
+bool replica_losses_is_overtaken(const struct replica_losses *losses, int64_t request); /* L7 */
 /* The site's receipts have been set for the failover. */
 void replica_losses_boot(struct replica_losses *losses, uint32_t site);
 /* They have gone back to a snapshot, since `before`. */

@@ -310,7 +310,12 @@ static void take_sighting(struct world *world, const void *data)
         site->pending = values[4] == REPLICA_STATE_FAILOVER_PENDING;
     } else if (kind == REPLICA_LIFE && values[4] != REPLICA_HOW_TEST) {
         site->life = (uint32_t)values[5] > site->life ? (uint32_t)values[5] : site->life;
+        uint32_t primary = replica->primary;
         take_life(replica, (uint32_t)values[1], values[4] == REPLICA_HOW_CANCELLED);
+        if (values[4] == REPLICA_HOW_PLANNED &&
+            replica_losses_is_overtaken(replica->losses, values[2])) {
+            take_life(replica, primary, false);
+        }
     } else if (kind == REPLICA_LOCKED && values[2] == 0) {
         take_yield(replica, (uint32_t)values[1], (uint32_t)values[4]);
     } else if (kind == REPLICA_EXPORTED) {
