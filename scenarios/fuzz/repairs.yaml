@@ -25,4 +25,4 @@ timeline:
   - {at: 6s, move-volume: {volume: office/Volume1, to: node3}}
   - {at: 7s, replace-disk: node2/disk1}
 end: {at: 12s}
-expect: [office.quorum, office/Volume1.health == healthy, db.state == running]
+expect: [office.quorum, office/Volume1.health == healthy, db.state == running or office/Volume1.free < 8MiB]

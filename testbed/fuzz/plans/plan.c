@@ -26,6 +26,8 @@
 #define WORLD_ATTEMPTS  64U
 #define FEW_FAULTS      3U
 
+#define GUEST_FAILURES_MAX 3U /* which two nodes survive with the default limits */
+
 /* When the faults so far are over, if none has to wait. */
 static sim_time faults_end(const struct planner *p)
 {
@@ -307,6 +309,27 @@ static bool is_within_budget(const struct planner *p, const struct injection *ne
     return budget_allows(p->scenario, &down, p->rules->down_max);
 }
 
+static bool fails_guest(const struct injection *injection)
+{
+    const char *name = catalog[injection->row].name;
+    return strcmp(name, "vm-crash") == 0 || strcmp(name, "vm-hang") == 0 ||
+           strcmp(name, "vm-reboot") == 0;
+}
+
+/* A cluster gives up a VM whose guest fails too often, and that would be a fault that never ends. */
+static bool exhausts_restarts(const struct planner *p, const struct injection *next)
+{
+    if (!fails_guest(next)) {
+        return false;
+    }
+    uint32_t vm = injection_target(next, p->scenario).index, failures = 1;
+    for (uint32_t i = 0; i < p->plan.count; i++) {
+        const struct injection *other = &p->plan.injections[i];
+        failures += fails_guest(other) && injection_target(other, p->scenario).index == vm;
+    }
+    return failures > GUEST_FAILURES_MAX;
+}
+
 /* ---- the plan ---- */
 
 static void set_end(struct planner *p)
@@ -331,7 +354,7 @@ void planner_try_injection(struct planner *p, struct injection next)
 {
     bool allowed = next.start.at >= p->from && p->plan.count < p->rules->faults_max &&
                    planner_applies(p, &catalog[next.row]) && is_within_budget(p, &next) &&
-                   !is_spared(p, &next);
+                   !exhausts_restarts(p, &next) && !is_spared(p, &next);
     const char *text = allowed ? injection_text(&next, p->scenario, p->sketch) : NULL;
     if (text == NULL || strstr(text, HARD_SETTINGS_BYSTANDER) != NULL) {
         return;
