@@ -247,25 +247,28 @@ RT_BLOCKS static void take_back(struct rt *rt, struct migration_source *m)
 }
 
 /* The answer to GO. A target that mounts LUNs, and reads a VM from them, has nothing to say for long: it is told again, and that its system takes
- * this in shows that it is there. */
+ * this in shows that it is there. The waits in between are too short for the stream's patience, and TCP's retransmissions come ever more rarely.
+ * So once a GO is left in the send buffer, that patience decides. */
 RT_BLOCKS static enum rt_error hear_of_go(struct migration_source *m,
                                           struct migration_message *answer)
 {
     struct rt *rt = m->service->rt;
-    if (!m->left) {
-        return migration_receive(rt, m->stream, answer, m->give_up_at);
-    }
-    for (;;) {
+    for (uint64_t room = 0; m->left;) {
         rt_time until = rt_now(rt) + m->order.policy.silence_timeout_ns / 2;
         enum rt_error err = migration_receive(rt, m->stream, answer, until);
         if (err != RT_TIMED_OUT || rt_now(rt) < until) {
             return err;
         }
+        if (rt_writable(rt, m->stream) < room) {
+            break;
+        }
+        room = rt_writable(rt, m->stream);
         err = migration_say(rt, m->stream, MIGRATION_GO, m->id, 0, m->give_up_at);
         if (err != RT_OK) {
             return err;
         }
     }
+    return migration_receive(rt, m->stream, answer, m->give_up_at);
 }
 
 bool migration_source_settle(struct rt *rt, struct migration_source *m)
