@@ -92,6 +92,8 @@ static void take_handover(void *context, const struct record *record)
         liveness_owned(oracle->state, item, record->time);
     } else if (record_says(record, HANDOVER_OWNED_BEFORE_RESTART)) {
         liveness_lost(oracle->state, item);
+    } else if (record_says(record, HANDOVER_LOST_WITH_ITS_HOST)) {
+        liveness_not_restored(oracle->state, item);
     } else if (record_says(record, HANDOVER_GIVEN) && node != SIM_NONE) {
         liveness_given(oracle->state, item, node, record->time);
     }

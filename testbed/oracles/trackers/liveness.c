@@ -606,6 +606,15 @@ static bool is_left_on_lun(const struct liveness *liveness, const struct vm_way 
            liveness->migrations[way->item].save_began != SIM_NEVER;
 }
 
+void liveness_not_restored(struct liveness *liveness, uint32_t item)
+{
+    struct vm_way *way = &liveness->vms[migrate_of(liveness, item)->vm];
+    if (!liveness->finished && way->item == item && is_left_on_lun(liveness, way) &&
+        !array_is_well(liveness, way)) {
+        settle(liveness, way);
+    }
+}
+
 void liveness_vm_gone(struct liveness *liveness, uint32_t vm, uint32_t node, uint32_t left,
                       sim_time now)
 {

@@ -12,6 +12,7 @@
  *  V2. While a fault other than `down` acts on such a link nothing is judged: how long the pages take is then the fault's business.
  *  V3. A VM whose last instance is destroyed on its way by anything but a loss of power or an administrator is a violation at once:
  *      nothing is left that could run. But a target that cannot read a saved VM, for trouble at the array, leaves it to its source to restore.
+ *      If that has rebooted, and gives up reading while the trouble lasts, the VM was lost with its host.
  *  V4. A VM with disks on LUNs needs its array, too: while that is off or frozen, or a fault of any kind acts on the way there, nothing is judged, and
  *      afterwards initiators have a minute to find their way back. Mounting and unmounting its LUNs is allowed as the scenario has it, and after a
  *      quick migration's save twice the time that this took, for reading it again.
@@ -47,6 +48,8 @@ void liveness_given(struct liveness *liveness, uint32_t item, uint32_t source, s
 void liveness_owned(struct liveness *liveness, uint32_t item, sim_time now);
 /* The target found after a restart that it had taken the VM over. */
 void liveness_lost(struct liveness *liveness, uint32_t item);
+/* The source has rebooted, and gives up restoring the VM. */
+void liveness_not_restored(struct liveness *liveness, uint32_t item);
 void liveness_ends(struct liveness *liveness, uint32_t item);
 /* Instances of VMs; `left` of the VM are still there. */
 void liveness_vm_paused(struct liveness *liveness, uint32_t vm, uint32_t node, sim_time now);
