@@ -36,6 +36,7 @@ struct block_witness {
     uint64_t written_at_look;
     bool owes_look; /* a cache was lost since then, or a request below has failed */
     uint32_t suspicions;
+    uint32_t changes_under_way;
     uint32_t zero_crc;
     bool sample_closed; /* pages that it does not watch have lost their first content */
     struct block_fill fill;
@@ -446,6 +447,12 @@ static void expect_pages(const struct block_witness *witness, const struct disk_
     }
 }
 
+static bool is_change(const struct disk_request *request)
+{
+    return request->op != DISK_READ && request->op != DISK_FLUSH &&
+           request->op != DISK_BLOCK_STATUS;
+}
+
 uint64_t block_witness_begin(struct block_witness *witness, const struct disk_request *request)
 {
     uint64_t ticket = ++witness->clock;
@@ -453,9 +460,10 @@ uint64_t block_witness_begin(struct block_witness *witness, const struct disk_re
         return ticket;
     }
     expect_pages(witness, request);
-    if (request->op == DISK_READ || request->op == DISK_FLUSH || request->op == DISK_BLOCK_STATUS) {
+    if (!is_change(request)) {
         return ticket;
     }
+    witness->changes_under_way++;
     if (request->op != DISK_WRITE || !is_whole(witness, request)) {
         give_up(witness, request);
         return ticket;
@@ -502,6 +510,9 @@ static void remember_unflushed(struct block_witness *witness, uint32_t number, u
 static void end_write(struct block_witness *witness, uint64_t ticket,
                       const struct disk_request *request, bool done)
 {
+    if (is_change(request) && witness->changes_under_way > 0) {
+        witness->changes_under_way--;
+    }
     if (done && request->op == DISK_WRITE) {
         witness->written += request->sectors * DISK_SECTOR_BYTES;
     }
@@ -823,6 +834,7 @@ void block_witness_go_back(struct block_witness *witness, const struct block_wit
     *old = swapped;
     witness->judged = old->judged;
     witness->written = old->written;
+    witness->changes_under_way = old->changes_under_way;
     witness->written_at_look = old->written_at_look;
     witness->clock = old->clock > witness->clock ? old->clock : witness->clock;
     for (uint32_t i = 0; i < old->book.count; i++) {
@@ -830,6 +842,10 @@ void block_witness_go_back(struct block_witness *witness, const struct block_wit
         struct block_page was, page;
         uint32_t number = open_page(witness, block_book_page(&old->book, i), &page);
         block_book_load(&old->book, i, &was);
+        if (was.partial && old->changes_under_way > 0) { /* it has no versions of them (W4) */
+            give_up_page(witness, block_book_page(&old->book, i));
+            continue;
+        }
         for (uint32_t k = 0; k < was.count && number != SIM_NONE; k++) {
             if (was.versions[k].state == BLOCK_UNDER_WAY) {
                 add_version(witness, &page, was.versions[k]);
