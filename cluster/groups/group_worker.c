@@ -422,6 +422,13 @@ static bool has_to_release(const struct group *group)
     return group->holds_disks || group->holds_luns;
 }
 
+/* G3. A VM that has run here before the cluster began has opened its disks without taking them, and
+ * its requests may outlast it. */
+static bool has_to_release_to_leave(const struct group *group)
+{
+    return has_to_release(group) || group->disks_incarnation == 0;
+}
+
 static bool bundle_migrates(const struct group *first)
 {
     const struct group *group = first;
@@ -434,7 +441,7 @@ static bool bundle_migrates(const struct group *first)
 static bool bundle_is_released(const struct group *first)
 {
     const struct group *group = first;
-    while (group != NULL && group->vm == NULL && !has_to_release(group) &&
+    while (group != NULL && group->vm == NULL && !has_to_release_to_leave(group) &&
            !group->disks_in_transit && group->hold.ticket == 0) {
         group = bundle_next(first, group);
     }
@@ -543,7 +550,7 @@ static step *step_without_vm(struct group *group)
         return close_migration;
     }
     if (group->leave.wanted || group->groups->parking != PARKING_NONE) {
-        if (has_to_release(group)) {
+        if (has_to_release_to_leave(group)) {
             return release_disks;
         }
         if (group->leave.wanted) {
