@@ -185,12 +185,17 @@ RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
     const struct iscsi_array_settings *settings = array->settings;
     rt_time patience = settings->takeover_ns > 0 ? settings->takeover_ns : TAKEOVER_NS;
     enum rt_error err = beat(array);
-    bool is_mine = who_is_active(rt) == settings->number;
-    if (err != RT_OK) {
+    uint32_t active = who_is_active(rt);
+    bool is_mine = active == settings->number;
+    /* One whose beats fail is the very one that the other takes over from. */
+    if (err != RT_OK && (err == RT_CANCELLED || active != 1 - settings->number)) {
         return err;
     }
     if (array->is_active && !is_mine) {
         return change_state(array, false);
+    }
+    if (err != RT_OK) {
+        return err;
     }
     if (array->is_active && array->hands_over) {
         return hand_over(array);

@@ -328,6 +328,9 @@ RT_CHECKED RT_BLOCKS enum rt_error scsi_reservations_upgrade(struct rt *rt,
 /* What the store has of a unit (NULL: nothing), and putting it there. Errors of rt_store_put. */
 RT_CHECKED enum rt_error scsi_reservations_load(struct rt *rt, const struct scsi_unit *unit,
                                                 struct scsi_reservations **out);
+/* Fails the task if another controller has taken the unit over. That has read the reservations, so
+ * it would miss a change here, and what this one knows of them is out of date. */
+bool scsi_fails_as_standby(struct rt *rt, struct scsi_task *task);
 RT_CHECKED RT_BLOCKS enum rt_error scsi_reservations_store(
     struct rt *rt, const struct scsi_unit *unit, const struct scsi_reservations *reservations);
 /* A TransportID (SPC-4, 7.6.4) of an initiator port; encode returns its length, decode how many bytes it had or 0. */

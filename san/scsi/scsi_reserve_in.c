@@ -114,6 +114,9 @@ void scsi_do_read_reservations(struct rt *rt, struct scsi_task *task)
             return;
         }
     }
+    if (scsi_fails_as_standby(rt, task)) {
+        return;
+    }
     const struct scsi_reservations *reservations = unit->reservations;
     uint32_t length;
     uint8_t *out = scsi_answer_begin(task, SCSI_ANSWER_BYTES);

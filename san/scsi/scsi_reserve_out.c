@@ -381,8 +381,7 @@ static void tell_others(const struct change *change, struct scsi_reservations *b
     }
 }
 
-/* Another controller has read the reservations when it took the unit over, and would miss a change. */
-static bool fails_as_standby(struct rt *rt, struct scsi_task *task)
+bool scsi_fails_as_standby(struct rt *rt, struct scsi_task *task)
 {
     const struct scsi_medium *medium = &task->unit->medium;
     if (medium->is_elsewhere == NULL || !medium->is_elsewhere(rt, medium->context)) {
@@ -420,7 +419,7 @@ static void commit(struct rt *rt, struct change *change)
             return;
         }
     }
-    if (fails_as_standby(rt, task)) {
+    if (scsi_fails_as_standby(rt, task)) {
         return;
     }
     RT_ASSERT(rt, unit->reservations == before); /* S4 */
@@ -461,7 +460,7 @@ void scsi_do_persistent_reserve(struct rt *rt, struct scsi_task *task)
         change.list = list;
         change.key = get_be64(list);
         change.new_key = get_be64(list + 8);
-        if (!fails_as_standby(rt, task) && do_action(&change)) {
+        if (!scsi_fails_as_standby(rt, task) && do_action(&change)) {
             commit(rt, &change);
             const struct scsi_observer *observer = unit->device->observer;
             if (observer != NULL && task->command->status == SCSI_GOOD) {
