@@ -236,6 +236,11 @@ bool lun_witness_is_reserved(const struct lun_witness *witness)
     return witness->type != 0;
 }
 
+bool lun_witness_is_in_doubt(const struct lun_witness *witness)
+{
+    return witness->in_doubt;
+}
+
 static bool may_change_reservations(const struct flight *flight)
 {
     return flight->there && flight->command.reserves && !flight->answered;

@@ -66,7 +66,9 @@ void lun_witness_free(struct lun_witness *witness);
 void lun_witness_reserves(struct lun_witness *witness, const struct lun_user *user, uint8_t action,
                           uint8_t type, const uint8_t list[LUN_LIST_BYTES]);
 bool lun_witness_is_reserved(const struct lun_witness *witness);
-/* The same, and no change that is under way or was interrupted (U4) can have ended that. */
+/* U4: it may have missed a change, and so be wrong about who holds the reservation. */
+bool lun_witness_is_in_doubt(const struct lun_witness *witness);
+/* Reserved, and no change that is under way or was interrupted (U4) can have ended that. */
 bool lun_witness_must_be_reserved(const struct lun_witness *witness);
 /* The key with which the user is registered, or 0. */
 uint64_t lun_witness_key_of(const struct lun_witness *witness, const struct lun_user *user);

@@ -143,7 +143,7 @@ static void see_reserves(void *context, const struct scsi_command *command, cons
     const struct scenario_lun *of = m->world->scenario->luns[lun];
     struct lun_witness *witness = m->world->luns[lun].witness;
     uint8_t action = command->cdb[1] & 0x1f;
-    bool must_stay = lun_witness_is_reserved(witness) &&
+    bool must_stay = lun_witness_is_reserved(witness) && !lun_witness_is_in_doubt(witness) &&
                      (action != SCSI_PR_RELEASE || of->shared || of->cluster != SIM_NONE);
     uint64_t key = action == SCSI_PR_PREEMPT_AND_ABORT ? get_be64(list + 8)
                                                        : lun_witness_key_of(witness, &user);
