@@ -61,12 +61,21 @@ void site_log_drop(struct site *site, const char *why)
 
 /* ---- adding ---- */
 
+static bool is_full(const struct site *site)
+{
+    return site->log.pages > rt_threshold(site->rt, RT_THRESHOLD_REPLICA_BUFFER) / RT_PAGE_BYTES;
+}
+
+/* The last batch is left to fill up, unless writes wait for it: the buffer may be the smaller. */
+static bool has_batch_to_write(const struct site *site)
+{
+    return site->log.first != site->log.last || is_full(site);
+}
+
 bool site_log_prepare(struct site *site)
 {
     struct site_log *log = &site->log;
-    while (!site->closed &&
-           (!log->open ||
-            log->pages > rt_threshold(site->rt, RT_THRESHOLD_REPLICA_BUFFER) / RT_PAGE_BYTES)) {
+    while (!site->closed && (!log->open || is_full(site))) {
         if (!log->open) {
             site_lock(site->rt, &log->lock);
             site->state.out.log_open = true;
@@ -114,6 +123,9 @@ void site_log_add(struct site *site, uint64_t first, const struct rt_slices *pag
         rt_page_unref(rt, page);
         site->log.pages++;
     }
+    if (is_full(site)) {
+        rt_signal(rt, &site->log.filled);
+    }
     if ((uint64_t)site_log_bytes(site) > site_present_pages(site) * RT_PAGE_BYTES / 2) {
         site_log_drop(site, "the log grew beyond half the size of the disks");
     }
@@ -149,12 +161,12 @@ void site_log_writer(struct site *site)
 {
     struct site_log *log = &site->log;
     while (!site->closed) {
-        if (log->first == log->last) {
+        if (!has_batch_to_write(site)) {
             site_wait(site->rt, &log->filled, RT_FOREVER); /* until a write, or site_close */
             continue;
         }
         site_lock(site->rt, &log->lock);
-        if (log->first != log->last) {
+        if (has_batch_to_write(site)) {
             write_batches(site, take_first(log));
         }
         site_unlock(site->rt, &log->lock);
