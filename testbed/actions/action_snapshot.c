@@ -13,6 +13,7 @@
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_snapshots.h"
 #include "testbed/world/world_layouts.h"
+#include "vm/vm_records.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -343,20 +344,34 @@ static void start_delete(struct timeline_item *item)
     start_on(item, node, delete_snapshot);
 }
 
+/* Whether the order waits for a merge of that VM at the site of that node. */
+static bool awaits_merge(struct timeline_item *item, int64_t vm, uint32_t node)
+{
+    const struct snapshot_action *action = timeline_arguments(item);
+    const struct scenario *scenario = item->timeline->world->scenario;
+    return vm == action->vm && order_is_followed(item) && item->stage != STAGE_UNSETTLED &&
+           scenario_site_of(scenario, action->vm, node) ==
+               scenario_site_of(scenario, action->vm, item->target);
+}
+
 static void *find_merging(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
     const struct snapshot_tree_fields *said = record_fields(record);
-    const struct snapshot_action *action = timeline_arguments(item);
-    if (said->vm != action->vm || !order_is_followed(item) || item->stage == STAGE_UNSETTLED) {
-        return NULL;
-    }
-    const struct scenario *scenario = item->timeline->world->scenario;
     uint32_t node = judge_part_of(item->timeline->judge, record->origin).index;
-    return scenario_site_of(scenario, action->vm, node) ==
-                   scenario_site_of(scenario, action->vm, item->target)
-               ? context
-               : NULL;
+    return awaits_merge(item, said->vm, node) ? context : NULL;
+}
+
+/* The merge goes with the VM, whose next node may be lost before it has said a word of it. */
+static void take_runs(void *context, const struct record *record)
+{
+    struct timeline_item *item = context;
+    const struct vm_runs_fields *said = record_fields(record);
+    struct scenario_part vm = judge_part_of(item->timeline->judge, record->origin);
+    uint32_t node = judge_part_of(item->timeline->judge, (uint32_t)said->host).index;
+    if (vm.kind == SCENARIO_VM && node != item->target && awaits_merge(item, vm.index, node)) {
+        order_follow(item, node);
+    }
 }
 
 static void take_tree(void *context, const struct record *record)
@@ -407,6 +422,7 @@ static const struct reading delete_readings[] = {
     READS_INTO(snapshot_record_kinds[SNAPSHOT_PROBLEM], find_merging, take_problem),
     READS_INTO(snapshot_record_kinds[SNAPSHOT_STEP], find_merging, take_put_off),
     READS_INTO(groups_record_kinds[GROUPS_STOPS], find_merging, take_stop),
+    READS(vm_record_kinds[VM_RUNS], take_runs),
     {0},
 };
 
