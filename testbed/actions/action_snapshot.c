@@ -362,14 +362,16 @@ static void *find_merging(void *context, const struct record *record)
     return awaits_merge(item, said->vm, node) ? context : NULL;
 }
 
-/* The merge goes with the VM, whose next node may be lost before it has said a word of it. */
+/* The merge goes with the VM, whose next node may be lost before it has said a word of it. Only a
+ * cluster would then have another node go on. */
 static void take_runs(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
     const struct vm_runs_fields *said = record_fields(record);
     struct scenario_part vm = judge_part_of(item->timeline->judge, record->origin);
     uint32_t node = judge_part_of(item->timeline->judge, (uint32_t)said->host).index;
-    if (vm.kind == SCENARIO_VM && node != item->target && awaits_merge(item, vm.index, node)) {
+    if (vm.kind == SCENARIO_VM && node != item->target && awaits_merge(item, vm.index, node) &&
+        scenario_vm_on(item->timeline->world->scenario, vm.index, node)->cluster == SIM_NONE) {
         order_follow(item, node);
     }
 }
