@@ -114,14 +114,22 @@ enum rt_error migration_source_take_time(struct migration_source *m, rt_time unt
     return err;
 }
 
-/* Waits for this migration's turn to begin, then for what the product does before the nodes connect. */
+/* Waits for this migration's turn to begin, then for what the product does before the nodes connect.
+ * IN_USE if it has yielded its place meanwhile. That ends the tie of nodes that send to each other,
+ * which would otherwise each be setting up whenever the other asks. */
 RT_BLOCKS static enum rt_error set_up(struct migration_source *m)
 {
     struct migration_service *service = m->service;
     rt_time now = rt_now(service->rt);
     rt_time begin = service->begin_at > now ? service->begin_at : now;
     service->begin_at = begin + service->settings.spacing_ns;
-    return migration_source_take_time(m, begin + service->settings.setup_ns);
+    enum rt_error err = migration_source_take_time(m, begin + service->settings.setup_ns);
+    if (err == RT_OK && m->yields && !m->order.quick &&
+        migration_lack_of_place(service, m->order.target.name) != NULL) {
+        return RT_IN_USE;
+    }
+    m->yields = false;
+    return err;
 }
 
 enum rt_error migration_source_await(struct migration_source *m, enum migration_message_type type,
@@ -467,6 +475,7 @@ RT_BLOCKS static bool wait_for_target(struct migration_source *m)
     }
     record_waits(m);
     m->counted = false;
+    m->yields = true;
     rt_signal_all(rt, &m->service->changed);
     rt_time until =
         rt_now(rt) + pause / 2 + (rt_time)(rt_draw(rt, "migration-retry", m->id) % (uint64_t)pause);

@@ -84,7 +84,9 @@ struct migration_source {
     bool joined;  /* others go with it, and have passed the commit point */
     bool counted; /* takes one of the pair's places, and its VM */
     bool waited;  /* said so */
-    bool given;   /* GIVEN is durable, or may be: cancel is too late */
+    bool
+        yields; /* its target had no place; until it is set up again, one that comes in goes first */
+    bool given; /* GIVEN is durable, or may be: cancel is too late */
     bool
         sure; /* GIVEN is durable, and nothing of the VM is written here any more: GO may be said */
     bool released, left; /* its disks; its LUNs */
@@ -145,6 +147,9 @@ struct migration_service {
 
 /* Live migrations between this node and `peer`, both directions, that take a place. */
 uint32_t migration_pair_active(const struct migration_service *service, const char *peer);
+/* NULL, or why this node as a target has no place for a live migration from `peer`. One of its own
+ * that `yields` is not in the way. */
+const char *migration_lack_of_place(const struct migration_service *service, const char *peer);
 /* It takes part in as many live migrations as it may, with whichever nodes. */
 bool migration_node_is_full(const struct migration_service *service);
 /* The body of an outgoing migration's task; frees it at the end. */

@@ -22,11 +22,12 @@ struct forced {
     uint64_t id, request;
 };
 
-uint32_t migration_pair_active(const struct migration_service *service, const char *peer)
+static uint32_t places_taken(const struct migration_service *service, const char *peer,
+                             bool counts_yielding)
 {
     uint32_t active = 0;
     for (const struct migration_source *s = service->outgoing; s != NULL; s = s->next) {
-        active += s->counted && !s->order.quick &&
+        active += s->counted && !s->order.quick && (counts_yielding || !s->yields) &&
                   (peer == NULL || strcmp(s->order.target.name, peer) == 0);
     }
     for (const struct migration_incoming *i = service->incoming; i != NULL; i = i->next) {
@@ -34,6 +35,22 @@ uint32_t migration_pair_active(const struct migration_service *service, const ch
                   (peer == NULL || strcmp(i->entry.peer.name, peer) == 0);
     }
     return active;
+}
+
+uint32_t migration_pair_active(const struct migration_service *service, const char *peer)
+{
+    return places_taken(service, peer, true);
+}
+
+const char *migration_lack_of_place(const struct migration_service *service, const char *peer)
+{
+    uint32_t limit = service->settings.max_at_once;
+    if (places_taken(service, peer, false) >= service->settings.max_per_pair) {
+        return "another migration runs between these nodes";
+    }
+    return limit > 0 && places_taken(service, NULL, false) >= limit
+               ? "the target takes part in as many migrations as it may"
+               : NULL;
 }
 
 bool migration_node_is_full(const struct migration_service *service)

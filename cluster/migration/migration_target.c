@@ -296,13 +296,9 @@ RT_BLOCKS static enum rt_error fill(struct rt *rt, struct filling *filling)
 static bool busy(const struct migration_service *service,
                  const struct migration_configure *configure, bool by_disk, const char **why)
 {
-    if (!by_disk &&
-        migration_pair_active(service, configure->source.name) >= service->settings.max_per_pair) {
-        *why = "another migration runs between these nodes";
-        return true;
-    }
-    if (!by_disk && migration_node_is_full(service)) {
-        *why = "the target takes part in as many migrations as it may";
+    const char *lack = by_disk ? NULL : migration_lack_of_place(service, configure->source.name);
+    if (lack != NULL) {
+        *why = lack;
         return true;
     }
     for (const struct migration_incoming *i = service->incoming; i != NULL; i = i->next) {
