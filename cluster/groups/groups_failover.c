@@ -55,8 +55,11 @@ static bool is_owner_expected(const struct group *group, const struct member_inf
 {
     const struct groups *groups = group->groups;
     rt_time now = rt_now(groups->rt);
+    if (owner->is_evicted) {
+        return false;
+    }
     if (is_late_for_start(group)) {
-        return now - groups->started_at < groups->settings->start_wait_ns && !owner->is_evicted;
+        return now - groups->started_at < groups->settings->start_wait_ns;
     }
     return is_still_isolated(group, owner) ||
            (group->entry.state == GROUP_PARKED &&
