@@ -250,10 +250,15 @@ RT_BLOCKS static void close_migration(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group->entry.moving && group->hold.ticket == 0); /* A1 */
     struct group_entry entry = group->entry;
-    if (entry.reason == REASON_MIGRATED && entry.epoch != group->vm_epoch &&
-        bundle_is_untouched(group)) {
-        /* This node was given the VM and does not have its memory; the source does. */
+    bool lacks_memory = entry.epoch != group->vm_epoch && bundle_is_untouched(group);
+    if (lacks_memory && entry.reason == REASON_MIGRATED) { /* the source has it */
         bundle_leave(group, entry.peer, REASON_GIVEN_BACK);
+        return;
+    }
+    if (lacks_memory && entry.reason == REASON_OWNER_LOST &&
+        group->groups->hosts[entry.owner].available_since == 0) {
+        /* It is paused or shuts down, and got the VM only for the memory that it might have had. */
+        bundle_leave(group, MEMBER_NONE, REASON_OWNER_LOST);
         return;
     }
     entry.moving = false;

@@ -179,6 +179,26 @@ static uint32_t preempt(struct pass *pass, const struct placement_request *reque
     return plan.member;
 }
 
+/* The other end of an open migration may hold the VM's memory, and then waits for the verdict
+ * (cluster/migration/migration_arbiter.h A2). So it is a candidate even if it is paused or shuts
+ * down, as the source of an evacuation is. */
+static uint32_t choose(struct pass *pass, const struct group *group,
+                       const struct placement_request *request)
+{
+    struct group_entry given = group->entry;
+    if (given.moving) {
+        group_entry_give(pass->groups, &given, given.peer, REASON_OWNER_LOST);
+    }
+    if (!given.moving) {
+        return placement_choose(pass->placement, request);
+    }
+    enum obstacle *obstacle = &pass->placement->members[given.owner].unavailable, was = *obstacle;
+    *obstacle = was == OBSTACLE_PAUSED || was == OBSTACLE_STOPPING ? OBSTACLE_NONE : was;
+    uint32_t member = placement_choose(pass->placement, request);
+    *obstacle = was;
+    return member;
+}
+
 static void place(struct pass *pass, struct group *group)
 {
     const struct group_entry *entry = &group->entry;
@@ -196,7 +216,7 @@ static void place(struct pass *pass, struct group *group)
     if (stays_off(group)) {
         pass->placement->groups[request.group].online = false;
     }
-    uint32_t member = placement_choose(pass->placement, &request);
+    uint32_t member = choose(pass, group, &request);
     if (member == MEMBER_NONE) {
         member = preempt(pass, &request);
     }
