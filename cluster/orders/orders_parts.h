@@ -41,6 +41,7 @@ struct job {
     rt_time changed_at; /* O9 */
     bool is_at_work, has_result; /* of a change: an operation here has it; its result was told */
     uint32_t phase;              /* of a patch: which one `moves` belongs to */
+    uint32_t told_resumed; /* of a patch: a bit for each place whose refill this node has begun */
     const char *told_obstacle;
     uint32_t tasks; /* of moves */
     struct move_job {

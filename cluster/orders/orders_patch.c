@@ -70,7 +70,10 @@ RT_BLOCKS static bool begin_moves(struct job *job, enum patch_phase phase)
     job_plan(job, picture);
     rt_free(job->orders->rt, picture);
     /* A pause that was there before is the administrator's, who may have ended it meanwhile. */
-    return !drains && order->patch.was_paused ? job_write(job) : job_write_with_pause(job, drains);
+    bool is_made =
+        !drains && order->patch.was_paused ? job_write(job) : job_write_with_pause(job, drains);
+    job->told_resumed |= (uint32_t)(is_made && !drains) << order->patch.at;
+    return is_made;
 }
 
 RT_BLOCKS static bool next_host(struct job *job)
@@ -212,10 +215,18 @@ RT_BLOCKS static void rebooting(struct job *job)
     }
 }
 
+/* The member that has resumed the host may have been lost, or not have learnt that it has. */
 RT_BLOCKS static void refilling(struct job *job)
 {
+    struct groups *groups = job->orders->with.groups;
     const struct patch_state patch = job->order.patch;
-    if (job_look_at_moves(job) && next_host(job) && (patch.patched >> patch.at & 1U) != 0) {
+    if (!job_look_at_moves(job)) {
+        return;
+    }
+    if ((job->told_resumed >> patch.at & 1U) == 0) {
+        groups_record_pause(groups, member_of(job), groups_is_paused(groups, member_of(job)));
+    }
+    if (next_host(job) && (patch.patched >> patch.at & 1U) != 0) {
         record_step(job, patch.at, PATCH_DONE, NULL);
     }
 }
