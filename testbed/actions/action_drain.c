@@ -254,6 +254,23 @@ static void say_unknown(struct timeline_item *item, const struct given_order *gi
     }
 }
 
+/* A drained member also moves the VMs that have come since the plan, but may fail to. */
+static void say_latecomers(struct timeline_item *item, const struct given_order *given)
+{
+    struct world *world = item->timeline->world;
+    uint32_t host = given->order.host;
+    if (given->order.kind != ORDER_DRAIN || !given->order.in_cluster || given->failure != NULL) {
+        return;
+    }
+    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
+        if (world_is_group(world, host, vm) && !migration_of(item, vm)->fired &&
+            world_node_of_vm(world, vm) == host && world_home_of_vm(world, vm) == host) {
+            drain_plan_say_stays(item, item->state, vm,
+                                 "it came during the drain, and could not be moved on");
+        }
+    }
+}
+
 static void go_on(struct timeline_item *item)
 {
     const struct drain_plan *plan = item->state;
@@ -266,6 +283,12 @@ static void go_on(struct timeline_item *item)
         say_unknown(item, &plan->orders[i]);
         count_moves(item, &plan->orders[i], &tally);
     }
+    if (tally.open > 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < plan->count; i++) {
+        say_latecomers(item, &plan->orders[i]);
+    }
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         tally.has_failed |= plan->stays[vm];
     }
@@ -273,9 +296,6 @@ static void go_on(struct timeline_item *item)
     const char *how = returns ? "all are back" : "empty";
     if (tally.has_failed) {
         how = returns ? "not all are back" : "not empty";
-    }
-    if (tally.open > 0) {
-        return;
     }
     for (uint32_t i = 0; i < plan->count; i++) {
         say_unmoved(item, &plan->orders[i]);
@@ -487,12 +507,24 @@ static bool was_on_its_way(const struct teller *teller, uint32_t vm, sim_time th
     return found && arrived > then;
 }
 
+static bool is_among_stays(const struct teller *teller, uint32_t item, uint32_t vm)
+{
+    const struct judge_item *own = judge_item(teller->judge, item);
+    const char *name = teller->scenario->vms[vm].name;
+    bool found = false;
+    for (uint32_t i = 0; i < own->stay_count; i++) {
+        found |=
+            strncmp(own->stays[i], name, strlen(name)) == 0 && own->stays[i][strlen(name)] == ' ';
+    }
+    return found;
+}
+
 /* The plan has only the VMs that were on the node. */
 static void tell_latecomers(const struct teller *teller, uint32_t item)
 {
     const struct scenario_drain *order = &teller->scenario->timeline[item].action.drain;
     for (uint32_t vm = 0; order->undoes == SIM_NONE && vm < teller->scenario->vm_count; vm++) {
-        if (judge_vm(teller->judge, vm)->node == order->node &&
+        if (judge_vm(teller->judge, vm)->node == order->node && !is_among_stays(teller, item, vm) &&
             was_on_its_way(teller, vm, judge_action_start(teller->judge, item))) {
             struct report_text text = {0};
             report_add(&text,
