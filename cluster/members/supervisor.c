@@ -340,6 +340,16 @@ static void record_votes(struct members *m, bool forced)
     }
 }
 
+/* The nodes that are up, and the witness. */
+static uint32_t steady_members(const struct members *m)
+{
+    uint32_t set = set_of(RAFT_WITNESS);
+    for (uint32_t i = 0; i < m->settings->node_count; i++) {
+        set |= m->peers[i].entry.phase == PHASE_UP ? set_of(i) : 0;
+    }
+    return set;
+}
+
 /* Takes one step. Returns whether there was none to take. */
 static bool adjust_votes(struct members *m)
 {
@@ -360,7 +370,7 @@ static bool adjust_votes(struct members *m)
         (wanted & ~answering & now.alive) != 0) {
         return false;
     }
-    uint32_t peer = votes_next_change(now.voters, wanted, answering);
+    uint32_t peer = votes_next_change(now.voters, wanted, answering, steady_members(m));
     if (peer == RAFT_NOBODY) {
         return !hand_over(m, &now, answering);
     }
