@@ -13,8 +13,9 @@
  *  A2. Voters change one at a time, and only after the leader has committed an entry of its own
  *      term and the previous change. A node without a vote may lead; it does not count itself.
  *  A3. No later leader was elected before `confirmed_at`. Leases rest on this.
- *  A4. The witness learns of entries only while the nodes that answer are no majority without it.
- *      So it does not normally know more than the node that survives a failure.
+ *  A4. The witness learns of entries only while the nodes that answer are no majority without it,
+ *      and only of those that it commits thereby. So it does not normally know more than the node
+ *      that survives a failure.
  *  A5. A forced quorum begins a new generation: the upper half of all terms and indexes. A1 and A3
  *      hold within a generation. A node that has heard of a later generation does not stand for
  *      election until it has that generation's log.
@@ -63,7 +64,7 @@ struct raft_message {
     bool urgent; /* part of an election or a retry: worth sending on all networks */
     uint64_t term;
     /* Votes: the candidate's last entry. APPEND: the entry before those in `bytes`; to the witness,
-     * the last entry or zeroes. SNAPSHOT: its base. APPEND_REPLY: how far the logs agree, or may. */
+     * its new last or zeroes. SNAPSHOT: its base. APPEND_REPLY: how far the logs agree, or may. */
     struct raft_position position;
     uint64_t commit;
     /* The leader's count of messages and its clock. The reply returns both. */

@@ -174,15 +174,27 @@ void raft_count_answers(struct raft *raft)
     }
 }
 
+/* A4. How far the log would be committed if the witness had it all. */
+static uint64_t index_for_witness(const struct raft *raft)
+{
+    int64_t matches[RAFT_PEERS];
+    for (uint32_t peer = 0; peer < RAFT_PEERS; peer++) {
+        matches[peer] =
+            (int64_t)(peer == RAFT_WITNESS ? last_index(raft) : raft->progress[peer].match);
+    }
+    uint64_t index = (uint64_t)majority_value(matches, raft_voters(raft));
+    return index >= raft->first_index ? index : 0;
+}
+
 /* A4. A node that answers heartbeats but takes no entries is not waited for without end. */
 static bool witness_needs_entries(const struct raft *raft)
 {
-    return raft->commit < last_index(raft) &&
+    return raft->commit < last_index(raft) && raft->commit < index_for_witness(raft) &&
            (!set_is_majority(raft_responsive(raft) & ~set_of(RAFT_WITNESS), raft_voters(raft)) ||
             raft->now - raft->waiting_since >= raft->options.election_ns);
 }
 
-static bool witness_needs_heartbeat(const struct raft *raft)
+static uint32_t punctual_nodes(const struct raft *raft)
 {
     uint32_t punctual = 0;
     for (uint32_t peer = 0; peer < RAFT_NODES_MAX; peer++) {
@@ -192,7 +204,7 @@ static bool witness_needs_heartbeat(const struct raft *raft)
             punctual |= set_of(peer);
         }
     }
-    return !set_is_majority(punctual, raft_voters(raft));
+    return punctual;
 }
 
 static bool message_to_witness(struct raft *raft, struct raft_message *out)
@@ -200,14 +212,21 @@ static bool message_to_witness(struct raft *raft, struct raft_message *out)
     struct raft_progress *progress = &raft->progress[RAFT_WITNESS];
     bool votes = set_has(raft_voters(raft), RAFT_WITNESS);
     bool entries = votes && witness_needs_entries(raft);
-    if (!set_has(raft->due, RAFT_WITNESS) && !(entries && progress->next <= last_index(raft))) {
+    uint64_t index = entries ? index_for_witness(raft) : 0;
+    if (!set_has(raft->due, RAFT_WITNESS) && progress->next > index) {
         return false;
     }
-    out->type = entries || (votes && witness_needs_heartbeat(raft)) ? RAFT_APPEND : RAFT_PROBE;
+    uint32_t punctual = punctual_nodes(raft);
+    bool heartbeat = votes && !set_is_majority(punctual, raft_voters(raft));
+    out->type = entries || heartbeat ? RAFT_APPEND : RAFT_PROBE;
+    /* A leader that has no majority even with the witness leaves it to the others at once. */
+    if (!set_is_majority(punctual | set_of(RAFT_WITNESS), raft_voters(raft))) {
+        out->overdue_ns = raft->options.election_ns;
+    }
     if (entries) {
         RT_REQUIRE(raft->commit < raft->log.stored); /* A4 */
-        out->position = raft_log_last(&raft->log);
-        progress->next = out->position.index + 1;
+        out->position = (struct raft_position){raft->term, index};
+        progress->next = index + 1;
     }
     return true;
 }
@@ -266,7 +285,7 @@ bool raft_leader_message(struct raft *raft, struct raft_message *out)
             out->serial = ++raft->serial;
             out->sent_at = raft->now;
             rt_time waited = raft->now - raft->majority_at;
-            out->overdue_ns = time_max(0, waited - raft->options.heartbeat_ns);
+            out->overdue_ns = time_max(out->overdue_ns, waited - raft->options.heartbeat_ns);
             return true;
         }
     }
