@@ -134,12 +134,20 @@ static struct raft_message decide(struct raft_witness *voter, const struct raft_
     return reply;
 }
 
+/* Whether this node has no leader to protect. A vote counts as one, except against the candidate that
+ * got it: if that asks anew, the votes were split. */
+static bool is_quiet(const struct raft *raft, uint32_t asker)
+{
+    rt_time soon = raft->now + raft_retry_ns(raft);
+    return raft->role != RAFT_LEADER &&
+           (soon - raft->leader_heard_at >= raft->options.election_ns ||
+            (raft->leader == RAFT_NOBODY && raft->vote == asker));
+}
+
 void raft_take_vote_request(struct raft *raft, const struct raft_message *request)
 {
     struct raft_witness voter = {raft->term, raft->vote, raft_log_last(&raft->log)};
-    bool quiet = raft->role != RAFT_LEADER && raft->now - raft->leader_heard_at >=
-                                                  raft->options.election_ns - raft_retry_ns(raft);
-    struct raft_message reply = decide(&voter, request, quiet);
+    struct raft_message reply = decide(&voter, request, is_quiet(raft, request->from));
     if (voter.vote != raft->vote) {
         RT_REQUIRE(raft->vote == RAFT_NOBODY || RT_PLANTED(vote_given_twice)); /* A1 */
         raft->vote = voter.vote;
