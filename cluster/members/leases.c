@@ -176,6 +176,14 @@ static void set_quorum(struct members *m, bool quorum, rt_time now)
     }
 }
 
+/* A leader whose renewals are late is doubted (raft.h A6) when as much is left of the lease as a leader
+ * that dies leaves at least, and no more than an election needs. */
+static rt_time reserve_ns(const struct members *m)
+{
+    return time_min(m->lease_ns - m->interval_ns - m->raft.options.election_ns,
+                    m->interval_ns * 3 / 2);
+}
+
 static void accept_offer(struct members *m, rt_time now)
 {
     struct lease *lease = &m->lease;
@@ -187,6 +195,8 @@ static void accept_offer(struct members *m, rt_time now)
                              lease->incarnation == lease->offered.incarnation); /* M4 */
         lease->incarnation = lease->offered.incarnation;
         lease->quorum_until = until;
+        raft_doubt(&m->raft, until - reserve_ns(m));
+        members_wake_by(m, raft_next_tick(&m->raft));
         fencing_admit(m, lease->incarnation);
         service_only_joins(m, false);
         set_quorum(m, true, now);
@@ -203,6 +213,7 @@ void leases_turn(struct members *m)
         set_quorum(m, false, now);
         lease->incarnation = 0;
         lease->quorum_until = 0;
+        raft_doubt(&m->raft, RT_FOREVER);
         /* At once: the watchers must hear of the end before a new incarnation begins. */
         members_notify(m, MEMBERS_CHANGED);
         orders_acknowledge_eviction(m);

@@ -209,7 +209,7 @@ RT_BLOCKS static enum rt_error take_turn(struct members *m)
     supervisor_turn(m);
     proposals_turn(m);
     bool unstored = raft->log.stored < raft_log_last(&raft->log).index;
-    members_wake_by(m, unstored ? RAFT_LONG_AGO : raft->wake_at);
+    members_wake_by(m, unstored ? RAFT_LONG_AGO : raft_next_tick(raft));
     return RT_OK;
 }
 

@@ -13,6 +13,8 @@ void raft_init(struct raft *raft, const struct raft_options *options, rt_time no
         .leader = RAFT_NOBODY,
         .now = now,
         .leader_heard_at = RAFT_LONG_AGO,
+        .doubts_at = RT_FOREVER,
+        .polls_at = RT_FOREVER,
     };
     for (uint32_t peer = 0; peer < RAFT_PEERS; peer++) {
         raft->heard_at[peer] = RAFT_LONG_AGO;
@@ -75,6 +77,7 @@ void raft_enter_term(struct raft *raft, uint64_t term)
     RT_REQUIRE(term > raft->term);
     raft->term = term;
     raft->vote = RAFT_NOBODY;
+    raft_doubt(raft, RT_FOREVER);
     /* A reply that waits may speak of entries that the new leader replaces before they are stored. */
     raft->replies_due = 0;
     raft_buffer_close(&raft->log.memory, &raft->incoming);
@@ -90,10 +93,24 @@ void raft_abstain(struct raft *raft, bool abstains)
     raft->abstains = abstains;
 }
 
+void raft_doubt(struct raft *raft, rt_time at)
+{
+    raft->doubts_at = at;
+    raft->polls_at = at == RT_FOREVER ? at : at + raft_election_delay(raft);
+}
+
+rt_time raft_next_tick(const struct raft *raft)
+{
+    return time_min(raft->wake_at, raft->polls_at);
+}
+
 void raft_tick(struct raft *raft, rt_time now)
 {
     RT_REQUIRE(now >= raft->now);
     raft->now = now;
+    if (now >= raft->polls_at) {
+        raft_poll(raft);
+    }
     if (now < raft->wake_at) {
         return;
     }

@@ -19,6 +19,9 @@
  *  A5. A forced quorum begins a new generation: the upper half of all terms and indexes. A1 and A3
  *      hold within a generation. A node that has heard of a later generation does not stand for
  *      election until it has that generation's log.
+ *  A6. A leader may be heard and yet be too slow to be of use. Followers that *doubt* it ask each other
+ *      for pre-votes while they go on following. One stands if most of the voting nodes agree promptly,
+ *      so a network that is slow for all keeps its leader.
  *
  * The algorithm is Ongaro and Ousterhout's, with pre-vote, check-quorum and leadership transfer. */
 #ifndef ORRERY_CLUSTER_MEMBERS_RAFT_RAFT_H
@@ -113,8 +116,9 @@ struct raft {
     enum raft_role role;
     uint32_t leader;
     uint64_t commit;
-    rt_time now, wake_at; /* raft_tick wants to be called at `wake_at` */
+    rt_time now, wake_at; /* the next step of its role is due at `wake_at` */
     rt_time role_since, leader_heard_at, heard_at[RAFT_PEERS];
+    rt_time doubts_at, polls_at, polled_at; /* A6 */
     uint32_t due; /* who is to be sent the request that goes with the role */
     uint32_t replies_due;
     struct raft_message replies[RAFT_NODES_MAX];
@@ -140,6 +144,10 @@ void raft_tick(struct raft *raft, rt_time now);
 void raft_step(struct raft *raft, const struct raft_message *message);
 /* While it abstains, a node only follows: it does not lead, stand or vote. */
 void raft_abstain(struct raft *raft, bool abstains);
+/* A6. From `at` on this node doubts the leader of the present term. RT_FOREVER: it does not. */
+void raft_doubt(struct raft *raft, rt_time at);
+/* When raft_tick has something to do next. */
+rt_time raft_next_tick(const struct raft *raft);
 /* Term, vote, snapshot and all entries are on stable storage. */
 void raft_stored(struct raft *raft);
 /* False if there is none. Its bytes are borrowed until the log changes. */

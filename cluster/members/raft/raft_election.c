@@ -61,6 +61,32 @@ static bool may_stand(const struct raft *raft)
            raft_generation(raft_log_last(&raft->log).term) == raft_generation(raft->term);
 }
 
+/* A6. Only answers that come before the next poll count. */
+void raft_poll(struct raft *raft)
+{
+    raft->polls_at = raft->now + raft_retry_ns(raft);
+    if (raft->role == RAFT_FOLLOWER && raft->leader != RAFT_NOBODY && may_stand(raft)) {
+        raft->polled_at = raft->now;
+        raft->granted = set_of(raft->options.self);
+        raft->due |=
+            raft_voters(raft) & ~(raft->granted | set_of(raft->leader) | set_of(RAFT_WITNESS));
+    }
+}
+
+static void take_poll_reply(struct raft *raft, const struct raft_message *reply)
+{
+    if (!reply->accepted || reply->term != raft->term + 1 || reply->sent_at != raft->polled_at ||
+        raft->now < raft->doubts_at || !may_stand(raft)) {
+        return;
+    }
+    raft->granted |= set_of(reply->from);
+    if (set_is_majority(raft->granted, raft_voters(raft) & ~set_of(RAFT_WITNESS))) {
+        RT_REACHED("followers replace a slow leader");
+        raft->leader_heard_at = RAFT_LONG_AGO;
+        raft_stand(raft);
+    }
+}
+
 void raft_election_tick(struct raft *raft)
 {
     RT_REQUIRE(raft->role != RAFT_LEADER);
@@ -69,7 +95,7 @@ void raft_election_tick(struct raft *raft)
             raft->leader_heard_at + raft->options.election_ns + raft_election_delay(raft);
         if (raft->now < stand_at) {
             /* It takes two reads to see that nobody defends a disk witness. This is the first. */
-            raft->due = raft_voters(raft) & set_of(RAFT_WITNESS);
+            raft->due |= raft_voters(raft) & set_of(RAFT_WITNESS);
             raft->wake_at = stand_at;
             return;
         }
@@ -92,17 +118,22 @@ bool raft_election_message(struct raft *raft, struct raft_message *out)
 {
     RT_REQUIRE(raft->role != RAFT_LEADER);
     static const enum raft_message_type requests[] = {
-        [RAFT_FOLLOWER] = RAFT_PROBE,
+        [RAFT_FOLLOWER] = RAFT_PRE_VOTE,
         [RAFT_PRE_CANDIDATE] = RAFT_PRE_VOTE,
         [RAFT_CANDIDATE] = RAFT_VOTE,
     };
     if (raft->due == 0) {
         return false;
     }
-    out->type = requests[raft->role];
     out->to = (uint32_t)__builtin_ctz(raft->due);
+    out->type = requests[raft->role];
+    if (raft->role == RAFT_FOLLOWER && out->to == RAFT_WITNESS) {
+        out->type = RAFT_PROBE;
+    } else if (raft->role == RAFT_FOLLOWER) {
+        out->sent_at = raft->polled_at;
+    }
     out->urgent = true;
-    out->term = raft->role == RAFT_PRE_CANDIDATE ? raft->term + 1 : raft->term;
+    out->term = out->type == RAFT_PRE_VOTE ? raft->term + 1 : raft->term;
     out->position = raft_log_last(&raft->log);
     raft->due &= ~set_of(out->to);
     return true;
@@ -140,7 +171,7 @@ static bool is_quiet(const struct raft *raft, uint32_t asker)
 {
     rt_time soon = raft->now + raft_retry_ns(raft);
     return raft->role != RAFT_LEADER &&
-           (soon - raft->leader_heard_at >= raft->options.election_ns ||
+           (soon - raft->leader_heard_at >= raft->options.election_ns || soon >= raft->doubts_at ||
             (raft->leader == RAFT_NOBODY && raft->vote == asker));
 }
 
@@ -167,6 +198,8 @@ void raft_take_vote_reply(struct raft *raft, const struct raft_message *reply)
         count_votes(raft);
     } else if (current) {
         raft->refused |= set_of(reply->from);
+    } else if (raft->role == RAFT_FOLLOWER && reply->type == RAFT_PRE_VOTE_REPLY) {
+        take_poll_reply(raft, reply);
     }
 }
 

@@ -20,6 +20,7 @@ void raft_queue_reply(struct raft *raft, const struct raft_message *reply);
 /* raft_election.c */
 rt_time raft_election_delay(const struct raft *raft);
 void raft_election_tick(struct raft *raft);
+void raft_poll(struct raft *raft);
 void raft_stand(struct raft *raft);
 void raft_take_vote_request(struct raft *raft, const struct raft_message *request);
 void raft_take_vote_reply(struct raft *raft, const struct raft_message *reply);
