@@ -129,8 +129,7 @@ RT_BLOCKS static bool is_off_for_good(struct site *site)
     if (site_host_has_vm(site->relation) || site->relation->writes != NULL) {
         return false;
     }
-    return site->state.start.due ||
-           (!site->closed && site_host_stop(site->relation, VMS_TURN_OFF) && !site->closed);
+    return !site->closed && site_host_stop(site->relation, VMS_TURN_OFF) && !site->closed;
 }
 
 static bool is_from_latest_life(const struct connection *connection)
