@@ -59,7 +59,6 @@ vms:
       journal: {size: 16MiB}
       rate: 1Mbit/s
 timeline:
-- {at: 10650ms, resize-disk: {vm: vm1, disk: 3, size: 6MiB, side: primary}}
 - {at: 100us, fail-over: {vm: vm1, to: a1}, as: step1}
 - {at: 100us, power: {machine: vm1, do: crash}, as: step8}
 - {when: step8.end, power: {machine: vm1, do: power-on}, as: step8-undo}
