@@ -33,13 +33,16 @@
 #include "san/iscsi/iscsi_paths.h"
 
 /* Borrowed, with all that it points to, as long as the node runs. */
+#define LUN_OF_OTHERS UINT32_MAX
+
 struct lun_settings {
     const char *name; /* "san1/lun1" */
     struct iscsi_disk_options target;
-    uint64_t key;    /* the number of this node, from 1 */
-    bool shared;     /* L5 */
-    bool clustered;  /* cluster/storage/lun_fence.h */
-    uint32_t number; /* among the LUNs of its cluster */
+    uint64_t key;   /* the number of this node, from 1 */
+    bool shared;    /* L5 */
+    bool clustered; /* cluster/storage/lun_fence.h */
+    uint32_t
+        number; /* among the LUNs of its cluster; LUN_OF_OTHERS if the node is no member of that */
     rt_time mount_ns, unmount_ns;
     /* Of a LUN with one owner outside of a cluster. */
     bool keeps_reservations; /* through a loss of power */

@@ -202,6 +202,9 @@ static void fill_lun(struct world *world, uint32_t node, uint32_t lun, struct lu
     for (uint32_t i = 0; i < lun; i++) {
         out->number += world->scenario->luns[i]->cluster == of->cluster;
     }
+    if (out->clustered && of->cluster != world->scenario->nodes[node].cluster) {
+        out->number = LUN_OF_OTHERS;
+    }
     if (world->scenario->nodes[node].disk_timeout_ns > ISCSI_RECOVERY_NS) {
         out->target.session.recovery_ns = world->scenario->nodes[node].disk_timeout_ns;
     }
