@@ -3,8 +3,10 @@
  *
  *  N1. A VM that its host has saved goes on from that memory, unless a fault or an order about it
  *      comes between.
- *  N2. A node that a patch calls patched has been off since that patch began.
- *  N3. Until the first fault, a cluster boots no VM while one of its `start-after` is switched off. */
+ *  N2. A node that a patch calls patched has been off since that patch began. A patch that
+ *      succeeds has patched each node that it has not left out.
+ *  N3. Until the first fault, a cluster boots no VM while one of its `start-after` is switched off.
+ *  N4. A cluster leaves a VM failed only after more than `restarts` failures in one `restart-period`. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/vms/vms_records.h"
@@ -24,11 +26,25 @@ struct vm_times {
     sim_time saved_at, offline_at; /* 0 once it runs again */
 };
 
+/* An epoch of a VM that has begun because its guest had failed. */
+struct failure {
+    const struct failure *earlier;
+    sim_time at;
+};
+
+struct vm_failures {
+    const struct failure *last;
+    sim_time gone_at; /* its last instance */
+};
+
 struct state {
     struct vm_times *vms;
-    sim_time *off_at;  /* by node: when it last lost power */
-    sim_time fault_at; /* when the latest started or stopped */
-    sim_time patch_at; /* when the first of those under way began */
+    struct vm_failures *failures;
+    bool has_slow_clock;
+    int64_t *unpatched_by; /* by node: the request of a patch that is not done with it; or 0 */
+    sim_time *off_at;      /* by node: when it last lost power */
+    sim_time fault_at;     /* when the latest started or stopped */
+    sim_time patch_at;     /* when the first of those under way began */
     uint32_t patches;
 };
 
@@ -100,9 +116,19 @@ static void take_start(void *context, const struct record *record)
 /* One that has failed may still go on in its cluster. */
 static void take_end(void *context, const struct record *record)
 {
-    const struct scenario_item *item = item_of(context, record);
-    state_of(context)->patches -=
-        item != NULL && order_terms_is(item, "patch") && order_terms_is_success(record->text);
+    struct oracle_run *oracle = context;
+    struct state *state = oracle->state;
+    const struct scenario_item *item = item_of(oracle, record);
+    if (item == NULL || !order_terms_is(item, "patch") || !order_terms_is_success(record->text)) {
+        return;
+    }
+    state->patches--;
+    for (uint32_t node = 0; node < oracle->scenario->node_count; node++) {
+        oracle_check(oracle, record->time,
+                     state->unpatched_by[node] != item - oracle->scenario->timeline + 1,
+                     "the patch '%s' reported success, but %s was not patched", item->name,
+                     oracle_node_name(oracle, node));
+    }
 }
 
 static void take_machine(void *context, const struct record *record)
@@ -117,6 +143,8 @@ static void take_patch_step(void *context, const struct record *record)
 {
     const struct state *state = state_of(context);
     const struct patch_step_fields *said = record_fields(record);
+    state->unpatched_by[said->host] =
+        said->step == PATCH_DONE || said->step == PATCH_SKIPPED ? 0 : said->request;
     if (said->step == PATCH_DONE && state->off_at[said->host] < state->patch_at) {
         oracle_check(context, record->time, false, "%s counts as patched, but it has not rebooted",
                      oracle_node_name(context, (uint32_t)said->host));
@@ -162,12 +190,71 @@ static void take_boots(void *context, const struct record *record)
     }
 }
 
+/* ---- N4 ---- */
+
+static void take_clock(void *context, const struct record *record)
+{
+    const struct clock_changed_fields *said = record_fields(record);
+    state_of(context)->has_slow_clock |= said->drift_ppb < 0;
+}
+
+static void take_gone(void *context, const struct record *record)
+{
+    uint32_t vm = oracle_index(context, record->origin, SCENARIO_VM);
+    if (vm != SIM_NONE) {
+        state_of(context)->failures[vm].gone_at = record->time;
+    }
+}
+
+static void take_owned(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct group_owned_fields *said = record_fields(record);
+    struct vm_failures *vm = &state_of(oracle)->failures[said->vm];
+    if (said->reason == REASON_VM_FAILED) {
+        struct failure *failure = arena_alloc(oracle->arena, sizeof *failure);
+        *failure = (struct failure){vm->last, record->time};
+        vm->last = failure;
+    }
+}
+
+/* An owner counts a failure after the instance is gone, and before the epoch begins. Its clock runs
+ * at least half as fast as true time. A later owner repeats the verdict in an epoch of its own. */
+static void take_given_up(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct state *state = oracle->state;
+    const struct group_offline_fields *said = record_fields(record);
+    const struct vm_failures *failures = &state->failures[said->vm];
+    if (said->failed == 0 || failures->last == NULL || failures->last->at != record->time) {
+        return;
+    }
+    const struct scenario_vm *vm = scenario_vm_on(
+        oracle->scenario, (uint32_t)said->vm, oracle_index(oracle, record->origin, SCENARIO_NODE));
+    sim_time since =
+        failures->gone_at - (vm->failover.restart_period_ns * (state->has_slow_clock ? 2 : 1));
+    int64_t count = 0;
+    for (const struct failure *f = failures->last; f != NULL && f->at >= since; f = f->earlier) {
+        count++;
+    }
+    oracle_check(oracle, record->time, count > vm->failover.restarts,
+                 "%s is left failed, although it has not used up the restarts of its period",
+                 oracle_vm_name(oracle, (uint32_t)said->vm));
+}
+
 static void *open_state(struct oracle_run *oracle)
 {
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     state->vms = arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof *state->vms);
     state->off_at =
         arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->off_at);
+    state->unpatched_by =
+        arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->unpatched_by);
+    state->failures =
+        arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof *state->failures);
+    for (uint32_t i = 0; i < oracle->scenario->node_count; i++) {
+        state->has_slow_clock |= oracle->scenario->nodes[i].clock.drift_ppb < 0;
+    }
     state->fault_at = CALM_LONG_AGO;
     return state;
 }
@@ -183,6 +270,10 @@ static const struct reading readings[] = {
     READS(orders_record_kinds[ORDERS_PATCH_STEP], take_patch_step),
     READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
     READS(groups_record_kinds[GROUPS_BOOTS], take_boots),
+    READS(run_record_kinds[RUN_CLOCK], take_clock),
+    READS(vm_record_kinds[VM_GONE], take_gone),
+    READS(groups_record_kinds[GROUPS_OWNED], take_owned),
+    READS(groups_record_kinds[GROUPS_OFFLINE], take_given_up),
     {0},
 };
 
