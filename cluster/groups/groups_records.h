@@ -7,6 +7,8 @@
 #include "rt/record_list.h"
 #include "rt/rt.h"
 
+#define GROUPS_NO_ROOM_TEXT "its volume has no room for its state file"
+
 /* Why a group starts, stops or moves. The numbers stand in recordings and in the database. */
 enum group_reason {
     REASON_FIRST_START,

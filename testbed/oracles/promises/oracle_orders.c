@@ -454,12 +454,19 @@ static bool waits_for_power_off(const struct oracle_run *oracle, const struct or
            instances_of(oracle, order->vm)->count > 0;
 }
 
+/* No end of a fault brings room. */
+static bool waits_for_room(const struct oracle_run *oracle, const struct order *order)
+{
+    return order->vm != SIM_NONE && touches_lacks_room(oracle, order->vm) &&
+           !instances_running(oracle, order->vm);
+}
+
 /* The oldest order under way that has to end, or NULL. */
 static const struct order *oldest_owed(const struct oracle_run *oracle)
 {
     const struct order *oldest = NULL;
     for (const struct order *o = first_order(oracle); o != NULL; o = o->next) {
-        oldest = waits_for_power_off(oracle, o) ? oldest : o;
+        oldest = waits_for_power_off(oracle, o) || waits_for_room(oracle, o) ? oldest : o;
     }
     return oldest;
 }

@@ -49,10 +49,10 @@ struct node_troubles {
 
 struct vm_troubles {
     struct trouble own, orders;
-    sim_time carried_at;   /* the last trouble where it ran before, or while it was exposed */
-    bool is_half_replaced; /* T5 */
-    uint32_t node;         /* where it ran last */
-    uint64_t episode;      /* to which it is exposed */
+    sim_time carried_at; /* the last trouble where it ran before, or while it was exposed */
+    bool is_half_replaced, lacks_room; /* T5 */
+    uint32_t node;                     /* where it ran last */
+    uint64_t episode;                  /* to which it is exposed */
 };
 
 struct state {
@@ -179,6 +179,12 @@ sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t index, e
         scenario->software_count > 0 ||
         burden_excuses(&state->burden, scenario, scenario_vm_on(scenario, index, vm->node), harm);
     return is_excused || last < harmful ? last : harmful;
+}
+
+bool touches_lacks_room(const struct oracle_run *oracle, uint32_t vm)
+{
+    const struct state *state = oracle_state_of(oracle, &touches_tracker);
+    return state->vms[vm].lacks_room;
 }
 
 uint32_t touches_count(const struct oracle_run *oracle)
@@ -332,9 +338,9 @@ static bool carries_heartbeats(const struct scenario_cluster *cluster, uint32_t 
     return i < cluster->network_count && cluster->networks[i].role != SCENARIO_ROLE_NONE;
 }
 
-/* It spares no link with heartbeats, but another, which may lead to the witness. */
+/* It spares no link with heartbeats for the partner, but another, which may lead to the witness. */
 static bool strikes_heartbeats(const struct scenario *scenario, const struct scenario_fault *fault,
-                               struct scenario_part node)
+                               struct scenario_part node, struct scenario_part partner)
 {
     const struct scenario_cluster *cluster =
         &scenario->clusters[scenario->nodes[node.index].cluster];
@@ -342,7 +348,8 @@ static bool strikes_heartbeats(const struct scenario *scenario, const struct sce
     for (uint32_t i = 0; i < scenario->link_count; i++) {
         if (scenario_same_part(scenario->links[i].machine, node) &&
             !fault_has_part(&fault->links, (struct scenario_part){SCENARIO_LINK, i})) {
-            if (carries_heartbeats(cluster, scenario->links[i].network)) {
+            if (carries_heartbeats(cluster, scenario->links[i].network) &&
+                scenario_link_find(scenario, partner, scenario->links[i].network) != SIM_NONE) {
                 return false;
             }
             spares_one = true;
@@ -359,7 +366,8 @@ static void touch_partner(struct change change, const struct scenario_item *item
         const struct scenario_parts *nodes = &scenario->clusters[c].nodes;
         for (uint32_t i = 0; nodes->count == 2 && i < 2; i++) {
             if (strikes_service(item, nodes->items[i]) ||
-                strikes_heartbeats(scenario, &item->action.fault, nodes->items[i])) {
+                strikes_heartbeats(scenario, &item->action.fault, nodes->items[i],
+                                   nodes->items[1 - i])) {
                 touch_machine(change, nodes->items[1 - i], true);
             }
         }
@@ -608,15 +616,25 @@ static void touch_vm(struct oracle_run *oracle, uint32_t vm, sim_time now, bool 
     }
 }
 
+/* T5 */
+static void find_full(struct oracle_run *oracle, uint32_t vm, sim_time now)
+{
+    touch_vm(oracle, vm, now, true);
+    if (vm != SIM_NONE) {
+        ((struct state *)oracle->state)->vms[vm].lacks_room = true;
+    }
+}
+
 /* Only the software of a PC asks for what no disk can do. */
 static void take_refused(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     const struct io_refused_fields *said = record_fields(record);
     uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
-    if (vm != SIM_NONE &&
-        (said->lacks_room != 0 || oracle->scenario->vms[vm].guest.machine == SCENARIO_PC)) {
-        touch_vm(oracle, vm, record->time, said->lacks_room != 0);
+    if (said->lacks_room != 0) {
+        find_full(oracle, vm, record->time);
+    } else if (vm != SIM_NONE && oracle->scenario->vms[vm].guest.machine == SCENARIO_PC) {
+        touch_vm(oracle, vm, record->time, false);
     }
 }
 
@@ -627,14 +645,22 @@ static void take_volume_pause(void *context, const struct record *record)
     struct scenario_part vm = scenario_find(oracle->scenario, record->text);
     if (vm.kind == SCENARIO_VM &&
         (said->reason == CSV_VOLUME_FULL || said->reason == CSV_LUN_FULL)) {
-        touch_vm(oracle, vm.index, record->time, true);
+        find_full(oracle, vm.index, record->time);
     }
 }
 
 static void take_lack_of_room(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
-    touch_vm(oracle, scenario_find(oracle->scenario, record->text).index, record->time, true);
+    find_full(oracle, scenario_find(oracle->scenario, record->text).index, record->time);
+}
+
+static void take_waits(void *context, const struct record *record)
+{
+    const struct group_waits_fields *said = record_fields(record);
+    if (strstr(record->text, GROUPS_NO_ROOM_TEXT) != NULL) {
+        find_full(context, (uint32_t)said->vm, record->time);
+    }
 }
 
 static void take_share_pause(void *context, const struct record *record)
@@ -689,12 +715,26 @@ static bool may_lack_coordinator(const struct oracle_run *oracle, uint32_t index
     return false;
 }
 
+/* T3 */
+static bool shares_lun_with_touched(const struct oracle_run *oracle, uint32_t vm, sim_time now)
+{
+    const struct state *state = oracle->state;
+    for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
+        if (i != vm && is_recent(state->vms[i].own, now) && share_a_lun(oracle->scenario, vm, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void take_stops(void *context, const struct record *record)
 {
     const struct group_stops_fields *said = record_fields(record);
     struct oracle_run *oracle = context;
     uint32_t vm = (uint32_t)said->vm;
-    if (said->reason == REASON_PREEMPTED) { /* its priority says that it makes room for others */
+    /* Its priority says that it makes room for others, or its LUN goes with a VM that has failed. */
+    if (said->reason == REASON_PREEMPTED ||
+        (said->reason == REASON_VM_FAILED && shares_lun_with_touched(oracle, vm, record->time))) {
         touch_vm(oracle, vm, record->time, false);
     } else if (said->reason == REASON_STORAGE_LOST &&
                may_lack_coordinator(oracle, vm, record->time)) {
@@ -725,6 +765,7 @@ static const struct reading readings[] = {
     READS(shares_record_kinds[SHARE_VM_PAUSED], take_share_pause),
     READS(vms_record_kinds[VMS_RECORD_LACKS_ROOM], take_lack_of_room),
     READS(groups_record_kinds[GROUPS_STOPS], take_stops),
+    READS(groups_record_kinds[GROUPS_WAITS], take_waits),
     READS(replica_record_kinds[REPLICA_LIFE], take_life),
     READS(replica_record_kinds[REPLICA_ERROR], take_replica_error),
     {0},

@@ -32,6 +32,8 @@ sim_time touches_last(const struct oracle_run *oracle, uint32_t vm);
 sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t vm, enum harm harm);
 /* The same for any order about it, also one that touches nothing. */
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm);
+/* T5. Whether it has found its storage full. */
+bool touches_lacks_room(const struct oracle_run *oracle, uint32_t vm);
 /* How many troubles act now, on whatever part. */
 uint32_t touches_count(const struct oracle_run *oracle);
 /* T4 */
