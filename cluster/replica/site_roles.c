@@ -136,7 +136,7 @@ RT_BLOCKS static void start_vm(struct site *site)
         return;
     }
     start->due = false;
-    site->relation->has_started = true;
+    site->relation->has_started = !site->closed; /* otherwise the next site has to see to it */
     site->relation->started_for = start->request;
     rt_signal_all(site->rt, &site->changed);
     site_commit(site);
