@@ -277,10 +277,15 @@ static uint32_t undefined_flags(const struct instruction *i)
                : 0;
 }
 
-/* Takes over from the host what processors may choose: the last bits of estimates, and which NaN a dot product gives. */
+/* Takes over from the host what processors may choose: the last bits of estimates, which NaN a dot product gives,
+ * and whether an MMX store that faults has changed the x87 status already. */
 static void allow_for_choices(const struct instruction *i, struct case_64 *own,
                               const struct case_64 *host)
 {
+    if (is_in("17e-17f 1e7", i->opcode) && own->eip == WINDOW_CODE + START &&
+        own->vector != X86_UD) {
+        memcpy(&own->units, &host->units, 5);
+    }
     uint32_t number = i->parsed.op.a % X86_REGISTERS, lane = i->opcode == 0x341 ? 8 : 4;
     uint64_t infinity = lane == 8 ? UINT64_C(0x7ff) << 52 : 0xffu << 23,
              magnitude = x86_mask(lane) >> 1;
