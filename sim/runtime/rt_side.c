@@ -144,6 +144,15 @@ void rt_side_signal_last(struct rt_side *side, struct rt_condition *condition)
     task_wake_last(queue_of(condition));
 }
 
+void rt_side_wake_all(struct rt_side *side, struct rt_condition *condition)
+{
+    if (side->rt.node->signal != node_signal) {
+        rt_signal_all(&side->rt, condition);
+    } else {
+        task_wake_all(queue_of(condition));
+    }
+}
+
 static void *node_alloc(struct rt *rt, size_t bytes)
 {
     return machine_alloc(rt_side_of(rt)->machine, bytes);

@@ -128,6 +128,8 @@ static inline void rt_side_pay(struct rt_side *side)
 }
 /* As rt_signal, but by task_wake_last. */
 void rt_side_signal_last(struct rt_side *side, struct rt_condition *condition);
+/* As rt_signal_all, from within a call that has been charged already. */
+void rt_side_wake_all(struct rt_side *side, struct rt_condition *condition);
 static inline enum rt_error rt_side_wake(enum task_wake wake)
 {
     return wake == TASK_SIGNALLED ? RT_OK : wake == TASK_TIMED_OUT ? RT_TIMED_OUT : RT_CANCELLED;

@@ -190,8 +190,9 @@ static void vms_destroy(struct rt *rt, struct rt_vm *vm)
     struct vm_instance *instance = instance_of(rt, vm);
     if (instance != NULL) {
         vm_instance_destroy(instance);
-        rt_signal_all(rt, &vms_of(rt)->settled); /* nobody waits on for its guest */
-        rt_signal_all(rt, &vms_of(rt)->noted);
+        struct vms *vms = vms_of(rt);
+        rt_side_wake_all(vms->side, &vms->settled); /* nobody waits on for its guest */
+        rt_side_wake_all(vms->side, &vms->noted);
     }
 }
 
