@@ -284,6 +284,13 @@ static void allow_for_choices(const struct instruction *i, struct case_64 *own,
 {
     if (is_in("17e-17f 1e7", i->opcode) && own->eip == WINDOW_CODE + START &&
         own->vector != X86_UD) {
+        /* Registers are saved from the top of their stack, which is in the status. */
+        const __typeof__(own->units) before = own->units;
+        uint32_t turn =
+            (((const uint8_t *)&host->units)[3] >> 3) - (((const uint8_t *)&before)[3] >> 3);
+        for (uint32_t k = 0; k < COUNT(before.x87); k++) {
+            own->units.x87[k] = before.x87[(k + turn) % COUNT(before.x87)];
+        }
         memcpy(&own->units, &host->units, 5);
     }
     uint32_t number = i->parsed.op.a % X86_REGISTERS, lane = i->opcode == 0x341 ? 8 : 4;
