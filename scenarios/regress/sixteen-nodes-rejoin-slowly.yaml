@@ -17,8 +17,8 @@ vms:
     disks: [{size: 1GiB, place: array/vms}]
     guest: {io: [{depth: 1, writes: 50%, rate: 10/s, span: 64MiB}]}
 timeline:
-  - {at: 5s, fault: {switch: storage2, crash: true, for: 10s}, as: restart}
-  - {when: restart.end, delay: 1s, fault: {switch: storage1, crash: true}}
+  - {at: 5s, fault: {switch: storage1, crash: true, for: 10s}, as: restart}
+  - {when: restart.end, delay: 1s, fault: {switch: storage2, crash: true}}
 end: {at: 45s}
 expect:
   - each(vm*.io.failed == 0)
