@@ -221,8 +221,7 @@ static bool restore(struct site *site, const uint8_t *bytes)
         state->life.site = state->role != SITE_REPLICA ? site->vm->site : 0;
     }
     /* An administrator may have switched the VM off since. */
-    if (state->start.due && site->relation->has_started &&
-        site->relation->started_for == state->start.request) {
+    if (state->start.due && site_host_has_started(site->relation, state->start.request)) {
         RT_REACHED("a journal calls for a start that has been done");
         state->start.due = false;
     }

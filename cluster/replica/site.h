@@ -366,6 +366,9 @@ bool site_host_speaks(const struct relation *relation);
 RT_CHECKED RT_BLOCKS enum rt_error site_host_remember(const struct relation *relation, bool holds);
 bool site_host_runs(const struct relation *relation);
 bool site_host_has_vm(const struct relation *relation);
+/* A start that the journal could not be told of is kept in the node's store, against a crash. */
+RT_BLOCKS void site_host_store_start(const struct relation *relation);
+bool site_host_has_started(const struct relation *relation, uint32_t request);
 /* Returns why it failed, or NULL. */
 RT_BLOCKS const char *site_host_start(const struct relation *relation);
 /* Returns when the VM is off and its writes have ended. In a cluster that closes the site. */

@@ -139,7 +139,9 @@ RT_BLOCKS static void start_vm(struct site *site)
     site->relation->has_started = !site->closed; /* otherwise the next site has to see to it */
     site->relation->started_for = start->request;
     rt_signal_all(site->rt, &site->changed);
-    site_commit(site);
+    if (!site_commit(site)) {
+        site_host_store_start(site->relation);
+    }
 }
 
 RT_BLOCKS static enum rt_error locked(struct site *site, enum rt_error (*work)(struct site *site))
