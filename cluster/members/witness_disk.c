@@ -237,12 +237,15 @@ RT_BLOCKS static void carry_out(struct witness_disk *disk, struct raft_message r
     }
     struct raft_position had = header.state.last;
     struct raft_witness_result result = raft_witness_step(&header.state, &request, quiet);
-    if (raft_is_newer(header.state.last, had) && !write_copy(disk, &header)) {
+    bool has_grown = raft_is_newer(header.state.last, had);
+    if (has_grown && !write_copy(disk, &header)) {
         return;
     }
-    /* A leader that has no majority even with the disk leaves it to others. */
+    /* A leader that has no majority even with the disk leaves it to others. They would take any write
+     * for a defence (W4), and a heartbeat needs none: it asks only that no later term has begun. */
     bool defends = result.defended && request.overdue_ns < m->interval_ns;
-    if ((!result.changed && !defends) || swap_header(disk, &header)) {
+    bool writes = defends || (request.type == RAFT_APPEND ? has_grown : result.changed);
+    if (!writes || swap_header(disk, &header)) {
         transport_enqueue(m, &(struct members_datagram){.kind = DATAGRAM_RAFT,
                                                         .from = RAFT_WITNESS,
                                                         .raft = result.reply});
