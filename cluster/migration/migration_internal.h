@@ -91,6 +91,7 @@ struct migration_source {
         sure; /* GIVEN is durable, and nothing of the VM is written here any more: GO may be said */
     bool released, left; /* its disks; its LUNs */
     bool cancel_asked;
+    bool is_inherited;               /* from an earlier boot, by way of the journal */
     struct migration_waiter *waiter; /* or NULL */
     bool paused;                     /* by us */
     bool logging;

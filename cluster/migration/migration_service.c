@@ -232,7 +232,7 @@ static void take_up(struct migration_service *service, struct migration_source *
 {
     source->service = service;
     source->id = entry->id;
-    source->given = true;
+    source->given = source->is_inherited = true;
     source->order.request = entry->request;
     source->order.target = entry->peer;
     set_timeouts(source);
@@ -249,7 +249,7 @@ static void take_up(struct migration_service *service, struct migration_source *
 static struct migration_source *find_taken_up(const struct migration_service *service, uint64_t id)
 {
     struct migration_source *source = service->outgoing;
-    while (source != NULL && !(source->given && source->id == id)) {
+    while (source != NULL && !(source->is_inherited && source->id == id)) {
         source = source->next;
     }
     return source;
@@ -304,7 +304,9 @@ RT_BLOCKS static void recover_source(struct rt *rt, struct migration_service *se
     RT_REACHED("the source reboots with a hand-over in its journal");
     struct migration_source *source = find_taken_up(service, entry->id);
     if (source == NULL) {
-        return; /* no VM of this node any more; the entry stays, to answer the target (H5) */
+        /* It has begun in this boot. Or it is of no VM of this node any more, and the entry stays
+         * to answer the target (H5). */
+        return;
     }
     take_stage(source, entry); /* it may have followed a neighbour's since the boot (Q5) */
     if (!spawn_eventually(rt, "migration-settle", migration_source_run, source)) {
