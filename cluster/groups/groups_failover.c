@@ -181,7 +181,8 @@ static uint32_t preempt(struct pass *pass, const struct placement_request *reque
 
 /* The other end of an open migration may hold the VM's memory, and then waits for the verdict
  * (cluster/migration/migration_arbiter.h A2). So it is a candidate even if it is paused or shuts
- * down, as the source of an evacuation is. */
+ * down, as the source of an evacuation is. And it gets a VM that fits nowhere: what it holds may
+ * have been promised to others, who would wait for it in vain. */
 static uint32_t choose(struct pass *pass, const struct group *group,
                        const struct placement_request *request)
 {
@@ -195,6 +196,7 @@ static uint32_t choose(struct pass *pass, const struct group *group,
     enum obstacle *obstacle = &pass->placement->members[given.owner].unavailable, was = *obstacle;
     *obstacle = was == OBSTACLE_PAUSED || was == OBSTACLE_STOPPING ? OBSTACLE_NONE : was;
     uint32_t member = placement_choose(pass->placement, request);
+    member = member == MEMBER_NONE && *obstacle == OBSTACLE_NONE ? given.owner : member;
     *obstacle = was;
     return member;
 }
