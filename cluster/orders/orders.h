@@ -6,6 +6,7 @@
  *  O1. An order for a cluster may be given to any member, and to several. It is taken by one
  *      transaction, which stores it with its plan, and makes it the last order for its subject. So it is
  *      taken once, and never after a later one. That transaction also pauses or resumes a host.
+ *      A refusal makes it the last order too, so that no other member takes it afterwards.
  *  O2. A member that has not committed an order within its patience drops it.
  *  O3. A move is committed as under way before its migration begins, so all members together keep the
  *      limits. Moves begin in the order of the plan, but one that has to wait lets later ones go.

@@ -8,6 +8,8 @@
 #include "cluster/groups/groups.h"
 #include "cluster/snapshots/snapshots.h"
 
+#include <string.h>
+
 #define ID_OF_REQUEST_0 (UINT64_C(1) << 62) /* beyond those of orders about hosts */
 #define TAKE_NS         (60 * ORDERS_S)
 
@@ -65,7 +67,31 @@ void job_follow_change(struct job *job)
             orders_wait(orders, rt_now(orders->rt) + ORDERS_RETRY_NS);
         }
     }
-    (in_cluster ? job_remove_entry : job_remove_stored)(job);
+    if (in_cluster) {
+        job_remove_entry(job);
+    }
+    while (!job_remove_stored(job)) {
+        job_idle(job);
+    }
+}
+
+/* After a boot, a lone host takes every VM for its own whose change it has stored. */
+enum rt_error orders_part_with_vm(void *context, const char *vm, rt_time deadline)
+{
+    struct orders *orders = context;
+    (void)deadline;
+    for (struct job *job = orders->jobs; job != NULL; job = job->next) {
+        if (job->order.kind == ORDER_VM_CHANGE && job->is_stored && strcmp(vm_name(job), vm) == 0) {
+            job->tasks++; /* keeps it in the list */
+            bool is_removed = job_remove_stored(job);
+            job->tasks--;
+            orders_notify(orders);
+            if (!is_removed) {
+                return RT_MEDIUM;
+            }
+        }
+    }
+    return RT_OK;
 }
 
 /* ---- on the node that carries it out ---- */

@@ -241,23 +241,37 @@ void job_note_members(struct job *job)
                           : orders_status(job->orders).self;
 }
 
+static struct db_change make_last(const struct job *job, const struct last_order *last,
+                                  uint8_t bytes[LAST_BYTES])
+{
+    struct encoder id = {.bytes = bytes, .capacity = LAST_BYTES};
+    encode_u8(&id, LAST_FORMAT);
+    encode_u64(&id, job->order.id);
+    return (struct db_change){DB_PUT, last->key, last->version, bytes, LAST_BYTES};
+}
+
+/* O1. Another member may hold the order too, and would take it once the reason has passed. */
+RT_BLOCKS static bool commit_refusal(const struct job *job, const struct last_order *last)
+{
+    uint8_t bytes[LAST_BYTES];
+    const struct db_change change = make_last(job, last, bytes);
+    return commit(job->orders, &change, 1);
+}
+
 RT_BLOCKS static bool commit_order(struct job *job, const struct last_order *last)
 {
     const struct stored_order *order = &job->order;
     struct orders *orders = job->orders;
     char key[ORDER_KEY_BYTES];
     uint8_t bytes[LAST_BYTES];
-    struct encoder id = {.bytes = bytes, .capacity = sizeof bytes};
     struct encoder entry = orders_encode(orders, order);
     if (entry.bytes == NULL) {
         back_off(orders, ORDERS_RETRY_NS);
         return false;
     }
-    encode_u8(&id, LAST_FORMAT);
-    encode_u64(&id, order->id);
     const struct db_change changes[] = {
         {DB_PUT, order_key(order->id, key), 0, entry.bytes, entry.length},
-        {DB_PUT, last->key, last->version, bytes, sizeof bytes},
+        make_last(job, last, bytes),
     };
     const struct order_kind *kind = &order_kinds[order->kind];
     bool is_done = kind->commit != NULL ? kind->commit(job, changes) : commit(orders, changes, 2);
@@ -333,6 +347,7 @@ bool job_take_in_cluster(struct job *job)
     bool has_proposed = false;
     while (entry_of(job) == NULL) {
         const struct last_order last = last_order_of(job);
+        const char *objection = kind->refuse != NULL ? kind->refuse(job) : NULL;
         if (!orders_have_lease(orders) || !has_turn(job, &last)) {
             orders_wait(orders, RT_FOREVER); /* until a lease; whoever gave it has a deadline */
         } else if (last.id == job->order.id) {
@@ -346,12 +361,14 @@ bool job_take_in_cluster(struct job *job)
             RT_REACHED("an order is overtaken by a later one");
             orders_record(orders, ORDERS_ENDS, id, RESULT_FAILED, "a later order came first");
             return false;
-        } else if (kind->refuse != NULL && kind->refuse(job) != NULL) {
-            orders_record(orders, ORDERS_ENDS, id, RESULT_REFUSED, kind->refuse(job));
-            return false;
         } else if (refusal(job, &last) != NULL) {
             orders_record(orders, ORDERS_DROPPED, id, has_proposed, refusal(job, &last));
             return false;
+        } else if (objection != NULL) {
+            if (commit_refusal(job, &last)) {
+                orders_record(orders, ORDERS_ENDS, id, RESULT_REFUSED, objection);
+                return false;
+            }
         } else {
             has_proposed = true;
             propose(job, &last);

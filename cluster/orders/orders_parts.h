@@ -15,6 +15,7 @@
 
 #include "cluster/orders/orders.h"
 #include "cluster/orders/orders_records.h"
+#include "cluster/storage/storage_moves.h"
 
 #define ORDERS_S             INT64_C(1000000000)
 #define ORDERS_RETRY_NS      (ORDERS_S / 4)
@@ -43,7 +44,7 @@ struct job {
     uint32_t phase;              /* of a patch: which one `moves` belongs to */
     uint32_t told_resumed; /* of a patch: a bit for each place whose refill this node has begun */
     const char *told_obstacle;
-    uint32_t tasks; /* of moves */
+    uint32_t tasks; /* others than its own that use it, such as those of moves */
     struct move_job {
         struct job *job;
         enum move_state state; /* of a move from here, which the entry follows */
@@ -59,6 +60,7 @@ struct orders {
     struct rt_condition changed;
     struct db_watch db_watch;
     struct members_watch members_watch;
+    struct storage_parting parting;
 };
 
 /* Of what a cluster keeps the last order (O1). */
@@ -138,7 +140,8 @@ RT_BLOCKS void job_end_in_cluster(struct job *job, enum order_result result, con
 
 void orders_recall_store(struct orders *orders);
 RT_BLOCKS bool job_store(struct job *job);
-RT_BLOCKS void job_remove_stored(struct job *job);
+/* False if the store may still have it. */
+RT_BLOCKS bool job_remove_stored(struct job *job);
 RT_BLOCKS void job_take_here(struct job *job);
 RT_BLOCKS void job_end_here(struct job *job, enum order_result result, const char *why);
 
@@ -164,6 +167,8 @@ RT_BLOCKS bool job_look_at_moves(struct job *job);
 
 RT_BLOCKS void job_patch(struct job *job);
 RT_BLOCKS void job_follow_change(struct job *job);
+/* For storage_part. */
+RT_BLOCKS enum rt_error orders_part_with_vm(void *context, const char *vm, rt_time deadline);
 void job_plan_hand_over(struct job *job);
 RT_BLOCKS void job_hand_over(struct job *job);
 const char *job_refuse_eviction(const struct job *job);

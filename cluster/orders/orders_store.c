@@ -31,13 +31,16 @@ bool job_store(struct job *job)
     return is_done;
 }
 
-void job_remove_stored(struct job *job)
+bool job_remove_stored(struct job *job)
 {
     struct rt *rt = job->orders->rt;
     char key[ORDER_KEY_BYTES];
     if (job->is_stored) {
-        (void)!rt_store_remove(rt, order_key(job->order.id, key), rt_now(rt) + STORE_NS);
+        enum rt_error err =
+            rt_store_remove(rt, order_key(job->order.id, key), rt_now(rt) + STORE_NS);
+        job->is_stored = err != RT_OK && err != RT_NOT_FOUND;
     }
+    return !job->is_stored;
 }
 
 void job_take_here(struct job *job)
@@ -51,7 +54,7 @@ void job_take_here(struct job *job)
 /* The power may go as soon as the end is recorded. */
 void job_end_here(struct job *job, enum order_result result, const char *why)
 {
-    job_remove_stored(job);
+    (void)job_remove_stored(job);
     orders_record(job->orders, ORDERS_ENDS, job->order.id, result, why);
 }
 

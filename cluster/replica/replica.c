@@ -195,12 +195,11 @@ struct replica_service *replica_service_start(struct rt *rt,
     service->settings = settings;
     service->storage = storage;
     service->watch = (struct vms_watch){.heard = on_vm, .context = service};
-    service->filter = (struct place_filter){.wrap = site_filter_wrap,
-                                            .settle = settle_vm,
-                                            .close = close_vm,
-                                            .part = part_with_vm,
-                                            .context = service};
+    service->filter = (struct place_filter){
+        .wrap = site_filter_wrap, .settle = settle_vm, .close = close_vm, .context = service};
     storage_add_filter(storage, &service->filter);
+    service->parting = (struct storage_parting){.part = part_with_vm, .context = service};
+    storage_add_parting(storage, &service->parting);
     bool started = rt_listen(rt, (struct rt_address){.port = REPLICA_PORT}, BACKLOG,
                              &service->listener) == RT_OK &&
                    spawn_detached(rt, "replica", site_accept, service) &&

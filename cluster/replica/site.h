@@ -24,6 +24,7 @@
 #include "cluster/replica/store/spool_index.h"
 #include "cluster/replica/wire/replica_line.h"
 #include "cluster/storage/place.h"
+#include "cluster/storage/storage_moves.h"
 #include "cluster/vms/vms.h"
 
 #define SITE_SECOND   INT64_C(1000000000)
@@ -92,6 +93,7 @@ struct replica_service {
     struct storage_service *storage;
     struct vms_watch watch;
     struct place_filter filter;
+    struct storage_parting parting;
     struct rt_listener *listener;
     uint32_t connections;
     struct site *senders; /* that send a log or wait to, in order; kept only with `max_transfers` */

@@ -85,8 +85,6 @@ struct place_filter {
     /* It stops its own requests for a VM, whose overlay is about to be settled or closed. */
     RT_BLOCKS enum rt_error (*settle)(void *context, const char *vm, rt_time deadline);
     RT_BLOCKS void (*close)(void *context, const char *vm);
-    /* As storage_part. */
-    RT_BLOCKS enum rt_error (*part)(void *context, const char *vm, rt_time deadline);
     void *context;
     struct place_filter *next;
 };

@@ -330,13 +330,19 @@ enum rt_error storage_leave(struct storage_service *service, const char *vm, rt_
     return err;
 }
 
+void storage_add_parting(struct storage_service *service, struct storage_parting *parting)
+{
+    parting->next = service->partings;
+    service->partings = parting;
+}
+
 enum rt_error storage_part(struct storage_service *service, const char *vm)
 {
     enum rt_error err = RT_OK;
     storage_tell(service, vm, STORAGE_PARTS);
-    for (const struct place_filter *filter = service->filters; filter != NULL && err == RT_OK;
-         filter = filter->next) {
-        err = filter->part(filter->context, vm, rt_now(service->rt) + STORE_NS);
+    for (const struct storage_parting *parting = service->partings; parting != NULL && err == RT_OK;
+         parting = parting->next) {
+        err = parting->part(parting->context, vm, rt_now(service->rt) + STORE_NS);
     }
     for (uint32_t i = 0; i < service->settings.lun_count && err == RT_OK; i++) {
         struct lun_owner *owner = service->sources[i].owner;

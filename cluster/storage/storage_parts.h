@@ -105,6 +105,7 @@ struct storage_service {
     storage_room_waiter *room_waiter;
     void *room_context;
     struct place_filter *filters;
+    struct storage_parting *partings;
     const struct place_overlay *overlay;
     struct vm_layout *layouts;
     uint32_t idle; /* workers */
