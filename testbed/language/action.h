@@ -14,6 +14,9 @@
 #include "testbed/language/property_table.h"
 #include "testbed/language/schema.h"
 
+/* How long a reboot waits for its nodes to rejoin their cluster. */
+#define ACTION_REJOIN_NS (300 * SIM_S)
+
 struct reading;       /* testbed/judge/readings.h */
 struct timeline_item; /* testbed/run/timeline_item.h */
 struct teller;        /* testbed/report/teller.h */

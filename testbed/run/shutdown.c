@@ -1,6 +1,7 @@
 /* testbed/run/shutdown.c - give the orders, cut the power, wait, rejoin. */
 #include "testbed/run/shutdown.h"
 
+#include "testbed/language/action.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
@@ -8,8 +9,7 @@
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_members.h"
 
-#define LOOK_NS   (100 * SIM_MS)
-#define REJOIN_NS (300 * SIM_S)
+#define LOOK_NS (100 * SIM_MS)
 
 struct shutdown {
     enum { STOPPING, OFF, REJOINING } phase;
@@ -199,7 +199,7 @@ void shutdown_go_on(struct timeline_item *item)
     } else if (shutdown->phase == OFF && now >= shutdown->until) {
         restore_power(item);
         shutdown->phase = REJOINING;
-        shutdown->until = now + REJOIN_NS;
+        shutdown->until = now + ACTION_REJOIN_NS;
     }
     if (shutdown->phase == REJOINING) {
         end_when_rejoined(item);

@@ -6,8 +6,8 @@
  *                             └── a strike
  *
  * Plans with one stem are the same run until their own step, and so fork from one checkpoint. */
-#ifndef ORRERY_TESTBED_DRAFT_H
-#define ORRERY_TESTBED_DRAFT_H
+#ifndef ORRERY_TESTBED_FUZZ_DRAFT_H
+#define ORRERY_TESTBED_FUZZ_DRAFT_H
 
 #include "sim/types.h"
 #include "testbed/language/call_table.h"

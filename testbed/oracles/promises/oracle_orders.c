@@ -5,6 +5,7 @@
  * afterwards is judged in standing_orders.c. */
 #include "cluster/disks/disks_records.h"
 #include "cluster/groups/groups_records.h"
+#include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/replica/replica_records.h"
@@ -56,6 +57,7 @@ struct state {
     struct order *orders;
     sim_time progress_at, own_move_at, link_changed_at;
     bool is_tampered;            /* files come from outside, or an administrator has changed them */
+    bool has_quarantined;        /* a cluster has, so a reboot may wait for a node in vain */
     const struct order *blaming; /* the first that blamed a trouble which was not there */
     const char *excuse;
     sim_time blamed_at;
@@ -425,6 +427,14 @@ static void take_link_state(void *context, const struct record *record)
     }
 }
 
+static void take_member(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct cluster_member_fields *said = record_fields(record);
+    struct state *state = oracle->state;
+    state->has_quarantined |= said->state == PHASE_QUARANTINED;
+}
+
 static sim_time time_for(const struct oracle_run *oracle, const struct order *order)
 {
     const struct scenario *scenario = oracle->scenario;
@@ -434,6 +444,9 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
     sim_time waits = (order->evidence & unstored) == unstored || (order->evidence & OVERTAKEN) != 0
                          ? UNSTORED_NS
                          : 0;
+    const struct state *state = oracle->state;
+    waits +=
+        state->has_quarantined && order_terms_is(item, "shut-down power") ? ACTION_REJOIN_NS : 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (order->vm == SIM_NONE || order->vm == i) {
@@ -551,6 +564,7 @@ static const struct reading readings[] = {
     READS(net_record_kinds[NET_LINK_STATE], take_link_state),
     READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
     READS(groups_record_kinds[GROUPS_MOVES], take_own_move),
+    READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},
 };

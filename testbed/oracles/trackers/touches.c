@@ -35,6 +35,8 @@
     "maintenance evict force-quorum force-luns prevent-quorum delete-file rename-file"
 /* A shorter lease ends before a second election if the votes of the first are split. */
 #define ELECTIONS_HEARTBEATS 5
+/* An initiator waits so long before it aborts a command. */
+#define LOST_REPLY_NS (30 * SIM_S)
 
 struct trouble {
     uint32_t count; /* that act now */
@@ -103,8 +105,12 @@ static sim_time last_of_cluster(const struct oracle_run *oracle, const struct st
     sim_time second = CALM_LONG_AGO;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const struct node_troubles *node = &state->nodes[cluster->nodes.items[i].index];
-        sim_time last = calm_later(last_of(node->own), last_of(node->links));
+        sim_time own = last_of(node->own), links = last_of(node->links);
+        sim_time last = calm_later(own, links);
         second = calm_later(second, last < newest ? last : newest);
+        if (cluster->nodes.count == 2) {
+            second = calm_later(second, own < links ? own : links);
+        }
         newest = calm_later(newest, last);
     }
     bool bears_one = cluster->nodes.count + (witness.kind != SCENARIO_NO_PART) >= 3 &&
@@ -204,7 +210,7 @@ sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm)
 static void apply(struct trouble *trouble, struct change change)
 {
     trouble->count = (uint32_t)((int)trouble->count + change.by);
-    trouble->last = change.now;
+    trouble->last = calm_later(trouble->last, change.now);
 }
 
 /* Before a trouble of the world begins. Returns what its episode has brought so far. */
@@ -402,7 +408,9 @@ static void change_fault(const struct oracle_run *oracle, const struct record *r
     if (is_news(oracle, index, starts)) {
         const struct scenario_item *item = &oracle->scenario->timeline[index];
         int by = !calm_is_lasting_fault(item) ? 0 : starts ? 1 : -1;
-        const struct change change = {oracle, record->time, by, true};
+        bool lingers = !starts && item->action.fault.value[FAULT_LOST_REPLIES] != QUANTITY_ABSENT;
+        const struct change change = {oracle, record->time + (lingers ? LOST_REPLY_NS : 0), by,
+                                      true};
         touch_with_fault(change, &item->action.fault);
         touch_partner(change, item);
         if (starts && !is_of_vms(&item->action.fault)) {

@@ -6,8 +6,9 @@
  *      its node's links, with every switch and line, and with the arrays that it or its cluster uses.
  *  T2. A cluster with three votes or more has to bear trouble at one of its nodes or at its witness.
  *      Trouble at a second one touches all its VMs. So does any where short leases turn them off.
- *      Of two nodes that run but do not hear each other, the witness may go to either. Trouble at
- *      a coordinator touches the VMs that the `pause-limit` of its volume turns off meanwhile.
+ *      Of two nodes that run but do not hear each other, the witness may go to either. One of two
+ *      that defends it over bad links and then stops leaves the other too little of its lease. Trouble
+ *      at a coordinator touches the VMs that the `pause-limit` of its volume turns off meanwhile.
  *  T3. An order that names a VM touches that VM alone, and those that share its LUN's fate in a
  *      cluster. Any other order touches the parts that it names.
  *  T4. Some orders promise to keep VMs running: migrations, snapshots, backups and the like. They touch
