@@ -41,6 +41,19 @@ static void take_map(struct csv_file *file, struct csv_message *reply)
     }
 }
 
+/* A coordinator that lacks memory is waited for, as is one that does not answer. */
+RT_BLOCKS static enum rt_error call_patiently(struct csv_hold *hold, struct csv_message *request,
+                                              struct csv_message *reply)
+{
+    struct rt *rt = hold->volume->rt;
+    enum rt_error err = csv_call(hold, request, reply);
+    while (err == RT_NO_MEMORY && rt_now(rt) < hold->deadline && csv_back_off(rt, CSV_RETRY_NS)) {
+        csv_message_release(rt, reply);
+        err = csv_call(hold, request, reply);
+    }
+    return err;
+}
+
 RT_BLOCKS static enum rt_error ask_for_map(struct csv_file *file, struct csv_message *request,
                                            rt_time deadline)
 {
@@ -48,14 +61,14 @@ RT_BLOCKS static enum rt_error ask_for_map(struct csv_file *file, struct csv_mes
     struct csv_hold hold = hold_for(file, deadline);
     struct csv_message reply;
     memcpy(request->path, file->path, sizeof request->path);
-    enum rt_error err = csv_call(&hold, request, &reply);
+    enum rt_error err = call_patiently(&hold, request, &reply);
     if (err == RT_NO_SPACE) {
         volume->lacks = CSV_VOLUME_FULL;
     }
     while (err == RT_NO_SPACE && deadline == RT_FOREVER && !file->reports_full) {
         csv_message_release(volume->rt, &reply);
         err = csv_hold_wait(&hold, &volume->changed, CSV_VOLUME_FULL);
-        err = err != RT_OK ? err : csv_call(&hold, request, &reply);
+        err = err != RT_OK ? err : call_patiently(&hold, request, &reply);
     }
     file->was_taken |= (reply.flags & CSV_FLAG_TAKEN) != 0;
     if (err == RT_NOT_FOUND && file->was_taken) {
