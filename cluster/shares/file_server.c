@@ -131,11 +131,12 @@ static enum rt_error run_unit(struct rt *rt, void *context, struct rt_disk_reque
                : unit->medium.run(rt, unit->medium.context, request, deadline);
 }
 
+/* A write that a controller sees end after a takeover has landed before it (Z2), and is no news. */
 static void note_write(void *context, struct share_file *file, uint32_t ip4)
 {
     const struct file_server *server = context;
     const struct file_server_settings *settings = server->settings;
-    if (file->last_writer == ip4) {
+    if (file->last_writer == ip4 || is_elsewhere(context)) {
         return;
     }
     int64_t values[] = {0, -1, -1};
