@@ -15,7 +15,7 @@
 
 #include "cluster/orders/orders.h"
 #include "cluster/orders/orders_records.h"
-#include "cluster/storage/storage_moves.h"
+#include "cluster/storage/parting.h"
 
 #define ORDERS_S             INT64_C(1000000000)
 #define ORDERS_RETRY_NS      (ORDERS_S / 4)

@@ -23,8 +23,8 @@
 #include "cluster/replica/site_state.h"
 #include "cluster/replica/store/spool_index.h"
 #include "cluster/replica/wire/replica_line.h"
+#include "cluster/storage/parting.h"
 #include "cluster/storage/place.h"
-#include "cluster/storage/storage_moves.h"
 #include "cluster/vms/vms.h"
 
 #define SITE_SECOND   INT64_C(1000000000)

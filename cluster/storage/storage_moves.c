@@ -3,6 +3,7 @@
 #include "cluster/storage/folder.h"
 #include "cluster/storage/lun_member.h"
 #include "cluster/storage/lun_owner.h"
+#include "cluster/storage/parting.h"
 #include "cluster/storage/storage_parts.h"
 
 #include <string.h>

@@ -46,14 +46,6 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_leave(struct storage_service *service
                                                  rt_time deadline);
 /* Outside of a cluster: the VM runs at the target. After RT_OK the node knows that through a reboot, and the journal may forget it. Errors of the store. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_part(struct storage_service *service, const char *vm);
-/* Another service's share in storage_part: it removes from the store what would have a later boot take the VM for its own. */
-struct storage_parting {
-    RT_BLOCKS enum rt_error (*part)(void *context, const char *vm, rt_time deadline);
-    void *context;
-    struct storage_parting *next;
-};
-/* `parting` is borrowed for as long as the node runs. */
-void storage_add_parting(struct storage_service *service, struct storage_parting *parting);
 /* The VM comes, or comes back: its LUNs are this node's when it returns RT_OK. Errors of lun_take; INVALID: outside of a cluster, other VMs have one. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_arrive(struct storage_service *service, const char *vm,
                                                   rt_time deadline);
