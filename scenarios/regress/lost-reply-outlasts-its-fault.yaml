@@ -1,22 +1,38 @@
-# A command whose reply was lost waits for 30 s, so the VM's stop is still the fault's doing.
-name: lost reply outlasts its fault
+# The target's command had lost its reply before the migration began, and timed out after the fault
+# had ended. The oracle liveness raised a false alarm.
+name: a LUN changes hands while a lost reply is still awaited
 networks:
-  storage1: {rate: 1Gbit/s, delay: 10ms}
+  lan: {rate: 100Mbit/s, delay: 1ms}
+  san: 1Gbit/s
 sans:
   array:
-    portals: [storage1]
-    controllers: 2
-    path-timeout: 20s
-    keeps-reservations: true
-    disks: [1GiB]
-    luns: {vms: 64MiB, own: 64MiB, plain: {size: 64MiB, shared: true}, quorum: 512MiB}
+    portals: [san]
+    disks: [{size: 4GiB, model: flash}]
+    luns:
+      own: {size: 512MiB, mount-time: 300ms, unmount-time: 100ms}
+      other: 256MiB
+      all: {size: 1GiB, shared: true}
 nodes:
-  node1: {memory: 64MiB, nics: [storage1]}
-clusters:
-  office: {nodes: node*, witness: none}
+  hv1..hv3: {memory: 16MiB, version: none, nics: [lan, san], disks: [2GiB]}
+  spare: {memory: 16MiB, nics: [lan], disks: [2GiB]}
 vms:
-  db1: {cluster: office, memory: 256KiB, disks: [{size: 1MiB, place: array/plain}]}
+  db:
+    node: hv1
+    memory: 256KiB
+    starts-with-node: true
+    disks: [{size: 2MiB, place: array/own, as: vhdx}, {size: 1MiB, place: array/other, bus: scsi}]
+    guest:
+      ledgers: [{records: 64, batch: 1, every: 3s}, {disk: 2, records: 64, batch: 1, every: 3s}]
+    replica: {to: spare, every: 30s, resync: {from: 0s, for: 24h}}
+seed: 611854
 timeline:
-- {at: 6s, fault: {machine: array, fail-over: true, for: 1ms}}
-- {at: 1s, fault: {lun: array/plain, lost-replies: 50%, for: 40s}, as: fuzz3}
-end: {at: 100s}
+- {at: 2s, quick-migrate: {vm: db, to: hv2}}
+- {at: 12s, remove-disk: {vm: db, disk: 2}}
+- {at: 28s, quick-migrate: {vm: db, to: hv1}}
+- {at: 20597ms, fault: {lun: array/own, lost-replies: 50%, for: 46262ms}}
+- {at: 27678ms, live-migrate: {vm: db, to: hv3, storage: local}}
+end: {at: 110s}
+expect:
+- db.state != paused
+- db.ledger.missing == 0 and db.ledger.damaged == 0
+- db.state != running or db.replica.age < 3min
