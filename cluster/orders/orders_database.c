@@ -365,7 +365,7 @@ bool job_take_in_cluster(struct job *job)
             orders_record(orders, ORDERS_DROPPED, id, has_proposed, refusal(job, &last));
             return false;
         } else if (objection != NULL) {
-            if (commit_refusal(job, &last)) {
+            if (RT_PLANTED(refusal_not_final) || commit_refusal(job, &last)) {
                 orders_record(orders, ORDERS_ENDS, id, RESULT_REFUSED, objection);
                 return false;
             }

@@ -59,6 +59,7 @@
     ROW(standing_replicas) \
     ROW(standing_hosts) \
     ROW(standing_snapshots) \
+    ROW(standing_refusals) \
     ROW(whole_clusters) \
     ROW(restraints) \
     ROW(idle_memory) \

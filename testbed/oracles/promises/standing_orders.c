@@ -218,6 +218,12 @@ static void count_success(struct vm_promises *vm, const struct scenario_item *it
     vm->most -= order_terms_is(item, "delete-snapshot") && order_terms_text(item, "all")[0] == 0;
 }
 
+static void count_refusal(struct vm_promises *vm, const struct scenario_item *item)
+{
+    vm->most -= order_terms_is(item, "snapshot");
+    vm->fewest += order_terms_is(item, "delete-snapshot");
+}
+
 static void take_snapshots(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -285,6 +291,8 @@ static void take_end(void *context, const struct record *record)
         end_for_vm(promises_of(context, order_terms_vm(item)), item, succeeded);
         if (succeeded) {
             count_success(promises_of(context, order_terms_vm(item)), item);
+        } else if (order_terms_is_refusal(record->text)) {
+            count_refusal(promises_of(context, order_terms_vm(item)), item);
         }
     } else if (node != NULL && order_terms_is(item, "return resume-node")) {
         node->resumed_by = succeeded && node->pausing == 0 ? item : NULL;
