@@ -169,7 +169,10 @@ void groups_note_availability(struct groups *groups)
     for (uint32_t member = 0; member < groups->status.count; member++) {
         rt_time *since = &groups->hosts[member].available_since;
         struct member_info info = groups_member(groups, member);
-        groups->met |= (uint32_t)(info.in_view && info.state == MEMBER_IN) << member;
+        if (info.in_view && info.state == MEMBER_IN) {
+            groups->met |= UINT32_C(1) << member;
+            groups->has_met_survivor |= info.has_run_on;
+        }
         if (unavailable(groups, member) != OBSTACLE_NONE) {
             *since = 0;
         } else if (*since == 0) {

@@ -41,12 +41,12 @@ static bool is_still_isolated(const struct group *group, const struct member_inf
                groups->status.incarnation >> FENCE_ERA_SHIFT;
 }
 
-/* This node has not met the owner since it booted itself, so the whole cluster has been down. */
+/* The whole cluster has been down, and this node has not met the owner since. */
 static bool is_late_for_start(const struct group *group)
 {
     const struct groups *groups = group->groups;
     return groups->settings->start_wait_ns > 0 && groups->started_at != 0 &&
-           (groups->met >> group->entry.owner & 1) == 0 &&
+           !groups->has_met_survivor && (groups->met >> group->entry.owner & 1) == 0 &&
            group->entry.incarnation >> FENCE_ERA_SHIFT ==
                groups->status.incarnation >> FENCE_ERA_SHIFT;
 }

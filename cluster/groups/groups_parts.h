@@ -116,6 +116,7 @@ struct groups {
     rt_time started_at;
     bool has_rebooted;
     uint32_t met; /* a bit for each member that has been IN and in its view since it booted */
+    bool has_met_survivor; /* one of those has run since before that */
     struct group *all;
     struct group *residents; /* those with an instance here */
     struct host {

@@ -251,6 +251,7 @@ RT_BLOCKS static enum rt_error load(struct members *m)
         raft_close(&m->raft);
         init_raft(m);
         err = log_store_load(m->rt, &m->store, &m->raft);
+        m->inherited = raft_log_last(&m->raft.log).index;
     }
     return err;
 }

@@ -55,6 +55,7 @@ struct member_info {
     bool quarantined; /* it should run no VMs, even if it is IN */
     bool is_evicted;
     bool has_resigned; /* it was evicted and has said so: it may be in view, but will not return */
+    bool has_run_on;   /* it is known to have been running since before this node booted */
     /* From its last heartbeat. */
     uint32_t cores, busy_permille;
     uint64_t pages, pages_free;

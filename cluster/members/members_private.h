@@ -70,6 +70,7 @@ struct peer {
     uint64_t recorded_version;
     uint64_t recorded_unfenced; /* the version of its object under UNFENCED_PREFIX */
     uint32_t boot;
+    uint32_t inherited_boot; /* its boot by the log that this node has booted with */
     /* Sets of networks: both have a NIC; it is heard; its loss is recorded; it hears this node. */
     uint32_t shared, up, lost, hears;
     rt_time silence_ns; /* after which it counts as lost */
@@ -112,6 +113,7 @@ struct members {
 
     struct raft raft;
     struct log_store store;
+    uint64_t inherited; /* the last entry of the log that it has booted with */
     struct database db;
     struct db_watch db_watch;
     char first_written[DB_KEY_BYTES]; /* by the entry that is being applied */

@@ -75,6 +75,9 @@ void roster_load(struct members *m)
             decode_entry(object, entry);
             m->time_offset_ns = time_max(m->time_offset_ns, entry->failed_at[0] - rt_uptime(m->rt));
         }
+        if (entry->version <= m->inherited) {
+            m->peers[i].inherited_boot = entry->boot > 0 ? entry->boot : 1;
+        }
         if (raft_generation(entry->version) < generation) {
             *entry = after_forced_quorum(entry, generation);
             entry->belongs |= i == generation % MEMBERS_MAX; /* it has forced the quorum */
@@ -136,6 +139,7 @@ void members_info(const struct members *members, uint32_t member, struct member_
         .is_evicted = peer->entry.phase == PHASE_EVICTED ||
                       (!peer->entry.belongs && peer->entry.reason == OUT_EVICTED),
         .has_resigned = peer->entry.reason == OUT_EVICTED && peer->entry.released,
+        .has_run_on = member != members->self && peer->boot == peer->inherited_boot,
         .cores = peer->load.cores,
         .busy_permille = peer->load.busy_permille,
         .pages = peer->load.pages,

@@ -6,7 +6,8 @@
  *  H3. A VM that has run, and that neither an order nor the cluster has left off, exists somewhere,
  *      whatever it says that it waits for, if no node of its cluster can lack what a VM needs.
  *      So does one whose latest order was to switch it on, and reported success.
- *  H4. A cluster does not wait for a node that is down, beyond `reboot-wait`. While that is the only trouble, H2 and H3
+ *  H4. A cluster does not wait for a node that is down, beyond `reboot-wait` and `start-wait`.
+ *      While that is the only trouble, H2 and H3
  *      hold for the other nodes, and orders about hosts end. So does H1, if it is the first trouble
  *      of a cluster with three nodes. With a mirror, H3 holds only in the first trouble, because an
  *      earlier one, or the replacement of a drive, may have left the only current copy on that node.
@@ -37,6 +38,7 @@
 #define REMOVED_NS   (60 * SIM_S) /* that an order may wait for a node which was removed */
 
 struct member {
+    uint32_t starts;
     bool had_quorum, has_quorum;
     bool is_paused, is_kept_out;
 };
@@ -83,6 +85,7 @@ static void take_started(void *context, const struct record *record)
     const struct oracle_run *oracle = context;
     const struct state *state = oracle->state;
     uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
+    state->nodes[node].starts++;
     state->nodes[node].has_quorum = false;
     for (uint32_t i = 0; i < oracle->scenario->volume_count; i++) {
         *detour_of(oracle, i, node) = false;
@@ -427,6 +430,18 @@ static bool find_lack(const struct scene *scene, char out[LACK_BYTES])
     return !state->has_broken_volume && (find_detour(scene, out) || find_missing_vm(scene, out));
 }
 
+/* Whether the node that is down may be late for a start of the whole cluster. */
+static bool may_be_late(const struct scene *scene)
+{
+    const struct state *state = scene->oracle->state;
+    bool may = scene->down != SIM_NONE;
+    for (uint32_t i = 0; i < scene->cluster->nodes.count; i++) {
+        uint32_t node = scene->cluster->nodes.items[i].index;
+        may &= node == scene->down || state->nodes[node].starts > 1;
+    }
+    return may;
+}
+
 static sim_time due_at(const struct scene *scene)
 {
     const struct scenario *scenario = scene->oracle->scenario;
@@ -442,6 +457,7 @@ static sim_time due_at(const struct scene *scene)
     }
     const struct state *state = scene->oracle->state;
     bool is_awaited = scene->down != SIM_NONE && state->is_ordered_off;
+    due += may_be_late(scene) ? cluster->placement.start_wait_ns : 0;
     return due + isolation + (is_awaited ? cluster->placement.reboot_wait_ns : 0);
 }
 
