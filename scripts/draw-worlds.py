@@ -264,6 +264,8 @@ class World:
             story = self.one(*self.stories(vm, name))()
             if re.search(r"power|restore|planned|resize|pause", flow(story)):
                 self.stopped.add(vm)
+            if "evict" in story[0] and self.sites[0].has_pool:  # if the join fails, the only current copy may stay away
+                self.stopped.update(self.parts["vms"])
             for step, order in enumerate(story):
                 self.timeline.append({"at": f"{at_ms}ms", **order, **({} if step else {"as": name})})
                 last_ms = max(last_ms, at_ms)

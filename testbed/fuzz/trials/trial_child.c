@@ -11,10 +11,13 @@
 #include "testbed/fuzz/trials/settle.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_onset.h"
+#include "testbed/judge/judge_owners.h"
 #include "testbed/judge/judge_replica.h"
+#include "testbed/judge/judge_volumes.h"
 #include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_images.h"
+#include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/world/service_crash.h"
 #include "testbed/world/world.h"
 #include "words/utf8.h"
@@ -89,6 +92,22 @@ static bool reboots_late(const struct run_result *result, sim_time recovery_ns)
     return false;
 }
 
+/* The room that an injected order has taken does not come back by itself. */
+static bool has_filled_storage(const struct run_result *result, uint32_t index)
+{
+    const struct scenario *scenario = result->scenario;
+    bool is_full = false;
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct judge_held_vm *held =
+            scenario->volume_count > 0 ? judge_held_vm(result->judge, vm) : NULL;
+        is_full |=
+            judge_owned_vm(result->judge, vm)->full_pauses > 0 ||
+            (held != NULL && (held->reason == CSV_VOLUME_FULL || held->reason == CSV_LUN_FULL));
+    }
+    return is_full && order_terms_is(&scenario->timeline[index],
+                                     "snapshot export put-file move-storage add-disk resize-disk");
+}
+
 static void judge_injected(const struct run_result *result, const struct sketch *sketch,
                            sim_time recovery_ns, struct trial_verdict *verdict)
 {
@@ -103,7 +122,7 @@ static void judge_injected(const struct run_result *result, const struct sketch 
             verdict->healed = false;
         }
         if ((sketch_is_undo(node) && !is_undone(judge_item(result->judge, index - 1), item)) ||
-            has_stopped_replication(result, node)) {
+            has_stopped_replication(result, node) || has_filled_storage(result, index)) {
             verdict->healed = false;
         }
     }
