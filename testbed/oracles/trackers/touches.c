@@ -46,6 +46,7 @@ struct trouble {
 struct node_troubles {
     struct trouble own, links;
     bool is_evicted;
+    bool is_parted;      /* T2: from its only partner */
     sim_time stopped_at; /* last; 0: never */
 };
 
@@ -344,16 +345,31 @@ static bool carries_heartbeats(const struct scenario_cluster *cluster, uint32_t 
     return i < cluster->network_count && cluster->networks[i].role != SCENARIO_ROLE_NONE;
 }
 
-/* It spares no link with heartbeats for the partner, but another, which may lead to the witness. */
-static bool strikes_heartbeats(const struct scenario *scenario, const struct scenario_fault *fault,
-                               struct scenario_part node, struct scenario_part partner)
+/* By the fault of `item`, or by one that acts. */
+static bool is_struck(const struct oracle_run *oracle, const struct scenario_item *item,
+                      uint32_t link)
 {
+    const struct state *state = oracle->state;
+    bool is = false;
+    for (uint32_t i = 0; i < oracle->scenario->item_count && !is; i++) {
+        const struct scenario_item *each = &oracle->scenario->timeline[i];
+        is = (each == item || (state->acts[i] && calm_is_lasting_fault(each))) &&
+             fault_has_part(&each->action.fault.links, (struct scenario_part){SCENARIO_LINK, link});
+    }
+    return is;
+}
+
+/* Those faults spare no link with heartbeats for the partner, but another, which may lead to the
+ * witness. */
+static bool is_parted(const struct oracle_run *oracle, const struct scenario_item *item,
+                      struct scenario_part node, struct scenario_part partner)
+{
+    const struct scenario *scenario = oracle->scenario;
     const struct scenario_cluster *cluster =
         &scenario->clusters[scenario->nodes[node.index].cluster];
     bool spares_one = false;
     for (uint32_t i = 0; i < scenario->link_count; i++) {
-        if (scenario_same_part(scenario->links[i].machine, node) &&
-            !fault_has_part(&fault->links, (struct scenario_part){SCENARIO_LINK, i})) {
+        if (scenario_same_part(scenario->links[i].machine, node) && !is_struck(oracle, item, i)) {
             if (carries_heartbeats(cluster, scenario->links[i].network) &&
                 scenario_link_find(scenario, partner, scenario->links[i].network) != SIM_NONE) {
                 return false;
@@ -371,10 +387,19 @@ static void touch_partner(struct change change, const struct scenario_item *item
     for (uint32_t c = 0; c < scenario->cluster_count; c++) {
         const struct scenario_parts *nodes = &scenario->clusters[c].nodes;
         for (uint32_t i = 0; nodes->count == 2 && i < 2; i++) {
-            if (strikes_service(item, nodes->items[i]) ||
-                strikes_heartbeats(scenario, &item->action.fault, nodes->items[i],
-                                   nodes->items[1 - i])) {
-                touch_machine(change, nodes->items[1 - i], true);
+            struct scenario_part node = nodes->items[i], partner = nodes->items[1 - i];
+            bool *was_parted = &((struct state *)change.oracle->state)->nodes[node.index].is_parted;
+            if (strikes_service(item, node)) {
+                touch_machine(change, partner, true);
+            }
+            if (item->action.fault.links.count > 0) {
+                bool stays_parted = is_parted(change.oracle, NULL, node, partner);
+                struct change parting = change;
+                parting.by = (int)stays_parted - (int)*was_parted;
+                *was_parted = stays_parted;
+                if (parting.by != 0 || is_parted(change.oracle, item, node, partner)) {
+                    touch_machine(parting, partner, true);
+                }
             }
         }
     }
