@@ -70,7 +70,8 @@ static void make_ring(struct bulk *bulk)
     struct chance chance =
         chance_key(sim_seed(net->sim), "bulk.literal", sim_origin_path(net->sim, origin));
     bulk->ring = malloc(RING_PAGES * sizeof *bulk->ring);
-    bulk->landing = malloc((size_t)RING_PAGES * PAGE_BYTES);
+    /* Some processors copy ten times slower to a place a few bytes further into its page. */
+    bulk->landing = aligned_alloc(PAGE_BYTES, (size_t)RING_PAGES * PAGE_BYTES);
     SIM_ASSERT(bulk->ring != NULL && bulk->landing != NULL);
     for (uint32_t i = 0; i < RING_PAGES; i++) {
         uint64_t words[PAGE_BYTES / 8];
