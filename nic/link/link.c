@@ -406,10 +406,17 @@ static __attribute__((noinline)) void link_suffer(struct link *link, struct fram
 
 static void link_arrival(void *context)
 {
-    sim_event_is("frames that arrive");
+    static const char *const purposes[FRAME_TRAFFICS] = {
+        [FRAME_OF_CLIENTS] = "frames of guests, pings and ARP",
+        [FRAME_OF_MIGRATION] = "frames of migrations",
+        [FRAME_OF_STORAGE] = "frames of storage",
+        [FRAME_OF_CLUSTER] = "frames of clusters",
+        [FRAME_OF_HTTP] = "frames of replicas and other HTTP",
+    };
     struct link *link = context;
     struct frame *frame = link->first;
     SIM_ASSERT(frame != NULL);
+    sim_event_is(purposes[frame->traffic]);
     SIM_ASSERT(frame->arrival == sim_now(link->net->sim));
     trains_touch_wire(&link->pace);
     link_pull(link, frame);

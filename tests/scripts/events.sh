@@ -44,7 +44,7 @@ count() { # PATTERN [OPTION...]
 }
 idle=$(count iSCSI)
 ((idle > 0 && idle < 10000)) || fail "$idle events of iSCSI's tasks in 200 checks of two idle paths"
-frames=$(count 'frames that arrive')
-((frames < 3500)) || fail "$frames arrivals of frames: idle paths are pinged as well as checked"
+frames=$(count 'frames of storage')
+((frames > 0 && frames < 3500)) || fail "$frames arrivals of frames: idle paths are pinged as well as checked"
 busy=$(count . --set end.at=10s --set 'vms.db.guest={io: [{rate: 1000/s, writes: 0%}]}')
 ((busy > 10000 && busy < 135000)) || fail "$busy events for 10,000 reads"
