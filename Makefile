@@ -42,7 +42,8 @@ MAKEFLAGS += --no-print-directory
 
 WARN    := -Wall -Wextra -Wpedantic -Wconversion -Wshadow $(if $(filter 1,$(WERROR)),-Werror)
 CFLAGS  := -std=c11 -D_GNU_SOURCE -g$G -pipe -fno-omit-frame-pointer -fno-strict-aliasing $(WARN) -I. -MMD -MP $(EXTRA_CFLAGS)
-LDFLAGS := $(EXTRA_LDFLAGS)
+# Otherwise each forked plan looks up the same functions of the libraries again.
+LDFLAGS := -Wl,-z,now $(EXTRA_LDFLAGS)
 ifeq ($(SAN),1)
 CFLAGS  += -fsanitize=address,undefined -fno-sanitize-recover=all
 LDFLAGS += -fsanitize=address,undefined
@@ -91,11 +92,11 @@ WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/
                san/vhd/vhd_blocks.c san/vhd/vhd_run.c $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs space super) \
                $(patsubst %,cluster/%.c,base/codec groups/groups memory/shares migration/migration_wire storage/storage_service) \
                $(patsubst %,cluster/volumes/csv_%.c,access channel file wire) san/share/share_wire.c vm/runtime/rt_vms.c \
-               cluster/storage/file_map.c san/vhdx/vhdx_table.c \
-               $(patsubst %,cluster/members/%.c,heartbeats leases members members_wire transport raft/raft raft/raft_leader raft/raft_log) \
-               $(patsubst %,testbed/%.c,calls/call_census calls/call_tap judge/readings fuzz/trials/observer world/disk_witness) \
-               $(patsubst %,testbed/language/%.c,schema load/loader yaml/yaml_tree) \
-               $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line) \
+               cluster/storage/file_map.c vm/hypervisor/vm_world.c san/vhdx/vhdx_table.c \
+               $(patsubst %,cluster/members/%.c,heartbeats leases members members_wire supervisor transport raft/raft raft/raft_leader raft/raft_log) \
+               $(patsubst %,testbed/%.c,calls/call_census calls/call_tap judge/readings fuzz/trials/observer world/disk_witness world/world_luns) \
+               $(patsubst %,testbed/language/%.c,schema schema/schema_timeline load/loader load/loader_keys yaml/yaml_tree) \
+               $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line wire/replica_wire) \
                testbed/bench/bench_yardstick.c testbed/world/stored_vm.c viz/pagemap/% viz/paint/raster%
 LEVEL        = -O$(if $(filter $(WARM_FILES) $(HOT_FILES),$<),$O,$(COLD_O))
 if_taken     = $(shell echo 'int x;' | $(CC) $(1) -r -nostdlib -o /dev/null -x c - 2>/dev/null && echo $(1))

@@ -25,17 +25,25 @@ bool ext4_is_filled(const uint8_t *bytes, size_t length, uint8_t value)
     return length == 0 || (bytes[0] == value && memcmp(bytes, bytes + 1, length - 1) == 0);
 }
 
-bool ext4_read(struct ext4 *fs, uint64_t offset, void *bytes, uint32_t length)
+bool ext4_read_slices(struct ext4 *fs, uint64_t offset, uint32_t length, struct rt_slices *out)
 {
     RT_ASSERT(fs->rt, offset % SECTOR_BYTES == 0);
     RT_ASSERT(fs->rt, length % SECTOR_BYTES == 0);
     struct rt_disk_request request = {
         .op = RT_DISK_READ, .sector = offset / SECTOR_BYTES, .sectors = length / SECTOR_BYTES};
     bool ok = run(fs, &request);
+    *out = request.slices;
+    return ok;
+}
+
+bool ext4_read(struct ext4 *fs, uint64_t offset, void *bytes, uint32_t length)
+{
+    struct rt_slices slices;
+    bool ok = ext4_read_slices(fs, offset, length, &slices);
     if (ok) {
-        scsi_slices_bytes(fs->rt, &request.slices, 0, length, bytes);
+        scsi_slices_bytes(fs->rt, &slices, 0, length, bytes);
     }
-    rt_release_all(fs->rt, &request.slices);
+    rt_release_all(fs->rt, &slices);
     return ok;
 }
 

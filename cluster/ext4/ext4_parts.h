@@ -170,6 +170,9 @@ void ext4_runs_free(const struct ext4 *fs, struct ext4_runs *runs);
 bool ext4_is_filled(const uint8_t *bytes, size_t length, uint8_t value);
 /* Offsets and lengths are bytes, and whole blocks of the medium. */
 RT_CHECKED bool ext4_read(struct ext4 *fs, uint64_t offset, void *bytes, uint32_t length);
+/* The caller releases `out`, also after a failure. */
+RT_CHECKED bool ext4_read_slices(struct ext4 *fs, uint64_t offset, uint32_t length,
+                                 struct rt_slices *out);
 RT_CHECKED bool ext4_write_durably(struct ext4 *fs, uint64_t offset, const void *bytes,
                                    uint32_t length);
 /* Borrows the block's bytes until ext4_send, ext4_flush or a failure. */

@@ -5,6 +5,8 @@
  * same works on a medium that is read-only. */
 #include "cluster/ext4/ext4_journal.h"
 
+#include "san/scsi/scsi_device.h" /* for its slices */
+
 #define WINDOW_BLOCKS 64u
 
 struct replay {
@@ -14,8 +16,8 @@ struct replay {
     /* A block of this transaction that is wrong, or 0. It is damage only if a commit follows. */
     uint32_t wrong;
     uint32_t window_first, window_count;
-    uint8_t descriptor[BLOCK_BYTES_MAX];
-    uint8_t window[];
+    struct rt_slices window; /* most of it lies behind the end of the log, and is never copied */
+    uint8_t descriptor[BLOCK_BYTES_MAX], block[BLOCK_BYTES_MAX];
 };
 
 static bool has(const struct ext4 *fs, uint32_t feature)
@@ -23,7 +25,7 @@ static bool has(const struct ext4 *fs, uint32_t feature)
     return (fs->journal.features & feature) != 0;
 }
 
-/* NULL at the end of the ring too. */
+/* Borrowed until the next call. NULL at the end of the ring too. */
 static const uint8_t *next_block(struct replay *replay)
 {
     struct ext4 *fs = replay->fs;
@@ -35,15 +37,20 @@ static const uint8_t *next_block(struct replay *replay)
         struct ext4_run run = ext4_runs_at(&fs->journal.extents, at);
         replay->window_first = at;
         replay->window_count = (uint32_t)ext4_min(run.count, WINDOW_BLOCKS);
-        if (!ext4_read(fs, run.start * fs->block_bytes, replay->window,
-                       replay->window_count * fs->block_bytes)) {
+        rt_release_all(fs->rt, &replay->window);
+        if (!ext4_read_slices(fs, run.start * fs->block_bytes,
+                              replay->window_count * fs->block_bytes, &replay->window)) {
+            replay->window_count = 0;
             return NULL;
         }
     }
     replay->left--;
     replay->current = at;
     replay->next = at + 1 < fs->journal.end ? at + 1 : fs->journal.first;
-    return replay->window + (size_t)(at - replay->window_first) * fs->block_bytes;
+    scsi_slices_bytes(fs->rt, &replay->window,
+                      (uint64_t)(at - replay->window_first) * fs->block_bytes, fs->block_bytes,
+                      replay->block);
+    return replay->block;
 }
 
 static bool expect(struct replay *replay, bool holds)
@@ -191,8 +198,7 @@ static bool take_next(struct replay *replay)
 
 bool ext4_journal_replay(struct ext4 *fs)
 {
-    struct replay *replay =
-        ext4_alloc(fs, sizeof *replay + (size_t)WINDOW_BLOCKS * fs->block_bytes);
+    struct replay *replay = ext4_alloc(fs, sizeof *replay);
     if (replay == NULL) {
         return false;
     }
@@ -201,6 +207,7 @@ bool ext4_journal_replay(struct ext4 *fs)
     replay->left = replay->next != 0 ? fs->journal.end - fs->journal.first : 0;
     while (take_next(replay)) {
     }
+    rt_release_all(fs->rt, &replay->window);
     rt_free(fs->rt, replay);
     /* Parts of an unfinished transaction may lie in the log, so its number is not used again. */
     ext4_cache_abort(fs);

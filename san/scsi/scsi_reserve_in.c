@@ -8,6 +8,8 @@
 #define TEXT_BYTES_MIN 20u
 #define FULL_BYTES     24u /* of a full status descriptor, without its TransportID */
 
+#define RESERVATION_BYTES 24u /* keys may take more, but they leave no byte to be cleared */
+
 /* ---- TransportIDs of iSCSI: SPC-4, 7.6.4.6 ------------------------------------------------------------------------------------------- */
 
 static bool has_isid(const char *port)
@@ -119,7 +121,8 @@ void scsi_do_read_reservations(struct rt *rt, struct scsi_task *task)
     }
     const struct scsi_reservations *reservations = unit->reservations;
     uint32_t length;
-    uint8_t *out = scsi_answer_begin(task, SCSI_ANSWER_BYTES);
+    bool is_full_status = task->operation->action == SCSI_PR_READ_FULL_STATUS;
+    uint8_t *out = scsi_answer_begin(task, is_full_status ? SCSI_ANSWER_BYTES : RESERVATION_BYTES);
     switch (task->operation->action) {
     case SCSI_PR_READ_KEYS:
         length = put_keys(reservations, out);

@@ -38,7 +38,7 @@ void large_pages_begin_heap(void)
     }
     char *room = malloc(ROOM_BYTES);
     uintptr_t start = (uintptr_t)room;
-    (void)mallopt(M_MMAP_THRESHOLD, LARGE_PAGE_BYTES / 2);
+    (void)mallopt(M_MMAP_THRESHOLD, LARGE_PAGE_BYTES);
     if (start == 0 || start > (uintptr_t)sbrk(0)) {
         free(room);
         return;

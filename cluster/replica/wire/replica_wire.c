@@ -117,7 +117,7 @@ static bool skip(struct text *text, const char *word)
 {
     const char *at = text->at;
     for (; *word != 0; word++, at++) {
-        if (at == text->end || lower(*at) != lower(*word)) {
+        if (at == text->end || (*at != *word && lower(*at) != lower(*word))) {
             return false;
         }
     }
@@ -216,6 +216,7 @@ bool replica_message_parse(const char *text, uint32_t length, struct replica_mes
         for (size_t i = 0; i < HEADERS; i++) {
             if (is_header(rest, headers[i].name, &value)) {
                 memcpy((char *)out + headers[i].offset, &value, sizeof value);
+                break;
             }
         }
         if (is_header(rest, CHECKSUM_HEADER, &value)) {

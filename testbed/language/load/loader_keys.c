@@ -151,7 +151,7 @@ void loader_check_group(struct loader *loader, const struct schema_map *map, uin
 {
     const struct schema_group *group = &map->groups[group_number - 1];
     const struct schema_key *given = NULL;
-    for (uint32_t i = 0; i < schema_key_count(map); i++) {
+    for (uint32_t i = 0, count = node != NULL ? schema_key_count(map) : 0; i < count; i++) {
         const struct schema_key *key = schema_key_at(map, i);
         if (key->group != group_number) {
             continue;

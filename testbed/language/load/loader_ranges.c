@@ -135,7 +135,7 @@ static uint32_t longest_in(const struct schema_key *key, const struct yaml_node 
 /* The key that gives an element its name, if the map has one. */
 static const struct schema_key *naming_key(const struct schema_map *map)
 {
-    for (uint32_t i = 0; i < schema_key_count(map); i++) {
+    for (uint32_t i = 0, count = schema_key_count(map); i < count; i++) {
         if (schema_key_at(map, i)->type == SCHEMA_NAME) {
             return schema_key_at(map, i);
         }

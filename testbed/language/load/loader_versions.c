@@ -133,7 +133,7 @@ void loader_apply_versions(struct loader *loader)
     struct pass pass = {.loader = loader};
     hand_versions_to_nodes(scenario);
     for (const struct version_row *row = version_rows; row->key != NULL; row++) {
-        for (uint32_t i = 0; i < version_part_count(scenario, row); i++) {
+        for (uint32_t i = 0, count = version_part_count(scenario, row); i < count; i++) {
             version_visit(scenario, row, i, apply, &pass);
         }
     }
