@@ -180,7 +180,8 @@ static void take_ended(void *context, const struct record *record)
 {
     const struct migration_ended_fields *said = record_fields(record);
     const struct judge_migration *m = find_migration(context, record);
-    if (m != NULL) {
+    /* A source that has crashed while it cleaned up tells of the end after its reboot. */
+    if (m != NULL && !(m->completed && m->arrived)) {
         judge_end_migration(context, (uint32_t)(said->request - 1), record->time,
                             said->completed != 0 && !m->lost_at_target,
                             m->lost_at_target ? "the target lost power before the VM ran there"
@@ -230,14 +231,14 @@ void judge_end_with_node(struct judge *judge, uint32_t node, sim_time now)
 
 /* ---- VMs ------------------------------------------------------------------------------------------------------------------------- */
 
-/* Migrations of a VM that are under way. */
+/* Migrations of a VM that are under way. One whose source only cleans up has had its downtime. */
 static void note_pause(struct judge *judge, uint32_t vm, sim_time now)
 {
     for (uint32_t n = 0; n < judge->move_count; n++) {
         uint32_t i = judge->moves[n];
         const struct scenario_item *item = &judge->scenario->timeline[i];
         struct judge_migration *m = &judge->items[i].migration;
-        if (item->action.migrate.vm == vm && !m->ended) {
+        if (item->action.migrate.vm == vm && !m->ended && !m->arrived) {
             m->paused_known = true;
             m->running_known = false;
             m->paused_at = now;
