@@ -219,7 +219,7 @@ struct orders *orders_start(struct rt *rt, const struct orders_settings *setting
 {
     struct orders *orders = memory;
     *orders = (struct orders){.rt = rt, .settings = settings, .with = *services};
-    orders_recall_store(orders);
+    (void)orders_recall_store(orders);
     if (services->storage != NULL) {
         orders->parting = (struct storage_parting){.part = orders_part_with_vm, .context = orders};
         storage_add_parting(services->storage, &orders->parting);

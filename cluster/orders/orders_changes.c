@@ -80,6 +80,9 @@ enum rt_error orders_part_with_vm(void *context, const char *vm, rt_time deadlin
 {
     struct orders *orders = context;
     (void)deadline;
+    if (!orders_recall_store(orders)) {
+        return RT_MEDIUM;
+    }
     for (struct job *job = orders->jobs; job != NULL; job = job->next) {
         if (job->order.kind == ORDER_VM_CHANGE && job->is_stored && strcmp(vm_name(job), vm) == 0) {
             job->tasks++; /* keeps it in the list */

@@ -57,6 +57,7 @@ struct orders {
     struct orders_services with;
     struct job *jobs;
     bool lacks_job; /* there was no memory for that of an entry */
+    enum { RECALL_DUE, RECALL_UNDER_WAY, RECALL_DONE } recall; /* of the orders in the store */
     struct rt_condition changed;
     struct db_watch db_watch;
     struct members_watch members_watch;
@@ -138,7 +139,8 @@ RT_BLOCKS void job_end_in_cluster(struct job *job, enum order_result result, con
 
 /* ---- orders_store.c (O6) ---- */
 
-void orders_recall_store(struct orders *orders);
+/* Sees to it that the orders of earlier boots get jobs or end. True when that is done. */
+bool orders_recall_store(struct orders *orders);
 RT_BLOCKS bool job_store(struct job *job);
 /* False if the store may still have it. */
 RT_BLOCKS bool job_remove_stored(struct job *job);

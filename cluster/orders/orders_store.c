@@ -120,23 +120,30 @@ RT_BLOCKS static enum rt_error recall(struct orders *orders, const char *key)
 /* Somebody waits for each of them, so a store that fails is asked again. */
 RT_BLOCKS static void recall_all(struct rt *rt, void *context)
 {
+    struct orders *orders = context;
     char after[ORDER_KEY_BYTES] = "";
     char key[ORDER_KEY_BYTES];
     for (enum rt_error err = RT_OK; err == RT_OK;) {
         err = rt_store_next(rt, ORDER_PREFIX, after, key, sizeof key);
-        err = err == RT_OK && !has_job(context, key) ? recall(context, key) : err;
+        err = err == RT_OK && !has_job(orders, key) ? recall(orders, key) : err;
         if (err == RT_OK) {
             format_text(after, sizeof after, "%s", key);
         } else if (may_pass(err)) {
             err = rt_sleep_until(rt, rt_now(rt) + STORE_NS);
         }
     }
+    orders->recall = RECALL_DONE;
 }
 
-void orders_recall_store(struct orders *orders)
+bool orders_recall_store(struct orders *orders)
 {
     char key[ORDER_KEY_BYTES];
-    if (rt_store_next(orders->rt, ORDER_PREFIX, "", key, sizeof key) != RT_NOT_FOUND) {
-        (void)spawn_detached(orders->rt, "orders-recall", recall_all, orders);
+    if (orders->recall == RECALL_DUE) {
+        if (rt_store_next(orders->rt, ORDER_PREFIX, "", key, sizeof key) == RT_NOT_FOUND) {
+            orders->recall = RECALL_DONE;
+        } else if (spawn_detached(orders->rt, "orders-recall", recall_all, orders)) {
+            orders->recall = RECALL_UNDER_WAY;
+        }
     }
+    return orders->recall == RECALL_DONE;
 }
