@@ -55,9 +55,12 @@ void raft_stand(struct raft *raft)
     count_votes(raft);
 }
 
+/* Until the loss of its vote is committed, a node may be the only one whose log is new enough. */
 static bool may_stand(const struct raft *raft)
 {
-    return !raft->abstains && set_has(raft->members | raft_voters(raft), raft->options.self) &&
+    uint64_t commit = raft->commit > raft->log.base.index ? raft->commit : raft->log.base.index;
+    uint32_t eligible = raft->members | raft_voters(raft) | raft_log_get(&raft->log, commit).voters;
+    return !raft->abstains && set_has(eligible, raft->options.self) &&
            raft_generation(raft_log_last(&raft->log).term) == raft_generation(raft->term);
 }
 

@@ -28,8 +28,6 @@
  * A planned failover waits as long for the other site to take over. */
 #define UNSTORED_NS (300 * SIM_S)
 
-#define QUEUED_REQUESTS 16
-
 /* What has happened to the subject of an order while that was under way. */
 enum evidence {
     WAS_ON = 1, /* at its start */
@@ -518,20 +516,11 @@ static void take_totals(void *context, const struct record *record)
     }
 }
 
-/* An order makes several requests in a row, and each may stand at the end of a disk's queue. */
-static bool has_waited_in_queue(const struct oracle_run *oracle, const struct state *state)
-{
-    return strstr(state->excuse, "not answer in time") != NULL &&
-           QUEUED_REQUESTS * calm_of(oracle)->disk_queue_ns >=
-               state->blamed_at - state->blaming->started_at;
-}
-
 static void finish(struct oracle_run *oracle, sim_time now)
 {
     const struct state *state = oracle->state;
     (void)now;
-    if (state->blaming != NULL && !calm_of(oracle)->is_overloaded &&
-        !has_waited_in_queue(oracle, state)) {
+    if (state->blaming != NULL && !calm_of(oracle)->is_overloaded) {
         const struct scenario_item *item = item_of(oracle, state->blaming);
         oracle_check(oracle, state->blamed_at, false,
                      "the %s '%s' met trouble, although there was none: %s", action_of(item)->word,

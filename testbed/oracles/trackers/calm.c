@@ -222,9 +222,7 @@ static void take_disk_totals(void *context, const struct record *record)
     const struct oracle_run *oracle = context;
     const struct disk_totals_fields *said = record_fields(record);
     struct state *state = oracle->state;
-    sim_time request_ns = said->busy / calm_later(said->reads + said->writes + said->flushes, 1);
     state->calm.is_overloaded |= is_long(said->busy, record->time);
-    state->calm.disk_queue_ns = calm_later(state->calm.disk_queue_ns, said->deepest * request_ns);
 }
 
 static void take_node_totals(void *context, const struct record *record)

@@ -21,7 +21,6 @@ struct calm {
     uint32_t faults, stopped; /* that act, but for those of power; machines that do not run */
     uint32_t orders;          /* under way */
     bool is_overloaded;       /* C3 */
-    sim_time disk_queue_ns;   /* the longest, at the mean time of a request; known as C3 is */
     bool is_over;             /* what follows is the world being taken down */
 };
 
