@@ -28,6 +28,8 @@
  * A planned failover waits as long for the other site to take over. */
 #define UNSTORED_NS (300 * SIM_S)
 
+#define USUAL_DISK_WAIT_NS (5 * SIM_S)
+
 /* What has happened to the subject of an order while that was under way. */
 enum evidence {
     WAS_ON = 1, /* at its start */
@@ -58,6 +60,7 @@ struct state {
     sim_time progress_at, own_move_at, link_changed_at;
     bool is_tampered;            /* files come from outside, or an administrator has changed them */
     bool has_quarantined;        /* a cluster has, so a reboot may wait for a node in vain */
+    bool has_prevented_quorum;   /* an administrator has, so any order may */
     const struct order *blaming; /* the first that blamed a trouble which was not there */
     const char *excuse;
     sim_time blamed_at;
@@ -273,6 +276,16 @@ static bool has_any(const char *text, const char *const *parts)
     return *parts != NULL;
 }
 
+/* Its own `time-limit` ends whatever it is waiting for. And storage that is merely slow or busy may
+ * outlast a `disk-wait` that was lowered. */
+static bool is_cut_short(const struct scenario_item *item, const char *how)
+{
+    return strstr(how, "the time limit passed") != NULL ||
+           (order_terms_is(item, "live-migrate") &&
+            strstr(how, "storage did not answer in time") != NULL &&
+            item->action.migrate.policy.disk_wait_ns < USUAL_DISK_WAIT_NS);
+}
+
 /* Whether its reason is one that only a fault or another order can give, and both are long over. A
  * cluster's own moves are such orders, and so is the start of the run. */
 static bool blames_what_is_over(const struct oracle_run *oracle, const struct order *order,
@@ -317,9 +330,7 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
                    calm_later(state->own_move_at, state->link_changed_at) < since &&
                    touches_count(oracle) == 0 && oracle->scenario->software_count == 0;
-    /* Its own `time-limit` ends whatever it is waiting for. */
-    bool is_cut_short = strstr(how, "the time limit passed") != NULL;
-    return is_calm && !is_cut_short && !order_terms_is_success(how) &&
+    return is_calm && !is_cut_short(item_of(oracle, order), how) && !order_terms_is_success(how) &&
            (has_any(how, faults) ||
             (calm_later(order->stirred_at, 0) < since && has_any(how, orders)));
 }
@@ -368,6 +379,7 @@ static void take_start(void *context, const struct record *record)
     order->stirred_at = calm_of(oracle)->ordered_at;
     order->touched_at = order->vm != SIM_NONE ? touches_last(oracle, order->vm) : CALM_LONG_AGO;
     state->orders = order;
+    state->has_prevented_quorum |= order_terms_is(item_of(oracle, order), "prevent-quorum");
     state->is_tampered |=
         order_terms_is(item_of(oracle, order), "put-file delete-file rename-file") ||
         has_text(item_of(oracle, order), "do", "damage");
@@ -445,8 +457,10 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
                          ? UNSTORED_NS
                          : 0;
     const struct state *state = oracle->state;
-    waits +=
-        state->has_quarantined && order_terms_is(item, "shut-down power") ? ACTION_REJOIN_NS : 0;
+    if (state->has_prevented_quorum ||
+        (state->has_quarantined && order_terms_is(item, "shut-down power"))) {
+        waits += ACTION_REJOIN_NS;
+    }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (order->vm == SIM_NONE || order->vm == i) {

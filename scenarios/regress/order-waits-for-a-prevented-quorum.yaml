@@ -1,0 +1,15 @@
+# An administrator keeps the cluster from forming. An order for it may then wait for as long as its patience lasts.
+name: order waits for a prevented quorum
+networks: {lan: 1Gbit/s}
+nodes:
+  node1..node2: {memory: 32MiB, nics: [lan]}
+clusters:
+  office: {nodes: node*, quorum: dynamic, without-quorum: turn-off}
+timeline:
+- {at: 5s, fault: {machine: node*, crash: true, for: 5s}}
+- {at: 6s, prevent-quorum: node1}
+- {at: 1s, drain: {node: node1}, as: fuzz5}
+- {when: fuzz5.end, delay: 5s, return: fuzz5, as: fuzz5-undo}
+end: {at: 100s}
+expect:
+- not office.quorum
