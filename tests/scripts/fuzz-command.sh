@@ -155,3 +155,29 @@ holds '.[0].scenarios[0] | .unknown > 0 and .unknown < .plans' late.json
 # Expectations judge most plans of a short campaign, which still has hard settings.
 expect_exit 0 "$orrery" fuzz late.yaml --runs 36 --json short.json
 holds '.[0].scenarios[0] | .without_expectations > 0 and .without_expectations <= .plans / 4' short.json
+
+# Tight storage is no finding: not if moves have room only in the order in which they were drawn,
+cat >tight.yaml <<'YAML'
+nodes: {node1: {memory: 64MiB, disks: [80MiB]}}
+vms:
+  db: {node: node1, memory: 1MiB, disks: [40MiB], guest: {io: [{writes: 100%, rate: 5/s}]}}
+end: {at: 5s}
+expect: [db.state != paused]
+YAML
+expect_exit 0 "$orrery" fuzz tight.yaml --faults admin --runs 10
+# nor if injected orders fill it,
+cat >tight.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+sans: {array: {portals: [lan], disks: [1GiB], luns: {vms: 32MiB}}}
+nodes: {node1: {memory: 64MiB, nics: [lan]}}
+clusters: {one: {nodes: node*, volumes: {Volume1: array/vms}}}
+vms:
+  db: {cluster: one, memory: 1MiB, disks: [{size: 8MiB, place: one/Volume1, as: vhd}], guest: {io: [{writes: 100%, rate: 1/s}]}}
+end: {at: 5s}
+expect: [db.state != paused]
+YAML
+expect_exit 0 "$orrery" fuzz tight.yaml --faults admin --runs 40
+expect_said 'could not be judged'
+# nor if the files of hard settings do not fit.
+expect_exit 0 "$orrery" fuzz "$root/scenarios/regress/journal-on-a-full-volume.yaml" --oracles-only --seed 7 --runs 10
+expect_said 'could not be judged'

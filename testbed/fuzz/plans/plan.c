@@ -350,6 +350,17 @@ static bool is_spared(const struct planner *p, const struct injection *next)
            servers_spare(p->scenario, injection_target(next, p->scenario));
 }
 
+/* False, and the scenario stays, if the loader refuses the sketch. */
+static bool try_load(struct planner *p)
+{
+    struct scenario *loaded = sketch_load_tree(p->sketch);
+    if (loaded != NULL) {
+        scenario_free(p->scenario);
+        p->scenario = loaded;
+    }
+    return loaded != NULL;
+}
+
 void planner_try_injection(struct planner *p, struct injection next)
 {
     bool allowed = next.start.at >= p->from && p->plan.count < p->rules->faults_max &&
@@ -363,16 +374,11 @@ void planner_try_injection(struct planner *p, struct injection next)
     p->texts[p->plan.count] = text;
     p->plan.injections[p->plan.count++] = next;
     set_end(p);
-    struct scenario *loaded = sketch_load_tree(p->sketch);
-    if (loaded == NULL) {
+    if (!try_load(p)) {
         sketch_remove(p->sketch, item);
         p->plan.count--;
         set_end(p);
-        return;
     }
-    scenario_free(p->scenario);
-    p->scenario = loaded;
-    p->is_reordered = false;
 }
 
 /* P11. Long outages are dear where an array makes the oracles patient. */
@@ -539,22 +545,34 @@ static void choose_world(struct planner *p)
     }
 }
 
-/* For the reader, from injection `first` on (P9). An insertion sort, because it is stable. */
+static void write_in_order(struct planner *p, const uint32_t *order)
+{
+    sketch_remove_injected(p->sketch);
+    for (uint32_t i = 0; i < p->plan.count; i++) {
+        sketch_inject(p->sketch, p->texts[order[i]]);
+    }
+}
+
+/* For the reader, from injection `first` on (P9). An insertion sort, because it is stable. Orders get
+ * their room as they are written, so some plans are valid only as they were drawn. */
 static void sort_by_time(struct planner *p, uint32_t first)
 {
     const struct injection *injections = p->plan.injections;
-    uint32_t order[PLAN_FAULTS_MAX] = {0};
+    uint32_t drawn[PLAN_FAULTS_MAX] = {0}, order[PLAN_FAULTS_MAX] = {0};
+    bool is_reordered = false;
     for (uint32_t i = 0; i < p->plan.count; i++) {
         uint32_t to = i;
         for (; to > first && injections[order[to - 1]].start.at > injections[i].start.at; to--) {
             order[to] = order[to - 1];
         }
-        order[to] = i;
-        p->is_reordered |= to != i;
+        drawn[i] = order[to] = i;
+        is_reordered |= to != i;
     }
-    sketch_remove_injected(p->sketch);
-    for (uint32_t i = 0; i < p->plan.count; i++) {
-        sketch_inject(p->sketch, p->texts[order[i]]);
+    if (is_reordered) {
+        write_in_order(p, order);
+        if (!try_load(p)) {
+            write_in_order(p, drawn);
+        }
     }
 }
 
@@ -624,10 +642,8 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
 
 static void load(struct planner *p)
 {
-    scenario_free(p->scenario);
-    p->scenario = sketch_load_tree(p->sketch);
-    p->is_reordered = false;
-    SIM_ASSERT(p->scenario != NULL);
+    bool is_loaded = try_load(p);
+    SIM_ASSERT(is_loaded);
 }
 
 void planner_add(struct planner *planner, const struct draft *draft)
@@ -692,9 +708,6 @@ struct planner *planner_new(struct sketch *sketch, const struct worlds *worlds,
 struct plan planner_finish(struct planner *planner, struct scenario **scenario)
 {
     const struct plan plan = planner->plan;
-    if (planner->is_reordered) {
-        load(planner);
-    }
     *scenario = planner->scenario;
     free(planner);
     return plan;

@@ -16,8 +16,7 @@ struct planner {
     const struct worlds *worlds;
     const struct plan_rules *rules;
     const struct plan_parent *parent;
-    struct scenario *scenario; /* the sketch as it is now, but for the order of its items */
-    bool is_reordered;
+    struct scenario *scenario;       /* the sketch as it is now */
     struct scenario_end written_end; /* only its kind and its times */
     sim_time from;                   /* no new fault starts before this */
     struct chance chance;

@@ -285,8 +285,13 @@ int trial_child_work(struct trial_child *child, FILE *out)
     };
     options.run.scenario = scenario;
     play.forked = options.begun != NULL;
-    return runner->play != NULL ? runner->play(runner->play_context, &options, batch->sketch, out)
-                                : run_summary_make(&options, out);
+    if (runner->play != NULL) {
+        return runner->play(runner->play_context, &options, batch->sketch, out);
+    }
+    /* What a plan adds may not fit onto a volume, which shows only when its world is built. */
+    int status = run_summary_make(&options, out);
+    bool is_drawn = play.draft != NULL && play.draft->step != DRAFT_AS_WRITTEN;
+    return status == COMMAND_WRONG_INPUT && is_drawn ? COMMAND_UNKNOWN : status;
 }
 
 /* ---- in the parent ---- */
@@ -304,6 +309,8 @@ static struct trial_verdict verdict_of_abort(const struct job_end *end)
         verdict.status = COMMAND_UNKNOWN;
         snprintf(verdict.failure.message, sizeof verdict.failure.message,
                  "the run hangs, or needs a higher --cpu-limit");
+    } else if (end->status == COMMAND_UNKNOWN) {
+        verdict.status = COMMAND_UNKNOWN;
     } else if (service_crash_read(end->said, &crash)) {
         verdict.status = COMMAND_FAILED;
         verdict.crashed = true;
