@@ -62,6 +62,8 @@ void large_pages_take_heap(void)
     if (bytes < HEAP_BYTES_MIN) {
         return;
     }
+    /* Left to itself, the library takes ever larger arrays into the heap, where they leave holes. */
+    (void)mallopt(M_MMAP_THRESHOLD, LARGE_PAGE_BYTES);
     taken_bytes = taken_bytes < bytes ? taken_bytes : bytes;
     /* From the large page in which the last call ended, for it took only whole ones. */
     char *first = top - (bytes - taken_bytes);
