@@ -13,6 +13,9 @@
  *  F5. A member is given up even if a LUN is out of reach. The database then names that LUN, and
  *      whoever knows of the one knows of the other: no node sends a request to the LUN before it
  *      has seen that the member's keys are gone from it.
+ *  F6. An array that forgets its reservations with its power refuses nobody afterwards. There a node
+ *      sends data only over a path on which it has found its key since the last login. Without one
+ *      it needs a new key, which a fenced node does not get (F2).
  *
  * docs/internals/never-two.md has the whole argument. */
 #ifndef ORRERY_CLUSTER_STORAGE_LUN_FENCE_H

@@ -56,11 +56,10 @@ RT_BLOCKS static enum rt_error look(struct rt *rt, struct lun *lun, struct iscsi
     uint64_t key = lun->key;
     enum rt_error err = lun_await_login(rt, lun, deadline);
     err = err != RT_OK ? err : iscsi_disk_reservation(rt, lun->disk, now, deadline);
-    /* An array that has lost its reservation with its power refuses nobody. */
-    if (err == RT_OK && key != 0 && key == lun->key && !iscsi_reservation_has(now, key) &&
-        (now->type != 0 || !lun_has_one_owner(lun) || lun->state != LUN_OWNED)) {
+    if (err == RT_OK && key != 0 && key == lun->key && !iscsi_reservation_has(now, key)) {
         lun_retire(rt, lun, key);
-        if (lun_has_one_owner(lun)) {
+        /* An owner that the array has only forgotten reserves the LUN again with its next key. */
+        if (lun_has_one_owner(lun) && (now->type != 0 || lun->state != LUN_OWNED)) {
             lun_lose(rt, lun);
         }
     }
@@ -97,6 +96,23 @@ static bool has_later_era(const struct iscsi_reservation *now, uint64_t incarnat
     return false;
 }
 
+/* Also RT_OK if another member was faster. RESET if the array has forgotten this key too. */
+RT_BLOCKS static enum rt_error reserve(struct rt *rt, struct lun *lun, uint64_t key,
+                                       struct iscsi_reservation *now, rt_time deadline)
+{
+    enum rt_error err =
+        iscsi_disk_reserve(rt, lun->disk, ISCSI_RESERVE, key, 0, LUN_RESERVATION_TYPE, deadline);
+    if (err != RT_DENIED || !lun_has_one_owner(lun)) {
+        return err == RT_DENIED ? RT_OK : err;
+    }
+    err = iscsi_disk_reservation(rt, lun->disk, now, deadline);
+    if (err != RT_OK || now->type == 0) {
+        return err != RT_OK ? err : RT_RESET;
+    }
+    lun_lose(rt, lun);
+    return RT_OK;
+}
+
 RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
                                                  struct fence_identity self, rt_time deadline)
 {
@@ -122,10 +138,8 @@ RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
         err = host->authority.confirm(host->authority.context, self.incarnation, deadline);
         host->fenced = err == RT_DENIED ? self.incarnation : host->fenced;
     }
-    if (err == RT_OK && now.type == 0 && !lun_has_one_owner(lun)) {
-        err = iscsi_disk_reserve(rt, lun->disk, ISCSI_RESERVE, key, 0, LUN_RESERVATION_TYPE,
-                                 deadline);
-        err = err == RT_DENIED ? RT_OK : err; /* another member was faster */
+    if (err == RT_OK && (lun_has_one_owner(lun) ? lun->state == LUN_OWNED : now.type == 0)) {
+        err = reserve(rt, lun, key, &now, deadline);
     }
     if (host->self.incarnation != self.incarnation) {
         RT_REACHED("a member is removed while it registers a key");
@@ -305,20 +319,37 @@ RT_BLOCKS static enum rt_error take_shared(struct rt *rt, struct lun *lun,
     return err;
 }
 
-/* A member loses its key on a shared LUN without being fenced if the array forgets registrations. */
-RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
-                                          struct rt_disk_request *request, rt_time deadline)
+static bool may_use(const struct lun *lun)
+{
+    return !lun_has_one_owner(lun) || lun->state == LUN_OWNED;
+}
+
+/* A member loses its key without being fenced if the array forgets registrations (F6). */
+RT_BLOCKS static enum rt_error run_with_key(struct rt *rt, struct lun *lun,
+                                            struct rt_disk_request *request, rt_time deadline)
 {
     uint64_t incarnation = lun->host->self.incarnation;
     enum rt_error err = lun_send(rt, lun, lun->key, request, deadline);
     while (err == RT_WRONG_STATE) {
-        err = take_shared(rt, lun, NULL, deadline);
+        if (may_use(lun)) {
+            err = take_shared(rt, lun, NULL, deadline);
+        }
         if (lun->host->self.incarnation != incarnation) {
             RT_REACHED("a request outlives its node's membership");
             return RT_DENIED;
         }
+        if (!may_use(lun)) {
+            return RT_DENIED;
+        }
         err = err != RT_OK ? err : lun_send(rt, lun, lun->key, request, deadline);
     }
+    return err;
+}
+
+RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
+                                          struct rt_disk_request *request, rt_time deadline)
+{
+    enum rt_error err = run_with_key(rt, lun, request, deadline);
     if (err == RT_RESET || err == RT_TIMED_OUT) {
         RT_REACHED("a member's request to a shared LUN is in doubt");
         /* Until the array is back: before that, the request may still land. */
@@ -337,13 +368,6 @@ RT_BLOCKS static enum rt_error take_owned(struct rt *rt, struct lun *lun,
     return err;
 }
 
-RT_BLOCKS static enum rt_error run_owned(struct rt *rt, struct lun *lun,
-                                         struct rt_disk_request *request, rt_time deadline)
-{
-    enum rt_error err = lun_send(rt, lun, lun->key, request, deadline);
-    return err == RT_WRONG_STATE ? RT_DENIED : err;
-}
-
 /* F3 */
 static enum rt_error stay_registered(struct rt *rt, struct lun *lun,
                                      const struct lun_record *parting, rt_time deadline)
@@ -355,4 +379,4 @@ static enum rt_error stay_registered(struct rt *rt, struct lun *lun,
 const struct lun_protocol lun_shared_member_protocol = {
     .take = take_shared, .run = run_shared, .is_for_members = true};
 const struct lun_protocol lun_owned_member_protocol = {
-    .take = take_owned, .run = run_owned, .release = stay_registered, .is_for_members = true};
+    .take = take_owned, .run = run_with_key, .release = stay_registered, .is_for_members = true};

@@ -44,9 +44,9 @@ struct lun_settings {
     uint32_t
         number; /* among the LUNs of its cluster; LUN_OF_OTHERS if the node is no member of that */
     rt_time mount_ns, unmount_ns;
-    /* Of a LUN with one owner outside of a cluster. */
     bool keeps_reservations; /* through a loss of power */
-    uint32_t first_owner;    /* as `key`; 0: at first nothing lives on it */
+    /* Of a LUN with one owner outside of a cluster. */
+    uint32_t first_owner; /* as `key`; 0: at first nothing lives on it */
     /* The VMs that may come to lie on it, by their numbers. The first of them do so at first. */
     const uint32_t *vms;
     uint32_t vm_count, first_vm_count;
