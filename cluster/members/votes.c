@@ -83,8 +83,12 @@ uint32_t votes_next_change(uint32_t voters, uint32_t wanted, uint32_t answering,
 {
     uint32_t additions = wanted & ~voters;
     uint32_t removals = voters & ~wanted;
-    const uint32_t in_order[] = {additions & answering & steady, additions & answering,
-                                 removals & ~answering, removals, additions};
+    const uint32_t in_order[] = {additions & answering & steady,
+                                 additions & answering,
+                                 removals & ~answering,
+                                 removals & ~steady,
+                                 removals,
+                                 additions};
     for (size_t i = 0; i < sizeof in_order / sizeof in_order[0]; i++) {
         for (uint32_t left = in_order[i]; left != 0; left &= left - 1) {
             uint32_t peer = (uint32_t)__builtin_ctz(left);

@@ -22,8 +22,8 @@ uint32_t votes_initial(const struct members_settings *settings);
 uint32_t votes_configured(const struct members_settings *settings, uint32_t members);
 uint32_t votes_wanted(const struct members_settings *settings, const struct electorate *now);
 /* Whose vote to give or take next on the way to `wanted`, so that those who answer stay a majority.
- * RAFT_NOBODY if there is no such step. The `steady` get their votes first: of two voters both are
- * needed, and one that has just come back is the most likely to fail again. */
+ * RAFT_NOBODY if there is no such step. The `steady` get their votes first and lose them last: of two
+ * voters both are needed, and one that has just come back is the most likely to fail again. */
 uint32_t votes_next_change(uint32_t voters, uint32_t wanted, uint32_t answering, uint32_t steady);
 
 /* Whether members that are down lose their votes. */
