@@ -74,6 +74,7 @@ struct judge_migration {
     } packed[2]; /* at the source, at the target */
     uint32_t handover_given, handover_owned, handover_taken_back;
     bool source_let_go; /* its copy is gone, after it was given */
+    bool source_forgot; /* and so is its entry in the journal */
     bool made_good;     /* another move did its work, before its drain or return had ended */
     bool arrived;       /* the VM went on at the target, with its memory */
     bool

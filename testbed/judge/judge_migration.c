@@ -123,6 +123,12 @@ static void take_handover(void *context, const struct record *record)
     m->handover_owned += record_says(record, HANDOVER_OWNED);
     m->handover_taken_back += record_says(record, HANDOVER_TAKEN_BACK);
     m->lost_at_target |= record_says(record, HANDOVER_OWNED_BEFORE_RESTART) && !m->arrived;
+    m->source_forgot |= record_says(record, HANDOVER_FREED);
+    if (record_says(record, HANDOVER_GIVEN) && !m->paused_known) { /* it was paused before */
+        sim_time stopped = m->step_at[m->has_final ? JUDGE_STOP_COPY : JUDGE_SAVE];
+        m->paused_known = stopped != SIM_NEVER;
+        m->paused_at = stopped;
+    }
 }
 
 /* Of a migration, and of the drain that it is a part of. */
@@ -206,7 +212,7 @@ static bool may_hear_again(const struct judge *judge, uint32_t item)
 {
     const struct judge_migration *m = &judge->items[item].migration;
     uint32_t vm = judge->scenario->timeline[item].action.migrate.vm;
-    bool is_freed = m->arrived && m->source_let_go;
+    bool is_freed = m->source_forgot || (m->arrived && m->source_let_go);
     return m->handover_given > m->handover_taken_back && !is_freed &&
            scenario_vm_on(judge->scenario, vm, m->from_node)->cluster == SIM_NONE;
 }
@@ -231,14 +237,15 @@ void judge_end_with_node(struct judge *judge, uint32_t node, sim_time now)
 
 /* ---- VMs ------------------------------------------------------------------------------------------------------------------------- */
 
-/* Migrations of a VM that are under way. One whose source only cleans up has had its downtime. */
+/* A pause before the last round is not the migration's, nor is one while its source cleans up. */
 static void note_pause(struct judge *judge, uint32_t vm, sim_time now)
 {
     for (uint32_t n = 0; n < judge->move_count; n++) {
         uint32_t i = judge->moves[n];
         const struct scenario_item *item = &judge->scenario->timeline[i];
         struct judge_migration *m = &judge->items[i].migration;
-        if (item->action.migrate.vm == vm && !m->ended && !m->arrived) {
+        if (item->action.migrate.vm == vm && m->step >= JUDGE_STOP_COPY && !m->ended &&
+            !m->arrived) {
             m->paused_known = true;
             m->running_known = false;
             m->paused_at = now;
