@@ -5,6 +5,7 @@
 #include "testbed/language/scenario_machines.h"
 #include "testbed/run/lost_nodes.h"
 #include "testbed/world/service_groups.h"
+#include "testbed/world/service_members.h"
 
 struct delivery delivery_begin(const struct world *world, uint64_t *last_id, sim_time patience_ns)
 {
@@ -46,6 +47,12 @@ bool delivery_is_held(const struct delivery *delivery, const struct world *world
            machine_incarnation(machine) == delivery->incarnation;
 }
 
+static bool is_evicted(const struct world *world, uint32_t node)
+{
+    struct member_info member;
+    return world_member_info(world, node, &member) && member.is_evicted;
+}
+
 uint32_t delivery_next(struct delivery *delivery, const struct world *world, uint32_t near)
 {
     if (has_quorum(delivery, world) || sim_now(world->sim) >= delivery->deadline) {
@@ -63,7 +70,7 @@ uint32_t delivery_next(struct delivery *delivery, const struct world *world, uin
     delivery->passed_over_since =
         delivery->passed_over_since != SIM_NEVER ? delivery->passed_over_since : now;
     bool is_due = now - delivery->passed_over_since >= ORDER_SILENCE_NS ||
-                  lost_nodes_has(world, delivery->node) ||
+                  lost_nodes_has(world, delivery->node) || is_evicted(world, delivery->node) ||
                   delivery->deadline - now <= ORDER_SILENCE_NS;
     return is_due ? contact : SIM_NONE;
 }

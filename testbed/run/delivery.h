@@ -4,8 +4,8 @@
  * to several. This is only about getting it there: what follows is the cluster's business.
  *
  *  D1. An order is given to another member if the one that has it loses power, hangs and was removed,
- *      or has had no quorum for ORDER_SILENCE_NS while the other has. So a node that has just booted
- *      has the time to rejoin.
+ *      was evicted, or has had no quorum for ORDER_SILENCE_NS while the other has. So a node that has
+ *      just booted has the time to rejoin.
  *  D2. It fails if the member that has it has no quorum for all of its patience. By then every
  *      member has dropped its copy.
  *  D3. But a member that had quorum may have proposed it, and a proposal can be committed at any
