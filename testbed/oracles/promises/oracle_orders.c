@@ -27,6 +27,7 @@
 /* So long the result of a change of a VM is awaited, if its node was lost and could not store it.
  * A planned failover waits as long for the other site to take over. */
 #define UNSTORED_NS (300 * SIM_S)
+#define STORING_NS  SIM_MS /* from a call of the store that has failed to the commit point */
 
 #define USUAL_DISK_WAIT_NS (5 * SIM_S)
 
@@ -174,8 +175,10 @@ static void take_machine(void *context, const struct record *record)
 static void take_commit(void *context, const struct record *record)
 {
     uint32_t vm = scenario_find(((const struct oracle_run *)context)->scenario, record->text).index;
+    const struct calm *calm = calm_of(context);
+    bool is_disturbed = calm->faults > 0 || record->time - calm->disturbed_at <= STORING_NS;
     for (struct order *o = first_order(context); o != NULL; o = o->next) {
-        o->evidence |= o->vm == vm && calm_of(context)->faults > 0 ? COMMITTED : 0;
+        o->evidence |= o->vm == vm && is_disturbed ? COMMITTED : 0;
     }
 }
 
