@@ -8,6 +8,7 @@
 #include "nic/net.h"
 #include "nic/net_records.h"
 #include "testbed/judge/facts.h"
+#include "testbed/judge/host_pauses.h"
 #include "testbed/judge/judge_private.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/judge/values.h"
@@ -50,8 +51,9 @@ struct state {
     const struct scenario *scenario;
     struct arena *arena;
     struct vm_facts *vms;
-    bool *paused, *service_is_dead, *is_evicted; /* by node */
-    sim_time *down_since;                        /* by link; 0: it is up */
+    struct host_pause *pauses;          /* by node */
+    bool *service_is_dead, *is_evicted; /* by node */
+    sim_time *down_since;               /* by link; 0: it is up */
     struct outage *outages, **outages_end;
     struct own_move *moves, **moves_end;
     struct second_copy *seconds, **seconds_end;
@@ -441,12 +443,23 @@ static void take_offline(void *context, const struct record *record)
     }
 }
 
+static void take_applied(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct cluster_applied_fields *said = record_fields(record);
+    struct scenario_part node = judge_part_of(state->judge, record->origin);
+    if (node.kind == SCENARIO_NODE) {
+        state->pauses[node.index].applied = (uint64_t)said->index;
+    }
+}
+
 static void take_host_paused(void *context, const struct record *record)
 {
     struct state *state = context;
     const struct group_host_paused_fields *said = record_fields(record);
     uint32_t node = node_of_member(state, record, said->member);
-    state->paused[node] = said->paused != 0;
+    uint32_t teller = judge_part_of(state->judge, record->origin).index;
+    host_pause_hear(&state->pauses[node], &state->pauses[teller], said->paused != 0);
     judge_changed(state->judge, (struct scenario_part){SCENARIO_NODE, node});
 }
 
@@ -601,7 +614,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
         return value_unknown();
     }
     if (property->id == PAUSED) {
-        return value_number(state->paused[part.index]);
+        return value_number(state->pauses[part.index].is_paused);
     }
     const struct vm_facts *vm = &state->vms[part.index];
     sim_time open = vm->outage != NULL ? outage_length(judge, vm->outage) : 0;
@@ -676,6 +689,7 @@ static const struct reading readings[] = {
     READS_INTO(groups_record_kinds[GROUPS_BOOTS], find_outage, take_boots),
     READS_INTO(groups_record_kinds[GROUPS_WAITS], find_group, take_waits),
     READS_INTO(groups_record_kinds[GROUPS_OFFLINE], find_group, take_offline),
+    READS(members_record_kinds[CLUSTER_APPLIED], take_applied),
     READS(groups_record_kinds[GROUPS_HOST_PAUSED], take_host_paused),
     READS_INTO(groups_record_kinds[GROUPS_BALANCE], find_group, take_balance),
     READS_INTO(groups_record_kinds[GROUPS_BALANCED], find_group, take_balanced),
@@ -697,7 +711,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->down_since = arena_alloc(arena, scenario->link_count * sizeof *state->down_since);
     state->service_is_dead = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->is_evicted = arena_alloc(arena, scenario->node_count * sizeof(bool));
-    state->paused = arena_alloc(arena, scenario->node_count * sizeof *state->paused);
+    state->pauses = arena_alloc(arena, scenario->node_count * sizeof *state->pauses);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->vms[i] = (struct vm_facts){.state = state, .index = i, .owner = SIM_NONE};
     }

@@ -40,7 +40,7 @@
 struct member {
     uint32_t starts;
     bool had_quorum, has_quorum;
-    bool is_paused, is_kept_out;
+    bool is_kept_out;
 };
 
 struct vm_duty {
@@ -111,17 +111,6 @@ static void take_member(void *context, const struct record *record)
     if (clusters_origin(oracle, record, &from)) {
         state->nodes[from.cluster->nodes.items[said->member].index].is_kept_out =
             said->state >= PHASE_QUARANTINED || said->reason == OUT_UNRELIABLE;
-    }
-}
-
-static void take_host_paused(void *context, const struct record *record)
-{
-    const struct oracle_run *oracle = context;
-    const struct group_host_paused_fields *said = record_fields(record);
-    const struct state *state = oracle->state;
-    struct scenario_part node = scenario_find(oracle->scenario, record->text);
-    if (node.kind == SCENARIO_NODE) {
-        state->nodes[node.index].is_paused = said->paused != 0;
     }
 }
 
@@ -339,7 +328,6 @@ static bool leaves_no_doubt(const struct scene *scene)
 {
     const struct scenario *scenario = scene->oracle->scenario;
     const struct scenario_cluster *cluster = scene->cluster;
-    const struct state *state = scene->oracle->state;
     bool is_plain = !cluster->placement.strict_anti_affinity &&
                     cluster->placement.domain_controllers.count == 0 && !may_lack_a_copy(scene);
     for (uint32_t i = 0; i < cluster->nodes.count && is_plain; i++) {
@@ -354,8 +342,8 @@ static bool leaves_no_doubt(const struct scene *scene)
             regions -= (bytes + REGION_BYTES - 1) / REGION_BYTES;
             is_plain &= vm->cluster != scene->index || has_all_of(scenario, node, vm);
         }
-        is_plain &=
-            room >= 0 && regions >= 0 && (node == scene->down || !state->nodes[node].is_paused);
+        is_plain &= room >= 0 && regions >= 0 &&
+                    (node == scene->down || !clusters_is_paused(scene->oracle, node));
     }
     return is_plain;
 }
@@ -643,7 +631,6 @@ static const struct reading readings[] = {
     READS(csv_record_kinds[CSV_RECORD_PROBLEM], take_problem),
     READS(csv_record_kinds[CSV_RECORD_VM_PAUSED], take_volume_pause),
     READS(vms_record_kinds[VMS_RECORD_LACKS_ROOM], take_problem),
-    READS(groups_record_kinds[GROUPS_HOST_PAUSED], take_host_paused),
     READS(groups_record_kinds[GROUPS_WAITS], take_waits),
     READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
     READS(groups_record_kinds[GROUPS_OWNED], take_owned),

@@ -13,6 +13,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/promises/standing_files.h"
 #include "testbed/oracles/trackers/calm.h"
+#include "testbed/oracles/trackers/clusters.h"
 #include "testbed/oracles/trackers/damage.h"
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/order_terms.h"
@@ -35,7 +36,6 @@ struct vm_promises {
 struct node_promises {
     const struct scenario_item *resumed_by;
     uint32_t pausing; /* orders under way that may pause it */
-    bool is_paused;
 };
 
 struct state {
@@ -185,17 +185,6 @@ static struct node_promises *node_of(const struct oracle_run *oracle,
     return node != SIM_NONE ? &((const struct state *)oracle->state)->nodes[node] : NULL;
 }
 
-static void take_host_paused(void *context, const struct record *record)
-{
-    const struct oracle_run *oracle = context;
-    const struct group_host_paused_fields *said = record_fields(record);
-    const struct state *state = oracle->state;
-    struct scenario_part node = scenario_find(oracle->scenario, record->text);
-    if (node.kind == SCENARIO_NODE) {
-        state->nodes[node.index].is_paused = said->paused != 0;
-    }
-}
-
 /* ---- S3 ---- */
 
 static void count_at_start(struct vm_promises *vm, const struct scenario_item *item)
@@ -318,7 +307,7 @@ static bool waits(const struct oracle_run *oracle, sim_time now)
         is_owed |= state->vms[i].stopped_by != NULL && instances_running(oracle, i);
     }
     for (uint32_t i = 0; i < oracle->scenario->node_count; i++) {
-        is_owed |= state->nodes[i].resumed_by != NULL && state->nodes[i].is_paused;
+        is_owed |= state->nodes[i].resumed_by != NULL && clusters_is_paused(oracle, i);
     }
     return is_owed && calm_is_pending(due_at(oracle), now);
 }
@@ -340,7 +329,7 @@ static void take_totals(void *context, const struct record *record)
     }
     for (uint32_t i = 0; i < oracle->scenario->node_count; i++) {
         if (state->nodes[i].resumed_by != NULL) {
-            oracle_check(oracle, due, !state->nodes[i].is_paused,
+            oracle_check(oracle, due, !clusters_is_paused(oracle, i),
                          "%s stays paused, although '%s' reported success",
                          oracle_node_name(oracle, i), state->nodes[i].resumed_by->name);
         }
@@ -366,7 +355,6 @@ static const struct reading readings[] = {
     READS(vm_record_kinds[VM_RUNS], take_runs),
     READS(vm_record_kinds[VM_SNAPSHOTS_FOUND], take_snapshots),
     READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
-    READS(groups_record_kinds[GROUPS_HOST_PAUSED], take_host_paused),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},
 };

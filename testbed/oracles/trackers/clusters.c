@@ -1,6 +1,8 @@
 /* testbed/oracles/trackers/clusters.c - tracks the assumptions of clusters: honest witnesses, good clocks. */
 #include "testbed/oracles/trackers/clusters.h"
 
+#include "cluster/groups/groups_records.h"
+#include "testbed/judge/host_pauses.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_storage.h"
 
@@ -9,6 +11,7 @@
 struct assumptions {
     bool witness_lies, clock_is_off;
     uint64_t generations[RAFT_NODES_MAX];
+    struct host_pause *pauses; /* by member */
 };
 
 bool clusters_origin(const struct oracle_run *oracle, const struct record *record,
@@ -44,6 +47,35 @@ bool clusters_forced_apart(const struct oracle_run *oracle, uint32_t node, uint3
            generations[scenario_member_of(cluster, other)];
 }
 
+/* NULL for a node outside of a cluster. */
+static struct host_pause *pause_of(const struct oracle_run *oracle, uint32_t node)
+{
+    const struct assumptions *all = oracle_state_of(oracle, &clusters_tracker);
+    uint32_t index = node == SIM_NONE ? SIM_NONE : oracle->scenario->nodes[node].cluster;
+    return index == SIM_NONE
+               ? NULL
+               : &all[index].pauses[scenario_member_of(&oracle->scenario->clusters[index], node)];
+}
+
+bool clusters_is_paused(const struct oracle_run *oracle, uint32_t node)
+{
+    const struct host_pause *host = pause_of(oracle, node);
+    return host != NULL && host->is_paused;
+}
+
+static void take_host_paused(void *context, const struct record *record)
+{
+    struct oracle_run *tracker = context;
+    const struct group_host_paused_fields *said = record_fields(record);
+    struct scenario_part node = scenario_find(tracker->scenario, record->text);
+    struct host_pause *host = pause_of(tracker, node.kind == SCENARIO_NODE ? node.index : SIM_NONE);
+    const struct host_pause *teller =
+        pause_of(tracker, oracle_index(tracker, record->origin, SCENARIO_NODE));
+    if (host != NULL && teller != NULL) {
+        host_pause_hear(host, teller, said->paused != 0);
+    }
+}
+
 static void take_applied(void *context, const struct record *record)
 {
     struct oracle_run *tracker = context;
@@ -52,6 +84,9 @@ static void take_applied(void *context, const struct record *record)
     struct cluster_origin from;
     if (clusters_origin(tracker, record, &from)) {
         all[from.index].generations[from.member] = raft_generation((uint64_t)said->index);
+    }
+    if (from.index != SIM_NONE) {
+        all[from.index].pauses[from.member].applied = (uint64_t)said->index;
     }
 }
 
@@ -90,6 +125,10 @@ static void *open_state(struct oracle_run *tracker)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         note_drift(scenario, all, i, scenario->nodes[i].clock.drift_ppb);
     }
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        all[i].pauses =
+            arena_alloc(tracker->arena, scenario->clusters[i].nodes.count * sizeof *all[i].pauses);
+    }
     return all;
 }
 
@@ -108,6 +147,7 @@ static void add_item(struct oracle_run *tracker, uint32_t item)
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_CLOCK], take_clock),
     READS(members_record_kinds[CLUSTER_APPLIED], take_applied),
+    READS(groups_record_kinds[GROUPS_HOST_PAUSED], take_host_paused),
     {0},
 };
 

@@ -21,5 +21,7 @@ bool clusters_clocks_hold(const struct oracle_run *oracle, uint32_t cluster);
 /* Whether a forced quorum has split two nodes of a cluster, and they have not met since. Each side
  * may then run the same VM: the administrator has vouched that the other side is down. */
 bool clusters_forced_apart(const struct oracle_run *oracle, uint32_t node, uint32_t other);
+/* Whether the node is a member that is to get no VMs. */
+bool clusters_is_paused(const struct oracle_run *oracle, uint32_t node);
 
 #endif
