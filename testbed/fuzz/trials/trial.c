@@ -59,9 +59,8 @@ static bool pass_on(void *context, uint32_t index, const struct job_end *end)
     job->child.board->spent_us += (uint64_t)(1e6 * (end->cpu_seconds + own - job->posted_seconds));
     const struct trial_verdict verdict = trial_child_read(end).verdict;
     job->posted_seconds = own;
-    job->is_premature =
-        verdict.ended_early && verdict.status != COMMAND_HELD &&
-        (verdict.failure.at >= verdict.simulated_ns || job->child.batch->plans->rules->has_servers);
+    /* The rest of the run may meet an expectation, or show that the hardware is overloaded. */
+    job->is_premature = verdict.ended_early && verdict.status != COMMAND_HELD;
     if (!job->is_premature) {
         checkpoint_write_end(end, job->out);
     }

@@ -5,9 +5,8 @@
  *
  *  T1. Drafts that follow each other and have one stem are one job, which has their checkpoint
  *      (testbed/campaign/checkpoint.h). No result depends on how they are divided into jobs.
- *  T2. A plan that has ended early (settle.h), and does not pass by what is judged at the end, runs
- *      again for its whole recovery time. So does one that fails in any way after its workloads were
- *      cut short. Thus a failure is always one of its text. */
+ *  T2. A plan that has ended early (settle.h) and does not pass runs again for its whole recovery
+ *      time. Thus a failure is always one of its text. */
 #ifndef ORRERY_TESTBED_TRIAL_H
 #define ORRERY_TESTBED_TRIAL_H
 
