@@ -59,6 +59,14 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 }
 
 /* The state is the order that a node has for a VM, or the shutdown of a node. */
+/* The source of a migration takes its own copy for the VM, also if that of the target has crashed. */
+static bool has_met_old_copy(const struct timeline_item *item, const struct vm_order *order)
+{
+    const struct judge_vm *vm = judge_vm(item->timeline->judge, order->vm);
+    return order->order.verb == VMS_ORDER_ON && !order->is_for_cluster && order->was_on &&
+           order->has_ended && order->why == NULL && vm->asked_off && vm->state == JUDGE_VM_PAUSED;
+}
+
 static void go_on(struct timeline_item *item)
 {
     const struct scenario_power *power = timeline_arguments(item);
@@ -71,7 +79,8 @@ static void go_on(struct timeline_item *item)
     }
     struct sim *sim = item->timeline->world->sim;
     const struct vm_order *order = item->state = vm_order_follow(item->state);
-    const char *outcome = vm_order_outcome(order);
+    const char *outcome = has_met_old_copy(item, order) ? "failed: the VM is being handed over"
+                                                        : vm_order_outcome(order);
     if (outcome != NULL) {
         timeline_say_end(item, outcome);
     } else if (order->is_for_cluster) {

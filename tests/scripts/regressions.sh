@@ -17,6 +17,9 @@ done
 expect_exit 0 "$orrery" run scenarios/regress/power-off-while-source-is-down.yaml
 expect_said 'without effect'
 
+expect_exit 0 "$orrery" run scenarios/regress/source-crashes-after-it-freed-a-crashed-vm.yaml
+expect_said 'without effect: the VM is being handed'
+
 expect_exit 0 "$orrery" run scenarios/regress/saved-without-memory.yaml --cell then=nothing
 expect_said 'without effect: not enough memory'
 
