@@ -345,39 +345,45 @@ static bool carries_heartbeats(const struct scenario_cluster *cluster, uint32_t 
     return i < cluster->network_count && cluster->networks[i].role != SCENARIO_ROLE_NONE;
 }
 
-/* By the fault of `item`, or by one that acts. */
+static bool strikes_link(const struct scenario_item *item, uint32_t link)
+{
+    return fault_has_part(&item->action.fault.links, (struct scenario_part){SCENARIO_LINK, link});
+}
+
+/* By the fault of `item`, or by one that acts, unless that also strikes the link `spared`. */
 static bool is_struck(const struct oracle_run *oracle, const struct scenario_item *item,
-                      uint32_t link)
+                      uint32_t link, uint32_t spared)
 {
     const struct state *state = oracle->state;
     bool is = false;
     for (uint32_t i = 0; i < oracle->scenario->item_count && !is; i++) {
         const struct scenario_item *each = &oracle->scenario->timeline[i];
         is = (each == item || (state->acts[i] && calm_is_lasting_fault(each))) &&
-             fault_has_part(&each->action.fault.links, (struct scenario_part){SCENARIO_LINK, link});
+             strikes_link(each, link) && !strikes_link(each, spared);
     }
     return is;
 }
 
-/* Those faults spare no link with heartbeats for the partner, but another, which may lead to the
- * witness. */
+/* Some of those faults together strike every link with heartbeats for the partner, and spare
+ * another, which may lead to the witness. */
 static bool is_parted(const struct oracle_run *oracle, const struct scenario_item *item,
                       struct scenario_part node, struct scenario_part partner)
 {
     const struct scenario *scenario = oracle->scenario;
     const struct scenario_cluster *cluster =
         &scenario->clusters[scenario->nodes[node.index].cluster];
-    bool spares_one = false;
-    for (uint32_t i = 0; i < scenario->link_count; i++) {
-        if (scenario_same_part(scenario->links[i].machine, node) && !is_struck(oracle, item, i)) {
-            if (carries_heartbeats(cluster, scenario->links[i].network) &&
-                scenario_link_find(scenario, partner, scenario->links[i].network) != SIM_NONE) {
-                return false;
-            }
-            spares_one = true;
+    bool is = false;
+    for (uint32_t spared = 0; spared < scenario->link_count && !is; spared++) {
+        is = scenario_same_part(scenario->links[spared].machine, node);
+        for (uint32_t i = 0; i < scenario->link_count && is; i++) {
+            uint32_t network = scenario->links[i].network;
+            bool has_heartbeats = scenario_same_part(scenario->links[i].machine, node) &&
+                                  carries_heartbeats(cluster, network) &&
+                                  scenario_link_find(scenario, partner, network) != SIM_NONE;
+            is = !has_heartbeats || is_struck(oracle, item, i, spared);
         }
     }
-    return spares_one;
+    return is;
 }
 
 /* T2. What keeps one of two nodes from its heartbeats is a partition between them. */
