@@ -1,4 +1,4 @@
-# An administrator keeps the cluster from forming. An order for it may then wait for as long as its patience lasts.
+# An administrator keeps the cluster from forming. An order for it may then wait until it times out.
 name: order waits for a prevented quorum
 networks: {lan: 1Gbit/s}
 nodes:

@@ -1,4 +1,4 @@
-# All nodes lose power, and one stays off. Its VM may wait for start-wait, which is longer than the oracles' patience.
+# All nodes lose power, and one stays off. Its VM may wait for start-wait, which is longer than the oracles' time limit.
 name: start-wait is no late recovery
 networks: {lan: 1Gbit/s}
 nodes:
