@@ -154,10 +154,10 @@ static inline uint32_t send_new(struct tcp_connection *c, uint32_t length, bool 
         tcp_mark(c, c->snd_nxt);
     }
     c->last_sent = c->layer->now;
-    if (SIM_UNLIKELY(c->deadlines[TCP_DEADLINE_RETRANSMIT] == SIM_NEVER)) {
-        tcp_rearm(c);
-    }
     segment_send(c, frame);
+    if (SIM_UNLIKELY(c->deadlines[TCP_DEADLINE_RETRANSMIT] == SIM_NEVER)) {
+        tcp_flight_begins(c);
+    }
     return used;
 }
 

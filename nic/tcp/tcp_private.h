@@ -13,7 +13,8 @@
  *      event at the same instant.
  *  Z3. While a layer is busy, frames that arrive for it (a path without delay leads back to it) wait: until the event that it is
  *      busy with is through, or, if that is a call of the user, for an event of the same instant.
- *  Z4. A deadline may lie later than the timer that is armed, never earlier: putting one off costs one store. */
+ *  Z4. A deadline may lie later than the timer that is armed, never earlier: putting one off costs one store. But a quiet
+ *      connection, whose flights of data are far apart, moves its timer when a flight begins or ends: it would fire for nothing. */
 #ifndef ORRERY_NIC_TCP_PRIVATE_H
 #define ORRERY_NIC_TCP_PRIVATE_H
 
@@ -175,6 +176,7 @@ struct tcp_connection {
     bool pending; /* counts in its listener's backlog */
     bool opened, closed_recorded;
     bool syn_retransmitted;
+    bool is_quiet;      /* Z4 */
     uint8_t congestion; /* enum tcp_congestion */
     uint8_t end;        /* enum tcp_end */
     uint8_t quick_acks;
@@ -188,6 +190,7 @@ struct tcp_connection {
     struct tcp_layer *layer;
     sim_time deadlines[TCP_DEADLINES];
     struct machine_timer timer;
+    sim_time flight_began, flight_gap; /* the last one, and the smoothed time between two */
     sim_time srtt, rttvar, rto;
     struct tcp_hystart hystart;
     struct tcp_cubic cubic;
@@ -342,6 +345,8 @@ static inline void tcp_deadline_set(struct tcp_connection *c, enum tcp_deadline 
 void tcp_timer_expired(void *context); /* sim_callback */
 /* Arms the retransmission timer anew, or disarms it if nothing is in flight. */
 void tcp_rearm(struct tcp_connection *c);
+/* The same after data has been sent while nothing was in flight. */
+void tcp_flight_begins(struct tcp_connection *c);
 sim_time tcp_rto_backed_off(const struct tcp_connection *c);
 void tcp_rtt_sample(struct tcp_connection *c, sim_time rtt);
 void tcp_keep_alive_restart(struct tcp_connection *c);

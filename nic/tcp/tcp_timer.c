@@ -3,6 +3,7 @@
 #include "nic/net_records.h"
 #include "sim/kernel/tally.h"
 
+#define QUIET_GAP_NS      (10 * SIM_MS) /* Z4 */
 #define KEEP_ALIVE_PROBES 9u
 #define RTO_AFTER_SYN_NS  (3 * SIM_S)
 
@@ -38,12 +39,36 @@ sim_time tcp_rto_backed_off(const struct tcp_connection *c)
     return c->rto < most >> doublings ? c->rto << doublings : most;
 }
 
+static void arm_for_next_deadline(struct tcp_connection *c)
+{
+    sim_time next = SIM_NEVER;
+    for (uint32_t i = 0; i < TCP_DEADLINES; i++) {
+        next = c->deadlines[i] < next ? c->deadlines[i] : next;
+    }
+    tcp_timer_arm(c, next);
+}
+
 void tcp_rearm(struct tcp_connection *c)
 {
     if (c->snd_una == c->snd_max) {
         c->deadlines[TCP_DEADLINE_RETRANSMIT] = SIM_NEVER;
+        if (c->is_quiet) {
+            arm_for_next_deadline(c);
+        }
     } else {
         tcp_deadline_set(c, TCP_DEADLINE_RETRANSMIT, c->layer->now + tcp_rto_backed_off(c));
+    }
+}
+
+void tcp_flight_begins(struct tcp_connection *c)
+{
+    sim_time gap = c->layer->now - c->flight_began;
+    c->flight_began = c->layer->now;
+    c->flight_gap += (gap - c->flight_gap) / 8;
+    c->is_quiet = c->flight_gap >= QUIET_GAP_NS;
+    tcp_rearm(c);
+    if (c->is_quiet) {
+        arm_for_next_deadline(c);
     }
 }
 
@@ -222,13 +247,7 @@ void tcp_timer_expired(void *context)
         }
     }
     if (!c->dead) {
-        sim_time next = SIM_NEVER;
-        for (uint32_t i = 0; i < TCP_DEADLINES; i++) {
-            next = c->deadlines[i] < next ? c->deadlines[i] : next;
-        }
-        if (next != SIM_NEVER) {
-            tcp_timer_arm(c, next);
-        }
+        arm_for_next_deadline(c);
     }
     tcp_event_end(c);
     if (layer->deferred_first != NULL) {

@@ -123,7 +123,7 @@ bool train_send_data(struct train *train, uint64_t last_full)
         egress_sent_in_turn(egress, count * cost);
     }
     if (c->deadlines[TCP_DEADLINE_RETRANSMIT] == SIM_NEVER) {
-        tcp_rearm(c);
+        tcp_flight_begins(c);
     }
     return true;
 }
