@@ -416,8 +416,6 @@ static bool settle(struct rt *rt, struct login *login)
         session->exp_cmd_sn = session->cmd_sn;
         session->max_cmd_sn = iscsi_max_cmd_sn(login->response);
     }
-    rt_set_patience(rt, connection->stream,
-                    session->options.ping_interval_ns + 2 * session->options.ping_timeout_ns);
     initiator_began(rt, connection, login->tsih == 0);
     return true;
 }

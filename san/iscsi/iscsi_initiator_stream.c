@@ -119,6 +119,18 @@ static rt_time silence_max(const struct initiator_connection *connection)
                : options->ping_interval_ns + options->ping_interval_ns / PING_DELAY_SHARE;
 }
 
+/* While the writer waits for room it cannot ping, so the stream watches the silence in its place. */
+RT_BLOCKS static void write_out_watched(struct rt *rt, struct initiator_connection *connection)
+{
+    const struct iscsi_session_options *options = &connection->session->options;
+    rt_set_patience(rt, connection->stream,
+                    options->ping_interval_ns + 2 * options->ping_timeout_ns);
+    write_out(rt, connection);
+    if (connection->up) {
+        rt_set_patience(rt, connection->stream, 0);
+    }
+}
+
 /* Writes what there is to write, and pings when nothing comes. */
 static void write_on(struct rt *rt, void *context)
 {
@@ -126,7 +138,7 @@ static void write_on(struct rt *rt, void *context)
     enum rt_error err = RT_OK;
     while (err != RT_CANCELLED) {
         if (awaits_writer(connection)) {
-            write_out(rt, connection);
+            write_out_watched(rt, connection);
             continue;
         }
         rt_time due = connection->up ? connection->heard_at + silence_max(connection) : RT_FOREVER;

@@ -121,7 +121,7 @@ RT_BLOCKS static enum rt_error settle(struct rt *rt, struct iscsi_disk *disk, rt
         disk->settling = true;
         fence(rt, disk, by, broken);
         disk->settling = false;
-        rt_signal_all(rt, &disk->changed);
+        paths_changed(rt, disk);
     }
     return err;
 }
@@ -134,14 +134,14 @@ enum rt_error iscsi_disk_settle(struct rt *rt, struct iscsi_disk *disk, rt_time 
         err = settle(rt, disk, deadline);
     }
     disk->users--;
-    rt_signal_all(rt, &disk->changed);
+    paths_changed(rt, disk);
     return err;
 }
 
 void iscsi_disk_abandon(struct rt *rt, struct iscsi_disk *disk)
 {
     disk->abandoned++;
-    rt_signal_all(rt, &disk->changed);
+    paths_changed(rt, disk);
 }
 
 void iscsi_disk_preempted(struct rt *rt, struct iscsi_disk *disk)
@@ -152,7 +152,7 @@ void iscsi_disk_preempted(struct rt *rt, struct iscsi_disk *disk)
             iscsi_session_settle(rt, disk->paths[i].session, disk->options.lun);
         }
     }
-    rt_signal_all(rt, &disk->changed);
+    paths_changed(rt, disk);
 }
 
 /* ---- what a status means ------------------------------------------------------------------------------------------------------------------------- */
@@ -408,7 +408,7 @@ enum rt_error paths_run(struct rt *rt, struct iscsi_disk *disk, struct iscsi_com
 static void stop(struct rt *rt, struct iscsi_disk *disk, rt_time deadline)
 {
     disk->closing = true;
-    rt_signal_all(rt, &disk->changed);
+    paths_changed(rt, disk);
     bool is_cancelled = false;
     for (uint32_t i = 0; i < disk->path_count; i++) {
         if (disk->paths[i].watcher != NULL) {
@@ -536,16 +536,29 @@ static bool is_reachable(struct rt *rt, const struct iscsi_disk *disk)
     return false;
 }
 
+void paths_changed(struct rt *rt, struct iscsi_disk *disk)
+{
+    rt_signal_all(rt, &disk->changed);
+    bool reachable = is_reachable(rt, disk);
+    if (reachable || disk->closing) {
+        rt_signal_all(rt, &disk->found);
+    }
+    if (!reachable || disk->closing) {
+        rt_signal_all(rt, &disk->lost);
+    }
+}
+
 enum rt_error iscsi_disk_await_reachable(struct rt *rt, struct iscsi_disk *disk, bool reachable,
                                          rt_time deadline)
 {
     enum rt_error err = RT_OK;
     disk->users++;
     while (err == RT_OK && is_reachable(rt, disk) != reachable) {
-        err = disk->closing ? RT_CANCELLED : rt_wait(rt, &disk->changed, deadline);
+        err = disk->closing ? RT_CANCELLED
+                            : rt_wait(rt, reachable ? &disk->found : &disk->lost, deadline);
     }
     disk->users--;
-    rt_signal_all(rt, &disk->changed);
+    paths_changed(rt, disk);
     return err;
 }
 

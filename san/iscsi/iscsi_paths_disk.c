@@ -211,7 +211,7 @@ enum rt_error iscsi_disk_run(struct rt *rt, struct iscsi_disk *disk,
     request->done = true;
     disk->users--;
     if (disk->closing) {
-        rt_signal_all(rt, &disk->changed);
+        paths_changed(rt, disk);
     }
     return request->error;
 }

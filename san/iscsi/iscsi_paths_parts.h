@@ -55,12 +55,15 @@ struct iscsi_disk {
     uint32_t users;
     uint32_t last; /* the path that was chosen last */
     struct rt_condition changed;
+    struct rt_condition found, lost; /* some path works; none does */
     uint32_t path_count;
     struct path paths[];
 };
 
 /* ---- iscsi_paths.c ---- */
 bool path_is_ready(struct rt *rt, const struct path *path);
+/* Wakes those whom a change of the disk or its paths may concern. */
+void paths_changed(struct rt *rt, struct iscsi_disk *disk);
 /* Additional sense code and qualifier; `key` may be NULL. */
 uint16_t path_sense(const struct iscsi_command *command, uint8_t *key);
 /* Runs it on whatever path there is until it has a status that settles it; that is what the returned error says. `once`: not again where it may have

@@ -65,7 +65,7 @@ static void end_registering(struct rt *rt, struct iscsi_disk *disk)
 {
     RT_ASSERT(rt, disk->registering);
     disk->registering = false;
-    rt_signal_all(rt, &disk->changed);
+    paths_changed(rt, disk);
 }
 
 /* Through each path that works; the others do it when they come back. */
@@ -438,7 +438,7 @@ enum rt_error iscsi_disk_reserve(struct rt *rt, struct iscsi_disk *disk, enum is
     }
     disk->users--;
     if (disk->closing) {
-        rt_signal_all(rt, &disk->changed);
+        paths_changed(rt, disk);
     }
     return err;
 }
@@ -450,7 +450,7 @@ enum rt_error iscsi_disk_reservation(struct rt *rt, struct iscsi_disk *disk,
     enum rt_error err = look(rt, disk, out, deadline);
     disk->users--;
     if (disk->closing) {
-        rt_signal_all(rt, &disk->changed);
+        paths_changed(rt, disk);
     }
     return err;
 }

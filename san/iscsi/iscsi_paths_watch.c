@@ -233,7 +233,7 @@ void path_watch(struct rt *rt, void *context)
         uint32_t login = path->session != NULL ? iscsi_session_logins(path->session) : 0;
         look_after(rt, path);
         path->tried = true;
-        rt_signal_all(rt, &disk->changed);
+        paths_changed(rt, disk);
         rt_time next = rt_now(rt) + disk->options.check_interval_ns;
         if (path->session == NULL) {
             err = rt_sleep_until(rt, next);
