@@ -387,6 +387,17 @@ bool fault_is_instant(const struct scenario_fault *fault)
     return true;
 }
 
+sim_time fault_latency(const struct scenario_fault *fault)
+{
+    static const enum fault_kind times[] = {FAULT_DELAY, FAULT_JITTER, FAULT_DISK_LATENCY,
+                                            FAULT_STORE_LATENCY};
+    sim_time latency = fault->value[FAULT_REORDER] != QUANTITY_ABSENT ? fault->hold_ns : 0;
+    for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
+        latency += fault->value[times[i]] != QUANTITY_ABSENT ? fault->value[times[i]] : 0;
+    }
+    return latency;
+}
+
 bool fault_concerns_machine(const struct scenario *scenario, const struct scenario_fault *fault,
                             struct scenario_part machine)
 {

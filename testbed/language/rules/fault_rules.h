@@ -13,6 +13,8 @@ bool fault_concerns_link(const struct scenario *scenario, const struct scenario_
                          uint32_t link);
 /* Whether it is over as soon as it has begun. */
 bool fault_is_instant(const struct scenario_fault *fault);
+/* How much longer it makes a frame or a request take. The last of these outlasts it by so much. */
+sim_time fault_latency(const struct scenario_fault *fault);
 /* Whether a machine, or one of its links, is what the fault acts on. */
 bool fault_concerns_machine(const struct scenario *scenario, const struct scenario_fault *fault,
                             struct scenario_part machine);

@@ -9,6 +9,7 @@
 #include "cluster/migration/migration_records.h"
 #include "nic/link/nic.h"
 #include "nic/net_records.h"
+#include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/run_records.h"
 #include "words/power_state.h"
 
@@ -128,8 +129,8 @@ static void count_fault(struct oracle_run *oracle, const struct record *record, 
     if (of_power ? fault->machines.count == 0 : (fault_table[kind].ways & FAULT_LASTS) != 0) {
         state->troubles += change;
     }
-    if (change < 0 && kind == FAULT_DELAY) { /* its last frames still hold up the link */
-        disturb_until(state, record->time + fault->value[FAULT_DELAY]);
+    if (change < 0) {
+        disturb_until(state, record->time + fault_latency(fault));
     }
     if (change < 0 && kind == FAULT_CLAIMS) {
         disturb_until(state, record->time + WRONG_ADDRESS_NS);

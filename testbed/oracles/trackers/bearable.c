@@ -82,15 +82,10 @@ static enum weight weight_of(const struct scenario *scenario, const struct scena
 /* How long it can hold a message or a request up. What it has delayed stays so after its end. */
 static sim_time delay_of(const struct scenario_fault *fault)
 {
-    static const enum fault_kind times[] = {FAULT_DELAY, FAULT_JITTER, FAULT_DISK_LATENCY,
-                                            FAULT_STORE_LATENCY};
     sim_time delay = fault->for_ns != QUANTITY_ABSENT ? fault->for_ns
                      : fault_is_instant(fault)        ? INSTANT_NS
                                                       : ENDLESS_NS;
-    for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
-        delay += fault->value[times[i]] != QUANTITY_ABSENT ? 2 * fault->value[times[i]] : 0;
-    }
-    delay += fault->value[FAULT_REORDER] != QUANTITY_ABSENT ? 2 * fault->hold_ns : 0;
+    delay += 2 * fault_latency(fault);
     delay += fault->value[FAULT_TCP_HALF_OPEN] != QUANTITY_ABSENT ? UNHEARD_NS : 0;
     return delay < ENDLESS_NS ? delay : ENDLESS_NS;
 }

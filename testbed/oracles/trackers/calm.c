@@ -109,6 +109,11 @@ sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t
 
 /* ---- records ---- */
 
+static void disturb_until(struct state *state, sim_time until)
+{
+    state->calm.disturbed_at = calm_later(state->calm.disturbed_at, until);
+}
+
 static void set_acts(struct state *state, uint32_t item, bool acts, uint32_t *count)
 {
     if (state->acts[item] != acts) {
@@ -121,9 +126,11 @@ static void change_fault(struct oracle_run *oracle, const struct record *record,
 {
     struct state *state = oracle->state;
     uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    state->calm.disturbed_at = record->time;
+    disturb_until(state, record->time);
     if (item != SIM_NONE && calm_is_lasting_fault(&oracle->scenario->timeline[item])) {
+        const struct scenario_fault *fault = &oracle->scenario->timeline[item].action.fault;
         set_acts(state, item, starts, &state->calm.faults);
+        disturb_until(state, record->time + (starts ? 0 : fault_latency(fault)));
     }
 }
 
@@ -169,7 +176,7 @@ static void take_machine(void *context, const struct record *record)
         link = &(*link)->next;
     }
     if (stops || *link != NULL) {
-        state->calm.disturbed_at = record->time;
+        disturb_until(state, record->time);
     }
     if (stops && *link == NULL) {
         *link = arena_alloc(oracle->arena, sizeof **link);
@@ -186,7 +193,7 @@ static void take_frame_lost(void *context, const struct record *record)
     const struct oracle_run *oracle = context;
     struct state *state = oracle->state;
     if (calm_is_disturbing_loss(record)) {
-        state->calm.disturbed_at = record->time;
+        disturb_until(state, record->time);
     }
 }
 

@@ -16,7 +16,7 @@
 #define CALM_LONG_AGO (-(SIM_NEVER / 4)) /* the time of what has never happened */
 
 struct calm {
-    sim_time disturbed_at;
+    sim_time disturbed_at;    /* lies ahead while something that a fault has delayed is under way */
     sim_time ordered_at;      /* an order started or ended */
     uint32_t faults, stopped; /* that act, but for those of power; machines that do not run */
     uint32_t orders;          /* under way */

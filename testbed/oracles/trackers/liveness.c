@@ -718,10 +718,10 @@ void liveness_fault(struct liveness *liveness, uint32_t item, bool starts, sim_t
             cut_off(liveness, way, now);
         } else if (meets(liveness, way, fault)) {
             disturb(liveness, way, now);
-            if (!starts && fault->value[FAULT_DELAY] != QUANTITY_ABSENT) {
-                way->allowed += fault->value[FAULT_DELAY]; /* its last frames hold up the link */
-            }
+        } else {
+            continue;
         }
+        way->allowed += starts ? 0 : fault_latency(fault);
     }
     for (uint32_t san = 0; san < liveness->scenario->san_count; san++) {
         if (targets_array(liveness->scenario, fault, san)) {

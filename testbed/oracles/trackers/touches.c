@@ -439,9 +439,9 @@ static void change_fault(const struct oracle_run *oracle, const struct record *r
     if (is_news(oracle, index, starts)) {
         const struct scenario_item *item = &oracle->scenario->timeline[index];
         int by = !calm_is_lasting_fault(item) ? 0 : starts ? 1 : -1;
-        bool lingers = !starts && item->action.fault.value[FAULT_LOST_REPLIES] != QUANTITY_ABSENT;
-        const struct change change = {oracle, record->time + (lingers ? LOST_REPLY_NS : 0), by,
-                                      true};
+        bool loses_replies = item->action.fault.value[FAULT_LOST_REPLIES] != QUANTITY_ABSENT;
+        sim_time lingers = loses_replies ? LOST_REPLY_NS : fault_latency(&item->action.fault);
+        const struct change change = {oracle, record->time + (starts ? 0 : lingers), by, true};
         touch_with_fault(change, &item->action.fault);
         touch_partner(change, item);
         if (starts && !is_of_vms(&item->action.fault)) {
