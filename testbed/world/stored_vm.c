@@ -390,13 +390,31 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
     return &stored->tree;
 }
 
+/* Whether an administrator has given an order about its file. */
+static bool is_touched(const struct world *world, const struct scenario_vm_disk *disk)
+{
+    return scenario_place_of(world->scenario, disk).holds_files &&
+           world_has_noted_file(world, disk->path);
+}
+
+static bool is_any_touched(const struct world *world, const struct scenario_vm *vm,
+                           const struct scenario_vm_disk *const *parts)
+{
+    bool is = false;
+    for (uint32_t i = 0; i < vm->disk_count && !is; i++) {
+        is = is_touched(world, parts[i]);
+    }
+    return is;
+}
+
 struct tree *stored_vm_open(struct world *world, uint32_t vm, enum stored_view how)
 {
     bool writes = how == STORED_WRITABLE;
     const struct scenario_vm *of = scenario_site_vm(world->scenario, vm);
     const struct scenario_vm_disk **parts =
         find_parts(world, vm, !writes && scenario_folder_moves(of));
-    struct tree *tree = parts != NULL ? open_parts(world, vm, parts, how, NULL) : NULL;
+    bool opens = parts != NULL && (writes || !is_any_touched(world, of, parts));
+    struct tree *tree = opens ? open_parts(world, vm, parts, how, NULL) : NULL;
     free((void *)parts);
     if (tree != NULL && !writes && ((struct stored_vm *)tree)->lacks_room) {
         stored_vm_close(tree);
@@ -486,8 +504,7 @@ struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t n
     struct layout_view layout;
     bool is_known = moves && find_layout(world, vm, &layout);
     const struct scenario_vm_disk *disk = locate(of, is_known ? &layout : NULL, number);
-    if ((moves && !is_known) || (scenario_place_of(world->scenario, disk).holds_files &&
-                                 world_has_noted_file(world, disk->path))) {
+    if ((moves && !is_known) || is_touched(world, disk)) {
         return NULL;
     }
     struct stored_vm *stored = turn_to(disks, disk->on);

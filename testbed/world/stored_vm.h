@@ -16,7 +16,8 @@ enum stored_view {
 };
 
 /* Its tree, which is not `loaded` and has a `why` if something does not open. NULL if its disks move, and no
- * node knows for certain where they are now; or if the file of one has no room to be made. */
+ * node knows for certain where they are now; or if the file of one has no room to be made, or an
+ * administrator has touched it. */
 struct tree *stored_vm_open(struct world *world, uint32_t vm, enum stored_view how);
 /* Where its disks and then its folder are now; NULL unless all are files on `place`. */
 const struct scenario_vm_disk **stored_vm_parts_on(struct world *world, uint32_t vm,
@@ -36,7 +37,7 @@ struct stored_disks {
 };
 
 /* Returns the node that reads it, until the next call. A medium without `run` did not
- * open. NULL as of stored_vm_open, and if an administrator has touched its file. */
+ * open. NULL as of stored_vm_open. */
 struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t number,
                              struct scsi_medium *out);
 /* All of a place that holds files, until the next call. What is written to it stays in memory. */
