@@ -181,3 +181,6 @@ expect_said 'could not be judged'
 # nor if the files of hard settings do not fit.
 expect_exit 0 "$orrery" fuzz "$root/scenarios/regress/journal-on-a-full-volume.yaml" --oracles-only --seed 7 --runs 10
 expect_said 'could not be judged'
+
+# A sweep is left out, and so is what waits for it.
+expect_exit 0 "$orrery" fuzz "$root/scenarios/regress/resume-during-hand-over.yaml" --oracles-only --runs 3

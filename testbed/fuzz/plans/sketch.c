@@ -8,6 +8,7 @@
 #include "testbed/language/yaml/yaml_flow.h"
 #include "testbed/language/yaml/yaml_print.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,15 +22,41 @@ struct yaml_node *sketch_parse(struct sketch *sketch, const char *text)
     return node;
 }
 
+static bool names_sweep(const char *text)
+{
+    for (const char *at = strstr(text, "sweep."); at != NULL; at = strstr(at + 1, "sweep.")) {
+        if (at == text || (!isalnum((unsigned char)at[-1]) && strchr("-_/", at[-1]) == NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Of the list under `key`, what waits for the fault of `sweep` or asks about it. */
+static void remove_users_of_sweep(struct sketch *sketch, const char *key)
+{
+    const struct yaml_node *list = yaml_tree_get(sketch->root, key);
+    for (const struct yaml_node *each = list != NULL ? list->first_child : NULL; each != NULL;
+         each = each->next) {
+        if (names_sweep(yaml_flow_text(&sketch->arena, each))) {
+            sketch_remove(sketch, each);
+        }
+    }
+}
+
 void sketch_from_scenario(struct sketch *sketch, const struct scenario *scenario)
 {
     *sketch = (struct sketch){0};
     arena_init(&sketch->arena);
     sketch->root = portable_tree(&sketch->arena, scenario, NULL);
-    yaml_tree_remove(sketch->root, "sweep");
+    bool had_sweep = yaml_tree_remove(sketch->root, "sweep") != NULL;
     yaml_tree_remove(sketch->root, "report");
     yaml_tree_remove(sketch->root, "best");
     sketch->root = sketch_parse(sketch, portable_text(&sketch->arena, sketch->root));
+    if (had_sweep) {
+        remove_users_of_sweep(sketch, "timeline");
+        remove_users_of_sweep(sketch, "expect");
+    }
 }
 
 void sketch_from_text(struct sketch *sketch, const char *text, uint32_t injected)
