@@ -440,6 +440,19 @@ static void add_faults(const struct why_facts *facts, struct report_text *text)
     }
 }
 
+/* Faults of disks and LUNs leave the paths to them alone. */
+static bool may_lose_paths(const struct scenario *scenario)
+{
+    bool may = false;
+    for (uint32_t i = 0; i < scenario->item_count && !may; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        may = item->kind == SCENARIO_POWER ||
+              (item->kind == SCENARIO_FAULT && item->action.fault.target != SCENARIO_FAULT_DISK &&
+               item->action.fault.target != SCENARIO_FAULT_LUN);
+    }
+    return may;
+}
+
 /* The two time-outs that race when a storage path dies during a migration. */
 static void add_disk_timeouts(const struct why_facts *facts, struct report_text *text)
 {
@@ -449,7 +462,8 @@ static void add_disk_timeouts(const struct why_facts *facts, struct report_text 
                quantity_print(QUANTITY_TIME, facts->migrate->policy.disk_wait_ns, waits));
     for (uint32_t i = 0; i < scenario->array_count; i++) {
         const struct scenario_san *san = &scenario->sans[i];
-        if (scenario_path_wait(san) >= facts->migrate->policy.disk_wait_ns) {
+        if (scenario_path_wait(san) >= facts->migrate->policy.disk_wait_ns &&
+            may_lose_paths(scenario)) {
             report_add(text,
                        "A dead %spath to %s is given up only after %s; to fail over in time, set "
                        "sans.%s.%s below %s, or raise policy.disk-wait. ",

@@ -61,6 +61,11 @@ grep -qE '^db .* 9\.9. s ' out || fail "no slowest request: $(grep '^db ' out)"
 expect_exit 1 "$orrery" run "$dead_path" --set vms.db.memory=16MiB --json -
 expect_said 'given up only after 10s; to fail over in time, set sans.array.path-timeout below 5s'
 expect_exit 0 "$orrery" run "$dead_path" --set vms.db.memory=16MiB --set sans.array.path-timeout=4s
+# A disk that is only slow gets no such advice.
+sed 's|{link: host1/iscsi-a, down: true}|{disk: array/disk1, latency: 9s}|' "$dead_path" >slow-disk.yaml
+expect_exit 1 "$orrery" run slow-disk.yaml --set vms.db.memory=16MiB --json -
+expect_said "A migration waits 5s for the VM's disks"
+! grep -q 'A dead' out || fail "a slow disk is taken for a dead path"
 
 # A drain that leaves a VM behind reads the same everywhere, and that VM still counts in each().
 drain=$root/tests/data/golden/drain.yaml
