@@ -416,6 +416,8 @@ RT_BLOCKS static const char *undo_failover(struct job *job)
     if (check_can_cancel(job->site) != NULL) {
         return check_can_cancel(job->site);
     }
+    site_fail_start(job->site,
+                    job->order.verb == REPLICA_CANCEL ? "it was cancelled" : SITE_REPLACED);
     state->start = (struct site_start){.request = job->order.request};
     state->in.work = SITE_CANCELLING;
     rt_signal_all(job->site->rt, &job->site->changed);
