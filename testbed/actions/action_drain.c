@@ -271,6 +271,20 @@ static void say_latecomers(struct timeline_item *item, const struct given_order 
     }
 }
 
+/* Outside of a cluster nobody moves them. A migration that was under way may have turned back. */
+static void say_lone_latecomers(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    uint32_t host = timeline_scenario_item(item)->action.drain.node;
+    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
+        if (!world_is_group(world, host, vm) && !migration_of(item, vm)->fired &&
+            world_node_of_vm(world, vm) == host &&
+            judge_vm(item->timeline->judge, vm)->state == JUDGE_VM_RUNNING) {
+            drain_plan_say_stays(item, item->state, vm, "it came to run there during the drain");
+        }
+    }
+}
+
 static void go_on(struct timeline_item *item)
 {
     const struct drain_plan *plan = item->state;
@@ -289,10 +303,13 @@ static void go_on(struct timeline_item *item)
     for (uint32_t i = 0; i < plan->count; i++) {
         say_latecomers(item, &plan->orders[i]);
     }
+    bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
+    if (!returns && tally.failure == NULL) {
+        say_lone_latecomers(item);
+    }
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         tally.has_failed |= plan->stays[vm];
     }
-    bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
     const char *how = returns ? "all are back" : "empty";
     if (tally.has_failed) {
         how = returns ? "not all are back" : "not empty";
