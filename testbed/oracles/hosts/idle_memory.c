@@ -2,7 +2,8 @@
  * nobody demands: what is free on a host, and the buffers of guests that give them up.
  *
  *  I1. Guests that are short of their demand soon get more, if that would cover them all.
- *  I2. No VM is refused for lack of memory while that would cover it too. */
+ *  I2. No VM is refused for lack of memory while that would cover it too, and no other asks for it. */
+#include "cluster/migration/migration_records.h"
 #include "sim/pages/page.h"
 #include "testbed/judge/memory_ledger.h"
 #include "testbed/language/run_records.h"
@@ -28,6 +29,7 @@ struct state {
     struct memory_ledger ledger;
     struct host *hosts;
     int64_t slowest_bps; /* of all balloons */
+    uint32_t own_moves;  /* migrations under way that no item of the timeline has ordered */
 };
 
 static int64_t larger(int64_t a, int64_t b)
@@ -159,14 +161,32 @@ static void take_held(void *context, const struct record *record)
     }
 }
 
+static void take_ordered(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct migration_ordered_fields *said = record_fields(record);
+    struct state *state = oracle->state;
+    state->own_moves += oracle_migration(oracle, said->request) == SIM_NONE;
+}
+
+static void take_ended(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct migration_ended_fields *said = record_fields(record);
+    struct state *state = oracle->state;
+    state->own_moves -= state->own_moves > 0 && oracle_migration(oracle, said->request) == SIM_NONE;
+}
+
 static void take_refused(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
+    const struct state *state = oracle->state;
     const struct vm_refused_fields *said = record_fields(record);
     uint32_t node = oracle_index(oracle, (uint32_t)said->host, SCENARIO_NODE);
     if (node != SIM_NONE && record_says(record, vm_error_text(VM_NO_MEMORY)) &&
         idle_pages(oracle, node) >= said->pages && time_to_reclaim(oracle, node) < RECLAIM_NS &&
-        calm_of(oracle)->orders <= 1 && free_since(oracle, node) < record->time) {
+        calm_of(oracle)->orders + state->own_moves <= 1 &&
+        free_since(oracle, node) < record->time) {
         oracle_check(oracle, record->time, false,
                      "%s refused %s for lack of memory, although it has enough that nobody demands",
                      oracle_node_name(oracle, node),
@@ -205,6 +225,8 @@ static const struct reading readings[] = {
     READS(memory_record_kinds[MEMORY_HOST], take_host),
     READS(memory_record_kinds[MEMORY_HELD], take_held),
     READS(vm_record_kinds[VM_RUNS], take_runs),
+    READS(migration_record_kinds[MIGRATION_ORDERED], take_ordered),
+    READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(vm_record_kinds[VM_REFUSED], take_refused),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},

@@ -36,6 +36,8 @@ struct vm_promises {
 struct node_promises {
     const struct scenario_item *resumed_by;
     uint32_t pausing; /* orders under way that may pause it */
+    uint32_t resuming;
+    bool is_contested; /* one that may pause it began while it was being resumed */
 };
 
 struct state {
@@ -185,6 +187,18 @@ static struct node_promises *node_of(const struct oracle_run *oracle,
     return node != SIM_NONE ? &((const struct state *)oracle->state)->nodes[node] : NULL;
 }
 
+static void start_for_node(struct node_promises *node, const struct scenario_item *item)
+{
+    if (order_terms_is(item, "return resume-node")) {
+        node->is_contested &= node->resuming > 0;
+        node->resuming++;
+    } else {
+        node->resumed_by = NULL;
+        node->is_contested = true;
+        node->pausing++;
+    }
+}
+
 /* ---- S3 ---- */
 
 static void count_at_start(struct vm_promises *vm, const struct scenario_item *item)
@@ -261,9 +275,8 @@ static void take_start(void *context, const struct record *record)
         }
     } else if (order_terms_is(item, "force-quorum")) {
         forget_all(context);
-    } else if (node_of(context, item) != NULL && !order_terms_is(item, "return resume-node")) {
-        node_of(context, item)->resumed_by = NULL;
-        node_of(context, item)->pausing++;
+    } else if (node_of(context, item) != NULL) {
+        start_for_node(node_of(context, item), item);
     }
 }
 
@@ -284,7 +297,8 @@ static void take_end(void *context, const struct record *record)
             count_refusal(promises_of(context, order_terms_vm(item)), item);
         }
     } else if (node != NULL && order_terms_is(item, "return resume-node")) {
-        node->resumed_by = succeeded && node->pausing == 0 ? item : NULL;
+        node->resumed_by = succeeded && node->pausing == 0 && !node->is_contested ? item : NULL;
+        node->resuming -= node->resuming > 0;
     } else if (node != NULL && node->pausing > 0 && !order_terms_is(item, "force-quorum")) {
         node->pausing--;
     }
