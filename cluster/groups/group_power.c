@@ -32,6 +32,13 @@ void group_request_power(struct group *group, enum vms_power power, struct vms_o
     struct rt *rt = group->groups->rt;
     struct power_request *request = &group->request;
     bool has_lease = groups_have_lease(group->groups);
+    if (request->state == REQUEST_OPEN && order != NULL && order->id != 0 &&
+        order->id < request->id) {
+        /* It was first given to another member. It ends as if it had come here in its turn. */
+        order->next = request->orders;
+        request->orders = order;
+        return;
+    }
     *request = (struct power_request){.state = REQUEST_OPEN,
                                       .power = power,
                                       .serial = request->serial + 1,
