@@ -772,6 +772,7 @@ static void on_noted(void *context)
 {
     struct vms *vms = context;
     rt_signal_all(&vms->side->rt, &vms->noted);
+    rt_side_wake_all(vms->side, &vms->settled); /* the guest that they wait for may have died */
 }
 
 static enum rt_error vms_event_next(struct rt *rt, uint64_t *cursor, rt_time deadline,
