@@ -163,6 +163,14 @@ static uint32_t drive_of(const struct world_mirror *mirror, const struct disk *d
     return SIM_NONE;
 }
 
+/* A repaired drive counts only when the database names it: the next coordinator knows no more. */
+static bool can_be_relied_on(const struct world_mirror *mirror, uint32_t drive)
+{
+    return is_good(mirror, drive) &&
+           (mirror->entry_version == 0 || drive_set_has(&mirror->named, drive)) &&
+           !drive_set_has(&mirror->missed, drive) && disk_is_readable(mirror->drives[drive]);
+}
+
 const char *world_mirror_depending_on(const struct world *world, uint32_t disk)
 {
     for (uint32_t i = 0; world->mirrors != NULL && i < world->scenario->volume_count; i++) {
@@ -173,10 +181,7 @@ const char *world_mirror_depending_on(const struct world *world, uint32_t disk)
             continue;
         }
         for (uint32_t drive = 0; drive < mirror->layout->drive_count; drive++) {
-            drive_set_put(&others, drive,
-                          drive != pulled && is_good(mirror, drive) &&
-                              !drive_set_has(&mirror->missed, drive) &&
-                              disk_is_readable(mirror->drives[drive]));
+            drive_set_put(&others, drive, drive != pulled && can_be_relied_on(mirror, drive));
         }
         if (!pool_covers(mirror->layout, mirror->shape, &others)) {
             return mirror->shape->name;
