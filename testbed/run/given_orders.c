@@ -298,11 +298,21 @@ static void follow_cluster(struct given_order *given)
     }
 }
 
+/* What its node said in this instant comes before the loss of that node. Another look follows. */
+static bool has_unheard_news(const struct given_order *given)
+{
+    const struct heard *heard = given->item->timeline->given_orders->first;
+    while (heard != NULL && heard->given != given) {
+        heard = heard->next;
+    }
+    return heard != NULL;
+}
+
 bool given_order_is_over(struct given_order *given)
 {
     struct sim *sim = given->item->timeline->world->sim;
     bool is_on_its_way = given->order.in_cluster && !given->is_taken;
-    if (!given->has_ended) {
+    if (!given->has_ended && !has_unheard_news(given)) {
         (is_on_its_way             ? follow_delivery
          : given->order.in_cluster ? follow_cluster
                                    : follow_node)(given);
