@@ -48,3 +48,18 @@ frames=$(count 'frames of storage')
 ((frames > 0 && frames < 3500)) || fail "$frames arrivals of frames: idle paths are pinged as well as checked"
 busy=$(count . --set end.at=10s --set 'vms.db.guest={io: [{rate: 1000/s, writes: 0%}]}')
 ((busy > 10000 && busy < 135000)) || fail "$busy events for 10,000 reads"
+
+# Between rare requests nobody wakes to look at a path or a stream, or for a deadline of TCP that is gone.
+cat >"$scratch/array.yaml" <<END
+networks: {lan: 1Gbit/s}
+sans: {array: {portals: [lan], disks: [1GiB], luns: {vms: 64MiB}}}
+nodes: {node1: {memory: 64MiB, nics: [lan]}}
+clusters: {one: {nodes: node*, volumes: {Volume1: array/vms}}}
+vms:
+  db: {cluster: one, memory: 1MiB, disks: [{size: 4MiB, place: one/Volume1}], guest: {ledgers: [{records: 64, batch: 1, every: 4s}]}}
+end: {at: 1h}
+END
+looks=$(count 'times out: iSCSI reader|volume path')
+((looks < 10)) || fail "$looks looks at a path that works"
+timers=$(count 'timers of TCP')
+((timers > 0 && timers < 3500)) || fail "$timers timers of TCP for 900 records of a ledger"
