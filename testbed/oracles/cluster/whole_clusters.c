@@ -12,7 +12,7 @@
  *      of a cluster with three nodes. With a mirror, H3 holds only in the first trouble, because an
  *      earlier one, or the replacement of a drive, may have left the only current copy on that node.
  *  H5. While the only trouble is that links of one node are down, the others take over what it can no
- *      longer do: its VMs do not stay without their disks. */
+ *      longer do: its VMs do not stay without their disks, unless `share-pause-limit` keeps them paused. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
@@ -512,11 +512,13 @@ static void note_stranded(const struct oracle_run *oracle, sim_time now)
     if (due >= now || !has_others || !leaves_no_doubt(&scene)) {
         return;
     }
+    bool may_be_paused =
+        scenario->share_count > 0 && scene.cluster->share_pause_limit_ns >= now - due;
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         const struct vm_instances *all = instances_of(oracle, vm);
         struct vm_duty *duty = duty_of(oracle, vm);
         if (is_owed(duty) && !may_have_to_wait(&scene, vm) && all->count == 1 &&
-            all->items[0].node == state->cut_off) {
+            all->items[0].node == state->cut_off && (all->items[0].running || !may_be_paused)) {
             duty->stranded_at = due;
             duty->stranded_on = state->cut_off;
         }
