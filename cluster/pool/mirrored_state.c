@@ -224,6 +224,13 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
         mirror->current = next->current;
         mirrored_changed(mirror);
     }
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        if (mirrored_is_current(mirror, i) && !drive_set_has(&next->current, i)) {
+            mirror->has_open_drop = true;
+            mirrored_show(mirror, (struct pool_sight){
+                                      .what = POOL_DROPS, .drive = i, .version = next->version});
+        }
+    }
     enum rt_error err = pool_commit(volume_of(mirror), next);
     for (uint32_t i = 0; i < mirror->layout->drive_count && err == RT_OK; i++) {
         struct drive_link *link = &mirror->links[i];
@@ -236,6 +243,7 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
         RT_SOMETIMES(!are_equal(&mirror->current, &next->current), "a drive of a pool is dropped");
         mirror->current = next->current;
         mirror->blank = next->blank;
+        mirror->has_open_drop = false;
         mirrored_show(mirror, (struct pool_sight){.what = POOL_CHOOSES});
         mirrored_changed(mirror);
     }
@@ -308,7 +316,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
                                 can_serve ? census.blank : mirror->blank};
     if (next.health != entry->health || !are_equal(&next.current, &entry->current) ||
         !are_equal(&next.blank, &entry->blank) || !are_equal(&next.current, &mirror->current) ||
-        !are_equal(&next.blank, &mirror->blank)) {
+        !are_equal(&next.blank, &mirror->blank) || mirror->has_open_drop) {
         return commit(mirror, &next);
     }
     record_state(mirror, &census);

@@ -40,6 +40,7 @@ struct pool_sight {
         POOL_BEGINS,  /* it begins to serve */
         POOL_MISSES,  /* it does not reach `drive`, which its next request may drop */
         POOL_REACHES, /* it does */
+        POOL_DROPS,   /* it proposes to drop `drive` from this `version` of the entry */
         POOL_LABELS,  /* it makes a blank `drive` one of the mirror's */
         POOL_WRITES,  /* it begins to write the range */
         POOL_ANSWERS, /* it has written it, with `data` unless that is NULL */

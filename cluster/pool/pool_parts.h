@@ -147,6 +147,7 @@ struct mirrored {
     uint64_t epoch;
     rt_time began;
     bool is_entered, is_online, is_over;
+    bool has_open_drop; /* one was proposed, and no commit has succeeded since */
     bool was_clean;
     struct drive_set current, blank; /* P1: `current` has all that the database may say */
     struct drive_set enough;         /* known to have a copy of each slab */

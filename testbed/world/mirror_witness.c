@@ -261,6 +261,7 @@ static void see_entry(struct world_mirror *mirror, const struct pool_sight *sigh
     mirror->entry_version = sight->version;
     mirror->entry_epoch = sight->epoch;
     mirror->named = *sight->current;
+    mirror->doubted = (struct drive_set){{0}};
 }
 
 static void see_choice(struct world_mirror *mirror, const struct pool_sight *sight)
@@ -375,6 +376,8 @@ void mirror_witness_see(void *context, const struct pool_sight *sight)
         see_drive(mirror, sight);
     } else if (sight->what == POOL_APPLIES) {
         see_entry(mirror, sight);
+    } else if (sight->what == POOL_DROPS && sight->version == mirror->entry_version) {
+        drive_set_put(&mirror->doubted, sight->drive, true);
     } else if (sight->epoch < mirror->epoch) {
         see_old_coordinator(mirror, sight);
     } else if (sight->what == POOL_CHOOSES || sight->what == POOL_BEGINS) {

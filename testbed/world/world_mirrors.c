@@ -166,9 +166,9 @@ static uint32_t drive_of(const struct world_mirror *mirror, const struct disk *d
 /* A repaired drive counts only when the database names it: the next coordinator knows no more. */
 static bool can_be_relied_on(const struct world_mirror *mirror, uint32_t drive)
 {
-    return is_good(mirror, drive) &&
-           (mirror->entry_version == 0 || drive_set_has(&mirror->named, drive)) &&
-           !drive_set_has(&mirror->missed, drive) && disk_is_readable(mirror->drives[drive]);
+    return is_good(mirror, drive) && drive_set_has(&mirror->named, drive) &&
+           !drive_set_has(&mirror->doubted, drive) && !drive_set_has(&mirror->missed, drive) &&
+           disk_is_readable(mirror->drives[drive]);
 }
 
 const char *world_mirror_depending_on(const struct world *world, uint32_t disk)

@@ -23,6 +23,7 @@ struct world_mirror {
     /* The latest entry that any member's database has had. */
     uint64_t entry_version, entry_epoch;
     struct drive_set named;
+    struct drive_set doubted;  /* a proposal that may still be committed drops them from it */
     struct drive_set replaced; /* and not yet labelled */
     struct drive_set missed;   /* out of the coordinator's reach */
     uint64_t *admitted;        /* by drive: the latest epoch */
