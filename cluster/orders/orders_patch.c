@@ -16,6 +16,7 @@
 
 #define REBOOTED_KEY                                                                               \
     "rebooted" /* in the node's store: the id of the last order that it did so for */
+#define NO_MEMBER "it does not belong to the cluster"
 
 static uint32_t member_of(const struct job *job)
 {
@@ -139,7 +140,7 @@ RT_BLOCKS static void before_drain(struct job *job)
         job_idle(job);
     } else if (!members_has(job->orders->with.members, member_of(job))) {
         if (next_host(job)) {
-            record_step(job, at, PATCH_SKIPPED, "it does not belong to the cluster");
+            record_step(job, at, PATCH_SKIPPED, NO_MEMBER);
         }
     } else if (may_go_on(job)) {
         patch->was_paused = groups_is_paused(job->orders->with.groups, member_of(job));
@@ -258,6 +259,8 @@ RT_BLOCKS static void end_patch(struct job *job)
         } else if (((patch->patched | patch->failed) >> at & 1U) != 0) {
             bool is_done = (patch->patched >> at & 1U) != 0;
             record_step(job, at, is_done ? PATCH_DONE : PATCH_FAILED, is_done ? NULL : "it failed");
+        } else {
+            record_step(job, at, PATCH_SKIPPED, NO_MEMBER);
         }
     }
     failure = patch->failed != 0 ? "not all nodes were patched" : failure;

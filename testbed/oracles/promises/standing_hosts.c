@@ -42,9 +42,10 @@ struct state {
     struct vm_failures *failures;
     bool has_slow_clock;
     int64_t *unpatched_by; /* by node: the request of a patch that is not done with it; or 0 */
-    sim_time *off_at;      /* by node: when it last lost power */
-    sim_time fault_at;     /* when the latest started or stopped */
-    sim_time patch_at;     /* when the first of those under way began */
+    int64_t *begun_by; /* by node: the request of the last patch that did more than wait for it */
+    sim_time *off_at;  /* by node: when it last lost power */
+    sim_time fault_at; /* when the latest started or stopped */
+    sim_time patch_at; /* when the first of those under way began */
     uint32_t patches;
 };
 
@@ -143,8 +144,11 @@ static void take_patch_step(void *context, const struct record *record)
 {
     const struct state *state = state_of(context);
     const struct patch_step_fields *said = record_fields(record);
-    state->unpatched_by[said->host] =
-        said->step == PATCH_DONE || said->step == PATCH_SKIPPED ? 0 : said->request;
+    if (said->step != PATCH_WAITS && said->step != PATCH_SKIPPED) {
+        state->begun_by[said->host] = said->request;
+    }
+    bool is_left_out = said->step == PATCH_SKIPPED && state->begun_by[said->host] != said->request;
+    state->unpatched_by[said->host] = said->step == PATCH_DONE || is_left_out ? 0 : said->request;
     if (said->step == PATCH_DONE && state->off_at[said->host] < state->patch_at) {
         oracle_check(context, record->time, false, "%s counts as patched, but it has not rebooted",
                      oracle_node_name(context, (uint32_t)said->host));
@@ -250,6 +254,8 @@ static void *open_state(struct oracle_run *oracle)
         arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->off_at);
     state->unpatched_by =
         arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->unpatched_by);
+    state->begun_by =
+        arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->begun_by);
     state->failures =
         arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof *state->failures);
     for (uint32_t i = 0; i < oracle->scenario->node_count; i++) {
