@@ -277,10 +277,14 @@ static void say_lone_latecomers(struct timeline_item *item)
     struct world *world = item->timeline->world;
     uint32_t host = timeline_scenario_item(item)->action.drain.node;
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        if (!world_is_group(world, host, vm) && !migration_of(item, vm)->fired &&
+        const struct timeline_item *move = migration_of(item, vm);
+        bool has_left = judge_migration(item->timeline->judge, move->number)->completed;
+        if (!world_is_group(world, host, vm) && (!move->fired || has_left) &&
             world_node_of_vm(world, vm) == host &&
             judge_vm(item->timeline->judge, vm)->state == JUDGE_VM_RUNNING) {
-            drain_plan_say_stays(item, item->state, vm, "it came to run there during the drain");
+            drain_plan_say_stays(item, item->state, vm,
+                                 has_left ? "it had moved, but came back during the drain"
+                                          : "it came to run there during the drain");
         }
     }
 }
@@ -524,24 +528,13 @@ static bool was_on_its_way(const struct teller *teller, uint32_t vm, sim_time th
     return found && arrived > then;
 }
 
-static bool is_among_stays(const struct teller *teller, uint32_t item, uint32_t vm)
-{
-    const struct judge_item *own = judge_item(teller->judge, item);
-    const char *name = teller->scenario->vms[vm].name;
-    bool found = false;
-    for (uint32_t i = 0; i < own->stay_count; i++) {
-        found |=
-            strncmp(own->stays[i], name, strlen(name)) == 0 && own->stays[i][strlen(name)] == ' ';
-    }
-    return found;
-}
-
 /* The plan has only the VMs that were on the node. */
 static void tell_latecomers(const struct teller *teller, uint32_t item)
 {
     const struct scenario_drain *order = &teller->scenario->timeline[item].action.drain;
     for (uint32_t vm = 0; order->undoes == SIM_NONE && vm < teller->scenario->vm_count; vm++) {
-        if (judge_vm(teller->judge, vm)->node == order->node && !is_among_stays(teller, item, vm) &&
+        if (judge_vm(teller->judge, vm)->node == order->node &&
+            !judge_drain_leaves(teller->judge, item, vm) &&
             was_on_its_way(teller, vm, judge_action_start(teller->judge, item))) {
             struct report_text text = {0};
             report_add(&text,

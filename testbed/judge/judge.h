@@ -197,6 +197,8 @@ void judge_probe_end(struct judge *judge);
 const struct judge_migration *judge_migration(const struct judge *judge,
                                               uint32_t item); /* by item of the timeline */
 void judge_drain(const struct judge *judge, uint32_t item, struct judge_drain *out);
+/* Whether the VM is among its `stays`. */
+bool judge_drain_leaves(const struct judge *judge, uint32_t item, uint32_t vm);
 const struct judge_ping *judge_ping(const struct judge *judge, uint32_t item);
 const struct judge_latency *judge_latency(const struct judge *judge, uint32_t item);
 const struct judge_video *judge_video(const struct judge *judge, uint32_t item);

@@ -591,6 +591,19 @@ static void take_drain_stay(void *context, const struct record *record)
     item->stay_count++;
 }
 
+bool judge_drain_leaves(const struct judge *judge, uint32_t item, uint32_t vm)
+{
+    const struct judge_item *drain = &judge->items[item];
+    const char *name = judge->scenario->vms[vm].name;
+    for (uint32_t i = 0; i < drain->stay_count; i++) {
+        if (strncmp(drain->stays[i], name, strlen(name)) == 0 &&
+            drain->stays[i][strlen(name)] == ' ') {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool judge_is_spare_move(const struct judge *judge, struct scenario_part part)
 {
     if (part.kind != SCENARIO_ACTION || !judge->scenario->timeline[part.index].of_drain) {
@@ -598,14 +611,9 @@ bool judge_is_spare_move(const struct judge *judge, struct scenario_part part)
     }
     const struct scenario_item *move = &judge->scenario->timeline[part.index];
     const struct judge_item *drain = &judge->items[move->drain];
-    const char *vm = judge->scenario->vms[move->action.migrate.vm].name;
     /* A VM that should have moved and found no node must not let each(...) pass. */
-    for (uint32_t i = 0; i < drain->stay_count; i++) {
-        if (strncmp(drain->stays[i], vm, strlen(vm)) == 0 && drain->stays[i][strlen(vm)] == ' ') {
-            return false;
-        }
-    }
-    return drain->ended_at != SIM_NEVER && judge->items[part.index].started_at == SIM_NEVER;
+    return !judge_drain_leaves(judge, move->drain, move->action.migrate.vm) &&
+           drain->ended_at != SIM_NEVER && judge->items[part.index].started_at == SIM_NEVER;
 }
 
 void judge_drain(const struct judge *judge, uint32_t item, struct judge_drain *out)
@@ -621,7 +629,8 @@ void judge_drain(const struct judge *judge, uint32_t item, struct judge_drain *o
     };
     for (uint32_t i = drain->first_move; i < drain->first_move + judge->scenario->vm_count; i++) {
         const struct judge_migration *m = &judge->items[i].migration;
-        out->moved += m->ended && (m->completed || m->made_good);
+        out->moved += m->ended && (m->completed || m->made_good) &&
+                      !judge_drain_leaves(judge, item, i - drain->first_move);
         out->failed += m->ended && !m->completed && !m->made_good;
         sim_time pause = (m->running_known ? m->resumed_at : judge->now) - m->paused_at;
         if (m->paused_known && (out->longest_item == SIM_NONE || pause > out->longest_pause)) {
