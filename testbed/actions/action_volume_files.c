@@ -82,26 +82,54 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-static void start(struct timeline_item *item)
+static struct file_order order_of(const struct timeline_item *item)
 {
-    struct world *world = item->timeline->world;
     const struct action *action = action_of(timeline_scenario_item(item));
     const struct file *file = timeline_arguments(item);
-    const struct scenario_volume *volume = world->scenario->volumes[file->volume];
+    const struct scenario_volume *volume = item->timeline->world->scenario->volumes[file->volume];
     struct file_order order = {.verb = FILE_DELETE};
     (void)volume_path_normalise(volume, file->path, order.path);
     if (action == &action_rename_file) {
         order.verb = FILE_RENAME;
         (void)volume_path_normalise(volume, file->to, order.to);
-        world_note_file(world, file->volume, order.to, order.path);
-    } else {
-        world_note_file(world, file->volume, order.path, NULL);
-    }
-    if (action == &action_put_file) {
+    } else if (action == &action_put_file) {
         order.verb = FILE_PUT;
         order.bytes = (uint64_t)file->size_bytes;
     }
+    return order;
+}
+
+/* A refusal changes nothing, so the oracles go on judging the files that the order names. */
+static void withdraw_if_refused(const struct timeline_item *item)
+{
+    if (!given_order_item_is_refused(item)) {
+        return;
+    }
+    const struct file *file = timeline_arguments(item);
+    const struct file_order order = order_of(item);
+    world_withdraw_file(item->timeline->world, file->volume, order.path);
+    if (order.verb == FILE_RENAME) {
+        world_withdraw_file(item->timeline->world, file->volume, order.to);
+    }
+}
+
+static void start(struct timeline_item *item)
+{
+    const struct file *file = timeline_arguments(item);
+    const struct file_order order = order_of(item);
+    bool renames = order.verb == FILE_RENAME;
+    world_note_file(item->timeline->world, file->volume, renames ? order.to : order.path,
+                    renames ? order.path : NULL);
     volume_order_start(item, file->volume, order);
+    withdraw_if_refused(item);
+}
+
+static void follow(struct timeline_item *item)
+{
+    if (!item->ended) {
+        given_order_follow_item(item);
+        withdraw_if_refused(item);
+    }
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -113,7 +141,9 @@ static void subject(struct report_text *text, const struct scenario *scenario,
                file->path, scenario->volumes[file->volume]->name);
 }
 
-#define FILE_ACTION .check = check, .start = start, .subject = subject, CLUSTER_ORDER_ACTION
+#define FILE_ACTION                                                                                \
+    .check = check, .start = start, .subject = subject, .common_properties = &order_properties,    \
+    .wake = follow, .go_on = follow, .tell = order_tell
 
 const struct action action_put_file = {.word = "put-file",
                                        .meaning = "Create or resize a file on a shared volume.",

@@ -341,6 +341,13 @@ void given_order_start_item(struct timeline_item *item, uint32_t node, struct st
     given_order_follow_item(item);
 }
 
+bool given_order_item_is_refused(const struct timeline_item *item)
+{
+    const struct given_order *given = item->state;
+    const char *failure = given != NULL ? given->failure : "refused";
+    return item->ended && failure != NULL && strncmp(failure, "refused", strlen("refused")) == 0;
+}
+
 void given_order_follow_item(struct timeline_item *item)
 {
     struct given_order *given = item->state;

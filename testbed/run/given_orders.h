@@ -57,5 +57,6 @@ bool given_order_is_over(struct given_order *given);
  * no member runs. The second is the item's `go_on` and `wake`. */
 void given_order_start_item(struct timeline_item *item, uint32_t node, struct stored_order order);
 void given_order_follow_item(struct timeline_item *item);
+bool given_order_item_is_refused(const struct timeline_item *item);
 
 #endif

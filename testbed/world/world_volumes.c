@@ -16,7 +16,8 @@ struct plain_file {
     struct plain_file *next;
     uint32_t volume;
     const char *path;
-    bool has_data; /* a VM's file was given this name */
+    bool has_data;   /* a VM's file was given this name */
+    uint32_t orders; /* that name it, without those that were refused */
 };
 
 void world_fill_volumes(struct world *world, const struct volume_files *volumes)
@@ -106,14 +107,26 @@ static struct plain_file *file_named(struct world *world, uint32_t volume, const
 void world_note_file(struct world *world, uint32_t volume, const char *path, const char *from)
 {
     struct plain_file *file = file_named(world, volume, path);
-    file->has_data |= from != NULL && file_named(world, volume, from)->has_data;
+    file->orders++;
+    if (from != NULL) {
+        struct plain_file *source = file_named(world, volume, from);
+        source->orders++;
+        file->has_data |= source->has_data;
+    }
     file->has_data |= world->scenario->volumes[volume]->image != NULL;
+}
+
+void world_withdraw_file(struct world *world, uint32_t volume, const char *path)
+{
+    struct plain_file *file = file_named(world, volume, path);
+    SIM_ASSERT(file->orders > 0);
+    file->orders--;
 }
 
 bool world_has_noted_file(const struct world *world, const char *path)
 {
     const struct plain_file *file = world->plain_files;
-    while (file != NULL && !is_path(path, file->path)) {
+    while (file != NULL && (file->orders == 0 || !is_path(path, file->path))) {
         file = file->next;
     }
     return file != NULL;

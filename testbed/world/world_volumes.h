@@ -18,7 +18,9 @@ void world_copy_area(const struct world *world, uint32_t index, int64_t start_by
 /* An administrator puts or deletes a file, or renames it from `from` (else NULL). Nothing writes to a file that
  * no VM has, so it must hold zeroes. */
 void world_note_file(struct world *world, uint32_t volume, const char *path, const char *from);
-/* Whether that has happened to a file of this path. */
+/* That order was refused. It is called for each of its paths. */
+void world_withdraw_file(struct world *world, uint32_t volume, const char *path);
+/* Whether such an order may have changed a file of this path. */
 bool world_has_noted_file(const struct world *world, const char *path);
 /* Checks a copy of each volume's file system and those files, and records the result. */
 void world_record_volumes(struct world *world);

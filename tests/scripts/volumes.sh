@@ -29,3 +29,8 @@ expect_said "1 of 1 VMs quiesced"
 expect_exit 0 "$orrery" run scenarios/volumes/coordinator-crashes.yaml --volume "Volume1=$scratch/volume.img"
 expect_exit 0 debugfs -R "dump db2/disk1.vhd $scratch/disk.vhd" "$scratch/volume.img"
 expect_exit 0 "$orrery" vhd check "$scratch/disk.vhd"
+
+# An order that was refused is no reason to leave the stored disk unjudged.
+expect_exit 0 "$orrery" run scenarios/regress/refused-delete-is-carried-out.yaml --record "$scratch/refused.orr"
+expect_exit 0 "$orrery" export "$scratch/refused.orr" --jsonl "$scratch/refused.jsonl"
+grep -q '"io.witnessed".*"looked_at_pages":[1-9]' "$scratch/refused.jsonl" || fail "the disk is not compared after a refused deletion"

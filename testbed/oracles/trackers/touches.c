@@ -30,7 +30,7 @@
     "live-migrate quick-migrate drain return cancel move-vm prefer pause-node resume-node join "   \
     "snapshot delete-snapshot export backup replicate move-storage add-disk resize-disk "          \
     "move-volume redirect extend-volume add-space set-memory demand bind"
-/* Unless they say for how long. */
+/* Unless they say for how long, or are refused. */
 #define LASTING_ORDERS                                                                             \
     "maintenance evict force-quorum force-luns prevent-quorum delete-file rename-file"
 /* A shorter lease ends before a second election if the votes of the first are split. */
@@ -411,6 +411,23 @@ static void touch_partner(struct change change, const struct scenario_item *item
     }
 }
 
+/* T2 */
+static void touch_unformed(struct change change, const struct scenario_fault *fault)
+{
+    const struct scenario *scenario = change.oracle->scenario;
+    change.by = 0;
+    for (uint32_t i = 0; i < scenario->link_count; i++) {
+        struct scenario_part machine = scenario->links[i].machine;
+        uint32_t index =
+            machine.kind == SCENARIO_NODE ? scenario->nodes[machine.index].cluster : SIM_NONE;
+        if (index != SIM_NONE && change.now < scenario->clusters[index].heartbeat.interval_ns &&
+            scenario->clusters[index].without_quorum != WITHOUT_QUORUM_PAUSE &&
+            fault_has_part(&fault->links, (struct scenario_part){SCENARIO_LINK, i})) {
+            touch(&change, (struct scenario_part){SCENARIO_CLUSTER, index});
+        }
+    }
+}
+
 /* ---- records ---- */
 
 /* Whether the record is the first to say so of its item. */
@@ -444,6 +461,7 @@ static void change_fault(const struct oracle_run *oracle, const struct record *r
         const struct change change = {oracle, record->time + (starts ? 0 : lingers), by, true};
         touch_with_fault(change, &item->action.fault);
         touch_partner(change, item);
+        touch_unformed(change, &item->action.fault);
         if (starts && !is_of_vms(&item->action.fault)) {
             burden_add_fault(join_episode(oracle, record->time), oracle->scenario, item);
         }
@@ -558,7 +576,8 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
         order_terms_parts(item, rejoin, &change);
     } else if (touches_spares(item)) {
         order_terms_parts(item, order_part, &change);
-    } else if (starts || !order_terms_is(item, LASTING_ORDERS) || order_terms_time(item) > 0) {
+    } else if (starts || !order_terms_is(item, LASTING_ORDERS) || order_terms_time(item) > 0 ||
+               order_terms_is_refusal(record->text)) {
         order_terms_parts(item, touch, &change);
     } else if (order_terms_is(item, "evict")) {
         order_terms_parts(item, evict, &change);

@@ -9,6 +9,7 @@
  *      Of two nodes that run but do not hear each other, the witness may go to either. One of two
  *      that defends it over bad links and then stops leaves the other too little of its lease. Trouble
  *      at a coordinator touches the VMs that the `pause-limit` of its volume turns off meanwhile.
+ *      A link that is bad before the first heartbeats can keep any member from its first lease.
  *  T3. An order that names a VM touches that VM alone, and those that share its LUN's fate in a
  *      cluster. Any other order touches the parts that it names.
  *  T4. Some orders promise to keep VMs running: migrations, snapshots, backups and the like. They touch
