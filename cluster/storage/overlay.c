@@ -123,22 +123,15 @@ enum rt_error storage_settle_overlay(struct storage_service *service, const char
     return err != RT_OK ? err : service->overlay->settle(overlaid, false, deadline);
 }
 
-/* Its requests to any of the VM's volumes have to end (storage_is_closing). */
 void storage_close_overlay(struct storage_service *service, const char *vm)
 {
     void *overlaid = storage_overlaid(service, vm);
     if (overlaid == NULL) {
         return;
     }
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        service->volumes[i].closers += strcmp(service->volumes[i].settings->vm, vm) == 0;
-    }
     for (const struct place_filter *filter = service->filters; filter != NULL;
          filter = filter->next) {
         filter->close(filter->context, vm);
     }
     service->overlay->close(overlaid);
-    for (uint32_t i = 0; i < service->settings.volume_count; i++) {
-        service->volumes[i].closers -= strcmp(service->volumes[i].settings->vm, vm) == 0;
-    }
 }

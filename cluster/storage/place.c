@@ -417,12 +417,20 @@ void storage_close_volume(struct storage_service *service, struct volume *volume
     rt_signal_all(rt, &volume->changed);
 }
 
+/* All its volumes are closing from the start. A request that waits on one must not go ahead while
+ * another is being closed, for the VM may belong to another node by now. */
 void storage_close(struct storage_service *service, const char *vm)
 {
+    struct volume *first = storage_volumes_of(service, vm);
+    for (struct volume *volume = first; volume != NULL; volume = volume->next) {
+        volume->closers++;
+    }
     storage_close_overlay(service, vm);
-    for (struct volume *volume = storage_volumes_of(service, vm); volume != NULL;
-         volume = volume->next) {
+    for (struct volume *volume = first; volume != NULL; volume = volume->next) {
         storage_close_volume(service, volume);
+    }
+    for (struct volume *volume = first; volume != NULL; volume = volume->next) {
+        volume->closers--;
     }
 }
 
