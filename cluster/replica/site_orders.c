@@ -509,7 +509,9 @@ static bool has_own_disks(const struct site *site)
 
 static const char *check_can_fail_over(const struct job *job)
 {
-    if (job->site->state.role == SITE_PRIMARY && job->order.back_from_life == 0) {
+    /* A planned failover may have made it so since the order was given. */
+    if (job->site->state.role == SITE_PRIMARY &&
+        job->order.back_from_life < job->site->state.life.number) {
         return "this site is the primary already";
     }
     if (has_own_disks(job->site)) {
