@@ -403,6 +403,7 @@ const struct rt_node_table posix_node_table = {
     .detach = posix_detach,
     .wait = posix_wait,
     .signal = posix_signal,
+    .move_deadline = posix_move_deadline,
     .alloc = posix_alloc,
     .free = posix_free,
     .charge = node_charge,

@@ -60,6 +60,8 @@ void posix_cancel(struct rt *rt, struct rt_task *task);
 void posix_detach(struct rt *rt, struct rt_task *task);
 enum rt_error posix_wait(struct rt *rt, struct rt_condition *condition, rt_time deadline);
 void posix_signal(struct rt *rt, struct rt_condition *condition, bool all);
+void posix_move_deadline(struct rt *rt, struct rt_condition *condition, struct rt_task *only,
+                         rt_time deadline);
 rt_time posix_busy(struct rt *rt);
 /* Runs what is ready, at most for a while: others want to be heard too. */
 void posix_tasks_run(struct posix_loop *loop);

@@ -193,6 +193,20 @@ void posix_signal(struct rt *rt, struct rt_condition *condition, bool all)
     }
 }
 
+void posix_move_deadline(struct rt *rt, struct rt_condition *condition, struct rt_task *only,
+                         rt_time deadline)
+{
+    (void)rt;
+    for (struct rt_task *task = first_waiter(condition); task != NULL; task = task->behind) {
+        if ((only == NULL || task == only) && task->state == POSIX_TASK_WAITING) {
+            forget_deadline(task);
+            if (deadline != RT_FOREVER) {
+                set_deadline(task, deadline);
+            }
+        }
+    }
+}
+
 enum rt_error posix_sleep_until(struct rt *rt, rt_time deadline)
 {
     enum rt_error err = wait_until(posix_node_of(rt)->loop, NULL, deadline);

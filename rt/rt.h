@@ -135,6 +135,13 @@ static inline void rt_signal_all(struct rt *rt, struct rt_condition *condition)
 {
     rt->node->signal(rt, condition, true);
 }
+/* If `task` waits for the condition and has not timed out, that wait gets another deadline, earlier or later. NULL stands for all
+ * that wait for it. Nobody is woken, so a watchdog can sleep for as long as all is well. */
+static inline void rt_move_deadline(struct rt *rt, struct rt_condition *condition,
+                                    struct rt_task *task, rt_time deadline)
+{
+    rt->node->move_deadline(rt, condition, task, deadline);
+}
 
 /* ---- the node ------------------------------------------------------------------------------------------------------------ */
 

@@ -244,6 +244,7 @@ struct rt_node_table {
     void (*assert_failed)(struct rt *, const char *, const char *, int);
     rt_time (*uptime)(struct rt *);
     void (*load)(struct rt *, struct rt_load *);
+    void (*move_deadline)(struct rt *, struct rt_condition *, struct rt_task *, rt_time);
 };
 struct rt_page_reads;
 struct rt_stream_table {

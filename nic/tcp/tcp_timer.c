@@ -41,7 +41,11 @@ sim_time tcp_rto_backed_off(const struct tcp_connection *c)
 
 static void arm_for_next_deadline(struct tcp_connection *c)
 {
-    sim_time next = SIM_NEVER;
+    sim_time next = SIM_NEVER, idle_at = c->last_received + c->keep_alive;
+    if (c->is_quiet && idle_at > c->deadlines[TCP_DEADLINE_KEEP_ALIVE]) {
+        c->deadlines[TCP_DEADLINE_KEEP_ALIVE] = idle_at;
+        c->keep_alive_probes = 0;
+    }
     for (uint32_t i = 0; i < TCP_DEADLINES; i++) {
         next = c->deadlines[i] < next ? c->deadlines[i] : next;
     }

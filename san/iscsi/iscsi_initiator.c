@@ -180,6 +180,12 @@ enum rt_error iscsi_session_wait(struct rt *rt, struct iscsi_session *session, r
     return err;
 }
 
+void iscsi_session_move_deadline(struct rt *rt, struct iscsi_session *session, struct rt_task *task,
+                                 rt_time deadline)
+{
+    rt_move_deadline(rt, &session->news, task, deadline);
+}
+
 void iscsi_session_settle(struct rt *rt, struct iscsi_session *session, uint64_t lun)
 {
     RT_ASSERT(rt, lun < INITIATOR_UNITS);

@@ -102,6 +102,9 @@ uint32_t iscsi_session_logins(const struct iscsi_session *session);
 /* Waits for any change of state, or of what is loose. TIMED_OUT, CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error iscsi_session_wait(struct rt *rt, struct iscsi_session *session,
                                                       rt_time deadline);
+/* rt_move_deadline for that wait. */
+void iscsi_session_move_deadline(struct rt *rt, struct iscsi_session *session, struct rt_task *task,
+                                 rt_time deadline);
 /* The target has ended the commands of the session to that unit, at the request of another session: they are not loose any more, and no data of them leaves. */
 void iscsi_session_settle(struct rt *rt, struct iscsi_session *session, uint64_t lun);
 /* Asserts all invariants. */

@@ -301,8 +301,7 @@ bool initiator_read(struct rt *rt, struct initiator_connection *connection)
         !intact || iscsi_data_length(header) > ISCSI_RECEIVE_BYTES) {
         return false; /* 7.7: where the next PDU begins is not known any more */
     }
-    connection->heard_at = rt_now(rt);
-    connection->pinged = false;
+    initiator_heard(rt, connection);
     open_window(rt, connection->session, header);
     switch (iscsi_opcode(header)) {
     case ISCSI_DATA_IN:

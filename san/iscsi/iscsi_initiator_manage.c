@@ -223,10 +223,15 @@ RT_BLOCKS static void log_out_leaving(struct rt *rt, struct iscsi_session *sessi
     }
 }
 
-/* A healthy session needs no look before its oldest command, or one that is sent now, can be overdue. All trouble calls the keeper. */
-static rt_time next_look(struct rt *rt, const struct iscsi_session *session)
+static rt_time keeper_step(const struct iscsi_session *session)
 {
-    rt_time now = rt_now(rt), oldest = now, timeout_ns = session->options.command_timeout_ns;
+    return (session->options.command_timeout_ns + KEEPER_SHARE - 1) / KEEPER_SHARE;
+}
+
+/* A healthy session needs no look before its oldest command, or one that is sent now, can be overdue. All trouble calls the keeper. */
+static rt_time plan_look(struct iscsi_session *session, rt_time now)
+{
+    rt_time oldest = now, timeout_ns = session->options.command_timeout_ns;
     bool is_healthy = session->state == ISCSI_LOGGED_IN;
     for (uint32_t i = 0; i < session->connection_count; i++) {
         is_healthy &= session->connections[i]->up && !session->connections[i]->leaves;
@@ -238,9 +243,19 @@ static rt_time next_look(struct rt *rt, const struct iscsi_session *session)
             oldest = task->sent_at < oldest ? task->sent_at : oldest;
         }
     }
-    rt_time step_ns = (timeout_ns + KEEPER_SHARE - 1) / KEEPER_SHARE;
+    rt_time step_ns = keeper_step(session);
     rt_time steps = (timeout_ns - (now - oldest)) / step_ns;
+    session->next_step = now + step_ns;
     return now + (is_healthy && steps > 1 ? steps : 1) * step_ns;
+}
+
+void initiator_put_off_keeper(struct rt *rt, struct iscsi_session *session)
+{
+    rt_time now = rt_now(rt);
+    rt_time look = plan_look(session, now - (now - session->next_step) % keeper_step(session));
+    if (look > session->next_step) {
+        rt_move_deadline(rt, &session->overdue, session->keeper, look);
+    }
 }
 
 void initiator_keep(struct rt *rt, void *context)
@@ -248,7 +263,7 @@ void initiator_keep(struct rt *rt, void *context)
     struct iscsi_session *session = context;
     const struct iscsi_session_options *options = &session->options;
     while (session->called ||
-           rt_wait(rt, &session->overdue, next_look(rt, session)) != RT_CANCELLED) {
+           rt_wait(rt, &session->overdue, plan_look(session, rt_now(rt))) != RT_CANCELLED) {
         if (session->closing) {
             return;
         }

@@ -132,6 +132,7 @@ struct iscsi_session {
     struct rt_condition overdue; /* there is something for the keeper to do, ... */
     bool called;                 /* ... also if it was busy then */
     struct rt_task *keeper;
+    rt_time next_step; /* of the keeper, whose look is put off once in a step */
 
     /* A bit for each unit that had loose commands when the session broke; until the next login. */
     uint64_t lost_units[INITIATOR_UNITS / 64];
@@ -196,6 +197,8 @@ RT_CHECKED RT_BLOCKS enum rt_error initiator_make_room(struct rt *rt,
 /* Closes the stream; the reader does the rest. */
 void initiator_break(struct rt *rt, struct initiator_connection *connection);
 void initiator_break_all(struct rt *rt, struct iscsi_session *session);
+/* A PDU has come: the watchdogs sleep on. */
+void initiator_heard(struct rt *rt, struct initiator_connection *connection);
 
 /* ---- iscsi_initiator_input.c ---- */
 /* Takes one PDU. False: the connection is of no more use. */
@@ -220,6 +223,8 @@ RT_BLOCKS struct initiator_task *initiator_ask(struct rt *rt, struct iscsi_sessi
                                                rt_time deadline, enum rt_error *err);
 /* The task that ends commands which nobody waits for, or whose time is over. */
 RT_BLOCKS void initiator_keep(struct rt *rt, void *session);
+/* Does nothing if the keeper has a reason to look soon. */
+void initiator_put_off_keeper(struct rt *rt, struct iscsi_session *session);
 
 /* Ends the session at the target, if it hears of it in time. */
 RT_BLOCKS void initiator_log_out(struct rt *rt, struct iscsi_session *session, rt_time deadline);

@@ -119,6 +119,17 @@ static rt_time silence_max(const struct initiator_connection *connection)
                : options->ping_interval_ns + options->ping_interval_ns / PING_DELAY_SHARE;
 }
 
+void initiator_heard(struct rt *rt, struct initiator_connection *connection)
+{
+    connection->heard_at = rt_now(rt);
+    connection->pinged = false;
+    rt_move_deadline(rt, &connection->work, connection->writer,
+                     connection->heard_at + silence_max(connection));
+    if (connection->heard_at >= connection->session->next_step) {
+        initiator_put_off_keeper(rt, connection->session);
+    }
+}
+
 /* While the writer waits for room it cannot ping, so the stream watches the silence in its place. */
 RT_BLOCKS static void write_out_watched(struct rt *rt, struct initiator_connection *connection)
 {

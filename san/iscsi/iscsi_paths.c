@@ -83,7 +83,7 @@ RT_BLOCKS static void fence(struct rt *rt, struct iscsi_disk *disk, struct path 
     uint64_t lun = disk->options.lun;
     if (iscsi_manage(rt, by->session, function, lun, &answer, rt_now(rt) + patience_ns) != RT_OK ||
         answer != SCSI_DONE) {
-        by->suspect = true;
+        path_suspect(rt, by);
         return;
     }
     for (uint32_t i = 0; i < disk->path_count; i++) {
@@ -98,7 +98,7 @@ RT_BLOCKS static void fence(struct rt *rt, struct iscsi_disk *disk, struct path 
         } else if (path != by && path->depth > 0 && path_is_ready(rt, path) &&
                    iscsi_manage(rt, path->session, SCSI_ABORT_TASK_SET, lun, &answer,
                                 rt_now(rt) + patience_ns) != RT_OK) {
-            path->suspect = true;
+            path_suspect(rt, path);
         }
     }
 }
@@ -238,19 +238,12 @@ static enum verdict judge(const struct iscsi_disk *disk, const struct iscsi_comm
 /* ---- a command until it has a status that settles it --------------------------------------------------------------------------------------------- */
 
 /* What is behind the path is to be had through others only. */
-static void note_standby(struct path *path, const struct iscsi_command *command)
+static void note_standby(struct rt *rt, struct path *path, const struct iscsi_command *command)
 {
-    path->access = path_sense(command, NULL) == SCSI_ASC_NOT_READY_TARGET_PORT_IN_STANDBY
-                       ? SCSI_STANDBY
-                       : SCSI_UNAVAILABLE;
-}
-
-static void note_answer(struct rt *rt, struct path *path)
-{
-    path->heard_at = rt_now(rt);
-    if (path->pooled != NULL) {
-        path->pooled->checked_at = path->heard_at;
-    }
+    path_set_access(rt, path,
+                    path_sense(command, NULL) == SCSI_ASC_NOT_READY_TARGET_PORT_IN_STANDBY
+                        ? SCSI_STANDBY
+                        : SCSI_UNAVAILABLE);
 }
 
 /* Others ended commands of the unit. Where that was done without a word, whoever waits for one waits in vain: they are told. */
@@ -267,7 +260,7 @@ RT_BLOCKS static void look_for_lost(struct rt *rt, struct path *path,
         iscsi_manage(rt, path->session, SCSI_ABORT_TASK_SET, path->disk->options.lun, &answer,
                      rt_now(rt) + path->disk->options.session.command_timeout_ns) != RT_OK) {
         RT_REACHED("another initiator has ended commands of the LUN");
-        path->suspect = true;
+        path_suspect(rt, path);
     }
 }
 
@@ -284,13 +277,13 @@ enum rt_error path_run(struct rt *rt, struct path *path, struct iscsi_command *c
         if (err != RT_OK) {
             return err;
         }
-        note_answer(rt, path);
+        path_note_answer(rt, path);
         enum verdict verdict = judge(path->disk, command, &meaning);
         if (verdict == LATER) {
             err = rt_sleep_until(rt, rt_now(rt) + NAP_NS);
         }
         if (verdict == ELSEWHERE) {
-            note_standby(path, command);
+            note_standby(rt, path, command);
             return RT_RESET;
         }
         if (verdict == SETTLED || err != RT_OK) {
@@ -325,10 +318,13 @@ RT_BLOCKS static enum rt_error prepare_again(struct rt *rt, struct path *path,
     case LATER:
         return rt_sleep_until(rt, rt_now(rt) + NAP_NS);
     case ELSEWHERE:
-        note_standby(path, command);
+        note_standby(rt, path, command);
         return RT_OK;
     case LOOK:
-        path->suspect = path_look(rt, path, deadline) != RT_OK;
+        if (path_look(rt, path, deadline) != RT_OK) {
+            path_suspect(rt, path);
+        }
+        paths_changed(rt, path->disk); /* the look may have made paths ready */
         return RT_OK;
     case SETTLED:
         break;
@@ -375,12 +371,12 @@ enum rt_error paths_run(struct rt *rt, struct iscsi_disk *disk, struct iscsi_com
             return RT_DENIED;
         }
         RT_ASSERT(rt, !is_loose(disk)); /* M1 */
-        path->depth++;
+        path_note_command(rt, path);
         err = iscsi_run(rt, path->session, command, deadline);
         RT_ASSERT(rt, path->depth > 0);
         path->depth--;
         if (err == RT_OK) {
-            note_answer(rt, path);
+            path_note_answer(rt, path);
             enum verdict verdict = judge(disk, command, &meaning);
             if (verdict == SETTLED || (verdict == AGAIN && attentions++ == ATTENTIONS_MAX)) {
                 return meaning;
@@ -398,7 +394,7 @@ enum rt_error paths_run(struct rt *rt, struct iscsi_disk *disk, struct iscsi_com
             return RT_RESET;
         } else if (err == RT_TIMED_OUT) {
             RT_REACHED("a command times out on its path");
-            path->suspect = true; /* the session has ended it; a check decides */
+            path_suspect(rt, path); /* the session has ended it; a check decides */
         }
     }
 }
@@ -418,6 +414,7 @@ static void stop(struct rt *rt, struct iscsi_disk *disk, rt_time deadline)
     }
     for (uint32_t i = 0; i < disk->path_count && !is_cancelled; i++) {
         struct iscsi_pooled *pooled = disk->paths[i].pooled;
+        path_resign(rt, &disk->paths[i]);
         disk->paths[i].pooled = NULL;
         disk->paths[i].session = NULL;
         if (pooled != NULL) { /* if that closes the session, iscsi_run returns CANCELLED */

@@ -34,7 +34,8 @@ struct path {
     uint32_t depth; /* commands under way */
     rt_time heard_at;
     struct rt_task *watcher;
-    bool tried; /* to be opened, and if that failed ... */
+    rt_time rests_since, rests_until; /* of the watcher */
+    bool tried;                       /* to be opened, and if that failed ... */
     enum rt_error err;
     const char *why;
 };
@@ -84,6 +85,13 @@ RT_CHECKED RT_BLOCKS enum rt_error path_ask(struct rt *rt, struct path *path, co
 /* Finds out what is behind the path. */
 RT_CHECKED RT_BLOCKS enum rt_error path_look(struct rt *rt, struct path *path, rt_time deadline);
 RT_BLOCKS void path_watch(struct rt *rt, void *path);
+/* The watcher of a path that works does not poll, so each change that it has to act on goes through one of these. */
+void path_suspect(struct rt *rt, struct path *path);
+void path_set_access(struct rt *rt, struct path *path, uint8_t access);
+void path_note_command(struct rt *rt, struct path *path);
+void path_note_answer(struct rt *rt, struct path *path);
+/* Before it leaves its session: the other paths take the checks over. */
+void path_resign(struct rt *rt, struct path *path);
 
 /* ---- iscsi_paths_reserve.c ---- */
 /* Registers the disk's key through a path that has come, or come back, unless another node has taken the key away. */

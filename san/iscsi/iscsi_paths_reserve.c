@@ -84,7 +84,7 @@ RT_BLOCKS static enum rt_error register_all(struct rt *rt, struct iscsi_disk *di
     for (uint32_t i = 0; i < disk->path_count && err == RT_OK && !disk->closing; i++) {
         struct path *path = &disk->paths[i];
         if (!path_is_ready(rt, path)) {
-            path->suspect = true; /* or news of its port group alone could make it ready (M4) */
+            path_suspect(rt, path); /* or news of its port group alone could make it ready (M4) */
             continue;
         }
         err = path_register(rt, path, 0, key, deadline);
@@ -92,7 +92,7 @@ RT_BLOCKS static enum rt_error register_all(struct rt *rt, struct iscsi_disk *di
         done += err == RT_OK;
         if (err == RT_RESET) {
             RT_REACHED("a path fails while the key is registered");
-            path->suspect = true; /* it rejoins before it is used */
+            path_suspect(rt, path); /* it rejoins before it is used */
             err = RT_OK;
         }
     }

@@ -134,7 +134,7 @@ RT_BLOCKS static enum rt_error look_at_access(struct question *question)
         const uint8_t *group = question->answer + at;
         for (uint32_t i = 0; i < disk->path_count; i++) {
             if (disk->paths[i].group == get_be16(group + 2)) {
-                disk->paths[i].access = group[0] & 0x0f;
+                path_set_access(question->rt, &disk->paths[i], group[0] & 0x0f);
             }
         }
         at += 8 + 4u * group[7];
@@ -167,10 +167,79 @@ enum rt_error path_look(struct rt *rt, struct path *path, rt_time deadline)
 
 /* One check serves all idle disks of a session. A disk that waits for answers makes its own: a unit
  * attention may say that another node has cleared its commands. */
-static bool is_check_due(struct rt *rt, const struct path *path)
+static rt_time check_due_at(const struct path *path)
 {
     rt_time since = path->depth > 0 ? path->heard_at : path->pooled->checked_at;
-    return rt_now(rt) - since >= path->disk->options.check_interval_ns;
+    return since + path->disk->options.check_interval_ns;
+}
+
+/* The watcher rests for whole intervals, until the first one after which it has something to do. */
+static rt_time end_of_rest(struct rt *rt, const struct path *path)
+{
+    rt_time interval = path->disk->options.check_interval_ns, due = rt_now(rt);
+    if (path_is_ready(rt, path)) {
+        const struct path *checker = path->pooled->checker;
+        if (path->depth == 0 && checker != NULL && checker != path) {
+            return RT_FOREVER;
+        }
+        due = check_due_at(path) > due ? check_due_at(path) : due;
+    }
+    rt_time intervals = (due - path->rests_since + interval - 1) / interval;
+    return path->rests_since + (intervals > 1 ? intervals : 1) * interval;
+}
+
+static void plan_rest(struct rt *rt, struct path *path)
+{
+    if (path->session == NULL || path->disk->closing) {
+        return;
+    }
+    rt_time until = end_of_rest(rt, path);
+    if (until != path->rests_until) {
+        path->rests_until = until;
+        iscsi_session_move_deadline(rt, path->session, path->watcher, until);
+    }
+}
+
+void path_suspect(struct rt *rt, struct path *path)
+{
+    path->suspect = true;
+    plan_rest(rt, path);
+}
+
+void path_set_access(struct rt *rt, struct path *path, uint8_t access)
+{
+    path->access = access;
+    plan_rest(rt, path);
+}
+
+void path_note_command(struct rt *rt, struct path *path)
+{
+    if (path->depth++ == 0) {
+        plan_rest(rt, path);
+    }
+}
+
+void path_note_answer(struct rt *rt, struct path *path)
+{
+    path->heard_at = rt_now(rt);
+    if (path->disk->closing) {
+        return;
+    }
+    struct path *relieved = path->pooled->checker;
+    path->pooled->checked_at = path->heard_at;
+    path->pooled->checker = path;
+    plan_rest(rt, path);
+    if (relieved != NULL && relieved != path) {
+        plan_rest(rt, relieved);
+    }
+}
+
+void path_resign(struct rt *rt, struct path *path)
+{
+    if (path->pooled != NULL && path->pooled->checker == path) {
+        path->pooled->checker = NULL;
+        iscsi_session_move_deadline(rt, path->session, NULL, rt_now(rt));
+    }
 }
 
 /* A path that stands by needs no whole look until its port says otherwise. */
@@ -213,7 +282,7 @@ RT_BLOCKS static void look_after(struct rt *rt, struct path *path)
         path->err = look_if_active(rt, path, deadline);
         path->why = path->err == RT_WRONG_STATE ? "the path leads to another disk"
                                                 : "the disk does not say what it is";
-    } else if (is_check_due(rt, path)) {
+    } else if (rt_now(rt) >= check_due_at(path)) {
         path->pooled->checked_at = rt_now(rt);
         enum rt_error err = path_ask(rt, path, ready, sizeof ready, &nothing, 0, &length, deadline);
         /* An answer clears no suspicion that arose meanwhile: a new key may have passed the path by (M4). */
@@ -234,11 +303,12 @@ void path_watch(struct rt *rt, void *context)
         look_after(rt, path);
         path->tried = true;
         paths_changed(rt, disk);
-        rt_time next = rt_now(rt) + disk->options.check_interval_ns;
+        path->rests_since = rt_now(rt);
+        path->rests_until = end_of_rest(rt, path);
         if (path->session == NULL) {
-            err = rt_sleep_until(rt, next);
+            err = rt_sleep_until(rt, path->rests_until);
         } else if (login == iscsi_session_logins(path->session)) { /* else there is news already */
-            err = iscsi_session_wait(rt, path->session, next);
+            err = iscsi_session_wait(rt, path->session, path->rests_until);
         }
     }
 }

@@ -5,12 +5,15 @@
 
 #include "san/iscsi/iscsi_initiator.h"
 
+struct path;
+
 struct iscsi_pooled {
     struct iscsi_pooled *next;
     struct iscsi_session_options options;
     struct iscsi_session *session; /* NULL until the first login */
     uint32_t users;
-    rt_time checked_at; /* when a command was last answered, or a path check began */
+    rt_time checked_at;   /* when a command was last answered, or a path check began */
+    struct path *checker; /* it got that answer, and makes the next check; NULL: any path does */
     bool opening;
     struct rt_condition opened;
     enum rt_error err; /* of the last attempt to log in */

@@ -177,8 +177,7 @@ RT_BLOCKS static void take_pdu(struct rt *rt, struct target_connection *connecti
     bool intact = true;
     bool ordered = !iscsi_is_immediate(header) && opcode != ISCSI_DATA_OUT && opcode != ISCSI_SNACK;
     enum iscsi_reject_reason reason = objection(session, header);
-    connection->heard_at = rt_now(rt);
-    connection->asked = false;
+    target_heard(rt, connection);
     if (reason == 0) {
         target_acknowledge(rt, connection, iscsi_exp_stat_sn(header));
         if (opcode != ISCSI_DATA_OUT &&

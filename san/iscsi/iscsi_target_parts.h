@@ -159,8 +159,9 @@ struct target_session {
     bool ending;
     struct iscsi_parameters agreed;
     struct target_connection *connections;
-    rt_time lost_at; /* when its last connection was */
-    struct rt_condition ended;
+    rt_time lost_at;           /* when its last connection was */
+    struct rt_condition ended; /* only the keeper waits for it */
+    rt_time next_step;         /* of the keeper, whose look is put off once in a step */
 
     uint32_t workers, called;    /* called: woken or made, and not yet at work */
     struct target_idler *idlers; /* workers that wait to be called, the latest first */
@@ -317,5 +318,7 @@ RT_BLOCKS enum iscsi_task_answer target_reassign(struct rt *rt, struct target_se
 RT_BLOCKS void target_resume(struct rt *rt, struct target_session *session, uint32_t task_tag);
 /* A task for each session, which it counts as a worker: asks silent initiators whether they are there, and gives up what nobody came back for. */
 RT_BLOCKS void target_keep(struct rt *rt, void *session);
+/* A PDU has come: the keeper sleeps on, unless it has a reason to look soon. */
+void target_heard(struct rt *rt, struct target_connection *connection);
 
 #endif

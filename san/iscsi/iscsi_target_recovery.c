@@ -333,15 +333,31 @@ RT_BLOCKS static void look_for_silence(struct rt *rt, struct target_session *ses
 }
 
 /* Below level 2 no task waits to be reassigned, so only silence has to be found in time. */
-static rt_time next_look(struct rt *rt, const struct target_session *session)
+static rt_time plan_look(struct target_session *session, rt_time now)
 {
-    rt_time now = rt_now(rt), heard_at = now;
+    rt_time heard_at = now;
     for (const struct target_connection *c = session->connections; c != NULL; c = c->next) {
         heard_at = c->heard_at < heard_at ? c->heard_at : heard_at;
     }
     rt_time steps = (heard_at + TARGET_SILENCE_NS - now) / TARGET_KEEPER_NS;
     bool may_rest = level_of(session) < 2 && has_connection(session) && steps > 1;
+    session->next_step = now + TARGET_KEEPER_NS;
     return now + (may_rest ? steps : 1) * TARGET_KEEPER_NS;
+}
+
+void target_heard(struct rt *rt, struct target_connection *connection)
+{
+    struct target_session *session = connection->session;
+    rt_time now = rt_now(rt);
+    connection->heard_at = now;
+    connection->asked = false;
+    if (now < session->next_step) {
+        return;
+    }
+    rt_time look = plan_look(session, now - (now - session->next_step) % TARGET_KEEPER_NS);
+    if (look > session->next_step) {
+        rt_move_deadline(rt, &session->ended, NULL, look);
+    }
 }
 
 void target_keep(struct rt *rt, void *context)
@@ -352,7 +368,7 @@ void target_keep(struct rt *rt, void *context)
     rt_time retained_ns = INT64_C(1000000000) * (agreed->of[ISCSI_KEY_TIME_TO_WAIT] +
                                                  agreed->of[ISCSI_KEY_TIME_TO_RETAIN]);
     while (!session->ending &&
-           rt_wait(rt, &session->ended, next_look(rt, session)) == RT_TIMED_OUT) {
+           rt_wait(rt, &session->ended, plan_look(session, rt_now(rt))) == RT_TIMED_OUT) {
         if (has_connection(session)) {
             give_up_orphans(rt, session, retained_ns);
             look_for_silence(rt, session);

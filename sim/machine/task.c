@@ -492,6 +492,15 @@ void task_wake_last(struct task_queue *queue)
     }
 }
 
+void task_move_deadline(struct task_queue *queue, const struct task *only, sim_time deadline)
+{
+    for (struct task *task = queue->first; task != NULL; task = task->queue_next) {
+        if ((only == NULL || task == only) && task->progress == TASK_PENDING) {
+            machine_timer_arm(&task->timer, deadline);
+        }
+    }
+}
+
 void task_cancel(struct task *task)
 {
     SIM_ASSERT(task->state != TASK_FREE || task->doomed);

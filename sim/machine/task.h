@@ -111,6 +111,8 @@ void task_look_again(void);
 void task_wake_one(struct task_queue *queue);
 /* For tasks that are all alike: wakes the last waiter, whose stack is still in the cache. */
 void task_wake_last(struct task_queue *queue);
+/* Gives another deadline to the waits in `queue` that nothing has ended: to that of `only`, or to all if it is NULL. */
+void task_move_deadline(struct task_queue *queue, const struct task *only, sim_time deadline);
 static inline void task_wake_all(struct task_queue *queue)
 {
     while (queue->first != NULL) {

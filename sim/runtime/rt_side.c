@@ -134,6 +134,13 @@ static void node_signal(struct rt *rt, struct rt_condition *condition, bool all)
     }
 }
 
+static void node_move_deadline(struct rt *rt, struct rt_condition *condition, struct rt_task *task,
+                               rt_time deadline)
+{
+    (void)rt;
+    task_move_deadline(queue_of(condition), task_of(task), deadline);
+}
+
 void rt_side_signal_last(struct rt_side *side, struct rt_condition *condition)
 {
     if (side->rt.node->signal != node_signal) {
@@ -229,6 +236,7 @@ static const struct rt_node_table node_table = {
     .detach = node_detach,
     .wait = node_wait,
     .signal = node_signal,
+    .move_deadline = node_move_deadline,
     .alloc = node_alloc,
     .free = node_free,
     .charge = node_charge,

@@ -94,6 +94,32 @@ static void detaches(struct rt_part *part)
     CHECK(part, runs.ended);
 }
 
+static void moves_deadlines(struct rt_part *part)
+{
+    struct rt *rt = part->rt;
+    struct rt_condition condition = {0}, other = {0};
+    uint32_t order = 0;
+    struct work works[3];
+    struct rt_task *tasks[3];
+    for (uint32_t i = 0; i < 3; i++) {
+        works[i] = (struct work){
+            .condition = &condition, .deadline = after(part, 200 * RT_CASE_MS), .order = &order};
+        tasks[i] = start(part, work_waits, &works[i]);
+    }
+    nap(part, RT_CASE_MS);
+    rt_move_deadline(rt, &condition, tasks[0], RT_FOREVER);
+    rt_move_deadline(rt, &other, tasks[1], RT_FOREVER); /* it does not wait for that */
+    rt_move_deadline(rt, &condition, tasks[2], 0);
+    CHECK(part, rt_join(rt, tasks[1], after(part, RT_CASE_S)) == RT_OK);
+    CHECK(part, !works[0].ended);
+    rt_move_deadline(rt, &condition, NULL, after(part, RT_CASE_MS));
+    CHECK(part, rt_join(rt, tasks[0], after(part, RT_CASE_S)) == RT_OK);
+    CHECK(part, rt_join(rt, tasks[2], after(part, RT_CASE_S)) == RT_OK);
+    for (uint32_t i = 0; i < 3; i++) {
+        CHECK(part, works[i].result == RT_TIMED_OUT && works[i].place == 2 - i);
+    }
+}
+
 #define WAITERS 4u
 
 static void work_then_waits(struct rt *rt, void *context)
@@ -302,5 +328,6 @@ const struct rt_case rt_cases_tasks[] = {
     {"pages are made of slices", makes_pages, NULL},
     {"pages are compressed", packs_pages, NULL},
     {"a signal while a wait is paid for is not lost", signals_early, NULL},
+    {"the deadline of a wait is moved", moves_deadlines, NULL},
     {0},
 };

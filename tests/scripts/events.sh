@@ -59,7 +59,7 @@ vms:
   db: {cluster: one, memory: 1MiB, disks: [{size: 4MiB, place: one/Volume1}], guest: {ledgers: [{records: 64, batch: 1, every: 4s}]}}
 end: {at: 1h}
 END
-looks=$(count 'times out: iSCSI reader|volume path')
+looks=$(count 'times out: iSCSI (reader|writer|keeper|path)|volume path')
 ((looks < 10)) || fail "$looks looks at a path that works"
 timers=$(count 'timers of TCP')
-((timers > 0 && timers < 3500)) || fail "$timers timers of TCP for 900 records of a ledger"
+((timers > 0 && timers < 2500)) || fail "$timers timers of TCP for 900 records of a ledger"
