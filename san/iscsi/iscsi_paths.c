@@ -407,6 +407,7 @@ static void stop(struct rt *rt, struct iscsi_disk *disk, rt_time deadline)
     paths_changed(rt, disk);
     bool is_cancelled = false;
     for (uint32_t i = 0; i < disk->path_count; i++) {
+        path_resign(rt, &disk->paths[i]);
         if (disk->paths[i].watcher != NULL) {
             rt_cancel(rt, disk->paths[i].watcher);
             is_cancelled |= rt_join(rt, disk->paths[i].watcher, RT_FOREVER) != RT_OK;
@@ -414,7 +415,6 @@ static void stop(struct rt *rt, struct iscsi_disk *disk, rt_time deadline)
     }
     for (uint32_t i = 0; i < disk->path_count && !is_cancelled; i++) {
         struct iscsi_pooled *pooled = disk->paths[i].pooled;
-        path_resign(rt, &disk->paths[i]);
         disk->paths[i].pooled = NULL;
         disk->paths[i].session = NULL;
         if (pooled != NULL) { /* if that closes the session, iscsi_run returns CANCELLED */
