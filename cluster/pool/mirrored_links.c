@@ -35,10 +35,20 @@ void link_break(struct drive_link *link)
     }
 }
 
+void link_show(struct drive_link *link)
+{
+    bool may_be_dropped = link->state == LINK_DOWN || link->is_missed;
+    mirrored_show(link->mirror,
+                  (struct pool_sight){.what = may_be_dropped ? POOL_MISSES : POOL_REACHES,
+                                      .drive = link->drive});
+}
+
 void link_miss(struct drive_link *link)
 {
     if (link->state != LINK_READY && !link->is_missed) {
         link->is_missed = true;
+        link_show(link);
+        links_void_proofs(link->mirror);
         mirrored_changed(link->mirror);
     }
 }
@@ -124,7 +134,8 @@ RT_BLOCKS static void prove(struct rt *rt, void *context)
     struct drive_link *link = context;
     (void)rt;
     link_probe(link);
-    link->proof = link->state == LINK_READY ? PROOF_GIVEN : PROOF_NONE;
+    link->proof =
+        link->proof == PROOF_ASKED && link->state == LINK_READY ? PROOF_GIVEN : PROOF_NONE;
     mirrored_task_ends(link->mirror);
 }
 
@@ -135,6 +146,16 @@ bool link_ask_proof(struct drive_link *link)
         link->proof = PROOF_ASKED;
     }
     return link->proof != PROOF_NONE;
+}
+
+void links_void_proofs(struct mirrored *mirror)
+{
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        struct drive_link *link = &mirror->links[i];
+        link->proof = link->proof == PROOF_NONE || link->proof == PROOF_GIVEN
+                          ? PROOF_NONE
+                          : PROOF_ASKED_TOO_EARLY;
+    }
 }
 
 /* Takes the data of a reply. False: the drive has failed a write, or sent the link away. */
@@ -244,6 +265,7 @@ RT_BLOCKS static void make_ready(struct drive_link *link)
                  "a drive of a pool returns and has missed nothing");
     link->state = LINK_READY;
     link->is_missed = false;
+    link_show(link);
     if (!is_current) {
         marks_give(link);
     }

@@ -172,9 +172,7 @@ static void record_state(struct mirrored *mirror, const struct census *census)
             rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_DRIVE], values,
                       mirror->layout->drives[i].name);
             link->recorded = state_of(link);
-            mirrored_show(mirror, (struct pool_sight){
-                                      .what = link->state == LINK_DOWN ? POOL_MISSES : POOL_REACHES,
-                                      .drive = i});
+            link_show(link);
             differs = true;
         }
     }
@@ -232,6 +230,7 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
         }
     }
     enum rt_error err = pool_commit(volume_of(mirror), next);
+    links_void_proofs(mirror);
     for (uint32_t i = 0; i < mirror->layout->drive_count && err == RT_OK; i++) {
         struct drive_link *link = &mirror->links[i];
         if (mirrored_is_current(mirror, i) && !drive_set_has(&next->current, i) &&

@@ -77,10 +77,11 @@ struct drive_link {
     bool has_label, has_marks; /* the latter: all that a current drive would have */
     bool has_failed;           /* the drive has, and not the way to it */
     bool is_missed;            /* a request has had to wait for it since it was last ready */
-    enum { PROOF_NONE, PROOF_ASKED, PROOF_GIVEN } proof; /* P3: that the drive still works */
-    uint64_t serial;                                     /* of the last ATTACH */
-    uint32_t attach_tag;                                 /* while that has no reply; else 0 */
-    rt_time due;                                         /* of that reply, or of the next ATTACH */
+    /* P3: that the drive still works. */
+    enum { PROOF_NONE, PROOF_ASKED, PROOF_ASKED_TOO_EARLY, PROOF_GIVEN } proof;
+    uint64_t serial;     /* of the last ATTACH */
+    uint32_t attach_tag; /* while that has no reply; else 0 */
+    rt_time due;         /* of that reply, or of the next ATTACH */
     struct drive_call *calls;
     uint32_t last_count;
     uint32_t users; /* tasks that may still send on this link */
@@ -287,6 +288,10 @@ RT_CHECKED RT_BLOCKS enum rt_error link_run(struct drive_link *link,
 RT_BLOCKS void link_probe(struct drive_link *link);
 /* The same on a task of its own, unless it has a `proof` or is getting one. False: no memory. */
 RT_CHECKED bool link_ask_proof(struct drive_link *link);
+/* A proof counts for one attempt to drop the drives that were missed before it was asked for. */
+void links_void_proofs(struct mirrored *mirror);
+/* Tells the observer whether the drive is reached. */
+void link_show(struct drive_link *link);
 
 /* ---- mirrored_io.c ---- */
 
