@@ -301,11 +301,18 @@ bool groups_evacuate(struct groups *groups, uint32_t excluded)
 
 /* ---- shutdown ---- */
 
+/* A commit whose answer was lost with the lease counts too: the others now wait for this node's VMs. */
+static bool is_announced(const struct groups *groups)
+{
+    uint64_t incarnation = groups->status.incarnation;
+    return incarnation != 0 && groups->hosts[groups->status.self].entry.stopping == incarnation;
+}
+
 RT_BLOCKS static bool announce_shutdown(struct groups *groups)
 {
     const struct host *host = &groups->hosts[groups->status.self];
     rt_time deadline = rt_now(groups->rt) + 3 * groups->settings->lease_ns;
-    while (rt_now(groups->rt) < deadline) {
+    while (!is_announced(groups) && rt_now(groups->rt) < deadline) {
         struct host_entry entry = host->entry;
         entry.stopping = groups->status.incarnation;
         if (!groups_have_lease(groups)) {
@@ -314,7 +321,7 @@ RT_BLOCKS static bool announce_shutdown(struct groups *groups)
             return true;
         }
     }
-    return false;
+    return is_announced(groups);
 }
 
 static bool is_quiet(const struct groups *groups)
@@ -351,8 +358,7 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
     rt_time announced_by = rt_now(groups->rt) + ANNOUNCE_NS;
     rt_time deadline = rt_now(groups->rt) + STOP_NS, last_deadline = deadline + SAVE_NS;
     while (!is_quiet(groups)) {
-        const struct host_entry *host = &groups->hosts[groups->status.self].entry;
-        if (groups_have_lease(groups) && host->stopping != groups->status.incarnation) {
+        if (groups_have_lease(groups) && !is_announced(groups)) {
             (void)announce_shutdown(groups); /* it was removed, and has joined again */
             continue;
         }
