@@ -113,9 +113,11 @@ void fail_over_sites_start(struct timeline_item *item)
         return;
     }
     /* Until a failover is completed, "the replica" is still the site that it went to. */
+    bool rolls_back = partner != REPLICA_NO_SITE && replica->sites[partner].pending &&
+                      !replica->sites[partner].has_failover;
     if (given->how == HOW_PLANNED ||
         (is_to_replica(given) &&
-         (given->how >= HOW_CANCEL || replica->sites[replica->primary].pending))) {
+         ((given->how >= HOW_CANCEL && !rolls_back) || replica->sites[replica->primary].pending))) {
         site = replica->primary;
     }
     order.back_from_life = site != replica->primary ? highest_life(replica) : 0;
