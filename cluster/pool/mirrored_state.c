@@ -340,7 +340,7 @@ RT_BLOCKS static void keeper_task(struct rt *rt, void *context)
             if (seen == mirror->changes) {
                 (void)mirrored_wait(mirror, &mirror->changed, next_look);
             }
-            heard_at = rt_now(rt);
+            heard_at = mirror->has_open_drop ? heard_at : rt_now(rt);
         }
     }
     mirror->keeper = NULL;
