@@ -157,6 +157,8 @@ enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volu
     enum rt_error err = strlen(path) < CSV_PATH_BYTES ? RT_OK : RT_INVALID;
     while (service->incarnation == 0 && err == RT_OK) {
         err = rt_wait(volume->rt, &volume->changed, deadline);
+        /* No fence protects the VM's next owner from a node that had no incarnation. */
+        err = err == RT_OK && storage_is_closing(service->storage, disk) ? RT_CANCELLED : err;
     }
     struct csv_file *file = err == RT_OK ? rt_alloc(volume->rt, sizeof *file) : NULL;
     if (file == NULL) {
