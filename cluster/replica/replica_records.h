@@ -22,9 +22,9 @@
     KIND(REPLICA_STEP, replica_step, "replica.step", FIELD(vm, NUMBER) FIELD(site, NUMBER),        \
          "A site begins a step of a cycle, a merge or a failover.", .text = "step")                \
     KIND(REPLICA_CUT, replica_cut, "replica.cut",                                                  \
-         FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(cut, NUMBER) FIELD(consistent, FLAG),         \
+         FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(cut, NUMBER) FIELD(consistent, FLAG) FIELD(same_as, NUMBER),         \
          "The primary cuts its log: the writes completed so far form the next state of the "       \
-         "replica.")                                                                               \
+         "replica. A site that yielded before its VM started names the cut that it still holds.")                                                                               \
     KIND(REPLICA_SENT, replica_sent, "replica.sent",                                               \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(extended, FLAG) FIELD(bytes, BYTES)           \
          FIELD(position, BYTES) FIELD(size, BYTES),                                                \

@@ -19,6 +19,7 @@ struct job {
     bool answered_later;       /* when the VM has started, or the test has ended */
     bool was_primary;          /* when an unplanned failover to it began */
     struct replica_life after; /* the life of an unplanned failover comes after this one too */
+    uint32_t takeovers;        /* of the relation, when the order came */
     uint32_t back_to;          /* of a reversal: the site */
     char why[REPLICA_REASON_BYTES];
 };
@@ -511,7 +512,7 @@ static const char *check_can_fail_over(const struct job *job)
 {
     /* A planned failover may have made it so since the order was given. */
     if (job->site->state.role == SITE_PRIMARY &&
-        job->order.back_from_life < job->site->state.life.number) {
+        (job->order.back_from_life == 0 || job->takeovers != job->relation->takeovers)) {
         return "this site is the primary already";
     }
     if (has_own_disks(job->site)) {
@@ -698,6 +699,6 @@ enum rt_error replica_order(struct replica_service *service, const char *vm,
         rt_free(service->rt, job);
         return RT_NO_MEMORY;
     }
-    *job = (struct job){.order = *order, .relation = relation};
+    *job = (struct job){.order = *order, .relation = relation, .takeovers = relation->takeovers};
     return RT_OK;
 }

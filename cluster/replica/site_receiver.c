@@ -481,6 +481,7 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
         return CONFLICT("it does not have the last changes");
     }
     site_step(site, REPLICA_STEP_TAKE_OVER);
+    site->relation->takeovers++;
     state->life = life;
     state->start = (struct site_start){.due = true,
                                        .how = REPLICA_HOW_PLANNED,

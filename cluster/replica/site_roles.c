@@ -48,7 +48,8 @@ void site_keep_own_disks(struct site *site, uint32_t from)
     RT_ASSERT(site->rt, site->state.role == SITE_SUPERSEDED && site->state.in.work == SITE_IDLE);
     uint64_t cut = site_new_id(site);
     site_step(site, REPLICA_STEP_KEEP_DISKS);
-    SITE_SAY(site, REPLICA_CUT, "", (int64_t)cut, false);
+    uint64_t same_as = site->state.start.how != REPLICA_HOW_NONE ? site->state.start.cut : 0;
+    SITE_SAY(site, REPLICA_CUT, "", (int64_t)cut, false, (int64_t)same_as);
     site_become_replica(site, from, cut);
     site->state.in.is_own = true;
     SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)cut);
@@ -126,7 +127,9 @@ RT_BLOCKS static void start_vm(struct site *site)
         site_step(site, "start");
         site_log_close(site);
     }
-    if (!site->closed && site_is_active(site)) {
+    /* Without a request it only undoes a stop, and an administrator may have spoken since. */
+    bool is_wanted = start->request != 0 || !vms_is_ordered_off(site->relation->record);
+    if (is_wanted && !site->closed && site_is_active(site)) {
         why = site_host_start(site->relation);
     }
     if (start->request != 0 && !site->closed && site_is_active(site)) {

@@ -165,6 +165,7 @@ void vms_look(struct vms_vm *vm)
     if (is_off(vm->state) && rt_vm_find(vm->service->rt, vm->settings->name, &found) == RT_OK) {
         vms_move(vm, VMS_ARRIVING);
         vm->instance = found;
+        vm->is_ordered_off = false;
         follow(vm);
     }
 }

@@ -285,6 +285,8 @@ bool vms_is_clustered(const struct vms_vm *vm);
 bool vms_owns(const struct vms_vm *vm);
 /* Whether the VM is here, or is only down until its authority can start it again. */
 bool vms_should_run(struct vms_vm *vm);
+/* Whether an administrator has switched it off on this lone host, and nobody has started it since. */
+bool vms_is_ordered_off(const struct vms_vm *vm);
 /* Whether a start can be expected to find its memory. */
 bool vms_has_room(const struct vms_vm *vm);
 /* For services; an administrator gives orders, below. The first has the authority start or stop the

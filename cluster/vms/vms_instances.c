@@ -74,6 +74,7 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
         if (vm->life == life && strcmp(info.name, vm->settings->name) == 0) {
             RT_ASSERT(rt, vm->state == as && vm->instance == NULL);
             vm->instance = instance;
+            vm->is_ordered_off = false;
             return RT_OK;
         }
         rt_vm_destroy(rt, instance);

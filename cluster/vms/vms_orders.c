@@ -64,6 +64,7 @@ RT_BLOCKS static struct outcome power_off(struct vms_vm *vm, struct vms_order *o
     for (struct vms_operation *each = vm->operations; each != NULL; each = each->next) {
         each->met_power_off |= each->begun;
     }
+    vm->is_ordered_off = !vm->authority->places; /* a cluster's orders may reach any node */
     if (stops_here) {
         order->stops(order, vm->instance);
     }
@@ -76,6 +77,11 @@ RT_BLOCKS static struct outcome power_off(struct vms_vm *vm, struct vms_order *o
     while (vm->is_restorable && vms_wait(vm->service, RT_FOREVER)) {
     }
     return failed_if(why);
+}
+
+bool vms_is_ordered_off(const struct vms_vm *vm)
+{
+    return vm->is_ordered_off;
 }
 
 RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, struct vms_order *order)

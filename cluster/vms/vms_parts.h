@@ -26,6 +26,7 @@ struct vms_vm {
     uint32_t pauses;
     struct rt_vm *instance; /* NULL while it is off, or being created */
     uint32_t life;          /* grows each time it is turned off: work on an earlier one is void */
+    bool is_ordered_off;    /* by an administrator, since its last instance here */
     bool keeps_memory;      /* the host has kept that of its last instance for a restart */
     bool is_switching;      /* the hypervisor is pausing or resuming it */
     uint32_t switchers;     /* tasks that do that, or wait for their turn */

@@ -128,19 +128,6 @@ static void after_age_changed(const struct entry *entry)
     judge_time_passes(entry->state->judge, entry->part);
 }
 
-static void take_cut(void *context, const struct record *record)
-{
-    struct entry *entry = context;
-    const struct replica_cut_fields *said = record_fields(record);
-    struct judge_cut *cut = arena_alloc(entry->state->arena, sizeof *cut);
-    *cut = (struct judge_cut){.id = said->cut,
-                              .at = record->time,
-                              .is_left_over = said->site != entry->facts.primary,
-                              .site = said->site,
-                              .older = entry->facts.cuts};
-    entry->facts.cuts = cut;
-}
-
 static const struct judge_cut *cut_with(const struct entry *entry, int64_t id)
 {
     const struct judge_cut *cut = entry->facts.cuts;
@@ -148,6 +135,20 @@ static const struct judge_cut *cut_with(const struct entry *entry, int64_t id)
         cut = cut->older;
     }
     return cut;
+}
+
+static void take_cut(void *context, const struct record *record)
+{
+    struct entry *entry = context;
+    const struct replica_cut_fields *said = record_fields(record);
+    const struct judge_cut *same = cut_with(entry, said->same_as);
+    struct judge_cut *cut = arena_alloc(entry->state->arena, sizeof *cut);
+    *cut = (struct judge_cut){.id = said->cut,
+                              .at = same != NULL ? same->at : record->time,
+                              .is_left_over = said->site != entry->facts.primary,
+                              .site = said->site,
+                              .older = entry->facts.cuts};
+    entry->facts.cuts = cut;
 }
 
 static sim_time time_of_cut(const struct entry *entry, int64_t id)

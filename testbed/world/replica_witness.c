@@ -98,6 +98,15 @@ static void take_cut(struct replica_witness *witness, uint32_t site, int64_t id)
     }
 }
 
+static void repeat_cut(struct replica_witness *witness, const struct cut *same, int64_t id)
+{
+    size_t bytes = sizeof *same + witness->vm->guest.ledger_count * sizeof *same->receipts;
+    struct cut *cut = memcpy(arena_alloc(&witness->world->arena, bytes), same, bytes);
+    cut->id = id;
+    cut->older = witness->cuts;
+    witness->cuts = cut;
+}
+
 /* By disk: whether it was removed and is out of the site's reach. NULL: none is. */
 static bool *lacking_at(const struct replica_witness *witness, uint32_t site)
 {
@@ -343,7 +352,9 @@ void replica_witness_hear(struct replica_witness *witness, enum replica_record k
 {
     uint32_t number = (uint32_t)values[1];
     struct site *site = &witness->sites[number];
-    if (kind == REPLICA_CUT) {
+    if (kind == REPLICA_CUT && values[4] != 0) {
+        repeat_cut(witness, find_cut(witness, values[4]), values[2]);
+    } else if (kind == REPLICA_CUT) {
         take_cut(witness, number, values[2]);
     } else if (kind == REPLICA_RECEIVED) {
         forget_content(witness, number);

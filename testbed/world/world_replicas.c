@@ -221,7 +221,7 @@ void world_say_truth(const struct world_replica *replica, enum replica_truth kin
 /* No node makes this cut: it is what the disks hold before anything runs. */
 static void say_first_cut(const struct world_replica *replica)
 {
-    const int64_t values[] = {replica->vm, 0, REPLICA_FIRST_CUT, false};
+    const int64_t values[] = {replica->vm, 0, REPLICA_FIRST_CUT, false, 0};
     say(replica, replica_record_kinds, REPLICA_CUT, values, "");
     replica_witness_hear(replica->witness, REPLICA_CUT, values, "");
 }
