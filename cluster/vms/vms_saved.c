@@ -241,7 +241,7 @@ enum rt_error vms_restore(struct vms_vm *vm, const struct vms_operation *start, 
     if (!is_wanted || err != RT_OK || vms_run(vm, instance) != RT_OK) {
         vms_destroy(vm, instance);
         vms_follow_mark(vm, false);
-        return is_wanted ? RT_INVALID : RT_CANCELLED;
+        return is_wanted && start->ended == NULL ? RT_INVALID : RT_CANCELLED; /* vms_run waits */
     }
     RT_REACHED("a VM goes on from the state that its host has saved");
     layout_apply(vm->service->storage, vm->settings->name);
