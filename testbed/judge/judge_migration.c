@@ -122,6 +122,9 @@ static void take_handover(void *context, const struct record *record)
     m->handover_given += record_says(record, HANDOVER_GIVEN);
     m->handover_owned += record_says(record, HANDOVER_OWNED);
     m->handover_taken_back += record_says(record, HANDOVER_TAKEN_BACK);
+    if (record_says(record, HANDOVER_RESTORED)) {
+        m->handover_taken_back = m->handover_given;
+    }
     m->lost_at_target |= record_says(record, HANDOVER_OWNED_BEFORE_RESTART) && !m->arrived;
     m->source_forgot |= record_says(record, HANDOVER_FREED);
     if (record_says(record, HANDOVER_GIVEN) && !m->paused_known) { /* it was paused before */

@@ -195,7 +195,7 @@ static void tell_open(const struct teller *teller, uint32_t item)
     enum judge_step step = report_last_step(m);
     const char *source = teller_node(teller, m->from_node),
                *target = teller_node(teller, m->to_node);
-    if (m->handover_given > 0 && m->running_known) {
+    if (m->handover_given > 0 && m->running_known && m->resumed_node != m->from_node) {
         add_way(teller, item, "moved", &text);
         add_absence(m, " and ", &text);
         report_add(&text, "; %s has no confirmation yet", source);
