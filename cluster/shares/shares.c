@@ -4,6 +4,7 @@
 #include "cluster/shares/shares_parts.h"
 #include "cluster/storage/file_disk.h"
 #include "cluster/storage/lun_fence.h"
+#include "cluster/storage/tenure.h"
 #include "cluster/vms/vms.h"
 #include "san/nfs/nfs_client.h"
 #include "san/smb/smb_client.h"
@@ -100,7 +101,7 @@ struct directory {
     struct folder base;
     struct mount *mount;
     const struct storage_volume *disk;
-    uint64_t incarnation; /* in which it was first used */
+    struct tenure tenure;
     char path[FOLDER_PATH_BYTES];
 };
 
@@ -108,11 +109,10 @@ struct directory {
 static enum rt_error find_path(struct directory *directory, const char *name,
                                char out[FOLDER_PATH_BYTES])
 {
-    uint64_t incarnation = vm_incarnation(directory->mount->service, directory->disk->vm);
-    directory->incarnation = directory->incarnation != 0 ? directory->incarnation : incarnation;
-    return !folder_join(directory->path, name, out) ? RT_NOT_FOUND
-           : directory->incarnation == incarnation  ? RT_OK
-                                                    : RT_DENIED;
+    const struct shares_service *service = directory->mount->service;
+    bool holds = tenure_holds(&directory->tenure, service->first_incarnation,
+                              vm_incarnation(service, directory->disk->vm));
+    return !folder_join(directory->path, name, out) ? RT_NOT_FOUND : holds ? RT_OK : RT_DENIED;
 }
 
 /* A file that is only read is opened like any other, for its last writer has to be fenced too. */
@@ -199,6 +199,8 @@ static void on_members(void *context, enum members_event event)
     (void)event;
     members_status(service->members, &status);
     if (status.incarnation > service->incarnation) {
+        service->first_incarnation =
+            service->incarnation != 0 ? service->first_incarnation : status.incarnation;
         service->incarnation = status.incarnation;
     }
 }

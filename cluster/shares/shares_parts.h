@@ -40,6 +40,7 @@ struct shares_service {
     struct storage_service *storage;
     struct vms_service *vms;
     uint64_t incarnation; /* the node's latest; 0 until it has one */
+    uint64_t first_incarnation;
     struct place_opener opener;
     struct members_watch watch;
     uint32_t count;

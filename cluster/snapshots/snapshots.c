@@ -230,8 +230,16 @@ enum rt_error keeper_flush(struct keeper *keeper)
     return err != RT_OK ? err : tree_flush(keeper->tree, active);
 }
 
+/* A write of an instance that a snapshot or a failover has replaced must not reach the active layer. */
+static bool is_replaced(const struct keeper *keeper, struct rt_vm *guest, uint32_t disk)
+{
+    struct rt_vm_disk_info info;
+    return guest != NULL && rt_vm_disk_info(keeper->rt, guest, disk, &info) != RT_OK;
+}
+
 RT_BLOCKS static enum rt_error run_behind_gate(struct keeper *keeper, uint32_t disk,
-                                               struct rt_disk_request *request, rt_time deadline)
+                                               struct rt_vm *guest, struct rt_disk_request *request,
+                                               rt_time deadline)
 {
     struct open_layer *active = NULL;
     enum rt_error err = open_active(keeper, deadline, &active);
@@ -241,6 +249,9 @@ RT_BLOCKS static enum rt_error run_behind_gate(struct keeper *keeper, uint32_t d
     }
     if (err != RT_OK) {
         return err;
+    }
+    if (is_replaced(keeper, guest, disk)) {
+        return RT_NOT_FOUND;
     }
     RT_ASSERT(keeper->rt, disk < keeper->vm->disk_count);
     struct layer_file *file = &active->disks[disk];
@@ -277,19 +288,17 @@ static enum rt_error run_request(void *context, uint32_t disk, struct rt_vm *gue
                                  struct rt_disk_request *request, rt_time deadline)
 {
     struct keeper *keeper = context;
-    struct rt_vm_disk_info info;
     while (keeper->gate_closed) {
         enum rt_error err = rt_wait(keeper->rt, &keeper->changed, deadline);
         if (err != RT_OK) {
             return err;
         }
     }
-    /* A write of the instance that a snapshot has replaced must not reach the new layer. */
-    if (guest != NULL && rt_vm_disk_info(keeper->rt, guest, disk, &info) != RT_OK) {
+    if (is_replaced(keeper, guest, disk)) {
         return RT_NOT_FOUND;
     }
     keeper->requests++;
-    enum rt_error err = run_behind_gate(keeper, disk, request, deadline);
+    enum rt_error err = run_behind_gate(keeper, disk, guest, request, deadline);
     if (--keeper->requests == 0 && keeper->gate_closed) {
         rt_signal_all(keeper->rt, &keeper->changed);
     }

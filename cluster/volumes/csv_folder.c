@@ -1,6 +1,7 @@
 /* cluster/volumes/csv_folder.c - a directory of a shared volume as a VM's folder. */
 #include "cluster/base/format.h"
 #include "cluster/storage/storage_service.h"
+#include "cluster/storage/tenure.h"
 #include "cluster/volumes/csv_parts.h"
 
 #define RETURN_NS (CSV_SECOND_NS / 100) /* for the map of a closed file to be returned */
@@ -9,17 +10,20 @@ struct directory {
     struct folder folder;
     /* Stands for the directory in requests, which so end when the node is fenced. */
     struct csv_file self;
+    struct tenure tenure;
 };
 
 /* DENIED: the node was fenced since it first used the folder. */
-static enum rt_error find_path(struct csv_file *self, const char *name, char out[CSV_PATH_BYTES])
+static enum rt_error find_path(struct folder *folder, const char *name, char out[CSV_PATH_BYTES])
 {
-    uint64_t incarnation = self->volume->service->incarnation;
-    self->incarnation = self->incarnation != 0 ? self->incarnation : incarnation;
-    if (!folder_join(self->path, name, out)) {
+    struct directory *directory = (struct directory *)folder;
+    const struct csv_service *service = directory->self.volume->service;
+    bool holds = tenure_holds(&directory->tenure, service->first_incarnation, service->incarnation);
+    directory->self.incarnation = directory->tenure.incarnation;
+    if (!folder_join(directory->self.path, name, out)) {
         return RT_NOT_FOUND;
     }
-    return self->incarnation == incarnation ? RT_OK : RT_DENIED;
+    return holds ? RT_OK : RT_DENIED;
 }
 
 static enum rt_error open_file(struct folder *folder, const char *name, bool writes,
@@ -27,7 +31,7 @@ static enum rt_error open_file(struct folder *folder, const char *name, bool wri
 {
     struct csv_file *self = &((struct directory *)folder)->self, *file = NULL;
     char path[CSV_PATH_BYTES];
-    enum rt_error err = find_path(self, name, path);
+    enum rt_error err = find_path(folder, name, path);
     err =
         err != RT_OK ? err : csv_file_open(self->volume, self->disk, path, writes, deadline, &file);
     if (err == RT_OK) {
@@ -45,7 +49,7 @@ static enum rt_error remove_file(struct folder *folder, const char *name, rt_tim
         .volume = self->volume, .file = self, .deadline = csv_within(rt, CSV_IO_NS, deadline)};
     for (rt_time pause_ns = RETURN_NS;; pause_ns *= 2) {
         struct csv_message request = {.op = CSV_ERASE}, reply = {0};
-        enum rt_error err = find_path(self, name, request.path);
+        enum rt_error err = find_path(folder, name, request.path);
         err = err != RT_OK ? err : csv_call(&hold, &request, &reply);
         csv_message_release(rt, &reply);
         if (err != RT_IN_USE || pause_ns > CSV_SECOND_NS || !csv_back_off(rt, pause_ns)) {
@@ -68,7 +72,7 @@ struct folder *csv_folder_open(void *service, const struct storage_volume *disk,
     if (directory == NULL) {
         return NULL;
     }
-    *directory = (struct directory){{&kind}, {.volume = volume, .disk = disk}};
+    *directory = (struct directory){.folder = {&kind}, .self = {.volume = volume, .disk = disk}};
     format_text(directory->self.path, CSV_PATH_BYTES, "%s", path);
     return &directory->folder;
 }

@@ -116,6 +116,7 @@ struct csv_service {
     struct vms_service *vms;
     uint32_t self, member_count;
     uint64_t incarnation; /* the latest in which this node was a member; 0: none yet */
+    uint64_t first_incarnation;
     uint32_t last_handle;
     bool is_isolated;               /* it has lost quorum, and the settings make that matter */
     struct rt_condition look_again; /* for csv_watch.c */

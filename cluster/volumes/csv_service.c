@@ -89,6 +89,8 @@ static void on_members(void *context, enum members_event event)
         csv_watch_wake(service, true);
     }
     if (status.incarnation > service->incarnation) {
+        service->first_incarnation =
+            service->incarnation != 0 ? service->first_incarnation : status.incarnation;
         service->incarnation = status.incarnation;
     } else if (event == MEMBERS_LEASE && service->is_isolated == was_isolated) {
         return;
@@ -157,6 +159,7 @@ struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings
         .self = status.self,
         .member_count = status.count,
         .incarnation = status.incarnation,
+        .first_incarnation = status.incarnation,
         .opener = {csv_disk_open, csv_folder_open, csv_await_room, csv_is_in_doubt, service, NULL},
         .db_watch = {.prefix = CSV_DB_PREFIX, .changed = on_database, .context = service},
         .host_watch = {.prefix = HOST_PREFIX, .changed = on_database, .context = service},
