@@ -236,6 +236,11 @@ bool lun_witness_is_reserved(const struct lun_witness *witness)
     return witness->type != 0;
 }
 
+void lun_witness_doubt(struct lun_witness *witness)
+{
+    witness->in_doubt = true;
+}
+
 bool lun_witness_is_in_doubt(const struct lun_witness *witness)
 {
     return witness->in_doubt;

@@ -9,7 +9,7 @@
  *      disk that hangs, or a controller, leaves nothing behind.
  *  U3. Of what it cannot follow (registrations for others, or through all ports; a reservation that was moved; SPC-2's RESERVE) it says nothing, until all
  *      reservations are cleared.
- *  U4. A change that a loss of power interrupted may have happened. Where that matters the node repeats it.
+ *  U4. A change that a loss of power or a takeover interrupted may have happened. Where that matters the node repeats it.
  *  U5. A write is late if it lands after its abort was answered.
  *  U6. In a cluster a write is also late if another node wrote the same sectors while the array had
  *      it, or if its key had written before and has been preempted since. Either can destroy newer
@@ -68,6 +68,8 @@ void lun_witness_reserves(struct lun_witness *witness, const struct lun_user *us
 bool lun_witness_is_reserved(const struct lun_witness *witness);
 /* U4: it may have missed a change, and so be wrong about who holds the reservation. */
 bool lun_witness_is_in_doubt(const struct lun_witness *witness);
+/* U4. A change has failed, but may be in the store. */
+void lun_witness_doubt(struct lun_witness *witness);
 /* Reserved, and no change that is under way or was interrupted (U4) can have ended that. */
 bool lun_witness_must_be_reserved(const struct lun_witness *witness);
 /* The key with which the user is registered, or 0. */

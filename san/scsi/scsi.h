@@ -188,8 +188,10 @@ enum scsi_sight {
 /* For tests and simulations. It changes nothing, and nobody waits for it. */
 struct scsi_observer {
     void (*see)(void *context, enum scsi_sight sight, struct scsi_command *command);
-    /* A PERSISTENT RESERVE OUT took effect; `list`: its parameters. */
-    void (*reserves)(void *context, const struct scsi_command *command, const uint8_t *list);
+    /* A PERSISTENT RESERVE OUT took effect; `list`: its parameters. Not `is_sure`: it failed, but a controller that takes
+     * over may find it in the store. */
+    void (*reserves)(void *context, const struct scsi_command *command, const uint8_t *list,
+                     bool is_sure);
     /* Task management is done. `began` is what `clock` returned before it. A reset of the device has
      * neither nexus nor LUN. */
     void (*managed)(void *context, const struct scsi_nexus *nexus, enum scsi_management function,

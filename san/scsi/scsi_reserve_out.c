@@ -391,6 +391,14 @@ bool scsi_fails_as_standby(struct rt *rt, struct scsi_task *task)
     return true;
 }
 
+static void show(const struct change *change, bool is_sure)
+{
+    const struct scsi_observer *observer = change->task->unit->device->observer;
+    if (observer != NULL) {
+        observer->reserves(observer->context, change->task->command, change->list, is_sure);
+    }
+}
+
 /* Durable first (S4), then true, then known, then safe (S6). */
 static void commit(struct rt *rt, struct change *change)
 {
@@ -411,6 +419,7 @@ static void commit(struct rt *rt, struct change *change)
         enum rt_error err = scsi_reservations_store(rt, unit, change->next);
         if (err == RT_TIMED_OUT) {
             RT_REACHED("storing a reservation times out");
+            show(change, false);
             /* The store may still make the change. A restart must not find what was refused. */
             (void)!scsi_reservations_store(rt, unit, before);
         }
@@ -420,6 +429,7 @@ static void commit(struct rt *rt, struct change *change)
         }
     }
     if (scsi_fails_as_standby(rt, task)) {
+        show(change, false);
         return;
     }
     RT_ASSERT(rt, unit->reservations == before); /* S4 */
@@ -433,6 +443,7 @@ static void commit(struct rt *rt, struct change *change)
     }
     scsi_fence(rt, unit, task);
     rt_free(rt, before);
+    show(change, task->command->status == SCSI_GOOD);
 }
 
 void scsi_do_persistent_reserve(struct rt *rt, struct scsi_task *task)
@@ -462,10 +473,6 @@ void scsi_do_persistent_reserve(struct rt *rt, struct scsi_task *task)
         change.new_key = get_be64(list + 8);
         if (!scsi_fails_as_standby(rt, task) && do_action(&change)) {
             commit(rt, &change);
-            const struct scsi_observer *observer = unit->device->observer;
-            if (observer != NULL && task->command->status == SCSI_GOOD) {
-                observer->reserves(observer->context, task->command, list);
-            }
         }
     }
     rt_free(rt, change.next);

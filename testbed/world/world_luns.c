@@ -134,7 +134,8 @@ static void say_key_ended(struct world *world, const struct scenario_lun *lun, u
     }
 }
 
-static void see_reserves(void *context, const struct scsi_command *command, const uint8_t *list)
+static void see_reserves(void *context, const struct scsi_command *command, const uint8_t *list,
+                         bool is_sure)
 {
     const struct world_machine *m = context;
     uint32_t lun = lun_of(m, command->lun);
@@ -147,6 +148,13 @@ static void see_reserves(void *context, const struct scsi_command *command, cons
                      (action != SCSI_PR_RELEASE || of->shared || of->cluster != SIM_NONE);
     uint64_t key = action == SCSI_PR_PREEMPT_AND_ABORT ? get_be64(list + 8)
                                                        : lun_witness_key_of(witness, &user);
+    if (!is_sure) { /* lun_witness.h U4 */
+        lun_witness_doubt(witness);
+        if (key != 0) {
+            say_key_ended(m->world, of, key);
+        }
+        return;
+    }
     lun_witness_reserves(witness, &user, action, command->cdb[2], list);
     if (must_stay && !lun_witness_is_reserved(witness)) {
         world_say(m->world, RUN_LUN_UNRESERVED, world_origin_of(m->world, of->name), 0, NULL,
