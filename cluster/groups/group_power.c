@@ -27,6 +27,15 @@ static bool read_last(const struct group *group, struct power_entry *out)
     return last != NULL && power_entry_decode(last->bytes, last->length, out);
 }
 
+bool group_is_ordered_off(const struct group *group)
+{
+    struct power_entry last;
+    if (group->request.state == REQUEST_OPEN) {
+        return group->request.id != 0 && group->request.power == VMS_TURN_OFF;
+    }
+    return group->entry.state == GROUP_TURNED_OFF && read_last(group, &last) && last.is_order;
+}
+
 void group_request_power(struct group *group, enum vms_power power, struct vms_order *order)
 {
     struct rt *rt = group->groups->rt;

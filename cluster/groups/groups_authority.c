@@ -15,6 +15,11 @@ static const char *set_power(void *context, enum vms_power power, rt_time deadli
     return NULL;
 }
 
+static bool is_ordered_off(void *group)
+{
+    return group_is_ordered_off(group);
+}
+
 static void take_order(void *context, struct vms_order *order)
 {
     group_request_power(context, order->verb == VMS_ORDER_ON ? VMS_START : VMS_TURN_OFF, order);
@@ -144,6 +149,7 @@ void groups_take_authority(struct groups *groups)
         .places = true,
         .owns = owns,
         .keeps_running = keeps_running,
+        .is_ordered_off = is_ordered_off,
         .set_power = set_power,
         .take_order = take_order,
         .await_power = await_power,

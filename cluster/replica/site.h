@@ -81,7 +81,7 @@ struct relation {
     bool chooses_again;    /* a failover is being cancelled only to go to another point */
     bool has_started;      /* the VM was started for `started_for`, which the journal may not say */
     uint32_t started_for;  /* a request */
-    uint32_t takeovers;    /* planned failovers to this site since the node started */
+    uint32_t takeovers;    /* rises when the site takes the VM over, and when it says so */
     struct site_lock orders;
     uint32_t last_address[REPLICA_SITES_MAX]; /* at which each site answered */
     struct turns turns[REPLICA_SITES_MAX];    /* all use those of the first VM with that site */

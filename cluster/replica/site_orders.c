@@ -510,7 +510,7 @@ static bool has_own_disks(const struct site *site)
 
 static const char *check_can_fail_over(const struct job *job)
 {
-    /* A planned failover may have made it so since the order was given. */
+    /* Another failover may have made it so since the order was given. */
     if (job->site->state.role == SITE_PRIMARY &&
         (job->order.back_from_life == 0 || job->takeovers != job->relation->takeovers)) {
         return "this site is the primary already";

@@ -119,6 +119,7 @@ RT_BLOCKS static void start_vm(struct site *site)
     if (start->how != REPLICA_HOW_NONE) {
         SITE_SAY(site, REPLICA_LIFE, "", start->request, (int64_t)start->cut, start->how,
                  site->state.life.number);
+        site->relation->takeovers++;
         start->how = REPLICA_HOW_NONE;
         site_commit(site);
     }

@@ -259,6 +259,8 @@ struct vms_authority {
     bool (*owns)(void *context);
     /* Whether it would start the VM by itself, if that did not run. May be NULL. */
     bool (*keeps_running)(void *context);
+    /* Of one that `places`: whether the last word on its power is an administrator's OFF. */
+    bool (*is_ordered_off)(void *context);
     /* The request is void once this node has lost the VM, and `await_power` then fails. */
     RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, rt_time deadline);
     /* Of one that `places`: an administrator's ON or OFF, on any node. It ends the order. */
@@ -285,7 +287,7 @@ bool vms_is_clustered(const struct vms_vm *vm);
 bool vms_owns(const struct vms_vm *vm);
 /* Whether the VM is here, or is only down until its authority can start it again. */
 bool vms_should_run(struct vms_vm *vm);
-/* Whether an administrator has switched it off on this lone host, and nobody has started it since. */
+/* Whether an administrator has switched it off, and nobody has started it since. A lone host forgets that with its power. */
 bool vms_is_ordered_off(const struct vms_vm *vm);
 /* Whether a start can be expected to find its memory. */
 bool vms_has_room(const struct vms_vm *vm);

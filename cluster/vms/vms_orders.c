@@ -64,7 +64,7 @@ RT_BLOCKS static struct outcome power_off(struct vms_vm *vm, struct vms_order *o
     for (struct vms_operation *each = vm->operations; each != NULL; each = each->next) {
         each->met_power_off |= each->begun;
     }
-    vm->is_ordered_off = !vm->authority->places; /* a cluster's orders may reach any node */
+    vm->is_ordered_off = true;
     if (stops_here) {
         order->stops(order, vm->instance);
     }
@@ -81,7 +81,8 @@ RT_BLOCKS static struct outcome power_off(struct vms_vm *vm, struct vms_order *o
 
 bool vms_is_ordered_off(const struct vms_vm *vm)
 {
-    return vm->is_ordered_off;
+    return vm->authority->places ? vm->authority->is_ordered_off(vm->authority_context)
+                                 : vm->is_ordered_off;
 }
 
 RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, struct vms_order *order)
