@@ -101,7 +101,7 @@ struct initiator_connection {
     uint32_t exp_stat_sn;        /* all before have come */
     uint32_t held_stat_sn, held; /* so many statuses from this one on are asked for again */
     uint32_t task_count;
-    rt_time heard_at;
+    rt_time heard_at, put_off_at;
     bool pinged;
     struct rt_task *reader, *writer;
     struct rt_slices arrived;

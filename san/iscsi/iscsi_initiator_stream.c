@@ -2,7 +2,8 @@
 
 #include <string.h>
 
-#define PING_DELAY_SHARE 1024 /* of its interval */
+#define PUT_OFF_NS       INT64_C(1000000) /* a busy connection puts its watchdogs off no more often */
+#define PING_DELAY_SHARE 1024             /* of its interval */
 
 /* ---- output ----------------------------------------------------------------------------------------------------------------------------- */
 
@@ -121,8 +122,13 @@ static rt_time silence_max(const struct initiator_connection *connection)
 
 void initiator_heard(struct rt *rt, struct initiator_connection *connection)
 {
+    bool was_pinged = connection->pinged;
     connection->heard_at = rt_now(rt);
     connection->pinged = false;
+    if (!was_pinged && connection->heard_at - connection->put_off_at < PUT_OFF_NS) {
+        return;
+    }
+    connection->put_off_at = connection->heard_at;
     rt_move_deadline(rt, &connection->work, connection->writer,
                      connection->heard_at + silence_max(connection));
     if (connection->heard_at >= connection->session->next_step) {

@@ -227,6 +227,9 @@ void path_note_answer(struct rt *rt, struct path *path)
     }
     struct path *relieved = path->pooled->checker;
     path->pooled->checked_at = path->heard_at;
+    if (relieved == path && path->rests_until >= check_due_at(path)) {
+        return;
+    }
     path->pooled->checker = path;
     plan_rest(rt, path);
     if (relieved != NULL && relieved != path) {
