@@ -46,7 +46,7 @@ class Build:
         compiler, _, flags, link_flags, libraries = (folder / "options.stamp").read_text().split("|")
         self.compiler = shlex.split(compiler)
         self.compile = [*self.compiler, *shlex.split(flags), "-w", "-O2"]
-        archive = folder / "program.a" if (folder / "program.a").exists() else folder / "liborrery.a"
+        archive = folder / "liborrery.a"  # in program.a the callers of a changed file may have its old code inlined
         names = (folder / "names.stamp").read_text().split()
         self.link = [*(str(folder / f"{name[:-2]}.o") for name in names if name.startswith("cli/")),
                      str(folder / "generated/templates.o"), str(folder / "generated/commit.o"), str(archive),
