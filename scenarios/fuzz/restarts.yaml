@@ -1,0 +1,15 @@
+# For `orrery fuzz`: a guest fails again and again, but each time in a new period, so it never uses its restarts up.
+name: the periods of restarts begin anew
+ranges:
+  restarts: [1, 2]
+networks: {lan: {rate: 100Mbit/s, delay: 1ms}}
+nodes:
+  node1..node3: {memory: 16MiB, nics: [lan]}
+clusters:
+  office: {nodes: node*, heartbeat: {threshold: 3}}
+vms:
+  app: {cluster: office, memory: 128KiB, failover: {restarts: $restarts, restart-period: 2s, period: 2s, threshold: 1, retry-after: 3s}}
+timeline:
+  - {at: 1s, every: 3s, times: 7, power: {machine: app, do: crash}}
+end: {at: 24s}
+expect: [office.quorum, app.state == running]
