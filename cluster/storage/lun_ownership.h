@@ -59,6 +59,7 @@ struct lun_host {
     struct fence_authority authority;
     uint64_t fenced;   /* an incarnation that the authority has refused */
     uint32_t unfenced; /* a bit for each member that some LUN has not fenced yet */
+    bool has_rebooted;
 };
 
 enum lun_state { LUN_AWAY, LUN_TAKING, LUN_OWNED, LUN_GIVING, LUN_GIVEN, LUN_LOST };

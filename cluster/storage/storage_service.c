@@ -346,6 +346,7 @@ static bool add_volumes(struct storage_service *service)
     uint32_t sources = remote;
     service->sources =
         rt_alloc(rt, (remote + settings->volume_count + 1) * sizeof *service->sources);
+    service->host.has_rebooted = settings->has_rebooted;
     service->volumes = rt_alloc(rt, (settings->volume_count + 1) * sizeof *service->volumes +
                                         settings->vm_count * sizeof *service->vms);
     if (service->sources == NULL || service->volumes == NULL) {

@@ -60,6 +60,7 @@ struct storage_settings {
     uint32_t volume_count;
     const struct layout_settings *layouts; /* cluster/storage/layout.h */
     uint32_t layout_count;
+    bool has_rebooted;    /* writes of its last boot may still be on their way */
     uint32_t workers_max; /* requests at a time to one disk or LUN; 0: 64 */
     rt_time
         timeout_ns; /* of a request; 0: 60 s, as Windows gives a disk and Linux an iSCSI one twice */

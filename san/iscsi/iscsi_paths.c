@@ -44,11 +44,17 @@ static struct path *choose(struct rt *rt, struct iscsi_disk *disk)
 
 /* ---- M1 ---------------------------------------------------------------------------------------------------------------------------------------- */
 
+static bool path_is_loose(const struct path *path)
+{
+    const struct iscsi_disk *disk = path->disk;
+    return path->session != NULL ? iscsi_session_is_loose(path->session, disk->options.lun)
+                                 : disk->options.has_rebooted && !path->is_fenced && !disk->closing;
+}
+
 static bool is_loose(const struct iscsi_disk *disk)
 {
     for (uint32_t i = 0; i < disk->path_count; i++) {
-        if (disk->paths[i].session != NULL &&
-            iscsi_session_is_loose(disk->paths[i].session, disk->options.lun)) {
+        if (path_is_loose(&disk->paths[i])) {
             return true;
         }
     }
@@ -61,8 +67,8 @@ static uint64_t broken_ones(struct rt *rt, const struct iscsi_disk *disk)
     uint64_t broken = 0;
     for (uint32_t i = 0; i < disk->path_count; i++) {
         const struct iscsi_session *session = disk->paths[i].session;
-        if (session != NULL && iscsi_session_is_loose(session, disk->options.lun) &&
-            iscsi_session_state(rt, session) != ISCSI_LOGGED_IN) {
+        if (path_is_loose(&disk->paths[i]) &&
+            (session == NULL || iscsi_session_state(rt, session) != ISCSI_LOGGED_IN)) {
             broken |= UINT64_C(1) << i;
         }
     }
@@ -92,7 +98,9 @@ RT_BLOCKS static void fence(struct rt *rt, struct iscsi_disk *disk, struct path 
             return;
         }
         if ((broken >> i & 1) != 0) {
-            if (iscsi_session_state(rt, path->session) != ISCSI_LOGGED_IN) {
+            path->is_fenced = true;
+            if (path->session != NULL &&
+                iscsi_session_state(rt, path->session) != ISCSI_LOGGED_IN) {
                 iscsi_session_settle(rt, path->session, lun);
             }
         } else if (path != by && path->depth > 0 && path_is_ready(rt, path) &&

@@ -29,6 +29,8 @@
  *      CmdSN does the same within A: a login that continued the session, rather than begin a new one, would meet the old numbers outside of the
  *      window, and ignore them (RFC 7143, 4.2.2.1).
  *
+ *      A node that `has_rebooted` does not know what it had sent, so each path is loose until it has logged in or is fenced.
+ *
  *      A caller with one path, whose writes nobody else repeats, needs only that, and may set first_burst_bytes to send data unsolicited.
  *
  *      What it costs: a write takes one round trip more than with unsolicited data. The fence also ends commands of other nodes on the unit: they hear of
@@ -66,7 +68,8 @@ struct iscsi_disk_options {
     /* A command with data-out is DENIED on a path that is not registered, even if no reservation
      * would forbid it. */
     bool needs_key;
-    bool keeps_cache; /* through a loss of power: what the unit has answered is durable */
+    bool has_rebooted; /* M1: nothing else ends the writes that the node had under way before */
+    bool keeps_cache;  /* through a loss of power: what the unit has answered is durable */
 };
 
 struct iscsi_disk;

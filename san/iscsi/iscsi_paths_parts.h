@@ -29,6 +29,7 @@ struct path {
     uint32_t looked_at;            /* the login after which it was; 0: never */
     uint32_t located_at;           /* the login after which `port` and `group` were asked for */
     bool suspect;                  /* a command took too long: not used before a check has passed */
+    bool is_fenced;                /* another path has ended its commands at least once */
     uint16_t port, group;
     uint8_t access; /* enum scsi_access_state */
     uint32_t depth; /* commands under way */

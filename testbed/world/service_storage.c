@@ -16,7 +16,9 @@ static const void *settings_of(struct world *world, struct scenario_part machine
 
 static void *start(struct world_machine *machine, const void *settings)
 {
-    return storage_service_start(machine->rt, settings);
+    struct storage_settings own = *(const struct storage_settings *)settings;
+    own.has_rebooted = machine_incarnation(machine->machine) > 1;
+    return storage_service_start(machine->rt, &own);
 }
 
 static void check(struct rt *rt, const void *running)
