@@ -22,6 +22,13 @@ struct forced {
     uint64_t id, request;
 };
 
+/* Its cluster has given it up. It may still wait for minutes for a source that has crashed. */
+static bool is_void(const struct migration_incoming *incoming)
+{
+    return incoming->group != NULL && incoming->vm != NULL &&
+           incoming->service->arbiter->verdict(incoming->group, incoming->entry.id) == ARBITER_VOID;
+}
+
 static uint32_t places_taken(const struct migration_service *service, const char *peer,
                              bool counts_yielding)
 {
@@ -31,7 +38,7 @@ static uint32_t places_taken(const struct migration_service *service, const char
                   (peer == NULL || strcmp(s->order.target.name, peer) == 0);
     }
     for (const struct migration_incoming *i = service->incoming; i != NULL; i = i->next) {
-        active += i->state != MIGRATION_INCOMING_OWNED && !i->by_disk &&
+        active += i->state != MIGRATION_INCOMING_OWNED && !i->by_disk && !is_void(i) &&
                   (peer == NULL || strcmp(i->entry.peer.name, peer) == 0);
     }
     return active;
