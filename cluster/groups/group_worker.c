@@ -77,7 +77,9 @@ RT_BLOCKS static void stop_vm(struct group *group)
     bool goes_offline = reason == REASON_PREEMPTED || reason == REASON_HOST_SHUT_DOWN;
     if (group->entry.state != GROUP_TURNED_OFF && reason != REASON_STORAGE_LOST &&
         !(goes_offline && group->settings->is_turned_off_offline) && !group_save(group, reason)) {
+        group->awaits_guest = true;
         (void)!vms_shut_down(group->record, group->vm, in(group, SHUT_DOWN_NS));
+        group->awaits_guest = false;
     }
     group_destroy_vm(group);
     group->end = GUEST_LIVES;
@@ -653,6 +655,11 @@ static bool spawn(struct group *group, const char *name, void (*body)(struct rt 
 void group_wake(struct group *group)
 {
     group_record_news(group);
+    if (group->awaits_guest && group->entry.state == GROUP_TURNED_OFF) {
+        RT_REACHED("a VM is turned off while its guest shuts down");
+        group->awaits_guest = false;
+        vms_turn_off(group->record);
+    }
     group_follow_mark(group);
     if (!group->requesting && group_request_is_due(group)) {
         group->requesting = spawn(group, "group-power", group_request_task);

@@ -80,6 +80,7 @@ struct group {
     bool requesting;        /* the request has a task */
     rt_time unplaced_since; /* as the leader has found; 0: it is not */
     bool cannot_start;      /* its last start here has failed, so others do not wait for it */
+    bool awaits_guest;      /* the worker waits for it to shut down */
     /* The VM is to stop here, and the group to go to a member, or to whom the leader chooses. */
     struct {
         bool wanted;
