@@ -50,8 +50,8 @@ RT_BLOCKS static void log_in(struct rt *rt, void *context)
     const char *why = NULL;
     struct iscsi_disk_options target = lun->settings->target;
     target.pool = &lun->host->sessions;
-    target.has_rebooted =
-        lun->host->has_rebooted && !lun->settings->clustered; /* a cluster fences it */
+    /* Members and permits write under keys, whose preemption ends their old writes. */
+    target.has_rebooted = lun->host->has_rebooted && !lun->settings->clustered && !target.needs_key;
     /* lun_fence.h F6 */
     target.needs_key |= lun->settings->clustered && !lun->settings->keeps_reservations;
     for (;;) {

@@ -156,7 +156,7 @@ void iscsi_disk_preempted(struct rt *rt, struct iscsi_disk *disk)
 {
     uint64_t broken = broken_ones(rt, disk);
     for (uint32_t i = 0; i < disk->path_count; i++) {
-        if ((broken >> i & 1) != 0) {
+        if ((broken >> i & 1) != 0 && disk->paths[i].session != NULL) {
             iscsi_session_settle(rt, disk->paths[i].session, disk->options.lun);
         }
     }

@@ -34,7 +34,7 @@
  *      A caller with one path, whose writes nobody else repeats, needs only that, and may set first_burst_bytes to send data unsolicited.
  *
  *      What it costs: a write takes one round trip more than with unsolicited data. The fence also ends commands of other nodes on the unit: they hear of
- *      it by a unit attention, and send them again. It is needed only when a path fails with writes under way.
+ *      it by a unit attention, and send them again. It is needed only when a path fails with writes under way, or is late after a reboot.
  *  M2. While one path works, no request fails for the sake of a path; it takes longer by at most the path's time-outs. COMPARE AND WRITE alone is not
  *      sent again where it may have been carried out, for it would find what it wrote itself: RESET.
  *  M3. Without any path, requests wait for one as long as `session.recovery_ns` says.
