@@ -373,7 +373,8 @@ static inline void rt_disk_submit(struct rt *rt, struct rt_disk *disk,
 {
     rt->disks->submit(rt, disk, request);
 }
-/* For a disk that is wired to several nodes: what the others have under way on it and is not carried out by now never is. They get UNREACHABLE. */
+/* For a disk that is wired to several nodes: what the others have under way on it and is not carried out by now never is. They get UNREACHABLE.
+ * The same holds for their writes to a store that they share with this node. */
 static inline void rt_disk_seize(struct rt *rt, struct rt_disk *disk)
 {
     if (rt->disks->seize != NULL) {

@@ -314,6 +314,7 @@ static void withdraw_if_foreign(void *context, struct disk_request *request)
 
 static void disks_seize(struct rt *rt, struct rt_disk *disk)
 {
+    rt_side_seize_store(rt_side_of(rt));
     disk_visit_requests(disk->place.disk, withdraw_if_foreign,
                         &(struct seizure){disks_of(rt_side_of(rt)), &disk->place});
 }

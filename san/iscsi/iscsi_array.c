@@ -272,7 +272,7 @@ RT_BLOCKS static void keep_beating(struct rt *rt, void *array)
 /* The next beat tries again. */
 static bool may_pass(enum rt_error err)
 {
-    return err == RT_MEDIUM || err == RT_NO_SPACE || err == RT_NO_MEMORY;
+    return err == RT_MEDIUM || err == RT_NO_SPACE || err == RT_NO_MEMORY || err == RT_UNREACHABLE;
 }
 
 static void serve(struct rt *rt, void *context)

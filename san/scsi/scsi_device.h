@@ -322,6 +322,8 @@ bool scsi_holds(struct scsi_reservations *reservations, const struct scsi_nexus 
 #define SCSI_KEY_BYTES 64u
 void scsi_store_key(const struct scsi_unit *unit, const char *identity, const char *what,
                     char key[SCSI_KEY_BYTES]);
+/* Whether the unit, and so what the store has of it, is another controller's. Asked before each write. */
+bool scsi_is_elsewhere(struct rt *rt, const struct scsi_unit *unit);
 /* Earlier versions stored all reservations under the LUN: moves them to the disk that has it now. */
 RT_CHECKED RT_BLOCKS enum rt_error scsi_reservations_upgrade(struct rt *rt,
                                                              const struct scsi_unit *unit);

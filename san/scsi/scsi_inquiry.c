@@ -304,6 +304,11 @@ void scsi_do_read_capacity_16(struct rt *rt, struct scsi_task *task)
 /* REPORT TARGET PORT GROUPS: SPC-4, 6.37. */
 void scsi_do_report_target_port_groups(struct rt *rt, struct scsi_task *task)
 {
+    /* A controller that has hung through a takeover would send initiators away from the active one. */
+    const struct scsi_port *own = scsi_port_of(task->nexus);
+    if (own != NULL && own->state <= SCSI_ACTIVE_NON_OPTIMIZED && scsi_fails_as_standby(rt, task)) {
+        return;
+    }
     const struct scsi_device *device = task->nexus->device;
     const uint8_t *cdb = task->command->cdb;
     bool extended = (cdb[1] & 0x20) != 0;

@@ -383,8 +383,7 @@ static void tell_others(const struct change *change, struct scsi_reservations *b
 
 bool scsi_fails_as_standby(struct rt *rt, struct scsi_task *task)
 {
-    const struct scsi_medium *medium = &task->unit->medium;
-    if (medium->is_elsewhere == NULL || !medium->is_elsewhere(rt, medium->context)) {
+    if (!scsi_is_elsewhere(rt, task->unit)) {
         return false;
     }
     scsi_fail_with(task, SCSI_NOT_READY, SCSI_ASC_NOT_READY_TARGET_PORT_IN_STANDBY);
@@ -422,6 +421,11 @@ static void commit(struct rt *rt, struct change *change)
             show(change, false);
             /* The store may still make the change. A restart must not find what was refused. */
             (void)!scsi_reservations_store(rt, unit, before);
+        }
+        if (err == RT_UNREACHABLE) {
+            scsi_fail_with(task, SCSI_NOT_READY, SCSI_ASC_NOT_READY_TARGET_PORT_IN_STANDBY);
+            show(change, false);
+            return;
         }
         if (err != RT_OK) {
             scsi_fail_with(task, SCSI_HARDWARE_ERROR, SCSI_ASC_INTERNAL_TARGET_FAILURE);

@@ -31,6 +31,11 @@ void scsi_store_key(const struct scsi_unit *unit, const char *identity, const ch
     memcpy(key + at, what, strlen(what) + 1);
 }
 
+bool scsi_is_elsewhere(struct rt *rt, const struct scsi_unit *unit)
+{
+    return unit->medium.is_elsewhere != NULL && unit->medium.is_elsewhere(rt, unit->medium.context);
+}
+
 /* ---- as bytes ------------------------------------------------------------------------------------------------------------------------ */
 
 static uint32_t length_of(const struct scsi_reservations *reservations)
@@ -175,7 +180,7 @@ static enum rt_error put(struct rt *rt, const struct scsi_unit *unit,
     }
     make_key(unit, reservations->survives, key);
     encode(reservations, bytes);
-    enum rt_error err = rt_store_put(rt, key, bytes, length, deadline);
+    enum rt_error err = scsi_is_elsewhere(rt, unit) ? RT_UNREACHABLE : rt_store_put(rt, key, bytes, length, deadline);
     rt_free(rt, bytes);
     return err;
 }
@@ -196,7 +201,7 @@ enum rt_error scsi_reservations_store(struct rt *rt, const struct scsi_unit *uni
         bool is_new = reservations != NULL && survives == is_durable;
         if (!is_new && (is_durable || mirrors)) {
             make_key(unit, is_durable, key);
-            err = rt_store_remove(rt, key, deadline);
+            err = scsi_is_elsewhere(rt, unit) ? RT_UNREACHABLE : rt_store_remove(rt, key, deadline);
         }
     }
     return err;

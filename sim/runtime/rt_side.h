@@ -49,6 +49,7 @@ struct rt_side {
     const struct rt_costs *costs;
     struct node_store *store;
     bool shares_store;
+    uint64_t own_seizures; /* of the store */
     struct rt_page_ledger *page_ledger;
     void *streams; /* of nic/runtime/rt_streams.c */
     void *vms;     /* of vm/runtime/rt_vms.c */
@@ -185,6 +186,8 @@ struct node_store *node_store_new(void);
 void node_store_free(struct node_store *store);
 /* Removes all keys that begin and end so. */
 void node_store_forget(struct node_store *store, const char *prefix, const char *suffix);
+/* The store's part of rt_disk_seize. */
+void rt_side_seize_store(struct rt_side *side);
 /* Fails writes from now on with RT_NO_SPACE (a full disk), or works again. */
 void node_store_set_full(struct node_store *store, bool full);
 

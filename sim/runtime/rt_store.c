@@ -14,6 +14,7 @@ struct node_store {
     struct item **items; /* sorted by key */
     uint32_t count, capacity;
     bool full;
+    uint64_t seizures; /* by all sides */
 };
 
 struct node_store *node_store_new(void)
@@ -119,6 +120,23 @@ static enum rt_error wait_half(struct rt_side *side, uint32_t length, rt_time de
     return task_sleep_until(until) == TASK_CANCELLED ? RT_CANCELLED : RT_OK;
 }
 
+void rt_side_seize_store(struct rt_side *side)
+{
+    side->store->seizures++;
+    side->own_seizures++;
+}
+
+/* The first half of a write, after which it may land. */
+static enum rt_error begin_write(struct rt_side *side, uint32_t length, rt_time deadline)
+{
+    uint64_t foreign = side->store->seizures - side->own_seizures;
+    rt_side_charge(side->costs->call);
+    rt_side_pay(side);
+    enum rt_error err = wait_half(side, length, deadline);
+    bool is_seized = side->store->seizures - side->own_seizures != foreign;
+    return err == RT_OK && is_seized ? RT_UNREACHABLE : err;
+}
+
 static enum rt_error store_put(struct rt *rt, const char *key, const void *bytes, uint32_t length,
                                rt_time deadline)
 {
@@ -126,9 +144,7 @@ static enum rt_error store_put(struct rt *rt, const char *key, const void *bytes
     if (strlen(key) >= KEY_BYTES_MAX || length > RT_STORE_BYTES_MAX) {
         return RT_INVALID;
     }
-    rt_side_charge(side->costs->call);
-    rt_side_pay(rt_side_of(rt));
-    enum rt_error err = wait_half(side, length, deadline);
+    enum rt_error err = begin_write(side, length, deadline);
     if (err != RT_OK) {
         return err;
     }
@@ -160,9 +176,7 @@ static enum rt_error store_get(struct rt *rt, const char *key, void *bytes, uint
 static enum rt_error store_remove(struct rt *rt, const char *key, rt_time deadline)
 {
     struct rt_side *side = rt_side_of(rt);
-    rt_side_charge(side->costs->call);
-    rt_side_pay(rt_side_of(rt));
-    enum rt_error err = wait_half(side, 0, deadline);
+    enum rt_error err = begin_write(side, 0, deadline);
     if (err != RT_OK) {
         return err;
     }

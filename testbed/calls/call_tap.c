@@ -45,7 +45,7 @@ static enum rt_error announce(struct rt *rt, struct call call, rt_time deadline)
 }
 
 /* For a call whose arguments outlive a wait. One that fails takes its time too, or a loop that
- * tries again would never let the fault end. */
+ * tries again would never let the fault end. A write to the store hangs inside the side (T3). */
 static enum rt_error begin(struct rt *rt, struct call call, rt_time deadline)
 {
     struct rt_side *side = rt_side_of(rt);
@@ -53,7 +53,9 @@ static enum rt_error begin(struct rt *rt, struct call call, rt_time deadline)
     if (err != RT_OK) {
         rt_side_charge(side->costs->store_write);
     }
-    if (call_table[call.name].hangs && (err != RT_OK || side->hangs_until != 0)) {
+    bool hangs_here =
+        side->hangs_until != 0 && call.name != CALL_STORE_PUT && call.name != CALL_STORE_REMOVE;
+    if (call_table[call.name].hangs && (err != RT_OK || hangs_here)) {
         rt_side_pay(side);
     }
     return err;
@@ -207,7 +209,7 @@ static enum rt_error tap_store_put(struct rt *rt, const char *key, const void *b
                                    uint32_t length, rt_time deadline)
 {
     enum rt_error err = begin(rt, (struct call){.name = CALL_STORE_PUT, .key = key}, deadline);
-    return err != RT_OK ? err : inner(rt)->store->put(rt, key, bytes, length, deadline);
+    return err != RT_OK ? err : end(rt, inner(rt)->store->put(rt, key, bytes, length, deadline));
 }
 
 static enum rt_error tap_store_get(struct rt *rt, const char *key, void *bytes, uint32_t capacity,
@@ -220,7 +222,7 @@ static enum rt_error tap_store_get(struct rt *rt, const char *key, void *bytes, 
 static enum rt_error tap_store_remove(struct rt *rt, const char *key, rt_time deadline)
 {
     enum rt_error err = begin(rt, (struct call){.name = CALL_STORE_REMOVE, .key = key}, deadline);
-    return err != RT_OK ? err : inner(rt)->store->remove(rt, key, deadline);
+    return err != RT_OK ? err : end(rt, inner(rt)->store->remove(rt, key, deadline));
 }
 
 static enum rt_error tap_store_next(struct rt *rt, const char *prefix, const char *after, char *key,

@@ -5,7 +5,7 @@
  *  T2. The listener hears each call of call_table.h that a task makes, before it has any effect.
  *      No train reads in a task's place, so the calls are the same with and without trains.
  *  T3. A call hangs inside the side, so that another task may close its stream meanwhile, and so
- *      that a disk request is one that the disk has. Its deadline and a cancellation end the hang. */
+ *      that a request is one that its disk or store has. Its deadline and a cancellation end the hang. */
 #ifndef ORRERY_TESTBED_CALL_TAP_H
 #define ORRERY_TESTBED_CALL_TAP_H
 
