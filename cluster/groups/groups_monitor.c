@@ -218,10 +218,11 @@ RT_BLOCKS static void look_after_groups(struct groups *groups)
     }
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         struct group *group = &groups->all[i];
-        if (!group_vm_is_current(group) || bundle_is_busy(group)) {
+        /* While its LUN does not answer a move can only fail, and would end the probe. */
+        if (!group_vm_is_current(group) || bundle_is_busy(group) || group->probing) {
             continue;
         }
-        if (group->settings->lun_volume != NULL && !group->probing && !RT_PLANTED(lun_not_probed)) {
+        if (group->settings->lun_volume != NULL && !RT_PLANTED(lun_not_probed)) {
             group->probing = spawn_detached(groups->rt, "group-probe", probe_lun, group);
         }
         move_if_due(group, checks_networks);
