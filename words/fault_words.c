@@ -124,7 +124,7 @@ static const struct words {
                              QUANTITY_SHARE,
                              " of @ commands"},
     [FAULT_LOST_REPLIES] = {{"lost ", "loses ", "lose "}, QUANTITY_SHARE, " of @ replies"},
-    [FAULT_FAIL_OVER] = {{"handed over to its other controller",
+    [FAULT_FAIL_OVER] = {{"was told to hand over to its other controller",
                           "hands over to its other controller",
                           "hand over to their other controllers"},
                          NO_VALUE,

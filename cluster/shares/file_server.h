@@ -8,8 +8,9 @@
  *      a disk, so one that has hung through a takeover changes nothing and confirms nothing.
  *  Z2. A controller that becomes active first seizes the disks, which ends what the other has left
  *      in them. Then it reads the handles and the bars from the store, and mounts anew.
- *  Z3. A controller that hangs while it writes to the store may finish after a takeover. So each has
- *      its own copy of a witness's state, and the one that serves numbers its copy above any such. */
+ *  Z3. A controller that hangs while it writes to the store may finish after a takeover, unless a
+ *      disk was seized. So each has its own copy of a witness's state, and the one that serves numbers
+ *      its copy above any such. */
 #ifndef ORRERY_CLUSTER_SHARES_FILE_SERVER_H
 #define ORRERY_CLUSTER_SHARES_FILE_SERVER_H
 

@@ -1,6 +1,7 @@
 #include "san/iscsi/iscsi_array.h"
 
 #define ACTIVE_KEY   "array/active"
+#define OFFERED_TO 2u /* plus a number, under ACTIVE_KEY: neither is active until that one has taken over */
 #define BEAT_NS      INT64_C(500000000)
 #define TAKEOVER_NS  INT64_C(3000000000)
 #define HAND_OVER_NS INT64_C(10000000000) /* for what is under way */
@@ -10,6 +11,7 @@ struct unit {
     struct iscsi_array *array;
     struct rt_disk *disk;
     struct scsi_medium medium;
+    bool is_outdated; /* in a takeover: its commands are from before the other controller's time */
 };
 
 struct iscsi_array {
@@ -38,8 +40,9 @@ static uint32_t who_is_active(struct rt *rt)
 
 static bool is_elsewhere(struct rt *rt, void *context)
 {
-    const struct iscsi_array_settings *settings = ((const struct unit *)context)->array->settings;
-    return settings->other_count > 0 && who_is_active(rt) != settings->number;
+    const struct unit *unit = context;
+    const struct iscsi_array_settings *settings = unit->array->settings;
+    return settings->other_count > 0 && (who_is_active(rt) != settings->number || unit->is_outdated);
 }
 
 static enum rt_error run_unit(struct rt *rt, void *context, struct rt_disk_request *request,
@@ -54,15 +57,16 @@ static enum rt_error run_unit(struct rt *rt, void *context, struct rt_disk_reque
 }
 
 /* Y3. A controller that hung on its way here may have lost the disks again. */
-static void seize_disks(const struct iscsi_array *array)
+static bool seize_disks(const struct iscsi_array *array)
 {
     const struct iscsi_array_settings *settings = array->settings;
     if (who_is_active(array->rt) != settings->number) {
-        return;
+        return false;
     }
     for (uint32_t i = 0; i < settings->unit_count; i++) {
         rt_disk_seize(array->rt, array->units[i].disk);
     }
+    return true;
 }
 
 /* The states of all target ports, as each controller tells them. */
@@ -87,6 +91,7 @@ RT_BLOCKS static enum rt_error add_unit(struct iscsi_array *array, uint32_t inde
     const struct iscsi_array_unit *settings = &array->settings->units[index];
     struct unit *unit = &array->units[index];
     RT_ASSERT(array->rt, !array->is_active || array->target == NULL); /* Y1 */
+    unit->is_outdated = false;
     struct scsi_medium medium = unit->medium;
     medium.run = run_unit;
     medium.is_elsewhere = is_elsewhere;
@@ -141,7 +146,7 @@ RT_BLOCKS static enum rt_error beat(struct iscsi_array *array)
 
 RT_BLOCKS static enum rt_error write_active(struct iscsi_array *array, uint32_t number)
 {
-    RT_ASSERT(array->rt, number <= 1);
+    RT_ASSERT(array->rt, number <= OFFERED_TO + 1);
     RT_ASSERT(array->rt, !array->is_active); /* Y2 */
     uint8_t value = (uint8_t)number;
     return rt_store_put(array->rt, ACTIVE_KEY, &value, 1, RT_FOREVER);
@@ -150,6 +155,7 @@ RT_BLOCKS static enum rt_error write_active(struct iscsi_array *array, uint32_t 
 RT_BLOCKS static enum rt_error change_state(struct iscsi_array *array, bool is_active)
 {
     array->is_active = is_active;
+    array->hands_over = false;
     return set_ports(array);
 }
 
@@ -158,10 +164,12 @@ RT_BLOCKS static enum rt_error take_over(struct iscsi_array *array)
 {
     RT_ASSERT(array->rt, !array->is_active);
     RT_REACHED("a controller takes over the disks");
+    for (uint32_t i = 0; i < array->settings->unit_count; i++) {
+        array->units[i].is_outdated = true;
+    }
     enum rt_error err = write_active(array, array->settings->number);
     if (err == RT_OK) {
-        seize_disks(array);
-        err = renew_units(array);
+        err = seize_disks(array) ? renew_units(array) : RT_UNREACHABLE;
     }
     return err == RT_TIMED_OUT ? RT_OK : err != RT_OK ? err : change_state(array, true);
 }
@@ -171,12 +179,11 @@ RT_BLOCKS static enum rt_error hand_over(struct iscsi_array *array)
 {
     RT_ASSERT(array->rt, array->is_active);
     RT_ASSERT(array->rt, array->settings->other_count > 0);
-    array->hands_over = false;
     enum rt_error err = change_state(array, false);
     err = err != RT_OK ? err : renew_units(array);
     return err == RT_TIMED_OUT ? change_state(array, true)
            : err != RT_OK      ? err
-                               : write_active(array, 1 - array->settings->number);
+                               : write_active(array, OFFERED_TO + 1 - array->settings->number);
 }
 
 RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
@@ -200,7 +207,8 @@ RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
     if (array->is_active && array->hands_over) {
         return hand_over(array);
     }
-    if (!array->is_active && (is_mine || rt_now(rt) - array->heard_at >= patience)) {
+    bool is_offered = active == OFFERED_TO + settings->number;
+    if (!array->is_active && (is_mine || is_offered || rt_now(rt) - array->heard_at >= patience)) {
         return take_over(array);
     }
     return RT_OK;
@@ -208,18 +216,20 @@ RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
 
 /* ---- life -------------------------------------------------------------------------------------------------------------------------------- */
 
-RT_BLOCKS static enum rt_error open_unit(struct iscsi_array *array, uint32_t index)
+RT_BLOCKS static enum rt_error open_disks(struct iscsi_array *array)
 {
     struct rt *rt = array->rt;
-    if (array->units[index].disk == NULL) {
-        struct rt_disk *disk = NULL;
-        enum rt_error err = rt_disk_open(rt, array->settings->units[index].disk, &disk);
-        if (err != RT_OK) {
-            return err;
+    for (uint32_t i = 0; i < array->settings->unit_count; i++) {
+        if (array->units[i].disk == NULL) {
+            struct rt_disk *disk = NULL;
+            enum rt_error err = rt_disk_open(rt, array->settings->units[i].disk, &disk);
+            if (err != RT_OK) {
+                return err;
+            }
+            array->units[i] = (struct unit){array, disk, scsi_medium_of_disk(rt, disk, true), false};
         }
-        array->units[index] = (struct unit){array, disk, scsi_medium_of_disk(rt, disk, true)};
     }
-    return add_unit(array, index);
+    return RT_OK;
 }
 
 /* After a failure it can be called again, and goes on where that was. */
@@ -237,13 +247,14 @@ RT_BLOCKS static enum rt_error open_all(struct iscsi_array *array)
         }
         scsi_device_observe(array->device, settings->observer);
     }
-    enum rt_error err = set_ports(array);
-    while (array->units_added < settings->unit_count && err == RT_OK) {
-        err = open_unit(array, array->units_added);
-        array->units_added += err == RT_OK;
-    }
+    enum rt_error err = open_disks(array);
     if (err == RT_OK && array->is_active && settings->other_count > 0) {
-        seize_disks(array);
+        array->is_active = seize_disks(array);
+    }
+    err = err != RT_OK ? err : set_ports(array);
+    while (array->units_added < settings->unit_count && err == RT_OK) {
+        err = add_unit(array, array->units_added);
+        array->units_added += err == RT_OK;
     }
     return err != RT_OK ? err
                         : iscsi_target_start(rt,

@@ -13,7 +13,8 @@
  *  Y1. Nobody can log in before all units are there: an initiator never sees a part of them.
  *  Y2. The store says which controller is active, and that one alone reaches the disks: each request looks there in the moment in which it goes to the
  *      disk, and so does each change or report of reservations. So one that hung, and goes on when the other has taken over, changes nothing any
- *      more, and tells nothing that is out of date. Its units write nothing to the store either.
+ *      more, and tells nothing that is out of date. Nor does it store reservations or atomic writes. Only a controller itself
+ *      writes that it is active, so none gets the disks back without loading what has changed.
  *  Y3. What a controller had given to the disks ends with its power. What one that hangs had given them may still wait in a disk that is stuck or slow, so
  *      a controller that becomes active first seizes the disks, which ends that, and the other's writes to the store that are under way.
  *  Y4. Reservations, and atomic writes that were cut short, are in the store (san/scsi/scsi.h S4, scsi_device_mirror), so they pass to the other controller.

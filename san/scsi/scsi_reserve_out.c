@@ -398,6 +398,24 @@ static void show(const struct change *change, bool is_sure)
     }
 }
 
+/* The store may have the change all the same. A restart must not find what was refused. */
+static void take_back(struct rt *rt, const struct change *change, enum rt_error err)
+{
+    struct scsi_task *task = change->task;
+    if (err == RT_TIMED_OUT) {
+        RT_REACHED("storing a reservation times out");
+    }
+    if (err == RT_TIMED_OUT || err == RT_UNREACHABLE) {
+        show(change, false);
+    }
+    (void)!scsi_reservations_store(rt, task->unit, task->unit->reservations);
+    if (err == RT_UNREACHABLE) {
+        scsi_fail_with(task, SCSI_NOT_READY, SCSI_ASC_NOT_READY_TARGET_PORT_IN_STANDBY);
+    } else {
+        scsi_fail_with(task, SCSI_HARDWARE_ERROR, SCSI_ASC_INTERNAL_TARGET_FAILURE);
+    }
+}
+
 /* Durable first (S4), then true, then known, then safe (S6). */
 static void commit(struct rt *rt, struct change *change)
 {
@@ -416,25 +434,13 @@ static void commit(struct rt *rt, struct change *change)
     if ((was_stored || stores || unit->device->mirrors) && !RT_PLANTED(reservation_not_stored)) {
         RT_REACHED("a change of reservations is stored");
         enum rt_error err = scsi_reservations_store(rt, unit, change->next);
-        if (err == RT_TIMED_OUT) {
-            RT_REACHED("storing a reservation times out");
-            show(change, false);
-            /* The store may still make the change. A restart must not find what was refused. */
-            (void)!scsi_reservations_store(rt, unit, before);
-        }
-        if (err == RT_UNREACHABLE) {
-            scsi_fail_with(task, SCSI_NOT_READY, SCSI_ASC_NOT_READY_TARGET_PORT_IN_STANDBY);
-            show(change, false);
-            return;
+        if (err == RT_OK && scsi_is_elsewhere(rt, unit)) {
+            err = RT_UNREACHABLE;
         }
         if (err != RT_OK) {
-            scsi_fail_with(task, SCSI_HARDWARE_ERROR, SCSI_ASC_INTERNAL_TARGET_FAILURE);
+            take_back(rt, change, err);
             return;
         }
-    }
-    if (scsi_fails_as_standby(rt, task)) {
-        show(change, false);
-        return;
     }
     RT_ASSERT(rt, unit->reservations == before); /* S4 */
     unit->reservations = change->next;
