@@ -163,14 +163,13 @@ static struct wanted_access wanted_access_of(const struct csv_volume *volume)
     return (struct wanted_access){CSV_DIRECT, CSV_NO_REASON};
 }
 
-static bool way_works(const struct csv_volume *volume)
+static bool way_works(const struct csv_volume *volume, enum csv_state way)
 {
     const struct csv_access *access = &volume->access;
-    if (access->way == CSV_DIRECT) {
+    if (way == CSV_DIRECT) {
         return access->key == lun_key(volume->lun);
     }
-    return access->way == CSV_REDIRECTED && volume->link.up &&
-           access->link_serial == volume->link.serial;
+    return way == CSV_REDIRECTED && volume->link.up && access->link_serial == volume->link.serial;
 }
 
 /* Asks the coordinator to preempt the key under which requests are in doubt. */
@@ -214,6 +213,16 @@ static void try_to_open(struct csv_volume *volume, enum csv_state way)
     }
 }
 
+/* Whether the pause only waits for slow requests on a way that still works. */
+static bool is_draining(const struct csv_volume *volume, struct wanted_access wanted)
+{
+    const struct csv_access *access = &volume->access;
+    bool is_routine = wanted.state == CSV_DIRECT || wanted.reason == CSV_BACKUP ||
+                      wanted.reason == CSV_ADMINISTRATOR;
+    return is_routine && access->running > 0 && !access->direct_in_doubt &&
+           !access->redirected_in_doubt && way_works(volume, access->state);
+}
+
 /* A pause that is merely the change from one way to another is not published. */
 static rt_time publish_pause(struct csv_volume *volume, struct wanted_access wanted)
 {
@@ -229,6 +238,8 @@ static rt_time publish_pause(struct csv_volume *volume, struct wanted_access wan
         wanted.state == CSV_PAUSED || (!volume->link.up && wanted.reason == CSV_NO_PATH);
     if (wanted.state == CSV_MAINTENANCE) {
         publish(volume, wanted.state, wanted.reason);
+        volume->access.paused_at = now;
+    } else if (is_draining(volume, wanted)) {
         volume->access.paused_at = now;
     } else if (paused_ns >= volume->settings->pause_after_ns) {
         publish(volume, CSV_OFFLINE, reason);
@@ -269,11 +280,12 @@ RT_BLOCKS static rt_time steer(struct csv_volume *volume)
     }
     /* Redirected I/O goes on while the node registers. */
     if (wanted_access_of(volume).state == CSV_DIRECT &&
-        lun_register(rt, volume->lun, rt_now(rt) + CSV_STEP_NS) != RT_OK && way_works(volume)) {
+        lun_register(rt, volume->lun, rt_now(rt) + CSV_STEP_NS) != RT_OK &&
+        way_works(volume, access->way)) {
         return rt_now(rt) + CSV_SECOND_NS;
     }
     struct wanted_access wanted = wanted_access_of(volume);
-    if (access->way == wanted.state && way_works(volume)) {
+    if (access->way == wanted.state && way_works(volume, access->way)) {
         return tend_open_way(volume, wanted);
     }
     set_way(volume, CSV_PAUSED);
@@ -336,7 +348,7 @@ RT_BLOCKS static enum rt_error send_redirected(struct csv_hold *hold, struct rt_
         request.data_bytes = io->sectors * 512;
     }
     rt_time began = rt_now(rt);
-    if (!way_works(volume) || csv_call_once(hold, &request, &reply) != RT_OK) {
+    if (!way_works(volume, volume->access.way) || csv_call_once(hold, &request, &reply) != RT_OK) {
         return RT_RESET;
     }
     enum rt_error err = (enum rt_error)reply.error;
