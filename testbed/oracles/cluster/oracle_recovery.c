@@ -18,6 +18,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/liveness.h"
+#include "testbed/oracles/trackers/order_terms.h"
 #include "vm/vm_records.h"
 #include "words/power_state.h"
 #include "words/report_text.h"
@@ -32,6 +33,7 @@ struct debt {
     int64_t epoch;  /* 0: it has had no owner */
     uint32_t owner; /* the origin of its records */
     bool off;
+    bool is_held;    /* an administrator has paused it */
     bool lacks_room; /* a full volume has paused it, and it has not run since */
 };
 
@@ -55,6 +57,12 @@ static sim_time limit_of(const struct scenario *scenario, const struct scenario_
     return limit;
 }
 
+static bool is_excused(const struct oracle_run *oracle, uint32_t vm)
+{
+    const struct debt *debt = &((const struct state *)oracle->state)->vms[vm];
+    return debt->off || (debt->is_held && instances_of(oracle, vm)->count > 0);
+}
+
 static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now)
 {
     const struct state *state = oracle->state;
@@ -62,7 +70,7 @@ static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now
     sim_time since =
         state->vms[index].since > state->calm_since ? state->vms[index].since : state->calm_since;
     char figure[REPORT_FIGURE_BYTES];
-    if (since == SIM_NEVER || vm->cluster == SIM_NONE || state->vms[index].off || state->over ||
+    if (since == SIM_NEVER || vm->cluster == SIM_NONE || is_excused(oracle, index) || state->over ||
         !state->was_well || state->stopped_count > 0) {
         return;
     }
@@ -181,6 +189,22 @@ static void take_runs(void *context, const struct record *record)
         judge_vm_now(context, instance->vm, record->time);
         debt_of(context, instance->vm)->since = SIM_NEVER;
         debt_of(context, instance->vm)->lacks_room = false;
+        debt_of(context, instance->vm)->is_held = false;
+    }
+}
+
+static void take_action_end(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
+    const struct scenario_item *item =
+        index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
+    take_change(oracle, record);
+    if (item != NULL && item->kind == SCENARIO_POWER && order_terms_vm(item) != SIM_NONE &&
+        record_says(record, "done")) {
+        struct debt *debt = debt_of(oracle, order_terms_vm(item));
+        enum scenario_power_verb verb = item->action.power.verb;
+        debt->is_held = verb == SCENARIO_PAUSE || (debt->is_held && verb != SCENARIO_RESUME);
     }
 }
 
@@ -289,7 +313,7 @@ static bool waits(const struct oracle_run *oracle, sim_time now)
     const struct state *state = oracle->state;
     (void)now;
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
-        if (oracle->scenario->vms[i].cluster != SIM_NONE && !state->vms[i].off &&
+        if (oracle->scenario->vms[i].cluster != SIM_NONE && !is_excused(oracle, i) &&
             state->vms[i].since != SIM_NEVER) {
             return true;
         }
@@ -313,7 +337,7 @@ static void *open_state(struct oracle_run *oracle)
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_FAULT_STARTS], take_change),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_change),
-    READS(run_record_kinds[RUN_ACTION_ENDS], take_change),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
