@@ -309,6 +309,12 @@ RT_BLOCKS static enum rt_error open_file(struct tree *tree, const struct layer *
         err = tree->folder->kind->open(tree->folder, name, true, deadline, &out->growing.file);
     }
     err = err != RT_OK ? err : open_vhd(tree, layer, of, &options, out, why, deadline);
+    bool is_foreign = of->sectors_min > 0 && tree->manifest.identity != tree->identity;
+    if (err == RT_INVALID && is_foreign && layer->number == 0 && out->vhd != NULL) {
+        format_text(tree->why, sizeof tree->why, "%s does not fit disk %u: %s", name, disk + 1,
+                    why);
+        return RT_INVALID;
+    }
     if (err == RT_NOT_FOUND || err == RT_INVALID) {
         format_text(tree->why, sizeof tree->why, "the chain of disk %u is broken at %s: %s",
                     disk + 1, name, err == RT_INVALID ? why : "the file is missing or empty");
