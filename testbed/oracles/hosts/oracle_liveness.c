@@ -1,6 +1,7 @@
 /* testbed/oracles/hosts/oracle_liveness.c - a migrating VM runs again in time. liveness.h has the
  * rules; this file feeds it the records. */
 #include "cluster/migration/migration_records.h"
+#include "cluster/replica/replica_records.h"
 #include "nic/link/nic.h"
 #include "nic/net_records.h"
 #include "testbed/language/run_records.h"
@@ -140,6 +141,16 @@ static void take_machine(void *context, const struct record *record)
     liveness_machine(oracle->state, part.index, power, record->time);
 }
 
+/* A failover, or its cancellation, ends the VM's life at a site. */
+static void take_replica_step(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct replica_step_fields *said = record_fields(record);
+    if (record_says(record, REPLICA_STEP_TURN_OFF)) {
+        liveness_vm_off(oracle->state, (uint32_t)said->vm);
+    }
+}
+
 static void take_fault_start(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -233,6 +244,7 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(run_record_kinds[RUN_DRAIN_MOVES], take_drain_move),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(replica_record_kinds[REPLICA_STEP], take_replica_step),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault_start),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_fault_stop),
     READS(net_record_kinds[NET_LINK_STATE], take_link_state),

@@ -53,8 +53,8 @@ struct liveness {
         uint64_t first, last;
     } * records; /* by item: those that began its fault */
     enum liveness_power *nodes;
-    sim_time *arrays_shaky_until; /* by array: requests of before a fault's end may still hang */
-    bool *arrays_ill;             /* by array: it is off or frozen */
+    sim_time *echoes_until; /* by item: requests of before a fault's end may still hang */
+    bool *arrays_ill;       /* by array: it is off or frozen */
     uint32_t on_their_way;        /* so that nothing is searched when none is */
     uint64_t judged;
     bool finished, violated;
@@ -81,7 +81,7 @@ struct liveness *liveness_new(const struct scenario *scenario)
     }
     liveness->records = take(scenario_item_capacity(scenario), sizeof *liveness->records);
     liveness->nodes = take(scenario->node_count, sizeof *liveness->nodes);
-    liveness->arrays_shaky_until = take(scenario->san_count, sizeof(sim_time));
+    liveness->echoes_until = take(scenario_item_capacity(scenario), sizeof(sim_time));
     liveness->arrays_ill = take(scenario->san_count, sizeof *liveness->arrays_ill);
     return liveness;
 }
@@ -104,7 +104,7 @@ void liveness_free(struct liveness *liveness)
     }
     free(liveness->records);
     free(liveness->nodes);
-    free(liveness->arrays_shaky_until);
+    free(liveness->echoes_until);
     free(liveness->arrays_ill);
     free(liveness);
 }
@@ -504,8 +504,9 @@ static void set_out(struct liveness *liveness, uint32_t vm, uint32_t item, uint3
         .vanished_at = SIM_NEVER,
     };
     liveness->on_their_way++;
-    for (uint32_t san = 0; san < liveness->scenario->san_count; san++) {
-        if (now < liveness->arrays_shaky_until[san] && lies_on(liveness, way, san)) {
+    for (uint32_t i = 0; i < liveness->scenario->item_count; i++) {
+        if (now < liveness->echoes_until[i] &&
+            hits_array(liveness, way, &liveness->scenario->timeline[i].action.fault)) {
             cut_off(liveness, way, now);
         }
     }
@@ -723,11 +724,7 @@ void liveness_fault(struct liveness *liveness, uint32_t item, bool starts, sim_t
         }
         way->allowed += starts ? 0 : fault_latency(fault);
     }
-    for (uint32_t san = 0; san < liveness->scenario->san_count; san++) {
-        if (targets_array(liveness->scenario, fault, san)) {
-            liveness->arrays_shaky_until[san] = now + ARRAY_AGAIN_NS;
-        }
-    }
+    liveness->echoes_until[item] = now + ARRAY_AGAIN_NS;
     /* One that waits for its n-th frame does not act until then, and is seen by what it takes. Neighbours go on believing a claim
      * after it has ended, for as long as their entries last. */
     liveness->faults[item] =
