@@ -217,9 +217,6 @@ static void on_members(void *context, enum members_event event)
     struct groups *groups = context;
     bool had_lease = groups_have_lease(groups);
     members_status(groups->with.members, &groups->status);
-    if (groups->first_incarnation == 0) {
-        groups->first_incarnation = groups->status.incarnation;
-    }
     /* VMs outlive a dead cluster service only by the time of isolation. */
     bool is_cut_short = groups->status.stopped && groups->status.incarnation != 0 &&
                         groups->status.lease_until < groups->lease_until;
@@ -291,7 +288,7 @@ static bool needs_new_run(const struct group *group)
     if (group->vm != NULL) {
         const uint64_t incarnation = group->groups->status.incarnation;
         return incarnation >> FENCE_ERA_SHIFT != 0 ||
-               incarnation != group->groups->first_incarnation;
+               incarnation != group->groups->status.first_incarnation;
     }
     if (group->entry.state == GROUP_ONLINE) {
         RT_REACHED("a node reboots before it has claimed its first VMs");

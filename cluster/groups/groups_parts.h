@@ -110,7 +110,6 @@ struct groups {
     struct groups_services with;
     struct database *db;
     struct members_status status;
-    uint64_t first_incarnation; /* since it booted; 0: none yet */
     rt_time lease_until, vm_lease_until;
     bool has_failed; /* false: no group waits for another try */
     /* When it first had a lease after a reboot; 0: not yet, or it has run since the cluster began. */

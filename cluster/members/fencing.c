@@ -155,6 +155,7 @@ void fencing_init(struct members *m)
 
 void fencing_admit(struct members *m, uint64_t incarnation)
 {
+    m->first_incarnation = m->first_incarnation != 0 ? m->first_incarnation : incarnation;
     if (m->storage != NULL && incarnation > m->admitted) {
         m->admitted = incarnation;
         fence_admit(m->storage, (struct fence_identity){m->self, incarnation});

@@ -362,6 +362,7 @@ void members_status(const struct members *members, struct members_status *out)
         .lease_until =
             lease->incarnation != 0 ? lease->quorum_until + members->settings->isolation_ns : 0,
         .incarnation = lease->incarnation,
+        .first_incarnation = members->first_incarnation,
     };
 }
 

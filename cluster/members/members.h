@@ -43,6 +43,8 @@ struct members_status {
     rt_time lease_until; /* in the time of rt_uptime (M2); 0 if it has none */
     /* Of this node in this boot, for which the lease holds; 0 while it is not IN. */
     uint64_t incarnation;
+    /* Since its boot; 0: none yet. It may have used its storage in that one without ever having a lease. */
+    uint64_t first_incarnation;
 };
 void members_status(const struct members *members, struct members_status *out);
 

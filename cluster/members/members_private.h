@@ -127,6 +127,7 @@ struct members {
     uint32_t unfenced; /* the members that have an object under UNFENCED_PREFIX */
     bool catches_up;   /* a task works on those */
     uint64_t admitted; /* the incarnation whose keys this node uses on LUNs */
+    uint64_t first_incarnation;
 
     struct rt_condition work;
     rt_time wake_at;
