@@ -218,14 +218,19 @@ RT_BLOCKS static void look_after_groups(struct groups *groups)
     }
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         struct group *group = &groups->all[i];
-        /* While its LUN does not answer a move can only fail, and would end the probe. */
-        if (!group_vm_is_current(group) || bundle_is_busy(group) || group->probing) {
+        if (!group_vm_is_current(group) || bundle_is_busy(group)) {
+            continue;
+        }
+        /* A move waits for the answer of its LUN, for it would end the probe. */
+        bool is_check_due = checks_networks || group->has_missed_check;
+        group->has_missed_check = is_check_due && group->probing;
+        if (group->probing) {
             continue;
         }
         if (group->settings->lun_volume != NULL && !RT_PLANTED(lun_not_probed)) {
             group->probing = spawn_detached(groups->rt, "group-probe", probe_lun, group);
         }
-        move_if_due(group, checks_networks);
+        move_if_due(group, is_check_due);
     }
 }
 

@@ -100,8 +100,9 @@ struct group {
     rt_time move_not_before;
     rt_time astray_since; /* it runs at another site than its volume's; 0: it does not */
     rt_time owned_since;
-    rt_time busy_ns; /* of the VM, when balance last looked */
-    bool probing;    /* its LUN is being read */
+    rt_time busy_ns;       /* of the VM, when balance last looked */
+    bool probing;          /* its LUN is being read */
+    bool has_missed_check; /* of its networks, meanwhile */
 };
 
 struct groups {
