@@ -285,6 +285,8 @@ static void say_lone_latecomers(struct timeline_item *item)
             drain_plan_say_stays(item, item->state, vm,
                                  has_left ? "it had moved, but came back during the drain"
                                           : "it came to run there during the drain");
+        } else if (!move->fired && world_runs_second_instance(world, host, vm)) {
+            drain_plan_say_stays(item, item->state, vm, "it runs twice since its failover");
         }
     }
 }

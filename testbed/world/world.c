@@ -130,6 +130,14 @@ uint32_t world_node_of_vm(struct world *world, uint32_t vm)
     return world_find_instance(world, vm, &is_filled);
 }
 
+bool world_runs_second_instance(struct world *world, uint32_t node, uint32_t vm)
+{
+    const struct vm_instance *instance =
+        vm_host_find(&world->nodes[node].vm_host, world->vm_specs[vm].name);
+    return world->stand_in == NULL && instance != NULL &&
+           vm_instance_state(instance) == VM_RUNNING && world_node_of_vm(world, vm) != node;
+}
+
 struct ip4 world_address(const struct world *world, struct scenario_part part, uint32_t network)
 {
     if (part.kind == SCENARIO_VM) {

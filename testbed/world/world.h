@@ -194,6 +194,8 @@ struct machine *world_clock(struct world *world, struct scenario_part part);
 struct ip4 world_address(const struct world *world, struct scenario_part part, uint32_t network);
 /* The node that has the current instance of a VM; SIM_NONE if none has. */
 uint32_t world_node_of_vm(struct world *world, uint32_t vm);
+/* Whether an instance that is not the current one runs on the node, as after an unplanned failover. */
+bool world_runs_second_instance(struct world *world, uint32_t node, uint32_t vm);
 /* Freezes or thaws; powers on, off: with the record that says so, and its cause. */
 void world_set_power(struct world *world, struct scenario_part part, bool on, uint64_t cause);
 void world_set_frozen(struct world *world, struct scenario_part part, bool frozen, uint64_t cause);
