@@ -122,6 +122,7 @@ static void set_way(struct csv_volume *volume, enum csv_state way)
         RT_ASSERT(volume->rt, way == CSV_PAUSED || access->way == CSV_PAUSED); /* C3 */
         RT_ASSERT(volume->rt, way == CSV_PAUSED || access->running == 0);      /* C3 */
         volume->access.way = way;
+        volume->access.last_open = way != CSV_PAUSED ? way : access->last_open;
         volume->access.changes += way != CSV_PAUSED;
         volume->access.paused_at = rt_now(volume->rt);
         csv_changed(volume);
@@ -220,7 +221,7 @@ static bool is_draining(const struct csv_volume *volume, struct wanted_access wa
     bool is_routine = wanted.state == CSV_DIRECT || wanted.reason == CSV_BACKUP ||
                       wanted.reason == CSV_ADMINISTRATOR;
     return is_routine && access->running > 0 && !access->direct_in_doubt &&
-           !access->redirected_in_doubt && way_works(volume, access->state);
+           !access->redirected_in_doubt && way_works(volume, access->last_open);
 }
 
 /* A pause that is merely the change from one way to another is not published. */
@@ -240,7 +241,10 @@ static rt_time publish_pause(struct csv_volume *volume, struct wanted_access wan
         publish(volume, wanted.state, wanted.reason);
         volume->access.paused_at = now;
     } else if (is_draining(volume, wanted)) {
-        volume->access.paused_at = now;
+        if (paused_ns >= CSV_SECOND_NS) {
+            publish(volume, CSV_PAUSED, CSV_SLOW_REQUESTS);
+            volume->access.paused_at = now;
+        }
     } else if (paused_ns >= volume->settings->pause_after_ns) {
         publish(volume, CSV_OFFLINE, reason);
     } else if (access->state != CSV_UNAVAILABLE &&

@@ -62,7 +62,8 @@ struct csv_link {
 };
 
 struct csv_access {
-    enum csv_state way;               /* DIRECT, REDIRECTED, or PAUSED while no request may begin */
+    enum csv_state way; /* DIRECT, REDIRECTED, or PAUSED while no request may begin */
+    enum csv_state last_open;
     uint64_t key;                     /* of the direct way */
     uint64_t link_serial, link_epoch; /* of the redirected way */
     uint32_t running;

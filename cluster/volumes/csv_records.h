@@ -30,6 +30,7 @@ enum csv_reason {
     CSV_MIRROR,
     CSV_NO_COPY,
     CSV_NO_POOL,
+    CSV_SLOW_REQUESTS,
     CSV_REASONS
 };
 

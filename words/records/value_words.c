@@ -38,6 +38,7 @@ const char *const volume_reason_words[] = {
     [CSV_MIRROR] = "it is a mirror",
     [CSV_NO_COPY] = "no current copy in reach",
     [CSV_NO_POOL] = "a pool without quorum",
+    [CSV_SLOW_REQUESTS] = "slow requests on the old way",
     NULL,
 };
 
