@@ -486,8 +486,7 @@ static void on_machine(void *context, enum machine_news news)
     wake(guest);
     if (news == MACHINE_CRASHED) {
         reset(guest);
-    } else if (news == MACHINE_STOPPED &&
-               (machine_is_paused(guest->machine) || machine_is_frozen(guest->machine))) {
+    } else if (news == MACHINE_STOPPED) {
         guest_cpu_hold(&guest->cpu);
     } else if (news == MACHINE_STARTED) {
         guest_cpu_resume(&guest->cpu);

@@ -101,7 +101,7 @@ SIM_CHECKED bool guest_cpu_end_period(struct guest_cpu *cpu);
 void guest_cpu_open(struct guest_cpu *cpu);
 /* From GUEST_CPU_SHARE_MIN to GUEST_CPU_WHOLE; acts from the end of the period at hand on. */
 void guest_cpu_set_share(struct guest_cpu *cpu, enum guest_cpu_taker taker, int64_t share_ppb);
-/* The VM's machine, and not its host alone, was stopped or runs again. */
+/* The VM's machine was stopped, alone or with its host, or runs again. */
 void guest_cpu_hold(struct guest_cpu *cpu);
 void guest_cpu_resume(struct guest_cpu *cpu);
 /* What of its time it may use, of GUEST_CPU_WHOLE. */

@@ -187,8 +187,7 @@ static void on_machine(void *context, enum machine_news news)
         machine_timer_cancel(&pc->timer);
         machine_timer_cancel(&pc->second);
         pc->stopped = true;
-    } else if (news == MACHINE_STOPPED &&
-               (machine_is_paused(pc->with.machine) || machine_is_frozen(pc->with.machine))) {
+    } else if (news == MACHINE_STOPPED) {
         guest_cpu_hold(&pc->cpu);
     } else if (news == MACHINE_STARTED) {
         guest_cpu_resume(&pc->cpu);
