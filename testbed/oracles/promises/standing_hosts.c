@@ -42,11 +42,10 @@ struct state {
     struct vm_failures *failures;
     bool has_slow_clock;
     int64_t *unpatched_by; /* by node: the request of a patch that is not done with it; or 0 */
-    int64_t *begun_by; /* by node: the request of the last patch that did more than wait for it */
-    sim_time *off_at;  /* by node: when it last lost power */
-    sim_time fault_at; /* when the latest started or stopped */
-    sim_time patch_at; /* when the first of those under way began */
-    uint32_t patches;
+    int64_t *begun_by;  /* by node: the request of the last patch that did more than wait for it */
+    sim_time *off_at;   /* by node: when it last lost power */
+    sim_time fault_at;  /* when the latest started or stopped */
+    sim_time *patch_at; /* by item: when it began */
 };
 
 static struct state *state_of(const void *oracle)
@@ -103,10 +102,11 @@ static const struct scenario_item *item_of(const struct oracle_run *oracle,
 /* To pull a machine's plug is as good as a fault. */
 static void take_start(void *context, const struct record *record)
 {
+    const struct oracle_run *oracle = context;
     struct state *state = state_of(context);
     const struct scenario_item *item = item_of(context, record);
-    if (item != NULL && order_terms_is(item, "patch") && state->patches++ == 0) {
-        state->patch_at = record->time;
+    if (item != NULL && order_terms_is(item, "patch")) {
+        state->patch_at[item - oracle->scenario->timeline] = record->time;
     }
     if (item != NULL && order_terms_is(item, "power unbind force-quorum") &&
         order_terms_vm(item) == SIM_NONE) {
@@ -114,7 +114,6 @@ static void take_start(void *context, const struct record *record)
     }
 }
 
-/* One that has failed may still go on in its cluster. */
 static void take_end(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -123,7 +122,6 @@ static void take_end(void *context, const struct record *record)
     if (item == NULL || !order_terms_is(item, "patch") || !order_terms_is_success(record->text)) {
         return;
     }
-    state->patches--;
     for (uint32_t node = 0; node < oracle->scenario->node_count; node++) {
         oracle_check(oracle, record->time,
                      state->unpatched_by[node] != item - oracle->scenario->timeline + 1,
@@ -149,7 +147,8 @@ static void take_patch_step(void *context, const struct record *record)
     }
     bool is_left_out = said->step == PATCH_SKIPPED && state->begun_by[said->host] != said->request;
     state->unpatched_by[said->host] = said->step == PATCH_DONE || is_left_out ? 0 : said->request;
-    if (said->step == PATCH_DONE && state->off_at[said->host] < state->patch_at) {
+    if (said->step == PATCH_DONE &&
+        state->off_at[said->host] < state->patch_at[said->request - 1]) {
         oracle_check(context, record->time, false, "%s counts as patched, but it has not rebooted",
                      oracle_node_name(context, (uint32_t)said->host));
     }
@@ -254,6 +253,8 @@ static void *open_state(struct oracle_run *oracle)
         arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->off_at);
     state->unpatched_by =
         arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->unpatched_by);
+    state->patch_at = arena_alloc(oracle->arena, scenario_item_capacity(oracle->scenario) *
+                                                     sizeof *state->patch_at);
     state->begun_by =
         arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->begun_by);
     state->failures =
