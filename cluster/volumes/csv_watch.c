@@ -165,8 +165,11 @@ RT_BLOCKS static void treat(struct watched *watched)
     if (watched->vacated != NULL) {
         vacate(watched);
     }
+    /* A volume that is back, but full, begins a pause of its own: `after-full` holds for that. */
+    bool is_over =
+        watched->pause.reason == CSV_VOLUME_FULL ? trouble == NULL : watched->lost == NULL;
     if (watched->pause.instance != NULL &&
-        (trouble == NULL || (vms_pauses(watched->vm) & VMS_FOR_STORAGE) == 0)) {
+        (is_over || (vms_pauses(watched->vm) & VMS_FOR_STORAGE) == 0)) {
         csv_end_pause(watched->paused_on, watched->name, watched->pause);
         watched->pause.instance = NULL;
     }
