@@ -85,13 +85,25 @@ static void take_reverted(void *context, const struct record *record)
     }
 }
 
-static void take_stops(void *context, const struct record *record)
+static void note_stop(const struct oracle_run *oracle, int64_t vm, const struct record *record)
 {
-    const struct group_stops_fields *said = record_fields(record);
-    struct owners *owners = owners_of(context, (uint32_t)said->vm, node_of(context, record));
+    struct owners *owners = owners_of(oracle, (uint32_t)vm, node_of(oracle, record));
     if (owners != NULL) {
         owners->stopped = owners->latest;
     }
+}
+
+static void take_stops(void *context, const struct record *record)
+{
+    const struct group_stops_fields *said = record_fields(record);
+    note_stop(context, said->vm, record);
+}
+
+/* It ends a migration, even if a power-on follows before the VM has stopped. */
+static void take_offline(void *context, const struct record *record)
+{
+    const struct group_offline_fields *said = record_fields(record);
+    note_stop(context, said->vm, record);
 }
 
 static void take_step(void *context, const struct record *record)
@@ -214,6 +226,7 @@ static const struct reading readings[] = {
     READS(groups_record_kinds[GROUPS_OWNED], take_owned),
     READS(groups_record_kinds[GROUPS_BOOTS], take_boots),
     READS(groups_record_kinds[GROUPS_STOPS], take_stops),
+    READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
     READS(groups_record_kinds[GROUPS_REVERTED], take_reverted),
     READS(vm_record_kinds[VM_RUNS], take_runs),
     READS(members_record_kinds[CLUSTER_STARTED], take_started),
