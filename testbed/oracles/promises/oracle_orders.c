@@ -43,6 +43,7 @@ enum evidence {
     STOPPED = 128,
     COMMITTED = 256, /* it came to its commit point while a fault acted */
     OVERTAKEN = 512, /* by an unplanned failover, which may yet be cancelled */
+    WAITED = 1024,   /* its cluster has said why it cannot start */
 };
 
 struct order {
@@ -111,6 +112,14 @@ static void take_gone(void *context, const struct record *record)
     uint32_t vm = oracle_index(context, record->origin, SCENARIO_VM);
     for (struct order *o = first_order(context); o != NULL; o = o->next) {
         o->evidence |= o->vm == vm ? STOPPED : 0;
+    }
+}
+
+static void take_waits(void *context, const struct record *record)
+{
+    const struct group_waits_fields *said = record_fields(record);
+    for (struct order *o = first_order(context); o != NULL; o = o->next) {
+        o->evidence |= o->vm == said->vm ? WAITED : 0;
     }
 }
 
@@ -477,12 +486,16 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
     return waits + order_terms_time(item) + calm_time_to_copy(scenario, order->vm, rate_bps);
 }
 
-/* Without `live-merge`, the deletion of a snapshot lasts until the VM is off. */
-static bool waits_for_power_off(const struct oracle_run *oracle, const struct order *order)
+/* Without `live-merge`, the deletion of a snapshot lasts until the VM is off. One whose VM finds no
+ * node goes on where that starts next. */
+static bool waits_to_merge(const struct oracle_run *oracle, const struct order *order)
 {
-    return order_terms_is(item_of(oracle, order), "delete-snapshot") && order->vm != SIM_NONE &&
-           !oracle->scenario->vms[order->vm].snapshots.live_merge &&
-           instances_of(oracle, order->vm)->count > 0;
+    if (!order_terms_is(item_of(oracle, order), "delete-snapshot") || order->vm == SIM_NONE) {
+        return false;
+    }
+    return instances_of(oracle, order->vm)->count > 0
+               ? !oracle->scenario->vms[order->vm].snapshots.live_merge
+               : (order->evidence & WAITED) != 0;
 }
 
 /* No end of a fault brings room. */
@@ -497,7 +510,7 @@ static const struct order *oldest_owed(const struct oracle_run *oracle)
 {
     const struct order *oldest = NULL;
     for (const struct order *o = first_order(oracle); o != NULL; o = o->next) {
-        oldest = waits_for_power_off(oracle, o) || waits_for_room(oracle, o) ? oldest : o;
+        oldest = waits_to_merge(oracle, o) || waits_for_room(oracle, o) ? oldest : o;
     }
     return oldest;
 }
@@ -582,6 +595,7 @@ static const struct reading readings[] = {
     READS(net_record_kinds[NET_LINK_STATE], take_link_state),
     READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
     READS(groups_record_kinds[GROUPS_MOVES], take_own_move),
+    READS(groups_record_kinds[GROUPS_WAITS], take_waits),
     READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},
