@@ -150,7 +150,8 @@ static struct application application_of(struct lun_owner *owner, enum lun_purpo
                       .vm = vm != NULL ? vm_number(vm) : LUN_NO_VM,
                       .holds = is_in_state(owner, LUN_OWNED),
                       .has_lost = is_in_state(owner, LUN_LOST),
-                      .is_contested = owner->source->settings->vm_count > 1},
+                      .is_contested =
+                          owner->source->settings->vm_count > 1 || purpose == LUN_TO_FILL},
         .yields_to = LUN_NO_VM};
 }
 

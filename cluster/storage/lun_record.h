@@ -85,7 +85,7 @@ struct lun_applicant {
     struct lun_record own; /* its copy */
     enum lun_tie named;    /* of the VM that the record names */
     bool holds, has_lost;  /* its requests go through; they did until the array refused one */
-    bool is_contested;     /* more than one VM may come to lie on the LUN */
+    bool is_contested;     /* another VM may use the LUN, or this one at its source */
 };
 
 enum lun_decision {
