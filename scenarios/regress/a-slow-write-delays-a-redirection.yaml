@@ -35,3 +35,4 @@ timeline:
 end: {at: 20s}
 expect:
 - never: node2.io.way == offline
+- sequence: [node2.io.way == paused, node2.io.way == direct]

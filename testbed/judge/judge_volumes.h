@@ -50,7 +50,8 @@ struct volume_event {
 /* How a VM was paused for want of its volume. */
 struct judge_held_vm {
     uint32_t pauses, volume;
-    enum csv_reason reason;
+    enum csv_reason reason; /* of the last pause */
+    bool had_other_reason;
     sim_time since, paused_ns;    /* `since` is SIM_NEVER while it is not paused */
     bool was_left_paused;         /* for an administrator, when there was room again */
     sim_time left_since, left_ns; /* that wait: since when, or 0; those that have ended */

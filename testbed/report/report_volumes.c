@@ -84,7 +84,9 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
     report_add(&text, "%s on %s %s ", count == 1 ? name : report_plural(count, "VM", "VMs", figure),
                teller->scenario->volumes[volume]->label.shown,
                count == 1 ? "was paused for" : "were paused for up to");
-    report_add(&text, "%s (%s)", report_time(paused_ns, figure), reason_words(longest->reason));
+    report_add(&text, "%s (%s%s)", report_time(paused_ns, figure),
+               longest->had_other_reason ? "for several reasons; the last was: " : "",
+               reason_words(longest->reason));
     if (longest->left_ns > 0) {
         report_add(&text, "; for %s of that there was room, and it waited to be resumed",
                    report_time(longest->left_ns, figure));
