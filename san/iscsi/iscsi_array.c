@@ -1,10 +1,12 @@
 #include "san/iscsi/iscsi_array.h"
 
 #define ACTIVE_KEY   "array/active"
-#define OFFERED_TO 2u /* plus a number, under ACTIVE_KEY: neither is active until that one has taken over */
 #define BEAT_NS      INT64_C(500000000)
 #define TAKEOVER_NS  INT64_C(3000000000)
 #define HAND_OVER_NS INT64_C(10000000000) /* for what is under way */
+
+/* Plus a number, under ACTIVE_KEY: neither is active until that controller has taken over. */
+#define OFFERED_TO 2u
 
 /* What a unit lies on, behind the question of whose it is (Y2). */
 struct unit {
@@ -42,7 +44,8 @@ static bool is_elsewhere(struct rt *rt, void *context)
 {
     const struct unit *unit = context;
     const struct iscsi_array_settings *settings = unit->array->settings;
-    return settings->other_count > 0 && (who_is_active(rt) != settings->number || unit->is_outdated);
+    return settings->other_count > 0 &&
+           (who_is_active(rt) != settings->number || unit->is_outdated);
 }
 
 static enum rt_error run_unit(struct rt *rt, void *context, struct rt_disk_request *request,
@@ -226,7 +229,8 @@ RT_BLOCKS static enum rt_error open_disks(struct iscsi_array *array)
             if (err != RT_OK) {
                 return err;
             }
-            array->units[i] = (struct unit){array, disk, scsi_medium_of_disk(rt, disk, true), false};
+            array->units[i] =
+                (struct unit){array, disk, scsi_medium_of_disk(rt, disk, true), false};
         }
     }
     return RT_OK;

@@ -52,7 +52,9 @@ static enum rt_error put_journal(struct rt *rt, const struct scsi_task *task)
     scsi_slices_bytes(rt, &task->command->out, 0, length, value + HEAD_BYTES);
     scsi_store_key(unit, unit->medium_identity, "atomic", key);
     enum rt_error err =
-        scsi_is_elsewhere(rt, unit) ? RT_UNREACHABLE : rt_store_put(rt, key, value, HEAD_BYTES + length, rt_now(rt) + SCSI_STORE_TIMEOUT_NS);
+        scsi_is_elsewhere(rt, unit)
+            ? RT_UNREACHABLE
+            : rt_store_put(rt, key, value, HEAD_BYTES + length, rt_now(rt) + SCSI_STORE_TIMEOUT_NS);
     rt_free(rt, value);
     return err;
 }
@@ -61,7 +63,9 @@ static enum rt_error remove_journal(struct rt *rt, const struct scsi_unit *unit)
 {
     char key[SCSI_KEY_BYTES];
     scsi_store_key(unit, unit->medium_identity, "atomic", key);
-    return scsi_is_elsewhere(rt, unit) ? RT_UNREACHABLE : rt_store_remove(rt, key, rt_now(rt) + SCSI_STORE_TIMEOUT_NS);
+    return scsi_is_elsewhere(rt, unit)
+               ? RT_UNREACHABLE
+               : rt_store_remove(rt, key, rt_now(rt) + SCSI_STORE_TIMEOUT_NS);
 }
 
 /* There is one journal. False: aborted while it was another's. */
@@ -182,7 +186,9 @@ static enum rt_error recover(struct rt *rt, const struct scsi_unit *unit, const 
     }
     rt_free(rt, value);
     if (err == RT_OK) {
-        err = scsi_is_elsewhere(rt, unit) ? RT_UNREACHABLE : rt_store_remove(rt, key, rt_now(rt) + SCSI_STORE_TIMEOUT_NS);
+        err = scsi_is_elsewhere(rt, unit)
+                  ? RT_UNREACHABLE
+                  : rt_store_remove(rt, key, rt_now(rt) + SCSI_STORE_TIMEOUT_NS);
     }
     return err == RT_NOT_FOUND ? RT_OK : err;
 }

@@ -180,7 +180,9 @@ static enum rt_error put(struct rt *rt, const struct scsi_unit *unit,
     }
     make_key(unit, reservations->survives, key);
     encode(reservations, bytes);
-    enum rt_error err = scsi_is_elsewhere(rt, unit) ? RT_UNREACHABLE : rt_store_put(rt, key, bytes, length, deadline);
+    enum rt_error err = scsi_is_elsewhere(rt, unit)
+                            ? RT_UNREACHABLE
+                            : rt_store_put(rt, key, bytes, length, deadline);
     rt_free(rt, bytes);
     return err;
 }
