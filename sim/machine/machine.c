@@ -793,11 +793,6 @@ uint64_t machine_crash_cause(const struct machine *machine)
     return machine->crash_cause;
 }
 
-bool machine_is_paused(const struct machine *machine)
-{
-    return machine->pauses > 0;
-}
-
 bool machine_is_frozen(const struct machine *machine)
 {
     return machine->freezes > 0;

@@ -110,7 +110,6 @@ static inline bool machine_runs(const struct machine *machine)
     return machine_head(machine)->runs;
 }
 /* Itself, whatever its parent does. */
-bool machine_is_paused(const struct machine *machine);
 bool machine_is_frozen(const struct machine *machine);
 uint64_t machine_incarnation(const struct machine *machine); /* 0 before the first power_on */
 static inline struct sim *machine_sim(const struct machine *machine)

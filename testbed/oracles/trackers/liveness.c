@@ -53,9 +53,9 @@ struct liveness {
         uint64_t first, last;
     } * records; /* by item: those that began its fault */
     enum liveness_power *nodes;
-    sim_time *echoes_until;       /* by item: requests of before a fault's end may still hang */
-    bool *arrays_ill;             /* by array: it is off or frozen */
-    uint32_t on_their_way;        /* so that nothing is searched when none is */
+    sim_time *echoes_until; /* by item: requests of before a fault's end may still hang */
+    bool *arrays_ill;       /* by array: it is off or frozen */
+    uint32_t on_their_way;  /* so that nothing is searched when none is */
     uint64_t judged;
     bool finished, violated;
     sim_time violated_at;
