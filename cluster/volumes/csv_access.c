@@ -65,24 +65,24 @@ static void record_carried(struct csv_volume *volume)
     *tally = (struct csv_tally){.since = rt_now(volume->rt)};
 }
 
-/* A backup and maintenance are routine, and log no event. */
+/* A backup and maintenance are routine, and log no event. Trouble that came before them is still
+ * reported as over. */
 static enum csv_event event_of(const struct csv_access *before, enum csv_state state,
                                enum csv_reason reason)
 {
-    bool was_routine = before->state == CSV_UNAVAILABLE || before->state == CSV_MAINTENANCE ||
-                       before->reason == CSV_BACKUP;
+    enum csv_event resumed = before->reported_trouble ? CSV_EVENT_RESUMED : CSV_NO_EVENT;
     if (state == before->state && (reason == before->reason || state != CSV_REDIRECTED)) {
         return CSV_NO_EVENT;
     }
     switch (state) {
     case CSV_DIRECT:
-        return was_routine ? CSV_NO_EVENT : CSV_EVENT_RESUMED;
+        return resumed;
     case CSV_REDIRECTED:
         if (reason == CSV_BACKUP) {
             return CSV_NO_EVENT;
         }
         if (reason == CSV_MIRROR) {
-            return was_routine ? CSV_NO_EVENT : CSV_EVENT_RESUMED;
+            return resumed;
         }
         return reason == CSV_NO_PATH ? CSV_EVENT_REDIRECTED : CSV_EVENT_REDIRECTED_BY_ORDER;
     case CSV_PAUSED:
@@ -102,11 +102,15 @@ static void publish(struct csv_volume *volume, enum csv_state state, enum csv_re
         (!redirected || access->recorded_serial == access->link_serial)) {
         return;
     }
+    enum csv_event event = event_of(access, state, reason);
+    if (event != CSV_NO_EVENT) {
+        access->reported_trouble = event != CSV_EVENT_RESUMED;
+    }
     record_carried(volume);
-    csv_record(volume, CSV_RECORD_ACCESS, NULL,
-               (struct csv_values){{state, reason, event_of(access, state, reason),
-                                    redirected ? (int64_t)volume->link.member : -1,
-                                    redirected ? volume->link.ip4 : 0}});
+    csv_record(
+        volume, CSV_RECORD_ACCESS, NULL,
+        (struct csv_values){{state, reason, event, redirected ? (int64_t)volume->link.member : -1,
+                             redirected ? volume->link.ip4 : 0}});
     access->state = state;
     access->reason = reason;
     access->recorded_serial = access->link_serial;

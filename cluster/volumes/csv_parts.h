@@ -75,6 +75,7 @@ struct csv_access {
     /* What was last recorded. */
     enum csv_state state;
     enum csv_reason reason;
+    bool reported_trouble; /* the last event was another than CSV_EVENT_RESUMED */
     uint64_t recorded_serial;
     rt_time paused_at;
     struct csv_tally {
