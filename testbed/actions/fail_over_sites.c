@@ -200,6 +200,16 @@ static void add_left_behind(struct report_text *text, const struct scenario *sce
                scenario_site_name(scenario, vm, left->site));
 }
 
+/* A site of lone hosts bears the name of the VM's first host there, which the VM may have left. */
+static const char *place_name(const struct scenario *scenario, uint32_t vm, uint32_t site,
+                              uint32_t node)
+{
+    const struct scenario_vm *there =
+        scenario_site_vm(scenario, scenario->vms[vm].replica.site_vms[site]);
+    return there->cluster != SIM_NONE ? scenario_site_name(scenario, vm, site)
+                                      : scenario->nodes[node].name;
+}
+
 void fail_over_sites_tell(const struct teller *teller, uint32_t item)
 {
     const struct fail_over *order = action_arguments(&teller->scenario->timeline[item]);
@@ -222,7 +232,8 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
         add_left_behind(&text, teller->scenario, order->vm, &failover->left);
     } else if (failover->how != REPLICA_HOW_NONE && failover->started != SIM_NEVER) {
         report_add(&text, "%s failed over %s -> %s (%s) at %s", vm,
-                   scenario_site_name(teller->scenario, order->vm, failover->from), to,
+                   place_name(teller->scenario, order->vm, failover->from, failover->from_node),
+                   place_name(teller->scenario, order->vm, failover->to, failover->to_node),
                    failover->how == REPLICA_HOW_PLANNED ? "planned" : "unplanned",
                    report_moment(failover->started, figure));
         if (failover->downtime > 0) {

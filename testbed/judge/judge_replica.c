@@ -401,10 +401,15 @@ static void take_left_behind(void *context, const struct record *record)
         (uint32_t)said->disk, (uint32_t)said->disks, (uint32_t)said->from, (uint64_t)said->bytes};
 }
 
-static struct judge_site *site_of_host(struct entry *entry, const struct record *record)
+static uint32_t host_of(const struct entry *entry, const struct record *record)
 {
     const struct vm_runs_fields *said = record_fields(record);
-    uint32_t node = judge_part_of(entry->state->judge, (uint32_t)said->host).index;
+    return judge_part_of(entry->state->judge, (uint32_t)said->host).index;
+}
+
+static struct judge_site *site_of_host(struct entry *entry, const struct record *record)
+{
+    uint32_t node = host_of(entry, record);
     return &entry->facts.sites[scenario_site_of(entry->state->scenario, entry->part.index, node)];
 }
 
@@ -415,9 +420,12 @@ static void take_runs(void *context, const struct record *record)
     struct judge_site *site = site_of_host(entry, record);
     struct judge_failover *failover = site->failover;
     site->running = said->instance;
+    site->ran_on = host_of(entry, record);
     site->since = record->time;
     if (failover != NULL && failover->started == SIM_NEVER) {
         const struct judge_site *from = &entry->facts.sites[failover->from];
+        failover->from_node = from->ran_on;
+        failover->to_node = site->ran_on;
         failover->started = record->time;
         failover->downtime = from->running != 0 && from != site ? 0 : record->time - from->stopped;
         failover_changed(entry->state, failover);
@@ -536,7 +544,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
             settings->first_copy.by == REPLICA_SEED_DONE;
         entry->part = (struct scenario_part){SCENARIO_VM, i};
         for (uint32_t site = 0; site < settings->site_count; site++) {
-            entry->facts.sites[site].node =
+            entry->facts.sites[site].node = entry->facts.sites[site].ran_on =
                 scenario_site_vm(scenario, settings->site_vms[site])->node;
             entry->facts.sites[site].every_ns = scenario_site(settings, site)->every_ns;
             entry->facts.sites[site].latest = SIM_NEVER;

@@ -41,14 +41,16 @@ struct judge_site {
     sim_time latest;                 /* when its latest cut was made; SIM_NEVER: it has none */
     uint32_t points, consistent_points;
     int64_t running; /* the instance that runs there, or 0 */
+    uint32_t ran_on; /* the node of the last one */
     sim_time since, stopped;
 };
 
 /* An item of the timeline that got as far as the boot. */
 struct judge_failover {
-    enum replica_how how; /* REPLICA_HOW_NONE: it did not */
-    uint32_t from, to;    /* sites */
-    uint32_t kept_by;     /* `to`, or the site of an earlier failover that it had to yield to */
+    enum replica_how how;        /* REPLICA_HOW_NONE: it did not */
+    uint32_t from, to;           /* sites */
+    uint32_t from_node, to_node; /* where the VM ran last, and where it started */
+    uint32_t kept_by; /* `to`, or the site of an earlier failover that it had to yield to */
     const struct judge_failover *earlier; /* the VM's last one when it began, or NULL */
     sim_time began, cut, started, downtime, both_ran;
     sim_time lost, lost_since_cut; /* the first is longer if a disk is lacking */

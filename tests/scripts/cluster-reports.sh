@@ -113,3 +113,23 @@ timeline:
 YAML
 "$orrery" run full.yaml | tr -s ' \n' ' ' >"$scratch/out"
 leads_with 'a on c/V was paused for 5 min [0-9]+ s .* waited to be resumed'
+
+# Only the last of these pauses was for want of room.
+"$orrery" run "$root/scenarios/regress/a-volume-comes-back-full.yaml" | tr -s ' \n' ' ' >"$scratch/out"
+expect_said 'for several reasons; the last was:'
+
+# A failover between lone hosts names the hosts that ran the VM.
+cat >moved.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 16MiB, nics: [lan], disks: [2GiB]}}
+vms: {db: {node: hv1, memory: 128KiB, disks: [{size: 1MiB, as: vhdx}], replica: {to: hv3, every: 30s}}}
+timeline:
+  - {at: 1s, live-migrate: {vm: db, to: hv2, storage: local}}
+  - {at: 1min, fail-over: {vm: db, how: planned}}
+  - {at: 3min, fail-over: {vm: db, how: planned}}
+expect: [db.node == hv2]
+YAML
+expect_exit 0 "$orrery" run moved.yaml --json moved.json
+jq -r '.happened[]' moved.json >"$scratch/out"
+expect_said 'db failed over hv2 -> hv3'
+expect_said 'db failed over hv3 -> hv2'
