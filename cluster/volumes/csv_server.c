@@ -148,7 +148,7 @@ RT_BLOCKS static enum rt_error carry(struct csv_coordinator *coordinator,
     reply->sectors = io.allocated_sectors;
     reply->bytes =
         coordinator->volume->settings->writes_through ? 0 : lun_logins(coordinator->volume->lun);
-    return err;
+    return err == RT_NO_MEMORY ? RT_RESET : err; /* the node repeats it in a new session */
 }
 
 RT_BLOCKS static enum rt_error preempt(const struct csv_session *session, uint64_t key)
