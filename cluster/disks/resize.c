@@ -7,6 +7,7 @@
  * next request opens it again. */
 #include "cluster/disks/disk_orders.h"
 
+#include "cluster/base/format.h"
 #include "cluster/disks/disks_records.h"
 #include "cluster/storage/storage_service.h"
 
@@ -85,6 +86,10 @@ RT_BLOCKS static enum rt_error enlarge_file(struct disk_order *order, uint32_t d
     if (err == RT_NO_SPACE) {
         return disk_order_refuse(order, "%s has no room for it",
                                  vm->settings->locations[location].place);
+    }
+    if (err == RT_DENIED && check_incarnation(order) != RT_OK) {
+        format_text(order->why, DISKS_WHY_BYTES, "the VM was stopped, or failed over");
+        return err;
     }
     return disks_blame(vm, location, err, order->why);
 }

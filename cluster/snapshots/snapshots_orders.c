@@ -120,7 +120,12 @@ enum rt_error keeper_freeze(struct keeper *keeper, struct snapshot_order *order,
                     rt_vm_quiesce(rt, vm, true, rt_now(rt) + QUIESCE_NS) == RT_OK;
     err = keeper_close_gate(keeper);
     err = err != RT_OK || RT_PLANTED(snapshot_not_flushed) ? err : keeper_flush(keeper);
-    err = err != RT_OK ? err : capture(keeper, memory);
+    if (err == RT_OK) {
+        err = capture(keeper, memory);
+        if (err == RT_NOT_FOUND) {
+            format_text(order->note, sizeof order->note, "the VM was stopped, or failed over");
+        }
+    }
     if (err == RT_OK) {
         if (order->reached != NULL) {
             order->reached(order->context);
