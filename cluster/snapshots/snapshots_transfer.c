@@ -26,6 +26,16 @@ RT_BLOCKS static enum rt_error pace(void *context, uint64_t bytes)
     return transfer->due > now ? rt_sleep_until(keeper->rt, transfer->due) : RT_OK;
 }
 
+RT_BLOCKS static enum rt_error discard_base(void *context, uint32_t disk)
+{
+    struct keeper *keeper = ((struct transfer *)context)->keeper;
+    if (keeper->closers > 0 || !keeper_has_disks(keeper)) {
+        return RT_CANCELLED;
+    }
+    return storage_discard_base(keeper->service->storage, keeper->vm->disks[disk].volume,
+                                tree_deadline(keeper->tree));
+}
+
 RT_BLOCKS static enum rt_error copy_and_commit(struct transfer *transfer)
 {
     struct keeper *keeper = transfer->keeper;
@@ -88,6 +98,7 @@ RT_BLOCKS static enum rt_error run_transfer(struct keeper *keeper, struct snapsh
             ? (struct tree_copy){.from = other, .to = own, .present = other->manifest.active}
             : (struct tree_copy){.from = own, .to = other, .present = frozen};
     transfer->copy.progress = pace;
+    transfer->copy.discard_base = discard_base;
     transfer->copy.context = transfer;
     err = err != RT_OK ? err : copy_and_commit(transfer);
     if (err == RT_INVALID) {

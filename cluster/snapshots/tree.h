@@ -101,6 +101,8 @@ struct tree_copy {
     uint32_t present;       /* a layer of `from` that nobody writes: the copy's active one */
     /* Optional, and may block: after each piece; an error ends the copy. */
     enum rt_error (*progress)(void *context, uint64_t bytes);
+    /* Optional, and may block: removes a base of `to` that does not open, so that it is made anew. */
+    enum rt_error (*discard_base)(void *context, uint32_t disk);
     void *context;
     /* Results. */
     uint64_t bytes;

@@ -67,8 +67,9 @@ RT_BLOCKS static enum rt_error clear_base(struct tree *tree, const struct scsi_m
     return err != RT_OK ? err : base->run(tree->rt, base->context, &flush, tree_deadline(tree));
 }
 
-RT_BLOCKS static enum rt_error clear(struct tree *tree)
+RT_BLOCKS static enum rt_error clear(const struct tree_copy *copy)
 {
+    struct tree *tree = copy->to;
     tree_close(tree, 0);
     tree->manifest.incomplete = true;
     enum rt_error err = tree_save(tree);
@@ -79,6 +80,10 @@ RT_BLOCKS static enum rt_error clear(struct tree *tree)
     }
     for (uint32_t i = 0; i < tree->disk_count && err == RT_OK; i++) {
         err = tree->disks[i].base.run != NULL ? clear_base(tree, &tree->disks[i].base) : RT_OK;
+        if (err == RT_INVALID && copy->discard_base != NULL) {
+            err = copy->discard_base(copy->context, i);
+            err = err != RT_OK ? err : clear_base(tree, &tree->disks[i].base);
+        }
     }
     return err;
 }
@@ -186,7 +191,7 @@ enum rt_error tree_copy(struct tree_copy *copy)
         to->info.sectors = to->run != NULL ? to->info.sectors : sectors;
         RT_ASSERT(copy->to->rt, sectors <= to->info.sectors);
     }
-    err = err != RT_OK ? err : clear(copy->to);
+    err = err != RT_OK ? err : clear(copy);
     if (err == RT_OK) {
         copy_manifest(copy);
         err = tree_save(copy->to);

@@ -109,7 +109,7 @@ RT_BLOCKS static enum rt_error prepare(struct rt *rt, struct disk *disk, rt_time
     if (err != RT_NOT_FOUND) {
         return err;
     }
-    if (disk->part.was_taken) {
+    if (disk->part.file->was_taken) {
         tell(disk, "%s of %s was replaced by a file without a VHD", disk->path, disk->settings->vm);
         return RT_INVALID;
     }

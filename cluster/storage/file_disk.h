@@ -7,8 +7,7 @@
 
 struct file_disk_part {
     struct folder_file *file;
-    uint64_t salt;  /* for the identity of a VHD that is made in it */
-    bool was_taken; /* if it is blank, it is not new */
+    uint64_t salt; /* for the identity of a VHD that is made in it */
 };
 
 /* Where the files are. */

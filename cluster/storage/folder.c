@@ -162,6 +162,7 @@ enum rt_error folder_read_document(struct rt *rt, struct folder *folder, const c
     if (view.bytes > 0) {
         err = view.bytes < 2 * SLOT_BYTES ? RT_INVALID : read_slots(rt, &view, out, deadline);
     }
+    err = err == RT_OK && out->length == 0 && file->was_taken ? RT_INVALID : err;
     file->kind->close(file);
     return err;
 }

@@ -19,6 +19,7 @@ struct folder_file {
     const struct folder_file_kind *kind;
     uint64_t bytes;
     bool is_remote; /* as in struct vhd_file */
+    bool was_taken; /* by an administrator: if it is blank, it is not new */
 };
 
 struct folder_file_kind {

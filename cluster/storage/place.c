@@ -388,6 +388,15 @@ enum rt_error storage_remove_file(struct storage_service *service,
     return err;
 }
 
+enum rt_error storage_discard_base(struct storage_service *service, const char *volume,
+                                   rt_time deadline)
+{
+    const struct volume *found = storage_find_volume(service, volume);
+    return found != NULL && traits_of(found).holds_files
+               ? storage_remove_file(service, found->settings, deadline)
+               : RT_INVALID;
+}
+
 /* ---- closing ---- */
 
 void storage_close_volume(struct storage_service *service, struct volume *volume)

@@ -126,6 +126,10 @@ struct folder *storage_open_folder(struct storage_service *service, const char *
 RT_CHECKED RT_BLOCKS enum rt_error storage_remove_file(struct storage_service *service,
                                                        const struct storage_volume *volume,
                                                        rt_time deadline);
+/* The same by its name, for a disk whose file is missing or damaged: it is empty when it is next
+ * opened. INVALID if it is no file. */
+RT_CHECKED RT_BLOCKS enum rt_error storage_discard_base(struct storage_service *service,
+                                                        const char *volume, rt_time deadline);
 
 /* A request of node software to a volume, by its name, on the same way as a guest's. NOT_FOUND, and the errors of the place. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_run(struct storage_service *service, const char *volume,

@@ -25,7 +25,7 @@ static enum rt_error open_part(void *volume, const struct storage_volume *disk, 
     struct csv_file *file = NULL;
     enum rt_error err = csv_file_open(volume, disk, path, writes, deadline, &file);
     if (err == RT_OK) {
-        *out = (struct file_disk_part){&file->base, (uint64_t)file->handle << 42, file->was_taken};
+        *out = (struct file_disk_part){&file->base, (uint64_t)file->handle << 42};
     }
     return err;
 }

@@ -70,8 +70,8 @@ RT_BLOCKS static enum rt_error ask_for_map(struct csv_file *file, struct csv_mes
         err = csv_hold_wait(&hold, &volume->changed, CSV_VOLUME_FULL);
         err = err != RT_OK ? err : call_patiently(&hold, request, &reply);
     }
-    file->was_taken |= (reply.flags & CSV_FLAG_TAKEN) != 0;
-    if (err == RT_NOT_FOUND && file->was_taken) {
+    file->base.was_taken |= (reply.flags & CSV_FLAG_TAKEN) != 0;
+    if (err == RT_NOT_FOUND && file->base.was_taken) {
         csv_problem(volume, "%s of %s was deleted or renamed", file->path, file->disk->vm);
         err = RT_INVALID;
     }

@@ -268,7 +268,6 @@ struct csv_file {
     uint32_t handle, inode;
     bool closed;       /* the coordinator has not been told yet */
     bool in_doubt;     /* a request was given up without an answer */
-    bool was_taken;    /* C7: if it is blank, it is not new */
     bool reports_full; /* its requests do not wait for room: csv_await_room does, above them */
     struct file_map map;
     struct unflushed unflushed;
