@@ -10,6 +10,7 @@
 #include "testbed/report/teller.h"
 #include "testbed/run/drain_plan.h"
 #include "testbed/world/service_groups.h"
+#include "testbed/world/service_vms.h"
 #include "testbed/world/world_layouts.h"
 
 #include <string.h>
@@ -291,6 +292,19 @@ static void say_lone_latecomers(struct timeline_item *item)
     }
 }
 
+/* Such a VM has no instance to move, but the node works on its disks and may then start it. */
+static void say_reverting(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    uint32_t host = timeline_scenario_item(item)->action.drain.node;
+    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
+        if (!migration_of(item, vm)->fired && world_home_of_vm(world, vm) == host &&
+            world_is_reverting(world, host, vm)) {
+            drain_plan_say_stays(item, item->state, vm, "its disks are being replaced");
+        }
+    }
+}
+
 static void go_on(struct timeline_item *item)
 {
     const struct drain_plan *plan = item->state;
@@ -312,6 +326,7 @@ static void go_on(struct timeline_item *item)
     bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
     if (!returns && tally.failure == NULL) {
         say_lone_latecomers(item);
+        say_reverting(item);
     }
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         tally.has_failed |= plan->stays[vm];

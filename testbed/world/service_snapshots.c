@@ -216,7 +216,7 @@ bool world_unpack_backup(struct world *world, const struct memory_disk *volume,
 {
     struct memory_disk scratch; /* opening replays journals */
     memory_disk_copy(&scratch, volume);
-    struct tree_copy copy = {.from = stored_vm_open_copy(world, vm->vm, vm->parts, &scratch)};
+    struct tree_copy copy = {.from = stored_vm_open_copy(world, vm, &scratch)};
     copy.to =
         vm_folder_tree(copy.from->rt, &vm->files.folder, scenario_site_vm(world->scenario, vm->vm));
     copy.to->identity = copy.from->manifest.identity;
@@ -224,6 +224,9 @@ bool world_unpack_backup(struct world *world, const struct memory_disk *volume,
     copy.present = copy.from->manifest.active;
     bool is_whole = copy.from->loaded && !copy.from->manifest.incomplete;
     enum rt_error err = is_whole ? tree_load(copy.to, RT_FOREVER) : RT_INVALID;
+    /* An interrupted growth leaves a base larger than its layers. It reopens at their size. */
+    err = err != RT_OK ? err : tree_open_all(copy.from);
+    tree_close(copy.from, 0);
     err = err != RT_OK ? err : tree_copy(&copy);
     copy.to->manifest.incomplete = false;
     err = err != RT_OK ? err : tree_save(copy.to);

@@ -24,6 +24,7 @@ struct backed_up_vm {
     uint32_t vm;                           /* at the site of the volume */
     const struct scenario_vm_disk **parts; /* its disks, then its folder */
     struct world_export files;             /* `is_complete` once they are unpacked */
+    bool was_touched;                      /* stored_vm_is_touched, at the backup */
 };
 
 /* Before anything is powered on: reads the folders of VMs, and puts those that no `import` names

@@ -203,12 +203,14 @@ void world_note_backup(struct world *world, uint32_t vm, uint32_t node, struct s
         return;
     }
     struct backed_up_vm *kept = arena_alloc(&world->arena, sizeof *kept);
-    *kept =
-        (struct backed_up_vm){backup->vms, here, parts, {.folder = memory_folder_of(world->pages)}};
+    *kept = (struct backed_up_vm){backup->vms,
+                                  here,
+                                  parts,
+                                  {.folder = memory_folder_of(world->pages)},
+                                  stored_vm_is_touched(world, here, parts)};
     backup->vms = kept;
     uint32_t owner = world_owner_at_site(world, here);
-    if (world_service(&world->nodes[owner], &node_service_vms) != NULL &&
-        vms_has(world_vm_record(world, owner, here), VMS_REVERT)) {
+    if (kept->was_touched || world_is_reverting(world, owner, here)) {
         return;
     }
     struct known_state *state = copy_present(world, here);
@@ -462,7 +464,7 @@ static void record_backup(struct world *world, const struct world_export *backup
         if (vm->files.known != NULL) {
             struct memory_disk scratch; /* opening replays journals */
             memory_disk_copy(&scratch, &backup->volume);
-            struct tree *tree = stored_vm_open_copy(world, vm->vm, vm->parts, &scratch);
+            struct tree *tree = stored_vm_open_copy(world, vm, &scratch);
             check_copy(world, tree, vm->files.known, "backup");
             stored_vm_close(tree);
             memory_disk_close(&scratch);

@@ -49,6 +49,7 @@ struct stored_vm {
     struct tree_disk *disks;
     struct directory directory;
     struct folder *own_root;    /* of a folder that is no directory of a shared volume */
+    bool was_touched;           /* so a file that is missing may have been taken away */
     bool lacks_room;            /* for a file that no node has made yet */
     struct scenario_part place; /* of the one disk of stored_disks_open */
     struct stored_vm *next;     /* on another place */
@@ -253,6 +254,22 @@ static struct folder *root_of(struct stored_vm *stored, struct view *view,
     return first->root;
 }
 
+/* Whether an administrator has given an order about its file. */
+static bool is_touched(const struct world *world, const struct scenario_vm_disk *disk)
+{
+    return scenario_place_of(world->scenario, disk).holds_files &&
+           world_has_noted_file(world, disk->path);
+}
+
+/* The same for the files in a folder whose names begin so. */
+static bool are_touched(const struct world *world, const struct scenario_vm_disk *folder,
+                        const char *beginning)
+{
+    char path[FOLDER_PATH_BYTES];
+    return scenario_place_of(world->scenario, folder).holds_files &&
+           folder_join(folder->path, beginning, path) && world_has_noted_files(world, path);
+}
+
 /* A node makes the file of a disk when it first uses it. NO_SPACE if there is no room for that. */
 static enum rt_error create_if_blank(struct rt *rt, struct folder *root,
                                      const struct scenario_vm_disk *disk)
@@ -280,7 +297,9 @@ static bool open_disk(struct stored_vm *stored, struct view *view,
     *out = medium_of(stored, view, disk);
     if (scenario_place_of(stored->world->scenario, disk).holds_files) {
         struct folder *root = root_of(stored, view, disk);
-        stored->lacks_room |= create_if_blank(rt, root, disk) == RT_NO_SPACE;
+        if (!stored->was_touched || !is_touched(stored->world, disk)) {
+            stored->lacks_room |= create_if_blank(rt, root, disk) == RT_NO_SPACE;
+        }
         view->chain =
             vhd_chain_open(rt, root, disk->path, stored->tree.why, sizeof stored->tree.why);
         good = view->chain != NULL;
@@ -360,7 +379,7 @@ static const struct scenario_vm_disk **find_parts(const struct world *world, uin
 
 static struct tree *open_parts(struct world *world, uint32_t vm,
                                const struct scenario_vm_disk *const *parts, enum stored_view how,
-                               struct memory_disk *copy)
+                               struct memory_disk *copy, bool was_touched)
 {
     static const struct folder_kind kind = {.open = open_below, .remove = remove_below};
     const struct snapshot_vm *settings = world->snapshots->vms[vm].settings;
@@ -368,6 +387,7 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
     struct stored_vm *stored = stored_vm_new(world, count, how);
     bool good = true;
     stored->copy = copy;
+    stored->was_touched = was_touched;
     stored->node.draws = settings->identity;
     stored->disks = world_take(count, sizeof *stored->disks);
     stored->directory = (struct directory){.folder = {&kind}, .path = settings->name};
@@ -390,18 +410,13 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
     return &stored->tree;
 }
 
-/* Whether an administrator has given an order about its file. */
-static bool is_touched(const struct world *world, const struct scenario_vm_disk *disk)
+bool stored_vm_is_touched(const struct world *world, uint32_t vm,
+                          const struct scenario_vm_disk *const *parts)
 {
-    return scenario_place_of(world->scenario, disk).holds_files &&
-           world_has_noted_file(world, disk->path);
-}
-
-static bool is_any_touched(const struct world *world, const struct scenario_vm *vm,
-                           const struct scenario_vm_disk *const *parts)
-{
-    bool is = false;
-    for (uint32_t i = 0; i < vm->disk_count && !is; i++) {
+    uint32_t count = scenario_site_vm(world->scenario, vm)->disk_count;
+    bool is =
+        are_touched(world, parts[count], MANIFEST_FILE) || are_touched(world, parts[count], "disk");
+    for (uint32_t i = 0; i <= count && !is; i++) {
         is = is_touched(world, parts[i]);
     }
     return is;
@@ -413,8 +428,8 @@ struct tree *stored_vm_open(struct world *world, uint32_t vm, enum stored_view h
     const struct scenario_vm *of = scenario_site_vm(world->scenario, vm);
     const struct scenario_vm_disk **parts =
         find_parts(world, vm, !writes && scenario_folder_moves(of));
-    bool opens = parts != NULL && (writes || !is_any_touched(world, of, parts));
-    struct tree *tree = opens ? open_parts(world, vm, parts, how, NULL) : NULL;
+    bool opens = parts != NULL && (writes || !stored_vm_is_touched(world, vm, parts));
+    struct tree *tree = opens ? open_parts(world, vm, parts, how, NULL, false) : NULL;
     free((void *)parts);
     if (tree != NULL && !writes && ((struct stored_vm *)tree)->lacks_room) {
         stored_vm_close(tree);
@@ -439,11 +454,16 @@ const struct scenario_vm_disk **stored_vm_parts_on(struct world *world, uint32_t
     return are_there ? kept : NULL;
 }
 
-struct tree *stored_vm_open_copy(struct world *world, uint32_t vm,
-                                 const struct scenario_vm_disk *const *parts,
+struct tree *stored_vm_open_copy(struct world *world, const struct backed_up_vm *vm,
                                  struct memory_disk *copy)
 {
-    return open_parts(world, vm, parts, STORED_SEEN, copy);
+    struct tree *tree = open_parts(world, vm->vm, vm->parts, STORED_SEEN, copy, vm->was_touched);
+    if (vm->was_touched && tree->loaded && tree->document.length == 0 &&
+        are_touched(world, vm->parts[tree->disk_count], MANIFEST_FILE)) {
+        snprintf(tree->why, sizeof tree->why, MANIFEST_FILE " is missing or empty");
+        tree->loaded = false;
+    }
+    return tree;
 }
 
 void stored_vm_close(struct tree *tree)

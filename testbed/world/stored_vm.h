@@ -7,6 +7,7 @@
 #include "cluster/snapshots/tree.h"
 #include "testbed/world/world.h"
 
+struct backed_up_vm;
 struct memory_disk;
 
 enum stored_view {
@@ -22,9 +23,11 @@ struct tree *stored_vm_open(struct world *world, uint32_t vm, enum stored_view h
 /* Where its disks and then its folder are now; NULL unless all are files on `place`. */
 const struct scenario_vm_disk **stored_vm_parts_on(struct world *world, uint32_t vm,
                                                    struct scenario_part place);
+/* Whether an administrator has given an order about a file of its disks or snapshots. */
+bool stored_vm_is_touched(const struct world *world, uint32_t vm,
+                          const struct scenario_vm_disk *const *parts);
 /* Its tree in a copy of that LUN, which opening may change. */
-struct tree *stored_vm_open_copy(struct world *world, uint32_t vm,
-                                 const struct scenario_vm_disk *const *parts,
+struct tree *stored_vm_open_copy(struct world *world, const struct backed_up_vm *vm,
                                  struct memory_disk *copy);
 void stored_vm_close(struct tree *tree);
 

@@ -123,13 +123,23 @@ void world_withdraw_file(struct world *world, uint32_t volume, const char *path)
     file->orders--;
 }
 
-bool world_has_noted_file(const struct world *world, const char *path)
+static bool has_noted(const struct world *world, const char *path, size_t length)
 {
     const struct plain_file *file = world->plain_files;
-    while (file != NULL && (file->orders == 0 || !is_path(path, file->path))) {
+    while (file != NULL && (file->orders == 0 || strncmp(path, file->path, length) != 0)) {
         file = file->next;
     }
     return file != NULL;
+}
+
+bool world_has_noted_file(const struct world *world, const char *path)
+{
+    return has_noted(world, path, strlen(path) + 1);
+}
+
+bool world_has_noted_files(const struct world *world, const char *beginning)
+{
+    return has_noted(world, beginning, strlen(beginning));
 }
 
 static bool check_files(const struct world *world, uint32_t volume, struct volume_image *image)
