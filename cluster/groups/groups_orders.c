@@ -295,8 +295,13 @@ RT_BLOCKS static bool evacuate(struct evacuation evacuation)
 
 bool groups_evacuate(struct groups *groups, uint32_t excluded)
 {
-    return evacuate(
+    bool is_empty = evacuate(
         (struct evacuation){.groups = groups, .excluded = excluded, .reason = REASON_DRAIN});
+    /* A VM that is off leaves only after a restore of its disks has ended. */
+    for (uint32_t i = 0; is_empty && i < groups->settings->count; i++) {
+        is_empty = !group_is_mine(&groups->all[i]) || !vms_has(groups->all[i].record, VMS_REVERT);
+    }
+    return is_empty;
 }
 
 /* ---- shutdown ---- */

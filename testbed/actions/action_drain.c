@@ -298,8 +298,8 @@ static void say_reverting(struct timeline_item *item)
     struct world *world = item->timeline->world;
     uint32_t host = timeline_scenario_item(item)->action.drain.node;
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        if (!migration_of(item, vm)->fired && world_home_of_vm(world, vm) == host &&
-            world_is_reverting(world, host, vm)) {
+        if (!migration_of(item, vm)->fired && world_is_reverting(world, host, vm) &&
+            world_owner_of_vm(world, vm) == host) {
             drain_plan_say_stays(item, item->state, vm, "its disks are being replaced");
         }
     }
