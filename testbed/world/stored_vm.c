@@ -254,20 +254,11 @@ static struct folder *root_of(struct stored_vm *stored, struct view *view,
     return first->root;
 }
 
-/* Whether an administrator has given an order about its file. */
+/* Whether an administrator has given an order about its file, or that of its parent. */
 static bool is_touched(const struct world *world, const struct scenario_vm_disk *disk)
 {
     return scenario_place_of(world->scenario, disk).holds_files &&
-           world_has_noted_file(world, disk->path);
-}
-
-/* The same for the files in a folder whose names begin so. */
-static bool are_touched(const struct world *world, const struct scenario_vm_disk *folder,
-                        const char *beginning)
-{
-    char path[FOLDER_PATH_BYTES];
-    return scenario_place_of(world->scenario, folder).holds_files &&
-           folder_join(folder->path, beginning, path) && world_has_noted_files(world, path);
+           (world_has_noted_file(world, disk->path) || world_has_noted_file(world, disk->parent));
 }
 
 /* A node makes the file of a disk when it first uses it. NO_SPACE if there is no room for that. */
@@ -414,8 +405,9 @@ bool stored_vm_is_touched(const struct world *world, uint32_t vm,
                           const struct scenario_vm_disk *const *parts)
 {
     uint32_t count = scenario_site_vm(world->scenario, vm)->disk_count;
-    bool is =
-        are_touched(world, parts[count], MANIFEST_FILE) || are_touched(world, parts[count], "disk");
+    bool is = world_has_noted_file_in(world, parts[count], MANIFEST_FILE) ||
+              world_has_noted_file_in(world, parts[count], "disk*.avhd") ||
+              world_has_noted_file_in(world, parts[count], "disk*.avhdx");
     for (uint32_t i = 0; i <= count && !is; i++) {
         is = is_touched(world, parts[i]);
     }
@@ -459,7 +451,7 @@ struct tree *stored_vm_open_copy(struct world *world, const struct backed_up_vm 
 {
     struct tree *tree = open_parts(world, vm->vm, vm->parts, STORED_SEEN, copy, vm->was_touched);
     if (vm->was_touched && tree->loaded && tree->document.length == 0 &&
-        are_touched(world, vm->parts[tree->disk_count], MANIFEST_FILE)) {
+        world_has_noted_file_in(world, vm->parts[tree->disk_count], MANIFEST_FILE)) {
         snprintf(tree->why, sizeof tree->why, MANIFEST_FILE " is missing or empty");
         tree->loaded = false;
     }

@@ -10,6 +10,7 @@
 #include "testbed/world/world_mirrors.h"
 #include "testbed/world/world_private.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 struct plain_file {
@@ -123,23 +124,31 @@ void world_withdraw_file(struct world *world, uint32_t volume, const char *path)
     file->orders--;
 }
 
-static bool has_noted(const struct world *world, const char *path, size_t length)
+bool world_has_noted_file(const struct world *world, const char *path)
 {
     const struct plain_file *file = world->plain_files;
-    while (file != NULL && (file->orders == 0 || strncmp(path, file->path, length) != 0)) {
+    while (file != NULL && (file->orders == 0 || !is_path(file->path, path))) {
         file = file->next;
     }
     return file != NULL;
 }
 
-bool world_has_noted_file(const struct world *world, const char *path)
+bool world_has_noted_file_in(const struct world *world, const struct scenario_vm_disk *folder,
+                             const char *pattern)
 {
-    return has_noted(world, path, strlen(path) + 1);
-}
-
-bool world_has_noted_files(const struct world *world, const char *beginning)
-{
-    return has_noted(world, beginning, strlen(beginning));
+    for (const struct plain_file *file = world->plain_files; file != NULL; file = file->next) {
+        if (file->orders == 0 ||
+            !scenario_same_part(folder->on,
+                                (struct scenario_part){SCENARIO_VOLUME, file->volume})) {
+            continue;
+        }
+        size_t length = strlen(folder->path);
+        if (strncmp(file->path, folder->path, length) == 0 && file->path[length] == '/' &&
+            fnmatch(pattern, file->path + length + 1, FNM_PATHNAME) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool check_files(const struct world *world, uint32_t volume, struct volume_image *image)

@@ -22,8 +22,9 @@ void world_note_file(struct world *world, uint32_t volume, const char *path, con
 void world_withdraw_file(struct world *world, uint32_t volume, const char *path);
 /* Whether such an order may have changed a file of this path. */
 bool world_has_noted_file(const struct world *world, const char *path);
-/* The same for all paths that begin so. */
-bool world_has_noted_files(const struct world *world, const char *beginning);
+/* The same for the files in a VM's folder whose names match a pattern of the shell. */
+bool world_has_noted_file_in(const struct world *world, const struct scenario_vm_disk *folder,
+                             const char *pattern);
 /* Checks a copy of each volume's file system and those files, and records the result. */
 void world_record_volumes(struct world *world);
 

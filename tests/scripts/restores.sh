@@ -52,6 +52,7 @@ for name in disk1.vhd disk1-1.avhd snapshots.bin; do
     holds "r.outcome == refused, $works" 'snapshot: db' "$off" "$away" "$backup" "$back" "$restore" "$on"
     holds "r.outcome == succeeded, $works" 'snapshot: db' "$off" "$away" "$back" "$backup" "$restore"
 done
+holds "r.outcome == succeeded, $works" 'put-file: {volume: office/Two, path: db/snapshots.bin, size: 1KiB}' "$backup" "$restore"
 
 # The backup has a base of 8 MiB under a layer of 4 MiB.
 holds "r.outcome == succeeded, $works" "$resize" 'at: 3001500us, power: {machine: node1, do: reboot}' \
@@ -60,8 +61,15 @@ holds "r.outcome == succeeded, $works" "$resize" 'at: 3001500us, power: {machine
 stays='d.outcome == failed, db.node == node1'
 holds "$stays" "$backup" 'restore: {vm: db, from: night, rate: 2Mbit/s}' 'drain: node1, as: d'
 holds "$stays" 'snapshot: db' 'apply-snapshot: db' 'at: 6010ms, drain: node1, as: d'
+slowly='at: 30s, restore: {vm: db, from: night, rate: 1Mbit/s}'
+holds 'd.outcome == failed' "$backup" "$off" 'fault: {machine: node1, crash: true, for: 10s}' "$slowly" 'at: 31s, drain: node2, as: d'
+holds 'p.outcome == failed' "$backup" "$off" "$slowly" 'at: 31s, patch: {cluster: office, reboot: 1s}, as: p'
+expect_said 'not all its VMs could move away'
 
 holds 'o.outcome == failed' "$off" "at: 3s, $resize, as: o"
 expect_said 'the VM was stopped, or failed over'
 holds 'o.outcome == failed' 'snapshot: db, as: o' "at: 3001500us, $off"
 expect_said 'the VM was stopped, or failed over'
+
+sed -i 's/as: vhd,/& parent: gold.vhd,/' office.yaml
+holds 'r.outcome == refused' "$off" 'delete-file: {volume: office/One, path: gold.vhd}' "$backup" "$restore"
