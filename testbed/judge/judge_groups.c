@@ -185,7 +185,9 @@ static void take_runs(void *context, const struct record *record)
             vm->outage->restarted = boots;
         }
     }
-    vm->stopping = vm->left_off = vm->failed = false;
+    if (runs.number != before.number || !vm->stopping) { /* else it resumes only to shut down */
+        vm->stopping = vm->left_off = vm->failed = false;
+    }
     enum downtime_change change = downtime_runs(&vm->downtime, record->time, runs, is_peer);
     follow(vm, change, OUTAGE_PAUSE, record->time);
     if (change == DOWNTIME_DOUBLED) {

@@ -478,6 +478,10 @@ static void take_vm_gone(void *context, const struct record *record)
             judge->scenario->timeline[judge->moves[n]].action.migrate.vm == part.index &&
             m->from_node == node && m->handover_given > 0;
     }
+    if (v->stopped_by == said->host) {
+        v->stopped_by = 0;
+        v->asked_off |= node == v->node;
+    }
     if (judge_replica_is_outdated(judge, record)) {
         v->asked_off = false;
         return;
@@ -499,6 +503,7 @@ static void take_group_stops(void *context, const struct record *record)
     const struct group_stops_fields *said = record_fields(record);
     struct judge_vm *v = &judge->vms[said->vm];
     v->asked_off = said->reason != REASON_OWNER_LOST;
+    v->stopped_by = v->asked_off ? record->origin : 0;
     if (said->reason == REASON_STORAGE_LOST && v->state == JUDGE_VM_PAUSED) {
         moves_again(judge, (struct scenario_part){SCENARIO_VM, (uint32_t)said->vm}, record->time);
     }

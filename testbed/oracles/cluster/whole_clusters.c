@@ -45,6 +45,7 @@ struct member {
 
 struct vm_duty {
     bool should_run;
+    bool is_offline;  /* also if its instance resumes before it has shut down */
     bool is_released; /* an order may have left it off, or taken it to another site */
     const struct scenario_item *latest; /* order about its power */
     bool may_be_off;                    /* by such an order */
@@ -156,7 +157,9 @@ static void take_runs(void *context, const struct record *record)
     if (instance != NULL && instance->node != SIM_NONE) {
         const struct scenario_vm *vm = &oracle->scenario->vms[instance->vm];
         struct vm_duty *duty = duty_of(oracle, instance->vm);
-        duty->should_run = vm->cluster != SIM_NONE && vm->guest.machine != SCENARIO_PC &&
+        duty->is_offline &= instance->ran;
+        duty->should_run = !duty->is_offline && vm->cluster != SIM_NONE &&
+                           vm->guest.machine != SCENARIO_PC &&
                            vm->cluster == oracle->scenario->nodes[instance->node].cluster;
         duty->waits_for[0] = '\0';
     }
@@ -172,6 +175,7 @@ static void take_waits(void *context, const struct record *record)
 static void take_offline(void *context, const struct record *record)
 {
     const struct group_offline_fields *said = record_fields(record);
+    duty_of(context, said->vm)->is_offline = true;
     duty_of(context, said->vm)->should_run = false;
 }
 
