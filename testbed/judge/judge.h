@@ -141,7 +141,7 @@ struct judge_vm {
     bool runs_twice;            /* the copy on `left_node` runs on, as after a forced quorum */
     struct judge_detour detour; /* the longest */
     bool asked_off;             /* an administrator switched it off: what goes now is not lost */
-    uint32_t stopped_by; /* the origin of the member that is stopping its instance, or 0 */
+    uint32_t stopped_by;        /* the origin of the member that is stopping its instance, or 0 */
 };
 
 struct judge_video; /* testbed/judge/judge_guests.h */
