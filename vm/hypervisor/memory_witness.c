@@ -114,16 +114,20 @@ static struct memory_image **images_of(const struct vm_instance *instance)
     return &world->memory_witness->specs[vm_world_number_of(world, instance->spec)].images;
 }
 
-/* That instance `number` made at the time which the clock of `instance` shows. */
+/* That instance `number` made at the time which the clock of `instance` shows. If it ran for no time
+ * between two images, they are alike, and the one that fits the disks stands for both. */
 static struct memory_image *find_image(const struct vm_instance *instance, uint32_t number)
 {
-    struct memory_image *image =
-        instance->host->world->memory_witness != NULL ? *images_of(instance) : NULL;
-    while (image != NULL &&
-           (image->instance != number || image->paused_at != machine_now(instance->machine))) {
-        image = image->older;
+    const struct vm_world *world = instance->host->world;
+    struct memory_image *found = NULL;
+    for (struct memory_image *image = world->memory_witness != NULL ? *images_of(instance) : NULL;
+         image != NULL; image = image->older) {
+        if (image->instance == number && image->paused_at == machine_now(instance->machine) &&
+            (found == NULL || image->disks == memory_witness_disks(world, instance->spec))) {
+            found = image;
+        }
     }
-    return image;
+    return found;
 }
 
 static uint32_t digest_of(const struct vm_instance *instance)
