@@ -61,7 +61,7 @@ struct state {
     struct order *orders;
     sim_time progress_at, own_move_at, link_changed_at;
     bool is_tampered;            /* files come from outside, or an administrator has changed them */
-    bool has_quarantined;        /* a cluster has, so a reboot may wait for a node in vain */
+    bool has_quarantined;        /* a cluster has, so an order may wait for a node in vain */
     bool has_prevented_quorum;   /* an administrator has, so any order may */
     const struct order *blaming; /* the first that blamed a trouble which was not there */
     const char *excuse;
@@ -471,7 +471,7 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
                          : 0;
     const struct state *state = oracle->state;
     if (state->has_prevented_quorum ||
-        (state->has_quarantined && order_terms_is(item, "shut-down power"))) {
+        (state->has_quarantined && order_terms_is(item, "shut-down power return"))) {
         waits += ACTION_REJOIN_NS;
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {

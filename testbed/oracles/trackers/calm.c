@@ -1,10 +1,13 @@
 /* testbed/oracles/trackers/calm.c - counts the faults, stopped machines and orders of the moment. */
 #include "testbed/oracles/trackers/calm.h"
 
+#include "cluster/members/members_records.h"
+#include "cluster/pool/pool_records.h"
 #include "nic/link/nic.h"
 #include "nic/net_records.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/run_records.h"
+#include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
@@ -29,6 +32,8 @@ struct state {
     struct calm calm;
     bool *acts; /* by item */
     struct stopped *stopped;
+    uint64_t *quarantined; /* by cluster: a bit for each member */
+    bool *is_offline;      /* by volume */
 };
 
 const struct calm *calm_of(const struct oracle_run *oracle)
@@ -38,7 +43,7 @@ const struct calm *calm_of(const struct oracle_run *oracle)
 
 bool calm_has_healed(const struct calm *calm)
 {
-    return calm->faults == 0 && calm->stopped == 0;
+    return calm->faults == 0 && calm->stopped == 0 && calm->kept_offline_at != SIM_NEVER;
 }
 
 static bool is_same(struct scenario_part a, struct scenario_part b)
@@ -188,6 +193,47 @@ static void take_machine(void *context, const struct record *record)
     }
 }
 
+static uint32_t cluster_of(const struct oracle_run *oracle, const struct record *record)
+{
+    return oracle->scenario->nodes[oracle_index(oracle, record->origin, SCENARIO_NODE)].cluster;
+}
+
+/* C2 */
+static void review_mirrors(const struct oracle_run *oracle, sim_time now)
+{
+    struct state *state = oracle->state;
+    bool is_kept = false;
+    for (uint32_t i = 0; i < oracle->scenario->volume_count; i++) {
+        is_kept |=
+            state->is_offline[i] && state->quarantined[oracle->scenario->volumes[i]->cluster] != 0;
+    }
+    if (is_kept != (state->calm.kept_offline_at == SIM_NEVER)) {
+        state->calm.kept_offline_at = is_kept ? SIM_NEVER : now;
+        disturb_until(state, now);
+    }
+}
+
+static void take_member(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct cluster_member_fields *said = record_fields(record);
+    const struct state *state = oracle->state;
+    uint64_t *members = &state->quarantined[cluster_of(oracle, record)];
+    uint64_t bit = UINT64_C(1) << said->member;
+    *members = said->state == PHASE_QUARANTINED ? *members | bit : *members & ~bit;
+    review_mirrors(oracle, record->time);
+}
+
+static void take_health(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct mirror_health_fields *said = record_fields(record);
+    const struct state *state = oracle->state;
+    uint32_t first = oracle->scenario->clusters[cluster_of(oracle, record)].first_volume;
+    state->is_offline[first + said->number] = said->health >= POOL_NO_COPY;
+    review_mirrors(oracle, record->time);
+}
+
 static void take_frame_lost(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -246,6 +292,8 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], take_action_start),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(members_record_kinds[CLUSTER_MEMBER], take_member),
+    READS(pool_record_kinds[POOL_RECORD_HEALTH], take_health),
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(run_record_kinds[RUN_LINK_TOTALS], take_link_totals),
     READS(run_record_kinds[RUN_DISK_TOTALS], take_disk_totals),
@@ -256,7 +304,10 @@ static const struct reading readings[] = {
 static void *open_state(struct oracle_run *oracle)
 {
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
-    state->calm.disturbed_at = state->calm.ordered_at = CALM_LONG_AGO;
+    state->calm.disturbed_at = state->calm.ordered_at = state->calm.kept_offline_at = CALM_LONG_AGO;
+    state->quarantined =
+        arena_alloc(oracle->arena, oracle->scenario->cluster_count * sizeof(uint64_t));
+    state->is_offline = arena_alloc(oracle->arena, oracle->scenario->volume_count * sizeof(bool));
     state->acts = arena_alloc(oracle->arena, scenario_item_capacity(oracle->scenario));
     return state;
 }

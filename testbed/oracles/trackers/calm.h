@@ -5,7 +5,8 @@
  *
  *  C1. The world is *disturbed* whenever a fault starts or stops, a machine other than a VM loses power
  *      or gets it, any machine freezes or thaws, or an unbound NIC or a full queue loses a frame.
- *  C2. It has *healed* when no fault acts and every such machine runs.
+ *  C2. It has *healed* when no fault acts and every such machine runs. Nor may a mirror be offline while a
+ *      node of its cluster is in quarantine, for that node's drives are out of reach.
  *  C3. Hardware that was busy to its limit for long, or had a long queue, explains any delay, and all that follows from a time-out.
  *      That is known only when the run is over. */
 #ifndef ORRERY_TESTBED_CALM_H
@@ -18,6 +19,7 @@
 struct calm {
     sim_time disturbed_at;    /* lies ahead while something that a fault has delayed is under way */
     sim_time ordered_at;      /* an order started or ended */
+    sim_time kept_offline_at; /* C2: when a mirror last was; SIM_NEVER while one is */
     uint32_t faults, stopped; /* that act, but for those of power; machines that do not run */
     uint32_t orders;          /* under way */
     bool is_overloaded;       /* C3 */

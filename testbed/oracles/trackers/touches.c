@@ -2,7 +2,6 @@
 #include "testbed/oracles/trackers/touches.h"
 
 #include "cluster/groups/groups_records.h"
-#include "cluster/members/members_records.h"
 #include "cluster/replica/replica_records.h"
 #include "cluster/shares/shares_records.h"
 #include "cluster/vms/vms_records.h"
@@ -45,7 +44,7 @@ struct trouble {
 };
 
 struct node_troubles {
-    struct trouble own, links, quarantine;
+    struct trouble own, links;
     bool is_evicted;
     bool is_parted;      /* T2: from its only partner */
     sim_time stopped_at; /* last; 0: never */
@@ -135,7 +134,6 @@ static sim_time last_of_members(const struct state *state, const struct scenario
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const struct node_troubles *node = &state->nodes[cluster->nodes.items[i].index];
         last = calm_later(last, calm_later(last_of(node->own), last_of(node->links)));
-        last = calm_later(last, last_of(node->quarantine));
     }
     return last;
 }
@@ -162,6 +160,7 @@ static sim_time last_of_surroundings(const struct oracle_run *oracle, const stru
     }
     if (vm->cluster != SIM_NONE) {
         last = calm_later(last, last_of_cluster(oracle, state, &scenario->clusters[vm->cluster]));
+        last = calm_later(last, calm_of(oracle)->kept_offline_at);
     }
     sim_time wires = calm_later(last_of(state->nodes[node].links), last_of(state->wires));
     return needs_wires ? calm_later(last, wires) : last;
@@ -802,20 +801,6 @@ static void take_stops(void *context, const struct record *record)
     }
 }
 
-static void take_member(void *context, const struct record *record)
-{
-    const struct oracle_run *oracle = context;
-    const struct state *state = oracle->state;
-    const struct cluster_member_fields *said = record_fields(record);
-    struct cluster_origin from;
-    if (clusters_origin(oracle, record, &from)) {
-        struct node_troubles *node = &state->nodes[from.cluster->nodes.items[said->member].index];
-        if (said->state == PHASE_QUARANTINED || node->quarantine.count > 0) {
-            node->quarantine = (struct trouble){said->state == PHASE_QUARANTINED, record->time};
-        }
-    }
-}
-
 static void take_life(void *context, const struct record *record)
 {
     const struct replica_life_fields *said = record_fields(record);
@@ -840,7 +825,6 @@ static const struct reading readings[] = {
     READS(vms_record_kinds[VMS_RECORD_LACKS_ROOM], take_lack_of_room),
     READS(groups_record_kinds[GROUPS_STOPS], take_stops),
     READS(groups_record_kinds[GROUPS_WAITS], take_waits),
-    READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(replica_record_kinds[REPLICA_LIFE], take_life),
     READS(replica_record_kinds[REPLICA_ERROR], take_replica_error),
     {0},
@@ -873,7 +857,7 @@ static void *open_state(struct oracle_run *oracle)
         .acts = arena_alloc(oracle->arena, scenario_item_capacity(scenario)),
     };
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        state->nodes[i] = (struct node_troubles){.own = none, .links = none, .quarantine = none};
+        state->nodes[i] = (struct node_troubles){.own = none, .links = none};
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->vms[i] = (struct vm_troubles){.own = none,

@@ -4,7 +4,7 @@
  *
  *  T1. A VM is touched with its node. If it has a disk on an array or is in a cluster, then also with
  *      its node's links, with every switch and line, and with the arrays that it or its cluster uses.
- *      One on a pool is touched with each node of that, and while any of them is in quarantine.
+ *      A quarantine that may be keeping a mirror offline touches the VMs of clusters (calm.h C2).
  *  T2. A cluster with three votes or more has to bear trouble at one of its nodes or at its witness.
  *      Trouble at a second one touches all its VMs. So does any where short leases turn them off.
  *      Of two nodes that run but do not hear each other, the witness may go to either. One of two
