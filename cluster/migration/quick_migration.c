@@ -89,6 +89,12 @@ enum rt_error quick_migration_check_alone(struct migration_source *m)
     return stays != NULL ? RT_DENIED : RT_OK;
 }
 
+/* Its own task may not have woken to that yet. */
+static bool is_called_off(const struct migration_source *m)
+{
+    return !m->given && (m->cancel_asked || m->operation.ended != NULL);
+}
+
 /* Whether all have come as far; a neighbour that goes no longer ends it for all. */
 static enum rt_error look_around(struct migration_source *m, enum quick_migration_stage stage,
                                  bool *all)
@@ -101,7 +107,7 @@ static enum rt_error look_around(struct migration_source *m, enum quick_migratio
     *all = true;
     for (uint32_t cursor = 0; (vm = neighbour(m, &cursor)) != NULL;) {
         const struct migration_source *other = companion(m, vm);
-        if (other == NULL) {
+        if (other == NULL || is_called_off(other)) {
             migration_source_why(m, "a VM on the same LUN could not go: ", vm);
             return RT_DENIED;
         }
