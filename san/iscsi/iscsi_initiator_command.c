@@ -136,13 +136,50 @@ static uint32_t unsolicited(const struct iscsi_session *session,
     return agreed->of[ISCSI_KEY_INITIAL_R2T] != 0 ? *immediate : most;
 }
 
+/* The link that points to the task, or else the end of the queue. */
+static struct initiator_task **place_in_queue(struct iscsi_session *session, const struct initiator_task *task)
+{
+    struct initiator_task **link = &session->queue;
+    while (*link != NULL && *link != task) {
+        link = &(*link)->next;
+    }
+    return link;
+}
+
+static void join_queue(struct iscsi_session *session, struct initiator_task *task)
+{
+    struct initiator_task **link = place_in_queue(session, task);
+    if (*link == NULL) {
+        task->next = NULL;
+        *link = task;
+    }
+}
+
+static void leave_queue(struct iscsi_session *session, const struct initiator_task *task)
+{
+    struct initiator_task **link = place_in_queue(session, task);
+    if (*link != NULL) {
+        *link = task->next;
+    }
+}
+
+/* Older commands keep their places in the window, or newer ones could overtake them for ever. */
+static bool fits_window(const struct iscsi_session *session, const struct initiator_task *task)
+{
+    uint32_t sn = session->cmd_sn;
+    for (const struct initiator_task *older = session->queue; older != NULL && older != task; older = older->next) {
+        sn += !older->numbered;
+    }
+    return !iscsi_sn_before(session->max_cmd_sn, sn);
+}
+
 /* Waits for its turn, and sends the command with what may go along. RESET: the session has failed. */
 RT_BLOCKS static enum rt_error send_command(struct rt *rt, struct iscsi_session *session,
                                             struct initiator_task *task, rt_time deadline)
 {
     for (;;) {
         struct initiator_connection *connection = initiator_choose(session);
-        bool in_window = task->numbered || !iscsi_sn_before(session->max_cmd_sn, session->cmd_sn);
+        bool in_window = task->numbered || fits_window(session, task);
         uint32_t immediate = 0, burst = 0;
         struct iscsi_segment data = {.slices = &task->out};
         if (connection != NULL) {
@@ -150,13 +187,19 @@ RT_BLOCKS static enum rt_error send_command(struct rt *rt, struct iscsi_session 
             data.length = immediate;
         }
         if (connection == NULL || !in_window || !initiator_has_room(connection, &data)) {
+            join_queue(session, task);
             enum rt_error err =
                 session->state == ISCSI_FAILED ? RT_RESET : initiator_wait(rt, session, deadline);
             if (err != RT_OK) {
+                leave_queue(session, task);
+                if (session->queue != NULL && initiator_choose(session) != NULL) { /* another may get its place */
+                    initiator_changed(rt, session);
+                }
                 return err;
             }
             continue;
         }
+        leave_queue(session, task);
         if (!task->numbered) {
             iscsi_set_cmd_sn(task->header, session->cmd_sn++);
             task->numbered = true;

@@ -50,7 +50,7 @@ enum initiator_state {
 };
 
 struct initiator_task {
-    struct initiator_task *next; /* in the list of free ones */
+    struct initiator_task *next; /* in the list of free ones, or in the queue */
     enum initiator_state state;
     uint32_t tag;
     struct initiator_connection *connection; /* allegiance (4.2.2.1); NULL: none */
@@ -138,6 +138,7 @@ struct iscsi_session {
     uint64_t lost_units[INITIATOR_UNITS / 64];
 
     struct initiator_task tasks[INITIATOR_TASKS], *free;
+    struct initiator_task *queue; /* commands that could not be sent at once, the oldest first */
     uint32_t tasks_used; /* none from here on was ever taken */
     uint32_t connection_count;
     struct initiator_connection *connections[INITIATOR_CONNECTIONS_MAX];
