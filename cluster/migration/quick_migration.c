@@ -153,9 +153,9 @@ enum rt_error quick_migration_join(struct migration_source *m, enum quick_migrat
     m->stage = stage;
     rt_signal_all(rt, &m->service->changed);
     for (;;) {
-        enum rt_error err = m->given ? RT_OK : look_around(m, stage, &all);
+        enum rt_error err = m->given ? RT_OK : migration_source_wanted(m);
         if (err == RT_OK && !m->given) {
-            err = migration_source_wanted(m);
+            err = look_around(m, stage, &all);
         }
         if (err != RT_OK || m->given || all) {
             if (err == RT_OK && !m->given && stage == QUICK_MIGRATION_READY) {

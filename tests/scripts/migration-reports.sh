@@ -121,3 +121,11 @@ for policy in hyper-v qemu '{like: kubevirt, threshold-max: 1s, threshold-every:
     holds ".ranges[0].least_time_ns | near([${times[*]} empty] | min)"
     holds ".ranges[0].most_time_ns | near([${times[*]} empty] | max)"
 done
+
+# Neighbours that are both switched off each give their own reason.
+sed '/^expect/d; /machine: db2, do: power-off/{p; s/db2/bystander/}' \
+    "$root/scenarios/regress/a-vm-is-switched-off-while-it-waits-for-its-neighbour.yaml" >"$scratch/both.yaml"
+"$orrery" run "$scratch/both.yaml" | tr -s ' \n' ' ' >"$scratch/out"
+for vm in db2 bystander; do
+    expect_said "$vm did not move node1 -> node2: the VM was switched off"
+done
