@@ -190,7 +190,7 @@ RT_BLOCKS static enum rt_error send_command(struct rt *rt, struct iscsi_session 
             join_queue(session, task);
             enum rt_error err =
                 session->state == ISCSI_FAILED ? RT_RESET : initiator_wait(rt, session, deadline);
-            if (err != RT_OK) {
+            if (err != RT_OK || task->state == INITIATOR_ENDED) {
                 leave_queue(session, task);
                 if (session->queue != NULL && initiator_choose(session) != NULL) { /* another may get its place */
                     initiator_changed(rt, session);

@@ -139,7 +139,7 @@ struct iscsi_session {
 
     struct initiator_task tasks[INITIATOR_TASKS], *free;
     struct initiator_task *queue; /* commands that could not be sent at once, the oldest first */
-    uint32_t tasks_used; /* none from here on was ever taken */
+    uint32_t tasks_used;          /* none from here on was ever taken */
     uint32_t connection_count;
     struct initiator_connection *connections[INITIATOR_CONNECTIONS_MAX];
 };
