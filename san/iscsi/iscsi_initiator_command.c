@@ -137,7 +137,8 @@ static uint32_t unsolicited(const struct iscsi_session *session,
 }
 
 /* The link that points to the task, or else the end of the queue. */
-static struct initiator_task **place_in_queue(struct iscsi_session *session, const struct initiator_task *task)
+static struct initiator_task **place_in_queue(struct iscsi_session *session,
+                                              const struct initiator_task *task)
 {
     struct initiator_task **link = &session->queue;
     while (*link != NULL && *link != task) {
@@ -167,7 +168,8 @@ static void leave_queue(struct iscsi_session *session, const struct initiator_ta
 static bool fits_window(const struct iscsi_session *session, const struct initiator_task *task)
 {
     uint32_t sn = session->cmd_sn;
-    for (const struct initiator_task *older = session->queue; older != NULL && older != task; older = older->next) {
+    for (const struct initiator_task *older = session->queue; older != NULL && older != task;
+         older = older->next) {
         sn += !older->numbered;
     }
     return !iscsi_sn_before(session->max_cmd_sn, sn);
@@ -192,8 +194,8 @@ RT_BLOCKS static enum rt_error send_command(struct rt *rt, struct iscsi_session 
                 session->state == ISCSI_FAILED ? RT_RESET : initiator_wait(rt, session, deadline);
             if (err != RT_OK || task->state == INITIATOR_ENDED) {
                 leave_queue(session, task);
-                if (session->queue != NULL && initiator_choose(session) != NULL) { /* another may get its place */
-                    initiator_changed(rt, session);
+                if (session->queue != NULL && initiator_choose(session) != NULL) {
+                    initiator_changed(rt, session); /* another may get its place */
                 }
                 return err;
             }
