@@ -29,6 +29,8 @@
 #define UNSTORED_NS (300 * SIM_S)
 #define STORING_NS  SIM_MS /* from a call of the store that has failed to the commit point */
 
+#define DEVICE_STATE_KIB 16384 /* the room for it in the file of a snapshot's memory */
+
 #define USUAL_DISK_WAIT_NS (5 * SIM_S)
 
 /* What has happened to the subject of an order while that was under way. */
@@ -460,6 +462,20 @@ static void take_member(void *context, const struct record *record)
     state->has_quarantined |= said->state == PHASE_QUARANTINED;
 }
 
+/* At most, in all snapshots that the timeline takes. */
+static int64_t saved_kibibytes(const struct scenario *scenario)
+{
+    int64_t kibibytes = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (order_terms_is(item, "snapshot") && order_terms_vm(item) != SIM_NONE) {
+            kibibytes +=
+                DEVICE_STATE_KIB + (scenario->vms[order_terms_vm(item)].memory_bytes >> 10);
+        }
+    }
+    return kibibytes;
+}
+
 static sim_time time_for(const struct oracle_run *oracle, const struct order *order)
 {
     const struct scenario *scenario = oracle->scenario;
@@ -482,6 +498,9 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
         if (order->vm == i && order_terms_is(item, "replicate fail-over")) {
             rate_bps = vm->replica.rate_bps > 0 ? vm->replica.rate_bps : rate_bps;
         }
+    }
+    if (order_terms_is(item, "export import restore")) {
+        waits += calm_time_to_write(scenario, saved_kibibytes(scenario), rate_bps);
     }
     return waits + order_terms_time(item) + calm_time_to_copy(scenario, order->vm, rate_bps);
 }

@@ -89,11 +89,23 @@ static int64_t slower(int64_t bps, int64_t other_bps)
     return other_bps > 0 && other_bps < bps ? other_bps : bps;
 }
 
-sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t rate_bps)
+/* An array may ask for one burst of a write in each round trip, which crosses four links. */
+static int64_t burst_bps(const struct scenario *scenario, sim_time delay_ns)
 {
-    int64_t bps = slower(SLOW_DISK_BPS / scenario->divisor, rate_bps), kibibytes = 0;
+    int64_t bps = INT64_MAX;
+    for (uint32_t i = 0; i < scenario->san_count && delay_ns > 0; i++) {
+        int64_t bytes = scenario->sans[i].max_burst_bytes;
+        bps = bytes != QUANTITY_ABSENT ? slower(bps, bytes * 8 * SIM_S / 4 / delay_ns) : bps;
+    }
+    return bps;
+}
+
+sim_time calm_time_to_write(const struct scenario *scenario, int64_t kibibytes, int64_t rate_bps)
+{
+    int64_t bps = slower(SLOW_DISK_BPS / scenario->divisor, rate_bps);
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         bps = slower(bps, scenario->networks[i].rate_bps);
+        bps = slower(bps, burst_bps(scenario, scenario->networks[i].delay_ns));
     }
     for (uint32_t i = 0; i < scenario->line_count; i++) {
         bps = slower(bps, scenario->lines[i].rate_bps);
@@ -101,6 +113,13 @@ sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         bps = slower(bps, scenario->disks[i]->throughput_bps);
     }
+    int64_t seconds = 2 * kibibytes / (bps / 8192 + 1) + 1;
+    return seconds < SIM_NEVER / 8 / SIM_S ? seconds * SIM_S : SIM_NEVER / 8;
+}
+
+sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t rate_bps)
+{
+    int64_t kibibytes = 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *each = &scenario->vms[i];
         kibibytes += vm == SIM_NONE || vm == i ? each->memory_bytes >> 10 : 0;
@@ -108,8 +127,7 @@ sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t
             kibibytes += scenario_disk_largest(&each->disks[k]) >> 10;
         }
     }
-    int64_t seconds = 2 * kibibytes / (bps / 8192 + 1) + 1;
-    return seconds < SIM_NEVER / 8 / SIM_S ? seconds * SIM_S : SIM_NEVER / 8;
+    return calm_time_to_write(scenario, kibibytes, rate_bps);
 }
 
 /* ---- records ---- */

@@ -37,6 +37,8 @@ bool calm_is_disturbing_loss(const struct record *frame_lost);
 sim_time calm_patience(const struct scenario *scenario);
 /* Ample time to copy a VM's memory and disks, or those of all VMs, at `rate_bps` at most. */
 sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t rate_bps);
+/* The same for so much data. */
+sim_time calm_time_to_write(const struct scenario *scenario, int64_t kibibytes, int64_t rate_bps);
 
 /* Whether something is due at a time that has not passed. SIM_NEVER: it is not owed. */
 static inline bool calm_is_pending(sim_time due, sim_time now)
