@@ -20,6 +20,7 @@ struct disks {
     uint32_t place_count;
     uint32_t open;
     struct io *in_flight, *free;
+    sim_time written_at;
 };
 
 /* What node software has in its hands; in its ledger. */
@@ -124,6 +125,11 @@ static enum rt_error hand_over(struct rt_side *side, struct rope *data, struct r
     return err;
 }
 
+static bool is_change(enum rt_disk_op op)
+{
+    return op != RT_DISK_READ && op != RT_DISK_FLUSH && op != RT_DISK_BLOCK_STATUS;
+}
+
 static void on_done(void *context, struct disk_request *request)
 {
     struct io *io = context;
@@ -133,6 +139,8 @@ static void on_done(void *context, struct disk_request *request)
     if (asked != NULL) {
         if (err == RT_OK && request->op == DISK_READ) {
             err = hand_over(side, &request->data, &asked->slices);
+        } else if (err == RT_OK && is_change(asked->op)) {
+            io->disks->written_at = sim_now(machine_sim(side->machine));
         }
         asked->allocated = request->allocated;
         asked->allocated_sectors = request->allocated_sectors;
@@ -195,8 +203,6 @@ static void push_slices(struct page_pool *pages, struct disk_request *request,
 static enum rt_error may_begin(const struct rt_disk *disk, const struct rt_disk_request *asked)
 {
     const struct rt_disk_place *place = &disk->place;
-    bool changes = asked->op != RT_DISK_READ && asked->op != RT_DISK_FLUSH &&
-                   asked->op != RT_DISK_BLOCK_STATUS;
     if (asked->op != RT_DISK_FLUSH &&
         (asked->sector > place->sectors || asked->sectors > place->sectors - asked->sector)) {
         return RT_INVALID;
@@ -204,7 +210,7 @@ static enum rt_error may_begin(const struct rt_disk *disk, const struct rt_disk_
     if (!disk_is_on(place->disk)) {
         return RT_MEDIUM;
     }
-    return changes && place->read_only ? RT_DENIED : RT_OK;
+    return is_change(asked->op) && place->read_only ? RT_DENIED : RT_OK;
 }
 
 static void disks_submit(struct rt *rt, struct rt_disk *disk, struct rt_disk_request *asked)
@@ -387,4 +393,9 @@ const struct rt_disk_place *rt_disks_place(const struct rt_side *side, uint32_t 
 uint32_t rt_disks_open(const struct rt_side *side)
 {
     return disks_of(side)->open;
+}
+
+sim_time rt_disks_written_at(const struct rt_side *side)
+{
+    return disks_of(side)->written_at;
 }

@@ -30,5 +30,7 @@ void rt_disks_add(struct rt_side *side, const struct rt_disk_place *place);
 const struct rt_disk_place *rt_disks_place(const struct rt_side *side, uint32_t number);
 /* Disks that node software has open. */
 uint32_t rt_disks_open(const struct rt_side *side);
+/* When a disk last completed a write of the node, or 0. Its software may learn of that much later. */
+sim_time rt_disks_written_at(const struct rt_side *side);
 
 #endif

@@ -2,6 +2,7 @@
 #include "testbed/world/world_private.h"
 
 #include "rt/wire_bytes.h"
+#include "san/disk/rt_disks.h"
 #include "sim/assert.h"
 #include "sim/crc32c.h"
 
@@ -107,7 +108,7 @@ static void see(void *context, enum scsi_sight sight, struct scsi_command *comma
         break;
     case SCSI_WRITTEN:
         /* A controller that thaws learns of writes that landed earlier, perhaps before a fence. */
-        if (m->thawed_at != sim_now(world->sim)) {
+        if (rt_disks_written_at(m->side) > m->thawed_at) {
             see_written(world, lun, command);
             see_landed(world, lun, command);
         }
