@@ -322,6 +322,7 @@ rt_time link_tend(struct drive_link *link)
     if (rt_now(mirror->rt) >= link->due && link->attach_tag != 0) {
         link->has_failed = true;
         link_break(link);
+        session_doubt(link->session);
     } else if (rt_now(mirror->rt) >= link->due) {
         attach(link);
     }

@@ -22,6 +22,16 @@ void session_break(struct node_session *session)
     }
 }
 
+void session_doubt(struct node_session *session)
+{
+    for (uint32_t i = 0; i < session->link_count; i++) {
+        if (session->links[i].state != LINK_DOWN) {
+            return;
+        }
+    }
+    session_break(session);
+}
+
 void session_review(struct node_session *session)
 {
     const struct pool_service *service = session->mirror->service;

@@ -267,6 +267,9 @@ RT_BLOCKS void session_task(struct rt *rt, void *session);
 void session_break(struct node_session *session);
 /* Breaks it if the node has gone, or is to be reached by another way. */
 void session_review(struct node_session *session);
+/* An ATTACH had no answer. TCP may be waiting for a minute to repeat a segment, so the session gets
+ * a new connection, unless a drive still uses this one. */
+void session_doubt(struct node_session *session);
 
 /* ---- mirrored_links.c ---- */
 
