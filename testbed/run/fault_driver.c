@@ -84,14 +84,13 @@ static bool is_same_site(const struct world *world, uint32_t vm, uint32_t node, 
            scenario_site_of(world->scenario, vm, other);
 }
 
-/* Late in a migration the current instance is the target's, before that has run. One that is
- * paused elsewhere has been given to this node, and says nothing of what happened here since. */
+/* Late in a migration the current instance is the target's, before that has run. If this node
+ * has none, one elsewhere is only what a migration has left over. */
 static bool is_on_at(const struct world *world, uint32_t vm, uint32_t node)
 {
     bool is_filled = false;
     uint32_t host = world_find_instance(world, vm, &is_filled);
-    const struct vm_instance *instance = vm_world_current(&world->vms, &world->vm_specs[vm]);
-    bool is_left_over = instance != NULL && vm_instance_state(instance) == VM_PAUSED_STATE;
+    bool is_left_over = world->stand_in == NULL && vm_host_find(&world->nodes[node].vm_host, world->vm_specs[vm].name) == NULL;
     return host == node || (is_filled && !is_left_over && world_home_of_vm(world, vm) == node &&
                             is_same_site(world, vm, host, node));
 }
