@@ -5,6 +5,7 @@
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_wires.h"
 #include "testbed/judge/values.h"
+#include "testbed/language/part_labels.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/rules/trigger_rules.h"
 #include "testbed/language/schema_maps.h"
@@ -98,6 +99,17 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         teller_say(teller, &text);
         return;
     }
+    const struct judge_item *seen = judge_item(teller->judge, item);
+    const uint32_t found_off = seen->found_off;
+    const bool has_one_kind = seen->fault_first == seen->fault_last;
+    if (found_off > 0 && has_one_kind && i->action.fault.machines.count == 1) {
+        text = (struct report_text){0};
+        report_add(&text, "%s could not freeze %s at %s, because it was off", i->name,
+                   part_shown(teller->scenario, i->action.fault.machines.items[0]),
+                   report_moment(began, figure));
+        teller_say(teller, &text);
+        return;
+    }
     if (swept) {
         report_add(&text, " at point %lld, %s", (long long)teller->scenario->sweep.point,
                    teller->scenario->sweep.at);
@@ -118,6 +130,10 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     }
     if (i->named && !swept) {
         report_add(&text, " (%s)", i->name);
+    }
+    if (found_off > 0) {
+        report_add(&text, "; %s off and did not freeze",
+                   report_plural(found_off, "machine was", "machines were", figure));
     }
     report_add_hits(&text, teller->result, item, hits);
     teller_say(teller, &text);

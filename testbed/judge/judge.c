@@ -78,10 +78,29 @@ static void take_action_start(void *context, const struct record *record)
     item->migration.started = record->time;
 }
 
+static uint32_t count_off(const struct judge *judge, const struct scenario_parts *machines)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < machines->count; i++) {
+        const struct scenario_part part = machines->items[i];
+        count += part.kind == SCENARIO_VM ? judge->vms[part.index].instances == 0
+                                          : *judge_power_of(judge, part) == JUDGE_POWERED_DOWN;
+    }
+    return count;
+}
+
 static void take_fault_start(void *context, const struct record *record)
 {
-    struct judge_item *item = context;
+    struct judge *judge = context;
+    uint32_t index = judge_touch(judge, record, SCENARIO_ACTION);
+    if (index == SIM_NONE) {
+        return;
+    }
+    struct judge_item *item = &judge->items[index];
     const struct fault_starts_fields *said = record_fields(record);
+    if (said->kind == FAULT_FREEZE) {
+        item->found_off = count_off(judge, &judge->scenario->timeline[index].action.fault.machines);
+    }
     if (item->fault_first == UINT64_MAX) {
         item->fault_first = record->id;
     }
@@ -206,7 +225,7 @@ static void take_node_guests(void *context, const struct record *record)
 static const struct reading readings[] = {
     READS_INTO(run_record_kinds[RUN_ACTION_STARTS], judge_find_item, take_action_start),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
-    READS_INTO(run_record_kinds[RUN_FAULT_STARTS], judge_find_item, take_fault_start),
+    READS(run_record_kinds[RUN_FAULT_STARTS], take_fault_start),
     READS_INTO(run_record_kinds[RUN_FAULT_HITS], judge_find_item, take_fault_hits),
     READS_INTO(run_record_kinds[RUN_CONNECTION], judge_find_item, take_connections_hit),
     READS(run_record_kinds[RUN_MACHINE], take_machine),

@@ -21,7 +21,8 @@ struct judge_item {
     uint32_t server; /* of a request: the address that its first connection was opened to; 0 */
     uint64_t hits;
     uint32_t claimed_address;
-    char **stays; /* of a drain */
+    uint32_t found_off; /* machines that a freeze could not stop */
+    char **stays;       /* of a drain */
     uint32_t stay_count;
     uint64_t fault_first, fault_last; /* ids of the records that began it */
 };

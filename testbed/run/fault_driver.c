@@ -90,7 +90,8 @@ static bool is_on_at(const struct world *world, uint32_t vm, uint32_t node)
 {
     bool is_filled = false;
     uint32_t host = world_find_instance(world, vm, &is_filled);
-    bool is_left_over = world->stand_in == NULL && vm_host_find(&world->nodes[node].vm_host, world->vm_specs[vm].name) == NULL;
+    bool is_left_over = world->stand_in == NULL &&
+                        vm_host_find(&world->nodes[node].vm_host, world->vm_specs[vm].name) == NULL;
     return host == node || (is_filled && !is_left_over && world_home_of_vm(world, vm) == node &&
                             is_same_site(world, vm, host, node));
 }
@@ -300,7 +301,8 @@ static void strike_frozen(struct fault_driver *driver, const struct active *acti
         bool was_frozen = machine.kind == SCENARIO_VM
                               ? fault_machines_is_frozen(driver->machines, machine.index)
                               : world_machine(driver->world, machine)->frozen;
-        if (!was_frozen) {
+        if (!was_frozen) { /* so an earlier freeze found it off, or ended with its power */
+            note_release(driver, machine, false, active->cause);
             note_taken(driver, machine, false);
         }
         set_frozen(driver, machine, true, active->cause);

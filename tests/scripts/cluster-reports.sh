@@ -133,3 +133,12 @@ expect_exit 0 "$orrery" run moved.yaml --json moved.json
 jq -r '.happened[]' moved.json >"$scratch/out"
 expect_said 'db failed over hv2 -> hv3'
 expect_said 'db failed over hv3 -> hv2'
+
+# A machine that is off does not freeze.
+missed=$root/scenarios/regress/a-freeze-finds-its-node-off.yaml
+"$orrery" run "$missed" | tr -s ' \n' ' ' >"$scratch/out"
+expect_said 'fuzz3 could not freeze node1 at 10.000 s, because it was off'
+expect_said 'db was down for 1.00 ms'
+sed 's/node1, freeze: true, for: 50s/[node1, node2, db], freeze: true, for: 1s/' "$missed" >several.yaml
+"$orrery" run several.yaml | tr -s ' \n' ' ' >"$scratch/out"
+expect_said '2 machines were off and did not freeze'
