@@ -562,6 +562,15 @@ enum rt_error migration_service_force_resume(struct migration_service *service, 
     return RT_OK;
 }
 
+bool migration_service_has_given(const struct migration_service *service, const struct vms_vm *vm)
+{
+    const struct migration_source *s = service->outgoing;
+    while (s != NULL && !(s->record == vm && s->given)) {
+        s = s->next;
+    }
+    return s != NULL;
+}
+
 uint32_t migration_service_active(const struct migration_service *service)
 {
     uint32_t active = 0;

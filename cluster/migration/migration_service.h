@@ -31,6 +31,7 @@
 #include "cluster/migration/migration_wire.h"
 
 struct migration_service;
+struct vms_vm;
 struct storage_service;
 struct vms_service;
 
@@ -87,6 +88,8 @@ RT_CHECKED enum rt_error migration_service_cancel(struct migration_service *serv
 /* An administrator says that the source will not come back: the target runs its PREPARED VM. NOT_FOUND. */
 RT_CHECKED enum rt_error migration_service_force_resume(struct migration_service *service,
                                                         const char *vm);
+/* Whether a migration of the VM from this node has reached its commit point. */
+bool migration_service_has_given(const struct migration_service *service, const struct vms_vm *vm);
 /* Migrations that are not settled: outgoing, incoming. */
 uint32_t migration_service_active(const struct migration_service *service);
 

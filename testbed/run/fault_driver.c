@@ -96,12 +96,20 @@ static bool is_on_at(const struct world *world, uint32_t vm, uint32_t node)
                             is_same_site(world, vm, host, node));
 }
 
+/* It may still arrive while the node shuts down. */
+static bool is_on_its_way_to(const struct world *world, uint32_t vm, uint32_t node)
+{
+    return world_home_of_vm(world, vm) != node &&
+           vm_host_find(&world->nodes[node].vm_host, world->vm_specs[vm].name) != NULL;
+}
+
 void fault_driver_note_running(struct fault_driver *driver, uint32_t node)
 {
     struct world *world = driver->world;
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         if (world->scenario->vms[vm].starts_with_node && !world_is_group(world, node, vm) &&
-            is_on_at(world, vm, node)) {
+            (is_on_at(world, vm, node) ||
+             (driver->restarts_on[vm] == SIM_NONE && is_on_its_way_to(world, vm, node)))) {
             driver->restarts_on[vm] = node;
         }
     }

@@ -1,6 +1,7 @@
 /* testbed/run/vm_orders.c - finds the node for an order about a VM, and records what it does. */
 #include "testbed/run/vm_orders.h"
 
+#include "cluster/migration/migration_service.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/run/fault_private.h"
 #include "testbed/world/service_groups.h"
@@ -90,6 +91,13 @@ static struct vm_order *give_to(struct fault_driver *driver, struct vm_order wan
     return order;
 }
 
+static bool has_given(const struct world *world, uint32_t source, uint32_t vm)
+{
+    const struct vms_vm *record = world_vm_record(world, source, vm);
+    const struct migration_service *service = world->nodes[source].migration;
+    return record != NULL && service != NULL && migration_service_has_given(service, record);
+}
+
 /* A cluster takes an order for power from any member. During a hand-over a VM has two instances, and
  * both get the order to turn it off. The source answers for it as long as it has its own. */
 struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order order)
@@ -114,6 +122,9 @@ struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order orde
         return give_to(driver, order, home);
     }
     struct vm_order *at_target = give_to(driver, order, host);
+    if ((!at_target->has_ended || at_target->why != NULL) && has_given(world, home, order.vm)) {
+        return at_target; /* the end of the source's copy would not stop the VM */
+    }
     struct vm_order *at_source = give_to(driver, order, home);
     return at_source->was_on ? at_source : at_target;
 }
