@@ -85,6 +85,15 @@ static bool reports_no_reservation(const struct scsi_command *command)
            command->in_length == 8 && get_be16(command->cdb + 7) > 8;
 }
 
+/* A controller that thaws learns of writes that landed earlier, perhaps before a fence. Only a
+ * simulated disk tells when they did. */
+static bool has_written_since_thaw(const struct world_machine *m)
+{
+    const struct world *world = m->world;
+    return (world->stand_in != NULL ? sim_now(world->sim) : rt_disks_written_at(m->side)) >
+           m->thawed_at;
+}
+
 static void see(void *context, enum scsi_sight sight, struct scsi_command *command)
 {
     struct world_machine *m = context;
@@ -107,8 +116,7 @@ static void see(void *context, enum scsi_sight sight, struct scsi_command *comma
         }
         break;
     case SCSI_WRITTEN:
-        /* A controller that thaws learns of writes that landed earlier, perhaps before a fence. */
-        if (rt_disks_written_at(m->side) > m->thawed_at) {
+        if (has_written_since_thaw(m)) {
             see_written(world, lun, command);
             see_landed(world, lun, command);
         }

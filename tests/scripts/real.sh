@@ -48,6 +48,18 @@ sed 's/^expect: .*/expect: [lan.drops == 0, move.timeouts == 0]/' tests/data/rea
 "$orrery" run "$scratch/counts.yaml" --real >"$scratch/out" 2>&1
 [[ $(grep -cE '^expect .* unknown ' "$scratch/out") -eq 2 ]] || fail "counts that are not known: $(cat "$scratch/out")"
 
+# The witness of a LUN hears the writes of a real controller, here those of a saved state.
+cat >"$scratch/lun.yaml" <<'END'
+networks: {lan: 1Gbit/s}
+sans: {array: {portals: [lan], disks: [1GiB], luns: {a: {size: 64MiB, mount-time: 10ms, unmount-time: 10ms}}}}
+nodes: {node1..node2: {memory: 32MiB, nics: [lan]}}
+vms: {web: {node: node1, memory: 256KiB, disks: [{size: 2MiB, place: array/a}]}}
+timeline: [{at: 100ms, quick-migrate: {vm: web, to: node2}, as: move}]
+end: {when: move.end, at-most: 2min}
+END
+expect_exit 0 "$orrery" run "$scratch/lun.yaml" --real --json "$scratch/lun.json"
+expect_exit 0 jq -e '.oracles[] | select(.name == "fences") | .judged > 0' "$scratch/lun.json"
+
 # A session. The node that reboots must learn of the orders that it has missed.
 cat >"$scratch/pair.yaml" <<'END'
 networks: {lan: 1Gbit/s}
