@@ -24,8 +24,11 @@ void session_break(struct node_session *session)
 
 void session_doubt(struct node_session *session)
 {
+    const rt_time soon = rt_now(session->mirror->rt) + POOL_RETRY_NS;
     for (uint32_t i = 0; i < session->link_count; i++) {
-        if (session->links[i].state != LINK_DOWN) {
+        const struct drive_link *link = &session->links[i];
+        /* Drives that were asked together all get their verdict first. */
+        if (link->state != LINK_DOWN || (link->attach_tag != 0 && link->due <= soon)) {
             return;
         }
     }
