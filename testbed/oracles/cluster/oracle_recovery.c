@@ -33,6 +33,7 @@ struct debt {
     int64_t epoch;  /* 0: it has had no owner */
     uint32_t owner; /* the origin of its records */
     bool off;
+    bool waits;      /* the cluster has said for what, and it has not run since */
     bool is_held;    /* an administrator has paused it */
     bool lacks_room; /* a full volume has paused it, and it has not run since */
 };
@@ -190,6 +191,7 @@ static void take_runs(void *context, const struct record *record)
         debt_of(context, instance->vm)->since = SIM_NEVER;
         debt_of(context, instance->vm)->lacks_room = false;
         debt_of(context, instance->vm)->is_held = false;
+        debt_of(context, instance->vm)->waits = false;
     }
 }
 
@@ -224,7 +226,9 @@ static void take_owned(void *context, const struct record *record)
     debt->owner = record->origin;
     debt->since = debt->off ? SIM_NEVER : debt->since;
     debt->off = said->online == 0;
-    if (instances_of(oracle, (uint32_t)said->vm)->count == 0) {
+    /* What a node reads while it catches up may be older than the wait. */
+    bool may_be_old = debt->waits && !((const struct state *)oracle->state)->quorum[node];
+    if (instances_of(oracle, (uint32_t)said->vm)->count == 0 && !may_be_old) {
         owe_unless_running(oracle, said->vm, NULL, record->time);
     }
 }
@@ -250,6 +254,7 @@ static void take_waits(void *context, const struct record *record)
 {
     const struct group_waits_fields *said = record_fields(record);
     debt_of(context, said->vm)->since = SIM_NEVER;
+    debt_of(context, said->vm)->waits = true;
 }
 
 /* A VM that a full volume or share has paused waits for room, which no healing of faults brings. */
