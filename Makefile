@@ -20,7 +20,8 @@ COLD_O ?= $(if $(filter 2,$O),$(if $(filter 1,$(SAN)),0,g),$O)
 G      ?= $(if $(filter 1,$(SAN)),1,$(if $(filter 1,$(DEBUG)),2,0))
 # Link-time optimisation is for the plain build. A compiler cache cannot keep its result, so there it is off too.
 LTO    ?= $(if $(filter-out 2-0000,$O-$(SAN)$(DEBUG)$(FUZZ)$(PLANTS))$(CCACHE_DIR)$(findstring ccache,$(CC)),0,1)
-PGO    ?= 1
+# PGO=1 first builds and runs a program that counts branches, and then optimises by that profile.
+PGO    ?= $(if $(filter deb,$(MAKECMDGOALS)),1,0)
 # The window is built where its libraries are. Unless VIZ=0, the targets that need it install them.
 WANTS_VIZ := $(or $(VIZ),1)
 VIZ    ?= $(if $(and $(wildcard /usr/include/SDL2/SDL_ttf.h /usr/local/include/SDL2/SDL_ttf.h),$(wildcard /usr/include/png.h /usr/local/include/png.h)),1,0)
@@ -106,21 +107,13 @@ HOT_LINK    := $(or $(call if_taken,-flto=auto -flinker-output=nolto-rel),$(call
 # Without the first flag gcc inlines nothing across files here. Vectors and `rep movs` slow down the short copies of this code.
 HOT_FLAGS   := -fno-semantic-interposition -fomit-frame-pointer -fno-tree-vectorize -fno-tree-slp-vectorize \
                $(call if_taken,-mstringop-strategy=libcall)
-# gcc is also told which branches are taken, by the counts of a few short runs. What these never reach is
+# With PGO=1, gcc is also told which branches are taken, by the counts of a few short runs. What these never reach is
 # optimised as usual. Both compilations get the same -dumpbase, from which the counts take their file name.
 HOT_GUIDE   := $(if $(filter 1,$(PGO)),$(call if_taken,-fprofile-use -fprofile-partial-training --param=hot-bb-count-ws-permille=999 -Wno-missing-profile))
 endif
 HOT_OBJECTS := $(if $(HOT_LINK),$(HOT_SOURCES:%.c=$B/hot/%.o))
 HOT         := $(if $(HOT_OBJECTS),$B/hot.o)
-# Counts fit one compiler, and one state of the sources and options: gcc can crash on any others. So their name has a checksum of these.
-# Where the tree has none that fit, a program that counts is built and run first.
-ifneq ($(HOT_GUIDE),)
-HOT_HEADERS := $(sort $(wildcard $(addsuffix /*.h,rt mmu sim sim/* nic nic/* san/disk san/scsi san/iscsi)))
-COUNTS_OF   := scripts/counts/gcc-$(shell $(CC) -dumpfullversion)-$(shell $(CC) -dumpmachine)
-COUNTS      := $(COUNTS_OF)-$(shell echo '$(subst ',,$B $O $(filter-out -Werror -g%,$(CFLAGS)))' | cat - $(HOT_SOURCES) $(HOT_HEADERS) | sha256sum | cut -c 1-12).tar.gz
-KEPT_COUNTS := $(wildcard $(COUNTS))
-endif
-COUNTING    := $(if $(HOT_GUIDE),$(if $(KEPT_COUNTS),,$(HOT_OBJECTS:$B/hot/%=$B/counting/%)))
+COUNTING    := $(if $(HOT_GUIDE),$(HOT_OBJECTS:$B/hot/%=$B/counting/%))
 OTHER_OBJECTS := $(filter-out $(HOT_OBJECTS:$B/hot/%=$B/%),$(LIB_OBJECTS))
 # What programs are linked with. It is liborrery.a with hot.o in the place of the files that it holds.
 PROGRAM_LIBRARY := $B/$(if $(HOT),program.a,liborrery.a)
@@ -173,8 +166,6 @@ $B/hot.stamp: FORCE
 	$(call stamp,$(HOT_OBJECTS))
 $B/hot/options.stamp: FORCE
 	$(call stamp,$(OPTIONS) | $(HOT_FLAGS) | $(HOT_GUIDE))
-$B/hot/source.stamp: FORCE
-	$(call stamp,$(KEPT_COUNTS))
 FORCE:
 .PHONY: FORCE
 
@@ -213,15 +204,11 @@ $B/headers/%.h.gch: $B/options.stamp
 
 $B/counting/%.o: %.c $B/hot/options.stamp
 	$(call compile,-O$O $(HOT_FLAGS) -g0 -w -fprofile-generate -dumpbase $B/hot/$*)
-$B/hot/counts.stamp: $(or $(KEPT_COUNTS),$(COUNTING) scripts/count-branches.sh) $B/hot/options.stamp $B/hot/source.stamp | $(if $(COUNTING),$(CLI_OBJECTS) $(OTHER_OBJECTS))
+$B/hot/counts.stamp: $(COUNTING) scripts/count-branches.sh $B/hot/options.stamp | $(CLI_OBJECTS) $(OTHER_OBJECTS)
 	@find $B/hot -name '*.gcda' -delete
-ifneq ($(KEPT_COUNTS),)
-	$Qtar -xzmf $(KEPT_COUNTS) --no-same-owner -C $B/hot
-else
 	$(call say,RUN)
 	$Q$(CC) -fprofile-generate -o $B/counting/orrery $(COUNTING) $| $(LDFLAGS) $(LIBS)
 	$Qscripts/count-branches.sh $B/counting/orrery
-endif
 	@touch $@
 $B/hot/%.o: %.c $B/hot/options.stamp $(if $(HOT_GUIDE),$B/hot/counts.stamp)
 	$(call compile,$(HOT_FLAGS) -flto $(if $(HOT_GUIDE),-O$O $(HOT_GUIDE) -dumpbase $B/hot/$*,-O3))
@@ -406,13 +393,6 @@ plants:                                     ## each planted bug of tests/data/pl
 	@scripts/plants.sh
 mutants:                                    ## how many one-line changes the tests notice (long; MUTANTS_OPTIONS=--help)
 	@scripts/mutants.py $(MUTANTS_OPTIONS)
-counts:                                     ## count branches anew for the compiler, after work on the hot files
-	@$(MAKE) KEPT_COUNTS= $B/hot/counts.stamp
-	@mkdir -p $(dir $(COUNTS)) && rm -f $(COUNTS_OF)-*.tar.gz
-	@rm -f $(patsubst %.c,$B/hot/%.gcda,$(shell grep -l __has_include $(HOT_SOURCES))) # their code depends on what is installed
-	@cd $B/hot && find . -name '*.gcda' | LC_ALL=C sort | tar --mtime=@0 --owner=0 --group=0 -czf $(CURDIR)/$(COUNTS) -T -
-check-counts:
-	@$(if $(KEPT_COUNTS),:,$(if $(wildcard $(COUNTS_OF)-*),echo "the counts of branches are of older sources; make counts renews them"; exit 1,:))
 golden:                                     ## rewrite tests/data/golden from what the program does now
 	@$(MAKE) all
 	@scripts/golden.sh write
@@ -428,7 +408,7 @@ validation-qemu: $(ORRERY) $B/qemu-guest    ## measure a real QEMU beside the mo
 $B/qemu-guest: bench/qemu/guest.c $(GUEST_PARTS) scenarios/guests/guest.h
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(GUEST_FLAGS) -o $@ $(filter %.c %.s,$^)
-.PHONY: validation-qemu suites list-suites unit check-includes check-walls matrix test-matrix plants mutants counts check-counts golden docs screenshots validation
+.PHONY: validation-qemu suites list-suites unit check-includes check-walls matrix test-matrix plants mutants golden docs screenshots validation
 
 # A fuzzer is a tests/fuzz/fuzz_NAME.c with LLVMFuzzerTestOneInput; tests/fuzz/corpus/NAME holds what it starts from.
 $B/fuzz/%: $B/tests/fuzz/fuzz_%.o $B/liborrery.a $B/names.stamp

@@ -54,7 +54,8 @@ uninstall:                                  ## remove what install put there
 dist:                                       ## the source of the last commit, as build/orrery-VERSION.tar.gz
 	@mkdir -p $B
 	git archive --prefix=orrery-$(VERSION)/ -o $B/orrery-$(VERSION).tar.gz HEAD
-deb:                                        ## the Debian packages orrery, orrery-viz and liborrery-dev, in build/
+deb: export PGO := $(PGO)
+deb:                                        ## the Debian packages orrery, orrery-viz and liborrery-dev, in build/, with PGO=1
 	@VIZ=$(WANTS_VIZ) scripts/deps.sh run deb
 	@rm -rf $B/deb
 	@$(MAKE) install-program PREFIX=/usr DESTDIR=$B/deb/orrery

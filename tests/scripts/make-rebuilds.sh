@@ -23,12 +23,15 @@ builds() { # CASE COMPILED LINKED MAKE-ARGUMENTS...
     made ' CC ' "$compiled" "$name"
     made ' LINK ' "$linked" "$name"
 }
+change() { # FILE: becomes newer than all that was built, however coarse the file system's clock is
+    touch "$scratch/built"
+    until [[ $1 -nt $scratch/built ]]; do touch "$1"; done
+}
 builds 'from nothing' 4 2
 builds 'nothing changed' 0 0
 expect_exit 0 build/orrery
 expect_exit 0 build/suites/sums
-sleep 0.02
-touch sim/one.h
+change sim/one.h
 builds 'a header changed' 3 2
 builds 'another optimization' 4 2 O=0
 builds 'the same again' 0 0 O=0
@@ -62,25 +65,26 @@ for compiler in ./cc-without-lto clang gcc; do
     made 'R_.*sim_one' 0 "$compiler: the call between the files is inlined"
 done
 [[ -e build/hot.o ]] || fail 'gcc made no hot.o'
-[[ -s build/hot/sim/kernel/one.gcda ]] || fail 'no branches were counted'
-sleep 0.02
-touch cli/main.c
+[[ ! -e build/counting ]] || fail 'the default build counted branches'
+change cli/main.c
 expect_exit 0 make LTO=1
 made ' LTO ' 0 'a cold file changed'
-touch sim/one.h
+change sim/one.h
 expect_exit 0 make LTO=1
 made ' LTO ' 1 'a header of a hot file changed'
 
-# Kept counts spare the counting, but only for the sources that were counted.
-expect_exit 0 make counts
-rm -r build
-expect_exit 0 make LTO=1 check-counts all
-made ' RUN ' 0 'the counts are kept'
-[[ -s build/hot/sim/kernel/one.gcda ]] || fail 'the kept counts were not unpacked'
-echo '/* changed */' >>sim/one.h
-expect_exit 2 make check-counts
-expect_exit 0 make LTO=1
-made ' RUN ' 1 'the counts are of older sources'
+change sim/kernel/two.c
+expect_exit 0 make V=files LTO=1
+made ' CC ' 2 'one hot file changed'
+
+# A profile is made on request, and made anew for other sources: gcc can crash on an old one.
+expect_exit 0 make LTO=1 PGO=1
+[[ -s build/hot/sim/kernel/one.gcda ]] || fail 'no branches were counted'
+expect_exit 0 make LTO=1 PGO=1
+made ' RUN ' 0 'the profile is current'
+change sim/one.h
+expect_exit 0 make LTO=1 PGO=1
+made ' RUN ' 1 'the profile is of older sources'
 
 expect_exit 0 make V=files LTO=0
 made ' CC ' 0 'without link-time optimisation'

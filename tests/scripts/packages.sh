@@ -4,7 +4,7 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 
 rm -f "$B"/*.deb
-expect_exit 0 env DEBEMAIL=packages@example.org make deb
+expect_exit 0 env DEBEMAIL=packages@example.org make deb PGO=0 # other tests are using this build
 [[ -z ${ORRERY_TEST_LONG:-} ]] || expect_exit 0 lintian --allow-root --fail-on error,warning "$B"/*.deb
 ! dpkg-deb --field "$B"/orrery_*.deb Depends | grep -qi sdl || fail "the package orrery needs SDL"
 for package in "$B"/*.deb; do
