@@ -16,6 +16,6 @@ enum command_status {
 /* The stronger of two in that order; 128 + number of a signal is the strongest. */
 int command_worse(int a, int b);
 
-#define ORRERY_VERSION "0.4.0"
+#define ORRERY_VERSION "0.5.0"
 
 #endif
