@@ -22,7 +22,7 @@
 #include "sim/recording/run_hash.h"
 
 #define FRAME_SLICES_MAX   6u
-#define FRAME_MTU_MAX      9000u
+#define FRAME_MTU_MAX      9216u
 #define ETH_HEADER_BYTES   14u
 #define ETH_BYTES_MIN      60u /* without FCS: IEEE 802.3, 3.2.8 */
 #define ETH_OVERHEAD_BYTES 24u /* preamble and SFD 8, FCS 4, gap 12 */

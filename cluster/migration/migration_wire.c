@@ -1,5 +1,6 @@
 #include "cluster/migration/migration_wire.h"
 
+#include "cluster/base/stream_step.h"
 #include "rt/wire_bytes.h"
 
 #include <string.h>
@@ -8,8 +9,7 @@
 #define CRC_AT              (MIGRATION_HEADER_BYTES - 4)
 #define ANNOUNCEMENTS_MAX   100u
 #define ANNOUNCE_GAP_NS_MAX 3600000000000u
-#define READ_BYTES          32768u /* taken out of the stream at a time: fits any receive buffer */
-#define READ_PAGES          (READ_BYTES / RT_PAGE_BYTES)
+#define READ_BYTES          32768u /* taken out of the stream at a time, if the receive buffer allows */
 #define PAGE_PARTS_MAX      8u
 
 const char *migration_message_name(enum migration_message_type type)
@@ -343,12 +343,11 @@ enum rt_error migration_receive_content(struct rt *rt, struct rt_stream *stream,
     if (bytes == NULL) {
         return RT_NO_MEMORY;
     }
-    /* In pieces that fit any receive buffer. */
     enum rt_error err = RT_OK;
-    for (uint32_t at = 0; at < message->length && err == RT_OK;) {
-        uint32_t piece = message->length - at < 65536 ? message->length - at : 65536;
+    for (uint32_t at = 0, step = 65536; at < message->length && err == RT_OK;) {
+        uint32_t piece = message->length - at < step ? message->length - at : step;
         err = rt_read_bytes(rt, stream, bytes + at, piece, deadline);
-        at += piece;
+        at += stream_step_shrinks(&step, &err) ? 0 : piece;
     }
     if (err == RT_OK) {
         err = check_crc(rt, message, rt_crc32c(rt, 0, bytes, message->length), message->length);
@@ -482,11 +481,12 @@ RT_BLOCKS static enum rt_error receive_entries(struct rt *rt, struct rt_stream *
 }
 
 /* As many of the pages that are left as fit a read. */
-static uint32_t pages_of_read(const uint16_t *lengths, uint32_t left, uint64_t *bytes)
+static uint32_t pages_of_read(const uint16_t *lengths, uint32_t left, uint32_t step,
+                              uint64_t *bytes)
 {
     uint32_t count = 0;
     *bytes = 0;
-    while (count < left && *bytes + lengths[count] <= READ_BYTES) {
+    while (count < left && *bytes + lengths[count] <= step) {
         *bytes += lengths[count++];
     }
     return count;
@@ -497,7 +497,7 @@ enum rt_error migration_receive_pages(struct rt *rt, struct rt_stream *stream,
                                       struct migration_batch *batch, struct rt_slices *slices,
                                       rt_time deadline)
 {
-    uint32_t pages = 0, crc = 0;
+    uint32_t pages = 0, crc = 0, step = READ_BYTES;
     uint16_t lengths[MIGRATION_BATCH_PAGES];
     RT_ASSERT(rt, message->type == MIGRATION_PAGES || message->type == MIGRATION_PACKED);
     RT_ASSERT(rt, message->argument > 0 && message->argument <= MIGRATION_BATCH_PAGES); /* W2 */
@@ -509,7 +509,7 @@ enum rt_error migration_receive_pages(struct rt *rt, struct rt_stream *stream,
     while (err == RT_OK && batch->page_count < pages) {
         const uint16_t *next = &lengths[batch->page_count];
         uint32_t left = pages - batch->page_count;
-        uint32_t count = left < READ_PAGES ? left : READ_PAGES;
+        uint32_t count = left < step / RT_PAGE_BYTES ? left : step / RT_PAGE_BYTES;
         uint64_t bytes = (uint64_t)count * RT_PAGE_BYTES;
         if (all_whole) {
             struct rt_page_reads reads = {.piece_pages = count,
@@ -520,8 +520,11 @@ enum rt_error migration_receive_pages(struct rt *rt, struct rt_stream *stream,
             batch->page_count += reads.page_count;
             crc = reads.crc;
         } else {
-            count = pages_of_read(next, left, &bytes);
+            count = pages_of_read(next, left, step, &bytes);
             err = rt_read_exact(rt, stream, bytes, slices, deadline);
+        }
+        if (stream_step_shrinks(&step, &err)) {
+            continue;
         }
         uint32_t first = batch->page_count;
         if (err == RT_OK && !take_whole_pages(slices, count, bytes, batch)) {

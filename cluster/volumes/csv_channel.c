@@ -1,13 +1,14 @@
 /* cluster/volumes/csv_channel.c - frames messages. Their data travels as pages, and is never copied. */
 #include "cluster/volumes/csv_channel.h"
 
+#include "cluster/base/stream_step.h"
 #include "rt/wire_bytes.h"
 
 #include <string.h>
 
 #define LENGTH_BYTES 4u
 #define SMALL_BYTES  256u        /* heads up to this size need no allocation */
-#define PIECE_BYTES  (32u << 10) /* fits into every receive buffer */
+#define PIECE_BYTES  (32u << 10) /* of a read, if the receive buffer allows */
 
 void csv_channel_close(struct rt *rt, struct csv_channel *channel)
 {
@@ -99,13 +100,15 @@ RT_BLOCKS static enum rt_error read_pieces(struct rt *rt, const struct csv_chann
                                            uint64_t length, rt_time deadline)
 {
     enum rt_error err = RT_OK;
-    for (uint64_t at = 0; at < length && err == RT_OK; at += PIECE_BYTES) {
-        uint64_t piece = length - at < PIECE_BYTES ? length - at : PIECE_BYTES;
+    uint32_t step = PIECE_BYTES;
+    for (uint64_t at = 0; at < length && err == RT_OK;) {
+        uint64_t piece = length - at < step ? length - at : step;
         if (channel->stream == NULL) {
             return RT_RESET;
         }
         err = bytes != NULL ? rt_read_bytes(rt, channel->stream, bytes + at, piece, deadline)
                             : rt_read_exact(rt, channel->stream, piece, slices, deadline);
+        at += stream_step_shrinks(&step, &err) ? 0 : piece;
     }
     return err;
 }

@@ -475,8 +475,9 @@ static void send_in_turn(struct egress *egress, struct frame *frame)
 /* Senders that heed the link's patience never make it this busy; a PC's own stack can. */
 static bool is_flooded(const struct egress *egress, sim_time now)
 {
+    const uint64_t two_jumbo_frames_bytes = 18000;
     sim_time beyond_ns = egress->pace->busy_until - now - 2 * egress->pace->patience_ns;
-    return beyond_ns > 0 && beyond_ns > sending_ns(egress, UINT64_C(2) * FRAME_MTU_MAX);
+    return beyond_ns > 0 && beyond_ns > sending_ns(egress, two_jumbo_frames_bytes);
 }
 
 static bool bypasses(struct egress *egress, const struct frame *frame, sim_time now)

@@ -16,7 +16,6 @@ void switch_faults_init(struct switch_faults *faults, struct net *net, uint32_t 
                         void (*leave)(void *context, uint32_t port, struct frame *frame),
                         void *context)
 {
-    SIM_ASSERT(ports > 0);
     SIM_ASSERT(leave != NULL);
     const char *path = sim_origin_path(net->sim, origin);
     *faults = (struct switch_faults){

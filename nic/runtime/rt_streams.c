@@ -9,11 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define READ_BYTES_SURE     (32u << 10)
-#define WINDOW_BYTES_UNSURE (18u << 10) /* two jumbo frames */
-#define KEEP_ALIVE_NS       (10 * SIM_S)
-#define LOOKS               8    /* at a stream's progress in the time of its patience */
-#define BURST_SLICES        128u /* handed to TCP, or taken from it, in one call */
+#define KEEP_ALIVE_NS (10 * SIM_S)
+#define LOOKS         8    /* at a stream's progress in the time of its patience */
+#define BURST_SLICES  128u /* handed to TCP, or taken from it, in one call */
 
 struct rt_stream {
     struct rt_side *side;
@@ -514,15 +512,10 @@ static enum rt_error take_all(struct rt_stream *stream, uint64_t length, struct 
     return err;
 }
 
-/* The longest read. A window of less than a segment is not offered, so a reader who waited for
- * a full buffer could wait for ever. Small buffers keep room for short reads. */
+/* The longest read. */
 static uint64_t receive_capacity(const struct rt_stream *stream)
 {
-    if (stream->connection == NULL) {
-        return UINT64_MAX;
-    }
-    uint64_t buffer = tcp_receive_buffer(stream->connection);
-    return buffer >= READ_BYTES_SURE + WINDOW_BYTES_UNSURE ? buffer - WINDOW_BYTES_UNSURE : buffer;
+    return stream->connection != NULL ? tcp_readable_max(stream->connection) : UINT64_MAX;
 }
 
 static uint64_t streams_readable(struct rt *rt, struct rt_stream *stream)
@@ -665,7 +658,7 @@ static enum rt_error streams_read_bytes(struct rt *rt, struct rt_stream *stream,
     struct rt_side *side = rt_side_of(rt);
     uint8_t *at = bytes;
     rt_side_charge(side->costs->call);
-    if (length == 0) {
+    if (length == 0 || length > receive_capacity(stream)) {
         return RT_INVALID;
     }
     enter_to_read(stream, length);

@@ -317,9 +317,14 @@ void tcp_release(struct tcp_connection *c)
 
 /* ---- receiving --------------------------------------------------------------------------------------------------------- */
 
-uint64_t tcp_receive_buffer(const struct tcp_connection *connection)
+/* A window of less than a segment is neither offered nor used, so up to two segments of the buffer
+ * may stay empty. Large buffers allow for jumbo frames on any network. */
+uint64_t tcp_readable_max(const struct tcp_connection *connection)
 {
-    return connection->receive_buffer;
+    const uint32_t large_bytes = 50u << 10, jumbo_bytes = 9u << 10;
+    uint32_t buffer = connection->receive_buffer;
+    uint32_t unsure = 2 * (buffer >= large_bytes ? jumbo_bytes : connection->mss);
+    return buffer - (unsure < buffer / 2 ? unsure : buffer / 2);
 }
 
 uint64_t tcp_readable(const struct tcp_connection *c)

@@ -164,8 +164,8 @@ void tcp_expect(struct tcp_connection *connection, uint64_t length);
 /* The same for a user whose `readable` takes every complete page of the stream, and does no more. */
 void tcp_expect_pages(struct tcp_connection *connection, uint64_t length);
 
-/* The most bytes that can ever be readable at once. */
-uint64_t tcp_receive_buffer(const struct tcp_connection *connection);
+/* The most bytes that are sure to become readable at once: half of the receive buffer or more. */
+uint64_t tcp_readable_max(const struct tcp_connection *connection);
 
 struct tcp_statistics {
     uint64_t sent_bytes, acknowledged_bytes, received_bytes;

@@ -148,7 +148,7 @@ static inline bool recorder_wants_frame(const struct recorder *recorder, uint64_
     return id >= state->frames_first && id <= state->frames_last;
 }
 /* Writes a frame, which arrives at the present instant on the link with origin `link`, as bytes to the recording; ids
- * must rise. At most 9,216 bytes. */
+ * must rise. At most 9,234 bytes. */
 void recorder_write_frame(struct recorder *recorder, uint64_t id, uint32_t link, const void *bytes,
                           uint32_t length);
 

@@ -19,7 +19,7 @@
 #define RECORDING_CHUNK_BYTES       (1u << 20) /* most bytes of a payload before compression */
 #define RECORDING_HEADER_BYTES      48u
 #define RECORDING_LOCATOR_BYTES     8u
-#define RECORDING_FRAME_BYTES_MAX   9216u
+#define RECORDING_FRAME_BYTES_MAX   9234u
 #define RECORDING_KINDS_MAX         65536u
 #define RECORDING_ORIGINS_MAX       (1u << 20)
 #define RECORDING_NAME_BYTES_MAX    4096u       /* longer names are cut */

@@ -155,7 +155,7 @@ const struct fault_row fault_table[FAULT_KINDS] = {
         .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .max = 1000 * SIM_S,
         .meaning = "Each frame takes up to this much longer; none overtakes another."),
     ROW(FAULT_BLACK_HOLE, FAULT_ON_LINK, LASTS, .name = "black-hole", .type = SCHEMA_QUANTITY,
-        .unit = QUANTITY_SIZE, .min = 68, .max = 9000,
+        .unit = QUANTITY_SIZE, .min = 68, .max = 9216,
         .meaning = "MTU black hole: longer IP packets are dropped silently."),
     ROW(FAULT_RING, FAULT_ON_LINK, LASTS, .name = "ring", .type = SCHEMA_QUANTITY,
         .unit = QUANTITY_COUNT, .max = 4096,

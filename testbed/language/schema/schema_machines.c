@@ -186,7 +186,7 @@ static const struct schema_key tcp_keys[] = {
      .min = 16 * KIB,
      .max = GIB,
      .default_text = "4MiB",
-     .meaning = "Largest receive window. The target of a migration needs at least 64KiB."},
+     .meaning = "Largest receive window."},
 };
 
 const struct schema_map schema_tcp = {
