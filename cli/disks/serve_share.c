@@ -33,13 +33,15 @@ enum {
     OPTION_CLOSE_IDLE
 };
 
+#define NFS_FILES_MAX 16384u
+
 struct server {
     const char *folder, *state;
     struct share share;
     /* The second of NFS is that of the portmapper. */
     struct rt_address smb_portal, nfs_portals[2];
     struct share_server_options smb, nfs;
-    bool has_portmapper, has_begun;
+    bool has_portmapper, has_warned, has_begun;
     struct posix_stop stop;
 };
 
@@ -230,6 +232,17 @@ static void say(void *context, const char *line)
     terminal_complain("%s", line);
 }
 
+static void warn_of_open_files(void *context)
+{
+    struct server *server = context;
+    if (!server->has_warned) {
+        terminal_complain("warning: NFS clients use more than %u files; the least recently used "
+                          "are closed and lose their locks, written ones last",
+                          server->nfs.files_max);
+    }
+    server->has_warned = true;
+}
+
 int serve_share(int argc, char **argv)
 {
     struct server server = {.share.name = "share"};
@@ -237,6 +250,8 @@ int serve_share(int argc, char **argv)
         (struct share_server_options){.shares = &server.share, .share_count = 1};
     server.smb.portals = &server.smb_portal;
     server.nfs.portals = server.nfs_portals;
+    server.nfs.has_too_many_files = warn_of_open_files;
+    server.nfs.context = &server;
     if (argp_parse(&parser, argc, argv, 0, NULL, &server) != 0) {
         return COMMAND_WRONG_INPUT;
     }
@@ -244,6 +259,9 @@ int serve_share(int argc, char **argv)
     if (getrlimit(RLIMIT_NOFILE, &descriptors) == 0) {
         descriptors.rlim_cur = descriptors.rlim_max;
         (void)setrlimit(RLIMIT_NOFILE, &descriptors);
+        server.nfs.files_max = descriptors.rlim_max / 2 < NFS_FILES_MAX
+                                   ? (uint32_t)(descriptors.rlim_max / 2)
+                                   : NFS_FILES_MAX;
     }
     (void)signal(SIGPIPE, SIG_IGN);
     (void)signal(SIGXFSZ, SIG_IGN);

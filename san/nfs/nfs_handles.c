@@ -1,17 +1,16 @@
 /* san/nfs/nfs_handles.c - file handles: the hash of a share's name, and the id of a file.
  *
- * The server remembers where it has seen each file. If the file is not there, after a restart or a
- * rename, the share is searched for it. So a handle lasts as long as its file. */
+ * The server remembers where it has seen each file. If the file is not there, after a restart or another
+ * program's rename, the share is searched for it. So a handle lasts as long as its file. */
 #include "san/nfs/nfs_parts.h"
 
 #include <string.h>
 
 #define HANDLE_BYTES 16u
 #define NAMES_MAX    262144u
-#define SEARCH_MAX   100000u /* entries */
-#define DEPTH_MAX    64u
+#define DEPTH_MAX    (SHARE_PATH_BYTES / 2 + 1) /* no path has more names */
 #define MISSING_NS   (5 * SHARE_SECOND_NS)
-#define FILES_MAX    256u /* that a connection keeps open */
+#define FILES_OWN    256u /* that a connection may keep open, however many the others have */
 #define IDLE_LOOKS   4u
 
 struct nfs_name {
@@ -60,7 +59,7 @@ void nfs_forget_names(struct nfs_server *server)
     }
 }
 
-void nfs_remember(struct nfs_server *server, const struct nfs_object *object)
+static void remember(struct nfs_server *server, const struct nfs_object *object)
 {
     if (server->name_count >= NAMES_MAX) {
         nfs_forget_names(server);
@@ -79,9 +78,35 @@ void nfs_remember(struct nfs_server *server, const struct nfs_object *object)
     }
 }
 
+void nfs_remember_renamed(struct nfs_server *server, const char *from, const struct nfs_object *to)
+{
+    const size_t from_bytes = strlen(from), to_bytes = strlen(to->path);
+    remember(server, to);
+    for (uint32_t i = 0; to->status.is_directory && i < NFS_BUCKETS; i++) {
+        for (struct nfs_name **link = &server->names[i]; *link != NULL; link = &(*link)->next) {
+            struct nfs_name *old = *link;
+            if (old->share != to->share || !share_path_is_within(old->path, from)) {
+                continue;
+            }
+            const size_t rest_bytes = strlen(old->path + from_bytes) + 1;
+            struct nfs_name *name =
+                to_bytes + rest_bytes <= SHARE_PATH_BYTES
+                    ? rt_alloc(server->base.rt, sizeof *name + to_bytes + rest_bytes)
+                    : NULL;
+            if (name != NULL) { /* or else it is searched for */
+                *name = (struct nfs_name){old->next, old->share, old->id, 0};
+                memcpy(name->path, to->path, to_bytes);
+                memcpy(name->path + to_bytes, old->path + from_bytes, rest_bytes);
+                *link = name;
+                rt_free(server->base.rt, old);
+            }
+        }
+    }
+}
+
 void nfs_put_handle(struct nfs_request *request, const struct nfs_object *object)
 {
-    nfs_remember(request->server, object);
+    remember(request->server, object);
     SHARE_PUT(request->out, {4, HANDLE_BYTES}, {8, share_hash(object->share->name)},
               {8, object->status.id});
 }
@@ -98,9 +123,9 @@ RT_BLOCKS static enum rt_error search(struct rt *rt, struct nfs_object *object, 
     struct share_listing levels[DEPTH_MAX] = {0};
     uint32_t depth = 0;
     enum rt_error err = share_listing_read(rt, object->share->files, object->path, levels);
-    for (uint32_t seen = 0; err == RT_OK && object->status.id != id; seen++) {
+    for (uint64_t seen = 0; err == RT_OK && object->status.id != id; seen++) {
         const struct share_entry *entry = levels[depth].first;
-        if (seen == SEARCH_MAX || (entry == NULL && depth == 0)) {
+        if (entry == NULL && depth == 0) {
             err = RT_NOT_FOUND;
         } else if (entry == NULL) {
             share_path_up(object->path);
@@ -159,7 +184,7 @@ RT_BLOCKS static uint32_t resolve(struct nfs_server *server, struct nfs_object *
     object->status.id = 0;
     enum rt_error err = search(server->base.rt, object, id);
     if (err == RT_OK) {
-        nfs_remember(server, object);
+        remember(server, object);
     } else if (err == RT_NOT_FOUND && (name = *find_name(server, object->share, id)) != NULL) {
         name->missing_until = rt_now(server->base.rt) + MISSING_NS;
     }
@@ -175,15 +200,15 @@ uint32_t nfs_take_object(struct nfs_request *request, struct nfs_object *out)
 
 /* ---- open files ---- */
 
-/* Closes one that is doomed or too many. False: there is none. */
+/* Closes one that is doomed. False: there is none. */
 RT_BLOCKS static bool close_one(struct nfs_connection *connection)
 {
-    uint32_t count = 0;
     for (struct nfs_file **link = &connection->files; *link != NULL; link = &(*link)->next) {
         struct nfs_file *kept = *link;
-        if ((++count > FILES_MAX || kept->is_doomed) && kept->users == 0) {
+        if (kept->is_doomed && kept->users == 0) {
             struct share_file *file = kept->file;
             *link = kept->next;
+            ((struct nfs_server *)connection->base.server)->file_count--;
             rt_free(connection->base.server->rt, kept);
             file->files->kind->close(file);
             return true;
@@ -249,6 +274,26 @@ static struct share_file *use_kept(struct nfs_connection *connection, const stru
     return NULL;
 }
 
+/* A file that is closed loses its lock, so those that were only read go first. */
+RT_BLOCKS static void close_surplus(struct nfs_connection *connection)
+{
+    const struct share_server_options *options = connection->base.server->options;
+    struct nfs_file *oldest = NULL;
+    uint32_t count = 0;
+    for (struct nfs_file *kept = connection->files; kept != NULL; kept = kept->next, count++) {
+        if (kept->users == 0 && (oldest == NULL || oldest->writes || !kept->writes)) {
+            oldest = kept;
+        }
+    }
+    if (count > FILES_OWN && oldest != NULL) {
+        oldest->is_doomed = true;
+        if (options->has_too_many_files != NULL) {
+            options->has_too_many_files(options->context);
+        }
+        (void)close_one(connection);
+    }
+}
+
 uint32_t nfs_open(struct nfs_request *request, const struct nfs_object *object, bool writes,
                   struct share_file **out)
 {
@@ -274,7 +319,9 @@ uint32_t nfs_open(struct nfs_request *request, const struct nfs_object *object, 
     }
     *kept = (struct nfs_file){connection->files, object->share, *out, 1, writes, false, 0};
     connection->files = kept;
-    (void)close_one(connection);
+    if (++request->server->file_count > request->server->base.options->files_max) {
+        close_surplus(connection);
+    }
     return NFS_OK;
 }
 

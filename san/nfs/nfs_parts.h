@@ -26,6 +26,7 @@ struct nfs_server {
     /* Where the files that clients know of were seen last. */
     struct nfs_name *names[NFS_BUCKETS];
     uint32_t name_count;
+    uint32_t file_count; /* that all connections keep open */
 };
 
 struct nfs_connection {
@@ -82,7 +83,8 @@ RT_BLOCKS void nfs_close_everywhere(struct nfs_server *server, const struct nfs_
 RT_BLOCKS void nfs_close_files(struct nfs_connection *connection);
 /* The task that closes files after `file_idle_ns`. */
 void nfs_close_idle(struct rt *rt, void *server);
-void nfs_remember(struct nfs_server *server, const struct nfs_object *object);
+/* An object that had the path `from` is at another now, with all that is below it. */
+void nfs_remember_renamed(struct nfs_server *server, const char *from, const struct nfs_object *to);
 void nfs_forget_names(struct nfs_server *server);
 
 /* ---- nfs_procedures.c ---- */

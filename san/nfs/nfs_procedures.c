@@ -251,7 +251,7 @@ static uint32_t rename_entry(struct nfs_request *request, struct nfs_object *fro
     }
     status = nfs_status_of(files->kind->rename(files, from->path, to.path, true));
     if (status == NFS_OK && nfs_look_up(&to) == NFS_OK) {
-        nfs_remember(request->server, &to);
+        nfs_remember_renamed(request->server, from->path, &to);
     }
     SHARE_PUT(request->out, {16, 0});
     return status;

@@ -20,6 +20,10 @@ struct share_server_options {
     uint32_t share_count;
     rt_time idle_ns;      /* a connection without messages is ended after about so long; 0: never */
     rt_time file_idle_ns; /* NFS: a file without calls is closed after about so long; 0: never */
+    uint32_t
+        files_max; /* NFS: with more open files, a connection that has many closes one for each that it opens */
+    /* May be NULL. That has happened. */
+    void (*has_too_many_files)(void *context);
     /* May be NULL. A write of the client at that address has ended. */
     void (*has_written)(void *context, struct share_file *file, uint32_t ip4);
     /* May be NULL. Whether another controller has taken over the shares and the store. */

@@ -46,26 +46,6 @@ static bool is_same(const uint8_t a[SMB_GUID_BYTES], const uint8_t b[SMB_GUID_BY
 
 /* ---- the request ---- */
 
-bool smb_take_path(struct share_reader name, char out[SHARE_PATH_BYTES])
-{
-    char text[SHARE_PATH_BYTES];
-    out[0] = 0;
-    if (!smb_take_text(name, text, sizeof text)) {
-        return false;
-    }
-    for (const char *at = text; *at != 0;) {
-        size_t length = 0;
-        while (at[length] != 0 && strchr(SMB_NOT_IN_NAMES, at[length]) == NULL) {
-            length++;
-        }
-        if ((at[length] != 0 && at[length] != '\\') || !share_path_add(out, at, length)) {
-            return false;
-        }
-        at += length + (at[length] != 0);
-    }
-    return true;
-}
-
 /* Generic rights become the specific ones that they stand for. */
 static uint32_t map_access(uint32_t asked, const struct share *share)
 {

@@ -124,7 +124,11 @@ static bool matches(const char *pattern, const char *name)
         if (*pattern == '*') {
             star = ++pattern;
             resume = name;
-        } else if (*pattern == '?' || *pattern == *name) {
+        } else if (*pattern == '?') {
+            pattern++;
+            while ((*++name & 0xc0) == 0x80) { /* the rest of one character */
+            }
+        } else if (*pattern == *name) {
             pattern++, name++;
         } else if (star != NULL) {
             pattern = star;
@@ -139,9 +143,9 @@ static bool matches(const char *pattern, const char *name)
     return *pattern == 0;
 }
 
-static void put_entry(struct share_message *out, uint32_t class, const struct share_entry *entry)
+static void put_entry(struct share_message *out, uint32_t class, const char *name,
+                      const struct share_status *status)
 {
-    const struct share_status *status = &entry->status;
     SHARE_PUT(out, {8, 0});
     if (class != NAMES) {
         put_times(out, status);
@@ -154,7 +158,7 @@ static void put_entry(struct share_message *out, uint32_t class, const struct sh
     if (class == ID_BOTH_DIRECTORY || class == ID_FULL_DIRECTORY) {
         SHARE_PUT(out, {class == ID_BOTH_DIRECTORY ? 2 : 4, 0}, {8, status->id});
     }
-    put_name(out, length_at, entry->name);
+    put_name(out, length_at, name);
 }
 
 /* Returns whether it has put any. */
@@ -165,14 +169,14 @@ static bool put_entries(struct smb_request *request, uint32_t class, uint32_t ro
     uint32_t start = begin_data(out), last = 0;
     for (; open->listing.first != NULL && !(only_one && last != 0);
          share_listing_drop_first(request->rt, &open->listing)) {
-        if (!matches(open->pattern, open->listing.first->name) ||
-            !smb_is_name(open->listing.first->name)) {
+        char name[SMB_SHOWN_BYTES];
+        if (!matches(open->pattern, smb_show_path(open->listing.first->name, name))) {
             continue;
         }
         const uint32_t end = out->length;
         share_align(out, 8);
         const uint32_t at = out->length;
-        put_entry(out, class, open->listing.first);
+        put_entry(out, class, name, &open->listing.first->status);
         if (out->length - start > room) {
             out->length = end;
             break;
@@ -281,7 +285,10 @@ RT_BLOCKS static uint32_t describe_file(struct smb_request *request, uint32_t cl
     }
     SHARE_PUT(out, {4, 0}, {2, '\\'});
     const uint32_t length_at = out->length - 6;
-    share_patch(out, length_at, (struct share_field){4, 2 + smb_put_text(out, open->grant.path)});
+    char path[SMB_SHOWN_BYTES];
+    share_patch(
+        out, length_at,
+        (struct share_field){4, 2 + smb_put_text(out, smb_show_path(open->grant.path, path))});
     return SMB_OK;
 }
 

@@ -10,6 +10,7 @@
 #ifndef ORRERY_SAN_SMB_SMB_PARTS_H
 #define ORRERY_SAN_SMB_SMB_PARTS_H
 
+#include "san/smb/smb_names.h"
 #include "san/smb/smb_server.h"
 #include "san/smb/smb_wire.h"
 
@@ -122,8 +123,6 @@ struct smb_tree *smb_tree_of(const struct smb_request *request);
 
 /* ---- smb_create.c ---- */
 RT_BLOCKS uint32_t smb_create(struct smb_request *request);
-/* False: it is no path within a share. */
-RT_CHECKED bool smb_take_path(struct share_reader name, char out[SHARE_PATH_BYTES]);
 
 /* ---- smb_oplocks.c ---- */
 /* False: the context is malformed. */

@@ -149,17 +149,6 @@ static uint32_t next_point(const uint8_t **text)
     return more > 0 || point < 0x80 || point > 0x10ffff ? 0xfffd : point;
 }
 
-bool smb_is_name(const char *name)
-{
-    const uint8_t *at = (const uint8_t *)name;
-    while (*at != 0 && strchr(SMB_NOT_IN_NAMES, *at) == NULL) {
-        if (next_point(&at) == 0xfffd) {
-            return false;
-        }
-    }
-    return *at == 0;
-}
-
 uint32_t smb_put_text(struct share_message *out, const char *text)
 {
     const uint32_t start = out->length;

@@ -12,7 +12,6 @@
 #define SMB_GUID_BYTES   16u
 #define SMB_CREDIT_BYTES 65536u
 #define SMB_DIALECT_311  0x0311u
-#define SMB_NOT_IN_NAMES "\\:*?\"<>|"
 #define SMB_UNASKED      UINT64_MAX /* the MessageId of an oplock break */
 
 enum smb_command {
@@ -183,8 +182,6 @@ void smb_put_context(struct share_message *out, uint32_t *last, enum smb_context
 RT_CHECKED bool smb_take_text(struct share_reader text, char *out, size_t capacity);
 /* The other way, with "\" for "/". Returns the bytes put. What is no UTF-8 becomes U+FFFD. */
 uint32_t smb_put_text(struct share_message *out, const char *text);
-/* Whether a client could send this name of a file. */
-bool smb_is_name(const char *name);
 
 uint32_t smb_status_of(enum rt_error err);
 enum rt_error smb_error_of(uint32_t status);

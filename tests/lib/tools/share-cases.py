@@ -140,10 +140,10 @@ PERSISTENT = b"DH2Q" + struct.pack("<II8x16s", 0, 2, b"c" * 16)
 
 
 @contextlib.contextmanager
-def server(*options: str, has_nfs: bool = True) -> Iterator[None]:
+def server(*options: str, has_nfs: bool = True, descriptors: str = "") -> Iterator[None]:
     """It begins with few descriptors, as programs often do."""
     portals = ["--nfs", f"127.0.0.1:{NFS_PORT}"] * has_nfs + ["--smb", f"127.0.0.1:{SMB_PORT}"]
-    limited = ["prlimit", "--nofile=64:", "env", "LD_PRELOAD=./faulty.so"]
+    limited = ["prlimit", f"--nofile=64:{descriptors}", "env", "LD_PRELOAD=./faulty.so"]
     command = [*limited, sys.argv[1], "serve", "share", str(FOLDER), *portals, *options]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
         try:
@@ -234,6 +234,50 @@ def many_files_are_read() -> None:
     nfs = Nfs()
     for i in range(min(100, resource.getrlimit(resource.RLIMIT_NOFILE)[1] - 40)):
         assert nfs.status(READ, nfs.handle(put(str(i)).name), FROM_START) == 0
+
+
+@server(descriptors="800")
+def locks_outlast_many_other_files() -> None:
+    nfs, other = Nfs(), Nfs()
+    disk, parent, foreign = put("disk"), put("parent"), put("foreign")
+    assert nfs.status(WRITE, nfs.handle("disk"), UNSTABLE_WRITE) == 0
+    assert nfs.status(READ, nfs.handle("parent"), FROM_START) == 0
+    assert other.status(READ, other.handle("foreign"), FROM_START) == 0
+    for i in range(1000):
+        assert nfs.status(READ, nfs.handle(put(str(i)).name), FROM_START) == 0
+        assert is_locked(parent) == (i + 4 <= 400)
+    assert is_locked(disk) and is_locked(foreign)
+
+
+@server()
+def handles_outlast_renames() -> None:
+    nfs = Nfs()
+    paths = ["old/a", "old/" + "d/" * 40 + "b", "older/c", "deep/" + "d/" * 200 + "e"]
+    handles = [put(path, path.encode()) and nfs.handle(path) for path in paths]
+    assert nfs.status(RENAME, nfs.entry("old"), nfs.entry("renamed")) == 0
+    (FOLDER / "deep").rename(FOLDER / "moved")
+    for path, handle in zip(paths, handles):
+        assert nfs.call(READ, handle, FROM_START).endswith(opaque(path.encode())), path
+
+
+@server()
+def every_name_is_listed_and_opens() -> None:
+    names = [b"12:00", b"why?", b"a\\b", b'*"<>|', b"caf\xe9", b"\xed\xa0\x80", b"\xe0\x82\x80", b":" * 255]
+    names += [text.encode() for text in ("12\uef3a00", "12\uf02200", "\ufffd", "caf\xe9")]
+    files = [put("a:b/" + os.fsdecode(name), b"") for name in names]
+    smb, shown = Smb(), []
+    assert smb.call(14, struct.pack("<HBBI16sHHIx", 33, 12, 0, 0, smb.opened("a\uef3ab"), 0, 0, 65536)) == 0
+    rest = smb.last[72:]
+    while rest:
+        step, length = struct.unpack_from("<I4xI", rest)
+        shown.append(rest[12 : 12 + length].decode("utf-16le"))
+        rest = rest[step:] if step else b""
+    assert {"12\uef3a00", "12\uf02200", "caf\xe9", "caf\uefe9"} < set(shown)
+    for name in shown[2:]:
+        assert smb.write(smb.opened("a\uef3ab\\" + name), b"new") == 0
+    assert all(file.read_bytes() == b"new" for file in files)
+    for name in ("x:y", "caf\uefc3\uefa9", "x" * 256):
+        assert smb.open(name, CREATE_NEW) != 0, name
 
 
 @server()
@@ -352,7 +396,6 @@ def our_client_goes_on_after_short_answers() -> None:
     shortened: list[int] = []
     with socket.create_server(("127.0.0.1", 2049)) as listener:
         with subprocess.Popen(["./user", "nfs", "share", "0"]) as user:
-            listener.settimeout(60)
             for _ in range(2):  # it reconnects once
                 shorten(listener.accept()[0], shortened)
     assert user.returncode == 0 and set(shortened) == {READ, WRITE}
@@ -365,6 +408,9 @@ def main() -> None:
         a_handle_never_names_another_file,
         a_listing_goes_on_after_removals,
         many_files_are_read,
+        locks_outlast_many_other_files,
+        handles_outlast_renames,
+        every_name_is_listed_and_opens,
         failed_flushes_are_kept,
         a_replay_changes_nothing,
         a_repeated_call_gets_its_first_reply,
