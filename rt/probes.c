@@ -1,12 +1,11 @@
-/* rt/probes.c - the section of probes, and their listener. */
+/* rt/probes.c - the section of probes, and their listeners. */
 #include "rt/probes.h"
 
 /* ELF linkers define these bounds. Both are null in a program without probes. */
 extern const struct rt_probe probes_begin[] __asm__("__start_rt_probes") __attribute__((weak));
 extern const struct rt_probe probes_end[] __asm__("__stop_rt_probes") __attribute__((weak));
 
-static void (*notify)(void *context, size_t probe);
-static void *notify_context;
+static struct rt_probe_listener *listeners;
 
 static size_t index_of(const struct rt_probe *probe)
 {
@@ -19,16 +18,27 @@ const struct rt_probe *rt_probes_list(size_t *count)
     return probes_begin;
 }
 
-void rt_probes_listen(void (*listener)(void *context, size_t probe), void *context)
+void rt_probes_listen(struct rt_probe_listener *listener)
 {
-    notify = listener;
-    notify_context = context;
+    listener->next = listeners;
+    listeners = listener;
+}
+
+void rt_probes_leave(const struct rt_probe_listener *listener)
+{
+    for (struct rt_probe_listener **link = &listeners; *link != NULL; link = &(*link)->next) {
+        if (*link == listener) {
+            *link = listener->next;
+            return;
+        }
+    }
 }
 
 void rt_probe_reached(const struct rt_probe *probe)
 {
     /* A probe in a shared library lies outside of the section. */
-    if (notify != NULL && index_of(probe) < index_of(probes_end)) {
-        notify(notify_context, index_of(probe));
+    for (const struct rt_probe_listener *each = listeners;
+         each != NULL && index_of(probe) < index_of(probes_end); each = each->next) {
+        each->reached(each->context, index_of(probe));
     }
 }

@@ -6,7 +6,15 @@
 
 /* In the linker's order, on which no result may depend. */
 const struct rt_probe *rt_probes_list(size_t *count);
-/* From now on `listener` gets the index of each probe that any node reaches. NULL stops that. */
-void rt_probes_listen(void (*listener)(void *context, size_t probe), void *context);
+
+/* Gets the index of each probe that any node reaches. The storage is the caller's. */
+struct rt_probe_listener {
+    void (*reached)(void *context, size_t probe);
+    void *context;
+    struct rt_probe_listener *next;
+};
+void rt_probes_listen(struct rt_probe_listener *listener);
+/* Does nothing if it does not listen. */
+void rt_probes_leave(const struct rt_probe_listener *listener);
 
 #endif

@@ -558,6 +558,7 @@ static step *step_without_vm(struct group *group)
     }
     if (group->leave.wanted || group->groups->parking != PARKING_NONE) {
         if (has_to_release_to_leave(group)) {
+            RT_SOMETIMES(!has_to_release(group), "a group leaves before its disks were taken");
             return release_disks;
         }
         if (group->leave.wanted) {

@@ -124,6 +124,7 @@ void site_log_add(struct site *site, uint64_t first, const struct rt_slices *pag
         site->log.pages++;
     }
     if (is_full(site)) {
+        RT_SOMETIMES(site->log.first == site->log.last, "the buffer is full before its batch");
         rt_signal(rt, &site->log.filled);
     }
     if ((uint64_t)site_log_bytes(site) > site_present_pages(site) * RT_PAGE_BYTES / 2) {

@@ -215,8 +215,9 @@ enum rt_error growing_file_settle(struct rt *rt, struct growing_file *growing, r
 bool growing_file_stop(struct rt *rt, struct growing_file *growing)
 {
     growing->settled = true;
-    if (growing->grower != NULL && growing->growth == GROWTH_ASKING &&
-        !growing->file->kind->grows_here) {
+    bool grows = growing->grower != NULL && growing->growth == GROWTH_ASKING;
+    RT_SOMETIMES(grows && growing->file->kind->grows_here, "a local file is closed while it grows");
+    if (grows && !growing->file->kind->grows_here) {
         rt_cancel(rt, growing->grower);
     }
     /* The grower has a deadline. */

@@ -178,6 +178,8 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
         (link->member == service->self ? run_local(volume, &attach) : run_remote(volume, &attach));
     csv_message_release(volume->rt, &attach);
     /* A coordinator that lacks memory takes each link, and drops it at the first request. */
+    RT_SOMETIMES(was_up && is_current(volume) && rt_now(volume->rt) < again_at,
+                 "a link to the coordinator breaks at once");
     while (was_up && is_current(volume) && rt_now(volume->rt) < again_at &&
            rt_wait(volume->rt, &volume->changed, again_at) == RT_OK) {
     }

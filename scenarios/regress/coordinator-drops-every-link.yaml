@@ -22,4 +22,6 @@ timeline:
   nth: 5
   fault: {machine: node1, call-fails: true, for: 10s}
 end: {at: 40s}
-expect: [db.state == running]
+expect:
+- reaches: a link to the coordinator breaks at once
+- db.restarts == 0 and db.node == node2 and db.state == running

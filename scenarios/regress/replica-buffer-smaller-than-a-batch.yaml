@@ -19,3 +19,6 @@ thresholds: {replica-buffer: 16KiB, disk-workers: 4}
 timeline:
 - {at: 1s, live-migrate: {vm: db, to: hv2, storage: local, policy: {disk-wait: 1s, silence-timeout: 3s}}}
 end: {at: 5s}
+expect:
+- reaches: the buffer is full before its batch
+- db.node == hv2 and db.io.longest-stall < 1s

@@ -1,4 +1,4 @@
-# The drain waits for the cluster, and a VM that was on its way arrives. It stays, as the manual says; the oracle orders objected.
+# The drain waits for the cluster, and a VM that was on its way arrives. It stays, so the drain must not call the node empty.
 name: VM arrives while a drain waits
 networks: {storage: 1Gbit/s}
 file-servers:
@@ -16,7 +16,10 @@ vms:
 timeline:
 - {at: 1s, quick-migrate: {vm: db, to: node2}, as: first}
 - {when: first.end, live-migrate: {vm: db, to: node3}, as: second}
-- {when: second.step == stop-copy, drain: {node: node3}, as: fuzz1}
-- {when: fuzz1.end, return: fuzz1, as: fuzz1-undo}
-- {call: {machine: "node1", name: rt_alloc, in: "allocate", task: "cluster", after: "cluster.quorum"}, fault: {machine: node1, call-fails: true, for: 1ms}, as: fuzz3}
+- {when: second.step == stop-copy, drain: {node: node3}, as: empty}
+- {when: empty.end, return: empty, as: back}
+- {call: {machine: "node1", name: rt_alloc, in: "allocate", task: "cluster", after: "cluster.quorum"}, fault: {machine: node1, call-fails: true, for: 1ms}}
 end: {at: 2s}
+expect:
+- sequence: [empty.start, db.node == node3, empty.end]
+- empty.failed == 1

@@ -59,7 +59,9 @@ vms:
       journal: {size: 16MiB}
       rate: 1Mbit/s
 timeline:
-- {at: 100us, fail-over: {vm: vm1, to: a1}, as: step1}
-- {at: 100us, power: {machine: vm1, do: crash}, as: step8}
-- {when: step8.end, power: {machine: vm1, do: power-on}, as: step8-undo}
+- {at: 100us, fail-over: {vm: vm1, to: a1}}
+- {at: 100us, power: {machine: vm1, do: crash}}
 end: {at: 1s}
+expect:
+- reaches: a group leaves before its disks were taken
+- vm1.node == a1 and vm1.state == running

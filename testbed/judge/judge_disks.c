@@ -241,6 +241,18 @@ static bool is_measured(const struct scenario *scenario, struct scenario_part pa
     return vm->guest.io_count > 0 || (of_any_request && has_others);
 }
 
+/* A VM that stayed off has suffered nothing. Its work stays unknown, so that each(*.io.done > 0)
+ * cannot pass after a start that failed. */
+static bool is_spare(const struct judge *judge, struct scenario_part part,
+                     const struct property_row *property)
+{
+    bool is_work = property_is(property, "io.done") || property_is(property, "io.read") ||
+                   property_is(property, "io.written") ||
+                   strncmp(property->name, "ledger.", strlen("ledger.")) == 0;
+    return !is_work && !judge_scenario(judge)->vms[part.index].running &&
+           judge_vm(judge, part.index)->node == SIM_NONE;
+}
+
 static void *find_vm(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -293,5 +305,8 @@ const struct facts facts_disks = {
     .open = open_state,
     .readings = readings,
     .close = close_state,
-    .properties = {.rows = rows, .value = disks_value, .applies = is_measured},
+    .properties = {.rows = rows,
+                   .value = disks_value,
+                   .is_spare = is_spare,
+                   .applies = is_measured},
 };

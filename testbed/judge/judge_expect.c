@@ -12,6 +12,8 @@ static void write_actual(struct judge_expect_state *state)
     const struct scenario_expect *expect = &state->judge->scenario->expect[state->index];
     if (state->steps != NULL) {
         judge_sequence_actual(state, state->actual, sizeof state->actual);
+    } else if (expect->kind == SCENARIO_EXPECT_REACHES) {
+        judge_reaches_actual(state, state->actual, sizeof state->actual);
     } else {
         judge_actual(state->judge, expect->holds, state->actual, sizeof state->actual);
     }
@@ -97,6 +99,8 @@ void judge_expect(struct judge *judge)
             judge_watch(judge, expect->holds, on_holds, state);
         } else if (expect->kind == SCENARIO_EXPECT_SEQUENCE) {
             judge_sequence_begin(state);
+        } else if (expect->kind == SCENARIO_EXPECT_REACHES && judge->sim != NULL) {
+            judge_reaches_begin(state);
         }
     }
 }
@@ -109,6 +113,7 @@ void judge_free_expectations(struct judge *judge)
             sim_event_free(judge->sim, state->event);
             state->event = SIM_NONE;
         }
+        rt_probes_leave(&state->probes);
         free(state->steps);
         state->steps = NULL;
     }
@@ -135,8 +140,11 @@ void judge_finish_expectations(struct judge *judge)
         case SCENARIO_EXPECT_SEQUENCE:
             judge_sequence_finish(state);
             break;
+        case SCENARIO_EXPECT_REACHES:
+            state->held = judge->cut_short ? TRUTH_UNKNOWN : TRUTH_FALSE;
+            break;
         default: /* never, always: whatever was seen stands */
-            if (state->held == TRUTH_UNKNOWN && judge_has_spare_moves(judge, expect->holds)) {
+            if (state->held == TRUTH_UNKNOWN && judge_has_spare_parts(judge, expect->holds)) {
                 on_constant(state, judge_evaluate(judge, expect->holds));
             }
             break;

@@ -8,11 +8,13 @@
  *     judge_watch.c       conditions that somebody waits for
  *     judge_expect.c      expectations
  *     judge_sequence.c    ... that are sequences
+ *     judge_reaches.c     ... that a probe is reached
  *
  * For those files alone. */
 #ifndef ORRERY_TESTBED_JUDGE_PRIVATE_H
 #define ORRERY_TESTBED_JUDGE_PRIVATE_H
 
+#include "rt/probes.h"
 #include "testbed/judge/facts.h"
 #include "testbed/judge/judge.h"
 #include "testbed/judge/judge_guests.h"
@@ -72,6 +74,7 @@ struct judge_expect_state {
     sim_time onset;
     char onset_actual[JUDGE_ACTUAL_BYTES];
     struct judge_step_state *steps; /* of a sequence */
+    struct rt_probe_listener probes;
     struct judge *judge;
     uint32_t index;
 };
@@ -143,6 +146,8 @@ const char *judge_sequence_actual(const struct judge_expect_state *state, char *
                                   size_t capacity);
 /* A record of a kind that a sequence waits for. */
 void judge_take_in_sequence(struct judge *judge, const struct record *record);
+void judge_reaches_begin(struct judge_expect_state *state);
+void judge_reaches_actual(const struct judge_expect_state *state, char *out, size_t capacity);
 void judge_free_expectations(struct judge *judge);
 void judge_finish_expectations(struct judge *judge);
 
@@ -179,7 +184,7 @@ void judge_socket_timed_out(struct judge *judge, uint32_t node, const struct rec
 
 /* A drain has an item for every VM of the scenario. Whether this is one that it never needed. */
 bool judge_is_spare_move(const struct judge *judge, struct scenario_part part);
-/* Whether a pattern of the expression matches such an item. */
-bool judge_has_spare_moves(const struct judge *judge, const struct expression *expression);
+/* Whether a pattern of the expression matches such an item, or another part that it leaves out at the end. */
+bool judge_has_spare_parts(const struct judge *judge, const struct expression *expression);
 
 #endif

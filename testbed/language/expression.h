@@ -141,11 +141,13 @@ bool expression_check(struct expression *expression, struct scenario *scenario,
 bool expression_check_value(struct expression *expression, struct scenario *scenario,
                             struct diagnostics *diagnostics);
 
-/* A copy in `arena` whose patterns leave out the parts for which `drops` is true, unless they would
+typedef bool expression_drops(const void *context, struct scenario_part part,
+                              const struct property_row *property);
+/* A copy in `arena` whose patterns leave out the parts for which `drops` is true of all that is read, unless they would
  * be left with none. The expression itself if nothing is left out. */
-const struct expression *expression_without(
-    const struct expression *expression, struct arena *arena,
-    bool (*drops)(const void *context, struct scenario_part part), const void *context);
+const struct expression *expression_without(const struct expression *expression,
+                                            struct arena *arena, expression_drops *drops,
+                                            const void *context);
 
 /* ---- evaluation ---------------------------------------------------------------------------------------------------- */
 

@@ -12,25 +12,27 @@ struct shower {
     const struct scenario *scenario;
 };
 
-/* Something in the tree that shows a value: a comparison, a quantifier, or an instant or flag alone. The first that is false, else the
- * first. */
+/* The first thing in the tree that shows a value and has that truth: a comparison, a quantifier, or an instant or flag alone. */
 static const struct expression_node *find_shown(struct expression_evaluation *evaluation,
-                                                const struct expression_node *node, bool only_false)
+                                                const struct expression_node *node,
+                                                enum truth truth)
 {
     if (node->op == EXPRESSION_AND || node->op == EXPRESSION_OR || node->op == EXPRESSION_NOT) {
-        const struct expression_node *found = find_shown(evaluation, node->left, only_false);
-        return found != NULL || node->right == NULL
-                   ? found
-                   : find_shown(evaluation, node->right, only_false);
+        const struct expression_node *found = find_shown(evaluation, node->left, truth);
+        return found != NULL || node->right == NULL ? found
+                                                    : find_shown(evaluation, node->right, truth);
     }
-    return !only_false || expression_truth(evaluation, node) == TRUTH_FALSE ? node : NULL;
+    return expression_truth(evaluation, node) == truth ? node : NULL;
 }
 
+/* What makes the whole unknown; else the first that is false, else the first that is true. */
 static const struct expression_node *shown(struct expression_evaluation *evaluation,
                                            const struct expression_node *root)
 {
-    const struct expression_node *node = find_shown(evaluation, root, true);
-    node = node != NULL ? node : find_shown(evaluation, root, false);
+    bool is_unknown = expression_truth(evaluation, root) == TRUTH_UNKNOWN;
+    const struct expression_node *node =
+        find_shown(evaluation, root, is_unknown ? TRUTH_UNKNOWN : TRUTH_FALSE);
+    node = node != NULL ? node : find_shown(evaluation, root, TRUTH_TRUE);
     SIM_ASSERT(node != NULL);
     return node;
 }

@@ -381,15 +381,21 @@ static void narrow(struct expression *expression, struct arena *arena, uint32_t 
     expression->references = references;
 }
 
-const struct expression *expression_without(
-    const struct expression *expression, struct arena *arena,
-    bool (*drops)(const void *context, struct scenario_part part), const void *context)
+const struct expression *expression_without(const struct expression *expression,
+                                            struct arena *arena, expression_drops *drops,
+                                            const void *context)
 {
     for (uint32_t q = 0; q < expression->quantifier_count; q++) {
         const struct expression_quantifier *quantifier = &expression->quantifiers[q];
         uint32_t *kept = arena_alloc(arena, quantifier->part_count * sizeof *kept), count = 0;
         for (uint32_t i = 0; i < quantifier->part_count; i++) {
-            if (!drops(context, quantifier->parts[i])) {
+            bool is_dropped = true;
+            for (uint32_t r = 0; is_dropped && r < expression->reference_count; r++) {
+                const struct expression_reference *read = &expression->references[r];
+                is_dropped = read->quantifier != q || read->rows == NULL ||
+                             drops(context, quantifier->parts[i], read->rows[i]);
+            }
+            if (!is_dropped) {
                 kept[count++] = i;
             }
         }

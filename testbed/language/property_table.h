@@ -47,6 +47,9 @@ struct property_set {
     /* For rows that grow: the instant that the value counts from; SIM_NEVER while it rests. */
     sim_time (*since)(const struct judge *judge, struct scenario_part part,
                       const struct property_row *property);
+    /* Optional. True if the whole run gave the part no occasion for a value: a glob leaves it out at the end. */
+    bool (*is_spare)(const struct judge *judge, struct scenario_part part,
+                     const struct property_row *property);
     /* Optional. False if the part can never have a value: a glob then leaves it out. */
     bool (*applies)(const struct scenario *scenario, struct scenario_part part,
                     const struct property_row *property);

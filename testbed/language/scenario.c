@@ -373,7 +373,8 @@ void scenario_check(const struct scenario *scenario)
     }
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         bool sequence = scenario->expect[i].kind == SCENARIO_EXPECT_SEQUENCE;
-        SIM_ASSERT((scenario->expect[i].holds == NULL) == sequence);
+        SIM_ASSERT((scenario->expect[i].holds == NULL) ==
+                   (sequence || scenario->expect[i].probe != NULL));
         SIM_ASSERT((scenario->expect[i].step_count > 0) == sequence);
         SIM_ASSERT(scenario->expect[i].text != NULL);
     }

@@ -32,6 +32,7 @@ enum scenario_expect_kind {
     SCENARIO_EXPECT_ALWAYS, /* `holds` is true at each change of what it reads                        */
     SCENARIO_EXPECT_WITHIN, /* `holds` becomes true at most `within_ns` after the instant that `after` became true */
     SCENARIO_EXPECT_SEQUENCE, /* the steps happen in their order, all within `within_ns` of the first */
+    SCENARIO_EXPECT_REACHES, /* node software reaches a probe whose text is `probe` */
 };
 
 enum scenario_step_kind { SCENARIO_STEP_UNSET, SCENARIO_STEP_CONDITION, SCENARIO_STEP_RECORD };
@@ -54,11 +55,12 @@ struct scenario_expect {
     const char *
         text; /* as written, for report and JSON: "within 10s after outage.end: web.state == running" */
     enum scenario_expect_kind kind;
-    struct expression *holds; /* NULL of a sequence */
+    struct expression *holds; /* NULL of a sequence and a probe */
     int64_t within_ns;        /* of a sequence, QUANTITY_ABSENT: however long it takes */
     struct expression *after;
     struct scenario_step *steps;
     uint32_t step_count;
+    const char *probe;
 };
 
 /* ---- tables of cells ----------------------------------------------------------------------------------------------- */

@@ -172,6 +172,10 @@ bool real_accepts(const struct scenario *scenario, char *why, size_t capacity)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         check_item(&refusal, &scenario->timeline[i]);
     }
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        refuse_if(&refusal, scenario->expect[i].probe != NULL, scenario->expect[i].source,
+                  "the expectation `reaches`");
+    }
     check_networks(&refusal);
     check_machines(&refusal);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {

@@ -57,6 +57,7 @@ struct observer {
     struct recorder *recorder;
     struct kind *kinds;
     sim_time news_at;
+    struct rt_probe_listener probes;
     struct entry *buckets[BUCKETS];
 };
 
@@ -223,7 +224,8 @@ struct observer *observer_new(const struct scenario *scenario, struct recorder *
             recorder_listen(recorder, i, on_record, o);
         }
     }
-    rt_probes_listen(on_probe, o);
+    o->probes = (struct rt_probe_listener){.reached = on_probe, .context = o};
+    rt_probes_listen(&o->probes);
     return o;
 }
 
@@ -260,7 +262,7 @@ static void write_assertions(const struct run_result *result, FILE *out)
 
 void observer_finish(struct observer *observer, const struct run_result *result, FILE *out)
 {
-    rt_probes_listen(NULL, NULL);
+    rt_probes_leave(&observer->probes);
     see_unreached(observer, result);
     write_assertions(result, out);
     for (uint32_t i = 0; i < BUCKETS; i++) {

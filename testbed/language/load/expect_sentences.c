@@ -66,7 +66,7 @@ static struct yaml_node *read_sentence(const struct sentence *sentence)
     if (rest == NULL) {
         return NULL;
     }
-    if (strcmp(word, "never") == 0 || strcmp(word, "always") == 0) {
+    if (strcmp(word, "never") == 0 || strcmp(word, "always") == 0 || strcmp(word, "reaches") == 0) {
         put(sentence, map, word, rest);
     } else if (strcmp(word, "within") == 0) {
         const char *holds = split(rest, ": ");

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rt/probes.h"
 #include "sim/assert.h"
 #include "testbed/language/expression.h"
 #include "testbed/language/loader.h"
@@ -124,6 +125,9 @@ static const char *text_of(struct scenario *scenario, const struct scenario_expe
                            expect->after->text, holds);
     case SCENARIO_EXPECT_SEQUENCE:
         return sequence_text(scenario, expect);
+    case SCENARIO_EXPECT_REACHES:
+        return arena_print(&scenario->arena, "reaches %s",
+                           expect->probe != NULL ? expect->probe : "");
     default:
         return holds;
     }
@@ -141,10 +145,31 @@ static void check_within(const struct scenario_expect *expect, struct diagnostic
     }
 }
 
+static void check_probe(const struct scenario_expect *expect, struct diagnostics *diagnostics)
+{
+    char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];
+    size_t count = 0;
+    const struct rt_probe *probes = rt_probes_list(&count);
+    struct nearest_word nearest;
+    nearest_word_init(&nearest, expect->probe);
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(probes[i].text, expect->probe) == 0) {
+            return;
+        }
+        nearest_word_offer(&nearest, probes[i].text);
+    }
+    diagnostics_error(diagnostics, loader_place(expect->source, "reaches"),
+                      "reaches: no probe has the text %s%s",
+                      diagnostics_quote(expect->probe, quoted), nearest_word_hint(&nearest, hint));
+}
+
 void expect_rules_apply(struct scenario *scenario, struct scenario_expect *expect,
                         struct diagnostics *diagnostics)
 {
     check_within(expect, diagnostics);
+    if (expect->probe != NULL) {
+        check_probe(expect, diagnostics);
+    }
     const struct yaml_node *sequence = yaml_tree_get(expect->source, "sequence");
     if (sequence != NULL && sequence->kind == YAML_NODE_SEQUENCE && expect->step_count == 0) {
         diagnostics_error(diagnostics, sequence->place, "a sequence has at least one step");

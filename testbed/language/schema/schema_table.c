@@ -181,6 +181,12 @@ static const struct schema_key expect_keys[] = {
      .group = 1,
      .group_value = SCENARIO_EXPECT_SEQUENCE,
      .meaning = "These steps must happen in this order; other events may come between them."},
+    {.name = "reaches",
+     AT(scenario_expect, probe),
+     .type = SCHEMA_TEXT,
+     .group = 1,
+     .group_value = SCENARIO_EXPECT_REACHES,
+     .meaning = "Node software must reach the probe that has this text."},
 };
 
 static const struct schema_map expect_map = {
