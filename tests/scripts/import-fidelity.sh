@@ -166,3 +166,25 @@ cmp -s ruled copied || fail "the export script and the rules differ: $(diff rule
 import many.csv
 expect_exit 0 "$orrery" validate site.yaml --only inventory
 expect_said 'check 1 of 28: setup.steps'
+
+# ---- every question gets a verdict, whichever VMs are off; a remark names no part ----
+mkdir "$scratch/off" && cd "$scratch/off" || exit 1
+printf '%s\n' 'Host,Cluster,# Cores,# Memory' 'As of March,,,' h{1,2},Prod,32,131072 h{3,4},Cold,32,131072 lone,,8,65536 ,,, 'Figures of March,,,' >vHost.csv
+printf '%s\n' 'Name,Type,Capacity MiB' ds1,VMFS,2000000 'Sizes of March,,' >vDatastore.csv
+for states in 'On On Off On On' 'On Off Off Off Off' 'Off On suspended Off On'; do
+    read -ra state <<<"${states//O/poweredO}"
+    echo 'VM,Powerstate,CPUs,Memory,Provisioned MiB,In Use MiB,Cluster,Host' >vInfo.csv
+    hosts=('Prod,h'{1,2,2} 'Cold,h3' ',lone')
+    for i in "${!hosts[@]}"; do
+        echo "vm$i,${state[i]},2,1024,81920,20480,${hosts[i]}" >>vInfo.csv
+    done
+    import vInfo.csv vHost.csv vDatastore.csv
+    expect_said "left out: a remark; vHost.csv:9: 'Figures of March'"
+    ! grep -v '^ *#' site.yaml | grep March || fail 'a remark has become a part'
+    for question in drain host-dies switch-dies; do
+        expect_exit 0 "$orrery" run "site-$question.yaml"
+    done
+done
+# The VM that stayed off has done no work, and the report names it.
+expect_exit 4 "$orrery" run site-switch-dies.yaml --set 'expect=[each(*.restarts == 0) and each(*.io.done > 0)]'
+expect_said 'vm0 has no value'
