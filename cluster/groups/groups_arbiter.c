@@ -205,6 +205,11 @@ static rt_time unmount_ns(const struct group *group)
     return group->settings->unmount_ns;
 }
 
+static bool was_away(const struct group *group)
+{
+    return group->entry.epoch != group->vm_epoch; /* G1 */
+}
+
 RT_BLOCKS static bool claim(struct group *group, uint64_t ticket, struct rt_vm *vm)
 {
     struct group_entry entry = group->entry;
@@ -238,6 +243,7 @@ void groups_arbitrate(struct groups *groups)
         .give = give,
         .verdict = verdict,
         .unmount_ns = unmount_ns,
+        .was_away = was_away,
         .claim = claim,
         .end = end,
     };

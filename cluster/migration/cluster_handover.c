@@ -62,8 +62,14 @@ RT_BLOCKS static bool keep(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
     RT_ASSERT(rt, m->paused && m->released); /* A1 */
-    if (m->left && storage_arrive(m->service->settings.storage, m->order.vm,
-                                  rt_now(rt) + TAKE_BACK_NS) != RT_OK) {
+    struct storage_service *storage = m->service->settings.storage;
+    if (!m->left && storage != NULL && m->service->arbiter->was_away(m->group)) {
+        /* What it has open is of the old epoch, and the node may have been fenced since. */
+        RT_REACHED("a source gets back a VM that it never saw leave");
+        (void)!storage_leave(storage, m->order.vm, rt_now(rt) + TAKE_BACK_NS);
+        m->left = true;
+    }
+    if (m->left && storage_arrive(storage, m->order.vm, rt_now(rt) + TAKE_BACK_NS) != RT_OK) {
         return false;
     }
     if (!RT_PLANTED(resumes_without_claim) && !m->service->arbiter->claim(m->group, m->id, m->vm)) {

@@ -48,6 +48,8 @@ struct migration_arbiter {
     enum arbiter_verdict (*verdict)(struct group *group, uint64_t ticket);
     /* How long the source may take to give up the VM's LUNs. */
     rt_time (*unmount_ns)(const struct group *group);
+    /* After ARBITER_HERE, at the source: whether the VM has had another owner meanwhile. */
+    bool (*was_away)(const struct group *group);
     /* After ARBITER_HERE. True: the instance has a lease and may be resumed. Blocks. */
     bool (*claim)(struct group *group, uint64_t ticket, struct rt_vm *vm);
     void (*end)(struct group *group, uint64_t ticket);
