@@ -9,7 +9,9 @@
 #include "testbed/language/files/boot_files.h"
 #include "testbed/language/files/replay_files.h"
 #include "testbed/language/load/cells.h"
+#include "testbed/language/load/scenario_divided.h"
 #include "testbed/language/resolved.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/run/run_input.h"
 #include "words/terminal.h"
@@ -116,6 +118,21 @@ static int print_scenario(const struct check_arguments *arguments, const struct 
     return COMMAND_HELD;
 }
 
+static bool can_be_scaled(const struct scenario *scenario)
+{
+    char why[1024];
+    if (scale_of(scenario) == 1) {
+        return true;
+    }
+    struct scenario *divided = scenario_divided(scenario, why, sizeof why);
+    if (divided == NULL) {
+        terminal_complain("%s", why);
+        return false;
+    }
+    scenario_free(divided);
+    return true;
+}
+
 /* What is too large to be kept in the recording has to lie where it was. */
 static bool files_are_good(const struct run_input *input)
 {
@@ -146,8 +163,9 @@ static int check_recording(const struct check_arguments *arguments,
     if (!run_input_open(&input, arguments->file, scenario_options, stderr)) {
         return COMMAND_WRONG_INPUT;
     }
-    int status =
-        files_are_good(&input) ? print_scenario(arguments, input.scenario) : COMMAND_WRONG_INPUT;
+    int status = can_be_scaled(input.scenario) && files_are_good(&input)
+                     ? print_scenario(arguments, input.scenario)
+                     : COMMAND_WRONG_INPUT;
     run_input_close(&input);
     return status;
 }

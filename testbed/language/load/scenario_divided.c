@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "testbed/language/load/scenario_tree.h"
+#include "testbed/language/loader.h"
 #include "testbed/language/resolved.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_load.h"
@@ -78,7 +79,12 @@ struct scenario *scenario_divided(const struct scenario *scenario, char *why, si
         diagnostics_free(diagnostics);
     }
     if (small == NULL) {
-        snprintf(why, capacity, "%s cannot be scaled by %lld: %s", scenario->file,
+        struct source_place place = loader_place(scenario->source, "scale");
+        char where[40] = "";
+        if (place.source == scenario->source->place.source) { /* and not in an option */
+            snprintf(where, sizeof where, ":%u:%u: it", place.line, place.column);
+        }
+        snprintf(why, capacity, "%s%s cannot be scaled by %lld: %s", scenario->file, where,
                  (long long)scale_of(scenario), reason.bytes);
         return NULL;
     }

@@ -364,6 +364,7 @@ static void decide_targets(struct scenario *scenario, struct scenario_drain *dra
 static void decide_home(struct scenario *scenario, struct scenario_drain *back)
 {
     if (back->undoes == SIM_NONE) {
+        back->node = SIM_NONE;
         return; /* an error that has been said */
     }
     back->node = scenario->timeline[back->undoes].action.drain.node;
