@@ -22,6 +22,7 @@
 #include "testbed/run/run_input.h"
 #include "words/diagnostics.h"
 #include "words/order_lines.h"
+#include "words/program.h"
 #include "words/terminal.h"
 
 #define LOOK_AGAIN_NS 10000000L
@@ -155,13 +156,14 @@ static bool is_of_whole_run(const char *argument)
 /* Deals the arguments out to the two programs; `recording` is the file where none is named. */
 static void deal(struct viewing *viewing, int argc, char **argv, char *recording)
 {
-    static char run[][16] = {"orrery run", "run",        "--record",     "--record-pages",
-                             "all",        "orrery-viz", "--speed=auto", "--speed=run"};
+    static char run[][16] = {"run",        "--record",     "--record-pages", "all",
+                             "orrery-viz", "--speed=auto", "--speed=run"};
     enum { RUN_RECORDING = 4, VIEWER_RECORDING = 1, VIEWER_SPEED = 2 };
-    char *const first[] = {run[0], run[1], argv[1], run[2], recording, run[3], run[4]};
+    char *const first[] = {
+        (char *)(uintptr_t)program_name(), run[0], argv[1], run[1], recording, run[2], run[3]};
     memcpy(viewing->for_run, first, sizeof first);
     viewing->run_count = sizeof first / sizeof first[0];
-    viewing->for_viewer[0] = run[5];
+    viewing->for_viewer[0] = run[4];
     viewing->viewer_count = VIEWER_SPEED + 1;
     static const char *const of_run[] = {"--cell", "--point", "--scale", "--seed", "--set"};
     for (int i = 2; i < argc; i++) {
@@ -190,7 +192,7 @@ static void deal(struct viewing *viewing, int argc, char **argv, char *recording
     viewing->recording = viewing->for_run[RUN_RECORDING] = recording;
     viewing->for_viewer[VIEWER_RECORDING] = recording;
     /* A later --speed overrides it. "run" leaves a run that has ended standing still. */
-    viewing->for_viewer[VIEWER_SPEED] = viewing->wants_whole ? run[7] : run[6];
+    viewing->for_viewer[VIEWER_SPEED] = viewing->wants_whole ? run[6] : run[5];
 }
 
 /* ---- a scenario --------------------------------------------------------------------------------------------------------------------- */
@@ -307,7 +309,7 @@ static bool run_again(void *context, const char *file)
     if (stat(place, &status) == 0 && S_ISREG(status.st_mode)) {
         unlink(place);
     }
-    const char *arguments[] = {"orrery run",     "run", file,      "--record", place,
+    const char *arguments[] = {program_name(),   "run", file,      "--record", place,
                                "--record-pages", "all", "--quiet", NULL};
     return start_run(viewing, (char **)(uintptr_t)arguments);
 }

@@ -7,7 +7,7 @@ set -u -o pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin SOURCE_DATE_EPOCH=1700000000
 export E2FSPROGS_FAKE_TIME=$SOURCE_DATE_EPOCH
 umask 022
-cache=$1 name=$2 source=$3
+cache=$(realpath -ms -- "$1") name=$2 source=$3
 shift 3
 
 need() { # PROGRAM PACKAGE

@@ -25,7 +25,8 @@ apt_sources() { # FIELD FIELD
 
 # Unpacks the packages into FOLDER/root, and prints the name of the kernel's. FOLDER is an absolute path.
 fetch_packages() { # FOLDER FLAVOUR PACKAGE...
-    local folder=$1 flavour=$2 program kernel package mirror
+    local folder flavour=$2 program kernel package mirror
+    folder=$(realpath -ms -- "$1") # apt takes other paths as relative to its own folders
     shift 2
     for program in apt-get dpkg-deb xz cpio; do
         type -P "$program" >/dev/null || fail "there is no $program; this needs Debian's apt, dpkg, xz-utils and cpio"

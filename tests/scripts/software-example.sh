@@ -34,7 +34,9 @@ expect:
   - setups.value == 1 and writable.status == 1
   - writes.lost > 0 and writes.lost < 9 and writes.invented == 0
 END
-if ! "$orrery" image "$scratch/it.yaml" >"$scratch/built" 2>&1; then
+# The path of a cache in CI is often relative.
+if ! ORRERY_IMAGES=$(realpath -m --relative-to=. "$ORRERY_IMAGES") "$orrery" image "$scratch/it.yaml" >"$scratch/built" 2>&1; then
+    ! "$orrery" image "$scratch/it.yaml" &>/dev/null || fail 'the image is built only in a cache with an absolute path'
     lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)|mmdebstrap could not' "$scratch/built")
     [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
     fail "the image is not built: $(tail -n 3 "$scratch/built" | tr '\n' '|')"
