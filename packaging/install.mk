@@ -26,6 +26,7 @@ install-program: $(ORRERY)
 	$Qinstall -D -m 644 packaging/orrery.fish "$(root)/share/fish/vendor_completions.d/orrery.fish"
 	$Qinstall -D -m 644 -t "$(docdir)" LICENSE
 	$Qsed 's,](docs/,](,g' README.md >"$(docdir)/overview.md"
+	$Qsed 's,](docs/,](,g' CONTRIBUTING.md >"$(docdir)/CONTRIBUTING.md"
 	$Qcp -R $(filter-out %.1,$(wildcard docs/*)) "$(docdir)"
 	$Qinstall -d "$(datadir)/scenarios"
 	$Qcp -R powershell "$(datadir)"

@@ -8,7 +8,7 @@ expect_exit 1 "$PYTHON" tests/lib/tools/check-links.py "$scratch/bad.md"
 [[ $(awk '{ printf "%s ", $NF }' "$scratch/out") == '#vms.NAME gone.md bad.md#vmsname-1 ' ]] ||
     fail "the checker reports: $(cat "$scratch/out")"
 
-mapfile -t pages < <(find README.md docs scenarios bench -name '*.md')
+mapfile -t pages < <(find ./*.md docs scenarios bench -name '*.md')
 if [[ -n $orrery ]]; then
     "$orrery" schema --reference >"$scratch/reference.md"
     pages+=("$scratch/reference.md")

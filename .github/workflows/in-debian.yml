@@ -1,0 +1,32 @@
+name: Run tests in Debian
+on:
+  workflow_call:
+    inputs:
+      command:
+        type: string
+        required: true
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    container:
+      image: debian:12
+      # The tests of real processes and file servers make namespaces, and some count on orphans being reaped.
+      options: --privileged --init
+    steps:
+      - name: Install git and make
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends ca-certificates git make
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Test
+        run: ${{ inputs.command }}
+      - name: Keep the logs
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs
+          path: build/test-logs
