@@ -82,7 +82,7 @@ count_step() { # NAME PASSED FAILED SKIPPED
     [[ $code -eq 0 || $bad -gt 0 ]] || bad=1
     echo "$ok $bad $4 0" >>"$logs/counts"
     print_row "$1" "$ok" "$bad" "$4"
-    grep -a '^SKIP' "$log" | sed 's/^/    /'
+    grep -a '^SKIP' "$log" | uniq | sed 's/^/    /'
     if [[ $bad -gt 0 ]]; then
         grep -aE '^FAIL|^\[(----|FAIL)\]|(error|Error|ERROR)[: ]|runtime error' "$log" | head -n 15 | cut -c 1-300 | sed 's/^/    /'
         echo "    (all of it: $log)"
@@ -139,18 +139,19 @@ counting_step() { # NAME COMMAND...
     count_step "$1" "$good" "$bad" "$not_run"
 }
 
-# tests/scripts/*.sh, each one case: a FAIL line, any other line or a bad exit code fails it; a SKIP line skips it.
+# tests/scripts/*.sh, each one case: a FAIL line, any other line or a bad exit code fails it; a SKIP line skips it, or a part of it.
 script_step() { # NAME FILE
-    local name=$1 bad=0 not_run=0
+    local name=$1 good=0 bad=0 not_run=0
     is_wanted "$name" || return 0
     run_timed "$name" env B=build "$2"
     if [[ $code -ne 0 ]] || grep -qav '^SKIP' "$log"; then
         bad=1
         grep -qa '^FAIL' "$log" || sed -i 's/^/FAIL /' "$log"
-    elif [[ -s $log ]]; then
-        not_run=1
+    else
+        not_run=$(sort -u "$log" | wc -l)
+        grep -qv '^SKIP part' "$log" || good=1
     fi
-    count_step "$name" $((bad == 0 && not_run == 0)) "$bad" "$not_run"
+    count_step "$name" "$good" "$bad" "$not_run"
 }
 
 # Waits until at most so many steps run, and says every 15 s which these are. Returns as the last one that ended.
@@ -208,7 +209,7 @@ trap 'stop 143' TERM
 
 say_left_out() {
     [[ ${#left_out[@]} -gt 0 ]] || return 0
-    echo "Left out, by what they need; make test-more installs the tools and runs these steps:"
+    echo "SKIP these steps, by what they need; make test-more installs the tools and runs them:"
     printf '%s\n' "${left_out[@]}" | sort | awk -F'|' '
         $1 != need { if (NR > 1) print line; need = $1; line = "  " need ": " $2; next }
         { line = line ", " $2 }
@@ -344,24 +345,25 @@ usual_steps() {
 
 more_steps() {
     usual_steps
+    echo "SKIP but for make test-long: other compilers and settings, large goldens, fuzzing of parsers, and sweeps at full size"
 }
 
 # shellcheck disable=SC2046,SC2086 # one argument for each name
 strict_steps() {
-    local sanitized suites suite slow=
+    local sanitized suites suite slow='' slow_suites='initiator|members|migration|outputs|testbed'
     start counting_step "lint" scripts/lint.sh
     [[ ${#words[@]} -eq 0 || ${words[*]} == *sanitizers* || ${words[*]} == *large* ]] || return 0
     sanitized=$(variant_directory clang 2 1)
     suites=$(make list-suites)
     # These suites sweep thousands of runs, which takes minutes with sanitizers. Scenarios cover their code here.
-    [[ $tier == long ]] || suites=$(tr ' ' '\n' <<<"$suites" | grep -vxE 'initiator|members|migration|outputs|testbed')
+    [[ $tier == long ]] || suites=$(tr ' ' '\n' <<<"$suites" | grep -vxE "$slow_suites")
     run_alone build_step "build clang -O2, sanitizers" variant_make clang 2 1 all fuzzers $(printf "$sanitized/suites/%s " $suites) || return 0
     start counting_step "scenarios, sanitizers" test_scenarios "$sanitized/orrery" scenarios/{regress,snapshots,disks,fuzz} tests/nic/networks
     for suite in $suites; do
         [[ $tier == long || ! -e $slow_table ]] || slow=$(awk -v suite="$suite" '$1 == suite { print $2 }' "$slow_table" | paste -sd'|')
         start suite_step "suite $suite, sanitizers" "$sanitized/suites/$suite" "$slow"
     done
-    [[ $tier == long || ! -e $slow_table ]] || echo "  Only make test-long runs the $(grep -vc '^#' "$slow_table") tests of $slow_table with sanitizers."
+    [[ $tier == long || ! -e $slow_table ]] || echo "SKIP with sanitizers, but for make test-long: the suites ${slow_suites//|/, }, and the $(grep -vc '^#' "$slow_table") tests of $slow_table"
     start counting_step "small goldens, sanitizers" scripts/golden.sh small "$sanitized/orrery"
     start counting_step "inputs of fuzzers, sanitizers" env FUZZ_SECONDS=0 scripts/fuzz.sh "$sanitized" $(make list-fuzzers)
 }

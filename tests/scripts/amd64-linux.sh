@@ -32,6 +32,8 @@ esac
 mkdir "$scratch/linux"
 ln -s "$PWD/build/linux-amd64/debian-12-amd64" "$scratch/linux/"
 expect_exit 0 packaging/linux/orrery-linux --amd64 "$scratch/linux"
-for name in changes ${ORRERY_TEST_LONG:+migrates services recovery-point}; do
+names=(changes)
+! is_long 'the other scenarios' || names+=(migrates services recovery-point)
+for name in "${names[@]}"; do
     expect_exit 0 "$orrery" run "$scratch/linux/$name.yaml"
 done

@@ -29,7 +29,7 @@ expect_exit 2 bench/peers.py --release "$scratch/none"
 expect_said 'is not a program'
 expect_exit 1 bench/growth.py --orrery /bin/false time
 
-if [[ -n ${ORRERY_TEST_LONG:-} ]]; then
+if is_long 'the real peers'; then
     expect_exit 0 bench/growth.py --orrery "$orrery" --runs 1
     expect_exit 0 bench/peers.py --orrery "$orrery" --runs 1 tcp-1g migrate-busy-1g cpu-compute
 fi

@@ -17,8 +17,8 @@ sector() {
 }
 expect_good() { # WHAT OPTION FILE QEMU-OPTION...
     "$orrery" boot "$2" "$3" --until 1s 2>&1 </dev/null | grep -q 'wrote 42' || fail "$1"
-    if [[ -n ${ORRERY_TEST_LONG:-} && $# -gt 3 ]] && command -v qemu-system-i386 >/dev/null; then
-        timeout 60 qemu-system-i386 -display none -nic none -no-reboot -device isa-debug-exit,iobase=0xf4 "${@:4}" </dev/null
+    if [[ $# -gt 3 ]] && is_long QEMU && has_program qemu-system-i386; then
+        timeout 600 qemu-system-i386 -display none -nic none -no-reboot -device isa-debug-exit,iobase=0xf4 "${@:4}" </dev/null
         [[ $? -eq 85 ]] || fail "QEMU differs: $1"
     fi
 }

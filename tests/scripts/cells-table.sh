@@ -169,7 +169,7 @@ sed 's/^expect:/  - {at: 0s, ping: {from: node1, to: node2, every: 1ms}}\nend: {
 signal.signal(signal.SIGINT, signal.SIG_DFL)
 os.execv(sys.argv[1], sys.argv[1:])' "$orrery" run long.yaml --json long.json >stopped 2>&1 &
 pid=$!
-sleep 0.5
+await pgrep -P $pid >/dev/null
 kill -s INT $pid
 code=0
 wait $pid || code=$?

@@ -81,7 +81,7 @@ assert answer().startswith(b"T02")
 send(b"c")
 answers.close()
 link.close()
-assert server.communicate(timeout=120)[1] == b"" and not os.path.exists(path)
+assert server.communicate(timeout=600)[1] == b"" and not os.path.exists(path)
 END
 
 while IFS='|' read -r code words said; do

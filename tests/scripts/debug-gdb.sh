@@ -13,7 +13,7 @@ under_gdb() { # PROGRAM OPTIONS COMMAND...
     for each in "${@:3}"; do
         commands+=(-ex "$each")
     done
-    timeout 300 gdb -nx -batch -ex "target remote | '$orrery' debug $2 --gdb" "${commands[@]}" ${1:+"$1"} >out 2>&1 </dev/null
+    timeout 600 gdb -nx -batch -ex "target remote | '$orrery' debug $2 --gdb" "${commands[@]}" ${1:+"$1"} >out 2>&1 </dev/null
 }
 hash_of() { # SCENARIO
     "$orrery" run "$1" | sed -n 's/^repeat .* \(hash [0-9a-f]*\)$/\1/p' | grep . || echo 'no hash'

@@ -1,10 +1,8 @@
 #!/usr/bin/env bash
 # `orrery debug` in Debian's Redis: a file, a shell on a terminal, and the process under GDB across a migration.
-# It fetches an image, so this needs ORRERY_TEST_LONG.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
-[[ -n ${ORRERY_TEST_LONG:-} ]] || skip 'only make test-long fetches this image'
 type -P gdb >/dev/null || skip 'there is no gdb'
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 cd "$scratch" || exit 1

@@ -80,7 +80,7 @@ expect_exit 4 "$orrery" run "$drain" --set 'expect=[each(empty-*.outcome == succ
 expect_said 'has no value'
 
 # Without a display the error stands alone.
-if [[ -x $orrery-viz ]]; then
+if has_program "$orrery-viz"; then
     expect_exit 2 env -u DISPLAY -u WAYLAND_DISPLAY -u SDL_VIDEODRIVER "$orrery" viz endless.yaml
     expect_said 'no display'
     ! grep -q UNKNOWN out || fail 'a report follows the error of viz'

@@ -47,4 +47,4 @@ sed 's/claimName/claimname/' fleet/kubernetes-merge.yaml >misspelt.yaml
 expect_exit 1 "${job[@]}" misspelt.yaml
 expect_said "misspelt.yaml: 'claimName' is a required property"
 
-[[ -z ${ORRERY_TEST_LONG:-} ]] || "$root/tests/testbed/fleet/slurm.sh"
+! is_long Slurm || "$root/tests/testbed/fleet/slurm.sh"

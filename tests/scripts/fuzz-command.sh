@@ -68,7 +68,7 @@ echo "{extends: '$root/scenarios/trace-sqlite.yaml', end: {at: 1ms, when: null, 
 expect_exit 0 "$orrery" check first/trace.yaml
 
 # Both planted bugs are found in a world without a timeline, and shrink to one fault.
-if [[ -x ${orrery%/*}/planted/orrery ]]; then
+if has_program "${orrery%/*}/planted/orrery"; then
     for plant in disks_not_settled rejoining_path_unregisters; do
         ORRERY_PLANT=$plant expect_exit 5 "${orrery%/*}/planted/orrery" fuzz "$root/scenarios/fuzz/san.yaml" \
             --seed 5 --recovery 20s --fail-fast --artifacts $plant

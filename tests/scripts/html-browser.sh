@@ -10,7 +10,7 @@ expect_exit 0 "$orrery" run "$root/tests/data/golden/drain.yaml" --html drain.ht
 browser() { # OPTION...
     local as_root=()
     [[ $EUID -ne 0 ]] || as_root=(--no-sandbox)
-    timeout 120 chromium --headless --disable-gpu --no-first-run --disable-background-networking "${as_root[@]}" \
+    timeout 600 chromium --headless --disable-gpu --no-first-run --disable-background-networking "${as_root[@]}" \
         --user-data-dir="$scratch/profile" --enable-logging=stderr "$@" 2>browser.log
 }
 

@@ -76,7 +76,7 @@ for command in run test viz; do
     printed=$({ "$orrery" $command --help; [[ $command != viz ]] || "$B/orrery-viz" --help; } | grep -oE -- '(^|[ ,])--[a-z-]+' | tr -d ' ,' | grep -vxE -- '--(help|usage|version)' | LC_ALL=C sort -u)
     [[ $printed == "$documented" ]] || fail "options in $command --help: $printed; in the man page: $documented"
 done
-if type -P man >/dev/null; then
+if has_program man; then
     # man warns of what it cannot lay out.
     complaints=$(LC_ALL=C.UTF-8 MANROFFSEQ='' MANWIDTH=80 man --warnings=w -E UTF-8 -l docs/orrery.1 2>&1 >/dev/null)
     [[ -z $complaints ]] || fail "man: $complaints"

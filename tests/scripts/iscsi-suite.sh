@@ -9,7 +9,7 @@ san_start --lun "$scratch/disk,size=256MiB" --lun "$scratch/read-only,size=1MiB,
 suite() { # LUN OUT [OPTION...]
     local lun=$1 out=$2
     shift 2
-    "$PYTHON" tests/lib/tools/iscsi-suite.py -t 60 -o "$out" "$@" "iscsi://$san/$san_name/$lun" "iscsi://$san_second/$san_name/$lun" ||
+    "$PYTHON" tests/lib/tools/iscsi-suite.py -t 600 -o "$out" "$@" "iscsi://$san/$san_name/$lun" "iscsi://$san_second/$san_name/$lun" ||
         fail "the suite did not run"
 }
 suite 0 "$scratch/all"

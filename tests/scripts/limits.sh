@@ -66,7 +66,7 @@ cmp -s ample.json scarce.json || fail 'a run with little memory has another resu
 
 # ---- files of gigabytes ----
 expect_exit 2 within 102400 merge huge && expect_said 1GiB
-[[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
+is_long 'files of gigabytes' || exit 0
 
 yes | head -c 9G >dense.img
 refuses '8192 MiB' 'networks: {lan: 1Gbit/s}

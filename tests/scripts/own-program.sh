@@ -70,7 +70,7 @@ for how in null stack abort assert; do
     expect_exit 0 './my frail' debug "$how.yaml"
     expect_said 'at 0.250 s: '
     grep -qE '^ *node2 +child +has failed' "$scratch/out" || fail "debug does not stop at $how: $(head -n 3 "$scratch/out")"
-    if type -P gdb >/dev/null && [[ $(uname -m) == x86_64 && $how != stack ]]; then
+    if has_program gdb && [[ $(uname -m) == x86_64 && $how != stack ]]; then
         expect_exit 0 gdb -nx -batch -ex "target remote | './my frail' debug $how.yaml --gdb" -ex bt
         expect_said ' in crash ('
     fi
@@ -145,5 +145,21 @@ while read -r command; do
     expect_exit 0 sh -c "$command"
 done < <(grep -oE '\./counter (run|test|fuzz) counter\.yaml[^`]*' "$root/docs/own-software.md" |
     if [[ -n ${ORRERY_TEST_LONG:-} ]]; then cat; else sed 's/1\.\.100/1..5/; s/ fuzz / fuzz --runs 30 /'; fi)
+if has_program "$orrery-viz"; then
+    PATH=${orrery%/*}:$PATH expect_exit 0 ./counter viz counter.yaml --png counter.png
+    expect_said 'repeat  ./counter run counter.yaml'
+fi
+
+# A scenario can expect a probe, which changes nothing in its run.
+hash_of() { ./counter run counter.yaml "$@" | grep -o 'hash [0-9a-f]*$'; }
+skips='expect=[reaches a copy skips a value]'
+expect_exit 0 ./counter run counter.yaml --set "$skips"
+expect_said 'first at'
+[[ $(hash_of --set "$skips") == "$(hash_of --set 'expect=[]')" ]] || fail 'an expected probe changes the run'
+expect_exit 1 ./counter run counter.yaml --set "$skips" --set 'timeline=[]' --set 'end={at: 1s}'
+expect_said 'not reached'
+expect_exit 2 ./counter check counter.yaml --set 'expect=[{reaches: a copy skips a valeu}]'
+expect_said "'a copy skips a value'"
+
 expect_exit 2 ./counter run counter.yaml --real --until 2s
 expect_said "--real cannot run the software 'counter'"

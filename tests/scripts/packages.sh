@@ -5,7 +5,7 @@
 
 rm -f "$B"/*.deb
 expect_exit 0 env DEBEMAIL=packages@example.org make deb PGO=0 # other tests are using this build
-[[ -z ${ORRERY_TEST_LONG:-} ]] || expect_exit 0 lintian --allow-root --fail-on error,warning "$B"/*.deb
+! is_long lintian || expect_exit 0 lintian --allow-root --fail-on error,warning "$B"/*.deb
 ! dpkg-deb --field "$B"/orrery_*.deb Depends | grep -qi sdl || fail "the package orrery needs SDL"
 for package in "$B"/*.deb; do
     dpkg-deb --extract "$package" "$scratch/root"
@@ -21,7 +21,7 @@ if [[ -e .git ]]; then
     expect_exit 0 make dist "B=$scratch"
     tar -xzf "$scratch"/orrery-*.tar.gz -C "$scratch"
     [[ $(bash "$scratch"/orrery-*/packaging/commit.sh name) == "$commit" ]] || fail "the archive does not know its commit"
-    if [[ -n ${ORRERY_TEST_LONG:-} ]]; then
+    if is_long 'a build of the source archive'; then
         expect_exit 0 make -C "$scratch"/orrery-*/ install O=0 VIZ=0 "PREFIX=$scratch/my prefix"
         rm -r "$scratch"/orrery-*/
         expect_exit 0 env -C / "$scratch/my prefix/bin/orrery" run scenarios/live-migration.yaml
@@ -75,8 +75,8 @@ expect_exit 2 ./misnamed --version
 expect_said "record 2 of the service 'counter'"
 
 # Over POSIX, on loopback: the second process stores what the first counts.
-timeout 60 ./counter node counter 127.0.0.1 127.0.0.2 --state one >/dev/null &
+timeout 600 ./counter node counter 127.0.0.1 127.0.0.2 --state one >/dev/null &
 first=$!
-exec 3< <(exec timeout 60 ./counter node counter 127.0.0.1 127.0.0.2 --self 2 --state two)
+exec 3< <(exec timeout 600 ./counter node counter 127.0.0.1 127.0.0.2 --self 2 --state two)
 grep -q -m 1 counter.saved <&3 || fail "the copy saved nothing over POSIX"
 kill "$first" $!

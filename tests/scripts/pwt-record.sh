@@ -6,32 +6,46 @@ CC=${CC:-cc}
 
 expect_exit 0 "$CC" -O2 -std=c11 -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror -shared -fPIC -pthread \
     -o "$scratch/pwt-record.so" scripts/pwt-record.c -lz
-# Writes pages 1000 to 1099 of its mapping again and again, after a pause in which the recording begins, and page 5000 once.
+# Writes pages 1000 to 1099 of its mapping again and again, and page 5000 once. It takes the place of the recorder's
+# sleep, so that the two take turns: each of its rounds is one interval.
 cat >"$scratch/writer.c" <<'CODE'
 #define _GNU_SOURCE
+#include <stdatomic.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
+static atomic_int sleeps, rounds;
+int clock_nanosleep(clockid_t clock, int flags, const struct timespec *until, struct timespec *left)
+{
+    for (sleeps++; rounds < sleeps && rounds < 40;) {
+        usleep(1000);
+    }
+    return usleep(1000);
+}
 int main(void)
 {
-    const struct timespec pause = {0, 5000000}, begin = {0, 100000000};
+    struct stat threads;
+    int is_recorded = stat("/proc/self/task", &threads) == 0 && threads.st_nlink > 3;
     volatile char *m = mmap(0, 64 << 20, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     for (int i = 0; i < 16384; i++) {
         m[i * 4096] = 1;
     }
-    nanosleep(&begin, 0);
-    for (int k = 0; k < 40; k++) {
-        for (int i = 1000; i < 1100; i++) {
-            m[i * 4096] = (char)k;
+    for (; rounds < 40; rounds++) {
+        while (is_recorded && sleeps <= rounds) {
+            usleep(1000);
         }
-        if (k == 35) {
+        for (int i = 1000; i < 1100; i++) {
+            m[i * 4096] = (char)rounds;
+        }
+        if (rounds == 35) {
             m[5000 * 4096] = 2;
         }
-        nanosleep(&pause, 0);
     }
     return 0;
 }
 CODE
-expect_exit 0 "$CC" -O1 -o "$scratch/writer" "$scratch/writer.c"
+expect_exit 0 "$CC" -O1 -rdynamic -o "$scratch/writer" "$scratch/writer.c"
 
 record() { # FILE [NAME=VALUE...]
     local file=$1

@@ -2,7 +2,6 @@
 # Other people's programs as witnesses of a real run, and what is left when one is killed.
 . "${0%/*}/../lib/tools/script-test.sh"
 
-[[ -n ${ORRERY_TEST_LONG:-} ]] || skip "it runs in make test-long"
 unshare --user --map-root-user --net --pid --fork true 2>/dev/null || skip "namespaces are forbidden"
 PATH=$PATH:/usr/sbin:/sbin
 
@@ -39,6 +38,7 @@ descendants() { # PROCESS
 begin_session() { # SOCKET; sets supervisor and processes
     "$orrery" session "$scratch/volume.yaml" --real --socket "$1" >/dev/null 2>&1 &
     supervisor=$!
+    await listens_at "$1"
     expect_exit 0 "$orrery" ctl "$1" run 'until=db.ledger.records > 0' limit=1min
     processes=$(descendants $supervisor | paste -sd,)
 }
@@ -56,15 +56,12 @@ wait
 begin_session "$scratch/s2"
 expect_exit 0 "$orrery" ctl "$scratch/s2" 'do' 'fault: {machine: node3, freeze: true}'
 { kill -KILL $supervisor && wait $supervisor; } 2>/dev/null
-for _ in {1..300}; do
-    ps -o stat= -p "$processes" | grep -qv ^Z || break
-    sleep 0.1
-done
+all_have_ended() { ! ps -o stat= -p "$processes" | grep -qv ^Z; }
+await all_have_ended
 [[ $processes == *,*,*,*,*,* ]] || fail "the machines did not start"
-! ps -o stat= -p "$processes" | grep -qv ^Z || fail "processes outlive the supervisor"
 
 # ping loses the VM while it is paused, and finds it again on the other node.
-[[ -w /dev/net/tun ]] || skip "/dev/net/tun is not accessible"
+[[ -w /dev/net/tun ]] || { skip_part "/dev/net/tun is not accessible" && exit; }
 cat >"$scratch/ping.yaml" <<'END'
 networks: {lan: 1Gbit/s}
 nodes: {node1..node2: {memory: 1GiB, nics: [lan]}}
@@ -82,7 +79,7 @@ END
 expect_exit 0 "$orrery" run "$scratch/ping.yaml" --real
 
 # tgt has no UNMAP, and does not fence.
-command -v tgtd >/dev/null || skip "tgt is not installed"
+is_long tgt && has_program tgtd || exit 0
 expect_exit 0 "$orrery" run "$scratch/volume.yaml" --real --tgt
 cat >"$scratch/crash.yaml" <<'END'
 extends: volume.yaml

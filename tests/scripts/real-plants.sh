@@ -2,16 +2,17 @@
 # In a real run the oracles find planted bugs, and find nothing without them. The runs wait side by side.
 . "${0%/*}/../lib/tools/script-test.sh"
 
-[[ -n ${ORRERY_TEST_LONG:-} ]] || skip "it runs in make test-long"
 unshare --user --map-root-user --net --pid --fork true 2>/dev/null || skip "namespaces are forbidden"
 [[ -x $B/planted/orrery ]] || skip "there is no $B/planted/orrery; make planted"
 
 # The bug, the oracle that must fail, the scenario, and options.
 cases=(
-    'vm_lease_endless one-instance tests/data/plants/failover-hang.yaml --until 40s'
-    'failover_before_fence one-instance tests/data/plants/failover-isolated.yaml --until 40s'
     'skip_page memory tests/data/real/move.yaml'
     'write_not_done durable tests/data/real/ledger.yaml'
+)
+! is_long 'the bugs of clusters, replicas and snapshots' || cases+=(
+    'vm_lease_endless one-instance tests/data/plants/failover-hang.yaml --until 40s'
+    'failover_before_fence one-instance tests/data/plants/failover-isolated.yaml --until 40s'
     'old_coordinator_not_fenced one-coordinator tests/data/real/coordinator.yaml'
     'replica_skips_write replica-points tests/data/real/replica.yaml'
     'merge_into_snapshot snapshots tests/data/plants/snapshots.yaml'

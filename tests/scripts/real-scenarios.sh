@@ -2,16 +2,15 @@
 # Shipped scenarios end alike as real processes and in the simulator. The runs wait side by side.
 . "${0%/*}/../lib/tools/script-test.sh"
 
-[[ -n ${ORRERY_TEST_LONG:-} ]] || skip "it runs in make test-long"
 unshare --user --map-root-user --net --pid --fork true 2>/dev/null || skip "namespaces are forbidden"
 [[ -w /dev/net/tun ]] || skip "/dev/net/tun is not accessible"
 
 # None of them has a fault that must meet a short step of an operation: that would be a race.
-files=(scenarios/{idle,sixteen-mebibytes,templates/host-fails}.yaml
-    scenarios/cluster/{force-quorum,force-quorum-split,host-crashes,last-man-standing}.yaml
-    scenarios/cluster/{pause-and-move,preferred-owners,reboot-or-shut-down}.yaml
-    scenarios/disks/{controllers,drain,shared-nothing}.yaml scenarios/memory/{failover,migration,settings}.yaml
-    scenarios/{snapshots/cluster,versions/watchdog,volumes/path-lost}.yaml tests/data/real/{replica,merge-after-failover,stale-target,left-behind,shares}.yaml)
+files=(scenarios/{sixteen-mebibytes,cluster/pause-and-move,disks/drain,volumes/path-lost}.yaml tests/data/real/shares.yaml)
+! is_long 'the other scenarios' || files+=(scenarios/{idle,templates/host-fails}.yaml
+    scenarios/cluster/{force-quorum,force-quorum-split,host-crashes,last-man-standing,preferred-owners,reboot-or-shut-down}.yaml
+    scenarios/disks/{controllers,shared-nothing}.yaml scenarios/memory/{failover,migration,settings}.yaml
+    scenarios/{snapshots/cluster,versions/watchdog}.yaml tests/data/real/{replica,merge-after-failover,stale-target,left-behind}.yaml)
 for file in "${files[@]}"; do
     timeout 600 "$orrery" run "$file" --real --compare >"$scratch/${file//\//-}.out" 2>&1 &
     sleep 2

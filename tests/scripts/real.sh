@@ -35,7 +35,7 @@ expect_exit 0 "$orrery" run "$recording"
 expect_said 'recorded from real processes'
 expect_exit 2 "$orrery" diff tests/data/real/drain.yaml "$recording"
 expect_said 'recorded from real processes'
-if [[ -x $B/orrery-viz ]]; then
+if has_program "$B/orrery-viz"; then
     expect_exit 0 "$B/orrery-viz" "$recording" --contact-sheet "$scratch/drain.png"
 fi
 
@@ -67,6 +67,7 @@ nodes: {node1..node2: {memory: 1GiB, nics: [lan], disks: [1GiB]}}
 vms: {web: {node: node1, memory: 4MiB}, db: {node: node2, memory: 4MiB, disks: [16MiB]}}
 END
 "$orrery" session "$scratch/pair.yaml" --real --socket "$scratch/s" --save "$scratch/saved.yaml" >/dev/null &
+await listens_at "$scratch/s"
 ctl() { expect_exit "$1" "$orrery" ctl "$scratch/s" "${@:2}"; }
 ctl 0 'do' 'fault: {machine: node2, reboot: true}'
 ctl 0 'do' '{power: {machine: db, do: power-on}, as: boot}'

@@ -11,7 +11,7 @@ for old in "$released"/*/; do
         [[ $(wc -l <"$scratch/out") -eq $lines ]] || fail "$file: not $lines lines"
         expect_exit 0 env -C "$root" "$orrery" run "$old/$file" # it may name a shipped trace
         expect_exit 0 "$orrery" diff "$old/$file" "$old/$file"
-        [[ ! -x $orrery-viz ]] || expect_exit 0 "$orrery" viz "$old/$file" --png picture.png
+        ! has_program "$orrery-viz" || expect_exit 0 "$orrery" viz "$old/$file" --png picture.png
     done <"$old/records.txt"
 
     while IFS=: read -r command options; do

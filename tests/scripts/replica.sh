@@ -5,7 +5,7 @@
 sweeps=(tests/cluster/replica/sweeps/planned.yaml)
 seeds=12
 rows=()
-if [[ ${ORRERY_TEST_LONG:-0} == 1 ]]; then
+if is_long 'the full sweeps'; then
     sweeps=(tests/cluster/replica/sweeps)
     seeds=400
     rows=(all)

@@ -9,7 +9,7 @@ expect_text() { # TEXT, which the report may have wrapped
 }
 
 expect_exit 0 "$orrery" test "$cases"/*.yaml "$cases/sweeps/local.yaml"
-if [[ ${ORRERY_TEST_LONG:-0} == 1 ]]; then
+if is_long 'the full sweeps'; then
     expect_exit 0 "$orrery" test "$cases/sweeps/lun.yaml" "$cases/sweeps/volume.yaml"
 else
     expect_exit 0 "$orrery" run "$cases/sweeps/volume.yaml" --cell as=fixed-vhd,machine=node2

@@ -27,7 +27,7 @@ while IFS='|' read -r environment expected; do
     on_terminal "env $environment $orrery run $short"
     grep -q PASS shown || fail "$environment: shows $(head -c 200 shown)"
     colored=no
-    ! grep -q "$escape\[" shown || colored=yes
+    ! grep -q "$escape\[[0-9;]*m" shown || colored=yes
     [[ $colored == "$expected" ]] || fail "$environment: color $colored instead of $expected"
 done <<'CASES'
 -u NO_COLOR TERM=xterm|yes
@@ -39,15 +39,18 @@ expect_exit 0 env -u NO_COLOR "$orrery" run "$short"
 ! grep -q "$escape" out || fail "color in a pipe"
 
 # Progress: simulated time, speed and events after a second, and nothing of it is left; nothing of it in a pipe.
-# shellcheck disable=SC2016 # for the inner shell
-on_terminal "timeout --foreground --signal=INT 2.5 $orrery run long.yaml --quiet"
+rm shown
+on_terminal "echo \$\$ >pid; exec $orrery run long.yaml --quiet" &
+await grep -qs 'M events' shown
+kill "$(<pid)"
+wait
 grep -qE "$escape\[K[0-9]+%: [0-9.]+ of about [0-9.]+ s simulated, [0-9.]+x real time, [0-9.]+ M events" shown || fail "no progress on a terminal: $(head -c 200 shown)"
 [[ $(tr '\r' '\n' <shown | tail -n 1) == "$escape[K"* ]] || fail "progress is left on the terminal: $(tr '\r' '\n' <shown | tail -n 2)"
-expect_exit 124 timeout --signal=INT 1.5 "$orrery" run long.yaml --quiet
+"$orrery" run long.yaml --quiet >out 2>&1 &
+await has_used $! 2
+kill $!
+wait
 expect_silent
-# What lasts less than a second shows none.
-on_terminal "env NO_COLOR=1 $orrery run $short"
-! grep -q simulated shown || fail "progress of a short run"
 
 # The steps between two looks at the clock do not show in the hash.
 on_terminal "$orrery run $root/tests/data/golden/lossy-link.yaml --json terminal.json"

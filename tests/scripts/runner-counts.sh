@@ -25,7 +25,7 @@ test*) scripts/run-tests.sh || { echo "make: *** [Makefile:9: test] Error 1" >&2
 *) [[ ! -e broken-${1##*/} ]] || { echo "x.c:1:1: error: wrong"; exit 2; } ;;
 esac'
 unset ORRERY_TEST_LONG
-export PATH=$scratch/bin:$PATH TEST_LIMIT=3
+export PATH=$scratch/bin:$PATH TEST_LIMIT=600
 for script in matrix golden plants fuzz fuzz-worlds docs screenshots lint; do
     put "$tree/scripts/$script.sh" 'echo 0 passed, 0 failed'
 done
@@ -51,11 +51,11 @@ a suite leaks|echo "==1==ERROR: LeakSanitizer: detected memory leaks" >&2; summa
 a test is skipped|echo "ok - a::b # SKIP needs c" >"${4#--tap=}"; summary 3 3 0|||0|6 passed, 0 failed, 1 skipped
 a suite dies|kill -9 $$|||2|3 passed, 1 failed
 a suite says nothing|exit 0|||2|3 passed, 1 failed
-a suite hangs|sleep 50|||2|3 passed, 1 failed
 a script says FAIL||echo "FAIL a"||2|5 passed, 1 failed
 a script complains||echo "a.sh: line 3: oops"||2|5 passed, 1 failed
 a script ends badly||exit 3||2|5 passed, 1 failed
 a script skips||echo "SKIP a: needs b"||0|5 passed, 0 failed, 1 skipped
+a script skips a part||echo "SKIP part of a: needs b"||0|6 passed, 0 failed, 1 skipped
 goldens hold|||echo 7 passed, 0 failed|0|27 passed, 0 failed
 goldens differ|||echo FAIL x; echo 7 passed, 2 failed; exit 1|2|27 passed, 6 failed
 goldens are skipped in part|||echo 7 passed, 0 failed, 1 skipped|0|27 passed, 0 failed, 3 skipped
@@ -96,11 +96,16 @@ while IFS='|' read -r step _; do
     esac || fail "tests/data/more-steps.txt names no step: $step"
 done <tests/data/more-steps.txt
 
+# A step that hangs fails at the limit. On a busy machine the build may do so before it.
+put "$tree/build/suites/one" 'sleep 600'
+TEST_LIMIT=1 expect_exit 1 "$tree/scripts/run-tests.sh"
+expect_said 'FAIL did not end within 1 s'
+
 # A signal ends the runner, and the step that it is in.
 mkfifo "$tree/started"
 put "$tree/build/suites/one" 'echo $$ >started; exec sleep 600'
 for signal in INT TERM; do
-    TEST_LIMIT=600 env --default-signal=INT "$tree/scripts/run-tests.sh" >"$scratch/out" 2>&1 &
+    env --default-signal=INT "$tree/scripts/run-tests.sh" >"$scratch/out" 2>&1 &
     read -r step <"$tree/started"
     kill "-$signal" $!
     wait $! && fail "exit 0 after SIG$signal"

@@ -21,6 +21,6 @@ diff <(grep -n '# need$' "$data/Test-Needs.ps1" | cut -d: -f1) \
     <(sed -n 's/.*<error message="Test-Needs.ps1:\([0-9]*\): .*/\1/p' needs.xml | sort -nu) >changes ||
     fail "other lines are needs: $(cat changes)"
 
-[[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
+is_long 'the effect of every cmdlet' || exit 0
 expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Cmdlets.ps1" --reboot-time 10s
 expect_said 'all steps hold'

@@ -37,7 +37,7 @@ for said in 'nodes: [hv1, hv2, hv3]' 'version: 2012-r2' 'witness: witness' 'memo
 done
 ! grep -q 'not exported' out || fail "the export has warnings"
 
-[[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
+is_long 'each way in which a script can end' || exit 0
 
 # However a script ends, its last table is printed, and its status is passed on.
 while IFS='|' read -r status ending said; do

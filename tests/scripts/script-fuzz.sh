@@ -63,7 +63,7 @@ expect_said 'scripts need PowerShell'
 [[ -z $(ls temporary) ]] || fail "temporary files are left"
 
 PATH=$PATH:$root/build/powershell/bin
-[[ -n ${ORRERY_TEST_LONG:-} ]] && command -v pwsh >/dev/null || exit 0
+is_long 'a real PowerShell' && has_program pwsh || exit 0
 echo '1..12 | % { Start-Sleep 5; if (Get-ClusterNode | ? State -eq Down) { throw "lost $($args)" } }' >watch.ps1
 XDG_CACHE_HOME=${orrery%/*}/cache expect_exit 1 "$orrery" fuzz c.yaml --script watch.ps1 --faults machine --runs 6 --fail-fast --no-shrink
 expect_said 'watch.ps1:1: lost'

@@ -15,7 +15,7 @@ expect_said 'after: OK Healthy, jobs [], 0 lost, pool Healthy, subsystem Healthy
 expect_exit 0 "$orrery" script "$examples/pool.yaml" "$examples/Update-Pool.ps1" --reboot-time 1min
 expect_exit 1 "$orrery" script "$examples/pool.yaml" "$examples/Update-Pool.ps1" --reboot-time 1min -Naive
 
-[[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
+is_long 'exports and imports' || exit 0
 
 # The kind of storage survives an export and an import.
 while read -r scenario said; do

@@ -55,7 +55,7 @@ mkdir temporary
 mkfifo ready
 echo '[IO.File]::WriteAllText("ready", "`n"); while ($true) { Start-Sleep -Milliseconds 1 }' >endless.ps1
 TMPDIR=$PWD/temporary "$orrery" script c.yaml endless.ps1 --limit 8000h >out 2>&1 &
-timeout 300 cat ready >/dev/null
+timeout 600 cat ready >/dev/null
 kill -TERM $!
 wait $!
 status=$?

@@ -85,12 +85,9 @@ for _ in {1..20}; do
         echo "write -P 9 ${mib}M 1M"
     done
 done >writes
-timeout 20 stdbuf -oL qemu-io -f raw "$(url 0)" <writes >written 2>&1 &
+stdbuf -oL qemu-io -f raw "$(url 0)" <writes >written 2>&1 &
 writer=$!
-for ((i = 0; i < 500; i++)); do
-    ! grep -qs wrote written || break
-    sleep 0.02
-done
+await grep -qs wrote written
 san_stop
 [[ $san_code -eq 143 ]] || fail "ends with $san_code in the middle of writes: $(tail -n 3 "$san_said" | tr '\n' '|')"
 { kill "$writer" && wait "$writer"; } 2>/dev/null # it would look for its server for ever

@@ -40,7 +40,7 @@ afresh
 serve a.img b.img
 step hang
 step atomic &
-for _ in {1..600}; do compgen -G 'san-state/*atomic' >/dev/null && break; sleep 0.05; done
+await compgen -G 'san-state/*atomic' >/dev/null
 san_stop KILL 2>/dev/null
 wait
 rm a.img.hang

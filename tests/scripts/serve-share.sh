@@ -100,7 +100,7 @@ expect_said lock
 smb 'del a.vhdx' >/dev/null 2>&1
 rm folder/a.vhdx || fail "a file was removed under another client"
 echo 'write 0 512' >&"${COPROC[1]}"
-timeout 60 grep -qm 1 'write failed' <&"${COPROC[0]}" || fail "a write to a removed file succeeds"
+timeout 600 grep -qm 1 'write failed' <&"${COPROC[0]}" || fail "a write to a removed file succeeds"
 echo quit >&"${COPROC[1]}"
 
 # ---- a failed flush is not forgotten when the file is closed ----

@@ -88,6 +88,7 @@ cmp -s before.yaml piped.yaml || fail "a save that failed has changed the file"
 # The socket, with ctl and with socat.
 "$orrery" session "$world" --socket s --save socket.yaml &
 session=$!
+await listens_at s
 expect_exit 0 "$orrery" ctl s run 5s
 [[ $(stat -c %a s) == 600 ]] || fail "the socket has mode $(stat -c %a s)"
 expect_exit 2 "$orrery" session "$world" --socket s
@@ -101,7 +102,7 @@ expect_said node3
 expect_exit 2 "$orrery" ctl s "do" 'drain: ndoe1'
 expect_said "did you mean 'node1'"
 expect_exit 2 "$orrery" ctl s "do" 'drain: {'
-if command -v socat >/dev/null; then
+if has_program socat; then
     [[ $(request get '{"expression": "db.node"}' | socat -t 60 - UNIX-CONNECT:s | jq -r .result.value) == node3 ]] || fail "socat gets no answer"
 fi
 
@@ -111,7 +112,7 @@ start_year() {
     { request subscribe '{"kinds": ["replica.*"]}'; request run '{"for": "8000h"}'; } >&"${client[1]}"
     grep -q -m 1 '"method":"record"' <&"${client[0]}"
 }
-if command -v socat >/dev/null; then
+if has_program socat; then
     start_year
     expect_exit 0 "$orrery" ctl s pause
     grep -q -m 1 '"stopped":"pause"' <&"${client[0]}" || fail "the run was not paused"
@@ -132,10 +133,12 @@ expect_exit 2 "$orrery" session missing.yaml --socket s
 # A killed session leaves a socket that the next one takes over; no other file is taken.
 "$orrery" session "$world" --socket s &
 session=$!
+await listens_at s
 expect_exit 0 "$orrery" ctl s pause
 { kill -KILL "$session" && expect_end 137; } 2>/dev/null
 "$orrery" session "$world" --socket s --save signal.yaml &
 session=$!
+await listens_at s
 expect_exit 0 "$orrery" ctl s run 1s
 kill "$session"
 expect_end 143

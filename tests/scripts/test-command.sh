@@ -112,9 +112,11 @@ grep -q "\"run_hash\": \"$swept\"" sweeps.json || fail 'orrery test does not run
 # 4: the limit on wall time; others go on.
 sed 's/^end:.*/end: {at: 1000h}/; s/every: 10ms, count: 100/every: 10us/' suite/ping.yaml >long.yaml
 grep -q '^end:' long.yaml || echo 'end: {at: 1000h}' >>long.yaml
-expect_exit 4 "$orrery" test long.yaml suite/ping.yaml --wall-limit 300ms
+cp long.yaml longer.yaml
+expect_exit 4 "$orrery" test long.yaml longer.yaml --jobs 1 --wall-limit 300ms
 expect_said 'the limit on wall time of 0.3 s was reached'
-expect_said '1 passed, 0 failed, 1 unknown'
+expect_said '0 passed, 0 failed, 2 unknown'
+expect_exit 0 "$orrery" test suite/ping.yaml --wall-limit 1h
 
 # 3: a run that is another the second time.
 expect_exit 3 env ORRERY_PLANT=unrepeatable "$planted" test "$failing" --artifacts kept
@@ -123,7 +125,7 @@ expect_said 'does not repeat: the hash was '
 # ---- outputs ------------------------------------------------------------------------------------------------------------------------
 expect_exit 1 "$orrery" test suite --junit junit.xml --json suite.json --artifacts failed --jobs 3
 cp out lines
-if type -P xmllint >/dev/null; then
+if has_program xmllint; then
     xmllint --noout --schema "$root/tests/lib/tools/junit.xsd" junit.xml oracle.xml defect.xml 2>errors || fail "JUnit: $(head -n 3 errors)"
 fi
 "$PYTHON" "$root/tests/lib/tools/check-schema.py" "$root/docs/report.schema.json" suite.json || fail 'suite.json does not fit its schema'
@@ -281,10 +283,7 @@ for case in INT:130 TERM:143; do
 signal.signal(signal.SIGINT, signal.SIG_DFL)
 os.execv(sys.argv[1], sys.argv[1:])' "$orrery" test a-quick.yaml long.yaml long.yaml --junit stopped.xml --json stopped.json >stopped.out 2>&1 &
     pid=$!
-    for _ in {1..500}; do
-        ! grep -qs '^PASS' stopped.out || break
-        sleep 0.01
-    done
+    await grep -qs '^PASS' stopped.out
     kill -s "${case%:*}" $pid
     code=0
     wait $pid || code=$?

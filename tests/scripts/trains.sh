@@ -17,7 +17,7 @@ compare() { # FILE [OPTION...]
 
 randoms=40 plans=2
 shipped=(scenarios/bench/tcp-1g-ppp.yaml scenarios/replica/branch-office.yaml scenarios/templates/cluster.yaml)
-if [[ -n ${ORRERY_TEST_LONG:-} ]]; then
+if is_long 'all shipped scenarios'; then
     randoms=2000 plans=100
     mapfile -t shipped < <(find scenarios -name '*.yaml' | grep -vE '/(bench|profiles|guests|software)/' | sort)
 fi

@@ -69,7 +69,7 @@ edit() { # ORIGINAL NEW-SIZE COMMAND [ARGUMENT]
 edit fixed.vhd 8388608 resize 8MiB
 edit fixed.vhd 3145728 resize 3MiB
 edit dynamic.vhd 3145728 resize 3MiB
-[[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
+is_long 'the other edits' || exit 0
 
 edit dynamic.vhd 4294967296 resize 4GiB # a block has to make way for the table
 qemu-img create -q -f vpc -o force_size gaps.vhd 6M

@@ -28,7 +28,7 @@ expect_exit 0 "$orrery" run export.yaml --export out=db
 vhd 0 check db/disk1-1.avhdx
 expect_exit 0 "$PYTHON" "$root/tests/lib/tools/foreign-vhdx.py" read db/disk1-1.avhdx second.img
 vhd 0 compare db/disk1-1.avhdx second.img
-! command -v qemu-img >/dev/null || expect_exit 0 qemu-img check db/disk1.vhdx
+! has_program qemu-img || expect_exit 0 qemu-img check db/disk1.vhdx
 
 cat >import.yaml <<'YAML'
 nodes: {node1: {memory: 1GiB, disks: [4GiB]}}

@@ -17,8 +17,8 @@ YAML
 # Presses Ctrl+S until a file has the words: the window ignores the key while an order is on its way.
 saved_with() { # WORDS
     local before file
-    for ((tries = 0; tries < 200; tries++)); do
-        before=$(grep -c '^Saved as' said)
+    before=$(grep -c '^Saved as' said)
+    while kill -0 "$window"; do
         xdotool key ctrl+s
         sleep 0.1
         file=$(sed -n 's/^Saved as //p' said | tail -n +$((before + 1)) | tail -n 1)
@@ -37,7 +37,7 @@ file=$(saved_with 'at: 2.000000001s, live-migrate: {vm: web, to: node2}')
 [[ -n $file ]] || fail "dragging web to node2 saves no migration"
 
 # Whichever run is shown by now, O and Home give the same picture. The first row is "Lose power".
-for ((round = 0; round < 20; round++)); do
+while kill -0 "$window"; do
     xdotool key o Home mousemove --window "$id" 600 100 click 3
     picture_after shift >/dev/null
     xdotool mousemove --window "$id" 630 136 click 1
@@ -49,7 +49,7 @@ file=$(saved_with 'at: 1ns, fault: {machine: node3, crash: true}')
 ! grep -q live-migrate "${file:-pair.yaml}" || fail "an order in the past keeps the later one"
 [[ $("$orrery" run "${file:-pair.yaml}" --json - | grep run_hash) == $("$orrery" run last.orr --json - | grep run_hash) ]] || fail "the saved file is not the run in the window"
 
-for ((round = 0; round < 20; round++)); do
+while kill -0 "$window"; do
     xdotool key ctrl+z
     picture_after shift >/dev/null
     sleep 0.1

@@ -30,24 +30,15 @@ seen_after() { # KEY...
 }
 
 # A window takes its time to become larger or smaller: pictures are taken until one is as it should be.
+is_back() { [[ $(seen_after) == "$start" ]]; }
+is_other() { ! is_back; }
+
 expect_back() { # WHAT SEEN
-    local found=$2
-    for ((tries = 0; tries < 50; tries++)); do
-        [[ $found != "$start" ]] || return
-        sleep 0.05
-        found=$(seen_after)
-    done
-    fail "$1 does not lead back: $found, not $start"
+    [[ $2 == "$start" ]] || await is_back || fail "$1 does not lead back: $2, not $start"
 }
 
 expect_other() { # WHAT SEEN
-    local found=$2
-    for ((tries = 0; tries < 50; tries++)); do
-        [[ -z $found || $found == "$start" ]] || return
-        sleep 0.05
-        found=$(seen_after)
-    done
-    fail "$1 changes nothing"
+    [[ -n $2 && $2 != "$start" ]] || await is_other || fail "$1 changes nothing"
 }
 
 open_window "$viz" run.orr --size 1200x800 --text 12 || fail 'the window does not open'
@@ -98,8 +89,10 @@ Right Return|Return Escape Home
 KEYS
 
 # Space plays from where it is, and stops.
-xdotool key plus plus space
-sleep 0.2
+has_moved() { [[ $(picture_after) != "$first" ]]; }
+first=$(picture_after plus plus)
+xdotool key space
+await has_moved
 xdotool key space
 played=$(seen_after minus minus)
 expect_other 'Space' "$played"
@@ -155,16 +148,10 @@ timeline:
 end: {at: 10h}
 YAML
 open_window "$orrery" viz long.yaml --record long.orr --size 800x600 || fail 'no window of a scenario'
-first=
-for ((tries = 0; tries < 10 && ${#first} == 0; tries++)); do
-    first=$(picture_after) # before its first picture, a window hears no keys
-done
-for ((tries = 0; tries < 300; tries++)); do
-    later=$(picture_after)
-    [[ $later == "$first" ]] || break
-    sleep 0.1
-done
-[[ -n $first && $later != "$first" ]] || fail "the window does not follow the run: ${first:-no picture}, $later"
+hears_keys() { xdotool key p && grep -q '\.png$' said; } # not before its first picture
+await hears_keys
+first=$(picture_after)
+await has_moved || fail "the window does not follow the run"
 xdotool key q
 close_window 0
 ! pgrep -f "$scratch/long|run long.yaml" >/dev/null || fail "the run goes on without its window"

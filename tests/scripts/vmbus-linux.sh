@@ -27,7 +27,7 @@ for name in vmbus clock freezes throttled; do
     expect_exit 0 "$orrery" check "$scratch/linux/$name.yaml"
 done
 expect_exit 0 "$orrery" run "$scratch/linux/vmbus.yaml"
-[[ -n ${ORRERY_TEST_LONG:-} ]] || exit 0
+is_long 'the other scenarios' || exit 0
 
 expect_exit 0 "$orrery" run "$scratch/linux/freezes.yaml"
 expect_exit 0 "$orrery" run "$scratch/linux/throttled.yaml"

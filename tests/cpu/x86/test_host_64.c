@@ -278,10 +278,16 @@ static uint32_t undefined_flags(const struct instruction *i)
 }
 
 /* Takes over from the host what processors may choose: the last bits of estimates, which NaN a dot product gives,
- * and whether an MMX store that faults has changed the x87 status already. */
+ * whether an MMX store that faults has changed the x87 status already, and whether a CALL to an address that is not
+ * canonical has written its return address below the stack. */
 static void allow_for_choices(const struct instruction *i, struct case_64 *own,
                               const struct case_64 *host)
 {
+    const uint64_t below = own->general[X86_ESP] - 8 - WINDOW_DATA, next = own->eip + i->bytes;
+    if (i->opcode == 0xff && own->vector == X86_GP && below <= sizeof own->data - 8 &&
+        memcmp(own->data + below, &next, 8) == 0) {
+        memcpy(own->data + below, host->data + below, 8);
+    }
     if (is_in("17e-17f 1e7", i->opcode) && own->eip == WINDOW_CODE + START &&
         own->vector != X86_UD) {
         /* Registers are saved from the top of their stack, which is in the status. */

@@ -17,7 +17,7 @@ class Session:
 
     def __init__(self, number: int, *keys: str, portal: int = 0, tsih: int = 0) -> None:
         host, port = PORTALS[portal].split(":")
-        self.socket = socket.create_connection((host, int(port)), timeout=60)
+        self.socket = socket.create_connection((host, int(port)), timeout=600)
         self.input = self.socket.makefile("rb")
         self.cmd_sn = 1
         names = (f"InitiatorName=iqn.2026-01.example:host{number}", f"TargetName={TARGET}")

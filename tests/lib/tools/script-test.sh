@@ -27,6 +27,35 @@ skip() { # WHY; ends the test
     exit 0
 }
 
+skip_part() { # WHAT AND WHY; the test goes on
+    echo "SKIP part of ${0##*/}: $*"
+}
+
+# These two tell whether a part of the test can run, and name it if it cannot.
+is_long() { # PART
+    [[ -n ${ORRERY_TEST_LONG:-} ]] || ! skip_part "only make test-long runs $1"
+}
+has_program() { # NAME OR PATH
+    type -P "$1" >/dev/null || ! skip_part "there is no ${1##*/}"
+}
+
+# Repeats a command until it succeeds. A test waits for a state, never for a time; the limit only ends one that hangs.
+await() { # COMMAND...
+    local limit=$((SECONDS + 600))
+    until "$@"; do
+        ((SECONDS < limit)) || ! fail "never came true: $*" || return 1
+        sleep 0.02
+    done
+}
+
+has_used() { # PROCESS CPU-SECONDS
+    (($(ps -o cputimes= -p "$1") >= $2))
+}
+
+listens_at() { # UNIX-SOCKET
+    socat -u /dev/null "UNIX-CONNECT:$1" 2>/dev/null
+}
+
 # Runs a command, keeps both outputs in $scratch/out, and says when it exits otherwise than expected.
 expect_exit() { # CODE COMMAND...
     local expected=$1 code=0

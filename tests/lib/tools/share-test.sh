@@ -15,12 +15,5 @@ enter_namespaces() { # OPTION OF UNSHARE...
     cd "$scratch" || exit
 }
 
-await_port() { # PORT
-    local try
-    for try in {1..600}; do
-        [[ -z $(ss -Hltn "sport = $1") ]] || return 0
-        sleep 0.05
-    done
-    fail "nobody listens at port $1 after $try looks"
-    exit
-}
+listens_at_port() { [[ -n $(ss -Hltn "sport = $1") ]]; }
+await_port() { await listens_at_port "$1" || exit; }

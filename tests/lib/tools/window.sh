@@ -15,8 +15,7 @@ start_display() { # SIZE
     rm -f display
     Xvfb -displayfd 3 -screen 0 "${1}x24" -nolisten tcp 3>display 2>/dev/null &
     server=$!
-    for ((tries = 0; tries < 500; tries++)); do
-        [[ ! -s display ]] || break
+    while [[ ! -s display ]] && kill -0 "$server" 2>/dev/null; do
         sleep 0.02
     done
     [[ -s display ]] || return 1
@@ -34,7 +33,7 @@ stop_display() {
 open_window() { # COMMAND...
     "$@" >said 2>errors &
     window=$!
-    id=$(timeout 60 xdotool search --sync --onlyvisible --name Orrery | head -n 1)
+    id=$(timeout 600 xdotool search --sync --onlyvisible --name Orrery | head -n 1)
     [[ -n $id ]] || { echo "no window: $(cat errors)" >&2; return 1; }
     xdotool windowfocus --sync "$id"
 }
@@ -43,8 +42,7 @@ picture_after() { # KEY...
     local before
     before=$(wc -l <said)
     xdotool key --delay 5 "$@" p
-    for ((tries = 0; tries < 500; tries++)); do
-        [[ $(wc -l <said) -eq $before ]] || break
+    while [[ $(wc -l <said) -eq $before ]]; do
         kill -0 "$window" 2>/dev/null || return # it broke: the test looks at how it ended
         sleep 0.02
     done

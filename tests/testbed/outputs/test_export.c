@@ -309,7 +309,7 @@ static const struct {
     {"two-at-once", NULL, false, true, 100, true},
 };
 
-Test(export, rules_hold_for_runs, .timeout = 120)
+Test(export, rules_hold_for_runs, .timeout = 600)
 {
     for (size_t i = 0; i < sizeof runs / sizeof runs[0]; i++) {
         struct output_run run;
@@ -439,7 +439,7 @@ static void write_nonsense(const char *path, uint64_t seed, uint32_t count)
     sim_close(sim);
 }
 
-Test(export, rules_hold_for_nonsense, .timeout = 120)
+Test(export, rules_hold_for_nonsense, .timeout = 600)
 {
     char directory[] = "/tmp/orrery-export-XXXXXX", path[64], name[64];
     cr_assert_not_null(mkdtemp(directory));

@@ -76,7 +76,8 @@ static uint32_t compare_plans(const char *path, uint32_t stride)
         batch.context = &fresh;
         trial_run(&runner, &batch);
         for (uint32_t i = 0; i < batch.count; i++) {
-            cr_expect_not(fresh.verdicts[i].forked || fresh.verdicts[i].missed_call);
+            cr_expect_not(fresh.verdicts[i].forked || fresh.verdicts[i].missed_call, "%s: plan %u",
+                          path, (unsigned)drafts[i]->number);
             cr_expect_eq(forked.verdicts[i].run_hash, fresh.verdicts[i].run_hash, "%s: plan %u",
                          path, (unsigned)drafts[i]->number);
             count += forked.verdicts[i].forked;

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# No value that the schema allows crashes a run: each numeric key at both ends of its range, and each word of each choice.
+#
+# usage: tests/scripts/ranges.sh [PATTERN]      only the keys that match, such as 'networks.*mtu'
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/stand-in.sh
+. tests/lib/tools/stand-in.sh
+
+expect_exit 0 cc -std=c11 -D_GNU_SOURCE -I"$root" -o schema-ranges "$root/tests/lib/tools/schema-ranges.c" "${orrery%/*}/liborrery.a" \
+    -lyaml -ljansson -lpcap -luv -lmd -lz -lm
+./schema-ranges >schema.json
+cp "$root"/tests/data/ranges/*.yaml "$root/scenarios/traces/idle.pwt.gz" .
+tar -xzf "$root/tests/data/released/0.3.0/export.tar.gz"
+expect_exit 0 "$orrery" image world.yaml && rm world.yaml
+
+worlds=1
+! is_long 'each value in three worlds' || worlds=3
+export LC_ALL=C.UTF-8
+"$PYTHON" "$root/tests/lib/tools/ranges.py" "$orrery" schema.json $worlds "${1:-}" ./*.yaml "$root"/{tests/data/golden,scenarios/{fuzz,regress}}/*.yaml
