@@ -100,6 +100,11 @@ bool board_is_suspended(const struct board *board)
 
 /* ---- wires ---- */
 
+static uint64_t on_stamp(void *board)
+{
+    return ((const struct board *)board)->turns.last_stamp;
+}
+
 static uint64_t on_cycles(void *board)
 {
     return board_cycles(board);
@@ -172,6 +177,7 @@ void board_add_chipset(struct board *board, enum board_kind kind)
                                                             .clock_hz = board->clock_hz,
                                                             .memory = board->memory,
                                                             .cycles = on_cycles,
+                                                            .stamp = on_stamp,
                                                             .interrupt = board_synthetic_interrupt,
                                                             .board = board});
     }

@@ -65,6 +65,8 @@ struct hyperv_options {
     uint64_t clock_hz;
     struct guest_mmu *memory; /* borrowed */
     uint64_t (*cycles)(void *board);
+    /* While an MSR is read: the cycle that RDTSC would show. With several processors that can be ahead of `cycles`. */
+    uint64_t (*stamp)(void *board);
     /* An edge at that processor's local APIC. */
     void (*interrupt)(void *board, uint32_t processor, uint8_t vector);
     void *board;

@@ -27,10 +27,14 @@ enum {
 #define MESSAGE_TIMER_EXPIRED 0x80000010u
 #define MESSAGE_TIMER_BYTES   24u
 
+static uint64_t time_at(const struct hyperv *hyperv, uint64_t cycles)
+{
+    return (uint64_t)((wide)cycles * REFERENCE_HZ / hyperv->with.clock_hz);
+}
+
 uint64_t hyperv_reference_time(const struct hyperv *hyperv)
 {
-    uint64_t cycles = hyperv->with.cycles(hyperv->with.board);
-    return (uint64_t)((wide)cycles * REFERENCE_HZ / hyperv->with.clock_hz);
+    return time_at(hyperv, hyperv->with.cycles(hyperv->with.board));
 }
 
 /* The first cycle that has this reference time; UINT64_MAX: none has. */
@@ -153,7 +157,7 @@ enum x86_msr_answer hyperv_time_read(const struct hyperv *hyperv, uint32_t proce
     }
     switch (number) {
     case MSR_REFERENCE_TIME:
-        *out = hyperv_reference_time(hyperv);
+        *out = time_at(hyperv, hyperv->with.stamp(hyperv->with.board)); /* as the page gives it */
         return X86_MSR_DONE;
     case MSR_TIME_PAGE:
         *out = hyperv->time_page;

@@ -245,3 +245,14 @@ Test(hyperv, a_periodic_timer_owes_one_message_while_its_slot_is_busy)
     cr_expect_eq(rig_load(&rig, SLOT + 4), 24);
     cr_expect_eq(rig_load(&rig, SLOT + 24), 30000, "when it expired");
 }
+
+/* A processor that comes later in a round lives earlier in time, and each of its RDTSCs shows one cycle more than the last. */
+Test(hyperv, reference_time_is_never_behind_a_time_stamp_that_was_read)
+{
+    uint64_t stamp = 0;
+    for (uint32_t i = 0; i < 100000; i++) {
+        stamp = board_stamp(rig.board, 0);
+    }
+    cr_assert_gt(stamp, board_cycles(rig.board));
+    cr_assert_geq(rig_read_msr(&rig, REFERENCE_TIME), stamp * 10000000 / rig.board->clock_hz);
+}
