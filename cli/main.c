@@ -3,10 +3,12 @@
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "cli/base/command.h"
+#include "cpu/x86/translator/translator.h"
 #include "testbed/judge/judge_user.h"
 #include "testbed/language/user_services.h"
 #include "words/diagnostics.h"
@@ -101,11 +103,30 @@ static void spell_out_help(int argc, char **argv)
     }
 }
 
+static bool choose_translation(void)
+{
+    static const char *const words[] = {[X86_TRANSLATE_HOT] = "on",
+                                        [X86_TRANSLATE_NOTHING] = "off",
+                                        [X86_TRANSLATE_SCRAMBLED] = "scrambled"};
+    const char *word = getenv("ORRERY_TRANSLATOR");
+    for (size_t i = 0; word != NULL && i < sizeof words / sizeof *words; i++) {
+        if (strcmp(word, words[i]) == 0) {
+            x86_translator_choose((enum x86_translation)i);
+            return true;
+        }
+    }
+    return word == NULL || word[0] == '\0';
+}
+
 int orrery_main(int argc, char **argv, const struct rt_service *services, uint32_t count)
 {
     char why[256];
     if (!user_services_register(services, count, why, sizeof why)) {
         terminal_complain("%s", why);
+        return COMMAND_WRONG_INPUT;
+    }
+    if (!choose_translation()) {
+        terminal_complain("ORRERY_TRANSLATOR must be on, off or scrambled");
         return COMMAND_WRONG_INPUT;
     }
     if (count > 0 && argc > 0) {

@@ -3,6 +3,7 @@
 
 #include "cpu/x86/x86_blocks.h"
 #include "cpu/x86/x86_flags.h"
+#include "cpu/x86/x86_translated.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -20,8 +21,7 @@ struct x86 *x86_new(const struct x86_options *options)
 {
     SIM_ASSERT(options->clock_hz >= 1000000 && options->clock_hz <= 100 * NS_A_SECOND);
     SIM_ASSERT(options->model != NULL && options->memory != NULL && options->bus != NULL);
-    struct x86 *cpu = calloc(1, sizeof *cpu);
-    SIM_ASSERT(cpu != NULL);
+    struct x86 *cpu = jit_new_processor((options->model->features & X86_HAS_64) != 0);
     cpu->model = options->model;
     cpu->platform = options->platform;
     cpu->features = cpu->model->features | (cpu->platform != NULL ? X86_HAS_APIC : 0);

@@ -8,7 +8,7 @@
  *  P2. Interrupts are taken at the first instruction boundary (or iteration of a string instruction) at or after the cycle in which they are raised,
  *      where the architecture allows it there. x86_run never goes more than one instruction beyond its limit.
  *  P3. Faults are restartable: an instruction that faults has changed nothing but accessed and dirty flags, and what the SDM says it may.
- *  P4. A processor touches its own VM's memory and the bus, and nothing else. So processors of several VMs could run at the same time.
+ *  P4. A processor touches its own VM's memory and the bus, and nothing else but the cache of cpu/x86/translator, which all share.
  *  P5. Whatever bytes it executes, it ends in a state that hardware could be in.
  *
  * docs/internals/cpu.md says how the interpreter works and how to add an instruction. Undefined flags are as the named processors leave them.

@@ -1,6 +1,7 @@
 /* cpu/x86/x86_blocks.c - the cache of decoded blocks: by place, and by page for those whose bytes change. */
 #include "cpu/x86/x86_blocks.h"
 
+#include "cpu/x86/x86_translated.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -21,6 +22,7 @@ struct x86_code_page {
     struct x86_block *first;
     uint64_t *held;   /* a bit for each byte that a block may hold; NULL before the first block */
     uint32_t dropped; /* blocks of it, so far */
+    struct x86_frame_note note;
 };
 
 static size_t size_of(const struct x86_block *block)
@@ -108,6 +110,19 @@ static struct x86_code_page *page_of(struct x86_blocks *blocks, uint32_t frame)
     return &(*level)[frame & (LEVEL_SIZE - 1)];
 }
 
+struct x86_frame_note *x86_blocks_note(struct x86_blocks *blocks, uint32_t frame)
+{
+    return &page_of(blocks, frame)->note;
+}
+
+static void forget_if_unused(struct x86_blocks *blocks, uint32_t frame)
+{
+    const struct x86_code_page *page = page_of(blocks, frame);
+    if (page->first == NULL && page->note.content == 0) {
+        guest_mmu_forget_code(blocks->cpu->memory, frame);
+    }
+}
+
 /* ---- finding and keeping ----------------------------------------------------------------------------------------------------------- */
 
 struct x86_block *x86_blocks_find(struct x86_blocks *blocks, const struct x86_code *at)
@@ -131,7 +146,7 @@ void x86_drop_blocks(struct x86 *cpu)
             struct x86_code_page *page = &blocks->pages[i][j];
             if (page->first != NULL) {
                 page->first = NULL;
-                guest_mmu_forget_code(cpu->memory, i << LEVEL_BITS | j);
+                forget_if_unused(blocks, i << LEVEL_BITS | j);
             }
         }
     }
@@ -275,9 +290,7 @@ static void drop(struct x86_blocks *blocks, struct x86_block *block)
         struct x86_code_page *page = page_of(blocks, x86_block_frame(block, part));
         unlink_page(page, block, x86_block_frame(block, part));
         page->dropped++;
-        if (page->first == NULL) {
-            guest_mmu_forget_code(blocks->cpu->memory, x86_block_frame(block, part));
-        }
+        forget_if_unused(blocks, x86_block_frame(block, part));
     }
     block->cost = X86_COST_NEVER;
 
@@ -288,6 +301,10 @@ static void drop(struct x86_blocks *blocks, struct x86_block *block)
 static void drop_in_page(struct x86_blocks *blocks, uint32_t frame, uint32_t from, uint32_t to)
 {
     struct x86_code_page *page = page_of(blocks, frame);
+    if (page->note.content != 0) {
+        jit_frame_changed(blocks->cpu, frame, &page->note);
+        forget_if_unused(blocks, frame);
+    }
     if (page->first == NULL || !set_held(page->held, from, to, false)) {
         return;
     }

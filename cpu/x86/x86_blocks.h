@@ -62,6 +62,15 @@ struct x86_block *x86_blocks_room(struct x86_blocks *blocks);
 void x86_blocks_anchor(struct x86_blocks *blocks, struct x86_op *op, uint64_t address);
 void x86_blocks_keep(struct x86_blocks *blocks, struct x86_block *block);
 
+/* What the translator knows of a frame. While that has a content, any change to it comes to jit_frame_changed. */
+struct x86_frame_note {
+    uint64_t not_before; /* the cycle from which it may get a content again */
+    uint32_t generation; /* of the cache that has the content */
+    uint16_t content;    /* 0: none */
+    uint8_t versions;    /* contents so far */
+};
+struct x86_frame_note *x86_blocks_note(struct x86_blocks *blocks, uint32_t frame);
+
 /* Makes the budget anew, for as long as the limit allows. */
 void x86_arm(struct x86 *cpu);
 

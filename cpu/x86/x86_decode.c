@@ -68,12 +68,6 @@ struct builder {
     bool ended, is_64;
 };
 
-/* As cpu->budget counts: cycles, and one instruction. String instructions charge themselves. */
-static uint32_t cost_of(const struct x86_row *row)
-{
-    return (row->flags & X86_ROW_TIME) != 0 ? 0 : (uint32_t)row->cycles << X86_BUDGET_SHIFT | 1;
-}
-
 static struct x86_op *append(struct builder *b, const struct x86_op *op, uint32_t cost)
 {
     struct x86_block *block = b->block;
@@ -106,7 +100,7 @@ static void append_jcc(struct builder *b, const struct x86_instruction *i)
 {
     const struct x86_comparison comparison = b->comparison;
     uint32_t condition = x86_variant(&i->op);
-    struct x86_op *op = append(b, &i->op, cost_of(i->row));
+    struct x86_op *op = append(b, &i->op, x86_row_cost(i->row));
     b->returns_rest[op->number] = true;
     b->bytes += i->bytes;
     bool within = aim(b, op, i->op.immediate);
@@ -136,7 +130,7 @@ static void append_jump(struct builder *b, uint32_t cost, uint32_t bytes, uint32
 
 static void append_call(struct builder *b, const struct x86_instruction *i)
 {
-    struct x86_op *op = append(b, &i->op, cost_of(i->row));
+    struct x86_op *op = append(b, &i->op, x86_row_cost(i->row));
     b->bytes += i->bytes;
     (void)aim(b, op, i->op.immediate);
     x86_blocks_anchor(b->cpu->blocks, op, x86_eip_in(b->block, b->bytes));
@@ -156,7 +150,7 @@ static bool append_fast(struct builder *b, const struct x86_instruction *i)
         (b->is_64 ? fast.run == NULL : !x86_select_fast(i, &fast, &comparison))) {
         return false;
     }
-    struct x86_op *op = append(b, &fast, cost_of(i->row));
+    struct x86_op *op = append(b, &fast, x86_row_cost(i->row));
     b->bytes += i->bytes;
     if (i->row->execute == x86_call_rm) { /* where it comes back to */
         op->immediate = (uint32_t)x86_eip_in(b->block, b->bytes);
@@ -171,7 +165,7 @@ static bool append_fast(struct builder *b, const struct x86_instruction *i)
 static void append_plain(struct builder *b, const struct x86_instruction *instruction)
 {
     const struct x86_row *row = instruction->row;
-    struct x86_op *op = append(b, &instruction->op, cost_of(row));
+    struct x86_op *op = append(b, &instruction->op, x86_row_cost(row));
     bool jump = (row->flags & X86_ROW_JUMP) != 0, system = (row->flags & X86_ROW_SYSTEM) != 0;
     op->execute = row->execute;
     op->run = system                             ? x86_op_call_system
@@ -200,7 +194,7 @@ static void append_instruction(struct builder *b, struct x86_instruction *i, uin
     if (flat && is_jcc(i)) {
         append_jcc(b, i);
     } else if (flat && wide && i->row->execute == x86_jump_near) {
-        append_jump(b, cost_of(i->row), i->bytes, i->op.immediate);
+        append_jump(b, x86_row_cost(i->row), i->bytes, i->op.immediate);
     } else if (flat && wide && i->row->execute == x86_call_near) {
         append_call(b, i);
     } else if (!flat || !append_fast(b, i)) {

@@ -149,7 +149,12 @@ enum {
     X86_ZERO = X86_REGISTERS,
     X86_FS_BASE, /* copies, for 64-bit mode */
     X86_GS_BASE,
-    X86_SCRATCH, /* x86_operand_at */
+    X86_SCRATCH,  /* x86_operand_at */
+    X86_NEXT_EIP, /* the translator's base of addresses relative to RIP */
+    /* Its stack window: the linear page, what the TLB adds to that, and all ones if there is none. */
+    X86_WINDOW_PAGE,
+    X86_WINDOW_HOST,
+    X86_WINDOW_CLOSED,
     X86_ANCHORS, /* and all from here on: x86_blocks.h B4 */
     X86_NAMES = 256,
 };
@@ -209,6 +214,7 @@ struct x86 {
     struct x86_blocks *blocks;
     struct x86_watch *watch; /* x86_watch.h; NULL unless a debugger looks on */
     uint32_t watch_edition;  /* that blocks and TLB are fit for */
+    bool translates;         /* translator/jit_run.h */
     bool is_stepped;         /* by the watch: a string instruction does one iteration */
 
     struct x86_segment segments[X86_SEGMENTS];
@@ -227,7 +233,7 @@ struct x86 {
     uint64_t msr_long[X86_LONG_MSRS];
 
     struct x87 x87;
-    union x86_vector_value xmm[X86_REGISTERS];
+    _Alignas(max_align_t) union x86_vector_value xmm[X86_REGISTERS];
     uint32_t mxcsr;
 
     uint64_t features; /* the model's, and X86_HAS_APIC with a platform */
@@ -308,6 +314,16 @@ static inline int64_t x86_signed(uint64_t value, uint32_t bytes)
 static inline bool x86_checks_alignment(const struct x86 *cpu)
 {
     return cpu->cpl == 3 && (cpu->eflags & X86_AC) != 0 && (cpu->cr0 & X86_CR0_AM) != 0;
+}
+static inline bool x86_is_debugged(const struct x86 *cpu)
+{
+    return (cpu->eflags & (X86_TF | X86_RF)) != 0 || (cpu->dr[7] & X86_DR7_ENABLED) != 0;
+}
+/* Whether the next instruction is one for the translator. */
+static inline bool x86_may_translate(const struct x86 *cpu)
+{
+    return cpu->translates && x86_in_64_bit_mode(cpu) && !cpu->shadow && cpu->watch == NULL &&
+           !x86_is_debugged(cpu) && !x86_checks_alignment(cpu);
 }
 void x86_update_mode(struct x86 *cpu);
 /* Drops all decoded instructions. */

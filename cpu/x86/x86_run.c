@@ -11,6 +11,7 @@
 #include "cpu/x86/x86_blocks.h"
 #include "cpu/x86/x86_decode.h"
 #include "cpu/x86/x86_system.h"
+#include "cpu/x86/x86_translated.h"
 #include "cpu/x86/x86_watch.h"
 
 #include "sim/assert.h"
@@ -282,14 +283,9 @@ static void run_carefully(struct x86 *cpu, uint32_t mode)
     cpu->attention = true;
 }
 
-static bool is_debugged(const struct x86 *cpu)
-{
-    return (cpu->eflags & (X86_TF | X86_RF)) != 0 || (cpu->dr[7] & 0xff) != 0;
-}
-
 static SIM_INLINE void run_on(struct x86 *cpu, uint32_t mode)
 {
-    if (is_debugged(cpu)) {
+    if (x86_is_debugged(cpu)) {
         run_carefully(cpu, mode & ~X86_MODE_FLAT);
         return;
     }
@@ -308,6 +304,16 @@ static SIM_INLINE void run_on(struct x86 *cpu, uint32_t mode)
     }
     run_block(cpu, block);
     if (cpu->faulted) {
+        deliver_fault(cpu);
+    }
+}
+
+static __attribute__((noinline)) void run_translated(struct x86 *cpu)
+{
+    enum jit_outcome outcome = jit_run(cpu);
+    if (outcome != JIT_RAN) {
+        run_on(cpu, cpu->mode | (outcome == JIT_INTERPRET_ONE ? X86_MODE_SINGLE : 0));
+    } else if (cpu->faulted) {
         deliver_fault(cpu);
     }
 }
@@ -344,8 +350,8 @@ static __attribute__((noinline)) void run_watched(struct x86 *cpu, struct x86_wa
                                     .is_user = cpu->cpl == 3,
                                     .goes_on = cpu->repeating && cpu->eip == cpu->eip_start};
     watch->bus_context = cpu->bus_context;
-    cpu->is_stepped =
-        watch->before(watch, &where) || is_debugged(cpu) || watch->breaks_at(watch, where.linear);
+    cpu->is_stepped = watch->before(watch, &where) || x86_is_debugged(cpu) ||
+                      watch->breaks_at(watch, where.linear);
     if (cpu->watch_edition != watch->edition) {
         follow_edition(cpu, watch);
     }
@@ -427,6 +433,8 @@ enum x86_stop x86_run(struct x86 *cpu, uint64_t until)
         }
         if (SIM_UNLIKELY(cpu->watch != NULL)) {
             run_watched(cpu, cpu->watch);
+        } else if (x86_may_translate(cpu)) {
+            run_translated(cpu);
         } else {
             run_on(cpu, cpu->mode);
         }

@@ -43,6 +43,12 @@ struct x86_row {
     uint64_t feature; /* X86_HAS_*, 0: every processor has it */
 };
 
+/* As cpu->budget counts: cycles, and one instruction. String instructions charge themselves. */
+static inline uint32_t x86_row_cost(const struct x86_row *row)
+{
+    return (row->flags & X86_ROW_TIME) != 0 ? 0 : (uint32_t)row->cycles << X86_BUDGET_SHIFT | 1;
+}
+
 /* 0 to 0xff: one byte; 0x100 to 0x1ff: behind 0F. NULL: #UD. */
 const struct x86_row *x86_row(uint32_t opcode);
 /* 0F 38 F0 and F1 */

@@ -43,6 +43,8 @@ struct x86_vector_row {
 
 /* Of an operation that x86_vector_note has seen. */
 const struct x86_vector_row *x86_vector_row(const struct x86_op *op);
+/* With its map in bits 9:8, and its prefix in bits 23:16. */
+uint32_t x86_vector_opcode(const struct x86_vector_row *row);
 
 static inline bool x86_vector_is_aligned(const struct x86_vector_row *row)
 {

@@ -171,3 +171,9 @@ const struct x86_vector_row *x86_vector_row(const struct x86_op *op)
 {
     return &entries[op->immediate >> 8].row;
 }
+
+uint32_t x86_vector_opcode(const struct x86_vector_row *row)
+{
+    const struct entry *entry = (const struct entry *)row;
+    return (uint32_t)entry->prefix << 16 | (entry->opcode & 0x3ffu);
+}

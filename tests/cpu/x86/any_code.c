@@ -1,11 +1,15 @@
 #include "tests/cpu/x86/any_code.h"
 
+#include "cpu/x86/translator/jit_run.h"
+#include "cpu/x86/translator/translator.h"
 #include "sim/assert.h"
+#include "sim/crc32c.h"
 #include "tests/cpu/x86/long_machine.h"
 
 #include <string.h>
 
-#define CYCLES 40000u
+#define CYCLES           40000u
+#define INTERRUPT_CYCLES 4000u
 
 /* Physical and linear addresses. Memory is compared below USED. */
 #define GDT        0x8000u
@@ -13,18 +17,18 @@
 #define IDT        0x9000u
 #define HANDLER    0xa000u
 #define OWN_STACK  0xc000u
-#define CODE       0x10000u
+#define CODE       ANY_CODE_AT
 #define CODE_BYTES 0x1100u
-#define DATA       0x14000u
+#define DATA       ANY_CODE_DATA
 #define USED       0x18000u
 
 /* Bits of the first byte. */
 enum { RING_3 = 1, AMD = 2, CODE_32 = 12, TRAPS = 0x70, ALIGNS = 0x80 };
 
 struct outcome {
-    struct x86_registers registers;
-    union x86_vector_value xmm[X86_REGISTERS];
-    uint64_t cycles, instructions;
+    const struct x86 *cpu;
+    uint32_t digest; /* of the registers at each look */
+    struct any_code_counts counts;
     uint8_t memory[USED];
 };
 
@@ -56,6 +60,10 @@ static void write_kernel(struct machine *m)
     for (uint32_t vector = 0; vector < 32; vector++) {
         uint32_t entry = HANDLER + ((with_code >> vector & 1) != 0 ? 0 : 4);
         long_machine_poke(m, IDT + 16 * vector, 0x8e0100080000 | entry);
+    }
+    long_machine_poke(m, IDT + 16 * 32, 0x8e0100080000 | (HANDLER + sizeof handler - 2));
+    for (uint32_t at = CODE; at < USED; at += MMU_PAGE_BYTES) {
+        long_machine_map(m, at / MMU_PAGE_BYTES, DATA | 7);
     }
     /* Data, the code once more, data that can only be read, no memory, and a reserved bit. */
     const uint64_t window[] = {DATA | 7, CODE | 7, DATA | 5 | UINT64_C(1) << 63, 0xfee00007,
@@ -93,7 +101,7 @@ static void set_registers(struct x86 *cpu, const uint8_t *header)
     bool is_user = (header[0] & RING_3) != 0, is_32 = (header[0] & CODE_32) == CODE_32;
     x86_get_registers(cpu, &r);
     r.gdt = (struct x86_table_register){GDT, 0xff};
-    r.idt = (struct x86_table_register){IDT, 32 * 16 - 1};
+    r.idt = (struct x86_table_register){IDT, 33 * 16 - 1};
     r.segments[X86_TR] = (struct x86_segment){TSS, 103, 0x50, 0x8b};
     r.segments[X86_CS].selector = is_user ? (is_32 ? 0x1b : 0x2b) : (is_32 ? 0x30 : 8);
     r.segments[X86_CS].attributes ^= is_32 ? X86_SEGMENT_BIG | X86_SEGMENT_LONG : 0;
@@ -102,6 +110,7 @@ static void set_registers(struct x86 *cpu, const uint8_t *header)
     r.segments[X86_GS].base = LONG_WINDOW;
     r.cr0 |= X86_CR0_AM;
     r.eflags = ((header[0] & TRAPS) == TRAPS ? X86_TF : 0) | (header[0] & ALIGNS ? X86_AC : 0);
+    r.eflags |= header[3] % 4 != 0 ? X86_IOPL : 0;
     for (size_t i = 0; i < X86_REGISTERS; i++) {
         r.general[i] = value_of(header + 4 + 2 * i);
     }
@@ -109,11 +118,35 @@ static void set_registers(struct x86 *cpu, const uint8_t *header)
     x86_set_registers(cpu, &r);
 }
 
-static void execute(const uint8_t *data, size_t size, uint64_t slice, struct outcome *out)
+static void look(void *context, uint8_t byte)
+{
+    struct outcome *out = context;
+    const struct x86 *cpu = out->cpu;
+    const uint64_t rest[] = {byte, cpu->eip, x86_flags(cpu), x86_cycles(cpu), cpu->cr2, cpu->mxcsr};
+    out->digest = crc32c(out->digest, cpu->r, X86_REGISTERS * sizeof *cpu->r);
+    out->digest = crc32c(crc32c(out->digest, cpu->xmm, sizeof cpu->xmm), rest, sizeof rest);
+}
+
+static void run(struct x86 *cpu, uint64_t slice, struct outcome *out)
+{
+    enum x86_stop stop = X86_LIMIT;
+    for (uint64_t end = INTERRUPT_CYCLES; end <= CYCLES; end += INTERRUPT_CYCLES) {
+        while (stop == X86_LIMIT && x86_cycles(cpu) < end) {
+            uint64_t until = x86_cycles(cpu) + slice;
+            stop = x86_run(cpu, until < end ? until : end);
+        }
+        look(out, 0);
+        x86_set_interrupt(cpu, true);
+    }
+}
+
+static void execute(const uint8_t *data, size_t size, enum x86_translation translation,
+                    uint64_t slice, struct outcome *out)
 {
     struct machine m;
     struct x86_statistics statistics;
     uint8_t code[CODE_BYTES];
+    x86_translator_choose(translation);
     long_machine_open(&m, (data[0] & AMD) != 0 ? "amd/zen-64" : "intel/haswell-64",
                       (data[0] & RING_3) != 0 ? 3 : 0);
     write_kernel(&m);
@@ -123,35 +156,36 @@ static void execute(const uint8_t *data, size_t size, uint64_t slice, struct out
     machine_write(&m, CODE, code, sizeof code);
     machine_write(&m, DATA + 0x800, code, sizeof code);
     set_registers(m.cpu, data);
-    enum x86_stop stop = X86_LIMIT;
-    while (stop == X86_LIMIT && x86_cycles(m.cpu) < CYCLES) {
-        uint64_t until = x86_cycles(m.cpu) + slice;
-        stop = x86_run(m.cpu, until < CYCLES ? until : CYCLES);
-    }
+    *out = (struct outcome){.cpu = m.cpu};
+    m.on_text = look;
+    m.context = out;
+    m.cpu->costs.port_exit_cycles = 1;
+    run(m.cpu, slice, out);
     guest_mmu_check(m.mmu);
-    memset(out, 0, sizeof *out);
-    x86_get_registers(m.cpu, &out->registers);
-    memcpy(out->xmm, m.cpu->xmm, sizeof out->xmm);
     x86_statistics(m.cpu, &statistics);
-    out->cycles = x86_cycles(m.cpu);
-    out->instructions = statistics.instructions;
+    out->counts.instructions = statistics.instructions;
+    out->counts.translated_runs = m.cpu->translates ? ((struct jit_processor *)m.cpu)->runs : 0;
     machine_read(&m, 0, out->memory, USED);
     machine_close(&m);
 }
 
-uint64_t any_code_run(const uint8_t *data, size_t size)
+struct any_code_counts any_code_run(const uint8_t *data, size_t size)
 {
-    static struct outcome whole, cut;
+    static struct outcome first, other;
     SIM_ASSERT(size > ANY_CODE_HEADER);
-    execute(data, size, CYCLES, &whole);
-    execute(data, size, 1u + data[1] % 61u, &cut);
-    SIM_ASSERT(whole.cycles == cut.cycles);
-    SIM_ASSERT(whole.instructions == cut.instructions);
-    SIM_ASSERT(whole.registers.eip == cut.registers.eip);
-    SIM_ASSERT(whole.registers.eflags == cut.registers.eflags);
-    SIM_ASSERT(
-        memcmp(whole.registers.general, cut.registers.general, sizeof cut.registers.general) == 0);
-    SIM_ASSERT(memcmp(whole.xmm, cut.xmm, sizeof cut.xmm) == 0);
-    SIM_ASSERT(memcmp(whole.memory, cut.memory, USED) == 0);
-    return whole.instructions;
+    const struct {
+        enum x86_translation translation;
+        uint64_t slice;
+    } others[] = {{X86_TRANSLATE_NOTHING, 1u + data[1] % 61u},
+                  {X86_TRANSLATE_HOT, CYCLES},
+                  {X86_TRANSLATE_SCRAMBLED, 1u + data[2]},
+                  {X86_TRANSLATE_SCRAMBLED, CYCLES}};
+    execute(data, size, X86_TRANSLATE_NOTHING, CYCLES, &first);
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+        execute(data, size, others[i].translation, others[i].slice, &other);
+        SIM_ASSERT(other.digest == first.digest);
+        SIM_ASSERT(other.counts.instructions == first.counts.instructions);
+        SIM_ASSERT(memcmp(other.memory, first.memory, USED) == 0);
+    }
+    return other.counts;
 }

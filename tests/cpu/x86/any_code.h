@@ -6,8 +6,15 @@
 
 /* So many bytes choose the processor, its mode and its registers. Code follows. */
 #define ANY_CODE_HEADER 36u
+/* Where the code is, and three pages of data. Pages at these offsets in the window are data, too. */
+#define ANY_CODE_AT   0x10000u
+#define ANY_CODE_DATA 0x14000u
 
-/* Runs it whole, and in slices. Asserts that both end alike, in a state that hardware could be in. Returns the instructions carried out. */
-uint64_t any_code_run(const uint8_t *data, size_t size);
+struct any_code_counts {
+    uint64_t instructions, translated_runs;
+};
+/* Runs it whole and in slices, interpreted and translated. Asserts that all runs have the same registers at each interrupt and each
+ * output to port E9, and end alike, in a state that hardware could be in. */
+struct any_code_counts any_code_run(const uint8_t *data, size_t size);
 
 #endif

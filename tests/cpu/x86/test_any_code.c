@@ -24,7 +24,7 @@ Test(x86_any_code, fails_only_the_guest_and_does_the_same_however_it_is_cut)
     for (uint32_t seed = 0; seed < count; seed++) {
         uint8_t bytes[ANY_CODE_HEADER + 4096];
         write_bytes(seed, bytes, sizeof bytes);
-        instructions += any_code_run(bytes, sizeof bytes);
+        instructions += any_code_run(bytes, sizeof bytes).instructions;
     }
     cr_assert_gt(instructions / count, 2000, "the programs end too soon to show anything");
 }

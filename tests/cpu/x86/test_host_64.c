@@ -1,5 +1,6 @@
 /* Random instructions of 64-bit mode in ring 3: the plain functions against this machine's processor, and fast operations against the plain
  * functions. Opcodes are drawn from the whole maps, so one that Orrery lacks or invents shows, too. */
+#include "cpu/x86/translator/translator.h"
 #include "cpu/x86/vector/x86_vector.h"
 #include "cpu/x86/x86_parse.h"
 #include "tests/cpu/x86/host_64.h"
@@ -189,6 +190,7 @@ static struct instruction write_instruction(uint8_t *code, const char *opcodes, 
 
 static void open_machine(struct machine *m, bool fast)
 {
+    x86_translator_choose(X86_TRANSLATE_NOTHING);
     long_machine_open(m, MODEL, 3);
     long_machine_poke(m, LONG_TABLES, 0); /* only the window is there */
     long_machine_map(m, 1, CODE_AT | 7);

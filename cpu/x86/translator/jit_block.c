@@ -1,0 +1,317 @@
+#include "cpu/x86/translator/jit_block.h"
+
+#include "cpu/x86/translator/jit_builder.h"
+#include "sim/assert.h"
+
+#define WINDOW_REACH 512 /* from RSP at the check, in both directions */
+#define LINKS_MAX    8u  /* L3 */
+
+struct block {
+    struct jit_key key;
+    uint32_t count, cost;
+    struct jit_instruction instructions[JIT_BLOCK_INSTRUCTIONS];
+};
+
+/* ---- reading and planning ---- */
+
+/* String instructions count as jumps, too, since they may come back to themselves. */
+static bool ends_block(const struct jit_instruction *i)
+{
+    return (i->row->flags & (X86_ROW_JUMP | X86_ROW_SYSTEM)) != 0 && i->emit != jit_branch &&
+           (i->row->flags & X86_ROW_TIME) == 0;
+}
+
+static bool read_block(const struct jit_cache *cache, struct jit_key key, struct block *block)
+{
+    const struct jit_page *page = &cache->pages[key.page];
+    struct x86_instruction parsed;
+    block->key = key;
+    block->count = block->cost = 0;
+    for (uint32_t at = key.offset;
+         block->count < JIT_BLOCK_INSTRUCTIONS &&
+         jit_parse(cache->bytes[page->content], at, page->features, &parsed);
+         at += parsed.bytes) {
+        struct jit_instruction *i = &block->instructions[block->count++];
+        jit_describe(&parsed, page->linear + at, i);
+        block->cost += i->cost;
+        if (ends_block(i)) {
+            break;
+        }
+    }
+    return block->count > 0;
+}
+
+/* Bytes [from, to) of the stack; empty if `from` is not below `to`. */
+struct span {
+    int64_t from, to;
+};
+static const struct span no_span = {INT32_MAX, INT32_MIN};
+
+static struct span joined(struct span a, int64_t from, int64_t to)
+{
+    return (struct span){from < a.from ? from : a.from, to > a.to ? to : a.to};
+}
+
+/* What the instruction accesses at RSP. */
+static struct span span_of(const struct jit_instruction *i)
+{
+    int64_t operand = (int32_t)i->op.displacement;
+    struct span span = jit_is_on_stack(i) ? (struct span){operand, operand + i->rm_bytes} : no_span;
+    return (i->effects & JIT_PUSHES) != 0 ? joined(span, -8, 0)
+           : (i->effects & JIT_POPS) != 0 ? joined(span, 0, 8)
+                                          : span;
+}
+
+/* False: it is not known by how much the instruction moves RSP. */
+static bool follow_rsp(const struct jit_instruction *i, int64_t *moved)
+{
+    uint32_t alu = x86_digit(&i->op);
+    if ((i->effects & JIT_SETS_RSP) == 0) {
+        *moved += (i->effects & JIT_PUSHES) != 0 ? -8 : (i->effects & JIT_POPS) != 0 ? 8 : 0;
+        return true;
+    }
+    *moved += (alu == HOST_SUB ? -1 : 1) * (int64_t)x86_immediate(&i->op);
+    return i->emit != NULL && i->row->execute == x86_alu_rm_imm && i->bytes == 8 &&
+           (alu == HOST_ADD || alu == HOST_SUB);
+}
+
+/* Lets the check before `first` cover as much as it can (W4). Returns the first instruction that it does not cover. */
+static struct jit_instruction *plan_window(struct jit_instruction *first,
+                                           const struct jit_instruction *end)
+{
+    struct jit_instruction *behind = first;
+    struct span all = no_span;
+    int64_t moved = 0;
+    for (struct jit_instruction *i = first; i < end; i++) {
+        struct span own = span_of(i);
+        if (own.from < own.to) {
+            if (moved + own.from < -WINDOW_REACH || moved + own.to > WINDOW_REACH) {
+                break;
+            }
+            all = joined(all, moved + own.from, moved + own.to);
+            first->window_from = (int32_t)all.from;
+            first->window_bytes = (uint32_t)(all.to - all.from);
+            while (behind <= i) {
+                behind++->is_in_window = true;
+            }
+        }
+        if (behind == first || !follow_rsp(i, &moved)) {
+            break;
+        }
+    }
+    return behind == first ? first + 1 : behind;
+}
+
+static bool sees_flags(const struct jit_instruction *i)
+{
+    bool asks_tlb = i->is_in_window
+                        ? jit_has_memory(i) && !jit_is_on_stack(i)
+                        : jit_has_memory(i) || (i->effects & (JIT_PUSHES | JIT_POPS)) != 0;
+    return asks_tlb || i->window_bytes > 0 || (i->effects & (JIT_READS_FLAGS | JIT_MAY_EXIT)) != 0;
+}
+
+static void plan(struct block *block)
+{
+    struct jit_instruction *first = block->instructions, *end = first + block->count;
+    for (struct jit_instruction *i = first; i < end && block->key.kind != JIT_CAREFUL;) {
+        i = plan_window(i, end);
+    }
+    bool matter = true;
+    for (uint32_t n = block->count; n-- > 0;) {
+        first[n].flags_matter = matter;
+        matter = sees_flags(&first[n]) || (matter && (first[n].effects & JIT_SETS_FLAGS) == 0);
+    }
+}
+
+/* ---- ways out ---- */
+
+static uint32_t add_exit(struct jit_builder *b, enum jit_exit_kind kind, uint64_t eip)
+{
+    return jit_cache_add_exit(
+        b->cache, (struct jit_exit){.eip = eip, .page = b->page, .kind = (uint8_t)kind});
+}
+
+static void emit_exit(struct jit_builder *b, enum host_condition when, enum jit_exit_kind kind,
+                      uint64_t eip)
+{
+    uint32_t exit = add_exit(b, kind, eip);
+    (void)emit_jump(b->e, when, jit_cache_stub(b->cache, exit));
+    b->cache->exits[exit].code = jit_cache_position(b->cache);
+}
+
+void jit_exit_to_plain(struct jit_builder *b, const struct jit_instruction *i,
+                       enum host_condition when)
+{
+    SIM_ASSERT(b->flags_in_ax && sees_flags(i));
+    if (b->exit == 0) {
+        b->exit = add_exit(b, JIT_EXIT_PLAIN, i->eip);
+        b->cache->exits[b->exit].unpaid = b->unpaid - i->cost;
+    }
+    (void)emit_jump(b->e, when, jit_cache_stub(b->cache, b->exit));
+}
+
+void jit_charge(struct jit_builder *b)
+{
+    if (b->unpaid != 0) {
+        emit_lea(b->e, 4, JIT_BUDGET, host_at(JIT_BUDGET, -(int32_t)b->unpaid));
+    }
+    b->unpaid = 0;
+}
+
+void jit_go_to(struct jit_builder *b, enum host_condition when, uint64_t eip)
+{
+    uint64_t offset = eip - b->cache->pages[b->page].linear;
+    bool is_near = offset < MMU_PAGE_BYTES;
+    const struct jit_entry *entry =
+        is_near ? jit_cache_find(b->cache, (struct jit_key){b->page, (uint16_t)offset, JIT_NEAR})
+                : NULL;
+    jit_save_flags(b);
+    jit_charge(b);
+    if (entry != NULL) {
+        (void)emit_jump(b->e, when, b->cache->code + entry->code);
+    } else {
+        emit_exit(b, when, is_near ? JIT_EXIT_NEAR : JIT_EXIT_FAR, eip);
+    }
+}
+
+/* ---- emitting ---- */
+
+static void emit_page_check(struct jit_builder *b, uint64_t eip)
+{
+    size_t mapped = guest_tlb_index(eip) * sizeof(struct guest_tlb_entry) +
+                    offsetof(struct guest_tlb_entry, execute);
+    emit_move(b->e, 8, JIT_T0,
+              jit_field_at(offsetof(struct jit_processor, places) + b->page * sizeof(uint64_t)));
+    emit_alu(b->e, HOST_CMP, 8, JIT_T0, host_at(JIT_TLB, (int32_t)mapped));
+    emit_exit(b, HOST_IF_NE, JIT_EXIT_UNMAPPED, eip);
+    emit_store(b->e, 8, JIT_FIELD(cpu.fetch), JIT_T0);
+}
+
+static void emit_window_check(struct jit_builder *b, const struct jit_instruction *i)
+{
+    jit_free_flags(b);
+    jit_charge(b);
+    emit_lea(b->e, 8, JIT_T1, host_at(jit_home(X86_ESP).base, i->window_from));
+    emit_alu(b->e, HOST_SUB, 8, JIT_T1, jit_slot(X86_WINDOW_PAGE));
+    emit_alu(b->e, HOST_OR, 8, JIT_T1, jit_slot(X86_WINDOW_CLOSED));
+    emit_alu_constant(b->e, HOST_CMP, 8, host_direct(JIT_T1),
+                      (int32_t)(MMU_PAGE_BYTES - i->window_bytes));
+    emit_exit(b, HOST_IF_A, JIT_EXIT_CAREFUL, i->eip);
+}
+
+/* `need` is the budget for what follows it. */
+static void emit_instruction(struct jit_builder *b, const struct jit_instruction *i, uint32_t need)
+{
+    if (i->window_bytes > 0) {
+        emit_window_check(b, i);
+    }
+    b->exit = 0;
+    b->unpaid += i->cost;
+    if (i->emit != NULL) {
+        i->emit(b, i);
+    } else {
+        jit_save_flags(b);
+        jit_exit_to_plain(b, i, HOST_ALWAYS);
+    }
+    if (b->exit != 0 && !ends_block(i)) {
+        struct jit_exit *exit = &b->cache->exits[b->exit];
+        exit->code = jit_cache_position(b->cache);
+        exit->need = need;
+        exit->needs_window = i->is_in_window;
+    }
+}
+
+static void emit_body(struct jit_builder *b, struct block *block)
+{
+    const struct jit_instruction *first = block->instructions, *last = first + block->count - 1;
+    uint32_t need = block->cost + JIT_CYCLE;
+    plan(block);
+    jit_cache_add_entry(b->cache, block->key)->need = need;
+    emit_alu_constant(b->e, HOST_CMP, 4, host_direct(JIT_BUDGET), (int32_t)need);
+    emit_exit(b, HOST_IF_B, JIT_EXIT_BUDGET, first->eip);
+    if (block->key.kind == JIT_CAREFUL) {
+        (void)emit_jump(b->e, HOST_BY_CALL, b->cache->gates.move_window);
+    }
+    for (const struct jit_instruction *i = first; i <= last; i++) {
+        need -= i->cost;
+        emit_instruction(b, i, need);
+    }
+    if (!ends_block(last)) {
+        jit_go_to(b, HOST_ALWAYS, last->next_eip);
+    }
+}
+
+/* Returns whether it ends with a call. */
+static bool emit_block(struct jit_builder *b, struct block *block)
+{
+    const struct jit_instruction *last = &block->instructions[block->count - 1];
+    *b = (struct jit_builder){b->cache, b->e, b->page, .flags_in_ax = true};
+    if (block->key.kind == JIT_FAR) {
+        (void)jit_cache_add_entry(b->cache, block->key);
+        emit_page_check(b, block->instructions[0].eip);
+        block->key.kind = JIT_NEAR;
+        if (jit_cache_find(b->cache, block->key) != NULL) {
+            jit_go_to(b, HOST_ALWAYS, block->instructions[0].eip);
+            return false;
+        }
+    }
+    emit_body(b, block);
+    return ends_block(last) && (last->effects & JIT_PUSHES) != 0;
+}
+
+/* Any return may land behind a call, with its target in T0 (jit_gates.h A3). Returns whether `block` is now the one behind the call,
+ * which has to follow at once. */
+static bool emit_landing(struct jit_builder *b, struct block *block)
+{
+    uint64_t eip = block->instructions[block->count - 1].next_eip;
+    const struct jit_key key = {b->page, eip % MMU_PAGE_BYTES, JIT_FAR};
+    if (host_fits_32(eip)) {
+        emit_alu_constant(b->e, HOST_CMP, 8, host_direct(JIT_T0), (int32_t)eip);
+    } else {
+        emit_constant(b->e, JIT_T1, eip);
+        emit_alu(b->e, HOST_CMP, 8, JIT_T0, host_direct(JIT_T1));
+    }
+    (void)emit_jump(b->e, HOST_IF_NE, b->cache->gates.look_up);
+    if (key.offset != 0 && jit_cache_has_room(b->cache) && jit_cache_find(b->cache, key) == NULL &&
+        read_block(b->cache, key, block)) {
+        return true;
+    }
+    emit_exit(b, HOST_ALWAYS, JIT_EXIT_FAR, eip);
+    return false;
+}
+
+struct jit_entry *jit_block_translate(struct jit_cache *cache, struct jit_key key)
+{
+    struct jit_builder b = {.cache = cache, .e = &cache->free, .page = key.page};
+    struct block block;
+    for (bool more = read_block(cache, key, &block); more;) {
+        more = emit_block(&b, &block) && emit_landing(&b, &block);
+    }
+    return jit_cache_find(cache, key);
+}
+
+/* ---- links ---- */
+
+void jit_block_link(struct jit_cache *cache, struct jit_exit *from, struct jit_entry *to)
+{
+    const uint8_t *target = cache->code + to->code;
+    SIM_ASSERT(from->kind == to->kind && from->eip % MMU_PAGE_BYTES == to->offset);
+    if (from->kind == JIT_EXIT_FAR && from->links++ == LINKS_MAX) {
+        target = cache->free.at;
+        emit_constant(&cache->free, JIT_T0, from->eip);
+        jit_emit_look_up(&cache->free, HOST_ALWAYS);
+    } else if (from->kind == JIT_EXIT_FAR) {
+        from->next_link = to->first_link;
+        to->first_link = (uint32_t)(from - cache->exits);
+    }
+    emit_redirect(cache->code + from->code, target);
+}
+
+void jit_block_unlink(struct jit_cache *cache, struct jit_entry *entry)
+{
+    SIM_ASSERT(entry->kind == JIT_FAR);
+    for (; entry->first_link != 0; entry->first_link = cache->exits[entry->first_link].next_link) {
+        emit_redirect(cache->code + cache->exits[entry->first_link].code,
+                      jit_cache_stub(cache, entry->first_link));
+    }
+}

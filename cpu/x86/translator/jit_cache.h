@@ -1,0 +1,150 @@
+/* cpu/x86/translator/jit_cache.h - translated code, shared by all processors of the process.
+ *
+ *     content (4 KiB of bytes) ──► pages (that content at a linear address) ──► entries (blocks, by offset) ──► host code ──► exits
+ *
+ *  K1. Code is made from the cache's own copy of a page, and depends on nothing but that, its linear address and the processor's
+ *      features. So it never becomes wrong, and VMs and reboots share it. Each processor knows where it has seen that page.
+ *  K2. All tables have a fixed size, JIT_CACHE_BYTES in all. When one is full, everything is dropped and `generation` changes. That
+ *      happens only while no translated code is on the host's stack.
+ *  K3. Things are named by their index. Index 0 means none. */
+#ifndef ORRERY_CPU_X86_JIT_CACHE_H
+#define ORRERY_CPU_X86_JIT_CACHE_H
+
+#include "cpu/x86/translator/emitter.h"
+#include "mmu/address.h"
+
+#define JIT_CACHE_BYTES (176u << 20)
+#define JIT_CODE_BYTES  (56u << 20)
+#define JIT_CONTENTS    12288u
+#define JIT_PAGES       16384u
+#define JIT_ENTRIES     (1u << 19)
+#define JIT_EXITS       (3u << 19)
+#define JIT_STUB_BYTES  10u /* of each exit */
+#define JIT_GATE_BYTES  4096u
+
+#define JIT_BLOCK_INSTRUCTIONS 32u
+#define JIT_PAGE_BUCKETS       64u
+#define JIT_CONTENT_BUCKETS    8192u
+#define JIT_COUNTERS           (1u << 18)
+
+struct jit_content {
+    uint32_t digest;
+    uint16_t next, first_page;
+};
+
+struct jit_page {
+    uint64_t linear, features;
+    uint16_t content, next; /* the next page of that content */
+    uint32_t entries[JIT_PAGE_BUCKETS];
+};
+
+enum jit_entry_kind {
+    JIT_NEAR,    /* a block, for jumps from its own page */
+    JIT_FAR,     /* checks that the TLB maps the page, and goes on to that block */
+    JIT_CAREFUL, /* the same block without a stack window (jit_builder.h W4) */
+};
+
+struct jit_entry {
+    uint32_t next; /* in its bucket */
+    uint32_t code; /* an offset in the cache's code */
+    union {
+        uint32_t need;       /* the least budget with which it is entered */
+        uint32_t first_link; /* JIT_FAR: of the exits that have been linked to it */
+    };
+    uint16_t offset;
+    uint8_t kind;
+};
+
+/* The first three are jumps that can be linked to an entry of that kind. */
+enum jit_exit_kind {
+    JIT_EXIT_NEAR = JIT_NEAR,
+    JIT_EXIT_FAR = JIT_FAR,
+    JIT_EXIT_CAREFUL = JIT_CAREFUL,
+    JIT_EXIT_PLAIN,    /* the instruction needs its plain function */
+    JIT_EXIT_BUDGET,   /* the block does not fit */
+    JIT_EXIT_UNMAPPED, /* the check of a far entry has failed */
+    JIT_EXIT_INDIRECT, /* the target, which is in cpu->eip, is not in the processor's table */
+};
+
+/* A way from translated code to jit_run.c. */
+struct jit_exit {
+    uint64_t eip;
+    uint32_t
+        code; /* behind a jump that can be linked; or where the block goes on after a plain function, or 0 */
+    union {
+        uint32_t
+            unpaid; /* JIT_EXIT_PLAIN: the cost of earlier instructions that the budget still lacks */
+        uint32_t next_link; /* JIT_EXIT_FAR */
+    };
+    uint32_t need; /* JIT_EXIT_PLAIN: the least budget for the rest of the block */
+    uint16_t page;
+    uint8_t kind;
+    union {
+        bool needs_window; /* JIT_EXIT_PLAIN: the rest relies on the stack window */
+        uint8_t links;     /* JIT_EXIT_FAR: how often it has been linked */
+    };
+};
+
+struct jit_cache {
+    /* Executable: the gates, a stub for each exit, and the blocks. */
+    uint8_t *code;
+    struct emitter free;
+    struct jit_gates {
+        const uint8_t *enter, *exit, *look_up, *not_found, *move_window;
+    } gates;
+    uint32_t generation;
+    bool scrambles; /* X86_TRANSLATE_SCRAMBLED */
+    uint32_t content_count, page_count, entry_count, exit_count;
+    uint16_t buckets[JIT_CONTENT_BUCKETS];
+    uint8_t counters[JIT_COUNTERS];
+    struct jit_content contents[JIT_CONTENTS];
+    struct jit_page pages[JIT_PAGES];
+    struct jit_entry entries[JIT_ENTRIES];
+    struct jit_exit exits[JIT_EXITS];
+    uint8_t bytes[JIT_CONTENTS][MMU_PAGE_BYTES];
+};
+
+/* It lasts as long as the process. NULL: the system refuses the memory. */
+struct jit_cache *jit_cache_new(void);
+/* For one more content, page and block. Whoever adds something has asked this before. */
+bool jit_cache_has_room(const struct jit_cache *cache);
+void jit_cache_clear(struct jit_cache *cache);
+
+/* These two add what they do not find. */
+uint32_t jit_cache_content(struct jit_cache *cache, const uint8_t bytes[MMU_PAGE_BYTES]);
+uint32_t jit_cache_page(struct jit_cache *cache, uint32_t content, uint64_t linear,
+                        uint64_t features);
+
+/* Where a block begins. */
+struct jit_key {
+    uint16_t page, offset;
+    enum jit_entry_kind kind;
+};
+/* NULL: there is none. */
+static inline struct jit_entry *jit_cache_find(struct jit_cache *cache, struct jit_key key)
+{
+    uint32_t at = cache->pages[key.page].entries[key.offset / (MMU_PAGE_BYTES / JIT_PAGE_BUCKETS)];
+    for (; at != 0; at = cache->entries[at].next) {
+        if (cache->entries[at].offset == key.offset && cache->entries[at].kind == key.kind) {
+            return &cache->entries[at];
+        }
+    }
+    return NULL;
+}
+/* Its code is what is emitted next. */
+struct jit_entry *jit_cache_add_entry(struct jit_cache *cache, struct jit_key key);
+/* Counts one run of code that has no block. True: it has run often enough to get one. */
+bool jit_cache_count_run(struct jit_cache *cache, struct jit_key key);
+
+uint32_t jit_cache_add_exit(struct jit_cache *cache, struct jit_exit exit);
+/* What translated code jumps to in order to take that exit. */
+static inline uint8_t *jit_cache_stub(const struct jit_cache *cache, uint32_t exit)
+{
+    return cache->code + JIT_GATE_BYTES + (size_t)exit * JIT_STUB_BYTES;
+}
+static inline uint32_t jit_cache_position(const struct jit_cache *cache)
+{
+    return (uint32_t)(cache->free.at - cache->code);
+}
+
+#endif

@@ -1,0 +1,81 @@
+/* cpu/x86/translator/jit_instructions.h - the table of the instructions that are translated, and what each does to operands and flags.
+ *
+ *  I1. An instruction that has no row, or that its row does not accept, is left to its plain function.
+ *  I2. The host's opcode, operand size and immediate come from the row and from parsed fields. Prefixes of the guest never reach the host.
+ *
+ * To add one: a row in jit_instructions.c. tests/cpu/x86/test_translator.c draws from all rows. */
+#ifndef ORRERY_CPU_X86_JIT_INSTRUCTIONS_H
+#define ORRERY_CPU_X86_JIT_INSTRUCTIONS_H
+
+#include "cpu/x86/x86_parse.h"
+
+enum jit_use { JIT_UNUSED, JIT_READ, JIT_WRITE, JIT_MODIFY };
+
+/* What an instruction does beside using its operands. */
+enum {
+    JIT_READS_FLAGS = 1 << 0,
+    JIT_SETS_FLAGS = 1 << 1, /* all six, whatever its operands are */
+    JIT_IS_LOGIC = 1 << 2,   /* clears OF, and AF is undefined */
+    JIT_MAY_EXIT = 1 << 3,   /* even without an operand in memory */
+    JIT_PUSHES = 1 << 4,
+    JIT_POPS = 1 << 5,
+    JIT_SETS_RSP = 1 << 6, /* in any other way */
+    JIT_KEEPS_CARRY = 1 << 7,
+};
+
+struct jit_builder;
+struct jit_instruction;
+typedef void jit_emit(struct jit_builder *b, const struct jit_instruction *i);
+
+struct jit_instruction {
+    struct x86_op op; /* an address relative to RIP has X86_NEXT_EIP as its base */
+    const struct x86_row *row;
+    uint64_t eip, next_eip;
+    uint32_t cost; /* as cpu->budget counts */
+
+    /* From the table: */
+    jit_emit *emit;  /* NULL: I1 */
+    uint32_t opcode; /* the host's */
+    uint8_t reg, rm; /* enum jit_use, of general registers and memory */
+    uint8_t bytes, rm_bytes, immediate_bytes;
+    bool is_aligned; /* its operand in memory must be */
+    uint32_t effects;
+
+    /* From its place in the block: */
+    bool flags_matter;   /* somebody may see the flags that it leaves */
+    bool is_in_window;   /* a check covers its pushes, pops and operands at RSP */
+    int32_t window_from; /* it makes that check, for so many bytes from here to RSP */
+    uint32_t window_bytes;
+};
+
+/* `offset` is in the page. False: there is no defined instruction that ends within the page. */
+bool jit_parse(const uint8_t *page, uint32_t offset, uint64_t features,
+               struct x86_instruction *out);
+void jit_describe(const struct x86_instruction *parsed, uint64_t eip, struct jit_instruction *out);
+
+static inline bool jit_has_memory(const struct jit_instruction *i)
+{
+    return (i->op.form & X86_FORM_MEMORY) != 0 && i->rm != JIT_UNUSED;
+}
+static inline uint32_t jit_segment(const struct jit_instruction *i)
+{
+    return i->op.scale >> X86_SEGMENT_SHIFT;
+}
+/* Its operand is RSP plus a constant. */
+static inline bool jit_is_on_stack(const struct jit_instruction *i)
+{
+    return jit_has_memory(i) && i->op.base == X86_ESP && i->op.index == X86_ZERO &&
+           jit_segment(i) < X86_FS && !i->is_aligned;
+}
+
+/* jit_integer.c */
+jit_emit jit_nothing, jit_same, jit_move, jit_move_constant, jit_lea, jit_widen, jit_spread_sign,
+    jit_swap_bytes, jit_exchange, jit_compare_exchange, jit_shift, jit_rotate, jit_bit, jit_scan,
+    jit_multiply, jit_multiply_wide, jit_divide;
+/* jit_control.c */
+jit_emit jit_push, jit_push_flags, jit_pop, jit_leave, jit_branch, jit_jump, jit_call,
+    jit_jump_indirect, jit_return, jit_set_interrupts;
+/* jit_vector.c: the rows of SSE are those of vector/x86_vector_table.c that compute in integers. */
+void jit_describe_vector(struct jit_instruction *i);
+
+#endif

@@ -1,0 +1,362 @@
+#include "cpu/x86/translator/jit_run.h"
+
+#include "cpu/x86/translator/jit_block.h"
+#include "cpu/x86/translator/jit_gates.h"
+#include "cpu/x86/translator/jit_instructions.h"
+#include "cpu/x86/translator/translator.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+#if defined(__x86_64__)
+#include <cpuid.h>
+#endif
+
+/* No entry of a TLB has it, for no VM has that frame. */
+#define NO_PLACE (GUEST_PLACE_NONE >> 1)
+
+/* U3: so many contents of a frame are translated at once, and the next one after so many cycles. */
+#define VERSIONS_FREE 2u
+#define VERSIONS_MAX  14u
+#define WAIT_CYCLES   UINT64_C(50000)
+
+#define PARSED_BITS 12u
+
+static enum x86_translation chosen;
+static struct jit_cache *cache;
+
+/* Instructions that have lately run by their plain function. */
+static struct parsed {
+    struct x86_op op;
+    uint32_t key, cost;
+    uint8_t bytes;
+    bool is_system;
+} parsed[1u << PARSED_BITS];
+
+static struct jit_processor *processor_of(struct x86 *cpu)
+{
+    return (struct jit_processor *)cpu;
+}
+
+/* ---- which page of the cache a frame holds ---- */
+
+static void clear_cache(void)
+{
+    jit_cache_clear(cache);
+    memset(parsed, 0, sizeof parsed);
+}
+
+static void forget_cache(struct jit_processor *p)
+{
+    p->generation = cache->generation;
+    p->not_found = cache->gates.not_found;
+    for (uint32_t i = 0; i < JIT_PAGES; i++) {
+        p->places[i] = NO_PLACE;
+    }
+    for (uint32_t i = 0; i < JIT_TARGETS; i++) {
+        p->targets[i].code = p->not_found;
+    }
+}
+
+void jit_frame_changed(struct x86 *cpu, uint32_t frame, struct x86_frame_note *note)
+{
+    uint64_t *places = processor_of(cpu)->places;
+    uint32_t page =
+        note->generation == cache->generation ? cache->contents[note->content].first_page : 0;
+    for (; page != 0; page = cache->pages[page].next) {
+        places[page] = guest_place_frame(places[page]) == frame ? NO_PLACE : places[page];
+    }
+    note->content = 0;
+    if (note->versions >= VERSIONS_FREE && !cache->scrambles) {
+        note->not_before = x86_cycles(cpu) + (WAIT_CYCLES << (note->versions - VERSIONS_FREE));
+    }
+}
+
+/* 0: the frame is no RAM, or it has to wait. */
+static uint32_t content_of(struct x86 *cpu, uint32_t frame)
+{
+    const struct gpa gpa = {(uint64_t)frame << MMU_PAGE_SHIFT};
+    uint8_t bytes[MMU_PAGE_BYTES];
+    if (!guest_mmu_is_ram(cpu->memory, gpa, sizeof bytes)) {
+        return 0;
+    }
+    struct x86_frame_note *note = x86_blocks_note(cpu->blocks, frame);
+    if (note->content != 0 && note->generation == cache->generation) {
+        return note->content;
+    }
+    if (x86_cycles(cpu) < note->not_before ||
+        !guest_mmu_dma_read(cpu->memory, gpa, bytes, sizeof bytes)) {
+        return 0;
+    }
+    note->content = (uint16_t)jit_cache_content(cache, bytes);
+    note->generation = cache->generation;
+    note->versions = (uint8_t)(note->versions + (note->versions < VERSIONS_MAX));
+    guest_mmu_watch_code(cpu->memory, frame);
+    return note->content;
+}
+
+/* The page of cpu->fetch; 0: it is the interpreter's. */
+static uint16_t fetched_page(struct x86 *cpu)
+{
+    struct jit_processor *p = processor_of(cpu);
+    uint16_t *page = &p->pages[guest_tlb_index(cpu->eip)];
+    if (SIM_LIKELY(p->places[*page] == cpu->fetch && cpu->fetch != NO_PLACE)) {
+        return *page;
+    }
+    uint32_t content =
+        jit_cache_has_room(cache) ? content_of(cpu, guest_place_frame(cpu->fetch)) : 0;
+    if (content == 0) {
+        return 0;
+    }
+    *page = (uint16_t)jit_cache_page(cache, content, cpu->eip & X86_PAGE_MASK, cpu->features);
+    p->places[*page] = cpu->fetch;
+    return *page;
+}
+
+/* ---- plain functions ---- */
+
+/* The instruction at cpu->eip. NULL: it is undefined, or crosses into the next page. */
+static const struct parsed *parse(const struct x86 *cpu, uint32_t page)
+{
+    uint32_t offset = cpu->eip % MMU_PAGE_BYTES, key = page << MMU_PAGE_SHIFT | offset;
+    struct parsed *known = &parsed[key * UINT32_C(0x9e3779b1) >> (32 - PARSED_BITS)];
+    struct x86_instruction i;
+    if (known->key == key) {
+        return known;
+    }
+    if (!jit_parse(cache->bytes[cache->pages[page].content], offset, cpu->features, &i)) {
+        return NULL;
+    }
+    *known = (struct parsed){i.op, key, x86_row_cost(i.row), i.bytes,
+                             (i.row->flags & X86_ROW_SYSTEM) != 0};
+    known->op.execute = i.row->execute;
+    return known;
+}
+
+/* Whether the loop of x86_run.c would do nothing but come here again. */
+static bool is_undisturbed(const struct x86 *cpu)
+{
+    return cpu->limit >= cpu->armed && !cpu->shutdown && !cpu->asked && !cpu->halted && !cpu->nmi &&
+           !(cpu->interrupt && (cpu->eflags & X86_IF) != 0) && x86_may_translate(cpu);
+}
+
+/* As x86_run.c runs a block of one instruction. False: its loop has something to do. */
+static bool step(struct x86 *cpu, const struct parsed *i)
+{
+    uint64_t place = cpu->fetch;
+    cpu->run_mode = (uint16_t)cpu->mode;
+    cpu->eip_start = cpu->eip;
+    cpu->eip = cpu->r[X86_NEXT_EIP] = cpu->eip + i->bytes;
+    cpu->repeating = false;
+    cpu->budget -= i->cost;
+    if (SIM_UNLIKELY(!i->op.execute(cpu, &i->op))) {
+        cpu->budget += i->cost & X86_BUDGET_INSTRUCTIONS;
+        cpu->eip = cpu->eip_start;
+        cpu->faulted = true;
+        return false;
+    }
+    cpu->fetch = i->is_system ? X86_FETCH_NONE : place;
+    if (cpu->budget < JIT_CYCLE || ((cpu->attention || i->is_system) && !is_undisturbed(cpu))) {
+        return false;
+    }
+    cpu->attention = false;
+    return true;
+}
+
+/* ---- into translated code ---- */
+
+static const struct jit_resumption nowhere;
+
+/* jit_builder.h W4. False: the TLB does not allow stores to that page. */
+static bool open_window(struct x86 *cpu, uint64_t linear)
+{
+    const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(linear)];
+    bool is_open = entry->write == (linear & X86_PAGE_MASK);
+    cpu->r[X86_WINDOW_PAGE] = linear & X86_PAGE_MASK;
+    cpu->r[X86_WINDOW_HOST] = entry->host;
+    cpu->r[X86_WINDOW_CLOSED] = is_open ? 0 : UINT64_MAX;
+    return is_open;
+}
+
+static struct jit_resumption resume_at(struct x86 *cpu, uint32_t code)
+{
+    uint32_t flags =
+        cpu->lazy_kind == X86_LAZY_EXPLICIT ? (uint32_t)cpu->lazy_a : x86_arithmetic_flags(cpu);
+    SIM_ASSERT(cpu->budget >= JIT_CYCLE && cpu->budget <= UINT32_MAX);
+    return (struct jit_resumption){cache->code + code,
+                                   (flags & UINT8_MAX) << 8 | ((flags & X86_OF) != 0)};
+}
+
+static struct jit_resumption enter_block(struct x86 *cpu, const struct jit_entry *entry)
+{
+    processor_of(cpu)->lacks_sse =
+        (cpu->cr0 & (X86_CR0_EM | X86_CR0_TS)) != 0 || (cpu->cr4 & X86_CR4_OSFXSR) == 0;
+    cpu->repeating = false;
+    (void)open_window(cpu, cpu->r[X86_ESP]);
+    return resume_at(cpu, entry->code);
+}
+
+/* Finds the entry, or makes it if its time has come. */
+static struct jit_entry *entry_of(struct jit_key key)
+{
+    struct jit_entry *entry = jit_cache_find(cache, key);
+    return entry == NULL && jit_cache_count_run(cache, key) && jit_cache_has_room(cache)
+               ? jit_block_translate(cache, key)
+               : entry;
+}
+
+/* The block that an exit leads to, or NULL. If possible, the exit is not taken again. */
+static const struct jit_entry *follow(struct x86 *cpu, struct jit_exit *from, struct jit_key key)
+{
+    bool is_jump = from->kind <= JIT_EXIT_CAREFUL;
+    if (from->kind == JIT_EXIT_UNMAPPED && from->page == key.page) {
+        return jit_cache_find(cache, key);
+    }
+    if (from->kind == JIT_EXIT_UNMAPPED) {
+        jit_block_unlink(cache,
+                         jit_cache_find(cache, (struct jit_key){from->page, key.offset, JIT_FAR}));
+    }
+    key.kind = is_jump ? from->kind : JIT_FAR;
+    SIM_ASSERT(key.kind == JIT_FAR || key.page == from->page);
+    struct jit_entry *entry = entry_of(key);
+    if (entry != NULL && is_jump && jit_cache_has_room(cache)) {
+        jit_block_link(cache, from, entry);
+    } else if (entry != NULL && !is_jump) {
+        processor_of(cpu)->targets[jit_target_index(cpu->eip)] =
+            (struct jit_target){cpu->eip, cache->code + entry->code};
+    }
+    return key.kind != JIT_FAR
+               ? entry
+               : jit_cache_find(cache, (struct jit_key){key.page, key.offset, JIT_NEAR});
+}
+
+/* Runs plain functions from cpu->eip on, up to a block that fits the budget. `from` is the exit that led here, or NULL. */
+static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
+{
+    struct jit_processor *p = processor_of(cpu);
+    for (;; from = NULL) {
+        if (cpu->eip >= X86_PAGE_MASK) { /* a place in the last page can equal X86_FETCH_NONE */
+            p->outcome = JIT_INTERPRET;
+            return nowhere;
+        }
+        /* x86_run.c R2. Behind the fetch one instruction runs, whatever that has cost. */
+        if (!guest_place_holds(cpu->fetch, cpu->eip) && !x86_fetch(cpu, cpu->eip, &cpu->fetch)) {
+            cpu->faulted = true;
+            return nowhere;
+        }
+        const struct jit_key key = {fetched_page(cpu), cpu->eip % MMU_PAGE_BYTES, JIT_NEAR};
+        if (key.page == 0) {
+            p->outcome = JIT_INTERPRET;
+            return nowhere;
+        }
+        const struct jit_entry *entry = from != NULL            ? follow(cpu, from, key)
+                                        : cpu->eip == p->sequel ? jit_cache_find(cache, key)
+                                                                : entry_of(key);
+        if (entry != NULL && cpu->budget >= entry->need) {
+            p->sequel = 0;
+            return enter_block(cpu, entry);
+        }
+        const struct parsed *i = parse(cpu, key.page);
+        if (i == NULL) {
+            p->outcome = JIT_INTERPRET_ONE;
+            return nowhere;
+        }
+        p->sequel = i->is_system ? 0 : cpu->eip + i->bytes;
+        if (!step(cpu, i)) {
+            return nowhere;
+        }
+    }
+}
+
+/* The block goes on behind the instruction if all that it has checked still holds. */
+static struct jit_resumption run_plain(struct x86 *cpu, const struct jit_exit *exit)
+{
+    const struct parsed *i = parse(cpu, exit->page);
+    SIM_ASSERT(i != NULL);
+    cpu->budget -= exit->unpaid;
+    if (!step(cpu, i)) {
+        return nowhere;
+    }
+    if (exit->code == 0 || cpu->repeating || cpu->budget < exit->need ||
+        processor_of(cpu)->places[exit->page] != cpu->fetch) {
+        return dispatch(cpu, NULL);
+    }
+    if (!open_window(cpu, cpu->r[exit->needs_window ? X86_WINDOW_PAGE : X86_ESP]) &&
+        exit->needs_window) {
+        return dispatch(cpu, NULL);
+    }
+    cpu->budget += exit->unpaid + i->cost;
+    return resume_at(cpu, exit->code);
+}
+
+static struct jit_resumption on_exit_taken(struct x86 *cpu, uint32_t number, uint32_t flags)
+{
+    struct jit_exit *exit = &cache->exits[number];
+    uint32_t cleared = (flags & JIT_AFTER_LOGIC) != 0 ? X86_AF : 0;
+    x86_set_arithmetic_flags(cpu, (flags >> 8 & UINT8_MAX & ~cleared) | (flags & 1) * X86_OF);
+    cpu->eip = exit->kind == JIT_EXIT_INDIRECT ? cpu->eip : exit->eip;
+    return exit->kind == JIT_EXIT_PLAIN
+               ? run_plain(cpu, exit)
+               : dispatch(cpu, exit->kind == JIT_EXIT_BUDGET ? NULL : exit);
+}
+
+enum jit_outcome jit_run(struct x86 *cpu)
+{
+    struct jit_processor *p = processor_of(cpu);
+    if (!jit_cache_has_room(cache)) {
+        clear_cache();
+    }
+    if (p->generation != cache->generation) {
+        forget_cache(p);
+    }
+    p->outcome = JIT_RAN;
+    struct jit_resumption start = dispatch(cpu, NULL);
+    if (start.code != NULL) {
+        p->runs++;
+        jit_gates_enter(cache, cpu, start);
+    }
+    return p->outcome;
+}
+
+/* ---- whether to translate ---- */
+
+/* x86-64-v2 */
+static bool host_is_fit(void)
+{
+#if defined(__x86_64__) && defined(__LP64__)
+    const unsigned needed = bit_SSE3 | bit_SSSE3 | bit_SSE4_1 | bit_SSE4_2 | bit_POPCNT;
+    unsigned a, b, c, d;
+    return __get_cpuid(1, &a, &b, &c, &d) && (c & needed) == needed &&
+           __get_cpuid(0x80000001, &a, &b, &c, &d) && (c & bit_LAHF_LM) != 0;
+#else
+    return false;
+#endif
+}
+
+bool x86_translator_is_available(void)
+{
+    static bool has_tried;
+    if (!has_tried && host_is_fit() && (cache = jit_cache_new()) != NULL) {
+        jit_gates_emit(cache, on_exit_taken);
+    }
+    has_tried = true;
+    return cache != NULL;
+}
+
+void x86_translator_choose(enum x86_translation translation)
+{
+    chosen = translation;
+}
+
+struct x86 *jit_new_processor(bool has_64_bit_mode)
+{
+    bool translates =
+        has_64_bit_mode && chosen != X86_TRANSLATE_NOTHING && x86_translator_is_available();
+    struct x86 *cpu = calloc(1, translates ? sizeof(struct jit_processor) : sizeof *cpu);
+    SIM_ASSERT(cpu != NULL);
+    cpu->translates = translates;
+    if (translates && cache->scrambles != (chosen == X86_TRANSLATE_SCRAMBLED)) {
+        cache->scrambles = !cache->scrambles;
+        clear_cache();
+    }
+    return cpu;
+}

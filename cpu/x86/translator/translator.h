@@ -1,0 +1,33 @@
+/* cpu/x86/translator/translator.h - runs 64-bit guest code as code of an x86-64 host. docs/internals/translator.md explains it.
+ *
+ *     jit_run.c           what runs next: a block, or one plain function      jit_cache.c   pages, blocks and exits of all processors
+ *     jit_block.c         a block from guest code, and links between blocks   jit_gates.c   from C to translated code and back
+ *     jit_instructions.c  the table of what is translated                     emitter.c     the host's encodings
+ *     jit_operands.c      the guest's flags, registers and memory
+ *     jit_integer.c, jit_control.c, jit_vector.c    what the rows of the table emit
+ *
+ *  J1. It changes no bit. Registers, memory, cycles and TLB are the interpreter's wherever a run ends, whatever is cached.
+ *  J2. A guest never leaves its machine. No byte of guest code is copied: only rows of the table are emitted. Each address comes
+ *      from the guest's TLB, and each jump leads to code that the translator made.
+ *  J3. Translated code never faults, and never changes the TLB. An instruction that might do so changes nothing, and exits to its
+ *      plain function.
+ *
+ * This header is all that the rest of Orrery needs. */
+#ifndef ORRERY_CPU_X86_TRANSLATOR_H
+#define ORRERY_CPU_X86_TRANSLATOR_H
+
+#include "sim/types.h"
+
+enum x86_translation {
+    X86_TRANSLATE_HOT, /* the default: code that has run a few times */
+    X86_TRANSLATE_NOTHING,
+    /* For tests: all code at its first run. Whatever the architecture leaves undefined after an instruction of the host is
+     * scrambled, and the cache is small. */
+    X86_TRANSLATE_SCRAMBLED,
+};
+/* Holds for processors that are made from now on. */
+void x86_translator_choose(enum x86_translation translation);
+/* False on other hosts, and where the system refuses executable memory. Then the interpreter does everything. */
+bool x86_translator_is_available(void);
+
+#endif

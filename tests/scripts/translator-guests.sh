@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Translator and interpreter have the same registers and memory at random cuts of real guests: Redis, and with ORRERY_TEST_LONG a
+# JVM that migrates.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+expect_exit 2 env ORRERY_TRANSLATOR=of "$orrery" --version
+
+built=${orrery%/*}
+objects=("$built"/generated/{templates,commit}.o)
+for source in cli/*.c cli/*/*.c; do
+    objects+=("$built/${source%.c}.o")
+done
+read -ra libraries < <(sed -n 's/^LIBS *:= //p' Makefile)
+grep -q sanitize "$built/options.stamp" && skip 'it takes too long with sanitizers'
+expect_exit 0 cc -O1 -I. -o "$scratch/cutting" -Wl,--wrap=x86_run tests/data/software/cuts.c \
+    "${objects[@]}" "$built/liborrery.a" "${libraries[@]}"
+
+compare() { # FILE OPTION...
+    "$orrery" image "$1" >"$scratch/built" 2>&1 || skip "$(tail -n 1 "$scratch/built")"
+    for mode in off on scrambled; do
+        ORRERY_TRANSLATOR=$mode "$scratch/cutting" run "$@" 2>&1 | grep -E '^cut | hash ' >"$scratch/$mode"
+        expect_exit 0 diff "$scratch/off" "$scratch/$mode"
+    done
+    expect_exit 0 grep -q '^cut 60000: ' "$scratch/off"
+    expect_exit 0 grep -q ' hash ' "$scratch/off"
+}
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+compare scenarios/software/redis.yaml --cell sync=always
+! is_long "a JVM" || compare scenarios/software/migration/jvm.yaml
