@@ -429,6 +429,7 @@ list-fuzzers:
 ## layout
 FORMATTED = $(shell git ls-files --cached --others --exclude-standard '*.c' '*.h' ':!bench/peers')
 format:                                     ## let clang-format lay out all C files
+	@scripts/deps.sh strict
 	@clang-format -i $(FORMATTED)
 check-format:                               ## say which are laid out otherwise
 	@clang-format --dry-run -Werror $(FORMATTED)

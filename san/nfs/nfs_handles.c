@@ -183,9 +183,11 @@ RT_BLOCKS static uint32_t resolve(struct nfs_server *server, struct nfs_object *
     object->path[0] = 0;
     object->status.id = 0;
     enum rt_error err = search(server->base.rt, object, id);
-    if (err == RT_OK) {
+    if (err == RT_OK || (err == RT_NOT_FOUND && *find_name(server, object->share, id) == NULL)) {
+        object->status.id = id;
         remember(server, object);
-    } else if (err == RT_NOT_FOUND && (name = *find_name(server, object->share, id)) != NULL) {
+    }
+    if (err == RT_NOT_FOUND && (name = *find_name(server, object->share, id)) != NULL) {
         name->missing_until = rt_now(server->base.rt) + MISSING_NS;
     }
     return err == RT_NOT_FOUND ? NFS_STALE : nfs_status_of(err);
@@ -209,6 +211,7 @@ RT_BLOCKS static bool close_one(struct nfs_connection *connection)
             struct share_file *file = kept->file;
             *link = kept->next;
             ((struct nfs_server *)connection->base.server)->file_count--;
+            connection->file_count--;
             rt_free(connection->base.server->rt, kept);
             file->files->kind->close(file);
             return true;
@@ -274,23 +277,29 @@ static struct share_file *use_kept(struct nfs_connection *connection, const stru
     return NULL;
 }
 
-/* A file that is closed loses its lock, so those that were only read go first. */
-RT_BLOCKS static void close_surplus(struct nfs_connection *connection)
+/* Closes a file of the connection that has the most. It loses its lock, so those that were only read go first. */
+RT_BLOCKS static void close_surplus(struct share_server *server)
 {
-    const struct share_server_options *options = connection->base.server->options;
+    struct nfs_connection *fullest = NULL;
     struct nfs_file *oldest = NULL;
-    uint32_t count = 0;
-    for (struct nfs_file *kept = connection->files; kept != NULL; kept = kept->next, count++) {
+    for (struct share_connection *each = server->connections; each != NULL; each = each->next) {
+        struct nfs_connection *connection = (struct nfs_connection *)each;
+        if (connection->file_count > (fullest != NULL ? fullest->file_count : FILES_OWN)) {
+            fullest = connection;
+        }
+    }
+    for (struct nfs_file *kept = fullest != NULL ? fullest->files : NULL; kept != NULL;
+         kept = kept->next) {
         if (kept->users == 0 && (oldest == NULL || oldest->writes || !kept->writes)) {
             oldest = kept;
         }
     }
-    if (count > FILES_OWN && oldest != NULL) {
+    if (oldest != NULL) {
         oldest->is_doomed = true;
-        if (options->has_too_many_files != NULL) {
-            options->has_too_many_files(options->context);
+        if (server->options->has_too_many_files != NULL) {
+            server->options->has_too_many_files(server->options->context);
         }
-        (void)close_one(connection);
+        (void)close_one(fullest);
     }
 }
 
@@ -319,8 +328,9 @@ uint32_t nfs_open(struct nfs_request *request, const struct nfs_object *object, 
     }
     *kept = (struct nfs_file){connection->files, object->share, *out, 1, writes, false, 0};
     connection->files = kept;
+    connection->file_count++;
     if (++request->server->file_count > request->server->base.options->files_max) {
-        close_surplus(connection);
+        close_surplus(&request->server->base);
     }
     return NFS_OK;
 }

@@ -34,6 +34,7 @@ struct nfs_connection {
     uint64_t node;          /* the hash of its name; 0: the client is none */
     bool is_alone;          /* N1: the calls of the node's other connections have ended */
     struct nfs_file *files; /* that it keeps open, the last used first */
+    uint32_t file_count;
     /* What READDIR goes on with, and the cookie of its first entry. */
     struct share_listing listing;
     uint64_t listed_id, listed_cookie;

@@ -20,8 +20,7 @@ struct share_server_options {
     uint32_t share_count;
     rt_time idle_ns;      /* a connection without messages is ended after about so long; 0: never */
     rt_time file_idle_ns; /* NFS: a file without calls is closed after about so long; 0: never */
-    uint32_t
-        files_max; /* NFS: with more open files, a connection that has many closes one for each that it opens */
+    uint32_t files_max;   /* NFS: with more open files, one is closed for each that is opened */
     /* May be NULL. That has happened. */
     void (*has_too_many_files)(void *context);
     /* May be NULL. A write of the client at that address has ended. */

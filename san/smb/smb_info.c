@@ -207,7 +207,7 @@ uint32_t smb_query_directory(struct smb_request *request)
     }
     bool begins = !open->has_listed || (flags & RESTARTS) != 0;
     if (begins) {
-        char pattern[SHARE_NAME_BYTES] = "*";
+        char pattern[sizeof open->pattern] = "*";
         if (pattern_bytes > 0 &&
             !smb_take_text(share_part(in, pattern_at, pattern_bytes), pattern, sizeof pattern)) {
             return SMB_NAME_INVALID;

@@ -54,7 +54,7 @@ struct smb_open {
     uint64_t position;
     struct share_listing listing; /* what QUERY_DIRECTORY has yet to return */
     bool has_listed;
-    char pattern[SHARE_NAME_BYTES];
+    char pattern[3 * SHARE_NAME_BYTES];
 };
 
 struct smb_share {

@@ -204,6 +204,13 @@ static void fit_memory(struct inventory *inventory, struct inventory_host *host)
     }
     inventory_limit(inventory, &host->part, "memory", bytes, INVENTORY_MIB, 64 * INVENTORY_TIB);
     *bytes -= *bytes % INVENTORY_MIB;
+    INVENTORY_EACH(vm, vm, host->vms) {
+        if (vm->off && vm->memory_bytes > *bytes) { /* it still cannot start here */
+            inventory_limit(inventory, &vm->part, "memory", &vm->memory_bytes, INVENTORY_MIB,
+                            *bytes);
+            vm->minimum_bytes = vm->minimum_bytes < *bytes ? vm->minimum_bytes : *bytes;
+        }
+    }
 }
 
 /* ---- the hosts of a cluster, or one that is alone ---- */

@@ -6,15 +6,15 @@
 #include <string.h>
 
 #include "sim/assert.h"
+#include "testbed/language/load/scenario_divided.h"
 #include "testbed/language/scenario_load.h"
 #include "words/diagnostics.h"
 
-#define HOSTS_MAX        16u /* drains, multiplied by VMs, have a limit */
-#define SCALE_MAX        64
-#define SCALED_BYTES_MIN (2 * INVENTORY_MIB) /* of a VM; docs/scale.md */
-#define SCALED_BPS_MIN   10000000
-#define ISOLATION_S      240 /* of Windows, from 2016 */
-#define RECOVERY_S       210
+#define HOSTS_MAX      16u /* drains, multiplied by VMs, have a limit */
+#define SCALE_MAX      64
+#define SCALED_BPS_MIN 10000000
+#define ISOLATION_S    240 /* of Windows, from 2016 */
+#define RECOVERY_S     210
 
 struct subject {
     const struct inventory *inventory;
@@ -76,7 +76,11 @@ static bool loads_at(const char *text, int64_t scale)
     struct diagnostics *diagnostics = diagnostics_new();
     struct scenario *scenario =
         scenario_load_text("imported", text, strlen(text), &options, diagnostics);
-    bool loads = scenario != NULL;
+    char why[256];
+    struct scenario *divided =
+        scenario != NULL ? scenario_divided(scenario, why, sizeof why) : NULL;
+    bool loads = divided != NULL;
+    scenario_free(divided);
     scenario_free(scenario);
     diagnostics_free(diagnostics);
     return loads;
@@ -85,9 +89,6 @@ static bool loads_at(const char *text, int64_t scale)
 static bool suits(const struct subject *subject, const char *text, int64_t scale)
 {
     bool fits = true;
-    INVENTORY_EACH(vm, vm, subject->inventory->parts[INVENTORY_VMS]) {
-        fits &= vm->off || vm->memory_bytes / scale >= SCALED_BYTES_MIN;
-    }
     INVENTORY_EACH(network, network, subject->inventory->parts[INVENTORY_NETWORKS]) {
         fits &= network->carrier != NULL || network->rate_bps / scale >= SCALED_BPS_MIN;
     }
@@ -163,7 +164,11 @@ static bool ask_switch_dies(FILE *out, const struct subject *subject)
     INVENTORY_EACH(host, host, subject->hosts) {
         volume_count += host->cluster->volumes.count + host->cluster->shares.count;
     }
-    if (first == NULL || count < 2 || volume_count == 0) {
+    bool has_requests = false;
+    INVENTORY_EACH(vm, vm, subject->inventory->parts[INVENTORY_VMS]) {
+        has_requests |= !vm->off && vm->disks.count > 0;
+    }
+    if (!has_requests || first == NULL || count < 2 || volume_count == 0) {
         return false;
     }
     print_head(out, subject, "a storage switch dies",

@@ -320,29 +320,32 @@ static bool has_values(const struct row *row)
     return false;
 }
 
-/* R3. The only cell of the row that is filled, or NULL. */
+/* R3. The first cell of a remark, or NULL. */
 static const char *remark_of(const struct row *row)
 {
-    const char *only = NULL;
+    const char *first = NULL;
+    uint32_t filled = 0;
     for (uint32_t i = 0; i < row->width; i++) {
-        if (row->columns[i].cell[0] != '\0') {
-            if (only != NULL) {
-                return NULL;
-            }
-            only = row->columns[i].cell;
+        if (row->columns[i].cell[0] != '\0' && filled++ == 0) {
+            first = row->columns[i].cell;
         }
     }
-    return row->width > 2 ? only : NULL;
+    if (first == NULL || row->kind->read == NULL || row->kind->lists_vms) {
+        return NULL;
+    }
+    bool is_alone =
+        filled == 1 && (row->width > 2 || (row->width == 2 && strchr(first, ' ') != NULL));
+    return is_alone || (filled <= 2 && first[strlen(first) - 1] == ':') ? first : NULL;
 }
 
 void row_take(struct row *row, uint32_t line, struct inventory_part *subject)
 {
     row->line = line;
-    const char *remark = subject == NULL && row->kind->read != NULL ? remark_of(row) : NULL;
+    const char *remark = subject == NULL ? remark_of(row) : NULL;
     if (remark != NULL) {
         char quoted[DIAGNOSTICS_QUOTE_BYTES];
-        inventory_warn(row->inventory, "left out: a remark; %s:%u: %s is alone in its row",
-                       row->file, line, diagnostics_quote(remark, quoted));
+        inventory_warn(row->inventory, "left out: a remark; %s:%u: %s", row->file, line,
+                       diagnostics_quote(remark, quoted));
     } else if (has_values(row) &&
                (row->kind->omits == NULL || !row->kind->omits(row->inventory, row))) {
         for (enum field field = FIELD_FIRST_NUMBER; field < FIELDS; field++) {

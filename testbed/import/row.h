@@ -5,7 +5,8 @@
  *  R1. A row with a value that cannot be read is left out as a whole, with a warning.
  *  R2. If that happens to most rows of a table of VMs, the table is wrong, and the first complaint
  *      is an error of the inventory.
- *  R3. In a table of three columns or more, a row with one cell is a remark, and names no part. */
+ *  R3. A lone cell, or a label with a colon and one value, is a remark and names no part. In a
+ *      table of VMs it is a bad row, for it may be a VM whose cells have run together. */
 #ifndef ORRERY_TESTBED_ROW_H
 #define ORRERY_TESTBED_ROW_H
 

@@ -144,7 +144,7 @@ void judge_finish_expectations(struct judge *judge)
             state->held = judge->cut_short ? TRUTH_UNKNOWN : TRUTH_FALSE;
             break;
         default: /* never, always: whatever was seen stands */
-            if (state->held == TRUTH_UNKNOWN && judge_has_spare_parts(judge, expect->holds)) {
+            if (state->held == TRUTH_UNKNOWN && judge_has_spare_moves(judge, expect->holds)) {
                 on_constant(state, judge_evaluate(judge, expect->holds));
             }
             break;

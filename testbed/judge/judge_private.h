@@ -184,7 +184,7 @@ void judge_socket_timed_out(struct judge *judge, uint32_t node, const struct rec
 
 /* A drain has an item for every VM of the scenario. Whether this is one that it never needed. */
 bool judge_is_spare_move(const struct judge *judge, struct scenario_part part);
-/* Whether a pattern of the expression matches such an item, or another part that it leaves out at the end. */
-bool judge_has_spare_parts(const struct judge *judge, const struct expression *expression);
+/* Whether a pattern of the expression matches such an item, and leaves out nothing else at the end. */
+bool judge_has_spare_moves(const struct judge *judge, const struct expression *expression);
 
 #endif

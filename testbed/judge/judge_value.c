@@ -147,12 +147,17 @@ struct expression_value judge_resolve(void *context, const struct expression_ref
     return judge_value(context, reference->part, reference->property);
 }
 
+static bool lacks_occasion(const void *judge, struct scenario_part part,
+                           const struct property_row *property)
+{
+    const struct property_set *set = property->set;
+    return set != NULL && set->is_spare != NULL && set->is_spare(judge, part, property);
+}
+
 static bool is_spare(const void *judge, struct scenario_part part,
                      const struct property_row *property)
 {
-    const struct property_set *set = property->set;
-    return judge_is_spare_move(judge, part) ||
-           (set != NULL && set->is_spare != NULL && set->is_spare(judge, part, property));
+    return judge_is_spare_move(judge, part) || lacks_occasion(judge, part, property);
 }
 
 /* Once the run is over, `DRAIN-*` means the VMs that the drain had to move. The caller closes the arena. */
@@ -163,10 +168,11 @@ static const struct expression *as_meant(const struct judge *judge,
     return judge->over ? expression_without(expression, arena, is_spare, judge) : expression;
 }
 
-bool judge_has_spare_parts(const struct judge *judge, const struct expression *expression)
+bool judge_has_spare_moves(const struct judge *judge, const struct expression *expression)
 {
     struct arena arena;
-    bool has = as_meant(judge, expression, &arena) != expression;
+    bool has = as_meant(judge, expression, &arena) != expression &&
+               expression_without(expression, &arena, lacks_occasion, judge) == expression;
     arena_close(&arena);
     return has;
 }

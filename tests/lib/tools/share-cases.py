@@ -246,6 +246,8 @@ def locks_outlast_many_other_files() -> None:
     for i in range(1000):
         assert nfs.status(READ, nfs.handle(put(str(i)).name), FROM_START) == 0
         assert is_locked(parent) == (i + 4 <= 400)
+    for client in (other, Nfs()):  # the first one has to make room
+        assert all(client.status(READ, client.handle(put(f"{id(client)}-{i}").name), FROM_START) == 0 for i in range(250))
     assert is_locked(disk) and is_locked(foreign)
 
 
