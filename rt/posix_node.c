@@ -1,4 +1,5 @@
 #include "rt/posix_parts.h"
+#include "rt/reason.h"
 #include "sim/machine/fiber.h"
 
 #include <errno.h>
@@ -220,6 +221,7 @@ void posix_log(struct posix_node *node, const char *format, ...)
 static void node_record(struct rt *rt, const struct rt_record_kind *kind, const int64_t *values,
                         const char *text)
 {
+    text = text != NULL ? reason_sentence(text) : NULL;
     char line[LINE_BYTES];
     size_t at = (size_t)snprintf(line, sizeof line, "%s", kind->name);
     for (uint32_t i = 0; i < 8 && kind->fields[i].name != NULL && at < sizeof line; i++) {

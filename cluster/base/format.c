@@ -1,6 +1,8 @@
 /* cluster/base/format.c - a small snprintf. */
 #include "cluster/base/format.h"
 
+#include <string.h>
+
 struct output {
     char *at, *last;
 };
@@ -38,10 +40,29 @@ static void put_signed(struct output *out, long long value, int width)
     }
 }
 
+/* Makes a reason of the text in `out`. */
+static char *mark(char *out, size_t capacity, uint32_t cause)
+{
+    char bytes[REASON_MARK_BYTES];
+    struct output lead = {bytes, bytes + sizeof bytes};
+    if (cause == CAUSE_NONE || cause >= CAUSES || capacity <= sizeof bytes) {
+        return out;
+    }
+    put(&lead, REASON_LEAD[0]);
+    put_number(&lead, cause, 10, 0);
+    put(&lead, ':');
+    size_t shift = (size_t)(lead.at - bytes);
+    size_t length = strlen(out) < capacity - shift ? strlen(out) : capacity - shift - 1;
+    memmove(out + shift, out, length);
+    out[shift + length] = '\0';
+    return memcpy(out, bytes, shift);
+}
+
 char *format_text_list(char *out, size_t capacity, const char *format, va_list arguments)
 {
     struct output output = {out, out + capacity - 1};
-    for (; *format != '\0'; format++) {
+    uint32_t cause = reason_cause(format);
+    for (format = reason_sentence(format); *format != '\0'; format++) {
         if (*format != '%') {
             put(&output, *format);
             continue;
@@ -54,7 +75,9 @@ char *format_text_list(char *out, size_t capacity, const char *format, va_list a
             longs++;
         }
         if (*format == 's') {
-            for (const char *text = va_arg(arguments, const char *); *text != '\0'; text++) {
+            const char *text = va_arg(arguments, const char *);
+            cause = reason_cause(text) != CAUSE_NONE ? reason_cause(text) : cause;
+            for (text = reason_sentence(text); *text != '\0'; text++) {
                 put(&output, *text);
             }
         } else if (*format == 'd') {
@@ -76,7 +99,7 @@ char *format_text_list(char *out, size_t capacity, const char *format, va_list a
         }
     }
     *output.at = '\0';
-    return out;
+    return mark(out, capacity, cause);
 }
 
 char *format_text(char *out, size_t capacity, const char *format, ...)
@@ -88,10 +111,37 @@ char *format_text(char *out, size_t capacity, const char *format, ...)
     return out;
 }
 
+char *format_reason(char *out, size_t capacity, uint32_t cause, const char *sentence)
+{
+    return mark(format_text(out, capacity, "%s", reason_sentence(sentence)), capacity, cause);
+}
+
+#define CAUSE_OF_OK          CAUSE_NONE
+#define CAUSE_OF_TIMED_OUT   CAUSE_TIMEOUT
+#define CAUSE_OF_CANCELLED   CAUSE_INTERRUPTED
+#define CAUSE_OF_CLOSED      CAUSE_CONNECTION_LOST
+#define CAUSE_OF_RESET       CAUSE_CONNECTION_LOST
+#define CAUSE_OF_REFUSED     CAUSE_CONNECTION_LOST
+#define CAUSE_OF_UNREACHABLE CAUSE_UNREACHABLE
+#define CAUSE_OF_NO_MEMORY   CAUSE_NO_MEMORY
+#define CAUSE_OF_NO_SPACE    CAUSE_NO_SPACE
+#define CAUSE_OF_IN_USE      CAUSE_IN_USE
+#define CAUSE_OF_NOT_FOUND   CAUSE_NOT_FOUND
+#define CAUSE_OF_INVALID     CAUSE_BAD_DATA
+#define CAUSE_OF_WRONG_STATE CAUSE_WRONG_STATE
+#define CAUSE_OF_MISCOMPARE  CAUSE_BAD_DATA
+#define CAUSE_OF_MEDIUM      CAUSE_IO_ERROR
+#define CAUSE_OF_DENIED      CAUSE_IN_USE
+
+const char *format_error_reason(enum rt_error error)
+{
+#define TEXT(name, text) REASON(OF_##name, text),
+    static const char *const reasons[RT_ERROR_COUNT] = {RT_ERRORS(TEXT)};
+#undef TEXT
+    return reasons[error];
+}
+
 const char *format_error(enum rt_error error)
 {
-#define TEXT(name, text) text,
-    static const char *const texts[RT_ERROR_COUNT] = {RT_ERRORS(TEXT)};
-#undef TEXT
-    return texts[error];
+    return reason_sentence(format_error_reason(error));
 }

@@ -2,6 +2,7 @@
 #ifndef ORRERY_CLUSTER_BASE_FORMAT_H
 #define ORRERY_CLUSTER_BASE_FORMAT_H
 
+#include "rt/reason.h"
 #include "rt/rt.h"
 
 #include <inttypes.h>
@@ -9,7 +10,8 @@
 #include <stddef.h>
 
 /* The part of snprintf that knows %s, %d, %u, %x and %%. Numbers may have a width that is filled with zeroes, and l or ll, as in "%016" PRIx64.
- * What does not fit is cut off; `capacity` is at least 1. Returns `out`. */
+ * What does not fit is cut off; `capacity` is at least 1. Returns `out`.
+ * If the format or a string is a reason, so is the result (rt/reason.h C3). */
 __attribute__((format(printf, 3, 4))) char *format_text(char *out, size_t capacity,
                                                         const char *format, ...);
 __attribute__((format(printf, 3, 0))) char *format_text_list(char *out, size_t capacity,
@@ -17,5 +19,10 @@ __attribute__((format(printf, 3, 0))) char *format_text_list(char *out, size_t c
 
 /* "the deadline passed" */
 const char *format_error(enum rt_error error);
+
+/* The same as a reason. */
+const char *format_error_reason(enum rt_error error);
+/* A reason whose cause is no constant. Returns `out`. */
+char *format_reason(char *out, size_t capacity, uint32_t cause, const char *sentence);
 
 #endif

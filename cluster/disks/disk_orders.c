@@ -2,6 +2,7 @@
 #include "cluster/disks/disk_orders.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 
 enum rt_error disk_order_refuse(struct disk_order *order, const char *format, ...)
 {
@@ -17,11 +18,11 @@ enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt
                           char why[DISKS_WHY_BYTES])
 {
     static const char *const phrases[RT_ERROR_COUNT] = {
-        [RT_NO_SPACE] = "is full",
-        [RT_TIMED_OUT] = "did not answer in time",
-        [RT_MEDIUM] = "reported a medium error",
-        [RT_IN_USE] = "is in use by a migration or a backup",
-        [RT_DENIED] = "is reserved by another node",
+        [RT_NO_SPACE] = REASON(NO_SPACE, "is full"),
+        [RT_TIMED_OUT] = REASON(STORAGE_TIMEOUT, "did not answer in time"),
+        [RT_MEDIUM] = REASON(IO_ERROR, "reported a medium error"),
+        [RT_IN_USE] = REASON(BUSY, "is in use by a migration or a backup"),
+        [RT_DENIED] = REASON(IN_USE, "is reserved by another node"),
     };
     if (err == RT_OK ||
         (err == RT_DENIED && location_explain(vm, location, why, DISKS_WHY_BYTES))) {
@@ -31,7 +32,7 @@ enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt
     if (phrases[err] != NULL) {
         format_text(why, DISKS_WHY_BYTES, "%s %s", place, phrases[err]);
     } else {
-        format_text(why, DISKS_WHY_BYTES, "%s failed: %s", place, format_error(err));
+        format_text(why, DISKS_WHY_BYTES, "%s failed: %s", place, format_error_reason(err));
     }
     return err;
 }
@@ -67,7 +68,8 @@ enum rt_error disk_order_begin(struct disk_order *order, struct vms_service *vms
     }
     if (vm->database != NULL && vm->database->is_saved(vm->database_context)) {
         vms_end(&order->operation);
-        return disk_order_refuse(order, "the VM is saved; start it or turn it off first");
+        return disk_order_refuse(
+            order, REASON(WRONG_STATE, "the VM is saved; start it or turn it off first"));
     }
     if (order->point != NULL) {
         order->point->begins(order->point, COMMIT_LAYOUT, digest_of(vm->rt, vm->current));
@@ -77,7 +79,7 @@ enum rt_error disk_order_begin(struct disk_order *order, struct vms_service *vms
     layout_pin(vm, true);
     if (order->next == NULL) {
         disk_order_end(order);
-        return disk_order_refuse(order, "%s", format_error(RT_NO_MEMORY));
+        return disk_order_refuse(order, "%s", format_error_reason(RT_NO_MEMORY));
     }
     return RT_OK;
 }
@@ -106,10 +108,10 @@ enum rt_error disk_order_commit(struct disk_order *order)
     }
     enum rt_error err = layout_commit(order->vm, order->incarnation, order->next);
     if (err == RT_DENIED) {
-        format_text(order->why, sizeof order->why, "the VM failed over meanwhile");
+        format_text(order->why, sizeof order->why, REASON(VM_LOST, "the VM failed over meanwhile"));
     } else if (err != RT_OK) {
-        format_text(order->why, sizeof order->why, "the node's store failed: %s",
-                    format_error(err));
+        format_text(order->why, sizeof order->why, REASON(IO_ERROR, "the node's store failed: %s"),
+                    format_error_reason(err));
     }
     return err;
 }

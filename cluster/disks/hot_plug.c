@@ -8,6 +8,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/disks/disks_records.h"
+#include "rt/reason.h"
 
 static void record(const struct disk_order *order, enum disks_record kind, uint32_t disk)
 {
@@ -35,18 +36,20 @@ static enum rt_error choose_slot(struct disk_order *order, uint32_t disk, uint32
         }
     }
     if (controller < next->controllers) {
-        return disk_order_refuse(order, "SCSI controller %u already has %u disks", controller + 1,
-                                 RT_SCSI_SLOTS);
+        return disk_order_refuse(order, REASON(LIMIT, "SCSI controller %u already has %u disks"),
+                                 controller + 1, RT_SCSI_SLOTS);
     }
     if (next->controllers == RT_SCSI_CONTROLLERS) {
-        return disk_order_refuse(order, "the VM already has %u SCSI disks, which is the limit",
-                                 slot_count);
+        return disk_order_refuse(
+            order, REASON(LIMIT, "the VM already has %u SCSI disks, which is the limit"),
+            slot_count);
     }
-    return disk_order_refuse(order,
-                             "the VM has no %s; controllers can be added only while it is off",
-                             controller != DISKS_ANY ? "such SCSI controller"
-                             : slot_count > 0        ? "free SCSI slot"
-                                                     : "SCSI controller");
+    return disk_order_refuse(
+        order,
+        REASON(INCOMPATIBLE, "the VM has no %s; controllers can be added only while it is off"),
+        controller != DISKS_ANY ? "such SCSI controller"
+        : slot_count > 0        ? "free SCSI slot"
+                                : "SCSI controller");
 }
 
 RT_BLOCKS static enum rt_error open_disk(struct disk_order *order, uint32_t location)
@@ -65,10 +68,11 @@ enum rt_error disk_order_add(struct disk_order *order, uint32_t disk, uint32_t c
     struct vm_layout *vm = order->vm;
     uint32_t location = order->next->locations[disk];
     if (order->next->slots[disk] != RT_SCSI_DETACHED) {
-        return disk_order_refuse(order, "the disk is already attached");
+        return disk_order_refuse(order, REASON(WRONG_STATE, "the disk is already attached"));
     }
     if (vm->settings->locations[location].volume == NULL) {
-        return disk_order_refuse(order, "the disk is on %s, which %s does not reach",
+        return disk_order_refuse(order,
+                                 REASON(INCOMPATIBLE, "the disk is on %s, which %s does not reach"),
                                  vm->settings->locations[location].place, rt_id(vm->rt));
     }
     enum rt_error err = choose_slot(order, disk, controller);
@@ -100,7 +104,8 @@ RT_BLOCKS static enum rt_error drain(struct disk_order *order, uint32_t disk)
     }
     enum rt_error err = rt_vm_disk_drain(vm->rt, instance, disk, disks_deadline(vm));
     if (err != RT_OK) {
-        format_text(order->why, sizeof order->why, "its requests did not finish in time");
+        format_text(order->why, sizeof order->why,
+                    REASON(STALLED, "its requests did not finish in time"));
     }
     return err;
 }
@@ -123,7 +128,7 @@ enum rt_error disk_order_remove(struct disk_order *order, uint32_t disk)
     struct vm_layout *vm = order->vm;
     RT_ASSERT(vm->rt, order->next->slots[disk] != LAYOUT_NO_SLOT);
     if (order->next->slots[disk] == RT_SCSI_DETACHED) {
-        return disk_order_refuse(order, "the disk is not attached");
+        return disk_order_refuse(order, REASON(WRONG_STATE, "the disk is not attached"));
     }
     order->next->slots[disk] = RT_SCSI_DETACHED;
     record(order, DISKS_CHANGING, disk);
@@ -155,13 +160,15 @@ enum rt_error disk_order_set_controllers(struct disk_order *order, uint32_t coun
     struct rt_vm *instance = NULL;
     RT_ASSERT(vm->rt, count <= RT_SCSI_CONTROLLERS);
     if (rt_vm_find(vm->rt, vm->settings->vm, &instance) == RT_OK) {
-        return disk_order_refuse(order, "SCSI controllers can be changed only while the VM is off");
+        return disk_order_refuse(
+            order, REASON(WRONG_STATE, "SCSI controllers can be changed only while the VM is off"));
     }
     for (uint32_t disk = 0; disk < vm->settings->disk_count; disk++) {
         uint32_t slot = order->next->slots[disk];
         if (slot < LAYOUT_NO_SLOT && slot / RT_SCSI_SLOTS >= count) {
-            return disk_order_refuse(order, "disk %u is still attached to controller %u", disk + 1,
-                                     slot / RT_SCSI_SLOTS + 1);
+            return disk_order_refuse(
+                order, REASON(WRONG_STATE, "disk %u is still attached to controller %u"), disk + 1,
+                slot / RT_SCSI_SLOTS + 1);
         }
     }
     order->next->controllers = count;

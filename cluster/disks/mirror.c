@@ -3,6 +3,7 @@
 
 #include "cluster/disks/disks_records.h"
 #include "cluster/storage/storage_service.h"
+#include "rt/reason.h"
 #include "rt/thresholds.h"
 
 #include <string.h>
@@ -33,7 +34,7 @@ static bool goes_on(struct mirror *mirror)
     if (*mirror->options.cancelled) {
         mirror_fail(mirror, RT_CANCELLED, "cancelled");
     } else if (layout_is_closing(mirror->move->vm)) {
-        mirror_fail(mirror, RT_CANCELLED, "the VM was stopped, or failed over");
+        mirror_fail(mirror, RT_CANCELLED, REASON(VM_LOST, "the VM was stopped, or failed over"));
     }
     return mirror->error == RT_OK;
 }
@@ -199,7 +200,7 @@ enum rt_error mirror_complete(struct mirror *mirror)
     if (goes_on(mirror)) {
         mirror->held_at = rt_now(mirror->rt);
         mirror_fail(mirror, layout_hold(vm, disks_deadline(vm)),
-                    "the VM's disk requests did not finish in time");
+                    REASON(STALLED, "the VM's disk requests did not finish in time"));
     }
     for (uint32_t i = 0; i < mirror->part_count && mirror->error == RT_OK; i++) {
         struct mirrored_part *part = &mirror->parts[i];
@@ -242,7 +243,8 @@ static void add_part(struct mirror *mirror, uint32_t number)
     part->changed = rt_alloc(mirror->rt, bitmap_bytes(part));
     part->round = rt_alloc(mirror->rt, bitmap_bytes(part));
     if (part->changed == NULL || part->round == NULL) {
-        mirror_fail(mirror, RT_NO_MEMORY, "the node has no memory to track changed blocks");
+        mirror_fail(mirror, RT_NO_MEMORY,
+                    REASON(NO_MEMORY, "the node has no memory to track changed blocks"));
     } else {
         layout_set_tap(vm, number, &part->tap);
     }

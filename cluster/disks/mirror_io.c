@@ -5,6 +5,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
+#include "rt/reason.h"
 #include "san/scsi/scsi_device.h"
 
 #define GUEST_WAIT_NS INT64_C(5000000000) /* for the copy of a write; then the move fails */
@@ -49,7 +50,7 @@ void mirror_mark(struct mirrored_part *part, uint64_t sector, uint64_t sectors)
 
 static void fail_for_memory(struct mirror *mirror)
 {
-    mirror_fail(mirror, RT_NO_MEMORY, format_error(RT_NO_MEMORY));
+    mirror_fail(mirror, RT_NO_MEMORY, format_error_reason(RT_NO_MEMORY));
 }
 
 /* ---- pages ---- */
@@ -163,7 +164,7 @@ RT_BLOCKS static void await(const struct transfer *transfer, bool (*holds)(const
     struct mirror *mirror = transfer->part->mirror;
     while (mirror->error == RT_OK && !holds(transfer)) {
         mirror_fail(mirror, rt_wait(mirror->rt, &mirror->changed, deadline),
-                    "a mirrored write took more than 5 s");
+                    REASON(STALLED, "a mirrored write took more than 5 s"));
     }
 }
 

@@ -10,6 +10,7 @@
 #include "cluster/base/format.h"
 #include "cluster/disks/disks_records.h"
 #include "cluster/storage/storage_service.h"
+#include "rt/reason.h"
 
 /* A fixed disk gets all its new space at once. */
 #define ENLARGE_NS (20 * DISKS_STEP_NS)
@@ -26,23 +27,30 @@ static enum rt_error check(struct disk_order *order, const struct resize_options
     const struct layout_location *at =
         &order->vm->settings->locations[layout->locations[options->disk]];
     if (options->bytes < layout->sizes[options->disk]) {
-        return disk_order_refuse(order, "the disk is larger already, and cannot shrink");
+        return disk_order_refuse(
+            order, REASON(WRONG_STATE, "the disk is larger already, and cannot shrink"));
     }
     if (layout->slots[options->disk] == RT_SCSI_DETACHED) { /* its copy elsewhere may be attached */
-        return options->has_copies ? RT_OK : disk_order_refuse(order, "the disk is not attached");
+        return options->has_copies
+                   ? RT_OK
+                   : disk_order_refuse(order, REASON(WRONG_STATE, "the disk is not attached"));
     }
     if (at->volume == NULL) {
-        return disk_order_refuse(order, "the disk is on %s, which %s does not reach", at->place,
-                                 rt_id(order->vm->rt));
+        return disk_order_refuse(order,
+                                 REASON(INCOMPATIBLE, "the disk is on %s, which %s does not reach"),
+                                 at->place, rt_id(order->vm->rt));
     }
     bool is_vhd = at->volume->vhd != 0 && at->volume->vhd_format == VHD_FORMAT_VHD;
     const char *why = NULL;
     if (options->online == RESIZE_ONLINE_NONE) {
-        why = "the VM has to be off, as its `online-resize` is none";
+        why = REASON(INCOMPATIBLE, "the VM has to be off, as its `online-resize` is none");
     } else if (layout->slots[options->disk] == LAYOUT_NO_SLOT) {
-        why = "an IDE disk grows only while the VM is off; give it `bus: scsi`";
+        why =
+            REASON(INCOMPATIBLE, "an IDE disk grows only while the VM is off; give it `bus: scsi`");
     } else if (options->online == RESIZE_ONLINE_VHDX && is_vhd) {
-        why = "by its `online-resize` a VHD grows only while the VM is off; store it as a VHDX";
+        why = REASON(
+            INCOMPATIBLE,
+            "by its `online-resize` a VHD grows only while the VM is off; store it as a VHDX");
     }
     return why != NULL && !vms_is_off(order->record) ? disk_order_refuse(order, "%s", why) : RT_OK;
 }
@@ -84,11 +92,12 @@ RT_BLOCKS static enum rt_error enlarge_file(struct disk_order *order, uint32_t d
     layout_resume(vm);
     RT_SOMETIMES(err == RT_NO_SPACE, "a disk finds no room to grow");
     if (err == RT_NO_SPACE) {
-        return disk_order_refuse(order, "%s has no room for it",
+        return disk_order_refuse(order, REASON(NO_SPACE, "%s has no room for it"),
                                  vm->settings->locations[location].place);
     }
     if (err == RT_DENIED && check_incarnation(order) != RT_OK) {
-        format_text(order->why, DISKS_WHY_BYTES, "the VM was stopped, or failed over");
+        format_text(order->why, DISKS_WHY_BYTES,
+                    REASON(VM_LOST, "the VM was stopped, or failed over"));
         return err;
     }
     return disks_blame(vm, location, err, order->why);
@@ -107,10 +116,11 @@ enum rt_error disk_order_resize(struct disk_order *order, const struct resize_op
     }
     err = storage_lift_overlay(vm->service, vm->settings->vm, disks_deadline(vm));
     if (err != RT_OK) {
-        return disk_order_refuse(order, "%s",
-                                 err == RT_IN_USE
-                                     ? "the VM has snapshots; delete them, and wait for the merge"
-                                     : "the VM's snapshots cannot be read");
+        return disk_order_refuse(
+            order, "%s",
+            err == RT_IN_USE
+                ? REASON(WRONG_STATE, "the VM has snapshots; delete them, and wait for the merge")
+                : REASON(STORAGE_OFFLINE, "the VM's snapshots cannot be read"));
     }
     order->next->sizes[disk] = options->bytes;
     record(order, DISKS_RESIZING, disk);

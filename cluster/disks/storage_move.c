@@ -5,13 +5,14 @@
 #include "cluster/disks/mirror.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 
 RT_BLOCKS static enum rt_error copy_and_switch(struct disk_order *order, const struct move *move,
                                                const struct move_options *options)
 {
     struct mirror *mirror = mirror_new(move, options, destination_write);
     if (mirror == NULL) {
-        return disk_order_refuse(order, "%s", format_error(RT_NO_MEMORY));
+        return disk_order_refuse(order, "%s", format_error_reason(RT_NO_MEMORY));
     }
     enum rt_error err = mirror_converge(mirror);
     err = err != RT_OK ? err : disk_order_announce(order); /* before requests are held */
@@ -40,16 +41,18 @@ RT_BLOCKS static enum rt_error copy_and_switch(struct disk_order *order, const s
 RT_BLOCKS static enum rt_error check(struct disk_order *order, const struct move *move)
 {
     if (move->from == NULL) {
-        return disk_order_refuse(order, "%s", format_error(RT_NO_MEMORY));
+        return disk_order_refuse(order, "%s", format_error_reason(RT_NO_MEMORY));
     }
     const struct layout_location *far = layout_out_of_reach(move->vm, move->from);
     far = far != NULL ? far : layout_out_of_reach(move->vm, move->to);
     if (far != NULL) {
-        return disk_order_refuse(order, "%s does not reach %s", rt_id(move->vm->rt), far->place);
+        return disk_order_refuse(order, REASON(INCOMPATIBLE, "%s does not reach %s"),
+                                 rt_id(move->vm->rt), far->place);
     }
-    enum rt_error err = move_copies_any(move)
-                            ? RT_OK
-                            : disk_order_refuse(order, "no attached disk has to move there");
+    enum rt_error err =
+        move_copies_any(move)
+            ? RT_OK
+            : disk_order_refuse(order, REASON(WRONG_STATE, "no attached disk has to move there"));
     for (uint32_t part = 0; part < move->to->part_count && err == RT_OK; part++) {
         if (move_copies(move, part)) {
             err = disk_order_check_place(order, move->to->locations[part]);
@@ -67,7 +70,8 @@ RT_BLOCKS static enum rt_error await_turn(struct disk_order *order,
         err = vms_await_storage_move(&order->operation, options->at_once);
     }
     if (err != RT_OK) {
-        format_text(order->why, sizeof order->why, "it was still waiting for other moves");
+        format_text(order->why, sizeof order->why,
+                    REASON(LIMIT, "it was still waiting for other moves"));
     }
     return err == RT_OK ? RT_OK : RT_CANCELLED;
 }

@@ -5,6 +5,7 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 
 static const char *power_key(const struct group *group, char key[DB_KEY_BYTES])
 {
@@ -77,8 +78,9 @@ void group_close_request(struct group *group, enum request_state state)
         const char *why;
     } results[] = {
         [REQUEST_DONE] = {RT_OK, NULL},
-        [REQUEST_VOID] = {RT_TIMED_OUT, "the cluster did not confirm it"},
-        [REQUEST_OVERTAKEN] = {RT_WRONG_STATE, "a later order for its power came first"},
+        [REQUEST_VOID] = {RT_TIMED_OUT, REASON(NO_QUORUM, "the cluster did not confirm it")},
+        [REQUEST_OVERTAKEN] = {RT_WRONG_STATE,
+                               REASON(OVERTAKEN, "a later order for its power came first")},
     };
     struct power_request *request = &group->request;
     RT_ASSERT(group->groups->rt, request->state == REQUEST_OPEN && state != REQUEST_OPEN);

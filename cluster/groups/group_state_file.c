@@ -5,6 +5,7 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/storage/storage_moves.h"
+#include "rt/reason.h"
 
 #define RETRY_NS (10 * GROUPS_S)
 
@@ -31,7 +32,7 @@ void group_hold_state_file(struct group *group)
         groups->with.storage, own->name, own->state_file_bytes, rt_now(groups->rt) + RETRY_NS);
     group->state_file = err == RT_NO_SPACE ? STATE_FILE_GONE : STATE_FILE_HELD;
     if (err == RT_NO_SPACE) {
-        group_record_wait(group, GROUPS_NO_ROOM_TEXT);
+        group_record_wait(group, REASON(NO_SPACE, "its volume has no room for its state file"));
         groups_sleep(groups, GROUPS_S);
     }
 }

@@ -7,6 +7,7 @@
 #include "cluster/base/format.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
+#include "rt/reason.h"
 
 #define SHUT_DOWN_NS (30 * GROUPS_S) /* then the VM is turned off */
 #define LEAVE_NS     (5 * GROUPS_S)  /* then the next owner takes the LUNs by force */
@@ -296,7 +297,7 @@ RT_BLOCKS static void take_disks(struct group *group)
         return;
     }
     group->cannot_start = true;
-    group_record_wait(group, "the owner cannot reach the LUN");
+    group_record_wait(group, REASON(INCOMPATIBLE, "the owner cannot reach the LUN"));
     groups_sleep(group->groups, GROUPS_S);
     if (group_is_mine(group)) {
         bundle_leave(group, MEMBER_NONE, REASON_STORAGE_LOST);
@@ -460,19 +461,21 @@ static bool has_to_wait(struct group *group)
 {
     char why[PLACEMENT_WHY_BYTES];
     if (group->groups->awaits_domain) {
-        group_record_wait(group, "the owner has rebooted and reaches no domain controller");
+        group_record_wait(
+            group, REASON(UNREACHABLE, "the owner has rebooted and reaches no domain controller"));
         return true;
     }
     if (vms_storage_is_lost(group->record)) {
-        group_record_wait(group, "its volume is offline");
+        group_record_wait(group, REASON(STORAGE_OFFLINE, "its volume is offline"));
         return true;
     }
     for (uint32_t i = 0; i < group->settings->need_count; i++) {
         const struct group *needed = &group->groups->all[group->settings->needs[i]];
         if ((!needed->entry.ready && !RT_PLANTED(start_after_ignored)) ||
             !group_owner_lives(needed)) {
-            group_record_wait(
-                group, format_text(why, sizeof why, "%s has to run first", needed->settings->name));
+            group_record_wait(group, format_text(why, sizeof why,
+                                                 REASON(DEPENDENCY, "%s has to run first"),
+                                                 needed->settings->name));
             return true;
         }
     }

@@ -2,6 +2,7 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/storage/lun_keys.h"
+#include "rt/reason.h"
 #include "rt/require.h"
 
 #include <string.h>
@@ -174,7 +175,7 @@ void group_record(const struct group *group, enum groups_record kind, int64_t va
 void group_record_wait(struct group *group, const char *why)
 {
     struct rt *rt = group->groups->rt;
-    const int64_t values[] = {group->settings->number};
+    const int64_t values[] = {group->settings->number, reason_cause(why)};
     uint32_t checksum = rt_crc32c(rt, (uint32_t)group->entry.epoch, why, strlen(why));
     if (checksum != group->told_wait) {
         group->told_wait = checksum;

@@ -2,6 +2,7 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -74,9 +75,11 @@ RT_BLOCKS static bool depart(struct group *group, uint64_t ticket, const char *t
     rt_time deadline = rt_now(groups->rt) + groups->settings->lease_ns;
     uint32_t member = member_named(groups, target);
     if (member == MEMBER_NONE) {
-        format_text(why, ARBITER_WHY_BYTES,
-                    "%s is not in the VM's cluster; choose one of its nodes, or use a replica",
-                    target);
+        format_text(
+            why, ARBITER_WHY_BYTES,
+            REASON(INCOMPATIBLE,
+                   "%s is not in the VM's cluster; choose one of its nodes, or use a replica"),
+            target);
         return false;
     }
     while (!is_at_rest(group) && groups_wait(groups, deadline)) {
@@ -96,11 +99,14 @@ RT_BLOCKS static bool depart(struct group *group, uint64_t ticket, const char *t
         }
         end(group, ticket);
     }
-    format_text(why, ARBITER_WHY_BYTES, "%s",
-                groups_have_lease(groups)
-                    ? "the cluster is starting or stopping the VM, or its database does not "
-                      "answer; try again later"
-                    : "the source has no quorum; bring back the nodes or networks that are down");
+    format_text(
+        why, ARBITER_WHY_BYTES, "%s",
+        groups_have_lease(groups)
+            ? REASON(OVERTAKEN,
+                     "the cluster is starting or stopping the VM, or its database does not "
+                     "answer; try again later")
+            : REASON(NO_QUORUM,
+                     "the source has no quorum; bring back the nodes or networks that are down"));
     return false;
 }
 
@@ -116,15 +122,17 @@ RT_BLOCKS static bool expect(struct group *group, uint64_t ticket, char *why)
     rt_time deadline = rt_now(groups->rt) + 3 * GROUPS_S;
     const char *network = group_lost_network(group);
     if (network != NULL) {
-        format_text(why, ARBITER_WHY_BYTES, "its link to the protected network %s is down",
-                    network);
+        format_text(why, ARBITER_WHY_BYTES,
+                    REASON(UNREACHABLE, "its link to the protected network %s is down"), network);
         return false;
     }
     while (!is_expected(group, ticket)) {
         if (!groups_wait(groups, deadline)) {
-            format_text(why, ARBITER_WHY_BYTES,
-                        "its copy of the cluster database does not have this migration; check its "
-                        "cluster networks");
+            format_text(
+                why, ARBITER_WHY_BYTES,
+                REASON(NO_QUORUM,
+                       "its copy of the cluster database does not have this migration; check its "
+                       "cluster networks"));
             return false;
         }
     }

@@ -1,5 +1,6 @@
 /* cluster/groups/groups_authority.c - the cluster as the authority over its VMs (G5). */
 #include "cluster/groups/groups_parts.h"
+#include "rt/reason.h"
 
 static bool owns(void *group)
 {
@@ -63,8 +64,8 @@ RT_BLOCKS static const char *await_power(void *context, enum vms_power power, rt
     if (is_in_time && group->request.state != REQUEST_VOID && !is_overruled(group, power)) {
         return NULL;
     }
-    return power == VMS_START ? "the cluster did not start the VM"
-                              : "the cluster did not stop the VM";
+    return power == VMS_START ? REASON(STALLED, "the cluster did not start the VM")
+                              : REASON(STALLED, "the cluster did not stop the VM");
 }
 
 RT_BLOCKS static enum rt_error await_commit(void *context, rt_time deadline)

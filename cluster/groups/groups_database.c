@@ -4,6 +4,7 @@
 #include "cluster/base/format.h"
 #include "cluster/storage/lun_keys.h"
 #include "cluster/storage/place.h"
+#include "rt/reason.h"
 
 #define COMMIT_NS (2 * GROUPS_S)
 /* A batch, one more bundle, and the groups that it preempts. */
@@ -351,7 +352,8 @@ bool bundle_give(struct group *first, uint32_t member, enum group_reason reason)
     for (struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         if (storage != NULL && storage_is_in_doubt(storage, group->settings->name)) { /* G3 */
             RT_REACHED("requests in doubt keep a VM on its node");
-            group_record_wait(group, "its last writes may still reach the array");
+            group_record_wait(group,
+                              REASON(STORAGE_OFFLINE, "its last writes may still reach the array"));
             groups_sleep(first->groups, GROUPS_RETRY_NS);
             return false;
         }

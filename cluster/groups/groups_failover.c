@@ -4,6 +4,7 @@
 #include "cluster/base/format.h"
 #include "cluster/storage/lun_fence.h"
 #include "cluster/storage/lun_keys.h"
+#include "rt/reason.h"
 
 /* One look at all groups, the highest priority first. It does not block before it commits. */
 struct pass {
@@ -85,11 +86,12 @@ static bool waits_for_owner(struct group *group)
         return false;
     }
     if (is_owner_expected(group, &owner)) {
-        group_record_wait(group, format_text(why, sizeof why,
-                                             is_late_for_start(group)
-                                                 ? "%s is late for the start of the cluster"
-                                                 : "the cluster expects %s back",
-                                             owner.name));
+        group_record_wait(
+            group, format_text(why, sizeof why,
+                               is_late_for_start(group)
+                                   ? REASON(NODE_DOWN, "%s is late for the start of the cluster")
+                                   : REASON(NODE_DOWN, "the cluster expects %s back"),
+                               owner.name));
         return true;
     }
     /* It is about to be admitted again. After a power cut the first node back would get all VMs. */
@@ -118,7 +120,8 @@ static bool waits_for_fence(struct group *first)
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         const char *lun = fence_missing_under(groups->with.storage, group->settings->name, owner);
         if (lun != NULL) {
-            group_record_wait(first, format_text(why, sizeof why, "%s could not be fenced on %s",
+            group_record_wait(first, format_text(why, sizeof why,
+                                                 REASON(NOT_FENCED, "%s could not be fenced on %s"),
                                                  groups_member(groups, owner).name, lun));
             return true;
         }
@@ -231,7 +234,8 @@ static void place(struct pass *pass, struct group *group)
     }
     if (pass->placement->groups[request.group].online) {
         placement_explain(pass->placement, &request, nodes);
-        group_record_wait(group, format_text(why, sizeof why, "no node is suitable: %s", nodes));
+        group_record_wait(group, format_text(why, sizeof why,
+                                             REASON(NO_TARGET, "no node is suitable: %s"), nodes));
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/migration/migration_service.h"
+#include "rt/reason.h"
 
 #define ANNOUNCE_NS (20 * GROUPS_S)   /* for all members to say that they shut down */
 #define STOP_NS     (300 * GROUPS_S)  /* for VMs to shut down and give up their disks */
@@ -46,7 +47,8 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
         .volume_site = group_volume_site(first),
     };
     if (placement == NULL) {
-        format_text(why, PLACEMENT_WHY_BYTES, "the cluster service is out of memory");
+        format_text(why, PLACEMENT_WHY_BYTES,
+                    REASON(NO_MEMORY, "the cluster service is out of memory"));
         return MEMBER_NONE;
     }
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
@@ -57,7 +59,9 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
     }
     uint32_t member = placement_choose(placement, &request);
     if (member == MEMBER_NONE) {
-        placement_explain(placement, &request, why);
+        char nodes[PLACEMENT_WHY_BYTES];
+        placement_explain(placement, &request, nodes);
+        format_reason(why, PLACEMENT_WHY_BYTES, CAUSE_NO_TARGET, nodes);
     }
     rt_free(groups->rt, placement);
     return member;
@@ -93,7 +97,8 @@ RT_BLOCKS static struct group *own_group(struct groups *groups, const char *vm,
     while (group == NULL || !group_is_mine(group) || !groups_have_lease(groups)) {
         if (!groups_wait(groups, deadline)) {
             format_text(why, PLACEMENT_WHY_BYTES,
-                        groups_have_lease(groups) ? "%s no longer owns the VM" : "%s has no quorum",
+                        groups_have_lease(groups) ? REASON(VM_LOST, "%s no longer owns the VM")
+                                                  : REASON(NO_QUORUM, "%s has no quorum"),
                         rt_id(groups->rt));
             return NULL;
         }
@@ -186,14 +191,15 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
     if (to == MEMBER_NONE) {
         return false;
     }
-    format_text(why, PLACEMENT_WHY_BYTES, "the VM did not get to %s",
+    format_text(why, PLACEMENT_WHY_BYTES, REASON(STALLED, "the VM did not get to %s"),
                 groups_member(groups, to).name);
     bool runs = group->vm != NULL || arrives(group);
     if (!bundle_migrate(group, to, REASON_ADMINISTRATOR)) {
         return false;
     }
     if (runs && group->entry.reason != REASON_MIGRATED) {
-        format_text(why, PLACEMENT_WHY_BYTES, "the VM left its node otherwise, because %s",
+        format_text(why, PLACEMENT_WHY_BYTES,
+                    REASON(OVERTAKEN, "the VM left its node otherwise, because %s"),
                     group_reason_words[group->entry.reason]);
         return false;
     }

@@ -7,8 +7,6 @@
 #include "rt/record_list.h"
 #include "rt/rt.h"
 
-#define GROUPS_NO_ROOM_TEXT "its volume has no room for its state file"
-
 /* Why a group starts, stops or moves. The numbers stand in recordings and in the database. */
 enum group_reason {
     REASON_FIRST_START,
@@ -48,7 +46,7 @@ extern const char *const group_reason_words[GROUP_REASONS + 1];
          "The owner has the VM's disks and memory, and boots it.", .text = "VM")                   \
     KIND(GROUPS_STOPS, group_stops, "group.stops", FIELD(vm, NUMBER) FIELD(reason, NUMBER),        \
          "This node shuts its instance of the VM down, or destroys it.", .text = "VM")             \
-    KIND(GROUPS_WAITS, group_waits, "group.waits", FIELD(vm, NUMBER),                              \
+    KIND(GROUPS_WAITS, group_waits, "group.waits", FIELD(vm, NUMBER) FIELD(cause, NUMBER),         \
          "The VM should run, and cannot start yet.", .text = "why")                                \
     KIND(GROUPS_OFFLINE, group_offline, "group.offline", FIELD(vm, NUMBER) FIELD(failed, FLAG),    \
          "The cluster leaves the VM off until an administrator starts it.", .text = "VM")          \

@@ -17,6 +17,7 @@
 #include "cluster/storage/layout.h"
 #include "cluster/storage/lun_keys.h"
 #include "cluster/vms/vms_memory.h"
+#include "rt/reason.h"
 
 #define ID_ERA_SHIFT 56u
 
@@ -72,8 +73,9 @@ bool group_save(struct group *group, enum group_reason reason)
 {
     struct groups *groups = group->groups;
     RT_ASSERT(groups->rt, group->working && !group->entry.saved);
-    struct vms_operation operation = {
-        .kind = VMS_MIGRATION, .doing = "the VM is being saved", .patience_ns = GROUPS_S};
+    struct vms_operation operation = {.kind = VMS_MIGRATION,
+                                      .doing = REASON(BUSY, "the VM is being saved"),
+                                      .patience_ns = GROUPS_S};
     uint64_t id = era_of(group) << ID_ERA_SHIFT | group->vm_epoch;
     if (!is_to_be_saved(group, reason) || vms_begin(group->record, &operation) != NULL) {
         return false;
@@ -161,8 +163,9 @@ void group_restore(struct group *group)
 {
     struct groups *groups = group->groups;
     RT_ASSERT(groups->rt, group->entry.saved && group->vm == NULL && group->holds_disks);
-    struct vms_operation operation = {
-        .kind = VMS_ARRIVAL, .doing = "the VM is being restored", .patience_ns = GROUPS_S};
+    struct vms_operation operation = {.kind = VMS_ARRIVAL,
+                                      .doing = REASON(BUSY, "the VM is being restored"),
+                                      .patience_ns = GROUPS_S};
     uint64_t epoch = group->entry.epoch;
     struct rt_vm *instance = NULL;
     if (vms_disks_are_busy(group->record) || vms_begin(group->record, &operation) != NULL) {

@@ -3,6 +3,7 @@
 #include "cluster/migration/migration_internal.h"
 
 #include "cluster/storage/storage_moves.h"
+#include "rt/reason.h"
 
 #define LOOK_NS      INT64_C(100000000) /* at the verdict, while waiting for a message */
 #define TAKE_BACK_NS INT64_C(60000000000)
@@ -30,7 +31,7 @@ enum rt_error cluster_handover_depart(struct migration_source *m)
     char why[ARBITER_WHY_BYTES];
     struct group *group = cluster_handover_group(m->service, m->order.vm);
     if (group != NULL && !m->service->arbiter->depart(group, m->id, m->order.target.name, why)) {
-        migration_source_why(m, "refused: ", why);
+        migration_source_result(m, OUTCOME_REFUSED, "refused: ", why);
         return RT_DENIED;
     }
     m->group = group;
@@ -78,7 +79,8 @@ RT_BLOCKS static bool keep(struct migration_source *m)
     }
     if (m->sure) {
         migration_record_handover(rt, m->order.request, m->id, HANDOVER_TAKEN_BACK);
-        migration_source_why(m, "the target could not take over; the VM runs on at the source", "");
+        migration_source_why(
+            m, REASON(STALLED, "the target could not take over; the VM runs on at the source"), "");
     }
     m->left = false;
     migration_source_run_on(m);
@@ -96,7 +98,7 @@ RT_BLOCKS static void free_taken(struct migration_source *m)
     if (m->service->settings.clean_up_ns > 0) {
         (void)!rt_sleep_until(rt, rt_now(rt) + m->service->settings.clean_up_ns);
     }
-    migration_source_why(m, "completed", "");
+    migration_source_result(m, OUTCOME_SUCCEEDED, "completed", "");
 }
 
 void cluster_handover_conclude(struct migration_source *m)
@@ -105,12 +107,15 @@ void cluster_handover_conclude(struct migration_source *m)
     for (;;) {
         enum arbiter_verdict verdict = m->service->arbiter->verdict(m->group, m->id);
         if (verdict == ARBITER_OFF) {
-            migration_source_why(m, "the VM was switched off", "");
+            migration_source_why(m, REASON(SWITCHED_OFF, "the VM was switched off"), "");
             return;
         }
         if (verdict == ARBITER_VOID) {
             migration_source_why(
-                m, "the cluster lost a node during the hand-over, and restarts the VM", "");
+                m,
+                REASON(NODE_LOST,
+                       "the cluster lost a node during the hand-over, and restarts the VM"),
+                "");
             return;
         }
         if ((verdict == ARBITER_THERE || verdict == ARBITER_TAKEN) && !m->sure) {
@@ -131,7 +136,10 @@ void cluster_handover_give(struct migration_source *m)
     RT_ASSERT(m->service->rt, m->paused && m->released); /* A1 */
     m->given = true;
     migration_source_why(
-        m, "the cluster database did not confirm the new owner; the VM runs on at the source", "");
+        m,
+        REASON(NO_QUORUM,
+               "the cluster database did not confirm the new owner; the VM runs on at the source"),
+        "");
     m->service->arbiter->give(m->group);
     cluster_handover_conclude(m);
 }

@@ -1,8 +1,10 @@
 #include "cluster/migration/live_migration.h"
 
+#include "cluster/base/format.h"
 #include "cluster/migration/migration_disks.h"
 #include "cluster/migration/migration_rounds.h"
 #include "cluster/migration/quick_migration.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -37,33 +39,25 @@ const char *live_migration_step_name(enum live_migration_step step)
 
 /* ---- small helpers ------------------------------------------------------------------------------------------------------ */
 
-void migration_source_why(struct migration_source *m, const char *what, const char *detail)
+void migration_source_result(struct migration_source *m, enum order_outcome outcome,
+                             const char *what, const char *detail)
 {
-    size_t at = strlen(what);
-    size_t more = strlen(detail);
-    memcpy(m->why, what, at);
-    if (more > sizeof m->why - 1 - at) {
-        more = sizeof m->why - 1 - at;
-    }
-    memcpy(m->why + at, detail, more);
-    m->why[at + more] = 0;
+    m->outcome = outcome;
+    format_text(m->why, sizeof m->why, "%s%s", what, detail);
 }
 
-static const char *error_text(enum rt_error err)
+void migration_source_why(struct migration_source *m, const char *what, const char *detail)
 {
-#define TEXT(name, text) text,
-    static const char *const texts[RT_ERROR_COUNT] = {RT_ERRORS(TEXT)};
-#undef TEXT
-    return texts[err];
+    migration_source_result(m, OUTCOME_FAILED, what, detail);
 }
 
 const char *migration_source_reason(const struct migration_source *m, enum rt_error err)
 {
     if (err == RT_TIMED_OUT && rt_now(m->service->rt) >= m->give_up_at) {
         RT_REACHED("a migration runs into its time limit");
-        return "the time limit passed";
+        return REASON(TIME_LIMIT, "the time limit passed");
     }
-    return err == RT_TIMED_OUT && m->stream != NULL ? m->silence : error_text(err);
+    return err == RT_TIMED_OUT && m->stream != NULL ? m->silence : format_error_reason(err);
 }
 
 enum rt_error migration_source_connect(struct migration_source *m, rt_time patience_ns)
@@ -88,7 +82,7 @@ void migration_source_step(struct migration_source *m, enum live_migration_step 
 enum rt_error migration_source_wanted(struct migration_source *m)
 {
     if (m->cancel_asked) {
-        migration_source_why(m, "cancelled", "");
+        migration_source_result(m, OUTCOME_CANCELLED, REASON(CANCELLED, "cancelled"), "");
         return RT_CANCELLED;
     }
     if (m->operation.ended != NULL) {
@@ -96,7 +90,7 @@ enum rt_error migration_source_wanted(struct migration_source *m)
         return RT_CANCELLED;
     }
     if (rt_now(m->service->rt) >= m->give_up_at) {
-        migration_source_why(m, "the time limit passed", "");
+        migration_source_why(m, REASON(TIME_LIMIT, "the time limit passed"), "");
         return RT_CANCELLED;
     }
     return RT_OK;
@@ -139,15 +133,17 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
     struct migration_message message;
     enum rt_error err = migration_receive(rt, m->stream, &message, m->give_up_at);
     if (err != RT_OK) {
-        migration_source_why(m, "no answer from the target: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(UNREACHABLE, "no answer from the target: "),
+                             migration_source_reason(m, err));
         return err;
     }
     if (message.type == MIGRATION_REFUSED) {
         uint8_t *words = NULL;
-        char text[128] = "";
+        char text[128 + REASON_MARK_BYTES] = "";
         err = migration_receive_content(rt, m->stream, &message, &words, m->give_up_at);
         if (err != RT_OK) { /* W1 */
-            migration_source_why(m, "no answer from the target: ", migration_source_reason(m, err));
+            migration_source_why(m, REASON(UNREACHABLE, "no answer from the target: "),
+                                 migration_source_reason(m, err));
             return err;
         }
         if (words != NULL) {
@@ -156,21 +152,26 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
             memcpy(text, words, length);
             rt_free(rt, words);
         }
-        migration_source_why(m, "refused by the target: ", text);
+        migration_source_result(m, OUTCOME_REFUSED, REASON(WRONG_STATE, "refused by the target: "),
+                                text);
         return message.argument == MIGRATION_TRY_AGAIN ? RT_IN_USE : RT_DENIED;
     }
     if (message.type == MIGRATION_DISCARDED && message.argument == MIGRATION_BAD_STATE) {
-        migration_source_why(m, "the target could not load the VM's CPU and device state", "");
+        migration_source_why(
+            m, REASON(INCOMPATIBLE, "the target could not load the VM's CPU and device state"), "");
         return RT_INVALID;
     }
     if (message.type == MIGRATION_DISCARDED && message.argument == MIGRATION_STRANGER) {
         migration_source_why(
-            m, "an earlier migration of a VM on the same LUN is not settled at the target", "");
+            m,
+            REASON(INTERRUPTED,
+                   "an earlier migration of a VM on the same LUN is not settled at the target"),
+            "");
         return RT_INVALID;
     }
     if (message.type != type || message.id != m->id) {
-        migration_source_why(
-            m, "unexpected answer from the target: ", migration_message_name(message.type));
+        migration_source_why(m, REASON(BAD_DATA, "unexpected answer from the target: "),
+                             migration_message_name(message.type));
         return RT_INVALID;
     }
     RT_ASSERT(rt, message.length == 0); /* W1 */
@@ -215,8 +216,8 @@ RT_BLOCKS static enum rt_error send_configuration(struct migration_source *m)
     rt_free(rt, content);
     rt_free(rt, config);
     if (err != RT_OK) {
-        migration_source_why(
-            m, "the configuration could not be sent: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(UNREACHABLE, "the configuration could not be sent: "),
+                             migration_source_reason(m, err));
     }
     return err;
 }
@@ -231,14 +232,16 @@ RT_BLOCKS static enum rt_error send_state(struct migration_source *m)
     uint32_t length = 0;
     enum rt_error err = rt_vm_state_save(rt, m->vm, &state, &length);
     if (err != RT_OK) {
-        migration_source_why(m, "the state could not be saved: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(STORAGE_OFFLINE, "the state could not be saved: "),
+                             migration_source_reason(m, err));
         return err;
     }
     struct migration_message message = {.type = MIGRATION_STATE, .id = m->id, .length = length};
     err = migration_send(rt, m->stream, &message, state, m->give_up_at);
     rt_free(rt, state);
     if (err != RT_OK) {
-        migration_source_why(m, "the state could not be sent: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(UNREACHABLE, "the state could not be sent: "),
+                             migration_source_reason(m, err));
     }
     return err;
 }
@@ -252,7 +255,8 @@ enum rt_error migration_source_pause(struct migration_source *m)
                             ? RT_WRONG_STATE
                             : vms_pause(m->record, m->vm, VMS_FOR_MIGRATION);
     if (err != RT_OK) {
-        migration_source_why(m, "the VM could not be paused: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(WRONG_STATE, "the VM could not be paused: "),
+                             migration_source_reason(m, err));
         return err;
     }
     m->paused = true;
@@ -319,7 +323,8 @@ RT_BLOCKS static enum rt_error live_migrate(struct migration_source *m)
     }
     err = migration_source_connect(m, migration_connect_ns(m));
     if (err != RT_OK) {
-        migration_source_why(m, "no connection to the target: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(UNREACHABLE, "no connection to the target: "),
+                             migration_source_reason(m, err));
         return err;
     }
     migration_source_step(m, LIVE_MIGRATION_CONFIGURE);
@@ -442,11 +447,12 @@ RT_BLOCKS static enum rt_error take_place(struct migration_source *m)
             break;
         }
         if (!m->order.queue_when_busy) {
-            migration_source_why(
-                m,
-                leaving        ? "refused: the VM is already on its way"
-                : pair_is_full ? "refused: another migration runs between these nodes"
-                               : "refused: the node takes part in as many migrations as it may",
+            migration_source_result(
+                m, OUTCOME_REFUSED,
+                leaving ? REASON(BUSY, "refused: the VM is already on its way")
+                : pair_is_full
+                    ? REASON(BUSY, "refused: another migration runs between these nodes")
+                    : REASON(LIMIT, "refused: the node takes part in as many migrations as it may"),
                 "");
             return RT_DENIED;
         }
@@ -509,7 +515,8 @@ RT_BLOCKS static enum rt_error take_id(struct migration_source *m)
         rt_signal_all(rt, &service->changed);
     }
     if (err != RT_OK) {
-        migration_source_why(m, "no id from the journal: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(STORAGE_OFFLINE, "no id from the journal: "),
+                             migration_source_reason(m, err));
     }
     return err;
 }
@@ -520,12 +527,12 @@ RT_BLOCKS static enum rt_error prepare(struct migration_source *m)
     struct rt *rt = m->service->rt;
     struct rt_vm_info info;
     if (rt_vm_find(rt, m->order.vm, &m->vm) != RT_OK) {
-        migration_source_why(m, "no such VM on this node", "");
+        migration_source_why(m, REASON(NOT_FOUND, "no such VM on this node"), "");
         return RT_NOT_FOUND;
     }
     rt_vm_info(rt, m->vm, &info);
     if (info.state != RT_VM_RUNNING) {
-        migration_source_why(m, "the VM does not run", "");
+        migration_source_why(m, REASON(WRONG_STATE, "the VM does not run"), "");
         return RT_WRONG_STATE;
     }
     enum rt_error err = quick_migration_gather(m);
@@ -536,7 +543,7 @@ RT_BLOCKS static enum rt_error prepare(struct migration_source *m)
     rt_free(rt, m->dirty);
     m->dirty = rt_alloc(rt, (size_t)((info.pages + WORD_BITS - 1) / WORD_BITS) * sizeof *m->dirty);
     if (m->dirty == NULL) {
-        migration_source_why(m, "no memory at the source", "");
+        migration_source_why(m, REASON(NO_MEMORY, "no memory at the source"), "");
         return RT_NO_MEMORY;
     }
     err = migration_source_disown_arrivals(m);
@@ -554,7 +561,7 @@ void migration_source_free(struct rt *rt, struct migration_source *m)
     }
     *link = m->next;
     if (m->waiter != NULL) {
-        *m->waiter = (struct migration_waiter){true, strcmp(m->why, "cancelled") == 0};
+        *m->waiter = (struct migration_waiter){true, m->outcome == OUTCOME_CANCELLED};
     }
     vms_end(&m->operation);
     for (struct migration_source *s = m->service->outgoing; s != NULL; s = s->next) {
@@ -568,8 +575,8 @@ void migration_source_free(struct rt *rt, struct migration_source *m)
 
 void migration_source_end(struct rt *rt, struct migration_source *m)
 {
-    const int64_t values[] = {(int64_t)m->order.request, strcmp(m->why, "completed") == 0,
-                              (int64_t)m->id};
+    const int64_t values[] = {(int64_t)m->order.request, m->outcome == OUTCOME_SUCCEEDED,
+                              (int64_t)m->id, m->outcome, reason_cause(m->why)};
     rt_record(rt, &migration_record_kinds[MIGRATION_ENDED], values, m->why);
     migration_source_free(rt, m);
 }
@@ -593,14 +600,17 @@ RT_BLOCKS static enum rt_error attempt(struct migration_source *m)
     bool is_interrupted = m->cancel_asked || (m->noted && m->operation.ended != NULL);
     if (err == RT_TIMED_OUT && is_interrupted && !m->given) { /* that ended the patience */
         RT_REACHED("a cancellation ends a wait for the target");
-        migration_source_why(m, m->cancel_asked ? "cancelled" : m->operation.ended, "");
+        (void)!migration_source_wanted(m); /* for its reason */
+    }
+    if (err != RT_OK && m->why[0] == '\0') {
+        migration_source_why(m, migration_source_reason(m, err), "");
     }
     if (err != RT_OK && !m->given) {
         undo(m);
     }
     RT_ASSERT(rt, m->packer == NULL && m->again == NULL); /* N3 */
     RT_ASSERT(rt, m->share_percent == 0);                 /* O3 */
-    migration_disks_end(m, strcmp(m->why, "completed") == 0);
+    migration_disks_end(m, m->outcome == OUTCOME_SUCCEEDED);
     if (m->group != NULL) {
         m->service->arbiter->end(m->group, m->id);
         m->group = NULL;
@@ -621,14 +631,14 @@ RT_BLOCKS static enum rt_error attempt_in_turn(struct migration_source *m)
     }
     m->record = vms_find(m->service->settings.vms, m->order.vm);
     if (m->record == NULL) {
-        migration_source_why(m, "no such VM on this node", "");
+        migration_source_why(m, REASON(NOT_FOUND, "no such VM on this node"), "");
         return RT_NOT_FOUND;
     }
     m->operation = (struct vms_operation){
         .kind = VMS_MIGRATION, .doing = MIGRATION_DOING, .interrupt = on_ended, .context = m};
     const char *why = vms_begin(m->record, &m->operation);
     if (why != NULL) {
-        migration_source_why(m, "refused: ", why);
+        migration_source_result(m, OUTCOME_REFUSED, "refused: ", why);
         return RT_DENIED;
     }
     err = attempt(m);
@@ -641,7 +651,7 @@ RT_BLOCKS static void settle_after_reboot(struct rt *rt, struct migration_source
     if (m->noted) {
         const char *lost = quick_migration_restore(m);
         if (lost != NULL) {
-            migration_source_why(m, "lost with its host", lost);
+            migration_source_why(m, REASON(NODE_LOST, "lost with its host"), lost);
             (void)!migration_journal_purge(rt, m->id, m->service->settings.retry_ns);
             vms_end(&m->operation);
             vms_acquire(m->record); /* its disks are still here */

@@ -6,6 +6,7 @@
 #include "cluster/base/format.h"
 #include "cluster/disks/mirror.h"
 #include "cluster/migration/migration_rounds.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -35,7 +36,9 @@ static void fail(struct migration_disks *disks, enum rt_error err, const char *w
 
 static void check_stream(struct migration_disks *disks, enum rt_error err)
 {
-    fail(disks, err, err == RT_TIMED_OUT ? "the target did not answer in time" : format_error(err));
+    fail(disks, err,
+         err == RT_TIMED_OUT ? REASON(TIMEOUT, "the target did not answer in time")
+                             : format_error_reason(err));
 }
 
 /* ---- the connection ---- */
@@ -166,8 +169,9 @@ RT_BLOCKS static void move_at_source(struct rt *rt, void *context)
                                          .cancelled = &disks->stopped};
     layout_pin(vm, true);
     fail(disks,
-         order.incarnation != 0 ? disk_order_move(&order, &options)
-                                : disk_order_refuse(&order, "the source has no quorum"),
+         order.incarnation != 0
+             ? disk_order_move(&order, &options)
+             : disk_order_refuse(&order, REASON(NO_QUORUM, "the source has no quorum")),
          order.why);
     layout_pin(vm, false);
     disks->copied = true;
@@ -186,7 +190,7 @@ RT_BLOCKS static enum rt_error await_copier(struct migration_source *m)
         err = err == RT_CANCELLED ? err : migration_source_wanted(m);
         rt_vm_info(rt, m->vm, &info);
         if (err == RT_OK && info.state == RT_VM_FAILED) {
-            migration_source_why(m, "the VM was stopped during the migration", "");
+            migration_source_why(m, REASON(VM_LOST, "the VM was stopped during the migration"), "");
             err = RT_WRONG_STATE;
         }
         if (err == RT_OK && rt_now(rt) >= ask_at) {
@@ -204,8 +208,10 @@ static enum rt_error result(struct migration_source *m)
         return RT_OK;
     }
     bool refused = disks->error == RT_DENIED && disks->mirror == NULL && m->group == NULL;
-    migration_source_why(
-        m, refused ? "refused by the target: " : "its disks could not be moved: ", disks->why);
+    migration_source_result(m, refused ? OUTCOME_REFUSED : OUTCOME_FAILED,
+                            refused ? REASON(WRONG_STATE, "refused by the target: ")
+                                    : REASON(STORAGE_OFFLINE, "its disks could not be moved: "),
+                            disks->why);
     return RT_DENIED;
 }
 
@@ -234,7 +240,7 @@ enum rt_error migration_disks_begin(struct migration_source *m)
         return RT_OK;
     }
     if (!plan(m, vm)) {
-        migration_source_why(m, "no memory at the source", "");
+        migration_source_why(m, REASON(NO_MEMORY, "no memory at the source"), "");
         return RT_NO_MEMORY;
     }
     struct migration_disks *disks = m->disks;

@@ -4,6 +4,7 @@
 #include "cluster/base/format.h"
 #include "cluster/disks/destination.h"
 #include "cluster/storage/storage_moves.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -158,9 +159,10 @@ RT_BLOCKS static enum rt_error serve_move(struct session *session)
 {
     const struct layout_location *far = layout_out_of_reach(session->move.vm, session->move.to);
     if (far != NULL) {
-        return disk_order_refuse(&session->order,
-                                 "the VM has a disk on %s, which %s does not reach", far->place,
-                                 rt_id(session->rt));
+        return disk_order_refuse(
+            &session->order,
+            REASON(INCOMPATIBLE, "the VM has a disk on %s, which %s does not reach"), far->place,
+            rt_id(session->rt));
     }
     enum rt_error err = begin(session);
     if (err == RT_OK) {
@@ -226,7 +228,8 @@ void migration_disks_serve(struct migration_service *service, struct rt_stream *
     enum rt_error err = serve(&session, content, first->length);
     rt_free(rt, content);
     if (err != RT_OK) {
-        refuse(&session, session.order.why[0] != '\0' ? session.order.why : format_error(err));
+        refuse(&session,
+               session.order.why[0] != '\0' ? session.order.why : format_error_reason(err));
     }
     rt_release_all(rt, &session.slices);
 }

@@ -3,6 +3,7 @@
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
 #include "cluster/storage/storage_vms.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -49,7 +50,8 @@ RT_BLOCKS static enum rt_error commit(struct migration_source *m)
         if (!perhaps && !m->joined) {
             m->given = false;
             vms_refuse(&m->operation, VMS_POWER_OFF, NULL);
-            migration_source_why(m, "the node's store failed: ", migration_source_reason(m, err));
+            migration_source_why(m, REASON(IO_ERROR, "the node's store failed: "),
+                                 migration_source_reason(m, err));
             return err;
         }
         if (rt_sleep_until(rt, rt_now(rt) + m->service->settings.retry_ns) != RT_OK) {
@@ -76,12 +78,13 @@ enum rt_error migration_source_give(struct migration_source *m)
         prepare.version = MIGRATION_VERSION_PERMIT;
     }
     if (m->group != NULL && !cluster_handover_pin(m)) {
-        migration_source_why(m, "the VM was stopped during the migration", "");
+        migration_source_why(m, REASON(VM_LOST, "the VM was stopped during the migration"), "");
         return RT_WRONG_STATE;
     }
     enum rt_error err = migration_send(rt, m->stream, &prepare, NULL, m->give_up_at);
     if (err != RT_OK) {
-        migration_source_why(m, "PREPARE could not be sent: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(UNREACHABLE, "PREPARE could not be sent: "),
+                             migration_source_reason(m, err));
         return err;
     }
     err = migration_source_await(m, MIGRATION_READY, &ignored);
@@ -97,7 +100,7 @@ enum rt_error migration_source_give(struct migration_source *m)
 
 static const char *disk_reason(struct migration_source *m, enum rt_error err)
 {
-    return err == RT_TIMED_OUT ? "the storage did not answer in time"
+    return err == RT_TIMED_OUT ? REASON(STORAGE_TIMEOUT, "the storage did not answer in time")
                                : migration_source_reason(m, err);
 }
 
@@ -107,7 +110,8 @@ enum rt_error migration_source_release_disks(struct migration_source *m)
     m->released = true;
     enum rt_error err = rt_vm_disks_release(m->service->rt, m->vm, disk_deadline(m));
     if (err != RT_OK) {
-        migration_source_why(m, "its disk requests did not finish: ", disk_reason(m, err));
+        migration_source_why(m, REASON(STALLED, "its disk requests did not finish: "),
+                             disk_reason(m, err));
         return err;
     }
     /* After the commit point the target goes on without this node. */
@@ -116,10 +120,12 @@ enum rt_error migration_source_release_disks(struct migration_source *m)
         err = storage_settle(storage, m->order.vm, disk_deadline(m));
     }
     if (err != RT_OK) {
-        migration_source_why(m, "its disks could not be flushed: ", disk_reason(m, err));
+        migration_source_why(m, REASON(STORAGE_OFFLINE, "its disks could not be flushed: "),
+                             disk_reason(m, err));
     } else if (storage != NULL && m->group == NULL && storage_is_in_doubt(storage, m->order.vm)) {
         /* Their file is closed, as after a move that has failed. A cluster asks this itself. */
-        migration_source_why(m, "its earlier writes may still reach the storage", "");
+        migration_source_why(
+            m, REASON(STORAGE_OFFLINE, "its earlier writes may still reach the storage"), "");
         err = RT_WRONG_STATE;
     }
     return err;
@@ -150,7 +156,8 @@ enum rt_error migration_source_disown_arrivals(struct migration_source *m)
         memset(entry.vm, 0, sizeof entry.vm);
         enum rt_error err = migration_journal_put(m->service->rt, &entry);
         if (err != RT_OK) {
-            migration_source_why(m, "the node's store failed: ", migration_source_reason(m, err));
+            migration_source_why(m, REASON(IO_ERROR, "the node's store failed: "),
+                                 migration_source_reason(m, err));
             return err;
         }
         i = migration_incoming_find(m->service, entry.id);
@@ -190,7 +197,7 @@ RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
     if (m->service->settings.clean_up_ns > 0) {
         (void)!rt_sleep_until(rt, rt_now(rt) + m->service->settings.clean_up_ns);
     }
-    migration_source_why(m, "completed", "");
+    migration_source_result(m, OUTCOME_SUCCEEDED, "completed", "");
 }
 
 /* The VM's LUNs, where they were given, and its disks. */
@@ -233,14 +240,17 @@ RT_BLOCKS static void take_back(struct rt *rt, struct migration_source *m)
     const char *lost = m->vm == NULL ? quick_migration_restore(m) : NULL;
     if (m->vm != NULL) {
         migration_record_handover(rt, m->order.request, m->id, HANDOVER_TAKEN_BACK);
-        migration_source_why(m, "the target discarded it; it runs on at the source", "");
+        migration_source_why(
+            m, REASON(STALLED, "the target discarded it; it runs on at the source"), "");
         migration_source_run_on(m);
     }
     /* GIVEN would have a later boot take the VM back once more, wherever it is by then. */
     (void)!migration_journal_purge(rt, m->id, m->service->settings.retry_ns);
     if (lost != NULL) {
         migration_record_handover(rt, m->order.request, m->id, HANDOVER_LOST_WITH_ITS_HOST);
-        migration_source_why(m, "lost: the source rebooted and the target had discarded it", lost);
+        migration_source_why(
+            m, REASON(NODE_LOST, "lost: the source rebooted and the target had discarded it"),
+            lost);
         vms_end(&m->operation);
         vms_acquire(m->record); /* its disks are still here */
     }
@@ -299,8 +309,10 @@ bool migration_source_settle(struct rt *rt, struct migration_source *m)
             return true;
         }
         if (rt_now(rt) - since >= DOUBT_NS) {
-            vms_refuse(&m->operation, VMS_POWER_ON,
-                       "the VM was handed over to a node that does not answer, and may run there");
+            vms_refuse(
+                &m->operation, VMS_POWER_ON,
+                REASON(UNREACHABLE,
+                       "the VM was handed over to a node that does not answer, and may run there"));
         }
         patience = m->stream == NULL ? migration_ask_longer(patience) : MIGRATION_ASK_NS;
         if (m->stream != NULL) {

@@ -9,6 +9,7 @@
 #include "cluster/migration/migration_records.h"
 #include "cluster/migration/migration_service.h"
 #include "cluster/vms/vms_memory.h"
+#include "rt/reason.h"
 
 /* Patience with an address. The first connection outlives the loss of any one frame: ARP requests and SYNs are repeated after a
  * second. Later ones are tried again and again anyway: each longer than the one before, for the peer may be far away, but not so long that a
@@ -18,7 +19,7 @@
 #define MIGRATION_ASK_NS_MAX 4000000000
 
 /* What the operations of both ends refuse others with. */
-#define MIGRATION_DOING "the VM is migrating"
+#define MIGRATION_DOING REASON(BUSY, "the VM is migrating")
 static inline rt_time migration_ask_longer(rt_time patience_ns)
 {
     return 2 * patience_ns < MIGRATION_ASK_NS_MAX ? 2 * patience_ns : MIGRATION_ASK_NS_MAX;
@@ -95,8 +96,9 @@ struct migration_source {
     struct migration_waiter *waiter; /* or NULL */
     bool paused;                     /* by us */
     bool logging;
-    char silence[80]; /* the reason if its connection times out */
-    char why[192];    /* how it ended, for the record */
+    char silence[80];           /* the reason if its connection times out */
+    enum order_outcome outcome; /* of its last attempt */
+    char why[192 + REASON_MARK_BYTES];
 };
 
 enum migration_incoming_state {
@@ -177,7 +179,10 @@ void migration_source_end(struct rt *rt, struct migration_source *source);
 
 /* ---- what its parts share (cluster/migration/live_migration.c) ---- */
 
-/* Why it ended, for the record: two parts, cut where they do not fit. */
+/* How it ended, for the record. The reason has two parts, which are cut where they do not fit. */
+void migration_source_result(struct migration_source *m, enum order_outcome outcome,
+                             const char *what, const char *detail);
+/* The same for a failure. */
 void migration_source_why(struct migration_source *m, const char *what, const char *detail);
 /* What a failed call came to. A wait on the stream is late when nothing has moved on it for the stall limit, or the time limit has passed. */
 const char *migration_source_reason(const struct migration_source *m, enum rt_error err);

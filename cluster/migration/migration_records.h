@@ -26,7 +26,8 @@
          FIELD(request, NUMBER) FIELD(id, NUMBER),                                                 \
          "A node durably recorded a stage of the hand-over.", .text = "state")                     \
     KIND(MIGRATION_ENDED, migration_ended, "migration.ended",                                      \
-         FIELD(request, NUMBER) FIELD(completed, FLAG) FIELD(id, NUMBER),                          \
+         FIELD(request, NUMBER) FIELD(completed, FLAG) FIELD(id, NUMBER)                           \
+         FIELD(outcome, NUMBER) FIELD(cause, NUMBER),                                              \
          "A migration ended at its source.", .text = "how")                                        \
     KIND(MIGRATION_PACE, migration_pace, "migration.pace",                                         \
          FIELD(request, NUMBER) FIELD(round, COUNT) FIELD(rate, BPS) FIELD(skipped, PAGES),        \

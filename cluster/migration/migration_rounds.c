@@ -1,5 +1,7 @@
 #include "cluster/migration/migration_rounds.h"
 
+#include "rt/reason.h"
+
 #include <string.h>
 
 #define WORD_BITS 64u
@@ -16,13 +18,14 @@ RT_BLOCKS static enum rt_error confirm_round(struct migration_source *m, uint32_
     enum rt_error err =
         migration_say(m->service->rt, m->stream, MIGRATION_ROUND_END, m->id, round, m->give_up_at);
     if (err != RT_OK) {
-        migration_source_why(
-            m, "the end of a round could not be sent: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(UNREACHABLE, "the end of a round could not be sent: "),
+                             migration_source_reason(m, err));
         return err;
     }
     err = migration_source_await(m, MIGRATION_ROUND_OK, &received);
     if (err == RT_OK && received != m->entries_sent) {
-        migration_source_why(m, "the target received another number of pages", "");
+        migration_source_why(m, REASON(BAD_DATA, "the target received another number of pages"),
+                             "");
         err = RT_INVALID;
     }
     return err;
@@ -95,7 +98,8 @@ RT_BLOCKS static enum rt_error send_batch(struct migration_source *m, struct mig
               ? migration_send_packed(rt, m->stream, m->id, batch, &bytes, m->give_up_at)
               : migration_send_pages(rt, m->stream, m->id, batch, m->give_up_at);
     if (err != RT_OK) {
-        migration_source_why(m, "pages could not be sent: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(UNREACHABLE, "pages could not be sent: "),
+                             migration_source_reason(m, err));
         return err;
     }
     count_pace(m, bytes, began);
@@ -200,8 +204,8 @@ RT_BLOCKS static enum rt_error look_again(struct migration_source *m)
     m->peek_at_pages = m->sent.pages + m->order.policy.look_pages;
     enum rt_error err = rt_vm_peek(m->service->rt, m->vm, m->again);
     if (err != RT_OK) {
-        migration_source_why(m,
-                             "the dirty log could not be read: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(WRONG_STATE, "the dirty log could not be read: "),
+                             migration_source_reason(m, err));
     }
     return err;
 }
@@ -280,8 +284,8 @@ static enum rt_error harvest(struct migration_source *m, uint64_t *dirtied_pages
     RT_ASSERT(m->service->rt, m->logging); /* M1 */
     enum rt_error err = rt_vm_harvest(m->service->rt, m->vm, m->dirty, dirtied_pages);
     if (err != RT_OK) {
-        migration_source_why(m,
-                             "the dirty log could not be read: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(WRONG_STATE, "the dirty log could not be read: "),
+                             migration_source_reason(m, err));
     }
     return err;
 }
@@ -454,13 +458,13 @@ static enum rt_error begin_rounds(struct migration_source *m)
     }
     if ((m->order.policy.skip_redirtied && m->again == NULL) ||
         (m->order.compress_workers > 0 && m->packer == NULL)) {
-        migration_source_why(m, "no memory at the source", "");
+        migration_source_why(m, REASON(NO_MEMORY, "no memory at the source"), "");
         return RT_NO_MEMORY;
     }
     enum rt_error err = rt_vm_log_start(rt, m->vm);
     if (err != RT_OK) {
-        migration_source_why(
-            m, "the dirty log could not be started: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(WRONG_STATE, "the dirty log could not be started: "),
+                             migration_source_reason(m, err));
         return err;
     }
     m->logging = true;
@@ -489,7 +493,8 @@ enum rt_error migration_rounds_copy(struct migration_source *m)
             return RT_OK;
         }
         if (act == MIGRATION_ACT_ABORT) {
-            migration_source_why(m, "did not converge: ", migration_decision_text(decision));
+            migration_source_why(m, REASON(NO_CONVERGENCE, "did not converge: "),
+                                 migration_decision_text(decision));
             return RT_CANCELLED;
         }
         throttle(m);

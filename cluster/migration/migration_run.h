@@ -3,10 +3,12 @@
 #define ORRERY_CLUSTER_MIGRATION_RUN_H
 
 #include "cluster/migration/migration_service.h"
+#include "rt/reason.h"
 
 /* What the errors of migration_service_order mean to an administrator. */
 #define MIGRATION_NOT_ORDERED                                                                      \
-    "refused: the two nodes share none of the networks, or the source has no memory"
+    REASON(INCOMPATIBLE,                                                                           \
+           "refused: the two nodes share none of the networks, or the source has no memory")
 
 /* As migration_service_order, but it returns when the migration has ended. The caller must not be
  * cancelled. */

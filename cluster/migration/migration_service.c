@@ -5,6 +5,7 @@
 #include "cluster/migration/migration_disks.h"
 #include "cluster/migration/migration_run.h"
 #include "cluster/migration/quick_migration.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -53,10 +54,10 @@ const char *migration_lack_of_place(const struct migration_service *service, con
 {
     uint32_t limit = service->settings.max_at_once;
     if (places_taken(service, peer, false) >= service->settings.max_per_pair) {
-        return "another migration runs between these nodes";
+        return REASON(BUSY, "another migration runs between these nodes");
     }
     return limit > 0 && places_taken(service, NULL, false) >= limit
-               ? "the target takes part in as many migrations as it may"
+               ? REASON(LIMIT, "the target takes part in as many migrations as it may")
                : NULL;
 }
 
@@ -204,7 +205,7 @@ RT_BLOCKS static void listen_for_peers(struct rt *rt, void *context)
 /* Completes the time-outs of an order. The reason names the time unless it is the default. */
 static void set_timeouts(struct migration_source *source)
 {
-    static const char silent[] = "nothing moved on the connection for";
+    const char *silent = REASON(STALLED, "nothing moved on the connection for");
     struct migration_policy *policy = &source->order.policy;
     rt_time fallback = source->service->settings.stall_limit_ns;
     policy->silence_timeout_ns =
@@ -231,13 +232,15 @@ static void take_stage(struct migration_source *source, const struct migration_e
     source->sure = entry->stage == MIGRATION_STAGE_GIVEN;
     source->noted = !source->sure;
     vms_refuse(&source->operation, VMS_POWER_OFF, /* one of the nodes would run it all the same */
-               source->noted ? "the VM is being restored from its LUN" : MIGRATION_DOING);
+               source->noted ? REASON(BUSY, "the VM is being restored from its LUN")
+                             : MIGRATION_DOING);
 }
 
 static void take_up(struct migration_service *service, struct migration_source *source,
                     struct vms_vm *record, const struct migration_entry *entry)
 {
     source->service = service;
+    source->outcome = OUTCOME_FAILED;
     source->id = entry->id;
     source->given = source->is_inherited = true;
     source->order.request = entry->request;
@@ -459,6 +462,7 @@ static enum rt_error begin(struct migration_service *service, const struct migra
         return RT_NO_MEMORY;
     }
     source->service = service;
+    source->outcome = OUTCOME_FAILED;
     source->order = *order;
     source->waiter = waiter;
     if (order->compresses_as_node && !order->quick && service->settings.compress_workers > 0 &&
@@ -478,7 +482,7 @@ static enum rt_error begin(struct migration_service *service, const struct migra
     rt_record(rt, &migration_record_kinds[MIGRATION_ORDERED], values, order->vm);
     enum rt_error err = rt_spawn(rt, "live-migration", migration_source_run, source, &task);
     if (err != RT_OK) {
-        migration_source_why(source, MIGRATION_NOT_ORDERED, "");
+        migration_source_result(source, OUTCOME_REFUSED, MIGRATION_NOT_ORDERED, "");
         migration_source_end(rt, source);
         return err;
     }

@@ -4,6 +4,7 @@
 #include "cluster/migration/quick_migration.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -304,7 +305,8 @@ static bool busy(const struct migration_service *service,
     for (const struct migration_incoming *i = service->incoming; i != NULL; i = i->next) {
         if (i->state != MIGRATION_INCOMING_OWNED && strcmp(i->entry.vm, configure->vm) == 0 &&
             strcmp(i->entry.peer.name, configure->source.name) == 0) {
-            *why = "an earlier migration of the VM to this node is not settled";
+            *why =
+                REASON(INTERRUPTED, "an earlier migration of the VM to this node is not settled");
             return true;
         }
     }
@@ -329,8 +331,9 @@ RT_BLOCKS static enum rt_error build_vm(struct rt *rt, struct migration_incoming
                                         const char **why)
 {
     struct rt_vm_info info;
-    *why = incoming->record != NULL ? vms_begin(incoming->record, &incoming->operation)
-                                    : "the configuration names no VM that could be built here";
+    *why = incoming->record != NULL
+               ? vms_begin(incoming->record, &incoming->operation)
+               : REASON(INCOMPATIBLE, "the configuration names no VM that could be built here");
     if (*why != NULL) {
         return RT_DENIED;
     }
@@ -351,7 +354,7 @@ RT_BLOCKS static enum rt_error build_vm(struct rt *rt, struct migration_incoming
                                          sizeof *incoming->present);
     if (incoming->present == NULL) {
         vms_destroy(incoming->record, incoming->vm);
-        *why = "not enough memory";
+        *why = REASON(NO_MEMORY, "not enough memory");
         return RT_NO_MEMORY;
     }
     return RT_OK;
@@ -366,7 +369,7 @@ RT_BLOCKS static struct migration_incoming *reserve(struct rt *rt,
                                                     char *words)
 {
     struct migration_incoming *incoming = rt_alloc(rt, sizeof *incoming);
-    *why = "not enough memory";
+    *why = REASON(NO_MEMORY, "not enough memory");
     if (incoming == NULL) {
         return NULL;
     }
@@ -458,7 +461,7 @@ void migration_target_serve(struct rt *rt, struct migration_service *service,
 {
     uint8_t *content = NULL;
     struct migration_configure configure;
-    const char *why = "the configuration could not be read";
+    const char *why = REASON(BAD_DATA, "the configuration could not be read");
     uint64_t id = message->id;
     if (migration_receive_content(rt, stream, message, &content, RT_FOREVER) != RT_OK) {
         return;

@@ -3,6 +3,7 @@
 #include "cluster/migration/migration_rounds.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -48,8 +49,8 @@ RT_BLOCKS static enum rt_error hold_luns(struct migration_source *m)
     enum rt_error err =
         storage_hold(storage, m->order.vm, rt_now(rt) + m->order.policy.disk_wait_ns);
     if (err != RT_OK) {
-        migration_source_why(m,
-                             "this node does not have its LUN: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(STORAGE_OFFLINE, "this node does not have its LUN: "),
+                             migration_source_reason(m, err));
     }
     return err;
 }
@@ -68,13 +69,17 @@ enum rt_error quick_migration_gather(struct migration_source *m)
         stays = who_stays(m);
     }
     if (stays != NULL) {
-        migration_source_why(
-            m, "refused: on its LUN, which has one owner, lies a VM that stays: ", stays);
+        migration_source_result(
+            m, OUTCOME_REFUSED,
+            REASON(DEPENDENCY, "refused: on its LUN, which has one owner, lies a VM that stays: "),
+            stays);
         return RT_DENIED;
     }
     if (m->order.quick && (m->service->settings.storage == NULL ||
                            !storage_saved_area(m->service->settings.storage, m->order.vm, &area))) {
-        migration_source_why(m, "refused: it has no disk on a LUN, where it could be saved", "");
+        migration_source_result(
+            m, OUTCOME_REFUSED,
+            REASON(INCOMPATIBLE, "refused: it has no disk on a LUN, where it could be saved"), "");
         return RT_DENIED;
     }
     return hold_luns(m);
@@ -84,7 +89,9 @@ enum rt_error quick_migration_check_alone(struct migration_source *m)
 {
     const char *stays = who_stays(m);
     if (stays != NULL) {
-        migration_source_why(m, "a VM on the same LUN has started or arrived meanwhile: ", stays);
+        migration_source_why(
+            m, REASON(DEPENDENCY, "a VM on the same LUN has started or arrived meanwhile: "),
+            stays);
     }
     return stays != NULL ? RT_DENIED : RT_OK;
 }
@@ -108,7 +115,7 @@ static enum rt_error look_around(struct migration_source *m, enum quick_migratio
     for (uint32_t cursor = 0; (vm = neighbour(m, &cursor)) != NULL;) {
         const struct migration_source *other = companion(m, vm);
         if (other == NULL || is_called_off(other)) {
-            migration_source_why(m, "a VM on the same LUN could not go: ", vm);
+            migration_source_why(m, REASON(DEPENDENCY, "a VM on the same LUN could not go: "), vm);
             return RT_DENIED;
         }
         if (other->stage < stage) {
@@ -268,13 +275,14 @@ enum rt_error quick_migration_save(struct migration_source *m)
     }
     struct saving *saving = begin_saving(m);
     if (saving == NULL) {
-        migration_source_why(m, "no memory to save it", "");
+        migration_source_why(m, REASON(NO_MEMORY, "no memory to save it"), "");
         return RT_NO_MEMORY;
     }
     err = await_saving(m, saving);
     if (err == RT_OK && saving->err != RT_OK) {
         err = saving->err;
-        migration_source_why(m, "it could not be saved: ", migration_source_reason(m, err));
+        migration_source_why(m, REASON(STORAGE_OFFLINE, "it could not be saved: "),
+                             migration_source_reason(m, err));
     }
     m->saved = saving->saved;
     leave(rt, saving);
@@ -332,7 +340,7 @@ RT_BLOCKS static enum rt_error restore(struct migration_source *m, const char **
     if (storage == NULL || !storage_saved_area(storage, m->order.vm, &area)) {
         return RT_NOT_FOUND;
     }
-    *why = ", and it had not been saved";
+    *why = REASON(INCOMPLETE, ", and it had not been saved");
     enum rt_error err = vms_find_saved(m->record, m->id, &m->saved);
     if (err == RT_OK) { /* it waits until the array is back */
         err = storage_arrive(storage, m->order.vm, RT_FOREVER);
@@ -341,8 +349,9 @@ RT_BLOCKS static enum rt_error restore(struct migration_source *m, const char **
         return err;
     }
     err = vms_load(m->record, &m->saved, &m->vm, &refused);
-    *why = err == RT_CANCELLED ? ", and it was turned off before it was restored"
-                               : ", and what had been saved of it is damaged";
+    *why = err == RT_CANCELLED
+               ? REASON(SWITCHED_OFF, ", and it was turned off before it was restored")
+               : REASON(DAMAGED, ", and what had been saved of it is damaged");
     return err == RT_CANCELLED ? RT_INVALID : err;
 }
 
@@ -356,7 +365,7 @@ const char *quick_migration_restore(struct migration_source *m)
     uint32_t bad_reads = 0;
     while (err != RT_OK && err != RT_INVALID && err != RT_NOT_FOUND) {
         if (err == RT_MEDIUM && ++bad_reads == RESTORES_MAX) {
-            why = ", and what had been saved of it cannot be read";
+            why = REASON(STORAGE_OFFLINE, ", and what had been saved of it cannot be read");
             break;
         }
         if (rt_sleep_until(rt, rt_now(rt) + m->service->settings.retry_ns) != RT_OK) {
@@ -371,7 +380,7 @@ const char *quick_migration_restore(struct migration_source *m)
     m->noted = true; /* GIVEN, too, would have this memory restored once more */
     quick_migration_forget(m);
     migration_record_handover(rt, m->order.request, m->id, HANDOVER_RESTORED);
-    migration_source_why(m, "the source rebooted and restored it", "");
+    migration_source_why(m, REASON(NODE_LOST, "the source rebooted and restored it"), "");
     vms_acquire(m->record);
     vms_regain_disks(m->record, m->vm);
     if (vms_run(m->record, m->vm) == RT_OK) {

@@ -37,9 +37,10 @@
 #define ORRERY_CLUSTER_QUICK_MIGRATION_H
 
 #include "cluster/migration/migration_internal.h"
+#include "rt/reason.h"
 
 /* Why a power-off is refused: only a cluster would remember it until the VM is restored. */
-#define QUICK_MIGRATION_HANDS_OVER "a quick migration is handing the VM over"
+#define QUICK_MIGRATION_HANDS_OVER REASON(BUSY, "a quick migration is handing the VM over")
 
 /* Waits for the orders of the VM's neighbours (Q3), and sees to it that its LUNs are here. DENIED and the reason where one stays, or where the VM cannot move in this way. */
 RT_CHECKED RT_BLOCKS enum rt_error quick_migration_gather(struct migration_source *m);

@@ -5,6 +5,7 @@
 #include "cluster/base/tasks.h"
 #include "cluster/groups/groups_orders.h"
 #include "cluster/vms/vms.h"
+#include "rt/reason.h"
 
 /* ---- the kinds ---- */
 
@@ -29,7 +30,7 @@ const char *job_shut_down(struct job *job)
     vms_stop_host(with->vms);
     bool is_done = !job->order.leaves_cluster ||
                    (with->groups != NULL && groups_shut_down(with->groups, job->order.how));
-    return is_done ? NULL : "it could not leave the cluster in order";
+    return is_done ? NULL : REASON(NO_QUORUM, "it could not leave the cluster in order");
 }
 
 RT_BLOCKS static void move_and_conclude(struct job *job)
@@ -42,7 +43,7 @@ RT_BLOCKS static void move_and_conclude(struct job *job)
         if (job_look_at_moves(job)) {
             const char *failure = kind->conclude != NULL ? kind->conclude(job) : NULL;
             (in_cluster ? job_end_in_cluster
-                        : job_end_here)(job, failure != NULL ? RESULT_FAILED : RESULT_SUCCEEDED,
+                        : job_end_here)(job, failure != NULL ? OUTCOME_FAILED : OUTCOME_SUCCEEDED,
                                         failure != NULL ? failure : "");
             return;
         }
@@ -122,7 +123,7 @@ bool job_is_late(const struct job *job)
 void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
                    const char *text)
 {
-    const int64_t values[] = {(int64_t)id, value};
+    const int64_t values[] = {(int64_t)id, value, reason_cause(text)};
     rt_record(orders->rt, &orders_record_kinds[kind], values, text);
 }
 

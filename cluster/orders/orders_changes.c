@@ -7,6 +7,7 @@
 #include "cluster/disks/disk_orders.h"
 #include "cluster/groups/groups.h"
 #include "cluster/snapshots/snapshots.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -15,10 +16,13 @@
 
 static const char *const rests[COMMIT_RESTS] = {
     [REST_NONE] = "",
-    [REST_MERGE] = "the snapshot is gone, but the order was interrupted before the merge ended",
-    [REST_MEMORY] = ("the disks are those of the snapshot, but the order was interrupted before "
-                     "the VM ran on from its memory"),
-    [REST_BOOT] = "the disks are ready, but the order was interrupted before the VM had booted",
+    [REST_MERGE] = REASON(
+        INTERRUPTED, "the snapshot is gone, but the order was interrupted before the merge ended"),
+    [REST_MEMORY] = (REASON(
+        INTERRUPTED, "the disks are those of the snapshot, but the order was interrupted before "
+                     "the VM ran on from its memory")),
+    [REST_BOOT] = REASON(
+        INTERRUPTED, "the disks are ready, but the order was interrupted before the VM had booted"),
 };
 
 static const char *vm_name(const struct job *job)
@@ -31,8 +35,9 @@ static const char *vm_name(const struct job *job)
 static void settle(struct job *job, uint32_t digest)
 {
     const struct stored_change *change = &job->order.change;
-    const char *why =
-        digest == change->digest ? rests[change->rest] : "it was interrupted before it took effect";
+    const char *why = digest == change->digest
+                          ? rests[change->rest]
+                          : REASON(INTERRUPTED, "it was interrupted before it took effect");
     RT_SOMETIMES(digest == change->digest, "an order is found to have outlived its node");
     orders_record(job->orders, ORDERS_SETTLED, job->order.first_request, why[0] != 0, why);
     job->has_result = true;
@@ -128,11 +133,11 @@ RT_BLOCKS static const char *store_in_cluster(const struct vm_change *change)
             break; /* another owner has settled it */
         }
         if (rt_now(orders->rt) >= deadline) {
-            return "the cluster did not confirm the order in time";
+            return REASON(NO_QUORUM, "the cluster did not confirm the order in time");
         }
         (void)job_write(job);
     }
-    return "the VM failed over meanwhile";
+    return REASON(VM_LOST, "the VM failed over meanwhile");
 }
 
 /* With a store that fails, the order goes on. That costs only its result if the node is then lost.
@@ -157,7 +162,7 @@ RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
     RT_ASSERT(orders->rt, change->job == NULL);
     if (orders_find_job(orders, order.id) == NULL) {
         change->job = orders_add_job(orders, &order);
-        why = change->job == NULL ? "the node has no memory left" : NULL;
+        why = change->job == NULL ? REASON(NO_MEMORY, "the node has no memory left") : NULL;
     }
     if (change->job != NULL) {
         change->job->is_taken = change->job->is_at_work = true;
@@ -168,7 +173,7 @@ RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
         }
     }
     if (why == NULL && !change->is_wanted(change->context)) {
-        why = "the order was given up";
+        why = REASON(CANCELLED, "the order was given up");
     }
     if (why == NULL) {
         orders_record(orders, ORDERS_COMMITS, change->request, 0, name);

@@ -7,6 +7,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -328,10 +329,10 @@ static const char *refusal(const struct job *job, const struct last_order *last)
     char key[ORDER_KEY_BYTES];
     if (job->order.kind == ORDER_PATCH &&
         db_get(database_of(job->orders), order_key(last->id, key)) != NULL) {
-        return "another patch is under way"; /* O8 */
+        return REASON(BUSY, "another patch is under way"); /* O8 */
     }
     if (rt_uptime(job->orders->rt) >= job->deadline) { /* O2 */
-        return "the cluster did not confirm the order in time";
+        return REASON(NO_QUORUM, "the cluster did not confirm the order in time");
     }
     bool is_mending = false;
     return job->order.kind == ORDER_DRAIN
@@ -353,20 +354,25 @@ bool job_take_in_cluster(struct job *job)
         } else if (last.id == job->order.id) {
             RT_REACHED("a member gets an order that has ended");
             record_taken(job);
-            orders_record(orders, ORDERS_ENDS, id,
-                          kind->subject == OF_HOST ? RESULT_SUCCEEDED : RESULT_IN_DOUBT,
-                          "it has ended, and its result is no longer stored"); /* O5 */
+            orders_record(
+                orders, ORDERS_ENDS, id,
+                kind->subject == OF_HOST ? OUTCOME_SUCCEEDED : OUTCOME_IN_DOUBT,
+                kind->subject == OF_HOST
+                    ? ""
+                    : REASON(NO_QUORUM,
+                             "it has ended, and its result is no longer stored")); /* O5 */
             return false;
         } else if (last.id > job->order.id) {
             RT_REACHED("an order is overtaken by a later one");
-            orders_record(orders, ORDERS_ENDS, id, RESULT_FAILED, "a later order came first");
+            orders_record(orders, ORDERS_ENDS, id, OUTCOME_FAILED,
+                          REASON(OVERTAKEN, "a later order came first"));
             return false;
         } else if (refusal(job, &last) != NULL) {
             orders_record(orders, ORDERS_DROPPED, id, has_proposed, refusal(job, &last));
             return false;
         } else if (objection != NULL) {
             if (RT_PLANTED(refusal_not_final) || commit_refusal(job, &last)) {
-                orders_record(orders, ORDERS_ENDS, id, RESULT_REFUSED, objection);
+                orders_record(orders, ORDERS_ENDS, id, OUTCOME_REFUSED, objection);
                 return false;
             }
         } else {
@@ -438,7 +444,7 @@ void job_remove_entry(struct job *job)
     }
 }
 
-void job_end_in_cluster(struct job *job, enum order_result result, const char *why)
+void job_end_in_cluster(struct job *job, enum order_outcome result, const char *why)
 {
     const struct stored_order *order = &job->order;
     if (!job->has_planned) {
@@ -447,7 +453,7 @@ void job_end_in_cluster(struct job *job, enum order_result result, const char *w
     for (uint32_t i = 0; i < order->move_count && !job->has_planned; i++) {
         if (order->moves[i].state == MOVE_STAYS) {
             orders_record(job->orders, ORDERS_STAYS, order->id, order->moves[i].vm,
-                          "no node could take it");
+                          REASON(NO_TARGET, "no node could take it"));
         }
     }
     orders_record(job->orders, ORDERS_ENDS, order->id, result, why);

@@ -8,6 +8,7 @@
 #include "cluster/orders/orders_parts.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 
 #define ANSWER_NS (60 * ORDERS_S)
 
@@ -59,34 +60,39 @@ RT_BLOCKS static void tell_answer(struct job *job)
     const struct file_order *file = &job->order.file;
     switch (file->answer) {
     case RT_OK:
-        job_end_in_cluster(job, RESULT_SUCCEEDED, "");
+        job_end_in_cluster(job, OUTCOME_SUCCEEDED, "");
         break;
     case RT_IN_USE:
         job_end_in_cluster(
-            job, RESULT_REFUSED,
+            job, OUTCOME_REFUSED,
             file->verb == FILE_RENAME
-                ? "a node has the file open, or its VM is on, or the new name is taken"
-                : "a node has the file open, or its VM is on");
+                ? REASON(IN_USE,
+                         "a node has the file open, or its VM is on, or the new name is taken")
+                : REASON(IN_USE, "a node has the file open, or its VM is on"));
         break;
     case RT_NOT_FOUND:
-        job_end_in_cluster(job, RESULT_REFUSED, "there is no such file or directory");
+        job_end_in_cluster(job, OUTCOME_REFUSED,
+                           REASON(NOT_FOUND, "there is no such file or directory"));
         break;
     case RT_DENIED:
-        job_end_in_cluster(job, RESULT_REFUSED,
-                           "it is not a regular file, or the volume is read-only");
+        job_end_in_cluster(
+            job, OUTCOME_REFUSED,
+            REASON(WRONG_STATE, "it is not a regular file, or the volume is read-only"));
         break;
     case RT_RESET:
-        job_end_in_cluster(job, RESULT_IN_DOUBT,
-                           "the coordinator may have made the change, but did not answer");
+        job_end_in_cluster(job, OUTCOME_IN_DOUBT,
+                           REASON(STORAGE_OFFLINE,
+                                  "the coordinator may have made the change, but did not answer"));
         break;
     case RT_TIMED_OUT:
-        job_end_in_cluster(job, RESULT_FAILED, "the volume has no coordinator");
+        job_end_in_cluster(job, OUTCOME_FAILED,
+                           REASON(STORAGE_OFFLINE, "the volume has no coordinator"));
         break;
     case RT_NO_SPACE:
-        job_end_in_cluster(job, RESULT_FAILED, "there is not enough free space");
+        job_end_in_cluster(job, OUTCOME_FAILED, REASON(NO_SPACE, "there is not enough free space"));
         break;
     default:
-        job_end_in_cluster(job, RESULT_FAILED, format_error(file->answer));
+        job_end_in_cluster(job, OUTCOME_FAILED, format_error_reason(file->answer));
         break;
     }
 }
@@ -153,8 +159,9 @@ void job_change_file(struct job *job)
             file->stage = file->stage == FILE_BEGUN ? FILE_REPEATED : file->stage;
             (void)job_write(job);
         } else if (leads && job_is_late(job)) {
-            job_end_in_cluster(job, RESULT_IN_DOUBT,
-                               "the node that had it fell silent, and could not be fenced");
+            job_end_in_cluster(
+                job, OUTCOME_IN_DOUBT,
+                REASON(NOT_FENCED, "the node that had it fell silent, and could not be fenced"));
         } else {
             job_idle(job);
         }

@@ -6,6 +6,7 @@
 
 #include "cluster/members/belonging.h"
 #include "cluster/members/spare.h"
+#include "rt/reason.h"
 
 static uint32_t member_of(const struct job *job)
 {
@@ -16,9 +17,11 @@ const char *job_refuse_eviction(const struct job *job)
 {
     struct members *members = job->orders->with.members;
     if (!members_has(members, member_of(job))) {
-        return "it is not a member";
+        return REASON(WRONG_STATE, "it is not a member");
     }
-    return members_has_last_vote(members, member_of(job)) ? "it has the last vote" : NULL;
+    return members_has_last_vote(members, member_of(job))
+               ? REASON(NO_REDUNDANCY, "it has the last vote")
+               : NULL;
 }
 
 bool job_commit_belonging(struct job *job, const struct db_change with[2])
@@ -50,13 +53,15 @@ void job_await_belonging(struct job *job)
         if (!tells_result(job) || !(is_done || is_replaced || job_is_late(job))) {
             job_idle(job);
         } else if (is_done) {
-            job_end_in_cluster(job, RESULT_SUCCEEDED, "");
+            job_end_in_cluster(job, OUTCOME_SUCCEEDED, "");
         } else if (is_replaced) {
-            job_end_in_cluster(job, RESULT_FAILED, "it was evicted again");
+            job_end_in_cluster(job, OUTCOME_FAILED, REASON(OVERTAKEN, "it was evicted again"));
         } else {
-            job_end_in_cluster(job, RESULT_FAILED,
-                               joins ? "it did not answer; it is a member, and joins when it does"
-                                     : "it is no longer a member, but could not be fenced");
+            job_end_in_cluster(
+                job, OUTCOME_FAILED,
+                joins
+                    ? REASON(NODE_DOWN, "it did not answer; it is a member, and joins when it does")
+                    : REASON(NOT_FENCED, "it is no longer a member, but could not be fenced"));
         }
     }
 }

@@ -8,15 +8,17 @@
 #include "cluster/groups/groups_orders.h"
 #include "cluster/migration/migration_run.h"
 #include "cluster/vms/vms.h"
+#include "rt/reason.h"
 
 #define ANNOUNCE_NS 1000
 /* So many times its limit the last step may take. Then the leader ends the order (O9). */
 #define LAST_STEP_LIMITS 12
 
 static void record_move(const struct job *job, enum orders_record kind,
-                        const struct order_move *move, const char *text)
+                        const struct order_move *move, enum order_outcome outcome, const char *text)
 {
-    const int64_t values[] = {(int64_t)job->order.id, move->vm, move->source, move->target};
+    const int64_t values[] = {(int64_t)job->order.id, move->vm, move->source,
+                              move->target,           outcome,  reason_cause(text)};
     rt_record(job->orders->rt, &orders_record_kinds[kind], values, text);
 }
 
@@ -35,7 +37,7 @@ RT_BLOCKS static const char *migrate(const struct job *job, const struct order_m
         return NULL;
     }
     const char *why = with->migration == NULL
-                          ? "refused: no node has the VM"
+                          ? REASON(NOT_FOUND, "refused: no node has the VM")
                           : with->describe(with->context, job->order.first_request + move->vm,
                                            move->target, &order);
     if (why == NULL && migration_service_run(with->migration, &order, was_cancelled) != RT_OK) {
@@ -50,12 +52,13 @@ RT_BLOCKS static void run_move(struct rt *rt, void *context)
     struct job *job = own->job;
     const struct order_move move = job->order.moves[own - job->moves];
     bool was_cancelled = false;
-    record_move(job, ORDERS_MOVES, &move, job->orders->settings->vms[move.vm].name);
+    record_move(job, ORDERS_MOVES, &move, OUTCOME_SUCCEEDED,
+                job->orders->settings->vms[move.vm].name);
     /* Whoever follows the order learns of the move before any record of its migration. */
     (void)!rt_sleep_until(rt, rt_now(rt) + ANNOUNCE_NS);
     const char *why = migrate(job, &move, &was_cancelled);
     if (why != NULL) {
-        record_move(job, ORDERS_MOVE_FAILS, &move, why);
+        record_move(job, ORDERS_MOVE_FAILS, &move, OUTCOME_REFUSED, why);
     }
     RT_ASSERT(rt, own->state == MOVE_UNDER_WAY && job->tasks > 0);
     own->state = was_cancelled ? MOVE_CANCELLED : MOVE_OVER;
@@ -173,7 +176,8 @@ static bool note_losses(struct job *job)
         struct order_move *move = &job->order.moves[i];
         if (is_open(move) && !source_lives(job, move)) {
             RT_REACHED("the leader fails a move whose source was removed");
-            record_move(job, ORDERS_MOVE_FAILS, move, "its cluster removed the source");
+            record_move(job, ORDERS_MOVE_FAILS, move, OUTCOME_FAILED,
+                        REASON(NODE_DOWN, "its cluster removed the source"));
             move->state = MOVE_LOST;
             has_changed = true;
         }
@@ -198,7 +202,8 @@ static bool note_standstill(struct job *job)
         if (move->state == MOVE_WAITING
                 ? fails_waiting
                 : is_from_here(job, move) && job->moves[i].state == MOVE_WAITING) {
-            record_move(job, ORDERS_MOVE_FAILS, move, "its source did not begin it in time");
+            record_move(job, ORDERS_MOVE_FAILS, move, OUTCOME_FAILED,
+                        REASON(STALLED, "its source did not begin it in time"));
             move->state = MOVE_LOST;
             has_changed = true;
         }

@@ -7,6 +7,7 @@
 #include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
 #include "cluster/vms/vms.h"
+#include "rt/reason.h"
 
 #define LOOK_NS     (ORDERS_S / 100)
 #define HOPELESS_NS (20 * ORDERS_S) /* other VMs may be about to make room, or to start */
@@ -47,7 +48,7 @@ RT_BLOCKS static bool give_away(const struct job *job, char why[PLACEMENT_WHY_BY
     if (order->kind == ORDER_MOVE_VM) {
         return groups_migrate(groups, vm_name(job), why);
     }
-    format_text(why, PLACEMENT_WHY_BYTES, "the VM is on that node");
+    format_text(why, PLACEMENT_WHY_BYTES, REASON(WRONG_STATE, "the VM is on that node"));
     return order->hand_over.to != order->host &&
            groups_move(groups, vm_name(job), orders_member_of(job->orders, order->hand_over.to),
                        why);
@@ -80,7 +81,8 @@ static bool waits_in_vain(const struct job *job, char why[PLACEMENT_WHY_BYTES])
                  vms_is_off(vms_find(with->vms, vm_name(job)));
     const char *needed = waits ? groups_needed_off(with->groups, vm_name(job)) : NULL;
     if (needed != NULL) {
-        format_text(why, PLACEMENT_WHY_BYTES, "the VM starts only after %s, which is off", needed);
+        format_text(why, PLACEMENT_WHY_BYTES,
+                    REASON(DEPENDENCY, "the VM starts only after %s, which is off"), needed);
     }
     return needed != NULL;
 }
@@ -94,14 +96,15 @@ RT_BLOCKS static void tell_arrival(struct job *job)
     char why[PLACEMENT_WHY_BYTES] = "";
     if (group.lost_owner == order->finisher) {
         RT_REACHED("the next owner fails an order whose node was lost with the VM");
-        format_text(why, sizeof why, "the cluster lost %s, and gave the VM to %s",
+        format_text(why, sizeof why,
+                    REASON(NODE_LOST, "the cluster lost %s, and gave the VM to %s"),
                     name_of(job, order->finisher), name_of(job, group.owner));
     } else if (self == order->host ||
                (order->hand_over.to != HOST_NONE && self != order->hand_over.to)) {
-        format_text(why, sizeof why, "the cluster gave it to %s instead",
+        format_text(why, sizeof why, REASON(OVERTAKEN, "the cluster gave it to %s instead"),
                     name_of(job, group.owner));
     }
-    job_end_in_cluster(job, why[0] != 0 ? RESULT_FAILED : RESULT_SUCCEEDED, why);
+    job_end_in_cluster(job, why[0] != 0 ? OUTCOME_FAILED : OUTCOME_SUCCEEDED, why);
 }
 
 /* O9 */
@@ -109,10 +112,11 @@ RT_BLOCKS static void tell_lateness(struct job *job)
 {
     char why[PLACEMENT_WHY_BYTES];
     if (group_of(job).owner != job->order.finisher || !job_member_lives(job, job->order.finisher)) {
-        job_end_in_cluster(job, RESULT_FAILED, "the VM did not start");
+        job_end_in_cluster(job, OUTCOME_FAILED, REASON(STALLED, "the VM did not start"));
     } else {
-        job_end_in_cluster(job, RESULT_IN_DOUBT,
-                           format_text(why, sizeof why, "%s may still give the VM away",
+        job_end_in_cluster(job, OUTCOME_IN_DOUBT,
+                           format_text(why, sizeof why,
+                                       REASON(STALLED, "%s may still give the VM away"),
                                        name_of(job, job->order.finisher)));
     }
 }
@@ -123,7 +127,7 @@ RT_BLOCKS static void tell_move(struct job *job)
     if (group_of(job).owner == job->order.finisher) {
         tell_lateness(job);
     } else {
-        job_end_in_cluster(job, RESULT_SUCCEEDED, "");
+        job_end_in_cluster(job, OUTCOME_SUCCEEDED, "");
     }
 }
 
@@ -141,7 +145,7 @@ void job_hand_over(struct job *job)
         if (is_host && attempt == UNTRIED) {
             attempt = give_away(job, why) ? GIVEN : KEPT;
         } else if (is_host && attempt == KEPT) {
-            job_end_in_cluster(job, migrates ? RESULT_FAILED : RESULT_REFUSED, why);
+            job_end_in_cluster(job, migrates ? OUTCOME_FAILED : OUTCOME_REFUSED, why);
         } else if (is_host && migrates) {
             tell_move(job);
         } else if (host_lives && migrates) { /* a migration ends by its own time-outs */
@@ -150,11 +154,13 @@ void job_hand_over(struct job *job)
         } else if (has_arrived(job)) {
             tell_arrival(job);
         } else if (has_joined_late(job)) {
-            job_end_in_cluster(job, RESULT_FAILED, "its node had yet to join the cluster");
+            job_end_in_cluster(job, OUTCOME_FAILED,
+                               REASON(NO_QUORUM, "its node had yet to join the cluster"));
         } else if (waits_in_vain(job, why)) {
-            job_end_in_cluster(job, RESULT_FAILED, why);
+            job_end_in_cluster(job, OUTCOME_FAILED, why);
         } else if (orders_status(orders).leads && group_of(job).unplaced_ns >= HOPELESS_NS) {
-            job_end_in_cluster(job, RESULT_FAILED, "the VM is off, and no node can take it");
+            job_end_in_cluster(job, OUTCOME_FAILED,
+                               REASON(NO_TARGET, "the VM is off, and no node can take it"));
         } else if (orders_status(orders).leads && job_is_late(job)) {
             tell_lateness(job);
         } else {

@@ -16,6 +16,7 @@
 #include "cluster/orders/orders.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/storage/parting.h"
+#include "rt/reason.h"
 
 #define ORDERS_S             INT64_C(1000000000)
 #define ORDERS_RETRY_NS      (ORDERS_S / 4)
@@ -24,7 +25,7 @@
 #define ORDERS_STANDSTILL_NS (300 * ORDERS_S)
 #define ORDER_PREFIX         "order/" /* and its id, in the database and in the store */
 #define ORDER_KEY_BYTES      32U
-#define ORDERS_NO_MEMORY     "the node has no memory for the order"
+#define ORDERS_NO_MEMORY     REASON(NO_MEMORY, "the node has no memory for the order")
 
 /* This node's part in one order. It has a task, which frees it. */
 struct job {
@@ -103,7 +104,7 @@ bool job_drains(const struct job *job);
 RT_BLOCKS const char *job_shut_down(struct job *job);
 /* As orders_services.keeps_host. */
 const char *orders_keep_host(const struct orders *orders, uint16_t host, bool *is_mending);
-/* Records a kind that has at most one field after the order. */
+/* Records a kind that has at most one field between the order and the cause. */
 void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
                    const char *text);
 
@@ -135,7 +136,7 @@ RT_BLOCKS bool job_write(struct job *job);
 RT_BLOCKS bool job_write_with_pause(struct job *job, bool pauses);
 RT_BLOCKS void job_remove_entry(struct job *job);
 /* O5 */
-RT_BLOCKS void job_end_in_cluster(struct job *job, enum order_result result, const char *why);
+RT_BLOCKS void job_end_in_cluster(struct job *job, enum order_outcome result, const char *why);
 
 /* ---- orders_store.c (O6) ---- */
 
@@ -145,7 +146,7 @@ RT_BLOCKS bool job_store(struct job *job);
 /* False if the store may still have it. */
 RT_BLOCKS bool job_remove_stored(struct job *job);
 RT_BLOCKS void job_take_here(struct job *job);
-RT_BLOCKS void job_end_here(struct job *job, enum order_result result, const char *why);
+RT_BLOCKS void job_end_here(struct job *job, enum order_outcome result, const char *why);
 
 /* ---- orders_plan.c ---- */
 

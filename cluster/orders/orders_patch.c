@@ -11,12 +11,13 @@
 
 #include "cluster/groups/groups_orders.h"
 #include "cluster/members/spare.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
 #define REBOOTED_KEY                                                                               \
     "rebooted" /* in the node's store: the id of the last order that it did so for */
-#define NO_MEMBER "it does not belong to the cluster"
+#define NO_MEMBER REASON(WRONG_STATE, "it does not belong to the cluster")
 
 static uint32_t member_of(const struct job *job)
 {
@@ -106,10 +107,10 @@ static const char *obstacle(const struct job *job, bool *is_mending)
     struct member_info info;
     members_info(orders->with.members, member_of(job), &info);
     if (info.state != MEMBER_IN || !info.in_view) {
-        return "it is down";
+        return REASON(NODE_DOWN, "it is down");
     }
     if (!members_can_spare(orders->with.members, member_of(job))) {
-        return "the cluster would lose its quorum without it";
+        return REASON(NO_REDUNDANCY, "the cluster would lose its quorum without it");
     }
     return job->order.patch.is_heedless ? NULL
                                         : orders_keep_host(orders, job->order.host, is_mending);
@@ -156,12 +157,12 @@ RT_BLOCKS static void draining(struct job *job)
         return;
     }
     if (!job_member_lives(job, member_of(job)) || job->order.finisher != member_of(job)) {
-        fail_host(job, "it left the cluster while it was being drained");
+        fail_host(job, REASON(NODE_DOWN, "it left the cluster while it was being drained"));
     } else if (job->order.host != job->orders->settings->self ||
                !groups_evacuate(job->orders->with.groups, 0)) {
         char why[PLACEMENT_WHY_BYTES];
         bool is_known = job_explain_rest(job, why, sizeof why);
-        fail_host(job, is_known ? why : "not all its VMs could move away");
+        fail_host(job, is_known ? why : REASON(NO_TARGET, "not all its VMs could move away"));
     } else {
         set_phase(job, PATCH_BEFORE_REBOOT);
         (void)job_write(job);
@@ -199,7 +200,7 @@ RT_BLOCKS static void rebooting(struct job *job)
     encode_u64(&(struct encoder){.bytes = id, .capacity = sizeof id}, job->order.id);
     if (job->order.host != orders->settings->self) {
         if (orders_status(orders).leads && job_is_late(job)) {
-            fail_host(job, "it did not rejoin the cluster in time");
+            fail_host(job, REASON(NODE_DOWN, "it did not rejoin the cluster in time"));
         } else {
             job_idle(job);
         }
@@ -243,9 +244,10 @@ static const char *reason_to_stop(const struct job *job)
         failed += patch->failed >> at & 1U;
     }
     if (failed > patch->failed_max) {
-        return "too many nodes had failed";
+        return REASON(LIMIT, "too many nodes had failed");
     }
-    return rt_wall_clock(job->orders->rt) >= patch->stop_at ? "its time was up" : NULL;
+    return rt_wall_clock(job->orders->rt) >= patch->stop_at ? REASON(TIME_LIMIT, "its time was up")
+                                                            : NULL;
 }
 
 /* The member that made a step may have been lost before it could say so. */
@@ -263,8 +265,8 @@ RT_BLOCKS static void end_patch(struct job *job)
             record_step(job, at, PATCH_SKIPPED, NO_MEMBER);
         }
     }
-    failure = patch->failed != 0 ? "not all nodes were patched" : failure;
-    job_end_in_cluster(job, failure != NULL ? RESULT_FAILED : RESULT_SUCCEEDED,
+    failure = patch->failed != 0 ? REASON(NODE_DOWN, "not all nodes were patched") : failure;
+    job_end_in_cluster(job, failure != NULL ? OUTCOME_FAILED : OUTCOME_SUCCEEDED,
                        failure != NULL ? failure : "");
 }
 

@@ -5,6 +5,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
+#include "rt/reason.h"
 
 struct placement *job_picture(const struct job *job)
 {
@@ -118,7 +119,7 @@ bool job_explain_rest(const struct job *job, char *out, size_t capacity)
         found = source_of(job, picture, &moves[i]) != HOST_NONE &&
                 place(job, picture, &moves[i], why) == MEMBER_NONE;
         if (found) {
-            format_text(out, capacity, "%s could not move away, because %s",
+            format_text(out, capacity, REASON(NO_TARGET, "%s could not move away, because %s"),
                         job->orders->settings->vms[moves[i].vm].name, why);
         }
     }

@@ -1,6 +1,6 @@
 /* cluster/orders/orders_records.h - what nodes say of orders. Each may be said more than once.
  *
- * The field `order` is stored_order.id. */
+ * The field `order` is stored_order.id. Results, outcomes and causes are those of rt/reason.h. */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_RECORDS_H
 #define ORRERY_CLUSTER_ORDERS_ORDERS_RECORDS_H
 
@@ -12,18 +12,20 @@
     KIND(ORDERS_TAKEN, order_taken, "order.taken", FIELD(order, NUMBER),                           \
          "An order is in the cluster database, or in the node's store.")                           \
     KIND(ORDERS_DROPPED, order_dropped, "order.dropped",                                           \
-         FIELD(order, NUMBER) FIELD(in_doubt, FLAG),                                               \
+         FIELD(order, NUMBER) FIELD(in_doubt, FLAG) FIELD(cause, NUMBER),                          \
          "The node no longer tries to take an order. If it is in doubt, an earlier proposal "      \
          "may still be committed.", .text = "why")                                                 \
     KIND(ORDERS_MOVES, order_moves, "order.moves",                                                 \
          FIELD(order, NUMBER) FIELD(vm, NUMBER) FIELD(source, NUMBER) FIELD(target, NUMBER),       \
          "The node begins a migration that an order has planned.", .text = "VM")                   \
     KIND(ORDERS_MOVE_FAILS, order_move_fails, "order.move-fails",                                  \
-         FIELD(order, NUMBER) FIELD(vm, NUMBER) FIELD(source, NUMBER) FIELD(target, NUMBER),       \
+         FIELD(order, NUMBER) FIELD(vm, NUMBER) FIELD(source, NUMBER) FIELD(target, NUMBER)        \
+         FIELD(outcome, NUMBER) FIELD(cause, NUMBER),                                              \
          "Such a migration cannot begin, or its source was lost or stood still.", .text = "why")   \
     KIND(ORDERS_STAYS, order_stays, "order.stays", FIELD(order, NUMBER) FIELD(vm, NUMBER),         \
          "The cluster finds no target for a VM of an order.", .text = "why")                       \
-    KIND(ORDERS_ENDS, order_ends, "order.ends", FIELD(order, NUMBER) FIELD(result, NUMBER),        \
+    KIND(ORDERS_ENDS, order_ends, "order.ends",                                                    \
+         FIELD(order, NUMBER) FIELD(result, NUMBER) FIELD(cause, NUMBER),                          \
          "An order has ended. Its migrations have results of their own.", .text = "why")           \
     KIND(ORDERS_REBOOTS, order_reboots, "order.reboots", FIELD(order, NUMBER),                     \
          "The node has shut down for a patch, and reboots now.")                                   \
@@ -34,15 +36,13 @@
          "An order for the disks or snapshots of a VM, or for its failover to a replica, may "     \
          "take effect from now on.", .text = "VM")                                                 \
     KIND(ORDERS_SETTLED, order_settled, "order.settled",                                           \
-         FIELD(request, NUMBER) FIELD(failed, FLAG),                                               \
+         FIELD(request, NUMBER) FIELD(failed, FLAG) FIELD(cause, NUMBER),                          \
          "The node that has the VM now has found out what became of such an order.", .text = "why")
 /* clang-format on */
 
 enum orders_record { RECORD_CONSTANTS(ORDERS_RECORD_LIST) ORDERS_RECORDS };
 RECORD_STRUCTS(ORDERS_RECORD_LIST)
 extern const struct rt_record_kind orders_record_kinds[ORDERS_RECORDS];
-
-enum order_result { RESULT_SUCCEEDED, RESULT_FAILED, RESULT_REFUSED, RESULT_IN_DOUBT };
 
 /* What a patch does with a host. */
 enum patch_step {

@@ -7,6 +7,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/vms/vms.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -52,7 +53,7 @@ void job_take_here(struct job *job)
 }
 
 /* The power may go as soon as the end is recorded. */
-void job_end_here(struct job *job, enum order_result result, const char *why)
+void job_end_here(struct job *job, enum order_outcome result, const char *why)
 {
     (void)job_remove_stored(job);
     orders_record(job->orders, ORDERS_ENDS, job->order.id, result, why);
@@ -111,7 +112,8 @@ RT_BLOCKS static enum rt_error recall(struct orders *orders, const char *key)
     }
     if (is_order) {
         RT_REACHED("a node boots with an order in its store");
-        orders_record(orders, ORDERS_ENDS, order.id, RESULT_FAILED, "its node lost power");
+        orders_record(orders, ORDERS_ENDS, order.id, OUTCOME_FAILED,
+                      REASON(NODE_LOST, "its node lost power"));
     }
     (void)!rt_store_remove(orders->rt, key, rt_now(orders->rt) + STORE_NS);
     return RT_OK;

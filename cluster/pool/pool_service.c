@@ -5,6 +5,7 @@
 #include "cluster/pool/pool_parts.h"
 #include "cluster/storage/lun_keys.h"
 #include "cluster/volumes/csv_medium.h"
+#include "rt/reason.h"
 
 #define DB_PREFIX     "pool/"
 #define ENTRY_VERSION 1U
@@ -266,12 +267,12 @@ const char *pool_needs_all_members(const struct pool_service *service, bool *is_
     for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
         if (lacks_drive(&service->volumes[i])) {
             *is_mending = false;
-            return "a mirrored volume is degraded";
+            return REASON(NO_REDUNDANCY, "a mirrored volume is degraded");
         }
         is_repaired |= service->volumes[i].entry.health == POOL_REPAIRING;
     }
     *is_mending = is_repaired;
-    return is_repaired ? "a mirrored volume is still being repaired" : NULL;
+    return is_repaired ? REASON(NO_REDUNDANCY, "a mirrored volume is still being repaired") : NULL;
 }
 
 /* ---- start ---- */

@@ -24,7 +24,7 @@
     KIND(REPLICA_CUT, replica_cut, "replica.cut",                                                  \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(cut, NUMBER) FIELD(consistent, FLAG) FIELD(same_as, NUMBER),         \
          "The primary cuts its log: the writes completed so far form the next state of the "       \
-         "replica. A site that yielded before its VM started names the cut that it still holds.")                                                                               \
+         "replica. A site that yielded before its VM started names the cut that it still holds.")  \
     KIND(REPLICA_SENT, replica_sent, "replica.sent",                                               \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(extended, FLAG) FIELD(bytes, BYTES)           \
          FIELD(position, BYTES) FIELD(size, BYTES),                                                \
@@ -47,7 +47,8 @@
     KIND(REPLICA_LOG_LOST, replica_log_lost, "replica.log-lost",                                   \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(extended, FLAG) FIELD(logged, BYTES),         \
          "A site gives up its log; the disks have to be compared.", .text = "why")                 \
-    KIND(REPLICA_ERROR, replica_error, "replica.error", FIELD(vm, NUMBER) FIELD(site, NUMBER),     \
+    KIND(REPLICA_ERROR, replica_error, "replica.error",                                            \
+         FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(cause, NUMBER),                               \
          "Something failed or was refused; it will be tried again.", .text = "what")               \
     KIND(REPLICA_EXPORTED, replica_exported, "replica.exported",                                   \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(bytes, BYTES),                                \
@@ -61,7 +62,8 @@
          FIELD(at, NUMBER),                                                                        \
          "A former primary no longer lets the VM run, because of this later life at that site.")   \
     KIND(REPLICA_ENDED, replica_ended, "replica.ended",                                            \
-         FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(request, NUMBER) FIELD(outcome, NUMBER),      \
+         FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(request, NUMBER) FIELD(outcome, NUMBER)       \
+         FIELD(cause, NUMBER),                                                                     \
          "An order has ended. One that was refused has changed nothing.", .text = "why it failed") \
     KIND(REPLICA_DAMAGED, replica_damaged, "replica.damaged",                                      \
          FIELD(vm, NUMBER) FIELD(site, NUMBER) FIELD(cut, NUMBER),                                 \
@@ -70,7 +72,6 @@
 
 enum replica_record { RECORD_CONSTANTS(REPLICA_RECORD_LIST) REPLICA_RECORDS };
 RECORD_STRUCTS(REPLICA_RECORD_LIST)
-#define REPLICA_NO_SPACE_TEXT "no space is left" /* in that of REPLICA_ERROR */
 extern const struct rt_record_kind replica_record_kinds[REPLICA_RECORDS];
 
 /* The texts of REPLICA_STEP that programs act on. */
@@ -85,9 +86,6 @@ extern const struct rt_record_kind replica_record_kinds[REPLICA_RECORDS];
 #define REPLICA_STEP_FAIL_OVER  "fail over"
 #define REPLICA_STEP_TAKE_OVER  "take over"
 #define REPLICA_STEP_KEEP_DISKS "keep disks"
-
-/* Why an order that needs such a point is refused. */
-#define REPLICA_POINT_DAMAGED "the recovery point is damaged, or a newer one that it builds on"
 
 /* The numbers of these are in recordings, and never change. */
 enum replica_state {

@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/orders/orders_records.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -61,7 +62,7 @@ static void say(const struct relation *relation, enum replica_record kind, const
     values[1] = relation->vm->site;
     rt_record(relation->service->rt, &replica_record_kinds[kind], values, text);
     if (settings->observer != NULL) {
-        settings->observer(settings->context, kind, values, text);
+        settings->observer(settings->context, kind, values, reason_sentence(text));
     }
 }
 
@@ -77,7 +78,8 @@ void relation_answer(const struct relation *relation, uint32_t request, const ch
     enum replica_outcome outcome = why == NULL ? REPLICA_SUCCEEDED
                                    : begun     ? REPLICA_FAILED
                                                : REPLICA_REFUSED;
-    say(relation, REPLICA_ENDED, why != NULL ? why : "", (int64_t[8]){0, 0, request, outcome});
+    say(relation, REPLICA_ENDED, why != NULL ? why : "",
+        (int64_t[8]){0, 0, request, outcome, reason_cause(why)});
 }
 
 void site_say_commit(const struct site *site)
@@ -93,17 +95,17 @@ void site_step(struct site *site, const char *step)
 
 const char *site_error_text(enum rt_error err)
 {
-    return err == RT_INVALID     ? "the data are damaged"
-           : err == RT_TIMED_OUT ? "it timed out"
-           : err == RT_NO_SPACE  ? REPLICA_NO_SPACE_TEXT
-                                 : format_error(err);
+    return err == RT_INVALID     ? REASON(BAD_DATA, "the data are damaged")
+           : err == RT_TIMED_OUT ? REASON(STALLED, "it timed out")
+           : err == RT_NO_SPACE  ? REASON(NO_SPACE, "no space is left")
+                                 : format_error_reason(err);
 }
 
 void site_complain(struct site *site, const char *what, enum rt_error err)
 {
     char text[REPLICA_REASON_BYTES];
     format_text(text, sizeof text, "%s: %s", what, site_error_text(err));
-    SITE_SAY(site, REPLICA_ERROR, text, 0);
+    SITE_SAY(site, REPLICA_ERROR, text, reason_cause(text));
 }
 
 /* ---- committing and closing ---- */
@@ -124,11 +126,11 @@ bool site_commit(struct site *site)
     /* After a failure the journal may hold either state. */
     site->is_primary_durably = is_primary && (err == RT_OK || site->is_primary_durably);
     if (err != RT_OK && !site->closed) {
-        site_complain(site, "the journal cannot be written", err);
+        site_complain(site, REASON(STORAGE_OFFLINE, "the journal cannot be written"), err);
         site->relation->unlogged =
             site->is_primary_durably && site->state.role == SITE_PRIMARY && site->log.open;
         format_text(site->sender.trouble, sizeof site->sender.trouble,
-                    "the journal cannot be written");
+                    REASON(STORAGE_OFFLINE, "the journal cannot be written"));
         site->sender.refusal = REPLICA_HTTP_FAILED;
         site_report(site);
         site_close(site);
@@ -150,7 +152,7 @@ void site_close(struct site *site)
         return;
     }
     RT_ASSERT(site->rt, site->relation->site == site);
-    site_test_end(site, "the replica left its node");
+    site_test_end(site, REASON(VM_LOST, "the replica left its node"));
     site->closed = true;
     site_log_drop(site, NULL);
     rt_signal_all(site->rt, &site->log.filled);
@@ -310,7 +312,7 @@ enum rt_error site_open(struct relation *relation)
         begin_anew(site);
     } else if (err != RT_OK || !restore(site, bytes)) {
         err = err != RT_OK ? err : RT_INVALID;
-        site_complain(site, "the journal cannot be read", err);
+        site_complain(site, REASON(STORAGE_OFFLINE, "the journal cannot be read"), err);
         rt_free(rt, site);
         return err;
     }

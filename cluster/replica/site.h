@@ -26,6 +26,7 @@
 #include "cluster/storage/parting.h"
 #include "cluster/storage/place.h"
 #include "cluster/vms/vms.h"
+#include "rt/reason.h"
 
 #define SITE_SECOND   INT64_C(1000000000)
 #define SITE_HOUR     (3600 * SITE_SECOND)
@@ -33,11 +34,12 @@
 #define SITE_DISK_NS  (60 * SITE_SECOND)  /* the time-out of a disk request */
 #define SITE_POWER_NS (300 * SITE_SECOND) /* for the VM to start or stop, and for a take-over */
 
-#define SITE_FAILING_OVER "the VM is being failed over"
-#define SITE_NOT_OWNER    "its node no longer owns the VM"
-#define SITE_REPLACED     "an unplanned failover replaced it"
+#define SITE_FAILING_OVER REASON(BUSY, "the VM is being failed over")
+#define SITE_NOT_OWNER    REASON(VM_LOST, "its node no longer owns the VM")
+#define SITE_REPLACED     REASON(OVERTAKEN, "an unplanned failover replaced it")
 #define SITE_PARTIAL                                                                               \
-    "the replica lacks the writes to a disk that was removed there and is out of reach"
+    REASON(INCOMPLETE,                                                                             \
+           "the replica lacks the writes to a disk that was removed there and is out of reach")
 
 struct site_lock {
     uint32_t taken, serving; /* tickets */

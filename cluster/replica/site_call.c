@@ -2,6 +2,7 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -91,13 +92,17 @@ const char *site_call_why(const struct site_call *call, enum rt_error err,
 {
     const char *name = call->site->vm->sites[call->peer].name;
     if (err == RT_DENIED && call->answer.status > REPLICA_HTTP_OK) {
-        return format_text(out, REPLICA_REASON_BYTES, "%s refuses: %s", name, call->answer.reason);
+        char why[REPLICA_REASON_BYTES];
+        format_reason(why, sizeof why, (uint32_t)call->answer.cause, call->answer.reason);
+        return format_text(out, REPLICA_REASON_BYTES, REASON(WRONG_STATE, "%s refuses: %s"), name,
+                           why);
     }
     if (err == RT_TIMED_OUT || err == RT_UNREACHABLE || err == RT_REFUSED) {
-        return format_text(out, REPLICA_REASON_BYTES, "%s does not answer", name);
+        return format_text(out, REPLICA_REASON_BYTES, REASON(UNREACHABLE, "%s does not answer"),
+                           name);
     }
-    return format_text(out, REPLICA_REASON_BYTES, "sending to %s failed: %s", name,
-                       site_error_text(err));
+    return format_text(out, REPLICA_REASON_BYTES, REASON(UNREACHABLE, "sending to %s failed: %s"),
+                       name, site_error_text(err));
 }
 
 /* ---- all at once ---- */

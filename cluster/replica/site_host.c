@@ -2,6 +2,7 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 #include "rt/wire_bytes.h"
 
 #define KEY_BYTES 32u
@@ -164,7 +165,9 @@ RT_BLOCKS static const char *may_start(void *context)
     struct relation *relation = context;
     bool is_active = open_site(relation) ? site_is_active(relation->site)
                                          : relation->vm->site == 0 || !vms_owns(relation->record);
-    return is_active ? NULL : "this site holds a replica of the VM, which only a failover starts";
+    return is_active ? NULL
+                     : REASON(WRONG_STATE,
+                              "this site holds a replica of the VM, which only a failover starts");
 }
 
 /* R8 */
@@ -175,10 +178,10 @@ RT_BLOCKS static const char *prepare_revert(void *context, const char *cause)
         return NULL;
     }
     if (!open_site(relation)) {
-        return "its replication journal cannot be read";
+        return REASON(STORAGE_OFFLINE, "its replication journal cannot be read");
     }
     if (relation->site->state.role == SITE_FAILED_OVER) {
-        return "its failover has to be completed or cancelled first";
+        return REASON(WRONG_STATE, "its failover has to be completed or cancelled first");
     }
     if (relation->site->state.role != SITE_PRIMARY) {
         return SITE_FAILING_OVER;
@@ -189,7 +192,7 @@ RT_BLOCKS static const char *prepare_revert(void *context, const char *cause)
               site->state.out.phase == SITE_UNTRACKED && site_log_bytes(site) == 0); /* R8 */
     bool is_durable = site_commit(site);
     site_unref(site);
-    return is_durable ? NULL : "its replication journal cannot be written";
+    return is_durable ? NULL : REASON(STORAGE_OFFLINE, "its replication journal cannot be written");
 }
 
 const struct vms_veto site_host_veto = {knows_role, may_start, prepare_revert};

@@ -5,11 +5,12 @@
 
 #include "cluster/base/format.h"
 #include "cluster/storage/layout.h"
+#include "rt/reason.h"
 
-#define LOST_SITE   "the node has no access to the journal"
-#define LOST_COMMIT LOST_SITE "; the failover may still go on from there"
-#define NOT_PRIMARY "this site is not the primary"
-#define NO_SURVEY   "the node has no memory to ask the other sites"
+#define LOST_SITE   REASON(IO_ERROR, "the node has no access to the journal")
+#define LOST_COMMIT REASON(IO_ERROR, "the node has no access to the journal; the failover may still go on from there")
+#define NOT_PRIMARY REASON(WRONG_STATE, "this site is not the primary")
+#define NO_SURVEY   REASON(NO_MEMORY, "the node has no memory to ask the other sites")
 
 struct job {
     struct replica_order order;
@@ -37,7 +38,7 @@ RT_BLOCKS static const char *reopen(struct job *job)
     rt_time deadline = rt_now(relation->service->rt) + SITE_DISK_NS;
     while (relation->site == NULL || relation->leaving) {
         if (relation->has_parted) {
-            return "the VM has moved to another node";
+            return REASON(OVERTAKEN, "the VM has moved to another node");
         }
         if (!site_wait(relation->service->rt, &relation->changed, deadline)) {
             return LOST_SITE;
@@ -62,7 +63,7 @@ RT_BLOCKS static const char *ask(struct job *job, uint32_t peer, struct replica_
 static const char *check_sends(const struct site *site)
 {
     return site_state_of(site) >= REPLICA_STATE_PREPARED
-               ? "the VM has been failed over, and is not being replicated"
+               ? REASON(WRONG_STATE, "the VM has been failed over, and is not being replicated")
                : NULL;
 }
 
@@ -76,10 +77,10 @@ static const char *check_replicates(const struct site *site)
         return site->sender.halt;
     }
     if (out->phase != SITE_TRACKING) {
-        return out->has_copied ? "the disks have to be resynchronised first"
-                               : "the first copy is not complete";
+        return out->has_copied ? REASON(WRONG_STATE, "the disks have to be resynchronised first")
+                               : REASON(WRONG_STATE, "the first copy is not complete");
     }
-    return out->paused ? "replication is paused" : NULL;
+    return out->paused ? REASON(WRONG_STATE, "replication is paused") : NULL;
 }
 
 RT_BLOCKS static const char *send_now(struct job *job)
@@ -145,7 +146,7 @@ RT_BLOCKS static const char *change_role(struct job *job)
     }
     if ((site_log_bytes(site) > 0 || !vms_is_off(job->relation->record)) &&
         !RT_PLANTED(replica_skips_last_changes) && !RT_PLANTED(replica_source_runs_on)) {
-        return "the VM was started again";
+        return REASON(OVERTAKEN, "the VM was started again");
     }
     RT_ASSERT(site->rt, state->out.phase == SITE_TRACKING && state->out.cut.id == 0); /* R6 */
     uint32_t peer = state->out.to;
@@ -190,8 +191,9 @@ RT_BLOCKS static const char *shut_down_and_lock(struct job *job)
     const char *why = commit(job);
     if (why == NULL && !RT_PLANTED(replica_source_runs_on)) {
         site_step(job->site, REPLICA_STEP_SHUT_DOWN);
-        why = site_host_stop(job->relation, VMS_SHUT_DOWN) ? reopen(job)
-                                                           : "the guest did not shut down";
+        why = site_host_stop(job->relation, VMS_SHUT_DOWN)
+                  ? reopen(job)
+                  : REASON(GUEST, "the guest did not shut down");
     }
     if (why == NULL && !RT_PLANTED(replica_skips_last_changes)) {
         site_step(job->site, "last changes");
@@ -288,17 +290,18 @@ static uint64_t named_cut(const struct job *job)
 static const char *check_point(const struct job *job)
 {
     if (job->site->state.in.latest.id == 0) {
-        return "the replica has no complete copy";
+        return REASON(WRONG_STATE, "the replica has no complete copy");
     }
-    return named_cut(job) == 0 ? "the replica has no such recovery point" : NULL;
+    return named_cut(job) == 0 ? REASON(NOT_FOUND, "the replica has no such recovery point") : NULL;
 }
 
 /* Afterwards the named cut has a point, and the way back to it can be read. */
 RT_BLOCKS static const char *prepare_point(struct job *job)
 {
     struct site *site = job->site;
-    const char *why =
-        site->state.role == SITE_REPLICA ? finish_work(job) : "this site is not a replica";
+    const char *why = site->state.role == SITE_REPLICA
+                          ? finish_work(job)
+                          : REASON(WRONG_STATE, "this site is not a replica");
     if (why == NULL && site->state.in.latest.id != 0) {
         site_point_mark(site);
     }
@@ -306,7 +309,10 @@ RT_BLOCKS static const char *prepare_point(struct job *job)
     enum rt_error err =
         why == NULL ? site_points_verify(site, site_point_find(site, named_cut(job))) : RT_OK;
     if (err != RT_OK) {
-        return err == RT_INVALID ? REPLICA_POINT_DAMAGED : "the recovery point cannot be read";
+        return err == RT_INVALID
+                   ? REASON(DAMAGED,
+                            "the recovery point is damaged, or a newer one that it builds on")
+                   : REASON(STORAGE_OFFLINE, "the recovery point cannot be read");
     }
     return why;
 }
@@ -315,16 +321,18 @@ RT_BLOCKS static const char *prepare_point(struct job *job)
 RT_BLOCKS static const char *damage(struct job *job)
 {
     struct site *site = job->site;
-    const char *why = site->test.request != 0            ? "a test failover is running"
-                      : site->state.role != SITE_REPLICA ? "this site is not a replica"
-                                                         : finish_work(job);
+    const char *why = site->test.request != 0 ? REASON(IN_USE, "a test failover is running")
+                      : site->state.role != SITE_REPLICA
+                          ? REASON(WRONG_STATE, "this site is not a replica")
+                          : finish_work(job);
     why = why != NULL ? why : check_point(job);
     if (why != NULL) {
         return why;
     }
     enum rt_error err = site_point_damage(site, site_point_find(site, named_cut(job)));
     if (err == RT_NOT_FOUND) {
-        return "the point is the replica's present state, and has no file of its own yet";
+        return REASON(WRONG_STATE,
+                      "the point is the replica's present state, and has no file of its own yet");
     }
     return err != RT_OK ? site_error_text(err) : commit(job);
 }
@@ -334,10 +342,10 @@ RT_BLOCKS static const char *start_test(struct job *job)
     struct site *site = job->site;
     const struct site_receiving *in = &site->state.in;
     if (site->test.request != 0) {
-        return "another test failover is running";
+        return REASON(IN_USE, "another test failover is running");
     }
     if (in->open && in->is_copy && in->latest.id != 0) {
-        return "the disks are being resynchronised";
+        return REASON(WRONG_STATE, "the disks are being resynchronised");
     }
     const char *why = prepare_point(job);
     why = why != NULL ? why : site_test_start(site, job->order.request, named_cut(job));
@@ -353,7 +361,7 @@ RT_BLOCKS static void end_test_in_time(const struct job *job)
     while (site->test.request == job->order.request) {
         rt_time next = rt_now(site->rt) + SITE_SECOND;
         if (!site_host_speaks(job->relation)) {
-            site_test_end(site, "its node no longer owns the replica");
+            site_test_end(site, REASON(VM_LOST, "its node no longer owns the replica"));
         } else if (rt_now(site->rt) >= end) {
             site_test_end(site, NULL);
         } else if (rt_sleep_until(site->rt, next < end ? next : end) != RT_OK) {
@@ -373,7 +381,7 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
     }
     job->begun = true;
     RT_ASSERT(site->rt, state->role == SITE_REPLICA && state->in.work == SITE_IDLE);
-    site_test_end(site, "the replica's disks were needed");
+    site_test_end(site, REASON(OVERTAKEN, "the replica's disks were needed"));
     site_discard_transfer(site);
     if (state->handing_over) {
         site_fail_start(site, SITE_REPLACED);
@@ -405,9 +413,10 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
 static const char *check_can_cancel(const struct site *site)
 {
     if (site->state.role != SITE_FAILED_OVER) {
-        return "no failover is waiting to be completed";
+        return REASON(WRONG_STATE, "no failover is waiting to be completed");
     }
-    return site->state.can_cancel ? NULL : "the failover can no longer be cancelled";
+    return site->state.can_cancel ? NULL
+                                  : REASON(WRONG_STATE, "the failover can no longer be cancelled");
 }
 
 RT_BLOCKS static const char *undo_failover(struct job *job)
@@ -417,8 +426,9 @@ RT_BLOCKS static const char *undo_failover(struct job *job)
     if (check_can_cancel(job->site) != NULL) {
         return check_can_cancel(job->site);
     }
-    site_fail_start(job->site,
-                    job->order.verb == REPLICA_CANCEL ? "it was cancelled" : SITE_REPLACED);
+    site_fail_start(job->site, job->order.verb == REPLICA_CANCEL
+                                   ? REASON(CANCELLED, "it was cancelled")
+                                   : SITE_REPLACED);
     state->start = (struct site_start){.request = job->order.request};
     state->in.work = SITE_CANCELLING;
     rt_signal_all(job->site->rt, &job->site->changed);
@@ -431,14 +441,15 @@ RT_BLOCKS static const char *undo_failover(struct job *job)
 RT_BLOCKS static const char *cancel(struct job *job)
 {
     struct vms_operation operation = {.kind = VMS_UNDO_FAILOVER,
-                                      .doing = "its failover is being cancelled"};
+                                      .doing = REASON(BUSY, "its failover is being cancelled")};
     const char *why = check_can_cancel(job->site);
     why = why != NULL ? why : vms_begin(job->relation->record, &operation);
     if (why == NULL) {
         job->begun = true;
         site_step(job->site, REPLICA_STEP_TURN_OFF);
-        why = site_host_stop(job->relation, VMS_TURN_OFF) ? reopen(job)
-                                                          : "the VM could not be turned off";
+        why = site_host_stop(job->relation, VMS_TURN_OFF)
+                  ? reopen(job)
+                  : REASON(STALLED, "the VM could not be turned off");
     }
     why = why != NULL ? why : locked(job, undo_failover);
     vms_end(&operation);
@@ -455,7 +466,8 @@ RT_BLOCKS static const char *check_nobody_runs(struct job *job)
     }
     for (uint32_t peer = 0; peer < vm->site_count; peer++) {
         if (survey.runs_vm[peer] && !RT_PLANTED(replica_overtakes_running)) {
-            return format_text(job->why, sizeof job->why, "the VM is still running at %s",
+            return format_text(job->why, sizeof job->why,
+                               REASON(WRONG_STATE, "the VM is still running at %s"),
                                vm->sites[peer].name);
         }
     }
@@ -472,10 +484,10 @@ RT_BLOCKS static const char *cut_own_disks(struct job *job)
     }
     bool has_not_heard = site->state.role == SITE_PRIMARY && job->was_primary;
     if (site->state.role != SITE_SUPERSEDED && !has_not_heard) {
-        return "the failover that this site had yielded to was cancelled";
+        return REASON(CANCELLED, "the failover that this site had yielded to was cancelled");
     }
     if (site_host_has_vm(job->relation) || job->relation->writes != NULL) {
-        return "the VM is still being turned off here";
+        return REASON(WRONG_STATE, "the VM is still being turned off here");
     }
     RT_SOMETIMES(has_not_heard, "a primary that has not heard of a failover takes the VM back");
     site->state.role = SITE_SUPERSEDED;
@@ -497,8 +509,9 @@ RT_BLOCKS static const char *take_back(struct job *job)
     const char *why = NULL;
     job->was_primary = job->site->state.role == SITE_PRIMARY;
     if (!job->site->state.start.due || job->was_primary) {
-        why = site_host_stop(job->relation, VMS_TURN_OFF) ? reopen(job)
-                                                          : "the VM could not be turned off";
+        why = site_host_stop(job->relation, VMS_TURN_OFF)
+                  ? reopen(job)
+                  : REASON(STALLED, "the VM could not be turned off");
     }
     return why != NULL ? why : locked(job, cut_own_disks);
 }
@@ -513,10 +526,12 @@ static const char *check_can_fail_over(const struct job *job)
     /* Another failover may have made it so since the order was given. */
     if (job->site->state.role == SITE_PRIMARY &&
         (job->order.back_from_life == 0 || job->takeovers != job->relation->takeovers)) {
-        return "this site is the primary already";
+        return REASON(WRONG_STATE, "this site is the primary already");
     }
     if (has_own_disks(job->site)) {
-        return job->order.point != 0 ? "a site that has yielded offers no recovery points" : NULL;
+        return job->order.point != 0
+                   ? REASON(WRONG_STATE, "a site that has yielded offers no recovery points")
+                   : NULL;
     }
     return check_point(job);
 }
@@ -547,7 +562,7 @@ RT_BLOCKS static const char *unplanned(struct job *job)
 RT_BLOCKS static const char *hold_receiver(struct job *job)
 {
     if (job->site->state.role != SITE_REPLICA) {
-        return "this site is not a replica";
+        return REASON(WRONG_STATE, "this site is not a replica");
     }
     job->site->state.in.paused = job->order.verb == REPLICA_PAUSE_RECEIVING;
     return commit(job);
@@ -559,7 +574,7 @@ RT_BLOCKS static const char *complete(struct job *job)
 {
     struct site *site = job->site;
     if (site->state.role != SITE_FAILED_OVER || !site_is_active(site)) {
-        return "no failover is waiting to be completed";
+        return REASON(WRONG_STATE, "no failover is waiting to be completed");
     }
     site_step(site, "complete");
     site_become_primary(site);
@@ -568,8 +583,9 @@ RT_BLOCKS static const char *complete(struct job *job)
 
 static const char *check_failed_over(const struct site *site)
 {
-    return site_is_active(site) && site->state.life.number > 1 ? NULL
-                                                               : "the VM has not been failed over";
+    return site_is_active(site) && site->state.life.number > 1
+               ? NULL
+               : REASON(WRONG_STATE, "the VM has not been failed over");
 }
 
 /* Changes go back where they came from. Ordered again, they turn towards the first site, so that
@@ -594,7 +610,9 @@ RT_BLOCKS static const char *choose_way_back(struct job *job)
     if (err != RT_OK) {
         return NO_SURVEY;
     }
-    return is_again && job->back_to == from ? "replication has been reversed already" : NULL;
+    return is_again && job->back_to == from
+               ? REASON(WRONG_STATE, "replication has been reversed already")
+               : NULL;
 }
 
 RT_BLOCKS static const char *turn_back(struct job *job)

@@ -6,6 +6,7 @@
  * first overwritten its content goes, durably, to the undo log of the last point. Rolling back
  * applies undo logs as a merge applies the inbox, and is undone in the same way: that is "cancel". */
 #include "cluster/replica/site.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -55,7 +56,7 @@ static void drop_point(struct site *site, uint32_t index)
     struct site_receiving *in = &site->state.in;
     RT_ASSERT(site->rt, index == 0 || index + 1 == in->point_count);
     if (in->points[index].cut.id == site->test.cut) {
-        site_test_end(site, "its recovery point had to be dropped");
+        site_test_end(site, REASON(WRONG_STATE, "its recovery point had to be dropped"));
     }
     set_offered(site, &in->points[index].cut, false);
     empty_undo(site, index);
@@ -149,7 +150,7 @@ RT_BLOCKS static enum rt_error save_pages(struct site *site, const uint64_t *num
 static void give_up_cancel(struct site *site, enum rt_error err)
 {
     RT_REACHED("a failover can no longer be cancelled");
-    site_complain(site, "the failover can no longer be cancelled", err);
+    site_complain(site, REASON(WRONG_STATE, "the failover can no longer be cancelled"), err);
     site->state.can_cancel = false;
 }
 
@@ -282,7 +283,7 @@ RT_BLOCKS static enum rt_error prepare_merge(struct site *site)
         err = saves ? save_for(site, in->inbox) : RT_OK;
     } while (err == RT_NO_SPACE && site_points_make_room(site));
     if (err == RT_INVALID) {
-        site_complain(site, "the recovery points were dropped", err);
+        site_complain(site, REASON(WRONG_STATE, "the recovery points were dropped"), err);
         site_points_truncate(site, 0);
     } else if (err != RT_OK) {
         return err;
@@ -372,7 +373,7 @@ RT_BLOCKS static enum rt_error give_up_damaged(struct site *site)
     if (state->in.work == SITE_RECEIVED) {
         return arrive_at(site, state->in.merged);
     }
-    site_fail_start(site, "the recovery point is damaged");
+    site_fail_start(site, REASON(DAMAGED, "the recovery point is damaged"));
     if (state->role == SITE_FAILED_OVER) {
         state->life = state->life_before;
     }
@@ -391,10 +392,12 @@ enum rt_error site_work(struct site *site)
                         : work == SITE_ROLLING_BACK ? roll_back(site)
                                                     : merge(site);
     if (err != RT_OK && err != site->work_error) {
-        site_complain(site,
-                      err == RT_NOT_FOUND ? "a disk of the replica is missing"
-                                          : "changes cannot be applied to the replica's disks",
-                      err);
+        site_complain(
+            site,
+            err == RT_NOT_FOUND
+                ? REASON(INCOMPLETE, "a disk of the replica is missing")
+                : REASON(STORAGE_OFFLINE, "changes cannot be applied to the replica's disks"),
+            err);
     }
     site->work_error = err == RT_INVALID ? give_up_damaged(site) : err;
     RT_ASSERT(site->rt, site->work_error != RT_OK || site->state.in.work == SITE_IDLE);

@@ -5,6 +5,7 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 
 #define CONNECTIONS_MAX 4096u
 #define IDLE_NS         SITE_HOUR          /* between requests: the sender reads its log first */
@@ -16,7 +17,9 @@ struct verdict {
 };
 #define ACCEPTED         ((struct verdict){REPLICA_HTTP_OK, "OK"})
 #define CONFLICT(reason) ((struct verdict){REPLICA_HTTP_CONFLICT, reason})
-#define NOT_HERE         ((struct verdict){REPLICA_HTTP_OTHER_NODE, "no node has the VM's disks open"})
+#define NOT_HERE                                                                                   \
+    ((struct verdict){REPLICA_HTTP_OTHER_NODE,                                                     \
+                      REASON(STORAGE_OFFLINE, "no node has the VM's disks open")})
 
 struct connection {
     struct replica_service *service;
@@ -76,7 +79,8 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
         verdict = ACCEPTED;
     }
     message.status = verdict.status;
-    format_text(message.reason, sizeof message.reason, "%s", verdict.reason);
+    format_text(message.reason, sizeof message.reason, "%s", reason_sentence(verdict.reason));
+    message.cause = reason_cause(verdict.reason);
     return replica_line_write(connection->line, &message, connection->body.bytes);
 }
 
@@ -88,14 +92,16 @@ static struct verdict check_sender(const struct connection *connection)
     const struct site_state *state = &site->state;
     if (state->role != SITE_REPLICA || connection->request.life != state->life.number ||
         connection->request.site != state->in.from) {
-        return CONFLICT("the VM has been failed over");
+        return CONFLICT(REASON(WRONG_STATE, "the VM has been failed over"));
     }
     if (state->in.paused) {
-        return (struct verdict){REPLICA_HTTP_PAUSED, "replication is paused at the replica"};
+        return (struct verdict){REPLICA_HTTP_PAUSED,
+                                REASON(WRONG_STATE, "replication is paused at the replica")};
     }
     if (state->in.work != SITE_IDLE) {
-        return site->work_error != RT_OK ? verdict_of(site->work_error)
-                                         : (struct verdict){REPLICA_HTTP_BUSY, "it is merging"};
+        return site->work_error != RT_OK
+                   ? verdict_of(site->work_error)
+                   : (struct verdict){REPLICA_HTTP_BUSY, REASON(WRONG_STATE, "it is merging")};
     }
     return ACCEPTED;
 }
@@ -105,7 +111,7 @@ static struct verdict check_base(const struct connection *connection)
 {
     struct verdict verdict = check_sender(connection);
     if (is_accepted(verdict) && connection->request.base != connection->site->state.in.latest.id) {
-        return CONFLICT("the changes do not follow its latest cut");
+        return CONFLICT(REASON(WRONG_STATE, "the changes do not follow its latest cut"));
     }
     return verdict;
 }
@@ -117,7 +123,7 @@ static struct verdict check_position(const struct connection *connection, uint64
     if (is_accepted(verdict) &&
         (!site->state.in.open || connection->request.transfer != site->state.in.transfer ||
          position != site->position)) {
-        return CONFLICT("the changes are repeated or out of order");
+        return CONFLICT(REASON(BAD_DATA, "the changes are repeated or out of order"));
     }
     return verdict;
 }
@@ -164,7 +170,7 @@ RT_BLOCKS static struct verdict serve_open(struct connection *connection)
     struct site *site = connection->site;
     if (is_from_latest_life(connection) && site->state.role != SITE_REPLICA &&
         (site_is_active(site) || !is_off_for_good(site))) {
-        return (struct verdict){REPLICA_HTTP_BUSY, "it is stopping the VM"};
+        return (struct verdict){REPLICA_HTTP_BUSY, REASON(WRONG_STATE, "it is stopping the VM")};
     }
     enum rt_error err = RT_OK;
     if (is_from_latest_life(connection)) {
@@ -207,12 +213,15 @@ RT_BLOCKS static struct verdict serve_digests(struct connection *connection)
     struct verdict verdict = check_base(connection);
     if (!is_accepted(verdict) ||
         connection->request.position >= connection->site->relation->pages) {
-        return is_accepted(verdict) ? CONFLICT("the position is beyond its disks") : verdict;
+        return is_accepted(verdict)
+                   ? CONFLICT(REASON(INCOMPATIBLE, "the position is beyond its disks"))
+                   : verdict;
     }
     if (connection->request.sizes != site_sizes(connection->site)) { /* R11 */
         return (struct verdict){
             REPLICA_HTTP_NOT_RESIZED,
-            "its disks have other sizes; make them equal, then resume replication"};
+            REASON(INCOMPATIBLE,
+                   "its disks have other sizes; make them equal, then resume replication")};
     }
     /* From now on no chunk of an earlier connection may change what is being compared. */
     connection->site->receiver = connection;
@@ -278,7 +287,7 @@ RT_BLOCKS static struct verdict begin_transfer(struct connection *connection)
 static struct verdict check_page(struct connection *connection, uint64_t page)
 {
     if (page >= connection->site->relation->pages) {
-        return CONFLICT("a page is beyond its disks");
+        return CONFLICT(REASON(INCOMPATIBLE, "a page is beyond its disks"));
     }
     const struct replica_disk *disk = site_too_small_for(connection->site, page);
     if (disk == NULL) {
@@ -288,7 +297,8 @@ static struct verdict check_page(struct connection *connection, uint64_t page)
     return (struct verdict){
         REPLICA_HTTP_NOT_RESIZED,
         format_text(connection->reason, sizeof connection->reason,
-                    "a write lies beyond its disk %u; resize that, then resume replication",
+                    REASON(INCOMPATIBLE,
+                           "a write lies beyond its disk %u; resize that, then resume replication"),
                     disk->part + 1)};
 }
 
@@ -322,7 +332,7 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
     struct batch *batch = &connection->batch;
     struct verdict verdict = site->receiver == connection
                                  ? check_position(connection, connection->line->chunk.from)
-                                 : CONFLICT("a newer connection has taken over");
+                                 : CONFLICT(REASON(OVERTAKEN, "a newer connection has taken over"));
     for (uint32_t i = 0; i < batch->count && is_accepted(verdict); i++) {
         verdict = check_page(connection, batch->numbers[i]);
     }
@@ -391,8 +401,9 @@ RT_BLOCKS static struct verdict serve_changes(struct connection *connection)
             verdict = locked(connection, store_chunk);
         } else if (err != RT_NOT_FOUND) {
             verdict =
-                (struct verdict){REPLICA_HTTP_GARBLED, err == RT_INVALID ? "a chunk arrived garbled"
-                                                                         : "the changes broke off"};
+                (struct verdict){REPLICA_HTTP_GARBLED,
+                                 err == RT_INVALID ? REASON(BAD_DATA, "a chunk arrived garbled")
+                                                   : REASON(BAD_DATA, "the changes broke off")};
         }
     }
     struct verdict saved = locked(connection, checkpoint);
@@ -407,7 +418,7 @@ RT_BLOCKS static struct verdict serve_commit(struct connection *connection)
     const struct replica_message *request = &connection->request;
     struct verdict verdict = request->cut != 0 && request->position >= site->relation->pages
                                  ? check_position(connection, request->position)
-                                 : CONFLICT("the transfer is not complete");
+                                 : CONFLICT(REASON(WRONG_STATE, "the transfer is not complete"));
     verdict = is_accepted(verdict) ? checkpoint(connection) : verdict;
     if (!is_accepted(verdict)) {
         return verdict;
@@ -436,17 +447,19 @@ RT_BLOCKS static struct verdict serve_check(struct connection *connection)
     }
     uint64_t page = connection->request.position; /* one that the primary has */
     if (page >= connection->site->relation->pages) {
-        return CONFLICT("the position is beyond its disks");
+        return CONFLICT(REASON(INCOMPATIBLE, "the position is beyond its disks"));
     }
     const struct replica_disk *disk = site_too_small_for(connection->site, page);
     if (disk != NULL) { /* R11 */
-        return CONFLICT(format_text(connection->reason, sizeof connection->reason,
-                                    "its disk %u is smaller than the primary's; resize that first",
-                                    disk->part + 1));
+        return CONFLICT(format_text(
+            connection->reason, sizeof connection->reason,
+            REASON(INCOMPATIBLE, "its disk %u is smaller than the primary's; resize that first"),
+            disk->part + 1));
     }
-    const char *why = connection->site->test.request != 0 ? "a test failover is running"
+    const char *why = connection->site->test.request != 0
+                          ? REASON(IN_USE, "a test failover is running")
                       : !vms_has_room(connection->site->relation->record)
-                          ? "not enough memory on the host"
+                          ? REASON(NO_MEMORY, "not enough memory on the host")
                           : NULL;
     return why != NULL ? CONFLICT(why) : ACCEPTED;
 }
@@ -468,7 +481,7 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
     enum rt_error err = state->role == SITE_REPLICA ? site_work(site) : RT_OK;
     if (is_overtaken(site, life)) {
         RT_REACHED("an unplanned failover has overtaken a planned one");
-        return CONFLICT("an unplanned failover came first");
+        return CONFLICT(REASON(OVERTAKEN, "an unplanned failover came first"));
     }
     if (!replica_life_is_later(life, state->life)) {
         RT_REACHED("a takeover is requested twice");
@@ -478,7 +491,7 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
         return verdict_of(err);
     }
     if (state->role != SITE_REPLICA || request->cut == 0 || request->cut != state->in.merged) {
-        return CONFLICT("it does not have the last changes");
+        return CONFLICT(REASON(INTERRUPTED, "it does not have the last changes"));
     }
     site_step(site, REPLICA_STEP_TAKE_OVER);
     site->relation->takeovers++;
@@ -527,10 +540,12 @@ RT_BLOCKS static struct verdict serve_request(struct connection *connection)
     struct relation *relation = relation_find(connection->service, request->vm);
     if (relation == NULL || request->site >= relation->vm->site_count ||
         request->site == relation->vm->site) {
-        return (struct verdict){REPLICA_HTTP_UNKNOWN_VM, "it has no replica of this VM"};
+        return (struct verdict){REPLICA_HTTP_UNKNOWN_VM,
+                                REASON(INCOMPATIBLE, "it has no replica of this VM")};
     }
     if (request->disks != relation->digest) {
-        return (struct verdict){REPLICA_HTTP_OTHER_DISKS, "its disks have other sizes"};
+        return (struct verdict){REPLICA_HTTP_OTHER_DISKS,
+                                REASON(INCOMPATIBLE, "its disks have other sizes")};
     }
     connection->relation = relation;
     if (relation->site == NULL || relation->leaving || !site_host_speaks(relation)) { /* R9 */
@@ -551,7 +566,7 @@ RT_BLOCKS static bool serve_next(struct rt *rt, struct connection *connection)
         return false;
     }
     rt_set_patience(rt, connection->line->stream, REPLICA_LINE_TIMEOUT_NS);
-    struct verdict verdict = {REPLICA_HTTP_GARBLED, "a request arrived garbled"};
+    struct verdict verdict = {REPLICA_HTTP_GARBLED, REASON(BAD_DATA, "a request arrived garbled")};
     if (err == RT_OK && request->op != REPLICA_OP_ANSWER && request->length == 0 &&
         request->life < UINT32_MAX) {
         verdict = serve_request(connection);

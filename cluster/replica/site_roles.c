@@ -1,12 +1,13 @@
 /* cluster/replica/site_roles.c - changes of role, and the task that does what the state calls for. */
 #include "cluster/replica/site.h"
+#include "rt/reason.h"
 
 #define MEDIA_POLL_NS (10 * SITE_SECOND)
 
 static void forget_cuts(struct site *site, uint64_t cut)
 {
     struct site_receiving *in = &site->state.in;
-    site_test_end(site, "the VM was failed over");
+    site_test_end(site, REASON(OVERTAKEN, "the VM was failed over"));
     site_points_truncate(site, 0);
     spool_delete(&site->spool, &in->inbox);
     in->work = SITE_IDLE;

@@ -5,6 +5,7 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 #include "rt/thresholds.h"
 
 #include <string.h>
@@ -354,10 +355,12 @@ RT_BLOCKS static void fail_if_overdue(struct site *site)
     const struct site_state *state = &site->state;
     char why[REPLICA_REASON_BYTES];
     if (state->start.answer_by != 0 && site_clock(site) >= state->start.answer_by) {
-        site_fail_start(site, format_text(why, sizeof why,
-                                          "%s has not taken over; the VM stays off here, and "
-                                          "starts there if it still does",
-                                          site->vm->sites[state->out.to].name));
+        site_fail_start(
+            site,
+            format_text(why, sizeof why,
+                        REASON(UNREACHABLE, "%s has not taken over; the VM stays off here, and "
+                                            "starts there if it still does"),
+                        site->vm->sites[state->out.to].name));
         site_commit(site);
     }
 }
@@ -471,7 +474,7 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
         return err == RT_OK ? 0 : err == RT_IN_USE ? RETRY_NS_MAX : SITE_SECOND;
     }
     if (strcmp(site_call_why(call, err, why), sender->trouble) != 0) {
-        SITE_SAY(site, REPLICA_ERROR, why, 0);
+        SITE_SAY(site, REPLICA_ERROR, why, reason_cause(why));
     }
     format_text(sender->trouble, sizeof sender->trouble, "%s", why);
     if (status == REPLICA_HTTP_NOT_RESIZED) {              /* R11 */

@@ -6,6 +6,7 @@
 #include "cluster/base/tasks.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -34,7 +35,8 @@ const char *keeper_explain(const struct keeper *keeper, enum rt_error err)
 {
     return keeper->tree != NULL
                ? tree_explain(keeper->tree, err)
-               : "the VM's node has no memory left, or does not reach its snapshots";
+               : REASON(NO_MEMORY,
+                        "the VM's node has no memory left, or does not reach its snapshots");
 }
 
 void keeper_step(const struct keeper *keeper, const char *step)
@@ -45,8 +47,8 @@ void keeper_step(const struct keeper *keeper, const char *step)
 
 void keeper_problem(struct keeper *keeper, enum rt_error err)
 {
-    const int64_t values[] = {keeper->vm->number};
     const char *why = keeper_explain(keeper, err);
+    const int64_t values[] = {keeper->vm->number, reason_cause(why)};
     uint32_t checksum = rt_crc32c(keeper->rt, 0, why, strlen(why));
     if (checksum != keeper->told_problem) {
         keeper->told_problem = checksum;

@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/storage/layout.h"
+#include "rt/reason.h"
 
 /* A flush does not tell whether an array has lost its cache since a write. */
 static enum rt_error write_through(struct rt *rt, void *context, struct rt_disk_request *request,
@@ -60,7 +61,7 @@ RT_BLOCKS static struct rt_vm *load_instance(struct keeper *keeper, uint32_t sta
     }
     *why = vm == NULL && refusal != NULL ? refusal
            : err == RT_NOT_FOUND || err == RT_INVALID
-               ? "its file is missing or damaged, or the VM was turned off"
+               ? REASON(DAMAGED, "its file is missing or damaged, or the VM was turned off")
                : keeper_explain(keeper, err);
     if (err != RT_OK && vm != NULL) {
         vms_destroy(keeper->record, vm);
@@ -79,7 +80,7 @@ RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots,
     keeper_step(keeper, SNAPSHOT_STEP_RESUME);
     keeper_show(keeper, SNAPSHOT_SEES_RESUMING, state);
     if (!vms_replace(keeper->record, vm)) {
-        *why = "the VM was turned off, or its node lost quorum";
+        *why = REASON(VM_LOST, "the VM was turned off, or its node lost quorum");
         vms_destroy(keeper->record, vm);
         return false;
     }
@@ -99,9 +100,9 @@ const char *keeper_set_power(struct keeper *keeper, enum vms_power power)
     const char *why = vms_set_power(keeper->record, power, RT_FOREVER);
     enum rt_error err = why == NULL ? vms_await_commit(keeper->record, RT_FOREVER) : RT_OK;
     if (err == RT_WRONG_STATE) {
-        return "another order for its power came later";
+        return REASON(OVERTAKEN, "another order for its power came later");
     }
-    return err != RT_OK ? "it failed over meanwhile" : why;
+    return err != RT_OK ? REASON(VM_LOST, "it failed over meanwhile") : why;
 }
 
 RT_BLOCKS static enum rt_error boot(struct keeper *keeper, struct snapshot_order *order)
@@ -110,7 +111,7 @@ RT_BLOCKS static enum rt_error boot(struct keeper *keeper, struct snapshot_order
     const char *why = keeper_set_power(keeper, VMS_START);
     if (why != NULL) {
         format_text(order->note, sizeof order->note,
-                    "the disks are ready, but the VM did not boot: %s", why);
+                    REASON(STALLED, "the disks are ready, but the VM did not boot: %s"), why);
     }
     return why != NULL ? RT_WRONG_STATE : RT_OK;
 }
@@ -123,9 +124,11 @@ enum rt_error keeper_restart(struct keeper *keeper, struct snapshot_order *order
     enum rt_error err = !runs && boots ? boot(keeper, order) : RT_OK;
     if (state != 0 && !runs) {
         RT_REACHED("the memory of a snapshot cannot be resumed");
-        format_text(order->note, sizeof order->note,
-                    "the disks are those of the snapshot, but its memory could not be resumed: %s",
-                    why);
+        format_text(
+            order->note, sizeof order->note,
+            REASON(STORAGE_OFFLINE,
+                   "the disks are those of the snapshot, but its memory could not be resumed: %s"),
+            why);
         return RT_INVALID;
     }
     return err;

@@ -6,6 +6,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/base/format_size.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -77,7 +78,8 @@ RT_BLOCKS static enum rt_error prepare_branch(struct keeper *keeper, struct snap
     struct manifest *manifest = &keeper->tree->manifest;
     if (manifest->count == MANIFEST_LAYERS_MAX ||
         manifest_depth(manifest, parent) + 1 >= VHD_CHAIN_MAX) {
-        return snapshot_refuse(order, "too many deleted snapshots are still being merged");
+        return snapshot_refuse(order,
+                               REASON(LIMIT, "too many deleted snapshots are still being merged"));
     }
     keeper_step(keeper, "create disks");
     return tree_create(keeper->tree, &(struct layer){.number = manifest->next, .parent = parent});
@@ -123,7 +125,8 @@ enum rt_error keeper_freeze(struct keeper *keeper, struct snapshot_order *order,
     if (err == RT_OK) {
         err = capture(keeper, memory);
         if (err == RT_NOT_FOUND) {
-            format_text(order->note, sizeof order->note, "the VM was stopped, or failed over");
+            format_text(order->note, sizeof order->note,
+                        REASON(VM_LOST, "the VM was stopped, or failed over"));
         }
     }
     if (err == RT_OK) {
@@ -154,10 +157,12 @@ RT_BLOCKS static enum rt_error take(struct keeper *keeper, struct snapshot_order
     struct saved_vm_capture memory = {0};
     if (manifest_snapshots(manifest) >= SNAPSHOTS_MAX) {
         return snapshot_refuse(
-            order, "the VM has %u snapshots, which is the limit; delete one first", SNAPSHOTS_MAX);
+            order, REASON(LIMIT, "the VM has %u snapshots, which is the limit; delete one first"),
+            SNAPSHOTS_MAX);
     }
     if (manifest_named(manifest, order->name) != NULL) {
-        return snapshot_refuse(order, "the VM has a snapshot '%s' already", order->name);
+        return snapshot_refuse(order, REASON(IN_USE, "the VM has a snapshot '%s' already"),
+                               order->name);
     }
     enum rt_error err = keeper_freeze(keeper, order, order->with_memory ? &memory : NULL);
     if (err == RT_OK && layer->memory_bytes > 0) {
@@ -186,12 +191,13 @@ static struct layer *find_snapshot(struct manifest *manifest, struct snapshot_or
                               ? manifest_named(manifest, order->name)
                               : manifest_latest(manifest);
     if (layer == NULL && order->name != NULL) {
-        snapshot_refuse(order, SNAPSHOTS_NONE_TEXT " '%s'", order->name);
+        snapshot_refuse(order, REASON(NOT_FOUND, "the VM has no snapshot '%s'"), order->name);
     } else if (layer == NULL) {
-        snapshot_refuse(order, "%s",
-                        manifest_snapshots(manifest) == 0
-                            ? SNAPSHOTS_NONE_TEXT
-                            : "the VM descends from none of its snapshots; name one");
+        snapshot_refuse(
+            order, "%s",
+            manifest_snapshots(manifest) == 0
+                ? REASON(NOT_FOUND, "the VM has no snapshot")
+                : REASON(WRONG_STATE, "the VM descends from none of its snapshots; name one"));
     }
     return layer;
 }
@@ -210,7 +216,7 @@ RT_BLOCKS static enum rt_error reserve_memory(struct keeper *keeper, struct snap
     if (rt_vm_memory_reserve(keeper->rt, vm, pages) != RT_OK) {
         char size[FORMAT_SIZE_BYTES];
         return snapshot_refuse(
-            order, "the VM had %s of memory then, and %s cannot free that much",
+            order, REASON(NO_MEMORY, "the VM had %s of memory then, and %s cannot free that much"),
             format_size(size, pages * RT_PAGE_BYTES, keeper->service->settings->scale),
             rt_id(keeper->rt));
     }
@@ -305,22 +311,25 @@ static const struct {
     enum vms_kind kind;
     const char *doing;
 } verbs[] = {
-    [SNAPSHOT_TAKE] = {take, VMS_SNAPSHOT, "a snapshot is being taken"},
-    [SNAPSHOT_APPLY] = {apply, VMS_REVERT, "a snapshot is being applied"},
-    [SNAPSHOT_DELETE] = {delete_snapshots, VMS_SNAPSHOT, "a snapshot is being deleted"},
-    [SNAPSHOT_EXPORT] = {keeper_export, VMS_SNAPSHOT, "the VM is being exported"},
-    [SNAPSHOT_IMPORT] = {keeper_import, VMS_REVERT, "the VM is being imported"},
+    [SNAPSHOT_TAKE] = {take, VMS_SNAPSHOT, REASON(BUSY, "a snapshot is being taken")},
+    [SNAPSHOT_APPLY] = {apply, VMS_REVERT, REASON(BUSY, "a snapshot is being applied")},
+    [SNAPSHOT_DELETE] = {delete_snapshots, VMS_SNAPSHOT,
+                         REASON(BUSY, "a snapshot is being deleted")},
+    [SNAPSHOT_EXPORT] = {keeper_export, VMS_SNAPSHOT, REASON(BUSY, "the VM is being exported")},
+    [SNAPSHOT_IMPORT] = {keeper_import, VMS_REVERT, REASON(BUSY, "the VM is being imported")},
 };
 
 RT_BLOCKS static enum rt_error run_in_turn(struct keeper *keeper, struct snapshot_order *order)
 {
     RT_ASSERT(keeper->rt, !keeper->gate_closed); /* S4 */
     if (!keeper_has_disks(keeper)) {
-        return snapshot_refuse(order, "%s does not hold the VM's storage", rt_id(keeper->rt));
+        return snapshot_refuse(order, REASON(STORAGE_OFFLINE, "%s does not hold the VM's storage"),
+                               rt_id(keeper->rt));
     }
     enum rt_error err = keeper_load(keeper, rt_now(keeper->rt) + TREE_STEP_NS);
     if (err == RT_OK && keeper->tree->manifest.incomplete && order->verb != SNAPSHOT_IMPORT) {
-        return snapshot_refuse(order, "the VM's import was interrupted; import it again");
+        return snapshot_refuse(
+            order, REASON(INCOMPLETE, "the VM's import was interrupted; import it again"));
     }
     if (err == RT_OK) {
         order->point->begins(order->point, COMMIT_SNAPSHOTS, keeper_digest(keeper));
@@ -340,7 +349,7 @@ enum rt_error snapshots_order(struct snapshots *service, struct snapshot_order *
     struct vms_operation operation = {.kind = verbs[order->verb].kind,
                                       .doing = verbs[order->verb].doing};
     const char *why = keeper != NULL ? vms_begin(keeper->record, &operation)
-                                     : "the VM has no folder for snapshots";
+                                     : REASON(INCOMPATIBLE, "the VM has no folder for snapshots");
     if (why != NULL) {
         return snapshot_refuse(order, "%s", why);
     }

@@ -13,6 +13,10 @@
 #include "cluster/storage/place.h"
 #include "cluster/vms/saved_vm.h"
 #include "cluster/vms/vms.h"
+#include "rt/reason.h"
+
+#define SNAPSHOT_PROBLEM_INCOMPLETE                                                                \
+    REASON(INCOMPLETE, "its import was interrupted; import it again")
 
 #define SNAPSHOTS_S INT64_C(1000000000)
 /* What an import that has not ended, and each apply, add to keeper_digest. */

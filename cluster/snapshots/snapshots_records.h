@@ -27,7 +27,8 @@
     KIND(SNAPSHOT_COPIED, snapshot_copied, "snapshot.copied",                                      \
          FIELD(vm, NUMBER) FIELD(bytes, BYTES) FIELD(import, FLAG),                                \
          "An export or an import of a VM is complete.")                                            \
-    KIND(SNAPSHOT_PROBLEM, snapshot_problem, "snapshot.problem", FIELD(vm, NUMBER),                \
+    KIND(SNAPSHOT_PROBLEM, snapshot_problem, "snapshot.problem",                                   \
+         FIELD(vm, NUMBER) FIELD(cause, NUMBER),                                                   \
          "A VM's chain of disks does not open, or its merge has failed and will be tried again.",  \
          .text = "problem")                                                                        \
     /* The testbed writes these, from what it finds on the disks. */                               \
@@ -54,11 +55,5 @@ extern const struct rt_record_kind snapshot_record_kinds[SNAPSHOT_RECORDS];
 #define SNAPSHOT_STEP_RESUME      "resume"
 #define SNAPSHOT_STEP_BOOT        "boot"
 #define SNAPSHOT_STEP_PUT_OFF     "put off" /* a merge waits until its VM is off */
-
-/* The SNAPSHOT_PROBLEM that no further attempt mends. */
-#define SNAPSHOT_PROBLEM_INCOMPLETE "its import was interrupted; import it again"
-
-/* How the reason begins for which an order about a missing snapshot is refused. */
-#define SNAPSHOTS_NONE_TEXT "the VM has no snapshot"
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/storage/layout.h"
+#include "rt/reason.h"
 
 struct transfer {
     struct keeper *keeper;
@@ -114,8 +115,9 @@ enum rt_error keeper_export(struct keeper *keeper, struct snapshot_order *order)
 {
     uint32_t present = keeper->tree->manifest.active;
     if (keeper->vm->exports_only_off && !vms_is_off(keeper->record)) {
-        return snapshot_refuse(order,
-                               "the VM is on, and has no `live-export`; switch it off first");
+        return snapshot_refuse(
+            order,
+            REASON(INCOMPATIBLE, "the VM is on, and has no `live-export`; switch it off first"));
     }
     enum rt_error err = keeper_freeze(keeper, order, NULL);
     return err != RT_OK ? err : run_transfer(keeper, order, present);
@@ -126,17 +128,19 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
     const struct vm_layout *layout = layout_find(keeper->service->storage, keeper->vm->name);
     for (uint32_t i = 0; i < keeper->vm->disk_count; i++) {
         if (layout_lacks(layout, keeper->vm->disks[i].volume)) {
-            return snapshot_refuse(order, "disk %u is not attached, and %s cannot use it", i + 1,
-                                   rt_id(keeper->rt));
+            return snapshot_refuse(
+                order, REASON(WRONG_STATE, "disk %u is not attached, and %s cannot use it"), i + 1,
+                rt_id(keeper->rt));
         }
     }
     enum rt_error err = keeper_close_gate(keeper);
     if (vms_instance(keeper->record) != NULL && !order->turns_off) {
         err = snapshot_refuse(
-            order, "the VM is on, and an import replaces its disks; switch it off first");
+            order, REASON(WRONG_STATE,
+                          "the VM is on, and an import replaces its disks; switch it off first"));
     }
     if (err == RT_OK && order->may_replace != NULL && !order->may_replace(order->context)) {
-        err = snapshot_refuse(order, "the order was given up");
+        err = snapshot_refuse(order, REASON(CANCELLED, "the order was given up"));
     }
     err = err != RT_OK ? err : keeper_prepare_revert(keeper, order, "an import replaced its disks");
     bool is_whole = false;

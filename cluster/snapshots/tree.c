@@ -2,6 +2,7 @@
 #include "cluster/snapshots/tree.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 #include "san/vhd/vhd_file.h"
 #include "san/vhd/vhd_format.h"
 
@@ -35,20 +36,20 @@ const char *tree_explain(const struct tree *tree, enum rt_error err)
 {
     switch (err) {
     case RT_INVALID:
-        return tree->why[0] != 0 ? tree->why : "a file is damaged";
+        return tree->why[0] != 0 ? tree->why : REASON(DAMAGED, "a file is damaged");
     case RT_NOT_FOUND:
-        return "a disk that is detached is out of reach";
+        return REASON(STORAGE_OFFLINE, "a disk that is detached is out of reach");
     case RT_UNREACHABLE:
-        return "a disk is out of reach; if it was removed, add it again";
+        return REASON(STORAGE_OFFLINE, "a disk is out of reach; if it was removed, add it again");
     case RT_NO_SPACE:
-        return "the storage is full";
+        return REASON(NO_SPACE, "the storage is full");
     case RT_TIMED_OUT:
-        return "the storage did not answer in time";
+        return REASON(STORAGE_TIMEOUT, "the storage did not answer in time");
     case RT_CANCELLED:
     case RT_DENIED:
-        return "the node has had to give up the VM's disks";
+        return REASON(VM_LOST, "the node has had to give up the VM's disks");
     default:
-        return format_error(err);
+        return format_error_reason(err);
     }
 }
 
@@ -76,7 +77,7 @@ RT_BLOCKS static enum rt_error read_manifest(struct tree *tree, rt_time deadline
         wrong = "is of a VM with another number of disks";
     }
     if (wrong != NULL) {
-        format_text(tree->why, sizeof tree->why, MANIFEST_FILE " %s", wrong);
+        format_text(tree->why, sizeof tree->why, REASON(DAMAGED, MANIFEST_FILE " %s"), wrong);
         return RT_INVALID;
     }
     return err;
@@ -311,13 +312,14 @@ RT_BLOCKS static enum rt_error open_file(struct tree *tree, const struct layer *
     err = err != RT_OK ? err : open_vhd(tree, layer, of, &options, out, why, deadline);
     bool is_foreign = of->sectors_min > 0 && tree->manifest.identity != tree->identity;
     if (err == RT_INVALID && is_foreign && layer->number == 0 && out->vhd != NULL) {
-        format_text(tree->why, sizeof tree->why, "%s does not fit disk %u: %s", name, disk + 1,
-                    why);
+        format_text(tree->why, sizeof tree->why, REASON(DAMAGED, "%s does not fit disk %u: %s"),
+                    name, disk + 1, why);
         return RT_INVALID;
     }
     if (err == RT_NOT_FOUND || err == RT_INVALID) {
-        format_text(tree->why, sizeof tree->why, "the chain of disk %u is broken at %s: %s",
-                    disk + 1, name, err == RT_INVALID ? why : "the file is missing or empty");
+        format_text(tree->why, sizeof tree->why,
+                    REASON(DAMAGED, "the chain of disk %u is broken at %s: %s"), disk + 1, name,
+                    err == RT_INVALID ? why : "the file is missing or empty");
         return RT_INVALID;
     }
     return err;

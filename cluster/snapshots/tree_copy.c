@@ -5,6 +5,7 @@
 #include "cluster/snapshots/tree.h"
 
 #include "cluster/base/format.h"
+#include "rt/reason.h"
 #include "rt/thresholds.h"
 
 #define CLEAR_SECTORS (UINT64_C(1) << 21) /* 1 GiB */
@@ -23,7 +24,7 @@ RT_BLOCKS static enum rt_error open_memory(struct tree *tree, const char *name,
     enum rt_error err =
         tree->folder->kind->open(tree->folder, name, false, tree_deadline(tree), out);
     if (err == RT_NOT_FOUND) {
-        format_text(tree->why, sizeof tree->why, "%s is missing", name);
+        format_text(tree->why, sizeof tree->why, REASON(DAMAGED, "%s is missing"), name);
         return RT_INVALID;
     }
     return err;

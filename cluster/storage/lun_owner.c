@@ -4,6 +4,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/storage/storage_parts.h"
+#include "rt/reason.h"
 
 #define ROUND_NS INT64_C(30000000000)
 
@@ -100,7 +101,7 @@ bool lun_owner_explain(const struct lun_owner *owner, char *out, uint32_t capaci
         record->node - 1 >= settings->node_count) {
         return false;
     }
-    format_text(out, capacity, "%s has one owner at a time, and %s uses it on %s",
+    format_text(out, capacity, REASON(IN_USE, "%s has one owner at a time, and %s uses it on %s"),
                 owner->source->settings->name, vm->settings->name,
                 settings->node_names[record->node - 1]);
     return true;

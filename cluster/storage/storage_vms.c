@@ -5,6 +5,7 @@
 #include "cluster/storage/layout.h"
 #include "cluster/storage/lun_owner.h"
 #include "cluster/storage/storage_parts.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
@@ -349,12 +350,14 @@ RT_BLOCKS static const char *obtain(struct storage_service *service, const char 
         vm_hear(record, STORAGE_LETS_GO);
     }
     RT_SOMETIMES(err == RT_DENIED, "a VM is refused a LUN that another node uses");
-    return err == RT_OK       ? NULL
-           : err == RT_DENIED ? "its LUN has one owner at a time, and another node keeps it"
-           : err == RT_REFUSED
-               ? "its LUN stays with a node that does not answer, where a VM may still be using it"
-           : err == RT_IN_USE ? "its LUN is being handed over to another node"
-                              : "its LUN had another owner, and could not be taken back";
+    return err == RT_OK ? NULL
+           : err == RT_DENIED
+               ? REASON(IN_USE, "its LUN has one owner at a time, and another node keeps it")
+           : err == RT_REFUSED ? REASON(UNREACHABLE, "its LUN stays with a node that does not "
+                                                     "answer, where a VM may still be using it")
+           : err == RT_IN_USE
+               ? REASON(BUSY, "its LUN is being handed over to another node")
+               : REASON(IN_USE, "its LUN had another owner, and could not be taken back");
 }
 
 const char *storage_obtain_luns(struct storage_service *service, const char *vm)

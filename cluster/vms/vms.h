@@ -104,7 +104,7 @@ bool vms_is_off(struct vms_vm *vm);
 /* Its instance if that has begun to run: it is running, paused or stopping. Else NULL. */
 struct rt_vm *vms_instance(struct vms_vm *vm);
 
-/* V7. After a failure `why` is a constant sentence. The errors of rt_vm_create; DENIED: the
+/* V7. After a failure `why` is a reason (rt/reason.h). The errors of rt_vm_create; DENIED: the
  * authority has said no; REFUSED: the veto has, or the owner of a LUN; CANCELLED: it was turned off meanwhile, or lost its lease. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_boot(struct vms_vm *vm, const char **why);
 /* Makes an empty instance for the caller to fill. As rt_vm_create, and CANCELLED. */
@@ -203,7 +203,7 @@ struct vms_operation {
 };
 
 /* Waits for its turn and, if it changes the VM's disks, some seconds for the authority. Returns
- * NULL, and then vms_end follows; or a constant sentence, why it is refused. */
+ * NULL, and then vms_end follows; or a constant reason, why it is refused. */
 RT_CHECKED RT_BLOCKS const char *vms_begin(struct vms_vm *vm, struct vms_operation *operation);
 /* Begins, whatever the table says, what was under way before the node rebooted. It goes before all
  * that wait. */
@@ -212,7 +212,7 @@ void vms_continue(struct vms_vm *vm, struct vms_operation *operation);
  * follow this rule: VMS_WAITS or VMS_REFUSED, and then VMS_PROCEEDS. `service` may be NULL. */
 void vms_hold_back(struct vms_service *service, enum vms_rule rule);
 /* From now on it refuses operations of that kind, whatever the table says, also those that wait.
- * `why` is a constant sentence; NULL takes that back. */
+ * `why` is a constant reason; NULL takes that back. */
 void vms_refuse(struct vms_operation *operation, enum vms_kind kind, const char *why);
 /* If fewer than `limit` operations on this node move storage, it is one of them until it ends.
  * Otherwise it waits for news, at most a second, and returns TIMED_OUT. */
@@ -250,7 +250,7 @@ RT_BLOCKS bool vms_end_backup(struct vms_operation *operation, struct rt_vm *ins
 
 enum vms_power { VMS_START, VMS_SHUT_DOWN, VMS_TURN_OFF };
 
-/* Sentences that these return are constants; NULL means success. */
+/* Reasons that these return are constants; NULL means success. */
 struct vms_authority {
     /* It takes note of requests, and starts and stops the VM later, wherever there is room. Then
      * `set_power` does not block. */
@@ -306,7 +306,7 @@ RT_CHECKED RT_BLOCKS bool vms_replace(struct vms_vm *vm, struct rt_vm *instance)
 
 /* ---- the veto (V6): a replica's right to forbid a start ---- */
 
-/* The sentences say why it must not happen; NULL allows it. */
+/* The reasons say why it must not happen; NULL allows it. */
 struct vms_veto {
     /* Whether `may_start` would answer without blocking. */
     bool (*knows)(void *context);

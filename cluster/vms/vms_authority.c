@@ -1,6 +1,7 @@
 /* cluster/vms/vms_authority.c - asks the authority and the veto of a VM (V5, V6), and is the
  * authority where there is no cluster. */
 #include "cluster/vms/vms_parts.h"
+#include "rt/reason.h"
 
 /* What a VM takes of its host beyond its own pages, at most: tables, and rounding. */
 #define OVERHEAD_PAGES 1024u
@@ -115,13 +116,13 @@ RT_BLOCKS static const char *start_here(struct vms_vm *vm)
         return NULL;
     }
     if (vm->storage_lost) {
-        return "its volume is offline"; /* V8 */
+        return REASON(STORAGE_OFFLINE, "its volume is offline"); /* V8 */
     }
     uint32_t life = vm->life;
     while (vm->is_marked || has_to_wait_for_memory(vm)) { /* V9 */
         RT_SOMETIMES(!vm->is_marked, "a start waits for guests that boot");
         if (rt_sleep_until(rt, rt_now(rt) + VMS_S) != RT_OK || vm->life != life) {
-            return "it was turned off";
+            return REASON(SWITCHED_OFF, "it was turned off");
         }
     }
     enum rt_error err = vms_boot(vm, &why);
@@ -140,8 +141,9 @@ RT_BLOCKS static const char *set_power_here(void *context, enum vms_power power,
         return start_here(vm);
     }
     if (power == VMS_SHUT_DOWN && vms_instance(vm) != NULL) {
-        return vms_shut_down(vm, vm->instance, deadline) == RT_OK ? NULL
-                                                                  : "the guest did not shut down";
+        return vms_shut_down(vm, vm->instance, deadline) == RT_OK
+                   ? NULL
+                   : REASON(GUEST, "the guest did not shut down");
     }
     vms_turn_off(vm);
     return NULL;
@@ -158,7 +160,7 @@ RT_BLOCKS static const char *await_power_here(void *context, enum vms_power powe
     while (vms_state(vm) == VMS_STARTING && rt_now(rt) < deadline &&
            vms_wait(vm->service, deadline)) {
     }
-    return vms_instance(vm) != NULL ? NULL : "the VM did not boot";
+    return vms_instance(vm) != NULL ? NULL : REASON(STALLED, "the VM did not boot");
 }
 
 static bool yes(void *context)
@@ -199,7 +201,7 @@ static bool no(void *context)
 static const char *is_absent(void *context, enum vms_power power, rt_time deadline)
 {
     (void)context, (void)power, (void)deadline;
-    return "its node does not run the cluster service";
+    return REASON(NODE_DOWN, "its node does not run the cluster service");
 }
 
 static void refuse_order(void *context, struct vms_order *order)

@@ -1,11 +1,13 @@
 /* cluster/vms/vms_instances.c - the only calls that create, start, pause and end instances (V1). */
+#include "cluster/base/format.h"
 #include "cluster/vms/vms_parts.h"
 
 #include "cluster/storage/layout.h"
+#include "rt/reason.h"
 
 #include <string.h>
 
-#define TURNED_OFF "it was turned off"
+#define TURNED_OFF REASON(SWITCHED_OFF, "it was turned off")
 
 static bool is_current(struct vms_vm *vm, const struct rt_vm *instance)
 {
@@ -58,7 +60,7 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
     struct rt_vm *instance = NULL;
     struct rt_vm_info info;
     if (!vms_is_off(vm)) {
-        *why = "a VM of that name is on this host";
+        *why = REASON(IN_USE, "a VM of that name is on this host");
         return RT_IN_USE;
     }
     /* A saved VM for which no instance can be made has lost nothing. */
@@ -78,8 +80,13 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
             return RT_OK;
         }
         rt_vm_destroy(rt, instance);
-        *why = vm->life != life ? TURNED_OFF : "the configuration is that of another VM";
+        *why = vm->life != life ? TURNED_OFF
+                                : REASON(INCOMPATIBLE, "the configuration is that of another VM");
         err = vm->life != life ? RT_CANCELLED : RT_INVALID;
+    } else {
+        *why = format_reason(
+            vm->objection, sizeof vm->objection,
+            err == RT_INVALID ? CAUSE_INCOMPATIBLE : reason_cause(format_error_reason(err)), *why);
     }
     if (vm->life == life) {
         vms_move(vm, before);
@@ -123,7 +130,7 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
     }
     if (!vm->authority->admit(vm->authority_context, instance)) {
         vms_destroy(vm, instance);
-        *why = "its node no longer owns it";
+        *why = REASON(VM_LOST, "its node no longer owns it");
         return RT_DENIED;
     }
     RT_ASSERT(rt, vm->state == VMS_STARTING && vm->instance == instance); /* V7 */

@@ -1,5 +1,6 @@
 /* cluster/vms/vms_operations.c - the table of operations, and how they take turns (V3). */
 #include "cluster/vms/vms_parts.h"
+#include "rt/reason.h"
 
 #define AUTHORITY_NS (10 * VMS_S) /* outlasts the first election of a cluster */
 
@@ -126,7 +127,7 @@ static const char *find_obstacle(const struct vms_operation *second, enum vms_ru
         return first->doing;
     }
     return second->vm->service->held_back == rule && !vms_is_clustered(second->vm)
-               ? "its node does not know whether it has handed the VM over"
+               ? REASON(STORAGE_OFFLINE, "its node does not know whether it has handed the VM over")
                : NULL;
 }
 
@@ -240,10 +241,10 @@ static const char *ask_authority(const struct vms_operation *operation)
 {
     const struct vms_vm *vm = operation->vm;
     if (kinds[operation->kind].needs_owner && !vms_owns(vm)) {
-        return "its node does not own the VM now, or has no quorum";
+        return REASON(NO_QUORUM, "its node does not own the VM now, or has no quorum");
     }
     return kinds[operation->kind].borrows && !vm->authority->lend(vm->authority_context)
-               ? "the cluster is starting, stopping or moving the VM"
+               ? REASON(OVERTAKEN, "the cluster is starting, stopping or moving the VM")
                : NULL;
 }
 
@@ -341,7 +342,7 @@ void vms_part(struct vms_vm *vm)
     for (struct vms_operation *waiter = vm->operations; waiter != NULL; waiter = waiter->next) {
         if (waiter->kind == VMS_POWER_ON) {
             RT_REACHED("a start has waited for a migration that took the VM away");
-            waiter->ended = "the VM has moved to another node";
+            waiter->ended = REASON(OVERTAKEN, "the VM has moved to another node");
         }
     }
 }

@@ -5,23 +5,24 @@
 #include "cluster/vms/vms_parts.h"
 
 #include "cluster/base/tasks.h"
+#include "rt/reason.h"
 
 #define RESTART_NS (300 * VMS_S) /* for a cluster to boot the VM again */
 
-struct outcome {
+struct ending {
     enum rt_error err;
     const char *why;
 };
 
-static struct outcome refused(const char *why)
+static struct ending refused(const char *why)
 {
-    return (struct outcome){RT_REFUSED, why};
+    return (struct ending){RT_REFUSED, why};
 }
 
 /* NULL is a success. */
-static struct outcome failed_if(const char *why)
+static struct ending failed_if(const char *why)
 {
-    return (struct outcome){why != NULL ? RT_WRONG_STATE : RT_OK, why};
+    return (struct ending){why != NULL ? RT_WRONG_STATE : RT_OK, why};
 }
 
 /* ---- power ---- */
@@ -39,7 +40,7 @@ RT_BLOCKS static const char *set_power_here(struct vms_vm *vm, enum vms_power po
     return vm->authority->places ? NULL : vms_set_power(vm, power, RT_FOREVER);
 }
 
-RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *order)
+RT_BLOCKS static struct ending power_on(struct vms_vm *vm, struct vms_order *order)
 {
     RT_ASSERT(vm->service->rt, order->operation.begun || vm->instance != NULL); /* V6 */
     const char *why =
@@ -53,12 +54,12 @@ RT_BLOCKS static struct outcome power_on(struct vms_vm *vm, struct vms_order *or
         return failed_if(why);
     }
     if (err == RT_OK || err == RT_CANCELLED) {
-        return failed_if(err == RT_OK ? NULL : "it was turned off");
+        return failed_if(err == RT_OK ? NULL : REASON(SWITCHED_OFF, "it was turned off"));
     }
     return failed_if(set_power_here(vm, VMS_START));
 }
 
-RT_BLOCKS static struct outcome power_off(struct vms_vm *vm, struct vms_order *order)
+RT_BLOCKS static struct ending power_off(struct vms_vm *vm, struct vms_order *order)
 {
     bool stops_here = !vm->authority->places && !vms_is_off(vm) && vm->instance != NULL;
     for (struct vms_operation *each = vm->operations; each != NULL; each = each->next) {
@@ -91,21 +92,21 @@ RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, struct vms_order *or
     struct rt_vm *instance = vm->instance;
     enum rt_error err = rt_vm_quiesce(rt, instance, true, rt_now(rt) + order->flush_ns);
     if (err == RT_NOT_FOUND) {
-        return "the guest has no agent that flushes its disks";
+        return REASON(GUEST, "the guest has no agent that flushes its disks");
     }
     if (err == RT_TIMED_OUT || err == RT_MEDIUM) {
-        return err == RT_MEDIUM ? "the guest could not flush its disks"
-                                : "the guest did not flush its disks in time";
+        return err == RT_MEDIUM ? REASON(GUEST, "the guest could not flush its disks")
+                                : REASON(GUEST, "the guest did not flush its disks in time");
     }
     bool lacks_memory = err == RT_OK && order->operation.ended == NULL &&
                         rt_vm_memory_reserve(rt, instance, 0) != RT_OK;
     if (err != RT_OK || vms_instance(vm) != instance) {
-        return "the VM no longer runs on its node";
+        return REASON(VM_LOST, "the VM no longer runs on its node");
     }
-    const char *why =
-        lacks_memory ? "its node cannot keep the VM's memory" : order->operation.ended;
+    const char *why = lacks_memory ? REASON(NO_MEMORY, "its node cannot keep the VM's memory")
+                                   : order->operation.ended;
     if (why == NULL && order->may_stop != NULL && !order->may_stop(order)) {
-        why = "the order was given up";
+        why = REASON(CANCELLED, "the order was given up");
     }
     if (why != NULL) {
         (void)!rt_vm_quiesce(rt, instance, false, RT_FOREVER); /* it may be gone by now */
@@ -113,10 +114,10 @@ RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, struct vms_order *or
     return why;
 }
 
-RT_BLOCKS static struct outcome restart(struct vms_vm *vm, struct vms_order *order)
+RT_BLOCKS static struct ending restart(struct vms_vm *vm, struct vms_order *order)
 {
     if (vms_state(vm) != VMS_RUNNING) {
-        return refused("the VM is not running");
+        return refused(REASON(WRONG_STATE, "the VM is not running"));
     }
     const char *why = flush_guest(vm, order);
     if (why != NULL) {
@@ -130,32 +131,33 @@ RT_BLOCKS static struct outcome restart(struct vms_vm *vm, struct vms_order *ord
     why = vms_set_power(vm, VMS_START, RT_FOREVER);
     vms_end(&order->operation); /* a cluster may never start it, and then others go first */
     why = why != NULL ? why : vms_await_power(vm, VMS_START, rt_now(vm->service->rt) + RESTART_NS);
-    return failed_if(why != NULL ? "the VM did not boot again" : NULL);
+    return failed_if(why != NULL ? REASON(STALLED, "the VM did not boot again") : NULL);
 }
 
 /* ---- pauses ---- */
 
 /* A migration that has paused the VM would not take this reason along. */
-RT_BLOCKS static struct outcome pause_vm(struct vms_vm *vm, struct vms_order *order)
+RT_BLOCKS static struct ending pause_vm(struct vms_vm *vm, struct vms_order *order)
 {
     (void)order;
     if (vms_is_off(vm)) {
-        return refused("the VM is off");
+        return refused(REASON(WRONG_STATE, "the VM is off"));
     }
     return (vm->pauses & VMS_FOR_MIGRATION) != 0 ||
                    vms_pause(vm, vm->instance, VMS_FOR_ADMINISTRATOR) != RT_OK
-               ? refused("the VM does not run")
+               ? refused(REASON(WRONG_STATE, "the VM does not run"))
                : failed_if(NULL);
 }
 
-RT_BLOCKS static struct outcome resume_vm(struct vms_vm *vm, struct vms_order *order)
+RT_BLOCKS static struct ending resume_vm(struct vms_vm *vm, struct vms_order *order)
 {
     (void)order;
     if (vms_state(vm) != VMS_PAUSED) {
-        return refused(vms_is_off(vm) ? "the VM is off" : "the VM is not paused");
+        return refused(vms_is_off(vm) ? REASON(WRONG_STATE, "the VM is off")
+                                      : REASON(WRONG_STATE, "the VM is not paused"));
     }
     if ((vm->pauses & VMS_FOR_ADMINISTRATOR) == 0) {
-        return refused("the VM is paused, but not by an administrator");
+        return refused(REASON(WRONG_STATE, "the VM is paused, but not by an administrator"));
     }
     (void)vms_resume(vm, vm->instance, VMS_FOR_ADMINISTRATOR); /* other reasons may remain */
     return failed_if(NULL);
@@ -164,24 +166,24 @@ RT_BLOCKS static struct outcome resume_vm(struct vms_vm *vm, struct vms_order *o
 /* ---- any order ---- */
 
 static const struct {
-    struct outcome (*run)(struct vms_vm *vm, struct vms_order *order);
+    struct ending (*run)(struct vms_vm *vm, struct vms_order *order);
     enum vms_kind kind;
     const char *doing;
 } verbs[] = {
-    [VMS_ORDER_ON] = {power_on, VMS_POWER_ON, "the VM is being switched on"},
-    [VMS_ORDER_OFF] = {power_off, VMS_POWER_OFF, "the VM was switched off"},
-    [VMS_ORDER_RESTART] = {restart, VMS_RESTART, "the VM is being restarted"},
-    [VMS_ORDER_PAUSE] = {pause_vm, VMS_PAUSE, "the VM is being paused"},
-    [VMS_ORDER_RESUME] = {resume_vm, VMS_PAUSE, "the VM is being resumed"},
+    [VMS_ORDER_ON] = {power_on, VMS_POWER_ON, REASON(BUSY, "the VM is being switched on")},
+    [VMS_ORDER_OFF] = {power_off, VMS_POWER_OFF, REASON(SWITCHED_OFF, "the VM was switched off")},
+    [VMS_ORDER_RESTART] = {restart, VMS_RESTART, REASON(BUSY, "the VM is being restarted")},
+    [VMS_ORDER_PAUSE] = {pause_vm, VMS_PAUSE, REASON(BUSY, "the VM is being paused")},
+    [VMS_ORDER_RESUME] = {resume_vm, VMS_PAUSE, REASON(BUSY, "the VM is being resumed")},
 };
 
-static void conclude(struct vms_vm *vm, struct vms_order *order, struct outcome outcome)
+static void conclude(struct vms_vm *vm, struct vms_order *order, struct ending ending)
 {
     bool is_of_power = order->verb == VMS_ORDER_ON || order->verb == VMS_ORDER_OFF;
-    if (outcome.err == RT_OK && is_of_power && vm->authority->places) {
+    if (ending.err == RT_OK && is_of_power && vm->authority->places) {
         vm->authority->take_order(vm->authority_context, order);
     } else {
-        order->ends(order, outcome.err, outcome.why);
+        order->ends(order, ending.err, ending.why);
     }
 }
 
@@ -191,9 +193,9 @@ RT_BLOCKS static void carry_out(struct rt *rt, void *context)
     struct vms_vm *vm = order->operation.vm;
     (void)rt;
     const char *why = vms_await_turn(&order->operation);
-    struct outcome outcome = why != NULL ? refused(why) : verbs[order->verb].run(vm, order);
+    struct ending ending = why != NULL ? refused(why) : verbs[order->verb].run(vm, order);
     vms_end(&order->operation);
-    conclude(vm, order, outcome);
+    conclude(vm, order, ending);
 }
 
 /* Such a VM needs no start, so there is nothing to wait for. */
@@ -230,6 +232,6 @@ void vms_order(struct vms_vm *vm, struct vms_order *order)
         carry_out(rt, order);
     } else if (!spawn_detached(rt, "vm-order", carry_out, order)) {
         vms_end(&order->operation);
-        order->ends(order, RT_REFUSED, "its node has no memory for the order");
+        order->ends(order, RT_REFUSED, REASON(NO_MEMORY, "its node has no memory for the order"));
     }
 }

@@ -25,6 +25,7 @@ struct vms_vm {
     enum vms_state state;
     uint32_t pauses;
     struct rt_vm *instance; /* NULL while it is off, or being created */
+    char objection[96];     /* why the hypervisor last made no instance */
     uint32_t life;          /* grows each time it is turned off: work on an earlier one is void */
     bool is_ordered_off;    /* by an administrator, since its last instance here */
     bool keeps_memory;      /* the host has kept that of its last instance for a restart */

@@ -13,6 +13,7 @@
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
 #include "cluster/vms/vms_memory.h"
+#include "rt/reason.h"
 
 #define SAVED_ID     UINT64_MAX /* no migration and no cluster uses it */
 #define BACKUP_ID    (UINT64_MAX - 1)
@@ -59,8 +60,8 @@ void vms_recall_saved(struct vms_vm *vm)
     uint32_t length = 0;
     enum rt_error err = rt_store_get(rt, key_of(vm, key), &mark, sizeof mark, &length);
     if (err != RT_NOT_FOUND) {
-        vm->marking =
-            (struct vms_operation){.kind = VMS_POWER_OFF, .doing = "its host is starting"};
+        vm->marking = (struct vms_operation){.kind = VMS_POWER_OFF,
+                                             .doing = REASON(BUSY, "its host is starting")};
         vms_continue(vm, &vm->marking);
         vm->is_marked = true;
         vms_follow_mark(vm, err == RT_OK);
@@ -129,8 +130,9 @@ RT_BLOCKS static void stop(struct vms_vm *vm, struct rt_vm *instance)
 RT_BLOCKS static bool take_last_turn(struct vms_vm *vm)
 {
     rt_time deadline = in(vm, PATIENCE_NS);
-    vm->marking = (struct vms_operation){
-        .kind = VMS_POWER_OFF, .doing = "its host is shutting down", .patience_ns = PATIENCE_NS};
+    vm->marking = (struct vms_operation){.kind = VMS_POWER_OFF,
+                                         .doing = REASON(BUSY, "its host is shutting down"),
+                                         .patience_ns = PATIENCE_NS};
     if (vms_begin(vm, &vm->marking) != NULL) {
         return false;
     }
@@ -261,8 +263,9 @@ bool vms_has_backup_service(const struct vms_vm *vm)
 struct rt_vm *vms_begin_backup(struct vms_vm *vm, struct vms_operation *operation)
 {
     struct scsi_medium area;
-    *operation = (struct vms_operation){
-        .kind = VMS_SNAPSHOT, .doing = "the VM is saved for a backup", .patience_ns = VMS_S};
+    *operation = (struct vms_operation){.kind = VMS_SNAPSHOT,
+                                        .doing = REASON(BUSY, "the VM is saved for a backup"),
+                                        .patience_ns = VMS_S};
     if (vms_state(vm) != VMS_RUNNING ||
         !storage_saved_area(vm->service->storage, vm->settings->name, &area) ||
         vms_begin(vm, operation) != NULL) {

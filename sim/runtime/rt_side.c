@@ -1,7 +1,9 @@
 #include "sim/runtime/rt_side.h"
 
+#include "rt/reason.h"
 #include "sim/assert.h"
 #include "sim/chance.h"
+#include "sim/planted.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -214,6 +216,9 @@ static void node_record(struct rt *rt, const struct rt_record_kind *kind, const 
                         const char *text)
 {
     struct rt_side *side = rt_side_of(rt);
+    if (text != NULL && reason_sentence(text) != text) {
+        text = SIM_PLANTED(other_sentences) ? REASON_DECOY : reason_sentence(text);
+    }
     /* What the task does next follows from what it said last: node software names no causes. */
     (void)sim_because(
         machine_sim(side->machine),

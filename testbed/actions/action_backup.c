@@ -220,17 +220,21 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
         world_export_of(node->world, item->number)->is_complete = err == RT_OK;
     }
     if (copy.target_failed || item->cancelled) {
-        order_end(item, ORDER_FAILED,
+        order_end(item, OUTCOME_FAILED,
                   "%s after %s; the snapshot was given up, and nothing can be restored",
-                  copy.target_failed ? "its target failed" : "it was cancelled", figure);
+                  copy.target_failed ? REASON(STORAGE_OFFLINE, "its target failed")
+                                     : REASON(CANCELLED, "it was cancelled"),
+                  figure);
     } else if (err == RT_RESET) {
-        order_end(item, ORDER_FAILED, "%s is no longer the coordinator", node->name);
+        order_end(item, OUTCOME_FAILED, REASON(OVERTAKEN, "%s is no longer the coordinator"),
+                  node->name);
     } else if (err == RT_TIMED_OUT) {
-        order_end(item, ORDER_FAILED, "a node did not get ready for the snapshot in time");
+        order_end(item, OUTCOME_FAILED,
+                  REASON(TIMEOUT, "a node did not get ready for the snapshot in time"));
     } else if (err == RT_OK && !order.by_array) {
         const int64_t values[] = {(int64_t)copy.bytes, copy.digest == copy.snapshot_digest};
         (void)world_say(node->world, RUN_BACKUP_COMPARED, node->origin, 0, values, volume->name);
-        order_end(item, ORDER_SUCCEEDED, "%s were copied", figure);
+        order_end(item, OUTCOME_SUCCEEDED, "%s were copied", figure);
     }
     return err;
 }
@@ -258,7 +262,7 @@ static void start(struct timeline_item *item)
     const struct backup *backup = timeline_arguments(item);
     uint32_t coordinator = find_coordinator(item->timeline->world, backup->volume);
     if (coordinator == SIM_NONE) {
-        order_end(item, ORDER_REFUSED, "the volume has no coordinator");
+        order_end(item, OUTCOME_REFUSED, REASON(STORAGE_OFFLINE, "the volume has no coordinator"));
     } else {
         order_set_stage(item, STAGE_PREPARES, NULL);
         order_run(item, coordinator, work);
@@ -296,6 +300,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_backup = {
     .word = "backup",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Back up a shared volume with all its VMs.",
     .map = &map,
     .check = check,

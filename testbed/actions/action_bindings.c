@@ -94,7 +94,8 @@ static bool all_nodes_run(struct timeline_item *item)
         const struct world_machine *node =
             world_machine(world, world->scenario->links[binding->links.items[i].index].machine);
         if (!machine_runs(node->machine)) {
-            order_end(item, ORDER_REFUSED, "%s %s", node->name, node->frozen ? "hangs" : "is off");
+            order_end(item, OUTCOME_REFUSED, "%s %s", node->name,
+                      node->frozen ? "hangs" : "is off");
             return false;
         }
     }
@@ -140,7 +141,8 @@ static void start_removal(struct timeline_item *item)
                        world->scenario->links[link].name);
         }
     }
-    order_end(item, ORDER_SUCCEEDED, "it removed %s", removed.length > 0 ? removed.bytes : "none");
+    order_end(item, OUTCOME_SUCCEEDED, "it removed %s",
+              removed.length > 0 ? removed.bytes : "none");
 }
 
 /* ---- the report ---- */
@@ -195,6 +197,7 @@ static const struct schema_map removal_map = {
 
 const struct action action_bind = {
     .word = "bind",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Let a NIC carry a kind of traffic.",
     .map = &bind_map,
     .check = check,
@@ -206,6 +209,7 @@ const struct action action_bind = {
 
 const struct action action_unbind = {
     .word = "unbind",
+    .traits = ACTION_ACTS_AS_FAULT,
     .meaning = "Keep a kind of traffic off a NIC.",
     .map = &unbind_map,
     .check = check,

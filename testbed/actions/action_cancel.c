@@ -48,9 +48,11 @@ static void cancel_migration(struct timeline_item *item)
         asked = asked || other->cancelled;
     }
     timeline_call_off(item->timeline, first);
-    timeline_say_end(item, asked   ? "asked"
-                           : given ? "too late: the VM has been given"
-                                   : "too late: there is no such migration");
+    timeline_say_end(
+        item, result_of(asked ? OUTCOME_SUCCEEDED : OUTCOME_REFUSED,
+                        asked   ? "asked"
+                        : given ? REASON(WRONG_STATE, "too late: the VM has been given")
+                                : REASON(NOT_FOUND, "too late: there is no such migration")));
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -61,6 +63,8 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_cancel = {
     .word = "cancel",
+    .common_properties = &order_result_properties,
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Cancel a migration, a storage move or a backup.",
     .map = &cancel_map,
     .start = cancel_migration,

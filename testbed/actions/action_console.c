@@ -63,7 +63,9 @@ static void type_text(struct timeline_item *item)
     if (node != SIM_NONE && console->send != NULL) {
         world_tell(world, node, type_on, &item->number, sizeof item->number);
     }
-    timeline_say_end(item, node != SIM_NONE ? "done" : "refused");
+    timeline_say_end(item, node != SIM_NONE
+                               ? result_of(OUTCOME_SUCCEEDED, "done")
+                               : result_of(OUTCOME_REFUSED, REASON(WRONG_STATE, "refused")));
 }
 
 static void start(struct timeline_item *item)

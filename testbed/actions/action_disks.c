@@ -149,7 +149,7 @@ RT_BLOCKS static enum rt_error carry_out(struct timeline_item *item,
     }
     (void)order_end_change(item, &stored); /* the commit of a layout has a known result */
     if (err != RT_OK) {
-        order_end(item, order.refused ? ORDER_REFUSED : ORDER_FAILED, "%s", order.why);
+        order_end(item, order.refused ? OUTCOME_REFUSED : OUTCOME_FAILED, "%s", order.why);
     }
     return err;
 }
@@ -361,6 +361,7 @@ static const struct schema_map add_map = {
 
 const struct action action_add_disk = {
     .word = "add-disk",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE,
     .meaning = "Attach a SCSI disk to a VM.",
     .map = &add_map,
     .create = create_disks,
@@ -613,6 +614,7 @@ static const struct schema_map move_map = {
 
 const struct action action_move_storage = {
     .word = "move-storage",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE,
     .meaning = "Move the disks of a VM while it runs.",
     .map = &move_map,
     .create = resolve_name,
@@ -788,6 +790,7 @@ static const struct schema_map resize_map = {
 
 const struct action action_resize_disk = {
     .word = "resize-disk",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE,
     .meaning = "Enlarge a disk of a VM.",
     .map = &resize_map,
     .create = want_room,

@@ -165,14 +165,18 @@ static void hear(struct timeline_item *item, const struct move_news *news)
     if (news->kind == ORDERS_MOVE_FAILS &&
         !judge_migration(item->timeline->judge, move->number)->ordered) {
         bool hangs = world->nodes[news->source].frozen;
-        timeline_say_end(move, hangs ? "the source hung, and its cluster removed it" : news->text);
+        timeline_say_end(
+            move, hangs
+                      ? result_of(OUTCOME_FAILED,
+                                  REASON(NODE_DOWN, "the source hung, and its cluster removed it"))
+                      : result_of(news->outcome, news->text));
     }
 }
 
 struct tally {
-    uint32_t open; /* migrations */
-    bool has_failed;
-    const char *failure; /* of an order, if its migrations do not tell of it */
+    uint32_t open;                /* migrations */
+    uint32_t cause;               /* of the first that has failed */
+    const struct result *failure; /* of an order, if its migrations do not tell of it */
 };
 
 static void count_moves(const struct timeline_item *item, const struct given_order *given,
@@ -185,15 +189,20 @@ static void count_moves(const struct timeline_item *item, const struct given_ord
         const struct timeline_item *move = migration_of(item, vm);
         const struct judge_migration *m = judge_migration(item->timeline->judge, move->number);
         /* A node that has lost power may have announced a migration that it never ordered. */
-        if (move->fired && !m->ordered && !m->ended && given->failure != NULL) {
-            timeline_say_end(migration_of(item, vm), strchr(given->failure, ':') + 2);
+        if (move->fired && !m->ordered && !m->ended && given_order_has_failed(given)) {
+            timeline_say_end(
+                migration_of(item, vm),
+                result_with(OUTCOME_FAILED, given->result.cause, result_detail(given->result)));
         }
         tally->open += move->fired && !m->ended;
-        tally->has_failed |= move->fired && !m->completed && !m->made_good;
+        if (move->fired && !m->made_good && tally->cause == CAUSE_NONE) {
+            tally->cause = judge_result(item->timeline->judge, move->number).cause;
+        }
         leaves_one |= !move->fired && !plan->stays[vm];
     }
-    if (given->failure != NULL && (leaves_one || (given->order.in_cluster && !given->is_taken))) {
-        tally->failure = given->failure;
+    if (given_order_has_failed(given) &&
+        (leaves_one || (given->order.in_cluster && !given->is_taken))) {
+        tally->failure = &given->result;
     }
 }
 
@@ -202,12 +211,11 @@ static void say_unmoved(struct timeline_item *item, const struct given_order *gi
 {
     struct world *world = item->timeline->world;
     bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
-    if (given->failure == NULL ||
-        strncmp(given->failure, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)) == 0) {
+    if (!given_order_has_failed(given) || given->result.outcome == OUTCOME_IN_DOUBT) {
         return;
     }
     const char *why =
-        arena_print(&world->arena, "no migration began%s", strchr(given->failure, ':'));
+        arena_print(&world->arena, "no migration began: %s", result_detail(given->result));
     for (uint32_t i = 0; i < given->order.move_count; i++) {
         uint32_t vm = given->order.moves[i].vm;
         bool is_on_host = world_home_of_vm(world, vm) == given->order.host;
@@ -243,14 +251,14 @@ static void say_unknown(struct timeline_item *item, const struct given_order *gi
     struct world *world = item->timeline->world;
     uint32_t host = given->order.host;
     if (timeline_scenario_item(item)->kind == SCENARIO_RETURN || !given->order.in_cluster ||
-        given->failure != NULL || world_has_quorum(world, host)) {
+        given_order_has_failed(given) || world_has_quorum(world, host)) {
         return;
     }
     for (uint32_t i = 0; i < given->order.move_count; i++) {
         uint32_t vm = given->order.moves[i].vm;
         if (!migration_of(item, vm)->fired && world_node_of_vm(world, vm) == host) {
             drain_plan_say_stays(item, item->state, vm,
-                                 "its node is out of touch with the cluster");
+                                 REASON(NO_QUORUM, "its node is out of touch with the cluster"));
         }
     }
 }
@@ -260,14 +268,16 @@ static void say_latecomers(struct timeline_item *item, const struct given_order 
 {
     struct world *world = item->timeline->world;
     uint32_t host = given->order.host;
-    if (given->order.kind != ORDER_DRAIN || !given->order.in_cluster || given->failure != NULL) {
+    if (given->order.kind != ORDER_DRAIN || !given->order.in_cluster ||
+        given_order_has_failed(given)) {
         return;
     }
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         if (world_is_group(world, host, vm) && !migration_of(item, vm)->fired &&
             world_node_of_vm(world, vm) == host && world_home_of_vm(world, vm) == host) {
-            drain_plan_say_stays(item, item->state, vm,
-                                 "it came during the drain, and could not be moved on");
+            drain_plan_say_stays(
+                item, item->state, vm,
+                REASON(OVERTAKEN, "it came during the drain, and could not be moved on"));
         }
     }
 }
@@ -283,11 +293,13 @@ static void say_lone_latecomers(struct timeline_item *item)
         if (!world_is_group(world, host, vm) && (!move->fired || has_left) &&
             world_node_of_vm(world, vm) == host &&
             judge_vm(item->timeline->judge, vm)->state == JUDGE_VM_RUNNING) {
-            drain_plan_say_stays(item, item->state, vm,
-                                 has_left ? "it had moved, but came back during the drain"
-                                          : "it came to run there during the drain");
+            drain_plan_say_stays(
+                item, item->state, vm,
+                has_left ? REASON(OVERTAKEN, "it had moved, but came back during the drain")
+                         : REASON(OVERTAKEN, "it came to run there during the drain"));
         } else if (!move->fired && world_runs_second_instance(world, host, vm)) {
-            drain_plan_say_stays(item, item->state, vm, "it runs twice since its failover");
+            drain_plan_say_stays(item, item->state, vm,
+                                 REASON(WRONG_STATE, "it runs twice since its failover"));
         }
     }
 }
@@ -300,7 +312,8 @@ static void say_reverting(struct timeline_item *item)
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         if (!migration_of(item, vm)->fired && world_is_reverting(world, host, vm) &&
             world_owner_of_vm(world, vm) == host) {
-            drain_plan_say_stays(item, item->state, vm, "its disks are being replaced");
+            drain_plan_say_stays(item, item->state, vm,
+                                 REASON(OVERTAKEN, "its disks are being replaced"));
         }
     }
 }
@@ -308,7 +321,6 @@ static void say_reverting(struct timeline_item *item)
 static void go_on(struct timeline_item *item)
 {
     const struct drain_plan *plan = item->state;
-    const struct scenario *scenario = item->timeline->world->scenario;
     struct tally tally = {0};
     if (item->ended || !give_orders(item)) {
         return;
@@ -328,30 +340,21 @@ static void go_on(struct timeline_item *item)
         say_lone_latecomers(item);
         say_reverting(item);
     }
-    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        tally.has_failed |= plan->stays[vm];
-    }
-    const char *how = returns ? "all are back" : "empty";
-    if (tally.has_failed) {
-        how = returns ? "not all are back" : "not empty";
-    }
+    uint32_t cause = tally.cause != CAUSE_NONE ? tally.cause : plan->cause;
+    const struct result result =
+        cause == CAUSE_NONE
+            ? result_of(OUTCOME_SUCCEEDED, returns ? "all are back" : "empty")
+            : result_with(OUTCOME_FAILED, cause, returns ? "not all are back" : "not empty");
     for (uint32_t i = 0; i < plan->count; i++) {
         say_unmoved(item, &plan->orders[i]);
     }
-    timeline_say_end(item, tally.failure != NULL ? tally.failure : how);
+    timeline_say_end(item, tally.failure != NULL ? *tally.failure : result);
 }
 
 static void start_drain(struct timeline_item *item)
 {
     item->state = drain_plan_make(item);
     go_on(item);
-}
-
-/* Why its order has failed, from the colon on; NULL if it has not. */
-static const char *failure_of(const struct judge *judge, uint32_t item)
-{
-    const char *how = judge_item(judge, item)->how;
-    return strncmp(how, "failed", strlen("failed")) == 0 ? strchr(how, ':') : NULL;
 }
 
 /* ---- properties and report ------------------------------------------------------------------- */
@@ -372,7 +375,7 @@ static struct expression_value drain_value(const struct judge *judge, struct sce
                                            : value_number(item->ended_at - item->started_at);
     }
     if (property_is(property, "outcome")) {
-        bool has_failed = drain.failed > 0 || failure_of(judge, part.index) != NULL;
+        bool has_failed = drain.failed > 0 || item->outcome != OUTCOME_SUCCEEDED;
         return item->ended_at == SIM_NEVER ? value_unknown() : value_word(outcomes[has_failed]);
     }
     if (property_is(property, "moved")) {
@@ -456,7 +459,7 @@ static bool went_well_in_cluster(const struct teller *teller, uint32_t item,
     }
     judge_drain(teller->judge, item, drain);
     return judge_item(teller->judge, item)->ended_at != SIM_NEVER && drain->failed == 0 &&
-           failure_of(teller->judge, item) == NULL;
+           judge_item(teller->judge, item)->outcome == OUTCOME_SUCCEEDED;
 }
 
 /* A rolling update gets one sentence. Returns whether that covers this item. */
@@ -577,16 +580,16 @@ static void tell_drain(const struct teller *teller, uint32_t item)
     judge_drain(teller->judge, item, &drain);
     sim_time began = judge_action_start(teller->judge, item);
     sim_time ended = judge_action_end(teller->judge, item, &how);
-    const char *failure = failure_of(teller->judge, item);
-    if (failure != NULL && drain.failed == 0) {
-        report_add(&text, "the %s %s %.*s after %s", returns ? "return to" : "drain of", node,
-                   (int)(failure - how), how, report_time(ended - began, figure));
-        report_add(&text, ", with %s moved%s", report_plural(drain.moved, "VM", "VMs", figure),
-                   failure);
+    const struct result result = judge_result(teller->judge, item);
+    if (result.outcome != OUTCOME_SUCCEEDED && drain.failed == 0) {
+        report_add(&text, "the %s %s %s after %s", returns ? "return to" : "drain of", node,
+                   result_lead(result.outcome), report_time(ended - began, figure));
+        report_add(&text, ", with %s moved: %s", report_plural(drain.moved, "VM", "VMs", figure),
+                   result_detail(result));
     } else {
         (returns ? add_return : add_drain)(teller, &drain, node, began, ended, &text);
     }
-    if (drain.failed > 0 && strncmp(how, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)) == 0) {
+    if (drain.failed > 0 && result.outcome == OUTCOME_IN_DOUBT) {
         report_add(&text, "; for the other VMs it %s", how);
     }
     if (drain.longest_item != SIM_NONE) {
@@ -603,6 +606,8 @@ static void tell_drain(const struct teller *teller, uint32_t item)
 
 const struct action action_drain = {
     .word = "drain",
+    .common_properties = &order_cause_properties,
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_PAUSES_NODE,
     .meaning = "Migrate all VMs off a node.",
     .map = &drain_map,
     .declare = layout_rules_drain,
@@ -615,6 +620,8 @@ const struct action action_drain = {
 
 const struct action action_return = {
     .word = "return",
+    .common_properties = &order_cause_properties,
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_AWAITS_REJOIN | ACTION_RESUMES_NODE,
     .meaning = "Migrate the VMs of a drain back.",
     .map = &return_map,
     .declare = layout_rules_drain,

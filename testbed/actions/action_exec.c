@@ -90,16 +90,18 @@ static void end(struct timeline_item *item, const char *how)
     sim_event_cancel(world->sim, item->event);
     agents_cancel(world->agents, item->state);
     agents_forget(world->agents, item->state);
-    timeline_say_end(item, how);
+    timeline_say_end(
+        item, result_of(reason_cause(how) == CAUSE_NONE ? OUTCOME_SUCCEEDED : OUTCOME_FAILED, how));
 }
 
 static void wake(struct timeline_item *item)
 {
     const struct agent_job *job = item->state;
     end(item, job->state == JOB_EXITED ? "done"
-              : job->state == JOB_LOST ? "failed: the VM went off"
-              : job->state == JOB_RUNS ? "failed: it was killed at its timeout"
-                                       : "failed: the guest had not taken it by its timeout");
+              : job->state == JOB_LOST ? REASON(VM_LOST, "failed: the VM went off")
+              : job->state == JOB_RUNS
+                  ? REASON(TIME_LIMIT, "failed: it was killed at its timeout")
+                  : REASON(GUEST, "failed: the guest had not taken it by its timeout"));
 }
 
 static void go_on(struct timeline_item *item)
@@ -107,7 +109,7 @@ static void go_on(struct timeline_item *item)
     const struct agent_job *job = item->state;
     const struct judge_vm *vm = judge_vm(item->timeline->judge, job->vm);
     if (job->state == JOB_RUNS && (vm->state == JUDGE_VM_LOST || vm->asked_off)) {
-        end(item, "failed: the VM went off");
+        end(item, REASON(VM_LOST, "failed: the VM went off"));
     }
 }
 

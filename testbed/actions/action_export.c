@@ -72,6 +72,7 @@ static void subject_of_export(struct report_text *text, const struct scenario *s
 
 const struct action action_export = {
     .word = "export",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE | ACTION_COPIES_VM,
     .meaning = "Copy a VM with its snapshots into a folder.",
     .map = &export_map,
     .create = snapshot_order_want_folder,
@@ -212,7 +213,7 @@ RT_BLOCKS static enum rt_error import_vm(struct timeline_item *item, struct worl
                                    .context = item};
     enum rt_error err = snapshot_order_give(item, node, &order);
     if (err == RT_OK && is_restore(item) && !order_is_followed(item)) {
-        order_end(item, ORDER_SUCCEEDED, "all that it had written since the backup is lost");
+        order_end(item, OUTCOME_SUCCEEDED, "all that it had written since the backup is lost");
     }
     return err;
 }
@@ -221,7 +222,7 @@ static void start_import(struct timeline_item *item)
 {
     const struct world_export *source = source_of(item);
     if (source != NULL && !source->is_complete) {
-        order_end(item, ORDER_REFUSED, "the export has not completed");
+        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "the export has not completed"));
     } else {
         snapshot_order_start(item, import_vm);
     }
@@ -240,6 +241,7 @@ static void subject_of_import(struct report_text *text, const struct scenario *s
 
 const struct action action_import = {
     .word = "import",
+    .traits = ACTION_REVERTS_DISKS | ACTION_REPLACES_FILES | ACTION_COPIES_VM,
     .meaning = "Restore or clone a VM from an export.",
     .map = &import_map,
     .create = snapshot_order_want_folder,
@@ -306,11 +308,13 @@ static void start_restore(struct timeline_item *item)
         world->scenario->volumes[backup_volume_of(&world->scenario->timeline[action->from])]->name;
     char why[TREE_WHY_BYTES];
     if (!backup->is_complete) {
-        order_end(item, ORDER_REFUSED, "the backup has not completed");
+        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "the backup has not completed"));
     } else if (vm == NULL) {
-        order_end(item, ORDER_REFUSED, "not all its files were on %s at the backup", volume);
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(INCOMPLETE, "not all its files were on %s at the backup"), volume);
     } else if (!vm->files.is_complete && !world_unpack_backup(world, &backup->volume, vm, why)) {
-        order_end(item, ORDER_REFUSED, "the backup has no usable copy of it: %s", why);
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(INCOMPLETE, "the backup has no usable copy of it: %s"), why);
     } else {
         world_export_of(world, item->number)->source = &vm->files;
         snapshot_order_start(item, import_vm);
@@ -328,6 +332,7 @@ static void subject_of_restore(struct report_text *text, const struct scenario *
 
 const struct action action_restore = {
     .word = "restore",
+    .traits = ACTION_REVERTS_DISKS | ACTION_REPLACES_FILES | ACTION_COPIES_VM,
     .meaning = "Restore a VM from a backup of its volume.",
     .map = &restore_map,
     .create = snapshot_order_want_folder,

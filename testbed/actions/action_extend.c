@@ -101,6 +101,7 @@ static void volume_subject(struct report_text *text, const struct scenario *scen
 
 const struct action action_extend_volume = {
     .word = "extend-volume",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Grow a shared volume.",
     .map = &volume_map,
     .create = reserve_volume,
@@ -164,6 +165,7 @@ static void space_subject(struct report_text *text, const struct scenario *scena
 
 const struct action action_add_space = {
     .word = "add-space",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Add capacity to a thin disk.",
     .map = &space_map,
     .check = check_space,

@@ -43,7 +43,7 @@ static void expire(struct timeline_item *item)
 {
     uint64_t stopped = fault_driver_stop(item->timeline->faults, item->number);
     (void)sim_because(item->timeline->world->sim, stopped);
-    timeline_say_end(item, "over");
+    timeline_say_done(item, "over");
 }
 
 static void stop(struct timeline_item *item)

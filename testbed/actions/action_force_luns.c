@@ -34,12 +34,12 @@ static enum rt_error force(struct timeline_item *item, struct world_machine *nod
     const char *name = node->world->scenario->vms[order->vm].name;
     struct storage_service *storage = world_service(node, &node_service_storage);
     if (storage_has_luns(storage, name)) {
-        order_end(item, ORDER_REFUSED, "no other node keeps a LUN from it");
+        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "no other node keeps a LUN from it"));
         return RT_OK;
     }
     const char *why = storage_force_luns(storage, name);
     if (why != NULL) {
-        order_end(item, ORDER_FAILED, "%s", why);
+        order_end(item, OUTCOME_FAILED, "%s", why);
     }
     return RT_OK;
 }
@@ -59,6 +59,7 @@ static void name_force(struct report_text *text, const struct scenario *scenario
 
 const struct action action_force_luns = {
     .word = "force-luns",
+    .traits = ACTION_HARM_LASTS,
     .meaning = "Take the LUNs of a VM from a node that has died.",
     .map = &force_luns_map,
     .start = start_force,

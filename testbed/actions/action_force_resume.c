@@ -36,8 +36,11 @@ static void force_resume(struct timeline_item *item)
         service != NULL
             ? migration_service_force_resume(service, world->scenario->vms[force->vm].name)
             : RT_NOT_FOUND;
-    timeline_say_end(item,
-                     err == RT_OK ? "asked" : "there is no prepared VM of that name on the node");
+    timeline_say_end(
+        item, err == RT_OK ? result_of(OUTCOME_SUCCEEDED, "asked")
+                           : result_of(OUTCOME_REFUSED,
+                                       REASON(NOT_FOUND,
+                                              "there is no prepared VM of that name on the node")));
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -50,6 +53,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_force_resume = {
     .word = "force-resume",
+    .common_properties = &order_result_properties,
     .meaning = "Run a VM whose hand-over hangs.",
     .map = &force_resume_map,
     .start = force_resume,

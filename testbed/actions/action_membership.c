@@ -68,8 +68,9 @@ static void give_to_other_member(struct timeline_item *item, enum stored_order_k
         }
     }
     if (best == SIM_NONE) {
-        timeline_say_end(item, arena_print(&world->arena, "refused: no other node of %s has quorum",
-                                           cluster->name));
+        timeline_say_end(item, timeline_result(world, OUTCOME_REFUSED,
+                                               REASON(NO_QUORUM, "no other node of %s has quorum"),
+                                               cluster->name));
     } else {
         given_order_start_item(
             item, best,
@@ -102,8 +103,13 @@ static const struct schema_map evict_map = {
 };
 
 const struct action action_evict = {
-    CLUSTER_ORDER_ACTION,  .word = "evict", .meaning = "Remove a node from its cluster.",
-    .map = &evict_map,     .check = check,  .start = start_evict,
+    CLUSTER_ORDER_ACTION,
+    .word = "evict",
+    .traits = ACTION_EVICTS | ACTION_HARM_LASTS,
+    .meaning = "Remove a node from its cluster.",
+    .map = &evict_map,
+    .check = check,
+    .start = start_evict,
     .subject = name_evict,
 };
 
@@ -131,8 +137,13 @@ static const struct schema_map join_map = {
 };
 
 const struct action action_join = {
-    CLUSTER_ORDER_ACTION, .word = "join", .meaning = "Add a node to its cluster.",
-    .map = &join_map,     .check = check, .start = start_join,
+    CLUSTER_ORDER_ACTION,
+    .word = "join",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
+    .meaning = "Add a node to its cluster.",
+    .map = &join_map,
+    .check = check,
+    .start = start_join,
     .subject = name_join,
 };
 
@@ -144,14 +155,17 @@ static enum rt_error force(struct timeline_item *item, struct world_machine *nod
     rt_time deadline = rt_now(node->rt) + cluster_order_limit(cluster_of(item));
     enum rt_error err = members == NULL ? RT_NO_MEMORY : members_force_quorum(members, deadline);
     if (err == RT_WRONG_STATE) {
-        order_end(item, ORDER_REFUSED, "%s has quorum", node->name);
+        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "%s has quorum"), node->name);
     } else if (err == RT_DENIED) {
-        order_end(item, ORDER_REFUSED, "%s is not a member, or quorum was forced 127 times",
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(WRONG_STATE, "%s is not a member, or quorum was forced 127 times"),
                   node->name);
     } else if (err == RT_UNREACHABLE) {
-        order_end(item, ORDER_REFUSED, "the cluster service of %s is dead", node->name);
+        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "the cluster service of %s is dead"),
+                  node->name);
     } else if (err == RT_TIMED_OUT) {
-        order_end(item, ORDER_FAILED, "%s could not fence the other nodes", node->name);
+        order_end(item, OUTCOME_FAILED, REASON(NOT_FENCED, "%s could not fence the other nodes"),
+                  node->name);
     }
     return err;
 }
@@ -193,8 +207,13 @@ static const struct schema_map force_map = {
 };
 
 const struct action action_force_quorum = {
-    ORDER_ACTION,          .word = "force-quorum", .meaning = "Start a cluster without a majority.",
-    .map = &force_map,     .check = check_force,   .start = start_force,
+    ORDER_ACTION,
+    .word = "force-quorum",
+    .traits = ACTION_HARM_LASTS | ACTION_ACTS_AS_FAULT,
+    .meaning = "Start a cluster without a majority.",
+    .map = &force_map,
+    .check = check_force,
+    .start = start_force,
     .subject = name_force,
 };
 
@@ -207,7 +226,7 @@ static void start_prevent(struct timeline_item *item)
     if (world_prevent_quorum(node)) {
         order_succeed(item);
     } else {
-        order_end(item, ORDER_REFUSED, "%s has quorum", node->name);
+        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "%s has quorum"), node->name);
     }
 }
 
@@ -230,6 +249,7 @@ static const struct schema_map prevent_map = {
 const struct action action_prevent_quorum = {
     ORDER_ACTION,
     .word = "prevent-quorum",
+    .traits = ACTION_HARM_LASTS,
     .meaning = "Start a node that only joins a running cluster.",
     .map = &prevent_map,
     .check = check,

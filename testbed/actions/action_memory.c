@@ -32,9 +32,11 @@ static void start_set(struct timeline_item *item)
     bool is_on = world_node_of_vm(world, change->vm) != SIM_NONE;
     world_set_memory_limits(&wanted, change);
     if (is_on && wanted.minimum_pages > settings->minimum_pages) {
-        order_end(item, ORDER_REFUSED, "the minimum can be raised only while the VM is off");
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(WRONG_STATE, "the minimum can be raised only while the VM is off"));
     } else if (is_on && wanted.maximum_pages < settings->maximum_pages) {
-        order_end(item, ORDER_REFUSED, "the maximum can be lowered only while the VM is off");
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(WRONG_STATE, "the maximum can be lowered only while the VM is off"));
     } else {
         *settings = wanted;
         world_memory_changed(world, change->vm);
@@ -51,6 +53,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_set_memory = {
     .word = "set-memory",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Change a VM's dynamic memory settings.",
     .map = &schema_set_memory,
     .check = check_set,
@@ -140,7 +143,7 @@ static void apply_latest(struct timeline *timeline, uint32_t vm)
 static void end_demand(struct timeline_item *item)
 {
     const struct demand *demand = timeline_arguments(item);
-    timeline_say_end(item, "done");
+    timeline_say_done(item, "done");
     apply_latest(item->timeline, demand->vm);
 }
 
@@ -172,6 +175,7 @@ static void tell_demand(const struct teller *teller, uint32_t item)
 
 const struct action action_demand = {
     .word = "demand",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Change how much memory a guest needs.",
     .map = &demand_map,
     .check = check_demand,

@@ -2,6 +2,7 @@
  * subject of the report, which tells them together (testbed/report/report_happened.c). */
 #include "cluster/migration/migration_run.h"
 #include "sim/assert.h"
+#include "testbed/actions/order.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_wires.h"
 #include "testbed/judge/values.h"
@@ -353,28 +354,22 @@ static void start_migration(struct timeline_item *item)
     item->destination = migrate->to;
     const char *refusal =
         source == SIM_NONE || world->nodes[source].migration == NULL
-            ? "refused: no node has the VM"
+            ? REASON(NOT_FOUND, "refused: no node has the VM")
             : world_describe_migration(world, item->number, source, migrate->to, &order);
     if (refusal == NULL &&
         migration_service_order(world->nodes[source].migration, &order) != RT_OK) {
         refusal = MIGRATION_NOT_ORDERED;
     }
     if (refusal != NULL) {
-        timeline_say_end(item, refusal);
+        timeline_say_end(item, result_of(OUTCOME_REFUSED, refusal));
     }
 }
 
 /* ---- properties and report ------------------------------------------------------------------- */
 
-static const char *outcome_of(const struct judge_migration *m)
+static const char *outcome_of(const struct judge_item *item)
 {
-    if (m->completed) {
-        return "succeeded";
-    }
-    if (strncmp(m->how, "refused", 7) == 0) {
-        return "refused";
-    }
-    return strncmp(m->how, "cancelled", 9) == 0 ? "cancelled" : "failed";
+    return outcome_words[item->outcome == OUTCOME_IN_DOUBT ? OUTCOME_FAILED : item->outcome];
 }
 
 static struct expression_value goodput_of(const struct judge_migration *m)
@@ -404,7 +399,7 @@ static struct expression_value migration_value(const struct judge *judge, struct
         return value_word(judge_step_word(m->step));
     }
     if (property_is(property, "outcome")) {
-        return m->ended ? value_word(outcome_of(m)) : value_unknown();
+        return m->ended ? value_word(outcome_of(judge_item(judge, part.index))) : value_unknown();
     }
     if (property_is(property, "downtime")) {
         return m->paused_known && m->running_known ? value_number(m->resumed_at - m->paused_at)
@@ -513,6 +508,8 @@ static const struct property_set properties = {.rows = rows, .value = migration_
 
 const struct action action_live_migrate = {
     .word = "live-migrate",
+    .common_properties = &order_cause_properties,
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Move a VM while it runs.",
     .map = &migrate_map,
     .declare = declare,
@@ -523,6 +520,8 @@ const struct action action_live_migrate = {
 
 const struct action action_quick_migrate = {
     .word = "quick-migrate",
+    .common_properties = &order_cause_properties,
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Move a VM by saving it to its LUN.",
     .map = &quick_map,
     .check = check,

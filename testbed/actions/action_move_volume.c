@@ -52,12 +52,14 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
     uint32_t member = scenario_member_of(cluster_of(scenario, move), move->to);
     enum rt_error err = csv_move(call.service, call.number, member, call.deadline);
     if (err == RT_UNREACHABLE) {
-        order_end(item, ORDER_REFUSED, "%s is down or has no path to the LUN, or is in quarantine",
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(NO_TARGET, "%s is down or has no path to the LUN, or is in quarantine"),
                   move->to != SIM_NONE ? scenario->nodes[move->to].name : "every other node");
     } else if (err == RT_WRONG_STATE) {
-        order_end(item, ORDER_FAILED, "the volume was given to another node meanwhile");
+        order_end(item, OUTCOME_FAILED,
+                  REASON(OVERTAKEN, "the volume was given to another node meanwhile"));
     } else if (err == RT_IN_USE) {
-        order_end(item, ORDER_REFUSED, "a backup of the volume is running");
+        order_end(item, OUTCOME_REFUSED, REASON(IN_USE, "a backup of the volume is running"));
     }
     return volume_order_result(item, err);
 }
@@ -78,6 +80,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_move_volume = {
     .word = "move-volume",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Give a shared volume another coordinator.",
     .map = &map,
     .check = check,

@@ -178,7 +178,7 @@ static void go_on(struct timeline_item *item)
         return;
     }
     if (!item->ended && given_order_is_over(&run->given)) {
-        timeline_say_end(item, run->given.failure != NULL ? run->given.failure : "succeeded");
+        timeline_say_end(item, run->given.result);
     }
     sim_time next = SIM_NEVER;
     for (uint32_t at = 0; at < MEMBERS_MAX; at++) {
@@ -225,9 +225,10 @@ static void start(struct timeline_item *item)
                                  .first_request = order_request(item)};
     list_vms(world, &order);
     if (order.move_count > ORDER_MOVES_MAX) {
-        timeline_say_end(item, "refused: one order of a cluster moves at most 3,000 VMs");
+        timeline_end_as(item, OUTCOME_REFUSED,
+                        REASON(LIMIT, "one order of a cluster moves at most 3,000 VMs"));
     } else if (world_groups_contact(world, order.host) == SIM_NONE) {
-        timeline_say_end(item, "refused: no node can take the order");
+        timeline_end_as(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "no node can take the order"));
     } else {
         struct patch_run *run = item->state = arena_alloc(&world->arena, sizeof *run);
         run->given = (struct given_order){.order = order, .node = order.host, .hears = hear};
@@ -359,6 +360,7 @@ static void tell(const struct teller *teller, uint32_t item)
 
 const struct action action_patch = {
     .word = "patch",
+    .traits = ACTION_SHUTS_DOWN | ACTION_SWITCHES_POWER,
     .meaning = "Drain, reboot and refill each node of a cluster in turn.",
     .map = &map,
     .check = check,

@@ -69,6 +69,7 @@ static const struct schema_map pause_map = {
 const struct action action_pause_node = {
     NODE_ACTION,
     .word = "pause-node",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_PAUSES_NODE,
     .meaning = "Keep further VMs off a node of a cluster.",
     .map = &pause_map,
 };
@@ -85,6 +86,7 @@ static const struct schema_map resume_map = {
 const struct action action_resume_node = {
     NODE_ACTION,
     .word = "resume-node",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_RESUMES_NODE,
     .meaning = "Let a paused node take VMs again.",
     .map = &resume_map,
 };
@@ -156,6 +158,7 @@ static const struct schema_map move_map = {
 const struct action action_move_vm = {
     CLUSTER_ORDER_ACTION,
     .word = "move-vm",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Migrate a VM to where its cluster finds best.",
     .map = &move_map,
     .check = check_vm,
@@ -186,7 +189,12 @@ static const struct schema_map prefer_map = {
 };
 
 const struct action action_prefer = {
-    ORDER_ACTION,           .word = "prefer",  .meaning = "Change the preferred owners of a VM.",
-    .map = &prefer_map,     .check = check_vm, .start = start_prefer,
+    ORDER_ACTION,
+    .word = "prefer",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
+    .meaning = "Change the preferred owners of a VM.",
+    .map = &prefer_map,
+    .check = check_vm,
+    .start = start_prefer,
     .subject = name_prefer,
 };

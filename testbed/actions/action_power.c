@@ -1,4 +1,6 @@
 /* testbed/actions/action_power.c - `power`: a machine is switched, crashed or stopped. */
+#include "testbed/actions/order.h"
+#include "testbed/judge/judge_item.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_groups.h"
 #include "testbed/language/schema_maps.h"
@@ -79,10 +81,11 @@ static void go_on(struct timeline_item *item)
     }
     struct sim *sim = item->timeline->world->sim;
     const struct vm_order *order = item->state = vm_order_follow(item->state);
-    const char *outcome = has_met_old_copy(item, order) ? "failed: the VM is being handed over"
-                                                        : vm_order_outcome(order);
-    if (outcome != NULL) {
-        timeline_say_end(item, outcome);
+    struct result result;
+    if (has_met_old_copy(item, order)) {
+        timeline_end_as(item, OUTCOME_FAILED, REASON(BUSY, "the VM is being handed over"));
+    } else if (vm_order_result(order, &result)) {
+        timeline_say_end(item, result);
     } else if (order->is_for_cluster) {
         sim_event_arm(sim, item->event, sim_now(sim) + DELIVERY_LOOK_NS);
     } else {
@@ -126,7 +129,7 @@ static void start(struct timeline_item *item)
     if (item->state != NULL) {
         go_on(item);
     } else {
-        timeline_say_end(item, "done");
+        timeline_say_done(item, "done");
     }
     SIM_CHECK(world_check(item->timeline->world));
 }
@@ -146,14 +149,14 @@ static void tell_power(const struct teller *teller, uint32_t item)
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     const struct scenario_power *power = &teller->scenario->timeline[item].action.power;
-    const char *how = "";
-    bool has_ended = judge_action_end(teller->judge, item, &how) != SIM_NEVER;
+    const struct result result = judge_result(teller->judge, item);
+    bool has_ended = judge_item(teller->judge, item)->ended_at != SIM_NEVER;
     report_add(&text, "%s %s at %s", teller_part(teller, power->machine), verbs[power->verb],
                report_moment(judge_action_start(teller->judge, item), figure));
-    if (strncmp(how, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)) == 0) {
-        report_add(&text, ", but the result is unknown%s", how + strlen(ORDER_IN_DOUBT));
-    } else if (strncmp(how, "failed", 6) == 0) {
-        report_add(&text, " without effect%s", how + 6);
+    if (result.outcome == OUTCOME_IN_DOUBT) {
+        report_add(&text, ", but the result is unknown: %s", result_detail(result));
+    } else if (result.outcome == OUTCOME_FAILED) {
+        report_add(&text, " without effect: %s", result_detail(result));
     } else if (!has_ended && power->machine.kind == SCENARIO_VM) {
         report_add(&text, ", but the order was still waiting when the run ended");
     }
@@ -162,6 +165,8 @@ static void tell_power(const struct teller *teller, uint32_t item)
 
 const struct action action_power = {
     .word = "power",
+    .common_properties = &order_result_properties,
+    .traits = ACTION_ACTS_AS_FAULT | ACTION_SWITCHES_POWER | ACTION_AWAITS_REJOIN,
     .meaning = "Change a machine's power state.",
     .map = &power_map,
     .check = check,

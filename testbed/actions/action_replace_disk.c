@@ -52,7 +52,9 @@ static void start(struct timeline_item *item)
     const char *volume =
         replacement->is_forced ? NULL : world_mirror_depending_on(world, replacement->disk);
     if (volume != NULL) {
-        order_end(item, ORDER_REFUSED, "%s reaches no other current copy of what is on it", volume);
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(NO_REDUNDANCY, "%s reaches no other current copy of what is on it"),
+                  volume);
         return;
     }
     world_replace_drive(world, replacement->disk);

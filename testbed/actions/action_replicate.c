@@ -145,6 +145,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_replicate = {
     .word = "replicate",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_OF_REPLICA,
     .meaning = "Pause, resume, resynchronise or reverse the replication of a VM.",
     .map = &map,
     .check = check,

@@ -56,12 +56,13 @@ static void on_ended(void *context, const struct vm_order *order)
     struct timeline_item *item = context;
     struct vms_vm *record = world_vm_record(item->timeline->world, order->node, order->vm);
     if (order->err == RT_OK && record != NULL && vms_instance(record) == NULL) {
-        order_end(item, ORDER_SUCCEEDED,
+        order_end(item, OUTCOME_SUCCEEDED,
                   "the guest stopped, but its node lost the VM and left the boot to the cluster");
     } else if (order->err == RT_OK) {
         order_succeed(item);
     } else {
-        order_end(item, order->err == RT_REFUSED ? ORDER_REFUSED : ORDER_FAILED, "%s", order->why);
+        order_end(item, order->err == RT_REFUSED ? OUTCOME_REFUSED : OUTCOME_FAILED, "%s",
+                  order->why);
     }
 }
 
@@ -85,7 +86,7 @@ static void start(struct timeline_item *item)
     order_set_stage(item, STAGE_PREPARES, NULL);
     uint32_t node = hangs ? SIM_NONE : vm_order_give(item->timeline->faults, wanted)->node;
     if (node == SIM_NONE) {
-        order_end(item, ORDER_REFUSED, "the VM is not running");
+        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "the VM is not running"));
     } else {
         order_follow(item, node);
     }

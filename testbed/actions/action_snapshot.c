@@ -40,7 +40,8 @@ static void start_on(struct timeline_item *item, uint32_t node,
         order_set_stage(item, STAGE_PREPARES, NULL);
         order_run(item, node, work);
     } else {
-        order_end(item, ORDER_REFUSED, "its snapshots lie on %s, which %s does not reach",
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(INCOMPATIBLE, "its snapshots lie on %s, which %s does not reach"),
                   scenario_place_of(world->scenario, &vm->folder).medium, world->nodes[node].name);
     }
 }
@@ -69,9 +70,9 @@ enum rt_error snapshot_order_give(struct timeline_item *item, struct world_machi
     }
     if (order->note[0] != 0) {
         order_end(item,
-                  err == RT_OK        ? ORDER_SUCCEEDED
-                  : err == RT_REFUSED ? ORDER_REFUSED
-                                      : ORDER_FAILED,
+                  err == RT_OK        ? OUTCOME_SUCCEEDED
+                  : err == RT_REFUSED ? OUTCOME_REFUSED
+                                      : OUTCOME_FAILED,
                   "%s", order->note);
     }
     return err;
@@ -154,6 +155,7 @@ static void subject_of_take(struct report_text *text, const struct scenario *sce
 
 const struct action action_snapshot = {
     .word = "snapshot",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE | ACTION_CHANGES_SNAPSHOTS,
     .meaning = "Take a snapshot of a VM.",
     .map = &take_map,
     .create = snapshot_order_want_folder,
@@ -247,6 +249,7 @@ static void subject_of_apply(struct report_text *text, const struct scenario *sc
 
 const struct action action_apply_snapshot = {
     .word = "apply-snapshot",
+    .traits = ACTION_CHANGES_SNAPSHOTS | ACTION_REVERTS_DISKS,
     .meaning = "Return a VM to a snapshot.",
     .map = &apply_map,
     .create = snapshot_order_want_folder,
@@ -389,19 +392,25 @@ static void take_tree(void *context, const struct record *record)
 
 static void take_problem(void *context, const struct record *record)
 {
-    if (record_says(record, SNAPSHOT_PROBLEM_INCOMPLETE)) {
-        order_end(context, ORDER_FAILED,
-                  "the snapshot is gone, but an import or a restore has left the disks incomplete");
+    const struct timeline_item *item = context;
+    const struct snapshot_problem_fields *said = record_fields(record);
+    if (said->cause == CAUSE_INCOMPLETE) {
+        order_end(
+            context, OUTCOME_FAILED,
+            REASON(
+                INCOMPLETE,
+                "the snapshot is gone, but an import or a restore has left the disks incomplete"));
     } else {
-        order_end(context, ORDER_FAILED,
-                  "the snapshot is gone, but %s; the merge will be tried again", record->text);
+        order_end(context, OUTCOME_FAILED,
+                  "the snapshot is gone, but %s; the merge will be tried again",
+                  timeline_reason(item->timeline->world, said->cause, record->text));
     }
 }
 
 static void take_put_off(void *context, const struct record *record)
 {
     if (record_says(record, SNAPSHOT_STEP_PUT_OFF)) {
-        order_end(context, ORDER_SUCCEEDED, "its disks are merged when the VM is off");
+        order_end(context, OUTCOME_SUCCEEDED, "its disks are merged when the VM is off");
     }
 }
 
@@ -412,9 +421,10 @@ static void take_stop(void *context, const struct record *record)
     const struct group_stops_fields *said = record_fields(record);
     uint32_t node = judge_part_of(item->timeline->judge, record->origin).index;
     if (node == item->target && said->reason == REASON_OWNER_LOST) {
-        order_end(item, ORDER_FAILED,
-                  "the snapshot is gone, but %s lost the VM before the merge ended",
-                  item->timeline->world->nodes[node].name);
+        order_end(
+            item, OUTCOME_FAILED,
+            REASON(VM_LOST, "the snapshot is gone, but %s lost the VM before the merge ended"),
+            item->timeline->world->nodes[node].name);
     }
 }
 
@@ -437,6 +447,7 @@ static void subject_of_delete(struct report_text *text, const struct scenario *s
 
 const struct action action_delete_snapshot = {
     .word = "delete-snapshot",
+    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_CHANGES_SNAPSHOTS,
     .meaning = "Delete a snapshot and merge its disks.",
     .map = &delete_map,
     .create = snapshot_order_want_folder,

@@ -32,7 +32,7 @@ static void stop_item(struct timeline_item *item)
     uint64_t before = sim_cause(sim);
     if (item->fired) {
         timeline_row(item)->stop(item);
-        timeline_say_end(item, "stopped");
+        timeline_say_done(item, "stopped");
     }
     (void)sim_because(sim, before);
 }
@@ -49,7 +49,7 @@ static void stop_items(struct timeline *timeline, uint32_t first)
 static void start(struct timeline_item *item)
 {
     stop_items(item->timeline, timeline_scenario_item(item)->action.stop.what);
-    timeline_say_end(item, "done");
+    timeline_say_done(item, "done");
 }
 
 const struct action action_stop = {

@@ -1,5 +1,6 @@
 /* testbed/actions/action_volume_files.c - `put-file`, `delete-file`, `rename-file` on a shared volume. */
 #include "testbed/actions/volume_order.h"
+#include "testbed/judge/judge_item.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/rules/volume_rules.h"
 #include "testbed/world/world_volumes.h"
@@ -102,7 +103,7 @@ static struct file_order order_of(const struct timeline_item *item)
 /* A refusal changes nothing, so the oracles go on judging the files that the order names. */
 static void withdraw_if_refused(const struct timeline_item *item)
 {
-    if (!given_order_item_is_refused(item)) {
+    if (judge_result(item->timeline->judge, item->number).outcome != OUTCOME_REFUSED) {
         return;
     }
     const struct file *file = timeline_arguments(item);
@@ -146,14 +147,17 @@ static void subject(struct report_text *text, const struct scenario *scenario,
     .wake = follow, .go_on = follow, .tell = order_tell
 
 const struct action action_put_file = {.word = "put-file",
+                                       .traits = ACTION_TAKES_SPACE | ACTION_CHANGES_FILES,
                                        .meaning = "Create or resize a file on a shared volume.",
                                        .map = &put_map,
                                        FILE_ACTION};
 const struct action action_delete_file = {.word = "delete-file",
+                                          .traits = ACTION_HARM_LASTS | ACTION_CHANGES_FILES,
                                           .meaning = "Delete a file from a shared volume.",
                                           .map = &delete_map,
                                           FILE_ACTION};
 const struct action action_rename_file = {.word = "rename-file",
+                                          .traits = ACTION_HARM_LASTS | ACTION_CHANGES_FILES,
                                           .meaning = "Rename a file on a shared volume.",
                                           .map = &rename_map,
                                           FILE_ACTION};

@@ -178,7 +178,8 @@ static void wake(struct timeline_item *item)
             start(item);
         } else if (!item->ended && time_left(item) <= -ORDER_PATIENCE_NS) {
             order_set_stage(item, STAGE_HALF_DONE, NULL);
-            order_end(item, ORDER_MAY_HAPPEN, "the cluster has no quorum to turn the mode off");
+            order_end(item, OUTCOME_IN_DOUBT,
+                      REASON(NO_QUORUM, "the cluster has no quorum to turn the mode off"));
         }
     }
     watch(item);
@@ -202,6 +203,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_redirect = {
     .word = "redirect",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Turn redirected access to a shared volume on or off.",
     .map = &redirect_map,
     MODE_ACTION,
@@ -209,6 +211,7 @@ const struct action action_redirect = {
 
 const struct action action_maintenance = {
     .word = "maintenance",
+    .traits = ACTION_HARM_LASTS,
     .meaning = "Turn the maintenance mode of a shared volume on or off.",
     .map = &maintenance_map,
     MODE_ACTION,

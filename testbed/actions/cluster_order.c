@@ -24,15 +24,14 @@ void cluster_order_hand_over(struct timeline_item *item, enum stored_order_kind 
     struct group_info info;
     if (there->cluster == SIM_NONE ||
         (to != SIM_NONE && world->scenario->nodes[to].cluster != there->cluster)) {
-        timeline_say_end(item, kind == ORDER_MOVE_VM
-                                   ? "refused: the VM is in no cluster now"
-                                   : "refused: the VM is in no cluster with that node now");
+        timeline_end_as(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "the VM is in no cluster%s now"),
+                        kind == ORDER_MOVE_VM ? "" : " with that node");
         return;
     }
     uint32_t owner = world_group_owner(world, world_groups_contact(world, there->node), vm, &info);
     if (owner != SIM_NONE && !machine_is_on(world->nodes[owner].machine)) {
-        timeline_say_end(
-            item, arena_print(&world->arena, "refused: %s is off", world->nodes[owner].name));
+        timeline_end_as(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s is off"),
+                        world->nodes[owner].name);
         return;
     }
     given_order_start_item(

@@ -109,7 +109,8 @@ void fail_over_sites_start(struct timeline_item *item)
     uint32_t partner = replica_order_partner(replica);
     uint32_t site = is_to_replica(given) ? partner : named_site(world->scenario, given);
     if (given->how == HOW_PLANNED && site != partner) {
-        order_end(item, ORDER_REFUSED, "the primary does not replicate to %s", given->to);
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(INCOMPATIBLE, "the primary does not replicate to %s"), given->to);
         return;
     }
     /* Until a failover is completed, "the replica" is still the site that it went to. */
@@ -220,7 +221,8 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
     struct report_text text = {0};
     struct sentence_traits traits = {0};
     char figure[REPORT_FIGURE_BYTES];
-    if (failover->how == REPLICA_HOW_TEST && strcmp(facts->how, "succeeded") == 0) {
+    if (failover->how == REPLICA_HOW_TEST && facts->ended_at != SIM_NEVER &&
+        facts->outcome == OUTCOME_SUCCEEDED) {
         report_add(&text, "a test copy of %s ran at %s for %s", vm, to,
                    report_time(facts->ended_at - facts->started_at, figure));
         if (failover->found + failover->missing > 0) {

@@ -1,7 +1,7 @@
-/* testbed/actions/order.c - gives orders to nodes, and ends them. The text of action.ends is the
- * outcome, then ": " and the reason if there is one; properties and report read it from there. */
+/* testbed/actions/order.c - gives orders to nodes, and ends them. */
 #include "testbed/actions/order.h"
 
+#include "cluster/base/format.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/values.h"
 #include "testbed/report/teller.h"
@@ -14,13 +14,10 @@
 
 static const char *const outcomes[] = {"succeeded", "failed", "refused", NULL};
 
-#define TEXT(name, text) text,
-static const char *const errors[RT_ERROR_COUNT] = {RT_ERRORS(TEXT)};
-
 struct order {
     enum rt_error (*work)(struct timeline_item *item, struct world_machine *node);
     uint64_t incarnation; /* of the node when it got the order */
-    const char *how;      /* NULL until the end */
+    struct result result; /* without a sentence until the end */
     bool is_followed, insists, awaits_memory;
 };
 
@@ -34,14 +31,14 @@ static struct order *order_of(struct timeline_item *item)
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
-static void end_as(struct timeline_item *item, const char *outcome, const char *reason)
+static void end_as(struct timeline_item *item, enum order_outcome outcome, const char *reason)
 {
     struct world *world = item->timeline->world;
     struct order *order = order_of(item);
-    if (order->how != NULL || item->ended) {
+    if (order->result.sentence != NULL || item->ended) {
         return;
     }
-    order->how = arena_print(&world->arena, "%s%s%s", outcome, reason[0] != 0 ? ": " : "", reason);
+    order->result = timeline_result(world, outcome, "%s", reason);
     item->trigger = sim_cause(world->sim);
     sim_event_arm(world->sim, item->event, sim_now(world->sim));
 }
@@ -51,26 +48,26 @@ void order_end(struct timeline_item *item, enum order_outcome outcome, const cha
     char text[RECORD_TEXT_MAX + 1];
     va_list arguments;
     va_start(arguments, reason);
-    (void)vsnprintf(text, sizeof text, reason, arguments);
+    format_text_list(text, sizeof text, reason, arguments);
     va_end(arguments);
-    end_as(item, outcome == ORDER_MAY_HAPPEN ? ORDER_IN_DOUBT : outcomes[outcome], text);
+    end_as(item, outcome, text);
 }
 
 void order_succeed(struct timeline_item *item)
 {
-    order_end(item, ORDER_SUCCEEDED, "%s", "");
+    order_end(item, OUTCOME_SUCCEEDED, "%s", "");
 }
 
 void order_wake(struct timeline_item *item)
 {
-    if (order_of(item)->how == NULL) {
+    if (order_of(item)->result.sentence == NULL) {
         if (order_of(item)->awaits_memory && !order_lost_node(item)) {
             order_insist(item, item->target, order_of(item)->work);
         }
         return;
     }
     (void)sim_because(item->timeline->world->sim, item->trigger);
-    timeline_say_end(item, order_of(item)->how);
+    timeline_say_end(item, order_of(item)->result);
 }
 
 bool order_lost_node(struct timeline_item *item)
@@ -103,7 +100,7 @@ void order_go_on(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
     const struct order *order = order_of(item);
-    if (!order_lost_node(item) || order->how != NULL) {
+    if (!order_lost_node(item) || order->result.sentence != NULL) {
         return;
     }
     if (item->stage == STAGE_COMMITS || item->stage == STAGE_UNSETTLED) {
@@ -112,10 +109,11 @@ void order_go_on(struct timeline_item *item)
     }
     const char *node = world->nodes[item->target].name;
     if (item->stage != STAGE_OPEN) {
-        order_end(item, ORDER_FAILED, "%s lost power%s", node,
+        order_end(item, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power%s"), node,
                   item->remark != NULL ? item->remark : "");
     } else {
-        order_end(item, ORDER_MAY_HAPPEN, "%s lost power, and may have committed the order", node);
+        order_end(item, OUTCOME_IN_DOUBT,
+                  REASON(NODE_LOST, "%s lost power, and may have committed the order"), node);
     }
 }
 
@@ -162,7 +160,8 @@ void order_take_result(void *context, const struct record *record)
     const struct order_settled_fields *said = record_fields(record);
     const struct timeline_item *item = context;
     if (said->request == order_request(item) && item->stage != STAGE_HALF_DONE) {
-        order_end(context, said->failed != 0 ? ORDER_FAILED : ORDER_SUCCEEDED, "%s", record->text);
+        order_end(context, said->failed != 0 ? OUTCOME_FAILED : OUTCOME_SUCCEEDED, "%s",
+                  timeline_reason(item->timeline->world, said->cause, record->text));
     }
 }
 
@@ -179,12 +178,12 @@ uint32_t order_request(const struct timeline_item *item)
 static struct world_machine *bind_to(struct timeline_item *item, uint32_t index)
 {
     if (index == SIM_NONE) {
-        order_end(item, ORDER_REFUSED, "no node can take the order");
+        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "no node can take the order"));
         return NULL;
     }
     struct world_machine *node = &item->timeline->world->nodes[index];
     if (!machine_is_on(node->machine)) {
-        order_end(item, ORDER_REFUSED, "%s is off", node->name);
+        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s is off"), node->name);
         return NULL;
     }
     item->target = index;
@@ -215,8 +214,8 @@ void *order_service(struct timeline_item *item, uint32_t node, const struct node
     const struct world_machine *machine = give(item, node, NULL);
     void *running = machine != NULL ? world_service(machine, service) : NULL;
     if (machine != NULL && running == NULL) {
-        order_end(item, ORDER_REFUSED, "%s does not run the %s service", machine->name,
-                  service->name);
+        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s does not run the %s service"),
+                  machine->name, service->name);
     }
     return running;
 }
@@ -254,7 +253,7 @@ static void run_work(struct rt *rt, void *argument)
     (void)rt;
     enum rt_error err = order_of(item)->work(item, &item->timeline->world->nodes[item->target]);
     if (err != RT_OK) {
-        order_end(item, ORDER_FAILED, "%s", errors[err]);
+        order_end(item, OUTCOME_FAILED, "%s", format_error_reason(err));
     } else if (!order_is_followed(item)) {
         order_succeed(item);
     }
@@ -276,7 +275,7 @@ void order_run(struct timeline_item *item, uint32_t node,
         return;
     }
     if (err != RT_OK) {
-        order_end(item, ORDER_FAILED, "%s", errors[err]);
+        order_end(item, OUTCOME_FAILED, "%s", format_error_reason(err));
         return;
     }
     rt_detach(machine->rt, task);
@@ -291,15 +290,10 @@ void order_insist(struct timeline_item *item, uint32_t node,
 
 /* ---- properties and report ------------------------------------------------------------------- */
 
-/* An order that `stop` ended has succeeded: it was meant to last until then. */
+/* The property does not tell a failure in doubt from another. */
 static enum order_outcome outcome_of(const struct judge_item *item)
 {
-    for (enum order_outcome outcome = ORDER_FAILED; outcome <= ORDER_REFUSED; outcome++) {
-        if (strncmp(item->how, outcomes[outcome], strlen(outcomes[outcome])) == 0) {
-            return outcome;
-        }
-    }
-    return ORDER_SUCCEEDED;
+    return item->outcome > OUTCOME_REFUSED ? OUTCOME_FAILED : item->outcome;
 }
 
 static struct expression_value order_value(const struct judge *judge, struct scenario_part part,
@@ -309,16 +303,37 @@ static struct expression_value order_value(const struct judge *judge, struct sce
     if (item->ended_at == SIM_NEVER) {
         return value_unknown();
     }
+    if (property_is(property, "cause")) {
+        return value_word(cause_words[item->cause]);
+    }
     return property_is(property, "outcome") ? value_word(outcomes[outcome_of(item)])
                                             : value_between(item->started_at, item->ended_at);
 }
 
+#define OUTCOME_ROW .name = "outcome", IN_WORDS(outcomes), .meaning = "How it ended."
+#define CAUSE_ROW   .name = "cause", IN_WORDS(cause_words), .meaning = "Why it did not succeed."
+
 static const struct property_row rows[] = {
-    {.name = "outcome", IN_WORDS(outcomes), .meaning = "How it ended."},
+    {OUTCOME_ROW},
     {.name = "duration", IN_UNIT(QUANTITY_TIME), .meaning = "The time from its start to its end."},
+    {CAUSE_ROW},
     {0},
 };
+static const struct property_row result_rows[] = {{OUTCOME_ROW}, {CAUSE_ROW}, {0}};
+static const struct property_row cause_row[] = {{CAUSE_ROW}, {0}};
+
+/* `*.outcome` stands for orders that take time, and for migrations. */
+static bool is_in_globs(const struct scenario *scenario, struct scenario_part part,
+                        const struct property_row *property)
+{
+    (void)scenario, (void)part;
+    return property_is(property, "cause");
+}
+
 const struct property_set order_properties = {.rows = rows, .value = order_value};
+const struct property_set order_result_properties = {
+    .rows = result_rows, .value = order_value, .applies = is_in_globs};
+const struct property_set order_cause_properties = {.rows = cause_row, .value = order_value};
 
 static void add_subject(struct report_text *text, const struct scenario *scenario, uint32_t item)
 {
@@ -335,19 +350,19 @@ void order_tell(const struct teller *teller, uint32_t item)
     report_add(&text, ", ordered at %s, ", report_moment(facts->started_at, figure));
     if (facts->ended_at == SIM_NEVER) {
         report_add(&text, "had not finished when the run ended");
-    } else if (outcome_of(facts) == ORDER_REFUSED) {
+    } else if (outcome_of(facts) == OUTCOME_REFUSED) {
         report_add(&text, "was refused");
-    } else if (outcome_of(facts) == ORDER_SUCCEEDED && facts->ended_at == facts->started_at) {
+    } else if (outcome_of(facts) == OUTCOME_SUCCEEDED && facts->ended_at == facts->started_at) {
         report_add(&text, "took effect at once");
-    } else if (strncmp(facts->how, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)) == 0) {
-        report_add(&text, ORDER_IN_DOUBT " after %s",
+    } else if (facts->outcome == OUTCOME_IN_DOUBT) {
+        report_add(&text, "failed in doubt after %s",
                    report_time(facts->ended_at - facts->started_at, figure));
     } else {
-        report_add(&text, "%s %s", outcome_of(facts) == ORDER_FAILED ? "failed after" : "took",
+        report_add(&text, "%s %s", outcome_of(facts) == OUTCOME_FAILED ? "failed after" : "took",
                    report_time(facts->ended_at - facts->started_at, figure));
     }
     report_add(&text, "%s", reason != NULL ? reason : "");
-    if (facts->ended_at == SIM_NEVER || outcome_of(facts) != ORDER_SUCCEEDED || reason != NULL) {
+    if (facts->ended_at == SIM_NEVER || outcome_of(facts) != OUTCOME_SUCCEEDED || reason != NULL) {
         teller_say(teller, &text);
         return;
     }
@@ -365,7 +380,7 @@ void order_tell_asked(const struct teller *teller, uint32_t item)
     char figure[REPORT_FIGURE_BYTES];
     add_subject(&text, teller->scenario, item);
     report_add(&text, " was asked for at %s", report_moment(facts->started_at, figure));
-    if (strcmp(facts->how, "asked") != 0) {
+    if (facts->outcome != OUTCOME_SUCCEEDED) {
         report_add(&text, ": ");
         report_add_reason(&text, facts->how);
     }

@@ -29,13 +29,6 @@
 
 struct node_service; /* testbed/world/node_services.h */
 
-enum order_outcome {
-    ORDER_SUCCEEDED,
-    ORDER_FAILED,
-    ORDER_REFUSED,
-    ORDER_MAY_HAPPEN /* it fails in doubt */
-};
-
 #define ORDER_ACTION                                                                               \
     .common_properties = &order_properties, .wake = order_wake, .go_on = order_go_on,              \
     .tell = order_tell
@@ -73,6 +66,10 @@ __attribute__((format(printf, 3, 4))) void order_end(struct timeline_item *item,
 
 /* The parts of ORDER_ACTION, for a row that replaces one of them. */
 extern const struct property_set order_properties;
+/* `outcome` and `cause`, for an action that has no other properties of an order. */
+extern const struct property_set order_result_properties;
+/* `cause` alone. */
+extern const struct property_set order_cause_properties;
 void order_take_commit(void *context, const struct record *record);
 void order_take_result(void *context, const struct record *record);
 #define ORDER_CHANGE_READINGS                                                                      \

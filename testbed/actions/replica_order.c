@@ -54,8 +54,9 @@ void replica_order_wake(struct timeline_item *item, uint32_t vm)
     sim_event_arm(world->sim, item->event, sim_now(world->sim) + MINUTE_NS);
     if ((!is_on || machine_is_frozen(node->machine)) &&
         sim_now(world->sim) - site->off_since >= SILENCE_MINUTES * MINUTE_NS) {
-        order_end(item, ORDER_FAILED,
-                  "%s has %s for %d min; the order may still take effect if it comes back",
+        order_end(item, OUTCOME_FAILED,
+                  REASON(NODE_DOWN,
+                         "%s has %s for %d min; the order may still take effect if it comes back"),
                   node->name, is_on ? "hung" : "been down", SILENCE_MINUTES);
     }
 }
@@ -74,19 +75,21 @@ void replica_order_give(struct timeline_item *item, uint32_t vm, uint32_t site,
         sim_event_arm(world->sim, item->event, sim_now(world->sim) + MINUTE_NS);
     }
     if (service != NULL && replica_order(service, world->scenario->vms[vm].name, &order) != RT_OK) {
-        order_end(item, ORDER_REFUSED, "%s has no memory for it", world->nodes[item->target].name);
+        order_end(item, OUTCOME_REFUSED, REASON(NO_MEMORY, "%s has no memory for it"),
+                  world->nodes[item->target].name);
     }
 }
 
 static void take_ended(void *context, const struct record *record)
 {
     const struct replica_ended_fields *said = record_fields(record);
-    static const enum order_outcome outcomes[] = {[REPLICA_FAILED] = ORDER_FAILED,
-                                                  [REPLICA_SUCCEEDED] = ORDER_SUCCEEDED,
-                                                  [REPLICA_REFUSED] = ORDER_REFUSED};
+    static const enum order_outcome outcomes[] = {[REPLICA_FAILED] = OUTCOME_FAILED,
+                                                  [REPLICA_SUCCEEDED] = OUTCOME_SUCCEEDED,
+                                                  [REPLICA_REFUSED] = OUTCOME_REFUSED};
     struct timeline_item *item = context;
     if (said->request == order_request(item)) {
-        order_end(item, outcomes[said->outcome], "%s", record->text);
+        order_end(item, outcomes[said->outcome], "%s",
+                  timeline_reason(item->timeline->world, said->cause, record->text));
         item->trigger = record->id;
     }
 }
@@ -109,7 +112,8 @@ static void take_opened(void *context, const struct record *record)
     uint32_t vm = timeline_vm_of(timeline_scenario_item(item));
     if (item->stage == STAGE_UNSETTLED && said->vm == vm &&
         said->site == site_with_order(item, vm)) {
-        order_end(item, ORDER_FAILED, "it was interrupted before it took effect");
+        order_end(item, OUTCOME_FAILED,
+                  REASON(INTERRUPTED, "it was interrupted before it took effect"));
     }
 }
 

@@ -17,7 +17,7 @@ struct timeline_end {
 
 static void on_traffic_ended(void *context)
 {
-    timeline_say_end(context, "done");
+    timeline_say_done(context, "done");
 }
 
 static struct ip_stack *stack_of_end(void *context)

@@ -51,8 +51,8 @@ struct volume_call volume_call_on(const struct world_machine *node, uint32_t vol
 enum rt_error volume_order_result(struct timeline_item *item, enum rt_error err)
 {
     if (err == RT_TIMED_OUT) {
-        order_end(item, ORDER_MAY_HAPPEN,
-                  "the cluster has no quorum, or the volume no coordinator");
+        order_end(item, OUTCOME_IN_DOUBT,
+                  REASON(NO_QUORUM, "the cluster has no quorum, or the volume no coordinator"));
     }
     return err;
 }

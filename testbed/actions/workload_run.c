@@ -30,6 +30,7 @@ struct workload {
     uint32_t lists;
     sim_time list_at, list_timeout;
     bool is_listed, collects;
+    enum order_outcome outcome;
     char failure[RECORD_TEXT_MAX + 1]; /* why it cannot go on, or empty */
 };
 
@@ -74,7 +75,9 @@ static void take_result(struct workload *w, struct client *client)
     struct numbers numbers = numbers_printed(&client->job);
     bool is_list = client->event.f == OPERATION_LIST;
     if (!numbers.are_all || (!is_list && numbers.count > 1)) {
-        snprintf(w->failure, sizeof w->failure, "failed: `%s` must print %s, but printed '%.150s'",
+        w->outcome = OUTCOME_FAILED;
+        snprintf(w->failure, sizeof w->failure,
+                 REASON(GUEST, "failed: `%s` must print %s, but printed '%.150s'"),
                  operation_f_words[client->event.f],
                  is_list ? "a whole number on each line" : "one whole number or nothing",
                  numbers.are_all ? "several" : numbers.other);
@@ -205,8 +208,9 @@ static void start_own(struct workload *w)
     }
     w->collects = agents_collect(w->world->agents, w->as->vm, w->origin);
     if (!w->collects) {
+        w->outcome = OUTCOME_REFUSED;
         snprintf(w->failure, sizeof w->failure,
-                 "refused: the VM runs the client of another workload");
+                 REASON(IN_USE, "refused: the VM runs the client of another workload"));
         return;
     }
     w->clients->is_own = true;
@@ -259,7 +263,8 @@ static sim_time conclude(struct workload *w)
         return SIM_NEVER;
     }
     if (w->failure[0] != '\0' || w->as->list == NULL || w->is_listed) {
-        timeline_say_end(w->item, w->failure[0] != '\0' ? w->failure : "done");
+        timeline_say_end(w->item,
+                         result_of(w->outcome, w->failure[0] != '\0' ? w->failure : "done"));
         return SIM_NEVER;
     }
     if (now_of(w) < w->list_at) {

@@ -1,5 +1,6 @@
 #include "testbed/calls/call_census.h"
 
+#include "rt/reason.h"
 #include "sim/recording/recorder.h"
 #include "testbed/world/world.h"
 
@@ -196,6 +197,7 @@ static void on_record(void *context, const struct rt_record_kind *kind, const ch
     struct call_census *census = ((const struct tapped *)context)->census;
     const char *about = or_empty(kind->text);
     const char *record = kind->name;
+    text = text != NULL ? reason_sentence(text) : NULL;
     if (text != NULL && (strcmp(about, "step") == 0 || strcmp(about, "state") == 0)) {
         char both[TEXT_BYTES];
         snprintf(both, sizeof both, "%s %s", kind->name, generalize(census, text));

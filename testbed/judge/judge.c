@@ -133,13 +133,18 @@ static void take_action_end(void *context, const struct record *record)
         return;
     }
     struct judge_item *item = &judge->items[index];
+    const struct action_ends_fields *said = record_fields(record);
     item->ended_at = record->time;
+    item->outcome = (enum order_outcome)said->outcome;
+    item->cause = (uint32_t)said->cause;
     if (item->how[0] == 0) { /* traffic has said more of it */
         snprintf(item->how, sizeof item->how, "%s", record->text);
     }
     if (scenario_action_moves_one(judge->scenario->timeline[index].kind)) {
         item->migration.given_up = true;
-        judge_end_migration(judge, index, record->time, item->migration.arrived, record->text);
+        judge_end_migration(judge, index, record->time,
+                            result_with(item->migration.arrived ? OUTCOME_SUCCEEDED : item->outcome,
+                                        item->cause, record->text));
         judge_migration_changed(judge, index);
     }
 }
@@ -518,4 +523,10 @@ sim_time judge_action_end(const struct judge *judge, uint32_t item, const char *
 const struct judge_item *judge_item(const struct judge *judge, uint32_t item)
 {
     return &judge->items[item];
+}
+
+struct result judge_result(const struct judge *judge, uint32_t item)
+{
+    const struct judge_item *own = &judge->items[item];
+    return (struct result){own->outcome, own->cause, own->how};
 }

@@ -64,6 +64,7 @@ struct judge_migration {
     uint32_t network;               /* by which its connection leaves; SIM_NONE before it is open */
     /* That network; or, where the connection crosses lines, one that is as slow as the whole way. */
     const struct scenario_network *way;
+    bool is_refused_by_target;
     char rule[96], how[192];
     uint64_t rate_least_bps, rate_most_bps, skipped_pages; /* of all rounds; 0: no limit */
     uint32_t throttled_round, throttled_left;              /* the last change; 0: never */

@@ -5,9 +5,12 @@
 
 #include "testbed/judge/judge.h"
 #include "testbed/judge/judge_guests.h"
+#include "words/results.h"
 
 struct judge_item {
     sim_time started_at, ended_at;
+    enum order_outcome outcome; /* these three once it has ended */
+    uint32_t cause;
     char how[192];
     struct judge_migration migration;
     struct judge_ping ping; /* also of requests: sent, answered, failed, gaps */
@@ -28,5 +31,8 @@ struct judge_item {
 };
 
 const struct judge_item *judge_item(const struct judge *judge, uint32_t item);
+
+/* How an action has ended. Before that it is a success with an empty sentence. */
+struct result judge_result(const struct judge *judge, uint32_t item);
 
 #endif

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SOURCE_LOST "the source lost power"
+#define SOURCE_LOST result_of(OUTCOME_FAILED, REASON(NODE_LOST, "the source lost power"))
 
 /* ---- migrations ---------------------------------------------------------------------------------------------------------------- */
 
@@ -47,19 +47,21 @@ static void list_move(struct judge *judge, uint32_t item)
     judge->moves[at] = item;
 }
 
-void judge_end_migration(struct judge *judge, uint32_t item, sim_time now, bool completed,
-                         const char *how)
+void judge_end_migration(struct judge *judge, uint32_t item, sim_time now, struct result result)
 {
     struct judge_migration *m = &judge->items[item].migration;
     list_move(judge, item);
     m->ended = true;
-    m->completed = completed;
+    m->completed = result.outcome == OUTCOME_SUCCEEDED;
+    m->is_refused_by_target = result.outcome == OUTCOME_REFUSED && m->step >= JUDGE_RESERVE;
     m->ended_at = now;
     m->step = JUDGE_DONE;
     m->step_at[JUDGE_DONE] = now;
-    snprintf(m->how, sizeof m->how, "%s", how);
+    snprintf(m->how, sizeof m->how, "%s", result.sentence);
     judge->items[item].ended_at = now;
-    snprintf(judge->items[item].how, sizeof judge->items[item].how, "%s", how);
+    judge->items[item].outcome = result.outcome;
+    judge->items[item].cause = result.cause;
+    snprintf(judge->items[item].how, sizeof judge->items[item].how, "%s", result.sentence);
 }
 
 static void take_ordered(void *context, const struct record *record)
@@ -191,10 +193,13 @@ static void take_ended(void *context, const struct record *record)
     const struct judge_migration *m = find_migration(context, record);
     /* A source that has crashed while it cleaned up tells of the end after its reboot. */
     if (m != NULL && !(m->completed && m->arrived)) {
-        judge_end_migration(context, (uint32_t)(said->request - 1), record->time,
-                            said->completed != 0 && !m->lost_at_target,
-                            m->lost_at_target ? "the target lost power before the VM ran there"
-                                              : record->text);
+        judge_end_migration(
+            context, (uint32_t)(said->request - 1), record->time,
+            m->lost_at_target
+                ? result_of(OUTCOME_FAILED,
+                            REASON(NODE_LOST, "the target lost power before the VM ran there"))
+                : result_with((enum order_outcome)said->outcome, (uint32_t)said->cause,
+                              record->text));
     }
 }
 
@@ -203,7 +208,7 @@ static void settle_presumed(struct judge *judge, uint32_t item)
 {
     struct judge_migration *m = &judge->items[item].migration;
     if (m->is_presumed && !m->arrived) {
-        judge_end_migration(judge, item, m->ended_at, false, SOURCE_LOST);
+        judge_end_migration(judge, item, m->ended_at, SOURCE_LOST);
         judge_migration_changed(judge, item);
     }
     m->is_presumed = false;
@@ -232,7 +237,8 @@ void judge_end_with_node(struct judge *judge, uint32_t node, sim_time now)
             m->is_presumed = m->handover_given > m->handover_taken_back && !m->running_known &&
                              judge->nodes[m->to_node] != JUDGE_POWERED_DOWN;
             bool completed = m->arrived || m->is_presumed;
-            judge_end_migration(judge, i, now, completed, completed ? "completed" : SOURCE_LOST);
+            judge_end_migration(
+                judge, i, now, completed ? result_of(OUTCOME_SUCCEEDED, "completed") : SOURCE_LOST);
             judge_migration_changed(judge, i);
         }
     }

@@ -22,11 +22,32 @@ struct timeline_item; /* testbed/run/timeline_item.h */
 struct teller;        /* testbed/report/teller.h */
 struct report_text;   /* words/report_text.h */
 
+/* What oracles and the fuzzer need to know of an action. */
+enum action_trait {
+    ACTION_KEEPS_VMS_RUNNING = 1 << 0, /* it stops no VM and fails no request */
+    ACTION_HARM_LASTS = 1 << 1,        /* beyond its end, unless it says for how long */
+    ACTION_ACTS_AS_FAULT = 1 << 2,     /* where it is about no VM */
+    ACTION_TAKES_SPACE = 1 << 3,       /* on a disk */
+    ACTION_CHANGES_FILES = 1 << 4,     /* of a shared volume */
+    ACTION_CHANGES_SNAPSHOTS = 1 << 5, /* their tree, or the place in it */
+    ACTION_REVERTS_DISKS = 1 << 6,     /* a success has taken them to an earlier state */
+    ACTION_REPLACES_FILES = 1 << 7,    /* all those of its VM */
+    ACTION_COPIES_VM = 1 << 8,         /* with its snapshots */
+    ACTION_OF_REPLICA = 1 << 9,        /* it may go to the replica service */
+    ACTION_SHUTS_DOWN = 1 << 10,       /* a success has switched a node off */
+    ACTION_SWITCHES_POWER = 1 << 11,   /* it may do so to a node */
+    ACTION_AWAITS_REJOIN = 1 << 12,    /* of a node */
+    ACTION_PAUSES_NODE = 1 << 13,      /* in its cluster */
+    ACTION_RESUMES_NODE = 1 << 14,     /* likewise */
+    ACTION_EVICTS = 1 << 15,
+};
+
 struct action {
     /* ---- the language ---- */
     const char *word;    /* its key in an item: "live-migrate" */
     const char *meaning; /* one sentence, for the reference */
     const struct schema_map *map;
+    uint32_t traits; /* of enum action_trait */
     /* Reports what the schema cannot see, and decides what was left out. */
     void (*check)(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics);
@@ -87,5 +108,18 @@ static inline const void *action_arguments(const struct scenario_item *item)
 {
     return &item->action;
 }
+
+/* Whether it has any of these traits. */
+static inline bool action_has(const struct scenario_item *item, uint32_t traits)
+{
+    return (action_of(item)->traits & traits) != 0;
+}
+
+/* For a rule about one action: action_is(item, fail_over). */
+#define action_is(item, name)                                                                      \
+    __extension__({                                                                                \
+        extern const struct action action_##name;                                                  \
+        action_of(item) == &action_##name;                                                         \
+    })
 
 #endif

@@ -15,7 +15,8 @@
          "A machine's power state changed.", .text = "state")                                      \
     KIND(RUN_ACTION_STARTS, action_starts, "action.starts", FIELD(number, NUMBER),                 \
          "An item of the timeline fired.", .text = "action")                                       \
-    KIND(RUN_ACTION_ENDS, action_ends, "action.ends", FIELD(number, NUMBER),                       \
+    KIND(RUN_ACTION_ENDS, action_ends, "action.ends",                                              \
+         FIELD(number, NUMBER) FIELD(outcome, NUMBER) FIELD(cause, NUMBER),                        \
          "An action is over.", .text = "how")                                                      \
     KIND(RUN_FAULT_STARTS, fault_starts, "fault.starts",                                           \
          FIELD(kind, NUMBER) FIELD(value, NUMBER),                                                 \
@@ -180,7 +181,7 @@
          "At the end of the run: what one direction of a link or line has delivered, by its "      \
          "purpose.", .detail = true)                                                               \
     KIND(RUN_PART_REAL, part_real, "part.real", /* no fields */,                                   \
-         "The machines were real processes, so the run does not repeat.", .detail = true) \
+         "The machines were real processes, so the run does not repeat.", .detail = true)          \
     KIND(RUN_MIRROR_CHECKED, mirror_checked, "mirror.checked", FIELD(wrong, FLAG),                 \
          "The drives of a mirror were found to break one of its rules; or, at the end of the "     \
          "run, to have kept all.", .text = "what is wrong")

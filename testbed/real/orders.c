@@ -208,7 +208,7 @@ static void go_on_there(struct timeline_item *item)
     if (is_task || lost_nodes_may_commit(item)) {
         order_go_on(item);
     } else if (order_lost_node(item)) {
-        order_end(item, ORDER_FAILED, "%s lost power",
+        order_end(item, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power"),
                   item->timeline->world->nodes[item->target].name);
     }
 }
@@ -264,7 +264,10 @@ bool orders_take(struct timeline *timeline, const struct news_record *record)
 {
     uint32_t kind = record->kind - timeline->world->record_base;
     if (kind == RUN_ACTION_ENDS) {
-        timeline_say_end(&timeline->items[record->values[0] - 1], record->text);
+        const struct action_ends_fields *said = record_fields(record);
+        timeline_say_end(
+            &timeline->items[said->number - 1],
+            result_with((enum order_outcome)said->outcome, (uint32_t)said->cause, record->text));
     }
     return kind != RUN_ACTION_STARTS && kind != RUN_ACTION_ENDS;
 }

@@ -110,8 +110,8 @@ static void end(void *context)
     (void)waitpid(pinger->program, &status, 0);
     pinger->program = 0;
     if (WIFEXITED(status) && WEXITSTATUS(status) > 1) {
-        timeline_say_end(pinger->item,
-                         arena_print(&pinger->process->world->arena, "failed: %s", pinger->line));
+        timeline_say_end(pinger->item, timeline_result(pinger->process->world, OUTCOME_FAILED,
+                                                       REASON(UNREACHABLE, "%s"), pinger->line));
         return;
     }
     if (WIFEXITED(status) && pinger->settings->count != QUANTITY_ABSENT) {
@@ -121,7 +121,7 @@ static void end(void *context)
     recorder_record(world->recorder, world->vms.record_base + TRAFFIC_ENDED,
                     world->action_origins[pinger->item->number], 0, NULL,
                     WIFEXITED(status) ? "done" : "stopped");
-    timeline_say_end(pinger->item, "done");
+    timeline_say_done(pinger->item, "done");
 }
 
 static void listen_to_ping(struct rt *rt, void *context)

@@ -2,6 +2,7 @@
 #include "testbed/real/process.h"
 
 #include "rt/posix_node.h"
+#include "rt/reason.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/real/calls.h"
 #include "testbed/real/clock.h"
@@ -88,6 +89,7 @@ static void node_load(struct rt *rt, struct rt_load *out)
 static void node_record(struct rt *rt, const struct rt_record_kind *kind, const int64_t *values,
                         const char *text)
 {
+    text = text != NULL ? reason_sentence(text) : NULL;
     (void)rt;
     growth_follow(&self);
     tables.simulated->record(self.side, kind, values, text);

@@ -5,12 +5,22 @@
 #include "testbed/oracles/oracles.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
+#include "words/results.h"
 
 #include <jansson.h>
 #include <string.h>
 
 /* ---- the fields ---------------------------------------------------------------------------------------------------------------------- */
 
+static const struct report_field order_fields[] = {
+    {"order", FIELD_TEXT, "its name in the timeline", NULL, false},
+    {"action", FIELD_TEXT, "the word of its action", NULL, false},
+    {"outcome", FIELD_TEXT, "`succeeded` `failed` `refused` `in-doubt` `cancelled`", NULL, false},
+    {"cause", FIELD_TEXT, "why it did not succeed; `none` if it did", NULL, false},
+    {"class", FIELD_TEXT, "the class of that cause", NULL, false},
+    {"sentence", FIELD_TEXT, "the same for people; its wording may change", NULL, false},
+    {0},
+};
 static const struct report_field migration_fields[] = {
     {"migration", FIELD_TEXT, "its name in the timeline", NULL, false},
     {"vm", FIELD_TEXT, "the VM", NULL, false},
@@ -110,6 +120,7 @@ static const struct report_field basic_fields[] = {
     {"ended", FIELD_TEXT, "why the run ended", NULL, false},
     {"happened", FIELD_TEXTS, "the summary sentences of the report", NULL, false},
     {"metrics", FIELD_METRICS, "every property that has a value, sorted by name", NULL, false},
+    {"orders", FIELD_OBJECTS, "the result of each order that ended", order_fields, true},
     {"migrations", FIELD_OBJECTS, "each migration that began", migration_fields, false},
     {"rounds", FIELD_OBJECTS, "rounds of pages of all migrations", round_fields, false},
     {"timeouts", FIELD_OBJECTS, "steps of migrations that met time-outs", timeout_fields, false},
@@ -366,6 +377,20 @@ static void print_limits(FILE *out)
     }
 }
 
+static void print_causes(FILE *out)
+{
+    fputs("\n### Causes\n\n"
+          "An order that does not succeed has a cause, as in `move.cause == no-memory`. Expect "
+          "that, and not its\n"
+          "sentence. A drain has the cause of a migration that failed, or of a VM that stays.\n\n"
+          "| Cause | Class | Meaning |\n|---|---|---|\n",
+          out);
+    for (uint32_t i = 0; i < CAUSES; i++) {
+        fprintf(out, "| `%s` | `%s` | %s |\n", cause_words[i],
+                cause_class_words[cause_rows[i].class], cause_rows[i].meaning);
+    }
+}
+
 static void print_oracles(FILE *out)
 {
     fputs("\n### Oracles\n\n| name | what must hold | part of |\n|---|---|---|\n", out);
@@ -395,6 +420,7 @@ void report_docs_print(FILE *out)
         }
     }
     print_limits(out);
+    print_causes(out);
     print_oracles(out);
     fputs("\n"
           "## Several cells\n\n"

@@ -1,6 +1,7 @@
 /* What happened, in words, to whom. */
 #include "sim/assert.h"
 #include "testbed/judge/judge_guests.h"
+#include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_memory.h"
 #include "testbed/language/action.h"
 #include "testbed/language/fault_table.h"
@@ -162,8 +163,8 @@ static void tell_failure(const struct teller *teller, uint32_t item)
     }
     add_fate(teller, item, &text);
     if (step == JUDGE_WAITING && vm->state == JUDGE_VM_OFF &&
-        teller->scenario->vms[migrate->vm].cluster != SIM_NONE &&
-        strcmp(m->how, "refused: no node has the VM") == 0) {
+        teller->scenario->vms[migrate->vm].cluster != SIM_NONE && !m->ordered &&
+        judge_result(teller->judge, item).cause == CAUSE_NOT_FOUND) {
         report_add(&text, ", and `fail-over` moves such a VM");
     }
     teller_say(teller, &text);
@@ -469,10 +470,7 @@ static void tell_machines(const struct teller *teller)
 
 static bool went_wrong(const struct teller *teller, uint32_t item)
 {
-    const char *how = NULL;
-    return judge_action_end(teller->judge, item, &how) != SIM_NEVER &&
-           (strncmp(how, "refused", strlen("refused")) == 0 ||
-            strncmp(how, "failed", strlen("failed")) == 0);
+    return judge_result(teller->judge, item).outcome != OUTCOME_SUCCEEDED;
 }
 
 static void tell_repetitions(const struct teller *teller, uint32_t first)

@@ -1,8 +1,11 @@
 /* The report as a JSON document; its fields stand in testbed/report/report_docs.c. */
 #include "sim/assert.h"
+#include "testbed/judge/judge_item.h"
+#include "testbed/language/action.h"
 #include "testbed/language/part_names.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/report/contention.h"
 #include "testbed/report/report_docs.h"
 #include "testbed/report/report_private.h"
@@ -140,6 +143,26 @@ static json_t *migration_json(const struct run_result *result, uint32_t item)
     set_integer(object, "capacity_bps", why.capacity_bps);
     set_text(object, "why", why.text.bytes);
     return object;
+}
+
+static json_t *orders_json(const struct run_result *run)
+{
+    json_t *orders = json_array();
+    for (uint32_t i = 0; i < run->scenario->item_count; i++) {
+        const struct scenario_item *item = &run->scenario->timeline[i];
+        const struct result result = judge_result(run->judge, i);
+        if (order_terms_is_order(item) && judge_item(run->judge, i)->ended_at != SIM_NEVER) {
+            json_t *object = json_object();
+            set_text(object, "order", item->name);
+            set_text(object, "action", action_of(item)->word);
+            set_text(object, "outcome", outcome_words[result.outcome]);
+            set_text(object, "cause", cause_words[result.cause]);
+            set_text(object, "class", cause_class_words[cause_rows[result.cause].class]);
+            set_text(object, "sentence", result.sentence);
+            json_array_append_new(orders, object);
+        }
+    }
+    return orders;
 }
 
 static json_t *round_json(const char *migration, const struct judge_round *round, sim_time downtime,
@@ -301,6 +324,7 @@ bool report_json(FILE *out, const struct run_result *result)
     report_happened(result, false, add_line, happened);
     set(document, "happened", happened);
     set(document, "metrics", metrics_json(result));
+    set(document, "orders", orders_json(result));
     add_migrations(document, result);
     for (const struct report_section *const *section = report_sections; *section != NULL;
          section++) {

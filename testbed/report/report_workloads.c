@@ -1,4 +1,5 @@
 /* testbed/report/report_workloads.c - what workloads did, and what their histories show. */
+#include "testbed/judge/judge_item.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/report/contradiction.h"
@@ -143,7 +144,7 @@ static void tell_course(const struct teller *teller, uint32_t index,
     report_add(&text, ", of which %s succeeded",
                report_count(workload->acknowledged + workload->reads, figure));
     bool is_stuck = add_verdicts(&text, scenario_workload_of(item), workload);
-    if (!has_ended || strcmp(how, "done") != 0) {
+    if (!has_ended || judge_result(teller->judge, index).outcome != OUTCOME_SUCCEEDED) {
         is_stuck = true;
         report_add(&text, "; it %s", has_ended ? how : "had not ended when the run did");
     }

@@ -308,7 +308,7 @@ static void tell_guest(const struct why_facts *facts, struct report_text *text)
 
 static bool was_refused(const struct why_facts *facts)
 {
-    return strncmp(facts->m->how, REFUSED, strlen(REFUSED)) == 0;
+    return facts->m->is_refused_by_target;
 }
 
 /* The longest wait for the source's `spacing` among the migrations that overlap this one. A wait

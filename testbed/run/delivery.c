@@ -75,15 +75,19 @@ uint32_t delivery_next(struct delivery *delivery, const struct world *world, uin
     return is_due ? contact : SIM_NONE;
 }
 
-const char *delivery_failure(const struct delivery *delivery, struct world *world, uint32_t near)
+bool delivery_has_failed(const struct delivery *delivery, struct world *world, uint32_t near,
+                         struct result *out)
 {
     if (sim_now(world->sim) < delivery->deadline) {
-        return NULL;
+        return false;
     }
-    const struct scenario *scenario = world->scenario;
-    return arena_print(&world->arena,
-                       delivery->is_in_doubt ? ORDER_IN_DOUBT
-                           ": %s lost its quorum, and may still carry the order out"
-                                             : "failed: %s has no quorum",
-                       scenario->clusters[scenario->nodes[near].cluster].name);
+    const char *cluster = world->scenario->clusters[world->scenario->nodes[near].cluster].name;
+    *out = delivery->is_in_doubt
+               ? timeline_result(
+                     world, OUTCOME_IN_DOUBT,
+                     REASON(NO_QUORUM, "%s lost its quorum, and may still carry the order out"),
+                     cluster)
+               : timeline_result(world, OUTCOME_FAILED, REASON(NO_QUORUM, "%s has no quorum"),
+                                 cluster);
+    return true;
 }

@@ -14,12 +14,11 @@
 #define ORRERY_TESTBED_RUN_DELIVERY_H
 
 #include "testbed/world/world.h"
+#include "words/results.h"
 
 #define ORDER_PATIENCE_NS (300 * SIM_S)
 #define ORDER_SILENCE_NS  (60 * SIM_S)   /* a node that is back within it answers for itself */
 #define DELIVERY_LOOK_NS  (100 * SIM_MS) /* between two calls of delivery_next */
-/* How the result of an order begins that may take effect all the same. */
-#define ORDER_IN_DOUBT "failed in doubt"
 
 struct delivery {
     uint64_t id;
@@ -38,7 +37,8 @@ sim_time delivery_note(struct delivery *delivery, const struct world *world, uin
 bool delivery_is_held(const struct delivery *delivery, const struct world *world);
 /* D1: the member of the cluster of `near` that has to get it now, or SIM_NONE. */
 uint32_t delivery_next(struct delivery *delivery, const struct world *world, uint32_t near);
-/* D2, D3: the order's result, or NULL while it has time. */
-const char *delivery_failure(const struct delivery *delivery, struct world *world, uint32_t near);
+/* D2, D3: the order's result. False while it has time. */
+bool delivery_has_failed(const struct delivery *delivery, struct world *world, uint32_t near,
+                         struct result *out);
 
 #endif

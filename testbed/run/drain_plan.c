@@ -214,7 +214,11 @@ void drain_plan_say_stays(struct timeline_item *item, struct drain_plan *plan, u
     uint64_t bytes = size_of(world, vm);
     const int64_t values[] = {(int64_t)item->number + 1, (int64_t)bytes};
     report_add(&text, "%s needs %s; %s", world->scenario->vms[vm].name,
-               report_size(bytes * (uint64_t)world->scenario->divisor, figure), why);
+               report_size(bytes * (uint64_t)world->scenario->divisor, figure),
+               reason_sentence(why));
+    if (plan->cause == CAUSE_NONE) {
+        plan->cause = reason_cause(why) != CAUSE_NONE ? reason_cause(why) : CAUSE_NO_TARGET;
+    }
     plan->stays[vm] = true;
     world_say(world, RUN_DRAIN_STAYS, world->action_origins[item->number], 0, values, text.bytes);
 }
@@ -334,7 +338,7 @@ static void write_for_cluster(struct drain *drain)
             add_move(drain, &given->order, move);
         } else if (move->is_group) {
             drain_plan_say_stays(drain->item, drain->plan, move->vm,
-                                 "one order of a cluster moves at most 3,000 VMs");
+                                 REASON(LIMIT, "one order of a cluster moves at most 3,000 VMs"));
         }
     }
 }

@@ -23,13 +23,14 @@ struct drain_plan {
     uint32_t count;
     uint32_t at_once; /* D5 */
     bool *stays;      /* by VM */
+    uint32_t cause;   /* of the first that stays */
 };
 
 /* D1, but for the names. */
 bool drain_plan_goes_before(const struct scenario_vm *a, const struct scenario_vm *b);
 /* Says what stays (D2). */
 struct drain_plan *drain_plan_make(struct timeline_item *item);
-/* Records that the VM stays, once. */
+/* Records that the VM stays, once. `why` is a reason, or says why no node takes it. */
 void drain_plan_say_stays(struct timeline_item *item, struct drain_plan *plan, uint32_t vm,
                           const char *why);
 

@@ -1,6 +1,7 @@
 /* testbed/run/given_orders.c - the orders that were given, and what has been heard of them. */
 #include "testbed/run/given_orders.h"
 
+#include "cluster/base/format.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/run/lost_nodes.h"
@@ -23,12 +24,12 @@ struct given_orders {
     uint32_t event;
 };
 
-static void end(struct given_order *given, const char *outcome, const char *why)
+static void end(struct given_order *given, enum order_outcome outcome, const char *why)
 {
     struct world *world = given->item->timeline->world;
     if (!given->has_ended) {
         given->has_ended = true;
-        given->failure = why != NULL ? arena_print(&world->arena, "%s: %s", outcome, why) : NULL;
+        given->result = timeline_result(world, outcome, "%s", why);
     }
 }
 
@@ -71,24 +72,22 @@ static bool hand_on(struct given_order *given)
 /* A member may drop an old copy of an order that another has been given since. */
 static void hear(const struct heard *heard)
 {
-    static const char *const outcomes[] = {[RESULT_FAILED] = "failed",
-                                           [RESULT_REFUSED] = "refused",
-                                           [RESULT_IN_DOUBT] = ORDER_IN_DOUBT};
+
     struct given_order *given = heard->given;
     const struct move_news *news = &heard->news;
     if (news->kind == ORDERS_DROPPED) {
         given->dropped_by |= bit_of(given, news->node);
-        given->may_be_proposed |= news->vm != 0; /* the second field */
+        given->may_be_proposed |= news->outcome == OUTCOME_IN_DOUBT;
         if (!given->is_taken && !given->has_ended && news->node == given->delivery.node &&
             !hand_on(given)) {
-            end(given, given->may_be_proposed ? ORDER_IN_DOUBT : "failed", news->text);
+            end(given, given->may_be_proposed ? OUTCOME_IN_DOUBT : OUTCOME_FAILED, news->text);
         }
         return;
     }
     given->dropped_by &= ~bit_of(given, news->node);
     given->is_taken = true;
     if (news->kind == ORDERS_ENDS) {
-        end(given, outcomes[news->vm], news->vm != RESULT_SUCCEEDED ? news->text : NULL);
+        end(given, news->outcome, news->text);
     } else if (news->kind != ORDERS_TAKEN && given->hears != NULL) {
         given->hears(given->item, news);
     }
@@ -116,6 +115,39 @@ static uint32_t node_of(const struct world *world, uint32_t origin)
     return node;
 }
 
+static struct move_news news_of(struct world *world, enum orders_record kind,
+                                const struct record *record)
+{
+    struct move_news news = {.kind = kind,
+                             .source = SIM_NONE,
+                             .target = SIM_NONE,
+                             .node = node_of(world, record->origin)};
+    int64_t cause = CAUSE_NONE;
+    if (kind == ORDERS_ENDS) {
+        const struct order_ends_fields *said = record_fields(record);
+        news.outcome = (enum order_outcome)said->result;
+        cause = said->cause;
+    } else if (kind == ORDERS_DROPPED) {
+        const struct order_dropped_fields *said = record_fields(record);
+        news.outcome = said->in_doubt != 0 ? OUTCOME_IN_DOUBT : OUTCOME_FAILED;
+        cause = said->cause;
+    } else if (kind == ORDERS_STAYS) {
+        const struct order_stays_fields *said = record_fields(record);
+        news.vm = (uint32_t)said->vm;
+        cause = CAUSE_NO_TARGET;
+    } else if (kind != ORDERS_TAKEN && kind != ORDERS_REBOOTS) {
+        const struct order_move_fails_fields *said =
+            record_fields(record); /* the others begin alike */
+        news.vm = (uint32_t)said->vm;
+        news.source = (uint32_t)said->source;
+        news.target = (uint32_t)said->target;
+        news.outcome = (enum order_outcome)said->outcome;
+        cause = said->cause;
+    }
+    news.text = timeline_reason(world, cause, record->text != NULL ? record->text : "");
+    return news;
+}
+
 static void take_record(void *context, const struct record *record)
 {
     struct given_orders *orders = context;
@@ -128,19 +160,10 @@ static void take_record(void *context, const struct record *record)
     if (given == NULL) {
         return; /* this is the process of a node */
     }
-    bool has_target =
-        kind == ORDERS_MOVES || kind == ORDERS_MOVE_FAILS || kind == ORDERS_PATCH_STEP;
+
     struct heard *heard = arena_alloc(&world->arena, sizeof *heard);
-    *heard = (struct heard){
-        .given = given,
-        .record = record->id,
-        .news = {
-            .kind = kind,
-            .vm = kind != ORDERS_TAKEN && kind != ORDERS_REBOOTS ? (uint32_t)record->values[1] : 0,
-            .source = has_target ? (uint32_t)record->values[2] : SIM_NONE,
-            .target = has_target ? (uint32_t)record->values[3] : SIM_NONE,
-            .node = node_of(world, record->origin),
-            .text = arena_print(&world->arena, "%s", record->text != NULL ? record->text : "")}};
+    *heard =
+        (struct heard){.given = given, .record = record->id, .news = news_of(world, kind, record)};
     *orders->last = heard;
     orders->last = &heard->next;
     if (!sim_event_queued(world->sim, orders->event)) {
@@ -202,16 +225,18 @@ void given_order_start(struct timeline_item *item, struct given_order *given)
     if (node != SIM_NONE) {
         hand_to(given, node);
     } else if (given->order.kind == ORDER_DRAIN && given->order.in_cluster) {
-        end(given, "failed", "no node can take the order");
+        end(given, OUTCOME_FAILED, REASON(NODE_DOWN, "no node can take the order"));
     }
 }
 
 /* ---- following ---- */
 
-static void end_by(struct given_order *given, uint32_t node, const char *outcome, const char *what)
+static void end_by(struct given_order *given, uint32_t node, enum order_outcome outcome,
+                   const char *what)
 {
     struct world *world = given->item->timeline->world;
-    end(given, outcome, arena_print(&world->arena, "%s %s", world->nodes[node].name, what));
+    char why[RECORD_TEXT_MAX + 1];
+    end(given, outcome, format_text(why, sizeof why, "%s %s", world->nodes[node].name, what));
 }
 
 /* For how long it has been so. */
@@ -228,7 +253,7 @@ static void follow_node(struct given_order *given)
 {
     const struct world *world = given->item->timeline->world;
     if (!delivery_is_held(&given->delivery, world)) {
-        end_by(given, given->node, "failed", "lost power");
+        end_by(given, given->node, OUTCOME_FAILED, REASON(NODE_LOST, "lost power"));
         return;
     }
     bool hangs = world->nodes[given->node].frozen;
@@ -239,8 +264,9 @@ static void follow_node(struct given_order *given)
                                                                        : ORDER_PATIENCE_NS;
     if (count_silence(given, hangs || (is_member && !world_has_quorum(world, given->node))) >=
         limit) {
-        end_by(given, given->node, ORDER_IN_DOUBT,
-               hangs ? "hung, and may still carry the order out" : "lost quorum");
+        end_by(given, given->node, OUTCOME_IN_DOUBT,
+               hangs ? REASON(NODE_DOWN, "hung, and may still carry the order out")
+                     : REASON(NO_QUORUM, "lost quorum"));
     }
 }
 
@@ -252,9 +278,8 @@ static void follow_delivery(struct given_order *given)
         given->may_be_proposed |= given->delivery.is_in_doubt;
         hand_to(given, node);
     }
-    given->failure =
-        delivery_failure(&given->delivery, given->item->timeline->world, given->order.host);
-    given->has_ended = given->failure != NULL;
+    given->has_ended = delivery_has_failed(&given->delivery, given->item->timeline->world,
+                                           given->order.host, &given->result);
 }
 
 /* H4. Otherwise the cluster ends an order that stands still. */
@@ -288,13 +313,16 @@ static void follow_cluster(struct given_order *given)
                         (given->dropped_by & bit_of(given, given->order.host)) != 0;
     if (given->order.kind == ORDER_DRAIN && given->host_incarnation != 0 &&
         (!machine_is_on(host) || machine_incarnation(host) != given->host_incarnation)) {
-        end_by(given, given->order.host, "failed", "lost power");
+        end_by(given, given->order.host, OUTCOME_FAILED, REASON(NODE_LOST, "lost power"));
     } else if (count_silence(given, lacks_quorum || lacks_memory || is_unattended(given)) >=
                ORDER_PATIENCE_NS + (lacks_quorum || lacks_memory ? 0 : ORDER_SILENCE_NS)) {
-        end(given, ORDER_IN_DOUBT,
-            lacks_quorum   ? "the cluster lost its quorum, and may still carry the order out"
-            : lacks_memory ? "the node has no memory for the order, and may still carry it out"
-                           : "a member has lost the order, or has no memory for it");
+        end(given, OUTCOME_IN_DOUBT,
+            lacks_quorum ? REASON(NO_QUORUM,
+                                  "the cluster lost its quorum, and may still carry the order out")
+            : lacks_memory
+                ? REASON(NO_MEMORY,
+                         "the node has no memory for the order, and may still carry it out")
+                : REASON(STALLED, "a member has lost the order, or has no memory for it"));
     }
 }
 
@@ -330,7 +358,7 @@ void given_order_start_item(struct timeline_item *item, uint32_t node, struct st
 {
     struct world *world = item->timeline->world;
     if (node == SIM_NONE || world_groups_contact(world, node) == SIM_NONE) {
-        timeline_say_end(item, "refused: no node can take the order");
+        timeline_end_as(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "no node can take the order"));
         return;
     }
     struct given_order *given = item->state = arena_alloc(&world->arena, sizeof *given);
@@ -341,17 +369,10 @@ void given_order_start_item(struct timeline_item *item, uint32_t node, struct st
     given_order_follow_item(item);
 }
 
-bool given_order_item_is_refused(const struct timeline_item *item)
-{
-    const struct given_order *given = item->state;
-    const char *failure = given != NULL ? given->failure : "refused";
-    return item->ended && failure != NULL && strncmp(failure, "refused", strlen("refused")) == 0;
-}
-
 void given_order_follow_item(struct timeline_item *item)
 {
     struct given_order *given = item->state;
     if (given != NULL && !item->ended && given_order_is_over(given)) {
-        timeline_say_end(item, given->failure != NULL ? given->failure : "succeeded");
+        timeline_say_end(item, given->result);
     }
 }

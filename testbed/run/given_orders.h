@@ -21,8 +21,9 @@
 struct move_news {
     enum orders_record kind;
     uint32_t vm, source, target;
-    uint32_t node; /* that wrote it */
-    const char *text;
+    uint32_t node;              /* that wrote it */
+    enum order_outcome outcome; /* of an order that ends, or a move that fails */
+    const char *text;           /* a reason, if the record has a cause */
 };
 
 /* The caller's storage, until the end of the run. Start with the first four fields. */
@@ -35,8 +36,7 @@ struct given_order {
 
     struct timeline_item *item; /* NULL until it is given */
     bool is_taken, has_ended;
-    /* NULL, or the result: "failed: ", "refused: " or ORDER_IN_DOUBT ": ", and why. */
-    const char *failure;
+    struct result result; /* a success until it has ended */
     /* The rest is private. */
     struct given_order *next;
     struct delivery delivery;
@@ -53,10 +53,14 @@ void given_orders_close(struct given_orders *orders);
 void given_order_start(struct timeline_item *item, struct given_order *given);
 bool given_order_is_over(struct given_order *given);
 
+static inline bool given_order_has_failed(const struct given_order *given)
+{
+    return given->result.outcome != OUTCOME_SUCCEEDED;
+}
+
 /* For an item that is one order of a cluster, and ends with it. It is refused if `node` is SIM_NONE or
  * no member runs. The second is the item's `go_on` and `wake`. */
 void given_order_start_item(struct timeline_item *item, uint32_t node, struct stored_order order);
 void given_order_follow_item(struct timeline_item *item);
-bool given_order_item_is_refused(const struct timeline_item *item);
 
 #endif

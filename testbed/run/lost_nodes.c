@@ -1,6 +1,7 @@
 /* testbed/run/lost_nodes.c - looks at the node of each item that is under way. */
 #include "testbed/run/lost_nodes.h"
 
+#include "cluster/base/format.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/run/delivery.h"
 #include "testbed/world/service_groups.h"
@@ -25,9 +26,10 @@ bool lost_nodes_has(const struct world *world, uint32_t node)
 static const char *trouble_of(const struct world *world, uint32_t node)
 {
     if (world->nodes[node].frozen) {
-        return "hung";
+        return REASON(NODE_DOWN, "hung");
     }
-    return machine_is_on(world->nodes[node].machine) ? "lost quorum" : "lost power";
+    return machine_is_on(world->nodes[node].machine) ? REASON(NO_QUORUM, "lost quorum")
+                                                     : REASON(NODE_LOST, "lost power");
 }
 
 /* ---- migrations ---- */
@@ -78,10 +80,13 @@ static void end_migration(struct timeline_item *item, uint32_t node, bool is_fen
     const char *rest = is_fenced                    ? ", and its cluster removed it"
                        : m->step >= JUDGE_STOP_COPY ? ", and the hand-over may still be open"
                                                     : "";
-    timeline_say_end(item, m->arrived ? "completed"
-                                      : arena_print(&world->arena, "the %s %s%s",
-                                                    node == m->to_node ? "target" : "source",
-                                                    trouble_of(world, node), rest));
+    char why[RECORD_TEXT_MAX + 1];
+    format_text(why, sizeof why, "the %s %s%s", node == m->to_node ? "target" : "source",
+                trouble_of(world, node), rest);
+    bool is_open = !is_fenced && m->step >= JUDGE_STOP_COPY;
+    timeline_say_end(item, m->arrived
+                               ? result_of(OUTCOME_SUCCEEDED, "completed")
+                               : result_of(is_open ? OUTCOME_IN_DOUBT : OUTCOME_FAILED, why));
 }
 
 /* Outside a cluster a hand-over stays open until both of its nodes answer. */
@@ -113,9 +118,8 @@ static void end_order(struct timeline_item *item, uint32_t node, bool is_fenced)
 {
     struct world *world = item->timeline->world;
     if (item->stage == STAGE_HALF_DONE) {
-        timeline_say_end(item,
-                         arena_print(&world->arena, "failed: %s %s%s", world->nodes[node].name,
-                                     trouble_of(world, node), item->remark));
+        timeline_end_as(item, OUTCOME_FAILED, "%s %s%s", world->nodes[node].name,
+                        trouble_of(world, node), item->remark);
         return;
     }
     bool is_void = is_fenced && timeline_vm_of(timeline_scenario_item(item)) != SIM_NONE &&
@@ -123,10 +127,9 @@ static void end_order(struct timeline_item *item, uint32_t node, bool is_fenced)
     const char *rest = is_void                         ? "its cluster removed it"
                        : item->stage == STAGE_PREPARES ? "the order was given up"
                                                        : NULL;
-    timeline_say_end(item, arena_print(&world->arena, "%s: %s %s, and %s",
-                                       rest != NULL ? "failed" : ORDER_IN_DOUBT,
-                                       world->nodes[node].name, trouble_of(world, node),
-                                       rest != NULL ? rest : "may still carry the order out"));
+    timeline_end_as(item, rest != NULL ? OUTCOME_FAILED : OUTCOME_IN_DOUBT, "%s %s, and %s",
+                    world->nodes[node].name, trouble_of(world, node),
+                    rest != NULL ? rest : "may still carry the order out");
 }
 
 /* After its commit point a removal says nothing of its result. Returns when to look again. */
@@ -137,9 +140,10 @@ static sim_time await_result(struct timeline_item *item)
         sim_time soon = sim_now(item->timeline->world->sim) + SIM_S; /* its node may recover */
         return soon < due ? soon : due;
     }
-    timeline_say_end(
-        item, ORDER_IN_DOUBT
-        ": it was interrupted at its commit, and no node has had the VM's disks since");
+    timeline_end_as(
+        item, OUTCOME_IN_DOUBT,
+        REASON(INTERRUPTED,
+               "it was interrupted at its commit, and no node has had the VM's disks since"));
     return SIM_NEVER;
 }
 

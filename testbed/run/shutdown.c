@@ -16,7 +16,7 @@ struct shutdown {
     enum groups_shutdown how;
     int64_t for_ns;
     sim_time until; /* the end of the phase */
-    const char *outcome;
+    struct result result;
     uint32_t count;
     struct given_order *orders;         /* of the nodes that were on */
     uint64_t incarnations[MEMBERS_MAX]; /* theirs at the start */
@@ -68,7 +68,7 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
     *shutdown = (struct shutdown){
         .how = decide(world->scenario, part, vms, for_ns != QUANTITY_ABSENT),
         .for_ns = for_ns,
-        .outcome = "succeeded",
+        .result = result_of(OUTCOME_SUCCEEDED, "succeeded"),
         .orders = arena_alloc(&world->arena, nodes->count * sizeof *shutdown->orders)};
     item->state = shutdown;
     for (uint32_t i = 0; i < nodes->count; i++) {
@@ -90,7 +90,7 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
         }
     }
     if (shutdown->count == 0) {
-        timeline_say_end(item, "refused: it is off");
+        timeline_end_as(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "it is off"));
     } else {
         shutdown_go_on(item);
     }
@@ -136,16 +136,17 @@ static void cut_power_when_stopped(struct timeline_item *item)
     }
     for (uint32_t i = 0; i < shutdown->count; i++) {
         const struct given_order *given = &shutdown->orders[i];
-        if (given->item == NULL || given->failure != NULL) {
-            shutdown->outcome =
-                arena_print(&world->arena, "failed: %s lost power before it could %s in order",
-                            world->nodes[given->node].name,
-                            given->order.leaves_cluster ? "leave the cluster" : "stop its VMs");
+        if (given->item == NULL || given_order_has_failed(given)) {
+            shutdown->result =
+                timeline_result(world, OUTCOME_FAILED,
+                                REASON(NODE_LOST, "%s lost power before it could %s in order"),
+                                world->nodes[given->node].name,
+                                given->order.leaves_cluster ? "leave the cluster" : "stop its VMs");
         }
     }
     cut_power(item);
     if (shutdown->for_ns == QUANTITY_ABSENT) {
-        timeline_say_end(item, shutdown->outcome);
+        timeline_say_end(item, shutdown->result);
         return;
     }
     shutdown->phase = OFF;
@@ -175,13 +176,14 @@ static void end_when_rejoined(struct timeline_item *item)
         back++;
     }
     if (back == shutdown->count) {
-        timeline_say_end(item, shutdown->outcome);
+        timeline_say_end(item, shutdown->result);
     } else if (sim_now(world->sim) >= shutdown->until) {
         uint32_t node = shutdown->orders[back].node;
         timeline_say_end(item,
-                         arena_print(&world->arena, "failed: %s %s", world->nodes[node].name,
-                                     shutdown->are_members[back] ? "did not rejoin the cluster"
-                                                                 : "stayed without power"));
+                         timeline_result(world, OUTCOME_FAILED, REASON(NODE_DOWN, "%s %s"),
+                                         world->nodes[node].name,
+                                         shutdown->are_members[back] ? "did not rejoin the cluster"
+                                                                     : "stayed without power"));
     } else {
         sim_event_arm(world->sim, item->event, sim_now(world->sim) + LOOK_NS);
     }

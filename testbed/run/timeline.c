@@ -1,3 +1,5 @@
+#include "cluster/base/format.h"
+#include "testbed/judge/judge_item.h"
 #include "testbed/run/timeline_item.h"
 
 #include "cluster/members/members_records.h"
@@ -132,16 +134,42 @@ static void on_end_condition(void *context, enum truth truth)
     timeline->end_was = truth;
 }
 
-void timeline_say_end(struct timeline_item *item, const char *how)
+struct result timeline_result(struct world *world, enum order_outcome outcome, const char *reason,
+                              ...)
 {
-    const int64_t values[] = {item->number + 1};
+    char why[RECORD_TEXT_MAX + 1];
+    va_list arguments;
+    va_start(arguments, reason);
+    const char *detail = reason_sentence(format_text_list(why, sizeof why, reason, arguments));
+    va_end(arguments);
+    return result_with(outcome, reason_cause(why),
+                       arena_print(&world->arena, "%s%s%s", result_lead(outcome),
+                                   detail[0] != '\0' ? ": " : "", detail));
+}
+
+const char *timeline_reason(struct world *world, int64_t cause, const char *sentence)
+{
+    size_t bytes = REASON_MARK_BYTES + strlen(sentence) + 1;
+    return format_reason(arena_alloc(&world->arena, bytes), bytes, (uint32_t)cause, sentence);
+}
+
+void timeline_say_end(struct timeline_item *item, struct result result)
+{
+    struct world *world = item->timeline->world;
+    const int64_t values[] = {item->number + 1, result.outcome, result.cause};
+    SIM_ASSERT((result.outcome == OUTCOME_SUCCEEDED) == (result.cause == CAUSE_NONE));
     if (item->ended) {
         return;
     }
     item->ended = true;
-    world_say(item->timeline->world, RUN_ACTION_ENDS,
-              item->timeline->world->action_origins[item->number], 0, values, how);
+    world_say(world, RUN_ACTION_ENDS, world->action_origins[item->number], 0, values,
+              SIM_PLANTED(other_sentences) ? REASON_DECOY : result.sentence);
     timeline_look_soon(item->timeline);
+}
+
+void timeline_say_done(struct timeline_item *item, const char *word)
+{
+    timeline_say_end(item, result_of(OUTCOME_SUCCEEDED, word));
 }
 
 /* Repetitions that have not fired will not. What fires once is left alone: it has not begun, and there is nothing to end. */
@@ -164,7 +192,7 @@ static void end_judged(struct timeline *timeline)
         struct timeline_item *item = *link;
         const char *how = NULL;
         if (!item->ended && judge_action_end(timeline->judge, item->number, &how) != SIM_NEVER) {
-            timeline_say_end(item, how);
+            timeline_say_end(item, judge_result(timeline->judge, item->number));
         }
         if (item->ended) {
             *link = item->next_fired;

@@ -6,6 +6,7 @@
 #include "testbed/run/fault_driver.h"
 #include "testbed/run/timeline.h"
 #include "testbed/world/stand_in.h"
+#include "words/results.h"
 
 /* What may become of an order when its node is lost. */
 enum item_stage {
@@ -87,7 +88,19 @@ void timeline_fire(struct timeline_item *item);
 /* The first half of that: records it, and starts nothing. */
 void timeline_say_start(struct timeline_item *item);
 /* Records that it has ended, and how; once. Not from a reading, which may only arm events. */
-void timeline_say_end(struct timeline_item *item, const char *how);
+void timeline_say_end(struct timeline_item *item, struct result result);
+/* The same for a success, which is told by this word. */
+void timeline_say_done(struct timeline_item *item, const char *word);
+/* The same with the arguments of timeline_result. */
+#define timeline_end_as(item, ...)                                                                 \
+    timeline_say_end(item, timeline_result((item)->timeline->world, __VA_ARGS__))
+/* A result that lasts as long as the world. Its sentence is the outcome, and then the reason unless
+ * that is empty. The format is that of cluster/base/format.h. */
+__attribute__((format(printf, 3, 4))) struct result timeline_result(struct world *world,
+                                                                    enum order_outcome outcome,
+                                                                    const char *reason, ...);
+/* The reason of a record that has a cause, for as long. */
+const char *timeline_reason(struct world *world, int64_t cause, const char *sentence);
 /* Keeps the repetitions of an item that have not fired from firing. */
 void timeline_call_off(struct timeline *timeline, uint32_t first);
 /* Calls `go_on` of all items that are under way. */

@@ -4,6 +4,7 @@
 #include "cluster/migration/migration_service.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/run/fault_private.h"
+#include "testbed/run/timeline_item.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_layouts.h"
 #include "words/power_state.h"
@@ -142,32 +143,33 @@ struct vm_order *vm_order_follow(struct vm_order *order)
     return give_to(order->driver, copy, node);
 }
 
-const char *vm_order_outcome(const struct vm_order *order)
+bool vm_order_result(const struct vm_order *order, struct result *out)
 {
     struct world *world = order->driver->world;
     enum vms_verb verb = order->order.verb;
     if (order->node == SIM_NONE) {
         bool needs_node = verb == VMS_ORDER_ON ||
                           world_is_group(world, world_home_of_vm(world, order->vm), order->vm);
-        return verb != VMS_ORDER_ON && verb != VMS_ORDER_OFF ? "failed: the VM is off"
-               : needs_node ? "failed: its node is off, or has no room for it"
-                            : "failed: its node is off";
-    }
-    if (order->has_ended && order->why == NULL) {
-        return "done";
-    }
-    if (order->has_ended) {
+        *out = timeline_result(
+            world, OUTCOME_FAILED,
+            verb != VMS_ORDER_ON && verb != VMS_ORDER_OFF ? REASON(WRONG_STATE, "the VM is off")
+            : needs_node ? REASON(NODE_DOWN, "its node is off, or has no room for it")
+                         : REASON(NODE_DOWN, "its node is off"));
+    } else if (order->has_ended && order->why == NULL) {
+        *out = result_of(OUTCOME_SUCCEEDED, "done");
+    } else if (order->has_ended) {
         bool is_in_doubt = order->err == RT_TIMED_OUT && order->delivery.is_in_doubt;
-        return arena_print(&world->arena, "%s: %s", is_in_doubt ? ORDER_IN_DOUBT : "failed",
-                           order->why);
+        *out = timeline_result(world, is_in_doubt ? OUTCOME_IN_DOUBT : OUTCOME_FAILED, "%s",
+                               order->why);
+    } else if (order->is_for_cluster) {
+        return delivery_has_failed(&order->delivery, world, order->node, out);
+    } else if (delivery_is_held(&order->delivery, world)) {
+        return false;
+    } else {
+        *out = timeline_result(world, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power"),
+                               world->nodes[order->node].name);
     }
-    if (order->is_for_cluster) {
-        return delivery_failure(&order->delivery, world, order->node);
-    }
-    return delivery_is_held(&order->delivery, world)
-               ? NULL
-               : arena_print(&world->arena, "failed: %s lost power",
-                             world->nodes[order->node].name);
+    return true;
 }
 
 static bool is_starting(const struct world *world, uint32_t vm)

@@ -32,8 +32,8 @@ struct vm_order {
 struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order order);
 /* The same order; or the copy that another member has just got in its place (delivery.h D1). */
 struct vm_order *vm_order_follow(struct vm_order *order);
-/* "done", or "failed: " and why; NULL while it is under way. */
-const char *vm_order_outcome(const struct vm_order *order);
+/* False while it is under way. */
+bool vm_order_result(const struct vm_order *order, struct result *out);
 /* No order: the guest crashes. A start that has not got as far as an instance is called off. */
 void vm_crash(struct fault_driver *driver, uint32_t vm, uint64_t cause);
 /* Whether such a crash would hit anything. */

@@ -4,6 +4,7 @@
 #include "sim/machine/machine.h"
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_layouts.h"
 #include "testbed/judge/judge_owners.h"
 #include "testbed/judge/judge_replica.h"
@@ -240,29 +241,23 @@ static void add_snapshots(json_t *details, const struct judge_snapshots *known)
 
 /* ---- items of the timeline ---- */
 
-/* Why it did not succeed, or NULL. */
+/* Why it did not succeed, or NULL. VMs that a drain leaves, and a request that comes too late, do not count. */
 static const char *failure_of(const struct session *session, uint32_t item)
 {
-    static const char *const beginnings[] = {"failed", "refused", "cancelled"};
     const struct judge *judge = session_judge(session);
-    const char *how = "";
-    if (judge_action_end(judge, item, &how) == SIM_NEVER) {
+    const struct result result = judge_result(judge, item);
+    enum scenario_action_kind kind = session_scenario(session)->timeline[item].kind;
+    struct judge_drain drain = {0};
+    if (scenario_action_moves_many(kind) && result.outcome == OUTCOME_FAILED) {
+        judge_drain(judge, item, &drain);
+    }
+    if (result.outcome == OUTCOME_SUCCEEDED || drain.failed > 0 || kind == SCENARIO_CANCEL ||
+        kind == SCENARIO_FORCE_RESUME) {
         return NULL;
     }
-    if (scenario_action_moves_one(session_scenario(session)->timeline[item].kind)) {
-        const struct judge_migration *migration = judge_migration(judge, item);
-        how = migration->how[0] != '\0' ? migration->how : how;
-        if (migration->completed || migration->ordered) {
-            return migration->completed ? NULL : how;
-        }
-    }
-    for (size_t i = 0; i < sizeof beginnings / sizeof beginnings[0]; i++) {
-        size_t length = strlen(beginnings[i]);
-        if (strncmp(how, beginnings[i], length) == 0) {
-            return how[length] == ':' ? how + length + strspn(how + length, ": ") : how;
-        }
-    }
-    return NULL;
+    bool is_whole = judge_migration(judge, item)->ordered || result.outcome == OUTCOME_IN_DOUBT ||
+                    result_detail(result)[0] == '\0';
+    return is_whole ? result.sentence : result_detail(result);
 }
 
 json_t *details_of(const struct session *session, struct scenario_part part)

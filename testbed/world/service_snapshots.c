@@ -1,6 +1,7 @@
 /* testbed/world/service_snapshots.c - the snapshot service, on all nodes if any VM has a folder. */
 #include "testbed/world/service_snapshots.h"
 
+#include "rt/reason.h"
 #include "testbed/images/offline_node.h"
 #include "testbed/language/disk_files.h"
 #include "testbed/language/rules/storage_rules.h"
@@ -162,7 +163,7 @@ static bool put_in_place(struct world *world, uint32_t index, char *why, size_t 
     if (err != RT_OK) {
         snprintf(why, why_capacity, "%s: '%s' cannot be put on '%s': %s", vm->from.folder, vm->name,
                  scenario_place_of(world->scenario, &vm->folder).medium,
-                 tree_explain(copy.to, err));
+                 reason_sentence(tree_explain(copy.to, err)));
     }
     tree_close(copy.from, 0);
     free(copy.from);
@@ -232,7 +233,7 @@ bool world_unpack_backup(struct world *world, const struct memory_disk *volume,
     err = err != RT_OK ? err : tree_save(copy.to);
     snprintf(why, TREE_WHY_BYTES, "%s",
              copy.from->manifest.incomplete ? "it was being imported"
-                                            : tree_explain(copy.from, err));
+                                            : reason_sentence(tree_explain(copy.from, err)));
     tree_close(copy.to, 0);
     free(copy.to);
     stored_vm_close(copy.from);

@@ -5,6 +5,7 @@
  * The files are compared with the copies before a snapshot is deleted, after a merge, and
  * at the end, when those of exports and backups are compared too. */
 #include "cluster/snapshots/snapshots_records.h"
+#include "rt/reason.h"
 #include "testbed/images/offline_node.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/service_records.h"
@@ -303,7 +304,8 @@ static void check_layer(struct check check, uint32_t number)
         return; /* a layer that is still blank has no room to be made, so nothing can be judged */
     }
     if (err != RT_OK) {
-        snprintf(check.wrong, sizeof check.wrong, "%s", tree_explain(check.tree, RT_INVALID));
+        snprintf(check.wrong, sizeof check.wrong, "%s",
+                 reason_sentence(tree_explain(check.tree, RT_INVALID)));
     } else if (number == manifest->active
                    ? check.copied != NULL ||
                          snapshot_witness_follows(check.world, check.vm, manifest)

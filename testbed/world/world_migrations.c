@@ -1,4 +1,5 @@
 /* testbed/world/world_migrations.c - turns a migration of the timeline into the order of a node. */
+#include "rt/reason.h"
 #include "testbed/language/rules/layout_rules.h"
 #include "testbed/language/rules/policy_rules.h"
 #include "testbed/language/scenario_machines.h"
@@ -21,8 +22,10 @@ static const char *plan_storage(struct world *world, const struct scenario_migra
                                             .node = target};
     const struct vm_layout *layout = world_layout_at_first_site(world, source, to.vm);
     if (layout == NULL) {
-        return "refused: the VM is at the site of its replica, or the source does not run the "
-               "storage service";
+        return REASON(
+            NODE_DOWN,
+            "refused: the VM is at the site of its replica, or the source does not run the "
+            "storage service");
     }
     order->locations = world_plan_move(world, &to, layout->current);
     return NULL;
@@ -36,11 +39,12 @@ const char *world_describe_migration(struct world *world, uint32_t item, uint32_
     const struct scenario_migrate *migrate = &scenario->timeline[item].action.migrate;
     const struct scenario_vm *vm = &scenario->vms[migrate->vm];
     if (source == target) {
-        return "refused: the VM is on that node";
+        return REASON(WRONG_STATE, "refused: the VM is on that node");
     }
     const char *processor = world_refuses_vm(world, migrate->vm, target);
     if (processor != NULL) {
-        return arena_print(&world->arena, "refused: %s has %s than the VM was booted on%s",
+        return arena_print(&world->arena,
+                           REASON(INCOMPATIBLE, "refused: %s has %s than the VM was booted on%s"),
                            scenario->nodes[target].name, processor,
                            vm->cluster != SIM_NONE ? "; `fail-over` boots it there" : "");
     }

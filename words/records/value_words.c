@@ -3,6 +3,7 @@
 
 #include "cluster/groups/groups_records.h"
 #include "cluster/volumes/csv_records.h"
+#include "words/results.h"
 
 #include <string.h>
 
@@ -78,6 +79,19 @@ static const struct value_words rows[] = {
     {"pc.vmbus", "event",
      WORDS("opened", "closed", "failed", "file systems frozen", "thawed", "clock set",
            "shutdown accepted", "request refused")},
+    {"action.ends", "outcome", outcome_words},
+    {"action.ends", "cause", cause_words},
+    {"group.waits", "cause", cause_words},
+    {"migration.ended", "outcome", outcome_words},
+    {"migration.ended", "cause", cause_words},
+    {"order.dropped", "cause", cause_words},
+    {"order.ends", "cause", cause_words},
+    {"order.move-fails", "outcome", outcome_words},
+    {"order.move-fails", "cause", cause_words},
+    {"order.settled", "cause", cause_words},
+    {"replica.ended", "cause", cause_words},
+    {"replica.error", "cause", cause_words},
+    {"snapshot.problem", "cause", cause_words},
     {"replica.checked", "occasion",
      WORDS("after a merge", "before a boot", "after a restart", "after a test")},
     {"replica.cycle", "kind", WORDS("changes", "the first copy", "a resynchronisation")},

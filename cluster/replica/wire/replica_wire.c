@@ -33,7 +33,7 @@ static const struct {
     {"Replica-Imported", AT(imported)}, {"Replica-Sizes", AT(sizes)},
     {"Replica-Dropped", AT(dropped)},   {"Replica-Version", AT(version)},
     {"Replica-Claim0", AT(claims[0])},  {"Replica-Claim1", AT(claims[1])},
-    {"Replica-Claim2", AT(claims[2])},
+    {"Replica-Claim2", AT(claims[2])},  {"Replica-Cause", AT(cause)},
 };
 #define HEADERS (sizeof headers / sizeof *headers)
 /* Later ones count for the checksum only if they are there, so a message without them stays one
@@ -56,7 +56,8 @@ static uint32_t checksum_of(const struct replica_message *message)
     encode_u32(&out, message->status);
     encode_string(&out, message->vm);
     for (size_t i = 0; i < HEADERS; i++) {
-        if (i < FIRST_HEADERS || value_of(message, i) != 0) {
+        /* The cause is left out as the reason is, so a peer that knows none accepts it. */
+        if (i < FIRST_HEADERS || (value_of(message, i) != 0 && headers[i].offset != AT(cause))) {
             encode_u64(&out, value_of(message, i));
         }
     }

@@ -62,6 +62,7 @@ struct replica_message {
     enum replica_op op;
     uint32_t status;                   /* of an answer */
     char reason[REPLICA_REASON_BYTES]; /* of an answer */
+    uint64_t cause;                    /* of that reason (rt/reason.h) */
     char vm[REPLICA_NAME_BYTES];       /* of a request */
     uint64_t length;                   /* of the body, unless that is chunked */
     uint64_t version;

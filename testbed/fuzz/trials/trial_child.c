@@ -40,17 +40,10 @@ struct play {
 
 /* ---- in the child ---- */
 
-/* Of an order (testbed/actions/order.h). */
-static bool has_outcome(const struct judge_item *item, const char *outcome)
-{
-    return strncmp(item->how, outcome, strlen(outcome)) == 0;
-}
-
 static bool is_undone(const struct judge_item *action, const struct judge_item *undo)
 {
-    return action->started_at == SIM_NEVER || has_outcome(action, "refused") ||
-           (undo->started_at != SIM_NEVER && !has_outcome(undo, "failed") &&
-            !has_outcome(undo, "refused"));
+    return action->started_at == SIM_NEVER || action->outcome == OUTCOME_REFUSED ||
+           (undo->started_at != SIM_NEVER && undo->outcome == OUTCOME_SUCCEEDED);
 }
 
 /* Replication that has met disks of two sizes waits for an administrator, also once they are equal. */
@@ -104,8 +97,7 @@ static bool has_filled_storage(const struct run_result *result, uint32_t index)
             judge_owned_vm(result->judge, vm)->full_pauses > 0 ||
             (held != NULL && (held->reason == CSV_VOLUME_FULL || held->reason == CSV_LUN_FULL));
     }
-    return is_full && order_terms_is(&scenario->timeline[index],
-                                     "snapshot export put-file move-storage add-disk resize-disk");
+    return is_full && action_has(&scenario->timeline[index], ACTION_TAKES_SPACE);
 }
 
 static void judge_injected(const struct run_result *result, const struct sketch *sketch,

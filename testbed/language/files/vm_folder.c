@@ -1,6 +1,7 @@
 /* testbed/language/files/vm_folder.c - reads the VHDs of exported VMs, and tries their chains. */
 #include "testbed/language/files/vm_folder.h"
 
+#include "rt/reason.h"
 #include "rt/wire_bytes.h"
 #include "testbed/images/image_reader.h"
 #include "testbed/images/offline_node.h"
@@ -74,7 +75,8 @@ static bool read_one(struct vm_source *source, struct reader *reader, const stru
     source->folder->context = NULL;
     if (err != RT_OK) {
         snprintf(why, why_capacity, "'%s' cannot be imported from %s: %s", vm->name,
-                 vm->from.folder, reader->why[0] != 0 ? reader->why : tree_explain(tree, err));
+                 vm->from.folder,
+                 reader->why[0] != 0 ? reader->why : reason_sentence(tree_explain(tree, err)));
     }
     uint8_t both[16];
     put_be64(both, source->identity);

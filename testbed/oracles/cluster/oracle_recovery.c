@@ -203,7 +203,7 @@ static void take_action_end(void *context, const struct record *record)
         index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
     take_change(oracle, record);
     if (item != NULL && item->kind == SCENARIO_POWER && order_terms_vm(item) != SIM_NONE &&
-        order_terms_is_success(record->text)) {
+        order_terms_is_success(record)) {
         struct debt *debt = debt_of(oracle, order_terms_vm(item));
         enum scenario_power_verb verb = item->action.power.verb;
         debt->is_held = verb == SCENARIO_PAUSE || (debt->is_held && verb != SCENARIO_RESUME);

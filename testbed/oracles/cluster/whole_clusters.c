@@ -185,24 +185,23 @@ static void take_owned(void *context, const struct record *record)
     duty_of(context, said->vm)->should_run &= said->online != 0;
 }
 
-/* `how` it has ended; NULL at its start. */
+/* `end` is NULL at its start. */
 static void change_duty(const struct oracle_run *oracle, const struct scenario_item *order,
-                        const char *how)
+                        const struct record *end)
 {
     const struct scenario_vm *vm = &oracle->scenario->vms[order_terms_vm(order)];
     struct vm_duty *duty = duty_of(oracle, order_terms_vm(order));
     if (order->kind != SCENARIO_POWER) {
-        duty->is_released |=
-            order_terms_is(order, "import restore") ||
-            (order_terms_is(order, "fail-over replicate") && vm->replica.site_count > 0);
+        duty->is_released |= action_has(order, ACTION_REPLACES_FILES) ||
+                             (action_has(order, ACTION_OF_REPLICA) && vm->replica.site_count > 0);
         return;
     }
     enum scenario_power_verb verb = order->action.power.verb;
-    if (how == NULL && verb != SCENARIO_PAUSE && verb != SCENARIO_RESUME) {
+    if (end == NULL && verb != SCENARIO_PAUSE && verb != SCENARIO_RESUME) {
         duty->latest = order;
         duty->may_be_off |= verb != SCENARIO_POWER_ON;
-    } else if (how != NULL && order == duty->latest && verb == SCENARIO_POWER_ON &&
-               order_terms_is_success(how)) {
+    } else if (end != NULL && order == duty->latest && verb == SCENARIO_POWER_ON &&
+               order_terms_is_success(end)) {
         duty->may_be_off = false;
         duty->should_run |= vm->cluster != SIM_NONE && vm->guest.machine != SCENARIO_PC &&
                             vm->replica.site_count == 0;
@@ -225,12 +224,12 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     }
     uint32_t vm = order_terms_vm(item);
     if (vm != SIM_NONE) {
-        change_duty(oracle, item, starts ? NULL : record->text);
-    } else if (order_terms_is(item, "replace-disk")) {
+        change_duty(oracle, item, starts ? NULL : record);
+    } else if (action_is(item, replace_disk)) {
         state->has_new_drive = true;
-    } else if (order_terms_is(item, "drain return pause-node resume-node")) {
+    } else if (action_has(item, ACTION_PAUSES_NODE | ACTION_RESUMES_NODE)) {
         state->stored_order = starts ? item : NULL;
-    } else if (order_terms_is(item, "shut-down power patch") && (starts || state->stopping > 0)) {
+    } else if (action_has(item, ACTION_SWITCHES_POWER) && (starts || state->stopping > 0)) {
         state->stopping = starts ? state->stopping + 1 : state->stopping - 1;
     }
 }

@@ -199,24 +199,24 @@ static void take_commit(void *context, const struct record *record)
 static enum evidence claim_of(const struct scenario_item *item, const struct order *order)
 {
     bool was_on = (order->evidence & WAS_ON) != 0;
-    if (order_terms_is(item, "restart")) {
+    if (action_is(item, restart)) {
         return STOPPED; /* a cluster boots it afterwards */
     }
-    if (order_terms_is(item, "fail-over") &&
+    if (action_is(item, fail_over) &&
         (has_text(item, "how", "planned") || has_text(item, "how", "unplanned"))) {
         return BOOTED;
     }
     if (scenario_action_moves_one(item->kind) && was_on) {
         return ARRIVED;
     }
-    if (order_terms_is(item, "apply-snapshot import restore")) {
+    if (action_has(item, ACTION_REVERTS_DISKS)) {
         return WENT_BACK;
     }
-    if (order_terms_is(item, "replicate") && has_text(item, "do", "now") &&
+    if (action_is(item, replicate) && has_text(item, "do", "now") &&
         has_text(item, "side", "primary")) {
         return REPLICATED;
     }
-    return order_terms_is(item, "shut-down patch") ? LOST_POWER : 0;
+    return action_has(item, ACTION_SHUTS_DOWN) ? LOST_POWER : 0;
 }
 
 static const char *lack_of(enum evidence evidence)
@@ -229,8 +229,7 @@ static const char *lack_of(enum evidence evidence)
                                     : "no node was switched off";
 }
 
-/* A drain that reports an empty node has left none of its VMs running there. Outside of a cluster
- * one that is still on its way is not yet among them. */
+/* A drain that reports an empty node has left none of its VMs running there. */
 static void judge_drained(struct oracle_run *oracle, const struct order *order, sim_time now)
 {
     const struct scenario_item *item = item_of(oracle, order);
@@ -238,9 +237,9 @@ static void judge_drained(struct oracle_run *oracle, const struct order *order, 
         const struct vm_instances *all = instances_of(oracle, vm);
         for (const struct instance *each = all->items;
              all->count > 0 && each < all->items + all->count; each++) {
-            bool came_alone = each->is_loaded && oracle->scenario->vms[vm].cluster == SIM_NONE;
+
             if (each->node == item->action.drain.node && each->running &&
-                (came_alone ? each->first_ran_at : each->created_at) < order->started_at) {
+                each->created_at < order->started_at) {
                 oracle_check(oracle, now, false,
                              "the drain '%s' reported an empty node, but %s still runs on %s",
                              item->name, oracle_vm_name(oracle, vm),
@@ -282,72 +281,27 @@ static void judge_unplanned(struct oracle_run *oracle, const struct order *order
     }
 }
 
-static bool has_any(const char *text, const char *const *parts)
+/* Storage that is merely slow or busy may outlast a `disk-wait` that was lowered. */
+static bool is_cut_short(const struct scenario_item *item, uint32_t cause)
 {
-    while (*parts != NULL && strstr(text, *parts) == NULL) {
-        parts++;
-    }
-    return *parts != NULL;
+    return cause == CAUSE_STORAGE_TIMEOUT && item->kind == SCENARIO_MIGRATE &&
+           item->action.migrate.policy.disk_wait_ns < USUAL_DISK_WAIT_NS;
 }
 
-/* Its own `time-limit` ends whatever it is waiting for. And storage that is merely slow or busy may
- * outlast a `disk-wait` that was lowered. */
-static bool is_cut_short(const struct scenario_item *item, const char *how)
-{
-    return strstr(how, "the time limit passed") != NULL ||
-           (order_terms_is(item, "live-migrate") &&
-            strstr(how, "storage did not answer in time") != NULL &&
-            item->action.migrate.policy.disk_wait_ns < USUAL_DISK_WAIT_NS);
-}
-
-/* Whether its reason is one that only a fault or another order can give, and both are long over. A
+/* Whether its cause is one that only a fault or another order can give, and both are long over. A
  * cluster's own moves are such orders, and so is the start of the run. */
 static bool blames_what_is_over(const struct oracle_run *oracle, const struct order *order,
-                                const char *how)
+                                uint32_t cause)
 {
-    static const char *const faults[] = {"not answer in time",
-                                         "the deadline passed",
-                                         "connection was reset",
-                                         "medium failed",
-                                         "refused the connection",
-                                         "are not valid",
-                                         "peer finished the stream",
-                                         "task was cancelled",
-                                         "found other data",
-                                         "did not get ready",
-                                         "another number of pages",
-                                         "arrived garbled",
-                                         "out of order",
-                                         "broke off",
-                                         "could not be fenced",
-                                         "is not settled",
-                                         "was interrupted",
-                                         "lost power",
-                                         "the cluster lost",
-                                         "is broken at",
-                                         "does not have the last changes",
-                                         "no access to the journal",
-                                         NULL};
-    static const char *const orders[] = {"is being",
-                                         "VM is migrating",
-                                         "already on its way",
-                                         "another migration",
-                                         "is in use by",
-                                         "is under way",
-                                         "is saved for",
-                                         "its host is s",
-                                         "is failing over",
-                                         "it was turned off",
-                                         NULL};
     const struct state *state = oracle->state;
     sim_time since = order->started_at - TOUCHES_ECHO_NS;
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
                    calm_later(state->own_move_at, state->link_changed_at) < since &&
                    touches_count(oracle) == 0 && oracle->scenario->software_count == 0 &&
                    (order->vm == SIM_NONE || !touches_lacks_room(oracle, order->vm));
-    return is_calm && !is_cut_short(item_of(oracle, order), how) && !order_terms_is_success(how) &&
-           (has_any(how, faults) ||
-            (calm_later(order->stirred_at, 0) < since && has_any(how, orders)));
+    return is_calm && !is_cut_short(item_of(oracle, order), cause) &&
+           cause_rows[cause].is_transient &&
+           (cause_rows[cause].class == CLASS_FAULT || calm_later(order->stirred_at, 0) < since);
 }
 
 /* An order that had the world to itself blames no damage, unless something can have done that, and no
@@ -357,17 +311,18 @@ static void judge_excuse(struct oracle_run *oracle, const struct order *order,
 {
     struct state *state = oracle->state;
     const struct calm *calm = calm_of(oracle);
+    const struct result result = order_terms_result(end);
     bool was_alone = calm_has_healed(calm) && calm->orders == 1 &&
                      calm_later(calm->disturbed_at, calm->ordered_at) <= order->started_at;
     if (was_alone && state->blaming == NULL && !state->is_tampered && !damage_on_any_disk(oracle) &&
-        !damage_in_any_flow(oracle) && blames_what_is_over(oracle, order, end->text)) {
+        !damage_in_any_flow(oracle) && blames_what_is_over(oracle, order, result.cause)) {
         state->blaming = order;
         state->excuse = arena_copy(oracle->arena, end->text, strlen(end->text));
         state->blamed_at = end->time;
     }
     if (was_alone && !state->is_tampered && !damage_on_any_disk(oracle) &&
-        !damage_in_any_flow(oracle) && strncmp(end->text, "failed", strlen("failed")) == 0 &&
-        strstr(end->text, " damaged") != NULL) {
+        !damage_in_any_flow(oracle) && result.outcome != OUTCOME_REFUSED &&
+        result.cause == CAUSE_DAMAGED) {
         const struct scenario_item *item = item_of(oracle, order);
         oracle_check(oracle, end->time, false,
                      "the %s '%s' found damage that no fault has done: %s", action_of(item)->word,
@@ -394,10 +349,9 @@ static void take_start(void *context, const struct record *record)
     order->stirred_at = calm_of(oracle)->ordered_at;
     order->touched_at = order->vm != SIM_NONE ? touches_last(oracle, order->vm) : CALM_LONG_AGO;
     state->orders = order;
-    state->has_prevented_quorum |= order_terms_is(item_of(oracle, order), "prevent-quorum");
-    state->is_tampered |=
-        order_terms_is(item_of(oracle, order), "put-file delete-file rename-file") ||
-        has_text(item_of(oracle, order), "do", "damage");
+    state->has_prevented_quorum |= action_is(item_of(oracle, order), prevent_quorum);
+    state->is_tampered |= action_has(item_of(oracle, order), ACTION_CHANGES_FILES) ||
+                          has_text(item_of(oracle, order), "do", "damage");
 }
 
 static void take_end(void *context, const struct record *record)
@@ -414,11 +368,11 @@ static void take_end(void *context, const struct record *record)
     }
     *link = order->next;
     const struct scenario_item *item = item_of(oracle, order);
-    enum evidence claim = order_terms_is_success(record->text) ? claim_of(item, order) : 0;
+    enum evidence claim = order_terms_is_success(record) ? claim_of(item, order) : 0;
     oracle_check(oracle, record->time, (order->evidence & claim) == claim,
                  "the %s '%s' reported success, but %s", action_of(item)->word, item->name,
                  lack_of(claim));
-    if (item->kind == SCENARIO_DRAIN && order_terms_is_success(record->text) &&
+    if (item->kind == SCENARIO_DRAIN && order_terms_is_success(record) &&
         calm_of(oracle)->orders == 1) {
         judge_drained(oracle, order, record->time);
     }
@@ -468,7 +422,7 @@ static int64_t saved_kibibytes(const struct scenario *scenario)
     int64_t kibibytes = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
-        if (order_terms_is(item, "snapshot") && order_terms_vm(item) != SIM_NONE) {
+        if (action_is(item, snapshot) && order_terms_vm(item) != SIM_NONE) {
             kibibytes +=
                 DEVICE_STATE_KIB + (scenario->vms[order_terms_vm(item)].memory_bytes >> 10);
         }
@@ -487,7 +441,7 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
                          : 0;
     const struct state *state = oracle->state;
     if (state->has_prevented_quorum ||
-        (state->has_quarantined && order_terms_is(item, "shut-down power return"))) {
+        (state->has_quarantined && action_has(item, ACTION_AWAITS_REJOIN))) {
         waits += ACTION_REJOIN_NS;
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
@@ -495,11 +449,11 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
         if (order->vm == SIM_NONE || order->vm == i) {
             waits += vm->failover.boot_ns;
         }
-        if (order->vm == i && order_terms_is(item, "replicate fail-over")) {
+        if (order->vm == i && action_has(item, ACTION_OF_REPLICA)) {
             rate_bps = vm->replica.rate_bps > 0 ? vm->replica.rate_bps : rate_bps;
         }
     }
-    if (order_terms_is(item, "export import restore")) {
+    if (action_has(item, ACTION_COPIES_VM)) {
         waits += calm_time_to_write(scenario, saved_kibibytes(scenario), rate_bps);
     }
     return waits + order_terms_time(item) + calm_time_to_copy(scenario, order->vm, rate_bps);
@@ -509,7 +463,7 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
  * node goes on where that starts next. */
 static bool waits_to_merge(const struct oracle_run *oracle, const struct order *order)
 {
-    if (!order_terms_is(item_of(oracle, order), "delete-snapshot") || order->vm == SIM_NONE) {
+    if (!action_is(item_of(oracle, order), delete_snapshot) || order->vm == SIM_NONE) {
         return false;
     }
     return instances_of(oracle, order->vm)->count > 0

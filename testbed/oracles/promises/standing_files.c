@@ -7,8 +7,6 @@
 
 #include <string.h>
 
-#define FILE_ORDERS "put-file delete-file rename-file"
-
 struct file_name {
     struct file_name *next;
     uint32_t volume;
@@ -72,7 +70,7 @@ void standing_files_start(struct standing_files *files, const struct oracle_run 
                           const struct scenario_item *order)
 {
     static const char *const keys[] = {"path", "to"};
-    for (size_t i = 0; i < 2 && order_terms_is(order, FILE_ORDERS); i++) {
+    for (size_t i = 0; i < 2 && action_has(order, ACTION_CHANGES_FILES); i++) {
         struct file_name *name = name_of(files, oracle, order, keys[i]);
         if (name != NULL) {
             name->is_contested = ++name->orders > 1;
@@ -81,10 +79,10 @@ void standing_files_start(struct standing_files *files, const struct oracle_run 
     }
 }
 
-static void settle(struct file_name *name, const char *how, bool is_there)
+static void settle(struct file_name *name, const struct record *end, bool is_there)
 {
-    bool is_refused = strncmp(how, "refused", strlen("refused")) == 0;
-    bool succeeded = order_terms_is_success(how);
+    bool is_refused = order_terms_is_refusal(end);
+    bool succeeded = order_terms_is_success(end);
     name->orders -= name->orders > 0 && (succeeded || is_refused);
     if (name->is_contested || !(succeeded || is_refused)) {
         name->state = FILE_UNKNOWN;
@@ -97,25 +95,25 @@ void standing_files_end(struct standing_files *files, struct oracle_run *oracle,
                         const struct scenario_item *order, const struct record *end)
 {
     struct file_name *name =
-        order_terms_is(order, FILE_ORDERS) ? name_of(files, oracle, order, "path") : NULL;
+        action_has(order, ACTION_CHANGES_FILES) ? name_of(files, oracle, order, "path") : NULL;
     if (name == NULL) {
         return;
     }
     struct file_name *to = name_of(files, oracle, order, "to");
-    bool puts = order_terms_is(order, "put-file");
+    bool puts = action_is(order, put_file);
     if (!puts && !name->is_contested && name->state != FILE_UNKNOWN && !files->is_forgotten &&
         !damage_on_any_disk(oracle)) {
         /* The folder of a new name may be what is missing. */
-        bool misses_it = strstr(end->text, "no such file") != NULL &&
+        bool misses_it = order_terms_result(end).cause == CAUSE_NOT_FOUND &&
                          (to == NULL || (strchr(to->path, '/') == NULL && !to->is_contested));
         bool is_there = name->state == FILE_THERE;
-        oracle_check(oracle, end->time, is_there ? !misses_it : !order_terms_is_success(end->text),
+        oracle_check(oracle, end->time, is_there ? !misses_it : !order_terms_is_success(end),
                      "the %s '%s' %s %s, which an earlier order has %s", action_of(order)->word,
                      order->name, is_there ? "did not find" : "found", name->path,
                      is_there ? "left there" : "removed");
     }
-    settle(name, end->text, puts);
+    settle(name, end, puts);
     if (to != NULL) {
-        settle(to, end->text, true);
+        settle(to, end, true);
     }
 }

@@ -10,6 +10,7 @@
 #include "cluster/groups/groups_records.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/vms/vms_records.h"
+#include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/trackers/calm.h"
@@ -105,10 +106,10 @@ static void take_start(void *context, const struct record *record)
     const struct oracle_run *oracle = context;
     struct state *state = state_of(context);
     const struct scenario_item *item = item_of(context, record);
-    if (item != NULL && order_terms_is(item, "patch")) {
+    if (item != NULL && action_is(item, patch)) {
         state->patch_at[item - oracle->scenario->timeline] = record->time;
     }
-    if (item != NULL && order_terms_is(item, "power unbind force-quorum") &&
+    if (item != NULL && action_has(item, ACTION_ACTS_AS_FAULT) &&
         order_terms_vm(item) == SIM_NONE) {
         take_fault(context, record);
     }
@@ -119,7 +120,7 @@ static void take_end(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     struct state *state = oracle->state;
     const struct scenario_item *item = item_of(oracle, record);
-    if (item == NULL || !order_terms_is(item, "patch") || !order_terms_is_success(record->text)) {
+    if (item == NULL || !action_is(item, patch) || !order_terms_is_success(record)) {
         return;
     }
     for (uint32_t node = 0; node < oracle->scenario->node_count; node++) {

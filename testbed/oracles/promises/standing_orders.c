@@ -8,6 +8,7 @@
  *  S4. A VM of a cluster runs only on its possible owners.
  *  S5. Files are where their orders have left them (standing_files.h). */
 #include "cluster/groups/groups_records.h"
+#include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_vms.h"
@@ -189,7 +190,7 @@ static struct node_promises *node_of(const struct oracle_run *oracle,
 
 static void start_for_node(struct node_promises *node, const struct scenario_item *item)
 {
-    if (order_terms_is(item, "return resume-node")) {
+    if (action_has(item, ACTION_RESUMES_NODE)) {
         node->is_contested &= node->resuming > 0;
         node->resuming++;
     } else {
@@ -205,11 +206,11 @@ static void count_at_start(struct vm_promises *vm, const struct scenario_item *i
 {
     bool is_many =
         order_terms_text(item, "all")[0] != 0 || order_terms_text(item, "subtree")[0] != 0;
-    if (order_terms_is(item, "snapshot")) {
+    if (action_is(item, snapshot)) {
         vm->most++;
-    } else if (order_terms_is(item, "delete-snapshot")) {
+    } else if (action_is(item, delete_snapshot)) {
         vm->fewest = is_many ? -ANY_NUMBER : vm->fewest - 1;
-    } else if (order_terms_is(item, "import restore fail-over")) {
+    } else if ((action_has(item, ACTION_REPLACES_FILES) || action_is(item, fail_over))) {
         vm->fewest = -ANY_NUMBER;
         vm->most = ANY_NUMBER;
     }
@@ -217,14 +218,14 @@ static void count_at_start(struct vm_promises *vm, const struct scenario_item *i
 
 static void count_success(struct vm_promises *vm, const struct scenario_item *item)
 {
-    vm->fewest += order_terms_is(item, "snapshot");
-    vm->most -= order_terms_is(item, "delete-snapshot") && order_terms_text(item, "all")[0] == 0;
+    vm->fewest += action_is(item, snapshot);
+    vm->most -= action_is(item, delete_snapshot) && order_terms_text(item, "all")[0] == 0;
 }
 
 static void count_refusal(struct vm_promises *vm, const struct scenario_item *item)
 {
-    vm->most -= order_terms_is(item, "snapshot");
-    vm->fewest += order_terms_is(item, "delete-snapshot");
+    vm->most -= action_is(item, snapshot);
+    vm->fewest += action_is(item, delete_snapshot);
 }
 
 static void take_snapshots(void *context, const struct record *record)
@@ -273,7 +274,7 @@ static void take_start(void *context, const struct record *record)
         if (!touches_spares(item) && !is_power(item, SCENARIO_POWER_OFF)) {
             release_needed(context, order_terms_vm(item));
         }
-    } else if (order_terms_is(item, "force-quorum")) {
+    } else if (action_is(item, force_quorum)) {
         forget_all(context);
     } else if (node_of(context, item) != NULL) {
         start_for_node(node_of(context, item), item);
@@ -287,19 +288,19 @@ static void take_end(void *context, const struct record *record)
         return;
     }
     standing_files_end(files_of(context), context, item, record);
-    bool succeeded = order_terms_is_success(record->text);
+    bool succeeded = order_terms_is_success(record);
     struct node_promises *node = node_of(context, item);
     if (order_terms_vm(item) != SIM_NONE) {
         end_for_vm(promises_of(context, order_terms_vm(item)), item, succeeded);
         if (succeeded) {
             count_success(promises_of(context, order_terms_vm(item)), item);
-        } else if (order_terms_is_refusal(record->text)) {
+        } else if (order_terms_is_refusal(record)) {
             count_refusal(promises_of(context, order_terms_vm(item)), item);
         }
-    } else if (node != NULL && order_terms_is(item, "return resume-node")) {
+    } else if (node != NULL && action_has(item, ACTION_RESUMES_NODE)) {
         node->resumed_by = succeeded && node->pausing == 0 && !node->is_contested ? item : NULL;
         node->resuming -= node->resuming > 0;
-    } else if (node != NULL && node->pausing > 0 && !order_terms_is(item, "force-quorum")) {
+    } else if (node != NULL && node->pausing > 0 && !action_is(item, force_quorum)) {
         node->pausing--;
     }
 }

@@ -16,13 +16,14 @@ enum effect { EVICTED, PAUSED, WENT_BACK, FAILED_OVER, EFFECTS };
 
 static const struct {
     enum scenario_part_kind subject;
-    const char *causes, *phrase;
+    uint32_t traits; /* of the orders that cause it */
+    const char *phrase;
 } effects[EFFECTS] = {
-    [EVICTED] = {SCENARIO_NODE, "evict", "was evicted"},
-    [PAUSED] = {SCENARIO_NODE, "drain pause-node patch shut-down power", "was paused"},
-    [WENT_BACK] = {SCENARIO_VM, "apply-snapshot import restore fail-over replicate",
+    [EVICTED] = {SCENARIO_NODE, ACTION_EVICTS, "was evicted"},
+    [PAUSED] = {SCENARIO_NODE, ACTION_PAUSES_NODE | ACTION_SWITCHES_POWER, "was paused"},
+    [WENT_BACK] = {SCENARIO_VM, ACTION_REVERTS_DISKS | ACTION_OF_REPLICA,
                    "went back to an earlier state"},
-    [FAILED_OVER] = {SCENARIO_VM, "fail-over replicate", "failed over"},
+    [FAILED_OVER] = {SCENARIO_VM, ACTION_OF_REPLICA, "failed over"},
 };
 
 /* Of one effect on one subject. */
@@ -85,7 +86,7 @@ static void count_order(struct oracle_run *oracle, const struct record *record, 
     uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
     for (enum effect effect = 0; effect < EFFECTS && index != SIM_NONE; effect++) {
         const struct scenario_item *order = &oracle->scenario->timeline[index];
-        bool is_cause = order_terms_is(order, effects[effect].causes);
+        bool is_cause = action_has(order, effects[effect].traits);
         for (uint32_t i = 0; is_cause && i < subject_count(oracle->scenario, effect); i++) {
             struct account *account = account_of(oracle, effect, i);
             if (!may_reach(order, (struct scenario_part){effects[effect].subject, i})) {
@@ -109,7 +110,7 @@ static void take_start(void *context, const struct record *record)
 
 static void take_end(void *context, const struct record *record)
 {
-    if (order_terms_is_refusal(record->text)) {
+    if (order_terms_is_refusal(record)) {
         count_order(context, record, true);
     }
 }

@@ -5,6 +5,7 @@
  *      status says that it waits for an administrator.
  *  P2. A VM that an unplanned failover has started twice runs once again when its two nodes can talk. */
 #include "cluster/replica/replica_records.h"
+#include "rt/reason.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_sites.h"
@@ -19,6 +20,7 @@
 
 struct sender {
     bool is_known;
+    bool lacks_room; /* an error since its last cycle has said so */
     enum replica_state state;
     sim_time sends_since, cycled_at;
     char why[RECORD_TEXT_MAX + 1];
@@ -52,7 +54,14 @@ static void take_cycle(void *context, const struct record *record)
     const struct replica_cycle_fields *said = record_fields(record);
     if (said->extended == 0) {
         sender_of(context, said->vm, said->site)->cycled_at = record->time;
+        sender_of(context, said->vm, said->site)->lacks_room = false;
     }
+}
+
+static void take_error(void *context, const struct record *record)
+{
+    const struct replica_error_fields *said = record_fields(record);
+    sender_of(context, said->vm, said->site)->lacks_room |= said->cause == CAUSE_NO_SPACE;
 }
 
 /* Two and a half of its longest interval, and at least the patience of the world. */
@@ -68,10 +77,9 @@ static sim_time limit_of(const struct scenario *scenario, uint32_t vm, bool at_a
  * sites can differ. */
 static bool may_need_help(const struct oracle_run *oracle, uint32_t vm, const struct sender *sender)
 {
-    bool lacks_room = strstr(sender->why, "full") != NULL || strstr(sender->why, "space") != NULL ||
-                      strstr(sender->why, "room") != NULL;
-    return sender->state == REPLICA_STATE_ERROR &&
-           (sender->cycled_at == 0 || lacks_room || oracle->scenario->vms[vm].layout != NULL);
+
+    return sender->state == REPLICA_STATE_ERROR && (sender->cycled_at == 0 || sender->lacks_room ||
+                                                    oracle->scenario->vms[vm].layout != NULL);
 }
 
 /* P1: since when the replica is owed a cycle, or SIM_NEVER. */
@@ -185,6 +193,7 @@ static void *open_state(struct oracle_run *oracle)
 static const struct reading readings[] = {
     READS(replica_record_kinds[REPLICA_STATUS], take_status),
     READS(replica_record_kinds[REPLICA_CYCLE], take_cycle),
+    READS(replica_record_kinds[REPLICA_ERROR], take_error),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},
 };

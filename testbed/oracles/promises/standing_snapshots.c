@@ -6,6 +6,7 @@
  *  P3. The tree is unknown from the moment that two of these orders overlap, one of them fails or
  *      repeats, or the VM gets other files. */
 #include "cluster/snapshots/snapshots_records.h"
+#include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_vms.h"
@@ -13,8 +14,6 @@
 #include "testbed/oracles/trackers/order_terms.h"
 
 #include <string.h>
-
-#define TREE_ORDERS "snapshot apply-snapshot delete-snapshot"
 
 struct taken {
     struct taken *next, *parent;
@@ -69,7 +68,7 @@ static bool follow(struct snapshot_tree *tree, const struct scenario_item *order
 {
     const char *name = order_terms_text(order, "name");
     struct taken *meant = find(tree, name);
-    if (order_terms_is(order, "snapshot")) {
+    if (action_is(order, snapshot)) {
         struct taken *taken = arena_alloc(arena, sizeof *taken);
         name = name[0] != '\0' ? name : order->given;
         *taken =
@@ -79,7 +78,7 @@ static bool follow(struct snapshot_tree *tree, const struct scenario_item *order
         delete_subtree(tree, NULL);
     } else if (meant == NULL) {
         return false;
-    } else if (order_terms_is(order, "apply-snapshot")) {
+    } else if (action_is(order, apply_snapshot)) {
         tree->present = meant;
     } else if (order_terms_text(order, "subtree")[0] != '\0') {
         delete_subtree(tree, meant);
@@ -93,14 +92,12 @@ static void take_start(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
     const struct scenario_item *item = item_of(oracle, record);
-    if (item != NULL && order_terms_is(item, TREE_ORDERS)) {
+    if (item != NULL && action_has(item, ACTION_CHANGES_SNAPSHOTS)) {
         struct snapshot_tree *tree = tree_of(oracle, order_terms_vm(item));
         tree->is_unknown |= tree->is_busy || item->repetitions > 1;
         tree->is_busy = true;
-    } else if (item != NULL &&
-               order_terms_is(
-                   item,
-                   "import restore fail-over put-file delete-file rename-file force-quorum")) {
+    } else if (item != NULL && (action_has(item, ACTION_CHANGES_FILES | ACTION_REPLACES_FILES) ||
+                                action_is(item, fail_over) || action_is(item, force_quorum))) {
         uint32_t vm = order_terms_vm(item);
         for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
             tree_of(oracle, i)->is_unknown |= vm == i || vm == SIM_NONE;
@@ -112,14 +109,14 @@ static void take_end(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     const struct scenario_item *item = item_of(oracle, record);
-    if (item == NULL || !order_terms_is(item, TREE_ORDERS)) {
+    if (item == NULL || !action_has(item, ACTION_CHANGES_SNAPSHOTS)) {
         return;
     }
     struct snapshot_tree *tree = tree_of(oracle, order_terms_vm(item));
-    bool has_succeeded = order_terms_is_success(record->text);
+    bool has_succeeded = order_terms_is_success(record);
     tree->is_busy = false;
     tree->is_unknown |=
-        damage_on_any_disk(oracle) || (!has_succeeded && !order_terms_is_refusal(record->text));
+        damage_on_any_disk(oracle) || (!has_succeeded && !order_terms_is_refusal(record));
     if (tree->is_unknown) {
         return;
     }
@@ -127,7 +124,7 @@ static void take_end(void *context, const struct record *record)
     if (has_succeeded && !follow(tree, item, oracle->arena)) {
         oracle_check(oracle, record->time, false,
                      "'%s' reported success with a snapshot that is gone", item->name);
-    } else if (meant != NULL && strstr(record->text, SNAPSHOTS_NONE_TEXT) != NULL) {
+    } else if (meant != NULL && order_terms_result(record).cause == CAUSE_NOT_FOUND) {
         oracle_check(oracle, record->time, false,
                      "'%s' misses the snapshot '%s', which no order has deleted", item->name,
                      meant->name);

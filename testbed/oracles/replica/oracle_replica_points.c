@@ -1,4 +1,5 @@
 /* testbed/oracles/replica/oracle_replica_points.c - a replica holds a state that the guest's disks had. */
+#include "rt/reason.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/oracles/replica/replica_checks.h"
 #include "testbed/oracles/trackers/damage.h"
@@ -61,7 +62,7 @@ static void take_ended(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     const struct replica_ended_fields *said = record_fields(record);
-    if (record_says(record, REPLICA_POINT_DAMAGED) && !damage_on_any_disk(oracle)) {
+    if (said->cause == CAUSE_DAMAGED && !damage_on_any_disk(oracle)) {
         oracle_check(oracle, record->time, ((const bool *)oracle->state)[said->vm],
                      "a recovery point of %s is damaged, although no fault has done that",
                      oracle_vm_name(oracle, (uint32_t)said->vm));

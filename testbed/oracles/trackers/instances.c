@@ -106,7 +106,6 @@ static void take_runs(void *context, const struct record *record)
     struct instance *instance = context;
     (void)record;
     instance->running = true;
-    instance->first_ran_at = instance->ran ? instance->first_ran_at : record->time;
     instance->ran = true;
 }
 

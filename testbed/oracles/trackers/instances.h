@@ -9,7 +9,7 @@
 struct instance {
     int64_t number;
     uint32_t vm, node;
-    sim_time created_at, first_ran_at;
+    sim_time created_at;
     bool running, ran;
     bool is_loaded; /* it goes on from the memory of another */
     bool boots;     /* its cluster has switched it on */

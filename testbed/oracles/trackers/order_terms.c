@@ -2,20 +2,9 @@
 #include "testbed/oracles/trackers/order_terms.h"
 
 #include "testbed/language/action.h"
+#include "testbed/language/run_records.h"
 
 #include <string.h>
-
-bool order_terms_is(const struct scenario_item *item, const char *words)
-{
-    const char *word = action_of(item)->word;
-    size_t length = strlen(word);
-    for (const char *at = words; (at = strstr(at, word)) != NULL; at++) {
-        if ((at == words || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0')) {
-            return true;
-        }
-    }
-    return false;
-}
 
 bool order_terms_is_order(const struct scenario_item *item)
 {
@@ -23,21 +12,20 @@ bool order_terms_is_order(const struct scenario_item *item)
            item->kind != SCENARIO_CONSOLE && item->kind != SCENARIO_STOP;
 }
 
-bool order_terms_is_success(const char *how)
+struct result order_terms_result(const struct record *end)
 {
-    static const char *const words[] = {"succeeded", "done", "completed", "empty", "all are back"};
-    size_t length = strcspn(how, ":");
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        if (strlen(words[i]) == length && strncmp(how, words[i], length) == 0) {
-            return true;
-        }
-    }
-    return false;
+    const struct action_ends_fields *said = record_fields(end);
+    return result_with((enum order_outcome)said->outcome, (uint32_t)said->cause, end->text);
 }
 
-bool order_terms_is_refusal(const char *how)
+bool order_terms_is_success(const struct record *end)
 {
-    return strncmp(how, "refused", strlen("refused")) == 0;
+    return order_terms_result(end).outcome == OUTCOME_SUCCEEDED;
+}
+
+bool order_terms_is_refusal(const struct record *end)
+{
+    return order_terms_result(end).outcome == OUTCOME_REFUSED;
 }
 
 static const void *member_of(const void *arguments, const struct schema_key *key)

@@ -4,16 +4,18 @@
 #ifndef ORRERY_TESTBED_ORDER_TERMS_H
 #define ORRERY_TESTBED_ORDER_TERMS_H
 
+#include "sim/recording/record.h"
 #include "testbed/language/scenario_timeline.h"
+#include "words/results.h"
 
 /* An administrator's order: no traffic, fault or typing. */
 bool order_terms_is_order(const struct scenario_item *item);
-/* Whether its action is one of these words, which spaces separate. */
-bool order_terms_is(const struct scenario_item *item, const char *words);
-/* Whether an order that ends with this text says that it has done what was asked. */
-bool order_terms_is_success(const char *how);
-/* Whether it says that it has changed nothing. */
-bool order_terms_is_refusal(const char *how);
+/* What a record action.ends says. */
+struct result order_terms_result(const struct record *end);
+/* Whether that is that the order has done what was asked. */
+bool order_terms_is_success(const struct record *end);
+/* Whether it is that the order has changed nothing. */
+bool order_terms_is_refusal(const struct record *end);
 /* The VM that it is about, or SIM_NONE. */
 uint32_t order_terms_vm(const struct scenario_item *item);
 /* Calls `visit` for each part that it names, but for those that it may choose among. */

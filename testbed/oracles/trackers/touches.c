@@ -7,6 +7,7 @@
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "nic/net_records.h"
+#include "testbed/language/action.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
@@ -26,13 +27,6 @@
 
 #include <string.h>
 
-#define SPARING_ORDERS                                                                             \
-    "live-migrate quick-migrate drain return cancel move-vm prefer pause-node resume-node join "   \
-    "snapshot delete-snapshot export backup replicate move-storage add-disk resize-disk "          \
-    "move-volume redirect extend-volume add-space set-memory demand bind"
-/* Unless they say for how long, or are refused. */
-#define LASTING_ORDERS                                                                             \
-    "maintenance evict force-quorum force-luns prevent-quorum delete-file rename-file"
 /* A shorter lease ends before a second election if the votes of the first are split. */
 #define ELECTIONS_HEARTBEATS 5
 /* An initiator waits so long before it aborts a command. */
@@ -90,7 +84,7 @@ static bool is_recent(struct trouble trouble, sim_time now)
 
 bool touches_spares(const struct scenario_item *order)
 {
-    return order_terms_is(order, SPARING_ORDERS);
+    return action_has(order, ACTION_KEEPS_VMS_RUNNING);
 }
 
 /* ---- what reaches a VM ---- */
@@ -508,7 +502,7 @@ static void order_vm(struct change change, const struct scenario_item *item, uin
     const struct scenario *scenario = change.oracle->scenario;
     struct state *state = change.oracle->state;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        if (i != vm && !(order_terms_is(item, "fail-over") && share_a_lun(scenario, vm, i))) {
+        if (i != vm && !(action_is(item, fail_over) && share_a_lun(scenario, vm, i))) {
             continue;
         }
         apply(&state->vms[i].orders, change);
@@ -520,10 +514,10 @@ static void order_vm(struct change change, const struct scenario_item *item, uin
 }
 
 /* T5. An import that is interrupted leaves disks that fail all requests, until the next succeeds. */
-static void end_import(struct vm_troubles *vm, const char *how)
+static void end_import(struct vm_troubles *vm, const struct record *end)
 {
     bool is_half_replaced =
-        order_terms_is_refusal(how) ? vm->is_half_replaced : !order_terms_is_success(how);
+        order_terms_is_refusal(end) ? vm->is_half_replaced : !order_terms_is_success(end);
     vm->own.count = vm->own.count + is_half_replaced - vm->is_half_replaced;
     vm->is_half_replaced = is_half_replaced;
 }
@@ -564,26 +558,26 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
     if (item == NULL || !order_terms_is_order(item) || !is_news(oracle, index, starts)) {
         return;
     }
-    struct change change = {oracle, record->time, starts ? 1 : -1, order_terms_is(item, "patch")};
+    struct change change = {oracle, record->time, starts ? 1 : -1, action_is(item, patch)};
     if (change.is_weighed) {
         join_episode(oracle, record->time)->reboots_nodes = true;
     }
     if (order_terms_vm(item) != SIM_NONE) {
         order_vm(change, item, order_terms_vm(item));
-        if (!starts && order_terms_is(item, "import restore")) {
-            end_import(&((struct state *)oracle->state)->vms[order_terms_vm(item)], record->text);
+        if (!starts && action_has(item, ACTION_REPLACES_FILES)) {
+            end_import(&((struct state *)oracle->state)->vms[order_terms_vm(item)], record);
         }
-    } else if (!starts && order_terms_is(item, "join") && order_terms_is_success(record->text)) {
+    } else if (!starts && action_is(item, join) && order_terms_is_success(record)) {
         order_terms_parts(item, rejoin, &change);
     } else if (touches_spares(item)) {
         order_terms_parts(item, order_part, &change);
-    } else if (starts || !order_terms_is(item, LASTING_ORDERS) || order_terms_time(item) > 0 ||
-               order_terms_is_refusal(record->text)) {
+    } else if (starts || !action_has(item, ACTION_HARM_LASTS) || order_terms_time(item) > 0 ||
+               order_terms_is_refusal(record)) {
         order_terms_parts(item, touch, &change);
-    } else if (order_terms_is(item, "evict")) {
+    } else if (action_is(item, evict)) {
         order_terms_parts(item, evict, &change);
     }
-    if (starts && order_terms_is(item, "force-quorum")) {
+    if (starts && action_is(item, force_quorum)) {
         apply_to_world(&((struct state *)oracle->state)->wires, change);
     }
 }
@@ -717,7 +711,7 @@ static void take_lack_of_room(void *context, const struct record *record)
 static void take_waits(void *context, const struct record *record)
 {
     const struct group_waits_fields *said = record_fields(record);
-    if (strstr(record->text, GROUPS_NO_ROOM_TEXT) != NULL) {
+    if (said->cause == CAUSE_NO_SPACE) {
         find_full(context, (uint32_t)said->vm, record->time);
     }
 }
@@ -734,7 +728,7 @@ static void take_share_pause(void *context, const struct record *record)
 static void take_replica_error(void *context, const struct record *record)
 {
     const struct replica_error_fields *said = record_fields(record);
-    if (strstr(record->text, REPLICA_NO_SPACE_TEXT) != NULL) {
+    if (said->cause == CAUSE_NO_SPACE) {
         struct oracle_run *oracle = context;
         const struct state *state = oracle->state;
         uint32_t vm = (uint32_t)said->vm;
