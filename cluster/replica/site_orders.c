@@ -7,8 +7,10 @@
 #include "cluster/storage/layout.h"
 #include "rt/reason.h"
 
-#define LOST_SITE   REASON(IO_ERROR, "the node has no access to the journal")
-#define LOST_COMMIT REASON(IO_ERROR, "the node has no access to the journal; the failover may still go on from there")
+#define LOST_SITE REASON(IO_ERROR, "the node has no access to the journal")
+#define LOST_COMMIT                                                                                \
+    REASON(IO_ERROR,                                                                               \
+           "the node has no access to the journal; the failover may still go on from there")
 #define NOT_PRIMARY REASON(WRONG_STATE, "this site is not the primary")
 #define NO_SURVEY   REASON(NO_MEMORY, "the node has no memory to ask the other sites")
 

@@ -312,8 +312,8 @@ RT_BLOCKS static enum rt_error open_file(struct tree *tree, const struct layer *
     err = err != RT_OK ? err : open_vhd(tree, layer, of, &options, out, why, deadline);
     bool is_foreign = of->sectors_min > 0 && tree->manifest.identity != tree->identity;
     if (err == RT_INVALID && is_foreign && layer->number == 0 && out->vhd != NULL) {
-        format_text(tree->why, sizeof tree->why, REASON(DAMAGED, "%s does not fit disk %u: %s"),
-                    name, disk + 1, why);
+        format_text(tree->why, sizeof tree->why,
+                    REASON(INCOMPATIBLE, "%s does not fit disk %u: %s"), name, disk + 1, why);
         return RT_INVALID;
     }
     if (err == RT_NOT_FOUND || err == RT_INVALID) {

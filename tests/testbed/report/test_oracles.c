@@ -179,11 +179,11 @@ static const struct row {
     {"a copy that was given", GIVEN RUNS("11.1s") "12s node1 node.totals 0 0 1 0 0\nend 12s\n",
      ORACLE_LEAKS, "12s", "node1 keeps the memory of a copy of web"},
     {"settled just now, connections linger",
-     "boot\n5s node1 migration.ordered 1 : web\n11.5s node1 migration.ended 1 1 5 : completed\n"
+     "boot\n5s node1 migration.ordered 1 : web\n11.5s node1 migration.ended 1 1 5 0 0 : completed\n"
      "12s node2 node.totals 0 0 2 1 0\nend 12s\n",
      ORACLES, NULL, NULL},
     {"settled long ago",
-     "boot\n5s node1 migration.ordered 1 : web\n10.5s node1 migration.ended 1 1 5 : completed\n"
+     "boot\n5s node1 migration.ordered 1 : web\n10.5s node1 migration.ended 1 1 5 0 0 : completed\n"
      "12s node2 node.totals 0 0 2 0 0\nend 12s\n",
      ORACLE_LEAKS, "12s", "node2: no migration is open, streams are: 1"},
     {"a peer died not long ago",

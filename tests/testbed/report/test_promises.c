@@ -23,7 +23,7 @@ static const char scenario[] =
 #define FAULT(name, from, to)                                                                      \
     from " " name " fault.starts 0 1 : link\n" to " " name " fault.stops 0 : link\n"
 #define ORDER(name, at, how)                                                                       \
-    at " " name " action.starts 1 : order\n" at " " name " action.ends 1 : " how "\n"
+    at " " name " action.starts 1 : order\n" at " " name " action.ends 1 " how "\n"
 #define FAILS(at)        at " web io.stalled 0 1s 0s 3 0\n"
 #define REBOOTS(at)      at " web vm.created 2 node1 256\n" at " web vm.runs 2 node1\n"
 #define HALTS            "5s halt action.starts 1 : power\n5s web vm.gone 1 node1 1 0\n"
@@ -53,10 +53,10 @@ static const struct {
      ORACLE_BYSTANDER, TRUTH_FALSE, "throttled"},
     {"long after it", "boot\n" FAULT("near", "5s", "8s") FAILS("40s") END("40s"), ORACLE_BYSTANDER,
      TRUTH_FALSE, "3 requests"},
-    {"during a snapshot", "boot\n" ORDER("snap", "8s", "succeeded") FAILS("9s") END("9s"),
+    {"during a snapshot", "boot\n" ORDER("snap", "8s", "0 0 : succeeded") FAILS("9s") END("9s"),
      ORACLE_BYSTANDER, TRUTH_FALSE, "3 requests"},
     {"a snapshot exposes it",
-     "boot\n" FAULT("far", "5s", "6s") ORDER("snap", "8s", "succeeded") FAILS("9s") END("9s"),
+     "boot\n" FAULT("far", "5s", "6s") ORDER("snap", "8s", "0 0 : succeeded") FAILS("9s") END("9s"),
      ORACLE_BYSTANDER, TRUTH_TRUE, ""},
     {"for lack of room", "boot\n8s web io.refused 0 1\n" FAILS("99s") END("99s"), ORACLE_BYSTANDER,
      TRUTH_UNKNOWN, ""},
@@ -82,19 +82,20 @@ static const struct {
     {"a machine stays off",
      "boot\n5s snap action.starts 1 : order\n6s array machine.state 1 : off\n" END("900s"),
      ORACLE_ORDERS, TRUTH_UNKNOWN, ""},
-    {"a success without effect", "boot\n" ORDER("back", "5s", "succeeded") END("9s"), ORACLE_ORDERS,
-     TRUTH_FALSE, "did not go back"},
-    {"a refusal", "boot\n" ORDER("back", "5s", "refused: why") END("9s"), ORACLE_ORDERS, TRUTH_TRUE,
-     ""},
-    {"damage from nowhere", "boot\n" ORDER("back", "5s", "failed: it is damaged") END("9s"),
+    {"a success without effect", "boot\n" ORDER("back", "5s", "0 0 : succeeded") END("9s"),
+     ORACLE_ORDERS, TRUTH_FALSE, "did not go back"},
+    {"a refusal", "boot\n" ORDER("back", "5s", "2 1 : refused: why") END("9s"), ORACLE_ORDERS,
+     TRUTH_TRUE, ""},
+    {"damage from nowhere", "boot\n" ORDER("back", "5s", "1 25 : failed: it is damaged") END("9s"),
      ORACLE_ORDERS, TRUTH_FALSE, "found damage"},
-    {"off, and on again", "boot\n" HALTS "5s halt action.ends 1 : done\n" REBOOTS("7s") END("9s"),
-     ORACLE_ORDERS, TRUTH_FALSE, "'halt' has switched it off"},
+    {"off, and on again",
+     "boot\n" HALTS "5s halt action.ends 1 0 0 : done\n" REBOOTS("7s") END("9s"), ORACLE_ORDERS,
+     TRUTH_FALSE, "'halt' has switched it off"},
     {"by another order",
-     "boot\n" HALTS "5s halt action.ends 1 : done\n" ORDER("wake", "6s", "done") REBOOTS("7s")
-         END("9s"),
+     "boot\n" HALTS "5s halt action.ends 1 0 0 : done\n" ORDER("wake", "6s", "0 0 : done")
+         REBOOTS("7s") END("9s"),
      ORACLE_ORDERS, TRUTH_TRUE, ""},
-    {"it never goes off", "boot\n" ORDER("halt", "5s", "done") END("200s"), ORACLE_ORDERS,
+    {"it never goes off", "boot\n" ORDER("halt", "5s", "0 0 : done") END("200s"), ORACLE_ORDERS,
      TRUTH_FALSE, "still runs"},
 };
 
