@@ -30,7 +30,8 @@ struct converter {
     const char *folder;
     struct text head, nodes, images, vms, ready; /* the parts of the scenario */
     uint32_t left_out;
-    json_t *volumes; /* the named ones, each with the first service that has it */
+    json_t *volumes;  /* the named ones, each with the first service that has it */
+    json_t *archives; /* the same for images */
     /* Of the present service. */
     json_t *unused;
     const char *name;
@@ -243,25 +244,43 @@ static const char *ready_of(struct converter *c, const json_t *service, const ch
     return text_close(c->arena, &text);
 }
 
-static uint32_t memory_of(struct converter *c, const json_t *service)
+/* Of "512m" or "2g"; 0 if it is no such size, or too large. */
+static uint32_t mebibytes_of(const char *text)
 {
     char *unit = NULL;
-    const json_t *limit = use(c, service, "mem_limit");
-    const json_t *resources = json_object_get(json_object_get(service, "deploy"), "resources");
-    limit = limit != NULL ? limit : json_object_get(json_object_get(resources, "limits"), "memory");
-    const char *text = text_of(c, limit);
     unsigned long long count = strtoull(text, &unit, 10);
     const char *units = "bkmg",
                *found = strchr(units, *unit != '\0' ? tolower((unsigned char)*unit) : 'b');
     uint64_t mebibytes =
         found != NULL && count <= UINT32_MAX ? count << 10 * (found - units) >> 20 : 0;
-    if (mebibytes == 0 || mebibytes > 60000) {
+    return mebibytes <= 60000 ? (uint32_t)mebibytes : 0;
+}
+
+/* The largest -Xms or -Xmx of a JVM in a command and its environment, or 0. */
+static uint32_t heap_of(const char *command)
+{
+    uint32_t most = 0;
+    for (const char *at = command; at != NULL && (at = strstr(at, "-Xm")) != NULL; at++) {
+        uint32_t heap = at[3] == 's' || at[3] == 'x' ? mebibytes_of(at + 4) : 0;
+        most = heap > most ? heap : most;
+    }
+    return most;
+}
+
+static uint32_t memory_of(struct converter *c, const json_t *service, const char *command)
+{
+    const json_t *limit = use(c, service, "mem_limit");
+    const json_t *resources = json_object_get(json_object_get(service, "deploy"), "resources");
+    limit = limit != NULL ? limit : json_object_get(json_object_get(resources, "limits"), "memory");
+    const char *text = text_of(c, limit);
+    uint32_t mebibytes = mebibytes_of(text);
+    if (mebibytes == 0) {
         if (limit != NULL) {
             leave_out(c, c->vms.out, text, "this limit of memory");
         }
-        return MEMORY_MIB;
+        return MEMORY_MIB + heap_of(command);
     }
-    return (uint32_t)mebibytes + KERNEL_MIB;
+    return mebibytes + KERNEL_MIB;
 }
 
 static void add_writable(struct converter *c, const char *volume, const char *target, FILE *out)
@@ -316,10 +335,18 @@ static void add_volume(struct converter *c, const json_t *volume, FILE *files, F
 
 static void print_image(struct converter *c, const json_t *service, const char *files)
 {
-    const json_t *image = use(c, service, "image");
-    fprintf(c->images.out, "  \"%s\":\n    oci: \"%s.tar\"   # docker save -o %s.tar ", c->name,
-            c->name, c->name);
-    print_value(c->images.out, image != NULL ? text_of(c, image) : "the image that Compose builds");
+    const json_t *given = use(c, service, "image");
+    const char *image = given != NULL ? text_of(c, given) : "the image that Compose builds";
+    const char *first = json_string_value(json_object_get(c->archives, image));
+    fprintf(c->images.out, "  \"%s\":\n    oci: \"%s.tar\"", c->name,
+            first != NULL ? first : c->name);
+    if (first == NULL) {
+        fprintf(c->images.out, "   # docker save -o %s.tar ", c->name);
+        print_value(c->images.out, image);
+    }
+    if (first == NULL && given != NULL) {
+        json_object_set_new(c->archives, image, json_string(c->name));
+    }
     fprintf(c->images.out, "\n%s%s", files[0] != '\0' ? "    files:\n" : "", files);
 }
 
@@ -395,7 +422,7 @@ static void add_service(struct converter *c, const char *given, json_t *service)
     const char *folders = text_close(c->arena, &writable), *preamble = preamble_of(c, service);
     const char *run = run_of(c, service, preamble), *ready = ready_of(c, service, preamble);
     const char *user = text_of(c, use(c, service, "user"));
-    uint32_t memory = memory_of(c, service);
+    uint32_t memory = memory_of(c, service, run);
     if (strchr(user, ':') != NULL) {
         leave_out(c, out, strchr(user, ':') + 1, "a service has the group of its user");
     }
@@ -483,7 +510,8 @@ struct compose_result compose_import(struct arena *arena, const struct import_fi
                                      const char *folder)
 {
     struct compose_result result = {0};
-    struct converter c = {.arena = arena, .folder = folder, .volumes = json_object()};
+    struct converter c = {
+        .arena = arena, .folder = folder, .volumes = json_object(), .archives = json_object()};
     json_t *root = compose_tree_read(arena, file, &result.error);
     result.vm_count = (uint32_t)json_object_size(json_object_get(root, "services"));
     if (root != NULL && (result.vm_count == 0 || result.vm_count > SERVICES_MAX)) {
@@ -497,5 +525,6 @@ struct compose_result compose_import(struct arena *arena, const struct import_fi
     }
     json_decref(root);
     json_decref(c.volumes);
+    json_decref(c.archives);
     return result;
 }

@@ -78,7 +78,7 @@ done
 cat >odd.yaml <<'END'
 services:
   one: {image: a, entrypoint: [], volumes: [both:/system/x, {type: bind, source: copy, target: /copy, read_only: true}]}
-  two: {image: a, command: "${A:-${B:-z}} {name}", volumes: [both:/b], healthcheck: {test: never, disable: true}}
+  two: {image: a, environment: {JAVA_OPTS: -Xms512m -Xmx1g}, command: "${A:-${B:-z}} {name}", volumes: [both:/b], healthcheck: {test: never, disable: true}}
 END
 expect_exit 0 "$orrery" new --from odd.yaml
 expect_exit 0 cat odd-orrery.yaml
@@ -86,6 +86,8 @@ for word in 'not shared with one' 'writable: ["/system/x"]' 'to: "/copy"' 'it is
     expect_said "$word"
 done
 ! grep -q never out || fail 'a disabled health check is used'
+expect_said 'memory: 1536MiB'
+! grep -q two.tar out || fail 'one image is to be saved twice'
 for text in $'services: {a: {}}\n---\nservices: {b: {}}' 'services: [' 'services: {a: &a {x: *a}}' 'services: 5' 'services: {a.b: {}, a-b: {}}'; do
     echo "$text" >bad.yaml
     expect_exit 2 "$orrery" new --from bad.yaml
