@@ -82,9 +82,11 @@ enum fault_kind {
     FAULT_STORE_LATENCY, /* machine: each write to it takes so much longer, ns */
     FAULT_DISK_DEAD,     /* disk: every request fails */
     /* Of PC guests. */
-    FAULT_KILL,    /* VM: the processes of a service die; with `for:`, it stays down so long */
-    FAULT_PAUSE,   /* VM: they stand still */
-    FAULT_STUTTER, /* VM: its processors stall for random times up to this, ns */
+    FAULT_KILL,      /* VM: the processes of a service die; with `for:`, it stays down so long */
+    FAULT_PAUSE,     /* VM: they stand still */
+    FAULT_STUTTER,   /* VM: its processors stall for random times up to this, ns */
+    FAULT_DISK_FULL, /* VM: /data has no room */
+    FAULT_DAMAGE,    /* VM: a byte of a file changes, at once */
     FAULT_KINDS
 };
 

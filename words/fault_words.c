@@ -151,6 +151,8 @@ static const struct words {
                              " longer to write to @ store"},
     [FAULT_KILL] = {{"had", "has", "have"}, NO_VALUE, " @ software killed"},
     [FAULT_PAUSE] = {{"had", "has", "have"}, NO_VALUE, " @ software paused"},
+    [FAULT_DISK_FULL] = {{"had", "has", "have"}, NO_VALUE, " a full disk"},
+    [FAULT_DAMAGE] = {{"had", "has", "have"}, NO_VALUE, " a file damaged"},
     [FAULT_STUTTER] = {{"stuttered by up to ", "stutters by up to ", "stutter by up to "},
                        QUANTITY_TIME,
                        ""},
@@ -186,9 +188,9 @@ const char *fault_words(int64_t kind, int64_t value, enum fault_tense tense, con
 bool fault_strikes_once(int64_t kind)
 {
     static const enum fault_kind instants[] = {
-        FAULT_REBOOT,       FAULT_RESET,           FAULT_FORGET,        FAULT_CLOCK_STEP,
-        FAULT_TCP_RESET,    FAULT_TCP_BLIND_RESET, FAULT_TCP_HALF_OPEN, FAULT_FAIL_OVER,
-        FAULT_TARGET_RESET, FAULT_MEMORY_ERROR};
+        FAULT_REBOOT,    FAULT_RESET,        FAULT_FORGET,          FAULT_CLOCK_STEP,
+        FAULT_DAMAGE,    FAULT_TCP_RESET,    FAULT_TCP_BLIND_RESET, FAULT_TCP_HALF_OPEN,
+        FAULT_FAIL_OVER, FAULT_TARGET_RESET, FAULT_MEMORY_ERROR};
     for (size_t i = 0; i < sizeof instants / sizeof *instants; i++) {
         if (kind == (int64_t)instants[i]) {
             return true;

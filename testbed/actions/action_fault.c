@@ -10,6 +10,7 @@
 #include "testbed/language/rules/trigger_rules.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/report/report_private.h"
+#include "testbed/report/report_services.h"
 #include "testbed/report/teller.h"
 #include "testbed/run/timeline_item.h"
 
@@ -136,6 +137,9 @@ static void tell_fault(const struct teller *teller, uint32_t item)
                    report_plural(found_off, "machine was", "machines were", figure));
     }
     report_add_hits(&text, teller->result, item, hits);
+    if (judge_command(teller->judge, item) != NULL) {
+        report_add_last_lines(&text, &judge_command(teller->judge, item)->output);
+    }
     teller_say(teller, &text);
 }
 

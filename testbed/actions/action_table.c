@@ -61,6 +61,7 @@
     ROW(exec) \
     ROW(workload) \
     ROW(replace_disk) \
+    ROW(burst) \
     /* end of the table */
 /* clang-format on */
 

@@ -8,13 +8,29 @@
 
 #include <string.h>
 
-#define OPERATIONS_MAX 500000
+#define OPERATIONS_MAX   500000
+#define CHECKUP_TIMEOUTS 20 /* enough for four tries, each twice as long as the last */
 
 #define COMMAND(member, text)                                                                      \
     .name = #member, AT(scenario_workload, member), .type = SCHEMA_TEXT, .meaning = (text)
 
 static const struct schema_group workload_groups[] = {
     {.what = "an operation", .required = true, .exclusive = true}};
+
+static const struct schema_choice isolations[] = {
+    {"read-committed", TXN_READ_COMMITTED, "no G0, G1a, G1b or G1c"},
+    {"snapshot-isolation", TXN_SNAPSHOT_ISOLATION,
+     "also no cycle without two anti-dependencies in a row, and so no lost update"},
+    {"repeatable-read", TXN_REPEATABLE_READ, "as Adya defines it; for lists the same as the next"},
+    {"serializable", TXN_SERIALIZABLE, "no cycle of dependencies"},
+    {"strict-serializable", TXN_STRICT_SERIALIZABLE, "also none with the order in real time"},
+    {0}};
+
+static const struct schema_choice checkups[] = {
+    {"none", SCENARIO_CHECKS_NOTHING, "`list` is tried until one server answers"},
+    {"reads", SCENARIO_CHECKS_READS, "all services become ready, and each server is read"},
+    {"full", SCENARIO_CHECKS_WRITES, "a new write succeeds too; the default of `orrery fuzz`"},
+    {0}};
 
 static const struct schema_key workload_keys[] = {
     {.name = "vm",
@@ -40,14 +56,42 @@ static const struct schema_key workload_keys[] = {
      .group = 1},
     {COMMAND(list, "Prints the set, a number on each line. It runs after the operations, when the "
                    "other items of the timeline are over, and again until it succeeds.")},
-    {COMMAND(read, "Prints the register, or nothing if it was never written."), .after = "write"},
+    {COMMAND(read, "Prints the register, or nothing if it was never written. Beside `run`, the "
+                   "checkup reads key 0 with it.")},
+    {COMMAND(cas,
+             "Writes `{value}` if the register holds `{old}`, and ends with status 0 only then."),
+     .after = "write"},
+    {COMMAND(final, "What the checkup runs for each `{server}`: a client that reports a read, and "
+                    "then a write of `{value}`."),
+     .after = "run"},
+    {.name = "isolation",
+     AT(scenario_workload, isolation),
+     .type = SCHEMA_CHOICE,
+     .choices = isolations,
+     .default_text = "serializable",
+     .after = "run",
+     .meaning = "What `isolated` demands of transactions."},
+    {.name = "checkup",
+     AT(scenario_workload, checkup),
+     .type = SCHEMA_CHOICE,
+     .choices = checkups,
+     .default_text = "reads",
+     .meaning = "What the servers have to show when the operations and the faults are over."},
+    {.name = "checkup-timeout",
+     AT(scenario_workload, checkup_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_S,
+     .max = YEAR,
+     .derived = "20 times `timeout`, and at least 1min",
+     .meaning = "How long they have for that."},
     {.name = "list-from",
      AT(scenario_workload, list_from),
      .type = SCHEMA_PART_LIST,
      .parts = PART(SCENARIO_VM),
      .derived = "`servers`",
      .after = "list",
-     .meaning = "The VMs that `list` asks, in turn until one answers."},
+     .meaning = "The VMs that `list` asks."},
     {.name = "for",
      AT(scenario_workload, for_ns),
      .type = SCHEMA_QUANTITY,
@@ -90,7 +134,8 @@ static const struct schema_key workload_keys[] = {
      .min = 1,
      .max = 100000000,
      .default_text = "10000000",
-     .meaning = "After so many steps of the search for an order, `linearizable` is unknown."},
+     .meaning = "After so many steps of the search for an order, `linearizable` is unknown. Unique "
+                "values need no search."},
 };
 
 static const struct schema_map workload_map = {
@@ -100,19 +145,23 @@ static const struct schema_map workload_map = {
     GROUPS(workload_groups),
     .meaning =
         "Runs operations against servers, and checks their history. It ends when they and "
-        "the other items of the timeline are over, and `list` has succeeded (docs/software.md).",
+        "the other items of the timeline are over, and its checkup is too (docs/software.md).",
 };
 
 static void check_placeholders(const struct scenario_workload *workload, const char *key,
                                const char *command, struct diagnostics *diagnostics)
 {
-    bool changes = command == workload->add || command == workload->write;
+    bool changes =
+        command == workload->add || command == workload->write || command == workload->cas;
     bool is_own = command == workload->run;
     bool has_servers =
         workload->servers.count > 0 || (command == workload->list && workload->list_from.count > 0);
     const char *trouble = NULL;
-    if (changes != (strstr(command, "{value}") != NULL)) {
-        trouble = changes ? "the command needs {value}" : "only 'add' and 'write' have a {value}";
+    if (command != workload->final && changes != (strstr(command, "{value}") != NULL)) {
+        trouble =
+            changes ? "the command needs {value}" : "only a command that writes has a {value}";
+    } else if (command == workload->cas && strstr(command, "{old}") == NULL) {
+        trouble = "the command needs {old}";
     } else if (strstr(command, is_own ? "{server}" : "{servers}") != NULL) {
         trouble = "'run' has {servers}, and the other commands have a {server}";
     } else if (!has_servers && strstr(command, "{server") != NULL &&
@@ -127,10 +176,10 @@ static void check_placeholders(const struct scenario_workload *workload, const c
 static void check(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics)
 {
-    static const char *const keys[] = {"add", "list", "write", "read", "run"};
-    const struct scenario_workload *workload = action_arguments(item);
+    static const char *const keys[] = {"add", "list", "write", "read", "run", "cas", "final"};
+    struct scenario_workload *workload = (struct scenario_workload *)action_arguments(item);
     const char *const commands[] = {workload->add, workload->list, workload->write, workload->read,
-                                    workload->run};
+                                    workload->run, workload->cas,  workload->final};
     image_rules_check_vm(scenario, workload->source, workload->vm, diagnostics);
     image_rules_check_command(workload->source, "user", diagnostics);
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
@@ -139,12 +188,23 @@ static void check(struct scenario *scenario, struct scenario_item *item,
             check_placeholders(workload, keys[i], commands[i], diagnostics);
         }
     }
-    if (workload->add != NULL && workload->list == NULL) {
+    if (workload->add != NULL && yaml_tree_get(workload->source, "list") == NULL) {
         diagnostics_error(diagnostics, loader_place(workload->source, "add"),
                           "'list' is missing: what prints the values that were added?");
-    } else if (workload->write != NULL && (workload->read == NULL || workload->list != NULL)) {
+    } else if (workload->write != NULL &&
+               (yaml_tree_get(workload->source, "read") == NULL || workload->list != NULL)) {
         diagnostics_error(diagnostics, loader_place(workload->source, "write"),
                           "'write' goes with 'read', as 'add' does with 'list'");
+    } else if ((workload->list != NULL) + (workload->read != NULL) + (workload->final != NULL) >
+               1) {
+        diagnostics_error(diagnostics,
+                          loader_place(workload->source, workload->read != NULL ? "read" : "final"),
+                          "'list', 'read' and 'final' exclude each other");
+    }
+    if (workload->checkup_ns == QUANTITY_ABSENT) {
+        workload->checkup_ns = workload->timeout_ns > SCENARIO_CHECKUP_NS / CHECKUP_TIMEOUTS
+                                   ? CHECKUP_TIMEOUTS * workload->timeout_ns
+                                   : SCENARIO_CHECKUP_NS;
     }
     if (workload->run == NULL && workload->every_ns > 0 &&
         workload->for_ns / workload->every_ns > OPERATIONS_MAX) {

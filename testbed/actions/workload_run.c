@@ -1,5 +1,6 @@
 #include "testbed/actions/workload_run.h"
 
+#include "testbed/actions/workload_checkup.h"
 #include "testbed/agents/numbers.h"
 #include "testbed/judge/judge_workloads.h"
 #include "testbed/language/scenario_images.h"
@@ -8,13 +9,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define LIST_PAUSE_NS  SIM_S
-#define LIST_DOUBLINGS 3 /* of its timeout */
+#define OVERTIME_NS                                                                                \
+    (100 * SIM_MS) /* between two looks whether the checkup still needs the client */
 
 /* Runs one command at a time. */
 struct client {
     struct agent_job job; /* first */
-    bool is_busy, is_own; /* the latter: it is the user's `run` */
+    bool is_busy, is_own; /* the latter: it is the user's `run` or `final` */
     struct operation_event event;
     sim_time deadline;
 };
@@ -27,9 +28,11 @@ struct workload {
     struct client *clients;
     sim_time next_at, until;
     uint64_t operations, values;
-    uint32_t lists;
-    sim_time list_at, list_timeout;
-    bool is_listed, collects;
+    uint64_t burst_end; /* in `operations` */
+    sim_time burst_every_ns;
+    int64_t latest; /* that the register was seen to hold; 0: nothing yet */
+    struct workload_checkup *checkup;
+    bool is_in_checkup, collects;
     enum order_outcome outcome;
     char failure[RECORD_TEXT_MAX + 1]; /* why it cannot go on, or empty */
 };
@@ -57,16 +60,13 @@ static const char *name_of(const struct workload *w, const struct scenario_parts
 static void complete(struct workload *w, struct client *client, enum operation_type type,
                      const struct numbers *listed)
 {
-    bool changes = client->event.f == OPERATION_ADD || client->event.f == OPERATION_WRITE;
+    bool changes = client->event.f != OPERATION_LIST && client->event.f != OPERATION_READ;
     client->event.type = type == OPERATION_INFO && !changes ? OPERATION_FAIL : type;
     agents_say_operation(w->world->agents, w->origin, &client->event,
                          listed != NULL ? listed->values : NULL,
                          listed != NULL ? listed->count : 0);
     client->event.process += client->event.type == OPERATION_INFO ? w->as->clients : 0;
-    if (client->event.f == OPERATION_LIST) {
-        w->is_listed = type == OPERATION_OK;
-        w->list_at = now_of(w) + LIST_PAUSE_NS;
-    }
+    w->latest = type == OPERATION_OK && client->event.has_value ? client->event.value : w->latest;
 }
 
 /* What cannot be read would make every verdict wrong, so it ends the workload. */
@@ -107,7 +107,7 @@ static void on_ended(struct agent_job *job)
     struct client *client = (struct client *)job;
     bool succeeded = job->state == JOB_EXITED && job->status == 0;
     if (client->is_own) {
-        if (job->state == JOB_EXITED) {
+        if (job->state == JOB_EXITED && !w->is_in_checkup) {
             numbers_say_exit(w->world->agents, job);
         }
     } else if (succeeded &&
@@ -162,20 +162,27 @@ static int64_t next_value(struct workload *w)
 }
 
 static void invoke(struct workload *w, struct client *client, enum operation_f f,
-                   const char *server)
+                   const char *server, sim_time timeout)
 {
-    const char *const texts[] = {w->as->add, w->as->list, w->as->write, w->as->read};
-    bool changes = f == OPERATION_ADD || f == OPERATION_WRITE;
-    char value[24];
+    const char *const texts[] = {w->as->add, w->as->list, w->as->write, w->as->read, w->as->cas};
+    bool changes = f != OPERATION_LIST && f != OPERATION_READ;
+    char value[24], old[24];
     client->event = (struct operation_event){.process = client->event.process,
                                              .f = f,
                                              .has_value = changes,
                                              .value = changes ? next_value(w) : 0,
                                              .server = server};
     snprintf(value, sizeof value, "%" PRId64, client->event.value);
+    snprintf(old, sizeof old, "%" PRId64, w->latest);
+    if (f == OPERATION_CAS) {
+        agents_say(w->world->agents, GUEST_STEP, w->origin,
+                   (const int64_t[]){false, 0, true, w->latest}, "");
+    }
     agents_say_operation(w->world->agents, w->origin, &client->event, NULL, 0);
-    run(w, client, texts[f], (const char *[]){"{server}", server, "{value}", value, NULL},
-        f == OPERATION_LIST ? w->list_timeout : w->as->timeout_ns);
+    run(w, client, texts[f],
+        (const char *[]){"{server}", server, "{value}", value, f == OPERATION_CAS ? "{old}" : NULL,
+                         old, NULL},
+        timeout);
 }
 
 /* If all clients are busy, this turn is left out. */
@@ -191,12 +198,16 @@ static void begin_operation(struct workload *w)
     if (client == w->clients + w->as->clients) {
         return;
     }
-    if (w->as->add != NULL) {
-        invoke(w, client, OPERATION_ADD, name_of(w, &w->as->servers, turn));
-    } else {
-        invoke(w, client, chance_hit(chance, 2 * turn, 1, 2) ? OPERATION_WRITE : OPERATION_READ,
-               name_of(w, &w->as->servers, chance_at(chance, (2 * turn) + 1)));
+    enum operation_f f = w->as->add != NULL                   ? OPERATION_ADD
+                         : chance_hit(chance, 2 * turn, 1, 2) ? OPERATION_WRITE
+                                                              : OPERATION_READ;
+    if (f == OPERATION_WRITE && w->as->cas != NULL && w->latest != 0 && turn % 3 != 0) {
+        f = OPERATION_CAS;
     }
+    invoke(
+        w, client, f,
+        name_of(w, &w->as->servers, f == OPERATION_ADD ? turn : chance_at(chance, (2 * turn) + 1)),
+        w->as->timeout_ns);
 }
 
 static void start_own(struct workload *w)
@@ -220,18 +231,6 @@ static void start_own(struct workload *w)
 
 /* ---- the course ---- */
 
-static bool others_go_on(const struct workload *w)
-{
-    const struct scenario *scenario = w->world->scenario;
-    bool go_on = false;
-    w->item->timeline->has_looked_ahead = true;
-    for (uint32_t i = 0; i < scenario->item_count && !go_on; i++) {
-        go_on = scenario_workload_of(&scenario->timeline[i]) == NULL &&
-                timeline_is_pending(&w->item->timeline->items[i]);
-    }
-    return go_on;
-}
-
 static void stop_collecting(struct workload *w)
 {
     if (w->collects) {
@@ -244,6 +243,10 @@ static sim_time look_at_clients(struct workload *w)
 {
     sim_time next = SIM_NEVER;
     for (struct client *client = w->clients; client < w->clients + w->as->clients; client++) {
+        if (client->is_own && now_of(w) >= client->deadline && !w->is_in_checkup &&
+            workload_checkup_needs_client(w->checkup)) {
+            client->deadline = now_of(w) + OVERTIME_NS;
+        }
         if (client->is_busy && (now_of(w) >= client->deadline || w->failure[0] != '\0')) {
             give_up(w, client);
         }
@@ -252,32 +255,54 @@ static sim_time look_at_clients(struct workload *w)
     return next;
 }
 
+/* Its `{value}` is above all that the client has used. */
+static void run_final(struct workload *w, const char *server, sim_time timeout)
+{
+    const struct op_history *history =
+        &judge_workload(w->item->timeline->judge, w->item->number)->history;
+    int64_t most = 0;
+    char value[24];
+    for (uint32_t i = 0; i < history->count + history->step_count; i++) {
+        int64_t used = i < history->count ? history->operations[i].is.value
+                                          : history->steps[i - history->count].value;
+        most = used > most && used < INT64_MAX ? used : most;
+    }
+    snprintf(value, sizeof value, "%" PRId64, most + 1);
+    w->clients->is_own = true;
+    run(w, w->clients, w->as->final, (const char *[]){"{server}", server, "{value}", value, NULL},
+        timeout);
+}
+
 /* All operations are over. Returns when to look again. A client may have escaped its end, and
- * what it adds until the list is not invented. */
+ * what it adds until the last read is not invented. */
 static sim_time conclude(struct workload *w)
 {
-    if (w->as->list == NULL || w->is_listed || w->failure[0] != '\0') {
+    const struct scenario_workload *as = w->as;
+    const struct workload_order order = w->failure[0] != '\0'
+                                            ? (struct workload_order){.what = WORKLOAD_ENDS}
+                                            : workload_checkup_next(w->checkup);
+    w->is_in_checkup = true;
+    if (order.what == WORKLOAD_ENDS ||
+        (as->list == NULL && as->read == NULL && as->final == NULL)) {
         stop_collecting(w);
     }
-    if (w->failure[0] == '\0' && w->lists == 0 && others_go_on(w)) {
-        return SIM_NEVER;
-    }
-    if (w->failure[0] != '\0' || w->as->list == NULL || w->is_listed) {
+    if (order.what == WORKLOAD_ENDS) {
         timeline_say_end(w->item,
                          result_of(w->outcome, w->failure[0] != '\0' ? w->failure : "done"));
         return SIM_NEVER;
     }
-    if (now_of(w) < w->list_at) {
-        return w->list_at;
+    if (order.what != WORKLOAD_WAITS && as->final != NULL) {
+        run_final(w, order.server, order.until - now_of(w));
+    } else if (order.what != WORKLOAD_WAITS) {
+        static const enum operation_f fs[2][2] = {{OPERATION_READ, OPERATION_WRITE},
+                                                  {OPERATION_LIST, OPERATION_ADD}};
+        if (as->run != NULL) {
+            w->clients->event.process = -1; /* none of the user's */
+        }
+        invoke(w, w->clients, fs[as->list != NULL][order.what == WORKLOAD_WRITES], order.server,
+               order.until - now_of(w));
     }
-    const struct scenario_parts *from =
-        w->as->list_from.count > 0 ? &w->as->list_from : &w->as->servers;
-    w->list_timeout = w->as->timeout_ns << least(w->lists, LIST_DOUBLINGS);
-    if (w->as->run != NULL && w->lists == 0) {
-        w->clients->event.process = -1; /* none of the user's */
-    }
-    invoke(w, w->clients, OPERATION_LIST, name_of(w, from, w->lists++));
-    return w->clients->deadline;
+    return order.until;
 }
 
 void workload_go_on(struct timeline_item *item)
@@ -289,7 +314,7 @@ void workload_go_on(struct timeline_item *item)
     (void)look_at_clients(w);
     if (now_of(w) >= w->next_at && w->failure[0] == '\0') {
         begin_operation(w);
-        w->next_at += w->as->every_ns;
+        w->next_at += w->operations < w->burst_end ? w->burst_every_ns : w->as->every_ns;
     }
     w->next_at = w->next_at < w->until && w->failure[0] == '\0' ? w->next_at : SIM_NEVER;
     sim_time next = least(look_at_clients(w), w->next_at);
@@ -307,6 +332,7 @@ void workload_start(struct timeline_item *item)
     *w = (struct workload){
         .item = item,
         .as = as,
+        .checkup = workload_checkup_new(item),
         .world = world,
         .origin = world->action_origins[item->number],
         .clients = arena_alloc(&world->arena, (size_t)as->clients * sizeof *w->clients),
@@ -331,7 +357,7 @@ static bool lists_by_itself(const struct workload *w)
     for (uint32_t i = 0; i < history->count; i++) {
         adds |= history->operations[i].is.f == OPERATION_ADD;
     }
-    return adds && w->as->list == NULL;
+    return adds && w->as->list == NULL && w->as->final == NULL;
 }
 
 bool workload_cut_short(struct timeline_item *item)
@@ -345,6 +371,17 @@ bool workload_cut_short(struct timeline_item *item)
     w->clients->deadline = w->clients->is_own ? soon : w->clients->deadline;
     sim_event_arm(w->world->sim, item->event, soon);
     return true;
+}
+
+void workload_burst(struct timeline_item *item, int64_t operations, sim_time every_ns)
+{
+    struct workload *w = item->state;
+    if (w != NULL && w->next_at != SIM_NEVER) {
+        w->burst_end = w->operations + (uint64_t)operations;
+        w->burst_every_ns = least(every_ns, w->as->every_ns);
+        w->next_at = now_of(w);
+        sim_event_arm(w->world->sim, item->event, w->next_at);
+    }
 }
 
 void workload_close(struct timeline_item *item)

@@ -16,8 +16,7 @@ static const char *dotted(uint32_t address, char out[INET_ADDRSTRLEN])
     return inet_ntop(AF_INET, &wire, out, INET_ADDRSTRLEN);
 }
 
-/* As one word of sh. */
-static void print_quoted(FILE *out, const char *text)
+void agent_print_quoted(FILE *out, const char *text)
 {
     fputc('\'', out);
     for (; *text != '\0'; text++) {
@@ -187,12 +186,12 @@ static void print_files(const struct scenario_guest *guest, FILE *out)
     fputs("add_own_files() {\n:\n", out);
     for (uint32_t i = 0; i < guest->writable_count; i++) {
         fprintf(out, "make_writable %u ", i);
-        print_quoted(out, guest->writable[i].text);
+        agent_print_quoted(out, guest->writable[i].text);
         fputc('\n', out);
     }
     for (uint32_t i = 0; i < guest->image->file_count; i++) {
         fprintf(out, "place_file %u ", i);
-        print_quoted(out, guest->image->files[i].to);
+        agent_print_quoted(out, guest->image->files[i].to);
         fputc('\n', out);
     }
     fputs("}\n", out);

@@ -49,7 +49,7 @@ void agent_close(struct agent *agent, const char *what)
 
 /* ---- orders ---- */
 
-static void ring(struct agents *agents, uint32_t vm)
+void agent_ring(struct agents *agents, uint32_t vm)
 {
     struct vm_instance *instance = vm_world_current(agents->vms, &agents->vms->specs[vm]);
     agents->of_vm[vm]->rings = true;
@@ -65,7 +65,7 @@ void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t 
     if (holds != own->holds) {
         own->holds = holds | (own->holds & AGENT_KILLED); /* until it has been told */
         own->is_told = false;
-        ring(agents, vm);
+        agent_ring(agents, vm);
     }
 }
 
@@ -91,7 +91,7 @@ void agents_run(struct agents *agents, struct agent_job *job)
     }
     *link = job;
     job->number = agent->next_job++ % JOB_NUMBERS;
-    ring(agents, job->vm);
+    agent_ring(agents, job->vm);
 }
 
 static void unlink_job(struct agent *agent, const struct agent_job *job)
@@ -119,7 +119,7 @@ void agents_cancel(struct agents *agents, struct agent_job *job)
     if (job->state == JOB_RUNS) {
         SIM_ASSERT(agent->cancelled_count < AGENT_JOBS_MAX);
         agent->cancelled[agent->cancelled_count++] = job->number;
-        ring(agents, job->vm);
+        agent_ring(agents, job->vm);
     }
     end_job(agent, job);
 }
@@ -152,7 +152,9 @@ static bool next_order(const struct agent *agent, struct agent_order *order, str
     for (*job = agent->jobs; *job != NULL && (*job)->state != JOB_WAITS; *job = (*job)->next) {
         running++;
     }
-    if (agent->added < count) {
+    if (agent->has_new_faults) {
+        *order = (struct agent_order){.verb = AGENT_FAULTS};
+    } else if (agent->added < count) {
         *order = (struct agent_order){AGENT_ADD, agent->added, 0};
     } else if (service < count) {
         *order = (struct agent_order){AGENT_HOLD, service, agent->services[service].holds};
@@ -171,6 +173,8 @@ static void note_taken(struct agent *agent, const struct agent_order *order, str
 {
     if (order->verb == AGENT_ADD) {
         agent->added++;
+    } else if (order->verb == AGENT_FAULTS) {
+        agent->has_new_faults = false;
     } else if (order->verb == AGENT_HOLD) {
         agent->services[order->number].holds &= ~(uint32_t)AGENT_KILLED;
         agent->services[order->number].is_told = true;
@@ -222,6 +226,8 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
     fwrite(&order, sizeof order, 1, out);
     if (order.verb == AGENT_ADD) {
         agent_print_service(agent, end->spec, order.number, out);
+    } else if (order.verb == AGENT_FAULTS) {
+        fwrite(&agent->faults, sizeof agent->faults, 1, out);
     } else if (order.verb == AGENT_RUN) {
         fprintf(out, "%s%c%s%c", job->user != NULL ? job->user : "", '\0', job->command, '\0');
     }
@@ -253,6 +259,9 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
     uint64_t digest = recorder_name_hash(service->probed);
     if (news->state != AGENT_NOT_READY && news->state != AGENT_READY) {
         agent_log(agent, agent->origin, number, &service->log, NULL, 0);
+    }
+    if (news->state == AGENT_STARTED) {
+        agent_heal_disk(agent, number);
     }
     if (news->state != AGENT_NOT_READY) {
         agents_say(agent->all, GUEST_SERVICE, agent->origin,
@@ -312,6 +321,17 @@ static void hear_job(struct agent *agent, enum channel_call what, uint32_t numbe
     }
 }
 
+static void hear_booted(struct agent *agent, size_t length)
+{
+    int64_t clock = 0;
+    memcpy(&clock, agent->all->buffer, sizeof clock);
+    agents_say(agent->all, GUEST_BOOTED, agent->origin, NULL, "");
+    if (length == sizeof clock && clock >= 0 && clock < INT64_MAX / 2) {
+        clock -= SIM_WALL_CLOCK_START + sim_now(recorder_sim(agent->all->recorder));
+        agents_say(agent->all, GUEST_CLOCK, agent->origin, &clock, "");
+    }
+}
+
 /* The bytes are in the buffer. False if the call makes no sense. */
 static bool hear(struct agent *agent, enum channel_call what, uint32_t number, size_t length)
 {
@@ -327,7 +347,7 @@ static bool hear(struct agent *agent, enum channel_call what, uint32_t number, s
     if (what == CHANNEL_SAY) {
         agent_hear_message(agent, bytes, length);
     } else if (what == CHANNEL_BOOTED) {
-        agents_say(agent->all, GUEST_BOOTED, agent->origin, NULL, "");
+        hear_booted(agent, length);
     } else if (what == CHANNEL_SERVICE) {
         hear_service(agent, number, &news);
     } else if (what == CHANNEL_LOG) {
@@ -406,6 +426,9 @@ static void on_boot(void *context)
         return;
     }
     agent->added = agent->cancelled_count = 0;
+    agent->has_new_faults = agent->faults.clock_offset_ns != 0 ||
+                            agent->faults.clock_drift_ppb != 0 || agent->faults.is_full;
+    agent_heal_disk(agent, SIM_NONE);
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
         uint32_t holds = agent->services[i].holds & ~(uint32_t)AGENT_KILLED;
         agent_log(agent, agent->origin, i, &agent->services[i].log, NULL, 0);
@@ -418,6 +441,16 @@ static void on_boot(void *context)
         end_job(agent, job);
         job->ended(job);
     }
+}
+
+static bool on_disk_request(void *context, enum disk_op op)
+{
+    return agent_disk_refuses(((struct link_end *)context)->agent, op);
+}
+
+static void on_disk_error(void *context)
+{
+    agent_disk_failed(((struct link_end *)context)->agent, 0);
 }
 
 /* ---- life ---- */
@@ -469,7 +502,11 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
         agent = add_agent(agents, &agents->scenario->vms[vm], spec->origin);
     }
     agents->of_vm[vm] = agents->of_vm[vm] != NULL ? agents->of_vm[vm] : agent;
-    *end = (struct link_end){{on_boot, on_call, &agent->rings, end}, agent, spec, NULL};
+    *end = (struct link_end){{on_boot, on_call, &agent->rings, end, NULL, NULL}, agent, spec, NULL};
+    if (agent->vm->guest.image != NULL) {
+        end->channel.disk_refuses = on_disk_request;
+        end->channel.disk_failed = on_disk_error;
+    }
     return &end->channel;
 }
 

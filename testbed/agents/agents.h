@@ -45,6 +45,20 @@ void agents_pause(struct agents *agents, uint32_t vm);
 /* A2 */
 bool agents_is_closed(const struct agents *agents, uint32_t vm);
 
+/* ---- faults of a guest with an image; they outlast its boots ---- */
+
+void agents_step_clock(struct agents *agents, uint32_t vm, int64_t by_ns);
+void agents_set_drift(struct agents *agents, uint32_t vm, int32_t drift_ppb);
+
+struct agents_disk_faults {
+    uint64_t failing_ppb[3]; /* of reads, writes and flushes */
+    uint64_t causes[3];      /* the records of those faults */
+    bool is_full;
+};
+void agents_set_disk_faults(struct agents *agents, uint32_t vm, struct agents_disk_faults faults);
+/* Flips a bit in a file. Which one, it says as the output of `origin`. */
+void agents_damage(struct agents *agents, uint32_t vm, uint32_t origin, const char *pattern);
+
 /* ---- jobs ---- */
 
 struct agent_line {

@@ -1,10 +1,12 @@
 /* testbed/agents/agents_private.h - shared by the files of this folder.
  *
- *     agents.c           calls, orders and jobs       agent_messages.c   JSON: assertions and operations
- *     agent_settings.c   what a guest is told         agent_output.c     bytes become lines */
+ *     agents.c           calls, orders and jobs       agent_messages.c     JSON, and assertions
+ *     agent_settings.c   what a guest is told         agent_operations.c   operations of clients
+ *     agent_faults.c     its clock and its disks      agent_output.c       bytes become lines */
 #ifndef ORRERY_TESTBED_AGENTS_PRIVATE_H
 #define ORRERY_TESTBED_AGENTS_PRIVATE_H
 
+#include "san/disk/disk_request.h"
 #include "testbed/agents/agents.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_vms.h"
@@ -32,6 +34,13 @@ struct agent {
     uint32_t next_job;
     uint32_t cancelled[AGENT_JOBS_MAX], cancelled_count;
     uint64_t randoms;
+    struct agent_faults faults;
+    bool has_new_faults; /* that it has not been told */
+    struct agents_disk_faults disk_faults;
+    uint64_t disk_requests;
+    bool has_disk_error, is_damaged; /* since its boot; ever */
+    uint32_t met_full_disk;          /* a bit for each service, since its start */
+    uint32_t disk_trouble;           /* as last recorded */
     /* A2 */
     uint64_t lines, messages, bytes, refusals;
     bool is_closed;
@@ -49,11 +58,25 @@ struct agents {
     char *buffer; /* of CHANNEL_BYTES_MAX and a zero, for one call */
 };
 
+void agent_ring(struct agents *agents, uint32_t vm);
 /* A1. `what` follows "wrote". */
 void agent_refuse(struct agent *agent, const char *what);
 /* A2 */
 void agent_close(struct agent *agent, const char *what);
 
+/* As struct pc_channel has them. */
+bool agent_disk_refuses(struct agent *agent, enum disk_op op);
+void agent_disk_failed(struct agent *agent, uint64_t cause);
+/* A service starts; SIM_NONE: the guest boots. */
+void agent_heal_disk(struct agent *agent, uint32_t service);
+
+/* A member that is a text, or "". */
+const char *agent_text_of(const struct json_t *object, const char *key);
+/* The index of a word, or `count`. */
+uint32_t agent_word_among(const char *word, const char *const *words, uint32_t count);
+void agent_hear_operation(struct agent *agent, const struct json_t *message);
+/* A1. The history that it was meant for has a hole. */
+void agent_refuse_operation(struct agent *agent, const char *what);
 void agent_hear_message(struct agent *agent, const char *bytes, size_t length);
 /* A1, for a message that begins with these bytes. It may have been an assertion, or an operation. */
 void agent_drop_message(struct agent *agent, const char *bytes, size_t length, const char *what);
@@ -67,6 +90,8 @@ bool agent_next_line(struct agent_line *line, const char **bytes, const char *en
 void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct agent_line *line,
                const char *bytes, size_t length);
 
+/* As one word of sh. */
+void agent_print_quoted(FILE *out, const char *text);
 /* The text for packaging/image/init.sh. */
 void agent_print_settings(const struct agent *agent, const struct vm_spec *spec, FILE *out);
 /* The texts of AGENT_ADD. */

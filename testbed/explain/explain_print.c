@@ -2,6 +2,7 @@
 #include "testbed/explain/explain_print.h"
 
 #include "testbed/explain/longest_wait.h"
+#include "testbed/language/guest_records.h"
 #include "testbed/language/scenario_diff.h"
 #include "testbed/oracles/oracles.h"
 #include "viz/captions/caption.h"
@@ -167,6 +168,25 @@ static uint32_t put_story(FILE *out, const struct explained *run, const char *wa
     return lines + put_paragraph(out, "", notes.bytes + strspn(notes.bytes, " "));
 }
 
+/* The first line is the headline of the report. */
+static void put_servers(FILE *out, const struct explained *run)
+{
+    uint32_t kind = recording_kind_find(run->recording, guest_record_kinds[GUEST_ACCOUNT].name);
+    struct record record;
+    recording_seek(run->recording, run->history->end);
+    for (bool is_first = true; kind != SIM_NONE && recording_next(run->recording, &record);) {
+        const struct guest_account_fields *said = record_fields(&record);
+        char margin[2 * REPORT_FIGURE_BYTES], at[REPORT_FIGURE_BYTES];
+        if (record.kind == kind && said->at >= 0 && said->at <= run->history->end) {
+            (void)snprintf(margin, sizeof margin, "%*s  ", time_columns(run),
+                           report_moment(said->at, at));
+            (void)fputs(is_first ? "\n" : "", out);
+            put_paragraph(out, is_first ? "" : margin, record.text);
+            is_first = false;
+        }
+    }
+}
+
 void explain_print_story(FILE *out, struct explained *run)
 {
     struct report_text wait = {0};
@@ -184,6 +204,7 @@ void explain_print_story(FILE *out, struct explained *run)
         }
         free(text);
     }
+    put_servers(out, run);
 }
 
 /* ---- two runs -------------------------------------------------------------------------------- */

@@ -10,15 +10,18 @@
 
 #define LISTED_MAX (UINT32_C(1) << 25) /* more than any run records */
 
-/* Goes to the next record of an operation or of listed values. */
-static bool next_of_history(struct recording *recording, struct record *record, bool *is_listed)
+/* Goes to the next record that is part of a history. */
+static bool next_of_history(struct recording *recording, struct record *record,
+                            enum guest_record *kind)
 {
-    uint32_t operation = recording_kind_find(recording, guest_record_kinds[GUEST_OPERATION].name);
-    uint32_t listed = recording_kind_find(recording, guest_record_kinds[GUEST_LISTED].name);
+    static const enum guest_record kinds[] = {GUEST_OPERATION, GUEST_LISTED, GUEST_STEP};
     while (recording_next(recording, record)) {
-        *is_listed = record->kind == listed;
-        if (*is_listed || record->kind == operation) {
-            return true;
+        for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+            *kind = kinds[i];
+            if (strcmp(recording_kind(recording, record->kind)->name,
+                       guest_record_kinds[*kind].name) == 0) {
+                return true;
+            }
         }
     }
     return false;
@@ -28,10 +31,10 @@ const char *export_history_find(struct recording *recording, const char *wanted,
 {
     struct record record;
     const char *found = NULL;
-    bool is_listed = false;
+    enum guest_record kind = GUEST_OPERATION;
     *other = NULL;
     recording_seek(recording, 0);
-    while (*other == NULL && next_of_history(recording, &record, &is_listed)) {
+    while (*other == NULL && next_of_history(recording, &record, &kind)) {
         const char *name = recording_origin(recording, record.origin);
         if (found == NULL && (wanted == NULL || strcmp(name, wanted) == 0)) {
             found = name;
@@ -47,18 +50,20 @@ static void read_history(struct recording *recording, const char *workload,
                          struct op_history *history)
 {
     struct record record;
-    bool is_listed = false;
+    enum guest_record kind = GUEST_OPERATION;
     recording_seek(recording, 0);
-    while (next_of_history(recording, &record, &is_listed)) {
+    while (next_of_history(recording, &record, &kind)) {
         const struct guest_listed_fields *listed = record_fields(&record);
         const struct guest_operation_fields *said = record_fields(&record);
         if (strcmp(recording_origin(recording, record.origin), workload) != 0) {
             continue;
         }
-        if (is_listed &&
+        if (kind == GUEST_LISTED &&
             (uint64_t)listed->last - (uint64_t)listed->first < LISTED_MAX - history->listed_count) {
             op_history_add_listed(history, listed->first, listed->last);
-        } else if (!is_listed && (uint64_t)said->type < OPERATION_TYPES &&
+        } else if (kind == GUEST_STEP) {
+            op_history_add_step(history, judge_operation_step(&record));
+        } else if (kind == GUEST_OPERATION && (uint64_t)said->type < OPERATION_TYPES &&
                    (uint64_t)said->f < OPERATION_FS) {
             const struct operation_event event = judge_operation_event(&record);
             (void)op_history_add(history, &event);
@@ -75,16 +80,73 @@ static void print_value(FILE *out, bool has_value, int64_t value, const char *no
     }
 }
 
-static void print_listed(FILE *out, const struct op_history *history, const struct operation *list)
+static void print_listed(FILE *out, const struct op_history *history, uint32_t first,
+                         uint32_t count)
 {
     fputc('[', out);
-    for (uint32_t i = 0; i < list->listed_count; i++) {
-        fprintf(out, "%s%" PRId64, i > 0 ? ", " : "", history->listed[list->first_listed + i]);
+    for (uint32_t i = 0; i < count; i++) {
+        fprintf(out, "%s%" PRId64, i > 0 ? ", " : "", history->listed[first + i]);
+    }
+    fputc(']', out);
+}
+
+/* Of a transaction or a compare-and-set. In EDN a comma is a blank. */
+static void print_steps(FILE *out, const struct op_history *history,
+                        const struct operation *operation, bool has_result, bool is_json)
+{
+    static const char *const words[2][2] = {{":r", ":append"}, {"\"r\"", "\"append\""}};
+    fputc('[', out);
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        const struct operation_step *step = &history->steps[operation->first_step + i];
+        fprintf(out, "%s[%s, %" PRId64 ", ", i > 0 ? ", " : "", words[is_json][step->appends],
+                step->key);
+        if (has_result && !step->appends && operation->is.f == OPERATION_TXN) {
+            print_listed(out, history, step->first_listed, step->listed_count);
+        } else {
+            print_value(out, step->has_value && (has_result || step->appends), step->value,
+                        is_json ? "null" : "nil");
+        }
+        fputc(']', out);
+    }
+    if (operation->is.f == OPERATION_CAS) {
+        fprintf(out, ", [:w, %" PRId64 ", %" PRId64 "]", operation->is.key, operation->is.value);
     }
     fputc(']', out);
 }
 
 /* ---- Elle ---- */
+
+static int by_process(const void *left, const void *right)
+{
+    const struct operation *a = left, *b = right;
+    int order = op_history_compare_values(&a->is.process, &b->is.process);
+    return order != 0 ? order : (a->invoked > b->invoked) - (a->invoked < b->invoked);
+}
+
+/* For Jepsen a process is gone after an operation without a known end. So it goes on under a number
+ * that nobody has. This changes the order of the operations. */
+static void renumber_processes(struct op_history *history)
+{
+    int64_t *given = op_history_array(history->count, sizeof *given), unused = -1;
+    struct operation *all = history->operations;
+    if (history->count > 0) {
+        qsort(all, history->count, sizeof *all, by_process);
+    }
+    for (uint32_t i = 0; i < history->count; i++) {
+        given[i] = all[i].is.process;
+    }
+    for (uint32_t i = 1; i < history->count; i++) {
+        if (given[i] == given[i - 1] && all[i - 1].is.type == OPERATION_INFO) {
+            do {
+                all[i].is.process = ++unused;
+            } while (bsearch(&unused, given, history->count, sizeof *given,
+                             op_history_compare_values) != NULL);
+        } else if (given[i] == given[i - 1]) {
+            all[i].is.process = all[i - 1].is.process;
+        }
+    }
+    free(given);
+}
 
 /* A read or write is a transaction of one step; a set has the operations of Jepsen's own checker. */
 static void print_event(FILE *out, const struct op_history *history,
@@ -102,9 +164,12 @@ static void print_event(FILE *out, const struct op_history *history,
         print_value(out, is->has_value && (is->f == OPERATION_WRITE || has_result), is->value,
                     "nil");
         fputs("]]", out);
+    } else if (is->f == OPERATION_TXN || is->f == OPERATION_CAS) {
+        fputs(":txn, :value ", out);
+        print_steps(out, history, operation, has_result, false);
     } else if (is->f == OPERATION_LIST && has_result) {
         fputs(":read, :value ", out);
-        print_listed(out, history, operation);
+        print_listed(out, history, operation->first_listed, operation->listed_count);
     } else {
         fputs(is->f == OPERATION_ADD ? ":add, :value " : ":read, :value ", out);
         print_value(out, is->has_value, is->value, "nil");
@@ -118,6 +183,7 @@ void export_for_elle(FILE *out, struct recording *recording, const struct export
     struct op_history *history = &(struct op_history){0};
     read_history(recording, options->workload, history);
     count->records = history->events;
+    renumber_processes(history);
     uint32_t *owners = calloc(history->events + 1, sizeof *owners);
     SIM_ASSERT(owners != NULL);
     for (uint32_t i = 0; i < history->count; i++) {
@@ -146,7 +212,7 @@ void export_for_porcupine(FILE *out, struct recording *recording,
     for (uint32_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         const struct operation_event *is = &operation->is;
-        bool changes = is->f == OPERATION_ADD || is->f == OPERATION_WRITE;
+        bool changes = operation->changes;
         if (is->type != OPERATION_OK && (is->type == OPERATION_FAIL || !changes)) {
             continue;
         }
@@ -155,10 +221,23 @@ void export_for_porcupine(FILE *out, struct recording *recording,
                 is->type == OPERATION_OK ? operation->completed : history->events);
         fprintf(out, "\"Input\": {\"f\": \"%s\", \"key\": %" PRId64 ", \"value\": ",
                 operation_f_words[is->f], is->key);
-        print_value(out, changes, is->value, "null");
+        if (is->f == OPERATION_TXN) {
+            print_steps(out, history, operation, false, true);
+        } else {
+            print_value(out, changes, is->value, "null");
+        }
+        if (is->f == OPERATION_CAS && operation->step_count > 0) {
+            const struct operation_step *old = &history->steps[operation->first_step];
+            fputs(", \"old\": ", out);
+            print_value(out, old->has_value, old->value, "null");
+        }
         fputs("}, \"Output\": ", out);
         if (is->f == OPERATION_LIST) {
-            print_listed(out, history, operation);
+            print_listed(out, history, operation->first_listed, operation->listed_count);
+        } else if (is->f == OPERATION_TXN && is->type == OPERATION_OK) {
+            print_steps(out, history, operation, true, true);
+        } else if (is->f == OPERATION_CAS && is->type == OPERATION_OK) {
+            fputs("true", out);
         } else {
             print_value(out, !changes && is->has_value, is->value, "null");
         }

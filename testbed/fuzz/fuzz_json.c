@@ -10,10 +10,11 @@
 #include <stdlib.h>
 
 const char *const fuzz_json_kinds[FEATURE_KINDS] = {
-    [FEATURE_PROBE] = "probes", [FEATURE_RECORD] = "records",
-    [FEATURE_STATE] = "states", [FEATURE_TRANSITION] = "transitions",
-    [FEATURE_DEPTH] = "depths", [FEATURE_WORLD] = "ranges",
-    [FEATURE_POINT] = "points", [FEATURE_UNREACHED] = "unreached",
+    [FEATURE_PROBE] = "probes",   [FEATURE_RECORD] = "records",
+    [FEATURE_STATE] = "states",   [FEATURE_TRANSITION] = "transitions",
+    [FEATURE_DEPTH] = "depths",   [FEATURE_WORLD] = "ranges",
+    [FEATURE_POINT] = "points",   [FEATURE_UNREACHED] = "unreached",
+    [FEATURE_REMARK] = "remarks",
 };
 
 static void set_count(json_t *object, const char *key, uint64_t count)

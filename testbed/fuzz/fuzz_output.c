@@ -80,7 +80,34 @@ static void print_reach(const struct coverage *coverage)
         if (each->kind == FEATURE_UNREACHED) {
             terminal_print(stdout, "      never reached in %" PRIu64 " plan%s: %s\n", each->plans,
                            plural(each->plans), each->name);
+        } else if (each->kind == FEATURE_REMARK) {
+            terminal_print(stdout, "      in %" PRIu64 " plan%s, %s\n", each->plans,
+                           plural(each->plans), each->name);
+        } else if (each->kind == FEATURE_PROBE && each->plans == 0 &&
+                   strncmp(each->name, FEATURE_OF_GUESTS, strlen(FEATURE_OF_GUESTS)) == 0) {
+            terminal_print(stdout, "      assertion never reached, or never true: %s\n",
+                           each->name + strlen(FEATURE_OF_GUESTS));
         }
+    }
+}
+
+bool fuzz_output_has_servers(const struct fuzz_subject *subject)
+{
+    return subject->rules.has_servers || subject->judged[ORACLE_SERVICES] > 0;
+}
+
+static void print_faults(const struct fuzz_subject *subject)
+{
+    struct report_text text = {0};
+    for (uint32_t i = 0; i < catalog_count; i++) {
+        if (subject->injected[i] > 0) {
+            report_add(&text, "%s%" PRIu64 " %s",
+                       text.length > 0 ? ", " : "faults: ", subject->injected[i], catalog[i].name);
+        }
+    }
+    if (text.length > 0) {
+        fputs("      ", stdout);
+        report_wrap(stdout, 6, 8, text.bytes);
     }
 }
 
@@ -110,6 +137,9 @@ void fuzz_output_subject(const struct fuzz_subject *subject)
         printf("      its expectations judged %" PRIu64
                " of them; only the oracles judge plans with hard settings\n",
                subject->plans - subject->without_expectations);
+    }
+    if (fuzz_output_has_servers(subject)) {
+        print_faults(subject);
     }
     print_reach(&subject->coverage);
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {

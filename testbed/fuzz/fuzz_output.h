@@ -20,4 +20,7 @@ bool fuzz_output_totals(const void *context, FILE *out);
 bool fuzz_output_junit(const void *context, FILE *out);
 bool fuzz_output_html(const void *context, FILE *out);
 
+/* Also of a subject that was read from a file, which has no rules. */
+bool fuzz_output_has_servers(const struct fuzz_subject *subject);
+
 #endif

@@ -144,11 +144,18 @@ static void put_plans(FILE *out, const struct fuzz *fuzz)
     struct arena arena = {0};
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         for (uint32_t i = 0; i < catalog_count; i++) {
+            if (fuzz_output_has_servers(each) && each->injected[i] == 0 &&
+                catalog[i].effect != CATALOG_NEEDS_IMAGE) {
+                continue;
+            }
             const char *name = arena_print(
                 &arena, "%s: %s", catalog_family_names[catalog[i].family], catalog[i].name);
             coverage_feature(&tables[FAULTS], FEATURE_WORLD, name)->plans += each->injected[i];
         }
         for (uint32_t i = 0; i < ORACLES; i++) {
+            if (fuzz_output_has_servers(each) && each->judged[i] == 0 && i != ORACLE_SERVICES) {
+                continue;
+            }
             const char *name = arena_print(&arena, "all oracles: %s", oracle_name((enum oracle)i));
             coverage_feature(&tables[JUDGED], FEATURE_WORLD, name)->plans += each->judged[i];
         }
@@ -268,6 +275,7 @@ bool fuzz_output_html(const void *context, FILE *out)
         {"Expectations that were never reached",
          "In so many plans each spoke of something that did not happen.", FEATURE_UNREACHED, ':',
          false},
+        {"Remarks on workloads", "In how many plans each was made.", FEATURE_REMARK, ':', false},
     };
     const struct fuzz *fuzz = context;
     put_verdict(out, fuzz);

@@ -143,7 +143,10 @@ static void take_coverage(struct search *search, const struct draft *draft,
         struct sighting sighting;
         memcpy(&sighting, trial->sightings + (i * sizeof sighting), sizeof sighting);
         coverage_note(&subject->coverage, &sighting, draft->number,
-                      fertile && sighting.kind != FEATURE_UNREACHED ? &trial->plan : NULL);
+                      fertile && sighting.kind != FEATURE_UNREACHED &&
+                              sighting.kind != FEATURE_REMARK
+                          ? &trial->plan
+                          : NULL);
     }
     for (uint32_t i = 0; i < subject->worlds.range_count; i++) {
         world_feature(subject, i, trial->plan.picks.of[i])->plans++;

@@ -1,22 +1,10 @@
 #include "testbed/histories/register_check.h"
 
-#include "sim/assert.h"
 #include "sim/chance.h"
+#include "testbed/histories/register_unique.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-#define NO_VALUE 0U
-
-/* An operation that counts: a read that succeeded, or a write that may have. */
-struct step {
-    uint32_t operation;   /* HISTORY_NEVER: of another history (L3) */
-    int64_t key, written; /* as the history has them */
-    bool has_value, writes;
-    bool is_kept;
-    uint32_t value;              /* the same number for the same value, from 1; or NO_VALUE */
-    uint32_t invoked, completed; /* HISTORY_NEVER: it may take effect at any later time, or never */
-};
 
 /* The invocation or the completion of a step, in a list in the order of the history. Entry 0 is its head. */
 struct entry {
@@ -31,19 +19,12 @@ struct state {
 };
 
 struct search {
-    const struct step *steps;
+    const struct register_step *steps;
     struct entry *entries;
     uint32_t (*ends)[2]; /* the two entries of each step */
     struct state *seen;  /* a table with open addressing; zero is free */
     size_t seen_count, seen_capacity;
 };
-
-static void *take(size_t count, size_t bytes)
-{
-    void *memory = calloc(count + 1, bytes);
-    SIM_ASSERT(memory != NULL);
-    return memory;
-}
 
 /* ---- the search ---- */
 
@@ -73,7 +54,7 @@ static bool is_new(struct search *search, struct state taken, uint32_t value)
         struct state *old = search->seen;
         size_t old_capacity = search->seen_capacity;
         search->seen_capacity = 2 * old_capacity + 61;
-        search->seen = take(search->seen_capacity, sizeof *old);
+        search->seen = op_history_array(search->seen_capacity, sizeof *old);
         for (size_t i = 0; i < old_capacity; i++) {
             if (old[i].bits[1] != 0) {
                 *place_of(search, old[i]) = old[i];
@@ -109,13 +90,14 @@ static int by_position(const void *left, const void *right)
 /* A write that need not have happened, and whose value nobody read, explains nothing. */
 static void list_entries(struct search *search, uint32_t count)
 {
-    bool *is_read = take(count, sizeof *is_read);
+    bool *is_read = op_history_array(count + 1, sizeof *is_read);
     uint32_t used = 1;
-    for (const struct step *step = search->steps; step < search->steps + count; step++) {
+    for (const struct register_step *step = search->steps; step < search->steps + count; step++) {
         is_read[step->value] |= step->is_kept && !step->writes;
+        is_read[step->expected] |= step->is_kept && register_step_compares(step);
     }
     for (uint32_t i = 0; i < count; i++) {
-        const struct step *step = &search->steps[i];
+        const struct register_step *step = &search->steps[i];
         if (step->is_kept && (step->completed != HISTORY_NEVER || is_read[step->value])) {
             search->entries[used++] = (struct entry){.at = step->invoked, .step = i};
             search->entries[used++] =
@@ -140,15 +122,16 @@ static enum register_verdict find_order(struct search *search, uint32_t (*trail)
                                         uint64_t *steps_left)
 {
     struct state taken = {0};
-    uint32_t depth = 0, value = NO_VALUE;
+    uint32_t depth = 0, value = REGISTER_NO_VALUE;
     for (uint32_t at = search->entries[0].after; *steps_left > 0; (*steps_left)--) {
         const struct entry *entry = &search->entries[at];
-        const struct step *step = &search->steps[entry->step];
+        const struct register_step *step = &search->steps[entry->step];
         if (at == 0 || entry->at == HISTORY_NEVER) {
             return REGISTER_LINEARIZABLE;
         }
-        if (!entry->completes && (step->writes || step->value == value) &&
-            is_new(search, toggled(taken, entry->step), step->value)) {
+        bool fits = step->writes ? !register_step_compares(step) || step->expected == value
+                                 : step->value == value;
+        if (!entry->completes && fits && is_new(search, toggled(taken, entry->step), step->value)) {
             trail[depth][0] = entry->step;
             trail[depth++][1] = value;
             value = step->value;
@@ -174,14 +157,19 @@ static enum register_verdict find_order(struct search *search, uint32_t (*trail)
 }
 
 /* Of the steps that are kept. */
-static enum register_verdict judge(const struct step *steps, uint32_t count, uint64_t *steps_left)
+static enum register_verdict judge(const struct register_step *steps, uint32_t count,
+                                   uint64_t *steps_left)
 {
+    enum register_verdict verdict = register_unique_check(steps, count);
+    if (verdict != REGISTER_UNKNOWN) {
+        return verdict;
+    }
     struct search search = {.steps = steps,
-                            .entries = take(2 * (size_t)count, sizeof *search.entries),
-                            .ends = take(count, sizeof *search.ends)};
-    uint32_t(*trail)[2] = take(count, sizeof *trail);
+                            .entries = op_history_array(2 * (size_t)count, sizeof *search.entries),
+                            .ends = op_history_array(count, sizeof *search.ends)};
+    uint32_t(*trail)[2] = op_history_array(count, sizeof *trail);
     list_entries(&search, count);
-    enum register_verdict verdict = find_order(&search, trail, steps_left);
+    verdict = find_order(&search, trail, steps_left);
     free(trail);
     free(search.entries);
     free(search.ends);
@@ -191,9 +179,12 @@ static enum register_verdict judge(const struct step *steps, uint32_t count, uin
 
 /* ---- the witness ---- */
 
-static uint32_t drop_others(struct step *steps, uint32_t count)
+static uint32_t drop_others(struct register_step *steps, uint32_t count)
 {
     uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        steps[i].condition = register_step_compares(&steps[i]) ? steps[i].condition : NULL;
+    }
     for (uint32_t i = 0; i < count; i++) {
         steps[kept] = steps[i];
         kept += steps[i].is_kept;
@@ -203,26 +194,51 @@ static uint32_t drop_others(struct step *steps, uint32_t count)
 
 static int by_value(const void *left, const void *right)
 {
-    const struct step *a = left, *b = right;
+    const struct register_step *a = left, *b = right;
     int order = op_history_compare_values(&a->key, &b->key);
     order = order != 0 ? order : a->has_value - b->has_value;
     order = order != 0 ? order : op_history_compare_values(&a->written, &b->written);
+    order = order != 0 ? order : b->writes - a->writes;
     return order != 0 ? order : (a->operation > b->operation) - (a->operation < b->operation);
 }
 
-/* The steps are sorted by value. */
-static void number_values(struct step *steps, uint32_t count)
+/* NULL if none has it. The steps are sorted by value. */
+static const struct register_step *first_with(const struct register_step *steps, uint32_t count,
+                                              int64_t value)
 {
-    uint32_t value = NO_VALUE;
+    uint32_t low = 0;
+    for (uint32_t high = count; low < high;) {
+        uint32_t middle = low + ((high - low) / 2);
+        if (!steps[middle].has_value || steps[middle].written < value) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low < count && steps[low].written == value ? &steps[low] : NULL;
+}
+
+/* The steps are sorted by value. */
+static void number_values(struct register_step *steps, uint32_t count)
+{
+    uint32_t value = REGISTER_NO_VALUE;
     for (uint32_t i = 0; i < count; i++) {
-        value +=
-            steps[i].has_value && (value == NO_VALUE || steps[i].written != steps[i - 1].written);
+        value += steps[i].has_value &&
+                 (value == REGISTER_NO_VALUE || steps[i].written != steps[i - 1].written);
         steps[i].value = value;
+    }
+    for (struct register_step *step = steps; step < steps + count; step++) {
+        bool expects = step->condition != NULL && step->condition->has_value;
+        step->source = expects ? first_with(steps, count, step->condition->value) : NULL;
+        step->expected = step->source != NULL ? step->source->value
+                         : expects            ? value + 1
+                                              : REGISTER_NO_VALUE;
     }
 }
 
 /* L2. Leaves out ever shorter runs of values, or of reads, while the rest still fails. */
-static uint32_t reduce(struct step *steps, uint32_t count, bool of_values, uint64_t *steps_left)
+static uint32_t reduce(struct register_step *steps, uint32_t count, bool of_values,
+                       uint64_t *steps_left)
 {
     for (uint32_t run = (count + 1) / 2; *steps_left > 0; run = (run + 1) / 2) {
         for (uint32_t first = 0; first<count && * steps_left> 0;) {
@@ -252,13 +268,14 @@ static uint32_t reduce(struct step *steps, uint32_t count, bool of_values, uint6
 
 static int by_operation(const void *left, const void *right)
 {
-    const struct step *a = left, *b = right;
+    const struct register_step *a = left, *b = right;
     return (a->operation > b->operation) - (a->operation < b->operation);
 }
 
-static void find_witness(struct step *steps, uint32_t count, uint64_t steps_left,
+static void find_witness(struct register_step *steps, uint32_t count, uint64_t steps_left,
                          struct register_check *out)
 {
+    steps_left = register_unique_check(steps, count) != REGISTER_UNKNOWN ? UINT64_MAX : steps_left;
     for (uint32_t before = 0; before != count;) {
         before = count;
         count = reduce(steps, reduce(steps, count, true, &steps_left), false, &steps_left);
@@ -278,37 +295,40 @@ static void find_witness(struct step *steps, uint32_t count, uint64_t steps_left
 
 static bool may_write(const struct operation_event *is)
 {
-    return is->f == OPERATION_WRITE && is->type != OPERATION_FAIL;
+    return (is->f == OPERATION_WRITE || is->f == OPERATION_CAS) && is->type != OPERATION_FAIL;
 }
 
 /* Adds its steps behind `count` others, and returns their new number. */
-static uint32_t add_steps(const struct op_history *history, bool is_own, struct step *steps,
-                          uint32_t count)
+static uint32_t add_steps(const struct op_history *history, bool is_own,
+                          struct register_step *steps, uint32_t count)
 {
     for (uint32_t i = 0; history != NULL && i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         const struct operation_event *is = &operation->is;
         bool is_certain = is_own && is->type == OPERATION_OK;
         if (may_write(is) || (is->f == OPERATION_READ && is_certain)) {
-            steps[count++] =
-                (struct step){.operation = is_own ? i : HISTORY_NEVER,
-                              .key = is->key,
-                              .written = is->value,
-                              .has_value = is->has_value,
-                              .writes = may_write(is),
-                              .is_kept = true,
-                              .invoked = is_own ? operation->invoked : 0,
-                              .completed = is_certain ? operation->completed : HISTORY_NEVER};
+            steps[count++] = (struct register_step){
+                .operation = is_own ? i : HISTORY_NEVER,
+                .key = is->key,
+                .written = is->value,
+                .has_value = is->has_value,
+                .writes = may_write(is),
+                .is_kept = true,
+                .condition = is_own && is->f == OPERATION_CAS && operation->step_count > 0
+                                 ? &history->steps[operation->first_step]
+                                 : NULL,
+                .invoked = is_own ? operation->invoked : 0,
+                .completed = is_certain ? operation->completed : HISTORY_NEVER};
         }
     }
     return count;
 }
 
 /* L3. The steps are sorted by value, and those of other histories come last. */
-static uint32_t drop_rivals(struct step *steps, uint32_t count)
+static uint32_t drop_rivals(struct register_step *steps, uint32_t count)
 {
-    const struct step *own = NULL; /* the latest write */
-    for (struct step *step = steps; step < steps + count; step++) {
+    const struct register_step *own = NULL; /* the latest write */
+    for (struct register_step *step = steps; step < steps + count; step++) {
         if (step->operation != HISTORY_NEVER) {
             own = step->writes ? step : own;
         } else {
@@ -319,11 +339,11 @@ static uint32_t drop_rivals(struct step *steps, uint32_t count)
 }
 
 /* Reads of nothing show nothing, unless some write has succeeded. */
-static bool has_telling_read(const struct step *steps, uint32_t count)
+static bool has_telling_read(const struct register_step *steps, uint32_t count)
 {
     bool reads = false, has_value = false;
-    for (const struct step *step = steps; step < steps + count; step++) {
-        reads |= !step->writes;
+    for (const struct register_step *step = steps; step < steps + count; step++) {
+        reads |= !step->writes || (step->condition != NULL && step->completed != HISTORY_NEVER);
         has_value |= step->has_value && step->completed != HISTORY_NEVER;
     }
     return reads && has_value;
@@ -336,7 +356,7 @@ void register_check(const struct op_history *history, const struct op_history *c
     for (uint32_t i = 0; i < all_count; i++) {
         room += all[i] != NULL && all[i] != history ? all[i]->count : 0;
     }
-    struct step *steps = take(room, sizeof *steps);
+    struct register_step *steps = op_history_array(room, sizeof *steps);
     uint32_t count = add_steps(history, true, steps, 0);
     for (uint32_t i = 0; i < all_count; i++) {
         count = all[i] != history ? add_steps(all[i], false, steps, count) : count;

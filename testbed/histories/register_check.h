@@ -1,6 +1,7 @@
 /* testbed/histories/register_check.h - whether the reads and writes of a history are linearizable.
  *
- * Each key is a register that has no value at first. The search is that of Wing and Gong, with
+ * Each key is a register that has no value at first. A compare-and-set that failed says nothing of it.
+ * If values are unique, register_unique.h decides. Otherwise the search is that of Wing and Gong, with
  * Lowe's memory of the states that it has been in.
  *
  *  L1. It says `no` only of a history that no order explains, and `yes` only of one that some order

@@ -29,7 +29,7 @@ static void find_lost(const struct op_history *history, const struct operation *
 {
     for (uint32_t i = 0; i < history->count; i++) {
         const struct operation *add = &history->operations[i];
-        if (!is_ok(add, OPERATION_ADD)) {
+        if (!is_ok(add, OPERATION_ADD) || add->is_checkup) {
             continue;
         }
         if (add->completed > list->invoked) {
@@ -45,6 +45,13 @@ static void find_lost(const struct op_history *history, const struct operation *
     }
 }
 
+uint32_t set_check_lacking(const struct op_history *history, uint32_t list)
+{
+    struct set_check check = {0};
+    find_lost(history, &history->operations[list], &check);
+    return check.lost.count;
+}
+
 /* ---- all lists ---- */
 
 /* What is known of one value. A client may list as often as it adds, so no step takes all pairs. */
@@ -52,8 +59,10 @@ struct tally {
     int64_t value;   /* first, for op_history_compare_values */
     uint32_t added;  /* how often that may have happened */
     uint32_t listed; /* how often one list has it, at most */
+    const struct operation *most_in;
     /* The latest list that has it, and the latest before that which lacks it. Lists count from 1. */
     uint32_t seen_in, missed_in;
+    const struct operation *shown_by; /* the list with it that completed first */
 };
 
 struct tallies {
@@ -102,15 +111,49 @@ static void count_adds(const struct tallies *tallies, const struct op_history *h
     }
 }
 
+/* `number` is 0 if it owes nothing. */
 static void count_list(const struct tallies *tallies, const struct op_history *history,
                        const struct operation *list, uint32_t number)
 {
+    const struct tally *before = NULL;
     for (uint32_t i = 0, times = 0; i < list->listed_count; i++) {
         struct tally *tally = tally_of(tallies, history->listed[list->first_listed + i]);
-        times = tally->seen_in == number ? times + 1 : 1;
+        SIM_ASSERT(tally != NULL);
+        times = tally == before ? times + 1 : 1;
+        before = tally;
+        tally->most_in = times > tally->listed ? list : tally->most_in;
         tally->listed = times > tally->listed ? times : tally->listed;
+        if (number == 0) {
+            continue;
+        }
         tally->missed_in = tally->seen_in + 1 < number ? number - 1 : tally->missed_in;
         tally->seen_in = number;
+        if (tally->shown_by == NULL || list->completed < tally->shown_by->completed) {
+            tally->shown_by = list;
+        }
+    }
+}
+
+static void find_vanished(const struct op_history *history, const struct tallies *tallies,
+                          struct set_check *out)
+{
+    uint32_t invoked = history->operations[out->list].invoked;
+    for (uint32_t i = 0; i < history->count; i++) {
+        const struct operation *add = &history->operations[i];
+        struct tally *tally = tally_of(tallies, add->is.value);
+        if (tally != NULL && is_ok(add, OPERATION_ADD) && add->completed < invoked) {
+            tally->shown_by = NULL; /* it is owed */
+        }
+    }
+    for (const struct tally *each = tallies->items; each < tallies->items + tallies->count;
+         each++) {
+        if (each->added > 0 && each->shown_by != NULL && each->shown_by->completed < invoked &&
+            each->seen_in != out->list_count) {
+            if (out->vanished.count == 0) {
+                out->vanished_from = (uint32_t)(each->shown_by - history->operations);
+            }
+            note(&out->vanished, each->value);
+        }
     }
 }
 
@@ -135,7 +178,7 @@ static void find_stale(const struct op_history *history, const struct tallies *t
 }
 
 void set_check(const struct op_history *history, const struct op_history *const *all,
-               uint32_t count, struct set_check *out)
+               uint32_t count, uint32_t decisive, struct set_check *out)
 {
     const struct tallies tallies = new_tallies(history);
     uint32_t *lists = calloc(history->count + 1, sizeof *lists);
@@ -145,17 +188,27 @@ void set_check(const struct op_history *history, const struct op_history *const 
         count_adds(&tallies, all[i]);
     }
     for (uint32_t i = 0; i < history->count; i++) {
-        if (is_ok(&history->operations[i], OPERATION_LIST)) {
-            out->list = lists[++out->list_count] = i;
-            count_list(&tallies, history, &history->operations[i], out->list_count);
+        const struct operation *list = &history->operations[i];
+        if (!is_ok(list, OPERATION_LIST)) {
+            continue;
         }
+        decisive = list->is_checkup && decisive == HISTORY_NEVER ? i : decisive;
+        if (!list->is_checkup || i == decisive) {
+            out->list = lists[++out->list_count] = i;
+        }
+        count_list(&tallies, history, list, out->list == i ? out->list_count : 0);
     }
     if (out->list != HISTORY_NEVER) {
         find_lost(history, &history->operations[out->list], out);
         find_stale(history, &tallies, lists, out);
+        find_vanished(history, &tallies, out);
     }
     for (const struct tally *each = tallies.items; each < tallies.items + tallies.count; each++) {
         for (uint32_t times = each->added; times < each->listed; times++) {
+            if (out->invented.count + out->duplicated.count == 0) {
+                out->first_extra = each->value;
+                out->extra_list = (uint32_t)(each->most_in - history->operations);
+            }
             note(each->added > 0 ? &out->duplicated : &out->invented, each->value);
         }
     }

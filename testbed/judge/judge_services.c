@@ -3,7 +3,9 @@
 #include "testbed/judge/facts.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/scenario_vms.h"
+#include "words/report_text.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #define BUCKETS 1024U
@@ -18,6 +20,7 @@ struct state {
     struct judge_assertion *assertions, *last, **buckets;
     struct judge_assertion *failed; /* it has just failed, with this record: */
     uint64_t failed_id;
+    const struct judge_happening *happenings;
 };
 
 static const struct state *state_of(const struct judge *judge)
@@ -38,6 +41,11 @@ const struct judge_command *judge_command(const struct judge *judge, uint32_t it
 const struct judge_assertion *judge_assertions(const struct judge *judge)
 {
     return state_of(judge)->assertions;
+}
+
+const struct judge_happening *judge_happenings(const struct judge *judge)
+{
+    return state_of(judge)->happenings;
 }
 
 bool judge_is_ready(const struct judge *judge, uint32_t vm)
@@ -72,6 +80,51 @@ static void *find_command(void *context, const struct record *record)
     return item != SIM_NONE ? state->commands[item] : NULL;
 }
 
+/* `happening` lacks its time and its VM. */
+static void keep(struct state *state, const struct record *record, struct judge_happening happening)
+{
+    struct judge_happening *kept = arena_alloc(state->arena, sizeof *kept);
+    *kept = happening;
+    kept->before = state->happenings;
+    kept->at = record->time;
+    kept->vm = judge_part_of(state->judge, record->origin).index;
+    kept->text = arena_copy(state->arena, happening.text, strlen(happening.text));
+    state->happenings = kept;
+}
+
+static void take_clock(void *context, const struct record *record)
+{
+    const struct guest_clock_fields *said = record_fields(record);
+    struct judge_inside *inside = find_vm(context, record);
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    if (inside == NULL) {
+        return;
+    }
+    inside->first_clock = inside->has_clock ? inside->first_clock : said->offset;
+    inside->has_clock = true;
+    sim_time change = said->offset - inside->first_clock;
+    report_add(&text, "has booted");
+    if (change / SIM_MS != 0) {
+        report_add(&text, ", with its wall clock %s %s",
+                   report_time(change < 0 ? -change : change, figure),
+                   change < 0 ? "behind" : "ahead");
+    }
+    keep(context, record, (struct judge_happening){.service = SIM_NONE, .text = text.bytes});
+}
+
+static void take_disk_trouble(void *context, const struct record *record)
+{
+    const struct guest_disk_trouble_fields *said = record_fields(record);
+    ((struct judge_inside *)context)->has_disk_trouble = said->services != 0;
+}
+
+static void set_state(struct judge_service *service, enum agent_state state, sim_time now)
+{
+    service->ready_until = service->state == AGENT_READY ? now : service->ready_until;
+    service->state = state;
+}
+
 static void take_boots(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -84,7 +137,7 @@ static void take_boots(void *context, const struct record *record)
     inside->boots_at = record->time;
     inside->is_booted = false;
     for (uint32_t i = 0; i < judge_scenario(state->judge)->vms[vm].guest.program_count; i++) {
-        inside->services[i].state = AGENT_STATES;
+        set_state(&inside->services[i], AGENT_STATES, record->time);
     }
 }
 
@@ -98,12 +151,20 @@ static void take_booted(void *context, const struct record *record)
 static void take_service(void *context, const struct record *record)
 {
     const struct guest_service_fields *said = record_fields(record);
-    struct judge_inside *inside = context;
+    struct judge_inside *inside = find_vm(context, record);
+    if (inside == NULL) {
+        return;
+    }
     struct judge_service *service = &inside->services[said->service];
+    char text[64];
+    snprintf(text, sizeof text, said->state == AGENT_ENDED ? "%s with status %" PRId64 : "%s",
+             guest_state_words(said->state), said->status);
+    keep(context, record,
+         (struct judge_happening){.service = (uint32_t)said->service, .text = text});
     if (said->state == AGENT_READY && !service->was_ready) {
         inside->first_ready_at = record->time;
     }
-    service->state = (enum agent_state)said->state;
+    set_state(service, (enum agent_state)said->state, record->time);
     service->was_ready |= said->state == AGENT_READY;
     service->probe_status = 0;
     if (said->state == AGENT_ENDED || said->state == AGENT_SETUP_FAILED) {
@@ -128,6 +189,11 @@ static void take_output(void *context, const struct record *record)
     const struct guest_output_fields *said = record_fields(record);
     struct judge_inside *inside = said->service >= 0 ? find_vm(context, record) : NULL;
     struct judge_command *command = said->service < 0 ? find_command(context, record) : NULL;
+    if (inside != NULL && record->text[strspn(record->text, " ")] != '\0') {
+        keep(context, record,
+             (struct judge_happening){
+                 .service = (uint32_t)said->service, .is_output = true, .text = record->text});
+    }
     if (inside != NULL || command != NULL) {
         add_line(inside != NULL ? &inside->services[said->service].output : &command->output,
                  record->text);
@@ -212,10 +278,23 @@ static void take_event(void *context, const struct record *record)
     }
 }
 
+static void take_details(void *context, const struct record *record)
+{
+    struct state *state = context;
+    if (state->failed != NULL && record->id == state->failed_id + 2) {
+        state->failed->details =
+            arena_print(state->arena, "%s%s", state->failed->details, record->text);
+        state->failed_id++;
+    }
+}
+
 static const struct reading readings[] = {
     READS(guest_record_kinds[GUEST_BOOTS], take_boots),
     READS_INTO(guest_record_kinds[GUEST_BOOTED], find_vm, take_booted),
-    READS_INTO(guest_record_kinds[GUEST_SERVICE], find_vm, take_service),
+    READS(guest_record_kinds[GUEST_SERVICE], take_service),
+    READS(guest_record_kinds[GUEST_CLOCK], take_clock),
+    READS_INTO(guest_record_kinds[GUEST_DISK_TROUBLE], find_vm, take_disk_trouble),
+    READS(guest_record_kinds[GUEST_DETAILS], take_details),
     READS(guest_record_kinds[GUEST_OUTPUT], take_output),
     READS_INTO(guest_record_kinds[GUEST_PROBE], find_vm, take_probe),
     READS_INTO(guest_record_kinds[GUEST_EXIT], find_command, take_exit),

@@ -20,7 +20,7 @@ struct judge_service {
     bool was_ready;         /* ever */
     int64_t status;         /* of its last end, or of its setup */
     uint32_t ends;          /* by itself */
-    sim_time ended_at;
+    sim_time ended_at, ready_until;
     struct judge_lines output;
     struct judge_lines last_words; /* its output when it last ended by itself */
     char probe[RECORD_TEXT_MAX + 1];
@@ -34,8 +34,20 @@ struct judge_inside {
     sim_time
         first_ready_at; /* when it first had booted, or a service last became ready for the first time */
     struct judge_service *services;
+    bool has_disk_trouble;
+    bool has_clock;
+    sim_time first_clock; /* its offset after the first boot */
     uint32_t refusals;
     char refused[RECORD_TEXT_MAX + 1]; /* the first */
+};
+
+/* What a guest or one of its services did. */
+struct judge_happening {
+    const struct judge_happening *before;
+    sim_time at;
+    uint32_t vm, service; /* SIM_NONE: the guest itself */
+    bool is_output;
+    const char *text;
 };
 
 struct judge_command {
@@ -60,6 +72,8 @@ const struct judge_inside *judge_inside(const struct judge *judge, uint32_t vm);
 const struct judge_command *judge_command(const struct judge *judge, uint32_t item);
 /* In the order in which they became known. */
 const struct judge_assertion *judge_assertions(const struct judge *judge);
+/* The latest, or NULL. */
+const struct judge_happening *judge_happenings(const struct judge *judge);
 /* It has booted, is not off, and all its services are ready. */
 bool judge_is_ready(const struct judge *judge, uint32_t vm);
 

@@ -1,6 +1,7 @@
 #include "testbed/judge/judge_workloads.h"
 
 #include "testbed/judge/facts.h"
+#include "testbed/judge/judge_servers.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/guest_records.h"
 #include "testbed/language/run_records.h"
@@ -37,6 +38,15 @@ struct operation_event judge_operation_event(const struct record *record)
                                     .at = record->time};
 }
 
+struct operation_step judge_operation_step(const struct record *record)
+{
+    const struct guest_step_fields *said = record_fields(record);
+    return (struct operation_step){.appends = said->appends != 0,
+                                   .has_value = said->has_value != 0,
+                                   .key = said->key,
+                                   .value = said->value};
+}
+
 /* K1 */
 static void check(struct state *state, uint32_t item)
 {
@@ -47,11 +57,18 @@ static void check(struct state *state, uint32_t item)
     workload->is_checked = true;
     workload->holes += workload->history.strays;
     workload->set.list = HISTORY_NEVER;
+    const struct scenario_workload *as = scenario_workload_of(&state->scenario->timeline[item]);
+    const struct op_tally last = op_history_tally(
+        &workload->history, judge_servers_disturbances(state->judge).last, SIM_NEVER, NULL);
+    workload->is_unread =
+        as->checkup != SCENARIO_CHECKS_NOTHING && last.reads > 0 && last.reads_ok == 0;
     if (workload->holes == 0) {
-        set_check(&workload->history, state->histories, state->end, &workload->set);
-        register_check(&workload->history, state->histories, state->end,
-                       (uint64_t)scenario_workload_of(&state->scenario->timeline[item])->steps_max,
+        set_check(&workload->history, state->histories, state->end,
+                  workload->checkup.is_over ? workload->checkup.list : HISTORY_NEVER,
+                  &workload->set);
+        register_check(&workload->history, state->histories, state->end, (uint64_t)as->steps_max,
                        &workload->registers);
+        txn_check(&workload->history, (enum txn_isolation)as->isolation, &workload->transactions);
     }
     judge_changed(state->judge, (struct scenario_part){SCENARIO_ACTION, item});
 }
@@ -89,16 +106,17 @@ static void take_end(void *context, const struct record *record)
 static void take_operation(void *context, const struct record *record)
 {
     struct judge_workload *workload = context;
-    const struct operation_event event = judge_operation_event(record);
+    struct operation_event event = judge_operation_event(record);
+    event.server = event.server[0] != '\0' ? event.server : workload->checkup.server;
     const struct operation *completed = op_history_add(&workload->history, &event);
-    if (event.f == OPERATION_LIST) {
+    if (event.f == OPERATION_LIST || workload->history.is_in_checkup) {
         return;
     }
     workload->invoked += event.type == OPERATION_INVOKE;
     if (completed != NULL) {
-        (*(event.type != OPERATION_OK  ? &workload->unanswered
-           : event.f == OPERATION_READ ? &workload->reads
-                                       : &workload->acknowledged))++;
+        (*(event.type != OPERATION_OK ? &workload->unanswered
+           : !completed->changes      ? &workload->reads
+                                      : &workload->acknowledged))++;
     }
 }
 
@@ -106,6 +124,28 @@ static void take_listed(void *context, const struct record *record)
 {
     const struct guest_listed_fields *said = record_fields(record);
     op_history_add_listed(&((struct judge_workload *)context)->history, said->first, said->last);
+}
+
+static void take_step(void *context, const struct record *record)
+{
+    op_history_add_step(&((struct judge_workload *)context)->history, judge_operation_step(record));
+}
+
+static void take_checkup_asks(void *context, const struct record *record)
+{
+    struct judge_workload *workload = context;
+    workload->history.is_in_checkup = true;
+    snprintf(workload->checkup.server, sizeof workload->checkup.server, "%s", record->text);
+}
+
+static void take_checkup(void *context, const struct record *record)
+{
+    const struct guest_checkup_fields *said = record_fields(record);
+    struct judge_workload *workload = context;
+    workload->checkup.is_over = true;
+    workload->checkup.outcome = (enum guest_checkup)said->outcome;
+    workload->checkup.list = (uint32_t)said->list;
+    snprintf(workload->checkup.remark, sizeof workload->checkup.remark, "%s", record->text);
 }
 
 static void take_refused(void *context, const struct record *record)
@@ -119,6 +159,9 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_ENDS], take_end),
     READS_INTO(guest_record_kinds[GUEST_OPERATION], find_workload, take_operation),
     READS_INTO(guest_record_kinds[GUEST_LISTED], find_workload, take_listed),
+    READS_INTO(guest_record_kinds[GUEST_STEP], find_workload, take_step),
+    READS_INTO(guest_record_kinds[GUEST_CHECKUP_ASKS], find_workload, take_checkup_asks),
+    READS_INTO(guest_record_kinds[GUEST_CHECKUP], find_workload, take_checkup),
     READS_INTO(guest_record_kinds[GUEST_REFUSED], find_workload, take_refused),
     {0},
 };
@@ -176,18 +219,20 @@ enum {
     STALE,
     INVENTED,
     DUPLICATED,
-    LINEARIZABLE
+    VANISHED,
+    LINEARIZABLE,
+    ISOLATED
 };
 
 static const struct property_row rows[] = {
     {.name = "operations",
      IN_UNIT(QUANTITY_COUNT),
      .id = OPERATIONS,
-     .meaning = "Adds, writes and reads that were begun."},
+     .meaning = "Operations that were begun, but for lists and those of the checkup."},
     {.name = "acknowledged",
      IN_UNIT(QUANTITY_COUNT),
      .id = ACKNOWLEDGED,
-     .meaning = "Adds and writes that succeeded."},
+     .meaning = "Adds, writes and transactions with an append that succeeded."},
     {.name = "reads", IN_UNIT(QUANTITY_COUNT), .id = READS, .meaning = "Reads that succeeded."},
     {.name = "unanswered",
      IN_UNIT(QUANTITY_COUNT),
@@ -196,8 +241,8 @@ static const struct property_row rows[] = {
     {.name = "lost",
      IN_UNIT(QUANTITY_COUNT),
      .id = LOST,
-     .meaning =
-         "Acknowledged adds that the last list lacks. Unknown if no list succeeded, or no add."},
+     .meaning = "Acknowledged adds that the last list lacks; of several servers, that of the one "
+                "which lacks most. Unknown if no list succeeded, or no add."},
     {.name = "stale",
      IN_UNIT(QUANTITY_COUNT),
      .id = STALE,
@@ -210,11 +255,20 @@ static const struct property_row rows[] = {
      IN_UNIT(QUANTITY_COUNT),
      .id = DUPLICATED,
      .meaning = "Values that a list has once more than they were added."},
+    {.name = "vanished",
+     IN_UNIT(QUANTITY_COUNT),
+     .id = VANISHED,
+     .meaning = "Values without an acknowledgement that a list had, and the last one lacks."},
     {.name = "linearizable",
      .type = PROPERTY_FLAG,
      .id = LINEARIZABLE,
      .meaning = "Some order of its reads and writes, each between its start and its end, explains "
                 "all that was read. Unknown if nothing was, or `check-steps` did not suffice."},
+    {.name = "isolated",
+     .type = PROPERTY_FLAG,
+     .id = ISOLATED,
+     .meaning = "Its transactions show no anomaly that its `isolation` forbids. Unknown if they "
+                "read nothing."},
     {0},
 };
 
@@ -227,17 +281,24 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     }
     const struct set_check *set = &workload->set;
     enum register_verdict verdict = workload->registers.verdict;
+    enum txn_verdict isolation = workload->transactions.verdict;
     bool is_listed = workload->is_checked && set->list != HISTORY_NEVER;
     const struct expression_value values[] = {
         [OPERATIONS] = {.known = true, .number = workload->invoked},
         [ACKNOWLEDGED] = {.known = true, .number = workload->acknowledged},
         [READS] = {.known = true, .number = workload->reads},
         [UNANSWERED] = {.known = true, .number = workload->unanswered},
-        [LOST] = {.known = is_listed && set->owed > 0, .number = set->lost.count},
+        [LOST] = {.known =
+                      is_listed && set->owed > 0 && (set->lost.count > 0 || !workload->is_unread),
+                  .number = set->lost.count},
         [STALE] = {.known = is_listed && set->owed > 0, .number = set->stale.count},
         [INVENTED] = {.known = is_listed, .number = set->invented.count},
         [DUPLICATED] = {.known = is_listed, .number = set->duplicated.count},
-        [LINEARIZABLE] = {.known = verdict == REGISTER_LINEARIZABLE ||
+        [VANISHED] = {.known = is_listed, .number = set->vanished.count},
+        [ISOLATED] = {.known = isolation > TXN_ISOLATED ||
+                               (isolation == TXN_ISOLATED && !workload->is_unread),
+                      .number = isolation == TXN_ISOLATED},
+        [LINEARIZABLE] = {.known = (verdict == REGISTER_LINEARIZABLE && !workload->is_unread) ||
                                    verdict == REGISTER_NOT_LINEARIZABLE,
                           .number = verdict == REGISTER_LINEARIZABLE},
     };

@@ -192,8 +192,7 @@ const struct fault_row fault_table[FAULT_KINDS] = {
             "Network partition between the two groups. Both still reach all other machines."),
     ROW(FAULT_CLOCK_STEP, FAULT_ON_MACHINE, STRIKES | FAULT_OF_TIME, .name = "clock-step",
         .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .min = -YEAR, .max = YEAR,
-        .signed_value = true,
-        .meaning = "The wall clock of a node or client jumps permanently by this amount."),
+        .signed_value = true, .meaning = "The wall clock jumps permanently by this amount."),
     ROW(FAULT_CLOCK_OFFSET, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_TIME,
         .name = "clock-offset", .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .min = -YEAR,
         .max = YEAR, .signed_value = true,
@@ -236,11 +235,13 @@ const struct fault_row fault_table[FAULT_KINDS] = {
     ROW(FAULT_DISK_THROTTLE, FAULT_ON_DISK, LASTS, .name = "throttle", .type = SCHEMA_QUANTITY,
         .unit = QUANTITY_RATE, .min = 8000, .max = INT64_C(1000000000000),
         .meaning = "Limits the disk's throughput."),
-    ROW(FAULT_READ_ERRORS, FAULT_ON_DISK, LASTS, .name = "read-errors", SHARE_OF_REQUESTS,
+    ROW(FAULT_READ_ERRORS, FAULT_ON_DISK | FAULT_ON_MACHINE, LASTS | FAULT_OF_IMAGE,
+        .name = "read-errors", SHARE_OF_REQUESTS,
         .meaning = "Reads fail with this probability; below 100% trying again may help."),
-    ROW(FAULT_WRITE_ERRORS, FAULT_ON_DISK, LASTS, .name = "write-errors", SHARE_OF_REQUESTS,
-        .meaning = "Writes fail with this probability."),
-    ROW(FAULT_FLUSH_ERRORS, FAULT_ON_DISK, LASTS, .name = "flush-errors", SHARE_OF_REQUESTS,
+    ROW(FAULT_WRITE_ERRORS, FAULT_ON_DISK | FAULT_ON_MACHINE, LASTS | FAULT_OF_IMAGE,
+        .name = "write-errors", SHARE_OF_REQUESTS, .meaning = "Writes fail with this probability."),
+    ROW(FAULT_FLUSH_ERRORS, FAULT_ON_DISK | FAULT_ON_MACHINE, LASTS | FAULT_OF_IMAGE,
+        .name = "flush-errors", SHARE_OF_REQUESTS,
         .meaning = "Flushes fail with this probability."),
     ROW(FAULT_ROT, FAULT_ON_DISK, LASTS | FAULT_LIES, .name = "rot", SHARE_OF_REQUESTS,
         .meaning = "Bit rot: with this probability a read finds one bit permanently flipped. The "
@@ -323,6 +324,12 @@ const struct fault_row fault_table[FAULT_KINDS] = {
         .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .min = SIM_US, .max = SIM_S,
         .meaning = "A PC takes its interrupts up to this late, stalls for as long now and then, "
                    "and its processors take turns of random lengths."),
+    ROW(FAULT_DISK_FULL, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_IMAGE, .name = "disk-full",
+        .type = SCHEMA_MARK, .meaning = "The file system on a VM's `/data` has no room left."),
+    ROW_AT(offsetof(struct scenario_fault, damage), FAULT_DAMAGE, FAULT_ON_MACHINE,
+           STRIKES | FAULT_OF_IMAGE, .name = "damage", .type = SCHEMA_TEXT,
+           .meaning = "One bit flips in one of the files below a VM's `/data` whose path matches "
+                      "this pattern, such as `*.wal`."),
 };
 
 const struct schema_key *fault_table_key(uint32_t index)

@@ -45,6 +45,7 @@ enum fault_way {
     FAULT_OF_CALL = 1 << 14,    /* acts on the calls that its item's `call` names */
     FAULT_OF_STORE = 1 << 15,   /* of the durable state of a machine's software */
     FAULT_OF_GUEST = 1 << 20,   /* of what runs within a PC */
+    FAULT_OF_IMAGE = 1 << 21,   /* beside `machine`: of the disk of a guest with an image */
 };
 
 struct fault_row {

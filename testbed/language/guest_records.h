@@ -28,7 +28,7 @@
          FIELD(has_value, FLAG) FIELD(value, NUMBER),                                              \
          "An operation of a workload is invoked, or has ended.", .text = "server")                 \
     KIND(GUEST_LISTED, guest_listed, "guest.listed", FIELD(first, NUMBER) FIELD(last, NUMBER),     \
-         "The list that succeeds next has these values.")                                          \
+         "The next list or step has read these values.")                                           \
     KIND(GUEST_ASSERTION, guest_assertion, "guest.assertion",                                      \
          FIELD(kind, NUMBER) FIELD(hit, FLAG) FIELD(condition, FLAG),                              \
          "A program declared an assertion, or met it in a new way.", .text = "message")            \
@@ -36,7 +36,26 @@
          "A program said something else on the channel; or the details of the assertion that "     \
          "has just failed.", .text = "json")                                                       \
     KIND(GUEST_REFUSED, guest_refused, "guest.refused", FIELD(flooded, FLAG),                      \
-         "What a guest wrote was dropped, or it has flooded its channel.", .text = "what")
+         "What a guest wrote was dropped, or it has flooded its channel.", .text = "what")     \
+    KIND(GUEST_STEP, guest_step, "guest.step",                                                     \
+         FIELD(appends, FLAG) FIELD(key, NUMBER) FIELD(has_value, FLAG) FIELD(value, NUMBER),      \
+         "A step of the next transaction, or what the next compare-and-set expects.")              \
+    KIND(GUEST_CHECKUP_ASKS, guest_checkup_asks, "guest.checkup-asks", ,                           \
+         "The next operations belong to the checkup of a workload.", .text = "server")             \
+    KIND(GUEST_CHECKUP, guest_checkup, "guest.checkup", FIELD(outcome, NUMBER) FIELD(list, NUMBER),\
+         "The checkup of its servers is over.",                                                    \
+         .text = "remark")                                                                         \
+    KIND(GUEST_DISK_TROUBLE, guest_disk_trouble, "guest.disk-trouble", FIELD(services, NUMBER),    \
+         "A bit for each service that may stop because of its disk; 0 when that has healed.")      \
+    KIND(GUEST_DISK_ERROR, guest_disk_error, "guest.disk-error", ,                                 \
+         "A disk request of a guest with an image has failed.")                                    \
+    KIND(GUEST_CLOCK, guest_clock, "guest.clock", FIELD(offset, NS),                               \
+         "How far the wall clock of a guest is ahead when it has booted.")                         \
+    KIND(GUEST_DETAILS, guest_details, "guest.details", ,                                          \
+         "More details of the assertion that has just failed.", .text = "json")                    \
+    KIND(GUEST_ACCOUNT, guest_account, "judged.servers", FIELD(at, INSTANT),                       \
+         "A line of the report's account of what went wrong with servers.",                        \
+         .text = "line", .detail = true)
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };
@@ -44,6 +63,18 @@ RECORD_STRUCTS(GUEST_RECORD_LIST)
 extern const struct record_kind guest_record_kinds[GUEST_RECORDS];
 
 enum guest_assertion { GUEST_ALWAYS, GUEST_SOMETIMES, GUEST_REACHABLE, GUEST_UNREACHABLE };
+
+enum guest_checkup {
+    GUEST_CHECKUP_HELD,
+    GUEST_CHECKUP_FAILED,
+    GUEST_CHECKUP_PARTIAL,
+    GUEST_CHECKUP_NOT_JUDGED
+};
+
+/* "SIGSEGV" for a status of 139, as shells and the agent give it. NULL if it stands for no signal. */
+const char *guest_signal_name(int64_t status);
+/* "is ready", for an enum agent_state. */
+const char *guest_state_words(int64_t state);
 
 /* Whether it shows a bug, and whether it shows what was hoped for. */
 bool guest_assertion_fails(const struct guest_assertion_fields *said);

@@ -83,6 +83,7 @@ struct scenario_fault {
     const char *frames; /* opportunities are the frames that this BPF filter matches; NULL: all */
     struct scenario_connection connection; /* where that is the target */
     int64_t strobe_every_ns;               /* of FAULT_CLOCK_STROBE: from one jump to the next */
+    const char *damage;                    /* of FAULT_DAMAGE: the pattern */
     int64_t every_kth;                     /* acts on each k-th of them; QUANTITY_ABSENT: on all */
     int64_t probability_ppb; /* on each with this probability; QUANTITY_ABSENT: on all */
 };

@@ -8,6 +8,7 @@
 #include "testbed/language/scenario.h"
 
 #define SCENARIO_COMMAND_BYTES_MAX 8192U
+#define SCENARIO_CHECKUP_NS        (60 * SIM_S) /* that servers have to recover, by default */
 
 /* An element of a list of texts. */
 struct scenario_word {
@@ -39,6 +40,7 @@ struct scenario_program {
     const struct yaml_node *source;
     const char *name;
     const char *run, *setup, *ready, *user;
+    bool may_crash;
 };
 
 struct scenario_exec {
@@ -48,13 +50,22 @@ struct scenario_exec {
     int64_t timeout_ns; /* or QUANTITY_ABSENT */
 };
 
+enum scenario_servers_checkup {
+    SCENARIO_CHECKS_NOTHING,
+    SCENARIO_CHECKS_READS,
+    SCENARIO_CHECKS_WRITES
+};
+
 /* It has `add`, or `write` and `read`, or `run`. */
 struct scenario_workload {
     const struct yaml_node *source;
     uint32_t vm;
     struct scenario_parts servers, list_from;
     int64_t every_ns, for_ns, timeout_ns, clients, steps_max;
-    const char *add, *list, *write, *read, *run, *user;
+    const char *add, *list, *write, *read, *cas, *run, *final, *user;
+    int isolation; /* enum txn_isolation */
+    enum scenario_servers_checkup checkup;
+    int64_t checkup_ns;
 };
 
 /* NULL if the item has another action. */

@@ -50,6 +50,7 @@
     ROW(BYSTANDER, bystander) \
     ROW(ORDERS, orders) \
     ROW(ASSERTIONS, assertions) \
+    ROW(SERVICES, services) \
     /* end of the table */
 
 /* Trackers keep what several oracles need, and have no verdict of their own. A row is `name_tracker`.

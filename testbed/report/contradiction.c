@@ -1,17 +1,53 @@
 #include "testbed/report/contradiction.h"
 
+#include "testbed/judge/judge_services.h"
 #include "testbed/language/action.h"
+#include "testbed/language/scenario_images.h"
+#include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
 #include "viz/paint/display.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
 
-void contradiction_add_operation(struct report_text *text, const struct operation *operation)
+#define LIST_END_SHOWN 3U
+
+/* "append 5 to k1, read k2 [... 2 3 4]" */
+static void add_steps(struct report_text *text, const struct op_history *history,
+                      const struct operation *txn)
+{
+    for (uint32_t i = 0; i < txn->step_count; i++) {
+        const struct operation_step *step = &history->steps[txn->first_step + i];
+        uint32_t first = step->listed_count - MIN(step->listed_count, LIST_END_SHOWN);
+        report_add(text, "%s", i > 0 ? ", " : "");
+        if (step->appends) {
+            report_add(text, "append %" PRId64 " to k%" PRId64, step->value, step->key);
+            continue;
+        }
+        report_add(text, "read k%" PRId64 " [%s", step->key,
+                   first > 0                      ? "..."
+                   : txn->is.type != OPERATION_OK ? "?"
+                                                  : "");
+        for (uint32_t k = first; k < step->listed_count; k++) {
+            report_add(text, "%s%" PRId64, k > 0 ? " " : "",
+                       history->listed[step->first_listed + k]);
+        }
+        report_add(text, "]");
+    }
+}
+
+void contradiction_add_operation(struct report_text *text, const struct op_history *history,
+                                 const struct operation *operation)
 {
     const struct operation_event *is = &operation->is;
-    bool changes = is->f == OPERATION_ADD || is->f == OPERATION_WRITE;
-    report_add(text, "%s", operation_f_words[is->f]);
+    if (is->f == OPERATION_TXN) {
+        add_steps(text, history, operation);
+    } else if (is->f == OPERATION_CAS && history->steps[operation->first_step].has_value) {
+        report_add(text, "cas %" PRId64 " to", history->steps[operation->first_step].value);
+    } else {
+        report_add(text, "%s",
+                   is->f == OPERATION_CAS ? "cas nothing to" : operation_f_words[is->f]);
+    }
     if (is->has_value) {
         report_add(text, " %" PRId64, is->value);
     } else if (is->f == OPERATION_READ) {
@@ -21,7 +57,7 @@ void contradiction_add_operation(struct report_text *text, const struct operatio
         report_add(text, " (key %" PRId64 ")", is->key);
     }
     if (is->server[0] != '\0') {
-        report_add(text, " %s %s", changes ? "on" : "from", is->server);
+        report_add(text, " %s %s", operation->changes ? "on" : "from", is->server);
     }
 }
 
@@ -41,14 +77,21 @@ static void add_span(struct contradiction *out, struct contradiction_span span,
     out->spans[at] = span;
 }
 
-static void add_operation(struct contradiction *out, const struct operation *operation,
-                          const char *remark)
+static void add_operation(struct contradiction *out, const struct op_history *history,
+                          uint32_t index, const char *remark)
 {
+    const struct operation *operation = &history->operations[index];
     struct report_text text = {0};
-    bool changes = operation->is.f == OPERATION_ADD || operation->is.f == OPERATION_WRITE;
-    bool is_sure = operation->is.type == OPERATION_OK;
-    contradiction_add_operation(&text, operation);
-    report_add(&text, "%s", !is_sure ? ", not acknowledged" : changes ? ", acknowledged" : remark);
+    bool changes = operation->changes, is_sure = operation->is.type != OPERATION_INFO;
+    if (operation->is.f == OPERATION_TXN) {
+        report_add(&text, "T%u: ", out->count + 1);
+    }
+    contradiction_add_operation(&text, history, operation);
+    report_add(&text, "%s",
+               !is_sure                               ? ", not acknowledged"
+               : operation->is.type == OPERATION_FAIL ? ", failed"
+               : changes                              ? ", acknowledged"
+                                                      : remark);
     add_span(out,
              (struct contradiction_span){.kind = changes ? SPAN_CHANGES : SPAN_LOOKS,
                                          .from = operation->is.at,
@@ -88,34 +131,138 @@ static uint32_t add_actions(const struct run_result *result, struct contradictio
     return room;
 }
 
+/* ---- the services ---- */
+
+static bool has_span(const struct contradiction *out, const struct report_text *text)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < out->count && !has; i++) {
+        has = strncmp(out->spans[i].text, text->bytes, CONTRADICTION_TEXT_BYTES - 4) == 0;
+    }
+    return has;
+}
+
+/* The first and the last of that time, half of the room for each. What repeats is shown once. */
+static void add_happenings(const struct run_result *result, struct contradiction *out,
+                           sim_time from, bool of_output)
+{
+    uint32_t count = 0, room = of_output ? CONTRADICTION_LINES_MAX : CONTRADICTION_CHANGES_MAX;
+    const struct judge_happening *shown[CONTRADICTION_LINES_MAX]; /* the latest first */
+    for (const struct judge_happening *each = judge_happenings(result->judge);
+         each != NULL && each->at >= from; each = each->before) {
+        if (each->at > out->until || each->is_output != of_output) {
+            continue;
+        }
+        for (uint32_t i = room / 2; count == room && i + 1 < room; i++) {
+            shown[i] = shown[i + 1];
+        }
+        out->left_out += count == room;
+        count += count < room;
+        shown[count - 1] = each;
+    }
+    while (count-- > 0) {
+        const struct judge_happening *each = shown[count];
+        const struct scenario_vm *vm = &result->scenario->vms[each->vm];
+        struct report_text text = {0};
+        report_add(&text, "%s%s%s%s %s", vm->name, each->service != SIM_NONE ? "/" : "",
+                   each->service != SIM_NONE ? vm->guest.programs[each->service].name : "",
+                   of_output ? ":" : "", each->text);
+        if (has_span(out, &text)) {
+            out->left_out++;
+        } else {
+            add_span(out,
+                     (struct contradiction_span){.kind = of_output ? SPAN_OUTPUT : SPAN_SERVICE,
+                                                 .from = each->at,
+                                                 .until = each->at},
+                     &text);
+        }
+    }
+}
+
+/* ---- the operations ---- */
+
+static void add_adds_of(struct contradiction *out, const struct op_history *history, int64_t value)
+{
+    for (uint32_t i = 0; i < history->count && out->count < 2; i++) {
+        if (history->operations[i].is.f == OPERATION_ADD &&
+            history->operations[i].is.value == value) {
+            add_operation(out, history, i, "");
+        }
+    }
+}
+
+static void add_set(struct contradiction *out, const struct op_history *history,
+                    const struct set_check *set)
+{
+    if (set->lost.count > 0) {
+        add_operation(out, history, set->first_lost, "");
+        if (set->lost.count > 1) {
+            add_operation(out, history, set->last_lost, "");
+        }
+        add_operation(out, history, set->list,
+                      set->lost.count > 1 ? ", without them" : ", without it");
+    } else if (set->stale.count > 0) {
+        add_operation(out, history, set->first_stale, "");
+        add_operation(out, history, set->stale_list, ", without it");
+    } else if (set->vanished.count > 0) {
+        add_adds_of(out, history, *set->vanished.values);
+        add_operation(out, history, set->vanished_from, ", with it");
+        add_operation(out, history, set->list, ", without it");
+    } else if (set->invented.count + set->duplicated.count > 0) {
+        struct report_text remark = {0};
+        report_add(&remark, ", with %" PRId64 " once too often", set->first_extra);
+        add_adds_of(out, history, set->first_extra);
+        add_operation(out, history, set->extra_list, remark.bytes);
+    }
+}
+
+static void add_workload(struct contradiction *out, const struct judge_workload *workload)
+{
+    const struct op_history *history = &workload->history;
+    if (workload->transactions.witness_count > 0) {
+        for (uint32_t i = 0; i < MIN(workload->transactions.witness_count, TXN_WITNESS_SHOWN);
+             i++) {
+            add_operation(out, history, workload->transactions.witness[i].operation, "");
+        }
+    } else if (workload->registers.witness_count > 0) {
+        for (uint32_t i = 0; i < MIN(workload->registers.witness_count, REGISTER_WITNESS_SHOWN);
+             i++) {
+            add_operation(out, history, workload->registers.witness[i], "");
+        }
+    } else {
+        add_set(out, history, &workload->set);
+    }
+}
+
+/* SIM_NEVER if neither has failed. */
+static sim_time failure_of_oracles(const struct run_result *result)
+{
+    struct oracle_verdict services, assertions;
+    oracles_verdict(result->oracles, ORACLE_SERVICES, &services);
+    oracles_verdict(result->oracles, ORACLE_ASSERTIONS, &assertions);
+    return MIN(services.held == TRUTH_FALSE ? services.at : SIM_NEVER,
+               assertions.held == TRUTH_FALSE ? assertions.at : SIM_NEVER);
+}
+
 void contradiction_of(const struct run_result *result, uint32_t item, struct contradiction *out)
 {
-    const struct judge_workload *workload = judge_workload(result->judge, item);
     *out = (struct contradiction){.from = SIM_NEVER};
-    if (workload == NULL) {
+    if (item < result->scenario->item_count && judge_workload(result->judge, item) != NULL) {
+        add_workload(out, judge_workload(result->judge, item));
+    } else if (item == result->scenario->item_count && judge_happenings(result->judge) != NULL) {
+        out->from = out->until = failure_of_oracles(result);
+    }
+    if (out->from == SIM_NEVER) {
         return;
     }
-    const struct operation *operations = workload->history.operations;
-    const struct set_check *set = &workload->set;
-    for (uint32_t i = 0; i < MIN(workload->registers.witness_count, REGISTER_WITNESS_SHOWN); i++) {
-        add_operation(out, &operations[workload->registers.witness[i]], "");
+    (void)add_actions(result, out, true,
+                      add_actions(result, out, false, CONTRADICTION_ACTIONS_MAX));
+    sim_time from = item < result->scenario->item_count ? out->from : 0;
+    for (uint32_t i = out->count; i-- > 0;) {
+        from = out->spans[i].kind == SPAN_FAULT ? MIN(out->from, out->spans[i].from) : from;
     }
-    if (out->count == 0 && set->lost.count > 0) {
-        add_operation(out, &operations[set->first_lost], "");
-        if (set->lost.count > 1) {
-            add_operation(out, &operations[set->last_lost], "");
-        }
-        add_operation(out, &operations[set->list],
-                      set->lost.count > 1 ? ", without them" : ", without it");
-    }
-    if (out->count == 0 && set->stale.count > 0) {
-        add_operation(out, &operations[set->first_stale], "");
-        add_operation(out, &operations[set->stale_list], ", without it");
-    }
-    if (out->count > 0) {
-        (void)add_actions(result, out, true,
-                          add_actions(result, out, false, CONTRADICTION_ACTIONS_MAX));
-    }
+    add_happenings(result, out, from, false);
+    add_happenings(result, out, from, true);
 }
 
 /* ---- the picture ---- */
@@ -136,14 +283,22 @@ void contradiction_draw(const struct contradiction *contradiction, struct displa
     static const enum ink inks[] = {[SPAN_CHANGES] = INK_STORAGE,
                                     [SPAN_LOOKS] = INK_CLIENTS,
                                     [SPAN_FAULT] = INK_ALARM,
-                                    [SPAN_ACTION] = INK_WARNING};
+                                    [SPAN_ACTION] = INK_WARNING,
+                                    [SPAN_SERVICE] = INK_TEXT_DIM};
     char figure[REPORT_FIGURE_BYTES];
-    int32_t bottom = MARGIN + (ROW * (int32_t)contradiction->count);
+    int32_t bottom = MARGIN, y = MARGIN - ROW;
+    for (uint32_t i = 0; i < contradiction->count; i++) {
+        bottom += contradiction->spans[i].kind != SPAN_OUTPUT ? ROW : 0;
+    }
     display_begin(display, WIDTH, bottom + ROW);
     display_fill(display, display->whole, 4, INK_PANEL);
     for (uint32_t i = 0; i < contradiction->count; i++) {
         const struct contradiction_span *span = &contradiction->spans[i];
-        int32_t x = x_of(contradiction, span->from), y = MARGIN + (ROW * (int32_t)i);
+        if (span->kind == SPAN_OUTPUT) {
+            continue;
+        }
+        int32_t x = x_of(contradiction, span->from);
+        y += ROW;
         struct box bar = {x, y, MAX(x_of(contradiction, span->until) - x, BAR_MIN), BAR};
         display_fill(display, (struct box){LABELS, y + (BAR / 2), WIDTH - LABELS - MARGIN, 1}, 0,
                      INK_GRID);

@@ -6,6 +6,7 @@
 #include "testbed/judge/judge_pcs.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/scale.h"
+#include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_html_private.h"
@@ -532,12 +533,15 @@ static void print_pcs(const struct html_page *page)
     }
     fputs("<section><h2>PCs</h2>\n", page->out);
     print_ends(page);
+    bool folds = scenario_boots_images(page->result->scenario);
+    fputs(folds ? "<details><summary>Counters of the processors</summary>\n" : "", page->out);
     for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
         if (tables[i] != NULL) {
             html_table(page->out, tables[i]);
             report_table_free(tables[i]);
         }
     }
+    fputs(folds ? "</details>\n" : "", page->out);
     fputs("</section>\n", page->out);
 }
 

@@ -73,6 +73,9 @@ static void add_ends(struct report_text *text, const struct judge_service *servi
     }
     report_add(text, " at %s with status %" PRId64, report_moment(service->ended_at, figure),
                service->status);
+    if (guest_signal_name(service->status) != NULL) {
+        report_add(text, " (%s)", guest_signal_name(service->status));
+    }
     if (service->status == 0 && !service->was_ready) {
         report_add(text, " (a service has to stay in the foreground)");
     }

@@ -38,8 +38,29 @@ static void say_harm(const struct teller *teller, const struct report_text *text
     teller_say_as(teller, text, (struct sentence_traits){.harm = HARM_LOST_DATA, .size = size});
 }
 
-static void tell_set(const struct teller *teller, const char *name, const struct set_check *set)
+static void add_last_list(struct report_text *text, const struct teller *teller, uint32_t item,
+                          const struct judge_workload *workload)
 {
+    const struct scenario_workload *as = scenario_workload_of(&teller->scenario->timeline[item]);
+    const struct operation *list = &workload->history.operations[workload->set.list];
+    const struct judge_command *command = judge_command(teller->judge, item);
+    if (as->servers.count > 1 && list->is.server[0] != '\0') {
+        report_add(text, ", by the list from %s", list->is.server);
+    }
+    if (list->listed_count == 0 && as->list != NULL && strchr(as->list, '|') != NULL) {
+        report_add(text, "; `list` printed nothing, and a pipeline hides the failure of all but "
+                         "its last command");
+        if (command != NULL) {
+            report_add_last_lines(text, &command->output);
+        }
+    }
+}
+
+static void tell_set(const struct teller *teller, uint32_t item,
+                     const struct judge_workload *workload)
+{
+    const char *name = teller->scenario->timeline[item].name;
+    const struct set_check *set = &workload->set;
     const struct set_values *const extras[] = {&set->invented, &set->duplicated};
     char figure[REPORT_FIGURE_BYTES], owed[REPORT_FIGURE_BYTES];
     if (set->lost.count > 0) {
@@ -47,6 +68,7 @@ static void tell_set(const struct teller *teller, const char *name, const struct
         report_add(&text, "%s lost %s of %s: ", name, report_count(set->lost.count, figure),
                    report_plural(set->owed, "acknowledged value", "acknowledged values", owed));
         add_values(&text, &set->lost);
+        add_last_list(&text, teller, item, workload);
         say_harm(teller, &text, set->lost.count);
     }
     if (set->stale.count > 0) {
@@ -55,6 +77,13 @@ static void tell_set(const struct teller *teller, const char *name, const struct
             &text, "lists of %s lacked %s that came back later: ", name,
             report_plural(set->stale.count, "acknowledged value", "acknowledged values", figure));
         add_values(&text, &set->stale);
+        say_harm(teller, &text, 0);
+    }
+    if (set->vanished.count > 0) {
+        struct report_text text = {0};
+        report_add(&text, "%s that a list of %s had shown vanished: ",
+                   report_plural(set->vanished.count, "value", "values", figure), name);
+        add_values(&text, &set->vanished);
         say_harm(teller, &text, 0);
     }
     for (size_t i = 0; i < 2; i++) {
@@ -87,13 +116,77 @@ static void tell_registers(const struct teller *teller, const char *name,
     for (uint32_t i = 0; check->witness_count <= 4 && i < check->witness_count; i++) {
         const struct operation *operation = &workload->history.operations[check->witness[i]];
         report_add(&text, "%s", i > 0 ? ", then " : "");
-        contradiction_add_operation(&text, operation);
+        contradiction_add_operation(&text, &workload->history, operation);
         report_add(&text, " at %s", report_moment(operation->is.at, at));
     }
     if (check->witness_count == 1) {
-        report_add(&text, ", which nobody wrote");
+        report_add(&text, workload->history.operations[check->witness[0]].changes
+                              ? ", though nobody wrote what it expects"
+                              : ", which nobody wrote");
     }
     say_harm(teller, &text, 1);
+}
+
+static void add_dependency(struct report_text *text, const struct txn_witness *witness,
+                           uint32_t from, uint32_t to)
+{
+    if (witness->dependency == TXN_REAL_TIME) {
+        report_add(text, "T%u ended before T%u began", from, to);
+    } else if (witness->dependency == TXN_WW) {
+        report_add(text, "T%u appended to k%" PRId64 " before T%u", from, witness->key, to);
+    } else if (witness->dependency == TXN_WR) {
+        report_add(text, "T%u's append to k%" PRId64 " was read by T%u", from, witness->key, to);
+    } else {
+        report_add(text, "T%u read k%" PRId64 " without T%u's append", from, witness->key, to);
+    }
+}
+
+static void tell_transactions(const struct teller *teller, const char *name,
+                              const struct txn_check *check)
+{
+    static const char *const anomalies[] = {
+        [TXN_INVENTED] = "a read has a value that nobody appended",
+        [TXN_DUPLICATED] = "a read has a value twice",
+        [TXN_INTERNAL] = "a read contradicts the appends of its own transaction",
+        [TXN_INCOMPATIBLE] = "neither of two reads is a prefix of the other",
+        [TXN_ABORTED_READ] = "a read has the append of a transaction that failed (G1a)",
+        [TXN_INTERMEDIATE_READ] = "a read has a transaction's appends in part or apart (G1b)",
+        [TXN_LOST_UPDATE] = "two transactions read the same and both appended (a lost update)",
+        [TXN_G0] = "G0",
+        [TXN_G1C] = "G1c",
+        [TXN_G_SINGLE] = "G-single",
+        [TXN_G2_ITEM] = "G2-item",
+    };
+    struct report_text text = {0};
+    if (check->verdict <= TXN_ISOLATED) {
+        return;
+    }
+    report_add(&text, "%s is not isolated: ", name);
+    if (check->verdict < TXN_G0) {
+        report_add(&text, "in k%" PRId64 ", %s", check->witness[0].key, anomalies[check->verdict]);
+    } else {
+        report_add(&text, "%u transactions form a cycle (%s%s)", check->witness_count,
+                   anomalies[check->verdict], check->needs_real_time ? "-realtime" : "");
+        for (uint32_t i = 0; i < MIN(check->witness_count, TXN_WITNESS_SHOWN); i++) {
+            report_add(&text, "; ");
+            add_dependency(&text, &check->witness[i], i + 1, ((i + 1) % check->witness_count) + 1);
+        }
+    }
+    say_harm(teller, &text, 1);
+}
+
+static void tell_checkup(const struct teller *teller, const char *name,
+                         const struct judge_workload *workload)
+{
+    struct report_text text = {0};
+    if (workload->checkup.outcome >= GUEST_CHECKUP_PARTIAL) {
+        report_add(&text,
+                   workload->checkup.outcome == GUEST_CHECKUP_PARTIAL
+                       ? "the checkup of %s has not judged %s"
+                       : "the checkup of %s is not judged, because %s",
+                   name, workload->checkup.remark);
+        teller_say(teller, &text);
+    }
 }
 
 /* Returns whether something kept it from a verdict. */
@@ -110,7 +203,13 @@ static bool add_verdicts(struct report_text *text, const struct scenario_workloa
         lack = "`check-steps` did not suffice to tell whether they are linearizable";
     } else if (as->list != NULL && set->list == HISTORY_NEVER) {
         lack = "no list succeeded, so nothing was checked";
-    } else if (set->owed == 0 && verdict == REGISTER_NOTHING_READ) {
+    } else if (workload->transactions.verdict == TXN_AMBIGUOUS) {
+        lack = "its client appended a value to a list twice, so nothing was checked";
+    } else if (workload->is_unread) {
+        report_add(text, "; all reads after the last fault failed, so it cannot pass");
+        return true;
+    } else if (set->owed == 0 && verdict == REGISTER_NOTHING_READ &&
+               workload->transactions.verdict == TXN_NOTHING_READ) {
         lack = "there was nothing to check";
     }
     if (lack != NULL) {
@@ -126,7 +225,10 @@ static bool add_verdicts(struct report_text *text, const struct scenario_workloa
     if (verdict == REGISTER_LINEARIZABLE) {
         report_add(text, "; they are linearizable");
     }
-    return lack != NULL;
+    if (workload->transactions.verdict == TXN_ISOLATED) {
+        report_add(text, "; they are isolated");
+    }
+    return lack != NULL || workload->checkup.outcome == GUEST_CHECKUP_FAILED;
 }
 
 static void tell_course(const struct teller *teller, uint32_t index,
@@ -164,9 +266,11 @@ static void tell(const struct teller *teller)
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(teller->judge, i);
         if (workload != NULL) {
-            tell_set(teller, teller->scenario->timeline[i].name, &workload->set);
+            tell_set(teller, i, workload);
             tell_registers(teller, teller->scenario->timeline[i].name, workload);
+            tell_transactions(teller, teller->scenario->timeline[i].name, &workload->transactions);
             tell_course(teller, i, workload);
+            tell_checkup(teller, teller->scenario->timeline[i].name, workload);
         }
     }
 }
@@ -175,7 +279,7 @@ static void show(struct report_page *page)
 {
     struct contradiction contradiction;
     char figure[REPORT_FIGURE_BYTES];
-    for (uint32_t i = 0; i < page->result->scenario->item_count; i++) {
+    for (uint32_t i = 0; i <= page->result->scenario->item_count; i++) {
         contradiction_of(page->result, i, &contradiction);
         if (contradiction.count == 0) {
             continue;
@@ -183,18 +287,36 @@ static void show(struct report_page *page)
         struct report_table *table = report_table_new("rrl");
         report_cell(table, "from");
         report_cell(table, "until");
-        report_cell(table, "what contradicts itself in %s",
-                    page->result->scenario->timeline[i].name);
+        if (i < page->result->scenario->item_count) {
+            report_cell(table, "what contradicts itself in %s",
+                        page->result->scenario->timeline[i].name);
+        } else {
+            report_cell(table, "what led to the failure");
+        }
         report_row(table, NULL);
         for (const struct contradiction_span *span = contradiction.spans;
              span < contradiction.spans + contradiction.count; span++) {
             report_cell(table, "%s", report_moment(span->from, figure));
             report_cell(table, "%s",
-                        span->until != SIM_NEVER ? report_moment(span->until, figure) : "-");
-            report_cell(table, span->kind < SPAN_FAULT ? "%s" : "  [%s]", span->text);
+                        span->kind >= SPAN_SERVICE ? ""
+                        : span->until != SIM_NEVER ? report_moment(span->until, figure)
+                                                   : "-");
+            report_cell(table,
+                        span->kind < SPAN_FAULT     ? "%s"
+                        : span->kind == SPAN_OUTPUT ? "  %s"
+                                                    : "  [%s]",
+                        span->text);
             report_row(table, NULL);
         }
         page->table(page, table);
+        struct report_text more = {0};
+        if (contradiction.left_out > 0) {
+            report_add(&more,
+                       "This leaves out %s of the services; `console` and a finding's guests.log "
+                       "have all.",
+                       report_plural(contradiction.left_out, "line", "lines", figure));
+        }
+        page->paragraph(page, &more);
     }
 }
 
@@ -211,7 +333,7 @@ static bool draw(const struct run_result *result, uint32_t *next, struct display
 }
 
 const struct report_section report_section_workloads = {
-    .title = "Operations that contradict each other",
+    .title = "What the servers did",
     .tell = tell,
     .show = show,
     .draw = draw,

@@ -69,19 +69,40 @@ static int64_t effective(const struct fault_machines *machines, struct scenario_
 
 /* ---- clocks ---------------------------------------------------------------------------------------------------------------- */
 
-static void say_clock(struct world *world, const struct world_machine *m, int64_t by_ns,
-                      int64_t drift_ppb, uint64_t cause)
+static void say_clock(struct world *world, uint32_t origin, int64_t by_ns, int64_t drift_ppb,
+                      uint64_t cause)
 {
     const int64_t values[] = {by_ns, drift_ppb};
-    world_say(world, RUN_CLOCK, m->origin, cause, values, "");
+    world_say(world, RUN_CLOCK, origin, cause, values, "");
+}
+
+static int64_t value_or_zero(const struct fault_machines *machines, struct scenario_part part,
+                             enum fault_kind kind, uint64_t *cause)
+{
+    int64_t value = effective(machines, part, kind, cause);
+    return value != QUANTITY_ABSENT ? value : 0;
+}
+
+static void set_guest_clock(struct fault_machines *machines, struct scenario_part vm, int64_t by_ns,
+                            uint64_t cause)
+{
+    struct world *world = machines->world;
+    int64_t drift = value_or_zero(machines, vm, FAULT_CLOCK_DRIFT, &(uint64_t){0});
+    agents_step_clock(world->agents, vm.index, by_ns);
+    agents_set_drift(world->agents, vm.index, (int32_t)drift);
+    say_clock(world, world->vm_specs[vm.index].origin, by_ns, drift, cause);
 }
 
 static void step(struct fault_machines *machines, struct scenario_part part, int64_t by_ns,
                  uint64_t cause)
 {
+    if (part.kind == SCENARIO_VM) {
+        set_guest_clock(machines, part, by_ns, cause);
+        return;
+    }
     struct world_machine *m = world_machine(machines->world, part);
     machine_step_wall_clock(m->machine, by_ns);
-    say_clock(machines->world, m, by_ns, machine_drift(m->machine), cause);
+    say_clock(machines->world, m->origin, by_ns, machine_drift(m->machine), cause);
 }
 
 static void step_all(struct fault_machines *machines, const struct scenario_fault *fault,
@@ -101,12 +122,16 @@ static int64_t own_drift(const struct world *world, struct scenario_part part)
 
 static void apply_drift(struct fault_machines *machines, struct scenario_part part, uint64_t cause)
 {
+    if (part.kind == SCENARIO_VM) {
+        set_guest_clock(machines, part, 0, cause);
+        return;
+    }
     struct world_machine *m = world_machine(machines->world, part);
     int64_t drift = effective(machines, part, FAULT_CLOCK_DRIFT, &cause);
     drift = drift != QUANTITY_ABSENT ? drift : own_drift(machines->world, part);
     if (machine_drift(m->machine) != drift) {
         machine_set_drift(m->machine, (int32_t)drift);
-        say_clock(machines->world, m, 0, drift, cause);
+        say_clock(machines->world, m->origin, 0, drift, cause);
     }
 }
 
@@ -201,6 +226,18 @@ static void apply_holds(struct fault_machines *machines, uint32_t vm, const stru
         }
         agents_hold(machines->world->agents, vm, service, holds);
     }
+}
+
+static void apply_disk_faults(struct fault_machines *machines, struct scenario_part vm)
+{
+    static const enum fault_kind kinds[] = {FAULT_READ_ERRORS, FAULT_WRITE_ERRORS,
+                                            FAULT_FLUSH_ERRORS};
+    struct agents_disk_faults faults = {
+        .is_full = value_or_zero(machines, vm, FAULT_DISK_FULL, &(uint64_t){0}) != 0};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        faults.failing_ppb[i] = (uint64_t)value_or_zero(machines, vm, kinds[i], &faults.causes[i]);
+    }
+    agents_set_disk_faults(machines->world->agents, vm.index, faults);
 }
 
 /* ---- memory ---- */
@@ -373,6 +410,9 @@ static void apply(struct fault_machines *machines, const struct acting *acting)
         if (has(fault, FAULT_KILL) || has(fault, FAULT_PAUSE)) {
             apply_holds(machines, part.index, acting);
         }
+        if (fault_is(fault, FAULT_OF_IMAGE)) {
+            apply_disk_faults(machines, part);
+        }
         if (has(fault, FAULT_SERVICE_CRASH)) {
             uint64_t cause = acting->cause;
             bool dead = effective(machines, part, FAULT_SERVICE_CRASH, &cause) != QUANTITY_ABSENT;
@@ -384,7 +424,8 @@ static void apply(struct fault_machines *machines, const struct acting *acting)
 void fault_machines_begin(struct fault_machines *machines, uint32_t item, uint64_t cause)
 {
     const struct scenario_fault *fault = fault_of(machines, item);
-    if (!fault_is(fault, FAULT_OF_TIME | FAULT_OF_MEMORY | FAULT_OF_SERVICE | FAULT_OF_GUEST)) {
+    if (!fault_is(fault, FAULT_OF_TIME | FAULT_OF_MEMORY | FAULT_OF_SERVICE | FAULT_OF_GUEST |
+                             FAULT_OF_IMAGE)) {
         return;
     }
     struct acting *acting = calloc(1, sizeof *acting);
@@ -409,6 +450,10 @@ void fault_machines_begin(struct fault_machines *machines, uint32_t item, uint64
         on_strobe(acting);
     }
     apply(machines, acting);
+    for (uint32_t i = 0; i < fault->machines.count && has(fault, FAULT_DAMAGE); i++) {
+        agents_damage(machines->world->agents, fault->machines.items[i].index,
+                      machines->world->action_origins[item], fault->damage);
+    }
 }
 
 static void undo(struct fault_machines *machines, const struct acting *acting)

@@ -3,6 +3,7 @@
 #include "testbed/judge/judge.h"
 #include "testbed/language/guest_records.h"
 #include "testbed/language/scenario_images.h"
+#include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 #include "vm/pc/pc_records.h"
 #include "words/terminal.h"
@@ -15,6 +16,18 @@ struct guest_log {
     FILE *const *out;
 };
 
+/* Where the commands of an item run, or SIM_NONE. */
+static uint32_t vm_of_command(const struct scenario *scenario, struct scenario_part part)
+{
+    if (part.kind != SCENARIO_ACTION) {
+        return SIM_NONE;
+    }
+    const struct scenario_exec *exec = scenario_exec_of(&scenario->timeline[part.index]);
+    const struct scenario_workload *workload =
+        scenario_workload_of(&scenario->timeline[part.index]);
+    return exec != NULL ? exec->vm : workload != NULL ? workload->vm : SIM_NONE;
+}
+
 /* `service` is -1 for none. */
 static void print_line(const struct guest_log *log, const struct record *record, int64_t service,
                        const char *lead, const char *text)
@@ -22,7 +35,9 @@ static void print_line(const struct guest_log *log, const struct record *record,
     const char *path = sim_origin_path(log->world->sim, record->origin);
     struct scenario_part part = judge_part_named(log->world->scenario, path);
     bool of_service = service >= 0 && part.kind == SCENARIO_VM;
-    if (*log->out == NULL || (log->vm != SIM_NONE && (!of_service || part.index != log->vm))) {
+    if (*log->out == NULL ||
+        (log->vm != SIM_NONE &&
+         (of_service ? part.index : vm_of_command(log->world->scenario, part)) != log->vm)) {
         return;
     }
     terminal_print(*log->out, "%4" PRId64 ".%06" PRId64 " %s%s%s%s%s\n", record->time / SIM_S,
@@ -40,12 +55,10 @@ static void on_output(void *context, const struct record *record)
 
 static void on_service(void *context, const struct record *record)
 {
-    static const char *const states[] = {"is being set up", "could not be set up", "starts",    "",
-                                         "is ready",        "has ended",           "was killed"};
     const struct guest_service_fields *said = record_fields(record);
     char text[64];
     snprintf(text, sizeof text, said->status != 0 ? "%s, status %" PRId64 : "%s",
-             states[said->state], said->status);
+             guest_state_words(said->state), said->status);
     print_line(context, record, said->service, " ", text);
 }
 

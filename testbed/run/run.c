@@ -5,9 +5,11 @@
 #include "sim/chance.h"
 #include "sim/planted.h"
 #include "sim/recording/recording_writer.h"
+#include "testbed/agents/agents.h"
 #include "testbed/judge/facts.h"
 #include "testbed/judge/judge.h"
 #include "testbed/judge/judge_onset.h"
+#include "testbed/judge/judge_servers.h"
 #include "testbed/language/files/boot_files.h"
 #include "testbed/language/files/replay_files.h"
 #include "testbed/language/load/scenario_divided.h"
@@ -575,6 +577,16 @@ static void describe_end(void *context, char *out, size_t capacity)
              now / (uint64_t)SIM_S, now % (uint64_t)SIM_S, (long long)run->options.scenario->seed);
 }
 
+static void check_services(const struct run *run)
+{
+    const struct world *world = run->world;
+    struct report_text why = {0};
+    if (world->agents != NULL && judge_servers_stayed_down(run->judge, sim_now(world->sim), &why)) {
+        agents_say(world->agents, GUEST_CHECKUP, world->control_origin,
+                   (const int64_t[]){GUEST_CHECKUP_FAILED, HISTORY_NEVER}, why.bytes);
+    }
+}
+
 bool run_finish(struct run *run, char *why, size_t why_capacity)
 {
     struct world *world = run->world;
@@ -586,6 +598,7 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
     if (run->samples != NULL) {
         run_samples_take(run->samples);
     }
+    check_services(run);
     timeline_finish(run->timeline);
     SIM_CHECK(world_check(world));
     const char *real = NULL;

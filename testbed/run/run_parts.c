@@ -2,6 +2,7 @@
 
 #include "san/disk/disk.h"
 #include "sim/assert.h"
+#include "testbed/agents/agents.h"
 #include "testbed/judge/judge_onset.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/scenario_machines.h"
@@ -11,6 +12,7 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/report/contradiction.h"
 #include "words/report_text.h"
 
 #include <stdio.h>
@@ -303,12 +305,34 @@ static int64_t verdict_of(enum truth held)
     return held == TRUTH_TRUE ? 0 : held == TRUTH_FALSE ? 1 : 2;
 }
 
+/* For `explain`, which has only the recording. */
+static void say_servers(struct world *world, const struct run_result *result, const char *headline)
+{
+    struct contradiction account = {0};
+    for (uint32_t i = result->scenario->item_count + 1; i-- > 0 && account.count == 0;) {
+        contradiction_of(result, i, &account);
+    }
+    recorder_want(world->recorder,
+                  recorder_kind_find(world->recorder, guest_record_kinds[GUEST_ACCOUNT].name));
+    if (account.count > 0) {
+        agents_say(world->agents, GUEST_ACCOUNT, world->control_origin, (const int64_t[]){0},
+                   headline);
+    }
+    for (uint32_t i = 0; i < account.count; i++) {
+        agents_say(world->agents, GUEST_ACCOUNT, world->control_origin, &account.spans[i].from,
+                   account.spans[i].text);
+    }
+}
+
 void run_parts_judged(struct world *world, const struct run_result *result)
 {
     want(world, RUN_JUDGED_EXPECTATION, RUN_JUDGED_ORACLE);
     char headline[RECORD_TEXT_MAX + 1];
     report_headline(result, headline, sizeof headline);
     say(world, RUN_JUDGED_RUN, world->control_origin, NULL, headline);
+    if (world->agents != NULL) {
+        say_servers(world, result, headline);
+    }
     for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
         struct judge_expectation judged;
         judge_expectation(result->judge, i, &judged);

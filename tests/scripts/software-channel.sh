@@ -48,7 +48,11 @@ expect_said 'there was nothing to check'
 # ---- registers ----
 register='{when: db.ready, as: r, workload: {vm: db, servers: db, every: 50ms, for: 2s, write: "write {value}", read: read}}'
 expect_run 0 "$register" 'r.linearizable and r.reads > 5'
-expect_run 4 "${register/read: read/read: read, check-steps: 5}" r.linearizable
+expect_run 0 "${register/read: read/read: read, check-steps: 5}" r.linearizable
+expect_run 0 "${register/read: read/read: read, cas: \"cas \{old\} \{value\}\"}" 'r.linearizable and r.unanswered == 0'
+expect_run 1 "${register/read: read/read: read, cas: \"exit 0 \{old\} \{value\}\"}" r.linearizable
+expect_said ' cas '
+expect_run 0 "$register, {at: 1s, burst: {workload: r, operations: 11, every: 5ms}}" 'r.operations == 50'
 expect_run 4 "${register/read: read/read: print corrupt}" r.linearizable
 expect_run 0 "$register, {at: 1s, exec: {vm: db, run: exit 0}}, ${register/as: r/as: s}" 'r.linearizable and s.linearizable'
 expect_run 4 "${register/write \{value\}/exit 1 \{value\}}" r.linearizable
@@ -57,9 +61,9 @@ expect_run 1 "${register/read: read/read: stale}" r.linearizable --record stale.
 grep -qE 'not linearizable: write ([0-9]+) on db at [0-9.]+ s, then write [0-9]+ on db at [0-9.]+ s, then read \1 from db' out ||
     fail "the witness is not the stale read: $(<out)"
 expect_exit 0 "$orrery" export stale.orr --elle stale.edn --porcupine stale.json
-[[ $(grep -cE '^\{:index [0-9]+, :time [0-9]+, :process 0, :type :(invoke|ok), :f :txn, :value \[\[:[rw] 0 (nil|[0-9]+)\]\]\}$' stale.edn) == 80 ]] ||
+[[ $(grep -cE '^\{:index [0-9]+, :time [0-9]+, :process 0, :type :(invoke|ok), :f :txn, :value \[\[:[rw] 0 (nil|[0-9]+)\]\]\}$' stale.edn) == 82 ]] ||
     fail "Elle gets: $(head -n 3 stale.edn)"
-expect_exit 0 jq -e 'length == 40 and all(.Call < .Return) and any(.Input.f == "read" and .Output > 0)' stale.json
+expect_exit 0 jq -e 'length == 41 and all(.Call < .Return) and any(.Input.f == "read" and .Output > 0)' stale.json
 expect_exit 0 "$orrery" export sets.orr --elle -
 expect_said ':type :info, :f :add, :value 6}'
 expect_exit 2 "$orrery" export sets.orr --elle - --workload r
@@ -85,6 +89,28 @@ expect_run 1 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 
     "$(event 0 invoke list null)" "$(event 0 ok list '[4]')")" 'c.stale == 0'
 expect_said 'lacked 1 acknowledged value that came back later: 4'
 expect_said 'list, without it'
+expect_run 0 "$(client "$(event 0 invoke add 4)" "$(event 0 info add 4)" "$(event 0 invoke list null)" "$(event 0 ok list '[4]')" \
+    "$(event 0 invoke list null)" "$(event 0 ok list '[]')")" 'c.vanished == 1' --record own.orr
+expect_said 'had shown vanished: 4'
+expect_exit 0 "$orrery" export own.orr --elle -
+[[ $(grep -c ':process 1,' out) == 4 ]] || fail "a process goes on after info: $(<out)"
+expect_run 1 "$(client "$(event 0 invoke cas '[null, 1]')" "$(event 1 invoke cas '[null, 2]')" "$(event 0 ok cas null)" "$(event 1 ok cas '[null, 2]')")" c.linearizable
+expect_said 'cas nothing to 2'
+txn() { # STEPS
+    event 0 invoke txn "$1" && event 0 ok txn "$1"
+}
+skew=$(client "$(txn '[["append", 1, 9], ["append", 1, 8]]')" "$(txn '[["r", 1, [9, 8]], ["append", 2, 1]]')" "$(txn '[["r", 2, null], ["append", 1, 1]]')")
+expect_run 0 "${skew/for: 1s/for: 1s, isolation: snapshot-isolation}" c.isolated
+expect_run 1 "$skew" c.isolated --record skew.orr
+expect_said "(G2-item); T1 read k1 without T2's append; T2 read k2 without T1's append"
+expect_said 'T1: read k1 [9 8], append 1 to k2'
+expect_exit 0 "$orrery" export skew.orr --elle - --porcupine skew.json
+expect_said ':type :ok, :f :txn, :value [[:r, 1, [9, 8]], [:append, 2, 1]]}'
+expect_exit 0 jq -e '.[1].Output[0] == ["r", 1, [9, 8]]' skew.json
+for steps in 7 '[["w", 1, 1]]' '[["r", "x", []]]' '[["r", 1, [1.5]]]' '[["append", 1, 1], ["append", 1, 1], ["r", 1, [1, 1]]]'; do
+    expect_run 4 "$(client "$(txn "$steps")")" c.isolated
+    expect_said 'so nothing was checked'
+done
 # Another job stands for a client that has outlived its workload's `for`.
 late=$(jq -Rs . <<<"say $(event 7 invoke add 8)")
 expect_run 0 "{at: 0s, as: c, workload: {vm: db, servers: db, for: 1s, run: hang, list: print 8}}, {at: 2s, exec: {vm: db, run: $late}}" 'c.invented == 0'
@@ -100,16 +126,17 @@ expect_said 'sometimes never true it is sometimes'
 expect_said 'unreachable not reached'
 expect_run 5 "$(assertion always true true false)" db.ready
 expect_said "in db, 'it is always' was false"
-expect_said 'a.go:7'
+expect_said 'a.go:7 {"n": 18446744073709551615}'
 expect_run 5 "$(assertion reachability false true false)" db.ready
 # Details that are no JSON decide nothing, and an assertion that cannot be read may have been false.
-for details in NaN '[-Infinity, "NaN \"", "\ud800"]'; do
+for details in NaN -nan inf 1e999 '{"a\u0000": "}"}' "[$(seq -s ', ' 200)]" '[-Infinity, "NaN \"", "\ud800"]'; do
     odd=$(assertion always true true CONDITION)
     odd=${odd/18446744073709551615/"$details"}
     expect_run 0 "${odd/CONDITION/true}" db.ready
     expect_said 'always held it is always'
     expect_run 5 "${odd/CONDITION/false}" db.ready
     expect_said "'it is always' was false"
+    expect_said "$details"
 done
 for condition in 0 'false, ]'; do
     expect_run 5 "$(assertion always true true "$condition")" db.ready

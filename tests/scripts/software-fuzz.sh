@@ -70,4 +70,5 @@ sometimes() { # CONDITION
 }
 write '{when: w.end, at-most: 20s}' 'w.invented == 0' "{when: db.ready, exec: {vm: other, run: $(jq -Rs . <<<"say $(sometimes true && sometimes false)")}}"
 expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --breed --json bred.json
+expect_said 'assertion never reached, or never true: it is false'
 expect_exit 0 jq -e '(.scenarios[0].coverage.probes["guests: it is true"] > 0) and (.never_reached.probes | index("guests: it is false"))' bred.json

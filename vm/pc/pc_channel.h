@@ -6,6 +6,7 @@
 #ifndef ORRERY_VM_PC_CHANNEL_H
 #define ORRERY_VM_PC_CHANNEL_H
 
+#include "san/disk/disk_request.h"
 #include "vm/pc/pc.h"
 
 struct pc_call {
@@ -22,6 +23,10 @@ struct pc_channel {
     /* While this is set, the next instance that runs clears it, and gets a byte on its second serial port. */
     bool *rings;
     void *context;
+    /* Optional. A request goes to one of its disks: true makes it fail there and then. */
+    bool (*disk_refuses)(void *context, enum disk_op op);
+    /* Optional. The disk itself has failed one. */
+    void (*disk_failed)(void *context);
 };
 
 /* The first `length` bytes of the buffer. False if a page of them is not there. */

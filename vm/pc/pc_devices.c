@@ -3,6 +3,7 @@
 #include "nic/frame_bytes.h"
 #include "sim/assert.h"
 #include "vm/guest/virtual_disk.h"
+#include "vm/pc/pc_channel.h"
 #include "vm/pc/pc_records.h"
 
 #include <stdlib.h>
@@ -79,7 +80,11 @@ static void on_done(void *context, struct disk_request *io)
     struct pc *pc = request->pc;
     struct board_disk_request *asked = request->asked;
     uint32_t disk = request->disk;
+    const struct pc_channel *channel = pc->with.spec->channel;
     asked->failed = io->error != DISK_OK;
+    if (asked->failed && channel != NULL && channel->disk_failed != NULL) {
+        channel->disk_failed(channel->context);
+    }
     if (asked->op == BOARD_READ) {
         asked->data = io->data;
     }
@@ -131,6 +136,21 @@ static void on_disk(void *context, uint32_t disk, struct board_disk_request *ask
     pc->asked_last = request;
 }
 
+static bool is_refused(struct pc *pc, struct pc_disk_request *request)
+{
+    const struct pc_channel *channel = pc->with.spec->channel;
+    struct board_disk_request *asked = request->asked;
+    uint32_t disk = request->disk;
+    if (channel == NULL || channel->disk_refuses == NULL ||
+        !channel->disk_refuses(channel->context, request->io.op)) {
+        return false;
+    }
+    asked->failed = true;
+    give_back(request);
+    board_disk_done(pc->board, disk, asked);
+    return true;
+}
+
 /* Every host has these disks in its memory, so they answer at once. */
 static void serve_read_only(struct pc *pc, struct pc_disk_request *request)
 {
@@ -154,6 +174,9 @@ static void submit_requests(struct pc *pc)
         pc->asked = request->next;
         if (request->disk >= pc->with.disk_count && request->disk < BOARD_DISKS_MAX) {
             serve_read_only(pc, request);
+            continue;
+        }
+        if (is_refused(pc, request)) {
             continue;
         }
         const struct disk_port port =

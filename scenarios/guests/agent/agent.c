@@ -4,21 +4,28 @@
  *     agent                  as the first process, when packaging/image/init.sh has made the root
  *     agent settings         prints what that script needs to know
  *     orrery-report JSON...  says each argument on the channel, or else each line of its input */
+#include "scenarios/guests/agent/faults.h"
+#include "scenarios/guests/agent/sdk_files.h"
 #include "scenarios/guests/agent/services.h"
 
 #define SHUTDOWN_MS 10000
 #define NOT_STARTED 126U
 
 /* What it waits for, besides the pipes of children. */
-enum source { SIGNALS, DOORBELL, SDK_LINES, POWER_BUTTON, SOURCES };
+enum source { SIGNALS, DOORBELL, SDK_LINES, SDK_FILES, POWER_BUTTON, SOURCES };
 
 static char buffer[CHANNEL_BYTES_MAX];
 
-static int64_t now_ms(void)
+static int64_t clock_ns(int clock)
 {
     int64_t time[2] = {0};
-    SYSTEM(SYS_CLOCK_GETTIME, CLOCK_MONOTONIC, time);
-    return (time[0] * 1000) + (time[1] / 1000000);
+    SYSTEM(SYS_CLOCK_GETTIME, clock, time);
+    return (time[0] * 1000000000) + time[1];
+}
+
+static int64_t now_ms(void)
+{
+    return clock_ns(CLOCK_MONOTONIC) / 1000000;
 }
 
 /* Says the lines that one read completes. False at the end of the file. */
@@ -70,6 +77,9 @@ static void take_orders(void)
             service_hold(number, order.head.holds);
         } else if (order.head.verb == AGENT_CANCEL) {
             cancel(number);
+        } else if (order.head.verb == AGENT_FAULTS) {
+            faults_set(order.texts);
+            (void)faults_go_on(now_ms());
         } else if (child_start(CHANNEL_OUTPUT, number, order.texts,
                                order.texts + text_length(order.texts) + 1) == NULL) {
             say_ended(number, NOT_STARTED);
@@ -139,13 +149,19 @@ static void serve(void)
     waits[DOORBELL] = open_source("/dev/ttyS1");
     waits[SDK_LINES] = open_source("/run/orrery/sdk.jsonl");
     waits[POWER_BUTTON] = open_source("/dev/input/event0");
-    channel_send(CHANNEL_BOOTED, 0, NULL, 0);
+    waits[SDK_FILES] = (struct pollfd){sdk_files_open(), POLLIN, 0};
+    const int64_t wall_clock = clock_ns(CLOCK_REALTIME);
+    channel_send(CHANNEL_BOOTED, 0, &wall_clock, sizeof wall_clock);
     take_orders();
     while (off_at == SERVICES_NEVER || (services_end() && now_ms() < off_at)) {
-        int64_t due = services_go_on(now_ms());
+        int64_t now = now_ms(), refill_at = faults_go_on(now), due = services_go_on(now);
+        due = due < refill_at ? due : refill_at;
         await(waits, due < off_at ? due : off_at);
         if (waits[SDK_LINES].revents != 0) {
             (void)say_lines(waits[SDK_LINES].fd);
+        }
+        if (waits[SDK_FILES].revents != 0) {
+            sdk_files_hear(waits[SDK_FILES].fd, buffer, sizeof buffer);
         }
         if (has_news(&waits[SIGNALS])) {
             reap();

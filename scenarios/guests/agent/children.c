@@ -1,5 +1,7 @@
 #include "scenarios/guests/agent/children.h"
 
+#include "scenarios/guests/agent/sdk_files.h"
+
 #define VARIABLES_MAX 1024U
 #define PASSWD_BYTES  65536U
 #define NAME_BYTES    256U
@@ -8,13 +10,16 @@
 
 struct child children[CHILDREN_MAX];
 static char home[sizeof "HOME=" + NAME_BYTES], user_name[sizeof "USER=" + NAME_BYTES];
+static char sdk_file[80] = "ANTITHESIS_SDK_LOCAL_OUTPUT=" SDK_FILES_FOLDER "/";
 static char *variables[VARIABLES_MAX] = {home, user_name};
 
 void children_init(char **environment)
 {
-    for (uint32_t i = 2; *environment != NULL && i + 1 < VARIABLES_MAX; i++) {
-        variables[i] = *environment++;
+    uint32_t count = 2;
+    while (*environment != NULL && count + 2 < VARIABLES_MAX) {
+        variables[count++] = *environment++;
     }
+    variables[count] = sdk_file; /* the shell takes the last of two */
 }
 
 void control_group_set(uint32_t service, const char *file, const char *value)
@@ -127,6 +132,7 @@ struct child *child_start(enum channel_call output, uint32_t number, const char 
         if (output == CHANNEL_LOG) {
             control_group_set(number, "cgroup.procs", "0");
         }
+        text_number(sdk_file + text_length(sdk_file), (uint32_t)(child - children));
         execute(user, command);
     }
     *child = (struct child){pid, {out[0], errors[0]}, output, number};

@@ -11,6 +11,7 @@ struct service {
     struct child *main, *probe;
     bool is_set_up, is_ready;
     uint32_t holds;
+    int64_t probe_lasts_ms; /* doubles whenever it did not suffice */
     int64_t started_at, start_at, restart_ms;
     int64_t probe_at, probe_ms; /* of the next probe, or of the end of the present one */
     char texts[AGENT_ORDER_BYTES];
@@ -39,6 +40,7 @@ void service_add(uint32_t number, const char *texts)
         texts += text_length(texts) + 1;
     }
     service->is_set_up = service->setup[0] == '\0';
+    service->probe_lasts_ms = PROBE_LASTS_MS;
     service->restart_ms = RESTART_MS_MIN;
 }
 
@@ -122,10 +124,11 @@ static int64_t probe(uint32_t number, int64_t now)
         tell(number, AGENT_READY, 0);
     } else if (service->probe != NULL) {
         child_kill(service->probe);
+        service->probe_lasts_ms *= 2;
     } else {
         service->probe = child_start(CHANNEL_PROBE, number, service->user, service->ready);
     }
-    service->probe_at = now + PROBE_LASTS_MS;
+    service->probe_at = now + service->probe_lasts_ms;
     return service->probe_at;
 }
 

@@ -12,6 +12,7 @@ enum system_call {
     SYS_OPEN = 2,
     SYS_CLOSE = 3,
     SYS_POLL = 7,
+    SYS_LSEEK = 8,
     SYS_SIGPROCMASK = 14,
     SYS_DUP2 = 33,
     SYS_FORK = 57,
@@ -20,19 +21,33 @@ enum system_call {
     SYS_KILL = 62,
     SYS_FCNTL = 72,
     SYS_MKDIR = 83,
+    SYS_UNLINK = 87,
+    SYS_READLINK = 89,
+    SYS_CHMOD = 90,
     SYS_SETUID = 105,
     SYS_SETGID = 106,
     SYS_SETSID = 112,
+    SYS_ADJTIMEX = 159,
     SYS_SYNC = 162,
     SYS_REBOOT = 169,
     SYS_CLOCK_GETTIME = 228,
     SYS_EXIT_GROUP = 231,
+    SYS_FALLOCATE = 285,
     SYS_SIGNALFD4 = 289,
     SYS_PIPE2 = 293,
+    SYS_FANOTIFY_INIT = 300,
+    SYS_FANOTIFY_MARK = 301,
 };
 
 enum { O_RDONLY = 0, O_WRONLY = 1, O_RDWR = 2, O_NOCTTY = 0400, O_NONBLOCK = 04000 };
-enum { O_CLOEXEC = 02000000, F_SETFL = 4, WNOHANG = 1, POLLIN = 1, CLOCK_MONOTONIC = 1 };
+enum {
+    O_CLOEXEC = 02000000,
+    F_SETFL = 4,
+    WNOHANG = 1,
+    POLLIN = 1,
+    CLOCK_REALTIME = 0,
+    CLOCK_MONOTONIC = 1
+};
 enum { SIGKILL = 9, SIGTERM = 15, SIGCHLD = 17, SIG_SETMASK = 2, EAGAIN = 11 };
 
 struct pollfd {
@@ -41,19 +56,20 @@ struct pollfd {
 };
 
 /* An error is returned as its number below 0. */
-static inline long system_call(enum system_call number, long a, long b, long c, long d)
+static inline long system_call(enum system_call number, long a, long b, long c, long d, long e)
 {
     long answer = 0;
     register long fourth __asm__("r10") = d;
+    register long fifth __asm__("r8") = e;
     __asm__ volatile("syscall"
                      : "=a"(answer)
-                     : "a"((long)number), "D"(a), "S"(b), "d"(c), "r"(fourth)
+                     : "a"((long)number), "D"(a), "S"(b), "d"(c), "r"(fourth), "r"(fifth)
                      : "rcx", "r11", "memory");
     return answer;
 }
-#define SYSTEM(...) SYSTEM_OF_FOUR(__VA_ARGS__, 0, 0, 0, 0, 0)
-#define SYSTEM_OF_FOUR(number, a, b, c, d, ...)                                                    \
-    system_call(number, (long)(a), (long)(b), (long)(c), (long)(d))
+#define SYSTEM(...) SYSTEM_OF_FIVE(__VA_ARGS__, 0, 0, 0, 0, 0, 0)
+#define SYSTEM_OF_FIVE(number, a, b, c, d, e, ...)                                                 \
+    system_call(number, (long)(a), (long)(b), (long)(c), (long)(d), (long)(e))
 
 static inline size_t text_length(const char *text)
 {
@@ -79,6 +95,13 @@ static inline char *text_copy(char *to, const char *text)
         to++;
     }
     return to;
+}
+
+/* The same for a number. */
+static inline char *text_number(char *to, uint32_t number)
+{
+    to = number >= 10 ? text_number(to, number / 10) : to;
+    return text_copy(to, (const char[]){(char)('0' + (number % 10)), '\0'});
 }
 
 #endif

@@ -9,6 +9,17 @@ void fuzz_json_data(const char *message, size_t length)
     channel_send(CHANNEL_SAY, 0, message, length);
 }
 
+void fuzz_json_data_unfilterable(const char *message, size_t length)
+{
+    channel_send(CHANNEL_SAY, 0, message, length);
+}
+
+/* Some versions of the SDKs for Go and JavaScript refuse a library without it. */
+void fuzz_set_source_name(const char *name)
+{
+    (void)name;
+}
+
 void fuzz_flush(void)
 {
 }
@@ -31,3 +42,40 @@ bool notify_coverage(size_t edge)
     (void)edge;
     return false;
 }
+
+/* Version 2 of the interface grants leases: 20 bits of hits that are left before the next call, 20
+ * of those granted, and above them a generation. */
+uint64_t notify_coverage_v2(size_t edge, uint64_t hits)
+{
+    (void)edge, (void)hits;
+    return (UINT64_C(1) << 40) - 1;
+}
+
+const uint64_t *coverage_lease_generation_addr(void)
+{
+    static const uint64_t generation = 0;
+    return &generation;
+}
+
+uint64_t instrumentation_max_abi_version(void)
+{
+    return 2;
+}
+
+uint64_t instrumentation_request_abi_version(uint64_t wanted)
+{
+    return wanted == 1 ? 1 : 2;
+}
+
+/* What -fsanitize-coverage calls. On x86-64 a function may ignore its arguments. */
+static void ignore(void)
+{
+}
+
+#define IGNORED(name)                                                                              \
+    void name(void) __asm__("__sanitizer_cov_" #name) __attribute__((alias("ignore")))
+IGNORED(trace_pc);
+IGNORED(trace_pc_guard);
+IGNORED(trace_pc_guard_init);
+IGNORED(trace_pc_guard_internal);
+IGNORED(pcs_init);

@@ -29,14 +29,14 @@ enum channel_call {
     CHANNEL_RANDOM, /* returns 63 random bits */
     /* The rest are for the agent, which is the first process of a guest with an image. */
     CHANNEL_SETTINGS, /* asks for the text that packaging/image/init.sh reads */
-    CHANNEL_BOOTED,
-    CHANNEL_ORDER,   /* asks for the next struct agent_order */
-    CHANNEL_SERVICE, /* `number` has a new state: struct agent_news */
-    CHANNEL_LOG,     /* bytes that the service `number` wrote */
-    CHANNEL_PROBE,   /* bytes that its `ready` wrote */
-    CHANNEL_OUTPUT,  /* bytes that the job `number` wrote to its standard output */
-    CHANNEL_ERRORS,  /* ... to its standard error */
-    CHANNEL_ENDED,   /* the job `number` has: struct agent_news */
+    CHANNEL_BOOTED,   /* with its wall clock, as an int64_t of nanoseconds; or without */
+    CHANNEL_ORDER,    /* asks for the next struct agent_order */
+    CHANNEL_SERVICE,  /* `number` has a new state: struct agent_news */
+    CHANNEL_LOG,      /* bytes that the service `number` wrote */
+    CHANNEL_PROBE,    /* bytes that its `ready` wrote */
+    CHANNEL_OUTPUT,   /* bytes that the job `number` wrote to its standard output */
+    CHANNEL_ERRORS,   /* ... to its standard error */
+    CHANNEL_ENDED,    /* the job `number` has: struct agent_news */
     CHANNEL_CALLS
 };
 
@@ -61,12 +61,20 @@ enum agent_verb {
     AGENT_HOLD,   /* a service, as `holds` says */
     AGENT_RUN,    /* a job; texts: user, command */
     AGENT_CANCEL, /* a job */
+    AGENT_FAULTS, /* a struct agent_faults follows instead of texts */
 };
 
 enum agent_hold {
     AGENT_KILLED = 1, /* its processes die now */
     AGENT_DOWN = 2,   /* it does not start */
     AGENT_PAUSED = 4,
+};
+
+/* What faults make of the guest from now on. All is zero at a boot. */
+struct agent_faults {
+    int64_t clock_offset_ns;
+    int32_t clock_drift_ppb;
+    uint32_t is_full;
 };
 
 /* Texts follow it, each with a final zero. An empty one is not given. */

@@ -357,6 +357,28 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $W, stutter: <50us|500us|5ms>, for: $D}"},
     {"server-cut-off", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_CUTS_SERVER, 4,
      "fault: {between: $T, and: $E, partition: true<|||, one-way: true>, for: $D}"},
+    {"servers-power-cut", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_NEEDS_IMAGE, 4,
+     "fault: {machine: $Q, crash: true, for: $D}"},
+    {"servers-kill", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 2,
+     "fault: {machine: $Q, kill: true, for: $D}"},
+    /* The flush never reaches the disk, and the guest never sees the error. */
+    {"power-cut-at-flush", FAMILY_MACHINE, SCENARIO_VM, CATALOG_CUTS_SERVER, 4,
+     "fault: {machine: $T, flush-errors: <50|100>%, for: 600ms};# fault: {machine: $H, crash: "
+     "true, for: 600ms}"},
+    {"guest-clock", FAMILY_CLOCK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
+     "fault: {machine: $T, clock-<offset|offset|strobe>: <|-><300ms|3s|20s>, for: $D}"},
+    {"guest-drift", FAMILY_CLOCK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, clock-drift: <|-><500|10000>ppm, for: $D}"},
+    /* The second step of these two heals the disk (testbed/agents/agent_faults.c). */
+    {"guest-disk-errors", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
+     "fault: {machine: $T, <read|write|write|write|flush>-errors: <30|100|100>%, for: $D}; fault: "
+     "{machine: $T, reboot: true, for: 1ms}"},
+    {"guest-disk-full", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
+     "fault: {machine: $T, disk-full: true, for: $D};! fault: {machine: $T, $B: true, for: 1ms}"},
+    {"file-damage", FAMILY_CORRUPTION, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
+     "fault: {machine: $T, damage: '*', for: 200ms};! fault: {machine: $T, $B: true, for: 1ms}"},
+    {"burst", FAMILY_ADMIN, SCENARIO_ACTION, CATALOG_NEEDS_IMAGE, 4,
+     "burst: {workload: $T, every: <2|20|20>ms}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

@@ -46,6 +46,7 @@ struct catalog_row {
         weight; /* from 1 to 8; high for what interrupts a protocol at once. 0: only at a call */
     /* `<a|b>` is one of its alternatives. What follows `;` undoes the action, $D after its end;
      * after `;?` it follows only if the action has succeeded, and after `;&` just behind its start. A further step follows at once.
+     * After `;!` it follows without a delay, and after `;#` as soon as the fault hits.
      *
      *     $T  the target         $N  another node       $O  all nodes that it does not take down
      *     $D  the duration       $V  some VM            $M  the nodes of the target, a cluster
@@ -53,6 +54,8 @@ struct catalog_row {
      *     $I  the item's name    $R  a node other than $N
      *     $S  some place for disks                      $K  some client
      *     $W  all VMs with an image                     $E  as $O, without the nodes of clients
+     *     $H  the node of the target, a VM              $B  what restarts its software: kill or reboot
+     *     $Q  all servers or most of them, or their nodes
      *     $A  the action of the target, an item of the timeline
      *     $G  a disk of the target, and a larger size; the same all through the pattern */
     const char *pattern;

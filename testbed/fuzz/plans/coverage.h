@@ -11,6 +11,7 @@
 #include "testbed/fuzz/plans/plan.h"
 
 #define FEATURE_NAME_BYTES 256U
+#define FEATURE_OF_GUESTS  "guests: " /* begins the name of a probe that is an assertion */
 
 enum feature_kind {
     FEATURE_PROBE,
@@ -21,6 +22,7 @@ enum feature_kind {
     FEATURE_WORLD, /* a value of a range */
     FEATURE_POINT, /* a kind of point that a scout has seen; its plans are those that struck it */
     FEATURE_UNREACHED, /* an expectation that spoke of something that never happened */
+    FEATURE_REMARK, /* of a workload: a wrong answer that no expectation asks about, or what was not judged */
     FEATURE_KINDS
 };
 

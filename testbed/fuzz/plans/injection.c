@@ -104,6 +104,7 @@ bool injection_fits(const struct scenario *scenario, const struct catalog_row *r
            (scenario->node_count > 0 || strstr(row->pattern, "$N") == NULL) &&
            (scenario->node_count > 1 ||
             (strstr(row->pattern, "$R") == NULL && row->effect != CATALOG_TAKES_TWO_DOWN)) &&
+           (strstr(row->pattern, "$Q") == NULL || servers_stopped_together(scenario) > 1) &&
            (scenario->vm_count > 0 || strstr(row->pattern, "$V") == NULL) &&
            (scenario->client_count > 0 || strstr(row->pattern, "$K") == NULL) &&
            (scenario->controller_count > 0 || strstr(row->pattern, "$C") == NULL);
@@ -121,7 +122,11 @@ void injection_add_down(const struct injection *injection, const struct scenario
     enum catalog_effect effect = catalog[injection->row].effect;
     if (effect == CATALOG_TAKES_DOWN || effect == CATALOG_CUTS_SERVER ||
         effect == CATALOG_TAKES_TWO_DOWN) {
-        down->items[down->count++] = injection_target(injection, scenario);
+        struct scenario_part target = injection_target(injection, scenario);
+        down->items[down->count++] =
+            target.kind == SCENARIO_VM && effect == CATALOG_CUTS_SERVER
+                ? (struct scenario_part){SCENARIO_NODE, scenario->vms[target.index].node}
+                : target;
     }
     if (effect == CATALOG_TAKES_TWO_DOWN) {
         down->items[down->count++] = some_node(injection, scenario);
@@ -159,6 +164,26 @@ static const char *guest_list(struct writer *w, enum scenario_part_kind kind, ui
         }
     }
     return arena_print(&w->sketch->arena, "[%s]", list);
+}
+
+/* $Q */
+static const char *server_list(struct writer *w, enum scenario_part_kind kind)
+{
+    const struct scenario *scenario = w->scenario;
+    uint32_t left = servers_stopped_together(scenario),
+             wanted = draw(w, 3) == 0 ? (left / 2) + 1 : left;
+    struct scenario_parts nodes = {arena_alloc(&w->sketch->arena, left * sizeof *nodes.items), 0};
+    const char *vms = "";
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        if (servers_keeps_data(scenario, i) && draw(w, left--) < wanted - nodes.count) {
+            nodes.items[nodes.count++] =
+                (struct scenario_part){SCENARIO_NODE, scenario->vms[i].node};
+            vms = arena_print(&w->sketch->arena, "%s%s, ", vms,
+                              name_of(w, (struct scenario_part){SCENARIO_VM, i}));
+        }
+    }
+    return kind == SCENARIO_NODE ? node_list(w, &nodes, true)
+                                 : arena_print(&w->sketch->arena, "[%s]", vms);
 }
 
 /* Leases are only safe while clocks keep to the error that their cluster assumes. */
@@ -253,6 +278,13 @@ static const char *variable(struct writer *w, char letter)
     case 'W':
     case 'E':
         return guest_list(w, target.kind, target.index);
+    case 'Q':
+        return server_list(w, target.kind);
+    case 'H':
+        return name_of(w,
+                       injection_part(scenario, SCENARIO_NODE, scenario->vms[target.index].node));
+    case 'B':
+        return scenario->vms[target.index].guest.program_count > 0 ? "kill" : "reboot";
     case 'G':
         return larger_disk(w, &scenario->vms[target.index]);
     case 'M':
@@ -351,9 +383,13 @@ const char *injection_text(const struct injection *injection, const struct scena
     const char *before = "$I", *delay = " delay: $D,";
     for (action += length; *action == ';'; action += length) {
         bool needs_success = action[1] == '?', overlaps = action[1] == '&';
-        const char *when = needs_success ? "outcome == succeeded" : overlaps ? "start" : "end";
-        delay = overlaps ? " delay: <100us|1ms|5ms|50ms>," : delay;
-        action += 1 + (needs_success || overlaps);
+        const char *when = needs_success      ? "outcome == succeeded"
+                           : overlaps         ? "start"
+                           : action[1] == '#' ? "hits > 0 or $I.end"
+                                              : "end";
+        bool is_prompt = action[1] == '!' || action[1] == '#';
+        delay = overlaps ? " delay: <100us|1ms|5ms|50ms>," : is_prompt ? "" : delay;
+        action += 1 + (needs_success || overlaps || is_prompt);
         length = (int)strcspn(action, ";");
         const char *name = arena_print(&sketch->arena, "%s" SKETCH_UNDO, before);
         items = arena_print(&sketch->arena, "%s, {when: %s.%s,%s%.*s, as: %s}", items, before, when,

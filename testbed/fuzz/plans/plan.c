@@ -296,6 +296,11 @@ static bool is_within_budget(const struct planner *p, const struct injection *ne
 {
     struct scenario_part parts[2 * PLAN_FAULTS_MAX];
     struct scenario_parts down = {parts, 0};
+    if (strstr(catalog[next->row].pattern, "$Q, crash") != NULL) {
+        return p->rules->down_max == BUDGET_QUORUM
+                   ? p->scenario->cluster_count == 0
+                   : p->rules->down_max >= servers_stopped_together(p->scenario);
+    }
     injection_add_down(next, p->scenario, &down);
     if (down.count == 0) {
         return true;
@@ -336,7 +341,8 @@ static void set_end(struct planner *p)
 {
     if (p->rules->has_servers) {
         servers_set_end(p->sketch, &p->written_end, p->plan.window_ns,
-                        healed_at(p) - p->plan.window_ns, p->rules->recovery_ns);
+                        healed_at(p) - p->plan.window_ns, p->rules->recovery_ns,
+                        p->plan.count > 0 ? p->rules->servers.checkup_ns : 0);
         return;
     }
     sim_time end = roundup(healed_at(p) + p->rules->recovery_ns, SIM_S);
@@ -348,6 +354,18 @@ static bool is_spared(const struct planner *p, const struct injection *next)
 {
     return p->rules->has_servers && strstr(catalog[next->row].pattern, "$T") != NULL &&
            servers_spare(p->scenario, injection_target(next, p->scenario));
+}
+
+/* With few servers, a common cause often draws the same target again. */
+static bool is_repeated(const struct planner *p, const struct injection *next)
+{
+    bool is = false;
+    for (uint32_t i = 0; i < p->plan.count && p->rules->has_servers; i++) {
+        const struct injection *other = &p->plan.injections[i];
+        is |= other->row == next->row && other->start.at == next->start.at &&
+              (other->target == next->target || strstr(catalog[next->row].pattern, "$T") == NULL);
+    }
+    return is;
 }
 
 /* False, and the scenario stays, if the loader refuses the sketch. */
@@ -365,7 +383,7 @@ void planner_try_injection(struct planner *p, struct injection next)
 {
     bool allowed = next.start.at >= p->from && p->plan.count < p->rules->faults_max &&
                    planner_applies(p, &catalog[next.row]) && is_within_budget(p, &next) &&
-                   !exhausts_restarts(p, &next) && !is_spared(p, &next);
+                   !exhausts_restarts(p, &next) && !is_spared(p, &next) && !is_repeated(p, &next);
     const char *text = allowed ? injection_text(&next, p->scenario, p->sketch) : NULL;
     if (text == NULL || strstr(text, HARD_SETTINGS_BYSTANDER) != NULL) {
         return;

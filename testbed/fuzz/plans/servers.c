@@ -2,12 +2,14 @@
 
 #include "testbed/language/expression.h"
 #include "testbed/language/files/image_store.h"
+#include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_expect.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/language/yaml/yaml_flow.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -17,6 +19,28 @@
 static void put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml)
 {
     yaml_tree_put(map, key, (struct source_place){0}, sketch_parse(sketch, yaml));
+}
+
+static struct yaml_node *first_in(const struct yaml_node *map, const char *key)
+{
+    const struct yaml_node *all = yaml_tree_get(map, key);
+    return all != NULL ? all->first_child : NULL;
+}
+
+/* V8 */
+static void make_caches_volatile(struct sketch *sketch, struct yaml_node *node)
+{
+    const char *disks = "";
+    for (const struct yaml_node *disk = first_in(node, "disks"); disk != NULL; disk = disk->next) {
+        disks = arena_print(&sketch->arena,
+                            disk->kind == YAML_NODE_SCALAR
+                                ? "%s{size: %s, lazy-cache: true, keeps: subset}, "
+                                : "%s%s, ",
+                            disks, yaml_flow_text(&sketch->arena, disk));
+    }
+    if (disks[0] != '\0' && yaml_tree_get(node, "disks")->kind == YAML_NODE_SEQUENCE) {
+        put(sketch, node, "disks", arena_print(&sketch->arena, "[%s]", disks));
+    }
 }
 
 void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
@@ -37,6 +61,23 @@ void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
             put(sketch, vm, "starts-with-node", "true");
         }
     }
+    for (struct yaml_node *item = first_in(sketch->root, "timeline"); item != NULL;
+         item = item->next) {
+        struct yaml_node *workload = yaml_tree_get(item, "workload");
+        if (workload != NULL && yaml_tree_get(workload, "checkup") == NULL) {
+            put(sketch, workload, "checkup", "full");
+        }
+    }
+    for (struct yaml_node *node = first_in(sketch->root, "nodes"); node != NULL;
+         node = node->next) {
+        make_caches_volatile(sketch, node);
+    }
+    if (yaml_tree_get(sketch->root, "name") ==
+        NULL) { /* or a finding would be named after its file */
+        put(sketch, sketch->root, "name", "''");
+        yaml_tree_get(sketch->root, "name")->text =
+            arena_print(&sketch->arena, "%s", scenario->name);
+    }
 }
 
 bool servers_need_recovery(const struct scenario *scenario)
@@ -56,14 +97,14 @@ bool servers_need_recovery(const struct scenario *scenario)
 }
 
 void servers_set_end(struct sketch *sketch, const struct scenario_end *written, sim_time window_end,
-                     sim_time overtime, sim_time recovery_ns)
+                     sim_time overtime, sim_time recovery_ns, sim_time checkup_ns)
 {
     if (written->kind != SCENARIO_END_WHEN) {
         sketch_set(sketch, "end", "{}");
     }
     struct yaml_node *end = yaml_tree_get(sketch->root, "end");
     if (written->kind == SCENARIO_END_AT) {
-        sim_time at = MAX(written->at_ns, window_end + recovery_ns) + overtime;
+        sim_time at = MAX(written->at_ns, window_end + MAX(recovery_ns, checkup_ns)) + overtime;
         put(sketch, end, "at", sketch_time(sketch, roundup(at, SIM_MS)));
         return;
     }
@@ -74,28 +115,33 @@ void servers_set_end(struct sketch *sketch, const struct scenario_end *written, 
         put(sketch, end, "then", sketch_time(sketch, recovery_ns));
     }
     put(sketch, end, "at-most",
-        sketch_time(sketch, written->at_most_ns + roundup(overtime, SIM_S) + recovery_ns));
+        sketch_time(sketch,
+                    written->at_most_ns + roundup(overtime, SIM_S) + recovery_ns + checkup_ns));
 }
 
 /* ---- faults ---- */
 
-/* Left out are orders that take a VM back in time, errors of disks, after which ext4 stays
- * read-only, and what reaches only the software of nodes. */
+/* Left out are orders that take a VM back in time, and what reaches only the software of nodes. */
 uint32_t servers_weight(const struct catalog_row *row)
 {
     static const struct {
         const char *name;
         uint32_t weight;
     } weights[] = {
-        {"server-cut-off", 8},  {"partition", 3},       {"link-down", 4},     {"link-one-way", 2},
-        {"link-flap", 1},       {"link-delay", 3},      {"switch-crash", 1},  {"line-down", 4},
-        {"line-slow", 2},       {"site-cut-off", 4},    {"site-crash", 2},    {"loss", 2},
-        {"reorder", 1},         {"duplicate", 1},       {"node-crash", 7},    {"node-freeze", 2},
-        {"power-cut", 2},       {"vm-crash", 3},        {"vm-hang", 3},       {"vm-steal", 1},
-        {"vm-pause", 1},        {"service-kill", 6},    {"service-pause", 5}, {"stutter", 2},
-        {"disk-latency", 3},    {"disk-throttle", 1},   {"array-crash", 5},   {"array-hang", 1},
-        {"array-fail-over", 1}, {"controller-down", 1}, {"live-migrate", 2},  {"quick-migrate", 1},
-        {"shared-nothing", 1},
+        {"server-cut-off", 8},    {"partition", 3},       {"link-down", 4},
+        {"link-one-way", 2},      {"link-flap", 1},       {"link-delay", 3},
+        {"switch-crash", 1},      {"line-down", 4},       {"line-slow", 2},
+        {"site-cut-off", 4},      {"site-crash", 2},      {"loss", 2},
+        {"reorder", 1},           {"duplicate", 1},       {"node-crash", 7},
+        {"node-freeze", 2},       {"power-cut", 2},       {"vm-crash", 3},
+        {"vm-hang", 3},           {"vm-steal", 1},        {"vm-pause", 1},
+        {"service-kill", 6},      {"service-pause", 5},   {"stutter", 2},
+        {"disk-latency", 3},      {"disk-throttle", 1},   {"array-crash", 5},
+        {"array-hang", 1},        {"array-fail-over", 1}, {"controller-down", 1},
+        {"live-migrate", 2},      {"quick-migrate", 1},   {"shared-nothing", 1},
+        {"servers-power-cut", 8}, {"servers-kill", 3},    {"power-cut-at-flush", 5},
+        {"guest-clock", 5},       {"guest-drift", 1},     {"guest-disk-errors", 6},
+        {"guest-disk-full", 5},   {"burst", 5},
     };
     for (size_t i = 0; i < sizeof weights / sizeof *weights; i++) {
         if (strcmp(weights[i].name, row->name) == 0) {
@@ -106,14 +152,33 @@ uint32_t servers_weight(const struct catalog_row *row)
     return is_asked_for ? row->weight : 0;
 }
 
+/* A store that is a library uses the disk of its workload's VM, which is among `servers` or alone. */
 static bool is_client(const struct scenario *scenario, uint32_t vm)
 {
-    bool works = false;
+    bool works = false, serves = scenario->vm_count == 1;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
         works |= workload != NULL && workload->vm == vm;
+        serves |= workload != NULL &&
+                  fault_has_part(&workload->servers, (struct scenario_part){SCENARIO_VM, vm});
     }
-    return works && scenario->vms[vm].guest.program_count == 0;
+    return works && scenario->vms[vm].guest.program_count == 0 &&
+           !(serves && scenario->vms[vm].disk_count > 0);
+}
+
+bool servers_keeps_data(const struct scenario *scenario, uint32_t vm)
+{
+    return scenario->vms[vm].guest.image != NULL && scenario->vms[vm].disk_count > 0 &&
+           !is_client(scenario, vm);
+}
+
+uint32_t servers_stopped_together(const struct scenario *scenario)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        count += servers_keeps_data(scenario, i);
+    }
+    return count;
 }
 
 bool servers_spare(const struct scenario *scenario, struct scenario_part part)

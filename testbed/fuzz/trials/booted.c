@@ -11,12 +11,12 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#define SLICE_NS (50 * SIM_MS) /* between two looks at the signal */
+#define SLICE_NS   (50 * SIM_MS) /* between two looks at the signal */
+#define RESTART_NS (10 * SIM_S)  /* for the step that heals a fault, before the checkup begins */
 
 static bool is_answered_change(const struct operation *operation)
 {
-    return operation->is.type == OPERATION_OK &&
-           (operation->is.f == OPERATION_ADD || operation->is.f == OPERATION_WRITE);
+    return operation->is.type == OPERATION_OK && operation->changes;
 }
 
 /* Widens the window to the operations of a workload, and keeps every `every`-th answer. */
@@ -24,7 +24,7 @@ static void add_history(struct servers_window *window, const struct op_history *
                         uint32_t every)
 {
     uint32_t seen = 0;
-    for (uint32_t i = 0; i < history->count; i++) {
+    for (uint32_t i = 0; i < history->count && !history->operations[i].is_checkup; i++) {
         const struct operation *each = &history->operations[i];
         if (each->is.type == OPERATION_OK && each->is.f != OPERATION_LIST) {
             window->begin = MIN(window->begin, each->completed_at);
@@ -61,6 +61,16 @@ static void find_obstacle(const struct run_result *result, char *out, size_t cap
     }
 }
 
+static sim_time longest_checkup(const struct scenario *scenario)
+{
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
+        longest = MAX(longest, workload != NULL ? workload->checkup_ns : 0);
+    }
+    return longest > 0 ? longest : SCENARIO_CHECKUP_NS;
+}
+
 /* Without operations, the window begins when the last guest has become ready. */
 struct servers_window booted_window(const struct run_result *result)
 {
@@ -88,6 +98,8 @@ struct servers_window booted_window(const struct run_result *result)
     window.answer_count -=
         window.answer_count > 1 && window.answers[window.answer_count - 1] == window.end;
     window.begin = MIN(window.begin + 1, window.end);
+    window.run_end = result->simulated_ns;
+    window.checkup_ns = longest_checkup(scenario) + RESTART_NS;
     find_obstacle(result, window.obstacle, sizeof window.obstacle);
     return window;
 }

@@ -7,7 +7,9 @@
 #include "rt/probes.h"
 #include "testbed/campaign/failure.h"
 #include "testbed/judge/judge_services.h"
+#include "testbed/judge/judge_workloads.h"
 #include "testbed/language/record_names.h"
+#include "testbed/language/scenario_timeline.h"
 #include "testbed/report/report.h"
 
 #include <inttypes.h>
@@ -245,18 +247,50 @@ static void see_unreached(struct observer *o, const struct run_result *result)
     }
 }
 
-/* A guest's `sometimes` and `reachable` are probes. They come from the judge, which also knows those of the boot. */
+/* A guest's assertions are probes. They come from the judge, which also knows those of the boot. */
 static void write_assertions(const struct run_result *result, FILE *out)
 {
     for (const struct judge_assertion *each = judge_assertions(result->judge); each != NULL;
          each = each->next) {
         struct sighting sighting = {.kind = FEATURE_PROBE,
-                                    .at = each->is_met ? each->met_at : SIM_NEVER};
-        if (each->kind == GUEST_SOMETIMES || each->kind == GUEST_REACHABLE) {
-            snprintf(sighting.name, sizeof sighting.name, "guests: %.200s", each->message);
+                                    .at = each->is_met ? each->met_at
+                                          : each->kind == GUEST_ALWAYS && each->is_hit ? 0
+                                                                                       : SIM_NEVER};
+        if (each->kind != GUEST_UNREACHABLE) {
+            snprintf(sighting.name, sizeof sighting.name, FEATURE_OF_GUESTS "%.200s",
+                     each->message);
             snprintf(sighting.machine, sizeof sighting.machine, "%s", each->met_in);
             fwrite(&sighting, sizeof sighting, 1, out);
         }
+    }
+}
+
+static void see_remark(struct observer *o, const char *text)
+{
+    set_name(see(o, FEATURE_REMARK, recorder_name_hash(text), SIM_NONE), text);
+}
+
+static void see_workload(struct observer *o, const struct run_result *result, uint32_t item)
+{
+    static const char *const metrics[] = {"lost", "invented", "duplicated", "vanished"};
+    const struct judge_workload *workload = judge_workload(result->judge, item);
+    const struct set_check *set = &workload->set;
+    const uint32_t counts[] = {set->lost.count, set->invented.count, set->duplicated.count,
+                               set->vanished.count};
+    const char *name = result->scenario->timeline[item].name;
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+        const char *metric = arena_print(&o->arena, "%s.%s", name, metrics[i]);
+        bool is_asked = false;
+        for (uint32_t k = 0; k < result->scenario->expect_count; k++) {
+            is_asked |= strstr(result->scenario->expect[k].text, metric) != NULL;
+        }
+        if (counts[i] > 0 && !is_asked) {
+            see_remark(o, arena_print(&o->arena, "%s: values %s; expect `%s == 0` to get a finding",
+                                      name, metrics[i], metric));
+        }
+    }
+    if (workload->checkup.outcome >= GUEST_CHECKUP_PARTIAL) {
+        see_remark(o, arena_print(&o->arena, "%s: not judged: %s", name, workload->checkup.remark));
     }
 }
 
@@ -264,6 +298,11 @@ void observer_finish(struct observer *observer, const struct run_result *result,
 {
     rt_probes_leave(&observer->probes);
     see_unreached(observer, result);
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        if (judge_workload(result->judge, i) != NULL) {
+            see_workload(observer, result, i);
+        }
+    }
     write_assertions(result, out);
     for (uint32_t i = 0; i < BUCKETS; i++) {
         for (const struct entry *entry = observer->buckets[i]; entry != NULL; entry = entry->next) {

@@ -110,7 +110,7 @@ static bool has_recovered(const struct op_history *history, uint32_t servers, si
         const struct operation *each = &history->operations[i];
         if (each->is.type == OPERATION_OK) {
             successes++;
-            has_changed |= each->is.f == OPERATION_ADD || each->is.f == OPERATION_WRITE;
+            has_changed |= each->changes;
         } else if (each->completed != HISTORY_NEVER) {
             break;
         }
@@ -146,17 +146,22 @@ static bool guests_are_ready(const struct judge *judge, const struct scenario *s
     return true;
 }
 
-bool settle_servers(struct run *run, sim_time from)
+bool settle_servers(struct run *run, sim_time from, sim_time end_from)
 {
     const struct scenario *scenario = run_world(run)->scenario;
+    bool is_cut = false;
     const struct judge *judge = run_judge(run);
     for (sim_time now = from; run_go(run, now) == RUN_GOES_ON; now += LOOK_NS) {
         if (guests_are_ready(judge, scenario) && workloads_have_settled(judge, scenario, now) &&
             may_pass(judge, scenario)) {
-            bool is_cut = run_cut_short(run);
+            is_cut |= run_cut_short(run);
+        }
+        if (scenario->end.kind == SCENARIO_END_AT && now >= end_from && run_is_at_rest(run) &&
+            guests_are_ready(judge, scenario) && may_pass(judge, scenario)) {
+            run_move_end(run, now + 1);
             (void)run_go(run, SIM_NEVER);
-            return is_cut;
+            return true;
         }
     }
-    return false;
+    return is_cut;
 }

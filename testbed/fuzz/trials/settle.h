@@ -15,6 +15,7 @@
 bool settle_run(struct run *run, const struct observer *observer, sim_time from);
 /* The same among servers, which tell by their answers: once all other items are over, every guest is
  * ready and each workload has had a series of successes, the workloads go on to their lists. */
-bool settle_servers(struct run *run, sim_time from);
+/* An end at a fixed time leaves room for a checkup. From `end_from` on, it comes when all is well. */
+bool settle_servers(struct run *run, sim_time from, sim_time end_from);
 
 #endif

@@ -186,9 +186,12 @@ static void go(struct run *run, void *context)
         play->scout = scout_new(run, from, until);
     }
     if (rules->ends_early && !play->child->runs_to_end && draft->number % WHOLE_RUNS_EVERY != 0) {
-        play->ended_early = rules->has_servers ? settle_servers(run, draft->from)
-                                               : settle_run(run, play->child->observer,
-                                                            MAX(play->plan.window_ns, draft->from));
+        play->ended_early =
+            rules->has_servers
+                ? settle_servers(
+                      run, draft->from,
+                      MAX(play->plan.healed_at + rules->recovery_ns, rules->servers.run_end))
+                : settle_run(run, play->child->observer, MAX(play->plan.window_ns, draft->from));
     } else {
         (void)run_go(run, SIM_NEVER);
     }

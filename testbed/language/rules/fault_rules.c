@@ -10,6 +10,7 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema.h"
 
 /* ---- which kinds go together ----------------------------------------------------------------------------------------- */
@@ -195,8 +196,10 @@ static void check_machine_kind(const struct scenario *scenario, const struct sce
             wanted = machine != SCENARIO_NODE && machine != SCENARIO_CONTROLLER
                          ? "a node; 'steal' is for a VM"
                          : NULL;
-        } else if (machine == SCENARIO_VM || machine == SCENARIO_SAN) {
-            wanted = "a node or a client";
+        } else if (machine == SCENARIO_SAN ||
+                   (machine == SCENARIO_VM &&
+                    scenario->vms[fault->machines.items[i].index].guest.image_name == NULL)) {
+            wanted = "a node, a client or a guest with an image";
         }
         if (wanted != NULL) {
             diagnostics_error(diagnostics, loader_place(fault->source, word),
@@ -309,6 +312,7 @@ void fault_rules_apply(struct scenario *scenario, struct scenario_fault *fault,
     fault->value[FAULT_FLAP] = fault->flap.source != NULL ? 1 : QUANTITY_ABSENT;
     fault->value[FAULT_BURSTS] = fault->bursts.source != NULL ? 1 : QUANTITY_ABSENT;
     fault->value[FAULT_CLAIMS] = fault->claims.kind != SCENARIO_NO_PART ? 1 : QUANTITY_ABSENT;
+    fault->value[FAULT_DAMAGE] = fault->damage != NULL ? 1 : QUANTITY_ABSENT;
     fault_targets_decide(scenario, fault, diagnostics);
     fault->link = fault->links.count > 0 ? fault->links.items[0] : (struct scenario_part){0};
     fault->machine =

@@ -266,12 +266,36 @@ void image_rules_check_vm(const struct scenario *scenario, const struct yaml_nod
     }
 }
 
+static void check_clock_and_disk(const struct scenario *scenario,
+                                 const struct scenario_fault *fault,
+                                 struct diagnostics *diagnostics)
+{
+    int64_t drift = fault->value[FAULT_CLOCK_DRIFT], most = QUANTITY_WHOLE_PPB / 10;
+    image_rules_check_command(fault->source, "damage", diagnostics);
+    for (uint32_t i = 0; i < fault->machines.count; i++) {
+        struct scenario_part part = fault->machines.items[i];
+        bool has_image =
+            part.kind == SCENARIO_VM && scenario->vms[part.index].guest.image_name != NULL;
+        if (fault_is(fault, FAULT_OF_IMAGE) &&
+            (!has_image || scenario->vms[part.index].disk_count == 0)) {
+            diagnostics_error(diagnostics, loader_place(fault->source, "machine"),
+                              "'%s' is no VM with an image and a disk",
+                              scenario_part_name(scenario, part));
+        }
+        if (has_image && drift != QUANTITY_ABSENT && (drift > most || drift < -most)) {
+            diagnostics_error(diagnostics, loader_place(fault->source, "clock-drift"),
+                              "the clock of a guest drifts by at most 100000ppm");
+        }
+    }
+}
+
 void image_rules_check_fault(const struct scenario *scenario, const struct scenario_fault *fault,
                              struct diagnostics *diagnostics)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
     bool of_services =
         fault->value[FAULT_KILL] != QUANTITY_ABSENT || fault->value[FAULT_PAUSE] != QUANTITY_ABSENT;
+    check_clock_and_disk(scenario, fault, diagnostics);
     if (fault->service != NULL && !of_services) {
         diagnostics_error(diagnostics, loader_place(fault->source, "service"),
                           "'service' makes sense only beside 'kill' or 'pause'");

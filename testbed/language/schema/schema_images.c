@@ -105,6 +105,12 @@ static const struct schema_key program_keys[] = {
      .type = SCHEMA_TEXT,
      .derived = "root",
      .meaning = "Who runs the three commands: a user of the image, or a number."},
+    {.name = "may-crash",
+     AT(scenario_program, may_crash),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .meaning =
+         "It may die of a signal that no fault sent. Otherwise that fails the oracle `services`."},
 };
 const struct schema_map schema_program = {
     .name = "guest.services.NAME",

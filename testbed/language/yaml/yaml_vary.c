@@ -338,8 +338,10 @@ static void report_unvaried(struct taking *taking, const char *text, size_t leng
         return;
     }
     diagnostics_quote(name, quoted);
+    const char *advice = nearest_word_hint(&nearest, hint);
     diagnostics_error(taking->diagnostics, place, "%s is not among the names of '%s'%s", quoted,
-                      key_of(taking), nearest_word_hint(&nearest, hint));
+                      key_of(taking),
+                      advice[0] != '\0' && length > 2 ? advice : " ('$$' is a dollar)");
 }
 
 /* False where the text cannot be replaced. */

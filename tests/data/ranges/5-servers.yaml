@@ -5,7 +5,9 @@ images: {plain: {folder: root}}
 vms:
   db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves}}}}
 timeline:
-  - {when: db.ready, workload: {vm: db, servers: db, every: 50ms, for: 500ms, write: "write {value}", read: read}}
+  - {when: db.ready, workload: {vm: db, servers: db, every: 50ms, for: 500ms, write: "write {value}", read: read}, as: w}
+  - {at: 200ms, burst: {workload: w}}
+  - {when: db.ready, workload: {vm: db, for: 100ms, run: hang}}
   - {when: db.ready, exec: {vm: db, run: print 42}}
   - {at: 300ms, fault: {machine: db, stutter: 5ms, for: 100ms}}
 end: {at: 1s}

@@ -3,8 +3,9 @@
  * with a boot or a kill. tests/lib/tools/stand-in.sh makes it the kernel of all images.
  *
  *     jobs       add N, list, write N, read, stale (the value before), print TEXT, say LINES,
- *                exit N, hang, settings, flood, chatter, junk
- *     services   fails, and any other command, which is ready at once */
+ *                exit N, hang, settings, flood, chatter, junk, cas OLD NEW, drain (list and forget),
+ *                die STATUS (the service does), if A B THEN|ELSE, after TICKS THEN|ELSE
+ *     services   fails, once (fails after a kill), and any other command, which is ready at once */
 #include "scenarios/guests/agent/channel.h"
 #include "scenarios/guests/guest.h"
 
@@ -15,7 +16,7 @@ static struct {
     char texts[AGENT_ORDER_BYTES];
 } order;
 static uint32_t values[VALUES_MAX], value_count;
-static bool is_down[AGENT_SERVICES_MAX];
+static bool is_down[AGENT_SERVICES_MAX], starts_once;
 
 static size_t length_to(const char *text, char end)
 {
@@ -107,15 +108,42 @@ static void misbehave(const char *command)
     }
 }
 
+static const char *behind(const char *text, char end)
+{
+    return text + length_to(text, end) + 1;
+}
+
+/* Follows `if`, which compares the first letters of two words, and `after`. */
+static const char *choose(const char *command)
+{
+    while (begins(command, "if") || begins(command, "after")) {
+        const char *first = behind(command, ' '), *second = behind(first, ' ');
+        bool is_if = begins(command, "if");
+        bool holds = is_if ? *first == *second : guest_ticks() > number_of(first);
+        command = !holds ? behind(command, '|') : is_if ? behind(second, ' ') : second;
+    }
+    return command;
+}
+
 static void run_job(const char *command)
 {
-    const char *rest = command + length_to(command, ' ') + 1;
+    const char *rest = behind(command, ' ');
+    if (begins(command, "cas")) {
+        bool fits = value_count > 0 && values[value_count - 1] == number_of(rest);
+        command = fits ? "write" : "exit";
+        rest = fits ? behind(rest, ' ') : "1";
+    }
     if ((begins(command, "add") || begins(command, "write")) && value_count < VALUES_MAX) {
         values[value_count++] = number_of(rest);
-    } else if (begins(command, "list")) {
+    } else if (begins(command, "list") || begins(command, "drain")) {
         for (uint32_t i = 0; i < value_count; i++) {
             print_number(values[i]);
         }
+        value_count = begins(command, "drain") ? 0 : value_count;
+    } else if (begins(command, "die")) {
+        const struct agent_news news[] = {{AGENT_ENDED, number_of(rest)}, {AGENT_READY, 0}};
+        channel_send(CHANNEL_SERVICE, 0, &news[0], sizeof *news);
+        channel_send(CHANNEL_SERVICE, 0, &news[1], sizeof *news);
     } else if ((begins(command, "read") || begins(command, "stale")) && value_count > 0) {
         print_number(values[value_count - 1 - (begins(command, "stale") && value_count > 1)]);
     } else if (begins(command, "print")) {
@@ -156,7 +184,7 @@ static void hold_service(uint32_t holds)
     }
     is_down[order.head.number] = (holds & (AGENT_DOWN | AGENT_PAUSED)) != 0;
     if (was_down && !is_down[order.head.number]) {
-        start_service(false);
+        start_service(starts_once);
     }
 }
 
@@ -171,11 +199,12 @@ void guest_main(void)
         }
         while (has_rung && (has_rung = channel_ask(CHANNEL_ORDER, &order, sizeof order) > 0)) {
             if (order.head.verb == AGENT_ADD) {
+                starts_once = begins(text_at(2), "once");
                 start_service(begins(text_at(2), "fails"));
             } else if (order.head.verb == AGENT_HOLD) {
                 hold_service(order.head.holds);
             } else if (order.head.verb == AGENT_RUN) {
-                run_job(text_at(1));
+                run_job(choose(text_at(1)));
             }
         }
     }

@@ -31,47 +31,63 @@ static bool has_order(const struct op_history *history, uint32_t left, int64_t v
     bool has = first_end == HISTORY_NEVER;
     for (uint32_t i = 0; i < history->count && !has; i++) {
         const struct operation *each = &history->operations[i];
-        bool may = each->is.f == OPERATION_WRITE
-                       ? each->is.type != OPERATION_FAIL
-                       : each->is.type == OPERATION_OK && each->is.value == value;
+        bool may = each->changes ? each->is.type != OPERATION_FAIL &&
+                                       (each->step_count == 0 ||
+                                        history->steps[each->first_step].value == value)
+                                 : each->is.type == OPERATION_OK && each->is.value == value;
         has = (left >> i & 1) != 0 && may && each->invoked < first_end &&
               has_order(history, left & ~(1U << i), each->is.value);
     }
     return has;
 }
 
-/* Three processes on a register that mostly works, with few values so that they repeat. */
+static void invoke_cas(struct op_history *history, int64_t process, int64_t old, int64_t value)
+{
+    op_history_add_step(history, (struct operation_step){.has_value = old != 0, .value = old});
+    add(history, process, OPERATION_INVOKE, OPERATION_CAS, value);
+}
+
+/* Three processes on a register that mostly works. The seed says whether values repeat, and whether
+ * some writes compare. */
 static void draw_history(struct op_history *history, uint64_t seed)
 {
     const struct chance chance = chance_key(seed, "history", "");
-    uint64_t draws = 0;
-    int64_t value = 0, open[3] = {-1, -1, -1}; /* what it writes; 0: it reads */
+    bool is_unique = seed % 2 == 0, compares = seed % 3 > 0;
+    uint64_t draws = 0, written = 0;
+    int64_t value = 0, open[3] = {-1, -1, -1}; /* its operation */
     while (history->count < 9) {
-        int64_t process = (int64_t)chance_below(chance, draws++, 3), own = open[process];
-        int64_t any = (int64_t)chance_below(chance, draws++, 2 + (seed % 5));
+        int64_t process = (int64_t)chance_below(chance, draws++, 3);
+        int64_t any = (int64_t)chance_below(chance, draws++, 2 + (is_unique ? written : seed % 5));
         uint64_t fate = chance_below(chance, draws++, 8);
-        enum operation_type type = fate == 0   ? OPERATION_FAIL
-                                   : fate == 1 ? OPERATION_INFO
-                                               : OPERATION_OK;
-        if (own < 0) {
-            open[process] = fate % 2 == 0 ? any + 1 : 0;
-            add(history, process, OPERATION_INVOKE,
-                open[process] > 0 ? OPERATION_WRITE : OPERATION_READ, open[process]);
+        if (open[process] >= 0) {
+            const struct operation *own = &history->operations[open[process]];
+            value = own->changes && fate > 0 ? own->is.value : value;
+            add(history, process,
+                fate == 0   ? OPERATION_FAIL
+                : fate == 1 ? OPERATION_INFO
+                            : OPERATION_OK,
+                own->is.f,
+                own->changes ? own->is.value
+                : fate < 4   ? any
+                             : value);
+            open[process] = -1;
             continue;
         }
-        value = own > 0 && type != OPERATION_FAIL ? own : value;
-        add(history, process, type, own > 0 ? OPERATION_WRITE : OPERATION_READ,
-            own > 0    ? own
-            : fate < 5 ? any
-                       : value);
-        open[process] = -1;
+        open[process] = history->count;
+        int64_t next = fate > 4 ? 0 : is_unique ? (int64_t)++written : any + 1;
+        if (compares && fate < 3) {
+            invoke_cas(history, process, fate == 0 ? any : value, next);
+        } else {
+            add(history, process, OPERATION_INVOKE, next > 0 ? OPERATION_WRITE : OPERATION_READ,
+                next);
+        }
     }
 }
 
 Test(histories, the_verdict_is_that_of_all_orders_and_a_witness_fails_alone)
 {
     uint32_t verdicts[REGISTER_UNKNOWN + 1] = {0};
-    for (uint64_t seed = 0; seed < 6000; seed++) {
+    for (uint64_t seed = 0; seed < 30000; seed++) {
         struct op_history history = {0};
         struct register_check check;
         uint32_t witness = 0;
@@ -110,13 +126,37 @@ Test(histories, one_stale_read_among_many_operations_has_a_witness_of_three)
     op_history_close(&history);
 }
 
+Test(histories, unique_values_need_no_search_among_100000_operations_of_32_clients)
+{
+    for (int64_t stale = 0; stale < 2; stale++) {
+        struct op_history history = {0};
+        struct register_check check;
+        for (int64_t i = 0; i < 100032; i++) {
+            static const enum operation_f fs[] = {OPERATION_WRITE, OPERATION_CAS, OPERATION_READ};
+            int64_t done = i - 32, read = done == 50000 ? done - (300 * stale) : done;
+            if (done >= 0) {
+                add(&history, i % 32, OPERATION_OK, fs[done % 3], done % 3 == 2 ? read : done + 1);
+            }
+            if (fs[i % 3] == OPERATION_CAS) {
+                invoke_cas(&history, i % 32, i, i + 1);
+            } else {
+                add(&history, i % 32, OPERATION_INVOKE, fs[i % 3], i + 1);
+            }
+        }
+        register_check(&history, NULL, 0, 1, &check);
+        cr_assert_eq(check.verdict, stale ? REGISTER_NOT_LINEARIZABLE : REGISTER_LINEARIZABLE);
+        cr_assert_leq(check.witness_count, 4);
+        op_history_close(&history);
+    }
+}
+
 Test(histories, a_search_that_runs_out_of_steps_says_unknown)
 {
     struct op_history history = {0};
     struct register_check check;
     for (uint32_t i = 0; i < 80; i++) {
         add(&history, i % 40, i < 40 ? OPERATION_INVOKE : OPERATION_OK, OPERATION_WRITE,
-            1 + (i % 40));
+            1 + (i % 40 % 39));
     }
     add(&history, 0, OPERATION_INVOKE, OPERATION_READ, 0);
     add(&history, 0, OPERATION_OK, OPERATION_READ, 0);
@@ -208,7 +248,7 @@ Test(histories, a_list_owes_only_what_was_acknowledged_before_it)
     op_history_add_listed(&history, 5, 5);
     op_history_add_listed(&history, 2, 3);
     add(&history, 1, OPERATION_OK, OPERATION_LIST, 0);
-    set_check(&history, (const struct op_history *[]){NULL, &history}, 2, &check);
+    set_check(&history, (const struct op_history *[]){NULL, &history}, 2, HISTORY_NEVER, &check);
     cr_assert(check.owed == 2 && check.later == 1 && check.lost.count == 1 &&
               check.lost.values[0] == 1);
     cr_assert(check.invented.count == 1 && check.invented.values[0] == 5 &&
@@ -239,11 +279,38 @@ Test(histories, every_list_is_checked)
             }
             add(&history, 0, OPERATION_OK, OPERATION_LIST, 0);
         }
-        set_check(&history, (const struct op_history *[]){&history}, 1, &check);
+        set_check(&history, (const struct op_history *[]){&history}, 1, HISTORY_NEVER, &check);
         cr_expect(check.lost.count == cases[i].lost && check.stale.count == cases[i].stale &&
                       check.invented.count == cases[i].invented &&
                       check.duplicated.count == cases[i].duplicated,
                   "case %zu", i);
+        op_history_close(&history);
+    }
+}
+
+/* All ends of one add, and all answers of two lists and of two more in a checkup. */
+Test(histories, a_value_is_lost_stale_vanished_or_invented_as_defined)
+{
+    for (uint32_t i = 0; i < 3 * 32; i++) {
+        enum operation_type end = OPERATION_OK + (i / 32);
+        uint32_t decisive = 2 + (i >> 4 & 1);
+        bool is_there = (i >> decisive & 1) != 0;
+        struct op_history history = {0};
+        struct set_check check;
+        add(&history, 0, OPERATION_INVOKE, OPERATION_ADD, 7);
+        add(&history, 0, end, OPERATION_ADD, 7);
+        for (uint32_t list = 0; list < 4; list++) {
+            history.is_in_checkup = list >= 2;
+            add(&history, 0, OPERATION_INVOKE, OPERATION_LIST, 0);
+            op_history_add_listed(&history, 7, 6 + (i >> list & 1));
+            add(&history, 0, OPERATION_OK, OPERATION_LIST, 0);
+        }
+        set_check(&history, (const struct op_history *[]){&history}, 1, 1 + decisive, &check);
+        cr_expect_eq(check.lost.count, end == OPERATION_OK && !is_there, "%u", i);
+        cr_expect_eq(check.stale.count, end == OPERATION_OK && is_there && i % 4 != 3, "%u", i);
+        cr_expect_eq(check.vanished.count, end == OPERATION_INFO && !is_there && i % 4 != 0, "%u",
+                     i);
+        cr_expect_eq(check.invented.count, end == OPERATION_FAIL && i % 16 != 0, "%u", i);
         op_history_close(&history);
     }
 }

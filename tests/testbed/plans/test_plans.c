@@ -3,6 +3,7 @@
 #include "testbed/fuzz/plans/coverage.h"
 #include "testbed/fuzz/plans/edits.h"
 #include "testbed/fuzz/plans/plan.h"
+#include "testbed/language/load/cells.h"
 #include "testbed/language/resolved.h"
 #include "testbed/language/scenario_load.h"
 
@@ -24,7 +25,9 @@ static const struct worlds one_world;
 static struct scenario *load(const char *path)
 {
     struct diagnostics *diagnostics = diagnostics_new();
-    struct scenario *scenario = scenario_load_file(path, NULL, diagnostics);
+    struct scenario_cells *cells = scenario_cells_load_file(path, NULL, diagnostics);
+    struct scenario *scenario = cells != NULL ? scenario_cell_load(cells, 0, diagnostics) : NULL;
+    scenario_cells_free(cells);
     diagnostics_free(diagnostics);
     return scenario;
 }
@@ -65,7 +68,7 @@ Test(plans, every_row_of_the_catalog_loads_in_a_shipped_world)
     bool seen[CATALOG_ROWS_MAX] = {0};
     glob_t files;
     cr_assert_eq(glob("scenarios/fuzz/*.yaml", 0, NULL, &files), 0);
-    cr_assert_eq(glob("scenarios/software/migration/etcd.yaml", GLOB_APPEND, NULL, &files), 0);
+    cr_assert_eq(glob("scenarios/software/redis-sentinel.yaml", GLOB_APPEND, NULL, &files), 0);
     for (size_t i = 0; i < files.gl_pathc; i++) {
         struct scenario *world = load(files.gl_pathv[i]);
         for (uint32_t row = 0; row < catalog_count && world != NULL; row++) {

@@ -24,7 +24,8 @@ static const char world_text[] =
     "       guest: {ledgers: [{records: 64}]}}\n"
     "  web: {cluster: office, memory: 1MiB, disks: [{size: 4MiB, place: office/One}],\n"
     "        guest: {io: [{rate: 9/s}]}}\n"
-    "  etcd: {node: node1, memory: 96MiB, guest: {image: own, services: {etcd: {run: etcd}}}}\n"
+    "  etcd: {node: node1, memory: 96MiB, disks: [64MiB],\n"
+    "         guest: {image: own, services: {etcd: {run: etcd}}}}\n"
     "images: {own: {debian: [etcd-server]}}\n"
     "end: {at: 30s}\n"
     "expect: [office.quorum]\n";

@@ -1,0 +1,56 @@
+#include "scenarios/guests/agent/faults.h"
+
+#define SECOND_NS   1000000000
+#define TICK_US     10000
+#define PPB_PER_US  (SECOND_NS / TICK_US) /* by which a tick is longer */
+#define BLOCK_BYTES 4096
+#define REFILL_MS   20
+
+enum { ADJ_FREQUENCY = 0x2, ADJ_SETOFFSET = 0x100, ADJ_NANO = 0x2000, ADJ_TICK = 0x4000 };
+enum { O_TMPFILE = 020200000, SEEK_END = 2 };
+
+/* adjtimex(2) */
+struct timex {
+    int64_t modes, offset, frequency, unused[6], seconds, nanoseconds, tick, rest[14];
+};
+
+static struct agent_faults present;
+static long filler = -1; /* a file without a name, so that its room comes back after a crash too */
+static int64_t refill_at;
+
+void faults_set(const char *bytes)
+{
+    struct agent_faults wanted;
+    __builtin_memcpy(&wanted, bytes, sizeof wanted);
+    int64_t step = wanted.clock_offset_ns - present.clock_offset_ns;
+    int64_t seconds = (step / SECOND_NS) - (step % SECOND_NS < 0);
+    struct timex change = {
+        .modes = (step != 0 ? ADJ_SETOFFSET | ADJ_NANO : 0) | ADJ_FREQUENCY | ADJ_TICK,
+        .seconds = seconds,
+        .nanoseconds = step - (seconds * SECOND_NS),
+        .tick = TICK_US + (wanted.clock_drift_ppb / PPB_PER_US),
+        .frequency = (int64_t)(wanted.clock_drift_ppb % PPB_PER_US) * 65536 / 1000,
+    };
+    SYSTEM(SYS_ADJTIMEX, &change);
+    if (wanted.is_full != present.is_full) {
+        SYSTEM(SYS_CLOSE, filler);
+        filler =
+            wanted.is_full ? SYSTEM(SYS_OPEN, "/data", O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600) : -1;
+        refill_at = 0;
+    }
+    present = wanted;
+}
+
+/* Room that a program frees is taken as well. ext4 keeps what a call that fails has allocated. */
+int64_t faults_go_on(int64_t now)
+{
+    if (filler >= 0 && now >= refill_at) {
+        for (int64_t bytes = BLOCK_BYTES;
+             SYSTEM(SYS_FALLOCATE, filler, 0, SYSTEM(SYS_LSEEK, filler, 0, SEEK_END), bytes) ==
+             0;) {
+            bytes *= 2;
+        }
+        refill_at = now + REFILL_MS;
+    }
+    return filler >= 0 ? refill_at : SERVICES_NEVER;
+}

@@ -1,0 +1,405 @@
+#include "testbed/actions/workload_checkup.h"
+
+#include "testbed/agents/agents.h"
+#include "testbed/judge/judge_servers.h"
+#include "testbed/judge/judge_workloads.h"
+#include "testbed/language/scenario_expect.h"
+
+#include <string.h>
+
+#define LOOK_NS        (50 * SIM_MS) /* between two looks whether the services are ready */
+#define PAUSE_NS       (500 * SIM_MS)
+#define DOUBLINGS      3U           /* of the pause and the timeout, from round to round */
+#define STANDBY_ROUNDS 2U           /* after which a silent server is taken for a standby */
+#define FAIR_NS        (10 * SIM_S) /* U4 */
+
+struct workload_checkup {
+    struct timeline_item *item;
+    struct world *world;
+    const struct judge *judge;
+    const struct scenario_workload *as;
+    const struct op_history *history;
+    const char *read; /* the command, or NULL */
+    const struct scenario_parts *from;
+    uint32_t count;    /* of the servers that it can tell apart; at least 1 */
+    uint32_t *answers; /* by server: its latest read that succeeded, or HISTORY_NEVER */
+    uint32_t first_answer;
+    uint32_t asked,
+        asked_from; /* the server that is being read, or SIM_NONE; the first such operation */
+    struct judge_disturbances faults;
+    sim_time began_at, limit, next_at;
+    uint32_t round, turn;
+    bool is_plain; /* U3 */
+};
+
+static sim_time least(sim_time a, sim_time b)
+{
+    return a < b ? a : b;
+}
+
+static const char *name_of(const struct workload_checkup *c, const struct scenario_parts *vms,
+                           uint32_t turn)
+{
+    return vms->count > 0 ? scenario_part_name(c->world->scenario, vms->items[turn % vms->count])
+                          : "";
+}
+
+/* ---- what the history shows ---- */
+
+static struct op_tally after_faults(const struct workload_checkup *c, const char *server)
+{
+    return op_history_tally(c->history, c->faults.last, SIM_NEVER, server);
+}
+
+static bool lacks_write(const struct workload_checkup *c)
+{
+    return c->as->checkup == SCENARIO_CHECKS_WRITES && after_faults(c, NULL).changes_ok == 0 &&
+           judge_workload(c->judge, c->item->number)->acknowledged > 0;
+}
+
+static bool can_write(const struct workload_checkup *c)
+{
+    return c->as->checkup == SCENARIO_CHECKS_WRITES &&
+           (c->as->run == NULL ||
+            (c->as->final != NULL &&
+             op_history_tally(c->history, c->began_at, SIM_NEVER, NULL).changes > 0));
+}
+
+static bool has_answered(const struct workload_checkup *c, const char *server)
+{
+    const struct op_tally tally = after_faults(c, server);
+    return tally.reads_ok + tally.changes_ok > 0;
+}
+
+/* One that answered before the faults and does not now, or NULL. A primary and a standby may have
+ * changed places, so only their number counts. */
+static const char *missing_server(const struct workload_checkup *c)
+{
+    const char *missing = NULL;
+    uint32_t before = 0, after = 0;
+    for (uint32_t i = 0; i < c->count && c->count > 1; i++) {
+        const char *name = name_of(c, c->from, i);
+        const struct op_tally tally = op_history_tally(c->history, 0, c->faults.first, name);
+        bool did = tally.reads_ok > 0 || (tally.changes_ok > 0 && can_write(c));
+        bool does = has_answered(c, name);
+        before += did;
+        after += does;
+        missing = did && !does ? name : missing;
+    }
+    return after < before ? missing : NULL;
+}
+
+static const char *silent_server(const struct workload_checkup *c)
+{
+    for (uint32_t i = 0; i < c->count && c->read != NULL; i++) {
+        if (c->answers[i] == HISTORY_NEVER) {
+            return name_of(c, c->from, i);
+        }
+    }
+    return NULL;
+}
+
+struct lists {
+    uint32_t best, worst; /* operations; HISTORY_NEVER if there is no list */
+    bool differ;          /* a server lacks a value that it may still get from another */
+    bool are_empty;
+};
+
+static struct lists compare_lists(const struct workload_checkup *c)
+{
+    const struct op_history *history = c->history;
+    struct lists lists = {HISTORY_NEVER, HISTORY_NEVER, .are_empty = true};
+    const struct operation *before = NULL;
+    uint32_t fewest = UINT32_MAX, most = 0;
+    for (const uint32_t *at = c->answers; at < c->answers + c->count; at++) {
+        if (*at == HISTORY_NEVER || history->operations[*at].is.f != OPERATION_LIST) {
+            continue;
+        }
+        const struct operation *list = &history->operations[*at];
+        uint32_t lacking = set_check_lacking(history, *at);
+        if (lacking < fewest) {
+            fewest = lacking;
+            lists.best = *at;
+        }
+        if (lacking > most || before == NULL) {
+            most = lacking;
+            lists.worst = *at;
+        }
+        lists.are_empty &= list->listed_count == 0;
+        lists.differ |=
+            before != NULL &&
+            (list->listed_count != before->listed_count ||
+             (list->listed_count > 0 &&
+              memcmp(history->listed + list->first_listed, history->listed + before->first_listed,
+                     list->listed_count * sizeof *history->listed) != 0));
+        before = list;
+    }
+    lists.differ &= most > 0;
+    return lists;
+}
+
+static void forget_answers(struct workload_checkup *c)
+{
+    c->first_answer = HISTORY_NEVER;
+    for (uint32_t i = 0; i < c->count; i++) {
+        c->answers[i] = HISTORY_NEVER;
+    }
+}
+
+static void take_answer(struct workload_checkup *c)
+{
+    for (uint32_t i = c->asked_from; c->asked != SIM_NONE && i < c->history->count; i++) {
+        if (c->history->operations[i].reads && c->history->operations[i].is.type == OPERATION_OK) {
+            c->answers[c->asked] = i;
+            c->first_answer = c->first_answer == HISTORY_NEVER ? i : c->first_answer;
+        }
+    }
+    c->asked = SIM_NONE;
+}
+
+/* ---- the verdict ---- */
+
+/* U1, but for the lists. A client of the user's is held to what it has tried during the checkup. */
+static bool falls_short(const struct workload_checkup *c, struct report_text *what)
+{
+    const char *name = timeline_scenario_item(c->item)->name;
+    const struct op_tally tried =
+        op_history_tally(c->history, (c->began_at + c->limit) / 2, SIM_NEVER, NULL);
+    if (judge_servers_are_unready(c->judge, what)) {
+        return true;
+    }
+    if (c->read != NULL ? c->first_answer == HISTORY_NEVER
+                        : tried.reads > 0 && after_faults(c, NULL).reads_ok == 0) {
+        report_add(what, "no server answered a read of %s", name);
+    } else if (lacks_write(c) && (can_write(c) || tried.changes > 0)) {
+        report_add(what, "no server accepted a write of %s", name);
+    } else if (missing_server(c) != NULL) {
+        report_add(what, "%s did not answer %s again", missing_server(c), name);
+    }
+    return what->length > 0;
+}
+
+static void say(const struct workload_checkup *c, enum guest_checkup outcome, uint32_t list,
+                struct report_text *remark)
+{
+    remark->bytes[RECORD_TEXT_MAX] = '\0';
+    agents_say(c->world->agents, GUEST_CHECKUP, c->world->action_origins[c->item->number],
+               (const int64_t[]){outcome, list}, remark->bytes);
+}
+
+static void give_up_judging(struct workload_checkup *c, struct report_text *why)
+{
+    say(c, GUEST_CHECKUP_NOT_JUDGED, compare_lists(c).best, why);
+    c->is_plain = true;
+    c->turn = c->round * c->count;
+}
+
+static bool is_excused(const struct workload_checkup *c, struct report_text *why)
+{
+    if (c->limit - c->began_at < least(c->as->checkup_ns, FAIR_NS)) {
+        report_add(why, "the run ended too soon");
+        return true;
+    }
+    return judge_servers_are_excused(c->judge, why);
+}
+
+static void conclude(struct workload_checkup *c)
+{
+    struct report_text text = {0}, excuse = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    struct lists lists = compare_lists(c);
+    bool fails = falls_short(c, &text);
+    enum guest_checkup outcome = GUEST_CHECKUP_PARTIAL;
+    if ((fails || lists.differ) && is_excused(c, &excuse)) {
+        say(c, GUEST_CHECKUP_NOT_JUDGED, lists.best, &excuse);
+        return;
+    }
+    if (fails) {
+        outcome = GUEST_CHECKUP_FAILED;
+        report_add(&text, " in %s without faults", report_time(c->limit - c->began_at, figure));
+    } else if (lists.are_empty && c->first_answer != HISTORY_NEVER &&
+               c->history->operations[c->first_answer].listed_count > 0) {
+        lists.worst = c->first_answer;
+        report_add(&text, "whether the servers agree, because `list` removes what it prints");
+    } else if (silent_server(c) != NULL) {
+        report_add(&text, "%s, which answers no reads", silent_server(c));
+    } else if (after_faults(c, NULL).reads_ok == 0 || lacks_write(c)) {
+        report_add(&text,
+                   "whether the servers still %s, because the client did not show it; `final` can "
+                   "ask them",
+                   after_faults(c, NULL).reads_ok == 0 ? "answer reads" : "accept writes");
+    } else {
+        outcome = GUEST_CHECKUP_HELD;
+    }
+    say(c, outcome, lists.worst, &text);
+}
+
+/* ---- the course ---- */
+
+static bool others_go_on(const struct workload_checkup *c)
+{
+    const struct scenario *scenario = c->world->scenario;
+    bool go_on = false;
+    c->item->timeline->has_looked_ahead = true;
+    for (uint32_t i = 0; i < scenario->item_count && !go_on; i++) {
+        go_on = scenario_workload_of(&scenario->timeline[i]) == NULL &&
+                timeline_is_pending(&c->item->timeline->items[i]);
+    }
+    return go_on;
+}
+
+/* It begins anew after each fault. */
+static void set_limit(struct workload_checkup *c)
+{
+    const struct scenario_end *end = &c->world->scenario->end;
+    sim_time now = sim_now(c->world->sim);
+    sim_time last = (end->kind == SCENARIO_END_AT ? end->at_ns : end->at_most_ns) - 1;
+    c->faults = judge_servers_disturbances(c->judge);
+    if (c->began_at < c->faults.last && !c->is_plain) {
+        forget_answers(c);
+        c->round = c->turn = 0;
+        c->began_at = now;
+        c->limit = least(now + c->as->checkup_ns, last >= now ? last : SIM_NEVER);
+    }
+}
+
+static struct workload_order wait_until(sim_time until)
+{
+    return (struct workload_order){WORKLOAD_WAITS, .until = until};
+}
+
+static struct workload_order ask(struct workload_checkup *c, bool writes, uint32_t turn)
+{
+    const char *server = name_of(c, writes ? &c->as->servers : c->from, turn);
+    sim_time until = sim_now(c->world->sim) +
+                     (c->as->timeout_ns << least(c->is_plain ? turn : c->round, DOUBLINGS));
+    c->asked = writes ? SIM_NONE : turn % c->count;
+    c->asked_from = c->history->count;
+    agents_say(c->world->agents, GUEST_CHECKUP_ASKS, c->world->action_origins[c->item->number],
+               NULL, server);
+    return (struct workload_order){writes ? WORKLOAD_WRITES : WORKLOAD_READS, server,
+                                   c->is_plain ? until : least(until, c->limit)};
+}
+
+/* U3 */
+static struct workload_order next_plain(struct workload_checkup *c)
+{
+    bool has_turns =
+        c->read != NULL && c->as->checkup != SCENARIO_CHECKS_NOTHING && c->turn < c->count;
+    if (c->first_answer != HISTORY_NEVER || (c->as->list == NULL && !has_turns)) {
+        return (struct workload_order){.what = WORKLOAD_ENDS};
+    }
+    return sim_now(c->world->sim) < c->next_at ? wait_until(c->next_at) : ask(c, false, c->turn++);
+}
+
+/* False if the round is over. Writes wait for the reads, because they could hide a loss. */
+static bool next_of_round(struct workload_checkup *c, struct workload_order *order)
+{
+    uint32_t end = c->count + (c->as->servers.count > 0 ? c->as->servers.count : 1);
+    for (bool differ = compare_lists(c).differ; c->turn < end && c->read != NULL;) {
+        bool writes = c->turn >= c->count;
+        uint32_t i = c->turn++ - (writes ? c->count : 0);
+        if (writes ? can_write(c) && c->first_answer != HISTORY_NEVER &&
+                         (lacks_write(c) || (missing_server(c) != NULL &&
+                                             !has_answered(c, name_of(c, &c->as->servers, i))))
+                   : differ || c->answers[i] == HISTORY_NEVER) {
+            *order = ask(c, writes, i);
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct workload_order next_judged(struct workload_checkup *c)
+{
+    struct report_text text = {0};
+    struct workload_order order = {.what = WORKLOAD_ENDS};
+    sim_time now = sim_now(c->world->sim);
+    bool is_unready = judge_servers_are_unready(c->judge, &text);
+    if (now < c->next_at) {
+        return wait_until(c->next_at);
+    }
+    if (is_unready && now < (c->began_at + c->limit) / 2) {
+        return wait_until(least(now + LOOK_NS, c->limit));
+    }
+    if (now < c->limit && next_of_round(c, &order)) {
+        return order;
+    }
+    text = (struct report_text){0};
+    c->next_at = least(now + (PAUSE_NS << least(c->round++, DOUBLINGS)), c->limit);
+    c->turn = 0;
+    if (c->read != NULL && c->faults.first == SIM_NEVER && after_faults(c, NULL).reads_ok == 0 &&
+        !is_unready && (c->as->list == NULL || now >= c->limit)) {
+        report_add(&text, "no server answered it, though there was no fault");
+        give_up_judging(c, &text);
+        return next_plain(c);
+    }
+    if (now < c->limit && (falls_short(c, &text) || compare_lists(c).differ ||
+                           (silent_server(c) != NULL && c->round < STANDBY_ROUNDS))) {
+        return wait_until(c->next_at);
+    }
+    conclude(c);
+    return order;
+}
+
+struct workload_order workload_checkup_next(struct workload_checkup *c)
+{
+    struct report_text why = {0};
+    if (c->is_plain && c->asked != SIM_NONE) {
+        c->next_at = sim_now(c->world->sim) + SIM_S;
+    }
+    take_answer(c);
+    if ((!c->is_plain || c->turn == 0) && others_go_on(c)) {
+        return wait_until(SIM_NEVER);
+    }
+    set_limit(c);
+    if (!c->is_plain && judge_servers_are_hindered(c->judge, &why)) {
+        give_up_judging(c, &why);
+    }
+    return c->is_plain ? next_plain(c) : next_judged(c);
+}
+
+bool workload_checkup_needs_client(struct workload_checkup *c)
+{
+    struct report_text why = {0};
+    if (c->as->checkup != SCENARIO_CHECKS_WRITES || c->as->final != NULL) {
+        return false;
+    }
+    if (others_go_on(c)) {
+        return true;
+    }
+    set_limit(c);
+    bool lacks_read = c->read == NULL && after_faults(c, NULL).reads_ok == 0 &&
+                      op_history_tally(c->history, 0, SIM_NEVER, NULL).reads > 0;
+    /* The last quarter of the time is left for the checkup's own reads. */
+    return (lacks_read || lacks_write(c)) && c->faults.first != SIM_NEVER &&
+           sim_now(c->world->sim) < c->limit - ((c->limit - c->began_at) / 4) &&
+           !judge_servers_are_hindered(c->judge, &why);
+}
+
+struct workload_checkup *workload_checkup_new(struct timeline_item *item)
+{
+    const struct scenario_workload *as = timeline_arguments(item);
+    struct world *world = item->timeline->world;
+    struct workload_checkup *c = arena_alloc(&world->arena, sizeof *c);
+    *c = (struct workload_checkup){
+        .item = item,
+        .world = world,
+        .judge = item->timeline->judge,
+        .as = as,
+        .history = &judge_workload(item->timeline->judge, item->number)->history,
+        .read = as->list != NULL   ? as->list
+                : as->read != NULL ? as->read
+                                   : as->final,
+        .from = as->list_from.count > 0 ? &as->list_from : &as->servers,
+        .asked = SIM_NONE,
+        .began_at = -1,
+        .is_plain = as->checkup == SCENARIO_CHECKS_NOTHING,
+    };
+    c->count = c->read != NULL && c->from->count > 0 && strstr(c->read, "{server}") != NULL
+                   ? c->from->count
+                   : 1;
+    c->answers = arena_alloc(&world->arena, c->count * sizeof *c->answers);
+    forget_answers(c);
+    return c;
+}

@@ -1,0 +1,126 @@
+/* testbed/agents/agent_faults.c - faults of a guest's clock and disks, and when the disks have healed.
+ *
+ * After an error the file system may be read-only until the next boot. A full disk has healed for
+ * a service that starts after it. A damaged file never heals. */
+#include "testbed/agents/agents_private.h"
+
+#include "sim/assert.h"
+#include "sim/chance.h"
+
+#include <inttypes.h>
+
+static void tell(struct agents *agents, uint32_t vm)
+{
+    agents->of_vm[vm]->has_new_faults = true;
+    agent_ring(agents, vm);
+}
+
+void agents_step_clock(struct agents *agents, uint32_t vm, int64_t by_ns)
+{
+    agents->of_vm[vm]->faults.clock_offset_ns += by_ns;
+    tell(agents, vm);
+}
+
+void agents_set_drift(struct agents *agents, uint32_t vm, int32_t drift_ppb)
+{
+    agents->of_vm[vm]->faults.clock_drift_ppb = drift_ppb;
+    tell(agents, vm);
+}
+
+/* ---- disks ---- */
+
+static struct chance chance_of(const struct agent *agent, const char *site)
+{
+    return chance_key(sim_seed(recorder_sim(agent->all->recorder)), site, agent->vm->name);
+}
+
+static void say_trouble(struct agent *agent)
+{
+    if (agent->faults.is_full) {
+        agent->met_full_disk = (uint32_t)((UINT64_C(1) << agent->vm->guest.program_count) - 1);
+    }
+    uint32_t trouble =
+        agent->has_disk_error || agent->is_damaged ? UINT32_MAX : agent->met_full_disk;
+    if (trouble != agent->disk_trouble) {
+        agent->disk_trouble = trouble;
+        agents_say(agent->all, GUEST_DISK_TROUBLE, agent->origin, (const int64_t[]){trouble}, "");
+    }
+}
+
+void agents_set_disk_faults(struct agents *agents, uint32_t vm, struct agents_disk_faults faults)
+{
+    struct agent *agent = agents->of_vm[vm];
+    agent->disk_faults = faults;
+    if (agent->faults.is_full != faults.is_full) {
+        agent->faults.is_full = faults.is_full;
+        tell(agents, vm);
+        say_trouble(agent);
+    }
+}
+
+void agent_disk_failed(struct agent *agent, uint64_t cause)
+{
+    recorder_record(agent->all->recorder, agent->all->record_base + GUEST_DISK_ERROR, agent->origin,
+                    cause, NULL, "");
+    agent->has_disk_error = true;
+    say_trouble(agent);
+}
+
+bool agent_disk_refuses(struct agent *agent, enum disk_op op)
+{
+    SIM_ASSERT(op <= DISK_FLUSH);
+    uint64_t failing_ppb = agent->disk_faults.failing_ppb[op], number = agent->disk_requests++;
+    bool refuses = failing_ppb > 0 && chance_hit(chance_of(agent, "guest.disk-error"), number,
+                                                 failing_ppb, QUANTITY_WHOLE_PPB);
+    if (refuses) {
+        agent_disk_failed(agent, agent->disk_faults.causes[op]);
+    }
+    return refuses;
+}
+
+void agent_heal_disk(struct agent *agent, uint32_t service)
+{
+    agent->met_full_disk &= service != SIM_NONE ? ~(1U << service) : 0;
+    agent->has_disk_error &= service != SIM_NONE;
+    say_trouble(agent);
+}
+
+/* ---- damage ---- */
+
+static void on_damaged(struct agent_job *job)
+{
+    struct agent *agent = job->context;
+    agent->is_damaged |= job->status == 0;
+    say_trouble(agent);
+}
+
+void agents_damage(struct agents *agents, uint32_t vm, uint32_t origin, const char *pattern)
+{
+    static const char script[] =
+        "exec >&2; PATH=/.orrery/bin\n"
+        "all=$(find /data -type f -size +0 -path \"$pattern\" | sort)\n"
+        "[ -n \"$all\" ] || { echo 'no file matches'; exit 1; }\n"
+        "file=$(echo \"$all\" | sed -n $((draw % $(echo \"$all\" | wc -l) + 1))p)\n"
+        "at=$((draw / 65536 % $(stat -c %s \"$file\")))\n"
+        "byte=$(($(od -An -tu1 -j $at -N 1 \"$file\") ^ (1 << draw / 8192 % 8)))\n"
+        "printf \"\\\\$(printf %o $byte)\" |\n"
+        "dd of=\"$file\" bs=1 seek=$at conv=notrunc,fsync status=none &&\n"
+        "echo \"flipped a bit in byte $at of $file\"";
+    struct agent *agent = agents->of_vm[vm];
+    struct agent_job *job = arena_alloc(&agents->arena, sizeof *job);
+    uint64_t now = (uint64_t)sim_now(recorder_sim(agents->recorder));
+    FILE *out = fmemopen(agents->buffer, CHANNEL_BYTES_MAX, "w");
+    SIM_ASSERT(out != NULL);
+    fprintf(out,
+            "draw=%" PRIu64 " pattern=", chance_at(chance_of(agent, "guest.damage"), now) >> 2);
+    agent_print_quoted(out, pattern);
+    fclose(out);
+    *job =
+        (struct agent_job){.vm = vm,
+                           .origin = origin,
+                           .command = arena_print(&agents->arena, "%s; %s", agents->buffer, script),
+                           .ended = on_damaged,
+                           .context = agent,
+                           .is_cut = true /* keeps no output, so nothing is to be freed */};
+    agents_run(agents, job);
+}

@@ -1,0 +1,173 @@
+/* testbed/agents/agent_operations.c - the operations that a client of the user's reports. */
+#include "testbed/agents/agents_private.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LISTED_PER_MESSAGE 4U /* so many values of a list count as one (A2) */
+
+static void say_listed(struct agents *agents, uint32_t origin, const int64_t *listed, size_t count)
+{
+    for (size_t first = 0, last = 0; first < count; first = ++last) {
+        while (last + 1 < count && listed[last] != INT64_MAX &&
+               listed[last + 1] == listed[last] + 1) {
+            last++;
+        }
+        agents_say(agents, GUEST_LISTED, origin, (const int64_t[]){listed[first], listed[last]},
+                   "");
+    }
+}
+
+void agents_say_operation(struct agents *agents, uint32_t origin,
+                          const struct operation_event *event, int64_t *listed, size_t count)
+{
+    if (count > 0) {
+        qsort(listed, count, sizeof *listed, op_history_compare_values);
+    }
+    say_listed(agents, origin, listed, count);
+    const int64_t values[] = {event->process, event->type,      event->f,
+                              event->key,     event->has_value, event->value};
+    agents_say(agents, GUEST_OPERATION, origin, values, event->server);
+}
+
+void agent_refuse_operation(struct agent *agent, const char *what)
+{
+    agent_refuse(agent, what);
+    if (agent->collector != SIM_NONE) {
+        agents_say(agent->all, GUEST_REFUSED, agent->collector, (const int64_t[]){false}, what);
+    }
+}
+
+static bool is_list(const json_t *value)
+{
+    bool is = json_is_array(value);
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        is = is && json_is_integer(json_array_get(value, i));
+    }
+    return is;
+}
+
+static bool is_step(const json_t *step, const char *word)
+{
+    const char *said = json_string_value(json_array_get(step, 0));
+    return json_array_size(step) == 3 && said != NULL && strcmp(said, word) == 0 &&
+           json_is_integer(json_array_get(step, 1));
+}
+
+static bool is_transaction(const json_t *value)
+{
+    bool is = json_is_array(value);
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        const json_t *step = json_array_get(value, i), *last = json_array_get(step, 2);
+        is = is && (is_step(step, "append")
+                        ? json_is_integer(last)
+                        : is_step(step, "r") && (json_is_null(last) || is_list(last)));
+    }
+    return is;
+}
+
+/* What is wrong with it, or NULL. */
+static const char *operation_trouble(const json_t *message, const struct operation_event *event)
+{
+    const json_t *value = json_object_get(message, "value"), *key = json_object_get(message, "key");
+    bool of_register =
+        event->f == OPERATION_WRITE || event->f == OPERATION_READ || event->f == OPERATION_CAS;
+    bool changes = event->f == OPERATION_WRITE || event->f == OPERATION_ADD;
+    bool is_result = !changes && event->type == OPERATION_OK;
+    if (event->type == OPERATION_TYPES || event->f == OPERATION_FS ||
+        !json_is_integer(json_object_get(message, "process"))) {
+        return "an operation with a wrong process, type or f";
+    }
+    if (key != NULL && (!of_register || !json_is_integer(key))) {
+        return "an operation with a key that is not the number of a register";
+    }
+    if (event->f == OPERATION_TXN) {
+        return event->type > OPERATION_OK || is_transaction(value)
+                   ? NULL
+                   : "a transaction with a step that is neither [\"append\", KEY, NUMBER] nor "
+                     "[\"r\", KEY, LIST]";
+    }
+    if (event->f == OPERATION_CAS) {
+        const json_t *old = json_array_get(value, 0);
+        bool is_pair = json_array_size(value) == 2 && event->has_value &&
+                       (json_is_integer(old) || json_is_null(old));
+        return event->type != OPERATION_INVOKE || is_pair
+                   ? NULL
+                   : "a compare-and-set whose value is not [OLD, NEW]";
+    }
+    bool fits = event->has_value || (!is_result && !(changes && event->type == OPERATION_INVOKE)) ||
+                (is_result && json_is_null(value));
+    if (is_result && event->f == OPERATION_LIST) {
+        fits = is_list(value);
+    }
+    return fits ? NULL : "an operation whose value is missing, or is no whole number";
+}
+
+/* The caller frees them. */
+static int64_t *numbers_of(struct agent *agent, const json_t *list)
+{
+    int64_t *numbers = op_history_array(json_array_size(list), sizeof *numbers);
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        numbers[i] = json_integer_value(json_array_get(list, i));
+    }
+    agent->messages += json_array_size(list) / LISTED_PER_MESSAGE;
+    return numbers;
+}
+
+/* `value` is a number, a list or null. */
+static void say_step(struct agent *agent, bool appends, int64_t key, const json_t *value)
+{
+    int64_t *listed = numbers_of(agent, value);
+    say_listed(agent->all, agent->collector, listed, json_array_size(value));
+    agents_say(agent->all, GUEST_STEP, agent->collector,
+               (const int64_t[]){appends, key, json_is_integer(value), json_integer_value(value)},
+               "");
+    free(listed);
+}
+
+static void say_steps(struct agent *agent, const struct operation_event *event, const json_t *value)
+{
+    if (event->f == OPERATION_CAS && event->type == OPERATION_INVOKE) {
+        say_step(agent, false, event->key, json_array_get(value, 0));
+    } else if (event->f == OPERATION_TXN && event->type <= OPERATION_OK) {
+        agent->messages += json_array_size(value) / LISTED_PER_MESSAGE;
+        for (size_t i = 0; i < json_array_size(value); i++) {
+            const json_t *step = json_array_get(value, i);
+            say_step(agent, is_step(step, "append"), json_integer_value(json_array_get(step, 1)),
+                     json_array_get(step, 2));
+        }
+    }
+}
+
+void agent_hear_operation(struct agent *agent, const json_t *message)
+{
+    char server[RECORD_TEXT_MAX + 1];
+    const json_t *value = json_object_get(message, "value");
+    enum operation_f f =
+        agent_word_among(agent_text_of(message, "f"), operation_f_words, OPERATION_FS);
+    const json_t *number = f == OPERATION_CAS ? json_array_get(value, 1) : value;
+    const struct operation_event event = {
+        .process = json_integer_value(json_object_get(message, "process")),
+        .type =
+            agent_word_among(agent_text_of(message, "type"), operation_type_words, OPERATION_TYPES),
+        .f = f,
+        .key = json_integer_value(json_object_get(message, "key")),
+        .has_value = json_is_integer(number),
+        .value = json_integer_value(number),
+        .server = agent_clean(agent_text_of(message, "server"),
+                              strnlen(agent_text_of(message, "server"), 63), server),
+    };
+    const char *trouble = agent->collector == SIM_NONE
+                              ? "an operation while no workload with `run` was under way"
+                              : operation_trouble(message, &event);
+    if (trouble != NULL) {
+        agent_refuse_operation(agent, trouble);
+        return;
+    }
+    const json_t *list = f == OPERATION_LIST && event.type == OPERATION_OK ? value : NULL;
+    int64_t *listed = numbers_of(agent, list);
+    say_steps(agent, &event, value);
+    agents_say_operation(agent->all, agent->collector, &event, listed, json_array_size(list));
+    free(listed);
+}

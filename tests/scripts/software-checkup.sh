@@ -1,0 +1,96 @@
+#!/usr/bin/env bash
+# Servers have to work again when the faults have healed, and services must not crash.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/stand-in.sh
+. tests/lib/tools/stand-in.sh
+expect_exit 0 "$orrery" image world.yaml
+
+work() { # KEYS
+    echo "{when: db.ready, as: w, workload: {vm: db, servers: [db, other], every: 50ms, for: 1s, $1}}"
+}
+adds='add: "add {value}"' writes='write: "write {value}"'
+fault='{at: 900ms, fault: {machine: other, stutter: 1us, for: 600ms}}'
+kill='{at: 500ms, fault: {machine: db, kill: true, for: 100ms}}'
+service=vms.db.guest.services.store
+
+# The status, the workload, what is expected, and what the report says. A tick is 10 ms.
+while IFS='#' read -r status keys expectation said; do
+    expect_run "$status" "$(work "$keys"), $fault" "$expectation"
+    expect_said "$said"
+done <<END
+0#$adds, list: "list {server}", checkup: full#w.lost == 0 and w.acknowledged == 20 and w.end < 1600ms#no acknowledged value was lost
+1#$adds, list: "if {server} db list|exit 0"#w.lost == 0#1 to 20, by the list from other
+0#$adds, list: "if {server} db list|exit 0", checkup: none#w.lost == 0#PASS
+0#$adds, list: "if {server} other list|after 500 list|exit 0"#w.lost == 0 and w.stale == 0 and w.end > 5s#PASS
+0#$adds, list: "if {server} db list|exit 1"#w.lost == 0 and w.end < 3s#has not judged other, which answers no reads
+0#$adds, list: "drain {server}"#w.lost == 0#removes what it prints
+1#$adds, list: "exit 0 | sort"#w.lost == 0#a pipeline hides the failure
+5#$adds, list: exit 1#w.lost == 0#no server answered a read of w
+5#$adds, list: hang, checkup-timeout: 2s#w.lost == 0#in 2.00 s without faults
+5#$writes, read: "after 90 exit 1|read"#w.linearizable#no server answered a read of w
+5#$writes, read: "if {server} db read|after 90 exit 1|read"#w.linearizable#other did not answer w again
+1#$writes, read: "after 140 exit 0|read"#w.linearizable#read nothing
+0#add: "after 90 exit 1|add {value}", list: list#w.lost == 0#PASS
+5#add: "after 90 exit 1|add {value}", list: list, checkup: full#w.lost == 0#no server accepted a write of w
+0#add: "after 400 add {value}|after 90 exit 1|add {value}", list: list, checkup: full#w.lost == 0#PASS
+END
+
+# A server that stops by itself; and a fault during the checkup, after which all are asked again.
+expect_run 5 "$(work "$writes, read: \"after 90 exit 1|read\"")" w.linearizable
+expect_run 0 "$(work "$writes, read: \"if {server} db read|after 400 read|after 90 exit 1|read\""),
+    {at: 0s, as: v, workload: {vm: other, for: 3s, $adds, list: list}}, ${fault/at: 900ms/when: v.end}" w.linearizable
+
+# ---- what is not demanded ----
+expect_run 0 "$(work "$adds, list: \"if {server} db list|exit 0\""), ${fault/, for: 600ms/}" 'w.lost == 0'
+expect_said 'not judged, because the fault fault1 has no end'
+expect_run 0 "$(work "$adds, list: list"), {at: 500ms, fault: {machine: node2, crash: true, for: 1ms}}" 'w.lost == 0'
+expect_said 'nothing starts other again'
+expect_run 4 "$(work "$writes, read: \"after 90 exit 1|read\""), $fault" w.linearizable --set end.at-most=4s
+expect_said 'the run ended too soon'
+expect_said 'all reads after the last fault failed'
+expect_run 4 "$(work "$adds, list: exit 1")" 'w.lost == 0'
+disks=(--set 'nodes.node1..node2.disks=[1GiB]' --set 'vms.db.disks=[64MiB]')
+full='{at: 300ms, fault: {machine: db, disk-full: true, for: 100ms}}'
+expect_run 4 "$(work "$adds, list: exit 1"), $full" 'w.lost == 0' "${disks[@]}"
+expect_said 'db may stay down after the fault of its disk'
+expect_run 5 "$(work "$adds, list: exit 1"), $full, $kill" 'w.lost == 0' "${disks[@]}"
+expect_run 2 "$full" db.ready
+expect_said "'db' is no VM with an image and a disk"
+
+# ---- a client of the user's ----
+says() { # F VALUE
+    printf '"say'
+    printf ' {\\"process\\": 0, \\"type\\": \\"%s\\", \\"f\\": \\"%s\\", \\"value\\": %s}\\n' invoke "$1" "$2" ok "$1" "$2"
+    echo '"'
+}
+expect_run 0 "$(work "run: $(says write 1)"), $fault" 'w.acknowledged == 1'
+expect_said 'has not judged whether the servers still answer reads'
+expect_run 0 "$(work "run: $(says write 1), read: print 1"), $fault" w.linearizable
+expect_run 1 "$(work "run: $(says add 1), final: $(says list '[]')"), $fault" 'w.lost == 0'
+expect_run 5 "$(work "run: $(says write 1), final: exit 1"), $fault" 'w.acknowledged == 1'
+
+# ---- services ----
+expect_run 5 "$(work "$adds, list: list"), $kill" 'w.invented == 0' --set $service.run=once --record once.orr
+expect_said 'the service store of db did not become ready again'
+expect_exit 0 "$orrery" explain once.orr
+expect_said 'db/store: no such file'
+expect_run 5 '{at: 1s, exec: {vm: db, run: die 139}}' db.ready
+expect_said 'the service store of db died of SIGSEGV'
+expect_run 0 '{at: 1s, exec: {vm: db, run: die 139}}' db.ready --set $service.may-crash=true
+expect_run 0 "$full, {at: 1s, exec: {vm: db, run: die 134}}" db.ready "${disks[@]}"
+expect_run 0 '{at: 1s, exec: {vm: db, run: die 255}}, {at: 2s, exec: {vm: db, run: die 137}}' db.ready
+expect_run 5 "$(work 'run: die 137')" db.ready
+
+# ---- in a search, with each kind of end, and without a workload ----
+for rest in "timeline: [$(work "$adds, list: list")], end: "{'{when: w.end, at-most: 2s}','{at: 2s}','{after-last: 1ms}'} 'end: {at: 2s}'; do
+    echo "{extends: world.yaml, $rest}" >it.yaml
+    expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --faults machine --fail-fast --no-shrink --set $service.run=once
+    expect_said 'did not become ready again'
+    expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults machine
+done
+echo "{extends: world.yaml, timeline: [$(work "$adds, list: print 999")], end: {when: w.end}}" >it.yaml
+expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 80 --set 'vms.other.disks=[64MiB]' "${disks[@]}"
+for said in 'values invented' servers-power-cut power-cut-at-flush guest-{clock,disk-errors,disk-full} burst; do
+    expect_said "$said"
+done

@@ -1,0 +1,56 @@
+#!/usr/bin/env bash
+# What the agent does in Linux: faults of the clock and the disk, and the ways in which the SDKs of Antithesis speak.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+
+for symbol in fuzz_{json_data,flush,get_random,set_source_name} init_coverage_module notify_coverage{,_v2} \
+    instrumentation_request_abi_version coverage_lease_generation_addr __sanitizer_cov_trace_pc_guard{,_init,_internal}; do
+    grep -qaw "$symbol" scenarios/guests/images/voidstar.so || fail "libvoidstar.so lacks $symbol"
+done
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" && mkdir root || exit 1
+# Two processes truncate the file, and each writes at its own offset.
+cat >root/sdk <<'END'
+say() { echo '{"antithesis_assert": {"assert_type": "sometimes", "condition": true, "message": "'$1'"}}'; }
+exec 3>"$ANTITHESIS_SDK_LOCAL_OUTPUT" && say first >&3
+truncate -s 0 "$ANTITHESIS_SDK_LOCAL_OUTPUT" && say second >"$ANTITHESIS_SDK_LOCAL_OUTPUT"
+say third | head -c 20 >&3 && sleep 0.01 && say third | tail -c +21 >&3
+END
+cat >it.yaml <<'END'
+nodes: {node1: {memory: 1GiB, disks: [2GiB]}}
+images: {tiny: {folder: root}}
+vms:
+  db: {node: node1, memory: 96MiB, disks: [64MiB], guest: {image: tiny, services: {slow: {run: sleep 1000, ready: sleep 11}}}}
+timeline:
+  - {at: 2s, exec: {vm: db, run: sh /sdk, user: '1000'}}
+  - {at: 3s, exec: {vm: db, run: date +%s}, as: before}
+  - {at: 3.5s, fault: {machine: db, clock-offset: -100s, for: 1s}}
+  - {at: 4s, exec: {vm: db, run: date +%s}, as: during}
+  - {at: 5s, exec: {vm: db, run: date +%s}, as: later}
+  - {at: 6s, fault: {machine: db, clock-drift: 100000ppm, for: 2s}}
+  - {at: 6.5s, exec: {vm: db, run: sleep 1.1}, as: sleeps}
+  - {at: 9s, fault: {machine: db, disk-full: true, for: 1s}}
+  - {at: 9.5s, exec: {vm: db, run: seq 9 >a}, as: full}
+  - {at: 11s, exec: {vm: db, run: seq 999 >a && cp a b && sync}, as: free}
+  - {at: 12s, fault: {machine: db, damage: '*/b'}}
+  - {at: 13s, exec: {vm: db, run: cmp -l a b | wc -l}, as: damaged}
+  - {at: 14s, fault: {machine: db, write-errors: 100%, for: 1s}, as: errors}
+  - {at: 14.5s, exec: {vm: db, run: "dd if=a of=b conv=notrunc,fsync"}, as: fails}
+end: {when: db.ready, at-most: 30s}
+expect:
+  - during.value == before.value - 99 and later.value == before.value + 2
+  - sleeps.end > 7.5s and sleeps.end < 7.55s
+  - full.status > 0 and free.status == 0
+  - damaged.value == 1
+  - fails.status == 1 and errors.hits > 0
+  - db.ready
+END
+if ! "$orrery" image it.yaml >built 2>&1; then
+    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)' built)
+    [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
+fi
+expect_exit 0 "$orrery" run it.yaml --verbose
+expect_said 'flipped a bit'
+[[ $(grep -cE 'sometimes +met +(first|second|third)' out) == 3 ]] || fail "assertions are missing: $(<out)"
