@@ -234,6 +234,16 @@ enum board_stop board_run(struct board *board, sim_time until_ns)
     return board->was_reset ? BOARD_DEAD : BOARD_OFF;
 }
 
+int64_t board_date(const struct board *board)
+{
+    return board->rtc.offset_s;
+}
+
+bool board_has_scsi(const struct board *board)
+{
+    return board->scsi_count > 0;
+}
+
 bool board_was_reset(const struct board *board)
 {
     return board->was_reset;

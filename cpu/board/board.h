@@ -96,6 +96,8 @@ SIM_CHECKED bool board_type(struct board *board, uint32_t port, uint8_t byte);
 uint64_t board_memory_max(const struct x86_model *model);
 /* Whether its guest can enter long mode: the processor has it, and tables are not shadowed. */
 bool board_has_long_mode(const struct board *board);
+/* What its RTC would have shown at cycle 0, in seconds since 1970. */
+int64_t board_date(const struct board *board);
 /* Random bits for a loader. */
 uint64_t board_random(const struct board *board, uint32_t ordinal);
 /* What any of its processors missed last; `count` is of all. */
@@ -108,6 +110,7 @@ void board_press_power_button(struct board *board);
 /* ---- SCSI disks; requests name them as BOARD_DISKS_MAX + number ---- */
 /* Replaces the controllers with empty ones, before the board runs or is loaded. */
 void board_set_scsi_controllers(struct board *board, uint32_t count);
+bool board_has_scsi(const struct board *board);
 /* Fills or empties the slot controller * BOARD_SCSI_LUNS + LUN. The guest hears of it when it next
  * runs. */
 void board_plug(struct board *board, uint32_t slot, struct board_scsi_disk disk);
@@ -152,6 +155,8 @@ void board_save(const struct board *board, struct state_writer *writer);
 /* The first part whose saved state is another one on the second board, which has the same devices: "timer"; NULL: all is equal. */
 const char *board_differs(const struct board *a, const struct board *b);
 SIM_CHECKED bool board_load(struct board *board, struct state_reader *reader);
+/* The same into a new board that keeps the date of its RTC, and has not worked yet. */
+SIM_CHECKED bool board_load_booted(struct board *board, struct state_reader *reader);
 void board_check(const struct board *board);
 
 #endif

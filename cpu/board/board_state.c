@@ -266,6 +266,15 @@ bool board_load(struct board *board, struct state_reader *reader)
     return state_reader_done(&section);
 }
 
+bool board_load_booted(struct board *board, struct state_reader *reader)
+{
+    int64_t date_s = board->rtc.offset_s;
+    bool is_loaded = board_load(board, reader);
+    board->rtc.offset_s = date_s;
+    board->passed = board_cycles(board);
+    return is_loaded;
+}
+
 void board_check(const struct board *board)
 {
     for (uint32_t i = 0; i < board->processor_count; i++) {

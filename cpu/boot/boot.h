@@ -22,6 +22,10 @@ struct boot_file {
     const uint8_t *bytes; /* borrowed during the call */
     uint64_t length;
 };
+/* The bytes that are kept under `key`; `make` writes them if there are none. They last as long as the process. */
+typedef void boot_maker(const void *context, struct state_writer *out);
+typedef struct boot_file boot_store(uint64_t key, boot_maker *make, const void *context);
+
 struct boot_options {
     enum boot_kind { BOOT_LINUX, BOOT_MULTIBOOT, BOOT_ROM } kind;
     struct boot_file image;
@@ -35,7 +39,8 @@ struct boot_options {
     struct boot_file disk;
     /* Disks that every host has, behind the VM's own. Length 0: no such disk. */
     struct boot_file read_only[BOOT_READ_ONLY_DISKS];
-    char digest[17]; /* of the image that all this comes from, or empty */
+    char digest[17];   /* of the image that all this comes from, or empty */
+    boot_store *saved; /* of vm/pc/saved_boot.h; NULL: each boot runs in full */
 };
 /* False: `why` is a whole clause for the user ("the kernel is 64-bit", "initrd needs 40 MiB of memory and there are 32"), and memory has not changed. */
 SIM_CHECKED bool boot_load(struct board *board, const struct boot_options *options,

@@ -4,6 +4,8 @@
 # over (scenarios/guests/agent). testbed/agents/agent_settings.c writes the settings.
 #
 # What the root lacks is added in an overlay, from within, so that no link of an image leads astray.
+#
+# All that comes before the settings is the same in every VM, and is saved (vm/pc/saved_boot.h).
 set -e
 export PATH=/.orrery/bin
 trap 'echo "the guest cannot boot" && poweroff -f' EXIT
@@ -16,7 +18,7 @@ load() { # MODULE...
 
 mount_image() { # DEVICE FOLDER
     mkdir "/.orrery/$2"
-    mount -t ext4 -o ro,noatime "/dev/$1" "/.orrery/$2"
+    mount -t ext4 -o ro,noatime "$1" "/.orrery/$2"
 }
 
 # Only a disk without a superblock is formatted: a damaged one is evidence. Names and sizes that
@@ -71,13 +73,13 @@ enter_root() {
     /.orrery/busybox mount -t proc proc /proc
     /.orrery/busybox --install -s /.orrery/bin
     mount -t devtmpfs dev /dev
-    /.orrery/agent settings >/.orrery/settings
-    . /.orrery/settings
-    # shellcheck disable=SC2086
-    load virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk overlay button evdev $modules
-    rm -r /.orrery/modules
-    mount_image "$root_disk" image
-    [ -z "$files_disk" ] || mount_image "$files_disk" files
+    load virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk overlay button evdev failover net_failover virtio_net
+    # The image has the last disk, or the last two.
+    set -- /dev/vd?
+    shift $(($# - 1 - ${has_files:-0}))
+    mount_image "$1" image
+    [ $# = 1 ] || mount_image "$2" files
+    unset has_files
     mount -t tmpfs changes /.orrery/changes
     mkdir /.orrery/changes/upper /.orrery/changes/work
     mount -t overlay -o lowerdir=/.orrery/image/root,upperdir=/.orrery/changes/upper,workdir=/.orrery/changes/work root /new
@@ -106,12 +108,20 @@ mount_system() {
     ln -s fd/0 /dev/stdin
     ln -s fd/1 /dev/stdout
     ln -s fd/2 /dev/stderr
+}
+
+add_disks() {
+    # shellcheck disable=SC2086
+    load $modules
+    for disk in $further_disks; do
+        blockdev --rereadpt "$disk" || :
+    done
     if [ -z "$data_disk" ]; then
         mount -t tmpfs memory /data
     else
         until mount_data "/dev/$data_disk"; do sleep 0.2; done
     fi
-    rm -r /.orrery/e2fs
+    rm -r /.orrery/e2fs /.orrery/modules
     if [ ! -k /data/.orrery ]; then
         mkdir -p /data/.orrery
         chmod 1777 /data /data/.orrery
@@ -121,8 +131,6 @@ mount_system() {
 
 add_files() {
     rm -f /etc/hosts /etc/hostname /etc/resolv.conf /usr/lib/libvoidstar.so
-    echo "$hosts" >/etc/hosts
-    echo "$name" >/etc/hostname
     : >/etc/resolv.conf
     [ -e /etc/passwd ] || echo root:x:0:0::/tmp:/bin/sh >/etc/passwd
     [ -e /bin/sh ] || ln -sf /.orrery/busybox /bin/sh
@@ -134,20 +142,25 @@ add_files() {
     fi
     mkdir /run/orrery
     mkfifo -m 666 /run/orrery/sdk.jsonl
-    [ ! -e /.orrery/image/volumes ] || add_volumes
-    add_own_files
-    mount -o remount,bind,ro /
-    mount -o remount,bind,ro /.orrery
 }
 
 [ "${1:-}" = within ] || enter_root
-. /.orrery/settings
 mount_system
 add_files
-hostname "$name"
 ip link set lo up
-set_up_network
 stty -F /dev/ttyS1 raw -echo
+
+/.orrery/agent settings >/.orrery/settings
+. /.orrery/settings
+echo "$hosts" >/etc/hosts
+echo "$name" >/etc/hostname
+add_disks
+[ ! -e /.orrery/image/volumes ] || add_volumes
+add_own_files
+mount -o remount,bind,ro /
+mount -o remount,bind,ro /.orrery
+hostname "$name"
+set_up_network
 # shellcheck disable=SC3045
 ulimit -n 65536
 

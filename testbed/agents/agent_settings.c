@@ -145,6 +145,11 @@ static void print_network(const struct scenario *scenario, const struct vm_spec 
     char address[INET_ADDRSTRLEN], router[INET_ADDRSTRLEN];
     fputs("set_up_network() {\n:\n", out);
     for (uint32_t i = 0; i < spec->nic_count; i++) {
+        fprintf(out, "ip link set eth%u address ", i);
+        for (uint32_t byte = 6; byte-- > 0;) {
+            fprintf(out, "%02x%c", (uint8_t)(spec->nics[i].mac.v >> 8 * byte),
+                    byte > 0 ? ':' : '\n');
+        }
         fprintf(out, "ip address add %s/%u broadcast + dev eth%u\nip link set eth%u mtu %u up\n",
                 dotted(spec->nics[i].address.v, address), spec->nics[i].prefix_bits, i, i,
                 spec->nics[i].mtu);
@@ -165,19 +170,15 @@ static void print_network(const struct scenario *scenario, const struct vm_spec 
 
 static void print_disks(const struct vm_spec *spec, FILE *out)
 {
-    char letter = 'a';
     bool has_scsi = false;
-    for (uint32_t i = 0; i < spec->disk_count; i++) {
-        letter = (char)(letter + !spec->disks[i].is_scsi);
+    fputs("further_disks='", out);
+    for (uint32_t i = 0, letter = 'a'; i < spec->disk_count; letter += !spec->disks[i++].is_scsi) {
         has_scsi = has_scsi || spec->disks[i].is_scsi;
+        if (i > 0 && !spec->disks[i].is_scsi) {
+            fprintf(out, " /dev/vd%c", (int)letter);
+        }
     }
-    fprintf(out, "root_disk=vd%c\nfiles_disk=", letter);
-    if (spec->pc->boot.read_only[1].length > 0) {
-        fprintf(out, "vd%c", letter + 1);
-    }
-    fprintf(out, "\nmodules='%s%s%s'\n",
-            spec->nic_count > 0 ? "failover net_failover virtio_net" : "",
-            has_scsi ? " scsi_common scsi_mod sd_mod virtio_scsi" : "",
+    fprintf(out, "'\nmodules='%s%s'\n", has_scsi ? " scsi_common scsi_mod sd_mod virtio_scsi" : "",
             spec->memory != NULL ? " virtio_balloon" : "");
 }
 

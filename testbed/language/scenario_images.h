@@ -33,6 +33,7 @@ struct scenario_image {
     struct scenario_image_file *files;
     uint32_t file_count;
     const char *digest; /* that it had when the file was written, or NULL */
+    bool resumes;
 };
 
 /* A service of a guest with an image. All but `run` may be NULL. */

@@ -7,6 +7,7 @@
 #include "vm/pc/pc_channel.h"
 #include "vm/pc/pc_records.h"
 #include "vm/pc/pc_watch.h"
+#include "vm/pc/saved_boot.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -119,7 +120,11 @@ static void stop(struct pc *pc, bool dead)
 
 static void run_slice(struct pc *pc)
 {
-    sim_time next = 0;
+    sim_time next = board_now(pc->board);
+    if (board_worked(pc->board) == 0 && next > machine_now(pc->with.machine) + PC_SLICE_NS) {
+        machine_timer_arm(&pc->timer, next); /* vm/pc/saved_boot.h S2 */
+        return;
+    }
     pc_feed(pc);
     pc_ring(pc);
     if (pc->stutter_ns > 0) {
@@ -212,12 +217,10 @@ static struct chance entropy_of(const struct pc_options *options)
     return (struct chance){chance_identifier(vm, options->instance)};
 }
 
-struct pc *pc_new(const struct pc_options *options)
+static struct board_options board_options_of(struct pc *pc)
 {
+    const struct pc_options *options = &pc->with;
     const struct pc_spec *spec = options->spec;
-    struct pc *pc = calloc(1, sizeof *pc);
-    SIM_ASSERT(pc != NULL);
-    pc->with = *options;
     /* The clock of the VM begins with each boot, and its RTC has gone on meanwhile. */
     sim_time born_at = sim_now(options->net->sim) - machine_now(options->machine);
     struct board_options board = {
@@ -251,6 +254,15 @@ struct pc *pc_new(const struct pc_options *options)
         board.disks[board.disk_count++].sectors =
             spec->boot.read_only[i].length / DISK_SECTOR_BYTES;
     }
+    return board;
+}
+
+struct pc *pc_new(const struct pc_options *options)
+{
+    struct pc *pc = calloc(1, sizeof *pc);
+    SIM_ASSERT(pc != NULL);
+    pc->with = *options;
+    const struct board_options board = board_options_of(pc);
     pc->board = board_new(&board);
     machine_timer_init(&pc->timer, options->machine, on_due, pc);
     pc_services_init(pc);
@@ -277,7 +289,9 @@ void pc_free(struct pc *pc)
 void pc_boot(struct pc *pc)
 {
     char why[BOOT_WHY_BYTES];
-    bool loaded = boot_load(pc->board, &pc->with.spec->boot, why);
+    const struct board_options options = board_options_of(pc);
+    bool loaded = saved_boot_resume(pc->board, &options, &pc->with.spec->boot) ||
+                  boot_load(pc->board, &pc->with.spec->boot, why);
     SIM_ASSERT(loaded);
     if (pc->with.spec->channel != NULL) {
         pc->with.spec->channel->boots(pc->with.spec->channel->context);

@@ -1,6 +1,7 @@
 #include "vm/pc/pc_channel.h"
 
 #include "vm/pc/pc_private.h"
+#include "vm/pc/saved_boot.h"
 
 #define DOORBELL_PORT 1U
 
@@ -48,6 +49,9 @@ uint64_t pc_answer_call(void *context, uint32_t what, uint64_t address, uint64_t
     struct pc *pc = context;
     const struct pc_channel *channel = pc->with.spec->channel;
     const struct pc_call call = {pc, what, address, length};
+    if (what == SAVED_BOOT_CALL && pc->with.spec->boot.digest[0] != '\0') {
+        return (uint64_t)board_date(pc->board);
+    }
     return channel != NULL ? (uint64_t)channel->call(channel->context, &call) : 0;
 }
 

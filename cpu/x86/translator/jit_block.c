@@ -8,6 +8,7 @@
 
 struct block {
     struct jit_key key;
+    const uint8_t *next_page;
     uint32_t count, cost;
     struct jit_instruction instructions[JIT_BLOCK_INSTRUCTIONS];
 };
@@ -21,6 +22,27 @@ static bool ends_block(const struct jit_instruction *i)
            (i->row->flags & X86_ROW_TIME) == 0;
 }
 
+static bool read_crossing(const struct jit_cache *cache, struct block *block)
+{
+    const struct jit_page *page = &cache->pages[block->key.page];
+    uint32_t here = MMU_PAGE_BYTES - block->key.offset;
+    uint8_t code[X86_INSTRUCTION_BYTES];
+    struct x86_instruction parsed;
+    if (block->next_page == NULL || here >= sizeof code) {
+        return false;
+    }
+    memcpy(code, cache->bytes[page->content] + block->key.offset, here);
+    memcpy(code + here, block->next_page, sizeof code - here);
+    if (!jit_parse(code, sizeof code, page->features, &parsed) || parsed.bytes <= here) {
+        return false;
+    }
+    jit_describe(&parsed, page->linear + block->key.offset, block->instructions);
+    block->instructions->effects |= JIT_MAY_EXIT;
+    block->count = 1;
+    block->cost = block->instructions->cost;
+    return true;
+}
+
 static bool read_block(const struct jit_cache *cache, struct jit_key key, struct block *block)
 {
     const struct jit_page *page = &cache->pages[key.page];
@@ -29,7 +51,7 @@ static bool read_block(const struct jit_cache *cache, struct jit_key key, struct
     block->count = block->cost = 0;
     for (uint32_t at = key.offset;
          block->count < JIT_BLOCK_INSTRUCTIONS &&
-         jit_parse(cache->bytes[page->content], at, page->features, &parsed);
+         jit_parse(cache->bytes[page->content] + at, MMU_PAGE_BYTES - at, page->features, &parsed);
          at += parsed.bytes) {
         struct jit_instruction *i = &block->instructions[block->count++];
         jit_describe(&parsed, page->linear + at, i);
@@ -38,7 +60,7 @@ static bool read_block(const struct jit_cache *cache, struct jit_key key, struct
             break;
         }
     }
-    return block->count > 0;
+    return block->count > 0 || read_crossing(cache, block);
 }
 
 /* Bytes [from, to) of the stack; empty if `from` is not below `to`. */
@@ -199,14 +221,38 @@ static void emit_window_check(struct jit_builder *b, const struct jit_instructio
     emit_exit(b, HOST_IF_A, JIT_EXIT_CAREFUL, i->eip);
 }
 
+/* L1 */
+static void emit_crossing_check(struct jit_builder *b, const struct jit_instruction *i,
+                                const uint8_t *next_page)
+{
+    uint64_t linear = i->next_eip & X86_PAGE_MASK;
+    emit_constant(b->e, JIT_T1, guest_tlb_index(linear) * sizeof(struct guest_tlb_entry));
+    emit_constant(b->e, JIT_T0, guest_place(linear, 0));
+    emit_alu(b->e, HOST_XOR, 8, JIT_T0, JIT_TLB_FIELD(execute));
+    emit_shift(b->e, HOST_SHR, 8, JIT_T0, GUEST_FRAME_BITS);
+    jit_exit_to_plain(b, i, HOST_IF_NE);
+    emit_constant(b->e, JIT_T0, linear);
+    emit_alu(b->e, HOST_CMP, 8, JIT_T0, JIT_TLB_FIELD(read));
+    jit_exit_to_plain(b, i, HOST_IF_NE);
+    emit_alu(b->e, HOST_ADD, 8, JIT_T0, JIT_TLB_FIELD(host));
+    for (int32_t at = 0; at < (int32_t)(i->next_eip - linear); at++) {
+        emit_alu_constant(b->e, HOST_CMP, 1, host_at(JIT_T0, at), next_page[at]);
+        jit_exit_to_plain(b, i, HOST_IF_NE);
+    }
+}
+
 /* `need` is the budget for what follows it. */
-static void emit_instruction(struct jit_builder *b, const struct jit_instruction *i, uint32_t need)
+static void emit_instruction(struct jit_builder *b, const struct block *block,
+                             const struct jit_instruction *i, uint32_t need)
 {
     if (i->window_bytes > 0) {
         emit_window_check(b, i);
     }
     b->exit = 0;
     b->unpaid += i->cost;
+    if ((i->eip ^ (i->next_eip - 1)) >= MMU_PAGE_BYTES) {
+        emit_crossing_check(b, i, block->next_page);
+    }
     if (i->emit != NULL) {
         i->emit(b, i);
     } else {
@@ -234,7 +280,7 @@ static void emit_body(struct jit_builder *b, struct block *block)
     }
     for (const struct jit_instruction *i = first; i <= last; i++) {
         need -= i->cost;
-        emit_instruction(b, i, need);
+        emit_instruction(b, block, i, need);
     }
     if (!ends_block(last)) {
         jit_go_to(b, HOST_ALWAYS, last->next_eip);
@@ -272,18 +318,20 @@ static bool emit_landing(struct jit_builder *b, struct block *block)
         emit_alu(b->e, HOST_CMP, 8, JIT_T0, host_direct(JIT_T1));
     }
     (void)emit_jump(b->e, HOST_IF_NE, b->cache->gates.look_up);
-    if (key.offset != 0 && jit_cache_has_room(b->cache) && jit_cache_find(b->cache, key) == NULL &&
-        read_block(b->cache, key, block)) {
+    if (key.offset > block->key.offset && jit_cache_has_room(b->cache) &&
+        jit_cache_find(b->cache, key) == NULL && read_block(b->cache, key, block)) {
         return true;
     }
     emit_exit(b, HOST_ALWAYS, JIT_EXIT_FAR, eip);
     return false;
 }
 
-struct jit_entry *jit_block_translate(struct jit_cache *cache, struct jit_key key)
+struct jit_entry *jit_block_translate(struct jit_cache *cache, struct jit_key key,
+                                      const uint8_t *next_page)
 {
     struct jit_builder b = {.cache = cache, .e = &cache->free, .page = key.page};
     struct block block;
+    block.next_page = next_page;
     for (bool more = read_block(cache, key, &block); more;) {
         more = emit_block(&b, &block) && emit_landing(&b, &block);
     }

@@ -169,10 +169,10 @@ static const struct row rows[] = {
 };
 /* clang-format on */
 
-bool jit_parse(const uint8_t *page, uint32_t offset, uint64_t features, struct x86_instruction *out)
+bool jit_parse(const uint8_t *code, uint32_t available, uint64_t features,
+               struct x86_instruction *out)
 {
-    if (x86_parse(page + offset, MMU_PAGE_BYTES - offset, X86_MODE_64 | X86_MODE_CODE32, features,
-                  out) != X86_PARSED) {
+    if (x86_parse(code, available, X86_MODE_64 | X86_MODE_CODE32, features, out) != X86_PARSED) {
         return false;
     }
     out->op.base = out->is_relative ? X86_NEXT_EIP : out->op.base;

@@ -48,8 +48,8 @@ struct jit_instruction {
     uint32_t window_bytes;
 };
 
-/* `offset` is in the page. False: there is no defined instruction that ends within the page. */
-bool jit_parse(const uint8_t *page, uint32_t offset, uint64_t features,
+/* False: there is no defined instruction in so many bytes. */
+bool jit_parse(const uint8_t *code, uint32_t available, uint64_t features,
                struct x86_instruction *out);
 void jit_describe(const struct x86_instruction *parsed, uint64_t eip, struct jit_instruction *out);
 

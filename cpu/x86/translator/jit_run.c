@@ -4,6 +4,7 @@
 #include "cpu/x86/translator/jit_gates.h"
 #include "cpu/x86/translator/jit_instructions.h"
 #include "cpu/x86/translator/translator.h"
+#include "cpu/x86/x86_descriptor.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -123,7 +124,8 @@ static const struct parsed *parse(const struct x86 *cpu, uint32_t page)
     if (known->key == key) {
         return known;
     }
-    if (!jit_parse(cache->bytes[cache->pages[page].content], offset, cpu->features, &i)) {
+    if (!jit_parse(cache->bytes[cache->pages[page].content] + offset, MMU_PAGE_BYTES - offset,
+                   cpu->features, &i)) {
         return NULL;
     }
     *known = (struct parsed){i.op, key, x86_row_cost(i.row), i.bytes,
@@ -196,12 +198,14 @@ static struct jit_resumption enter_block(struct x86 *cpu, const struct jit_entry
 }
 
 /* Finds the entry, or makes it if its time has come. */
-static struct jit_entry *entry_of(struct jit_key key)
+static struct jit_entry *entry_of(const struct x86 *cpu, struct jit_key key)
 {
     struct jit_entry *entry = jit_cache_find(cache, key);
-    return entry == NULL && jit_cache_count_run(cache, key) && jit_cache_has_room(cache)
-               ? jit_block_translate(cache, key)
-               : entry;
+    if (entry != NULL || !jit_cache_count_run(cache, key) || !jit_cache_has_room(cache)) {
+        return entry;
+    }
+    uint64_t next_page = (cpu->eip & X86_PAGE_MASK) + MMU_PAGE_BYTES;
+    return jit_block_translate(cache, key, x86_known(cpu, next_page, 1, GUEST_READ, cpu->cpl == 3));
 }
 
 /* The block that an exit leads to, or NULL. If possible, the exit is not taken again. */
@@ -217,7 +221,7 @@ static const struct jit_entry *follow(struct x86 *cpu, struct jit_exit *from, st
     }
     key.kind = is_jump ? from->kind : JIT_FAR;
     SIM_ASSERT(key.kind == JIT_FAR || key.page == from->page);
-    struct jit_entry *entry = entry_of(key);
+    struct jit_entry *entry = entry_of(cpu, key);
     if (entry != NULL && is_jump && jit_cache_has_room(cache)) {
         jit_block_link(cache, from, entry);
     } else if (entry != NULL && !is_jump) {
@@ -250,7 +254,7 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
         }
         const struct jit_entry *entry = from != NULL            ? follow(cpu, from, key)
                                         : cpu->eip == p->sequel ? jit_cache_find(cache, key)
-                                                                : entry_of(key);
+                                                                : entry_of(cpu, key);
         if (entry != NULL && cpu->budget >= entry->need) {
             p->sequel = 0;
             return enter_block(cpu, entry);
@@ -271,8 +275,11 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
 static struct jit_resumption run_plain(struct x86 *cpu, const struct jit_exit *exit)
 {
     const struct parsed *i = parse(cpu, exit->page);
-    SIM_ASSERT(i != NULL);
     cpu->budget -= exit->unpaid;
+    if (i == NULL) {
+        processor_of(cpu)->outcome = JIT_INTERPRET_ONE;
+        return nowhere;
+    }
     if (!step(cpu, i)) {
         return nowhere;
     }

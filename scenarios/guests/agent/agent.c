@@ -2,9 +2,10 @@
  * from the channel, runs services and jobs, and reports on them.
  *
  *     agent                  as the first process, when packaging/image/init.sh has made the root
- *     agent settings         prints what that script needs to know
+ *     agent settings         waits until it is in a VM, and prints what that script needs to know
  *     orrery-report JSON...  says each argument on the channel, or else each line of its input */
 #include "scenarios/guests/agent/faults.h"
+#include "scenarios/guests/agent/resume.h"
 #include "scenarios/guests/agent/sdk_files.h"
 #include "scenarios/guests/agent/services.h"
 
@@ -194,6 +195,7 @@ _Noreturn void agent_main(long *stack)
     if (!text_is(arguments[0], "/.orrery/agent")) {
         report(arguments + 1);
     } else if (arguments[1] != NULL) {
+        resume_await();
         SYSTEM(SYS_WRITE, 1, buffer, channel_ask(CHANNEL_SETTINGS, buffer, sizeof buffer));
     } else {
         children_init(arguments + stack[0] + 1);

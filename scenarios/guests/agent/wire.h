@@ -37,7 +37,8 @@ enum channel_call {
     CHANNEL_OUTPUT,   /* bytes that the job `number` wrote to its standard output */
     CHANNEL_ERRORS,   /* ... to its standard error */
     CHANNEL_ENDED,    /* the job `number` has: struct agent_news */
-    CHANNEL_CALLS
+    CHANNEL_CALLS,
+    CHANNEL_RESUME = 0xff /* the PC answers it: vm/pc/saved_boot.h */
 };
 
 enum agent_state {

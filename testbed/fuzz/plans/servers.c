@@ -52,6 +52,7 @@ void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
         char why[256]; /* the run says it again */
         if (node != NULL && image_store_boot(scenario, image, &boot, why, sizeof why)) {
             put(sketch, node, "digest", arena_print(&sketch->arena, "'%s'", boot.digest));
+            put(sketch, node, "resume", image->resumes ? "true" : "false");
         }
     }
     for (struct yaml_node *vm = yaml_tree_get(sketch->root, "vms")->first_child; vm != NULL;

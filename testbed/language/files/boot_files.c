@@ -4,6 +4,7 @@
 #include "cpu/x86/x86_model.h"
 #include "sim/assert.h"
 #include "testbed/images/image_reader.h"
+#include "testbed/language/files/boot_store.h"
 #include "testbed/language/files/image_format.h"
 #include "testbed/language/files/image_store.h"
 #include "testbed/language/files/vm_folder.h"
@@ -155,6 +156,7 @@ static bool get_image(const struct scenario *scenario, const struct scenario_vm 
         return false;
     }
     out->command_line = vm->guest.boot.cmdline;
+    out->saved = vm->guest.image->resumes ? boot_store_get : NULL;
     bool loads = try_out(vm, out, reason);
     if (!loads) {
         snprintf(why, why_capacity, "%s cannot boot its image: %s", vm->name, reason);

@@ -21,7 +21,7 @@
 
 /* ---- names ---- */
 
-static const char *cache_folder(struct arena *arena)
+const char *image_store_folder(struct arena *arena)
 {
     static const char *const places[][2] = {{"ORRERY_IMAGES", ""},
                                             {"XDG_CACHE_HOME", "/orrery/images"},
@@ -75,7 +75,7 @@ static struct image_part new_part(struct arena *arena, const char *kind, uint32_
 {
     const char **arguments =
         (const char **)arena_alloc(arena, (ARGUMENT_SOURCES + sources + 1) * sizeof(char *));
-    arguments[ARGUMENT_CACHE] = cache_folder(arena);
+    arguments[ARGUMENT_CACHE] = image_store_folder(arena);
     arguments[ARGUMENT_KIND] = kind;
     return (struct image_part){.arguments = arguments};
 }
@@ -130,7 +130,7 @@ bool image_store_parts(struct arena *arena, const struct scenario *scenario,
                        const struct scenario_image *image, struct image_part parts[IMAGE_PARTS],
                        char *why, size_t capacity)
 {
-    if (cache_folder(arena) == NULL) {
+    if (image_store_folder(arena) == NULL) {
         snprintf(why, capacity, "there is no place for images; set ORRERY_IMAGES to a folder");
         return false;
     }
@@ -190,16 +190,8 @@ static struct boot_file with_agent(struct boot_file initrd)
     return (struct boot_file){(const uint8_t *)bytes, length};
 }
 
-static bool map_file(const char *folder, const char *name, struct boot_file *out)
+bool image_store_map(const char *path, struct boot_file *out)
 {
-    char path[PATH_MAX + NAME_MAX];
-    snprintf(path, sizeof path, "%s/%s", folder, name);
-    for (const struct mapping *each = mappings; each != NULL; each = each->next) {
-        if (strcmp(each->path, path) == 0) {
-            *out = each->file;
-            return true;
-        }
-    }
     struct stat file = {0};
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
@@ -213,6 +205,22 @@ static bool map_file(const char *folder, const char *name, struct boot_file *out
         return false;
     }
     *out = (struct boot_file){bytes, (uint64_t)file.st_size};
+    return true;
+}
+
+static bool map_file(const char *folder, const char *name, struct boot_file *out)
+{
+    char path[PATH_MAX + NAME_MAX];
+    snprintf(path, sizeof path, "%s/%s", folder, name);
+    for (const struct mapping *each = mappings; each != NULL; each = each->next) {
+        if (strcmp(each->path, path) == 0) {
+            *out = each->file;
+            return true;
+        }
+    }
+    if (!image_store_map(path, out)) {
+        return false;
+    }
     *out = strcmp(name, "initrd") == 0 ? with_agent(*out) : *out;
     struct mapping *mapping = malloc(sizeof *mapping + strlen(path) + 1);
     SIM_ASSERT(mapping != NULL);

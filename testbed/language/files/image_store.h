@@ -5,11 +5,12 @@
  *
  *     CACHE/parts/DIGEST/   `vmlinux` and `initrd`, or `disk` with ext4; and `versions`
  *     CACHE/names/NAME      a link to one of those
+ *     CACHE/boots/KEY       boot_store.h
  *
  *  I1. A part is named by the digest of its bytes, and never changes.
  *  I2. A name stands for a list of packages, or for files with their present sizes and times. So a
  *      run finds its image without reading the sources, and never finds a stale one.
- *  I3. Only packaging/image/build.sh writes here. A run downloads nothing. */
+ *  I3. Only packaging/image/build.sh writes parts and names. A run downloads nothing. */
 #ifndef ORRERY_TESTBED_IMAGE_STORE_H
 #define ORRERY_TESTBED_IMAGE_STORE_H
 
@@ -24,6 +25,11 @@ struct image_part {
     const char **arguments; /* of the script, from the cache on; ends with NULL */
     bool is_fetched;        /* from Debian's mirror */
 };
+
+/* CACHE; NULL if the environment names no place. */
+const char *image_store_folder(struct arena *arena);
+/* Maps a whole file for reading. */
+SIM_CHECKED bool image_store_map(const char *path, struct boot_file *out);
 
 /* All texts are the arena's. False and a message if a source cannot be read, or there is no cache. */
 SIM_CHECKED bool image_store_parts(struct arena *arena, const struct scenario *scenario,

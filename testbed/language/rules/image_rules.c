@@ -173,8 +173,9 @@ static int choice_of(const struct schema_choice *choices, const char *word)
 }
 
 /* Each instruction of a boot costs time, so Linux is told what it would measure or test.
- * Programs keep their addresses, and with them their decoded blocks. */
-static const char *kernel_arguments(struct arena *arena, int64_t clock_hz)
+ * Programs keep their addresses, and with them their translated code. */
+static const char *kernel_arguments(struct arena *arena, const struct scenario_image *image,
+                                    int64_t clock_hz)
 {
     return arena_print(
         arena,
@@ -183,8 +184,11 @@ static const char *kernel_arguments(struct arena *arena, int64_t clock_hz)
         "tsc_early_khz=%" PRId64 " lpj=%" PRId64 " transparent_hugepage=madvise "
         "security=none norandmaps ipv6.autoconf=0 "
         "initcall_blacklist=trace_eval_init,tracer_init_tracefs,init_blk_tracer,crypto_kdf108_init,"
-        "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list",
-        clock_hz / 1000, clock_hz / KERNEL_HZ);
+        "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list%s%s",
+        clock_hz / 1000, clock_hz / KERNEL_HZ,
+        image != NULL && image->resumes ? " psi=0 randomize_kstack_offset=off hardened_usercopy=off"
+                                        : "",
+        image != NULL && image->file_count > 0 ? " has_files=1" : "");
 }
 
 static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
@@ -201,7 +205,7 @@ static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
     if (yaml_tree_get(guest->source, "clock") == NULL) {
         guest->clock_hz = CLOCK_HZ;
     }
-    guest->boot.cmdline = kernel_arguments(&scenario->arena, guest->clock_hz);
+    guest->boot.cmdline = kernel_arguments(&scenario->arena, guest->image, guest->clock_hz);
 }
 
 static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
@@ -235,7 +239,9 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
 void image_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     for (uint32_t i = 0; i < scenario->image_count; i++) {
-        const struct scenario_image *image = &scenario->images[i];
+        struct scenario_image *image = &scenario->images[i];
+        /* A finding that does not say how it boots was found with full boots. */
+        image->resumes |= yaml_tree_get(image->source, "resume") == NULL && image->digest == NULL;
         check_image(image, diagnostics);
         if (i > 0 && strcmp(image->name, image[-1].name) == 0) {
             diagnostics_error(diagnostics, loader_place(scenario->source, "images"),

@@ -73,6 +73,11 @@ static const struct schema_key image_keys[] = {
      .derived = "any",
      .meaning = "What `orrery image` printed for it. The report says so if it has changed. "
                 "`orrery fuzz` writes it into findings."},
+    {.name = "resume",
+     AT(scenario_image, resumes),
+     .type = SCHEMA_FLAG,
+     .derived = "true without `digest`",
+     .meaning = "Boots resume a saved kernel instead of running in full."},
 };
 const struct schema_map schema_image = {
     .name = "images.NAME",

@@ -192,6 +192,8 @@ void guest_main(void)
 {
     guest_timer(100);
     guest_sleep(10);
+    while (channel_call(CHANNEL_RESUME, 0, NULL, 0) < 0) {
+    }
     channel_send(CHANNEL_BOOTED, 0, NULL, 0);
     for (bool has_rung = true;; guest_sleep(guest_ticks() + 1)) {
         while ((guest_in8(0x2fd) & 1) != 0) {

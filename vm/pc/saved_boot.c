@@ -1,0 +1,233 @@
+/* vm/pc/saved_boot.c - a saved boot is what the guest printed, the state of its board, and each page that is not zero with its frame. */
+#include "vm/pc/saved_boot.h"
+
+#include "cpu/x86/x86_model.h"
+#include "san/disk/disk_request.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define SLICE_NS         (10 * SIM_US)
+#define CYCLES_MAX       UINT64_C(100000000000)
+#define WALL_CLOCK_S     INT64_C(1767225600) /* 2026-01-01 */
+#define REQUESTS_MAX     1024u
+#define HOST_SPARE_BYTES (UINT64_C(64) << 20)
+
+/* The board on which a boot is made. */
+struct maker {
+    const struct boot_options *boot;
+    struct board *board;
+    struct page_pool *pages;
+    uint32_t first_read_only; /* of its disks */
+    bool has_arrived, has_strayed;
+    struct state_writer printed; /* port and byte, and so on */
+    uint32_t request_count;
+    struct {
+        uint32_t disk;
+        struct board_disk_request *asked;
+    } requests[REQUESTS_MAX];
+};
+
+static void on_send(void *context, uint32_t nic, const uint8_t *frame, uint32_t bytes)
+{
+    (void)nic, (void)frame, (void)bytes;
+    ((struct maker *)context)->has_strayed = true;
+}
+
+static void on_disk(void *context, uint32_t disk, struct board_disk_request *asked)
+{
+    struct maker *m = context;
+    m->has_strayed |= asked->op == BOARD_WRITE || m->request_count == REQUESTS_MAX;
+    if (!m->has_strayed) {
+        m->requests[m->request_count].disk = disk;
+        m->requests[m->request_count++].asked = asked;
+    }
+}
+
+static void on_console(void *context, uint32_t port, uint8_t byte)
+{
+    state_put_u16(&((struct maker *)context)->printed, (uint16_t)(port << 8 | byte));
+}
+
+static void on_post_code(void *context, uint8_t code)
+{
+    (void)code;
+    ((struct maker *)context)->has_strayed = true;
+}
+
+static void on_end(void *context, uint32_t value)
+{
+    (void)value;
+    ((struct maker *)context)->has_strayed = true;
+}
+
+static uint64_t on_call(void *context, uint32_t what, uint64_t address, uint64_t length)
+{
+    struct maker *m = context;
+    (void)address, (void)length;
+    m->has_arrived = true;
+    m->has_strayed |= what != SAVED_BOOT_CALL;
+    return ~(uint64_t)WALL_CLOCK_S;
+}
+
+static void answer_requests(struct maker *m)
+{
+    static const uint8_t zeros[DISK_SECTOR_BYTES];
+    for (uint32_t i = 0; i < m->request_count; i++) {
+        struct board_disk_request *asked = m->requests[i].asked;
+        uint32_t disk = m->requests[i].disk;
+        for (uint64_t n = 0; n < asked->sectors; n++) {
+            rope_push_bytes(&asked->data, m->pages,
+                            disk < m->first_read_only
+                                ? zeros
+                                : m->boot->read_only[disk - m->first_read_only].bytes +
+                                      (asked->sector + n) * DISK_SECTOR_BYTES,
+                            DISK_SECTOR_BYTES);
+        }
+        asked->failed = false;
+        board_disk_done(m->board, disk, asked);
+    }
+    m->request_count = 0;
+}
+
+static bool run_to_call(struct maker *m)
+{
+    char why[BOOT_WHY_BYTES];
+    m->has_strayed = !boot_load(m->board, m->boot, why);
+    while (!m->has_arrived && !m->has_strayed) {
+        enum board_stop stop = board_run(m->board, board_now(m->board) + SLICE_NS);
+        bool waits = stop == BOARD_IDLE && m->request_count == 0;
+        if (stop == BOARD_OFF || stop == BOARD_DEAD ||
+            (waits && board_next(m->board) == SIM_NEVER) ||
+            x86_cycles(board_processor(m->board)) > CYCLES_MAX) {
+            return false;
+        }
+        if (waits) {
+            board_pass(m->board, board_next(m->board));
+        }
+        answer_requests(m);
+    }
+    return !m->has_strayed;
+}
+
+static void save(const struct maker *m, struct vm_memory *memory, struct state_writer *out)
+{
+    uint8_t bytes[PAGE_BYTES];
+    state_put_bytes(out, m->printed.bytes, (uint32_t)m->printed.length);
+    board_save(m->board, out);
+    for (uint64_t frame = 0; frame < vm_memory_page_count(memory); frame++) {
+        struct page page = vm_memory_peek(memory, frame);
+        if (!page_is_zero(m->pages, page)) {
+            page_copy_out(m->pages, page, 0, PAGE_BYTES, bytes);
+            state_put_u64(out, frame);
+            state_put_bytes(out, bytes, PAGE_BYTES);
+            vm_memory_put(memory, frame, page_zero()); /* frees the copy */
+        }
+    }
+}
+
+struct order {
+    const struct board_options *options;
+    const struct boot_options *boot;
+};
+
+/* Writes nothing in the case of S3. */
+static void make(const void *context, struct state_writer *out)
+{
+    static const struct board_ports ports = {.send = on_send,
+                                             .disk = on_disk,
+                                             .console = on_console,
+                                             .post_code = on_post_code,
+                                             .exit = on_end,
+                                             .channel = on_call};
+    const struct order *order = context;
+    struct board_options options = *order->options;
+    struct maker *m = calloc(1, sizeof *m);
+    SIM_ASSERT(m != NULL);
+    uint64_t page_count = vm_memory_page_count(options.memory);
+    m->boot = order->boot;
+    m->pages = page_pool_new();
+    m->first_read_only = options.disk_count;
+    for (uint32_t i = 0; i < BOOT_READ_ONLY_DISKS; i++) {
+        m->first_read_only -= m->boot->read_only[i].length > 0;
+    }
+    struct host_memory *host =
+        host_memory_new(m->pages, 2 * page_count * PAGE_BYTES + HOST_SPARE_BYTES);
+    options.memory = vm_memory_new(
+        &(struct vm_memory_options){.host = host, .page_count = page_count, .resident = true});
+    SIM_ASSERT(options.memory != NULL);
+    options.wall_clock_s = WALL_CLOCK_S;
+    options.entropy = (struct chance){1};
+    options.ports = &ports;
+    options.context = m;
+    for (uint32_t i = 0; i < options.nic_count; i++) {
+        memset(options.nics[i].mac, 0, sizeof options.nics[i].mac);
+    }
+    m->board = board_new(&options);
+    state_writer_init(&m->printed);
+    if (run_to_call(m)) {
+        save(m, options.memory, out);
+    }
+    state_writer_close(&m->printed);
+    board_free(m->board);
+    vm_memory_close(options.memory);
+    host_memory_free(host);
+    page_pool_close(m->pages);
+    free(m);
+}
+
+/* All that `make` takes from its order. The program, with the files that it adds to an image, is the store's concern. */
+static uint64_t key_of(const struct board_options *o, const struct boot_options *boot)
+{
+    const uint64_t numbers[] = {o->kind,       o->processors,  o->model->features,
+                                o->clock_hz,   o->paging,      o->nic_count,
+                                o->disk_count, o->vmbus_disks, vm_memory_page_count(o->memory)};
+    const char *const texts[] = {o->model->name, boot->digest, boot->command_line};
+    struct state_writer all;
+    state_writer_init(&all);
+    state_put_bytes(&all, numbers, sizeof numbers);
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        state_put_bytes(&all, texts[i], (uint32_t)strlen(texts[i]));
+    }
+    for (uint32_t i = 0; i < o->nic_count; i++) {
+        state_put_u32(&all, o->nics[i].kind);
+        state_put_u32(&all, o->nics[i].mtu);
+    }
+    for (uint32_t i = 0; i < o->disk_count; i++) {
+        state_put_u64(&all, o->disks[i].sectors);
+        state_put_u32(&all, o->disks[i].number);
+    }
+    uint64_t key = page_digest(all.bytes, all.length);
+    state_writer_close(&all);
+    return key;
+}
+
+bool saved_boot_resume(struct board *board, const struct board_options *options,
+                       const struct boot_options *boot)
+{
+    if (boot->saved == NULL || options->balloon != NULL || board_has_scsi(board)) {
+        return false;
+    }
+    const struct boot_file saved =
+        boot->saved(key_of(options, boot), make, &(struct order){options, boot});
+    if (saved.length == 0) {
+        return false;
+    }
+    struct state_reader reader;
+    uint32_t length;
+    state_reader_init(&reader, saved.bytes, saved.length);
+    const uint8_t *bytes = state_get_bytes(&reader, &length);
+    for (uint32_t i = 0; i + 1 < length; i += 2) {
+        options->ports->console(options->context, bytes[i], bytes[i + 1]);
+    }
+    boot_protect(board, boot);
+    bool is_sound = board_load_booted(board, &reader);
+    while (is_sound && !state_reader_done(&reader)) {
+        const struct gpa at = {state_get_u64(&reader) * PAGE_BYTES};
+        bytes = state_get_bytes(&reader, &length);
+        is_sound = bytes != NULL && guest_mmu_dma_write(board_memory(board), at, bytes, length);
+    }
+    SIM_ASSERT(is_sound); /* the store has checked that this very program wrote it */
+    return true;
+}

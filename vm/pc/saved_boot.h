@@ -1,0 +1,23 @@
+/* vm/pc/saved_boot.h - the part of a boot that all VMs of one image and shape have in common. It runs once, and is resumed at each boot.
+ *
+ * That part runs on a board of its own, outside of any world: its disks read as zeros, its NICs have no address, and its date and
+ * entropy are fixed. It ends where the guest makes the call SAVED_BOOT_CALL, which the guest repeats for as long as the answer is
+ * negative. The answer is the second at which the board's RTC began, with all bits inverted before the board is resumed. From the
+ * two answers the guest corrects its clock, and it then asks for its name, addresses and entropy.
+ *
+ *  S1. A boot that is not in the store is made, and then resumed like one that was. So the store changes no result.
+ *  S2. A resumed board is ahead of its VM by the time that the boot took, and waits. That time costs its host no processor.
+ *  S3. A guest that writes to a disk, sends a frame, makes another call or stops before that point has no saved boot. */
+#ifndef ORRERY_VM_SAVED_BOOT_H
+#define ORRERY_VM_SAVED_BOOT_H
+
+#include "cpu/boot/boot.h"
+
+#define SAVED_BOOT_CALL 0xffu
+
+/* `board` is new, and was made with these options. What the guest has printed goes to their console. False, and nothing has changed:
+ * it has to boot by itself, as do those with a balloon or SCSI controllers. */
+SIM_CHECKED bool saved_boot_resume(struct board *board, const struct board_options *options,
+                                   const struct boot_options *boot);
+
+#endif
