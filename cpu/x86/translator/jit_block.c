@@ -153,12 +153,13 @@ static uint32_t add_exit(struct jit_builder *b, enum jit_exit_kind kind, uint64_
         b->cache, (struct jit_exit){.eip = eip, .page = b->page, .kind = (uint8_t)kind});
 }
 
-static void emit_exit(struct jit_builder *b, enum host_condition when, enum jit_exit_kind kind,
-                      uint64_t eip)
+static struct jit_exit *emit_exit(struct jit_builder *b, enum host_condition when,
+                                  enum jit_exit_kind kind, uint64_t eip)
 {
     uint32_t exit = add_exit(b, kind, eip);
-    (void)emit_jump(b->e, when, jit_cache_stub(b->cache, exit));
+    (void)emit_jump(b->e, when, b->cache->exits[exit].stub);
     b->cache->exits[exit].code = jit_cache_position(b->cache);
+    return &b->cache->exits[exit];
 }
 
 void jit_exit_to_plain(struct jit_builder *b, const struct jit_instruction *i,
@@ -169,7 +170,7 @@ void jit_exit_to_plain(struct jit_builder *b, const struct jit_instruction *i,
         b->exit = add_exit(b, JIT_EXIT_PLAIN, i->eip);
         b->cache->exits[b->exit].unpaid = b->unpaid - i->cost;
     }
-    (void)emit_jump(b->e, when, jit_cache_stub(b->cache, b->exit));
+    (void)emit_jump(b->e, when, b->cache->exits[b->exit].stub);
 }
 
 void jit_charge(struct jit_builder *b)
@@ -205,8 +206,9 @@ static void emit_page_check(struct jit_builder *b, uint64_t eip)
     emit_move(b->e, 8, JIT_T0,
               jit_field_at(offsetof(struct jit_processor, places) + b->page * sizeof(uint64_t)));
     emit_alu(b->e, HOST_CMP, 8, JIT_T0, host_at(JIT_TLB, (int32_t)mapped));
-    emit_exit(b, HOST_IF_NE, JIT_EXIT_UNMAPPED, eip);
+    struct jit_exit *exit = emit_exit(b, HOST_IF_NE, JIT_EXIT_UNMAPPED, eip);
     emit_store(b->e, 8, JIT_FIELD(cpu.fetch), JIT_T0);
+    exit->code = jit_cache_position(b->cache);
 }
 
 static void emit_window_check(struct jit_builder *b, const struct jit_instruction *i)
@@ -262,7 +264,7 @@ static void emit_instruction(struct jit_builder *b, const struct block *block,
     if (b->exit != 0 && !ends_block(i)) {
         struct jit_exit *exit = &b->cache->exits[b->exit];
         exit->code = jit_cache_position(b->cache);
-        exit->need = need;
+        exit->need = (uint16_t)(need / JIT_CYCLE);
         exit->needs_window = i->is_in_window;
     }
 }
@@ -360,6 +362,6 @@ void jit_block_unlink(struct jit_cache *cache, struct jit_entry *entry)
     SIM_ASSERT(entry->kind == JIT_FAR);
     for (; entry->first_link != 0; entry->first_link = cache->exits[entry->first_link].next_link) {
         emit_redirect(cache->code + cache->exits[entry->first_link].code,
-                      jit_cache_stub(cache, entry->first_link));
+                      cache->exits[entry->first_link].stub);
     }
 }

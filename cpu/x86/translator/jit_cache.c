@@ -6,16 +6,17 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#define BLOCKS_AT        (16u << 20)
+#define BLOCKS_AT        (50u << 20)
 #define SMALL_CODE_BYTES (8u << 20) /* while it scrambles */
 
 /* Far more than one block can take. */
 #define BLOCK_BYTES_MAX (512u * JIT_BLOCK_INSTRUCTIONS)
 #define BLOCK_EXITS_MAX (4u * JIT_BLOCK_INSTRUCTIONS)
 
-#define HOT_RUNS 12u
+#define HOT_RUNS 6u
 
-_Static_assert(JIT_GATE_BYTES + JIT_EXITS * JIT_STUB_BYTES < BLOCKS_AT, "stubs end before blocks");
+_Static_assert(JIT_GATE_BYTES + JIT_EXITS * sizeof(struct jit_exit) < BLOCKS_AT,
+               "exits end before blocks");
 _Static_assert(sizeof(struct jit_cache) + BLOCKS_AT + JIT_CODE_BYTES <= JIT_CACHE_BYTES, "K2");
 
 static void *reserve(size_t bytes, int rights)
@@ -34,9 +35,10 @@ struct jit_cache *jit_cache_new(void)
         munmap(cache, sizeof *cache);
         return NULL;
     }
-    /* Only speed depends on it. A small guest stays within the first part, and takes no huge page. */
-    (void)madvise(cache->code + BLOCKS_AT + MMU_LARGE_BYTES, JIT_CODE_BYTES - MMU_LARGE_BYTES,
-                  MADV_HUGEPAGE);
+    cache->exits = (struct jit_exit *)(void *)(cache->code + JIT_GATE_BYTES);
+    /* Only speed depends on these. */
+    (void)madvise(cache->code, BLOCKS_AT + JIT_CODE_BYTES, MADV_HUGEPAGE);
+    (void)madvise(cache, sizeof *cache, MADV_HUGEPAGE);
     jit_cache_clear(cache);
     return cache;
 }
@@ -117,7 +119,7 @@ uint32_t jit_cache_add_exit(struct jit_cache *cache, struct jit_exit exit)
 {
     SIM_ASSERT(cache->exit_count < JIT_EXITS);
     uint32_t number = cache->exit_count++;
-    struct emitter stub = {jit_cache_stub(cache, number), cache->code + BLOCKS_AT};
+    struct emitter stub = {cache->exits[number].stub, cache->code + BLOCKS_AT};
     cache->exits[number] = exit;
     emit_bytes(&stub, HOST_PUSH_IMMEDIATE | (uint64_t)number << 8, 5);
     (void)emit_jump(&stub, HOST_ALWAYS, cache->gates.exit);

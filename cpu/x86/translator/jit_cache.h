@@ -19,7 +19,7 @@
 #define JIT_PAGES       16384u
 #define JIT_ENTRIES     (1u << 19)
 #define JIT_EXITS       (3u << 19)
-#define JIT_STUB_BYTES  10u /* of each exit */
+#define JIT_STUB_BYTES  10u
 #define JIT_GATE_BYTES  4096u
 
 #define JIT_BLOCK_INSTRUCTIONS 32u
@@ -70,24 +70,26 @@ enum jit_exit_kind {
 struct jit_exit {
     uint64_t eip;
     uint32_t
-        code; /* behind a jump that can be linked; or where the block goes on after a plain function, or 0 */
+        code; /* behind a jump that can be linked; or where the block goes on afterwards, or 0 */
     union {
         uint32_t
             unpaid; /* JIT_EXIT_PLAIN: the cost of earlier instructions that the budget still lacks */
         uint32_t next_link; /* JIT_EXIT_FAR */
     };
-    uint32_t need; /* JIT_EXIT_PLAIN: the least budget for the rest of the block */
+    uint16_t need; /* JIT_EXIT_PLAIN: the least budget for the rest of the block, in cycles */
     uint16_t page;
     uint8_t kind;
     union {
         bool needs_window; /* JIT_EXIT_PLAIN: the rest relies on the stack window */
         uint8_t links;     /* JIT_EXIT_FAR: how often it has been linked */
     };
+    uint8_t stub[JIT_STUB_BYTES]; /* the code that takes it, in the same line of the host's cache */
 };
 
 struct jit_cache {
-    /* Executable: the gates, a stub for each exit, and the blocks. */
+    /* Executable: the gates, the exits, and the blocks. */
     uint8_t *code;
+    struct jit_exit *exits;
     struct emitter free;
     struct jit_gates {
         const uint8_t *enter, *exit, *look_up, *not_found, *move_window;
@@ -100,7 +102,6 @@ struct jit_cache {
     struct jit_content contents[JIT_CONTENTS];
     struct jit_page pages[JIT_PAGES];
     struct jit_entry entries[JIT_ENTRIES];
-    struct jit_exit exits[JIT_EXITS];
     uint8_t bytes[JIT_CONTENTS][MMU_PAGE_BYTES];
 };
 
@@ -137,11 +138,6 @@ struct jit_entry *jit_cache_add_entry(struct jit_cache *cache, struct jit_key ke
 bool jit_cache_count_run(struct jit_cache *cache, struct jit_key key);
 
 uint32_t jit_cache_add_exit(struct jit_cache *cache, struct jit_exit exit);
-/* What translated code jumps to in order to take that exit. */
-static inline uint8_t *jit_cache_stub(const struct jit_cache *cache, uint32_t exit)
-{
-    return cache->code + JIT_GATE_BYTES + (size_t)exit * JIT_STUB_BYTES;
-}
 static inline uint32_t jit_cache_position(const struct jit_cache *cache)
 {
     return (uint32_t)(cache->free.at - cache->code);

@@ -1,4 +1,4 @@
-/* cpu/x86/translator/jit_control.c - the stack, jumps, and the interrupt flag. */
+/* cpu/x86/translator/jit_control.c - the stack, jumps, and what kernels do at each entry. */
 #include "cpu/x86/translator/jit_builder.h"
 
 /* ---- the stack ---- */
@@ -129,6 +129,36 @@ void jit_return(struct jit_builder *b, const struct jit_instruction *i)
     move_rsp(b, 8);
     jit_charge(b);
     emit_bytes(b->e, HOST_RET, 1);
+}
+
+/* ---- the system ---- */
+
+void jit_clear_direction(struct jit_builder *b, const struct jit_instruction *i)
+{
+    (void)i;
+    jit_free_flags(b);
+    emit_alu_constant(b->e, HOST_AND, 4, JIT_FIELD(cpu.eflags), ~(int32_t)X86_DF);
+}
+
+void jit_read_selector(struct jit_builder *b, const struct jit_instruction *i)
+{
+    struct host_operand selector = JIT_FIELD(cpu.segments[0].selector);
+    selector.displacement += (int32_t)(x86_digit(&i->op) * sizeof(struct x86_segment));
+    emit_modrm(b->e, HOST_MOVZX16, 4, jit_open_rm(b, i).base, selector);
+    jit_close(b, i);
+}
+
+void jit_swap_gs(struct jit_builder *b, const struct jit_instruction *i)
+{
+    const struct host_operand other = JIT_FIELD(cpu.msr_long[X86_KERNEL_GS_BASE]);
+    jit_free_flags(b);
+    emit_test_byte(b->e, JIT_FIELD(cpu.cpl), 3);
+    jit_exit_to_plain(b, i, HOST_IF_NE);
+    emit_move(b->e, 8, jit_take_t0(b), other);
+    emit_move(b->e, 8, JIT_T1, JIT_FIELD(cpu.segments[X86_GS].base));
+    emit_store(b->e, 8, other, JIT_T1);
+    emit_store(b->e, 8, JIT_FIELD(cpu.segments[X86_GS].base), JIT_T0);
+    emit_store(b->e, 8, jit_slot(X86_GS_BASE), JIT_T0);
 }
 
 /* CLI and STI in ring 0. With no interrupt to hold back, the shadow of STI cannot be seen, for the run does not end in it (W3). */

@@ -69,6 +69,11 @@ static bool rotates(struct jit_instruction *i)
     return in_register(i) && by_constant(i);
 }
 
+static bool is_swapgs(struct jit_instruction *i)
+{
+    return i->row == &x86_row_swapgs;
+}
+
 static bool is_canonical(struct jit_instruction *i)
 {
     return guest_is_canonical(i->next_eip + x86_immediate(&i->op));
@@ -157,6 +162,7 @@ static const struct row rows[] = {
     {0x099, 0x099, ANY,      WIDE,  NO, NO, 0,                   jit_spread_sign, NULL},
     {0x1c8, 0x1cf, ANY,      WIDE,  NO, RW, 0,                   jit_swap_bytes, NULL},
     {0x086, 0x087, ANY,      ANY,   RW, RW, 0,                   jit_exchange, in_memory},
+    {0x091, 0x097, ANY,      WIDE,  RW, RW, 0,                   jit_exchange, NULL},    /* with RAX */
     {0x1b0, 0x1b1, ANY,      ANY,   R,  RW, SETS,                jit_compare_exchange, in_memory},
     {0x068, 0x068, ANY,      8,     NO, NO, JIT_PUSHES,          jit_push, NULL},
     {0x06a, 0x06a, ANY,      8,     NO, NO, JIT_PUSHES,          jit_push, NULL},
@@ -166,6 +172,9 @@ static const struct row rows[] = {
     {0x0ff, 0x0ff, DIGIT(2), 8,     NO, R,  JIT_PUSHES | EXITS,  jit_jump_indirect, NULL},
     {0x0ff, 0x0ff, DIGIT(4), 8,     NO, R,  EXITS,               jit_jump_indirect, NULL},
     {0x0fa, 0x0fb, ANY,      ANY,   NO, NO, EXITS,               jit_set_interrupts, NULL},
+    {0x0fc, 0x0fc, ANY,      ANY,   NO, NO, READS,               jit_clear_direction, NULL},
+    {0x101, 0x101, DIGIT(7), ANY,   NO, NO, EXITS,               jit_swap_gs, is_swapgs},
+    {0x08c, 0x08c, DIGIT(6) - 1, WIDE, NO, W, 0,                 jit_read_selector, in_register},
 };
 /* clang-format on */
 

@@ -74,7 +74,8 @@ jit_emit jit_nothing, jit_same, jit_move, jit_move_constant, jit_lea, jit_widen,
     jit_multiply, jit_multiply_wide, jit_divide;
 /* jit_control.c */
 jit_emit jit_push, jit_push_flags, jit_pop, jit_leave, jit_branch, jit_jump, jit_call,
-    jit_jump_indirect, jit_return, jit_set_interrupts;
+    jit_jump_indirect, jit_return, jit_set_interrupts, jit_clear_direction, jit_swap_gs,
+    jit_read_selector;
 /* jit_vector.c: the rows of SSE are those of vector/x86_vector_table.c that compute in integers. */
 void jit_describe_vector(struct jit_instruction *i);
 

@@ -20,18 +20,16 @@
 #define VERSIONS_MAX  14u
 #define WAIT_CYCLES   UINT64_C(50000)
 
-#define PARSED_BITS 12u
+#define PARSED 127u
 
 static enum x86_translation chosen;
 static struct jit_cache *cache;
 
-/* Instructions that have lately run by their plain function. */
+/* The instructions of the latest exits to plain functions, by the number of the exit. */
 static struct parsed {
-    struct x86_op op;
-    uint32_t key, cost;
-    uint8_t bytes;
-    bool is_system;
-} parsed[1u << PARSED_BITS];
+    const struct jit_exit *exit;
+    struct x86_instruction instruction;
+} parsed[PARSED];
 
 static struct jit_processor *processor_of(struct x86 *cpu)
 {
@@ -95,12 +93,17 @@ static uint32_t content_of(struct x86 *cpu, uint32_t frame)
     return note->content;
 }
 
+static bool is_fetched(struct x86 *cpu, uint32_t page)
+{
+    return processor_of(cpu)->places[page] == cpu->fetch && cpu->fetch != NO_PLACE;
+}
+
 /* The page of cpu->fetch; 0: it is the interpreter's. */
 static uint16_t fetched_page(struct x86 *cpu)
 {
     struct jit_processor *p = processor_of(cpu);
     uint16_t *page = &p->pages[guest_tlb_index(cpu->eip)];
-    if (SIM_LIKELY(p->places[*page] == cpu->fetch && cpu->fetch != NO_PLACE)) {
+    if (SIM_LIKELY(is_fetched(cpu, *page))) {
         return *page;
     }
     uint32_t content =
@@ -115,23 +118,19 @@ static uint16_t fetched_page(struct x86 *cpu)
 
 /* ---- plain functions ---- */
 
-/* The instruction at cpu->eip. NULL: it is undefined, or crosses into the next page. */
-static const struct parsed *parse(const struct x86 *cpu, uint32_t page)
+/* The instruction at cpu->eip. False: it is undefined, or crosses into the next page, and the interpreter is asked to run it. */
+static bool parse(struct x86 *cpu, uint32_t page, struct x86_instruction *out)
 {
-    uint32_t offset = cpu->eip % MMU_PAGE_BYTES, key = page << MMU_PAGE_SHIFT | offset;
-    struct parsed *known = &parsed[key * UINT32_C(0x9e3779b1) >> (32 - PARSED_BITS)];
-    struct x86_instruction i;
-    if (known->key == key) {
-        return known;
-    }
-    if (!jit_parse(cache->bytes[cache->pages[page].content] + offset, MMU_PAGE_BYTES - offset,
-                   cpu->features, &i)) {
-        return NULL;
-    }
-    *known = (struct parsed){i.op, key, x86_row_cost(i.row), i.bytes,
-                             (i.row->flags & X86_ROW_SYSTEM) != 0};
-    known->op.execute = i.row->execute;
-    return known;
+    uint32_t offset = cpu->eip % MMU_PAGE_BYTES;
+    bool is_parsed = jit_parse(cache->bytes[cache->pages[page].content] + offset,
+                               MMU_PAGE_BYTES - offset, cpu->features, out);
+    processor_of(cpu)->outcome = is_parsed ? JIT_RAN : JIT_INTERPRET_ONE;
+    return is_parsed;
+}
+
+static bool is_system(const struct x86_instruction *i)
+{
+    return (i->row->flags & X86_ROW_SYSTEM) != 0;
 }
 
 /* Whether the loop of x86_run.c would do nothing but come here again. */
@@ -142,22 +141,22 @@ static bool is_undisturbed(const struct x86 *cpu)
 }
 
 /* As x86_run.c runs a block of one instruction. False: its loop has something to do. */
-static bool step(struct x86 *cpu, const struct parsed *i)
+static bool step(struct x86 *cpu, const struct x86_instruction *i)
 {
     uint64_t place = cpu->fetch;
     cpu->run_mode = (uint16_t)cpu->mode;
     cpu->eip_start = cpu->eip;
     cpu->eip = cpu->r[X86_NEXT_EIP] = cpu->eip + i->bytes;
     cpu->repeating = false;
-    cpu->budget -= i->cost;
-    if (SIM_UNLIKELY(!i->op.execute(cpu, &i->op))) {
-        cpu->budget += i->cost & X86_BUDGET_INSTRUCTIONS;
+    cpu->budget -= x86_row_cost(i->row);
+    if (SIM_UNLIKELY(!i->row->execute(cpu, &i->op))) {
+        cpu->budget += x86_row_cost(i->row) & X86_BUDGET_INSTRUCTIONS;
         cpu->eip = cpu->eip_start;
         cpu->faulted = true;
         return false;
     }
-    cpu->fetch = i->is_system ? X86_FETCH_NONE : place;
-    if (cpu->budget < JIT_CYCLE || ((cpu->attention || i->is_system) && !is_undisturbed(cpu))) {
+    cpu->fetch = is_system(i) ? X86_FETCH_NONE : place;
+    if (cpu->budget < JIT_CYCLE || ((cpu->attention || is_system(i)) && !is_undisturbed(cpu))) {
         return false;
     }
     cpu->attention = false;
@@ -188,13 +187,14 @@ static struct jit_resumption resume_at(struct x86 *cpu, uint32_t code)
                                    (flags & UINT8_MAX) << 8 | ((flags & X86_OF) != 0)};
 }
 
-static struct jit_resumption enter_block(struct x86 *cpu, const struct jit_entry *entry)
+static struct jit_resumption enter_block(struct x86 *cpu, uint32_t code)
 {
     processor_of(cpu)->lacks_sse =
         (cpu->cr0 & (X86_CR0_EM | X86_CR0_TS)) != 0 || (cpu->cr4 & X86_CR4_OSFXSR) == 0;
+    processor_of(cpu)->sequel = 0;
     cpu->repeating = false;
     (void)open_window(cpu, cpu->r[X86_ESP]);
-    return resume_at(cpu, entry->code);
+    return resume_at(cpu, code);
 }
 
 /* Finds the entry, or makes it if its time has come. */
@@ -247,6 +247,10 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
             cpu->faulted = true;
             return nowhere;
         }
+        if (from != NULL && from->kind == JIT_EXIT_UNMAPPED && is_fetched(cpu, from->page) &&
+            cpu->budget >= JIT_CYCLE) {
+            return enter_block(cpu, from->code); /* only the TLB lacked the page */
+        }
         const struct jit_key key = {fetched_page(cpu), cpu->eip % MMU_PAGE_BYTES, JIT_NEAR};
         if (key.page == 0) {
             p->outcome = JIT_INTERPRET;
@@ -256,16 +260,14 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
                                         : cpu->eip == p->sequel ? jit_cache_find(cache, key)
                                                                 : entry_of(cpu, key);
         if (entry != NULL && cpu->budget >= entry->need) {
-            p->sequel = 0;
-            return enter_block(cpu, entry);
+            return enter_block(cpu, entry->code);
         }
-        const struct parsed *i = parse(cpu, key.page);
-        if (i == NULL) {
-            p->outcome = JIT_INTERPRET_ONE;
+        struct x86_instruction i;
+        if (!parse(cpu, key.page, &i)) {
             return nowhere;
         }
-        p->sequel = i->is_system ? 0 : cpu->eip + i->bytes;
-        if (!step(cpu, i)) {
+        p->sequel = is_system(&i) ? 0 : cpu->eip + i.bytes;
+        if (!step(cpu, &i)) {
             return nowhere;
         }
     }
@@ -274,24 +276,24 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
 /* The block goes on behind the instruction if all that it has checked still holds. */
 static struct jit_resumption run_plain(struct x86 *cpu, const struct jit_exit *exit)
 {
-    const struct parsed *i = parse(cpu, exit->page);
+    struct parsed *known = &parsed[(size_t)(exit - cache->exits) % PARSED];
+    const struct x86_instruction *i = &known->instruction;
     cpu->budget -= exit->unpaid;
-    if (i == NULL) {
-        processor_of(cpu)->outcome = JIT_INTERPRET_ONE;
+    if (known->exit != exit) {
+        known->exit = parse(cpu, exit->page, &known->instruction) ? exit : NULL;
+    }
+    if (known->exit == NULL || !step(cpu, i)) {
         return nowhere;
     }
-    if (!step(cpu, i)) {
-        return nowhere;
-    }
-    if (exit->code == 0 || cpu->repeating || cpu->budget < exit->need ||
-        processor_of(cpu)->places[exit->page] != cpu->fetch) {
+    if (exit->code == 0 || cpu->repeating || cpu->budget / JIT_CYCLE < exit->need ||
+        !is_fetched(cpu, exit->page)) {
         return dispatch(cpu, NULL);
     }
     if (!open_window(cpu, cpu->r[exit->needs_window ? X86_WINDOW_PAGE : X86_ESP]) &&
         exit->needs_window) {
         return dispatch(cpu, NULL);
     }
-    cpu->budget += exit->unpaid + i->cost;
+    cpu->budget += exit->unpaid + x86_row_cost(i->row);
     return resume_at(cpu, exit->code);
 }
 
