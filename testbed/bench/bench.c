@@ -3,6 +3,7 @@
 #include "sim/assert.h"
 #include "testbed/bench/bench_linux.h"
 #include "testbed/bench/bench_parallel.h"
+#include "testbed/bench/bench_plans.h"
 #include "testbed/bench/bench_queue.h"
 #include "testbed/bench/bench_san.h"
 #include "testbed/bench/bench_software.h"
@@ -26,6 +27,7 @@
 #define QUEUE_EVENTS  UINT64_C(10000000)
 #define LINUX_BOOT    "linux-boot"
 #define AMD64         "amd64"
+#define SERVERS       "servers"
 #define CPU_BUSY      "cpu-busy"
 #define CPU_IDLE      "cpu-idle"
 #define STORMS        "cluster-seeds"
@@ -108,9 +110,18 @@ static const struct bench_row rows[] = {
     {AMD64 "-boot", "Debian's kernel for amd64 boots, and mounts its root", BENCH_CPU_SECONDS, 1,
      NULL, 0},
     {AMD64 "-etcd", "300 writes to etcd in that guest", BENCH_CPU_SECONDS, 1.3, NULL, 0},
+    {AMD64 "-etcd-warm", "300 more", BENCH_CPU_SECONDS, 0.5, NULL, 0},
     {AMD64 "-etcd-idle", "an idle minute of that etcd", BENCH_CPU_SECONDS, 0.5, NULL, 0},
     {AMD64 "-redis", "5,000 writes to Redis, each with fsync", BENCH_CPU_SECONDS, 1.7, NULL, 0},
     {AMD64 "-postgres", "2,000 commits of PostgreSQL", BENCH_CPU_SECONDS, 1.1, NULL, 0},
+    {AMD64 "-gzip", "gzip of the C library", BENCH_CPU_SECONDS, 0.3, NULL, 0},
+    {SERVERS "-redis", "12 fixed plans against Redis, with their set-up", BENCH_CPU_SECONDS, 4,
+     NULL, 0},
+    {SERVERS "-etcd", "the same against three members of etcd", BENCH_CPU_SECONDS, 14, NULL, 0},
+    {SERVERS "-postgres", "the same against PostgreSQL", BENCH_CPU_SECONDS, 9, NULL, 0},
+    {SERVERS "-finding", "a plan in which Redis loses a write, shrunk and recorded",
+     BENCH_CPU_SECONDS, 8, NULL, 1},
+    {SERVERS "-run", "one run of those members of etcd", BENCH_CPU_SECONDS, 5, NULL, 0},
     {"startup", "the program, started on a trivial scenario", BENCH_CPU_MILLISECONDS, 5, NULL, 0},
     {"test-200", "orrery test of 200 small migrations: how busy processors are", BENCH_BUSY_PERCENT,
      90, NULL, 0},
@@ -212,10 +223,18 @@ static bool is_among(const struct bench_row *row, const char *family)
     return strncmp(row->name, family, strlen(family)) == 0;
 }
 
+static void scenario_path_of(const struct bench_row *row, const char *folder, char out[PATH_MAX])
+{
+    snprintf(out, PATH_MAX, "%s/bench/%s.yaml", folder, row->name);
+}
+
 bool bench_possible(const struct bench_row *row, const char *folder)
 {
-    return is_among(row, AMD64) ? bench_software_there(folder)
-                                : !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
+    char path[PATH_MAX];
+    scenario_path_of(row, folder, path);
+    return is_among(row, SERVERS) ? bench_plans_has_images(path)
+           : is_among(row, AMD64) ? bench_software_there(folder)
+                                  : !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
 }
 
 static void measure_cpu(const struct bench_row *row, const char *folder,
@@ -248,10 +267,15 @@ static void measure_software(const struct bench_row *row, const struct bench_opt
     }
 }
 
-static void scenario_path_of(const struct bench_row *row, const struct bench_options *options,
-                             char out[PATH_MAX])
+static void measure_plans(const struct bench_row *row, const char *folder,
+                          struct child_report *report)
 {
-    snprintf(out, PATH_MAX, "%s/bench/%s.yaml", options->folder, row->name);
+    char path[PATH_MAX];
+    scenario_path_of(row, folder, path);
+    const char *wrong = bench_plans_run(path, row->pending);
+    if (wrong != NULL) {
+        fail(report, bench_possible(row, folder) ? STATUS_DEFECT : STATUS_WRONG_INPUT, wrong);
+    }
 }
 
 /* The run as `orrery run` makes it, without a report. */
@@ -260,7 +284,7 @@ static void run_scenario(const struct bench_row *row, const struct bench_options
 {
     char path[PATH_MAX];
     struct run_input input;
-    scenario_path_of(row, options, path);
+    scenario_path_of(row, options->folder, path);
     report->status = STATUS_WRONG_INPUT;
     if (!run_input_open(&input, path, NULL, stderr)) {
         snprintf(report->why, sizeof report->why, "the scenario cannot be run");
@@ -324,7 +348,7 @@ static _Noreturn void exec_startup(const struct bench_row *row, const struct ben
 {
     char path[PATH_MAX];
     char *const arguments[] = {(char *)"orrery", (char *)"run", path, (char *)"--quiet", NULL};
-    scenario_path_of(row, options, path);
+    scenario_path_of(row, options->folder, path);
     execv(options->program, arguments);
     fprintf(stderr, "orrery: %s: %s\n", options->program, strerror(errno));
     _exit(STATUS_WRONG_INPUT);
@@ -374,6 +398,8 @@ static void measure_in_child(const struct bench_row *row, const struct bench_opt
             for (uint32_t seed = 1; seed <= row->pending && report.status == 0; seed++) {
                 run_storm(seed, options, &report);
             }
+        } else if (is_among(row, SERVERS) && !is_among(row, SERVERS "-run")) {
+            measure_plans(row, options->folder, &report);
         } else if (is_among(row, AMD64)) {
             measure_software(row, options, &report);
         } else if (row->unit == BENCH_MILLIONS_A_SECOND) {

@@ -4,6 +4,7 @@
  *   cpu-*      the x86 processor on a guest of its own (testbed/bench/bench_cpu.h); value: millions of instructions a second
  *   linux-boot the same processor on Debian's kernel (testbed/bench/bench_linux.h), where that was fetched
  *   amd64-*    real servers on Debian's 64-bit kernel (testbed/bench/bench_software.h), where that was made; value: CPU seconds of their work
+ *   servers-*  campaigns with fixed plans (testbed/bench/bench_plans.h), and one run, where their images were built; value: CPU seconds
  *   startup    the program itself, started on scenarios/bench/startup.yaml; value: CPU milliseconds
  *   test-*     `orrery test` on scenarios/bench/test-200.yaml, 200 times (testbed/bench/bench_suite.h); value: how busy the processors were, or
  *              milliseconds of overhead for each run
@@ -38,7 +39,7 @@ struct bench_row {
         reach; /* what the value should come to: at least for events a second and percents, at most for all others */
     const char *distribution; /* of queue-*; NULL for all others */
     uint32_t
-        pending; /* of queue-*; of cluster-seeds: how many; of cpu-* and linux-*: which phases (testbed/bench/bench_cpu.h), or how many processors */
+        pending; /* of queue-*; of cluster-seeds: how many; of servers-*: how many plans fail; of cpu-* and linux-*: which phases (testbed/bench/bench_cpu.h), or how many processors */
 };
 
 struct bench_options {

@@ -314,6 +314,7 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
 {
     uint32_t passed = 0;
     uint32_t size = 0;
+    sim_time first_fork = search->subject->rules.servers.begin;
     for (; passed < count && search->next < search->count; passed++) {
         const struct draft *draft = drafts[passed];
         bool own = is_own(search, draft->number);
@@ -325,14 +326,19 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
             search->bred[size] = parent_of(search, draft);
             search->drafts[size++] = draft;
             search->next += own;
+            first_fork = draft->text != NULL ? MIN(first_fork, draft->from) : first_fork;
         }
     }
     struct fuzz_subject *subject = search->subject;
     if (size > 0 && subject->rules.has_servers && subject->worlds.range_count == 0) {
-        booted_park(&search->fuzz->runner, &subject->sketch, subject->rules.servers.begin);
+        booted_park(&search->fuzz->runner, &subject->sketch, first_fork);
     }
-    const struct trial_plans plans = {&subject->worlds, &subject->rules, search->drafts,
-                                      search->bred, job_plans_max(search, size)};
+    const struct trial_plans plans = {&subject->worlds,
+                                      &subject->rules,
+                                      search->drafts,
+                                      search->bred,
+                                      job_plans_max(search, size),
+                                      search->deadline == 0 && !search->fuzz->options.fail_fast};
     trial_run(&search->fuzz->runner, &(struct trial_batch){.sketch = &subject->sketch,
                                                            .count = size,
                                                            .plans = &plans,
@@ -354,8 +360,9 @@ static void run_plans(struct search *search)
     search->bred =
         (const struct plan_parent **)calloc(SCHEDULE_EPOCH, sizeof(const struct plan_parent *));
     SIM_ASSERT(search->drafts != NULL && search->bred != NULL);
-    const struct draft *const *drafts = NULL;
-    for (uint32_t left = 0; search->next < search->count && may_go_on(search);) {
+    const struct draft *const *drafts = search->fuzz->options.given;
+    uint32_t left = drafts != NULL ? (uint32_t)search->count : 0;
+    while (search->next < search->count && may_go_on(search)) {
         drafts = left > 0 ? drafts : schedule_round(search->schedule, &left);
         uint32_t passed = run_batch(search, drafts, left);
         drafts += passed;

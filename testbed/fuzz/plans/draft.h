@@ -57,6 +57,8 @@ struct draft {
     bool is_bare;    /* a strike without a sequel, which might change the run before its call */
     struct point point;
     enum blow blow;
+    const char
+        *text; /* instead of random faults: a map with their `timeline`, and an `end`; or NULL */
 };
 
 #endif

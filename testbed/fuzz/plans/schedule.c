@@ -15,6 +15,7 @@
 #define RANDOM_PLANS      48U /* of a lane */
 #define FIRST_RANDOM      24U
 #define RANDOM_GROUP_MAX  12U
+#define SERVER_GROUP_MAX  64U  /* that share one run through the window */
 #define SERVER_PLANS      256U /* of a round */
 #define STRIKES_MAX       32U  /* of a group */
 #define STRIKES_MIN       4U
@@ -450,7 +451,7 @@ static void add_server_plans(struct schedule *s)
                                              : (uint64_t)((window->end - window->begin) / SIM_MS);
     while (s->coming.count < SERVER_PLANS) {
         uint64_t number = s->next + s->coming.count;
-        uint64_t size = MIN(4 + (number / 2), RANDOM_GROUP_MAX);
+        uint64_t size = MIN(4 + (number / 2), SERVER_GROUP_MAX);
         const struct draft *world =
             new_draft(s, (struct draft){.step = DRAFT_WORLD, .number = number});
         for (uint64_t i = 0; i < size; i++) {

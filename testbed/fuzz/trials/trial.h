@@ -6,7 +6,9 @@
  *  T1. Drafts that follow each other and have one stem are one job, which has their checkpoint
  *      (testbed/campaign/checkpoint.h). No result depends on how they are divided into jobs.
  *  T2. A plan that has ended early (settle.h) and does not pass runs again for its whole recovery
- *      time. Thus a failure is always one of its text. */
+ *      time. Thus a failure is always one of its text.
+ *  T3. With a booted run, plans of any stems can share a job. It runs them in the order of their forks, so that
+ *      the run between those is made once. Verdicts then wait for their turn, so this is for batches that will not be cut short. */
 #ifndef ORRERY_TESTBED_TRIAL_H
 #define ORRERY_TESTBED_TRIAL_H
 
@@ -72,6 +74,7 @@ struct trial_plans {
     const struct draft *const *drafts;
     const struct plan_parent *const *parents; /* where one is not NULL, that plan is bred instead */
     uint32_t job_plans_max;
+    bool are_all_wanted; /* T3 */
 };
 
 struct trial_batch {

@@ -227,6 +227,20 @@ void trial_child_open_stem(struct trial_child *child, bool counts_calls)
     }
 }
 
+static struct plan write_given(struct sketch *sketch, const char *text)
+{
+    struct sketch given;
+    sketch_from_text(&given, text, 0);
+    for (const struct yaml_node *item = yaml_tree_get(given.root, "timeline")->first_child;
+         item != NULL; item = item->next) {
+        given.injected += !sketch_is_undo(item);
+    }
+    sketch_copy_plan(sketch, &given);
+    sketch_close(&given);
+    SIM_ASSERT(sketch->injected <= PLAN_FAULTS_MAX);
+    return (struct plan){.count = sketch->injected};
+}
+
 /* Returns its scenario if that has been loaded already. */
 static struct scenario *write_variant(struct play *play)
 {
@@ -241,7 +255,9 @@ static struct scenario *write_variant(struct play *play)
         return NULL;
     }
     play->draft = plans->drafts[child->index];
-    if (plans->parents[child->index] != NULL) {
+    if (play->draft->text != NULL) {
+        play->plan = write_given(batch->sketch, play->draft->text);
+    } else if (plans->parents[child->index] != NULL) {
         play->plan = plan_write(batch->sketch, plans->worlds, plans->rules, play->draft->number,
                                 plans->parents[child->index]);
     } else if (child->planner != NULL) {

@@ -1,0 +1,30 @@
+# The world of the fixed plans in servers-etcd.plans.
+networks: {lan: {rate: 1Gbit/s, delay: 200us}}
+nodes:
+  node1..node4: {memory: 4GiB, nics: [lan], disks: [20GiB]}
+images:
+  etcd: {debian: [etcd-server, etcd-client]}
+  client: {debian: [python3], files: [{from: ../software/etcd-client.py, to: /etcd-client.py}]}
+vms:
+  etcd1..etcd3:
+    node: node1..node3
+    memory: 256MiB
+    nics: [lan]
+    disks: [1GiB]
+    guest:
+      image: etcd
+      services:
+        etcd:
+          run: >
+            etcd --name {name} --data-dir /data/etcd
+            --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://{name}:2380
+            --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://{name}:2379
+            --initial-cluster etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,etcd3=http://etcd3:2380
+          ready: etcdctl endpoint health
+  client: {node: node4, memory: 128MiB, nics: [lan], guest: {image: client}}
+timeline:
+  - when: each(etcd*.ready) and client.ready
+    as: register
+    workload: {vm: client, servers: etcd*, for: 20s, run: "python3 /etcd-client.py linearizable {servers}"}
+end: {when: register.end, at-most: 2min}
+expect: [register.linearizable]
