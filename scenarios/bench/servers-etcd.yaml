@@ -1,7 +1,7 @@
 # The world of the fixed plans in servers-etcd.plans.
 networks: {lan: {rate: 1Gbit/s, delay: 200us}}
 nodes:
-  node1..node4: {memory: 4GiB, nics: [lan], disks: [20GiB]}
+  node1..node4: {memory: 4GiB, nics: [lan], disks: [{size: 20GiB}]}
 images:
   etcd: {debian: [etcd-server, etcd-client]}
   client: {debian: [python3], files: [{from: ../software/etcd-client.py, to: /etcd-client.py}]}

@@ -1,7 +1,7 @@
 # The world of the fixed plans in servers-redis.plans.
 networks: {lan: 1Gbit/s}
 nodes:
-  node1..node2: {memory: 4GiB, nics: [lan], disks: [20GiB]}
+  node1..node2: {memory: 4GiB, nics: [lan], disks: [{size: 20GiB}]}
 images:
   redis: {debian: [redis-server]}
 vms:

@@ -412,6 +412,7 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
     bool cuts_runs = timed && !fuzz->options.counts_cpu;
     double end = clock_of(fuzz) + fuzz->options.seconds;
     uint32_t sound = 0;
+    fuzz->runner.arena = &fuzz->arena;
     fuzz->runner.look = fuzz_status_line_show;
     fuzz->runner.look_context = &fuzz->line;
     fuzz->runner.deadline = cuts_runs ? end + GRACE_SECONDS : 0;

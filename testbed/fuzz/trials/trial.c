@@ -11,6 +11,8 @@
 #include <sys/param.h>
 #include <time.h>
 
+#define SHARING_PLANS_MAX 64U /* of a job of T3 */
+
 struct trials {
     struct trial_runner *runner;
     const struct trial_batch *batch;
@@ -31,6 +33,12 @@ static const struct draft *stem_of(const struct trials *trials, uint32_t index)
     return plans != NULL && plans->parents[index] == NULL && trials->runner->play == NULL
                ? plans->drafts[index]->stem
                : NULL;
+}
+
+/* T3 */
+static bool shares_one_run(const struct trials *trials)
+{
+    return trials->runner->booted.run != NULL && trials->batch->plans->are_all_wanted;
 }
 
 /* ---- in a job ---- */
@@ -76,33 +84,78 @@ static bool needs_calls(const struct trial_plans *plans, uint32_t first, uint32_
     return needs;
 }
 
-static int work_plans(const struct trials *trials, uint32_t first, uint32_t end, FILE *out)
+/* Returns the job's status so far. */
+static int run_plan(const struct trials *trials, struct plan_job *job, uint32_t index)
 {
-    const struct trial_plans *plans = trials->batch->plans;
-    struct plan_job job = {{trials->runner, trials->batch, trials->board, .index = first},
-                           .out = out};
     const struct jobs_options copy = {.count = 1,
                                       .parallel = 1,
                                       .cpu_limit = trials->runner->cpu_limit,
                                       .work = work_copy,
                                       .done = pass_on,
-                                      .context = &job};
-    large_pages_begin_heap();
-    if (end - first > 1 || trials->runner->booted.run != NULL) {
-        trial_child_open_stem(&job.child, needs_calls(plans, first, end));
-    }
-    while (job.child.index < end && !trials->board->is_stopped) {
-        if (stem_of(trials, job.child.index) != NULL) {
-            checkpoint_advance(&job.child.checkpoint, plans->drafts[job.child.index]->from);
+                                      .context = job};
+    job->child.index = index;
+    for (bool is_due = true; is_due && !trials->board->is_stopped; is_due = job->is_premature) {
+        if (stem_of(trials, index) != NULL) {
+            checkpoint_advance(&job->child.checkpoint, trials->batch->plans->drafts[index]->from);
         }
         int signal_number = jobs_run(&copy);
         if (signal_number != 0) {
             return 128 + signal_number;
         }
-        job.child.runs_to_end = job.is_premature;
-        job.child.index += !job.is_premature;
+        job->child.runs_to_end = job->is_premature;
     }
     return COMMAND_HELD;
+}
+
+/* T3 */
+static int run_by_forks(const struct trials *trials, struct plan_job *job, uint32_t end)
+{
+    struct {
+        char *bytes; /* NULL: it has not run */
+        size_t length;
+    } ends[SHARING_PLANS_MAX] = {0};
+    uint32_t first = job->child.index, count = end - first;
+    const struct draft *const *drafts = trials->batch->plans->drafts + first;
+    FILE *out = job->out;
+    int status = COMMAND_HELD;
+    for (uint32_t written = 0; written < count && status == COMMAND_HELD;) {
+        uint32_t next = written;
+        for (uint32_t i = written; i < count; i++) {
+            next = ends[i].bytes == NULL && drafts[i]->from < drafts[next]->from ? i : next;
+        }
+        job->out = open_memstream(&ends[next].bytes, &ends[next].length);
+        SIM_ASSERT(job->out != NULL);
+        status = run_plan(trials, job, first + next);
+        fclose(job->out);
+        if (ends[next].length == 0) {
+            break; /* it was stopped */
+        }
+        for (; written < count && ends[written].bytes != NULL; written++) {
+            fwrite(ends[written].bytes, 1, ends[written].length, out);
+            free(ends[written].bytes);
+        }
+        fflush(out);
+    }
+    return status;
+}
+
+static int work_plans(const struct trials *trials, uint32_t first, uint32_t end, FILE *out)
+{
+    const struct trial_plans *plans = trials->batch->plans;
+    struct plan_job job = {{trials->runner, trials->batch, trials->board, .index = first},
+                           .out = out};
+    large_pages_begin_heap();
+    if (end - first > 1 || trials->runner->booted.run != NULL) {
+        trial_child_open_stem(&job.child, needs_calls(plans, first, end));
+    }
+    if (shares_one_run(trials)) {
+        return run_by_forks(trials, &job, end);
+    }
+    int status = COMMAND_HELD;
+    for (uint32_t i = first; i < end && status == COMMAND_HELD; i++) {
+        status = run_plan(trials, &job, i);
+    }
+    return status;
 }
 
 static bool has_copies(const struct trials *trials)
@@ -131,6 +184,20 @@ static void count_cpu(const struct trials *trials)
         trials->cpu_before + MAX(trials->cpu_of_ended, 1e-6 * (double)trials->board->spent_us);
 }
 
+/* T4 */
+static void remember(struct trial_runner *runner, const struct trial *trial,
+                     const struct job_end *end)
+{
+    bool has_servers = runner->booted.run != NULL || trial->verdict.window.end > 0;
+    if (runner->arena != NULL && has_servers && trial->verdict.simulated_ns > 0) {
+        struct trial_memory *memory = arena_alloc(runner->arena, sizeof *memory);
+        size_t length = end->length - (size_t)(trial->text - end->output);
+        *memory = (struct trial_memory){runner->memories, end->status,
+                                        arena_copy(runner->arena, trial->text, length), length};
+        runner->memories = memory;
+    }
+}
+
 static void hand_on(struct trials *trials, const struct job_end *end)
 {
     const struct trial_batch *batch = trials->batch;
@@ -142,6 +209,9 @@ static void hand_on(struct trials *trials, const struct job_end *end)
     }
     trials->runner->runs += trial.verdict.status != COMMAND_WRONG_INPUT;
     trials->last = trial.verdict;
+    if (trial_is_plain(batch)) {
+        remember(trials->runner, &trial, end);
+    }
     bool goes_on = batch->done == NULL || batch->done(batch->context, index, &trial);
     trials->board->oldest = trials->next;
     trials->board->progress = (struct run_progress){0};
@@ -192,14 +262,24 @@ static void tick(void *context)
     trials->runner->look(trials->runner->look_context, &progress);
 }
 
+/* Whether a variant can be in the job that begins with `first`. */
+static bool may_join(const struct trials *trials, uint32_t first, uint32_t index)
+{
+    if (stem_of(trials, index) == NULL || stem_of(trials, first) == NULL ||
+        index - first >= trials->batch->plans->job_plans_max) {
+        return false;
+    }
+    return shares_one_run(trials) ? index - first < SHARING_PLANS_MAX
+                                  : stem_of(trials, index) == stem_of(trials, first);
+}
+
 /* T1. Returns the number of jobs. The variants before `alone_until` get one each. */
 static uint32_t divide(struct trials *trials)
 {
     uint32_t jobs = 0;
     for (uint32_t i = trials->next; i < trials->batch->count; i++) {
-        if (jobs == 0 || i <= trials->alone_until || stem_of(trials, i) == NULL ||
-            stem_of(trials, i) != stem_of(trials, i - 1) ||
-            i - trials->firsts[jobs - 1] >= trials->batch->plans->job_plans_max) {
+        if (jobs == 0 || i <= trials->alone_until ||
+            !may_join(trials, trials->firsts[jobs - 1], i)) {
             trials->firsts[jobs++] = i;
         }
     }

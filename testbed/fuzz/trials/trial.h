@@ -8,7 +8,8 @@
  *  T2. A plan that has ended early (settle.h) and does not pass runs again for its whole recovery
  *      time. Thus a failure is always one of its text.
  *  T3. With a booted run, plans of any stems can share a job. It runs them in the order of their forks, so that
- *      the run between those is made once. Verdicts then wait for their turn, so this is for batches that will not be cut short. */
+ *      the run between those is made once. Verdicts then wait for their turn, so this is for batches that will not be cut short.
+ *  T4. Among servers, a variant whose text has run before gets that result, unless it is a plan or is to be recorded. */
 #ifndef ORRERY_TESTBED_TRIAL_H
 #define ORRERY_TESTBED_TRIAL_H
 
@@ -46,6 +47,14 @@ struct trial {
     size_t sighting_count, point_count;
 };
 
+/* T4: how a job ended. */
+struct trial_memory {
+    const struct trial_memory *next;
+    int status;
+    const char *text;
+    size_t length; /* of the output from there on */
+};
+
 /* What all trials of a command share. */
 struct trial_runner {
     sim_time recovery_ns; /* that plans leave after their faults */
@@ -63,6 +72,8 @@ struct trial_runner {
     /* The signal that stopped the command, or 0. No trial starts once it is set. */
     volatile sig_atomic_t *signal;
     struct checkpoint booted; /* booted.h; zero if there is none */
+    const struct trial_memory *memories;
+    struct arena *arena; /* for those; NULL: none are kept */
     uint64_t runs;
     double cpu_seconds;
 };

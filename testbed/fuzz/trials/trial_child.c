@@ -270,6 +270,17 @@ static struct scenario *write_variant(struct play *play)
     return loaded;
 }
 
+/* T4. NULL: it has to run. */
+static const struct trial_memory *recall(const struct trial_child *child, const char *text)
+{
+    const struct trial_memory *memory =
+        trial_is_plain(child->batch) ? child->runner->memories : NULL;
+    while (memory != NULL && strcmp(memory->text, text) != 0) {
+        memory = memory->next;
+    }
+    return memory;
+}
+
 int trial_child_work(struct trial_child *child, FILE *out)
 {
     const struct trial_batch *batch = child->batch;
@@ -278,6 +289,11 @@ int trial_child_work(struct trial_child *child, FILE *out)
     struct scenario *scenario = write_variant(&play);
     const char *text = sketch_text(batch->sketch);
     fwrite(&play.plan, sizeof play.plan, 1, out);
+    const struct trial_memory *memory = recall(child, text);
+    if (memory != NULL) {
+        fwrite(memory->text, 1, memory->length, out);
+        return memory->status;
+    }
     fwrite(text, 1, strlen(text) + 1, out);
     fflush(out);
     scenario = scenario != NULL ? scenario : sketch_load(batch->sketch, stderr);

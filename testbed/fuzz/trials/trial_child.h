@@ -26,6 +26,12 @@ struct trial_child {
     struct observer *observer;
 };
 
+/* Nothing but their verdicts is wanted of its variants. */
+static inline bool trial_is_plain(const struct trial_batch *batch)
+{
+    return batch->plans == NULL && batch->record == NULL && batch->artifacts == NULL;
+}
+
 struct run_options trial_child_run_options(const struct trial_batch *batch);
 /* Takes the runner's booted run; or writes the stem of draft `index` into the sketch, and builds its run. */
 void trial_child_open_stem(struct trial_child *child, bool counts_calls);
