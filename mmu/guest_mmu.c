@@ -230,13 +230,17 @@ static void tell(const struct guest_mmu *mmu, uint32_t whom, enum guest_claim cl
     }
 }
 
-void guest_frame_changed(struct guest_mmu *mmu, struct gpa gpa, uint32_t bytes)
+void guest_code_changed(struct guest_mmu *mmu, struct gpa gpa, uint32_t bytes)
 {
-    uint8_t known = mmu->frames[gpa.v >> MMU_PAGE_SHIFT];
-    if ((known & FRAME_CODE) != 0) {
+    if ((mmu->frames[gpa.v >> MMU_PAGE_SHIFT] & FRAME_CODE) != 0) {
         tell(mmu, UINT32_MAX, GUEST_CLAIM_CODE, gpa, bytes);
     }
-    if ((known & FRAME_TABLE) != 0) {
+}
+
+void guest_frame_changed(struct guest_mmu *mmu, struct gpa gpa, uint32_t bytes)
+{
+    guest_code_changed(mmu, gpa, bytes);
+    if ((mmu->frames[gpa.v >> MMU_PAGE_SHIFT] & FRAME_TABLE) != 0) {
         tell(mmu, UINT32_MAX, GUEST_CLAIM_TABLE, gpa, bytes);
     }
 }

@@ -168,6 +168,8 @@ static inline uint8_t *guest_frame_write(struct guest_mmu *mmu, uint64_t frame, 
 }
 /* Somebody else than the processor has changed bytes: who decoded or shadowed them hears of it. */
 void guest_frame_changed(struct guest_mmu *mmu, struct gpa gpa, uint32_t bytes);
+/* Only those who decoded them hear of it. */
+void guest_code_changed(struct guest_mmu *mmu, struct gpa gpa, uint32_t bytes);
 
 /* Stores to the page, by any sibling, come by guest_mmu_access until all have released it (G2). */
 void guest_frame_claim(struct guest_mmu *mmu, uint32_t frame, enum guest_claim claim);

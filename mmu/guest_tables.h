@@ -81,6 +81,7 @@ static inline void guest_mark(struct guest_mmu *mmu, uint64_t frame, uint32_t in
 {
     if (guest_is_ram(mmu, frame) && (mmu->frames[frame] & FRAME_ROM) == 0) {
         guest_frame_write(mmu, frame, host_ns)[index * (pae ? 8 : 4)] |= (uint8_t)flags;
+        guest_code_changed(mmu, (struct gpa){frame << MMU_PAGE_SHIFT | index * (pae ? 8 : 4)}, 1);
     }
 }
 

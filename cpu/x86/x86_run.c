@@ -81,7 +81,7 @@ CALL(x86_op_miss_jump, plain_of(op), true)
 /* A string instruction ends its block and pays as it goes, so the block fits even if the run ends just before it (R1). */
 static inline struct x86_op *call_string(struct x86 *cpu, struct x86_op *op, x86_execute *execute)
 {
-    if (SIM_UNLIKELY(cpu->budget >> X86_BUDGET_SHIFT == 0 && cpu->armed == cpu->limit)) {
+    if (SIM_UNLIKELY(x86_ends_now(cpu))) {
         return leave(cpu, op, x86_eip_in(x86_block_of(op), op->start));
     }
     if (SIM_UNLIKELY(!call(cpu, op, execute))) {
@@ -133,7 +133,9 @@ static bool is_current(struct x86 *cpu, const struct x86_block *block, bool *fau
     uint64_t page;
     uint64_t linear = x86_linear(cpu, X86_CS, block->eip + MMU_PAGE_BYTES - block->offset);
     *fault = !x86_fetch(cpu, linear, &page);
-    return !*fault && guest_place_frame(page) == block->second_frame;
+    /* The walk may have set a flag in the very bytes of the block. */
+    return !*fault && guest_place_frame(page) == block->second_frame &&
+           block->cost < X86_COST_NEVER;
 }
 
 /* False: a fetch or the decoder has found a fault. */

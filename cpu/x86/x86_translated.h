@@ -4,6 +4,12 @@
 
 #include "cpu/x86/x86_blocks.h"
 
+/* The run ends at this very cycle. A string instruction does not begin then, even if it has just been fetched. */
+static inline bool x86_ends_now(const struct x86 *cpu)
+{
+    return cpu->budget >> X86_BUDGET_SHIFT == 0 && cpu->armed == cpu->limit;
+}
+
 /* A zeroed processor, to be given to free(). Its `translates` says whether the functions below apply. */
 struct x86 *jit_new_processor(bool has_64_bit_mode);
 

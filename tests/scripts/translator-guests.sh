@@ -16,11 +16,16 @@ grep -q sanitize "$built/options.stamp" && skip 'it takes too long with sanitize
 expect_exit 0 cc -O1 -I. -o "$scratch/cutting" -Wl,--wrap=x86_run tests/data/software/cuts.c \
     "${objects[@]}" "$built/liborrery.a" "${libraries[@]}"
 
+# Each engine makes its own saved boots, in a cache that borrows the images. software-example.sh judges whether those can be built.
 compare() { # FILE OPTION...
     "$orrery" image "$1" >"$scratch/built" 2>&1 || skip "$(tail -n 1 "$scratch/built")"
     for mode in off on scrambled; do
-        ORRERY_TRANSLATOR=$mode "$scratch/cutting" run "$@" 2>&1 | grep -E '^cut | hash ' >"$scratch/$mode"
+        mkdir -p "$scratch/$mode.cache" && ln -sfn "$(realpath "$ORRERY_IMAGES/names")" "$scratch/$mode.cache/names"
+        ORRERY_IMAGES=$scratch/$mode.cache ORRERY_TRANSLATOR=$mode "$scratch/cutting" run "$@" >"$scratch/said" 2>&1
+        grep -E '^cut | hash ' "$scratch/said" >"$scratch/$mode"
         expect_exit 0 diff "$scratch/off" "$scratch/$mode"
+        expect_exit 0 diff -r "$scratch"/{off,$mode}.cache/boots
+        [[ $mode == off ]] || grep -q '^translated' "$scratch/said" || skip 'nothing is translated on this machine'
     done
     expect_exit 0 grep -q '^cut 60000: ' "$scratch/off"
     expect_exit 0 grep -q ' hash ' "$scratch/off"

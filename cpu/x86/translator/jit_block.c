@@ -22,6 +22,11 @@ static bool ends_block(const struct jit_instruction *i)
            (i->row->flags & X86_ROW_TIME) == 0;
 }
 
+static bool crosses(const struct jit_instruction *i)
+{
+    return (i->eip ^ (i->next_eip - 1)) >= MMU_PAGE_BYTES;
+}
+
 static bool read_crossing(const struct jit_cache *cache, struct block *block)
 {
     const struct jit_page *page = &cache->pages[block->key.page];
@@ -135,7 +140,9 @@ static bool sees_flags(const struct jit_instruction *i)
 static void plan(struct block *block)
 {
     struct jit_instruction *first = block->instructions, *end = first + block->count;
-    for (struct jit_instruction *i = first; i < end && block->key.kind != JIT_CAREFUL;) {
+    /* The careful form of an instruction that crosses could be made from other bytes. */
+    bool has_windows = block->key.kind != JIT_CAREFUL && !crosses(first);
+    for (struct jit_instruction *i = first; i < end && has_windows;) {
         i = plan_window(i, end);
     }
     bool matter = true;
@@ -252,7 +259,7 @@ static void emit_instruction(struct jit_builder *b, const struct block *block,
     }
     b->exit = 0;
     b->unpaid += i->cost;
-    if ((i->eip ^ (i->next_eip - 1)) >= MMU_PAGE_BYTES) {
+    if (crosses(i)) {
         emit_crossing_check(b, i, block->next_page);
     }
     if (i->emit != NULL) {

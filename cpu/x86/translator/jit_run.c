@@ -65,6 +65,7 @@ void jit_frame_changed(struct x86 *cpu, uint32_t frame, struct x86_frame_note *n
         places[page] = guest_place_frame(places[page]) == frame ? NO_PLACE : places[page];
     }
     note->content = 0;
+    cpu->attention = true; /* a string instruction may have overwritten itself */
     if (note->versions >= VERSIONS_FREE && !cache->scrambles) {
         note->not_before = x86_cycles(cpu) + (WAIT_CYCLES << (note->versions - VERSIONS_FREE));
     }
@@ -264,6 +265,10 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
         }
         struct x86_instruction i;
         if (!parse(cpu, key.page, &i)) {
+            return nowhere;
+        }
+        if ((i.row->flags & X86_ROW_TIME) != 0 && x86_ends_now(cpu)) {
+            cpu->repeating = false;
             return nowhere;
         }
         p->sequel = is_system(&i) ? 0 : cpu->eip + i.bytes;

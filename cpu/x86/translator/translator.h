@@ -7,6 +7,8 @@
  *     jit_integer.c, jit_control.c, jit_vector.c    what the rows of the table emit
  *
  *  J1. It changes no bit. Registers, memory, cycles and TLB are the interpreter's wherever a run ends, whatever is cached.
+ *      The exception is a guest that maps the page that it runs in to other code, without a flush. An indirect jump within that
+ *      page may then reach either code, in both engines and as in hardware.
  *  J2. A guest never leaves its machine. No byte of guest code is copied: only rows of the table are emitted. Each address comes
  *      from the guest's TLB, and each jump leads to code that the translator made.
  *  J3. Translated code never faults, and never changes the TLB. An instruction that might do so changes nothing, and exits to its

@@ -27,7 +27,8 @@ enum { RING_3 = 1, AMD = 2, CODE_32 = 12, TRAPS = 0x70, ALIGNS = 0x80 };
 
 struct outcome {
     const struct x86 *cpu;
-    uint32_t digest; /* of the registers at each look */
+    uint32_t digest;     /* of the registers at each look */
+    uint32_t cut_digest; /* and at the end of each slice */
     struct any_code_counts counts;
     uint8_t memory[USED];
 };
@@ -65,6 +66,8 @@ static void write_kernel(struct machine *m)
     for (uint32_t at = CODE; at < USED; at += MMU_PAGE_BYTES) {
         long_machine_map(m, at / MMU_PAGE_BYTES, DATA | 7);
     }
+    long_machine_poke(m, LONG_TABLES + 8 * (ANY_CODE_HIGH >> 39),
+                      (LONG_TABLES + MMU_PAGE_BYTES) | 7);
     /* Data, the code once more, data that can only be read, no memory, and a reserved bit. */
     const uint64_t window[] = {DATA | 7, CODE | 7, DATA | 5 | UINT64_C(1) << 63, 0xfee00007,
                                DATA | 7 | UINT64_C(1) << 50};
@@ -108,7 +111,9 @@ static void set_registers(struct x86 *cpu, const uint8_t *header)
     r.segments[X86_SS].selector = is_user ? 0x23 : 0x10;
     r.segments[X86_DS] = r.segments[X86_ES] = r.segments[X86_SS];
     r.segments[X86_GS].base = LONG_WINDOW;
-    r.cr0 |= X86_CR0_AM;
+    r.segments[X86_FS].base = ANY_CODE_FS;
+    r.cr0 |= X86_CR0_AM | (header[3] % 32 == 1 ? X86_CR0_TS : header[3] % 32 == 2 ? X86_CR0_EM : 0);
+    r.cr4 &= header[3] % 32 == 3 ? ~X86_CR4_OSFXSR : UINT32_MAX;
     r.eflags = ((header[0] & TRAPS) == TRAPS ? X86_TF : 0) | (header[0] & ALIGNS ? X86_AC : 0);
     r.eflags |= header[3] % 4 != 0 ? X86_IOPL : 0;
     for (size_t i = 0; i < X86_REGISTERS; i++) {
@@ -118,13 +123,17 @@ static void set_registers(struct x86 *cpu, const uint8_t *header)
     x86_set_registers(cpu, &r);
 }
 
+static uint32_t digest_of(const struct x86 *cpu, uint32_t digest)
+{
+    const uint64_t rest[] = {cpu->eip, x86_flags(cpu), x86_cycles(cpu), cpu->cr2, cpu->mxcsr};
+    digest = crc32c(digest, cpu->r, X86_REGISTERS * sizeof *cpu->r);
+    return crc32c(crc32c(digest, cpu->xmm, sizeof cpu->xmm), rest, sizeof rest);
+}
+
 static void look(void *context, uint8_t byte)
 {
     struct outcome *out = context;
-    const struct x86 *cpu = out->cpu;
-    const uint64_t rest[] = {byte, cpu->eip, x86_flags(cpu), x86_cycles(cpu), cpu->cr2, cpu->mxcsr};
-    out->digest = crc32c(out->digest, cpu->r, X86_REGISTERS * sizeof *cpu->r);
-    out->digest = crc32c(crc32c(out->digest, cpu->xmm, sizeof cpu->xmm), rest, sizeof rest);
+    out->digest = digest_of(out->cpu, out->digest + byte);
 }
 
 static void run(struct x86 *cpu, uint64_t slice, struct outcome *out)
@@ -134,6 +143,7 @@ static void run(struct x86 *cpu, uint64_t slice, struct outcome *out)
         while (stop == X86_LIMIT && x86_cycles(cpu) < end) {
             uint64_t until = x86_cycles(cpu) + slice;
             stop = x86_run(cpu, until < end ? until : end);
+            out->cut_digest = digest_of(cpu, out->cut_digest);
         }
         look(out, 0);
         x86_set_interrupt(cpu, true);
@@ -173,19 +183,21 @@ struct any_code_counts any_code_run(const uint8_t *data, size_t size)
 {
     static struct outcome first, other;
     SIM_ASSERT(size > ANY_CODE_HEADER);
-    const struct {
-        enum x86_translation translation;
-        uint64_t slice;
-    } others[] = {{X86_TRANSLATE_NOTHING, 1u + data[1] % 61u},
-                  {X86_TRANSLATE_HOT, CYCLES},
-                  {X86_TRANSLATE_SCRAMBLED, 1u + data[2]},
-                  {X86_TRANSLATE_SCRAMBLED, CYCLES}};
-    execute(data, size, X86_TRANSLATE_NOTHING, CYCLES, &first);
-    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
-        execute(data, size, others[i].translation, others[i].slice, &other);
-        SIM_ASSERT(other.digest == first.digest);
-        SIM_ASSERT(other.counts.instructions == first.counts.instructions);
-        SIM_ASSERT(memcmp(other.memory, first.memory, USED) == 0);
+    static const enum x86_translation engines[] = {X86_TRANSLATE_NOTHING, X86_TRANSLATE_HOT,
+                                                   X86_TRANSLATE_SCRAMBLED};
+    const uint64_t slices[] = {CYCLES, 1u + data[1] % (data[2] % 2 == 0 ? 61u : 256u)};
+    uint64_t least_runs = UINT64_MAX;
+    for (uint32_t n = 0, interpreted = 0; n < 6; n++) {
+        struct outcome *each = n == 0 ? &first : &other;
+        execute(data, size, engines[n % 3], slices[n / 3], each);
+        interpreted = n % 3 == 0 ? each->cut_digest : interpreted;
+        SIM_ASSERT(each->cut_digest == interpreted);
+        SIM_ASSERT(each->digest == first.digest);
+        SIM_ASSERT(each->counts.instructions == first.counts.instructions);
+        SIM_ASSERT(memcmp(each->memory, first.memory, USED) == 0);
+        if (n % 3 != 0 && each->counts.translated_runs < least_runs) {
+            least_runs = each->counts.translated_runs;
+        }
     }
-    return other.counts;
+    return (struct any_code_counts){first.counts.instructions, least_runs};
 }

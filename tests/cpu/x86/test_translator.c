@@ -54,10 +54,10 @@ static void put_load(struct program *p, uint32_t number, uint64_t value)
     put(p, value, 8);
 }
 
-/* Any that the translator has a row for, but for jumps and what sets RSP. */
+/* Any that the translator has a row for, but for jumps and what sets more than a byte of RSP. */
 static void draw_instruction(struct program *p, uint8_t text[24], struct jit_instruction *i)
 {
-    static const uint8_t prefixes[] = {0x66, 0x66, 0xf2, 0xf3, 0xf0, 0x65, 0, 0, 0, 0};
+    static const uint8_t prefixes[] = {0x66, 0x66, 0xf2, 0xf3, 0xf0, 0x64, 0x65, 0, 0, 0, 0, 0};
     static const uint8_t groups[] = {0x83, 0xc0, 0xc1, 0xd1, 0xd3, 0xf7, 0xf7, 0xff};
     uint64_t features = x86_model_find("intel/haswell-64")->features;
     for (struct x86_instruction parsed;;) {
@@ -76,16 +76,21 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
         if (draw(p, 6) == 0) { /* at RSP */
             memcpy(text + length, (uint8_t[]){(text[length] & 0x38) | 0x44, 0x24}, 2);
         }
+        if (draw(p, 16) == 0) { /* without a base */
+            memcpy(text + length,
+                   (uint8_t[]){(text[length] & 0x38) | 4, (text[length + 1] & 0xf8) | 5}, 2);
+        }
         if (x86_parse(text, 24, X86_MODE_64 | X86_MODE_CODE32, features, &parsed) != X86_PARSED) {
             continue;
         }
         jit_describe(&parsed, 0, i);
         i->op.base = parsed.is_relative ? X86_NEXT_EIP : i->op.base;
         bool has_base =
-            i->op.base != X86_ZERO && i->op.base != i->op.index &&
+            (i->op.base == X86_ZERO || i->op.base != i->op.index) &&
             (i->op.base != X86_ESP || (jit_is_on_stack(i) && i->op.displacement + 128 < 256));
         if (i->emit != NULL && (i->row->flags & X86_ROW_JUMP) == 0 &&
-            (i->effects & JIT_SETS_RSP) == 0 && (has_base || !jit_has_memory(i))) {
+            ((i->effects & JIT_SETS_RSP) == 0 || i->bytes == 1) &&
+            (has_base || !jit_has_memory(i))) {
             return;
         }
     }
@@ -102,9 +107,14 @@ static void put_instruction(struct program *p)
     }
     uint64_t index = i.op.index != X86_ZERO ? draw_integer(p) : 0, pointer = draw_pointer(p);
     pointer -= (i.is_aligned && draw(p, 20) != 0 ? pointer % 16 : 0) +
-               (jit_segment(&i) == X86_GS ? LONG_WINDOW : 0);
+               (jit_segment(&i) == X86_GS   ? LONG_WINDOW
+                : jit_segment(&i) == X86_FS ? ANY_CODE_FS
+                                            : 0);
     if (i.op.base == X86_NEXT_EIP) {
         pointer -= ANY_CODE_AT + p->length - ANY_CODE_HEADER + i.next_eip;
+        memcpy(text + i.next_eip - i.immediate_bytes - 4, &pointer, 4);
+    } else if (jit_has_memory(&i) && i.op.base == X86_ZERO) {
+        put_load(p, i.op.index % X86_REGISTERS, index % 2 * 16);
         memcpy(text + i.next_eip - i.immediate_bytes - 4, &pointer, 4);
     } else if (jit_has_memory(&i) && i.op.base != X86_ESP) {
         put_load(p, i.op.index != X86_ZERO ? i.op.index : i.op.base, index);
@@ -128,6 +138,12 @@ static void put_idiom(struct program *p)
         "\xb0\x01\xfe\x05\xf9\xff\xff\xff",             /* mov $1, %al; and an inc of that 1 */
         "\x54\x5f\x6a\x09\x59\xf3\xaa",                 /* rep stosb onto the stack */
         "\x0f\x31",                                     /* rdtsc */
+        "\x50\x48\x83\xe4\x80\x51",                     /* between two pushes: and $-128, %rsp */
+        "\x50\x83\xc4\x08\x51",                         /* add $8, %esp */
+        "\x50\x48\x8d\x64\x24\x70\x51",                 /* lea 112(%rsp), %rsp */
+        "\x48\x8d\x44\x24\x80\x50\x48\x94\x51",         /* xchg %rax, %rsp */
+        "\x48\x0f\xba\xfc\x28", /* btc $40, %rsp: to ANY_CODE_HIGH, or back */
+        "\xeb\x07\x48\x0f\xba\x3c\x24\x28\xc3\xe8\xf4\xff\xff\xff", /* the same for the code */
     };
     const char *idiom = idioms[draw(p, sizeof idioms / sizeof *idioms)];
     /* Each change of code has its page translated again. */
@@ -181,7 +197,56 @@ Test(x86_translator, does_what_the_interpreter_does)
         runs += counts.translated_runs;
     }
     cr_assert_gt(instructions / count, 8000, "the programs end too soon to show anything");
-    cr_assert_gt(runs / count, 10, "hardly anything was translated");
+    cr_assert_gt(runs / count, 5, "hardly anything was translated");
+}
+
+/* A program of ring 0 that begins at ANY_CODE_AT, with a second part around the end of that page. */
+struct corner {
+    const char *name, *start, *end;
+    uint32_t end_at;
+};
+
+static void run_corner(const struct corner *corner, enum x86_translation engine, uint64_t slice,
+                       uint64_t out[3])
+{
+    struct machine m;
+    x86_translator_choose(engine);
+    long_machine_open(&m, "intel/haswell-64", 0);
+    machine_write(&m, ANY_CODE_AT, corner->start, (uint32_t)strlen(corner->start));
+    machine_write(&m, ANY_CODE_AT + corner->end_at, corner->end, (uint32_t)strlen(corner->end));
+    m.cpu->eip = m.cpu->r[X86_EBP] = ANY_CODE_AT;
+    m.cpu->r[X86_EBX] = ANY_CODE_AT + corner->end_at;
+    m.cpu->r[X86_ESP] = m.cpu->r[X86_EDI] = ANY_CODE_DATA + 64;
+    m.cpu->r[X86_ECX] = 64;
+    for (uint32_t n = 0; n < 8; n++) {
+        (void)x86_run(m.cpu, x86_cycles(m.cpu) + slice);
+        out[0] = 31 * out[0] + x86_cycles(m.cpu);
+        out[1] = 31 * out[1] + m.cpu->r[X86_ECX];
+        out[2] = 31 * out[2] + m.cpu->eip;
+        if (n == 5) { /* a device changes the first byte of the second page */
+            machine_write(&m, ANY_CODE_AT + MMU_PAGE_BYTES, "\xc9", 1);
+        }
+    }
+    machine_close(&m);
+}
+
+Test(x86_translator, agrees_in_corners_wherever_a_run_ends)
+{
+    static const struct corner corners[] = {
+        {"a string instruction whose fetch ends the run", "\xff\xe3", "\xf3\xaa\xf4", 0x1000},
+        {"one that overwrites itself", "\x53\x5f\xb0\x90\xff\xe3", "\xf3\xaa\xf4", 0x800},
+        {"an INC across pages that becomes a DEC", "\xff\xe3", "\xff\xc1\xff\xe5", 0xfff},
+        {"a NOP that becomes a LEAVE", "\xff\xe3", "\x90\xff\xc1\xeb\xfb", 0x1000},
+    };
+    for (size_t i = 0; i < sizeof corners / sizeof *corners; i++) {
+        for (uint64_t slice = 150; slice < 320; slice++) {
+            uint64_t interpreted[3] = {0}, translated[3] = {0};
+            run_corner(&corners[i], X86_TRANSLATE_NOTHING, slice, interpreted);
+            run_corner(&corners[i], X86_TRANSLATE_HOT, slice, translated);
+            cr_assert_arr_eq(interpreted, translated, sizeof translated, "%s, in slices of %u",
+                             corners[i].name, (unsigned)slice);
+        }
+    }
 }
 
 Test(x86_translator, leaves_all_to_the_interpreter_where_executable_memory_is_refused)

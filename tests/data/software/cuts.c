@@ -1,6 +1,6 @@
 /* Linked into the program with --wrap=x86_run. Ends runs of the processors at random cycles, and now and then prints a digest of
  * their state at all cuts so far, and one of a guest's memory. */
-#include "cpu/x86/x86_private.h"
+#include "cpu/x86/translator/jit_run.h"
 #include "mmu/guest_mmu_private.h"
 #include "sim/crc32c.h"
 
@@ -38,6 +38,8 @@ enum x86_stop cut_run(struct x86 *cpu, uint64_t until)
     if (cuts % CUTS_A_LINE == 0) {
         fprintf(stderr, "cut %" PRIu64 ": registers %08x, memory %08x\n", cuts, digest,
                 digest_of_memory(cpu->memory));
+        fputs(cpu->translates && ((struct jit_processor *)cpu)->runs > 0 ? "translated\n" : "",
+              stderr);
     }
     return why;
 }
