@@ -1,4 +1,4 @@
-# Redis answers before it syncs, so the plan in servers-finding.plans loses a write.
+# Redis answers before it syncs, so some plans in servers-finding.plans lose writes.
 extends: servers-redis.yaml
 vms:
   db:

@@ -119,7 +119,7 @@ static const struct bench_row rows[] = {
      NULL, 0},
     {SERVERS "-etcd", "the same against three members of etcd", BENCH_CPU_SECONDS, 14, NULL, 0},
     {SERVERS "-postgres", "the same against PostgreSQL", BENCH_CPU_SECONDS, 9, NULL, 0},
-    {SERVERS "-finding", "a plan in which Redis loses a write, shrunk and recorded",
+    {SERVERS "-finding", "plans until Redis loses a write, which is shrunk and recorded",
      BENCH_CPU_SECONDS, 8, NULL, 1},
     {SERVERS "-run", "one run of those members of etcd", BENCH_CPU_SECONDS, 5, NULL, 0},
     {"startup", "the program, started on a trivial scenario", BENCH_CPU_MILLISECONDS, 5, NULL, 0},
@@ -272,7 +272,7 @@ static void measure_plans(const struct bench_row *row, const char *folder,
 {
     char path[PATH_MAX];
     scenario_path_of(row, folder, path);
-    const char *wrong = bench_plans_run(path, row->pending);
+    const char *wrong = bench_plans_run(path, row->pending != 0);
     if (wrong != NULL) {
         fail(report, bench_possible(row, folder) ? STATUS_DEFECT : STATUS_WRONG_INPUT, wrong);
     }

@@ -39,7 +39,7 @@ struct bench_row {
         reach; /* what the value should come to: at least for events a second and percents, at most for all others */
     const char *distribution; /* of queue-*; NULL for all others */
     uint32_t
-        pending; /* of queue-*; of cluster-seeds: how many; of servers-*: how many plans fail; of cpu-* and linux-*: which phases (testbed/bench/bench_cpu.h), or how many processors */
+        pending; /* of queue-*; of cluster-seeds: how many; of servers-*: whether a plan fails; of cpu-* and linux-*: which phases (testbed/bench/bench_cpu.h), or how many processors */
 };
 
 struct bench_options {

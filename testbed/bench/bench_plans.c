@@ -68,7 +68,7 @@ static int remove_entry(const char *path, const struct stat *file, int kind, str
     return remove(path);
 }
 
-static const char *search(struct fuzz *fuzz, uint32_t failures)
+static const char *search(struct fuzz *fuzz)
 {
     const char *temporary = getenv("TMPDIR");
     char folder[PATH_MAX];
@@ -81,26 +81,29 @@ static const char *search(struct fuzz *fuzz, uint32_t failures)
     fuzz_run(fuzz, NULL);
     (void)nftw(folder, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
     const struct fuzz_subject *subject = fuzz->subjects;
-    return subject->plans != fuzz->options.runs || subject->unknown > 0
-               ? "not all of its plans were judged"
-           : subject->failed != failures ? "its plans have other verdicts than they should"
-                                         : NULL;
+    if (fuzz->options.fail_fast) {
+        return subject->failed > 0 ? NULL : "none of its plans has failed";
+    }
+    return subject->plans - subject->failed - subject->unknown == fuzz->options.runs
+               ? NULL
+               : "not all of its plans have passed";
 }
 
-const char *bench_plans_run(const char *scenario, uint32_t failures)
+const char *bench_plans_run(const char *scenario, bool finds)
 {
     static volatile sig_atomic_t stopped_by;
     const struct draft *drafts[PLANS_MAX];
     struct scenario_files files = {0};
-    struct fuzz fuzz = {.options = {.rules.seed = 1, .shard_count = 1, .given = drafts},
-                        .runner = {.parallel = 1, .signal = &stopped_by}};
+    struct fuzz fuzz = {
+        .options = {.rules.seed = 1, .shard_count = 1, .fail_fast = finds, .given = drafts},
+        .runner = {.parallel = 1, .signal = &stopped_by}};
     const char *path =
         arena_print(&fuzz.arena, "%.*s.plans", (int)(strlen(scenario) - strlen(".yaml")), scenario);
     fuzz.options.runs = read_plans(&fuzz.arena, path, drafts);
     const char *wrong = fuzz.options.runs == 0 ? "its plans cannot be read"
                         : !scenario_files_add(&files, scenario) || !fuzz_load(&fuzz, &files)
                             ? "the scenario cannot be run"
-                            : search(&fuzz, failures);
+                            : search(&fuzz);
     fuzz_close(&fuzz);
     scenario_files_free(&files);
     return wrong;

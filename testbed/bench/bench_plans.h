@@ -9,7 +9,7 @@
 
 /* Whether the images of that scenario have been built. */
 bool bench_plans_has_images(const char *scenario);
-/* NULL if all plans were judged, and so many of them failed; else what is wrong. */
-const char *bench_plans_run(const char *scenario, uint32_t failures);
+/* `finds`: it should find a failure, and ends there; else all plans should pass. Returns what is wrong, or NULL. */
+const char *bench_plans_run(const char *scenario, bool finds);
 
 #endif
