@@ -22,6 +22,9 @@ timeline:
   - {when: outage.end, delay: 100ms, power: {machine: db, do: power-on}, as: start}
   - {when: start.end and db.ready, exec: {vm: db, run: grep -cx redis /var/lib/redis/log}, as: setups}
   - {at: 0s, exec: {vm: client, run: "touch /usr/file || ! touch /tmp/a /run/a /dev/shm/a /data/a"}, as: writable}
+  - {at: 0s, exec: {vm: db, run: &draw "cksum </proc/sys/kernel/random/boot_id | cut -c 1-8"}, as: first}
+  - {when: setups.end, exec: {vm: db, run: *draw}, as: second}
+  - {when: setups.end, exec: {vm: db, run: date +%-S}, as: seconds}
   - at: 0s
     exec:
       vm: client
@@ -31,6 +34,7 @@ timeline:
 expect:
   - {within: 100ms, after: killed.start, holds: not db.ready}
   - waits.status == 0 and waits.end > paused.end
+  - first.value != second.value and seconds.value >= 4
   - setups.value == 1 and writable.status == 1
   - writes.lost > 0 and writes.lost < 9 and writes.invented == 0
 END

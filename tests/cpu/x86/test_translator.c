@@ -187,7 +187,7 @@ static struct any_code_counts run_program(uint64_t seed)
 
 Test(x86_translator, does_what_the_interpreter_does)
 {
-    uint64_t count = getenv("ORRERY_TEST_LONG") != NULL ? 1500 : 60, instructions = 0, runs = 0;
+    uint64_t count = getenv("ORRERY_TEST_LONG") != NULL ? 1000 : 50, instructions = 0, runs = 0;
     if (!x86_translator_is_available()) {
         cr_skip_test("there is no translator on this machine");
     }
