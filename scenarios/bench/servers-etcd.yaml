@@ -25,6 +25,6 @@ vms:
 timeline:
   - when: each(etcd*.ready) and client.ready
     as: register
-    workload: {vm: client, servers: etcd*, for: 20s, run: "python3 /etcd-client.py linearizable {servers}"}
+    workload: {vm: client, servers: etcd*, for: 20s, checkup: none, run: "python3 /etcd-client.py linearizable {servers}"}
 end: {when: register.end, at-most: 2min}
 expect: [register.linearizable]

@@ -29,6 +29,7 @@ timeline:
       vm: client
       servers: db
       for: 5s
+      checkup: none
       add: /usr/lib/postgresql/15/bin/psql -U postgres -h {server} -c 'insert into t values ({value})'
       list: /usr/lib/postgresql/15/bin/psql -U postgres -h {server} -Atc 'select v from t'
 end: {when: writes.end, at-most: 2min}

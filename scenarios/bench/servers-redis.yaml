@@ -24,6 +24,7 @@ timeline:
       vm: client
       servers: db
       for: 5s
+      checkup: none
       add: redis-cli -e -h {server} sadd s {value}
       list: redis-cli -e -h {server} smembers s
 end: {when: writes.end, at-most: 2min}
