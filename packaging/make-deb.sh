@@ -71,6 +71,13 @@ mkdir debian # dpkg-shlibdeps wants to find a source package
 echo 'Source: orrery' >debian/control
 mv orrery/usr/share/zsh/{site-functions,vendor-completions}
 rm -r orrery/usr/share/orrery/scenarios/guests # source code; the program holds what is built from it
+mkdir -p orrery/usr/share/lintian/overrides
+cat >orrery/usr/share/lintian/overrides/orrery <<'END'
+# This script runs in guests.
+orrery: unusual-interpreter /sbin/busybox [usr/share/orrery/linux/init]
+# It reads the database of a guest's image, not that of this system.
+orrery: uses-dpkg-database-directly [usr/bin/orrery]
+END
 libraries=liborrery-dev/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 mkdir "$libraries"
 mv liborrery-dev/usr/lib/{liborrery.a,pkgconfig} "$libraries"
