@@ -204,6 +204,15 @@ static void accept_offer(struct members *m, rt_time now)
     }
 }
 
+void leases_give_up(struct members *m)
+{
+    rt_time now = rt_uptime(m->rt);
+    m->lease.given_up = true;
+    m->lease.quorum_until = time_min(m->lease.quorum_until, now);
+    set_quorum(m, false, now);
+    members_wake(m);
+}
+
 void leases_turn(struct members *m)
 {
     struct lease *lease = &m->lease;

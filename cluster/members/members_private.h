@@ -248,6 +248,8 @@ rt_time leases_safe_after(const struct members *m, uint32_t member);
 /* For how long the leader leaves that member its VMs when it is silent. */
 rt_time leases_isolation(const struct members *m, uint32_t member);
 void leases_take_offer(struct members *m, const struct lease_grant *grant);
+/* Ends the lease for good, and at once: no message that says so may leave before. */
+void leases_give_up(struct members *m);
 void leases_turn(struct members *m);
 bool leases_have_quorum(const struct members *m);
 

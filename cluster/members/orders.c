@@ -32,8 +32,7 @@ static void mark_left(struct roster_entry *entry)
 enum rt_error members_leave(struct members *members, rt_time deadline)
 {
     bool had_quorum = leases_have_quorum(members);
-    members->lease.given_up = true;
-    members_wake(members);
+    leases_give_up(members);
     if (!had_quorum) {
         return RT_OK;
     }

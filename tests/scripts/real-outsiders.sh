@@ -60,6 +60,27 @@ all_have_ended() { ! ps -o stat= -p "$processes" | grep -qv ^Z; }
 await all_have_ended
 [[ $processes == *,*,*,*,*,* ]] || fail "the machines did not start"
 
+# A node that leaves has ended its lease before it says so, however long the kernel holds it up after a datagram.
+cat >"$scratch/leave.yaml" <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {node1..node5: {memory: 16MiB, nics: [lan]}}
+clusters: {office: {nodes: node*}}
+END
+"$orrery" session "$scratch/leave.yaml" --real --socket "$scratch/s3" >/dev/null 2>&1 &
+supervisor=$!
+await listens_at "$scratch/s3"
+expect_exit 0 "$orrery" ctl "$scratch/s3" run 2s
+for node in node4 node5; do # one of them is not the leader
+    leaver=$(ps -o pid=,comm= -p "$(descendants $supervisor | paste -sd,)" | awk -v name=$node '$2 == name { print $1 }')
+    strace -o /dev/null -e trace=/^send -e inject=/^send:delay_exit=50ms -p "$leaver" 2>"$scratch/$node" &
+    await test -s "$scratch/$node"
+    grep -q attached "$scratch/$node" || skip_part 'strace may not attach to a node'
+    expect_exit 0 "$orrery" ctl "$scratch/s3" 'do' "{shut-down: $node, as: stop-$node}"
+    expect_exit 0 "$orrery" ctl "$scratch/s3" run "until=stop-$node.end" limit=2min
+done
+expect_exit 0 "$orrery" ctl "$scratch/s3" finish
+wait
+
 # ping loses the VM while it is paused, and finds it again on the other node.
 [[ -w /dev/net/tun ]] || { skip_part "/dev/net/tun is not accessible" && exit; }
 cat >"$scratch/ping.yaml" <<'END'
