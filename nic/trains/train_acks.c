@@ -218,7 +218,11 @@ bool train_receive_acks(struct train *train, sim_time until, sim_time beyond_tim
     SIM_ASSERT(!c->starved || 2 * (c->snd_end - c->snd_una) > c->send_buffer);
     c->snd_wl1 = c->rcv_nxt;
     c->retries = 0;
+    if (arrivals.count > 1) {
+        c->last_received = run[arrivals.count - 2].arrival + c->train->clock_offset;
+    }
     tcp_rearm(c);
+    note_heard(c);
     if (!acks.done) {
         tcp_output(c);
     }

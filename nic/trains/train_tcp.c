@@ -51,6 +51,7 @@ void train_deliver_one(struct train *train)
             tell_reader(train->reader, c);
         }
     }
+    note_heard(c);
     SIM_ASSERT(!late || (c->news & TCP_NEWS_WRITABLE) == 0);
     tcp_event_end(c);
 }
@@ -251,6 +252,7 @@ static __attribute__((noinline)) void receive_data(struct train *train, sim_time
     }
     take_window(c, run);
     count_received(train, arrivals);
+    note_heard(c);
     move_payload(train, bytes);
     SIM_ASSERT(reader_sleeps(c));
     if (c->takes_pages) {

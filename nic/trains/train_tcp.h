@@ -136,6 +136,11 @@ TRAIN_INLINE void count_received(struct train *train, struct train_arrivals arri
     train->first += arrivals.count;
     train_count(train, train->route.link_count - 1, arrivals);
     c->segments_received += arrivals.count;
+}
+
+/* As for a frame, only after the segment has had its effects: they arm the timer by the one before. */
+TRAIN_INLINE void note_heard(struct tcp_connection *c)
+{
     c->last_received = c->layer->now;
     c->keep_alive_probes = 0;
 }

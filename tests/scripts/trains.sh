@@ -16,7 +16,8 @@ compare() { # FILE [OPTION...]
 }
 
 randoms=40 plans=2
-shipped=(scenarios/bench/tcp-1g-ppp.yaml scenarios/replica/branch-office.yaml scenarios/templates/cluster.yaml)
+shipped=(scenarios/bench/tcp-1g-ppp.yaml scenarios/replica/branch-office.yaml scenarios/templates/cluster.yaml
+    scenarios/regress/only-current-copy-is-down.yaml)
 if is_long 'all shipped scenarios'; then
     randoms=2000 plans=100
     mapfile -t shipped < <(find scenarios -name '*.yaml' | grep -vE '/(bench|profiles|guests|software)/' | sort)
