@@ -2,6 +2,7 @@
 #include "testbed/fuzz/plans/episode.h"
 #include "testbed/fuzz/plans/schedule.h"
 #include "testbed/fuzz/trials/trial.h"
+#include "testbed/language/scenario_growth.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_timeline.h"
 
@@ -37,6 +38,26 @@ static struct scenario *load_world(const char *path)
     cr_assert_not_null(world, "%s", path);
     diagnostics_free(diagnostics);
     return world;
+}
+
+/* An order such as a VM's first snapshot changes how the world is built, and so the calls that its stem has counted. */
+static bool changes_world(const struct scenario *world, const struct plan_rules *rules,
+                          const struct draft *draft)
+{
+    struct scenario *plans[2] = {NULL, NULL};
+    for (uint32_t i = 0; i < 2; i++) {
+        struct sketch sketch;
+        sketch_from_scenario(&sketch, world);
+        (void)planner_finish(planner_new(&sketch, &one_world, rules, i == 0 ? draft->stem : draft),
+                             &plans[i]);
+        plans[i] = plans[i] != NULL ? plans[i] : sketch_load(&sketch, stderr);
+        sketch_close(&sketch);
+    }
+    scenario_make_room(plans[0], plans[1]->item_count);
+    bool changes = !scenario_can_grow(plans[0], plans[1], plans[0]->item_count, GROWTH_LAST);
+    scenario_free(plans[0]);
+    scenario_free(plans[1]);
+    return changes;
 }
 
 /* Runs each `stride`-th plan of two rounds from a checkpoint and from time 0. Returns how many forked. */
@@ -76,8 +97,9 @@ static uint32_t compare_plans(const char *path, uint32_t stride)
         batch.context = &fresh;
         trial_run(&runner, &batch);
         for (uint32_t i = 0; i < batch.count; i++) {
-            cr_expect_not(fresh.verdicts[i].forked || fresh.verdicts[i].missed_call, "%s: plan %u",
-                          path, (unsigned)drafts[i]->number);
+            cr_expect_not(fresh.verdicts[i].forked || (fresh.verdicts[i].missed_call &&
+                                                       !changes_world(world, &rules, drafts[i])),
+                          "%s: plan %u", path, (unsigned)drafts[i]->number);
             cr_expect_eq(forked.verdicts[i].run_hash, fresh.verdicts[i].run_hash, "%s: plan %u",
                          path, (unsigned)drafts[i]->number);
             count += forked.verdicts[i].forked;
