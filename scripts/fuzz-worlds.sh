@@ -4,13 +4,25 @@
 # usage: scripts/fuzz-worlds.sh [WORLD...]      default: all of scenarios/fuzz, and the template
 #
 # tests/data/fuzz-plans.txt says how many plans a world gets. With ORRERY_TEST_LONG=1 each gets at least 200.
+# Each order of a world has to succeed in some plan, unless its name begins with "vain".
+# tests/data/fuzz-known.json has the known defects (docs/checkup.md), which are printed and fail nothing.
 # Findings stay in build/findings. Ends with a line "N passed, N failed".
 set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2
 build=${B:-build}
 table=tests/data/fuzz-plans.txt
+known=tests/data/fuzz-known.json
 passed=0 failed=0
 [[ $# -gt 0 ]] || set -- scenarios/fuzz/*.yaml scenarios/templates/fuzz.yaml
+
+# The few plans of a slow world may all disturb an order, so its run without faults counts too.
+successes() { # WORLD
+    "$build/orrery" run "$1" --quiet --json - 2>/dev/null </dev/null | "${PYTHON:-/usr/bin/python3}" -c '
+import json, re, sys
+for order in json.load(sys.stdin)["orders"]:
+    if order["outcome"] == "succeeded":
+        print(re.sub(r"-[0-9]+$", "", order["order"]))'
+}
 
 for world; do
     plans=$(awk -v world="$world" '$2 == world { print $1 }' "$table")
@@ -20,8 +32,16 @@ for world; do
         continue
     fi
     [[ -z ${ORRERY_TEST_LONG:-} ]] || plans=$((plans > 200 ? plans : 200))
-    if said=$("$build/orrery" fuzz "$world" --seed 1 --runs "$plans" --breed --max-down all --artifacts "$build/findings" 2>&1 </dev/null); then
-        passed=$((passed + 1))
+    if said=$("$build/orrery" fuzz "$world" --seed 1 --runs "$plans" --breed --max-down all --baseline "$known" --artifacts "$build/findings" 2>&1 </dev/null); then
+        grep 'known: ' <<<"$said" | sed "s|^ *|$world: |"
+        vain=$(sed -n 's/.*orders that succeeded in no plan: //p' <<<"$said" | tr -d ' ' | tr , '\n' | grep -v '^vain')
+        [[ -z $vain ]] || vain=$(grep -vxFf <(successes "$world") <<<"$vain")
+        if [[ -n $vain ]]; then
+            echo "FAIL $world: these orders succeeded in no plan: ${vain//$'\n'/, }"
+            failed=$((failed + 1))
+        else
+            passed=$((passed + 1))
+        fi
     else
         echo "FAIL $world: status $?"
         echo "$said" | head -n 20

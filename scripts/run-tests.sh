@@ -330,6 +330,7 @@ usual_steps() {
     run_alone build_step "build gcc -O2" variant_make gcc 2 0 all suites planted library || finish
     offer counting_step "shipped worlds are fuzzed" scripts/fuzz-worlds.sh
     offer counting_step "planted bugs are found" scripts/plants.sh
+    offer counting_step "planted gross bugs are found" scripts/gross-bugs.sh
     offer counting_step "docs are current" scripts/docs.sh check
     for suite in $(make list-suites); do
         offer suite_step "suite $suite" "build/suites/$suite"

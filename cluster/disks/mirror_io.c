@@ -206,6 +206,9 @@ RT_BLOCKS static void transfer_run(struct rt *rt, void *context)
     uint64_t end = transfer->first_page + transfer->pages;
     /* Until the older transfers of these pages have ended, or the mirror has failed. */
     await(transfer, has_turn, RT_FOREVER);
+    if (RT_PLANTED(no_storage_moves)) {
+        transfer->part->mirror->error = RT_NO_SPACE;
+    }
     while (extent->first_page < end && transfer->part->mirror->error == RT_OK) {
         uint64_t left = end - extent->first_page;
         if (extent->count == 0) {

@@ -25,7 +25,8 @@ static bool is_orphan(const struct group *group)
     if (RT_PLANTED(failover_before_fence) && !owner.in_view) {
         return true;
     }
-    if (owner.state == MEMBER_FENCED || owner.state == MEMBER_ABSENT) {
+    if ((owner.state == MEMBER_FENCED && !RT_PLANTED(no_failover)) ||
+        owner.state == MEMBER_ABSENT) {
         return true;
     }
     return entry->incarnation != 0 && owner.incarnation > entry->incarnation &&

@@ -286,7 +286,7 @@ void fencing_run(struct rt *rt, void *context)
     rt_time help_at = RT_FOREVER;
     for (enum rt_error err = RT_OK; err != RT_CANCELLED;) {
         rt_time now = rt_now(rt);
-        uint32_t expired = expired_members(m);
+        uint32_t expired = RT_PLANTED(no_fencing) ? 0 : expired_members(m);
         failed &= expired;
         if (m->unfenced != 0 && m->storage != NULL && !m->catches_up) {
             m->catches_up = spawn_detached(rt, "cluster-catch-up", run_catching_up, m);

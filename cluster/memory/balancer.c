@@ -120,7 +120,7 @@ RT_BLOCKS static void run(struct rt *rt, void *context)
 {
     enum rt_error err = RT_OK;
     while (err == RT_OK || err == RT_TIMED_OUT) {
-        rt_time pause = balance(context);
+        rt_time pause = RT_PLANTED(no_balancing) ? ROUND_NS : balance(context);
         err = rt_memory_await_request(rt, rt_now(rt) + pause);
     }
 }

@@ -328,7 +328,7 @@ RT_BLOCKS static enum rt_error live_migrate(struct migration_source *m)
         return err;
     }
     migration_source_step(m, LIVE_MIGRATION_CONFIGURE);
-    err = send_configuration(m);
+    err = RT_PLANTED(no_migration) ? RT_UNREACHABLE : send_configuration(m);
     if (err != RT_OK) {
         return err;
     }

@@ -151,6 +151,9 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
         job_take_here(job);
     }
     if (job->is_taken || job_take_in_cluster(job)) {
+        if (RT_PLANTED(no_orders)) {
+            (void)!rt_sleep_until(rt, RT_FOREVER);
+        }
         order_kinds[job->order.kind].carry_out(job);
     }
     while (job->tasks > 0) {

@@ -331,7 +331,9 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
 {
     struct mirrored *mirror = context;
     struct repair *repair = &mirror->repair;
-    copy_regions(mirror);
+    if (!RT_PLANTED(no_repair)) {
+        copy_regions(mirror);
+    }
     for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
         struct drive_link *link = &mirror->links[i];
         while (link->state == LINK_READY && is_filling(link) && fill_next_slab(link)) {

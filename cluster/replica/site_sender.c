@@ -109,7 +109,7 @@ static bool may_send(const struct site *site)
 {
     const struct site_state *state = &site->state;
     bool passes_on = state->role == SITE_REPLICA && state->in.merged != 0 && !state->in.is_own;
-    return !state->out.paused && site->sender.halt[0] == 0 &&
+    return !RT_PLANTED(no_replication) && !state->out.paused && site->sender.halt[0] == 0 &&
            (state->role == SITE_PRIMARY || passes_on);
 }
 

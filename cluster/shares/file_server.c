@@ -103,7 +103,7 @@ static void keep_watch(struct rt *rt, void *context)
             heard = other;
             heard_at = rt_now(rt);
         }
-        bool is_silent = rt_now(rt) - heard_at >= TAKEOVER_NS;
+        bool is_silent = rt_now(rt) - heard_at >= TAKEOVER_NS && !RT_PLANTED(no_share_takeover);
         if (term != UNKNOWN && beat != UNKNOWN &&
             (is_own(server, term) ? server->hands_over && !is_silent : is_silent)) {
             RT_REACHED("the shares of a file server change their controller");

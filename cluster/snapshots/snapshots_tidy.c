@@ -199,7 +199,8 @@ RT_BLOCKS static void tidy(struct rt *rt, void *context)
     /* The tree stays open while a lease has only lapsed, and is closed when the VM leaves. */
     while (keeper->look_again && (keeper->tree != NULL || keeper_has_disks(keeper))) {
         /* Until the order that has the turn gives it up. */
-        if (has_to_rest(keeper) || mutex_take(rt, &keeper->turn, RT_FOREVER) != RT_OK) {
+        if (RT_PLANTED(no_merges) || has_to_rest(keeper) ||
+            mutex_take(rt, &keeper->turn, RT_FOREVER) != RT_OK) {
             (void)!rt_wait(rt, &keeper->turn.released, rt_now(rt) + REST_NS);
             continue;
         }

@@ -305,7 +305,8 @@ static void work(struct rt *rt, void *context);
 static void add_worker(struct storage_service *service)
 {
     struct rt_task *task = NULL;
-    if (service->idle == 0 && rt_spawn(service->rt, "storage", work, service, &task) == RT_OK) {
+    if (service->idle == 0 && !RT_PLANTED(no_requests) &&
+        rt_spawn(service->rt, "storage", work, service, &task) == RT_OK) {
         rt_detach(service->rt, task);
         service->idle++;
     }

@@ -192,7 +192,8 @@ RT_BLOCKS static void carry_out(struct rt *rt, void *context)
     struct vms_order *order = context;
     struct vms_vm *vm = order->operation.vm;
     (void)rt;
-    const char *why = vms_await_turn(&order->operation);
+    const char *why = RT_PLANTED(no_power_orders) ? REASON(WRONG_STATE, "not now")
+                                                  : vms_await_turn(&order->operation);
     struct ending ending = why != NULL ? refused(why) : verbs[order->verb].run(vm, order);
     vms_end(&order->operation);
     conclude(vm, order, ending);

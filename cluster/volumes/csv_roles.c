@@ -253,6 +253,9 @@ static bool needs_another_owner(const struct csv_volume *volume)
 {
     const struct csv_service *service = volume->service;
     const struct csv_role *role = &volume->role;
+    if (RT_PLANTED(no_new_coordinator) && role->owner != MEMBER_NONE) {
+        return false;
+    }
     return !csv_can_coordinate(volume, role->owner) ||
            (is_last_resort(service, role->owner) && role->backup == CSV_NO_BACKUP &&
             role->chosen_for != csv_topology(service) &&

@@ -125,6 +125,18 @@ RT_BLOCKS static enum rt_error renew_units(struct iscsi_array *array)
 
 /* ---- two controllers --------------------------------------------------------------------------------------------------------------------- */
 
+static bool has_lost_all_links(struct rt *rt)
+{
+    struct rt_nic_info nic;
+    uint32_t count = 0;
+    for (; rt_nic_info(rt, count, &nic) == RT_OK; count++) {
+        if (nic.up) {
+            return false;
+        }
+    }
+    return count > 0;
+}
+
 static const char *beat_key(uint32_t number)
 {
     return number == 0 ? "array/beat0" : "array/beat1";
@@ -194,7 +206,10 @@ RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
     struct rt *rt = array->rt;
     const struct iscsi_array_settings *settings = array->settings;
     rt_time patience = settings->takeover_ns > 0 ? settings->takeover_ns : TAKEOVER_NS;
-    enum rt_error err = beat(array);
+    /* One that nobody can reach gives no sign of life, and misses none. */
+    bool is_cut_off = has_lost_all_links(rt);
+    array->heard_at = is_cut_off ? rt_now(rt) : array->heard_at;
+    enum rt_error err = is_cut_off ? RT_OK : beat(array);
     uint32_t active = who_is_active(rt);
     bool is_mine = active == settings->number;
     /* One whose beats fail is the very one that the other takes over from. */
@@ -211,7 +226,8 @@ RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
         return hand_over(array);
     }
     bool is_offered = active == OFFERED_TO + settings->number;
-    if (!array->is_active && (is_mine || is_offered || rt_now(rt) - array->heard_at >= patience)) {
+    bool is_silent = rt_now(rt) - array->heard_at >= patience && !RT_PLANTED(no_array_takeover);
+    if (!array->is_active && (is_mine || is_offered || is_silent)) {
         return take_over(array);
     }
     return RT_OK;

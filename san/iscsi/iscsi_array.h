@@ -8,7 +8,7 @@
  *
  * An array has one controller, or two that see the same disks and share a store (that of the enclosure: their nodes' rt_store is the same). Both listen,
  * and both show all units; the target ports of the active one are active/optimized, those of the other in standby, and refuse what needs the medium. Who
- * is active stands in the store, and so does a sign of life of each.
+ * is active stands in the store, and so does a sign of life of each that has a link.
  *
  *  Y1. Nobody can log in before all units are there: an initiator never sees a part of them.
  *  Y2. The store says which controller is active, and that one alone reaches the disks: each request looks there in the moment in which it goes to the

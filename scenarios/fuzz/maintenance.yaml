@@ -2,7 +2,7 @@
 name: hosts are drained, rebooted and paused
 ranges:
   count: 3..4
-  memory: [16MiB, 3MiB]
+  memory: [16MiB, 6MiB]
   vms: [migrate, fail-over, wait]
   quorum: [static, dynamic]
 networks: {lan: {rate: 100Mbit/s, delay: 1ms}}

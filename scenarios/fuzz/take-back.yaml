@@ -20,13 +20,13 @@ timeline:
   - {at: 5s, replicate: {vm: db, do: pause, side: replica}}
   - {at: 8s, replicate: {vm: db, do: resume, side: replica}}
   - {at: 25s, replicate: {vm: db, do: damage, point: 2}}
-  - {at: 26s, fail-over: {vm: db, how: test, point: 2, for: 1s}}
+  - {at: 26s, fail-over: {vm: db, how: test, point: 2, for: 1s}, as: vain-test}
   - {at: 28s, power: {machine: db, do: power-off}}
   - {at: 29s, fail-over: {vm: db, how: unplanned}}
   - {at: 32s, power: {machine: db, do: power-off}}
   - {at: 33s, fail-over: {vm: db, how: unplanned, to: office}}
   - {at: 35s, replicate: {vm: db, do: reverse}}
   - {at: 38s, fail-over: {vm: db, how: planned}}
-  - {at: 39s, fail-over: {vm: db, how: unplanned}} # refused, for the VM still runs
+  - {at: 39s, fail-over: {vm: db, how: unplanned}, as: vain-failover} # refused, for the VM still runs
 end: {at: 40s}
 expect: [db.state != paused]

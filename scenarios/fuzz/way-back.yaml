@@ -25,6 +25,6 @@ timeline:
   - {at: 39s, fail-over: {vm: db, how: unplanned, point: $point}}
   - {at: 43s, replicate: {vm: db, do: reverse}}
   - {at: 48s, fail-over: {vm: db, how: planned}}
-  - {at: 50s, fail-over: {vm: db, how: unplanned}} # refused, for the VM still runs
+  - {at: 50s, fail-over: {vm: db, how: unplanned}, as: vain-failover} # refused, for the VM still runs
 end: {at: 52s}
 expect: [db.state != paused, db.ledger.damaged == 0]

@@ -62,6 +62,7 @@
     ROW(workload) \
     ROW(replace_disk) \
     ROW(burst) \
+    ROW(checkup) \
     /* end of the table */
 /* clang-format on */
 

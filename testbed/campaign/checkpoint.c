@@ -14,7 +14,8 @@ struct checkpoint checkpoint_open(struct scenario *scenario, struct run_options 
     if (scenario == NULL) {
         return (struct checkpoint){0};
     }
-    scenario_make_room(scenario, ROOM_ITEMS + (ROOM_DRAINS * scenario->vm_count));
+    scenario_make_room(scenario,
+                       scenario->item_room + ROOM_ITEMS + (ROOM_DRAINS * scenario->vm_count));
     options.scenario = scenario;
     return (struct checkpoint){.scenario = scenario, .run = run_new(&options, why, sizeof why)};
 }

@@ -22,6 +22,9 @@ static bool is_taken(const struct fuzz *fuzz, const char *folder)
 {
     for (const struct fuzz_subject *subject = fuzz->subjects; subject != NULL;
          subject = subject->next) {
+        if (subject->unjudged_folder != NULL && strcmp(subject->unjudged_folder, folder) == 0) {
+            return true;
+        }
         for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
             if (each->folder != NULL && strcmp(each->folder, folder) == 0) {
                 return true;
@@ -32,7 +35,8 @@ static bool is_taken(const struct fuzz *fuzz, const char *folder)
 }
 
 /* As in "findings/cluster-seed1-plan17". */
-static const char *folder_name(struct fuzz *fuzz, const struct fuzz_subject *subject, uint64_t plan)
+static const char *folder_name(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                               const char *suffix)
 {
     struct arena *arena = &fuzz->arena;
     const char *base = basename(subject->file);
@@ -41,8 +45,8 @@ static const char *folder_name(struct fuzz *fuzz, const struct fuzz_subject *sub
     if (subject->cell_number > 0) {
         stem = arena_print(arena, "%s-cell%u", stem, subject->cell_number);
     }
-    const char *name = arena_print(arena, "%s/%s-seed%" PRIu64 "-plan%" PRIu64,
-                                   fuzz->options.artifacts, stem, subject->rules.seed, plan);
+    const char *name = arena_print(arena, "%s/%s-seed%" PRIu64 "-%s", fuzz->options.artifacts, stem,
+                                   subject->rules.seed, suffix);
     const char *folder = name;
     for (uint32_t i = 2; is_taken(fuzz, folder); i++) {
         folder = arena_print(arena, "%s-%u", name, i);
@@ -134,6 +138,7 @@ const struct fuzz_finding *finding_note(struct fuzz *fuzz, struct fuzz_subject *
         .picks = trial->plan.picks,
         .count = 1,
         .faults = trial->plan.count,
+        .injected = trial->plan.count + trial->plan.ending_items,
         .known = test_baseline_knows(fuzz->options.baseline, subject->name, signature),
     };
     if (trial->text == NULL) {
@@ -144,11 +149,22 @@ const struct fuzz_finding *finding_note(struct fuzz *fuzz, struct fuzz_subject *
                                          .set_count = fuzz->options.load.set_count});
         return finding;
     }
-    finding->folder = folder_name(fuzz, subject, plan);
+    finding->folder = folder_name(fuzz, subject, arena_print(&fuzz->arena, "plan%" PRIu64, plan));
     (void)durable_name_make_folder(finding->folder, 0777); /* writing the file reports a failure */
     remove_stale(fuzz, finding, trial->text);
     write_scenario(fuzz, finding, "plan.yaml", "", trial->text);
     return finding;
+}
+
+void finding_keep_unjudged(struct fuzz *fuzz, struct fuzz_subject *subject, const char *kind,
+                           const char *text)
+{
+    if (subject->unjudged_folder == NULL) {
+        subject->unjudged_folder = folder_name(fuzz, subject, "unjudged");
+        (void)durable_name_make_folder(subject->unjudged_folder, 0777);
+    }
+    fuzz->write_failed |= !output_write_text(
+        arena_print(&fuzz->arena, "%s/%s.yaml", subject->unjudged_folder, kind), text);
 }
 
 static void write_passing(struct fuzz *fuzz, const struct fuzz_finding *finding, const char *text)
@@ -188,7 +204,11 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
         write_passing(fuzz, finding, text);
     }
     finding->verdict = result->verdict;
-    finding->faults = sketch->injected;
+    finding->faults = finding->injected = sketch->injected;
+    for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
+        finding->faults -=
+            yaml_tree_get(item, "checkup") != NULL || yaml_tree_get(item, "stop") != NULL;
+    }
     finding->minimal = result->complete;
     finding->items = finding->minimal ? item_lines(&fuzz->arena, sketch) : NULL;
     write_scenario(fuzz, finding, "minimal.yaml", notes, sketch_text(sketch));
@@ -202,7 +222,7 @@ void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
         return;
     }
     struct sketch sketch;
-    sketch_from_text(&sketch, finding->text, finding->faults);
+    sketch_from_text(&sketch, finding->text, finding->injected);
     struct shrink_result result = shrink(&fuzz->runner, &sketch, &subject->worlds, finding->picks,
                                          &finding->verdict, &subject->rules);
     booted_close(&fuzz->runner); /* a recording begins at time 0 */
@@ -234,7 +254,7 @@ void finding_confirm(struct fuzz *fuzz, const struct fuzz_subject *subject,
         return;
     }
     struct sketch sketch;
-    sketch_from_text(&sketch, finding->text, finding->faults);
+    sketch_from_text(&sketch, finding->text, finding->injected);
     sketch_set(&sketch, "scale", "1");
     booted_close(&fuzz->runner);
     fuzz->runner.cpu_limit = subject->cpu_limit * (double)subject->scale;

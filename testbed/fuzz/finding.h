@@ -15,5 +15,8 @@ void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
 /* Runs the scenario of a scaled finding at full size, and sets `full_size`. Blocks. */
 void finding_confirm(struct fuzz *fuzz, const struct fuzz_subject *subject,
                      struct fuzz_finding *finding);
+/* Writes a plan that was not fully judged, and is no finding, as KIND.yaml. */
+void finding_keep_unjudged(struct fuzz *fuzz, struct fuzz_subject *subject, const char *kind,
+                           const char *text);
 
 #endif

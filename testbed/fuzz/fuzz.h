@@ -30,6 +30,7 @@ struct fuzz_finding {
     const char *text;      /* of that file, or NULL */
     const char *repeat;    /* the command that runs it */
     uint32_t faults;       /* injected into it */
+    uint32_t injected;     /* those, and the items of its ending */
     const char *items;     /* those faults, each a line; NULL unless it is minimal */
     const char *explain;   /* the command that explains it, or NULL */
     const char *full_size; /* what came of `file` with --confirm, in words; or NULL */
@@ -64,6 +65,9 @@ struct fuzz_subject {
     uint64_t ended_early; /* of those plans */
     /* Plans that went without the expectations which the scenario has. */
     uint64_t without_expectations;
+    uint64_t checked,
+        fully_checked; /* plans that passed with a checkup, and with one that needed no excuse */
+    const char *unjudged_folder; /* NULL: no such plan was kept */
     uint64_t injected[CATALOG_ROWS_MAX];
     uint64_t judged[ORACLES]; /* in so many plans */
     double cpu_limit;         /* for each run, in seconds */

@@ -10,11 +10,19 @@
 #include <stdlib.h>
 
 const char *const fuzz_json_kinds[FEATURE_KINDS] = {
-    [FEATURE_PROBE] = "probes",   [FEATURE_RECORD] = "records",
-    [FEATURE_STATE] = "states",   [FEATURE_TRANSITION] = "transitions",
-    [FEATURE_DEPTH] = "depths",   [FEATURE_WORLD] = "ranges",
-    [FEATURE_POINT] = "points",   [FEATURE_UNREACHED] = "unreached",
+    [FEATURE_PROBE] = "probes",
+    [FEATURE_RECORD] = "records",
+    [FEATURE_STATE] = "states",
+    [FEATURE_TRANSITION] = "transitions",
+    [FEATURE_DEPTH] = "depths",
+    [FEATURE_WORLD] = "ranges",
+    [FEATURE_POINT] = "points",
+    [FEATURE_UNREACHED] = "unreached",
     [FEATURE_REMARK] = "remarks",
+    [FEATURE_ORDER] = "orders",
+    [FEATURE_FAILURE] = "single_failures",
+    [FEATURE_EXCUSE] = "excuses",
+    [FEATURE_UNJUDGED] = "unjudged",
 };
 
 static void set_count(json_t *object, const char *key, uint64_t count)
@@ -132,6 +140,8 @@ static json_t *subject_json(const struct fuzz_subject *subject)
     report_json_scaled(object, subject->scale, NULL);
     set_count(object, "bred", subject->bred);
     set_count(object, "ended_early", subject->ended_early);
+    set_count(object, "checked", subject->checked);
+    set_count(object, "fully_checked", subject->fully_checked);
     set_count(object, "failed", subject->failed);
     set_count(object, "unknown", subject->unknown);
     set_count(object, "with_needs", subject->with_needs);

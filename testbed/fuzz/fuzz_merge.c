@@ -116,7 +116,7 @@ static void merge_finding(struct reader *r, struct fuzz_subject *subject, const 
     next.seed = number_at(r, has(object, "seed") ? object : r->document, "seed", INT64_MAX);
     next.plan = number_at(r, object, "plan", COUNT_MAX);
     next.count = number_at(r, object, "count", COUNT_MAX);
-    next.faults = (uint32_t)number_at(r, object, "faults", PLAN_FAULTS_MAX);
+    next.faults = (uint32_t)number_at(r, object, "faults", PLAN_FAULTS_MAX + ENDING_LOSSES_MAX);
     next.file = text_at(r, object, "file");
     next.repeat = text_at(r, json_object_get(object, "repeat"), "command");
     next.explain = optional_text(r, object, "explain");
@@ -323,6 +323,8 @@ static void merge_subject(struct reader *r, const json_t *object)
         (subject->out_of_time || optional_count(r, object, "status") == COMMAND_UNKNOWN);
     subject->bred += optional_count(r, object, "bred");
     subject->ended_early += optional_count(r, object, "ended_early");
+    subject->checked += optional_count(r, object, "checked");
+    subject->fully_checked += optional_count(r, object, "fully_checked");
     subject->with_needs += optional_count(r, object, "with_needs");
     subject->without_expectations += optional_count(r, object, "without_expectations");
     subject->failed += number_at(r, object, "failed", plans);

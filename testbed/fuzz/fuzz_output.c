@@ -4,6 +4,7 @@
 #include "testbed/campaign/command_status.h"
 #include "testbed/campaign/junit.h"
 #include "testbed/campaign/test_suite.h"
+#include "testbed/fuzz/fuzz_evidence.h"
 #include "testbed/language/scale.h"
 #include "words/report_text.h"
 #include "words/terminal.h"
@@ -111,6 +112,11 @@ static void print_faults(const struct fuzz_subject *subject)
     }
 }
 
+static void print_line(FILE *out, const char *text)
+{
+    terminal_print(out, "      %s\n", text);
+}
+
 void fuzz_output_subject(const struct fuzz_subject *subject)
 {
     int status = fuzz_subject_status(subject);
@@ -141,6 +147,7 @@ void fuzz_output_subject(const struct fuzz_subject *subject)
     if (fuzz_output_has_servers(subject)) {
         print_faults(subject);
     }
+    fuzz_evidence_tell(subject, stdout, print_line);
     print_reach(&subject->coverage);
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         print_finding(each);
@@ -208,6 +215,12 @@ static void put_finding(FILE *out, const struct fuzz_subject *subject,
     fprintf(out, "</%s>\n    </testcase>\n", element);
 }
 
+static void put_line(FILE *out, const char *text)
+{
+    junit_text(out, text);
+    fputc('\n', out);
+}
+
 static void put_subject(FILE *out, const struct fuzz_subject *subject, uint32_t id)
 {
     struct junit_counts counts = {.seconds = subject->wall_seconds};
@@ -239,7 +252,9 @@ static void put_subject(FILE *out, const struct fuzz_subject *subject, uint32_t 
         }
         fputs("</testcase>\n", out);
     }
-    fputs(JUNIT_CLOSE_SUITE, out);
+    fputs("    <system-out>", out);
+    fuzz_evidence_tell(subject, out, put_line);
+    fputs("</system-out>\n    <system-err/>\n  </testsuite>\n", out);
 }
 
 bool fuzz_output_junit(const void *context, FILE *out)

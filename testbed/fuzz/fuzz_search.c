@@ -6,6 +6,7 @@
 #include "testbed/campaign/jobs.h"
 #include "testbed/campaign/wall_clock.h"
 #include "testbed/fuzz/finding.h"
+#include "testbed/fuzz/fuzz_evidence.h"
 #include "testbed/fuzz/plans/schedule.h"
 #include "testbed/fuzz/trials/booted.h"
 #include "words/terminal.h"
@@ -143,10 +144,7 @@ static void take_coverage(struct search *search, const struct draft *draft,
         struct sighting sighting;
         memcpy(&sighting, trial->sightings + (i * sizeof sighting), sizeof sighting);
         coverage_note(&subject->coverage, &sighting, draft->number,
-                      fertile && sighting.kind != FEATURE_UNREACHED &&
-                              sighting.kind != FEATURE_REMARK
-                          ? &trial->plan
-                          : NULL);
+                      fertile && sighting.kind < FEATURE_UNREACHED ? &trial->plan : NULL);
     }
     for (uint32_t i = 0; i < subject->worlds.range_count; i++) {
         world_feature(subject, i, trial->plan.picks.of[i])->plans++;
@@ -191,6 +189,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     for (uint32_t i = 0; i < ORACLES; i++) {
         subject->judged[i] += trial->verdict.judged[i];
     }
+    fuzz_evidence_note(search->fuzz, subject, trial);
     uint64_t number = search->drafts[index]->number;
     bool unexpected = failed && !finding_note(search->fuzz, subject, number, trial)->known;
     search->over = unexpected && search->fuzz->options.fail_fast;

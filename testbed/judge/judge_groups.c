@@ -546,6 +546,12 @@ const struct second_copy *judge_second_copies(const struct judge *judge)
     return state_of(judge)->seconds;
 }
 
+bool judge_node_is_paused(const struct judge *judge, uint32_t node)
+{
+    const struct state *state = judge_facts(judge, &facts_groups);
+    return state->pauses[node].is_paused;
+}
+
 const struct own_move *judge_own_moves(const struct judge *judge)
 {
     return state_of(judge)->moves;

@@ -71,4 +71,7 @@ struct own_move {
 };
 const struct own_move *judge_own_moves(const struct judge *judge);
 
+/* Whether the node is a member that is to get no VMs. */
+bool judge_node_is_paused(const struct judge *judge, uint32_t node);
+
 #endif

@@ -57,6 +57,8 @@ struct action {
     /* Before any `check`: says which disks it changes (testbed/language/rules/layout_rules.h). */
     void (*declare)(struct scenario *scenario, const struct scenario_item *item,
                     struct diagnostics *diagnostics);
+    /* After all rules, if they found no error: appends the items that it may fire itself. */
+    void (*add_steps)(struct scenario *scenario, uint32_t item, struct diagnostics *diagnostics);
     /* Its properties besides `start` and `end`, and those that it shares with its family. */
     const struct property_set *properties, *common_properties;
     /* It changes a lasting setting, so at 0s `orrery validate` takes it for configuration. */

@@ -184,7 +184,11 @@
          "The machines were real processes, so the run does not repeat.", .detail = true)          \
     KIND(RUN_MIRROR_CHECKED, mirror_checked, "mirror.checked", FIELD(wrong, FLAG),                 \
          "The drives of a mirror were found to break one of its rules; or, at the end of the "     \
-         "run, to have kept all.", .text = "what is wrong")
+         "run, to have kept all.", .text = "what is wrong")                                        \
+    KIND(RUN_CHECKUP, checkup_result, "checkup.result",                                            \
+         FIELD(held, COUNT) FIELD(failed, FLAG) FIELD(excuses, NUMBER),                            \
+         "A checkup has ended, and so many of its demands held. `excuses` has a bit for each "     \
+         "reason for which it left one out.", .text = "what is wrong")
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

@@ -43,6 +43,9 @@ uint32_t scenario_next_listed(const struct scenario *scenario, uint32_t item)
     while (item < scenario->item_count && scenario->timeline[item].of_drain) {
         item += scenario->vm_count;
     }
+    while (item < scenario->item_count && scenario->timeline[item].of_checkup) {
+        item++;
+    }
     return item;
 }
 
@@ -368,7 +371,8 @@ void scenario_check(const struct scenario *scenario)
         SIM_ASSERT(item->trigger != SCENARIO_AT || item->at_ns >= 0);
         SIM_ASSERT(!item->of_drain || i == scenario->timeline[item->drain].action.drain.first_move +
                                                item->action.migrate.vm);
-        SIM_ASSERT(item->of_drain == (item->trigger == SCENARIO_TRIGGER_UNSET));
+        SIM_ASSERT((item->of_drain || item->of_checkup) ==
+                   (item->trigger == SCENARIO_TRIGGER_UNSET));
         SIM_ASSERT(!scenario_action_moves_many(item->kind) || item->action.drain.to.count > 0);
     }
     for (uint32_t i = 0; i < scenario->expect_count; i++) {

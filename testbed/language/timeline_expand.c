@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/assert.h"
+#include "testbed/language/action.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/part_names.h"
 
@@ -109,6 +110,19 @@ static void add_sweep_item(struct scenario *scenario)
     };
 }
 
+uint32_t timeline_step_count(const struct scenario *scenario)
+{
+    return scenario->vm_count == 0 ? 0
+                                   : (TIMELINE_STEPS_OF_VM * scenario->vm_count) +
+                                         (TIMELINE_STEPS_OF_GROUP * (scenario->cluster_count + 1));
+}
+
+static uint64_t steps_of(const struct scenario *scenario, const struct scenario_item *written,
+                         uint64_t repetitions)
+{
+    return action_of(written)->add_steps != NULL ? repetitions * timeline_step_count(scenario) : 0;
+}
+
 static void add_items(struct scenario *scenario, const struct scenario_item *written,
                       uint32_t repetitions)
 {
@@ -120,6 +134,9 @@ static void add_items(struct scenario *scenario, const struct scenario_item *wri
     for (uint32_t i = 0; i < moves; i++) {
         scenario->timeline[scenario->item_count++].of_drain = true;
     }
+    for (uint64_t i = 0; i < steps_of(scenario, written, repetitions); i++) {
+        scenario->timeline[scenario->item_count++].of_checkup = true;
+    }
 }
 
 void timeline_expand(struct scenario *scenario, struct diagnostics *diagnostics)
@@ -128,6 +145,7 @@ void timeline_expand(struct scenario *scenario, struct diagnostics *diagnostics)
     uint32_t *repetitions = arena_alloc(arena, scenario->written_count * sizeof(*repetitions));
     uint32_t total = 0;
     uint32_t drains = 0;
+    uint64_t steps = 0;
     for (uint32_t i = 0; i < scenario->written_count; i++) {
         const struct scenario_item *item = &scenario->written[i];
         repetitions[i] = repetitions_of(item, diagnostics);
@@ -135,6 +153,15 @@ void timeline_expand(struct scenario *scenario, struct diagnostics *diagnostics)
             diagnostics_error(diagnostics, item->source->place,
                               "more items than a timeline may have (%u, repetitions counted)",
                               TIMELINE_ITEMS_MAX);
+            diagnostics_give_up(diagnostics);
+            return;
+        }
+        steps += steps_of(scenario, item, repetitions[i]);
+        if (steps > TIMELINE_MOVES_MAX) {
+            diagnostics_error(diagnostics, item->source->place,
+                              "more checkups than a timeline with %u VMs may have (%u)",
+                              scenario->vm_count,
+                              TIMELINE_MOVES_MAX / timeline_step_count(scenario));
             diagnostics_give_up(diagnostics);
             return;
         }
@@ -149,7 +176,7 @@ void timeline_expand(struct scenario *scenario, struct diagnostics *diagnostics)
         diagnostics_give_up(diagnostics);
         return;
     }
-    total += drains * scenario->vm_count;
+    total += (drains * scenario->vm_count) + (uint32_t)steps;
     name_written(scenario);
     scenario->timeline = arena_alloc(arena, (total + 1) * sizeof(scenario->timeline[0]));
     for (uint32_t i = 0; i < scenario->written_count; i++) {

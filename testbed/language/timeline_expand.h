@@ -19,7 +19,13 @@
 
 #define TIMELINE_REPETITIONS_MAX 10000u
 #define TIMELINE_ITEMS_MAX       100000u
-#define TIMELINE_MOVES_MAX       65536u /* of all drains and returns */
+#define TIMELINE_MOVES_MAX                                                                         \
+    65536u /* of all drains and returns; likewise the steps of all checkups */
+
+/* Behind the repetitions of a checkup come the orders that each may give (testbed/checkup/steps.h). */
+#define TIMELINE_STEPS_OF_VM    4U
+#define TIMELINE_STEPS_OF_GROUP 12U
+uint32_t timeline_step_count(const struct scenario *scenario);
 
 /* Fills scenario.timeline from scenario.written, and names what has no name. The moves of drains get only their places. */
 void timeline_expand(struct scenario *scenario, struct diagnostics *diagnostics);

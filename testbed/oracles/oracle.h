@@ -7,6 +7,7 @@
 #ifndef ORRERY_TESTBED_ORACLE_H
 #define ORRERY_TESTBED_ORACLE_H
 
+#include "testbed/judge/excuses.h"
 #include "testbed/judge/readings.h"
 #include "testbed/oracles/oracles.h"
 
@@ -47,8 +48,8 @@ __attribute__((format(printf, 4, 5))) void oracle_check(struct oracle_run *oracl
                                                         bool holds, const char *format, ...);
 /* Counts a judgement only if it holds, and returns that. For a text whose figures cost time. */
 bool oracle_passes(struct oracle_run *oracle, bool holds);
-/* It turns out that it could not judge: it says unknown, whatever it has found. */
-void oracle_withdraw(struct oracle_run *oracle);
+/* For something that would fail it: notes the excuse if that `applies`, and returns whether it does. */
+bool oracle_excuses(struct oracle_run *oracle, enum excuse excuse, bool applies);
 bool oracle_is(const struct oracle_run *oracle, enum oracle which);
 /* The state of a tracker, or of another oracle. Not from `open`. */
 const void *oracle_state_of(const struct oracle_run *oracle, const struct oracle_row *row);

@@ -61,7 +61,6 @@
     ROW(standing_hosts) \
     ROW(standing_snapshots) \
     ROW(standing_refusals) \
-    ROW(whole_clusters) \
     ROW(restraints) \
     ROW(idle_memory) \
     ROW(touches) \

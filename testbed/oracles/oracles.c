@@ -85,11 +85,11 @@ void oracle_check(struct oracle_run *oracle, sim_time now, bool holds, const cha
     }
 }
 
-void oracle_withdraw(struct oracle_run *oracle)
+bool oracle_excuses(struct oracle_run *oracle, enum excuse excuse, bool applies)
 {
-    oracle->verdict.held = TRUTH_UNKNOWN;
-    oracle->verdict.judged = 0;
-    oracle->verdict.what[0] = '\0';
+    (oracle->whole != NULL ? oracle->whole : oracle)->verdict.excuses |= (uint32_t)applies
+                                                                         << excuse;
+    return applies;
 }
 
 bool oracle_is(const struct oracle_run *oracle, enum oracle which)
@@ -222,7 +222,8 @@ void oracles_blind(struct oracles *oracles, enum oracle oracle)
     struct oracle_run *run = &oracles->runs[oracle];
     run->is_blind = true;
     if (run->verdict.held == TRUTH_TRUE) {
-        oracle_withdraw(run);
+        run->verdict.held = TRUTH_UNKNOWN;
+        run->verdict.judged = run->verdict.judged_ms = 0;
     }
 }
 

@@ -1,7 +1,9 @@
 #include "testbed/report/report.h"
 
 #include "sim/assert.h"
+#include "testbed/judge/excuses.h"
 #include "testbed/judge/judge_pcs.h"
+#include "testbed/language/action.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_images.h"
@@ -49,6 +51,19 @@ uint32_t run_result_missed_call(const struct run_result *result)
     return SIM_NONE;
 }
 
+static bool has_unfinished_checkup(const struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    const char *how = NULL;
+    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+        if (action_is(&scenario->timeline[i], checkup) &&
+            judge_action_end(result->judge, i, &how) == SIM_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void run_result_decide(struct run_result *result)
 {
     bool judged = false, failed = false, unknown = false;
@@ -68,7 +83,8 @@ void run_result_decide(struct run_result *result)
         failed = failed || expectation.held == TRUTH_FALSE;
         unknown = unknown || expectation.held == TRUTH_UNKNOWN;
     }
-    unknown = unknown || run_result_missed_call(result) != SIM_NONE;
+    unknown =
+        unknown || run_result_missed_call(result) != SIM_NONE || has_unfinished_checkup(result);
     if (failed && result->failed_by[0] == 0) {
         result->failed_by = "expectation";
     }
@@ -547,6 +563,31 @@ void report_add_oracle(struct report_text *text, const struct oracle_verdict *ve
                verdict->what, verdict->meaning);
 }
 
+/* The oracles that had something to judge, with what limited them. */
+static void print_judged(const struct text_page *page)
+{
+    struct report_text text = {0};
+    for (uint32_t i = 0; i < ORACLES; i++) {
+        struct oracle_verdict verdict;
+        oracles_verdict(page->result->oracles, (enum oracle)i, &verdict);
+        if (verdict.held == TRUTH_UNKNOWN || verdict.part_of != NULL) {
+            continue;
+        }
+        report_add(&text, "%s%s", text.length > 0 ? ", " : "", verdict.name);
+        if (verdict.due_ms > 0) {
+            report_add(&text, " for %u%% of the time",
+                       (unsigned)report_percent(verdict.judged_ms, verdict.due_ms));
+        }
+        if (verdict.excuses != 0) {
+            report_add(&text, " (excused: ");
+            excuses_add_names(&text, verdict.excuses);
+            report_add(&text, ")");
+        }
+    }
+    fputs("\njudged  ", page->out);
+    report_wrap(page->out, EXPECT_INDENT, EXPECT_INDENT, text.bytes);
+}
+
 static void print_oracles(const struct text_page *page)
 {
     bool judged = false, space = false;
@@ -572,6 +613,8 @@ static void print_oracles(const struct text_page *page)
         fputs("\noracle  ", page->out);
         print_word(page, doubtful, "unknown");
         fputs("  none of them had anything to check\n", page->out);
+    } else if (page->result->verbose) {
+        print_judged(page);
     }
 }
 

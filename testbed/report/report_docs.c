@@ -72,6 +72,12 @@ static const struct report_field oracle_fields[] = {
     {"part_of", FIELD_TEXT, "the oracle that counts its checks too, and fails with it", NULL, true},
     {"verdict", FIELD_VERDICT, "`unknown` if it had nothing to check", NULL, false},
     {"judged", FIELD_INTEGER, "number of checks made", NULL, false},
+    {"judged_percent", FIELD_INTEGER,
+     "of `bystander`: the share that it judged of the time in which no fault or order was aimed at "
+     "a VM or its node",
+     NULL, true},
+    {"excuses", FIELD_TEXTS, "the [excuses](checkup.md#excuses) without which it would have failed",
+     NULL, true},
     {"at_ns", FIELD_INTEGER, "time of the first violation", NULL, true},
     {"what", FIELD_TEXT, "description of the violation", NULL, true},
     {0},

@@ -525,7 +525,7 @@ static void tell_item(const struct teller *teller, uint32_t item)
         return;
     }
     bool began = judge_action_start(teller->judge, item) != SIM_NEVER;
-    if (!began && i->of_drain) {
+    if (!began && (i->of_drain || i->of_checkup)) {
         return; /* a VM that it did not move, and said why */
     }
     if (!began && i->trigger == SCENARIO_CALL) {
@@ -599,7 +599,7 @@ static bool is_missed_move(const struct teller *teller, uint32_t item)
 {
     const struct scenario_item *own = &teller->scenario->timeline[item];
     bool many = scenario_action_moves_many(own->kind);
-    if (own->of_drain || !(many || scenario_action_moves_one(own->kind))) {
+    if (own->of_drain || own->of_checkup || !(many || scenario_action_moves_one(own->kind))) {
         return false;
     }
     if (judge_action_start(teller->judge, item) == SIM_NEVER) {

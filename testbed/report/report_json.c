@@ -1,5 +1,6 @@
 /* The report as a JSON document; its fields stand in testbed/report/report_docs.c. */
 #include "sim/assert.h"
+#include "testbed/judge/excuses.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/language/action.h"
 #include "testbed/language/part_names.h"
@@ -239,6 +240,17 @@ static json_t *expectations_json(const struct run_result *result)
     return array;
 }
 
+static json_t *excuses_json(uint32_t set)
+{
+    json_t *names = json_array();
+    for (uint32_t i = 0; i < EXCUSES; i++) {
+        if ((set >> i & 1U) != 0) {
+            append(names, json_string(excuse_table[i].name));
+        }
+    }
+    return names;
+}
+
 static json_t *oracles_json(const struct run_result *result)
 {
     json_t *array = json_array();
@@ -252,6 +264,13 @@ static json_t *oracles_json(const struct run_result *result)
         }
         set_text(object, "verdict", verdict_word(verdict.held));
         set_integer(object, "judged", verdict.judged);
+        if (verdict.due_ms > 0) {
+            set_integer(object, "judged_percent",
+                        report_percent(verdict.judged_ms, verdict.due_ms));
+        }
+        if (verdict.excuses != 0) {
+            json_object_set_new(object, "excuses", excuses_json(verdict.excuses));
+        }
         if (verdict.held == TRUTH_FALSE) {
             set_integer(object, "at_ns", (uint64_t)verdict.at);
             set_text(object, "what", verdict.what);

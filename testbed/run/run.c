@@ -404,6 +404,14 @@ static bool is_under_way(const void *judge, uint32_t item)
            (!own->of_drain || judge_action_start(judge, item) != SIM_NEVER);
 }
 
+/* The judge goes on watching the conditions of items that have ended. */
+static bool is_always_needed(const void *judge, uint32_t item)
+{
+    (void)judge;
+    (void)item;
+    return true;
+}
+
 static bool can_grow(const struct run *run, const struct scenario *load, uint32_t first_new,
                      enum scenario_growth growth)
 {
@@ -412,7 +420,7 @@ static bool can_grow(const struct run *run, const struct scenario *load, uint32_
 }
 
 static bool grow(struct run *run, struct scenario *scenario, struct scenario *load,
-                 uint32_t first_new)
+                 uint32_t first_new, bool (*is_needed)(const void *judge, uint32_t item))
 {
     SIM_ASSERT(scenario == run->options.scenario);
     uint32_t first = scenario->item_count;
@@ -422,9 +430,9 @@ static bool grow(struct run *run, struct scenario *scenario, struct scenario *lo
         if (divided == NULL) {
             return false;
         }
-        scenario_grow(run->divided, divided, first_new, is_under_way, run->judge);
+        scenario_grow(run->divided, divided, first_new, is_needed, run->judge);
     }
-    scenario_grow(scenario, load, first_new, is_under_way, run->judge);
+    scenario_grow(scenario, load, first_new, is_needed, run->judge);
     world_add_items(run->world, first);
     judge_add_items(run->judge, first);
     oracles_add_items(run->oracles, first);
@@ -439,7 +447,7 @@ bool run_grow(struct run *run, struct scenario *scenario, struct scenario *load,
     return can_grow(run, load, first_new, run->driven != NULL ? GROWTH_REAL : GROWTH_SIMULATED) &&
            (run->driven == NULL ||
             run->options.driver->admit(run->driven, load, why, why_capacity)) &&
-           grow(run, scenario, load, first_new);
+           grow(run, scenario, load, first_new, is_under_way);
 }
 
 bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer)
@@ -451,7 +459,7 @@ bool run_branch(struct run *run, struct scenario *scenario, struct scenario *lon
     for (uint32_t i = scenario->item_count; i < longer->item_count && can; i++) {
         can = timeline_can_add(run->timeline, &longer->timeline[i]);
     }
-    if (!can || !grow(run, scenario, longer, scenario->item_count)) {
+    if (!can || !grow(run, scenario, longer, scenario->item_count, is_always_needed)) {
         return false;
     }
     timeline_calls_wind_down(run->timeline);

@@ -101,7 +101,7 @@ void run_halt(struct run *run);
  * (testbed/language/scenario_growth.h), or with a message where its driver refuses them. A driver takes only whole loads. */
 SIM_CHECKED bool run_grow(struct run *run, struct scenario *scenario, struct scenario *load,
                           uint32_t first_new, char *why, size_t why_capacity);
-/* As run_grow after the first run_go, but for the last time, and to the end of `longer`, which differs only in its times. Its items may wait for conditions and calls. */
+/* As run_grow after the first run_go, but no run_grow may follow, and to the end of `longer`, which differs only in its times. Its items may wait for conditions and calls. */
 SIM_CHECKED bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer);
 /* Counts the calls of node software from now on; run_branch needs them from time 0. Borrowed. */
 struct call_census *run_calls(struct run *run);

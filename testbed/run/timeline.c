@@ -96,7 +96,7 @@ static void look_for_end(void *context)
         if (item->called_off || (!item->fired && is_swept(timeline, i))) {
             continue; /* a point that never comes keeps nobody waiting */
         }
-        if (!item->fired && !scenario->timeline[i].of_drain) {
+        if (!item->fired && scenario->timeline[i].trigger != SCENARIO_TRIGGER_UNSET) {
             return;
         }
         if (!item->fired) {
@@ -500,7 +500,7 @@ static bool branch_item(struct timeline_item *item, const struct timeline_branch
     struct sim *sim = item->timeline->world->sim;
     const struct scenario_item *written = timeline_scenario_item(item);
     bool is_fault = written->kind == SCENARIO_FAULT,
-         waits = !item->fired && !item->called_off && !written->of_drain;
+         waits = !item->fired && !item->called_off && written->trigger != SCENARIO_TRIGGER_UNSET;
     sim_time now = sim_now(sim), due = sim_event_time(sim, item->event);
     if (waits && (branch->calls_off_all || (is_fault && branch->calls_off_faults))) {
         item->called_off = true;

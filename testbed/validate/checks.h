@@ -133,6 +133,8 @@ void check_sites(struct validator *v);
 void check_replica_memory(struct validator *v);
 void check_replica_space(struct validator *v);
 void check_replica_line(struct validator *v);
+/* check_failures.c */
+void check_single_failures(struct validator *v);
 /* check_losses.c */
 /* The set of members that have quorum once the cluster has got over a fault, which is given in YAML. */
 uint32_t survivors_of(struct validator *v, const char *fault);

@@ -55,8 +55,12 @@ static void derive(const void *context, struct arena *arena, struct yaml_node *r
     const struct derivation *derivation = context;
     const struct trial_plan *plan = &derivation->plan;
     setup_keep_steps(root, plan->last_step);
-    setup_remove_key(root, "vms", "guest");
-    if (plan->last_step >= STEP_VMS) {
+    if (plan->with_load) {
+        trial_keep_load(derivation->v, arena, root, diagnostics);
+    } else {
+        setup_remove_key(root, "vms", "guest");
+    }
+    if (plan->last_step >= STEP_VMS && !plan->with_load) {
         trial_add_demands(derivation->v, plan->growth != NULL ? plan->growth->percent : 0, arena,
                           root, diagnostics);
     }
@@ -79,18 +83,24 @@ static void derive(const void *context, struct arena *arena, struct yaml_node *r
     if (plan->vm != NULL) {
         yaml_set(arena, diagnostics, root, arena_print(arena, "vms." TEST_VM "={%s}", plan->vm));
     }
-    if (plan->action == NULL) {
+    if (plan->action == NULL && plan->items == NULL) {
         return;
     }
     if (yaml_tree_get(root, "timeline") == NULL) {
         yaml_set(arena, diagnostics, root, "timeline=[]");
     }
-    const char *text = arena_print(arena, "{at: %lldns, as: " ACTION_NAME ", %s}",
-                                   (long long)trial_action_time(derivation->v), plan->action);
-    struct yaml_node *item =
+    const char *text = plan->items != NULL
+                           ? plan->items
+                           : arena_print(arena, "[{at: %lldns, as: " ACTION_NAME ", %s}]",
+                                         (long long)trial_action_time(derivation->v), plan->action);
+    const struct yaml_node *items =
         yaml_tree_read(arena, diagnostics, "(trial)", text, strlen(text), NULL);
-    SIM_ASSERT(item != NULL);
-    yaml_tree_append(yaml_tree_get(root, "timeline"), item);
+    SIM_ASSERT(items != NULL);
+    for (struct yaml_node *item = items->first_child, *next = NULL; item != NULL; item = next) {
+        next = item->next;
+        item->next = NULL;
+        yaml_tree_append(yaml_tree_get(root, "timeline"), item);
+    }
 }
 
 bool trial_start(struct trial *trial, struct validator *v, struct trial_plan plan)

@@ -1,6 +1,6 @@
 /* testbed/validate/trial.h - a run that is derived from the configuration, and driven by a check.
  *
- * Guests are idle, nothing is balanced, and all nodes are members from the start. */
+ * Guests are idle unless it is `with_load`, nothing is balanced, and all nodes are members from the start. */
 #ifndef ORRERY_TESTBED_VALIDATE_TRIAL_H
 #define ORRERY_TESTBED_VALIDATE_TRIAL_H
 
@@ -20,7 +20,8 @@ struct trial_plan {
     enum setup_step last_step;
     const char *vm;     /* the keys of TEST_VM, in YAML; or NULL */
     const char *action; /* in YAML, done at trial_action_time; or NULL */
-    bool with_replicas;
+    const char *items;  /* a list of further items of the timeline, in YAML; or NULL */
+    bool with_replicas, with_load;
     const struct trial_growth *growth; /* or NULL */
 };
 #define TEST_VM "validation-vm"
@@ -69,6 +70,9 @@ static inline struct world_machine *trial_node(const struct trial *trial, uint32
 /* For trial.c: adds guests to the VMs of a tree that have dynamic memory. */
 void trial_add_demands(const struct validator *v, int64_t percent_more, struct arena *arena,
                        struct yaml_node *root, struct diagnostics *diagnostics);
+/* For trial.c: leaves guests their use of disks and processors, and lets them write to idle disks. */
+void trial_keep_load(const struct validator *v, struct arena *arena, struct yaml_node *root,
+                     struct diagnostics *diagnostics);
 /* For trial.c: applies a growth to a tree. */
 void trial_grow(const struct validator *v, const struct trial_growth *growth, struct arena *arena,
                 struct yaml_node *root, struct diagnostics *diagnostics);

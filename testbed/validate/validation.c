@@ -29,7 +29,7 @@ struct check_row {
 };
 
 /* The first ones are about the whole file; the others run for each cluster. */
-#define FILE_CHECKS 6u
+#define FILE_CHECKS 7u
 static const struct check_row checks[] = {
     {"setup.steps", check_steps, NEEDS_NOTHING, "set up hosts, storage, cluster and VMs in turn"},
     {"setup.order", check_order, NEEDS_HOSTS, "looked for steps that came too early"},
@@ -40,6 +40,7 @@ static const struct check_row checks[] = {
      "added up disks, changes and recovery points"},
     {"replica.line", check_replica_line, NEEDS_REPLICAS,
      "compared the changes with what carries them"},
+    {"failures.single", check_single_failures, NEEDS_HOSTS, "let each part fail and come back"},
     {"inventory.nics", check_nics, NEEDS_HOSTS, "compared the NICs of the nodes"},
     {"network.reach", check_reach, NEEDS_PEERS, ""},
     {"network.mtu", check_mtu, NEEDS_HOSTS, "sent full-size frames to all nodes and portals"},

@@ -281,7 +281,7 @@ static void json_row(void *context, uint32_t number, const char *const *cells, u
         }
         return;
     }
-    json_t *row = json_pack("{ss}", "cluster", table->cluster);
+    json_t *row = json_pack("{ss?}", "cluster", table->cluster);
     for (uint32_t i = 0; i < count; i++) {
         json_object_set_new(row, table->keys[i], json_output_text(cells[i]));
     }

@@ -10,6 +10,7 @@ const struct record_words run_rows[] = {
     {"clock.changed", NULL, ROUTINE},
     {"connection.struck", NULL, ROUTINE},
     {"drain.moves", "will migrate {text}", ROUTINE},
+    {"checkup.result", "{failed?|its demands held}{text}", ROUTINE},
     {"drain.stays", "{text}", STEP(STEP_MAJOR, "{text}")},
     {"fault.hits", NULL, ROUTINE},
     /* viz/history/history_actions.c says more */

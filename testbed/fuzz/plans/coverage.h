@@ -21,8 +21,13 @@ enum feature_kind {
     FEATURE_DEPTH,
     FEATURE_WORLD, /* a value of a range */
     FEATURE_POINT, /* a kind of point that a scout has seen; its plans are those that struck it */
+    /* No plan is bred from the following. */
     FEATURE_UNREACHED, /* an expectation that spoke of something that never happened */
     FEATURE_REMARK, /* of a workload: a wrong answer that no expectation asks about, or what was not judged */
+    FEATURE_ORDER,    /* an order of the scenario; its plans are those in which it succeeded */
+    FEATURE_FAILURE,  /* a single failure that a checkup has tried */
+    FEATURE_EXCUSE,   /* that a checkup or an oracle has needed */
+    FEATURE_UNJUDGED, /* why a plan had no full checkup, or no verdict */
     FEATURE_KINDS
 };
 

@@ -123,6 +123,7 @@ static void add_item_edits(struct edits *edits, struct yaml_node *item, enum edi
         add_removal(edits, yaml_tree_get(item, "nth"));
         add_removal(edits, item_value(item, "direction"));
         add_removal(edits, item_value(item, "one-way"));
+        add_removal(edits, item_value(item, "new-order")); /* later checkups may then go */
         add_times(edits, yaml_tree_get(item, "at"));
         add_times(edits, yaml_tree_get(item, "delay"));
         add_times(edits, duration);

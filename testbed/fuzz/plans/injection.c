@@ -113,7 +113,8 @@ bool injection_fits(const struct scenario *scenario, const struct catalog_row *r
 sim_time injection_lasts(const struct injection *injection)
 {
     const char *pattern = catalog[injection->row].pattern;
-    return strstr(pattern, "$D") != NULL || strchr(pattern, ';') != NULL ? injection->duration : 0;
+    bool ends = strstr(pattern, "$D") != NULL || strchr(pattern, ';') != NULL;
+    return ends && injection->duration != INJECTION_STAYS ? injection->duration : 0;
 }
 
 void injection_add_down(const struct injection *injection, const struct scenario *scenario,
@@ -376,6 +377,11 @@ const char *injection_text(const struct injection *injection, const struct scena
     if ((strstr(action, "$A") != NULL && variable(&w, 'A') == NULL) ||
         needs_missing_disk(injection, scenario)) {
         return NULL;
+    }
+    const char *lasts = strstr(action, ", for: $D");
+    if (injection->duration == INJECTION_STAYS && lasts != NULL) {
+        action = arena_print(&sketch->arena, "%.*s%s", (int)(lasts - action), action,
+                             lasts + strlen(", for: $D"));
     }
     w.name = unused_name(&w);
     int length = (int)strcspn(action, ";");

@@ -8,6 +8,7 @@
 #include "testbed/fuzz/plans/sketch.h"
 
 #define INJECTION_STEPS 4U
+#define INJECTION_STAYS 1 /* a duration that no draw gives: the item is written without `for` */
 
 struct injection_start {
     sim_time at;

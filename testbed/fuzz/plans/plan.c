@@ -288,7 +288,7 @@ static struct injection draw_injection(struct planner *p)
 
 static bool is_over_before(const struct injection *first, const struct injection *second)
 {
-    return first->start.move == 0 &&
+    return first->start.move == 0 && first->duration != INJECTION_STAYS &&
            first->start.at + injection_lasts(first) + REJOIN_NS <= second->start.at;
 }
 
@@ -399,6 +399,20 @@ void planner_try_injection(struct planner *p, struct injection next)
     }
 }
 
+/* P11. Expectations assume that every fault ends. */
+static bool may_stay_down(const struct planner *p, const struct injection *next)
+{
+    struct scenario_part parts[2];
+    struct scenario_parts down = {parts, 0};
+    bool may = plan_has_hard_settings(&p->plan, p->rules) && next->details % 4 > 0 &&
+               strchr(catalog[next->row].pattern, ';') == NULL;
+    for (uint32_t i = 0; i < p->plan.count; i++) {
+        may &= p->plan.injections[i].duration != INJECTION_STAYS;
+    }
+    injection_add_down(next, p->scenario, &down);
+    return may && budget_allows(p->scenario, &down, BUDGET_QUORUM);
+}
+
 /* P11. Long outages are dear where an array makes the oracles patient. */
 struct injection planner_outlast(struct planner *p, struct injection next, bool is_keen)
 {
@@ -415,6 +429,7 @@ struct injection planner_outlast(struct planner *p, struct injection next, bool 
                 : scenario->san_count > 0 ? 8
                                           : 3) == 0) {
         next.duration = (scenario->san_count > 0 ? 4 * MINUTE_NS : 2 * MINUTE_NS) + (10 * SIM_S);
+        next.duration = may_stay_down(p, &next) ? INJECTION_STAYS : next.duration;
     }
     return next;
 }

@@ -4,7 +4,7 @@
  *  P2. Each plan draws from its own random subset of the catalog (swarm testing). A few kinds of
  *      fault then meet each other often, which they would not if all were always possible.
  *  P3. Faults that may overlap stay within the budget (budget.h).
- *  P4. Every fault ends, and the run goes on for the recovery time at most.
+ *  P4. Every fault ends, but for P11, and the run goes on for the recovery time at most.
  *  P5. Every plan loads: an item that the loader refuses is drawn again.
  *  P6. A bred plan keeps its parent's seed, so both runs are alike up to the first change. A new
  *      fault can therefore be aimed at the very moment at which the parent did something rare.
@@ -15,8 +15,8 @@
  * P10. Many strikes have a sequel, which meets what the strike has left behind: its machine reboots,
  *      the array loses its cache, or an order is given, often the same one again. A write that fails
  *      always has one.
- * P11. Some nodes of a cluster stay down, or without a link, for longer than the oracles let the others
- *      wait for them.
+ * P11. Some nodes of a cluster stay down, or without a link, for minutes. In a plan without
+ *      expectations one may stay so through the checkup.
  * P12. Some plans have the same fault, or the same two at once, twice, with time to recover between them.
  * P13. When a strike breaks a stream, the next connections between its two ends often fail as well.
  * P14. An order in which a call has failed or hung is often given again once all is calm, and so meets
@@ -52,6 +52,7 @@ struct plan {
     sim_time window_ns;             /* the end of its episode */
     sim_time changed_at, healed_at; /* when its last step begins, and when all faults are over */
     bool has_strike;                /* that step is a fault at its draft's point */
+    uint32_t ending_items;          /* that are written behind its injections */
     uint32_t count;
     struct injection injections[PLAN_FAULTS_MAX]; /* in the order in which they were drawn */
 };

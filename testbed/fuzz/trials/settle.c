@@ -76,14 +76,14 @@ static bool may_pass(const struct judge *judge, const struct scenario *scenario)
     return true;
 }
 
-bool settle_run(struct run *run, const struct observer *observer, sim_time from)
+bool settle_run(struct run *run, const struct observer *observer, sim_time from, sim_time end)
 {
     const struct world *world = run_world(run);
     const struct scenario *scenario = world->scenario;
     struct judge *judge = run_judge(run);
     sim_time idle_at = 0;
     sim_time now = scenario->software_count > 0 ? SIM_NEVER : from;
-    for (; run_go(run, now) == RUN_GOES_ON; now += LOOK_NS) {
+    for (; now < end && run_go(run, now) == RUN_GOES_ON; now += LOOK_NS) {
         idle_at = a_node_is_busy(world) ? idle_at : now;
         if (!run_is_at_rest(run) || observer_last_news(observer) > now - QUIET_NS) {
             continue;
@@ -93,7 +93,6 @@ bool settle_run(struct run *run, const struct observer *observer, sim_time from)
             vms_have_settled(judge, scenario, disturbed_at) && may_pass(judge, scenario) &&
             !oracles_wait(run_oracles(run), now)) {
             run_move_end(run, now + 1);
-            (void)run_go(run, SIM_NEVER);
             return true;
         }
     }

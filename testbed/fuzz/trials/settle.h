@@ -10,9 +10,9 @@
 #include "testbed/fuzz/trials/observer.h"
 #include "testbed/run/run.h"
 
-/* Runs to the end, which it moves forward if all has settled after `from`, a time that the run
- * has not passed. Returns whether it did. */
-bool settle_run(struct run *run, const struct observer *observer, sim_time from);
+/* Runs from `from`, a time that the run has not passed, to before its `end`. If all settles, it moves
+ * the end to the next instant and returns true. */
+bool settle_run(struct run *run, const struct observer *observer, sim_time from, sim_time end);
 /* The same among servers, which tell by their answers: once all other items are over, every guest is
  * ready and each workload has had a series of successes, the workloads go on to their lists. */
 /* An end at a fixed time leaves room for a checkup. From `end_from` on, it comes when all is well. */

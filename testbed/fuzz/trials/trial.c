@@ -68,7 +68,11 @@ static bool pass_on(void *context, uint32_t index, const struct job_end *end)
     const struct trial_verdict verdict = trial_child_read(end).verdict;
     job->posted_seconds = own;
     /* The rest of the run may meet an expectation, or show that the hardware is overloaded. */
-    job->is_premature = verdict.ended_early && verdict.status != COMMAND_HELD;
+    job->child.runs_to_end = verdict.ended_early && verdict.status != COMMAND_HELD;
+    bool writes_ending = verdict.ending.state == ENDING_TO_BE_WRITTEN && !job->child.runs_to_end &&
+                         !trial_failed(&verdict);
+    job->child.ending = writes_ending ? verdict.ending : (struct ending){0};
+    job->is_premature = job->child.runs_to_end || writes_ending;
     if (!job->is_premature) {
         checkpoint_write_end(end, job->out);
     }
@@ -102,7 +106,6 @@ static int run_plan(const struct trials *trials, struct plan_job *job, uint32_t 
         if (signal_number != 0) {
             return 128 + signal_number;
         }
-        job->child.runs_to_end = job->is_premature;
     }
     return COMMAND_HELD;
 }

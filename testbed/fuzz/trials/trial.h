@@ -17,6 +17,7 @@
 #include "testbed/campaign/run_summary.h"
 #include "testbed/campaign/wall_clock.h"
 #include "testbed/fuzz/plans/coverage.h"
+#include "testbed/fuzz/trials/ending.h"
 
 #include <signal.h>
 
@@ -35,6 +36,8 @@ struct trial_verdict {
     bool has_needs;   /* its script needed what is not simulated */
     bool missed_call; /* an item waited for one in vain */
     uint64_t run_hash;
+    struct ending ending;
+    uint32_t excuses;             /* a set of those that oracles have needed */
     struct servers_window window; /* of a run without faults whose guests boot images */
 };
 

@@ -9,6 +9,7 @@
 #include "testbed/fuzz/trials/booted.h"
 #include "testbed/fuzz/trials/scout.h"
 #include "testbed/fuzz/trials/settle.h"
+#include "testbed/judge/judge_health.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_onset.h"
 #include "testbed/judge/judge_owners.h"
@@ -16,7 +17,9 @@
 #include "testbed/judge/judge_volumes.h"
 #include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
+#include "testbed/language/scenario_growth.h"
 #include "testbed/language/scenario_images.h"
+#include "testbed/language/scenario_load.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/world/service_crash.h"
 #include "testbed/world/world.h"
@@ -35,6 +38,8 @@ struct play {
     const struct draft *draft; /* NULL unless it is a plan */
     struct plan plan;
     struct scout *scout;
+    struct scenario *scenario; /* of its run */
+    struct ending ending;
     bool forked, ended_early;
 };
 
@@ -141,6 +146,27 @@ static sim_time onset_of(const struct run_result *result)
     return 0;
 }
 
+/* The scenario's own orders that were given, as sightings. */
+static void write_orders(const struct run_result *result, const struct sketch *sketch, FILE *out)
+{
+    const struct scenario *scenario = result->scenario;
+    const struct yaml_node *injected = sketch_injected(sketch);
+    uint32_t end = injected != NULL
+                       ? scenario_find(scenario, yaml_tree_get(injected, "as")->text).index
+                       : scenario->item_count;
+    for (uint32_t i = 0; i < end; i = scenario_next_listed(scenario, i)) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const struct judge_item *seen = judge_item(result->judge, i);
+        if (order_terms_is_order(item) && seen->started_at != SIM_NEVER) {
+            struct sighting sighting = {FEATURE_ORDER, .at = seen->outcome == OUTCOME_SUCCEEDED
+                                                                 ? seen->ended_at
+                                                                 : SIM_NEVER};
+            snprintf(sighting.name, sizeof sighting.name, "%s", item->given);
+            fwrite(&sighting, sizeof sighting, 1, out);
+        }
+    }
+}
+
 static void write_verdict(const struct run_result *result, void *context, FILE *out)
 {
     const struct play *play = context;
@@ -150,7 +176,13 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
                                     .ended_early = play->ended_early,
                                     .forked = play->forked,
                                     .missed_call = run_result_missed_call(result) != SIM_NONE,
-                                    .run_hash = result->run_hash};
+                                    .run_hash = result->run_hash,
+                                    .ending = play->ending};
+    if (child->ending.state != ENDING_NONE) {
+        verdict.ending = child->ending;
+        verdict.ending.excuses = judge_health(result->judge)->excuses;
+        verdict.ending.state = ENDING_UNFINISHED;
+    }
     judge_injected(result, child->batch->sketch, play->ended_early ? 0 : child->runner->recovery_ns,
                    &verdict);
     if (child->batch->sketch->injected == 0 && scenario_boots_images(result->scenario)) {
@@ -160,9 +192,11 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
         struct oracle_verdict oracle;
         oracles_verdict(result->oracles, (enum oracle)i, &oracle);
         verdict.judged[i] = oracle.held != TRUTH_UNKNOWN;
+        verdict.excuses |= oracle.excuses;
     }
     fwrite(&verdict, sizeof verdict, 1, out);
     if (child->observer != NULL) {
+        write_orders(result, child->batch->sketch, out);
         observer_finish(child->observer, result, out);
     }
     size_t points = play->scout != NULL ? scout_finish(play->scout, out) : 0;
@@ -172,6 +206,19 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
 static void observe(const struct scenario *scenario, struct recorder *recorder, void *context)
 {
     ((struct play *)context)->child->observer = observer_new(scenario, recorder);
+}
+
+static void go_to_ending(struct run *run, struct play *play, bool settles)
+{
+    const struct trial_child *child = play->child;
+    sim_time end = play->scenario->end.at_ns;
+    play->ended_early = settles && settle_run(run, child->observer,
+                                              MAX(play->plan.window_ns, play->draft->from), end);
+    if (play->ended_early || run_go(run, end - 1) == RUN_GOES_ON) {
+        play->ending = ending_try(run, play->scenario, child->batch->sketch, play->draft->number,
+                                  child->runner->cpu_limit);
+        (void)run_go(run, SIM_NEVER);
+    }
 }
 
 static void go(struct run *run, void *context)
@@ -185,15 +232,16 @@ static void go(struct run *run, void *context)
         sim_time from = MAX(play->plan.changed_at, draft->step == DRAFT_FAULTS ? 1 : 0);
         play->scout = scout_new(run, from, until);
     }
-    if (rules->ends_early && !play->child->runs_to_end && draft->number % WHOLE_RUNS_EVERY != 0) {
+    bool settles =
+        rules->ends_early && !play->child->runs_to_end && draft->number % WHOLE_RUNS_EVERY != 0;
+    if (rules->has_servers && settles) {
         play->ended_early =
-            rules->has_servers
-                ? settle_servers(
-                      run, draft->from,
-                      MAX(play->plan.healed_at + rules->recovery_ns, rules->servers.run_end))
-                : settle_run(run, play->child->observer, MAX(play->plan.window_ns, draft->from));
-    } else {
+            settle_servers(run, draft->from,
+                           MAX(play->plan.healed_at + rules->recovery_ns, rules->servers.run_end));
+    } else if (rules->has_servers || play->child->ending.state != ENDING_NONE) {
         (void)run_go(run, SIM_NEVER);
+    } else {
+        go_to_ending(run, play, settles);
     }
 }
 
@@ -215,8 +263,11 @@ void trial_child_open_stem(struct trial_child *child, bool counts_calls)
     if (child->checkpoint.run == NULL) {
         child->planner = planner_new(batch->sketch, plans->worlds, plans->rules,
                                      plans->drafts[child->index]->stem);
-        child->checkpoint =
-            checkpoint_open(sketch_load_tree(batch->sketch), trial_child_run_options(batch));
+        struct scenario *stem = sketch_load_tree(batch->sketch);
+        if (stem != NULL) {
+            scenario_make_room(stem, ending_room(stem));
+        }
+        child->checkpoint = checkpoint_open(stem, trial_child_run_options(batch));
     }
     struct run *run = child->checkpoint.run;
     if (run != NULL) {
@@ -287,6 +338,13 @@ int trial_child_work(struct trial_child *child, FILE *out)
     const struct trial_runner *runner = child->runner;
     struct play play = {.child = child};
     struct scenario *scenario = write_variant(&play);
+    bool has_ending = child->ending.state != ENDING_NONE;
+    if (has_ending) {
+        ending_write(&child->ending, batch->sketch);
+        play.plan.ending_items = batch->sketch->injected - play.plan.count;
+        scenario_free(scenario);
+        scenario = NULL;
+    }
     const char *text = sketch_text(batch->sketch);
     fwrite(&play.plan, sizeof play.plan, 1, out);
     const struct trial_memory *memory = recall(child, text);
@@ -302,7 +360,7 @@ int trial_child_work(struct trial_child *child, FILE *out)
     }
     struct run_summary_options options = {
         .run = trial_child_run_options(batch),
-        .begun = checkpoint_branch(&child->checkpoint, scenario),
+        .begun = has_ending ? NULL : checkpoint_branch(&child->checkpoint, scenario),
         .artifacts = batch->artifacts,
         .add = write_verdict,
         .watch = play.draft != NULL ? observe : NULL,
@@ -312,6 +370,10 @@ int trial_child_work(struct trial_child *child, FILE *out)
     };
     options.run.scenario = scenario;
     play.forked = options.begun != NULL;
+    play.scenario = play.forked ? child->checkpoint.scenario : scenario;
+    if (options.go != NULL && !play.forked) {
+        scenario_make_room(scenario, ending_room(scenario));
+    }
     if (runner->play != NULL) {
         return runner->play(runner->play_context, &options, batch->sketch, out);
     }

@@ -19,6 +19,7 @@ struct trial_child {
     const struct trial_batch *batch;
     struct trial_board *board;
     uint32_t index;
+    struct ending ending; /* to be written into the plan; zero: none */
     bool runs_to_end;
     /* Of the stem, if the trial has a checkpoint; else zero. */
     struct planner *planner;

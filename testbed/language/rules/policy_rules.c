@@ -288,6 +288,15 @@ static void decide_quick(const struct scenario *scenario, struct scenario_migrat
     migrate->compress = (struct scenario_compress){0};
 }
 
+struct scenario_policy policy_rules_converging(const struct scenario *scenario)
+{
+    struct scenario_policy policy = scenario->policy;
+    policy.rounds = 2;
+    policy.remedy = SCENARIO_REMEDY_SWITCH;
+    policy.limit_ns_per_gib = policy.progress_limit_ns = 0;
+    return policy;
+}
+
 /* Whether a drain saves the VM of this move because of its priority. */
 static bool is_saved_by_priority(const struct scenario *scenario, const struct scenario_item *move)
 {

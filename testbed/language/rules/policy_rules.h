@@ -12,6 +12,8 @@
 void policy_rules_add_moves(struct scenario *scenario, struct diagnostics *diagnostics);
 /* Decides all policies, and checks that they can end. */
 void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
+/* The scenario's policy, changed so that every migration converges. */
+struct scenario_policy policy_rules_converging(const struct scenario *scenario);
 /* A decided policy as node software takes it. */
 struct migration_policy policy_rules_policy(const struct scenario_policy *policy);
 /* Whether a decided policy has all the constants of the one that it is like; a bandwidth cap and time-outs do not count. */

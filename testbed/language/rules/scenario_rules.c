@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "sim/assert.h"
+#include "testbed/language/action.h"
 #include "testbed/language/cpu_table.h"
 #include "testbed/language/expression.h"
 #include "testbed/language/loader.h"
@@ -517,4 +518,10 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     }
     fabric_rules_check_users(scenario, diagnostics);
     check_report(scenario, diagnostics);
+    for (uint32_t i = 0; i < scenario->item_count && diagnostics_reports(diagnostics) == reports;
+         i++) {
+        if (action_of(&scenario->timeline[i])->add_steps != NULL) {
+            action_of(&scenario->timeline[i])->add_steps(scenario, i, diagnostics);
+        }
+    }
 }

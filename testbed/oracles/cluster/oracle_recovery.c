@@ -2,7 +2,9 @@
  *
  * A VM is owed from the moment that it loses its instance or its lease, or reaches the hand-over of
  * a live migration. It is excused when the cluster leaves it off, or says what it waits for. Time
- * counts while no fault acts, every machine runs, and all nodes of its cluster have quorum. */
+ * counts while no fault acts, every machine runs, and all nodes of its cluster have quorum.
+ *
+ * The result of a checkup (testbed/checkup/checkup.h), which believes no reason, counts here too. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
@@ -16,6 +18,7 @@
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/liveness.h"
 #include "testbed/oracles/trackers/order_terms.h"
@@ -50,7 +53,8 @@ struct state {
 
 static sim_time limit_of(const struct scenario *scenario, const struct scenario_vm *vm)
 {
-    sim_time limit = LIMIT_NS + vm->failover.boot_ns + (scenario->san_count > 0 ? STORAGE_NS : 0);
+    sim_time limit = LIMIT_NS + calm_slack(scenario) + vm->failover.boot_ns +
+                     (scenario->san_count > 0 ? STORAGE_NS : 0);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_place place = scenario_place_of(scenario, &vm->disks[i]);
         limit += place.mount_ns + place.unmount_ns;
@@ -71,6 +75,8 @@ static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now
     sim_time since =
         state->vms[index].since > state->calm_since ? state->vms[index].since : state->calm_since;
     char figure[REPORT_FIGURE_BYTES];
+    since = calm_later(since,
+                       calm_of(oracle)->disturbed_at); /* a delayed write may still be under way */
     if (since == SIM_NEVER || vm->cluster == SIM_NONE || is_excused(oracle, index) || state->over ||
         !state->was_well || state->stopped_count > 0) {
         return;
@@ -313,6 +319,15 @@ static void take_snapshot_step(void *context, const struct record *record)
     }
 }
 
+static void take_checkup(void *context, const struct record *record)
+{
+    const struct checkup_result_fields *said = record_fields(record);
+    ((struct oracle_run *)context)->verdict.excuses |= (uint32_t)said->excuses;
+    if (said->held > 0 || said->failed != 0) {
+        oracle_check(context, record->time, said->failed == 0, "in the checkup %s", record->text);
+    }
+}
+
 static bool waits(const struct oracle_run *oracle, sim_time now)
 {
     const struct state *state = oracle->state;
@@ -359,14 +374,14 @@ static const struct reading readings[] = {
     READS(shares_record_kinds[SHARE_VM_PAUSED], take_share_pause),
     READS(migration_record_kinds[MIGRATION_STEP], take_step),
     READS(snapshot_record_kinds[SNAPSHOT_STEP], take_snapshot_step),
+    READS(run_record_kinds[RUN_CHECKUP], take_checkup),
     {0},
 };
 
 const struct oracle_row recovery_oracle = {
     .name = "recovery",
     .meaning = "a healthy cluster runs each of its VMs within 20 s (2 min more with an array, plus "
-               "mount and boot time), or says what the VM waits for; in the end it is whole again, "
-               "and waits for no node that is down",
+               "mount and boot time), or says what the VM waits for; every `checkup` succeeds",
     .readings = readings,
     .open = open_state,
     .waits = waits,

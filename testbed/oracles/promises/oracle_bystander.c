@@ -25,11 +25,22 @@ struct life {
     sim_time served_at, failed_at;  /* when a request last did */
     bool is_owed;                   /* it stands still, and is to go on from there */
     bool is_held;                   /* by an administrator's pause */
+    bool ends_untouched;
+    sim_time due_ns, judged_ns; /* as in oracle_verdict */
+    /* Its first delay or failed request. Whether load explains that is known at the end (C3). */
+    const char *complaint;
+    sim_time complained_at;
+    enum calm_load explained_by;
+};
+
+struct state {
+    sim_time counted_at;
+    struct life lives[];
 };
 
 static struct life *life_of(const struct oracle_run *oracle, uint32_t vm)
 {
-    return (struct life *)oracle->state + vm;
+    return &((struct state *)oracle->state)->lives[vm];
 }
 
 static bool is_untouched_since(const struct oracle_run *oracle, uint32_t vm, sim_time since,
@@ -37,6 +48,49 @@ static bool is_untouched_since(const struct oracle_run *oracle, uint32_t vm, sim
 {
     return touches_last_harmful(oracle, vm, harm) < since - TOUCHES_ECHO_NS &&
            !damage_on_any_disk(oracle);
+}
+
+/* For harm that has come to it. */
+static bool is_excused(struct oracle_run *oracle, uint32_t vm, sim_time since, enum harm harm)
+{
+    return oracle_excuses(oracle,
+                          damage_on_any_disk(oracle)       ? EXCUSE_DAMAGED
+                          : touches_lacks_room(oracle, vm) ? EXCUSE_STORAGE_FULL
+                                                           : EXCUSE_TOUCHED,
+                          !is_untouched_since(oracle, vm, since, harm));
+}
+
+static void complain(struct life *life, sim_time at, enum calm_load explained_by, const char *text)
+{
+    if (life->complaint == NULL) {
+        life->complaint = text;
+        life->complained_at = at;
+        life->explained_by = explained_by;
+    }
+}
+
+/* How much of the time from `from` to `now` lies behind the echo of a fault or an order. */
+static sim_time time_after(sim_time last, sim_time from, sim_time now)
+{
+    return last >= now - TOUCHES_ECHO_NS ? 0 : now - calm_later(from, last + TOUCHES_ECHO_NS);
+}
+
+/* Before anything changes what is touched; once a second at most. */
+static void count_time(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    struct state *state = oracle->state;
+    sim_time from = state->counted_at, now = record->time;
+    for (uint32_t vm = 0; now - from >= SIM_S && vm < oracle->scenario->vm_count; vm++) {
+        struct life *life = life_of(oracle, vm);
+        sim_time aimed = life->instance != 0 ? touches_last_aimed(oracle, vm) : SIM_NEVER;
+        sim_time touched = damage_on_any_disk(oracle)
+                               ? SIM_NEVER
+                               : touches_last_harmful(oracle, vm, HARM_TO_REQUESTS);
+        life->due_ns += time_after(aimed, from, now);
+        life->judged_ns += time_after(calm_later(aimed, touched), from, now);
+        state->counted_at = now;
+    }
 }
 
 static const char *why_not(const struct oracle_run *oracle, uint32_t vm, sim_time since)
@@ -66,9 +120,11 @@ static void take_runs(void *context, const struct record *record)
         return;
     }
     struct life *life = life_of(oracle, instance->vm);
+    bool has_memory = instance->ran || instance->is_loaded;
     if (life->is_owed &&
-        is_untouched_since(oracle, instance->vm, life->paused_at, HARM_TO_MEMORY)) {
-        oracle_check(oracle, record->time, instance->ran || instance->is_loaded,
+        (has_memory ? is_untouched_since(oracle, instance->vm, life->paused_at, HARM_TO_MEMORY)
+                    : !is_excused(oracle, instance->vm, life->paused_at, HARM_TO_MEMORY))) {
+        oracle_check(oracle, record->time, has_memory,
                      "%s lost its memory and booted on %s, although %s",
                      oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
                      why_not(oracle, instance->vm, life->paused_at));
@@ -94,7 +150,7 @@ static void take_gone(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     const struct instance *instance = current_of(oracle, record);
     if (instance != NULL && instance->running &&
-        is_untouched_since(oracle, instance->vm, record->time, HARM_TO_MEMORY)) {
+        !is_excused(oracle, instance->vm, record->time, HARM_TO_MEMORY)) {
         oracle_check(oracle, record->time, false, "%s was stopped on %s, although %s",
                      oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
                      why_not(oracle, instance->vm, record->time));
@@ -132,18 +188,23 @@ static void take_stall(void *context, const struct record *record)
     sim_time began = ended - said->lasted;
     began -= stood > 0 && began <= life->resumed_at && ended >= life->resumed_at ? stood : 0;
     life->failed_at = said->failed > 0 ? began : life->failed_at;
-    if (said->failed > 0 && is_untouched_since(oracle, vm, began, HARM_TO_REQUESTS)) {
-        oracle_check(oracle, began, false,
-                     "%" PRId64 " requests of %s to disk %" PRId64 " failed, although %s",
-                     said->failed, oracle_vm_name(oracle, vm), said->disk + 1,
-                     why_not(oracle, vm, began));
+    if (said->failed > 0 && !is_excused(oracle, vm, began, HARM_TO_REQUESTS)) {
+        complain(life, began, CALM_QUEUED,
+                 arena_print(oracle->arena,
+                             "%" PRId64 " requests of %s to disk %" PRId64 " failed, although %s",
+                             said->failed, oracle_vm_name(oracle, vm), said->disk + 1,
+                             why_not(oracle, vm, began)));
     } else if (!damage_on_any_disk(oracle) && touched < ended) {
         sim_time since = calm_later(ended - said->lasted, touched),
                  limit = calm_patience(oracle->scenario);
-        oracle_check(oracle, since + limit, ended - since <= limit,
-                     "no request of %s to disk %" PRId64
-                     " succeeded for %s in which nothing touched it",
-                     oracle_vm_name(oracle, vm), said->disk + 1, report_time(limit, figure));
+        if (!oracle_passes(oracle, ended - since <= limit)) {
+            complain(life, since + limit, CALM_QUEUED,
+                     arena_print(oracle->arena,
+                                 "no request of %s to disk %" PRId64
+                                 " succeeded for %s in which nothing touched it",
+                                 oracle_vm_name(oracle, vm), said->disk + 1,
+                                 report_time(limit, figure)));
+        }
     }
 }
 
@@ -195,16 +256,18 @@ static bool waits(const struct oracle_run *oracle, sim_time now)
 static void take_totals(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
+    count_time(oracle, record);
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count && !calm_of(oracle)->is_over; vm++) {
         const struct instance *last = instances_find(oracle, vm, life_of(oracle, vm)->instance);
         sim_time due = due_at(oracle, vm);
         if (due < record->time) {
-            oracle_check(oracle, due, false, "%s stays paused, although nothing touches it",
-                         oracle_vm_name(oracle, vm));
+            complain(life_of(oracle, vm), due, CALM_BUSY,
+                     arena_print(oracle->arena, "%s stays paused, although nothing touches it",
+                                 oracle_vm_name(oracle, vm)));
         } else if (last != NULL && last->running &&
                    touches_last(oracle, vm) < record->time - TOUCHES_ECHO_NS &&
                    !damage_on_any_disk(oracle)) {
-            (void)oracle_passes(oracle, true);
+            life_of(oracle, vm)->ends_untouched = true;
         }
     }
 }
@@ -212,14 +275,28 @@ static void take_totals(void *context, const struct record *record)
 static void finish(struct oracle_run *oracle, sim_time now)
 {
     (void)now;
-    if (calm_of(oracle)->is_overloaded && oracle->verdict.held == TRUTH_FALSE) {
-        oracle_withdraw(oracle); /* C3 */
+    const struct life *first = NULL;
+    for (uint32_t vm = 0; vm < oracle->scenario->vm_count && !oracle->is_blind; vm++) {
+        const struct life *life = life_of(oracle, vm);
+        enum calm_load load = calm_load_on(oracle, vm);
+        (void)oracle_passes(oracle, life->ends_untouched && load < CALM_QUEUED);
+        oracle->verdict.due_ms += (uint64_t)(life->due_ns / SIM_MS);
+        oracle->verdict.judged_ms += load < CALM_QUEUED ? (uint64_t)(life->judged_ns / SIM_MS) : 0;
+        if (life->complaint != NULL &&
+            !oracle_excuses(oracle, EXCUSE_OVERLOAD, load >= life->explained_by) &&
+            (first == NULL || life->complained_at < first->complained_at)) {
+            first = life;
+        }
+    }
+    if (first != NULL) {
+        oracle_check(oracle, first->complained_at, false, "%s", first->complaint);
     }
 }
 
 static void *open_state(struct oracle_run *oracle)
 {
-    return arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof(struct life));
+    return arena_alloc(oracle->arena,
+                       sizeof(struct state) + (oracle->scenario->vm_count * sizeof(struct life)));
 }
 
 static const struct reading readings[] = {
@@ -231,6 +308,9 @@ static const struct reading readings[] = {
     READS(io_record_kinds[LEDGER_DURABLE], take_served),
     READS(io_record_kinds[IO_STALLED], take_stall),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
+    READS(run_record_kinds[RUN_ACTION_STARTS], count_time),
+    READS(run_record_kinds[RUN_ACTION_ENDS], count_time),
+    READS(run_record_kinds[RUN_MACHINE], count_time),
     {0},
 };
 

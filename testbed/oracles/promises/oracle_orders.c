@@ -29,8 +29,6 @@
 #define UNSTORED_NS (300 * SIM_S)
 #define STORING_NS  SIM_MS /* from a call of the store that has failed to the commit point */
 
-#define DEVICE_STATE_KIB 16384 /* the room for it in the file of a snapshot's memory */
-
 #define USUAL_DISK_WAIT_NS (5 * SIM_S)
 
 /* What has happened to the subject of an order while that was under way. */
@@ -416,25 +414,9 @@ static void take_member(void *context, const struct record *record)
     state->has_quarantined |= said->state == PHASE_QUARANTINED;
 }
 
-/* At most, in all snapshots that the timeline takes. */
-static int64_t saved_kibibytes(const struct scenario *scenario)
-{
-    int64_t kibibytes = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        if (action_is(item, snapshot) && order_terms_vm(item) != SIM_NONE) {
-            kibibytes +=
-                DEVICE_STATE_KIB + (scenario->vms[order_terms_vm(item)].memory_bytes >> 10);
-        }
-    }
-    return kibibytes;
-}
-
 static sim_time time_for(const struct oracle_run *oracle, const struct order *order)
 {
-    const struct scenario *scenario = oracle->scenario;
     const struct scenario_item *item = item_of(oracle, order);
-    int64_t rate_bps = order_terms_rate(item);
     const uint32_t unstored = COMMITTED | LOST_POWER;
     sim_time waits = (order->evidence & unstored) == unstored || (order->evidence & OVERTAKEN) != 0
                          ? UNSTORED_NS
@@ -444,19 +426,7 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
         (state->has_quarantined && action_has(item, ACTION_AWAITS_REJOIN))) {
         waits += ACTION_REJOIN_NS;
     }
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        const struct scenario_vm *vm = &scenario->vms[i];
-        if (order->vm == SIM_NONE || order->vm == i) {
-            waits += vm->failover.boot_ns;
-        }
-        if (order->vm == i && action_has(item, ACTION_OF_REPLICA)) {
-            rate_bps = vm->replica.rate_bps > 0 ? vm->replica.rate_bps : rate_bps;
-        }
-    }
-    if (action_has(item, ACTION_COPIES_VM)) {
-        waits += calm_time_to_write(scenario, saved_kibibytes(scenario), rate_bps);
-    }
-    return waits + order_terms_time(item) + calm_time_to_copy(scenario, order->vm, rate_bps);
+    return waits + calm_time_for_order(oracle->scenario, item);
 }
 
 /* Without `live-merge`, the deletion of a snapshot lasts until the VM is off. One whose VM finds no
@@ -524,13 +494,13 @@ static void finish(struct oracle_run *oracle, sim_time now)
 {
     const struct state *state = oracle->state;
     (void)now;
-    if (state->blaming != NULL && !calm_of(oracle)->is_overloaded) {
+    if (state->blaming != NULL && !calm_excuses_delay(oracle, state->blaming->vm)) {
         const struct scenario_item *item = item_of(oracle, state->blaming);
         oracle_check(oracle, state->blamed_at, false,
                      "the %s '%s' met trouble, although there was none: %s", action_of(item)->word,
                      item->name, state->excuse);
     }
-    if (state->overdue != NULL && !calm_of(oracle)->is_overloaded) {
+    if (state->overdue != NULL && !calm_excuses_delay(oracle, state->overdue->vm)) {
         const struct scenario_item *item = item_of(oracle, state->overdue);
         oracle_check(oracle, state->due_at, false,
                      "the %s '%s' does not end, although no fault is left", action_of(item)->word,

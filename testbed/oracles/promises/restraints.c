@@ -139,7 +139,7 @@ static void take_totals(void *context, const struct record *record)
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count && !calm_of(oracle)->is_over; vm++) {
         for (enum restraint each = 0; each < RESTRAINTS; each++) {
             sim_time due = due_at(oracle, vm, each);
-            if (due < record->time && !calm_of(oracle)->is_overloaded) {
+            if (due < record->time && !calm_excuses_delay(oracle, vm)) {
                 oracle_check(oracle, due, false, "%s %s, although all orders and faults are over",
                              oracle_vm_name(oracle, vm), words[each]);
             }

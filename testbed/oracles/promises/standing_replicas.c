@@ -175,7 +175,7 @@ static void take_totals(void *context, const struct record *record)
                 oracle, debt.due, false, "after its failover %s keeps running on both %s and %s",
                 oracle_vm_name(oracle, vm), oracle_node_name(oracle, debt.running[0]->node),
                 oracle_node_name(oracle, debt.running[1]->node));
-        } else if (!calm_of(oracle)->is_overloaded) {
+        } else if (!calm_excuses_delay(oracle, vm)) {
             oracle_check(oracle, debt.due, false,
                          "no changes of %s reach its replica, although no fault is left%s%s",
                          oracle_vm_name(oracle, vm), debt.sender->why[0] != 0 ? ": " : "",

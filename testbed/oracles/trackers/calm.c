@@ -5,10 +5,14 @@
 #include "cluster/pool/pool_records.h"
 #include "nic/link/nic.h"
 #include "nic/net_records.h"
+#include "testbed/language/action.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
@@ -20,6 +24,9 @@
 #define PATIENCE_NS       (45 * SIM_S)
 #define ARRAY_PATIENCE_NS (150 * SIM_S) /* initiators log in again, and old requests time out */
 #define SLOW_DISK_BPS     INT64_C(80000000)
+#define DEVICE_STATE_KIB  16384 /* the room for it in the file of a snapshot's memory */
+#define ROUND_TRIPS       100   /* of a recovery or an order, at most */
+#define METADATA_KIB      4096  /* of an empty volume */
 #define BUSY_NS           (30 * SIM_S)
 #define LONG_QUEUES_PER_S 10 /* a queue is long if it takes 100 ms */
 
@@ -34,6 +41,8 @@ struct state {
     struct stopped *stopped;
     uint64_t *quarantined; /* by cluster: a bit for each member */
     bool *is_offline;      /* by volume */
+    enum calm_load *disks;
+    bool *is_full; /* by network */
 };
 
 const struct calm *calm_of(const struct oracle_run *oracle)
@@ -84,6 +93,23 @@ sim_time calm_patience(const struct scenario *scenario)
     return scenario->san_count > 0 ? ARRAY_PATIENCE_NS : PATIENCE_NS;
 }
 
+sim_time calm_slack(const struct scenario *scenario)
+{
+    sim_time migration = 0, delay = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_migration_rules *rules = &scenario->nodes[i].migration;
+        migration = calm_later(migration, rules->setup_ns + rules->spacing_ns +
+                                              rules->switch_over_ns + rules->clean_up_ns);
+    }
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        delay = calm_later(delay, scenario->networks[i].delay_ns);
+    }
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        delay = calm_later(delay, scenario->lines[i].delay_ns);
+    }
+    return migration + (delay * 4 * ROUND_TRIPS / SIM_S * SIM_S);
+}
+
 static int64_t slower(int64_t bps, int64_t other_bps)
 {
     return other_bps > 0 && other_bps < bps ? other_bps : bps;
@@ -113,7 +139,8 @@ sim_time calm_time_to_write(const struct scenario *scenario, int64_t kibibytes, 
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         bps = slower(bps, scenario->disks[i]->throughput_bps);
     }
-    int64_t seconds = 2 * kibibytes / (bps / 8192 + 1) + 1;
+    int64_t seconds =
+        (bps < 8192 ? 2 * kibibytes * (8192 / bps + 1) : 2 * kibibytes / (bps / 8192)) + 1;
     return seconds < SIM_NEVER / 8 / SIM_S ? seconds * SIM_S : SIM_NEVER / 8;
 }
 
@@ -128,6 +155,131 @@ sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t
         }
     }
     return calm_time_to_write(scenario, kibibytes, rate_bps);
+}
+
+/* At most, in all snapshots that the timeline takes. */
+static int64_t saved_kibibytes(const struct scenario *scenario)
+{
+    int64_t kibibytes = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (action_is(item, snapshot) && order_terms_vm(item) != SIM_NONE) {
+            kibibytes +=
+                DEVICE_STATE_KIB + (scenario->vms[order_terms_vm(item)].memory_bytes >> 10);
+        }
+    }
+    return kibibytes;
+}
+
+sim_time calm_time_for_order(const struct scenario *scenario, const struct scenario_item *item)
+{
+    uint32_t index = order_terms_vm(item);
+    int64_t rate_bps = order_terms_rate(item);
+    sim_time waits = calm_slack(scenario);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        if (index == SIM_NONE || index == i) {
+            waits += vm->failover.boot_ns;
+        }
+        if (index == i && action_has(item, ACTION_OF_REPLICA)) {
+            rate_bps = vm->replica.rate_bps > 0 ? vm->replica.rate_bps : rate_bps;
+        }
+    }
+    if (action_is(item, backup)) {
+        waits += calm_time_to_write(scenario, METADATA_KIB, rate_bps);
+    }
+    if (action_has(item, ACTION_COPIES_VM)) {
+        waits += calm_time_to_write(scenario, saved_kibibytes(scenario), rate_bps);
+    }
+    bool copies_only_memory = action_has(item, ACTION_PAUSES_NODE | ACTION_RESUMES_NODE) &&
+                              !scenario_has_mirrors(scenario);
+    int64_t kibibytes = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        kibibytes += scenario->vms[i].memory_bytes >> 10;
+        copies_only_memory &=
+            scenario->vms[i].layout == NULL || !scenario_action_moves_many(item->kind);
+    }
+    return waits + order_terms_time(item) +
+           (copies_only_memory ? calm_time_to_write(scenario, kibibytes, rate_bps)
+                               : calm_time_to_copy(scenario, index, rate_bps));
+}
+
+/* ---- C3 ---- */
+
+static enum calm_load worse(enum calm_load a, enum calm_load b)
+{
+    return a > b ? a : b;
+}
+
+/* Whether the VM's disks are reached over it: a portal's network, or for a mirror one of the cluster. */
+static bool carries_requests(const struct scenario *scenario, const struct scenario_vm *vm,
+                             uint32_t network)
+{
+    bool does = false;
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        const struct scenario_place place = scenario_place_of(scenario, disk);
+        uint32_t array = scenario_place_array(place);
+        does |= array != SIM_NONE &&
+                scenario_nic_towards(scenario, &scenario->sans[array].portals, network) != SIM_NONE;
+        const struct scenario_cluster *pool =
+            scenario_place_is_mirror(place) ? &scenario->clusters[place.server.index] : NULL;
+        for (uint32_t i = 0; pool != NULL && i < pool->network_count; i++) {
+            does |= pool->networks[i].network == network &&
+                    pool->networks[i].role != SCENARIO_ROLE_NONE;
+        }
+    }
+    return does;
+}
+
+static enum calm_load load_of_site(const struct scenario *scenario, const struct state *state,
+                                   const struct scenario_vm *vm)
+{
+    enum calm_load load = CALM_IDLE;
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        const struct scenario_place place = scenario_place_of(scenario, disk);
+        load = place.disk != SIM_NONE ? worse(load, state->disks[place.disk]) : load;
+        const struct scenario_parts *drives =
+            scenario_place_is_mirror(place) ? &scenario->clusters[place.server.index].pool.disks
+                                            : NULL;
+        for (uint32_t i = 0; drives != NULL && i < drives->count; i++) {
+            load = worse(load, state->disks[drives->items[i].index]);
+        }
+    }
+    uint32_t folder = scenario_place_of(scenario, &vm->folder).disk;
+    load = folder != SIM_NONE ? worse(load, state->disks[folder]) : load;
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        if (state->is_full[i] &&
+            scenario_nic_towards(scenario, &scenario->nodes[vm->node].nics, i) != SIM_NONE) {
+            load = worse(load, carries_requests(scenario, vm, i) ? CALM_QUEUED : CALM_BUSY);
+        }
+    }
+    return load;
+}
+
+enum calm_load calm_load_on(const struct oracle_run *oracle, uint32_t vm)
+{
+    const struct scenario *scenario = oracle->scenario;
+    const struct state *state = oracle_state_of(oracle, &calm_tracker);
+    enum calm_load load = CALM_IDLE;
+    for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
+        if (scenario_vm_original(scenario, i) == vm) {
+            load = worse(load, load_of_site(scenario, state, scenario_site_vm(scenario, i)));
+        }
+    }
+    for (uint32_t i = 0; vm == SIM_NONE && i < scenario->disk_count; i++) {
+        load = worse(load, state->disks[i]);
+    }
+    for (uint32_t i = 0; vm == SIM_NONE && i < scenario->network_count; i++) {
+        load = state->is_full[i] ? CALM_QUEUED : load;
+    }
+    return load;
+}
+
+bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm)
+{
+    return oracle_excuses(oracle, EXCUSE_OVERLOAD, calm_load_on(oracle, vm) != CALM_IDLE);
 }
 
 /* ---- records ---- */
@@ -282,10 +434,14 @@ static void take_link_totals(void *context, const struct record *record)
                                                     : INT64_MAX;
     bool has_classes = wire.kind == SCENARIO_LINK &&
                        scenario->networks[scenario->links[wire.index].network].qos.source != NULL;
-    state->calm.is_overloaded |=
-        said->busiest_second * 8 >= rate_bps / 10 * 9 &&
-        (has_classes || said->queue_peak * 8 >= rate_bps / LONG_QUEUES_PER_S ||
-         is_long(said->busy, record->time));
+    bool is_full = said->busiest_second * 8 >= rate_bps / 10 * 9 &&
+                   (has_classes || said->queue_peak * 8 >= rate_bps / LONG_QUEUES_PER_S ||
+                    is_long(said->busy, record->time));
+    if (is_full) {
+        state->is_full[wire.kind == SCENARIO_LINK ? scenario->links[wire.index].network
+                                                  : scenario->lines[wire.index].between.items[0]] =
+            true;
+    }
 }
 
 static void take_disk_totals(void *context, const struct record *record)
@@ -293,7 +449,12 @@ static void take_disk_totals(void *context, const struct record *record)
     const struct oracle_run *oracle = context;
     const struct disk_totals_fields *said = record_fields(record);
     struct state *state = oracle->state;
-    state->calm.is_overloaded |= is_long(said->busy, record->time);
+    uint32_t disk = oracle_index(oracle, record->origin, SCENARIO_DISK);
+    sim_time each_ns = said->busy / (said->reads + said->writes + said->flushes + 1);
+    if (disk != SIM_NONE && is_long(said->busy, record->time)) {
+        state->disks[disk] =
+            said->deepest * each_ns >= SIM_S / LONG_QUEUES_PER_S ? CALM_QUEUED : CALM_BUSY;
+    }
 }
 
 static void take_node_totals(void *context, const struct record *record)
@@ -326,6 +487,8 @@ static void *open_state(struct oracle_run *oracle)
     state->quarantined =
         arena_alloc(oracle->arena, oracle->scenario->cluster_count * sizeof(uint64_t));
     state->is_offline = arena_alloc(oracle->arena, oracle->scenario->volume_count * sizeof(bool));
+    state->disks = arena_alloc(oracle->arena, oracle->scenario->disk_count * sizeof *state->disks);
+    state->is_full = arena_alloc(oracle->arena, oracle->scenario->network_count * sizeof(bool));
     state->acts = arena_alloc(oracle->arena, scenario_item_capacity(oracle->scenario));
     return state;
 }

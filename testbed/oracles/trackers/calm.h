@@ -7,7 +7,7 @@
  *      or gets it, any machine freezes or thaws, or an unbound NIC or a full queue loses a frame.
  *  C2. It has *healed* when no fault acts and every such machine runs. Nor may a mirror be offline while a
  *      node of its cluster is in quarantine, for that node's drives are out of reach.
- *  C3. Hardware that was busy to its limit for long, or had a long queue, explains any delay, and all that follows from a time-out.
+ *  C3. Hardware that was busy to its limit for long, or had a long queue, explains the delays and time-outs of the VMs that use it.
  *      That is known only when the run is over. */
 #ifndef ORRERY_TESTBED_CALM_H
 #define ORRERY_TESTBED_CALM_H
@@ -22,19 +22,28 @@ struct calm {
     sim_time kept_offline_at; /* C2: when a mirror last was; SIM_NEVER while one is */
     uint32_t faults, stopped; /* that act, but for those of power; machines that do not run */
     uint32_t orders;          /* under way */
-    bool is_overloaded;       /* C3 */
     bool is_over;             /* what follows is the world being taken down */
 };
 
 const struct calm *calm_of(const struct oracle_run *oracle);
 bool calm_has_healed(const struct calm *calm);
 bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machine);
+/* C3. A disk that is busy delays a copy, but only one with a long queue holds requests up. */
+enum calm_load { CALM_IDLE, CALM_BUSY, CALM_QUEUED };
+/* The worst of what the VM uses; with SIM_NONE, of all. */
+enum calm_load calm_load_on(const struct oracle_run *oracle, uint32_t vm);
+/* For a delay that would fail the oracle. */
+bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm);
 /* Whether the item is a fault that acts until it is stopped. Machines tell of their own power. */
 bool calm_is_lasting_fault(const struct scenario_item *item);
 /* C1, of a net.frame_lost. */
 bool calm_is_disturbing_loss(const struct record *frame_lost);
 /* How long node software may take to settle: 45 s, or 150 s with an array. */
 sim_time calm_patience(const struct scenario *scenario);
+/* What the timers of migrations and the delays of networks add to any limit. */
+sim_time calm_slack(const struct scenario *scenario);
+/* Ample time for an order by itself. */
+sim_time calm_time_for_order(const struct scenario *scenario, const struct scenario_item *item);
 /* Ample time to copy a VM's memory and disks, or those of all VMs, at `rate_bps` at most. */
 sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t rate_bps);
 /* The same for so much data. */

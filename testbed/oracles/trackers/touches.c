@@ -183,6 +183,15 @@ sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t index, e
     return is_excused || last < harmful ? last : harmful;
 }
 
+sim_time touches_last_aimed(const struct oracle_run *oracle, uint32_t index)
+{
+    const struct state *state = oracle_state_of(oracle, &touches_tracker);
+    const struct vm_troubles *vm = &state->vms[index];
+    const struct node_troubles *node = &state->nodes[vm->node];
+    return calm_later(calm_later(last_of(vm->own), last_of(vm->orders)),
+                      calm_later(last_of(node->own), last_of(node->links)));
+}
+
 bool touches_lacks_room(const struct oracle_run *oracle, uint32_t vm)
 {
     const struct state *state = oracle_state_of(oracle, &touches_tracker);

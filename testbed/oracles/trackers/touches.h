@@ -33,6 +33,8 @@
 sim_time touches_last(const struct oracle_run *oracle, uint32_t vm);
 /* T6. The same for troubles that may do this harm to it. */
 sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t vm, enum harm harm);
+/* The same for what was aimed at the VM itself, at its node or at a link of that. */
+sim_time touches_last_aimed(const struct oracle_run *oracle, uint32_t vm);
 /* The same for any order about it, also one that touches nothing. */
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm);
 /* T5. Whether it has found its storage full. */

@@ -17,4 +17,4 @@ timeline:
   - {at: 30s, patch: {cluster: office, reboot: 1s}}
   - {at: 90s, power: {machine: mail, do: power-off}}
   - {at: 90001ms, power: {machine: mail, do: power-on}}
-end: {at: 200s}
+  - {at: 100s, checkup: {new-order: false}}

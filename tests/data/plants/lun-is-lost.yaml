@@ -2,4 +2,4 @@ name: a node loses the LUN of its VM for good
 extends: ../../../scenarios/fuzz/own-luns.yaml
 timeline:
   - {at: 10s, fault: {link: node1/storage, down: true}}
-end: {at: 5min}
+  - {at: 11s, checkup: {}}

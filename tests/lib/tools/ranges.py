@@ -25,7 +25,7 @@ MAPS = json.loads(Path(sys.argv[2]).read_text())
 STOP_CPU_S, KILL_CPU_S, MEMORY_BYTES = 0.3, 30, 4 << 30
 REFUSALS_MAX = 12
 PLACE = r"(?m)^(\S+:\d+:\d+|orrery: \S+): (?!warning)"  # a line, or else the file or part that is at fault
-SLOW_KEYS = r"NAME\.(delay|migration\.(spacing|setup|switch-over|clean-up))$|store-latency|backup\.rate"
+SLOW_KEYS = r"NAME\.delay$"
 Tree = dict[str, Any]
 
 

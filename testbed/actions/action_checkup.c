@@ -1,0 +1,126 @@
+/* testbed/actions/action_checkup.c - `checkup`: lets testbed/checkup look, and fires its orders. */
+#include "testbed/actions/order.h"
+
+#include "testbed/checkup/checkup.h"
+#include "testbed/judge/excuses.h"
+#include "testbed/judge/facts.h"
+#include "testbed/language/schema_maps.h"
+#include "vm/guest/io_records.h"
+
+/* No round time, at which paced guests would always be busy. It looks more rarely as time passes. */
+#define LOOK_NS     (INT64_C(137) * SIM_MS)
+#define LOOK_NS_MAX (INT64_C(4999) * SIM_MS)
+
+static const struct schema_key keys[] = {
+    {.name = "new-order",
+     AT(checkup_terms, gives_order),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .meaning = "Also migrate a VM of each cluster and one outside of clusters. Where none can "
+                "move, one is paused and resumed."},
+    {.name = "unharmed",
+     AT(checkup_terms, is_unharmed),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .meaning = "Also demand that the start or end of the last fault has not harmed the VMs that "
+                "need none of the parts that are down."},
+};
+
+static const struct schema_map map = {
+    .name = "timeline.checkup",
+    .bytes = sizeof(struct checkup_terms),
+    KEYS(keys),
+    .meaning = "Demands that all works which can work without the parts that are down. If it "
+               "fails, so does the oracle `recovery`.",
+};
+
+static void fire(void *context, uint32_t item)
+{
+    const struct timeline_item *checkup = context;
+    checkup->timeline->items[item].trigger = checkup->cause;
+    timeline_fire(&checkup->timeline->items[item]);
+}
+
+static void end(struct timeline_item *item, const struct checkup_result *result)
+{
+    struct world *world = item->timeline->world;
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    const int64_t values[] = {result->held, result->wrong.length > 0, result->excuses};
+    world_say(world, RUN_CHECKUP, world->action_origins[item->number], item->cause, values,
+              result->wrong.bytes);
+    if (result->wrong.length > 0) {
+        timeline_end_as(item, OUTCOME_FAILED, REASON(STALLED, "%s"), result->wrong.bytes);
+        return;
+    }
+    report_add(&text, "%s held%s", report_plural(result->held, "demand", "demands", figure),
+               result->excuses != 0 ? "; others were left out for " : "");
+    excuses_add_names(&text, result->excuses);
+    if (result->held == 0) {
+        timeline_end_as(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "%s"), text.bytes);
+    } else {
+        timeline_end_as(item, OUTCOME_SUCCEEDED, "%s", text.bytes);
+    }
+}
+
+static void look(struct timeline_item *item)
+{
+    struct sim *sim = item->timeline->world->sim;
+    struct checkup_result result;
+    if (checkup_look(item->state, sim_now(sim), fire, item, &result)) {
+        end(item, &result);
+        return;
+    }
+    sim_time gap = LOOK_NS + ((sim_now(sim) - item->fired_at) / 8);
+    sim_event_arm(sim, item->event, sim_now(sim) + (gap < LOOK_NS_MAX ? gap : LOOK_NS_MAX));
+}
+
+static void look_soon(struct timeline_item *item)
+{
+    struct sim *sim = item->timeline->world->sim;
+    if (sim_event_time(sim, item->event) > sim_now(sim) + LOOK_NS) {
+        sim_event_arm(sim, item->event, sim_now(sim) + LOOK_NS);
+    }
+}
+
+static void start(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    item->state = checkup_new(&world->arena, world->scenario, item->timeline->judge, item->number);
+    look(item);
+}
+
+/* A record of detail, which the judge does not hear. */
+static void take_refused(void *context, const struct record *record)
+{
+    const struct timeline_item *item = context;
+    const struct io_refused_fields *said = record_fields(record);
+    struct scenario_part vm = judge_part_of(item->timeline->judge, record->origin);
+    if (vm.kind == SCENARIO_VM && said->lacks_room != 0) {
+        checkup_note_full(item->state, vm.index);
+    }
+}
+
+static const struct reading readings[] = {READS(io_record_kinds[IO_REFUSED], take_refused), {0}};
+
+static void subject(struct report_text *text, const struct scenario *scenario,
+                    const struct scenario_item *item)
+{
+    (void)scenario;
+    (void)item;
+    report_add(text, "the checkup");
+}
+
+const struct action action_checkup = {
+    .word = "checkup",
+    .meaning = "Demand that VMs, disks, replicas, mirrors and orders work.",
+    .map = &map,
+    .add_steps = checkup_add_steps,
+    .common_properties = &order_properties,
+    .start = start,
+    .readings = readings,
+    .wake = look,
+    .go_on = look_soon,
+    .headline = order_tell,
+    .subject = subject,
+};

@@ -1,0 +1,500 @@
+/* testbed/checkup/demands.c - what has to hold, and how long it may take. */
+#include "testbed/checkup/demands.h"
+
+#include "testbed/judge/judge_cluster.h"
+#include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_item.h"
+#include "testbed/judge/judge_layouts.h"
+#include "testbed/judge/judge_mirrors.h"
+#include "testbed/judge/judge_replica.h"
+#include "testbed/judge/judge_volumes.h"
+#include "testbed/language/action.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_shares.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/oracles/trackers/calm.h"
+#include "testbed/oracles/trackers/order_terms.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+/* Beyond the longest wait of node software that no setting changes, which is five minutes. */
+#define LIMIT_NS (360 * SIM_S)
+/* A demand with an excuse may come to hold all the same, and gets so long for that. */
+#define GRACE_NS (10 * SIM_S)
+#define DOUBT_NS (90 * SIM_S)
+/* A disk counts as used if its guest makes a request so often. */
+#define REQUEST_GAP_NS (30 * SIM_S)
+/* A node gives up a command that gets no answer, and a pool a drive, after so long. */
+#define COMMAND_NS (30 * SIM_S)
+/* For a new login, a takeover, and the requests that have queued up. */
+#define TAKEOVER_NS (10 * SIM_S)
+
+static sim_time time_to_start(const struct scenario *scenario, const struct scenario_vm *vm)
+{
+    sim_time time = vm->failover.boot_ns + later(vm->failover.isolation_ns, 0) +
+                    later(vm->failover.heartbeat_timeout_ns, 0);
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        const struct scenario_place place = scenario_place_of(scenario, &vm->disks[i]);
+        time += place.mount_ns + place.unmount_ns;
+    }
+    return time;
+}
+
+sim_time demands_limit(const struct scenario *scenario)
+{
+    sim_time clusters = 0, vms = 0, requests = 0;
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        const struct scenario_cluster *own = &scenario->clusters[i];
+        clusters = later(clusters,
+                         spare_removal_time(own) + own->placement.reboot_wait_ns +
+                             own->placement.start_wait_ns + own->placement.start_delay_ns +
+                             (scenario->share_count > 0 ? later(own->share_pause_limit_ns, 0) : 0));
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        vms = later(vms, time_to_start(scenario, &scenario->vms[i]));
+    }
+    for (uint32_t i = 0; i < scenario->san_count; i++) {
+        requests = later(requests, scenario_path_wait(&scenario->sans[i]));
+    }
+    for (uint32_t i = 0; i < scenario->share_count; i++) {
+        requests = later(requests, scenario->shares[i]->timeout_ns);
+    }
+    return LIMIT_NS + clusters + vms + (2 * requests) + calm_slack(scenario);
+}
+
+sim_time demands_grace(const struct scenario *scenario, bool awaits_failover)
+{
+    sim_time removal = 0, start = 0;
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        removal = later(removal, spare_removal_time(&scenario->clusters[i]));
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        start = later(start, time_to_start(scenario, &scenario->vms[i]));
+    }
+    return awaits_failover ? DOUBT_NS + removal + start : GRACE_NS;
+}
+
+static void add_losses(struct report_text *text, const struct spare *spare)
+{
+    if (spare->count > 0) {
+        const struct scenario_part part = spare->losses[0].part;
+        bool is_of_controller =
+            part.kind == SCENARIO_LINK &&
+            spare->scenario->links[part.index].machine.kind == SCENARIO_CONTROLLER;
+        report_add(text, " while the %s%s %.60s %s down", is_of_controller ? "controller's " : "",
+                   scenario_part_kind_name(part.kind), scenario_part_name(spare->scenario, part),
+                   spare->count > 1 ? "and others are" : "is");
+    }
+}
+
+void demands_miss(struct demands *d, enum excuse excuse, sim_time longer, const char *format, ...)
+{
+    excuse = either(excuse, d->situation->doubt);
+    sim_time grace = excuse != EXCUSE_NONE && excuse_table[excuse].is_certain
+                         ? d->grace
+                         : later(d->grace, DOUBT_NS);
+    bool is_owed = excuse == EXCUSE_NONE;
+    if (longer != SIM_NEVER && d->waited < (is_owed ? d->limit + longer : grace)) {
+        d->open++;
+    } else if (excuse != EXCUSE_NONE) {
+        d->result->excuses |= 1U << excuse;
+    } else if (d->result->wrong.length == 0) {
+        char text[RECORD_TEXT_MAX / 2];
+        va_list arguments;
+        va_start(arguments, format);
+        (void)vsnprintf(text, sizeof text, format, arguments);
+        va_end(arguments);
+        report_add(&d->result->wrong, "%s", text);
+        add_losses(&d->result->wrong, &d->situation->spare);
+    }
+}
+
+static bool holds(struct demands *d, bool does)
+{
+    d->result->held += does;
+    return does;
+}
+
+/* ---- orders ---- */
+
+/* Outside of a cluster nobody decides for a node that is away. */
+static bool awaits_peer(const struct situation *s, uint32_t vm)
+{
+    for (uint32_t i = 0; i < s->scenario->item_count && s->spare.count > 0; i++) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        const struct judge_migration *move = &judge_item(s->judge, i)->migration;
+        if (scenario_action_moves_one(item->kind) && item->action.migrate.vm == vm &&
+            s->vms[vm].at_site->cluster == SIM_NONE && move->paused_known && !move->running_known) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum excuse excuse_of_vm(const struct situation *s, uint32_t vm)
+{
+    enum excuse excuse = situation_obstacle(s, vm);
+    if (excuse != EXCUSE_NONE || s->vms[vm].runs) {
+        return either(excuse, s->vms[vm].doubt);
+    }
+    const struct scenario_parts *needed = &s->scenario->vms[vm].failover.start_after;
+    for (uint32_t i = 0; i < needed->count; i++) {
+        excuse = s->vms[needed->items[i].index].runs ? excuse : EXCUSE_HELD_BACK;
+    }
+    for (uint32_t i = 0; i < s->scenario->vm_count && s->vms[vm].at_site->cluster == SIM_NONE;
+         i++) {
+        bool has_its_lun = s->companies[i] == s->companies[vm] && s->vms[i].node != s->vms[vm].node;
+        excuse = has_its_lun ? EXCUSE_NO_STORAGE : excuse;
+    }
+    excuse = either(excuse, awaits_peer(s, vm) ? EXCUSE_NO_PEER : EXCUSE_NONE);
+    return either(excuse, s->vms[vm].doubt);
+}
+
+static enum excuse excuse_of_order(const struct situation *s, const struct scenario_item *item)
+{
+    uint32_t vm = order_terms_vm(item);
+    if (vm != SIM_NONE) {
+        bool awaits_stop =
+            action_is(item, delete_snapshot) && !s->scenario->vms[vm].snapshots.live_merge;
+        return awaits_stop ? EXCUSE_HELD_BACK
+               : scenario_action_moves_one(item->kind)
+                   ? s->vms[vm].doubt
+                   : either(situation_replica_obstacle(s, vm), excuse_of_vm(s, vm));
+    }
+    enum excuse excuse = EXCUSE_NONE;
+    for (const struct situation_cluster *each = s->clusters;
+         each < s->clusters + s->scenario->cluster_count; each++) {
+        excuse = either(excuse, each->doubt);
+    }
+    return excuse;
+}
+
+void demands_of_orders(struct demands *d)
+{
+    const struct situation *s = d->situation;
+    sim_time all = 0; /* one may wait for another */
+    for (uint32_t pass = 0; pass < 2; pass++) {
+        for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+            const struct scenario_item *item = &s->scenario->timeline[i];
+            const struct judge_item *seen = judge_item(s->judge, i);
+            if (seen->started_at == SIM_NEVER || !order_terms_is_order(item)) {
+                continue;
+            }
+            if (pass == 0 && seen->ended_at == SIM_NEVER && all < SIM_NEVER / 4) {
+                all += calm_time_for_order(s->scenario, item);
+            } else if (pass == 1 && !holds(d, seen->ended_at != SIM_NEVER)) {
+                demands_miss(d, excuse_of_order(s, item), all, "the %s '%s' does not end",
+                             action_of(item)->word, item->name);
+            }
+        }
+    }
+}
+
+/* ---- clusters ---- */
+
+static bool has_been_full(const struct situation *s, uint32_t volume)
+{
+    const struct scenario_part place = {SCENARIO_VOLUME, volume};
+    bool has = false;
+    for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
+        const struct scenario_vm_disk *disk;
+        for (uint32_t at = 0; (disk = situation_next_disk(s, vm, &at)) != NULL;) {
+            has |= s->health->vms[vm].lacked_room && scenario_same_part(disk->on, place);
+        }
+    }
+    return has;
+}
+
+static void demand_access(struct demands *d, const struct scenario_cluster *cluster, uint32_t index)
+{
+    const struct situation *s = d->situation;
+    const struct scenario_volume *volume = s->scenario->volumes[index];
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        uint32_t node = cluster->nodes.items[i].index;
+        const struct judge_access *access = &judge_volume(s->judge, index)->access[i];
+        bool is_full = access->reason == CSV_VOLUME_FULL || access->reason == CSV_LUN_FULL;
+        if (situation_is_member(s, node) && access->reason != CSV_ADMINISTRATOR && !volume->blank &&
+            spare_serves(&s->spare, node, (struct scenario_part){SCENARIO_LUN, volume->lun}, 0) &&
+            !holds(d, access->state == CSV_DIRECT)) {
+            demands_miss(d,
+                         is_full || has_been_full(s, index) ? EXCUSE_STORAGE_FULL
+                                                            : s->clusters[volume->cluster].doubt,
+                         0, "%s has no direct access to %s", s->scenario->nodes[node].name,
+                         volume->name);
+        }
+    }
+}
+
+static void demand_mirror(struct demands *d, const struct scenario_cluster *cluster, uint32_t index)
+{
+    const struct situation *s = d->situation;
+    const struct scenario_volume *volume = s->scenario->volumes[index];
+    const struct situation_cluster *own = &s->clusters[volume->cluster];
+    const struct judge_mirror *mirror = judge_mirror(s->judge, index);
+    if (spare_nodes_without_drive(&s->spare, cluster, own->members) == 0 &&
+        !holds(d, mirror->epoch > 0 && mirror->health == POOL_HEALTHY)) {
+        demands_miss(d, own->doubt,
+                     calm_time_to_write(s->scenario, (int64_t)(mirror->job_bytes >> 10),
+                                        cluster->pool.repair_bps),
+                     "the mirror %s does not become healthy", volume->name);
+    }
+}
+
+static void demand_cluster(struct demands *d, uint32_t index)
+{
+    const struct situation *s = d->situation;
+    const struct scenario_cluster *cluster = &s->scenario->clusters[index];
+    const struct judge_cluster *seen = judge_cluster(s->judge, index);
+    const struct situation_cluster *own = &s->clusters[index];
+    if (!own->works) {
+        d->result->excuses |= 1U << EXCUSE_NO_QUORUM;
+        return;
+    }
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        if ((own->members >> i & 1U) != 0 && !holds(d, seen->members[i].quorum)) {
+            demands_miss(d, own->doubt, 0, "%s has no quorum",
+                         scenario_part_name(s->scenario, cluster->nodes.items[i]));
+        }
+    }
+    if (s->spare.count == 0 && seen->witness_known && !holds(d, seen->witness_online)) {
+        demands_miss(d, own->doubt, 0, "the witness of %s is offline", cluster->name);
+    }
+    for (uint32_t i = 0; i < cluster->volume_count; i++) {
+        if (cluster->volumes[i].lun != SIM_NONE) {
+            demand_access(d, cluster, cluster->first_volume + i);
+        } else {
+            demand_mirror(d, cluster, cluster->first_volume + i);
+        }
+    }
+}
+
+/* ---- VMs ---- */
+
+static bool is_turned_off_for_good(const struct scenario_volume *volume)
+{
+    return volume->after_limit == SCENARIO_STAYS_OFF ||
+           volume->maintenance == SCENARIO_MAINTENANCE_STOPS;
+}
+
+bool demands_need_start(const struct situation *s, uint32_t vm)
+{
+    const struct scenario_vm *own = s->vms[vm].at_site;
+    const struct judge_vm_health *health = &s->health->vms[vm];
+    bool is_retried = own->failover.retry_ns > 0 && own->failover.retry_ns < LIMIT_NS / 2;
+    bool needs = own->cluster == SIM_NONE || s->vms[vm].stopped_at > s->vms[vm].started_at ||
+                 own->failover.priority == PRIORITY_NO_AUTO_START ||
+                 (health->has_failed && !is_retried);
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0;
+         health->is_left_off && (disk = situation_next_disk(s, vm, &at)) != NULL;) {
+        needs |= disk->on.kind == SCENARIO_VOLUME &&
+                 is_turned_off_for_good(s->scenario->volumes[disk->on.index]);
+    }
+    return needs && judge_vm(s->judge, vm)->instances == 0;
+}
+
+/* Whether its guest uses the disk so steadily that an answer can be demanded. */
+static bool is_in_use(const struct scenario_vm *vm, uint32_t disk)
+{
+    int64_t size = vm->disks[disk].size_bytes;
+    bool is_used = false;
+    for (uint32_t i = 0; i < vm->guest.io_count; i++) {
+        const struct scenario_io *io = &vm->guest.io[i];
+        int64_t per_hour = io->requests_per_hour;
+        for (uint32_t k = 0; k < io->phases.count; k++) {
+            per_hour = io->phases.items[k].value < per_hour ? io->phases.items[k].value : per_hour;
+        }
+        is_used |= io->disk == disk + 1 &&
+                   io->start_bytes + later(io->span_bytes, io->size_bytes) <= size &&
+                   (per_hour == QUANTITY_ABSENT ||
+                    per_hour / later(io->burst, 1) >= QUANTITY_HOUR_NS / REQUEST_GAP_NS);
+    }
+    for (uint32_t i = 0; i < vm->guest.ledger_count; i++) {
+        const struct scenario_ledger *ledger = &vm->guest.ledgers[i];
+        is_used |= ledger->disk == disk + 1 && ledger->every_ns <= REQUEST_GAP_NS &&
+                   ledger->start_bytes + (ledger->records * 4096) <= size;
+    }
+    return is_used;
+}
+
+sim_time demands_last_answer(const struct situation *s, uint32_t vm, uint32_t disk)
+{
+    const struct scenario_vm *own = &s->scenario->vms[vm];
+    const struct judge_vm_health *health = &s->health->vms[vm];
+    sim_time last = 0;
+    for (uint32_t i = 0; i < own->guest.io_count; i++) {
+        last = own->guest.io[i].disk == disk + 1 ? later(last, health->loads[i]) : last;
+    }
+    for (uint32_t i = 0; i < own->guest.ledger_count; i++) {
+        last = own->guest.ledgers[i].disk == disk + 1 ? later(last, health->ledgers[i]) : last;
+    }
+    return is_in_use(own, disk) && judge_disk_is_attached(s->judge, vm, disk) ? last : SIM_NEVER;
+}
+
+static void demand_disks(struct demands *d, uint32_t vm)
+{
+    const struct situation *s = d->situation;
+    const struct scenario_vm *own = s->vms[vm].at_site;
+    sim_time since = later(situation_noticed_at(s), s->health->vms[vm].runs_since);
+    for (uint32_t i = 0; i < own->disk_count; i++) {
+        sim_time last = demands_last_answer(s, vm, i);
+        if (last != SIM_NEVER && scenario_disk_is_placed(&own->disks[i]) &&
+            !holds(d, last > since)) {
+            demands_miss(d, excuse_of_vm(s, vm), 0, "%s gets no answer from disk %u",
+                         s->scenario->vms[vm].name, i + 1);
+        }
+    }
+}
+
+static void demand_replica(struct demands *d, uint32_t vm, const struct judge_replica *seen)
+{
+    const struct situation *s = d->situation;
+    const struct scenario_vm *own = &s->scenario->vms[vm];
+    const struct scenario_replica *replica = &own->replica;
+    sim_time cut = judge_replica_latest(seen, 0);
+    if (holds(d, cut != SIM_NEVER && cut >= s->disturbed_at)) {
+        return;
+    }
+    enum replica_state state = judge_replica_status(seen, 0, s->now).state;
+    bool is_held =
+        state == REPLICA_STATE_RESYNC_REQUIRED
+            ? replica->resync.start == SCENARIO_RESYNC_MANUAL || replica->resync.for_ns > 0
+        : state == REPLICA_STATE_WAITING ? replica->first_copy.source != NULL
+        : state == REPLICA_STATE_ERROR
+            ? own->layout != NULL && s->vms[vm].was_ordered
+            : s->vms[vm].was_ordered &&
+                  (state == REPLICA_STATE_PAUSED || state >= REPLICA_STATE_RESYNC_PAUSED);
+    const struct judge_leg *leg = &seen->legs[0];
+    int64_t pending = (int64_t)(leg->pending_max >> 10) / s->scenario->divisor;
+    sim_time longer = (3 * replica->second.every_ns) +
+                      calm_time_to_write(s->scenario, pending, replica->rate_bps);
+    if (state != REPLICA_STATE_REPLICATING || leg->first_copy > 0 || leg->resyncs > 0) {
+        longer += later(replica->first_copy.takes_ns, 0) +
+                  calm_time_to_copy(s->scenario, vm, replica->rate_bps) +
+                  calm_time_to_copy(s->scenario, vm, replica->first_copy.rate_bps);
+    }
+    demands_miss(d,
+                 is_held ? EXCUSE_HELD_BACK
+                         : either(situation_replica_obstacle(s, vm), excuse_of_vm(s, vm)),
+                 longer, "no changes of %s reach its replica", own->name);
+}
+
+static void demand_vm(struct demands *d, uint32_t index)
+{
+    const struct situation *s = d->situation;
+    const struct situation_vm *vm = &s->vms[index];
+    const struct judge_vm *seen = judge_vm(s->judge, index);
+    const char *name = s->scenario->vms[index].name;
+    bool is_cut_off = vm->at_site->cluster != SIM_NONE && !situation_is_member(s, vm->node);
+    if (!holds(d, vm->runs && !seen->runs_twice && !is_cut_off)) {
+        /* Saved memory has to be read first. */
+        sim_time longer = seen->instances > 0
+                              ? calm_time_to_write(s->scenario, vm->at_site->memory_bytes >> 10, 0)
+                              : 0;
+        demands_miss(d, excuse_of_vm(s, index), longer, "%s %s", name,
+                     seen->state == JUDGE_VM_PAUSED ? "stays paused"
+                     : !vm->runs                    ? "does not run"
+                     : is_cut_off                   ? "stays on a node that is cut off"
+                                                    : "runs twice");
+        return;
+    }
+    demand_disks(d, index);
+    if (judge_replica(s->judge, index) != NULL) {
+        demand_replica(d, index, judge_replica(s->judge, index));
+    }
+}
+
+void demands_of_state(struct demands *d)
+{
+    const struct situation *s = d->situation;
+    for (uint32_t i = 0; i < s->scenario->cluster_count; i++) {
+        demand_cluster(d, i);
+    }
+    for (uint32_t i = 0; i < s->scenario->vm_count; i++) {
+        /* A PC may switch itself off. */
+        bool may_stop = s->scenario->vms[i].guest.machine == SCENARIO_PC &&
+                        judge_vm(s->judge, i)->state == JUDGE_VM_OFF;
+        if (s->vms[i].runs || (s->vms[i].is_wanted && !may_stop)) {
+            demand_vm(d, i);
+        }
+    }
+}
+
+/* ---- bystanders ---- */
+
+struct timeouts {
+    sim_time detection; /* until the loss of a part is noticed, and another has taken over */
+    sim_time shortest;  /* after which the settings make an error or a stop of a wait */
+};
+
+static void lower(sim_time *time, sim_time other)
+{
+    *time = other >= 0 && other < *time ? other : *time;
+}
+
+static struct timeouts timeouts_of(const struct situation *s, uint32_t vm)
+{
+    const struct scenario *scenario = s->scenario;
+    uint32_t index = s->vms[vm].at_site->cluster;
+    const struct scenario_cluster *cluster = index != SIM_NONE ? &scenario->clusters[index] : NULL;
+    sim_time storage = 0, shortest = scenario->nodes[s->vms[vm].node].disk_timeout_ns;
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = situation_next_disk(s, vm, &at)) != NULL;) {
+        const struct scenario_place place = scenario_place_of(scenario, disk);
+        sim_time wait = place.is_remote ? COMMAND_NS : 0;
+        if (disk->on.kind == SCENARIO_SHARE) {
+            const struct scenario_file_share *share = scenario->shares[disk->on.index];
+            bool is_smb = share->protocol == SCENARIO_SMB;
+            lower(&shortest, is_smb && !share->is_continuous                 ? 0
+                             : is_smb || share->mount == SCENARIO_MOUNT_SOFT ? share->timeout_ns
+                                                                             : SIM_NEVER);
+        } else if (scenario_place_array(place) != SIM_NONE) {
+            wait = (2 * scenario_path_wait(&scenario->sans[place.server.index])) + place.mount_ns;
+        }
+        if (disk->on.kind == SCENARIO_VOLUME) {
+            const struct scenario_volume *volume = scenario->volumes[disk->on.index];
+            lower(&shortest, volume->pause_limit_ns != QUANTITY_ABSENT
+                                 ? volume->pause_after_ns + volume->pause_limit_ns
+                                 : SIM_NEVER);
+        }
+        storage = later(storage, wait);
+    }
+    return (struct timeouts){
+        storage + (cluster != NULL ? spare_removal_time(cluster) - cluster->isolation_ns : 0) +
+            TAKEOVER_NS,
+        shortest};
+}
+
+void demands_of_bystander(struct demands *d, uint32_t vm)
+{
+    const struct situation *s = d->situation;
+    const struct judge_vm_health *health = &s->health->vms[vm];
+    const struct timeouts timeouts = timeouts_of(s, vm);
+    sim_time waited = health->longest_stall;
+    bool has_stopped = false;
+    char figure[REPORT_FIGURE_BYTES];
+    for (const struct outage *each = judge_outages(s->judge); each != NULL; each = each->next) {
+        if (each->vm != vm || each->began < s->health->fault_at) {
+            continue;
+        }
+        if (each->cause == OUTAGE_STOPPED &&
+            (each->reason == REASON_PREEMPTED || each->reason == REASON_FAILBACK)) {
+            return; /* its settings ask for that */
+        }
+        has_stopped |= each->restarted || each->ended == SIM_NEVER;
+        waited = later(waited, outage_length(s->judge, each));
+    }
+    const char *name = s->scenario->vms[vm].name;
+    if (!holds(d, !has_stopped && !health->saw_error)) {
+        demands_miss(
+            d, timeouts.shortest < timeouts.detection ? EXCUSE_SHORT_TIMEOUT : s->vms[vm].doubt,
+            SIM_NEVER, "the bystander %s %s", name,
+            has_stopped ? "is stopped" : "gets a disk error");
+    } else if (!holds(d, waited <= timeouts.detection)) {
+        demands_miss(d, s->vms[vm].doubt, SIM_NEVER, "the bystander %s has to wait for %s", name,
+                     report_time(waited, figure));
+    }
+}

@@ -1,0 +1,535 @@
+/* testbed/checkup/situation.c - gathers the losses and the orders so far, and asks spare.h. */
+#include "testbed/checkup/situation.h"
+
+#include "testbed/judge/judge_cluster.h"
+#include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_item.h"
+#include "testbed/judge/judge_layouts.h"
+#include "testbed/judge/judge_memory.h"
+#include "testbed/judge/judge_replica.h"
+#include "testbed/judge/judge_volumes.h"
+#include "testbed/language/action.h"
+#include "testbed/language/rules/fault_rules.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_shares.h"
+#include "testbed/language/scenario_sites.h"
+#include "testbed/oracles/trackers/calm.h"
+#include "testbed/oracles/trackers/order_terms.h"
+
+#include <string.h>
+
+#define FORMING_NS (5 * SIM_S)
+#define UNBOUND_NS (60 * SIM_S) /* a NIC counts as unbound for so long after a frame that it lost */
+#define DAY_NS     (86400 * SIM_S)
+
+/* ---- what is down ---- */
+
+static void add_loss(struct situation *s, struct scenario_part part, sim_time at)
+{
+    if (spare_is_up(&s->spare, part)) {
+        s->losses[s->spare.count++] = (struct spare_loss){part, at};
+    }
+}
+
+static void add_losses(struct situation *s, const struct scenario_parts *parts, sim_time at)
+{
+    for (uint32_t i = 0; i < parts->count; i++) {
+        add_loss(s, parts->items[i], at);
+    }
+}
+
+static bool takes_parts_down(const struct scenario_fault *fault)
+{
+    bool does = fault->direction == SCENARIO_BOTH;
+    for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
+        does &= fault->value[kind] == QUANTITY_ABSENT || fault_kind_is(kind, FAULT_OF_POWER) ||
+                kind == FAULT_DOWN || kind == FAULT_DISK_DEAD || kind == FAULT_DISK_STALL;
+    }
+    return does;
+}
+
+static void read_fault(struct situation *s, const struct scenario_item *item,
+                       const struct judge_item *seen)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    bool acts = seen->ended_at == SIM_NEVER;
+    for (uint32_t i = 0; i < fault->machines.count && acts; i++) {
+        if (fault->machines.items[i].kind == SCENARIO_VM &&
+            fault->value[FAULT_FREEZE] != QUANTITY_ABSENT) {
+            s->vms[fault->machines.items[i].index].doubt = EXCUSE_LASTING_FAULT;
+        }
+    }
+    if (fault->value[FAULT_CORRUPT_REPAIRED] != QUANTITY_ABSENT && seen->hits > 0) {
+        s->doubt = either(s->doubt, EXCUSE_DAMAGED);
+    }
+    if (!acts || !calm_is_lasting_fault(item)) {
+        return; /* machines tell of their own power */
+    }
+    if (takes_parts_down(fault)) {
+        add_losses(s, &fault->links, seen->started_at);
+        add_losses(s, &fault->disks, seen->started_at);
+        if (fault->target == SCENARIO_FAULT_SWITCH) {
+            add_loss(s, fault->at_switch, seen->started_at);
+        }
+        add_losses(s, &fault->cut, seen->started_at);
+    } else if (fault->for_ns != QUANTITY_ABSENT) {
+        s->disturbed_at = s->now;
+    } else {
+        s->doubt = EXCUSE_LASTING_FAULT;
+    }
+}
+
+static void read_machines(struct situation *s)
+{
+    const struct scenario *scenario = s->scenario;
+    for (enum scenario_part_kind kind = 0; kind < SCENARIO_PART_KINDS; kind++) {
+        const sim_time *since = s->health->down_since[kind];
+        for (uint32_t i = 0; since != NULL && i < scenario_part_count(scenario, kind); i++) {
+            if (since[i] != SIM_NEVER) {
+                add_loss(s, (struct scenario_part){kind, i}, since[i]);
+            }
+        }
+    }
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        const struct scenario_cluster *cluster = &scenario->clusters[i];
+        for (uint32_t k = 0; k < cluster->nodes.count; k++) {
+            enum member_phase phase = judge_cluster(s->judge, i)->members[k].phase;
+            if (phase >= PHASE_QUARANTINED ||
+                (phase == PHASE_ABSENT &&
+                 scenario_lists_node(&cluster->joins_later, cluster->nodes.items[k].index))) {
+                add_loss(s, cluster->nodes.items[k], 0);
+            }
+        }
+    }
+}
+
+/* Only a checkup shows that all has recovered from earlier faults. */
+static bool was_whole(const struct situation *s)
+{
+    const struct judge_health *health = s->health;
+    sim_time whole_at = health->whole_at > health->returned_at ? health->whole_at : SIM_NEVER;
+    whole_at = health->returned_at == 0 && whole_at > FORMING_NS ? FORMING_NS : whole_at;
+    bool was = true;
+    for (uint32_t i = 0; i < s->spare.count; i++) {
+        was &= s->losses[i].at >= whole_at;
+    }
+    return was;
+}
+
+/* ---- what is wanted ---- */
+
+static void read_power(struct situation_vm *vm, enum scenario_power_verb verb,
+                       const struct judge_item *seen)
+{
+    if (verb == SCENARIO_POWER_ON && seen->outcome == OUTCOME_SUCCEEDED) {
+        vm->started_at = later(vm->started_at, seen->started_at);
+    } else if (verb == SCENARIO_POWER_ON || verb == SCENARIO_POWER_OFF || verb == SCENARIO_REBOOT) {
+        vm->stopped_at = later(vm->stopped_at, seen->started_at + 1);
+    }
+    if (verb != SCENARIO_CRASH && seen->started_at >= vm->decided_at) {
+        bool is_undoing = verb == SCENARIO_RESUME || verb == SCENARIO_THAW;
+        if (!is_undoing || seen->outcome == OUTCOME_SUCCEEDED) {
+            vm->is_wanted = is_undoing || verb == SCENARIO_POWER_ON || verb == SCENARIO_REBOOT;
+            vm->decided_at = seen->started_at;
+        }
+    }
+}
+
+/* Marks what a part of an order that sets safeguards aside stands for. */
+static void override(void *context, struct scenario_part part)
+{
+    struct situation *s = context;
+    uint32_t cluster =
+        part.kind == SCENARIO_NODE ? s->scenario->nodes[part.index].cluster : SIM_NONE;
+    if (part.kind == SCENARIO_VM) {
+        s->vms[part.index].doubt = EXCUSE_OVERRIDDEN;
+    } else if (cluster != SIM_NONE) {
+        s->clusters[cluster].doubt = EXCUSE_OVERRIDDEN;
+    }
+}
+
+static void lose_file(struct situation *s, const char *path)
+{
+    for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
+        const struct scenario_vm_disk *disk;
+        for (uint32_t at = 0; (disk = situation_next_disk(s, vm, &at)) != NULL;) {
+            if ((scenario_place_of(s->scenario, disk).holds_files &&
+                 strstr(disk->path, path) != NULL) ||
+                disk->parent != NULL) {
+                s->vms[vm].doubt = EXCUSE_DAMAGED;
+            }
+        }
+    }
+}
+
+static void read_order(struct situation *s, const struct scenario_item *item,
+                       const struct judge_item *seen)
+{
+    uint32_t index = order_terms_vm(item);
+    if (action_is(item, force_quorum) || action_is(item, prevent_quorum) ||
+        action_is(item, force_luns) || item->kind == SCENARIO_FORCE_RESUME ||
+        strcmp(order_terms_text(item, "how"), "unplanned") == 0) {
+        order_terms_parts(item, override, s);
+    } else if (action_is(item, delete_file) || action_is(item, rename_file)) {
+        lose_file(s, order_terms_text(item, "path"));
+    }
+    if (index == SIM_NONE || scenario_action_moves_one(item->kind)) {
+        return;
+    }
+    struct situation_vm *vm = &s->vms[index];
+    vm->was_ordered = true;
+    if (action_has(item, ACTION_REVERTS_DISKS) ||
+        (action_has(item, ACTION_OF_REPLICA) && vm->at_site->replica.site_count > 0)) {
+        vm->stopped_at = later(vm->stopped_at, seen->ended_at);
+    }
+    if (item->kind == SCENARIO_POWER) {
+        read_power(vm, item->action.power.verb, seen);
+    } else if (action_has(item, ACTION_REPLACES_FILES) && seen->outcome != OUTCOME_SUCCEEDED) {
+        vm->doubt = EXCUSE_DAMAGED; /* its disks may be half replaced */
+    }
+}
+
+static void read_timeline(struct situation *s)
+{
+    for (uint32_t i = 0; i < s->scenario->item_count; i = scenario_next_listed(s->scenario, i)) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        const struct judge_item *seen = judge_item(s->judge, i);
+        if (seen->started_at == SIM_NEVER ||
+            (item->kind != SCENARIO_FAULT && !order_terms_is_order(item))) {
+            continue;
+        }
+        s->disturbed_at =
+            later(s->disturbed_at, seen->ended_at != SIM_NEVER ? seen->ended_at : seen->started_at);
+        if (item->kind == SCENARIO_FAULT) {
+            read_fault(s, item, seen);
+        } else if (seen->outcome != OUTCOME_REFUSED) {
+            read_order(s, item, seen);
+        }
+    }
+}
+
+static int64_t bytes_of(const struct situation *s, uint32_t vm)
+{
+    const struct scenario_vm *own = &s->scenario->vms[vm];
+    int64_t assigned =
+        own->dynamic.source != NULL
+            ? judge_memory(s->judge, (struct scenario_part){SCENARIO_VM, vm})->assigned.now
+            : 0;
+    return spare_footprint(later(own->startup_bytes, assigned / s->scenario->divisor));
+}
+
+static bool has_lied(const struct situation *s, struct scenario_part part)
+{
+    const struct scenario_place place = scenario_place(s->scenario, part);
+    bool has = place.disk != SIM_NONE && s->health->has_lied[place.disk];
+    if (scenario_place_is_mirror(place)) {
+        const struct scenario_parts *drives = &s->scenario->clusters[place.server.index].pool.disks;
+        for (uint32_t i = 0; i < drives->count; i++) {
+            has |= s->health->has_lied[drives->items[i].index];
+        }
+    }
+    return has;
+}
+
+static void read_vm(struct situation *s, uint32_t index)
+{
+    const struct scenario_vm *own = &s->scenario->vms[index];
+    const struct judge_vm *seen = judge_vm(s->judge, index);
+    const struct judge_replica *replica = judge_replica(s->judge, index);
+    struct situation_vm *vm = &s->vms[index];
+    vm->at_site = replica != NULL
+                      ? scenario_site_vm(s->scenario, own->replica.site_vms[replica->primary])
+                      : own;
+    bool has_run =
+        seen->node != SIM_NONE && scenario_vm_on(s->scenario, index, seen->node) == vm->at_site;
+    vm->node = has_run ? seen->node : vm->at_site->node;
+    vm->runs = seen->state == JUDGE_VM_RUNNING;
+    vm->is_wanted = seen->node != SIM_NONE || (own->running && !own->awaits_import);
+    vm->doubt = s->health->vms[index].lacked_room ? EXCUSE_STORAGE_FULL : EXCUSE_NONE;
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = situation_next_disk(s, index, &at)) != NULL;) {
+        vm->doubt = has_lied(s, disk->on) ? EXCUSE_DAMAGED : vm->doubt;
+    }
+    bool has_memory = vm->runs || seen->state == JUDGE_VM_PAUSED || seen->state == JUDGE_VM_FROZEN;
+    s->tenants[index] = (struct spare_tenant){has_memory ? vm->node : SIM_NONE, bytes_of(s, index)};
+}
+
+static void find_companies(struct situation *s)
+{
+    const struct scenario *scenario = s->scenario;
+    uint32_t *users = arena_alloc(&s->arena, scenario->lun_count * sizeof *users); /* from 1 */
+    s->companies = arena_alloc(&s->arena, scenario->vm_count * sizeof *s->companies);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct scenario_vm_disk *disk;
+        s->companies[vm] = vm;
+        for (uint32_t at = 0; (disk = situation_next_disk(s, vm, &at)) != NULL;) {
+            const struct scenario_place place = scenario_place_of(scenario, disk);
+            if (!place.has_one_owner || place.lun == SIM_NONE) {
+                continue;
+            }
+            uint32_t joined = users[place.lun] > 0 ? s->companies[users[place.lun] - 1] : vm;
+            for (uint32_t i = 0; i < vm; i++) {
+                s->companies[i] = s->companies[i] == joined ? vm : s->companies[i];
+            }
+            users[place.lun] = vm + 1;
+        }
+    }
+}
+
+static void read_cluster(struct situation *s, uint32_t index, bool is_foreseen)
+{
+    const struct scenario_cluster *cluster = &s->scenario->clusters[index];
+    const struct scenario_parts *needed = &cluster->placement.domain_controllers;
+    struct situation_cluster *own = &s->clusters[index];
+    bool can_start = needed->count == 0, has_quorum = !is_foreseen;
+    for (uint32_t i = 0; i < needed->count; i++) {
+        const struct scenario_part part = needed->items[i];
+        can_start |=
+            part.kind == SCENARIO_VM ? s->vms[part.index].runs : spare_is_up(&s->spare, part);
+    }
+    own->members = spare_members(&s->spare, cluster);
+    own->keeps_quorum = can_start && spare_keeps_quorum(&s->spare, cluster);
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        has_quorum &=
+            judge_cluster(s->judge, index)->members[i].quorum == ((own->members >> i & 1U) != 0);
+    }
+    own->works = own->keeps_quorum || (can_start && has_quorum && own->members != 0);
+    bool is_damaged = has_lied(s, cluster->witness);
+    for (uint32_t i = 0; i < cluster->volume_count; i++) {
+        is_damaged |=
+            has_lied(s, (struct scenario_part){SCENARIO_VOLUME, cluster->first_volume + i});
+    }
+    own->doubt = is_damaged ? EXCUSE_DAMAGED : own->doubt;
+}
+
+void situation_open(struct situation *s, const struct scenario *scenario, const struct judge *judge,
+                    sim_time now, const struct scenario_parts *further)
+{
+    *s = (struct situation){scenario, judge, judge_health(judge), .now = now, .doubt = EXCUSE_NONE};
+    arena_init(&s->arena);
+    s->losses = arena_alloc(&s->arena, scenario->name_count * sizeof *s->losses);
+    s->tenants = arena_alloc(&s->arena, scenario->vm_count * sizeof *s->tenants);
+    s->vms = arena_alloc(&s->arena, scenario->vm_count * sizeof *s->vms);
+    s->clusters = arena_alloc(&s->arena, scenario->cluster_count * sizeof *s->clusters);
+    s->spare = (struct spare){.scenario = scenario, .losses = s->losses};
+    s->disturbed_at = s->health->returned_at;
+    if (s->health->unbound_at > 0 && now - s->health->unbound_at < UNBOUND_NS) {
+        s->doubt = EXCUSE_LASTING_FAULT;
+    }
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        s->clusters[i].doubt = EXCUSE_NONE;
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        read_vm(s, i);
+    }
+    find_companies(s);
+    read_machines(s);
+    read_timeline(s);
+    s->spare.was_whole = was_whole(s);
+    for (uint32_t i = 0; further != NULL && i < further->count; i++) {
+        add_loss(s, further->items[i], now + ((i + 1) * DAY_NS));
+    }
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        read_cluster(s, i, further != NULL);
+    }
+    for (struct situation_vm *vm = s->vms; vm < s->vms + scenario->vm_count; vm++) {
+        if (vm->at_site->cluster != SIM_NONE) {
+            vm->doubt = either(vm->doubt, s->clusters[vm->at_site->cluster].doubt);
+        }
+    }
+}
+
+void situation_close(struct situation *s)
+{
+    arena_close(&s->arena);
+}
+
+sim_time situation_noticed_at(const struct situation *s)
+{
+    sim_time wait = SIM_S;
+    for (uint32_t i = 0; i < s->scenario->cluster_count && s->spare.count > 0; i++) {
+        const struct scenario_heartbeat *heartbeat = &s->scenario->clusters[i].heartbeat;
+        wait = later(wait, 2 * heartbeat->interval_ns * heartbeat->lease_threshold);
+    }
+    return s->disturbed_at + wait;
+}
+
+/* ---- what is possible ---- */
+
+static const struct scenario_vm_disk *next_disk_at(const struct situation *s, uint32_t vm,
+                                                   const struct scenario_vm *own, uint32_t *cursor)
+{
+    uint32_t end = own->disk_count + 2;
+    for (uint32_t i = 0; own->layout != NULL && own->replica.site == 0 && i < own->disk_count;
+         i++) {
+        if (!scenario_same_part(judge_disk_location(s->judge, vm, i)->on, own->disks[i].on)) {
+            end = own->disk_count; /* folder and journal move with the disks */
+        }
+    }
+    while (*cursor < end) {
+        uint32_t at = (*cursor)++;
+        const struct scenario_vm_disk *disk = at == own->disk_count ? &own->folder : &own->journal;
+        if (at < own->disk_count) {
+            disk = own->replica.site == 0 ? judge_disk_location(s->judge, vm, at) : &own->disks[at];
+        }
+        if (scenario_disk_is_placed(disk)) {
+            return disk;
+        }
+    }
+    return NULL;
+}
+
+const struct scenario_vm_disk *situation_next_disk(const struct situation *s, uint32_t vm,
+                                                   uint32_t *cursor)
+{
+    return next_disk_at(s, vm, s->vms[vm].at_site, cursor);
+}
+
+bool situation_is_member(const struct situation *s, uint32_t node)
+{
+    uint32_t cluster = s->scenario->nodes[node].cluster;
+    return (s->clusters[cluster].members >>
+                scenario_member_of(&s->scenario->clusters[cluster], node) &
+            1U) != 0;
+}
+
+static enum excuse obstacle_of_host(const struct situation *s, const struct scenario_vm *vm,
+                                    uint32_t node)
+{
+    if (vm->cluster != SIM_NONE && !s->clusters[vm->cluster].works) {
+        return EXCUSE_NO_QUORUM;
+    }
+    bool is_there = vm->cluster != SIM_NONE ? situation_is_member(s, node)
+                                            : spare_is_up(&s->spare, node_part(node));
+    return is_there ? EXCUSE_NONE : EXCUSE_NO_HOST;
+}
+
+static enum excuse obstacle_of_place(const struct situation *s, uint32_t node,
+                                     struct scenario_part place)
+{
+    uint32_t cluster = s->scenario->nodes[node].cluster;
+    if (!spare_serves(&s->spare, node, place,
+                      cluster != SIM_NONE ? s->clusters[cluster].members : 0)) {
+        return EXCUSE_NO_STORAGE;
+    }
+    if (place.kind != SCENARIO_VOLUME) {
+        return EXCUSE_NONE;
+    }
+    uint32_t member = scenario_member_of(&s->scenario->clusters[cluster], node);
+    return judge_volume(s->judge, place.index)->access[member].state == CSV_MAINTENANCE
+               ? EXCUSE_HELD_BACK
+               : EXCUSE_NONE;
+}
+
+enum excuse situation_obstacle_on(const struct situation *s, uint32_t vm, uint32_t node)
+{
+    enum excuse obstacle = obstacle_of_host(s, s->vms[vm].at_site, node);
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0;
+         obstacle == EXCUSE_NONE && (disk = situation_next_disk(s, vm, &at)) != NULL;) {
+        obstacle = obstacle_of_place(s, node, disk->on);
+    }
+    return obstacle;
+}
+
+bool situation_admits(const struct situation *s, uint32_t vm, uint32_t node)
+{
+    uint32_t cluster = s->vms[vm].at_site->cluster;
+    bool admits = cluster == SIM_NONE ||
+                  (!judge_node_is_paused(s->judge, node) &&
+                   !judge_cluster(s->judge, cluster)
+                        ->members[scenario_member_of(&s->scenario->clusters[cluster], node)]
+                        .up_in_quarantine);
+    int64_t bytes = 0;
+    for (uint32_t i = 0; i < s->scenario->vm_count && admits; i++) {
+        if (i == vm || (s->companies[i] == s->companies[vm] && cluster != SIM_NONE &&
+                        s->vms[i].at_site->cluster == cluster)) {
+            bytes += s->tenants[i].node != node ? s->tenants[i].bytes : 0;
+            admits = situation_obstacle_on(s, i, node) == EXCUSE_NONE &&
+                     spare_admits(&s->spare, s->tenants, s->vms[i].at_site, node, bytes);
+        }
+    }
+    return admits;
+}
+
+/* Only SMB with a `share-pause-limit` gives a share up, and lets the VM go elsewhere (docs/shares.md). */
+static bool waits_for_share(const struct situation *s, uint32_t vm)
+{
+    uint32_t cluster = s->vms[vm].at_site->cluster;
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0;
+         cluster != SIM_NONE && (disk = situation_next_disk(s, vm, &at)) != NULL;) {
+        if (disk->on.kind == SCENARIO_SHARE &&
+            (s->scenario->shares[disk->on.index]->protocol == SCENARIO_NFS ||
+             s->scenario->clusters[cluster].share_pause_limit_ns == QUANTITY_ABSENT)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum excuse situation_obstacle(const struct situation *s, uint32_t vm)
+{
+    const struct situation_vm *own = &s->vms[vm];
+    enum excuse here = situation_obstacle_on(s, vm, own->node);
+    if (here == EXCUSE_NONE &&
+        (s->tenants[vm].node != SIM_NONE || situation_admits(s, vm, own->node))) {
+        return EXCUSE_NONE;
+    }
+    if (here == EXCUSE_NO_STORAGE && waits_for_share(s, vm)) {
+        return here;
+    }
+    for (uint32_t i = 0; i < s->scenario->node_count && own->at_site->cluster != SIM_NONE; i++) {
+        if (s->scenario->nodes[i].cluster == own->at_site->cluster && situation_admits(s, vm, i)) {
+            return EXCUSE_NONE;
+        }
+    }
+    return either(here, EXCUSE_NO_HOST);
+}
+
+/* Any member of a cluster may be the one that receives. */
+static bool site_is_in_reach(const struct situation *s, uint32_t vm, const struct scenario_vm *site)
+{
+    uint32_t from = s->vms[vm].node,
+             home = judge_replica(s->judge, vm)->sites[site->replica.site].ran_on;
+    uint32_t over = scenario_site(&site->replica, site->replica.site)->over;
+    bool is = false;
+    for (uint32_t node = 0; node < s->scenario->node_count; node++) {
+        bool is_of_site = site->cluster != SIM_NONE
+                              ? s->scenario->nodes[node].cluster == site->cluster
+                              : node == home;
+        if (!is_of_site || obstacle_of_host(s, site, node) != EXCUSE_NONE) {
+            continue;
+        }
+        uint32_t network =
+            over != SIM_NONE
+                ? scenario_nic_towards(s->scenario, &s->scenario->nodes[node].nics, over)
+                : SIM_NONE;
+        is = network != SIM_NONE
+                 ? spare_connects_over(&s->spare, node_part(from), node_part(node), network)
+                 : spare_connects(&s->spare, node_part(from), node_part(node));
+        const struct scenario_vm_disk *disk;
+        for (uint32_t at = 0; is && (disk = next_disk_at(s, vm, site, &at)) != NULL;) {
+            is = obstacle_of_place(s, node, disk->on) == EXCUSE_NONE && !has_lied(s, disk->on);
+        }
+        if (!is) {
+            return false;
+        }
+    }
+    return is;
+}
+
+enum excuse situation_replica_obstacle(const struct situation *s, uint32_t vm)
+{
+    const struct scenario_replica *replica = &s->scenario->vms[vm].replica;
+    uint32_t from = s->vms[vm].node;
+    for (uint32_t i = 0; i < replica->site_count && spare_is_up(&s->spare, node_part(from)); i++) {
+        const struct scenario_vm *site = scenario_site_vm(s->scenario, replica->site_vms[i]);
+        bool is_peer = site != s->vms[vm].at_site && i < 2;
+        if (is_peer && !site_is_in_reach(s, vm, site)) {
+            return EXCUSE_NO_PEER;
+        }
+    }
+    return EXCUSE_NONE;
+}

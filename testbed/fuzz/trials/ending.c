@@ -1,0 +1,216 @@
+#include "testbed/fuzz/trials/ending.h"
+
+#include "sim/chance.h"
+#include "testbed/campaign/jobs.h"
+#include "testbed/checkup/checkup.h"
+#include "testbed/judge/judge_health.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/timeline_expand.h"
+#include "testbed/language/yaml/yaml_flow.h"
+#include "testbed/run/run.h"
+#include "testbed/spare/single_failures.h"
+#include "testbed/spare/spare.h"
+#include "testbed/world/world.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#define LONGEST_NS (INT64_C(4) * 3600 * SIM_S)
+#define STEP_NS    (SIM_S / 4)
+
+uint32_t ending_room(const struct scenario *scenario)
+{
+    return 3 * (timeline_step_count(scenario) + 2);
+}
+
+/* ---- N3 ---- */
+
+/* Keeps those that the world can spare after `before`, which may be NULL. */
+static uint32_t keep_spares(struct run *run, struct single_failure *all, uint32_t count,
+                            const struct single_failure *before)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        struct scenario_part parts[] = {before != NULL ? before->part : all[i].part, all[i].part};
+        bool is_wanted = before == NULL || (all[i].part.kind == SCENARIO_NODE &&
+                                            !scenario_same_part(parts[0], parts[1]));
+        if (is_wanted && checkup_can_spare(run_world(run)->scenario, run_judge(run), run_now(run),
+                                           &(struct scenario_parts){parts, 2})) {
+            all[kept++] = all[i];
+        }
+    }
+    return kept;
+}
+
+/* Even turns go round all, and odd ones round the kinds, so that many cables hide no host. */
+static struct single_failure take_turn(const struct single_failure *all, uint32_t count,
+                                       uint64_t turn)
+{
+    uint32_t kinds = 1, first = 0, size = 0;
+    for (uint32_t i = 1; i < count; i++) {
+        kinds += !single_failures_are_alike(&all[i - 1], &all[i]);
+    }
+    for (uint64_t kind = 0; kind <= turn / 2 % kinds; kind++) {
+        first += size;
+        for (size = 1;
+             first + size < count && single_failures_are_alike(&all[first], &all[first + size]);) {
+            size++;
+        }
+    }
+    return all[turn % 2 == 0 ? turn / 2 % count : first + (turn / 2 / kinds % size)];
+}
+
+static void choose_losses(struct ending *ending, struct run *run, struct arena *arena,
+                          uint64_t turn)
+{
+    const struct scenario *scenario = run_world(run)->scenario;
+    const struct chance chance = chance_key(turn, "fuzz.ending", "");
+    uint32_t count = 0;
+    struct single_failure *all = single_failures(scenario, arena, &count);
+    count = keep_spares(run, all, count, NULL);
+    if (count == 0) {
+        return;
+    }
+    const struct single_failure first = take_turn(all, count, turn);
+    snprintf(ending->faults[0], ENDING_FAULT_BYTES, "%s", first.fault);
+    bool has_vote = scenario->cluster_count > 0 &&
+                    (first.part.kind == SCENARIO_NODE || first.part.kind == SCENARIO_CLIENT);
+    count = has_vote && chance_hit(chance, 0, 1, 2) ? keep_spares(run, all, count, &first) : 0;
+    ending->comes_back = count == 0 && chance_hit(chance, 1, 1, 2);
+    if (count > 0) {
+        snprintf(ending->faults[1], ENDING_FAULT_BYTES, "%s",
+                 all[chance_below(chance, 2, count)].fault);
+    }
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        ending->gap_ns = MAX(ending->gap_ns, spare_removal_time(&scenario->clusters[i]));
+    }
+}
+
+/* ---- its items ---- */
+
+/* Returns the name of the last. Those of a finding that is fuzzed again are taken. */
+static const char *add_items(const struct ending *ending, struct sketch *sketch)
+{
+    struct arena *arena = &sketch->arena;
+    const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
+    const char *written = timeline != NULL ? yaml_flow_text(arena, timeline) : "", *name = "last";
+    while (strstr(written, arena_print(arena, "%s-", name)) != NULL) {
+        name = arena_print(arena, "%s2", name);
+    }
+    bool has_loss = ending->faults[0][0] != '\0';
+    sketch_inject(sketch, arena_print(arena, "{at: %s, checkup: {%s}, as: %s-look1}",
+                                      sketch_time(sketch, ending->at),
+                                      has_loss ? "new-order: false" : "", name));
+    uint32_t looks = 1;
+    for (; has_loss && looks <= (ending->comes_back || ending->faults[1][0] != '\0' ? 2 : 1);
+         looks++) {
+        const char *action = looks == 1 ? arena_print(arena, "fault: {%s}", ending->faults[0])
+                             : ending->comes_back ? arena_print(arena, "stop: %s-step1", name)
+                                                  : arena_print(arena, "delay: %s, fault: {%s}",
+                                                                sketch_time(sketch, ending->gap_ns),
+                                                                ending->faults[1]);
+        sketch_inject(sketch, arena_print(arena, "{when: %s-look%u.end, %s, as: %s-step%u}", name,
+                                          looks, action, name, looks));
+        sketch_inject(
+            sketch,
+            arena_print(arena, "{when: %s-step%u.start, checkup: {unharmed: true}, as: %s-look%u}",
+                        name, looks, name, looks + 1));
+    }
+    return arena_print(arena, "%s-look%u", name, looks);
+}
+
+void ending_write(const struct ending *ending, struct sketch *sketch)
+{
+    (void)add_items(ending, sketch);
+    yaml_tree_remove(sketch->root, "expect");
+    sketch_set(sketch, "end",
+               arena_print(&sketch->arena, "{at: %s}", sketch_time(sketch, ending->until)));
+}
+
+/* ---- N1 ---- */
+
+struct copy {
+    struct ending ending;
+    struct run *run;
+    struct scenario *scenario;
+    struct sketch *sketch;
+};
+
+static bool has_violation(const struct run *run)
+{
+    for (uint32_t i = 0; i < ORACLES; i++) {
+        struct oracle_verdict verdict;
+        oracles_verdict(run_oracles(run), (enum oracle)i, &verdict);
+        if (verdict.held == TRUTH_FALSE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int work(void *context, uint32_t index, FILE *out)
+{
+    (void)index;
+    struct copy *copy = context;
+    struct ending *ending = &copy->ending;
+    struct run *run = copy->run;
+    const char *last = add_items(ending, copy->sketch), *how = NULL;
+    struct scenario *longer = sketch_load_tree(copy->sketch);
+    if (longer == NULL) {
+        ending->state = ENDING_UNFINISHED; /* the timeline has no room for it */
+    } else {
+        longer->end.at_ns = ending->at + LONGEST_NS;
+    }
+    if (longer != NULL && run_branch(run, copy->scenario, longer)) {
+        uint32_t item = scenario_find(copy->scenario, last).index;
+        bool goes_on = true, is_over = false;
+        for (ending->until = ending->at; goes_on && !is_over && !has_violation(run);) {
+            ending->until += STEP_NS;
+            goes_on = run_go(run, ending->until) == RUN_GOES_ON;
+            is_over = judge_action_end(run_judge(run), item, &how) != SIM_NEVER;
+        }
+        ending->until = roundup(ending->until + SIM_S, SIM_S);
+        ending->excuses = judge_health(run_judge(run))->excuses;
+        ending->state = has_violation(run) ? ENDING_TO_BE_WRITTEN
+                        : is_over          ? ENDING_OVER
+                                           : ENDING_UNFINISHED;
+    }
+    return fwrite(ending, sizeof *ending, 1, out) != 1;
+}
+
+static bool take(void *context, uint32_t index, const struct job_end *end)
+{
+    (void)index;
+    struct ending *ending = &((struct copy *)context)->ending;
+    if (end->length == sizeof *ending) {
+        memcpy(ending, end->output, sizeof *ending);
+    } else if (end->timed_out) {
+        ending->state = ENDING_UNFINISHED;
+    }
+    return true;
+}
+
+struct ending ending_try(struct run *run, struct scenario *scenario, struct sketch *sketch,
+                         uint64_t plan, double cpu_limit)
+{
+    sim_time at = roundup(run_now(run) + 2, SIM_MS);
+    struct copy copy = {
+        {.state = ENDING_TO_BE_WRITTEN, .at = at, .until = roundup(at, SIM_S) + (LONGEST_NS / 8)},
+        run,
+        scenario,
+        sketch};
+    if (has_violation(run)) {
+        return (struct ending){0};
+    }
+    if (plan % 2 == 1) {
+        choose_losses(&copy.ending, run, &sketch->arena, plan / 2);
+    }
+    (void)!jobs_run(&(struct jobs_options){.count = 1,
+                                           .parallel = 1,
+                                           .cpu_limit = cpu_limit,
+                                           .work = work,
+                                           .done = take,
+                                           .context = &copy});
+    return copy.ending;
+}

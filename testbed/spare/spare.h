@@ -1,0 +1,67 @@
+/* testbed/spare/spare.h - what a world can still do without some of its parts.
+ *
+ * These are pure functions of the scenario and of what is down. They share no code with the cluster,
+ * and read none of its records. They are cautious: "yes" is a promise of the manual, and "no" only
+ * says that there is none.
+ *
+ *  P1. Two machines are connected by a network on which both have a link that is up, or by the
+ *      usual route between two such networks. Other routes are not counted on.
+ *  P2. The members of a cluster are the nodes that are up and all hear each other.
+ *  P3. Quorum follows the table in docs/cluster.md. A witness and a dynamic quorum count only if the
+ *      cluster was whole before the losses, for otherwise the newest database may be down.
+ *  P4. Likewise a mirror survives the loss of copies only if it was whole.
+ *  P5. A VM has a host if some member has room for it beside the VMs that are there now. */
+#ifndef ORRERY_TESTBED_SPARE_H
+#define ORRERY_TESTBED_SPARE_H
+
+#include "testbed/language/scenario.h"
+
+/* A machine, link, line, network, switch or drive that has been down since `at`. */
+struct spare_loss {
+    struct scenario_part part;
+    sim_time at;
+};
+
+struct spare {
+    const struct scenario *scenario;
+    const struct spare_loss *losses; /* borrowed */
+    uint32_t count;
+    bool
+        was_whole; /* all had recovered before the first of them, and nothing else has failed since */
+};
+
+bool spare_is_up(const struct spare *spare, struct scenario_part part);
+/* P1, from a node to a node, a client or an array. */
+bool spare_connects(const struct spare *spare, struct scenario_part a, struct scenario_part b);
+/* The same for the address that `b` has on this network. */
+bool spare_connects_over(const struct spare *spare, struct scenario_part a, struct scenario_part b,
+                         uint32_t network);
+/* P2: a bit for each. */
+uint32_t spare_members(const struct spare *spare, const struct scenario_cluster *cluster);
+/* P3 */
+bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster *cluster);
+/* How long a cluster takes at most to give a node up, and to count its votes anew. */
+sim_time spare_removal_time(const struct scenario_cluster *cluster);
+/* Whether the node gets at a place of disks, by itself or through one of the `members` of its cluster. */
+bool spare_serves(const struct spare *spare, uint32_t node, struct scenario_part place,
+                  uint32_t members);
+/* How many nodes of a cluster lack a drive of its pool. */
+uint32_t spare_nodes_without_drive(const struct spare *spare,
+                                   const struct scenario_cluster *cluster, uint32_t members);
+
+/* Whether the node has a link to each network of the VM. */
+bool spare_has_networks(const struct spare *spare, const struct scenario_vm *vm, uint32_t node);
+
+/* P5: what a VM has of a host. */
+struct spare_tenant {
+    uint32_t node; /* SIM_NONE: it has none */
+    int64_t bytes;
+};
+/* Whether the rules of placement let the VM onto the node, and that has `bytes` left. `tenants` is by VM,
+ * or NULL for empty hosts. */
+bool spare_admits(const struct spare *spare, const struct spare_tenant *tenants,
+                  const struct scenario_vm *vm, uint32_t node, int64_t bytes);
+/* What so much memory of a guest takes of its host at most. */
+int64_t spare_footprint(int64_t bytes);
+
+#endif

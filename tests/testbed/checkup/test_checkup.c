@@ -1,0 +1,175 @@
+/* tests/testbed/checkup/test_checkup.c - each excuse is needed where it applies, and nowhere else. */
+#include "testbed/judge/excuses.h"
+#include "testbed/judge/judge_health.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/spare/spare.h"
+#include "tests/lib/scenario_run.h"
+
+#include <criterion/criterion.h>
+#include <stdio.h>
+
+static const char office[] =
+    "networks: {lan: 1Gbit/s, san: 1Gbit/s}\n"
+    "sans: {array: {portals: [san], controllers: 2, disks: [1GiB], luns: {vms: 64MiB}}}\n"
+    "nodes:\n"
+    "  node1..node3: {memory: 16MiB, nics: [lan, san]}\n"
+    "  shop1..shop2: {memory: 16MiB, nics: [lan], disks: [1GiB]}\n"
+    "clusters: {office: {nodes: node*, volumes: {One: array/vms}}}\n"
+    "vms:\n"
+    "  db: {cluster: office, node: node1, memory: 1MiB, disks: [{size: 2MiB, place: office/One}],\n"
+    "       guest: {io: [{rate: 1/s, writes: 50%}]}}\n"
+    "  tied: {cluster: office, node: node3, memory: 1MiB,\n"
+    "         failover: {possible-owners: [node3], restarts: 0, threshold: 0}}\n"
+    "  till: {node: shop1, memory: 1MiB, disks: [1MiB], replica: {to: shop2, every: 30s}}\n"
+    "timeline:\n";
+
+#define LONE(node, array, disk, io)                                                                \
+    "networks: {san: 1Gbit/s}\n"                                                                   \
+    "sans: {array: {portals: [san], controllers: 2, disks: [{size: 1GiB" array                     \
+    "}], luns: {one: 512MiB}}}\n"                                                                  \
+    "nodes: {node1: {memory: 16MiB, nics: [san]" node "}}\n"                                       \
+    "vms: {db: {node: node1, memory: 1MiB, disks: [{size: " disk ", place: array/one}],\n"         \
+    "           guest: {io: [{" io "}]}}}\n"                                                       \
+    "timeline:\n"
+#define AT(time, action) "  - {at: " time ", " action "}\n"
+#define FAULT(keys)      AT("10s", "fault: {" keys "}")
+#define CHECKUP          AT("20s", "checkup: {}")
+#define UNHARMED         AT("10001ms", "checkup: {unharmed: true}")
+
+static const struct {
+    const char *name, *world, *timeline;
+    enum excuse excuse;
+} cases[] = {
+    {"nothing fails", office, CHECKUP, EXCUSE_NONE},
+    {"twice", office, AT("1s", "every: 1min, times: 2, checkup: {}"), EXCUSE_NONE},
+    {"a host dies", office, FAULT("machine: node1, crash: true") UNHARMED, EXCUSE_NONE},
+    {"a path is cut", office, FAULT("link: node1/san, down: true") UNHARMED, EXCUSE_NONE},
+    {"a controller hangs", office, FAULT("machine: array/controller1, freeze: true") UNHARMED,
+     EXCUSE_NONE},
+    {"a fault has an end", office, FAULT("lun: array/vms, busy: 100%, for: 20min") CHECKUP,
+     EXCUSE_NONE},
+    {"it starts a lone VM", office, FAULT("machine: shop1, crash: true, for: 1s") CHECKUP,
+     EXCUSE_NONE},
+    {"it starts a failed VM", office, AT("10s", "power: {machine: tied, do: crash}") CHECKUP,
+     EXCUSE_NONE},
+    {"a VM is wanted off", office,
+     AT("10s", "power: {machine: db, do: power-off}") CHECKUP "expect: [db.state != running]\n",
+     EXCUSE_NONE},
+    {"two hosts die", office, FAULT("machine: [node1, node2], crash: true") CHECKUP,
+     EXCUSE_NO_QUORUM},
+    {"the only owner dies", office, FAULT("machine: node3, crash: true") CHECKUP, EXCUSE_NO_HOST},
+    {"the array dies", office, FAULT("machine: array, crash: true") CHECKUP, EXCUSE_NO_STORAGE},
+    {"the replica's host dies", office, FAULT("machine: shop2, crash: true") CHECKUP,
+     EXCUSE_NO_PEER},
+    {"replication is paused", office, AT("10s", "replicate: {vm: till, do: pause}") CHECKUP,
+     EXCUSE_HELD_BACK},
+    {"a fault has no end", office, FAULT("lun: array/vms, busy: 100%") CHECKUP,
+     EXCUSE_LASTING_FAULT},
+    {"a second fault", office,
+     FAULT("link: node1/san, down: true")
+         UNHARMED AT("12s", "fault: {link: node2/san, down: true}"),
+     EXCUSE_TOUCHED},
+    {"a disk is deleted", office,
+     AT("5s", "power: {machine: db, do: power-off}")
+         AT("7s", "delete-file: {volume: office/One, path: db/disk1.vhd}")
+             AT("9s", "power: {machine: db, do: power-on}") CHECKUP,
+     EXCUSE_DAMAGED},
+    {"no node may form the cluster", office,
+     FAULT("machine: node*, crash: true, for: 2s") AT("12001ms", "prevent-quorum: node1")
+         AT("12001ms", "prevent-quorum: node2") AT("12001ms", "prevent-quorum: node3") CHECKUP,
+     EXCUSE_OVERRIDDEN},
+    {"requests time out early", LONE(", disk-timeout: 1s", "", "2MiB", "rate: 2/s"),
+     FAULT("machine: array/controller1, crash: true") UNHARMED, EXCUSE_SHORT_TIMEOUT},
+    {"a thin disk is full",
+     LONE("", ", space: 1MiB", "256MiB", "rate: 2/s, size: 64KiB, writes: 100%, order: sequential"),
+     CHECKUP, EXCUSE_STORAGE_FULL},
+};
+
+static struct oracle_verdict verdict_of(const struct scenario_run *run, enum oracle oracle)
+{
+    struct oracle_verdict verdict;
+    oracles_verdict(run_oracles(run->run), oracle, &verdict);
+    return verdict;
+}
+
+Test(checkup, needs_exactly_the_excuse_of_its_case)
+{
+    uint32_t seen = 1U << EXCUSE_OVERLOAD; /* it has the next test */
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct scenario_run run;
+        uint32_t wanted = cases[i].excuse != EXCUSE_NONE ? 1U << cases[i].excuse : 0;
+        scenario_run_open(&run, cases[i].name, cases[i].world, cases[i].timeline);
+        const struct judge_health *health = judge_health(run_judge(run.run));
+        cr_expect(health->checkups > 0 && run_result_of(run.run)->verdict == RUN_PASS, "%s: %s",
+                  cases[i].name, health->wrong);
+        cr_expect_eq(verdict_of(&run, ORACLE_RECOVERY).excuses, wanted, "%s: excuses %x",
+                     cases[i].name, health->excuses);
+        seen |= wanted;
+        scenario_run_close(&run);
+    }
+    cr_expect_eq(seen, (1U << EXCUSES) - 1, "an excuse has no case");
+}
+
+Test(checkup, load_excuses_only_the_vm_that_waits_for_it)
+{
+    struct scenario_run run;
+    scenario_run_open(
+        &run, "load",
+        "networks: {san: 1Gbit/s}\n"
+        "sans: {array: {portals: [san], disks: [{size: 1GiB, iops: 10}], luns: {one: 512MiB}}}\n"
+        "nodes: {node1: {memory: 16MiB, nics: [san], disk-timeout: 1s, disks: [1GiB]}}\n"
+        "vms:\n"
+        "  busy: {node: node1, memory: 1MiB, disks: [{size: 256MiB, place: array/one}], guest: "
+        "{io: [{depth: 32}]}}\n"
+        "  calm: {node: node1, memory: 1MiB, disks: [1MiB], guest: {io: [{rate: 1/s}]}}\n",
+        "end: {at: 100s}\n");
+    const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+    cr_expect_eq(verdict.held, TRUTH_TRUE);
+    cr_expect_eq(verdict.excuses, 1U << EXCUSE_OVERLOAD);
+    cr_expect(verdict.judged_ms == 100000 && verdict.due_ms == 200000);
+    scenario_run_close(&run);
+}
+
+Test(checkup, one_that_has_not_ended_is_no_pass)
+{
+    struct scenario_run run;
+    scenario_run_open(&run, "cut short", office,
+                      FAULT("machine: node1, crash: true") UNHARMED "end: {at: 12s}\n");
+    cr_expect_eq(run_result_of(run.run)->verdict, RUN_UNKNOWN);
+    scenario_run_close(&run);
+}
+
+/* How many nodes may fail, one an hour or all at once. */
+static uint32_t spare_nodes(uint32_t nodes, const char *keys, sim_time gap)
+{
+    char text[256];
+    struct scenario_run run;
+    struct spare_loss losses[MEMBERS_MAX];
+    (void)snprintf(
+        text, sizeof text,
+        "nodes: {n1..n%u: {memory: 8MiB, nics: [lan]}}\nclusters: {c: {nodes: n*, %s}}\n", nodes,
+        keys);
+    scenario_run_open(&run, keys,
+                      "networks: {lan: 1Gbit/s}\nclients: {w: {nics: [lan]}}\nend: {at: 1ms}\n",
+                      text);
+    struct spare spare = {run.scenario, losses, 0, true};
+    while (spare_keeps_quorum(&spare, run.scenario->clusters)) {
+        losses[spare.count] = (struct spare_loss){{SCENARIO_NODE, spare.count}, spare.count * gap};
+        spare.count++;
+    }
+    scenario_run_close(&run);
+    return spare.count - 1;
+}
+
+Test(checkup, votes_follow_the_table_of_the_manual)
+{
+    const sim_time hour = 3600 * SIM_S;
+    for (uint32_t n = 2; n <= 8; n++) {
+        cr_expect_eq(spare_nodes(n, "quorum: static", hour), (n - 1) / 2);
+        cr_expect_eq(spare_nodes(n, "quorum: static, witness: w", hour), n / 2);
+        cr_expect_eq(spare_nodes(n, "quorum: dynamic", hour), n - 2);
+        cr_expect_eq(spare_nodes(n, "quorum: dynamic, witness: w", hour), n - 1);
+        cr_expect_eq(spare_nodes(n, "quorum: dynamic", 0), (n - 1) / 2);
+        cr_expect_eq(spare_nodes(n, "quorum: dynamic, witness: w", 0), n / 2);
+    }
+}
