@@ -5,6 +5,7 @@
 #include "testbed/checkup/steps.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_item.h"
+#include "testbed/judge/judge_mirrors.h"
 #include "testbed/language/action.h"
 #include "testbed/language/cpu_table.h"
 #include "testbed/language/scenario_machines.h"
@@ -31,6 +32,7 @@ struct checkup {
     uint32_t fewest_open;
     bool *is_full, *is_bystander; /* by VM */
     sim_time bystanders_at;       /* `disturbed_at` when those were listed; SIM_NEVER before */
+    sim_time *offline_ns;         /* by volume, until then */
     struct attempt *attempts;
     struct checkup_result kept; /* of demands that are judged once */
     void (*fire)(void *context, uint32_t item);
@@ -50,6 +52,7 @@ struct checkup *checkup_new(struct arena *arena, const struct scenario *scenario
         .fewest_open = UINT32_MAX,
         .is_full = arena_alloc(arena, scenario->vm_count * sizeof(bool)),
         .is_bystander = arena_alloc(arena, scenario->vm_count * sizeof(bool)),
+        .offline_ns = arena_alloc(arena, scenario->volume_count * sizeof(sim_time)),
         .bystanders_at = SIM_NEVER,
         .attempts = arena_alloc(arena, (scenario->cluster_count + 1) * sizeof *c->attempts),
     };
@@ -158,8 +161,8 @@ static void follow(struct checkup *c, struct demands *d, struct attempt *attempt
     if (!has_succeeded && !had_rival(d->situation, vm, seen->started_at) &&
         (++attempt->failures == ATTEMPTS || step->kind == SCENARIO_POWER)) {
         attempt->is_over = true;
-        demands_miss(d, d->situation->vms[vm].doubt, SIM_NEVER, "%s cannot be %s (%s)",
-                     c->scenario->vms[vm].name,
+        demands_miss(d, either(d->situation->vms[vm].doubt, d->situation->doubt), SIM_NEVER,
+                     "%s cannot be %s (%s)", c->scenario->vms[vm].name,
                      step->kind == SCENARIO_POWER ? "paused and resumed" : "migrated", seen->how);
     }
 }
@@ -188,9 +191,37 @@ static bool give_orders(struct checkup *c, const struct situation *s)
 
 /* ---- K6 ---- */
 
+static sim_time time_offline(const struct checkup *c, uint32_t volume)
+{
+    if (c->scenario->volumes[volume]->lun != SIM_NONE) {
+        return 0;
+    }
+    const struct judge_mirror *mirror = judge_mirror(c->judge, volume);
+    return mirror->spent_ns[POOL_NO_COPY] + mirror->spent_ns[POOL_NO_QUORUM];
+}
+
+/* One that has all its nodes and drives needs no part that is down. */
+static void judge_mirrors(struct checkup *c, struct demands *d)
+{
+    const struct situation *s = d->situation;
+    for (uint32_t i = 0; i < c->scenario->volume_count; i++) {
+        const struct scenario_volume *volume = c->scenario->volumes[i];
+        const struct situation_cluster *cluster = &s->clusters[volume->cluster];
+        if (s->disturbed_at == c->bystanders_at && s->spare.count > 0 &&
+            time_offline(c, i) > c->offline_ns[i] &&
+            spare_nodes_without_drive(&s->spare, &c->scenario->clusters[volume->cluster],
+                                      cluster->members) == 0) {
+            demands_miss(d, cluster->doubt, SIM_NEVER, "the mirror %s goes offline", volume->name);
+        }
+    }
+}
+
 static void list_bystanders(struct checkup *c, const struct situation *s)
 {
     c->bystanders_at = s->disturbed_at;
+    for (uint32_t i = 0; i < c->scenario->volume_count; i++) {
+        c->offline_ns[i] = time_offline(c, i);
+    }
     for (uint32_t i = 0; i < c->scenario->vm_count; i++) {
         const struct situation_vm *vm = &s->vms[i];
         uint32_t cluster = vm->at_site->cluster;
@@ -248,6 +279,7 @@ static bool look(struct checkup *c, const struct situation *s, struct checkup_re
         c->fewest_open = d.open < c->fewest_open ? d.open : c->fewest_open;
         return false;
     }
+    judge_mirrors(c, &once);
     judge_bystanders(c, &once);
     return result->wrong.length + c->kept.wrong.length > 0 || !terms->gives_order ||
            give_orders(c, s);

@@ -26,7 +26,8 @@
 #define GRACE_NS (10 * SIM_S)
 #define DOUBT_NS (90 * SIM_S)
 /* A disk counts as used if its guest makes a request so often. */
-#define REQUEST_GAP_NS (30 * SIM_S)
+#define REQUEST_GAP_NS   (30 * SIM_S)
+#define UNPACED_PER_HOUR 36000 /* at least */
 /* A node gives up a command that gets no answer, and a pool a drive, after so long. */
 #define COMMAND_NS (30 * SIM_S)
 /* For a new login, a takeover, and the requests that have queued up. */
@@ -92,7 +93,6 @@ static void add_losses(struct report_text *text, const struct spare *spare)
 
 void demands_miss(struct demands *d, enum excuse excuse, sim_time longer, const char *format, ...)
 {
-    excuse = either(excuse, d->situation->doubt);
     sim_time grace = excuse != EXCUSE_NONE && excuse_table[excuse].is_certain
                          ? d->grace
                          : later(d->grace, DOUBT_NS);
@@ -186,8 +186,8 @@ void demands_of_orders(struct demands *d)
             if (pass == 0 && seen->ended_at == SIM_NEVER && all < SIM_NEVER / 4) {
                 all += calm_time_for_order(s->scenario, item);
             } else if (pass == 1 && !holds(d, seen->ended_at != SIM_NEVER)) {
-                demands_miss(d, excuse_of_order(s, item), all, "the %s '%s' does not end",
-                             action_of(item)->word, item->name);
+                demands_miss(d, either(excuse_of_order(s, item), s->doubt), all,
+                             "the %s '%s' does not end", action_of(item)->word, item->name);
             }
         }
     }
@@ -297,7 +297,7 @@ bool demands_need_start(const struct situation *s, uint32_t vm)
 }
 
 /* Whether its guest uses the disk so steadily that an answer can be demanded. */
-static bool is_in_use(const struct scenario_vm *vm, uint32_t disk)
+static bool is_in_use(const struct scenario_vm *vm, uint32_t disk, bool by_writes)
 {
     int64_t size = vm->disks[disk].size_bytes;
     bool is_used = false;
@@ -307,10 +307,12 @@ static bool is_in_use(const struct scenario_vm *vm, uint32_t disk)
         for (uint32_t k = 0; k < io->phases.count; k++) {
             per_hour = io->phases.items[k].value < per_hour ? io->phases.items[k].value : per_hour;
         }
+        per_hour = per_hour == QUANTITY_ABSENT ? UNPACED_PER_HOUR : per_hour / later(io->burst, 1);
+        per_hour =
+            by_writes ? per_hour * (io->writes_ppb / (QUANTITY_WHOLE_PPB / 100)) / 100 : per_hour;
         is_used |= io->disk == disk + 1 &&
                    io->start_bytes + later(io->span_bytes, io->size_bytes) <= size &&
-                   (per_hour == QUANTITY_ABSENT ||
-                    per_hour / later(io->burst, 1) >= QUANTITY_HOUR_NS / REQUEST_GAP_NS);
+                   per_hour >= QUANTITY_HOUR_NS / REQUEST_GAP_NS;
     }
     for (uint32_t i = 0; i < vm->guest.ledger_count; i++) {
         const struct scenario_ledger *ledger = &vm->guest.ledgers[i];
@@ -320,29 +322,43 @@ static bool is_in_use(const struct scenario_vm *vm, uint32_t disk)
     return is_used;
 }
 
+/* Earlier answers show nothing. */
+static sim_time answers_count_from(const struct situation *s, uint32_t vm)
+{
+    return later(situation_noticed_at(s), s->health->vms[vm].runs_since);
+}
+
 sim_time demands_last_answer(const struct situation *s, uint32_t vm, uint32_t disk)
 {
     const struct scenario_vm *own = &s->scenario->vms[vm];
     const struct judge_vm_health *health = &s->health->vms[vm];
+    const sim_time *answers = is_in_use(own, disk, true) ? health->writes : health->loads;
     sim_time last = 0;
     for (uint32_t i = 0; i < own->guest.io_count; i++) {
-        last = own->guest.io[i].disk == disk + 1 ? later(last, health->loads[i]) : last;
+        last = own->guest.io[i].disk == disk + 1 ? later(last, answers[i]) : last;
     }
     for (uint32_t i = 0; i < own->guest.ledger_count; i++) {
         last = own->guest.ledgers[i].disk == disk + 1 ? later(last, health->ledgers[i]) : last;
     }
-    return is_in_use(own, disk) && judge_disk_is_attached(s->judge, vm, disk) ? last : SIM_NEVER;
+    return (is_in_use(own, disk, false) || last > answers_count_from(s, vm)) &&
+                   judge_disk_is_attached(s->judge, vm, disk)
+               ? last
+               : SIM_NEVER;
 }
 
 static void demand_disks(struct demands *d, uint32_t vm)
 {
     const struct situation *s = d->situation;
     const struct scenario_vm *own = s->vms[vm].at_site;
-    sim_time since = later(situation_noticed_at(s), s->health->vms[vm].runs_since);
+    sim_time since = answers_count_from(s, vm);
     for (uint32_t i = 0; i < own->disk_count; i++) {
         sim_time last = demands_last_answer(s, vm, i);
-        if (last != SIM_NEVER && scenario_disk_is_placed(&own->disks[i]) &&
-            !holds(d, last > since)) {
+        if (!scenario_disk_is_placed(&own->disks[i]) || !judge_disk_is_attached(s->judge, vm, i)) {
+            continue;
+        }
+        if (last == SIM_NEVER) {
+            d->result->excuses |= 1U << EXCUSE_IDLE_DISK;
+        } else if (!holds(d, last > since)) {
             demands_miss(d, excuse_of_vm(s, vm), 0, "%s gets no answer from disk %u",
                          s->scenario->vms[vm].name, i + 1);
         }
@@ -376,10 +392,11 @@ static void demand_replica(struct demands *d, uint32_t vm, const struct judge_re
                   calm_time_to_copy(s->scenario, vm, replica->rate_bps) +
                   calm_time_to_copy(s->scenario, vm, replica->first_copy.rate_bps);
     }
-    demands_miss(d,
-                 is_held ? EXCUSE_HELD_BACK
-                         : either(situation_replica_obstacle(s, vm), excuse_of_vm(s, vm)),
-                 longer, "no changes of %s reach its replica", own->name);
+    demands_miss(
+        d,
+        is_held ? EXCUSE_HELD_BACK
+                : either(either(situation_replica_obstacle(s, vm), excuse_of_vm(s, vm)), s->doubt),
+        longer, "no changes of %s reach its replica", own->name);
 }
 
 static void demand_vm(struct demands *d, uint32_t index)

@@ -11,9 +11,11 @@
 #include "testbed/language/action.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/order_terms.h"
 
@@ -49,6 +51,76 @@ static bool takes_parts_down(const struct scenario_fault *fault)
     return does;
 }
 
+static bool is_witness(const struct scenario *scenario, uint32_t cluster,
+                       struct scenario_part machine)
+{
+    return scenario_same_part(
+        scenario_witness_server(scenario, scenario->clusters[cluster].witness), machine);
+}
+
+/* Marks the clusters and VMs that use a part. */
+static void doubt_users(struct situation *s, struct scenario_part part, enum excuse excuse)
+{
+    const struct scenario *scenario = s->scenario;
+    if (part.kind == SCENARIO_NETWORK) {
+        for (uint32_t i = 0; i < scenario->link_count; i++) {
+            if (scenario_route(scenario, scenario->links[i].network, part.index).exists) {
+                doubt_users(s, scenario->links[i].machine, excuse);
+            }
+        }
+    } else if (part.kind == SCENARIO_LINE) {
+        doubt_users(
+            s,
+            (struct scenario_part){SCENARIO_NETWORK, scenario->lines[part.index].between.items[0]},
+            excuse);
+    }
+    part = part.kind == SCENARIO_LINK ? scenario->links[part.index].machine
+           : scenario_is_place(part)  ? scenario_place(scenario, part).server
+                                      : part;
+    if (part.kind == SCENARIO_CONTROLLER) {
+        part = (struct scenario_part){SCENARIO_SAN, scenario->controllers[part.index].san};
+    }
+    s->doubt = part.kind == SCENARIO_NODE || part.kind == SCENARIO_SAN ? excuse : s->doubt;
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        const struct scenario_cluster *cluster = &scenario->clusters[i];
+        bool uses = is_witness(scenario, i, part) || fault_has_part(&cluster->nodes, part);
+        for (uint32_t k = 0; k < cluster->volume_count; k++) {
+            uses |= scenario_same_part(scenario_volume_place(scenario, &cluster->volumes[k]).server,
+                                       part);
+        }
+        s->clusters[i].doubt = uses ? excuse : s->clusters[i].doubt;
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        bool uses = scenario_same_part(part, node_part(s->vms[i].node)) ||
+                    (part.kind == SCENARIO_VM && part.index == i);
+        const struct scenario_vm_disk *disk;
+        for (uint32_t at = 0; (disk = situation_next_disk(s, i, &at)) != NULL;) {
+            uses |= scenario_same_part(scenario_place_of(scenario, disk).server, part);
+        }
+        s->vms[i].doubt = uses ? excuse : s->vms[i].doubt;
+    }
+}
+
+static void doubt_targets(struct situation *s, const struct scenario_fault *fault,
+                          enum excuse excuse)
+{
+    const struct scenario_parts *lists[] = {&fault->links, &fault->machines, &fault->disks,
+                                            &fault->luns,  &fault->between,  &fault->others};
+    for (size_t list = 0; list < sizeof lists / sizeof lists[0]; list++) {
+        for (uint32_t i = 0; i < lists[list]->count; i++) {
+            doubt_users(s, lists[list]->items[i], excuse);
+        }
+    }
+    if (fault->target == SCENARIO_FAULT_CONNECTION) {
+        doubt_users(s, fault->connection.from, excuse);
+        doubt_users(s, fault->connection.to, excuse);
+    } else if (fault->target == SCENARIO_FAULT_SWITCH) {
+        doubt_users(s, (struct scenario_part){SCENARIO_NETWORK, fault->network}, excuse);
+    } else if (fault->value[FAULT_CLAIMS] != QUANTITY_ABSENT) {
+        doubt_users(s, fault->claims, excuse);
+    }
+}
+
 static void read_fault(struct situation *s, const struct scenario_item *item,
                        const struct judge_item *seen)
 {
@@ -61,7 +133,7 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
         }
     }
     if (fault->value[FAULT_CORRUPT_REPAIRED] != QUANTITY_ABSENT && seen->hits > 0) {
-        s->doubt = either(s->doubt, EXCUSE_DAMAGED);
+        doubt_targets(s, fault, EXCUSE_DAMAGED);
     }
     if (!acts || !calm_is_lasting_fault(item)) {
         return; /* machines tell of their own power */
@@ -76,7 +148,7 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
     } else if (fault->for_ns != QUANTITY_ABSENT) {
         s->disturbed_at = s->now;
     } else {
-        s->doubt = EXCUSE_LASTING_FAULT;
+        doubt_targets(s, fault, EXCUSE_LASTING_FAULT);
     }
 }
 
@@ -314,9 +386,7 @@ void situation_open(struct situation *s, const struct scenario *scenario, const 
     s->clusters = arena_alloc(&s->arena, scenario->cluster_count * sizeof *s->clusters);
     s->spare = (struct spare){.scenario = scenario, .losses = s->losses};
     s->disturbed_at = s->health->returned_at;
-    if (s->health->unbound_at > 0 && now - s->health->unbound_at < UNBOUND_NS) {
-        s->doubt = EXCUSE_LASTING_FAULT;
-    }
+
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         s->clusters[i].doubt = EXCUSE_NONE;
     }
@@ -324,6 +394,11 @@ void situation_open(struct situation *s, const struct scenario *scenario, const 
         read_vm(s, i);
     }
     find_companies(s);
+    for (uint32_t i = 0; i < scenario->link_count; i++) {
+        if (s->health->unbound_at[i] > 0 && now - s->health->unbound_at[i] < UNBOUND_NS) {
+            doubt_users(s, scenario->links[i].machine, EXCUSE_LASTING_FAULT);
+        }
+    }
     read_machines(s);
     read_timeline(s);
     s->spare.was_whole = was_whole(s);

@@ -40,7 +40,7 @@ struct situation {
     uint32_t *companies; /* as storage_companies, by where the disks are now */
     sim_time now;
     sim_time disturbed_at; /* by a fault, or by an order that is no checkup's */
-    enum excuse doubt;     /* of all: a fault acts that takes no part down, and has no end */
+    enum excuse doubt; /* of any node or array, and so of orders and replicas, which may need any */
 };
 
 /* `further` is NULL, or parts that are taken to fail one by one after all has recovered. */

@@ -13,6 +13,7 @@ const struct excuse_row excuse_table[EXCUSES] = {
     [EXCUSE_LASTING_FAULT] = {"lasting-fault", false},
     [EXCUSE_OVERLOAD] = {"overload", false},
     [EXCUSE_TOUCHED] = {"touched", false},
+    [EXCUSE_IDLE_DISK] = {"idle-disk", true},
 };
 
 void excuses_add_names(struct report_text *text, uint32_t set)

@@ -9,6 +9,7 @@
 #include "nic/net_records.h"
 #include "rt/reason.h"
 #include "san/disk/disk_records.h"
+#include "testbed/judge/excuses.h"
 #include "testbed/judge/facts.h"
 #include "testbed/language/run_records.h"
 #include "vm/guest/io_records.h"
@@ -65,6 +66,9 @@ static void take_done(void *context, const struct record *record)
     const struct io_done_fields *said = record_fields(record);
     struct judge_vm_health *vm = context;
     vm->loads[(uint64_t)said->load % GUEST_DISK_LOADS_MAX] = record->time - said->latency;
+    if (said->writes != 0) {
+        vm->writes[(uint64_t)said->load % GUEST_DISK_LOADS_MAX] = record->time - said->latency;
+    }
 }
 
 static void take_durable(void *context, const struct record *record)
@@ -173,8 +177,10 @@ static void take_lie(void *context, const struct record *record)
 
 static void take_frame_lost(void *context, const struct record *record)
 {
-    if (record_says(record, NIC_UNBOUND_TEXT)) {
-        ((struct judge_health *)context)->unbound_at = record->time;
+    struct state *state = context;
+    struct scenario_part link = judge_part_of(state->judge, record->origin);
+    if (link.kind == SCENARIO_LINK && record_says(record, NIC_UNBOUND_TEXT)) {
+        state->health.unbound_at[link.index] = record->time;
     }
 }
 
@@ -187,7 +193,7 @@ static void take_checkup(void *context, const struct record *record)
         (void)snprintf(health->wrong, sizeof health->wrong, "%s", record->text);
     }
     health->excuses |= (uint32_t)said->excuses;
-    if (said->failed == 0 && said->excuses == 0) {
+    if (said->failed == 0 && (said->excuses & ~(1 << EXCUSE_IDLE_DISK)) == 0) {
         health->whole_at = health->whole_at > health->returned_at ? health->whole_at : record->time;
     }
 }
@@ -220,6 +226,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     struct state *state = arena_alloc(arena, sizeof *state);
     state->judge = judge;
     state->health.vms = arena_alloc(arena, scenario->vm_count * sizeof *state->health.vms);
+    state->health.unbound_at = arena_alloc(arena, scenario->link_count * sizeof(sim_time));
     state->health.has_lied = arena_alloc(arena, scenario->disk_count * sizeof(bool));
     for (size_t i = 0; i < sizeof machines / sizeof machines[0]; i++) {
         uint32_t count = scenario_part_count(scenario, machines[i]);

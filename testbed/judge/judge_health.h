@@ -7,8 +7,9 @@
 
 struct judge_vm_health {
     sim_time runs_since;
-    /* When the last request began that succeeded, and when a ledger last grew. */
-    sim_time loads[GUEST_DISK_LOADS_MAX], ledgers[GUEST_DISK_LOADS_MAX];
+    /* When the last request began that succeeded, likewise the last write, and when a ledger last grew. */
+    sim_time loads[GUEST_DISK_LOADS_MAX], writes[GUEST_DISK_LOADS_MAX],
+        ledgers[GUEST_DISK_LOADS_MAX];
     bool is_left_off, has_failed; /* by its cluster, since it last ran */
     bool lacked_room;             /* on its storage or that of its replica, at any time */
     /* Since a fault last began or ended. */
@@ -23,7 +24,7 @@ struct judge_health {
     bool *has_lied;       /* by disk */
     sim_time returned_at; /* when a machine last came back, or a fault ended */
     sim_time fault_at;    /* when a fault last began or ended */
-    sim_time unbound_at;  /* when a NIC that is unbound last lost a frame; 0: never */
+    sim_time *unbound_at; /* by link: when it last lost a frame for being unbound; 0: never */
     /* Of the checkups that have ended. */
     uint32_t checkups, excuses;
     char wrong[RECORD_TEXT_MAX + 1]; /* in the first that failed */

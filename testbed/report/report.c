@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "testbed/judge/excuses.h"
+#include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_pcs.h"
 #include "testbed/language/action.h"
 #include "testbed/language/scale.h"
@@ -51,13 +52,14 @@ uint32_t run_result_missed_call(const struct run_result *result)
     return SIM_NONE;
 }
 
-static bool has_unfinished_checkup(const struct run_result *result)
+/* It has not ended, or could demand nothing. */
+static bool has_vain_checkup(const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
-    const char *how = NULL;
     for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
         if (action_is(&scenario->timeline[i], checkup) &&
-            judge_action_end(result->judge, i, &how) == SIM_NEVER) {
+            (judge_item(result->judge, i)->ended_at == SIM_NEVER ||
+             judge_item(result->judge, i)->outcome == OUTCOME_REFUSED)) {
             return true;
         }
     }
@@ -83,8 +85,7 @@ void run_result_decide(struct run_result *result)
         failed = failed || expectation.held == TRUTH_FALSE;
         unknown = unknown || expectation.held == TRUTH_UNKNOWN;
     }
-    unknown =
-        unknown || run_result_missed_call(result) != SIM_NONE || has_unfinished_checkup(result);
+    unknown = unknown || run_result_missed_call(result) != SIM_NONE || has_vain_checkup(result);
     if (failed && result->failed_by[0] == 0) {
         result->failed_by = "expectation";
     }

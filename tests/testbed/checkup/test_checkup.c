@@ -20,7 +20,8 @@ static const char office[] =
     "       guest: {io: [{rate: 1/s, writes: 50%}]}}\n"
     "  tied: {cluster: office, node: node3, memory: 1MiB,\n"
     "         failover: {possible-owners: [node3], restarts: 0, threshold: 0}}\n"
-    "  till: {node: shop1, memory: 1MiB, disks: [1MiB], replica: {to: shop2, every: 30s}}\n"
+    "  till: {node: shop1, memory: 1MiB, disks: [1MiB], replica: {to: shop2, every: 30s},\n"
+    "         guest: {io: [{rate: 1/s}]}}\n"
     "timeline:\n";
 
 #define LONE(node, array, disk, io)                                                                \
@@ -80,6 +81,9 @@ static const struct {
      EXCUSE_OVERRIDDEN},
     {"requests time out early", LONE(", disk-timeout: 1s", "", "2MiB", "rate: 2/s"),
      FAULT("machine: array/controller1, crash: true") UNHARMED, EXCUSE_SHORT_TIMEOUT},
+    {"a disk is hardly used", LONE("", "", "2MiB", "rate: 1/h"), CHECKUP, EXCUSE_IDLE_DISK},
+    {"only reads succeed", LONE("", "", "2MiB", "rate: 2/s, writes: 50%"),
+     FAULT("disk: array/disk1, write-errors: 100%") CHECKUP, EXCUSE_LASTING_FAULT},
     {"a thin disk is full",
      LONE("", ", space: 1MiB", "256MiB", "rate: 2/s, size: 64KiB, writes: 100%, order: sequential"),
      CHECKUP, EXCUSE_STORAGE_FULL},
