@@ -142,7 +142,7 @@ static bool has_span(const struct contradiction *out, const struct report_text *
     return has;
 }
 
-/* The first and the last of that time, half of the room for each. What repeats is shown once. */
+/* The first and the last of that time, half of the room for each. Output that repeats is shown once. */
 static void add_happenings(const struct run_result *result, struct contradiction *out,
                            sim_time from, bool of_output)
 {
@@ -167,7 +167,7 @@ static void add_happenings(const struct run_result *result, struct contradiction
         report_add(&text, "%s%s%s%s %s", vm->name, each->service != SIM_NONE ? "/" : "",
                    each->service != SIM_NONE ? vm->guest.programs[each->service].name : "",
                    of_output ? ":" : "", each->text);
-        if (has_span(out, &text)) {
+        if (of_output && has_span(out, &text)) {
             out->left_out++;
         } else {
             add_span(out,

@@ -70,6 +70,13 @@ expect_run 0 "$(work "run: $(says write 1), read: print 1"), $fault" w.lineariza
 expect_run 1 "$(work "run: $(says add 1), final: $(says list '[]')"), $fault" 'w.lost == 0'
 expect_run 5 "$(work "run: $(says write 1), final: exit 1"), $fault" 'w.acknowledged == 1'
 
+# In a full checkup it runs on. The commands of a second workload report in its place.
+answer=$(says read null | sed 's/: 0/: {value}/g')
+own="$(work 'run: hang, checkup: full, checkup-timeout: 4s'), $fault, {when: db.ready, workload: {vm: db, for: 6s, checkup: none, list: list"
+expect_run 0 "$own, add: $answer}}" 'w.end > 1500ms and w.end < 2s'
+expect_run 5 "$own, add: ${answer/ok/fail}}}" db.ready
+expect_said 'no server answered a read of w'
+
 # ---- services ----
 expect_run 5 "$(work "$adds, list: list"), $kill" 'w.invented == 0' --set $service.run=once --record once.orr
 expect_said 'the service store of db did not become ready again'
