@@ -61,8 +61,8 @@ static const struct schema_key workload_keys[] = {
     {COMMAND(cas,
              "Writes `{value}` if the register holds `{old}`, and ends with status 0 only then."),
      .after = "write"},
-    {COMMAND(final, "What the checkup runs for each `{server}`: a client that reports a read, and "
-                    "then a write of `{value}`."),
+    {COMMAND(final, "What the checkup runs for each `{server}`: a client that reports a read if "
+                    "`{value}` is empty, and else a write of it."),
      .after = "run"},
     {.name = "isolation",
      AT(scenario_workload, isolation),

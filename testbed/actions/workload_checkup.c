@@ -9,9 +9,8 @@
 
 #define LOOK_NS        (50 * SIM_MS) /* between two looks whether the services are ready */
 #define PAUSE_NS       (500 * SIM_MS)
-#define DOUBLINGS      3U           /* of the pause and the timeout, from round to round */
-#define STANDBY_ROUNDS 2U           /* after which a silent server is taken for a standby */
-#define FAIR_NS        (10 * SIM_S) /* U4 */
+#define DOUBLINGS      3U /* of the pause and the timeout, from round to round */
+#define STANDBY_ROUNDS 2U /* after which a silent server is taken for a standby */
 
 struct workload_checkup {
     struct timeline_item *item;
@@ -29,7 +28,8 @@ struct workload_checkup {
     struct judge_disturbances faults;
     sim_time began_at, limit, next_at;
     uint32_t round, turn;
-    bool is_plain; /* U3 */
+    bool repeats, drains; /* U5: the present read is the second; it was empty */
+    bool is_plain;        /* U3 */
 };
 
 static sim_time least(sim_time a, sim_time b)
@@ -46,29 +46,46 @@ static const char *name_of(const struct workload_checkup *c, const struct scenar
 
 /* ---- what the history shows ---- */
 
-static struct op_tally after_faults(const struct workload_checkup *c, const char *server)
+/* What the checkup can ask for has to succeed within it, and all else after the last fault. */
+static struct op_tally shown(const struct workload_checkup *c, bool can_ask, const char *server)
 {
-    return op_history_tally(c->history, c->faults.last, SIM_NEVER, server);
+    return op_history_tally(c->history, can_ask ? c->began_at : c->faults.last, SIM_NEVER, server);
 }
 
-static bool lacks_write(const struct workload_checkup *c)
+/* In the second half of its time. */
+static struct op_tally tried_late(const struct workload_checkup *c, const char *server)
 {
-    return c->as->checkup == SCENARIO_CHECKS_WRITES && after_faults(c, NULL).changes_ok == 0 &&
-           judge_workload(c->judge, c->item->number)->acknowledged > 0;
+    return op_history_tally(c->history, (c->began_at + c->limit) / 2, SIM_NEVER, server);
 }
 
 static bool can_write(const struct workload_checkup *c)
 {
     return c->as->checkup == SCENARIO_CHECKS_WRITES &&
            (c->as->run == NULL ||
-            (c->as->final != NULL &&
-             op_history_tally(c->history, c->began_at, SIM_NEVER, NULL).changes > 0));
+            (c->as->final != NULL && strstr(c->as->final, "{value}") != NULL));
+}
+
+static bool lacks_read(const struct workload_checkup *c)
+{
+    return shown(c, c->read != NULL, NULL).reads_ok == 0;
+}
+
+static bool lacks_write(const struct workload_checkup *c)
+{
+    return c->as->checkup == SCENARIO_CHECKS_WRITES &&
+           shown(c, can_write(c), NULL).changes_ok == 0 &&
+           judge_workload(c->judge, c->item->number)->acknowledged > 0;
 }
 
 static bool has_answered(const struct workload_checkup *c, const char *server)
 {
-    const struct op_tally tally = after_faults(c, server);
+    const struct op_tally tally = shown(c, c->read != NULL, server);
     return tally.reads_ok + tally.changes_ok > 0;
+}
+
+static bool has_any(struct op_tally tally)
+{
+    return tally.reads + tally.changes > 0;
 }
 
 /* One that answered before the faults and does not now, or NULL. A primary and a standby may have
@@ -77,10 +94,11 @@ static const char *missing_server(const struct workload_checkup *c)
 {
     const char *missing = NULL;
     uint32_t before = 0, after = 0;
-    for (uint32_t i = 0; i < c->count && c->count > 1; i++) {
+    for (uint32_t i = 0; i < c->count && c->count > 1 && c->faults.first != SIM_NEVER; i++) {
         const char *name = name_of(c, c->from, i);
         const struct op_tally tally = op_history_tally(c->history, 0, c->faults.first, name);
-        bool did = tally.reads_ok > 0 || (tally.changes_ok > 0 && can_write(c));
+        bool did =
+            tally.reads_ok > 0 || (tally.changes_ok > 0 && (can_write(c) || c->read == NULL));
         bool does = has_answered(c, name);
         before += did;
         after += does;
@@ -102,13 +120,15 @@ static const char *silent_server(const struct workload_checkup *c)
 struct lists {
     uint32_t best, worst; /* operations; HISTORY_NEVER if there is no list */
     bool differ;          /* a server lacks a value that it may still get from another */
-    bool are_empty;
 };
 
 static struct lists compare_lists(const struct workload_checkup *c)
 {
     const struct op_history *history = c->history;
-    struct lists lists = {HISTORY_NEVER, HISTORY_NEVER, .are_empty = true};
+    struct lists lists = {HISTORY_NEVER, HISTORY_NEVER, false};
+    if (c->drains) {
+        return (struct lists){c->first_answer, c->first_answer, false};
+    }
     const struct operation *before = NULL;
     uint32_t fewest = UINT32_MAX, most = 0;
     for (const uint32_t *at = c->answers; at < c->answers + c->count; at++) {
@@ -125,7 +145,6 @@ static struct lists compare_lists(const struct workload_checkup *c)
             most = lacking;
             lists.worst = *at;
         }
-        lists.are_empty &= list->listed_count == 0;
         lists.differ |=
             before != NULL &&
             (list->listed_count != before->listed_count ||
@@ -134,13 +153,15 @@ static struct lists compare_lists(const struct workload_checkup *c)
                      list->listed_count * sizeof *history->listed) != 0));
         before = list;
     }
-    lists.differ &= most > 0;
+    /* Those of `list-from` may all lag behind another server. */
+    lists.differ = most > 0 && (lists.differ || c->as->list_from.count > 0);
     return lists;
 }
 
 static void forget_answers(struct workload_checkup *c)
 {
-    c->first_answer = HISTORY_NEVER;
+    c->first_answer = c->drains ? c->first_answer : HISTORY_NEVER;
+    c->repeats = false;
     for (uint32_t i = 0; i < c->count; i++) {
         c->answers[i] = HISTORY_NEVER;
     }
@@ -148,12 +169,21 @@ static void forget_answers(struct workload_checkup *c)
 
 static void take_answer(struct workload_checkup *c)
 {
-    for (uint32_t i = c->asked_from; c->asked != SIM_NONE && i < c->history->count; i++) {
+    bool is_second = c->repeats, was_unanswered = c->first_answer == HISTORY_NEVER;
+    if (c->asked == SIM_NONE) {
+        return;
+    }
+    for (uint32_t i = c->asked_from; i < c->history->count; i++) {
         if (c->history->operations[i].reads && c->history->operations[i].is.type == OPERATION_OK) {
             c->answers[c->asked] = i;
+            c->drains |= is_second && c->history->operations[i].listed_count == 0;
             c->first_answer = c->first_answer == HISTORY_NEVER ? i : c->first_answer;
         }
     }
+    c->repeats = was_unanswered && c->first_answer != HISTORY_NEVER && !c->is_plain &&
+                 (c->count > 1 || c->as->list_from.count > 0) &&
+                 c->history->operations[c->first_answer].listed_count > 0;
+    c->turn -= c->repeats;
     c->asked = SIM_NONE;
 }
 
@@ -163,18 +193,17 @@ static void take_answer(struct workload_checkup *c)
 static bool falls_short(const struct workload_checkup *c, struct report_text *what)
 {
     const char *name = timeline_scenario_item(c->item)->name;
-    const struct op_tally tried =
-        op_history_tally(c->history, (c->began_at + c->limit) / 2, SIM_NEVER, NULL);
+    const char *missing = missing_server(c);
+    const struct op_tally tried = tried_late(c, NULL);
     if (judge_servers_are_unready(c->judge, what)) {
         return true;
     }
-    if (c->read != NULL ? c->first_answer == HISTORY_NEVER
-                        : tried.reads > 0 && after_faults(c, NULL).reads_ok == 0) {
+    if (lacks_read(c) && (c->read != NULL || tried.reads > 0)) {
         report_add(what, "no server answered a read of %s", name);
     } else if (lacks_write(c) && (can_write(c) || tried.changes > 0)) {
         report_add(what, "no server accepted a write of %s", name);
-    } else if (missing_server(c) != NULL) {
-        report_add(what, "%s did not answer %s again", missing_server(c), name);
+    } else if (missing != NULL && (c->read != NULL || has_any(tried_late(c, missing)))) {
+        report_add(what, "%s did not answer %s again", missing, name);
     }
     return what->length > 0;
 }
@@ -196,7 +225,7 @@ static void give_up_judging(struct workload_checkup *c, struct report_text *why)
 
 static bool is_excused(const struct workload_checkup *c, struct report_text *why)
 {
-    if (c->limit - c->began_at < least(c->as->checkup_ns, FAIR_NS)) {
+    if (c->limit - c->began_at < c->as->checkup_ns / 2) {
         report_add(why, "the run ended too soon");
         return true;
     }
@@ -217,17 +246,17 @@ static void conclude(struct workload_checkup *c)
     if (fails) {
         outcome = GUEST_CHECKUP_FAILED;
         report_add(&text, " in %s without faults", report_time(c->limit - c->began_at, figure));
-    } else if (lists.are_empty && c->first_answer != HISTORY_NEVER &&
-               c->history->operations[c->first_answer].listed_count > 0) {
-        lists.worst = c->first_answer;
+    } else if (c->drains) {
         report_add(&text, "whether the servers agree, because `list` removes what it prints");
     } else if (silent_server(c) != NULL) {
         report_add(&text, "%s, which answers no reads", silent_server(c));
-    } else if (after_faults(c, NULL).reads_ok == 0 || lacks_write(c)) {
+    } else if (lacks_read(c) || lacks_write(c)) {
         report_add(&text,
                    "whether the servers still %s, because the client did not show it; `final` can "
                    "ask them",
-                   after_faults(c, NULL).reads_ok == 0 ? "answer reads" : "accept writes");
+                   lacks_read(c) ? "answer reads" : "accept writes");
+    } else if (missing_server(c) != NULL) {
+        report_add(&text, "%s, which has not answered the client again", missing_server(c));
     } else {
         outcome = GUEST_CHECKUP_HELD;
     }
@@ -302,7 +331,7 @@ static bool next_of_round(struct workload_checkup *c, struct workload_order *ord
         if (writes ? can_write(c) && c->first_answer != HISTORY_NEVER &&
                          (lacks_write(c) || (missing_server(c) != NULL &&
                                              !has_answered(c, name_of(c, &c->as->servers, i))))
-                   : differ || c->answers[i] == HISTORY_NEVER) {
+                   : differ || c->repeats || c->answers[i] == HISTORY_NEVER) {
             *order = ask(c, writes, i);
             return true;
         }
@@ -328,7 +357,7 @@ static struct workload_order next_judged(struct workload_checkup *c)
     text = (struct report_text){0};
     c->next_at = least(now + (PAUSE_NS << least(c->round++, DOUBLINGS)), c->limit);
     c->turn = 0;
-    if (c->read != NULL && c->faults.first == SIM_NEVER && after_faults(c, NULL).reads_ok == 0 &&
+    if (c->read != NULL && c->faults.first == SIM_NEVER && shown(c, false, NULL).reads_ok == 0 &&
         !is_unready && (c->as->list == NULL || now >= c->limit)) {
         report_add(&text, "no server answered it, though there was no fault");
         give_up_judging(c, &text);
@@ -369,10 +398,12 @@ bool workload_checkup_needs_client(struct workload_checkup *c)
         return true;
     }
     set_limit(c);
-    bool lacks_read = c->read == NULL && after_faults(c, NULL).reads_ok == 0 &&
-                      op_history_tally(c->history, 0, SIM_NEVER, NULL).reads > 0;
+    const char *missing = missing_server(c);
+    bool awaits = c->read == NULL &&
+                  ((lacks_read(c) && op_history_tally(c->history, 0, SIM_NEVER, NULL).reads > 0) ||
+                   (missing != NULL && has_any(shown(c, false, missing))));
     /* The last quarter of the time is left for the checkup's own reads. */
-    return (lacks_read || lacks_write(c)) && c->faults.first != SIM_NEVER &&
+    return (awaits || lacks_write(c)) && c->faults.first != SIM_NEVER &&
            sim_now(c->world->sim) < c->limit - ((c->limit - c->began_at) / 4) &&
            !judge_servers_are_hindered(c->judge, &why);
 }
@@ -396,7 +427,7 @@ struct workload_checkup *workload_checkup_new(struct timeline_item *item)
         .began_at = -1,
         .is_plain = as->checkup == SCENARIO_CHECKS_NOTHING,
     };
-    c->count = c->read != NULL && c->from->count > 0 && strstr(c->read, "{server}") != NULL
+    c->count = c->from->count > 0 && (c->read == NULL || strstr(c->read, "{server}") != NULL)
                    ? c->from->count
                    : 1;
     c->answers = arena_alloc(&world->arena, c->count * sizeof *c->answers);

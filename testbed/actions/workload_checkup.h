@@ -9,7 +9,8 @@
  *  U2. If lists still differ at its timeout, the one that lacks most decides what is lost.
  *  U3. While servers are hindered (judge_servers.h), or if no read works even without faults, it judges
  *      nothing. Then `list` is tried until one server answers, and another read once on each.
- *  U4. It ends before the run does. If that leaves it less than ten seconds, it cannot fail. */
+ *  U4. It ends before the run does. If that leaves it less than half its time, it cannot fail.
+ *  U5. The first list is repeated at once. If it is empty then, `list` drains a queue, and the first decides. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 

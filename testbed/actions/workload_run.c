@@ -256,7 +256,7 @@ static sim_time look_at_clients(struct workload *w)
 }
 
 /* Its `{value}` is above all that the client has used. */
-static void run_final(struct workload *w, const char *server, sim_time timeout)
+static void run_final(struct workload *w, struct workload_order order)
 {
     const struct op_history *history =
         &judge_workload(w->item->timeline->judge, w->item->number)->history;
@@ -269,8 +269,10 @@ static void run_final(struct workload *w, const char *server, sim_time timeout)
     }
     snprintf(value, sizeof value, "%" PRId64, most + 1);
     w->clients->is_own = true;
-    run(w, w->clients, w->as->final, (const char *[]){"{server}", server, "{value}", value, NULL},
-        timeout);
+    run(w, w->clients, w->as->final,
+        (const char *[]){"{server}", order.server, "{value}",
+                         order.what == WORKLOAD_WRITES ? value : "", NULL},
+        order.until - now_of(w));
 }
 
 /* All operations are over. Returns when to look again. A client may have escaped its end, and
@@ -292,7 +294,7 @@ static sim_time conclude(struct workload *w)
         return SIM_NEVER;
     }
     if (order.what != WORKLOAD_WAITS && as->final != NULL) {
-        run_final(w, order.server, order.until - now_of(w));
+        run_final(w, order);
     } else if (order.what != WORKLOAD_WAITS) {
         static const enum operation_f fs[2][2] = {{OPERATION_READ, OPERATION_WRITE},
                                                   {OPERATION_LIST, OPERATION_ADD}};

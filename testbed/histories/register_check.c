@@ -6,6 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define WITNESS_STEPS_EACH                                                                         \
+    100U /* further steps for each operation, so that a long history gets one too */
+
 /* The invocation or the completion of a step, in a list in the order of the history. Entry 0 is its head. */
 struct entry {
     uint32_t at, step;
@@ -275,7 +278,7 @@ static int by_operation(const void *left, const void *right)
 static void find_witness(struct register_step *steps, uint32_t count, uint64_t steps_left,
                          struct register_check *out)
 {
-    steps_left = register_unique_check(steps, count) != REGISTER_UNKNOWN ? UINT64_MAX : steps_left;
+    steps_left += WITNESS_STEPS_EACH * (uint64_t)count;
     for (uint32_t before = 0; before != count;) {
         before = count;
         count = reduce(steps, reduce(steps, count, true, &steps_left), false, &steps_left);

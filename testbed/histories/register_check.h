@@ -30,7 +30,7 @@ struct register_check {
     uint32_t witness[REGISTER_WITNESS_SHOWN]; /* its last operations, in the order of the history */
 };
 
-/* The verdict takes up to `steps_max` steps, and the witness as many again. `all` is as for set_check. */
+/* The verdict takes up to `steps_max` steps, and the witness some more. `all` is as for set_check. */
 void register_check(const struct op_history *history, const struct op_history *const *all,
                     uint32_t all_count, uint64_t steps_max, struct register_check *out);
 

@@ -11,12 +11,20 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
 {
     const struct scenario *scenario = judge_scenario(judge);
     struct judge_disturbances all = {SIM_NEVER, 0};
+    sim_time work_at = SIM_NEVER; /* an `exec` before that only prepares the servers */
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (scenario_workload_of(&scenario->timeline[i]) != NULL &&
+            judge_action_start(judge, i) < work_at) {
+            work_at = judge_action_start(judge, i);
+        }
+    }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         const char *how = NULL;
         sim_time start = judge_action_start(judge, i), end = judge_action_end(judge, i, &how);
         if (start != SIM_NEVER && !action_of(item)->is_traffic &&
-            scenario_workload_of(item) == NULL && scenario_exec_of(item) == NULL) {
+            scenario_workload_of(item) == NULL &&
+            (scenario_exec_of(item) == NULL || start >= work_at)) {
             end = end != SIM_NEVER ? end : start;
             all.first = start < all.first ? start : all.first;
             all.last = end > all.last ? end : all.last;

@@ -7,7 +7,7 @@
 expect_exit 0 "$orrery" image world.yaml
 
 work() { # KEYS
-    echo "{when: db.ready, as: w, workload: {vm: db, servers: [db, other], every: 50ms, for: 1s, $1}}"
+    echo "{when: db.ready, as: w, workload: {vm: db, servers: [db, other], every: 50ms, for: 1s, checkup-timeout: 8s, $1}}"
 }
 adds='add: "add {value}"' writes='write: "write {value}"'
 fault='{at: 900ms, fault: {machine: other, stutter: 1us, for: 600ms}}'
@@ -25,9 +25,11 @@ done <<END
 0#$adds, list: "if {server} other list|after 500 list|exit 0"#w.lost == 0 and w.stale == 0 and w.end > 5s#PASS
 0#$adds, list: "if {server} db list|exit 1"#w.lost == 0 and w.end < 3s#has not judged other, which answers no reads
 0#$adds, list: "drain {server}"#w.lost == 0#removes what it prints
+1#$adds, list: "after 180 exit 0|if {server} db list|exit 0"#w.lost == 0#lost 20 of 20
+0#$adds, list: "after 400 list|exit 0", list-from: other#w.lost == 0#PASS
 1#$adds, list: "exit 0 | sort"#w.lost == 0#a pipeline hides the failure
 5#$adds, list: exit 1#w.lost == 0#no server answered a read of w
-5#$adds, list: hang, checkup-timeout: 2s#w.lost == 0#in 2.00 s without faults
+5#$adds, list: hang#w.lost == 0#in 8.00 s without faults
 5#$writes, read: "after 90 exit 1|read"#w.linearizable#no server answered a read of w
 5#$writes, read: "if {server} db read|after 90 exit 1|read"#w.linearizable#other did not answer w again
 1#$writes, read: "after 140 exit 0|read"#w.linearizable#read nothing
@@ -36,6 +38,9 @@ done <<END
 0#add: "after 400 add {value}|after 90 exit 1|add {value}", list: list, checkup: full#w.lost == 0#PASS
 END
 
+# What succeeded between the fault and the checkup does not count.
+expect_run 5 "$(work 'add: "after 90 exit 1|add {value}", list: list, checkup: full'), $kill" db.ready
+expect_run 5 "$(work "$writes, read: \"if {server} db read|after 100 exit 1|read\""), {at: 700ms, exec: {vm: db, run: exit 0}}" db.ready
 # A server that stops by itself; and a fault during the checkup, after which all are asked again.
 expect_run 5 "$(work "$writes, read: \"after 90 exit 1|read\"")" w.linearizable
 expect_run 0 "$(work "$writes, read: \"if {server} db read|after 400 read|after 90 exit 1|read\""),
@@ -72,10 +77,15 @@ expect_run 5 "$(work "run: $(says write 1), final: exit 1"), $fault" 'w.acknowle
 
 # In a full checkup it runs on. The commands of a second workload report in its place.
 answer=$(says read null | sed 's/: 0/: {value}/g')
-own="$(work 'run: hang, checkup: full, checkup-timeout: 4s'), $fault, {when: db.ready, workload: {vm: db, for: 6s, checkup: none, list: list"
+own="$(work 'run: hang, checkup: full'), $fault, {when: db.ready, workload: {vm: db, for: 9s, checkup: none, list: list"
 expect_run 0 "$own, add: $answer}}" 'w.end > 1500ms and w.end < 2s'
-expect_run 5 "$own, add: ${answer/ok/fail}}}" db.ready
+expect_run 5 "$own, add: ${answer/\"ok/\"fail}}}" db.ready
 expect_said 'no server answered a read of w'
+
+named=${answer//\\\"f/\\\"server\\\": \\\"\{server\}\\\", \\\"f}
+fails=${named/\"ok/\"fail}
+expect_run 5 "$own, every: 200ms, servers: [db, other], add: \"if {server} db ${named:1:-1}|after 90 ${fails:1:-1}|${named:1}}}" db.ready
+expect_said 'other did not answer w again'
 
 # ---- services ----
 expect_run 5 "$(work "$adds, list: list"), $kill" 'w.invented == 0' --set $service.run=once --record once.orr

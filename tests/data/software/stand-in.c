@@ -153,7 +153,7 @@ static void run_job(const char *command)
         channel_send(CHANNEL_OUTPUT, order.head.number, text,
                      channel_ask(CHANNEL_SETTINGS, text, CHANNEL_BYTES_MAX));
     }
-    for (; begins(command, "say") && *rest != '\0'; rest += *rest == '\n') {
+    for (; begins(command, "say") && *rest != '\0' && *rest != '|'; rest += *rest == '\n') {
         channel_send(CHANNEL_SAY, 0, rest, length_to(rest, '\n'));
         rest += length_to(rest, '\n');
     }
