@@ -739,6 +739,14 @@ static inline uint32_t rt_memory_list(struct rt *rt, struct rt_vm_memory *out, u
 {
     return rt->memory != NULL ? rt->memory->list(rt, out, capacity) : 0;
 }
+/* Gives an instance with dynamic memory other limits. They are then part of its rt_vm_config. */
+static inline void rt_vm_memory_limit(struct rt *rt, struct rt_vm *vm,
+                                      const struct rt_memory_limits *limits)
+{
+    if (rt->memory != NULL) {
+        rt->memory->limit(rt, vm, limits);
+    }
+}
 /* Sets a VM's target. More memory is assigned at once, less only as the guest gives it up. The
  * caller keeps to its minimum and maximum. NO_MEMORY, WRONG_STATE (held), INVALID, NOT_FOUND. */
 RT_CHECKED static inline enum rt_error rt_vm_memory_set(struct rt *rt, struct rt_vm *vm,

@@ -182,6 +182,11 @@ enum rt_balloon {
     RT_BALLOON_REFUSES, /* the guest was asked for memory, and has given none for a while */
     RT_BALLOON_MISSING,
 };
+/* What an administrator can change of a VM's dynamic memory. */
+struct rt_memory_limits {
+    uint64_t minimum, maximum;
+    uint32_t buffer_permille, priority;
+};
 struct rt_vm_memory {
     struct rt_vm *vm;
     uint64_t minimum, maximum;
@@ -352,6 +357,7 @@ struct rt_memory_table {
     void (*offer)(struct rt *, uint64_t);
     enum rt_error (*await_request)(struct rt *, rt_time);
     enum rt_error (*reserve)(struct rt *, struct rt_vm *, uint64_t);
+    void (*limit)(struct rt *, struct rt_vm *, const struct rt_memory_limits *);
 };
 struct rt {
     const struct rt_node_table *node;

@@ -39,7 +39,7 @@ const char *const cause_class_words[] = {"none",   "fault",     "rival-order", "
     ROW(STORAGE_OFFLINE, "storage-offline", FAULT, false,                                          \
         "A volume, a LUN or a journal cannot be used now.")                                        \
     ROW(STALLED, "stalled", FAULT, false,                                                          \
-        "A step made no progress.")                                                                \
+        "A step made no progress, or a peer gave it up.")                                          \
     ROW(VM_LOST, "vm-lost", FAULT, false,                                                          \
         "The VM stopped, or left its node, during the order.")                                     \
     ROW(GUEST, "guest", FAULT, false,                                                              \

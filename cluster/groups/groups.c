@@ -348,8 +348,8 @@ static void record_definition(const struct group *group)
     for (uint32_t member = 0; member < group->groups->status.count; member++) {
         possible |= (own->obstacles[member] == OBSTACLE_NONE ? 1u : 0u) << member;
     }
-    for (uint32_t i = 0; i < own->preferred_count; i++) {
-        preferred |= 1u << own->preferred[i];
+    for (uint32_t i = 0; i < group->preferred.count; i++) {
+        preferred |= 1u << group->preferred.members[i];
     }
     const int64_t values[] = {own->number, possible, preferred, own->priority};
     rt_record(group->groups->rt, &groups_record_kinds[GROUPS_DEFINED], values, own->name);
@@ -396,6 +396,7 @@ struct groups *groups_start(struct rt *rt, const struct groups_settings *setting
     for (uint32_t i = 0; i < settings->count; i++) {
         all[i] = (struct group){.groups = groups,
                                 .settings = &settings->groups[i],
+                                .preferred = settings->groups[i].preferred,
                                 .record = vms_find(services->vms, settings->groups[i].name)};
         RT_ASSERT(rt, all[i].record != NULL);
     }
@@ -405,6 +406,7 @@ struct groups *groups_start(struct rt *rt, const struct groups_settings *setting
     groups_take_authority(groups);
     groups_arbitrate(groups);
     groups_keep_layouts(groups);
+    groups_follow_settings(groups);
     bool started = settings->count == 0 ||
                    (spawn_detached(groups->rt, "groups-manager", manage, groups) &&
                     vms_watch(services->vms, &groups->vms_watch) &&

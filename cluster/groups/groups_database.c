@@ -202,6 +202,7 @@ static void picture_group(struct placement *placement, const struct group *group
     placement->groups[index] =
         (struct placement_group){.member = lives ? entry->owner : MEMBER_NONE,
                                  .booted_on = entry->booted_on,
+                                 .preferred = &group->preferred,
                                  .online = online};
     if (!lives) {
         return;

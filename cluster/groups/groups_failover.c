@@ -217,7 +217,7 @@ static void place(struct pass *pass, struct group *group)
         .volume_site = group_volume_site(group),
         /* A VM that fails by itself tries every node in turn. */
         .walks = reason == REASON_VM_FAILED || reason == REASON_STORAGE_LOST ||
-                 (reason == REASON_OWNER_LOST && group->settings->preferred_count > 0),
+                 (reason == REASON_OWNER_LOST && group->preferred.count > 0),
     };
     if (stays_off(group)) {
         pass->placement->groups[request.group].online = false;

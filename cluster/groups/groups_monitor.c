@@ -114,11 +114,11 @@ static uint32_t failback_targets(const struct group *group)
     const struct groups *groups = group->groups;
     const struct group_settings *own = group->settings;
     uint32_t targets = 0;
-    for (uint32_t i = 0; i < own->preferred_count && own->preferred[i] != groups->status.self;
-         i++) {
-        rt_time since = groups->hosts[own->preferred[i]].available_since;
+    for (uint32_t i = 0;
+         i < group->preferred.count && group->preferred.members[i] != groups->status.self; i++) {
+        rt_time since = groups->hosts[group->preferred.members[i]].available_since;
         if (since > group->owned_since && rt_now(groups->rt) - since >= own->failback_ns) {
-            targets |= 1u << own->preferred[i];
+            targets |= 1u << group->preferred.members[i];
         }
     }
     return targets != 0 && is_time_to_fail_back(group) ? targets : 0;
@@ -152,8 +152,8 @@ static uint32_t volume_targets(struct group *group)
     if (group->astray_since <= group->owned_since) {
         group->astray_since = now;
     }
-    for (uint32_t i = 0; i < group->settings->preferred_count; i++) {
-        preferred |= 1u << group->settings->preferred[i];
+    for (uint32_t i = 0; i < group->preferred.count; i++) {
+        preferred |= 1u << group->preferred.members[i];
     }
     site &= (preferred & self) != 0 ? preferred : site;
     return now - group->astray_since >= groups->settings->follow_volume_ns ? site : 0;

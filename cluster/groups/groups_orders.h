@@ -2,6 +2,7 @@
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_ORDERS_H
 #define ORRERY_CLUSTER_GROUPS_GROUPS_ORDERS_H
 
+#include "cluster/base/codec.h"
 #include "cluster/groups/groups.h"
 #include "cluster/groups/placement.h"
 
@@ -71,5 +72,16 @@ RT_BLOCKS bool groups_evacuate(struct groups *groups, uint32_t excluded);
 /* Prepares the node for losing its power. Except with SHUTDOWN_CLUSTER it also leaves the cluster.
  * False if that could not be done in order, as without quorum. */
 RT_BLOCKS bool groups_shut_down(struct groups *groups, enum groups_shutdown how);
+
+/* NULL, or why the settings of a VM cannot be changed so now. */
+const char *groups_check_change(const struct groups *groups, const char *vm,
+                                const struct vm_settings_change *change);
+/* Changes them, in one transaction with two other changes. As db_commit. */
+RT_CHECKED RT_BLOCKS enum rt_error groups_commit_change(struct groups *groups, const char *vm,
+                                                        const struct vm_settings_change *change,
+                                                        const struct db_change with[2],
+                                                        rt_time deadline);
+void groups_encode_change(const struct vm_settings_change *change, struct encoder *out);
+struct vm_settings_change groups_decode_change(struct decoder *in, uint32_t members);
 
 #endif

@@ -50,6 +50,7 @@ struct power_request {
 /* A group as this node sees it. */
 struct group {
     struct groups *groups;
+    struct preferred_owners preferred; /* as the database has them */
     const struct group_settings *settings;
     struct vms_vm *record;
     struct group_entry entry;
@@ -139,6 +140,7 @@ struct groups {
     struct rt_condition changed;
     struct vms_watch vms_watch;
     struct members_watch members_watch;
+    struct db_watch settings_watch;
     struct db_watch group_watch, host_watch, layout_watch, memory_watch;
     struct migration_arbiter arbiter;
 };
@@ -303,5 +305,11 @@ uint64_t groups_committed_pages(struct rt_vm_memory memory);
 /* Fills in what its owner has published of its present run, if anything. */
 void group_picture_memory(const struct group *group, struct placement_group *out);
 RT_BLOCKS void groups_publish_memory(struct groups *groups);
+
+/* ---- groups_configure.c ---- */
+
+void groups_follow_settings(struct groups *groups);
+/* For vms_authority. */
+void group_read_limits(void *context, struct rt_memory_limits *limits);
 
 #endif

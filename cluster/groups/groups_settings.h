@@ -30,6 +30,18 @@ enum obstacle {
     OBSTACLE_MEMORY,
 };
 
+struct preferred_owners {
+    uint8_t members[MEMBERS_MAX];
+    uint8_t count;
+};
+
+/* What an administrator changes of a VM. */
+struct vm_settings_change {
+    bool sets_preferred;
+    struct preferred_owners preferred;
+    struct rt_memory_limits limits; /* as for memory_limits_change */
+};
+
 struct group_settings {
     const char *name;
     uint32_t number; /* by which records name it */
@@ -45,8 +57,7 @@ struct group_settings {
     rt_time mount_ns, unmount_ns; /* of all its LUNs with one owner together */
 
     enum obstacle obstacles[MEMBERS_MAX]; /* those that never change */
-    uint8_t preferred[MEMBERS_MAX];
-    uint32_t preferred_count;
+    struct preferred_owners preferred;    /* until the database has others */
     enum group_priority priority;
     uint32_t anti_affinity, affinity; /* classes; 0: none */
     const uint32_t *needs;            /* groups that have to run before it starts */

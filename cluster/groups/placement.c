@@ -144,13 +144,13 @@ enum obstacle placement_obstacle(const struct placement *placement,
 }
 
 /* In the list of P4, which may have gaps. */
-static uint32_t position_of(const struct group_settings *own, uint32_t member)
+static uint32_t position_of(const struct preferred_owners *own, uint32_t member)
 {
-    const uint8_t *found = memchr(own->preferred, (int)member, own->preferred_count);
-    return found != NULL ? (uint32_t)(found - own->preferred) : MEMBERS_MAX + member;
+    const uint8_t *found = memchr(own->members, (int)member, own->count);
+    return found != NULL ? (uint32_t)(found - own->members) : MEMBERS_MAX + member;
 }
 
-static uint32_t preference(const struct group_settings *own, uint32_t member)
+static uint32_t preference(const struct preferred_owners *own, uint32_t member)
 {
     uint32_t position = position_of(own, member);
     return position < MEMBERS_MAX ? position : MEMBERS_MAX;
@@ -169,7 +169,7 @@ static int64_t count_groups(const struct placement *placement, uint32_t member)
 static void rank(const struct placement *placement, const struct placement_request *request,
                  uint32_t member, int64_t out[RANKS])
 {
-    const struct group_settings *own = settings_of(placement, request->group);
+    const struct preferred_owners *own = placement->groups[request->group].preferred;
     struct classmates mates = classmates_on(placement, request->group, member);
     bool walks = request->walks && request->from != MEMBER_NONE;
     uint32_t last =
@@ -305,7 +305,7 @@ void placement_explain(const struct placement *placement, const struct placement
 
 bool placement_suits(const struct placement *placement, uint32_t group, uint32_t member)
 {
-    const struct group_settings *own = settings_of(placement, group);
+    const struct preferred_owners *own = placement->groups[group].preferred;
     uint32_t present = placement->groups[group].member;
     struct classmates here = classmates_on(placement, group, present);
     struct classmates there = classmates_on(placement, group, member);

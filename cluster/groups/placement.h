@@ -32,6 +32,7 @@ struct placement {
     struct placement_group {
         uint32_t member; /* or MEMBER_NONE */
         uint32_t booted_on;
+        const struct preferred_owners *preferred;
         bool online; /* it needs memory */
         /* Of a running VM with dynamic memory: what it has, and what of that cannot be reclaimed.
          * 0: its startup memory. */

@@ -169,6 +169,12 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
             "");
         return RT_INVALID;
     }
+    if (message.type == MIGRATION_DISCARDED &&
+        type != MIGRATION_DISCARDED) { /* it does not say why */
+        migration_source_why(m, REASON(STALLED, "unexpected answer from the target: "),
+                             migration_message_name(message.type));
+        return RT_INVALID;
+    }
     if (message.type != type || message.id != m->id) {
         migration_source_why(m, REASON(BAD_DATA, "unexpected answer from the target: "),
                              migration_message_name(message.type));

@@ -60,6 +60,7 @@ RT_BLOCKS static enum rt_error commit(struct migration_source *m)
         err = migration_journal_put(rt, &entry);
     }
     migration_record_handover(rt, m->order.request, m->id, HANDOVER_GIVEN);
+    vms_note_hand_over(m->record, VMS_GIVEN, m->id);
     quick_migration_say_given(m);
     return RT_OK;
 }
@@ -145,6 +146,15 @@ void migration_source_leave_luns(struct migration_source *m)
 
 enum rt_error migration_source_disown_arrivals(struct migration_source *m)
 {
+    while (m->service->found_entries &&
+           !m->service->is_recovered) { /* the journal may have arrivals that are not listed yet */
+        RT_REACHED("a VM is to move on before the journal has been read");
+        enum rt_error err =
+            migration_source_take_time(m, rt_now(m->service->rt) + m->service->settings.retry_ns);
+        if (err != RT_OK) {
+            return err;
+        }
+    }
     struct migration_incoming *i = m->service->incoming;
     while (i != NULL) {
         if (i->state != MIGRATION_INCOMING_OWNED || strcmp(i->entry.vm, m->order.vm) != 0) {
@@ -154,7 +164,8 @@ enum rt_error migration_source_disown_arrivals(struct migration_source *m)
         RT_REACHED("a VM moves on before its arrival is forgotten");
         struct migration_entry entry = i->entry;
         memset(entry.vm, 0, sizeof entry.vm);
-        enum rt_error err = migration_journal_put(m->service->rt, &entry);
+        enum rt_error err = vms_store_entry(m->record); /* E4 */
+        err = err != RT_OK ? err : migration_journal_put(m->service->rt, &entry);
         if (err != RT_OK) {
             migration_source_why(m, REASON(IO_ERROR, "the node's store failed: "),
                                  migration_source_reason(m, err));
@@ -189,7 +200,7 @@ RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
             return;
         }
     }
-    if (!migration_journal_purge(rt, m->id, m->service->settings.retry_ns)) {
+    if (!migration_forget(m->service, m->record, m->id)) {
         return; /* a target that has forgotten would answer GO with DISCARDED (H4) */
     }
     migration_record_handover(rt, m->order.request, m->id, HANDOVER_FREED);
@@ -237,6 +248,7 @@ RT_BLOCKS static void take_back(struct rt *rt, struct migration_source *m)
 {
     RT_ASSERT(rt, m->given && m->sure); /* H2 */
     m->sure = false;                    /* whoever asks now gets no GO any more */
+    vms_note_hand_over(m->record, VMS_TAKEN_BACK, m->id);
     const char *lost = m->vm == NULL ? quick_migration_restore(m) : NULL;
     if (m->vm != NULL) {
         migration_record_handover(rt, m->order.request, m->id, HANDOVER_TAKEN_BACK);
@@ -245,7 +257,7 @@ RT_BLOCKS static void take_back(struct rt *rt, struct migration_source *m)
         migration_source_run_on(m);
     }
     /* GIVEN would have a later boot take the VM back once more, wherever it is by then. */
-    (void)!migration_journal_purge(rt, m->id, m->service->settings.retry_ns);
+    (void)!migration_forget(m->service, m->record, m->id);
     if (lost != NULL) {
         migration_record_handover(rt, m->order.request, m->id, HANDOVER_LOST_WITH_ITS_HOST);
         migration_source_why(

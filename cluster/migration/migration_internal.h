@@ -142,6 +142,7 @@ struct migration_service {
     rt_time begin_at;       /* the next outgoing migration begins no earlier */
     bool found_entries;     /* in the journal, at the boot */
     bool is_taken_up;       /* each hand-over among them is an operation on its VM */
+    bool is_recovered;      /* each arrival among them is in `incoming` */
     uint32_t forgetting;    /* entries OWNED that are in the store only, and being removed */
     bool numbering;         /* a task takes an id from the journal, and waits for its store, ... */
     bool numbering_awaited; /* ... and others wait for it */
@@ -234,6 +235,10 @@ RT_CHECKED RT_BLOCKS enum rt_error migration_connect(struct rt *rt,
 RT_CHECKED RT_BLOCKS enum rt_error migration_say(struct rt *rt, struct rt_stream *stream,
                                                  enum migration_message_type type, uint64_t id,
                                                  uint64_t argument, rt_time deadline);
+/* Removes a hand-over from the journal, after the VM's entry has its result (vm_entry.h E4). It tries until
+ * that is done; false if the task was cancelled. `record` may be NULL. */
+RT_CHECKED RT_BLOCKS bool migration_forget(struct migration_service *service, struct vms_vm *record,
+                                           uint64_t id);
 void migration_record_handover(struct rt *rt, uint64_t request, uint64_t id, const char *state);
 /* What compression did at one end: "source", "target". */
 void migration_record_packed(struct rt *rt, uint64_t request, uint64_t pages, uint64_t before,

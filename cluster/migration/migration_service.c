@@ -90,6 +90,17 @@ enum rt_error migration_say(struct rt *rt, struct rt_stream *stream,
     return migration_send(rt, stream, &message, NULL, deadline);
 }
 
+bool migration_forget(struct migration_service *service, struct vms_vm *record, uint64_t id)
+{
+    struct rt *rt = service->rt;
+    while (vms_store_entry(record) != RT_OK) {
+        if (rt_sleep_until(rt, rt_now(rt) + service->settings.retry_ns) != RT_OK) {
+            return false;
+        }
+    }
+    return migration_journal_purge(rt, id, service->settings.retry_ns);
+}
+
 void migration_record_handover(struct rt *rt, uint64_t request, uint64_t id, const char *state)
 {
     const int64_t values[] = {(int64_t)request, (int64_t)id};
@@ -231,6 +242,9 @@ static void take_stage(struct migration_source *source, const struct migration_e
 {
     source->sure = entry->stage == MIGRATION_STAGE_GIVEN;
     source->noted = !source->sure;
+    if (source->sure) {
+        vms_note_hand_over(source->record, VMS_GIVEN, entry->id);
+    }
     vms_refuse(&source->operation, VMS_POWER_OFF, /* one of the nodes would run it all the same */
                source->noted ? REASON(BUSY, "the VM is being restored from its LUN")
                              : MIGRATION_DOING);
@@ -269,6 +283,9 @@ static struct migration_source *find_taken_up(const struct migration_service *se
 static bool take_up_all(struct rt *rt, struct migration_service *service)
 {
     struct migration_entry entry;
+    if (!vms_recall(service->settings.vms)) {
+        return false;
+    }
     for (uint64_t after = 0;; after = entry.id) {
         enum rt_error err = migration_journal_next(rt, after, &entry);
         if (err == RT_MEDIUM) {
@@ -280,6 +297,9 @@ static bool take_up_all(struct rt *rt, struct migration_service *service)
             return true;
         }
         service->found_entries = true;
+        if (err == RT_OK && entry.stage == MIGRATION_STAGE_OWNED) {
+            vms_note_hand_over(vms_find(service->settings.vms, entry.vm), VMS_OWNED, entry.id);
+        }
         struct vms_vm *record =
             err == RT_OK && is_of_source(&entry) ? vms_find(service->settings.vms, entry.vm) : NULL;
         if (record != NULL && find_taken_up(service, entry.id) == NULL) {
@@ -350,6 +370,8 @@ RT_BLOCKS static void recover_owned(struct rt *rt, struct migration_service *ser
     migration_record_handover(rt, entry->request, entry->id, HANDOVER_OWNED_BEFORE_RESTART);
     struct vms_vm *record = vms_find(service->settings.vms, entry->vm);
     if (record != NULL) { /* an entry has no name once its VM has moved on */
+        vms_note_hand_over(record, VMS_OWNED,
+                           entry->id); /* it may have followed a neighbour (Q5) */
         vms_acquire(record);
     }
     incoming->next = service->incoming;
@@ -399,6 +421,7 @@ RT_BLOCKS static void recover(struct rt *rt, void *context)
      * have a stale copy resumed or the only one discarded, so peers get none. */
     RT_ASSERT(rt, service->incoming == NULL ||
                       service->incoming->state == MIGRATION_INCOMING_OWNED); /* H4 */
+    service->is_recovered = true;
     if (is_whole) {
         listen_for_peers(rt, service);
     }

@@ -192,7 +192,8 @@ RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, struct filling *fi
     incoming->entry.stage = MIGRATION_STAGE_PREPARED;
     enum rt_error err = RT_OK;
     if (incoming->group == NULL) {
-        err = migration_journal_put(rt, &incoming->entry);
+        err = vms_store_entry(incoming->record); /* E4 */
+        err = err != RT_OK ? err : migration_journal_put(rt, &incoming->entry);
     } else if (!incoming->service->arbiter->pin(incoming->group, incoming->entry.id)) {
         err = RT_WRONG_STATE;
     }
@@ -345,6 +346,7 @@ RT_BLOCKS static enum rt_error build_vm(struct rt *rt, struct migration_incoming
     if (err != RT_OK) {
         return err;
     }
+    vms_note_hand_over(incoming->record, VMS_EXPECTED, incoming->entry.id);
     rt_vm_info(rt, incoming->vm, &info);
     incoming->pages = info.pages;
     if (incoming->service->settings.storage != NULL) {
@@ -538,6 +540,7 @@ RT_BLOCKS static bool take_over(struct rt *rt, struct migration_incoming *incomi
     }
     migration_record_handover(rt, incoming->entry.request, incoming->entry.id, HANDOVER_OWNED);
     layout_record(layout_find(incoming->service->settings.storage, incoming->entry.vm));
+    vms_note_hand_over(incoming->record, VMS_OWNED, incoming->entry.id);
     vms_acquire(incoming->record);
     bool runs = !RT_PLANTED(owned_not_resumed) && vms_run(incoming->record, incoming->vm) == RT_OK;
     vms_end(&incoming->operation);
@@ -567,9 +570,10 @@ RT_BLOCKS static void forget(struct rt *rt, struct migration_service *service, u
     RT_ASSERT(rt, incoming->entry.stage == MIGRATION_STAGE_OWNED &&
                       incoming->group == NULL); /* H4, A3 */
     uint64_t request = incoming->entry.request;
+    struct vms_vm *record = vms_find(service->settings.vms, incoming->entry.vm);
     drop_entry(rt, incoming);
     service->forgetting++;
-    (void)!migration_journal_purge(rt, id, service->settings.retry_ns);
+    (void)!migration_forget(service, record, id);
     service->forgetting--;
     migration_record_handover(rt, request, id, HANDOVER_FORGOTTEN);
 }

@@ -312,7 +312,8 @@ void quick_migration_say_given(struct migration_source *m)
 void quick_migration_forget(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
-    while (m->noted && migration_journal_remove(rt, m->id) != RT_OK) {
+    while (m->noted &&
+           (vms_store_entry(m->record) != RT_OK || migration_journal_remove(rt, m->id) != RT_OK)) {
         /* Where neither store nor LUN can be told, the VM must not run on: what was saved would count after a reboot. */
         if (vms_stamp_saved(m->record, &m->saved, SAVED_VM_NOTHING) == RT_OK) {
             break;

@@ -33,7 +33,7 @@ const char *job_shut_down(struct job *job)
     return is_done ? NULL : REASON(NO_QUORUM, "it could not leave the cluster in order");
 }
 
-RT_BLOCKS static void move_and_conclude(struct job *job)
+void job_move_and_conclude(struct job *job)
 {
     const struct order_kind *kind = &order_kinds[job->order.kind];
     bool in_cluster = job->order.in_cluster;
@@ -50,7 +50,7 @@ RT_BLOCKS static void move_and_conclude(struct job *job)
     }
 }
 
-#define PAUSE_OR_RESUME .carry_out = move_and_conclude, .commit = job_commit_pause
+#define PAUSE_OR_RESUME .carry_out = job_move_and_conclude, .commit = job_commit_pause
 #define HAND_OVER       .carry_out = job_hand_over, .subject = OF_VM, .plan = job_plan_hand_over
 #define BELONGING                                                                                  \
     .carry_out = job_await_belonging, .subject = OF_BELONGING, .commit = job_commit_belonging
@@ -60,7 +60,7 @@ const struct order_kind order_kinds[ORDER_KINDS] = {
     [ORDER_RETURN] = {PAUSE_OR_RESUME, .settle_ns = ORDERS_SETTLE_NS},
     [ORDER_PAUSE] = {PAUSE_OR_RESUME, .pauses = true, .settle_ns = ORDERS_SETTLE_NS},
     [ORDER_RESUME] = {PAUSE_OR_RESUME, .settle_ns = ORDERS_SETTLE_NS},
-    [ORDER_SHUT_DOWN] = {.carry_out = move_and_conclude, .conclude = job_shut_down},
+    [ORDER_SHUT_DOWN] = {.carry_out = job_move_and_conclude, .conclude = job_shut_down},
     [ORDER_PATCH] = {.carry_out = job_patch, .subject = OF_PATCHES},
     [ORDER_VM_CHANGE] = {.carry_out = job_follow_change, .subject = OF_VM},
     [ORDER_FAIL_OVER] = {HAND_OVER},
@@ -68,6 +68,12 @@ const struct order_kind order_kinds[ORDER_KINDS] = {
     [ORDER_EVICT] = {BELONGING, .refuse = job_refuse_eviction},
     [ORDER_JOIN] = {BELONGING},
     [ORDER_FILE] = {.carry_out = job_change_file, .subject = OF_VOLUME},
+    [ORDER_SETTINGS] = {.carry_out = job_change_settings,
+                        .subject = OF_SETTINGS,
+                        .refuse = job_refuse_settings,
+                        .commit = job_commit_settings,
+                        .settle_ns = ORDERS_SETTLE_NS},
+    [ORDER_MODE] = {.carry_out = job_set_mode, .subject = OF_MODE, .plan = job_plan_mode},
 };
 
 bool job_drains(const struct job *job)
@@ -178,7 +184,10 @@ struct job *orders_add_job(struct orders *orders, const struct stored_order *ord
         rt_free(orders->rt, job);
         return NULL;
     }
-    *job = (struct job){.orders = orders, .next = orders->jobs, .order = *order};
+    *job = (struct job){.orders = orders,
+                        .next = orders->jobs,
+                        .order = *order,
+                        .known_since = rt_uptime(orders->rt)};
     job->moves = (struct move_job *)(job + 1);
     job->order.moves = (struct order_move *)(job->moves + count);
     for (size_t i = 0; i < count; i++) {

@@ -27,6 +27,10 @@
  * O11. An eviction or a join takes effect with the transaction that takes it.
  * O12. The orders for the files of a volume are carried out one after the other. If the member that has one
  *      is fenced, the leader repeats it.
+ * O13. A change of a VM's settings takes effect with the transaction that takes it, or with the entry that
+ *      its lone host stores.
+ * O14. The order for a timed mode of a volume stays stored until the cluster has turned the mode off. That is
+ *      left to another order that lasts longer, and not done if a later one without a time has come.
  *
  * A new kind of order is a row in orders.c. */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_H

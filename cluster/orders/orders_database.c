@@ -79,11 +79,11 @@ struct last_order {
     uint64_t id, version;
 };
 
-static struct last_order last_order_of(const struct job *job)
+static struct last_order last_order_like(const struct orders *orders,
+                                         const struct stored_order *order)
 {
     struct last_order last = {0};
-    const struct stored_order *order = &job->order;
-    uint32_t member = orders_member_of(job->orders, order->host);
+    uint32_t member = orders_member_of(orders, order->host);
     switch (order_kinds[order->kind].subject) {
     case OF_HOST:
         format_text(last.key, sizeof last.key, LAST_PREFIX "%u", member);
@@ -97,17 +97,36 @@ static struct last_order last_order_of(const struct job *job)
     case OF_VM:
         format_text(last.key, sizeof last.key, LAST_PREFIX "vm/%u", order->vm);
         break;
+    case OF_SETTINGS:
+        format_text(last.key, sizeof last.key, LAST_PREFIX "%s/%u",
+                    order->settings.sets_preferred ? "owners" : "memory", order->vm);
+        break;
+    case OF_MODE:
+        format_text(last.key, sizeof last.key, LAST_PREFIX "%s/%u/%u",
+                    order->mode.for_ns > 0 ? "timed" : "mode", order->mode.volume,
+                    order->mode.mode);
+        break;
     case OF_VOLUME:
         format_text(last.key, sizeof last.key, LAST_PREFIX "volume/%u", order->file.volume);
         break;
     }
-    const struct db_object *object = db_get(database_of(job->orders), last.key);
+    const struct db_object *object = db_get(database_of(orders), last.key);
     if (object != NULL) {
         struct decoder in = {.bytes = object->bytes, .length = object->length};
         last.id = decode_u8(&in) == LAST_FORMAT ? decode_u64(&in) : 0;
         last.version = object->version;
     }
     return last;
+}
+
+static struct last_order last_order_of(const struct job *job)
+{
+    return last_order_like(job->orders, &job->order);
+}
+
+uint64_t orders_last_id(const struct orders *orders, const struct stored_order *order)
+{
+    return last_order_like(orders, order).id;
 }
 
 /* The member that has committed the order may have been lost before it could say so. */

@@ -9,6 +9,8 @@
  *   orders_changes.c   orders that change the disks or the snapshots of a VM
  *   orders_owners.c    failovers and moves
  *   orders_members.c   evictions and joins
+ *   orders_settings.c  the settings of VMs
+ *   orders_modes.c     the modes of a shared volume
  *   orders_files.c     orders for the files of a shared volume */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
 #define ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
@@ -36,11 +38,12 @@ struct job {
     rt_time deadline; /* rt_uptime, for taking it */
     uint64_t version; /* of its entry */
     bool is_taken;
-    bool is_stored;     /* the node's store may have it */
-    bool owes_answer;   /* it was given here, and ORDERS_TAKEN has not been recorded since */
-    bool has_planned;   /* the plan is this node's, which has said why VMs stay */
-    rt_time moves_from; /* no move begins earlier */
-    rt_time changed_at; /* O9 */
+    bool is_stored;      /* the node's store may have it */
+    bool owes_answer;    /* it was given here, and ORDERS_TAKEN has not been recorded since */
+    bool has_planned;    /* the plan is this node's, which has said why VMs stay */
+    rt_time moves_from;  /* no move begins earlier */
+    rt_time known_since; /* rt_uptime */
+    rt_time changed_at;  /* O9 */
     bool is_at_work, has_result; /* of a change: an operation here has it; its result was told */
     uint32_t phase;              /* of a patch: which one `moves` belongs to */
     uint32_t told_resumed; /* of a patch: a bit for each place whose refill this node has begun */
@@ -66,7 +69,7 @@ struct orders {
 };
 
 /* Of what a cluster keeps the last order (O1). */
-enum order_subject { OF_HOST, OF_PATCHES, OF_BELONGING, OF_VM, OF_VOLUME };
+enum order_subject { OF_HOST, OF_PATCHES, OF_BELONGING, OF_VM, OF_VOLUME, OF_SETTINGS, OF_MODE };
 
 struct order_kind {
     RT_BLOCKS void (*carry_out)(struct job *job); /* this node's part, once the order is taken */
@@ -96,6 +99,8 @@ RT_BLOCKS void orders_wait(struct orders *orders, rt_time deadline);
 void orders_notify(struct orders *orders);
 /* As orders_wait, for a second. */
 RT_BLOCKS void job_idle(const struct job *job);
+/* An order_kind.carry_out: makes the moves, if it has any, and ends the order. */
+RT_BLOCKS void job_move_and_conclude(struct job *job);
 /* O9 */
 bool job_is_late(const struct job *job);
 /* Whether its moves lead away from its host, which it pauses. */
@@ -124,6 +129,8 @@ void job_note_members(struct job *job);
 RT_BLOCKS bool orders_note_commit(const struct orders *orders, enum rt_error err);
 /* An order_kind.commit that pauses or resumes the host. */
 RT_BLOCKS bool job_commit_pause(struct job *job, const struct db_change with[2]);
+/* The id of the last order that the cluster has taken for the subject of this one; or 0. */
+uint64_t orders_last_id(const struct orders *orders, const struct stored_order *order);
 /* O1, O2. False if the order was dropped, or has ended. */
 RT_BLOCKS bool job_take_in_cluster(struct job *job);
 /* Reads the entry. False if it is gone. */
@@ -178,5 +185,10 @@ const char *job_refuse_eviction(const struct job *job);
 RT_BLOCKS bool job_commit_belonging(struct job *job, const struct db_change with[2]);
 RT_BLOCKS void job_await_belonging(struct job *job);
 RT_BLOCKS void job_change_file(struct job *job);
+const char *job_refuse_settings(const struct job *job);
+RT_BLOCKS bool job_commit_settings(struct job *job, const struct db_change with[2]);
+RT_BLOCKS void job_change_settings(struct job *job);
+void job_plan_mode(struct job *job);
+RT_BLOCKS void job_set_mode(struct job *job);
 
 #endif

@@ -47,7 +47,7 @@ bool job_remove_stored(struct job *job)
 void job_take_here(struct job *job)
 {
     job->is_taken = true;
-    if (takes_time(job) && job_store(job)) {
+    if (job->order.kind != ORDER_SETTINGS && takes_time(job) && job_store(job)) {
         orders_record(job->orders, ORDERS_TAKEN, job->order.id, 0, "");
     }
 }

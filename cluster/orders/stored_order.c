@@ -1,6 +1,8 @@
 /* cluster/orders/stored_order.c - an order as bytes. The first is the format. */
 #include "cluster/orders/stored_order.h"
 
+#include "cluster/groups/groups_orders.h"
+
 #define FORMAT 2U
 
 enum { FLAG_REFILLS = 1, FLAG_HEEDLESS = 2 }; /* of a patch */
@@ -79,6 +81,26 @@ static void decode_file(struct decoder *in, struct file_order *out)
     decode_string(in, out->to, sizeof out->to);
 }
 
+static void encode_mode(const struct mode_order *mode, struct encoder *out)
+{
+    encode_u8(out, mode->volume);
+    encode_u8(out, mode->mode);
+    encode_u8(out, mode->enables);
+    encode_u8(out, mode->is_set);
+    encode_u64(out, (uint64_t)mode->for_ns);
+    encode_u64(out, (uint64_t)mode->ends_at);
+}
+
+static void decode_mode(struct decoder *in, struct mode_order *out)
+{
+    out->volume = decode_u8(in);
+    out->mode = decode_u8(in);
+    out->enables = decode_below(in, 2) != 0;
+    out->is_set = decode_below(in, 2) != 0;
+    out->for_ns = (rt_time)decode_u64(in);
+    out->ends_at = (rt_time)decode_u64(in);
+}
+
 static bool hands_over(const struct stored_order *order)
 {
     return order->kind == ORDER_FAIL_OVER || order->kind == ORDER_MOVE_VM;
@@ -113,6 +135,11 @@ void stored_order_encode(const struct stored_order *order, struct encoder *out)
         encode_u64(out, order->hand_over.epoch);
     } else if (order->kind == ORDER_FILE) {
         encode_file(&order->file, out);
+    } else if (order->kind == ORDER_SETTINGS) {
+        encode_u16(out, order->vm);
+        groups_encode_change(&order->settings, out);
+    } else if (order->kind == ORDER_MODE) {
+        encode_mode(&order->mode, out);
     }
     encode_u32(out, order->move_count);
     for (uint32_t i = 0; i < order->move_count; i++) {
@@ -154,6 +181,11 @@ bool stored_order_decode(struct decoder *in, struct stored_order *out)
         out->hand_over.epoch = decode_u64(in);
     } else if (out->kind == ORDER_FILE) {
         decode_file(in, &out->file);
+    } else if (out->kind == ORDER_SETTINGS) {
+        out->vm = decode_u16(in);
+        out->settings = groups_decode_change(in, MEMBERS_MAX);
+    } else if (out->kind == ORDER_MODE) {
+        decode_mode(in, &out->mode);
     }
     out->move_count = decode_u32(in);
     return format == FORMAT && !in->failed &&
@@ -164,7 +196,8 @@ bool stored_order_decode_moves(struct decoder *in, uint32_t hosts, uint32_t vms,
                                struct stored_order *order)
 {
     bool is_valid = order->host < hosts &&
-                    (order->vm < vms || (order->kind != ORDER_VM_CHANGE && !hands_over(order)));
+                    (order->vm < vms || (order->kind != ORDER_VM_CHANGE &&
+                                         order->kind != ORDER_SETTINGS && !hands_over(order)));
     for (uint32_t i = 0; i < order->patch.count; i++) {
         is_valid = is_valid && order->patch.hosts[i] < hosts;
     }

@@ -26,7 +26,9 @@ enum stored_order_kind {
     ORDER_MOVE_VM,   /* it migrates to the best member */
     ORDER_EVICT,
     ORDER_JOIN,
-    ORDER_FILE, /* of a shared volume */
+    ORDER_FILE,     /* of a shared volume */
+    ORDER_SETTINGS, /* of a VM */
+    ORDER_MODE,     /* of a shared volume */
     ORDER_KINDS
 };
 
@@ -103,6 +105,15 @@ struct file_order {
     char path[CSV_PATH_BYTES], to[CSV_PATH_BYTES];
 };
 
+struct mode_order {
+    uint8_t volume; /* its number in the cluster */
+    uint8_t mode;   /* enum csv_mode */
+    bool enables;
+    bool is_set;     /* that has been done */
+    rt_time for_ns;  /* until the cluster turns it off again; 0: it stays */
+    rt_time ends_at; /* the same in the time of rt_wall_clock */
+};
+
 struct stored_order {
     uint64_t id; /* a later order has a higher one */
     enum stored_order_kind kind;
@@ -115,6 +126,8 @@ struct stored_order {
     struct stored_change change; /* of a change, likewise */
     struct hand_over hand_over;  /* of a failover or a move */
     struct file_order file;
+    struct vm_settings_change settings;
+    struct mode_order mode;
 
     /* ---- of a shutdown ---- */
     bool leaves_cluster;

@@ -161,6 +161,36 @@ static struct census take_census(const struct mirrored *mirror)
     return census;
 }
 
+/* A repaired drive counts only when the database names it, for the next coordinator knows no more. And a
+ * proposal to drop one may still be committed. */
+enum pool_answer pool_can_spare(const struct pool_service *service, uint32_t number, uint32_t drive,
+                                const struct drive_set *suspect)
+{
+    RT_ASSERT(service->rt,
+              number < service->layout->mirror_count && drive < service->layout->drive_count);
+    const struct mirrored *mirror = service->volumes[number].mirror;
+    const struct mirror_entry *entry = &service->volumes[number].entry;
+    if (mirror == NULL || mirror->is_over || mirror->epoch != entry->epoch ||
+        mirror->recorded == POOL_HEALTHS) {
+        return POOL_CANNOT_TELL;
+    }
+    if (!mirrored_is_current(mirror, drive) && !drive_set_has(&entry->current, drive)) {
+        return POOL_SPARES_DRIVE;
+    }
+    struct drive_set others = take_census(mirror).usable;
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        if (i == drive || mirror->links[i].is_missed || !drive_set_has(&entry->current, i) ||
+            drive_set_has(suspect, i)) {
+            drive_set_put(&others, i, false);
+        }
+    }
+    if (!pool_covers(mirror->layout, mirror->shape, &others) &&
+        !RT_PLANTED(pool_spares_last_copy)) {
+        return POOL_NEEDS_DRIVE;
+    }
+    return mirror->has_open_drop ? POOL_CANNOT_TELL : POOL_SPARES_DRIVE;
+}
+
 static void record_state(struct mirrored *mirror, const struct census *census)
 {
     bool differs = census->health != mirror->recorded;

@@ -77,6 +77,11 @@ struct pool_service *pool_start(struct rt *rt, const struct pool_settings *setti
 /* Why no member should be taken out of service now, as a constant sentence; or NULL.
  * `is_mending`: nothing is missing, and the repairs only need time. */
 const char *pool_needs_all_members(const struct pool_service *service, bool *is_mending);
+enum pool_answer { POOL_CANNOT_TELL, POOL_NEEDS_DRIVE, POOL_SPARES_DRIVE };
+/* Whether each slab of a mirror has another current copy in reach, on a drive that is not `suspect`. Only
+ * its coordinator can tell, and only for this instant. */
+enum pool_answer pool_can_spare(const struct pool_service *service, uint32_t number, uint32_t drive,
+                                const struct drive_set *suspect);
 /* News of the hardware: a drive of this node has been pulled, and another is in its place. */
 void pool_drive_replaced(struct pool_service *service, uint32_t drive);
 

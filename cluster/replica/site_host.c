@@ -170,6 +170,16 @@ RT_BLOCKS static const char *may_start(void *context)
                               "this site holds a replica of the VM, which only a failover starts");
 }
 
+/* The answers tell of a failover that this site has missed (R5). */
+RT_BLOCKS static void catch_up(void *context)
+{
+    struct relation *relation = context;
+    struct site_survey survey;
+    if (open_site(relation) && site_is_active(relation->site)) {
+        (void)!site_survey(relation->site, UINT32_MAX, &survey);
+    }
+}
+
 /* R8 */
 RT_BLOCKS static const char *prepare_revert(void *context, const char *cause)
 {
@@ -195,4 +205,4 @@ RT_BLOCKS static const char *prepare_revert(void *context, const char *cause)
     return is_durable ? NULL : REASON(STORAGE_OFFLINE, "its replication journal cannot be written");
 }
 
-const struct vms_veto site_host_veto = {knows_role, may_start, prepare_revert};
+const struct vms_veto site_host_veto = {knows_role, may_start, prepare_revert, catch_up};

@@ -113,6 +113,7 @@ RT_BLOCKS static bool await_start_request(struct site *site)
 RT_BLOCKS static void start_vm(struct site *site)
 {
     struct site_start *start = &site->state.start;
+    vms_await_entry(site->relation->record);
     site_await_commit(site);
     if (!site_is_active(site)) {
         return;

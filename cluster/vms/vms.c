@@ -6,9 +6,15 @@
 
 #include <string.h>
 
+static bool listen_to_hypervisor(struct vms_service *service);
+
 size_t vms_bytes(const struct vms_settings *settings)
 {
-    return sizeof(struct vms_service) + settings->count * sizeof(struct vms_vm);
+    size_t bytes = sizeof(struct vms_service) + settings->count * sizeof(struct vms_vm);
+    for (uint32_t i = 0; i < settings->count; i++) {
+        bytes += settings->vms[i]->awaits_authority ? 0 : sizeof(struct lone_vm);
+    }
+    return bytes;
 }
 
 static enum storage_use use_of(void *service, const char *name)
@@ -27,7 +33,8 @@ struct vms_service *vms_start(struct rt *rt, const struct vms_settings *settings
                               struct storage_service *storage, void *memory)
 {
     struct vms_service *service = memory;
-    *service = (struct vms_service){.rt = rt, .storage = storage, .count = settings->count};
+    *service = (struct vms_service){
+        .rt = rt, .settings = settings, .storage = storage, .count = settings->count};
     for (uint32_t i = 0; i < settings->count; i++) {
         const struct vms_vm_settings *own = settings->vms[i];
         RT_ASSERT(rt, i == 0 || strcmp(settings->vms[i - 1]->name, own->name) < 0);
@@ -38,10 +45,12 @@ struct vms_service *vms_start(struct rt *rt, const struct vms_settings *settings
             .authority_context = &service->vms[i],
             .saved_disk = settings->saved_disks != NULL ? settings->saved_disks[i] : NULL,
         };
-        if (own->stop_action == VMS_STOP_SAVE && !own->awaits_authority) {
-            vms_recall_saved(&service->vms[i]);
+        if (own->starts_with_host && !own->awaits_authority) {
+            (void)listen_to_hypervisor(
+                service); /* or a guest that has stopped starts with its host */
         }
     }
+    vms_open_entries(service);
     if (storage != NULL) {
         storage_set_room_waiter(storage, vms_await_room, service);
         storage_set_use_teller(storage, use_of, service);
@@ -116,6 +125,7 @@ void vms_move(struct vms_vm *vm, enum vms_state to)
     service->starting -= vm->state == VMS_STARTING;
     if (has_run(to) && !has_run(vm->state)) {
         storage_tell(service->storage, vm->settings->name, STORAGE_HAS);
+        vms_note_power(vm, ENTRY_ON);
     }
     vm->state = to;
     if (to == VMS_OFF) {
@@ -165,7 +175,6 @@ void vms_look(struct vms_vm *vm)
     if (is_off(vm->state) && rt_vm_find(vm->service->rt, vm->settings->name, &found) == RT_OK) {
         vms_move(vm, VMS_ARRIVING);
         vm->instance = found;
-        vm->is_ordered_off = false;
         follow(vm);
     }
 }
@@ -230,13 +239,23 @@ RT_BLOCKS static void hear_hypervisor(struct rt *rt, void *service)
     /* It listens for as long as the node runs. */
     while (rt_vm_event_next(rt, &cursor, RT_FOREVER, &event) == RT_OK) {
         tell_all(service, &(struct vms_event){news[event.what], event.vm, event.handle, event.at});
+        struct vms_vm *vm = vms_find(service, event.vm);
+        if (vm != NULL && event.what != RT_VM_ON) {
+            vms_follow_power(vm);
+        }
     }
+}
+
+static bool listen_to_hypervisor(struct vms_service *service)
+{
+    service->is_listening = service->is_listening ||
+                            spawn_detached(service->rt, "vms-events", hear_hypervisor, service);
+    return service->is_listening;
 }
 
 bool vms_watch(struct vms_service *service, struct vms_watch *watch)
 {
-    if (service->watches == NULL &&
-        !spawn_detached(service->rt, "vms-events", hear_hypervisor, service)) {
+    if (!listen_to_hypervisor(service)) {
         return false;
     }
     watch->next = service->watches;

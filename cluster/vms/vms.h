@@ -41,7 +41,8 @@
  *      from saved memory (vms_memory.h), and it leaves that state when it is run in another way, is
  *      turned off, or its disks change.
  *
- * But for the marks of V9, records are in memory only: a crash of the node ends its operations, too. */
+ * A VM outside a cluster may have an entry in the store of its host (vm_entry.h). All else is in memory
+ * only: a crash of the node ends its operations, too. */
 #ifndef ORRERY_CLUSTER_VMS_VMS_H
 #define ORRERY_CLUSTER_VMS_VMS_H
 
@@ -66,15 +67,24 @@ struct vms_vm_settings {
         pauses_when_full; /* instead of failing a write that finds no room outside a shared volume */
     bool lacks_backup_service;
     enum vms_stop_action stop_action;
+    bool starts_with_host, has_replica;
+    uint64_t saved_sectors; /* of an area for its saved state */
+    /* Until an entry says otherwise. */
+    uint32_t first_host;
+    bool begins_on;
+    struct rt_memory_limits limits; /* zeroes if its memory is static */
 };
 
 /* Borrowed, with all that it points to, for as long as the node runs. */
 struct vms_settings {
     const struct vms_vm_settings *const *vms; /* in the order of their names, as by strcmp */
     uint32_t count;
-    /* For each, a disk of this node for its saved state if it has no such area on a LUN, or NULL.
-     * The list may be NULL. */
+    uint32_t host; /* this one */
+    /* For each, a disk of this node that is set aside for its saved state, or NULL. The list may be NULL. */
     const char *const *saved_disks;
+    /* The free ends of its disks, for the states of other VMs. */
+    const char *const *spare_disks;
+    uint32_t spare_count;
 };
 
 /* A node cannot do without this service, so it starts in memory that was set aside for it: so many
@@ -82,8 +92,33 @@ struct vms_settings {
 size_t vms_bytes(const struct vms_settings *settings);
 struct vms_service *vms_start(struct rt *rt, const struct vms_settings *settings,
                               struct storage_service *storage, void *memory);
+/* E2. The last step of a boot, when all services are there. */
+void vms_start_with_host(struct vms_service *service);
 /* NULL if the settings have no such VM, or `service` is NULL. */
 struct vms_vm *vms_find(struct vms_service *service, const char *name);
+
+/* ---- the entry (vm_entry.h); for a VM of a cluster these do nothing ---- */
+
+/* E1: reads the entries, unless that is done. False if the store fails. `service` may be NULL. */
+bool vms_recall(struct vms_service *service);
+/* Waits until that has succeeded. */
+RT_BLOCKS void vms_await_entry(struct vms_vm *vm);
+/* Makes the changes so far durable, or returns an error of rt_store_put. `vm` may be NULL. */
+RT_CHECKED RT_BLOCKS enum rt_error vms_store_entry(struct vms_vm *vm);
+
+enum vms_hand_over {
+    VMS_EXPECTED, /* its instance is being filled here */
+    VMS_OWNED,
+    VMS_GIVEN,
+    VMS_TAKEN_BACK,
+};
+/* E4 */
+void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id);
+/* Waits for its migrations, and changes its limits as memory_limits_change does. REFUSED: nothing was
+ * changed. After any other error they hold, but may not be durable. `why` is then a reason. */
+RT_CHECKED RT_BLOCKS enum rt_error vms_change_limits(struct vms_vm *vm,
+                                                     const struct rt_memory_limits *change,
+                                                     const char **why);
 
 /* ---- the instance (V1, V2) ---- */
 
@@ -261,6 +296,8 @@ struct vms_authority {
     bool (*keeps_running)(void *context);
     /* Of one that `places`: whether the last word on its power is an administrator's OFF. */
     bool (*is_ordered_off)(void *context);
+    /* Of one that `places`: replaces the limits of its memory, if it has stored others. */
+    void (*read_limits)(void *context, struct rt_memory_limits *limits);
     /* The request is void once this node has lost the VM, and `await_power` then fails. */
     RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, rt_time deadline);
     /* Of one that `places`: an administrator's ON or OFF, on any node. It ends the order. */
@@ -281,13 +318,16 @@ void vms_set_authority(struct vms_vm *vm, const struct vms_authority *authority,
 /* Has all who wait look again. An authority calls it when `owns` or `lend` may have become true. */
 void vms_notify(struct vms_service *service);
 
+/* The limits of its memory, as its authority has them. The second gives them to its instance. */
+struct rt_memory_limits vms_limits(const struct vms_vm *vm);
+void vms_apply_limits(struct vms_vm *vm);
 /* Whether its authority is a cluster, and not the node. */
 bool vms_is_clustered(const struct vms_vm *vm);
 /* To be asked again after each blocking call. */
 bool vms_owns(const struct vms_vm *vm);
 /* Whether the VM is here, or is only down until its authority can start it again. */
 bool vms_should_run(struct vms_vm *vm);
-/* Whether an administrator has switched it off, and nobody has started it since. A lone host forgets that with its power. */
+/* Whether an administrator has switched it off, and nobody has started it since. */
 bool vms_is_ordered_off(const struct vms_vm *vm);
 /* Whether a start can be expected to find its memory. */
 bool vms_has_room(const struct vms_vm *vm);
@@ -313,6 +353,8 @@ struct vms_veto {
     RT_BLOCKS const char *(*may_start)(void *context);
     /* The content of the disks is about to change, unseen by the filters of cluster/storage. */
     RT_BLOCKS const char *(*prepare_revert)(void *context, const char *cause);
+    /* Before a start that nobody has ordered: finds out what has happened while the host was off. */
+    RT_BLOCKS void (*catch_up)(void *context);
 };
 
 /* As vms_set_authority. */
@@ -363,7 +405,7 @@ enum vms_verb {
     VMS_ORDER_RESUME,
 };
 
-/* The caller's storage until `ends` is called. Neither function blocks. */
+/* The caller's storage until `ends` is called. None of the functions blocks. */
 struct vms_order {
     enum vms_verb verb;
     rt_time flush_ns; /* of a restart: how long the guest may take */
@@ -375,10 +417,13 @@ struct vms_order {
     bool (*may_stop)(struct vms_order *order);
     /* The order is about to destroy this instance. */
     void (*stops)(struct vms_order *order, struct rt_vm *instance);
-    /* REFUSED: nothing was changed. TIMED_OUT: it may still take effect. `why` is a constant
+    /* Optional: a lone host has carried it out, and has yet to store that (E3). */
+    void (*acts)(struct vms_order *order);
+    /* REFUSED: nothing was changed. TIMED_OUT: it is in doubt. `why` is a constant
      * sentence, or NULL after RT_OK. */
     void (*ends)(struct vms_order *order, enum rt_error err, const char *why);
     /* The rest belongs to this service and to the authority. */
+    struct vms_vm *vm;
     struct vms_operation operation;
     rt_time given_at; /* rt_uptime */
     struct vms_order *next;

@@ -119,7 +119,7 @@ RT_BLOCKS static const char *start_here(struct vms_vm *vm)
         return REASON(STORAGE_OFFLINE, "its volume is offline"); /* V8 */
     }
     uint32_t life = vm->life;
-    while (vm->is_marked || has_to_wait_for_memory(vm)) { /* V9 */
+    while (!vm->service->is_recalled || vm->is_marked || has_to_wait_for_memory(vm)) { /* V9 */
         RT_SOMETIMES(!vm->is_marked, "a start waits for guests that boot");
         if (rt_sleep_until(rt, rt_now(rt) + VMS_S) != RT_OK || vm->life != life) {
             return REASON(SWITCHED_OFF, "it was turned off");
@@ -141,11 +141,12 @@ RT_BLOCKS static const char *set_power_here(void *context, enum vms_power power,
         return start_here(vm);
     }
     if (power == VMS_SHUT_DOWN && vms_instance(vm) != NULL) {
-        return vms_shut_down(vm, vm->instance, deadline) == RT_OK
-                   ? NULL
-                   : REASON(GUEST, "the guest did not shut down");
+        enum rt_error err = vms_shut_down(vm, vm->instance, deadline);
+        vms_follow_power(vm);
+        return err == RT_OK ? NULL : REASON(GUEST, "the guest did not shut down");
     }
     vms_turn_off(vm);
+    vms_follow_power(vm);
     return NULL;
 }
 

@@ -76,7 +76,9 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
         if (vm->life == life && strcmp(info.name, vm->settings->name) == 0) {
             RT_ASSERT(rt, vm->state == as && vm->instance == NULL);
             vm->instance = instance;
-            vm->is_ordered_off = false;
+            if (vm->lone == NULL || as == VMS_STARTING || !vms_has(vm, VMS_ARRIVAL)) { /* E4 */
+                vms_apply_limits(vm);
+            }
             return RT_OK;
         }
         rt_vm_destroy(rt, instance);
@@ -85,7 +87,7 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
         err = vm->life != life ? RT_CANCELLED : RT_INVALID;
     } else {
         *why = format_reason(
-            vm->objection, sizeof vm->objection,
+            vm->service->objection, sizeof vm->service->objection,
             err == RT_INVALID ? CAUSE_INCOMPATIBLE : reason_cause(format_error_reason(err)), *why);
     }
     if (vm->life == life) {

@@ -10,7 +10,9 @@
 
 struct area {
     struct scsi_medium medium;
-    struct rt_disk *disk; /* NULL: it is on a LUN */
+    struct rt_disk *disk;     /* NULL: it is on a LUN */
+    struct scsi_medium whole; /* of a spare disk */
+    uint64_t first_sector;
 };
 
 bool vms_saves_to_lun(const struct vms_vm *vm)
@@ -18,6 +20,68 @@ bool vms_saves_to_lun(const struct vms_vm *vm)
     struct scsi_medium medium;
     return vm->service->storage != NULL &&
            storage_saved_area(vm->service->storage, vm->settings->name, &medium);
+}
+
+/* An area is free again once its VM has run, and an operation of a shutdown may be filling it. */
+static bool uses_spare(const struct vms_vm *vm, uint32_t disk)
+{
+    return vm->lone != NULL && vm->lone->entry.area_disk == disk &&
+           (vm->state == VMS_SAVED || vm->state == VMS_ARRIVING || vm->lone->is_saving);
+}
+
+/* The start of the first gap that is large enough; it may lie beyond the disk. */
+static uint64_t first_gap(const struct vms_vm *vm, uint32_t disk)
+{
+    const struct vms_service *service = vm->service;
+    uint64_t start = 0;
+    for (uint64_t tried = UINT64_MAX; tried != start;) {
+        tried = start;
+        for (const struct vms_vm *other = service->vms; other < service->vms + service->count;
+             other++) {
+            if (other != vm && uses_spare(other, disk)) {
+                uint64_t first = other->lone->entry.area_sector,
+                         end = first + other->settings->saved_sectors;
+                start = first < start + vm->settings->saved_sectors && start < end ? end : start;
+            }
+        }
+    }
+    return start;
+}
+
+bool vms_find_area(struct vms_vm *vm)
+{
+    const struct vms_settings *settings = vm->service->settings;
+    struct rt *rt = vm->service->rt;
+    struct vm_entry *entry = &vm->lone->entry;
+    RT_ASSERT(rt, !entry->is_saved && !vm->lone->is_saving); /* E5 */
+    entry->area_disk = 0;
+    vm->lone->is_saving = vms_saves_to_lun(vm) || vm->saved_disk != NULL;
+    for (uint32_t i = 0; i < settings->spare_count && !vm->lone->is_saving; i++) {
+        struct rt_disk *disk = NULL;
+        if (rt_disk_open(rt, settings->spare_disks[i], &disk) != RT_OK) {
+            continue;
+        }
+        uint64_t sectors = scsi_medium_of_disk(rt, disk, true).info.sectors;
+        rt_disk_close(rt, disk);
+        entry->area_sector = first_gap(vm, i + 1);
+        vm->lone->is_saving = entry->area_sector + vm->settings->saved_sectors <= sectors;
+        entry->area_disk = vm->lone->is_saving ? i + 1 : 0;
+    }
+    return vm->lone->is_saving;
+}
+
+RT_BLOCKS static enum rt_error run_in_part(struct rt *rt, void *context,
+                                           struct rt_disk_request *request, rt_time deadline)
+{
+    const struct area *area = context;
+    if (request->sector + request->sectors > area->medium.info.sectors) {
+        return RT_INVALID;
+    }
+    uint64_t shift = request->sectors > 0 ? area->first_sector : 0;
+    request->sector += shift;
+    enum rt_error err = area->whole.run(rt, area->whole.context, request, deadline);
+    request->sector -= shift;
+    return err;
 }
 
 /* After RT_OK, close_area follows. */
@@ -29,10 +93,22 @@ RT_BLOCKS static enum rt_error open_area(const struct vms_vm *vm, struct area *a
     if (storage != NULL && storage_saved_area(storage, vm->settings->name, &area->medium)) {
         return RT_OK;
     }
-    if (vm->saved_disk == NULL || rt_disk_open(rt, vm->saved_disk, &area->disk) != RT_OK) {
+    const struct vms_settings *settings = vm->service->settings;
+    uint32_t spare = vm->lone != NULL ? vm->lone->entry.area_disk : 0;
+    const char *name = spare > 0 && spare <= settings->spare_count
+                           ? settings->spare_disks[spare - 1]
+                           : vm->saved_disk;
+    if (name == NULL || rt_disk_open(rt, name, &area->disk) != RT_OK) {
         return RT_NOT_FOUND;
     }
     area->medium = scsi_medium_of_disk(rt, area->disk, true);
+    if (name != vm->saved_disk) {
+        area->whole = area->medium;
+        area->first_sector = vm->lone->entry.area_sector;
+        area->medium.run = run_in_part;
+        area->medium.context = area;
+        area->medium.info.sectors = vm->settings->saved_sectors;
+    }
     return RT_OK;
 }
 

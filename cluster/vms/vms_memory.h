@@ -4,7 +4,7 @@
  * in a durable mark of its own, and removes the mark before the VM runs again:
  *
  *     saved by               the mark is                   while it is there, a change of the disks
- *     its host's shutdown    a key of the node's store     voids the memory
+ *     its host's shutdown    a field of its entry here     voids the memory
  *     its cluster            a field of the VM's entry     is refused
  *     a quick migration      an entry of the journal       is refused */
 #ifndef ORRERY_CLUSTER_VMS_VMS_MEMORY_H

@@ -126,7 +126,9 @@ static const char *find_obstacle(const struct vms_operation *second, enum vms_ru
     if (first != NULL) {
         return first->doing;
     }
-    return second->vm->service->held_back == rule && !vms_is_clustered(second->vm)
+    const struct vms_service *service = second->vm->service;
+    return (service->held_back == rule || (rule == VMS_WAITS && !service->is_recalled)) &&
+                   !vms_is_clustered(second->vm)
                ? REASON(STORAGE_OFFLINE, "its node does not know whether it has handed the VM over")
                : NULL;
 }
@@ -332,6 +334,7 @@ void vms_end(struct vms_operation *operation)
     }
     tell_storage_of_end(vm, operation->kind);
     operation->vm = NULL;
+    vms_follow_power(vm);
     vms_notify(vm->service);
 }
 
@@ -342,7 +345,7 @@ void vms_part(struct vms_vm *vm)
     for (struct vms_operation *waiter = vm->operations; waiter != NULL; waiter = waiter->next) {
         if (waiter->kind == VMS_POWER_ON) {
             RT_REACHED("a start has waited for a migration that took the VM away");
-            waiter->ended = REASON(OVERTAKEN, "the VM has moved to another node");
+            waiter->ended = VMS_HAS_MOVED;
         }
     }
 }

@@ -40,9 +40,22 @@ RT_BLOCKS static const char *set_power_here(struct vms_vm *vm, enum vms_power po
     return vm->authority->places ? NULL : vms_set_power(vm, power, RT_FOREVER);
 }
 
+static bool has_to_catch_up(const struct vms_vm *vm, const struct vms_order *order)
+{
+    return vm->veto != NULL && vm->lone != NULL && order == &vm->lone->start &&
+           vm->instance == NULL;
+}
+
 RT_BLOCKS static struct ending power_on(struct vms_vm *vm, struct vms_order *order)
 {
     RT_ASSERT(vm->service->rt, order->operation.begun || vm->instance != NULL); /* V6 */
+    if (vm->lone != NULL && vm->lone->is_stored && !vm->lone->entry.lives_here &&
+        vm->instance == NULL) { /* E2 */
+        return refused(VMS_HAS_MOVED);
+    }
+    if (has_to_catch_up(vm, order)) {
+        vm->veto->catch_up(vm->veto_context);
+    }
     const char *why =
         vm->veto != NULL && vms_instance(vm) == NULL ? vm->veto->may_start(vm->veto_context) : NULL;
     why = why != NULL ? why : order->operation.ended;
@@ -65,7 +78,7 @@ RT_BLOCKS static struct ending power_off(struct vms_vm *vm, struct vms_order *or
     for (struct vms_operation *each = vm->operations; each != NULL; each = each->next) {
         each->met_power_off |= each->begun;
     }
-    vm->is_ordered_off = true;
+    vms_note_power(vm, ENTRY_ORDERED_OFF);
     if (stops_here) {
         order->stops(order, vm->instance);
     }
@@ -83,7 +96,7 @@ RT_BLOCKS static struct ending power_off(struct vms_vm *vm, struct vms_order *or
 bool vms_is_ordered_off(const struct vms_vm *vm)
 {
     return vm->authority->places ? vm->authority->is_ordered_off(vm->authority_context)
-                                 : vm->is_ordered_off;
+                                 : vm->lone->entry.power == ENTRY_ORDERED_OFF;
 }
 
 RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, struct vms_order *order)
@@ -177,13 +190,29 @@ static const struct {
     [VMS_ORDER_RESUME] = {resume_vm, VMS_PAUSE, REASON(BUSY, "the VM is being resumed")},
 };
 
+RT_BLOCKS static void end_when_stored(struct rt *rt, void *context)
+{
+    struct vms_order *order = context;
+    (void)rt;
+    bool is_stored = vms_confirm_entry(order->vm) == RT_OK;
+    RT_SOMETIMES(!is_stored, "a host cannot store the power of a VM");
+    order->ends(order, is_stored ? RT_OK : RT_TIMED_OUT, is_stored ? NULL : VMS_NOT_STORED);
+}
+
 static void conclude(struct vms_vm *vm, struct vms_order *order, struct ending ending)
 {
-    bool is_of_power = order->verb == VMS_ORDER_ON || order->verb == VMS_ORDER_OFF;
-    if (ending.err == RT_OK && is_of_power && vm->authority->places) {
+    bool sets_power =
+        ending.err == RT_OK && (order->verb == VMS_ORDER_ON || order->verb == VMS_ORDER_OFF);
+    RT_ASSERT(vm->service->rt, (ending.err == RT_OK) == (ending.why == NULL));
+    if (ending.err == RT_OK && vm->lone != NULL && order->acts != NULL) {
+        order->acts(order);
+    }
+    if (sets_power && vm->authority->places) {
         vm->authority->take_order(vm->authority_context, order);
-    } else {
+    } else if (!sets_power || vms_power_is_durable(vm) || RT_PLANTED(power_not_stored)) {
         order->ends(order, ending.err, ending.why);
+    } else if (!spawn_detached(vm->service->rt, "vm-order", end_when_stored, order)) { /* E3 */
+        order->ends(order, RT_TIMED_OUT, VMS_NOT_STORED);
     }
 }
 
@@ -212,7 +241,8 @@ static bool has_to_wait(const struct vms_vm *vm, const struct vms_order *order)
         return true;
     }
     if (order->verb == VMS_ORDER_ON) {
-        return is_saved_here(vm) || (vm->veto != NULL && !vm->veto->knows(vm->veto_context)) ||
+        return is_saved_here(vm) || has_to_catch_up(vm, order) ||
+               (vm->veto != NULL && !vm->veto->knows(vm->veto_context)) ||
                (!vm->authority->places && vms_lacks_free_memory(vm));
     }
     return order->verb == VMS_ORDER_OFF ? vm->is_restorable : vm->switchers > 0;
@@ -223,6 +253,7 @@ void vms_order(struct vms_vm *vm, struct vms_order *order)
     struct rt *rt = vm->service->rt;
     order->operation =
         (struct vms_operation){.kind = verbs[order->verb].kind, .doing = verbs[order->verb].doing};
+    order->vm = vm;
     order->given_at = rt_uptime(rt);
     if (order->verb == VMS_ORDER_ON && stays_on(vm)) {
         conclude(vm, order, power_on(vm, order)); /* a cluster forgets a request to stop it */

@@ -5,6 +5,7 @@
  *   vms_operations.c  the table of operations, and their turns
  *   vms_authority.c   the node as the authority; questions to any authority, and to the veto
  *   vms_orders.c      what an administrator asks for
+ *   vms_entries.c     reads, changes and writes the entries of vm_entry.h
  *   vms_health.c      guests that hang, and storage that is lost or full
  *   vms_memory.c      saves and loads the memory of a VM, as saved_vm.h lays it out
  *   vms_saved.c       saves a VM with its host or for a backup */
@@ -13,21 +14,36 @@
 
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_vms.h"
+#include "cluster/vms/vm_entry.h"
 #include "cluster/vms/vms.h"
 #include "cluster/vms/vms_records.h"
+#include "rt/reason.h"
 
 #define VMS_S       INT64_C(1000000000)
 #define VMS_DISK_NS (60 * VMS_S)
 
+#define VMS_HAS_MOVED  REASON(OVERTAKEN, "the VM has moved to another node")
+#define VMS_NOT_STORED REASON(IO_ERROR, "its node could not store that, so a reboot may undo it")
+
+/* What a host has only of a VM that no cluster keeps. */
+struct lone_vm {
+    struct vm_entry entry;
+    uint32_t changes, stored_changes; /* in this boot */
+    bool is_stored;                   /* E6 */
+    bool is_writing, has_writer;
+    bool is_saving;  /* its host shuts down, and has given it an area */
+    bool owes_start; /* E2, if a hand-over ends here */
+    struct vms_order start;
+};
+
 struct vms_vm {
+    struct lone_vm *lone; /* NULL in a cluster */
     struct vms_service *service;
     const struct vms_vm_settings *settings;
     enum vms_state state;
     uint32_t pauses;
     struct rt_vm *instance; /* NULL while it is off, or being created */
-    char objection[96];     /* why the hypervisor last made no instance */
     uint32_t life;          /* grows each time it is turned off: work on an earlier one is void */
-    bool is_ordered_off;    /* by an administrator, since its last instance here */
     bool keeps_memory;      /* the host has kept that of its last instance for a restart */
     bool is_switching;      /* the hypervisor is pausing or resuming it */
     uint32_t switchers;     /* tasks that do that, or wait for their turn */
@@ -45,6 +61,12 @@ struct vms_vm {
 
 struct vms_service {
     struct rt *rt;
+    const struct vms_settings *settings;
+    bool is_recalled;   /* E1 */
+    bool has_booted;    /* vms_start_with_host */
+    bool is_stopping;   /* vms_stop_host */
+    bool is_listening;  /* to the hypervisor */
+    char objection[96]; /* why the hypervisor last made no instance */
     struct storage_service *storage;
     struct vms_watch *watches;
     struct rt_condition changed;
@@ -78,6 +100,20 @@ bool vms_disks_may_change(const struct vms_vm *vm);
 /* Whether vms_await_turn would block. */
 bool vms_has_to_wait(const struct vms_operation *operation);
 
+/* ---- vms_entries.c ---- */
+
+/* At the start. */
+void vms_open_entries(struct vms_service *service);
+/* After a change of `lone->entry`. */
+void vms_entry_changed(struct vms_vm *vm);
+/* As vms_store_entry, with a few attempts. */
+RT_CHECKED RT_BLOCKS enum rt_error vms_confirm_entry(struct vms_vm *vm);
+/* E3 */
+bool vms_power_is_durable(const struct vms_vm *vm);
+void vms_note_power(struct vms_vm *vm, enum entry_power power);
+/* The VM may have stopped without an order, or an operation has ended. */
+void vms_follow_power(struct vms_vm *vm);
+
 /* ---- vms_health.c ---- */
 
 /* For storage_set_room_waiter. */
@@ -87,12 +123,14 @@ RT_BLOCKS enum rt_error vms_await_room(void *service, const struct storage_volum
 /* ---- vms_memory.c ---- */
 
 bool vms_saves_to_lun(const struct vms_vm *vm);
+/* Sees to it that a lone VM has an area for its saved state. False if no disk has room. */
+RT_BLOCKS bool vms_find_area(struct vms_vm *vm);
 /* V9: the one place where a change of the disks ends VMS_SAVED. */
 void vms_void_memory(struct vms_vm *vm);
 
 /* ---- vms_saved.c ---- */
 
-/* At the start: takes over the mark that the last boot has left. */
+/* At the start: the entry says that the last boot has saved it (E5). */
 void vms_recall_saved(struct vms_vm *vm);
 /* Within a start of a VM that is saved. CANCELLED: it was turned off meanwhile. NO_MEMORY: it
  * stays saved, and `why` is set. After any other failure it has to boot. */

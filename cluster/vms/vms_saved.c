@@ -1,6 +1,6 @@
 /* cluster/vms/vms_saved.c - saves a VM when its host shuts down (V9), or briefly for a backup.
  *
- *     shutdown:   pause ► flush the disks ► save ► destroy ► mark in the node's store
+ *     shutdown:   pause ► flush the disks ► save ► destroy ► mark in its entry
  *     next boot:  read the mark ► remove it ► only then any operation, and a start restores
  *
  * So a mark lasts from one boot into the next, and nothing happens to the VM while it is there. A
@@ -8,7 +8,6 @@
  * has no memory for it, the start fails and the state stays. */
 #include "cluster/vms/vms_parts.h"
 
-#include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
@@ -20,7 +19,6 @@
 #define CHANGE_NS    VMS_S
 #define SHUT_DOWN_NS (30 * VMS_S)
 #define PATIENCE_NS  (30 * VMS_S)
-#define KEY_BYTES    32u
 
 static rt_time in(const struct vms_vm *vm, rt_time ns)
 {
@@ -29,17 +27,11 @@ static rt_time in(const struct vms_vm *vm, rt_time ns)
 
 /* ---- the mark ---- */
 
-static const char *key_of(const struct vms_vm *vm, char key[KEY_BYTES])
-{
-    return format_text(key, KEY_BYTES, "vms/saved/%u", (uint32_t)(vm - vm->service->vms));
-}
-
 /* A site that has become a replica meanwhile has other disks. */
 RT_BLOCKS static void remove_mark(struct rt *rt, void *context)
 {
     struct vms_vm *vm = context;
-    char key[KEY_BYTES];
-    while (rt_store_remove(rt, key_of(vm, key), in(vm, VMS_DISK_NS)) != RT_OK) {
+    while (vms_store_entry(vm) != RT_OK) {
         if (rt_sleep_until(rt, in(vm, VMS_S)) != RT_OK) {
             return;
         }
@@ -51,21 +43,17 @@ RT_BLOCKS static void remove_mark(struct rt *rt, void *context)
     vms_end(&vm->marking);
 }
 
-/* A mark that cannot be read now may be readable in a later boot, so it has to go, too. */
 void vms_recall_saved(struct vms_vm *vm)
 {
-    struct rt *rt = vm->service->rt;
-    char key[KEY_BYTES];
-    uint8_t mark = 0;
-    uint32_t length = 0;
-    enum rt_error err = rt_store_get(rt, key_of(vm, key), &mark, sizeof mark, &length);
-    if (err != RT_NOT_FOUND) {
-        vm->marking = (struct vms_operation){.kind = VMS_POWER_OFF,
-                                             .doing = REASON(BUSY, "its host is starting")};
-        vms_continue(vm, &vm->marking);
-        vm->is_marked = true;
-        vms_follow_mark(vm, err == RT_OK);
-        (void)spawn_detached(rt, "vm-mark", remove_mark, vm); /* else it stays off in this boot */
+    vm->marking = (struct vms_operation){.kind = VMS_POWER_OFF,
+                                         .doing = REASON(BUSY, "its host is starting")};
+    vms_continue(vm, &vm->marking);
+    vm->is_marked = true;
+    vms_follow_mark(vm, true);
+    if (spawn_detached(vm->service->rt, "vm-mark", remove_mark,
+                       vm)) { /* else it stays off in this boot */
+        vm->lone->entry.is_saved = false;
+        vms_entry_changed(vm);
     }
 }
 
@@ -93,8 +81,7 @@ RT_BLOCKS static bool save(struct vms_vm *vm, struct rt_vm *instance)
 {
     struct rt *rt = vm->service->rt;
     rt_time began = rt_now(rt);
-    if ((vms_pauses(vm) & ~(uint32_t)VMS_FOR_ADMINISTRATOR) != 0 ||
-        (!vms_saves_to_lun(vm) && vm->saved_disk == NULL)) {
+    if ((vms_pauses(vm) & ~(uint32_t)VMS_FOR_ADMINISTRATOR) != 0 || !vms_find_area(vm)) {
         return false;
     }
     bool is_saved = vms_pause(vm, instance, VMS_FOR_SNAPSHOT) == RT_OK && write_state(vm, instance);
@@ -148,8 +135,7 @@ RT_BLOCKS static bool take_last_turn(struct vms_vm *vm)
 RT_BLOCKS static void stop_with_host(struct rt *rt, void *context)
 {
     struct vms_vm *vm = context;
-    char key[KEY_BYTES];
-    const uint8_t mark = 1;
+    (void)rt;
     /* Else the mark of the last boot is still there, or this is a second shutdown. */
     bool is_first = vm->marking.vm == NULL;
     bool has_turn = is_first && take_last_turn(vm);
@@ -162,7 +148,9 @@ RT_BLOCKS static void stop_with_host(struct rt *rt, void *context)
     }
     if (has_turn && vm->state == VMS_SAVED && !RT_PLANTED(saved_vm_not_marked)) {
         vm->is_marked = true;
-        (void)!rt_store_put(rt, key_of(vm, key), &mark, sizeof mark, in(vm, VMS_DISK_NS));
+        vm->lone->entry.is_saved = true;
+        vms_entry_changed(vm);
+        (void)!vms_store_entry(vm); /* else it boots next time */
     }
     vm->service->stopping--;
     vms_notify(vm->service);
@@ -185,6 +173,7 @@ bool vms_has_stop_actions(struct vms_service *service)
 
 void vms_stop_host(struct vms_service *service)
 {
+    service->is_stopping = true;
     for (struct vms_vm *vm = service->vms; vm < service->vms + service->count; vm++) {
         if (has_stop_action(vm)) {
             service->stopping += spawn_detached(service->rt, "vm-stop", stop_with_host, vm);

@@ -119,7 +119,10 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     if (!of_frame) { /* such a fault waits for its frame from the start */
         report_add(&text, "%s at %s", swept ? "," : "", report_moment(began, figure));
     }
-    if (ended != SIM_NEVER && ended > began) {
+    bool is_cut_short = seen->released > 0 && has_one_kind && i->action.fault.machines.count == 1;
+    if (is_cut_short) {
+        report_add(&text, " for %s", report_time(seen->released_at - began, figure));
+    } else if (ended != SIM_NEVER && ended > began) {
         report_add(&text, " for %s", report_time(ended - began, figure));
     } else if (!swept && i->action.fault.for_ns == QUANTITY_ABSENT &&
                report_fault_lasts(teller->scenario, &i->action.fault)) {
@@ -135,6 +138,12 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     if (found_off > 0) {
         report_add(&text, "; %s off and did not freeze",
                    report_plural(found_off, "machine was", "machines were", figure));
+    }
+    if (seen->released > 0 && !is_cut_short) {
+        report_add(&text, "; the freeze of %s ended early",
+                   report_plural(seen->released, "machine", "machines", figure));
+        report_add(&text, ", %s %s", seen->released > 1 ? "from" : "at",
+                   report_moment(seen->released_at, figure));
     }
     report_add_hits(&text, teller->result, item, hits);
     if (judge_command(teller->judge, item) != NULL) {

@@ -1,10 +1,15 @@
 /* testbed/actions/action_memory.c - `set-memory` changes a VM's limits, `demand` its guest's need. */
+#include "cluster/base/memory_limits.h"
 #include "testbed/actions/order.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/report/teller.h"
+#include "testbed/run/given_orders.h"
+#include "testbed/world/service_groups.h"
 #include "testbed/world/service_memory.h"
+#include "testbed/world/world_layouts.h"
+#include "testbed/world/world_replicas.h"
 
 /* ---- set-memory ---- */
 
@@ -24,23 +29,50 @@ static void check_set(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
+/* The VM's lone host, or a node of its cluster. */
+static uint32_t keeper_of(const struct timeline_item *item)
+{
+    const struct scenario_dynamic_memory *change = timeline_arguments(item);
+    const struct world *world = item->timeline->world;
+    const struct scenario_vm *there = world_vm_at_primary(world, change->vm);
+    return there->cluster != SIM_NONE ? there->node : world_owner_of_vm(world, change->vm);
+}
+
 static void start_set(struct timeline_item *item)
 {
     const struct scenario_dynamic_memory *change = timeline_arguments(item);
     struct world *world = item->timeline->world;
-    struct memory_settings *settings = world->vm_specs[change->vm].memory, wanted = *settings;
-    bool is_on = world_node_of_vm(world, change->vm) != SIM_NONE;
-    world_set_memory_limits(&wanted, change);
-    if (is_on && wanted.minimum_pages > settings->minimum_pages) {
-        order_end(item, OUTCOME_REFUSED,
-                  REASON(WRONG_STATE, "the minimum can be raised only while the VM is off"));
-    } else if (is_on && wanted.maximum_pages < settings->maximum_pages) {
-        order_end(item, OUTCOME_REFUSED,
-                  REASON(WRONG_STATE, "the maximum can be lowered only while the VM is off"));
+    uint32_t node = keeper_of(item);
+    struct stored_order order = {.kind = ORDER_SETTINGS,
+                                 .host = (uint16_t)node,
+                                 .vm = (uint16_t)change->vm,
+                                 .settings = {.limits = MEMORY_LIMITS_KEPT}};
+    world_set_memory_limits(&order.settings.limits, change);
+    if (node == SIM_NONE || world_is_group(world, node, change->vm)) {
+        given_order_start_item(item, node, order);
+    } else if (!machine_is_on(world->nodes[node].machine)) {
+        timeline_end_as(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s is off"),
+                        world->nodes[node].name);
     } else {
-        *settings = wanted;
-        world_memory_changed(world, change->vm);
-        order_succeed(item);
+        struct given_order *given = item->state = arena_alloc(&world->arena, sizeof *given);
+        *given = (struct given_order){.order = order, .node = node};
+        given_order_start(item, given);
+        given_order_follow_item(item);
+    }
+}
+
+/* A host that has handed the VM over meanwhile refuses, and the next one is asked. */
+static void follow_set(struct timeline_item *item)
+{
+    struct given_order *given = item->state;
+    if (given == NULL || item->ended || !given_order_is_over(given)) {
+        return;
+    }
+    if (given->result.outcome == OUTCOME_REFUSED && given->result.cause == CAUSE_OVERTAKEN &&
+        keeper_of(item) != given->node) {
+        start_set(item);
+    } else {
+        timeline_say_end(item, given->result);
     }
 }
 
@@ -59,7 +91,10 @@ const struct action action_set_memory = {
     .check = check_set,
     .start = start_set,
     .subject = subject,
-    ORDER_ACTION,
+    .common_properties = &order_properties,
+    .wake = follow_set,
+    .go_on = follow_set,
+    .tell = order_tell,
 };
 
 /* ---- demand ---- */

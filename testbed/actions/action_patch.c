@@ -199,9 +199,7 @@ static void hear(struct timeline_item *item, const struct move_news *news)
     struct world *world = item->timeline->world;
     struct patch_run *run = item->state;
     const struct patch *patch = timeline_arguments(item);
-    if (news->kind == ORDERS_PATCH_STEP && news->target <= PATCH_REBOOTS) {
-        fault_driver_note_running(item->timeline->faults, news->source);
-    } else if (news->kind == ORDERS_REBOOTS) {
+    if (news->kind == ORDERS_REBOOTS) {
         world_set_power(world, (struct scenario_part){SCENARIO_NODE, news->node}, false,
                         item->cause);
         run->on_at[place_of(&run->given.order.patch, news->node)] =

@@ -1,5 +1,6 @@
 /* testbed/actions/action_placement.c - `pause-node`, `resume-node`, `move-vm` and `prefer`: orders
  * that leave it to a cluster where its VMs go. */
+#include "cluster/base/memory_limits.h"
 #include "testbed/actions/cluster_order.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_clusters.h"
@@ -169,8 +170,19 @@ const struct action action_move_vm = {
 static void start_prefer(struct timeline_item *item)
 {
     const struct placement_order *order = timeline_arguments(item);
-    world_prefer_owners(item->timeline->world, order->vm, &order->owners);
-    order_succeed(item);
+    const struct scenario *scenario = item->timeline->world->scenario;
+    const struct scenario_vm *vm = &scenario->vms[order->vm];
+    struct vm_settings_change change = {.sets_preferred = true, .limits = MEMORY_LIMITS_KEPT};
+    SIM_ASSERT(order->owners.count <= MEMBERS_MAX);
+    for (uint32_t i = 0; i < order->owners.count; i++) {
+        change.preferred.members[change.preferred.count++] =
+            (uint8_t)scenario_member_of(&scenario->clusters[vm->cluster], order->owners.items[i]);
+    }
+    given_order_start_item(item, vm->node,
+                           (struct stored_order){.kind = ORDER_SETTINGS,
+                                                 .host = (uint16_t)vm->node,
+                                                 .vm = (uint16_t)order->vm,
+                                                 .settings = change});
 }
 
 static void name_prefer(struct report_text *text, const struct scenario *scenario,
@@ -184,12 +196,12 @@ static const struct schema_map prefer_map = {
     .name = "timeline.prefer",
     .bytes = sizeof(struct placement_order),
     KEYS(vm_keys),
-    .meaning = "Replaces the `preferred-owners` of a VM, on all nodes of its own cluster at once. "
+    .meaning = "Replaces the `preferred-owners` of a VM in the database of its own cluster. "
                "The cluster of its replica is not affected.",
 };
 
 const struct action action_prefer = {
-    ORDER_ACTION,
+    CLUSTER_ORDER_ACTION,
     .word = "prefer",
     .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Change the preferred owners of a VM.",

@@ -65,7 +65,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 static bool has_met_old_copy(const struct timeline_item *item, const struct vm_order *order)
 {
     const struct judge_vm *vm = judge_vm(item->timeline->judge, order->vm);
-    return order->order.verb == VMS_ORDER_ON && !order->is_for_cluster && order->was_on &&
+    return order->verb == VMS_ORDER_ON && !order->is_for_cluster && order->was_on &&
            order->has_ended && order->why == NULL && vm->asked_off && vm->state == JUDGE_VM_PAUSED;
 }
 
@@ -89,7 +89,7 @@ static void go_on(struct timeline_item *item)
     } else if (order->is_for_cluster) {
         sim_event_arm(sim, item->event, sim_now(sim) + DELIVERY_LOOK_NS);
     } else {
-        item->target = order->node;
+        item->target = order->has_ended ? order->other->node : order->node;
     }
 }
 

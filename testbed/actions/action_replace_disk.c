@@ -3,6 +3,7 @@
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/schema_maps.h"
+#include "testbed/run/delivery.h"
 #include "testbed/world/world_mirrors.h"
 
 struct replacement {
@@ -45,20 +46,32 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-static void start(struct timeline_item *item)
+static void try_to_pull(struct timeline_item *item)
 {
     const struct replacement *replacement = timeline_arguments(item);
     struct world *world = item->timeline->world;
-    const char *volume =
-        replacement->is_forced ? NULL : world_mirror_depending_on(world, replacement->disk);
-    if (volume != NULL) {
+    const char *volume = NULL;
+    order_wake(item);
+    if (item->ended) {
+        return;
+    }
+    enum pool_answer answer = replacement->is_forced
+                                  ? POOL_SPARES_DRIVE
+                                  : world_ask_to_spare(world, replacement->disk, &volume);
+    if (answer == POOL_SPARES_DRIVE) {
+        world_replace_drive(world, replacement->disk, !replacement->is_forced);
+        order_succeed(item);
+    } else if (answer == POOL_NEEDS_DRIVE) {
         order_end(item, OUTCOME_REFUSED,
                   REASON(NO_REDUNDANCY, "%s reaches no other current copy of what is on it"),
                   volume);
-        return;
+    } else if (sim_now(world->sim) - item->fired_at >= ORDER_SILENCE_NS) {
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(STORAGE_OFFLINE, "no coordinator of %s can tell whether it is needed"),
+                  volume);
+    } else {
+        sim_event_arm(world->sim, item->event, sim_now(world->sim) + DELIVERY_LOOK_NS);
     }
-    world_replace_drive(world, replacement->disk);
-    order_succeed(item);
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -73,7 +86,9 @@ const struct action action_replace_disk = {
     .meaning = "Replace a drive of a pool.",
     .map = &map,
     .check = check,
-    .start = start,
+    .start = try_to_pull,
     .subject = subject,
-    ORDER_ACTION,
+    .wake = try_to_pull,
+    .common_properties = &order_properties,
+    .tell = order_tell,
 };

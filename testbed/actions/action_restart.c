@@ -76,7 +76,8 @@ static void start(struct timeline_item *item)
     const struct restart *restart = timeline_arguments(item);
     const struct machine *guest =
         world_clock(item->timeline->world, (struct scenario_part){SCENARIO_VM, restart->vm});
-    const struct vm_order wanted = {{.verb = VMS_ORDER_RESTART, .flush_ns = restart->timeout_ns},
+    const struct vm_order wanted = {.verb = VMS_ORDER_RESTART,
+                                    .flush_ns = restart->timeout_ns,
                                     .vm = restart->vm,
                                     .cause = item->cause,
                                     .may_stop = may_stop,

@@ -18,7 +18,7 @@ struct order {
     enum rt_error (*work)(struct timeline_item *item, struct world_machine *node);
     uint64_t incarnation; /* of the node when it got the order */
     struct result result; /* without a sentence until the end */
-    bool is_followed, insists, awaits_memory;
+    bool is_followed;
 };
 
 static struct order *order_of(struct timeline_item *item)
@@ -61,9 +61,7 @@ void order_succeed(struct timeline_item *item)
 void order_wake(struct timeline_item *item)
 {
     if (order_of(item)->result.sentence == NULL) {
-        if (order_of(item)->awaits_memory && !order_lost_node(item)) {
-            order_insist(item, item->target, order_of(item)->work);
-        }
+
         return;
     }
     (void)sim_because(item->timeline->world->sim, item->trigger);
@@ -269,23 +267,12 @@ void order_run(struct timeline_item *item, uint32_t node,
     }
     order_of(item)->work = work;
     enum rt_error err = rt_spawn(machine->rt, "order", run_work, item, &task);
-    order_of(item)->awaits_memory = err == RT_NO_MEMORY && order_of(item)->insists;
-    if (order_of(item)->awaits_memory) {
-        sim_event_arm(machine->world->sim, item->event, sim_now(machine->world->sim) + SIM_S);
-        return;
-    }
+
     if (err != RT_OK) {
         order_end(item, OUTCOME_FAILED, "%s", format_error_reason(err));
         return;
     }
     rt_detach(machine->rt, task);
-}
-
-void order_insist(struct timeline_item *item, uint32_t node,
-                  enum rt_error (*work)(struct timeline_item *item, struct world_machine *node))
-{
-    order_of(item)->insists = true;
-    order_run(item, node, work);
 }
 
 /* ---- properties and report ------------------------------------------------------------------- */

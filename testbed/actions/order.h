@@ -37,9 +37,7 @@ struct node_service; /* testbed/world/node_services.h */
  * that is SIM_NONE refuses, here and below. */
 void order_run(struct timeline_item *item, uint32_t node,
                enum rt_error (*work)(struct timeline_item *item, struct world_machine *node));
-/* The same, but the order waits while the node has no memory for the task. */
-void order_insist(struct timeline_item *item, uint32_t node,
-                  enum rt_error (*work)(struct timeline_item *item, struct world_machine *node));
+
 /* Gives the order to a service of a node, and returns that service; NULL if it was refused. */
 void *order_service(struct timeline_item *item, uint32_t node, const struct node_service *service);
 /* R4, for a `start` that calls the software of this node directly. */

@@ -4,6 +4,7 @@
 #include "testbed/judge/judge_private.h"
 #include "testbed/language/part_names.h"
 #include "testbed/language/run_records.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/yaml/name_range.h"
 #include "words/power_state.h"
 
@@ -100,15 +101,24 @@ static void take_fault_start(void *context, const struct record *record)
     const struct fault_starts_fields *said = record_fields(record);
     if (said->kind == FAULT_FREEZE) {
         item->found_off = count_off(judge, &judge->scenario->timeline[index].action.fault.machines);
+        item->is_freezing =
+            item->found_off < judge->scenario->timeline[index].action.fault.machines.count;
     }
     if (item->fault_first == UINT64_MAX) {
         item->fault_first = record->id;
     }
     item->fault_last = record->id;
     if (said->kind >= 0 && said->kind < FAULT_KINDS &&
-        (fault_table[said->kind].ways & FAULT_STRIKES) != 0) {
+        (fault_table[said->kind].ways & FAULT_STRIKES) != 0 &&
+        (said->kind != FAULT_FREEZE || item->is_freezing)) {
         item->hits++;
     }
+}
+
+static void take_fault_stop(void *context, const struct record *record)
+{
+    (void)record;
+    ((struct judge_item *)context)->is_freezing = false;
 }
 
 static void take_fault_hits(void *context, const struct record *record)
@@ -165,11 +175,45 @@ enum judge_power *judge_power_of(const struct judge *judge, struct scenario_part
     }
 }
 
+/* Whether a frozen machine is `changed`, or loses its power with that. */
+static bool is_released(const struct judge *judge, struct scenario_part frozen,
+                        struct scenario_part changed, enum power_state state)
+{
+    if (frozen.kind != SCENARIO_VM) {
+        return scenario_same_part(frozen, changed) &&
+               *judge_power_of(judge, frozen) == JUDGE_FROZEN;
+    }
+    const struct judge_vm *vm = &judge->vms[frozen.index];
+    return vm->state == JUDGE_VM_FROZEN &&
+           (scenario_same_part(frozen, changed) ||
+            (state == POWER_STATE_OFF && changed.kind == SCENARIO_NODE &&
+             changed.index == vm->node));
+}
+
+/* A loss of power or a thaw ends a freeze before its fault does. */
+static void end_freezes(struct judge *judge, struct scenario_part changed,
+                        const struct record *record)
+{
+    for (uint32_t i = 0; i < judge->scenario->item_count; i++) {
+        struct judge_item *item = &judge->items[i];
+        const struct scenario_parts *machines = &judge->scenario->timeline[i].action.fault.machines;
+        for (uint32_t k = 0; item->is_freezing && k < machines->count; k++) {
+            if (is_released(judge, machines->items[k], changed, power_state_of(record))) {
+                item->released_at = item->released++ == 0 ? record->time : item->released_at;
+                item->is_freezing = item->found_off + item->released < machines->count;
+            }
+        }
+    }
+}
+
 static void take_machine(void *context, const struct record *record)
 {
     struct judge *judge = context;
     struct scenario_part part = judge_part_of(judge, record->origin);
     enum power_state state = power_state_of(record);
+    if (state == POWER_STATE_OFF || state == POWER_STATE_THAWED) {
+        end_freezes(judge, part, record);
+    }
     if (part.kind == SCENARIO_VM) {
         judge_take_vm_machine(judge, part, record);
         return;
@@ -231,6 +275,7 @@ static const struct reading readings[] = {
     READS_INTO(run_record_kinds[RUN_ACTION_STARTS], judge_find_item, take_action_start),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault_start),
+    READS_INTO(run_record_kinds[RUN_FAULT_STOPS], judge_find_item, take_fault_stop),
     READS_INTO(run_record_kinds[RUN_FAULT_HITS], judge_find_item, take_fault_hits),
     READS_INTO(run_record_kinds[RUN_CONNECTION], judge_find_item, take_connections_hit),
     READS(run_record_kinds[RUN_MACHINE], take_machine),

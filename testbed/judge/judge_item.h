@@ -24,8 +24,11 @@ struct judge_item {
     uint32_t server; /* of a request: the address that its first connection was opened to; 0 */
     uint64_t hits;
     uint32_t claimed_address;
-    uint32_t found_off; /* machines that a freeze could not stop */
-    char **stays;       /* of a drain */
+    uint32_t found_off;   /* machines that a freeze could not stop */
+    uint32_t released;    /* machines whose freeze something else has ended */
+    sim_time released_at; /* the first of them */
+    bool is_freezing;
+    char **stays; /* of a drain */
     uint32_t stay_count;
     uint64_t fault_first, fault_last; /* ids of the records that began it */
 };

@@ -305,6 +305,7 @@ TELL(vms, throttle, stirred_side, (struct rt_vm *vm, uint32_t percent), (vm, per
 TELL(vms, announce, present_side, (struct rt_vm *vm, const struct rt_announcement *how), (vm, how))
 TELL(memory, host, side, (struct rt_host_memory *out), (out))
 TELL(memory, hold, stirred_side, (struct rt_vm *vm, bool held), (vm, held))
+TELL(memory, limit, stirred_side, (struct rt_vm *vm, const struct rt_memory_limits *to), (vm, to))
 TELL(memory, offer, stirred_side, (uint64_t pages), (pages))
 PASS(enum rt_error, memory, info, side, (struct rt_vm *vm, struct rt_vm_memory *out), (vm, out))
 PASS(uint32_t, memory, list, side, (struct rt_vm_memory *out, uint32_t capacity), (out, capacity))
@@ -323,7 +324,7 @@ static const struct rt_vm_table vms_table = {
 };
 static const struct rt_memory_table memory_table = {
     memory_host, memory_info, memory_list, memory_set, memory_hold, memory_next_present,
-    memory_offer, memory_await_request, memory_reserve,
+    memory_offer, memory_await_request, memory_reserve, memory_limit,
 };
 /* clang-format on */
 

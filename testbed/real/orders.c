@@ -4,7 +4,6 @@
 #include "testbed/actions/order.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/real/calls.h"
-#include "testbed/run/lost_nodes.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_replicas.h"
@@ -18,13 +17,6 @@ static uint32_t host_of_vm(const struct timeline_item *item)
     struct world *world = item->timeline->world;
     uint32_t vm = timeline_vm_of(timeline_scenario_item(item)), host = world_node_of_vm(world, vm);
     return host != SIM_NONE ? host : world_home_of_vm(world, vm);
-}
-
-/* A cluster takes an order for power from any member. */
-static uint32_t switch_of_vm(const struct timeline_item *item)
-{
-    uint32_t host = host_of_vm(item);
-    return lost_nodes_may_commit(item) ? world_groups_contact(item->timeline->world, host) : host;
 }
 
 static uint32_t named_node(const struct timeline_item *item)
@@ -55,7 +47,7 @@ static const struct way {
     uint32_t (*choose)(const struct timeline_item *item);
 } ways[] = {
     {"fault", host_of_vm},
-    {"power", switch_of_vm},
+    {"power", host_of_vm},
     {"live-migrate", host_of_vm},
     {"quick-migrate", host_of_vm},
     {"cancel", node_of_cancelled},
@@ -113,9 +105,16 @@ bool orders_know(const struct scenario_item *item)
     return way_of(item) != NULL;
 }
 
-/* Faults and power of anything but a VM are the supervisor's own. */
+/* Faults and power of anything but a VM are the supervisor's own, and so are orders for the power
+ * of a VM (testbed/run/vm_orders.h). */
 static bool needs_choice(const struct scenario_item *item)
 {
+    enum scenario_power_verb verb =
+        item->kind == SCENARIO_POWER ? item->action.power.verb : SCENARIO_CRASH;
+    if (verb == SCENARIO_POWER_ON || verb == SCENARIO_POWER_OFF || verb == SCENARIO_PAUSE ||
+        verb == SCENARIO_RESUME) {
+        return false;
+    }
     bool is_of_machine = item->kind == SCENARIO_FAULT || item->kind == SCENARIO_POWER;
     return way_of(item)->choose != NULL && (!is_of_machine || timeline_vm_of(item) != SIM_NONE);
 }
@@ -201,11 +200,10 @@ static void start_there(struct timeline_item *item)
     }
 }
 
-/* The id of an order for power is its member's, so no other member can be asked for the result. */
 static void go_on_there(struct timeline_item *item)
 {
     bool is_task = action_of(timeline_scenario_item(item))->common_properties == &order_properties;
-    if (is_task || lost_nodes_may_commit(item)) {
+    if (is_task) {
         order_go_on(item);
     } else if (order_lost_node(item)) {
         order_end(item, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power"),

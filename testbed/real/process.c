@@ -192,6 +192,7 @@ static void power_on(void *is_first)
     if (machine_parent(self.machine->machine) != NULL) {
         machine_power_on(machine_parent(self.machine->machine));
     }
+    world->has_begun = !*(const bool *)is_first;
     world_set_power(world, part, true, 0);
     if (*(const bool *)is_first && part.kind == SCENARIO_NODE) {
         hypervisor_take_numbers(&self, world->scenario->vm_count);

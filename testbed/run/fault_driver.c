@@ -27,11 +27,7 @@ struct fault_driver *fault_driver_new(struct world *world)
     driver->switches = calloc(world->scenario->network_count + 1, sizeof *driver->switches);
     SIM_ASSERT(driver->passive != NULL);
     SIM_ASSERT(driver->switches != NULL);
-    driver->restarts_on = calloc(world->scenario->vm_count + 1, sizeof *driver->restarts_on);
-    SIM_ASSERT(driver->restarts_on != NULL);
-    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        driver->restarts_on[vm] = SIM_NONE;
-    }
+
     return driver;
 }
 
@@ -65,7 +61,6 @@ void fault_driver_free(struct fault_driver *driver)
     fault_connections_free(driver->connections);
     free(driver->passive);
     free(driver->switches);
-    free(driver->restarts_on);
     free(driver);
 }
 
@@ -78,90 +73,14 @@ const struct scenario_fault *fault_of(const struct fault_driver *driver, uint32_
 
 /* ---- machines -------------------------------------------------------------------------------------------------------------------- */
 
-static bool is_same_site(const struct world *world, uint32_t vm, uint32_t node, uint32_t other)
-{
-    return scenario_site_of(world->scenario, vm, node) ==
-           scenario_site_of(world->scenario, vm, other);
-}
-
-/* Late in a migration the current instance is the target's, before that has run. If this node
- * has none, one elsewhere is only what a migration has left over. */
-static bool is_on_at(const struct world *world, uint32_t vm, uint32_t node)
-{
-    bool is_filled = false;
-    uint32_t host = world_find_instance(world, vm, &is_filled);
-    bool is_left_over = world->stand_in == NULL &&
-                        vm_host_find(&world->nodes[node].vm_host, world->vm_specs[vm].name) == NULL;
-    return host == node || (is_filled && !is_left_over && world_home_of_vm(world, vm) == node &&
-                            is_same_site(world, vm, host, node));
-}
-
-/* It may still arrive while the node shuts down. */
-static bool is_on_its_way_to(const struct world *world, uint32_t vm, uint32_t node)
-{
-    return world_home_of_vm(world, vm) != node &&
-           vm_host_find(&world->nodes[node].vm_host, world->vm_specs[vm].name) != NULL;
-}
-
-void fault_driver_note_running(struct fault_driver *driver, uint32_t node)
-{
-    struct world *world = driver->world;
-    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        if (world->scenario->vms[vm].starts_with_node && !world_is_group(world, node, vm) &&
-            (is_on_at(world, vm, node) ||
-             (driver->restarts_on[vm] == SIM_NONE && is_on_its_way_to(world, vm, node)))) {
-            driver->restarts_on[vm] = node;
-        }
-    }
-}
-
-struct restart {
-    struct fault_driver *driver; /* NULL: that of the node's own process */
-    uint32_t vm;
-    uint64_t cause;
-};
-
-static void restart_vm(struct world_machine *node, void *data)
-{
-    const struct restart *restart = data;
-    (void)vm_order_give(
-        restart->driver != NULL ? restart->driver : node->world->stand_in->timeline->faults,
-        (struct vm_order){{.verb = VMS_ORDER_ON}, .vm = restart->vm, .cause = restart->cause});
-}
-
-/* It is the order that an administrator would give, so a migration or a replica can refuse it. */
-static void restart_vms(struct fault_driver *driver, uint32_t node, uint64_t cause)
-{
-    struct world *world = driver->world;
-    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        if (driver->restarts_on[vm] != node) {
-            continue;
-        }
-        driver->restarts_on[vm] = SIM_NONE;
-        uint32_t host = world_node_of_vm(world, vm); /* a migration's target may have a copy */
-        if (world_home_of_vm(world, vm) == node &&
-            (host == SIM_NONE || is_same_site(world, vm, host, node))) {
-            struct restart restart = world->stand_in == NULL ? (struct restart){driver, vm, cause}
-                                                             : (struct restart){.vm = vm};
-            world_tell(world, node, restart_vm, &restart, sizeof restart);
-        }
-    }
-}
-
 static void set_power(struct fault_driver *driver, struct scenario_part part, bool on,
                       uint64_t cause)
 {
-    if (part.kind == SCENARIO_NODE && on) {
-        world_set_power(driver->world, part, true, cause);
-        restart_vms(driver, part.index, cause);
-    } else if (part.kind == SCENARIO_NODE) {
-        fault_driver_note_running(driver, part.index);
-        world_set_power(driver->world, part, false, cause);
-    } else if (part.kind != SCENARIO_VM) {
+    if (part.kind != SCENARIO_VM) {
         world_set_power(driver->world, part, on, cause);
     } else if (on) {
         (void)vm_order_give(
-            driver, (struct vm_order){{.verb = VMS_ORDER_ON}, .vm = part.index, .cause = cause});
+            driver, (struct vm_order){.verb = VMS_ORDER_ON, .vm = part.index, .cause = cause});
     } else {
         vm_crash(driver, part.index, cause);
     }
@@ -616,7 +535,7 @@ struct vm_order *fault_driver_power(struct fault_driver *driver, const struct sc
         set_power(driver, power->machine, power->verb != SCENARIO_POWER_OFF, order.cause);
         return NULL;
     }
-    order.order.verb = verbs[power->verb];
+    order.verb = verbs[power->verb];
     order.vm = power->machine.index;
     return vm_order_give(driver, order);
 }

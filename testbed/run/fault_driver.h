@@ -27,8 +27,6 @@ uint64_t fault_driver_stop(struct fault_driver *driver, uint32_t item);
 uint64_t fault_driver_cause(const struct fault_driver *driver, uint32_t item);
 /* The run is over: records what faults that still act have touched. Nothing may be started or stopped after it. */
 void fault_driver_finish(struct fault_driver *driver);
-/* For whoever switches a node off by other means: notes which of its VMs start with it. */
-void fault_driver_note_running(struct fault_driver *driver, uint32_t node);
 /* Switches the node on; or, while faults keep it without power, has the last of them do so. */
 void fault_driver_switch_on(struct fault_driver *driver, uint32_t node, uint64_t cause);
 /* An order has switched the machine, so the end of no present fault does (D3). */

@@ -61,7 +61,6 @@ struct fault_driver {
     uint64_t last_order_id;                                          /* for delivery_begin */
     struct passive_hold (*passive)[FAULT_DIRECTIONS][PASSIVE_KINDS]; /* by wire */
     struct switch_hold *switches;                                    /* by network */
-    uint32_t *restarts_on; /* by VM: the node whose next start boots it, or SIM_NONE */
 };
 
 const struct scenario_fault *fault_of(const struct fault_driver *driver, uint32_t item);

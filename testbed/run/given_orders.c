@@ -253,7 +253,9 @@ static void follow_node(struct given_order *given)
 {
     const struct world *world = given->item->timeline->world;
     if (!delivery_is_held(&given->delivery, world)) {
-        end_by(given, given->node, OUTCOME_FAILED, REASON(NODE_LOST, "lost power"));
+        bool may_be_stored = given->order.kind == ORDER_SETTINGS;
+        end_by(given, given->node, may_be_stored ? OUTCOME_IN_DOUBT : OUTCOME_FAILED,
+               REASON(NODE_LOST, "lost power"));
         return;
     }
     bool hangs = world->nodes[given->node].frozen;

@@ -102,17 +102,6 @@ static uint32_t awaited_by_migration(const struct timeline_item *item,
 
 /* ---- any item ---- */
 
-bool lost_nodes_may_commit(const struct timeline_item *item)
-{
-    const struct scenario_item *own = timeline_scenario_item(item);
-    const struct world *world = item->timeline->world;
-    uint32_t vm = timeline_vm_of(own);
-    return own->kind == SCENARIO_POWER && vm != SIM_NONE &&
-           (own->action.power.verb == SCENARIO_POWER_ON ||
-            own->action.power.verb == SCENARIO_POWER_OFF) &&
-           world_is_group(world, world_home_of_vm(world, vm), vm);
-}
-
 /* Fencing stops what a node does to VMs. Other orders it may take up again when it has rejoined. */
 static void end_order(struct timeline_item *item, uint32_t node, bool is_fenced)
 {
@@ -122,8 +111,7 @@ static void end_order(struct timeline_item *item, uint32_t node, bool is_fenced)
                         trouble_of(world, node), item->remark);
         return;
     }
-    bool is_void = is_fenced && timeline_vm_of(timeline_scenario_item(item)) != SIM_NONE &&
-                   !lost_nodes_may_commit(item);
+    bool is_void = is_fenced && timeline_vm_of(timeline_scenario_item(item)) != SIM_NONE;
     const char *rest = is_void                         ? "its cluster removed it"
                        : item->stage == STAGE_PREPARES ? "the order was given up"
                                                        : NULL;
@@ -190,8 +178,7 @@ sim_time lost_nodes_end_items(struct timeline *timeline)
                 ? judge_migration(timeline->judge, item->number)
                 : NULL;
         uint32_t node = m != NULL && m->ordered ? awaited_by_migration(item, m) : item->target;
-        if (!item->ended && item->stage != STAGE_HANDED_ON && node != SIM_NONE &&
-            (m == NULL || !m->ended)) {
+        if (!item->ended && node != SIM_NONE && (m == NULL || !m->ended)) {
             sim_time at = look_at(item, node);
             next = at < next ? at : next;
         }

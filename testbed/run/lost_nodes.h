@@ -23,7 +23,4 @@ bool lost_nodes_has(const struct world *world, uint32_t node);
  * It has to be called again when a node freezes or loses its quorum. */
 sim_time lost_nodes_end_items(struct timeline *timeline);
 
-/* Whether any member may commit the item for its cluster. The commit outlasts that member. */
-bool lost_nodes_may_commit(const struct timeline_item *item);
-
 #endif

@@ -84,7 +84,6 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
                                                 .leaves_cluster = belongs,
                                                 .how = shutdown->how},
                                       .node = node};
-        fault_driver_note_running(item->timeline->faults, node);
         if (machine_runs(world->nodes[node].machine)) {
             given_order_start(item, given);
         }

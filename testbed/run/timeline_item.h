@@ -16,7 +16,6 @@ enum item_stage {
     STAGE_HALF_DONE, /* it has had the effect that `remark` tells, and lacks only its last step */
     STAGE_COMMITS,   /* it is stored, and its node is at work on it */
     STAGE_UNSETTLED, /* its node cannot tell its result; whoever has its VM next does */
-    STAGE_HANDED_ON, /* another member gets it, and its action has a deadline of its own */
 };
 
 struct timeline_item {

@@ -6,8 +6,11 @@
 #include "testbed/run/fault_private.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/world/service_groups.h"
+#include "testbed/world/stand_in.h"
 #include "testbed/world/world_layouts.h"
 #include "words/power_state.h"
+
+#include <stdio.h>
 
 /* The end of the instance follows from this record. Returns what it followed from itself. */
 static uint64_t say_off(struct fault_driver *driver, uint32_t vm, uint64_t cause)
@@ -19,134 +22,241 @@ static uint64_t say_off(struct fault_driver *driver, uint32_t vm, uint64_t cause
                                              values, power_state_word(POWER_STATE_OFF)));
 }
 
-/* ---- what the node tells: the hypervisor's log has it too, for other software there ---- */
+/* ---- on the node: the hypervisor's log has each change too, for other software there ---- */
 
-static struct vm_instance *instance_of(const struct vm_order *order)
-{
-    struct world *world = order->driver->world;
-    return vm_host_find(&world->nodes[order->node].vm_host, world->vm_specs[order->vm].name);
-}
+struct request {
+    struct vm_order *sender; /* may be in another process */
+    bool is_local;           /* it is not */
+    bool is_of_administrator;
+    enum vms_verb verb;
+    uint32_t vm;
+    uint64_t id;
+    rt_time flush_ns, patience_ns;
+};
 
-static void on_stops(struct vms_order *given, struct rt_vm *instance)
-{
-    const struct vm_order *order = (struct vm_order *)given;
-    (void)instance;
-    (void)say_off(order->driver, order->vm, order->cause);
-    vm_supervisor_note(instance_of(order), given->verb == VMS_ORDER_OFF ? RT_VM_OFF : RT_VM_DIED);
-}
+struct answer {
+    struct vm_order *sender;
+    bool was_on, has_acted, has_ended;
+    enum rt_error err;
+    char why[RECORD_TEXT_MAX + 1];
+};
 
-static bool may_stop(struct vms_order *given)
-{
-    const struct vm_order *order = (struct vm_order *)given;
-    return order->may_stop == NULL || order->may_stop(order->context);
-}
+struct held_order {
+    struct vms_order order; /* first */
+    struct request request;
+    struct answer answer;
+    struct world_machine *node;
+    struct fault_driver *driver; /* of this process */
+};
 
-static void on_ends(struct vms_order *given, enum rt_error err, const char *why)
+static void hear(struct world *world, const void *data)
 {
-    struct vm_order *order = (struct vm_order *)given;
-    struct world *world = order->driver->world;
-    bool has_booted = err == RT_OK && ((given->verb == VMS_ORDER_ON && !order->was_on) ||
-                                       given->verb == VMS_ORDER_RESTART);
-    if (has_booted && !world_is_group(world, order->node, order->vm) &&
-        instance_of(order) != NULL) {
-        vm_supervisor_note(instance_of(order), RT_VM_ON);
-    }
-    if (err == RT_OK && given->verb == VMS_ORDER_OFF) { /* its node may be shutting down */
-        order->driver->restarts_on[order->vm] = SIM_NONE;
-    }
-    if (err == RT_OK && (given->verb == VMS_ORDER_OFF || has_booted) && order->ends != NULL) {
-        /* It is an administrator's, and outlasts the faults that have hit the VM. */
-        fault_driver_forget_power_loss(order->driver,
-                                       (struct scenario_part){SCENARIO_VM, order->vm});
-    }
-    order->has_ended = true;
-    order->err = err;
-    order->why = why;
-    if (order->ends != NULL) {
+    const struct answer *answer = data;
+    struct vm_order *order = answer->sender;
+    SIM_ASSERT(!order->has_ended);
+    order->was_on = answer->was_on;
+    order->has_acted = answer->has_acted;
+    order->has_ended = answer->has_ended;
+    order->err = answer->err;
+    order->why = answer->err != RT_OK ? arena_print(&world->arena, "%s", answer->why) : NULL;
+    if (order->has_ended && order->ends != NULL) {
         order->ends(order->context, order);
     }
 }
 
-/* ---- giving it ---- */
+static void send_answer(const struct held_order *held)
+{
+    if (held->request.is_local) {
+        hear(held->node->world, &held->answer);
+    } else {
+        world_show(held->node->world, WORLD_IN_PASSING, hear, &held->answer, sizeof held->answer);
+    }
+}
+
+static struct vm_instance *instance_of(const struct held_order *held)
+{
+    return vm_host_find(&held->node->vm_host, held->node->world->vm_specs[held->request.vm].name);
+}
+
+static void on_stops(struct vms_order *given, struct rt_vm *instance)
+{
+    const struct held_order *held = (struct held_order *)given;
+    (void)instance;
+    (void)say_off(held->driver, held->request.vm,
+                  held->request.is_local ? held->request.sender->cause : 0);
+    vm_supervisor_note(instance_of(held), given->verb == VMS_ORDER_OFF ? RT_VM_OFF : RT_VM_DIED);
+}
+
+static bool may_stop(struct vms_order *given)
+{
+    const struct request *request = &((struct held_order *)given)->request;
+    return !request->is_local || request->sender->may_stop == NULL ||
+           request->sender->may_stop(request->sender->context);
+}
+
+static void on_acts(struct vms_order *given)
+{
+    struct held_order *held = (struct held_order *)given;
+    bool has_booted =
+        (given->verb == VMS_ORDER_ON && !held->answer.was_on) || given->verb == VMS_ORDER_RESTART;
+    if (has_booted && !vms_is_clustered(given->vm) && instance_of(held) != NULL) {
+        vm_supervisor_note(instance_of(held), RT_VM_ON);
+    }
+    if ((given->verb == VMS_ORDER_OFF || has_booted) && held->request.is_of_administrator) {
+        /* It outlasts the faults that have hit the VM. */
+        fault_driver_forget_power_loss(held->driver,
+                                       (struct scenario_part){SCENARIO_VM, held->request.vm});
+    }
+    held->answer.has_acted = true;
+    send_answer(held);
+}
+
+static void on_ends(struct vms_order *given, enum rt_error err, const char *why)
+{
+    struct held_order *held = (struct held_order *)given;
+    if (err == RT_OK && !held->answer.has_acted) {
+        on_acts(given);
+    }
+    held->answer.has_ended = true;
+    held->answer.err = err;
+    (void)snprintf(held->answer.why, sizeof held->answer.why, "%s", why != NULL ? why : "");
+    send_answer(held);
+}
+
+static struct vms_vm *record_on(const struct world_machine *node, uint32_t vm)
+{
+    return world_vm_record(node->world, (uint32_t)(node - node->world->nodes), vm);
+}
+
+static void take_request(struct world_machine *node, void *data)
+{
+    const struct request *request = data;
+    struct world *world = node->world;
+    struct vms_vm *record = record_on(node, request->vm);
+    struct held_order *held = arena_alloc(&world->arena, sizeof *held);
+    *held = (struct held_order){
+        .order = {.verb = request->verb,
+                  .flush_ns = request->flush_ns,
+                  .id = request->id,
+                  .patience_ns = request->patience_ns,
+                  .may_stop = may_stop,
+                  .stops = on_stops,
+                  .acts = on_acts,
+                  .ends = on_ends},
+        .request = *request,
+        .answer = {.sender = request->sender, .was_on = vms_instance(record) != NULL},
+        .node = node,
+        .driver = request->is_local ? request->sender->driver : world->stand_in->timeline->faults,
+    };
+    vms_order(record, &held->order);
+}
+
+/* What a host says of a VM that it may be handing over. */
+struct source_view {
+    uint32_t vm;
+    bool has_instance, has_given;
+};
+
+static void look_at_source(struct world_machine *node, void *data)
+{
+    struct source_view *view = data;
+    struct vms_vm *record = record_on(node, view->vm);
+    view->has_instance = record != NULL && vms_instance(record) != NULL;
+    view->has_given = record != NULL && node->migration != NULL &&
+                      migration_service_has_given(node->migration, record);
+}
+
+/* ---- the administrator ---- */
+
+/* The process of a node reaches no other node. */
+static bool can_reach(const struct world *world, uint32_t node)
+{
+    return node != SIM_NONE && machine_is_on(world->nodes[node].machine) &&
+           (world->nodes[node].rt != NULL || world->stand_in->tell != NULL);
+}
 
 static struct vm_order *give_to(struct fault_driver *driver, struct vm_order wanted, uint32_t node)
 {
     struct world *world = driver->world;
     struct vm_order *order = arena_alloc(&world->arena, sizeof *order);
-    struct vms_vm *record = node != SIM_NONE ? world_vm_record(world, node, wanted.vm) : NULL;
     *order = wanted;
-    order->order.may_stop = may_stop;
-    order->order.stops = on_stops;
-    order->order.ends = on_ends;
     order->driver = driver;
-    order->node = record != NULL ? node : SIM_NONE;
-    if (record != NULL) {
+    order->is_given = order->has_acted = order->has_ended = false;
+    order->node = can_reach(world, node) ? node : SIM_NONE;
+    if (order->node != SIM_NONE) {
         uint64_t before = sim_cause(world->sim);
-        order->order.id = order->delivery.id;
-        order->order.patience_ns = delivery_note(&order->delivery, world, node);
-        order->was_on = vms_instance(record) != NULL;
-        vms_order(record, &order->order);
+        struct request request = {.sender = order,
+                                  .is_local = world->nodes[node].rt != NULL,
+                                  .is_of_administrator = order->ends != NULL,
+                                  .verb = order->verb,
+                                  .vm = order->vm,
+                                  .id = order->delivery.id,
+                                  .flush_ns = order->flush_ns};
+        request.patience_ns = delivery_note(&order->delivery, world, node);
+        world_tell(world, node, take_request, &request, sizeof request);
         order->is_given = true;
         (void)sim_because(world->sim, before);
     }
     return order;
 }
 
-static bool has_given(const struct world *world, uint32_t source, uint32_t vm)
+/* Until a hand-over has ended, either host may get the VM. Before the commit point the source answers for
+ * it. After that the end of its copy would not stop the VM, so the target goes first. */
+static struct vm_order *turn_off(struct fault_driver *driver, struct vm_order order,
+                                 uint32_t source, uint32_t target)
 {
-    const struct vms_vm *record = world_vm_record(world, source, vm);
-    const struct migration_service *service = world->nodes[source].migration;
-    return record != NULL && service != NULL && migration_service_has_given(service, record);
+    struct source_view view = {.vm = order.vm};
+    (void)world_ask(driver->world, source, look_at_source, &view, sizeof view);
+    if (target == SIM_NONE || target == source) {
+        order.misses_other = view.has_given;
+        return give_to(driver, order, source);
+    }
+    struct vm_order *at_target = give_to(driver, order, target);
+    at_target->misses_other = true;
+    at_target->owes_source = view.has_given && view.has_instance;
+    return view.has_given || !can_reach(driver->world, source) ? vm_order_follow(at_target)
+                                                               : give_to(driver, order, source);
 }
 
-/* A cluster takes an order for power from any member. During a hand-over a VM has two instances, and
- * both get the order to turn it off. The source answers for it as long as it has its own. */
+/* A cluster takes an order for power from any member. */
 struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order order)
 {
     struct world *world = driver->world;
-    enum vms_verb verb = order.order.verb;
     uint32_t home = world_home_of_vm(world, order.vm), host = world_node_of_vm(world, order.vm);
     order.delivery = delivery_begin(world, &driver->last_order_id, ORDER_PATIENCE_NS);
-    order.is_for_cluster =
-        (verb == VMS_ORDER_ON || verb == VMS_ORDER_OFF) && world_is_group(world, home, order.vm);
+    order.is_for_cluster = (order.verb == VMS_ORDER_ON || order.verb == VMS_ORDER_OFF) &&
+                           world_is_group(world, home, order.vm);
     if (order.is_for_cluster) {
         return give_to(driver, order, world_groups_contact(world, home));
     }
-    if (verb == VMS_ORDER_ON || host == SIM_NONE || host == home) {
-        return give_to(driver, order, home);
-    }
-    if (scenario_site_of(world->scenario, order.vm, host) !=
-        scenario_site_of(world->scenario, order.vm, home)) {
+    if (order.verb != VMS_ORDER_ON && host != SIM_NONE &&
+        scenario_site_of(world->scenario, order.vm, host) !=
+            scenario_site_of(world->scenario, order.vm, home)) {
         return give_to(driver, order, host);
     }
-    if (verb != VMS_ORDER_OFF) {
-        return give_to(driver, order, home);
-    }
-    struct vm_order *at_target = give_to(driver, order, host);
-    if ((!at_target->has_ended || at_target->why != NULL) && has_given(world, home, order.vm)) {
-        return at_target; /* the end of the source's copy would not stop the VM */
-    }
-    struct vm_order *at_source = give_to(driver, order, home);
-    return at_source->was_on ? at_source : at_target;
+    return order.verb == VMS_ORDER_OFF ? turn_off(driver, order, home, host)
+                                       : give_to(driver, order, home);
 }
 
 struct vm_order *vm_order_follow(struct vm_order *order)
 {
-    uint32_t node = order->is_for_cluster && order->node != SIM_NONE && !order->has_ended
-                        ? delivery_next(&order->delivery, order->driver->world, order->node)
-                        : SIM_NONE;
-    if (node == SIM_NONE) {
-        return order;
-    }
+    struct world *world = order->driver->world;
     struct vm_order copy = *order;
-    copy.is_given = false;
-    return give_to(order->driver, copy, node);
+    uint32_t node = SIM_NONE;
+    if (order->owes_source && order->has_acted) {
+        node = world_home_of_vm(world, order->vm); /* the target, if that has become the owner */
+        copy.other = order;
+        copy.misses_other = copy.owes_source = false;
+    } else if (order->is_for_cluster && order->node != SIM_NONE && !order->has_ended) {
+        node = delivery_next(&order->delivery, world, order->node);
+    }
+    return can_reach(world, node) ? give_to(order->driver, copy, node) : order;
 }
 
-bool vm_order_result(const struct vm_order *order, struct result *out)
+static bool result_at_node(const struct vm_order *order, struct result *out)
 {
     struct world *world = order->driver->world;
-    enum vms_verb verb = order->order.verb;
+    enum vms_verb verb = order->verb;
     if (order->node == SIM_NONE) {
         bool needs_node = verb == VMS_ORDER_ON ||
                           world_is_group(world, world_home_of_vm(world, order->vm), order->vm);
@@ -158,7 +268,8 @@ bool vm_order_result(const struct vm_order *order, struct result *out)
     } else if (order->has_ended && order->why == NULL) {
         *out = result_of(OUTCOME_SUCCEEDED, "done");
     } else if (order->has_ended) {
-        bool is_in_doubt = order->err == RT_TIMED_OUT && order->delivery.is_in_doubt;
+        bool is_in_doubt =
+            order->err == RT_TIMED_OUT && (order->delivery.is_in_doubt || order->has_acted);
         *out = timeline_result(world, is_in_doubt ? OUTCOME_IN_DOUBT : OUTCOME_FAILED, "%s",
                                order->why);
     } else if (order->is_for_cluster) {
@@ -166,10 +277,27 @@ bool vm_order_result(const struct vm_order *order, struct result *out)
     } else if (delivery_is_held(&order->delivery, world)) {
         return false;
     } else {
-        *out = timeline_result(world, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power"),
-                               world->nodes[order->node].name);
+        *out = timeline_result(world, order->has_acted ? OUTCOME_IN_DOUBT : OUTCOME_FAILED,
+                               REASON(NODE_LOST, "%s lost power"), world->nodes[order->node].name);
     }
     return true;
+}
+
+/* Either host of an open hand-over may get the VM, and start it by its own entry. */
+bool vm_order_result(const struct vm_order *order, struct result *out)
+{
+    struct world *world = order->driver->world;
+    if (!result_at_node(order, out)) {
+        return false;
+    }
+    if (out->outcome == OUTCOME_SUCCEEDED && order->misses_other &&
+        world->scenario->vms[order->vm].starts_with_node) {
+        *out = timeline_result(
+            world, OUTCOME_IN_DOUBT,
+            REASON(NODE_DOWN, "the VM is being handed over, and the other node may start it"));
+    }
+    return out->outcome != OUTCOME_SUCCEEDED || order->other == NULL ||
+           result_at_node(order->other, out);
 }
 
 static bool is_starting(const struct world *world, uint32_t vm)
@@ -189,7 +317,7 @@ void vm_crash(struct fault_driver *driver, uint32_t vm, uint64_t cause)
         world_crash_guest(instance);
         (void)sim_because(world->sim, before);
     } else if (is_starting(world, vm)) {
-        (void)give_to(driver, (struct vm_order){{.verb = VMS_ORDER_OFF}, .vm = vm, .cause = cause},
+        (void)give_to(driver, (struct vm_order){.verb = VMS_ORDER_OFF, .vm = vm, .cause = cause},
                       world_home_of_vm(world, vm));
     }
 }

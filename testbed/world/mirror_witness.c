@@ -44,6 +44,22 @@ static bool counts(const struct world_mirror *mirror, uint32_t drive, bool stale
             (stale_too && !drive_set_has(&mirror->blank, drive)));
 }
 
+void mirror_witness_pull(struct world_mirror *mirror, uint32_t pulled)
+{
+    struct drive_set others = {{0}};
+    for (uint32_t drive = 0; drive < mirror->layout->drive_count; drive++) {
+        drive_set_put(&others, drive,
+                      drive != pulled && counts(mirror, drive, false) &&
+                          drive_set_has(&mirror->named, drive) &&
+                          !drive_set_has(&mirror->doubted, drive) &&
+                          !drive_set_has(&mirror->missed, drive));
+    }
+    if (counts(mirror, pulled, false) && !pool_covers(mirror->layout, mirror->shape, &others)) {
+        say_wrong(mirror, "%s may be replaced, although it has the last copy that is sure to stay",
+                  name_of(mirror, pulled));
+    }
+}
+
 static bool is_marked_on(const struct world_mirror *mirror, uint32_t drive, uint64_t region)
 {
     const uint64_t byte =

@@ -75,7 +75,7 @@ static void describe_place(struct world *world, const struct scenario_cluster *c
             group_rules_obstacle(scenario, group->number, cluster->nodes.items[member].index);
     }
     for (uint32_t i = 0; i < vm->failover.preferred.count; i++) {
-        group->preferred[group->preferred_count++] =
+        group->preferred.members[group->preferred.count++] =
             (uint8_t)scenario_member_of(cluster, vm->failover.preferred.items[i]);
     }
     for (uint32_t i = 0; vm->failover.protected_networks && i < vm->nics.count; i++) {
@@ -326,23 +326,11 @@ static void *start(struct world_machine *machine, const void *settings)
     return ready ? groups_start(machine->rt, settings, &services) : NULL;
 }
 
-/* For world_prefer_owners. */
-static void share_groups(struct world_machine *node, const struct world_sharing *sharing)
-{
-    const struct groups_settings *settings = world_service_settings(node, &node_service_groups);
-    const struct scenario_cluster *cluster = &node->world->scenario->clusters[node->node->cluster];
-    if (world_machine(node->world, cluster->nodes.items[0]) == node) {
-        sharing->share(sharing->context, (void *)&settings->groups,
-                       settings->count * sizeof *settings->groups);
-    }
-}
-
 const struct node_service node_service_groups = {
     .name = "groups",
     .settings = settings_of,
     .start = start,
     .forget = forget,
-    .share = share_groups,
 };
 
 /* ---- for administrators ---- */
@@ -432,23 +420,6 @@ bool world_owns_group(const struct world *world, uint32_t node, uint32_t vm)
     struct group_view view = {.vm = vm};
     return world_has_quorum(world, node) &&
            world_ask(world, node, look_at_group, &view, sizeof view) && view.is_owned_here;
-}
-
-void world_prefer_owners(struct world *world, uint32_t vm, const struct scenario_indices *nodes)
-{
-    const struct scenario_vm *own = &world->scenario->vms[vm];
-    const struct groups_settings *settings =
-        world_service_settings(&world->nodes[own->node], &node_service_groups);
-    const struct group_settings key = {.name = own->name};
-    struct group_settings *group =
-        bsearch(&key, settings->groups, settings->count, sizeof key, by_name);
-    SIM_ASSERT(group != NULL);
-    SIM_ASSERT(nodes->count <= MEMBERS_MAX);
-    for (uint32_t i = 0; i < nodes->count; i++) {
-        group->preferred[i] =
-            (uint8_t)scenario_member_of(&world->scenario->clusters[own->cluster], nodes->items[i]);
-    }
-    group->preferred_count = nodes->count;
 }
 
 void world_groups_adopt(struct world *world)

@@ -23,8 +23,6 @@ uint32_t world_group_owner(const struct world *world, uint32_t asked, uint32_t v
                            struct group_info *info);
 /* Whether the node has quorum, and may use the VM's disks. */
 bool world_owns_group(const struct world *world, uint32_t node, uint32_t vm);
-/* Changes the settings that the nodes of the VM's cluster share. */
-void world_prefer_owners(struct world *world, uint32_t vm, const struct scenario_indices *nodes);
 /* At time 0, after the VMs have booted. */
 void world_groups_adopt(struct world *world);
 

@@ -42,14 +42,14 @@ uint64_t world_balloon_bytes(const struct scenario *scenario)
     return bytes;
 }
 
-void world_set_memory_limits(struct memory_settings *settings,
+void world_set_memory_limits(struct rt_memory_limits *settings,
                              const struct scenario_dynamic_memory *limits)
 {
     if (limits->minimum_bytes != QUANTITY_ABSENT) {
-        settings->minimum_pages = ((uint64_t)limits->minimum_bytes + PAGE_BYTES - 1) / PAGE_BYTES;
+        settings->minimum = ((uint64_t)limits->minimum_bytes + PAGE_BYTES - 1) / PAGE_BYTES;
     }
     if (limits->maximum_bytes != QUANTITY_ABSENT) {
-        settings->maximum_pages = (uint64_t)limits->maximum_bytes / PAGE_BYTES;
+        settings->maximum = (uint64_t)limits->maximum_bytes / PAGE_BYTES;
     }
     if (limits->buffer_ppb != QUANTITY_ABSENT) {
         settings->buffer_permille = (uint32_t)(limits->buffer_ppb / (QUANTITY_WHOLE_PPB / 1000));
@@ -69,8 +69,7 @@ void world_fill_memory(struct world *world)
         *own = (struct memory_settings){
             .dynamic = vm->dynamic.source != NULL,
             .startup_pages = startup,
-            .minimum_pages = startup,
-            .maximum_pages = startup,
+            .limits = {.minimum = startup, .maximum = startup},
             .demand_bytes = scenario_base_demand(vm),
             .phases = &vm->guest.demand.phases.decided,
             .paging_cost = vm->guest.demand.paging_cost,
@@ -79,7 +78,7 @@ void world_fill_memory(struct world *world)
             .inflate_pages_per_s = (uint64_t)vm->guest.balloon.rate_bps / 8 / PAGE_BYTES,
         };
         if (own->dynamic) {
-            world_set_memory_limits(own, &vm->dynamic);
+            world_set_memory_limits(&own->limits, &vm->dynamic);
         }
         world->vm_specs[i].memory = own;
     }

@@ -11,7 +11,7 @@ uint64_t world_balloon_bytes(const struct scenario *scenario);
 /* Gives the specs of the scenario's VMs their memory settings, if the run tracks memory. */
 void world_fill_memory(struct world *world);
 /* Copies the values that are not absent. */
-void world_set_memory_limits(struct memory_settings *settings,
+void world_set_memory_limits(struct rt_memory_limits *settings,
                              const struct scenario_dynamic_memory *limits);
 /* Tells the VM's instances that its settings have changed. */
 void world_memory_changed(struct world *world, uint32_t vm);

@@ -8,6 +8,7 @@
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/world/node_services.h"
+#include "testbed/world/service_memory.h"
 #include "testbed/world/world_replicas.h"
 
 #include <stdlib.h>
@@ -43,6 +44,8 @@ static struct vms_vm_settings describe(struct world *world, const struct scenari
         .pauses_when_full = vm->when_full == SCENARIO_FULL_PAUSES,
         .lacks_backup_service = !vm->has_backup_service,
         .stop_action = (enum vms_stop_action)vm->stop_action,
+
+        .saved_sectors = (uint64_t)vm->saved.size_bytes / DISK_SECTOR_BYTES,
     };
     state_writer_close(&config);
     return out;
@@ -57,9 +60,17 @@ static struct known_vm know(struct world *world, uint32_t index, bool is_test)
         uint32_t spec = is_test    ? world->replicas[index].first_test + site
                         : site > 0 ? vm->replica.site_vms[site]
                                    : index;
-        known.sites[site].alone = describe(world, vm, &world->vm_specs[spec]);
-        if (is_test) {
-            known.sites[site].alone.stop_action = VMS_STOP_TURN_OFF;
+        const struct scenario_vm *there =
+            site > 0 ? scenario_site_vm(world->scenario, vm->replica.site_vms[site]) : vm;
+        struct vms_vm_settings *own = &known.sites[site].alone;
+        *own = describe(world, vm, &world->vm_specs[spec]);
+        own->stop_action = is_test ? VMS_STOP_TURN_OFF : own->stop_action;
+        own->starts_with_host = vm->starts_with_node && !is_test && there->cluster == SIM_NONE;
+        own->has_replica = vm->replica.site_count > 0 && !is_test;
+        own->first_host = there->node;
+        own->begins_on = site == 0 && !is_test && vm->running && !vm->awaits_import;
+        if (balloon_is_dynamic(&world->vm_specs[spec])) {
+            own->limits = world->vm_specs[spec].memory->limits;
         }
         known.sites[site].in_cluster = known.sites[site].alone;
         known.sites[site].in_cluster.awaits_authority = !is_test;
@@ -88,66 +99,64 @@ static void know_all(struct world *world, struct node_vms *out)
     out->known = known;
 }
 
-static bool may_run_on(const struct scenario *scenario, uint32_t vm, uint32_t node)
-{
-    bool may = scenario_vm_on(scenario, vm, node)->node == node;
-    for (uint32_t i = 0; i < scenario->item_count && !may; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        may = scenario_action_moves_one(item->kind) && item->action.migrate.vm == vm &&
-              item->action.migrate.to == node;
-    }
-    return may;
-}
-
 static bool is_disk_of(const struct scenario_disk *disk, uint32_t node)
 {
     return disk->machine.kind == SCENARIO_NODE && disk->machine.index == node;
 }
 
-/* The area for the VM's saved state: its own on the node that it begins on, or else one behind all
- * others. `taken` is what earlier ones of those have of each disk. NULL if no disk has room. */
-static const char *add_saved_disk(struct world *world, uint32_t node, uint32_t vm, int64_t *taken)
+static const char *add_place(struct world *world, uint32_t node, const char *name, uint32_t disk,
+                             int64_t start_bytes, int64_t size_bytes)
 {
-    const struct scenario *scenario = world->scenario;
-    struct scenario_vm_disk area = scenario_vm_on(scenario, vm, node)->saved;
-    uint32_t disk = scenario_place_of(scenario, &area).disk;
-    if (disk != SIM_NONE && !is_disk_of(scenario->disks[disk], node)) {
-        disk = SIM_NONE;
-    }
-    for (uint32_t i = 0; i < scenario->disk_count && disk == SIM_NONE; i++) {
-        area.start_bytes = scenario->disks[i]->taken_bytes + taken[i];
-        if (is_disk_of(scenario->disks[i], node) &&
-            scenario->disks[i]->size_bytes - area.start_bytes >= area.size_bytes) {
-            disk = i;
-            taken[i] += area.size_bytes;
-        }
-    }
-    if (disk == SIM_NONE) {
-        return NULL;
-    }
-    const struct rt_disk_place place = {
-        .name = arena_print(&world->arena, "%s/stopped", scenario->vms[vm].name),
-        .disk = world->disks[disk].disk,
-        .first_sector = (uint64_t)area.start_bytes / DISK_SECTOR_BYTES,
-        .sectors = (uint64_t)area.size_bytes / DISK_SECTOR_BYTES};
+    const struct rt_disk_place place = {.name = arena_print(&world->arena, "%s/stopped", name),
+                                        .disk = world->disks[disk].disk,
+                                        .first_sector = (uint64_t)start_bytes / DISK_SECTOR_BYTES,
+                                        .sectors = (uint64_t)size_bytes / DISK_SECTOR_BYTES};
     rt_disks_add(world->nodes[node].side, &place);
     return place.name;
 }
 
-static const char **add_saved_disks(struct world *world, uint32_t node, const struct node_vms *own)
+static void add_spare_disks(struct world *world, uint32_t node, struct vms_settings *settings)
 {
+    const struct scenario *scenario = world->scenario;
     const char **names =
-        (const char **)arena_alloc(&world->arena, own->settings.count * sizeof(char *));
-    int64_t *taken = arena_alloc(&world->arena, world->scenario->disk_count * sizeof *taken);
-    for (uint32_t i = 0; i < own->settings.count; i++) {
-        const struct vms_vm_settings *vm = own->settings.vms[i];
-        if (vm->stop_action == VMS_STOP_SAVE && !vm->awaits_authority &&
-            world->scenario->vms[own->known[i].vm].cluster == SIM_NONE &&
-            may_run_on(world->scenario, own->known[i].vm, node)) {
-            names[i] = add_saved_disk(world, node, own->known[i].vm, taken);
+        (const char **)arena_alloc(&world->arena, scenario->disk_count * sizeof(char *));
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        const struct scenario_disk *disk = scenario->disks[i];
+        int64_t free_bytes = disk->size_bytes - disk->taken_bytes;
+        if (is_disk_of(disk, node) && !disk->is_pooled && free_bytes >= DISK_SECTOR_BYTES) {
+            names[settings->spare_count++] =
+                add_place(world, node, disk->name, i, disk->taken_bytes, free_bytes);
         }
     }
-    return names;
+    settings->spare_disks = names;
+}
+
+/* A VM has an area for its saved state on the node that it begins on. */
+static void add_saved_disks(struct world *world, uint32_t node, struct node_vms *own)
+{
+    const struct scenario *scenario = world->scenario;
+    const char **names =
+        (const char **)arena_alloc(&world->arena, own->settings.count * sizeof(char *));
+    bool needs_spares = false;
+    for (uint32_t i = 0; i < own->settings.count; i++) {
+        const struct vms_vm_settings *vm = own->settings.vms[i];
+        if (vm->stop_action != VMS_STOP_SAVE || vm->awaits_authority ||
+            scenario->vms[own->known[i].vm].cluster != SIM_NONE) {
+            continue;
+        }
+        const struct scenario_vm_disk *area =
+            &scenario_vm_on(scenario, own->known[i].vm, node)->saved;
+        uint32_t disk = scenario_place_of(scenario, area).disk;
+        if (disk != SIM_NONE && is_disk_of(scenario->disks[disk], node)) {
+            names[i] = add_place(world, node, vm->name, disk, area->start_bytes, area->size_bytes);
+        }
+        needs_spares |= names[i] == NULL;
+    }
+    own->settings.saved_disks = names;
+    own->settings.spare_count = 0;
+    if (needs_spares) {
+        add_spare_disks(world, node, &own->settings);
+    }
 }
 
 static const void *settings_of(struct world *world, struct scenario_part machine)
@@ -172,7 +181,8 @@ static const void *settings_of(struct world *world, struct scenario_part machine
         vms[i] = is_group ? &known->sites[site].in_cluster : &known->sites[site].alone;
     }
     out->settings.vms = vms;
-    out->settings.saved_disks = add_saved_disks(world, machine.index, out);
+    out->settings.host = machine.index;
+    add_saved_disks(world, machine.index, out);
     out->memory = arena_alloc(&world->arena, vms_bytes(&out->settings));
     return out;
 }

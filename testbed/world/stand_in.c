@@ -59,7 +59,6 @@ void world_share(struct world *world, const struct world_sharing *sharing)
     sharing->share(sharing->context, (void *)&vms->receipts,
                    count * GUEST_DISK_LOADS_MAX * sizeof *vms->receipts);
     sharing->share(sharing->context, (void *)&vms->ran_last, count * sizeof(struct vm_host *));
-    sharing->share(sharing->context, (void *)&vms->booted_on, count * sizeof *vms->booted_on);
     for (size_t i = 0; i < count; i++) {
         sharing->share(sharing->context, (void *)&world->vm_specs[i].memory,
                        sizeof(struct memory_settings));

@@ -44,8 +44,8 @@ void world_show(struct world *world, enum world_showing how, world_witness_call 
  * instance has booted, or has been given a state. */
 uint32_t world_find_instance(const struct world *world, uint32_t site_vm, bool *is_filled);
 
-/* Calls `share` for all that must outlive the process of a node, or that an administrator changes
- * on all at once. `place` is the address of a pointer to it, which may be NULL. */
+/* Calls `share` for what belongs to guests or to the administrator, and so outlives the
+ * process of a node. `place` is the address of a pointer to it, which may be NULL. */
 struct world_sharing {
     void (*share)(void *context, void *place, size_t bytes);
     void *context;

@@ -70,6 +70,20 @@ void world_begin_with_vms(struct world *world)
     }
     set_reserves(world, true);
     world_groups_adopt(world);
+    world->has_begun = true;
+}
+
+struct processor_question {
+    uint32_t vm, processor;
+};
+
+static void look_at_processor(struct world_machine *node, void *data)
+{
+    struct processor_question *question = data;
+    const struct vm_instance *instance =
+        vm_host_find(&node->vm_host, node->world->vm_specs[question->vm].name);
+    question->processor =
+        instance != NULL ? vm_instance_processor(instance) : node->vm_host.processor;
 }
 
 const char *world_refuses_vm(const struct world *world, uint32_t vm, uint32_t node)
@@ -80,8 +94,11 @@ const char *world_refuses_vm(const struct world *world, uint32_t vm, uint32_t no
                    ? "an older processor"
                    : NULL;
     }
+    struct processor_question question = {.vm = vm};
+    (void)world_ask(world, world_home_of_vm(world, vm), look_at_processor, &question,
+                    sizeof question);
     for (uint32_t i = 0; i < world->scenario->node_count; i++) {
-        if (world->nodes[i].origin == world->vms.booted_on[vm]) {
+        if (world->nodes[i].vm_host.processor == question.processor) {
             return cpu_table_refuses_vm(nodes[i].cpu, nodes[node].cpu,
                                         world->scenario->vms[vm].guest.compatible);
         }
@@ -199,6 +216,9 @@ void world_set_power(struct world *world, struct scenario_part part, bool on, ui
         machine_power_on(m->machine);
         before = say_state(m, POWER_STATE_ON, cause);
         set_power_within(world, part, true);
+        if (part.kind == SCENARIO_NODE && world->has_begun && m->rt != NULL) {
+            vms_start_with_host(world_service(m, &node_service_vms));
+        }
     } else {
         m->frozen = false;
         before = say_state(m, POWER_STATE_OFF, cause);

@@ -122,6 +122,7 @@ struct world {
         *links; /* by wire; a line has `from` and `to` alone, seen from its first network */
     struct routers *routers; /* NULL without lines */
     struct world_machine *nodes, *clients, *sans, *controllers;
+    bool has_begun; /* the VMs that a run begins with are on, so a node that boots starts its own */
     struct vm_world vms;
     struct vm_spec *vm_specs;            /* by site VM (scenario_replica.h); then test copies */
     struct world_replica *replicas;      /* by VM; NULL if none is replicated */

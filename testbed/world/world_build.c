@@ -372,6 +372,11 @@ static void add_node(struct world *world, uint32_t index)
         .paces = m->paces,
         .switch_count = world->scenario->network_count,
     };
+    for (uint32_t i = 0; i < world->scenario->node_count; i++) {
+        if (world->scenario->nodes[i].cpu != m->node->cpu) {
+            m->vm_host.processor = 1 + (uint32_t)m->node->cpu;
+        }
+    }
     vm_host_init(&m->vm_host);
     add_software(world, m, node->cores, NULL);
     m->vm_host.cores.set = task_host_cores(m->tasks);

@@ -6,6 +6,8 @@
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/world/node_services.h"
+#include "testbed/world/service_groups.h"
+#include "testbed/world/stand_in.h"
 
 #include <string.h>
 
@@ -163,39 +165,72 @@ static uint32_t drive_of(const struct world_mirror *mirror, const struct disk *d
     return SIM_NONE;
 }
 
-/* A repaired drive counts only when the database names it: the next coordinator knows no more. */
-static bool can_be_relied_on(const struct world_mirror *mirror, uint32_t drive)
+struct spare_question {
+    uint32_t mirror, drive;
+    struct drive_set suspect;
+    enum pool_answer answer;
+};
+
+static void ask_pool(struct world_machine *node, void *data)
 {
-    return is_good(mirror, drive) && drive_set_has(&mirror->named, drive) &&
-           !drive_set_has(&mirror->doubted, drive) && !drive_set_has(&mirror->missed, drive) &&
-           disk_is_readable(mirror->drives[drive]);
+    const struct pool_service *pool = world_service(node, &node_service_pool);
+    struct spare_question *question = data;
+    if (pool != NULL) {
+        question->answer =
+            pool_can_spare(pool, question->mirror, question->drive, &question->suspect);
+    }
 }
 
-const char *world_mirror_depending_on(const struct world *world, uint32_t disk)
+/* Whoever stands at the rack sees which drives have failed or are new, also before the pool does. */
+static enum pool_answer ask_coordinator(const struct world *world, uint32_t volume, uint32_t drive)
 {
-    for (uint32_t i = 0; world->mirrors != NULL && i < world->scenario->volume_count; i++) {
-        const struct world_mirror *mirror = &world->mirrors[i];
-        const uint32_t pulled = drive_of(mirror, world->disks[disk].disk);
-        struct drive_set others = {{0}};
-        if (pulled == SIM_NONE || !is_good(mirror, pulled)) {
-            continue;
-        }
-        for (uint32_t drive = 0; drive < mirror->layout->drive_count; drive++) {
-            drive_set_put(&others, drive, drive != pulled && can_be_relied_on(mirror, drive));
-        }
-        if (!pool_covers(mirror->layout, mirror->shape, &others)) {
-            return mirror->shape->name;
+    const struct world_mirror *mirror = &world->mirrors[volume];
+    const struct scenario_parts *nodes =
+        &world->scenario->clusters[world->scenario->volumes[volume]->cluster].nodes;
+    struct spare_question question = {.mirror = (uint32_t)(mirror->shape - mirror->layout->mirrors),
+                                      .drive = drive,
+                                      .suspect = mirror->replaced};
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        if (!disk_is_readable(mirror->drives[i])) {
+            drive_set_put(&question.suspect, i, true);
         }
     }
-    return NULL;
+    for (uint32_t i = 0; i < nodes->count && question.answer == POOL_CANNOT_TELL; i++) {
+        if (world_has_quorum(world, nodes->items[i].index)) {
+            (void)world_ask(world, nodes->items[i].index, ask_pool, &question, sizeof question);
+        }
+    }
+    return question.answer;
 }
 
-void world_replace_drive(struct world *world, uint32_t disk)
+enum pool_answer world_ask_to_spare(const struct world *world, uint32_t disk, const char **volume)
+{
+    enum pool_answer all = POOL_SPARES_DRIVE;
+    for (uint32_t i = 0;
+         world->mirrors != NULL && i < world->scenario->volume_count && all != POOL_NEEDS_DRIVE;
+         i++) {
+        const struct world_mirror *mirror = &world->mirrors[i];
+        const uint32_t drive = drive_of(mirror, world->disks[disk].disk);
+        enum pool_answer answer = drive == SIM_NONE || drive_set_has(&mirror->replaced, drive)
+                                      ? POOL_SPARES_DRIVE
+                                      : ask_coordinator(world, i, drive);
+        if (answer != POOL_SPARES_DRIVE) {
+            all = answer;
+            *volume = mirror->shape->name;
+        }
+    }
+    return all;
+}
+
+void world_replace_drive(struct world *world, uint32_t disk, bool is_granted)
 {
     const struct scenario *scenario = world->scenario;
     uint32_t number = SIM_NONE;
     for (uint32_t i = 0; world->mirrors != NULL && i < scenario->volume_count; i++) {
         uint32_t drive = drive_of(&world->mirrors[i], world->disks[disk].disk);
+        if (drive != SIM_NONE && is_granted) {
+            mirror_witness_pull(&world->mirrors[i], drive);
+        }
         if (drive != SIM_NONE) {
             drive_set_put(&world->mirrors[i].replaced, drive, true);
             world->mirrors[i].admitted[drive] = 0;

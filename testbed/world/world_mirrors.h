@@ -51,11 +51,15 @@ void world_fill_mirror(const struct world_mirror *mirror, const struct memory_di
 /* As world_copy_place. */
 void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *out);
 
-/* The name of a mirror that has a slab whose only current, readable copy in reach is on this disk; or NULL. */
-const char *world_mirror_depending_on(const struct world *world, uint32_t disk);
-void world_replace_drive(struct world *world, uint32_t disk);
+/* Asks the coordinator of each mirror whether the disk may be pulled. Unless all say so, `volume` is the
+ * name of one that has not. */
+enum pool_answer world_ask_to_spare(const struct world *world, uint32_t disk, const char **volume);
+/* `is_granted`: they have just said so, which the witness checks. */
+void world_replace_drive(struct world *world, uint32_t disk, bool is_granted);
 
 /* ---- mirror_witness.c ---- */
+
+void mirror_witness_pull(struct world_mirror *mirror, uint32_t pulled);
 
 /* For pool_settings. The context is the first volume of the pool's cluster in world->mirrors. */
 void mirror_witness_see(void *context, const struct pool_sight *sight);

@@ -6,7 +6,8 @@ unshare --user --map-root-user --net --pid --fork true 2>/dev/null || skip "name
 [[ -w /dev/net/tun ]] || skip "/dev/net/tun is not accessible"
 
 # None of them has a fault that must meet a short step of an operation: that would be a race.
-files=(scenarios/{sixteen-mebibytes,cluster/pause-and-move,disks/drain,volumes/path-lost}.yaml tests/data/real/shares.yaml)
+files=(scenarios/{sixteen-mebibytes,cluster/pause-and-move,disks/drain,volumes/path-lost}.yaml tests/data/real/shares.yaml
+    scenarios/regress/arriving-vm-starts-with-its-host.yaml)
 ! is_long 'the other scenarios' || files+=(scenarios/{idle,templates/host-fails}.yaml
     scenarios/cluster/{force-quorum,force-quorum-split,host-crashes,last-man-standing,preferred-owners,reboot-or-shut-down}.yaml
     scenarios/disks/{controllers,shared-nothing}.yaml scenarios/memory/{failover,migration,settings}.yaml

@@ -42,6 +42,9 @@ expect_said 'node2 was not fully drained'
 expect_exit 0 "$orrery" run scenarios/regress/next-order-meets-remains-at-the-target.yaml
 ! tr -s ' \n' ' ' <"$scratch/out" | grep -q 'stayed on node2' || fail "db never ran on node2"
 
+expect_exit 0 "$orrery" run scenarios/regress/freeze-outlives-a-crash.yaml
+expect_said 'at 1.000 s for 1.00 s'
+
 # Whichever node of a quick migration is down, a VM that was said to be switched off stays off.
 told=0
 for step in save disks restore; do

@@ -54,6 +54,7 @@ void admission_keep(struct vm_instance *instance, uint64_t pages)
     struct vm_host *host = vm_instance_host(instance);
     settings->restart.host = host;
     settings->restart.pages = pages;
+    settings->restart.minimum_pages = balloon_limits(vm_instance_balloon(instance))->minimum;
     settings->restart.until = host->admission.restarts_until = now_of(host) + RESTART_NS;
 }
 
@@ -74,7 +75,7 @@ uint64_t admission_boot_pages(const struct vm_host *host, const struct vm_spec *
     }
     bool fits = free_pages(host) >= settings->startup_pages + overhead_pages(spec);
     bool pages = !fits && restarts(host, spec) &&
-                 settings->restart.pages >= settings->minimum_pages &&
+                 settings->restart.pages >= settings->restart.minimum_pages &&
                  settings->restart.pages < settings->startup_pages;
     return pages ? settings->restart.pages : settings->startup_pages;
 }

@@ -46,8 +46,8 @@ void balloon_record(struct balloon *balloon)
         .assigned = (int64_t)balloon->assigned,
         .demand = (int64_t)balloon->demand,
         .paged = (int64_t)paged(balloon),
-        .minimum = (int64_t)balloon->spec->memory->minimum_pages,
-        .maximum = (int64_t)balloon->spec->memory->maximum_pages,
+        .minimum = (int64_t)balloon->limits.minimum,
+        .maximum = (int64_t)balloon->limits.maximum,
         .driver = balloon->driver,
     };
     if (memcmp(&now, &balloon->recorded, sizeof now) == 0) {
@@ -129,14 +129,13 @@ void balloon_hold(struct balloon *balloon, bool held)
 
 void balloon_info(const struct balloon *balloon, struct rt_vm_memory *out)
 {
-    const struct memory_settings *settings = balloon->spec->memory;
     bool reports = balloon->driver == RT_BALLOON_WORKS || balloon->driver == RT_BALLOON_REFUSES;
     *out = (struct rt_vm_memory){
         .vm = vm_instance_handle(balloon->instance),
-        .minimum = settings->minimum_pages,
-        .maximum = settings->maximum_pages,
-        .buffer_permille = settings->buffer_permille,
-        .priority = settings->priority,
+        .minimum = balloon->limits.minimum,
+        .maximum = balloon->limits.maximum,
+        .buffer_permille = balloon->limits.buffer_permille,
+        .priority = balloon->limits.priority,
         .assigned = balloon->assigned,
         .target = balloon->target,
         .demand = reports ? balloon->demand : 0,
@@ -218,6 +217,19 @@ void balloon_reconfigure(struct balloon *balloon)
     }
 }
 
+const struct rt_memory_limits *balloon_limits(const struct balloon *balloon)
+{
+    return &balloon->limits;
+}
+
+void balloon_set_limits(struct balloon *balloon, const struct rt_memory_limits *limits)
+{
+    if (memcmp(&balloon->limits, limits, sizeof *limits) != 0) {
+        balloon->limits = *limits;
+        balloon_reconfigure(balloon);
+    }
+}
+
 /* ---- life ---- */
 
 struct balloon *balloon_new(struct vm_instance *instance, uint64_t assigned)
@@ -228,6 +240,7 @@ struct balloon *balloon_new(struct vm_instance *instance, uint64_t assigned)
     *balloon = (struct balloon){
         .instance = instance,
         .spec = spec,
+        .limits = spec->memory->limits,
         .host = vm_instance_host(instance),
         .number = vm_instance_number(instance),
         .share_ppb = GUEST_CPU_WHOLE,

@@ -22,8 +22,8 @@ enum balloon_driver { BALLOON_WORKS, BALLOON_REFUSES, BALLOON_NONE };
 /* Shared by all instances of a VM. Call balloon_reconfigure after a change. */
 struct memory_settings {
     bool dynamic;
-    uint64_t startup_pages, minimum_pages, maximum_pages;
-    uint32_t buffer_permille, priority;
+    uint64_t startup_pages;
+    struct rt_memory_limits limits; /* with which each instance begins */
 
     /* Of a model guest. */
     int64_t demand_bytes; /* 0: not known */
@@ -38,7 +38,7 @@ struct memory_settings {
     struct {
         const struct vm_host *host;
         sim_time until;
-        uint64_t pages;
+        uint64_t pages, minimum_pages;
     } restart;
 };
 
@@ -61,6 +61,8 @@ const struct board_balloon_host *balloon_device(struct balloon *balloon);
 void balloon_boot(struct balloon *balloon);
 /* The instance runs, or its settings have changed. */
 void balloon_reconfigure(struct balloon *balloon);
+const struct rt_memory_limits *balloon_limits(const struct balloon *balloon);
+void balloon_set_limits(struct balloon *balloon, const struct rt_memory_limits *limits);
 /* Records its figures if they have changed. */
 void balloon_record(struct balloon *balloon);
 void balloon_save(const struct balloon *balloon, struct state_writer *writer);

@@ -9,6 +9,7 @@
 #define BALLOON_POLL_NS SIM_S
 
 struct balloon {
+    struct rt_memory_limits limits;
     struct vm_instance *instance;
     const struct vm_spec *spec;
     struct vm_host *host;

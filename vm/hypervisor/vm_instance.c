@@ -99,8 +99,7 @@ enum vm_error vm_instance_boot(struct vm_instance *instance)
         }
     }
     page_states_boot(&instance->pages);
-    struct vm_world *world = instance->host->world;
-    world->booted_on[vm_world_number_of(world, instance->spec)] = instance->host->origin;
+    instance->processor = 0;
     machine_power_on(instance->machine);
     begin(instance);
     return VM_OK;
@@ -410,4 +409,14 @@ struct guest *vm_instance_guest(struct vm_instance *instance)
 struct page_states *vm_instance_pages(struct vm_instance *instance)
 {
     return &instance->pages;
+}
+
+uint32_t vm_instance_processor(const struct vm_instance *instance)
+{
+    return instance->processor != 0 ? instance->processor : instance->host->processor;
+}
+
+void vm_instance_set_processor(struct vm_instance *instance, uint32_t processor)
+{
+    instance->processor = processor;
 }

@@ -80,8 +80,7 @@ struct vm_world {
     void *look_context;
     struct memory_witness *memory_witness; /* vm/hypervisor/memory_witness.h; or NULL */
     struct vm_host **ran_last; /* by spec: the host that ran it last; NULL before it ever ran */
-    /* By spec: the origin of the host whose processor it has met, wherever it moved since. */
-    uint32_t *booted_on;
+
     uint16_t **page_writers; /* by spec: where its page states are asked for; NULL: of no VM */
 };
 
@@ -92,6 +91,7 @@ struct vm_host {
     uint32_t origin;
     struct host_memory *memory;
     struct guest_cores cores;
+    uint32_t processor; /* a number for its model; 0 if all hosts have the same */
     enum second_level_format paging;
     bool shadow; /* no second level for the guests' processors: shadow tables */
     enum dirty_log_mechanism dirty_log;
@@ -212,5 +212,9 @@ struct page_states *vm_instance_pages(struct vm_instance *instance);
 struct virtual_disks *vm_instance_disks(struct vm_instance *instance); /* NULL: it has none */
 /* The running instance of a VM, or its newest one, or NULL: for what the scenario does to a VM by name. */
 struct vm_instance *vm_world_current(const struct vm_world *world, const struct vm_spec *spec);
+
+/* That of the host on which its guest has booted, wherever it has moved since. */
+uint32_t vm_instance_processor(const struct vm_instance *instance);
+void vm_instance_set_processor(struct vm_instance *instance, uint32_t processor);
 
 #endif

@@ -9,8 +9,9 @@
 #include "vm/hypervisor/vm_instance.h"
 
 struct vm_instance {
-    struct vm_instance *next;      /* of the world, newest first */
-    struct vm_instance *neighbour; /* of the host */
+    struct vm_instance *next;
+    uint32_t processor; /* 0: that of its host */ /* of the world, newest first */
+    struct vm_instance *neighbour;                /* of the host */
     struct vm_lease lease;
     struct vm_host *host;
     const struct vm_spec *spec;

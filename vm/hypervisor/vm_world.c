@@ -35,8 +35,7 @@ void vm_world_init(struct vm_world *world, struct net *net, const struct vm_spec
             recorder_add_kinds(net->recorder, memory_record_kinds, MEMORY_RECORD_KINDS);
     }
     world->ran_last = calloc(spec_count > 0 ? spec_count : 1, sizeof(struct vm_host *));
-    world->booted_on = calloc(spec_count > 0 ? spec_count : 1, sizeof *world->booted_on);
-    SIM_ASSERT(world->ran_last != NULL && world->booted_on != NULL);
+    SIM_ASSERT(world->ran_last != NULL);
 }
 
 /* The least that its guest may write. */
@@ -83,7 +82,6 @@ void vm_world_close(struct vm_world *world)
     }
     free(world->ran_last);
     free(world->numbered);
-    free(world->booted_on);
     for (uint32_t i = 0; world->witnesses != NULL && i < world->spec_count; i++) {
         for (uint32_t disk = 0; world->witnesses[i][disk] != NULL; disk++) {
             block_witness_free(world->witnesses[i][disk]);

@@ -56,6 +56,14 @@ static enum rt_error set(struct rt *rt, struct rt_vm *vm, uint64_t pages)
     return balloon != NULL ? balloon_set_target(balloon, pages) : RT_NOT_FOUND;
 }
 
+static void limit(struct rt *rt, struct rt_vm *vm, const struct rt_memory_limits *limits)
+{
+    struct balloon *balloon = balloon_of(rt, vm);
+    if (balloon != NULL) {
+        balloon_set_limits(balloon, limits);
+    }
+}
+
 static void hold(struct rt *rt, struct rt_vm *vm, bool held)
 {
     struct balloon *balloon = balloon_of(rt, vm);
@@ -118,4 +126,5 @@ const struct rt_memory_table rt_memory_of_simulator = {
     .offer = offer,
     .await_request = await_request,
     .reserve = reserve,
+    .limit = limit,
 };

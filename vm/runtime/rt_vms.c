@@ -36,6 +36,7 @@ const struct vm_costs vm_costs_default = {
 #define CONFIG_VERSION   1u
 #define CONFIG_WITH_SITE 2u /* the same, followed by the site */
 #define CONFIG_ASSIGNED  3u /* ... and by the pages that an instance with dynamic memory has */
+#define CONFIG_OWN       4u /* ... and by its processor and the limits of its memory */
 
 static struct vms *vms_of(struct rt *rt)
 {
@@ -103,21 +104,49 @@ void rt_vms_write_config(const struct vm_spec *spec, struct state_writer *writer
     write_config(spec, spec->site != 0 ? CONFIG_WITH_SITE : CONFIG_VERSION, writer);
 }
 
+/* What an instance has that its VM's spec does not say. */
+struct own_config {
+    uint64_t assigned;
+    uint32_t processor;
+    struct rt_memory_limits limits; /* zeroes: those of the spec */
+};
+
+/* In the oldest version that can hold it. */
+static void write_own_config(struct vm_instance *instance, struct state_writer *writer)
+{
+    const struct vm_spec *spec = vm_instance_spec(instance);
+    struct own_config own = {.processor = vm_instance_processor(instance)};
+    if (balloon_is_dynamic(spec)) {
+        const struct rt_memory_limits *limits = balloon_limits(vm_instance_balloon(instance));
+        own.assigned = admission_assigned_pages(instance);
+        own.limits =
+            memcmp(limits, &spec->memory->limits, sizeof *limits) != 0 ? *limits : own.limits;
+    }
+    bool has_more = own.processor != 0 || own.limits.maximum != 0;
+    if (!has_more && !balloon_is_dynamic(spec)) {
+        rt_vms_write_config(spec, writer);
+        return;
+    }
+    write_config(spec, has_more ? CONFIG_OWN : CONFIG_ASSIGNED, writer);
+    state_put_u64(writer, own.assigned);
+    if (has_more) {
+        state_put_u32(writer, own.processor);
+        state_put_u64(writer, own.limits.minimum);
+        state_put_u64(writer, own.limits.maximum);
+        state_put_u32(writer, own.limits.buffer_permille);
+        state_put_u32(writer, own.limits.priority);
+    }
+}
+
 static enum rt_error vms_config(struct rt *rt, struct rt_vm *vm, void **bytes, uint32_t *length)
 {
     struct vm_instance *instance = instance_of(rt, vm);
     if (instance == NULL) {
         return RT_NOT_FOUND;
     }
-    const struct vm_spec *spec = vm_instance_spec(instance);
     struct state_writer writer;
     state_writer_init(&writer);
-    if (balloon_is_dynamic(spec)) {
-        write_config(spec, CONFIG_ASSIGNED, &writer);
-        state_put_u64(&writer, admission_assigned_pages(instance));
-    } else {
-        rt_vms_write_config(spec, &writer);
-    }
+    write_own_config(instance, &writer);
     *length = (uint32_t)writer.length;
     *bytes = machine_alloc(rt_side_of(rt)->machine, writer.length);
     if (*bytes != NULL) {
@@ -129,7 +158,7 @@ static enum rt_error vms_config(struct rt *rt, struct rt_vm *vm, void **bytes, u
 
 /* The VM that configuration bytes speak of, or NULL where they speak of none that this run has. */
 static const struct vm_spec *spec_of(const struct vm_world *world, const void *config,
-                                     uint32_t length, uint64_t *assigned)
+                                     uint32_t length, struct own_config *own)
 {
     struct state_reader reader;
     uint32_t name_length = 0;
@@ -139,11 +168,20 @@ static const struct vm_spec *spec_of(const struct vm_world *world, const void *c
     uint64_t pages = state_get_u64(&reader);
     uint32_t vcpus = state_get_u32(&reader);
     const uint8_t *bytes = state_get_bytes(&reader, &name_length);
-    uint32_t site =
-        version == CONFIG_WITH_SITE || version == CONFIG_ASSIGNED ? state_get_u32(&reader) : 0;
-    *assigned = version == CONFIG_ASSIGNED ? state_get_u64(&reader) : 0;
-    if (!state_reader_done(&reader) || (version != CONFIG_VERSION && site == 0 && *assigned == 0) ||
-        *assigned > pages || name_length >= sizeof name) {
+    uint32_t site = version >= CONFIG_WITH_SITE ? state_get_u32(&reader) : 0;
+    *own = (struct own_config){.assigned = version >= CONFIG_ASSIGNED ? state_get_u64(&reader) : 0};
+    if (version == CONFIG_OWN) {
+        own->processor = state_get_u32(&reader);
+        own->limits.minimum = state_get_u64(&reader);
+        own->limits.maximum = state_get_u64(&reader);
+        own->limits.buffer_permille = state_get_u32(&reader);
+        own->limits.priority = state_get_u32(&reader);
+    }
+    bool is_plain = site == 0 && own->assigned == 0 && own->processor == 0;
+    if (!state_reader_done(&reader) || version > CONFIG_OWN ||
+        (version != CONFIG_VERSION && is_plain) || own->assigned > pages ||
+        own->limits.maximum > pages || own->limits.minimum > own->limits.maximum ||
+        name_length >= sizeof name) {
         return NULL;
     }
     memcpy(name, bytes, name_length);
@@ -161,8 +199,9 @@ static enum rt_error vms_create(struct rt *rt, const void *config, uint32_t leng
                                 struct rt_vm **out, const char **why)
 {
     struct vms *vms = vms_of(rt);
-    uint64_t pages = 0;
-    const struct vm_spec *spec = spec_of(vms->host->world, config, length, &pages);
+    struct own_config own;
+    const struct vm_spec *spec = spec_of(vms->host->world, config, length, &own);
+    uint64_t pages = own.assigned;
     if (spec == NULL || (pages > 0 && !balloon_is_dynamic(spec))) {
         *why = "the configuration names no VM that could be built here";
         return RT_INVALID;
@@ -180,6 +219,10 @@ static enum rt_error vms_create(struct rt *rt, const void *config, uint32_t leng
     if (error != VM_OK) {
         *why = vm_error_text(error);
         return error_of(error);
+    }
+    vm_instance_set_processor(instance, own.processor);
+    if (own.limits.maximum != 0 && balloon_is_dynamic(spec)) {
+        balloon_set_limits(vm_instance_balloon(instance), &own.limits);
     }
     *out = vm_instance_handle(instance);
     return RT_OK;

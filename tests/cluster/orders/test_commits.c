@@ -119,7 +119,7 @@ static sim_time run_trial(struct trial trial, sim_time moment)
     (void)snprintf(name, sizeof name, "%s a cluster, '%s':\n%s",
                    trial.world->is_cluster ? "in" : "without", how, rest);
     cr_assert_neq(end, SIM_NEVER, "it never ends, %s", name);
-    cr_expect_neq(strncmp(how, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)), 0, "%s", name);
+    cr_expect_neq(strncmp(how, "failed in doubt", strlen("failed in doubt")), 0, "%s", name);
     bool has_effect = strncmp(how, "succeeded", strlen("succeeded")) == 0 ||
                       (trial.order->partly != NULL && strstr(how, trial.order->partly) != NULL);
     scenario_run_verdicts(&run, name, has_effect ? "p" : "f");
@@ -184,7 +184,7 @@ Test(commits, a_change_is_in_doubt_if_nobody_has_its_vm_again)
     const char *how = "";
     scenario_run_open(&run, rest, worlds[0].text, rest);
     (void)judge_action_end(run_judge(run.run), scenario_find(run.scenario, "it").index, &how);
-    cr_expect_eq(strncmp(how, ORDER_IN_DOUBT, strlen(ORDER_IN_DOUBT)), 0, "%s", how);
+    cr_expect_eq(strncmp(how, "failed in doubt", strlen("failed in doubt")), 0, "%s", how);
     scenario_run_verdicts(&run, rest, "p");
     scenario_run_close(&run);
 }

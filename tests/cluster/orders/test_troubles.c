@@ -73,6 +73,7 @@ static const struct order {
     {with_volume, "", "backup: c/v", NULL, false, true},
     {with_volume, "", "move-volume: c/v", NULL, false, false},
     {with_volume, "", "redirect: {volume: c/v, for: 70s}", NULL, false, true},
+    {in_cluster, "", "prefer: {vm: a, owners: [n3]}", NULL, false, true},
     {alone, "", "drain: {node: n2, parallel: 1}", NULL, false, false},
     {alone, DRAINED, "return: {drain: out, parallel: 1}", NULL, false, false},
     {alone, "", "shut-down: {machine: n2, for: 5s}", NULL, false, false},
@@ -141,11 +142,11 @@ static void run_trial(const struct order *order, const struct trouble *trouble, 
                   SIM_NEVER, "it never ends, %s a cluster:\n%s",
                   order->world == alone ? "without" : "in", rest);
     if (order->is_never_in_doubt && strstr(trouble->text, "n*") == NULL) {
-        cr_expect(!starts_with(how, ORDER_IN_DOUBT), "%s:\n%s", how, rest);
+        cr_expect(!starts_with(how, "failed in doubt"), "%s:\n%s", how, rest);
     }
     if (order->effect != NULL && !trouble->lasts && has_succeeded(how)) {
         scenario_run_verdicts(&run, rest, "p");
-    } else if (order->is_all_or_none && !trouble->lasts && !starts_with(how, ORDER_IN_DOUBT)) {
+    } else if (order->is_all_or_none && !trouble->lasts && !starts_with(how, "failed in doubt")) {
         scenario_run_verdicts(&run, rest, "f");
     }
     scenario_run_close(&run);
@@ -214,7 +215,7 @@ static const struct {
      "  - {at: 10050ms, fault: {machine: [n1, n2], freeze: true}}\n"
      "  - {at: 30s, force-quorum: n3}\n"
      "end: {when: it.end, at-most: 10min}\nexpect: [it.outcome == failed]\n",
-     ORDER_IN_DOUBT ": a member has lost the order"},
+     "failed in doubt: a member has lost the order"},
 };
 
 Test(troubles, orders_of_lost_nodes_say_what_has_happened)
@@ -248,7 +249,7 @@ static bool crash_in_failover(const char *kind, const char *node, sim_time momen
     cr_expect_neq(
         judge_action_end(run_judge(run.run), scenario_find(run.scenario, "it").index, &how),
         SIM_NEVER, "it never ends:\n%s", rest);
-    cr_expect(!starts_with(how, ORDER_IN_DOUBT), "%s:\n%s", how, rest);
+    cr_expect(!starts_with(how, "failed in doubt"), "%s:\n%s", how, rest);
     scenario_run_verdicts(&run, rest, has_succeeded(how) ? "p" : "f");
     bool is_settled = strcmp(how, "failed: it was interrupted before it took effect") == 0;
     scenario_run_close(&run);

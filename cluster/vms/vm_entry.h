@@ -1,0 +1,39 @@
+/* cluster/vms/vm_entry.h - what a host stores of a VM that no cluster keeps, and its bytes.
+ *
+ *  E1. Without an entry a VM is as the settings say. Nothing is done with it before its entry is read.
+ *  E2. A host that boots starts the VMs that start with it, live here, and are on. It starts none that
+ *      lives elsewhere, whoever asks.
+ *  E3. Changes are written behind. An order for power ends only when they are durable, if a boot would act
+ *      on them: the VM starts with its host, or has a replica.
+ *  E4. The journal of migrations decides where a VM lives. The entry follows it once for each hand-over, and
+ *      is durable before the journal forgets that. The target has the rest before it is prepared.
+ *  E5. A VM is saved from one boot into the next, and nothing happens to it while the store may say so.
+ *  E6. An entry is stored only if a boot has a use for it: the VM starts with its host, is saved with it,
+ *      or has a replica or dynamic memory. Any other VM is off after a boot, until an administrator starts it. */
+#ifndef ORRERY_CLUSTER_VMS_VM_ENTRY_H
+#define ORRERY_CLUSTER_VMS_VM_ENTRY_H
+
+#include "cluster/base/memory_limits.h"
+
+#define VM_ENTRY_BYTES (32U + MEMORY_LIMITS_BYTES)
+
+/* The numbers are stored. */
+enum entry_power { ENTRY_OFF, ENTRY_ON, ENTRY_ORDERED_OFF, ENTRY_POWERS };
+
+struct vm_entry {
+    bool lives_here;
+    uint64_t arrived_by, left_by; /* the ids of the last hand-overs */
+    enum entry_power power;
+    bool is_saved;
+    uint32_t
+        area_disk; /* of its saved state: 1 + its place among the spare disks; 0: none of them */
+    uint64_t area_sector;
+    struct rt_memory_limits limits; /* zeroes if its memory is static */
+};
+
+void vm_entry_encode(const struct vm_entry *entry, uint8_t out[VM_ENTRY_BYTES]);
+/* False, with `entry` unchanged, if it is none. The first format is one byte and says only that the VM is
+ * saved here; the other fields then stay. */
+bool vm_entry_decode(const uint8_t *bytes, uint32_t length, struct vm_entry *entry);
+
+#endif
