@@ -266,6 +266,9 @@ struct site_survey {
 /* Asks all nodes of these sites, a bit for each, at once. NO_MEMORY: silence proves nothing. */
 RT_CHECKED RT_BLOCKS enum rt_error site_survey(struct site *site, uint32_t peers,
                                                struct site_survey *out);
+/* The same, but who has not answered by the deadline counts as silent. */
+RT_CHECKED RT_BLOCKS enum rt_error site_survey_until(struct site *site, uint32_t peers,
+                                                     rt_time deadline, struct site_survey *out);
 
 /* ---- site_claims.c: R5 ---- */
 /* The claim of the latest life among those of the other sites. */

@@ -163,6 +163,13 @@ static uint32_t nodes_of(const struct site *site, uint32_t peers, uint32_t peer)
 
 enum rt_error site_survey(struct site *site, uint32_t peers, struct site_survey *out)
 {
+    return site_survey_until(site, peers, RT_FOREVER,
+                             out); /* CONNECT_NS and the line's time-out end it */
+}
+
+enum rt_error site_survey_until(struct site *site, uint32_t peers, rt_time deadline,
+                                struct site_survey *out)
+{
     struct rt *rt = site->rt;
     uint32_t count = 0;
     for (uint32_t peer = 0; peer < site->vm->site_count; peer++) {
@@ -184,8 +191,8 @@ enum rt_error site_survey(struct site *site, uint32_t peers, struct site_survey 
             poll->error = is_put ? poll->error : RT_NO_MEMORY;
         }
     }
-    while (is_open(poll)) {
-        site_wait(rt, &poll->changed, RT_FOREVER); /* CONNECT_NS and the line's time-out end it */
+    while (is_open(poll) && rt_now(rt) < deadline) {
+        site_wait(rt, &poll->changed, deadline);
     }
     enum rt_error err = poll->error;
     *out = poll->found;

@@ -5,7 +5,8 @@
 #include "rt/reason.h"
 #include "rt/wire_bytes.h"
 
-#define KEY_BYTES 32u
+#define KEY_BYTES   32u
+#define CATCH_UP_NS (5 * SITE_SECOND / 2) /* a connection outlives the loss of one frame */
 
 /* One whose last reason to pause has just gone may still find that its lease is over. */
 bool site_host_runs(const struct relation *relation)
@@ -176,7 +177,8 @@ RT_BLOCKS static void catch_up(void *context)
     struct relation *relation = context;
     struct site_survey survey;
     if (open_site(relation) && site_is_active(relation->site)) {
-        (void)!site_survey(relation->site, UINT32_MAX, &survey);
+        (void)!site_survey_until(relation->site, UINT32_MAX,
+                                 rt_now(relation->service->rt) + CATCH_UP_NS, &survey);
     }
 }
 

@@ -10,7 +10,8 @@ static bool listen_to_hypervisor(struct vms_service *service);
 
 size_t vms_bytes(const struct vms_settings *settings)
 {
-    size_t bytes = sizeof(struct vms_service) + settings->count * sizeof(struct vms_vm);
+    size_t bytes = sizeof(struct vms_service) + settings->count * sizeof(struct vms_vm) +
+                   settings->spare_count * sizeof(struct rt_disk *);
     for (uint32_t i = 0; i < settings->count; i++) {
         bytes += settings->vms[i]->awaits_authority ? 0 : sizeof(struct lone_vm);
     }

@@ -164,6 +164,19 @@ RT_BLOCKS static const char *await_power_here(void *context, enum vms_power powe
     return vms_instance(vm) != NULL ? NULL : REASON(STALLED, "the VM did not boot");
 }
 
+/* E3 */
+RT_BLOCKS static enum rt_error await_commit_here(void *context, rt_time deadline)
+{
+    struct vms_vm *vm = context;
+    while (vm->settings->starts_with_host && vms_store_entry(vm) != RT_OK) {
+        struct rt *rt = vm->service->rt;
+        if (rt_sleep_until(rt, rt_now(rt) + (VMS_S / 10)) != RT_OK || rt_now(rt) >= deadline) {
+            return RT_TIMED_OUT;
+        }
+    }
+    return RT_OK;
+}
+
 static bool yes(void *context)
 {
     (void)context;
@@ -185,6 +198,7 @@ const struct vms_authority vms_node_authority = {
     .owns = yes,
     .set_power = set_power_here,
     .await_power = await_power_here,
+    .await_commit = await_commit_here,
     .admit = yes_to,
     .lend = yes,
     .take_back = do_nothing,

@@ -231,6 +231,10 @@ void vms_open_entries(struct vms_service *service)
                                   own->stop_action == VMS_STOP_SAVE || own->limits.maximum > 0;
         }
     }
+    service->spares = (struct rt_disk **)next;
+    for (uint32_t i = 0; i < service->settings->spare_count; i++) {
+        service->spares[i] = NULL;
+    }
     if (!vms_recall(service)) { /* the migration service tries again, too */
         (void)spawn_detached(service->rt, "vms-recall", recall_later, service);
     }

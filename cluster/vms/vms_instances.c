@@ -180,6 +180,9 @@ bool vms_replace(struct vms_vm *vm, struct rt_vm *instance)
     }
     layout_apply(vm->service->storage, vm->settings->name); /* the state may be older */
     rt_vm_announce(rt, instance, &vm->settings->announcement);
+    if (vm->lone != NULL) { /* until the store works */
+        (void)!vms_await_commit(vm, RT_FOREVER);
+    }
     return true;
 }
 

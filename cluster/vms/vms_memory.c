@@ -10,7 +10,7 @@
 
 struct area {
     struct scsi_medium medium;
-    struct rt_disk *disk;     /* NULL: it is on a LUN */
+    struct rt_disk *disk;     /* NULL: it is on a LUN, or on a spare disk */
     struct scsi_medium whole; /* of a spare disk */
     uint64_t first_sector;
 };
@@ -48,6 +48,21 @@ static uint64_t first_gap(const struct vms_vm *vm, uint32_t disk)
     return start;
 }
 
+/* Another task may have opened it meanwhile. */
+RT_BLOCKS static bool open_spare(const struct vms_service *service, uint32_t index,
+                                 struct scsi_medium *out)
+{
+    struct rt_disk *disk = NULL;
+    if (service->spares[index] == NULL &&
+        rt_disk_open(service->rt, service->settings->spare_disks[index], &disk) == RT_OK) {
+        service->spares[index] = disk;
+    }
+    if (service->spares[index] != NULL) {
+        *out = scsi_medium_of_disk(service->rt, service->spares[index], true);
+    }
+    return service->spares[index] != NULL;
+}
+
 bool vms_find_area(struct vms_vm *vm)
 {
     const struct vms_settings *settings = vm->service->settings;
@@ -57,14 +72,13 @@ bool vms_find_area(struct vms_vm *vm)
     entry->area_disk = 0;
     vm->lone->is_saving = vms_saves_to_lun(vm) || vm->saved_disk != NULL;
     for (uint32_t i = 0; i < settings->spare_count && !vm->lone->is_saving; i++) {
-        struct rt_disk *disk = NULL;
-        if (rt_disk_open(rt, settings->spare_disks[i], &disk) != RT_OK) {
+        struct scsi_medium whole;
+        if (!open_spare(vm->service, i, &whole)) {
             continue;
         }
-        uint64_t sectors = scsi_medium_of_disk(rt, disk, true).info.sectors;
-        rt_disk_close(rt, disk);
         entry->area_sector = first_gap(vm, i + 1);
-        vm->lone->is_saving = entry->area_sector + vm->settings->saved_sectors <= sectors;
+        vm->lone->is_saving =
+            entry->area_sector + vm->settings->saved_sectors <= whole.info.sectors;
         entry->area_disk = vm->lone->is_saving ? i + 1 : 0;
     }
     return vm->lone->is_saving;
@@ -95,20 +109,19 @@ RT_BLOCKS static enum rt_error open_area(const struct vms_vm *vm, struct area *a
     }
     const struct vms_settings *settings = vm->service->settings;
     uint32_t spare = vm->lone != NULL ? vm->lone->entry.area_disk : 0;
-    const char *name = spare > 0 && spare <= settings->spare_count
-                           ? settings->spare_disks[spare - 1]
-                           : vm->saved_disk;
-    if (name == NULL || rt_disk_open(rt, name, &area->disk) != RT_OK) {
-        return RT_NOT_FOUND;
-    }
-    area->medium = scsi_medium_of_disk(rt, area->disk, true);
-    if (name != vm->saved_disk) {
-        area->whole = area->medium;
+    if (spare > 0 && spare <= settings->spare_count &&
+        open_spare(vm->service, spare - 1, &area->whole)) {
         area->first_sector = vm->lone->entry.area_sector;
+        area->medium = area->whole;
         area->medium.run = run_in_part;
         area->medium.context = area;
         area->medium.info.sectors = vm->settings->saved_sectors;
+        return RT_OK;
     }
+    if (vm->saved_disk == NULL || rt_disk_open(rt, vm->saved_disk, &area->disk) != RT_OK) {
+        return RT_NOT_FOUND;
+    }
+    area->medium = scsi_medium_of_disk(rt, area->disk, true);
     return RT_OK;
 }
 
@@ -143,7 +156,9 @@ void vms_regain_disks(struct vms_vm *vm, struct rt_vm *instance)
 
 static uint32_t logins_of(const struct area *area)
 {
-    return area->disk == NULL ? storage_saved_logins(&area->medium) : 0;
+    return area->disk == NULL && area->medium.run != run_in_part
+               ? storage_saved_logins(&area->medium)
+               : 0;
 }
 
 /* An array that has restarted meanwhile has lost its cache, so the VM is saved again. */

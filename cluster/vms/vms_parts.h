@@ -62,6 +62,8 @@ struct vms_vm {
 struct vms_service {
     struct rt *rt;
     const struct vms_settings *settings;
+    struct rt_disk *
+        *spares;        /* each stays open from its first use, for it can be opened only once */
     bool is_recalled;   /* E1 */
     bool has_booted;    /* vms_start_with_host */
     bool is_stopping;   /* vms_stop_host */

@@ -9,6 +9,7 @@
 #include "testbed/report/name_list.h"
 #include "testbed/report/teller.h"
 #include "testbed/run/drain_plan.h"
+#include "testbed/run/vm_orders.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_vms.h"
 #include "testbed/world/world_layouts.h"
@@ -297,6 +298,9 @@ static void say_lone_latecomers(struct timeline_item *item)
                 item, item->state, vm,
                 has_left ? REASON(OVERTAKEN, "it had moved, but came back during the drain")
                          : REASON(OVERTAKEN, "it came to run there during the drain"));
+        } else if (!move->fired && world_home_of_vm(world, vm) == host &&
+                   vm_is_starting(world, vm)) {
+            drain_plan_say_stays(item, item->state, vm, REASON(OVERTAKEN, "it is being started"));
         } else if (!move->fired && world_runs_second_instance(world, host, vm)) {
             drain_plan_say_stays(item, item->state, vm,
                                  REASON(WRONG_STATE, "it runs twice since its failover"));
@@ -607,7 +611,7 @@ static void tell_drain(const struct teller *teller, uint32_t item)
 const struct action action_drain = {
     .word = "drain",
     .common_properties = &order_cause_properties,
-    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_PAUSES_NODE,
+    .traits = ACTION_USES_SETTINGS | ACTION_KEEPS_VMS_RUNNING | ACTION_PAUSES_NODE,
     .meaning = "Migrate all VMs off a node.",
     .map = &drain_map,
     .declare = layout_rules_drain,
@@ -621,7 +625,8 @@ const struct action action_drain = {
 const struct action action_return = {
     .word = "return",
     .common_properties = &order_cause_properties,
-    .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_AWAITS_REJOIN | ACTION_RESUMES_NODE,
+    .traits = ACTION_USES_SETTINGS | ACTION_KEEPS_VMS_RUNNING | ACTION_AWAITS_REJOIN |
+              ACTION_RESUMES_NODE,
     .meaning = "Migrate the VMs of a drain back.",
     .map = &return_map,
     .declare = layout_rules_drain,

@@ -219,7 +219,7 @@ static void tell(const struct teller *teller, uint32_t item)
 
 const struct action action_fail_over = {
     .word = "fail-over",
-    .traits = ACTION_OF_REPLICA,
+    .traits = ACTION_USES_SETTINGS | ACTION_OF_REPLICA,
     .meaning = "Stop a VM and start it elsewhere.",
     .map = &map,
     .check = check,

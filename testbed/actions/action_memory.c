@@ -61,6 +61,23 @@ static void start_set(struct timeline_item *item)
     }
 }
 
+/* Nobody waits for these, so a site that is down keeps its limits. */
+static void tell_replicas(struct timeline_item *item, struct stored_order order)
+{
+    struct world *world = item->timeline->world;
+    uint32_t own = scenario_site_of(world->scenario, order.vm, order.host);
+    for (uint32_t i = 0; i < world->scenario->vms[order.vm].replica.site_count; i++) {
+        uint32_t node = world->replicas[order.vm].sites[i].node;
+        if (i != own) {
+            struct given_order *given = arena_alloc(&world->arena, sizeof *given);
+            order.host = (uint16_t)node;
+            order.in_cluster = world_is_group(world, node, order.vm);
+            *given = (struct given_order){.order = order, .node = node};
+            given_order_start(item, given);
+        }
+    }
+}
+
 /* A host that has handed the VM over meanwhile refuses, and the next one is asked. */
 static void follow_set(struct timeline_item *item)
 {
@@ -71,9 +88,12 @@ static void follow_set(struct timeline_item *item)
     if (given->result.outcome == OUTCOME_REFUSED && given->result.cause == CAUSE_OVERTAKEN &&
         keeper_of(item) != given->node) {
         start_set(item);
-    } else {
-        timeline_say_end(item, given->result);
+        return;
     }
+    if (!given_order_has_failed(given)) {
+        tell_replicas(item, given->order);
+    }
+    timeline_say_end(item, given->result);
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -85,7 +105,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_set_memory = {
     .word = "set-memory",
-    .traits = ACTION_KEEPS_VMS_RUNNING,
+    .traits = ACTION_CHANGES_SETTINGS | ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Change a VM's dynamic memory settings.",
     .map = &schema_set_memory,
     .check = check_set,

@@ -358,7 +358,7 @@ static void tell(const struct teller *teller, uint32_t item)
 
 const struct action action_patch = {
     .word = "patch",
-    .traits = ACTION_SHUTS_DOWN | ACTION_SWITCHES_POWER,
+    .traits = ACTION_USES_SETTINGS | ACTION_SHUTS_DOWN | ACTION_SWITCHES_POWER,
     .meaning = "Drain, reboot and refill each node of a cluster in turn.",
     .map = &map,
     .check = check,

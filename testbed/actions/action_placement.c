@@ -159,7 +159,7 @@ static const struct schema_map move_map = {
 const struct action action_move_vm = {
     CLUSTER_ORDER_ACTION,
     .word = "move-vm",
-    .traits = ACTION_KEEPS_VMS_RUNNING,
+    .traits = ACTION_USES_SETTINGS | ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Migrate a VM to where its cluster finds best.",
     .map = &move_map,
     .check = check_vm,
@@ -203,7 +203,7 @@ static const struct schema_map prefer_map = {
 const struct action action_prefer = {
     CLUSTER_ORDER_ACTION,
     .word = "prefer",
-    .traits = ACTION_KEEPS_VMS_RUNNING,
+    .traits = ACTION_CHANGES_SETTINGS | ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Change the preferred owners of a VM.",
     .map = &prefer_map,
     .check = check_vm,

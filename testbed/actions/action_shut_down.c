@@ -83,7 +83,8 @@ static void subject(struct report_text *text, const struct scenario *scenario,
 
 const struct action action_shut_down = {
     .word = ACTION_SHUT_DOWN,
-    .traits = ACTION_SHUTS_DOWN | ACTION_SWITCHES_POWER | ACTION_AWAITS_REJOIN,
+    .traits =
+        ACTION_USES_SETTINGS | ACTION_SHUTS_DOWN | ACTION_SWITCHES_POWER | ACTION_AWAITS_REJOIN,
     .meaning = "Shut down or reboot a node or a cluster in order.",
     .map = &map,
     .check = check,

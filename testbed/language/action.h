@@ -22,7 +22,7 @@ struct timeline_item; /* testbed/run/timeline_item.h */
 struct teller;        /* testbed/report/teller.h */
 struct report_text;   /* words/report_text.h */
 
-/* What oracles and the fuzzer need to know of an action. */
+/* What the timeline, oracles and the fuzzer need to know of an action. */
 enum action_trait {
     ACTION_KEEPS_VMS_RUNNING = 1 << 0, /* it stops no VM and fails no request */
     ACTION_HARM_LASTS = 1 << 1,        /* beyond its end, unless it says for how long */
@@ -40,6 +40,8 @@ enum action_trait {
     ACTION_PAUSES_NODE = 1 << 13,      /* in its cluster */
     ACTION_RESUMES_NODE = 1 << 14,     /* likewise */
     ACTION_EVICTS = 1 << 15,
+    ACTION_CHANGES_SETTINGS = 1 << 16, /* of a VM */
+    ACTION_USES_SETTINGS = 1 << 17,    /* it places or starts VMs by them */
 };
 
 struct action {

@@ -309,6 +309,9 @@ static void follow_cluster(struct given_order *given)
 {
     const struct world *world = given->item->timeline->world;
     const struct machine *host = world->nodes[given->order.host].machine;
+    if (sim_now(world->sim) < given->item->fired_at + given->order.mode.for_ns) {
+        return; /* nothing is due while a timed mode lasts */
+    }
     uint32_t contact = world_groups_contact(world, given->order.host);
     bool lacks_quorum = contact == SIM_NONE || !world_has_quorum(world, contact);
     bool lacks_memory = given->order.kind == ORDER_DRAIN &&

@@ -269,11 +269,37 @@ static void look(void *context)
 
 /* ---- firing ---------------------------------------------------------------------------------------------------------------------- */
 
+#define SETTINGS_LOOK_NS SIM_MS
+#define SETTINGS_WAIT_NS (10 * SIM_S)
+
+/* An administrator who changes a VM's settings and uses them at the same instant waits in between. */
+static bool awaits_settings(const struct timeline_item *item)
+{
+    const struct scenario_item *own = timeline_scenario_item(item);
+    sim_time due = sim_now(item->timeline->world->sim) - item->waited_ns;
+    bool starts_vm = own->kind == SCENARIO_POWER && own->action.power.verb == SCENARIO_POWER_ON &&
+                     timeline_vm_of(own) != SIM_NONE;
+    if (item->waited_ns >= SETTINGS_WAIT_NS ||
+        !(starts_vm || action_has(own, ACTION_USES_SETTINGS))) {
+        return false;
+    }
+    const struct timeline_item *other = item->timeline->fired;
+    while (other != NULL && (other->ended || other->fired_at != due ||
+                             !action_has(timeline_scenario_item(other), ACTION_CHANGES_SETTINGS))) {
+        other = other->next_fired;
+    }
+    return other != NULL;
+}
+
 static void on_item(void *context)
 {
     struct timeline_item *item = context;
     if (item->fired) {
         timeline_row(item)->wake(item);
+    } else if (awaits_settings(item)) {
+        struct sim *sim = item->timeline->world->sim;
+        item->waited_ns += SETTINGS_LOOK_NS;
+        sim_event_arm(sim, item->event, sim_now(sim) + SETTINGS_LOOK_NS);
     } else {
         timeline_fire(item);
     }

@@ -28,6 +28,7 @@ struct timeline_item {
     bool is_owned;   /* a migration whose target has become the owner */
     enum truth was;
     sim_time fired_at;
+    sim_time waited_ns;     /* for a change of settings, before it fired */
     uint64_t cause;         /* id of its RUN_ACTION_STARTS */
     uint64_t trigger;       /* of what made its condition true; 0: the clock */
     uint32_t target;        /* the node that has the order */

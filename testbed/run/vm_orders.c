@@ -8,6 +8,7 @@
 #include "testbed/world/service_groups.h"
 #include "testbed/world/stand_in.h"
 #include "testbed/world/world_layouts.h"
+#include "testbed/world/world_replicas.h"
 #include "words/power_state.h"
 
 #include <stdio.h>
@@ -223,6 +224,11 @@ struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order orde
 {
     struct world *world = driver->world;
     uint32_t home = world_home_of_vm(world, order.vm), host = world_node_of_vm(world, order.vm);
+    const struct scenario_vm *vm = &world->scenario->vms[order.vm];
+    if (vm->starts_with_node && vm->replica.site_count > 0 &&
+        scenario_site_of(world->scenario, order.vm, home) != world->replicas[order.vm].primary) {
+        home = world_owner_of_vm(world, order.vm); /* a former primary has started it since */
+    }
     order.delivery = delivery_begin(world, &driver->last_order_id, ORDER_PATIENCE_NS);
     order.is_for_cluster = (order.verb == VMS_ORDER_ON || order.verb == VMS_ORDER_OFF) &&
                            world_is_group(world, home, order.vm);
@@ -296,11 +302,22 @@ bool vm_order_result(const struct vm_order *order, struct result *out)
             world, OUTCOME_IN_DOUBT,
             REASON(NODE_DOWN, "the VM is being handed over, and the other node may start it"));
     }
+    uint32_t unaware =
+        order->verb == VMS_ORDER_OFF ? world_unaware_host(world, order->vm) : SIM_NONE;
+    if (out->outcome == OUTCOME_SUCCEEDED && unaware != SIM_NONE) {
+        *out = timeline_result(
+            world, OUTCOME_IN_DOUBT,
+            REASON(UNREACHABLE, "%s has not heard of the failover, and may run the VM"),
+            world->nodes[unaware].name);
+    } else if (out->outcome == OUTCOME_FAILED && order->other != NULL) { /* the target has acted */
+        *out = timeline_result(world, OUTCOME_IN_DOUBT, "%s",
+                               timeline_reason(world, out->cause, result_detail(*out)));
+    }
     return out->outcome != OUTCOME_SUCCEEDED || order->other == NULL ||
            result_at_node(order->other, out);
 }
 
-static bool is_starting(const struct world *world, uint32_t vm)
+bool vm_is_starting(const struct world *world, uint32_t vm)
 {
     uint32_t home = world_home_of_vm(world, vm);
     const struct vms_vm *record = world_vm_record(world, home, vm);
@@ -316,7 +333,7 @@ void vm_crash(struct fault_driver *driver, uint32_t vm, uint64_t cause)
         uint64_t before = say_off(driver, vm, cause);
         world_crash_guest(instance);
         (void)sim_because(world->sim, before);
-    } else if (is_starting(world, vm)) {
+    } else if (vm_is_starting(world, vm)) {
         (void)give_to(driver, (struct vm_order){.verb = VMS_ORDER_OFF, .vm = vm, .cause = cause},
                       world_home_of_vm(world, vm));
     }
@@ -324,5 +341,5 @@ void vm_crash(struct fault_driver *driver, uint32_t vm, uint64_t cause)
 
 bool vm_is_on(struct world *world, uint32_t vm)
 {
-    return vm_world_current(&world->vms, &world->vm_specs[vm]) != NULL || is_starting(world, vm);
+    return vm_world_current(&world->vms, &world->vm_specs[vm]) != NULL || vm_is_starting(world, vm);
 }

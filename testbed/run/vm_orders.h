@@ -47,4 +47,7 @@ void vm_crash(struct fault_driver *driver, uint32_t vm, uint64_t cause);
 /* Whether such a crash would hit anything. */
 bool vm_is_on(struct world *world, uint32_t vm);
 
+/* Whether its lone host is at work on a start. */
+bool vm_is_starting(const struct world *world, uint32_t vm);
+
 #endif

@@ -303,6 +303,7 @@ static void take_sighting(struct world *world, const void *data)
     struct world_replica *replica = &world->replicas[values[0]];
     struct world_site *site = &replica->sites[values[1]];
     replica_witness_hear(replica->witness, kind, values, sighting->text);
+    site->has_yielded |= kind == REPLICA_LOCKED;
     if (kind == REPLICA_OPENED) {
         site->node = (uint32_t)(sighting->node - world->nodes);
     } else if (kind == REPLICA_STATUS) {
@@ -316,6 +317,7 @@ static void take_sighting(struct world *world, const void *data)
             replica_losses_is_overtaken(replica->losses, values[2])) {
             take_life(replica, primary, false);
         }
+        replica->sites[replica->primary].has_yielded = false;
     } else if (kind == REPLICA_LOCKED && values[2] == 0) {
         take_yield(replica, (uint32_t)values[1], (uint32_t)values[4]);
     } else if (kind == REPLICA_EXPORTED) {
@@ -338,4 +340,18 @@ void world_observe_replica(void *context, enum replica_record kind, const int64_
     (void)snprintf(sighting.text, sizeof sighting.text, "%s", text != NULL ? text : "");
     world_show(sighting.node->world, reads ? WORLD_WITH_DISKS : WORLD_AT_REST, take_sighting,
                &sighting, sizeof sighting);
+}
+
+uint32_t world_unaware_host(const struct world *world, uint32_t vm)
+{
+    const struct scenario_vm *own = &world->scenario->vms[vm];
+    for (uint32_t i = 0; own->starts_with_node && i < own->replica.site_count; i++) {
+        const struct world_site *site = &world->replicas[vm].sites[i];
+        if (i != world->replicas[vm].primary && (i == 0 || site->has_failover) &&
+            !site->has_yielded &&
+            scenario_vm_on(world->scenario, vm, site->node)->cluster == SIM_NONE) {
+            return site->node;
+        }
+    }
+    return SIM_NONE;
 }

@@ -22,6 +22,7 @@ struct world_replica {
         uint32_t to;       /* the site that it sends to, or REPLICA_NO_SITE */
         uint32_t life;     /* the highest in which the VM has started there */
         bool pending;      /* a failover to it has yet to be completed */
+        bool has_yielded;  /* to another site, since it last was the primary */
         bool has_failover; /* there was one, and the last is not cancelled */
     } sites[REPLICA_SITES_MAX];
     struct machine *media_power;
@@ -62,5 +63,9 @@ void replica_witness_end_era(struct replica_witness *witness, uint32_t site);
 /* Before `primary` and `former` change with the record. */
 void replica_witness_hear(struct replica_witness *witness, enum replica_record kind,
                           const int64_t *values, const char *text);
+
+/* A lone host at a former primary that has not heard of the failover, and so would start the VM when it
+ * boots; or SIM_NONE. */
+uint32_t world_unaware_host(const struct world *world, uint32_t vm);
 
 #endif

@@ -39,9 +39,9 @@ if has_program "$B/orrery-viz"; then
     expect_exit 0 "$B/orrery-viz" "$recording" --contact-sheet "$scratch/drain.png"
 fi
 
-# The cluster may have committed what a member had proposed before it crashed.
+# The cluster may have committed what a member had proposed before it crashed, so the next member is asked.
 "$orrery" run tests/data/real/power-in-doubt.yaml --real >"$scratch/out" 2>&1
-expect_said 'but the result is unknown'
+expect_said 'the order was still waiting'
 
 # What nobody counts is unknown, not 0.
 sed 's/^expect: .*/expect: [lan.drops == 0, move.timeouts == 0]/' tests/data/real/move.yaml >"$scratch/counts.yaml"
