@@ -69,6 +69,7 @@ enum order_outcome {
 #define REASON_QUOTE(number) #number
 #define REASON_MARK(number)  REASON_LEAD REASON_QUOTE(number) ":"
 /* A string literal. The selection keeps a cause that does not exist from compiling. */
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): literals are joined */
 #define REASON(cause, sentence) _Generic(CAUSE_##cause, int : REASON_MARK(CAUSE_##cause) sentence)
 
 /* What stands for every sentence in a test of C1. */
