@@ -136,6 +136,7 @@ char *format_reason(char *out, size_t capacity, uint32_t cause, const char *sent
 const char *format_error_reason(enum rt_error error)
 {
 #define TEXT(name, text) REASON(OF_##name, text),
+    /* NOLINTNEXTLINE(bugprone-suspicious-missing-comma): REASON joins literals */
     static const char *const reasons[RT_ERROR_COUNT] = {RT_ERRORS(TEXT)};
 #undef TEXT
     return reasons[error];

@@ -19,6 +19,7 @@ enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt
 {
     static const char *const phrases[RT_ERROR_COUNT] = {
         [RT_NO_SPACE] = REASON(NO_SPACE, "is full"),
+        /* NOLINTNEXTLINE(bugprone-suspicious-missing-comma): REASON joins literals */
         [RT_TIMED_OUT] = REASON(STORAGE_TIMEOUT, "did not answer in time"),
         [RT_MEDIUM] = REASON(IO_ERROR, "reported a medium error"),
         [RT_IN_USE] = REASON(BUSY, "is in use by a migration or a backup"),
