@@ -83,7 +83,7 @@ static uint32_t compare_plans(const char *path, uint32_t stride)
         const struct draft *drafts[PLANS_MAX];
         uint32_t all = 0;
         const struct draft *const *listed = schedule_round(forked.schedule, &all);
-        struct trial_plans plans = {&one_world, &rules, drafts, no_parents, PLANS_MAX};
+        struct trial_plans plans = {&one_world, &rules, drafts, no_parents, PLANS_MAX, false};
         struct trial_batch batch = {
             .sketch = &sketch, .plans = &plans, .done = note, .context = &forked};
         for (uint32_t i = 0; i < all; i++) {
