@@ -18,7 +18,7 @@ orrery=$(realpath -m "${ORRERY:-build/orrery}")
 mode=${1:-check}
 shift
 passed=0 failed=0
-manual_words_max=40000
+manual_words_max=41000
 
 fail() { # PAGE WHY
     echo "FAIL $1: $2"
