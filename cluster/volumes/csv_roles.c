@@ -226,6 +226,9 @@ static uint32_t cost_of(const struct csv_volume *volume, uint32_t member)
 
 uint32_t csv_best_successor(const struct csv_volume *volume)
 {
+    if (RT_PLANTED(no_new_coordinator) && volume->role.owner != MEMBER_NONE) {
+        return MEMBER_NONE;
+    }
     uint32_t best = MEMBER_NONE, fewest = UINT32_MAX;
     for (uint32_t member = 0; member < volume->service->member_count; member++) {
         uint32_t count = cost_of(volume, member);
@@ -253,9 +256,6 @@ static bool needs_another_owner(const struct csv_volume *volume)
 {
     const struct csv_service *service = volume->service;
     const struct csv_role *role = &volume->role;
-    if (RT_PLANTED(no_new_coordinator) && role->owner != MEMBER_NONE) {
-        return false;
-    }
     return !csv_can_coordinate(volume, role->owner) ||
            (is_last_resort(service, role->owner) && role->backup == CSV_NO_BACKUP &&
             role->chosen_for != csv_topology(service) &&

@@ -28,6 +28,7 @@
 /* A disk counts as used if its guest makes a request so often. */
 #define REQUEST_GAP_NS   (30 * SIM_S)
 #define UNPACED_PER_HOUR 36000 /* at least */
+#define CLOCK_MARGIN_NS  (5 * QUANTITY_HOUR_NS)
 /* A node gives up a command that gets no answer, and a pool a drive, after so long. */
 #define COMMAND_NS (30 * SIM_S)
 /* For a new login, a takeover, and the requests that have queued up. */
@@ -365,6 +366,36 @@ static void demand_disks(struct demands *d, uint32_t vm)
     }
 }
 
+/* By a margin, for faults step the clocks. */
+static bool is_open(const struct scenario_resync *window, sim_time time_of_day)
+{
+    sim_time into =
+        (((time_of_day - window->from_ns) % SCENARIO_DAY_NS) + SCENARIO_DAY_NS) % SCENARIO_DAY_NS;
+    return window->for_ns >= SCENARIO_DAY_NS ||
+           (into >= CLOCK_MARGIN_NS && into + CLOCK_MARGIN_NS < window->for_ns);
+}
+
+/* Whether an order or a setting explains a state in which nothing is sent. */
+static bool is_replica_held(const struct situation *s, uint32_t index, enum replica_state state)
+{
+    const struct scenario_vm *own = &s->scenario->vms[index];
+    const struct situation_vm *vm = &s->vms[index];
+    bool may_be_halted = vm->was_paused_as_replica || (own->layout != NULL && vm->was_ordered);
+    switch (state) {
+    case REPLICA_STATE_RESYNC_REQUIRED:
+        return may_be_halted || own->replica.resync.start == SCENARIO_RESYNC_MANUAL ||
+               !is_open(&own->replica.resync,
+                        s->now + s->scenario->nodes[vm->node].clock.offset_ns);
+    case REPLICA_STATE_WAITING:
+        return may_be_halted || own->replica.first_copy.source != NULL;
+    case REPLICA_STATE_ERROR:
+        return may_be_halted;
+    default:
+        return vm->was_ordered &&
+               (state == REPLICA_STATE_PAUSED || state >= REPLICA_STATE_RESYNC_PAUSED);
+    }
+}
+
 static void demand_replica(struct demands *d, uint32_t vm, const struct judge_replica *seen)
 {
     const struct situation *s = d->situation;
@@ -375,27 +406,24 @@ static void demand_replica(struct demands *d, uint32_t vm, const struct judge_re
         return;
     }
     enum replica_state state = judge_replica_status(seen, 0, s->now).state;
-    bool is_held =
-        state == REPLICA_STATE_RESYNC_REQUIRED
-            ? replica->resync.start == SCENARIO_RESYNC_MANUAL || replica->resync.for_ns > 0
-        : state == REPLICA_STATE_WAITING ? replica->first_copy.source != NULL
-        : state == REPLICA_STATE_ERROR
-            ? own->layout != NULL && s->vms[vm].was_ordered
-            : s->vms[vm].was_ordered &&
-                  (state == REPLICA_STATE_PAUSED || state >= REPLICA_STATE_RESYNC_PAUSED);
     const struct judge_leg *leg = &seen->legs[0];
     int64_t pending = (int64_t)(leg->pending_max >> 10) / s->scenario->divisor;
     sim_time longer = (3 * replica->second.every_ns) +
                       calm_time_to_write(s->scenario, pending, replica->rate_bps);
-    if (state != REPLICA_STATE_REPLICATING || leg->first_copy > 0 || leg->resyncs > 0) {
+    int64_t transfers = s->scenario->nodes[s->vms[vm].node].replica.max_transfers;
+    bool may_queue = transfers > 0 && s->scenario->standby_count > transfers;
+    bool is_idle = state == REPLICA_STATE_REPLICATING ||
+                   (state == REPLICA_STATE_RESYNC_REQUIRED && !may_queue);
+    if (!is_idle || leg->first_copy > 0 || leg->resyncs > 0) {
         longer += later(replica->first_copy.takes_ns, 0) +
                   calm_time_to_copy(s->scenario, vm, replica->rate_bps) +
                   calm_time_to_copy(s->scenario, vm, replica->first_copy.rate_bps);
     }
     demands_miss(
         d,
-        is_held ? EXCUSE_HELD_BACK
-                : either(either(situation_replica_obstacle(s, vm), excuse_of_vm(s, vm)), s->doubt),
+        is_replica_held(s, vm, state)
+            ? EXCUSE_HELD_BACK
+            : either(either(situation_replica_obstacle(s, vm), excuse_of_vm(s, vm)), s->doubt),
         longer, "no changes of %s reach its replica", own->name);
 }
 

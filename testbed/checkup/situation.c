@@ -221,6 +221,14 @@ static void override(void *context, struct scenario_part part)
     }
 }
 
+static void change_members(void *context, struct scenario_part node)
+{
+    struct situation *s = context;
+    if (node.kind == SCENARIO_NODE && s->scenario->nodes[node.index].cluster != SIM_NONE) {
+        s->clusters[s->scenario->nodes[node.index].cluster].was_changed = true;
+    }
+}
+
 static void lose_file(struct situation *s, const char *path)
 {
     for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
@@ -243,6 +251,8 @@ static void read_order(struct situation *s, const struct scenario_item *item,
         action_is(item, force_luns) || item->kind == SCENARIO_FORCE_RESUME ||
         strcmp(order_terms_text(item, "how"), "unplanned") == 0) {
         order_terms_parts(item, override, s);
+    } else if (action_has(item, ACTION_EVICTS) || action_is(item, join)) {
+        order_terms_parts(item, change_members, s);
     } else if (action_is(item, delete_file) || action_is(item, rename_file)) {
         lose_file(s, order_terms_text(item, "path"));
     }
@@ -251,6 +261,8 @@ static void read_order(struct situation *s, const struct scenario_item *item,
     }
     struct situation_vm *vm = &s->vms[index];
     vm->was_ordered = true;
+    vm->was_paused_as_replica |=
+        action_is(item, replicate) && strcmp(order_terms_text(item, "do"), "pause") == 0;
     if (action_has(item, ACTION_REVERTS_DISKS) ||
         (action_has(item, ACTION_OF_REPLICA) && vm->at_site->replica.site_count > 0)) {
         vm->stopped_at = later(vm->stopped_at, seen->ended_at);
@@ -361,7 +373,10 @@ static void read_cluster(struct situation *s, uint32_t index, bool is_foreseen)
             part.kind == SCENARIO_VM ? s->vms[part.index].runs : spare_is_up(&s->spare, part);
     }
     own->members = spare_members(&s->spare, cluster);
-    own->keeps_quorum = can_start && spare_keeps_quorum(&s->spare, cluster);
+    /* A node that joins has its vote only once the others have committed that. */
+    bool has_its_votes = !own->was_changed || s->spare.count == 0 ||
+                         (s->spare.was_whole && (is_foreseen || s->health->whole_at > 0));
+    own->keeps_quorum = can_start && has_its_votes && spare_keeps_quorum(&s->spare, cluster);
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         has_quorum &=
             judge_cluster(s->judge, index)->members[i].quorum == ((own->members >> i & 1U) != 0);

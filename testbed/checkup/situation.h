@@ -12,7 +12,7 @@
 struct situation_vm {
     const struct scenario_vm *at_site; /* that is its primary now */
     uint32_t node;                     /* that has it, or had it last */
-    bool runs, is_wanted;
+    bool runs, is_wanted, was_paused_as_replica;
     bool was_ordered; /* to do anything but migrate */
     sim_time started_at,
         stopped_at;      /* the latest order that switched it on, and that may have left it off */
@@ -22,6 +22,7 @@ struct situation_vm {
 
 struct situation_cluster {
     uint32_t members;
+    bool was_changed;  /* a node was evicted or has joined */
     bool keeps_quorum; /* as promised */
     bool works;        /* so, or in fact */
     enum excuse doubt;

@@ -58,6 +58,10 @@ static const struct {
      EXCUSE_NONE},
     {"two hosts die", office, FAULT("machine: [node1, node2], crash: true") CHECKUP,
      EXCUSE_NO_QUORUM},
+    {"a host hangs before another has its vote", office,
+     AT("5s", "evict: node2") FAULT("machine: node1, freeze: true") AT("11s", "join: node2")
+         CHECKUP,
+     EXCUSE_NO_QUORUM},
     {"the only owner dies", office, FAULT("machine: node3, crash: true") CHECKUP, EXCUSE_NO_HOST},
     {"the array dies", office, FAULT("machine: array, crash: true") CHECKUP, EXCUSE_NO_STORAGE},
     {"the replica's host dies", office, FAULT("machine: shop2, crash: true") CHECKUP,
