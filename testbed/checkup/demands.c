@@ -407,7 +407,9 @@ static void demand_replica(struct demands *d, uint32_t vm, const struct judge_re
     }
     enum replica_state state = judge_replica_status(seen, 0, s->now).state;
     const struct judge_leg *leg = &seen->legs[0];
-    int64_t pending = (int64_t)(leg->pending_max >> 10) / s->scenario->divisor;
+    int64_t pending = state == REPLICA_STATE_RESYNC_REQUIRED
+                          ? 0
+                          : (int64_t)(leg->pending_max >> 10) / s->scenario->divisor;
     sim_time longer = (3 * replica->second.every_ns) +
                       calm_time_to_write(s->scenario, pending, replica->rate_bps);
     int64_t transfers = s->scenario->nodes[s->vms[vm].node].replica.max_transfers;

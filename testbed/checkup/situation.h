@@ -51,6 +51,8 @@ void situation_close(struct situation *s);
 
 /* Until then all may look well, because leases last and answers are on their way. */
 sim_time situation_noticed_at(const struct situation *s);
+/* Whether a disk under the place has lost or changed data without saying so. */
+bool situation_has_lied(const struct situation *s, struct scenario_part part);
 bool situation_is_member(const struct situation *s, uint32_t node);
 /* Why the VM could not go on running on this node. */
 enum excuse situation_obstacle_on(const struct situation *s, uint32_t vm, uint32_t node);
