@@ -202,8 +202,10 @@ static void append_instruction(struct builder *b, struct x86_instruction *i, uin
     }
 }
 
-/* An instruction that is none. */
-static void append_fault(struct builder *b, x86_execute *execute, uint64_t lacks)
+/* An instruction that is none. A change to any of the `available` bytes that it could have may make it one (x86_blocks.h B1). Where
+ * segments have limits, the length also decides about #GP, and is 1. */
+static void append_fault(struct builder *b, x86_execute *execute, uint64_t lacks,
+                         uint32_t available)
 {
     struct x86_op *op = append(b,
                                &(struct x86_op){.run = x86_op_call_jump,
@@ -212,7 +214,8 @@ static void append_fault(struct builder *b, x86_execute *execute, uint64_t lacks
                                1u << X86_BUDGET_SHIFT | 1);
     op->execute = execute;
     b->ended = true;
-    b->bytes++;
+    available = (b->block->mode & (X86_MODE_FLAT | X86_MODE_64)) != 0 ? available : 1;
+    b->bytes += available < X86_INSTRUCTION_BYTES ? available : X86_INSTRUCTION_BYTES;
 }
 
 /* The last operation: on to the next block. Then what each operation costs with all behind it. */
@@ -251,10 +254,10 @@ static bool decode_next(struct x86 *cpu, struct builder *b, const struct source 
     case X86_PARSE_SHORT:
         return false;
     case X86_PARSE_LONG:
-        append_fault(b, too_long, 0);
+        append_fault(b, too_long, 0, source->available - b->bytes);
         return true;
     case X86_PARSE_UNDEFINED:
-        append_fault(b, x86_undefined, instruction.lacks);
+        append_fault(b, x86_undefined, instruction.lacks, source->available - b->bytes);
         return true;
     }
     return true;

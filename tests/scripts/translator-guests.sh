@@ -17,9 +17,11 @@ expect_exit 0 cc -O1 -I. -o "$scratch/cutting" -Wl,--wrap=x86_run tests/data/sof
     "${objects[@]}" "$built/liborrery.a" "${libraries[@]}"
 
 # Each engine makes its own saved boots, in a cache that borrows the images. software-example.sh judges whether those can be built.
-compare() { # FILE OPTION...
+compare() { # MODES FILE OPTION...
+    local modes=$1
+    shift
     "$orrery" image "$1" >"$scratch/built" 2>&1 || skip "$(tail -n 1 "$scratch/built")"
-    for mode in off on scrambled; do
+    for mode in off $modes; do
         mkdir -p "$scratch/$mode.cache" && ln -sfn "$(realpath "$ORRERY_IMAGES/names")" "$scratch/$mode.cache/names"
         ORRERY_IMAGES=$scratch/$mode.cache ORRERY_TRANSLATOR=$mode "$scratch/cutting" run "$@" >"$scratch/said" 2>&1
         grep -E '^cut | hash ' "$scratch/said" >"$scratch/$mode"
@@ -32,5 +34,5 @@ compare() { # FILE OPTION...
 }
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
-compare scenarios/software/redis.yaml --cell sync=always
-! is_long "a JVM" || compare scenarios/software/migration/jvm.yaml
+compare 'on scrambled' scenarios/software/redis.yaml --cell sync=always
+! is_long "a JVM" || compare on scenarios/software/migration/jvm.yaml

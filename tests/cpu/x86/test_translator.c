@@ -218,6 +218,7 @@ static void run_corner(const struct corner *corner, enum x86_translation engine,
     m.cpu->r[X86_EBX] = ANY_CODE_AT + corner->end_at;
     m.cpu->r[X86_ESP] = m.cpu->r[X86_EDI] = ANY_CODE_DATA + 64;
     m.cpu->r[X86_ECX] = 64;
+    x86_set_flags(m.cpu, X86_ZF, X86_ZF);
     for (uint32_t n = 0; n < 8; n++) {
         (void)x86_run(m.cpu, x86_cycles(m.cpu) + slice);
         out[0] = 31 * out[0] + x86_cycles(m.cpu);
@@ -236,6 +237,8 @@ Test(x86_translator, agrees_in_corners_wherever_a_run_ends)
         {"a string instruction whose fetch ends the run", "\xff\xe3", "\xf3\xaa\xf4", 0x1000},
         {"one that overwrites itself", "\x53\x5f\xb0\x90\xff\xe3", "\xf3\xaa\xf4", 0x800},
         {"an INC across pages that becomes a DEC", "\xff\xe3", "\xff\xc1\xff\xe5", 0xfff},
+        {"a UD2 that a store makes a BSWAP", "\xff\xe3",
+         "\x74\x02\x0f\x0b\xc6\x43\x03\xc9\x85\xdb\xeb\xf4", 0x800},
         {"a NOP that becomes a LEAVE", "\xff\xe3", "\x90\xff\xc1\xeb\xfb", 0x1000},
     };
     for (size_t i = 0; i < sizeof corners / sizeof *corners; i++) {
