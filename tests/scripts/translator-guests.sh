@@ -26,7 +26,7 @@ compare() { # MODES FILE OPTION...
         ORRERY_IMAGES=$scratch/$mode.cache ORRERY_TRANSLATOR=$mode "$scratch/cutting" run "$@" >"$scratch/said" 2>&1
         grep -E '^cut | hash ' "$scratch/said" >"$scratch/$mode"
         expect_exit 0 diff "$scratch/off" "$scratch/$mode"
-        expect_exit 0 diff -r "$scratch"/{off,$mode}.cache/boots
+        expect_exit 0 diff -r "$scratch"/{off,"$mode"}.cache/boots
         [[ $mode == off ]] || grep -q '^translated' "$scratch/said" || skip 'nothing is translated on this machine'
     done
     expect_exit 0 grep -q '^cut 60000: ' "$scratch/off"

@@ -162,7 +162,7 @@ x86_handler *x86_long_select_vector(const struct x86_instruction *instruction, s
         op->mask = x86_mask((op->form & X86_FORM_QUAD) != 0 ? 8 : 4);
         return stores ? to_general : from_general;
     }
-    if (row->reg != X86_XMM || row->rm != X86_XMM) {
+    if (row->reg != X86_XMM || row->rm != X86_XMM || (row->flags & X86_VECTOR_MASKED) != 0) {
         return NULL;
     }
     if (memory) {

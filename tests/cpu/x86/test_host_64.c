@@ -375,9 +375,9 @@ Test(x86_64, vector_instructions_do_what_the_host_does)
 
 Test(x86_64, fast_operations_do_what_plain_functions_do_however_a_run_is_cut)
 {
-    static const char *const kinds[] = {general_opcodes, "1 3 21 29 31 50-5f 81 83 89 8b 8d c7 1b6",
-                                        "38-3d 80 83-85 f6-f7",
-                                        "110-116 128-129 154-157 16c-176 17e-17f 1d4-1df 1ef 1fe"};
+    static const char *const kinds[] = {
+        general_opcodes, "1 3 21 29 31 50-5f 81 83 89 8b 8d c7 1b6", "38-3d 80 83-85 f6-f7",
+        "110-116 128-129 154-157 16c-176 17e-17f 1d4-1df 1ef 1f7 1fe"};
     static struct case_64 given, plain, fast;
     uint32_t rounds = getenv("ORRERY_TEST_LONG") != NULL ? 4000 : 200, failures = 0;
     for (uint32_t round = 0; round < rounds && failures < 30; round++) {
