@@ -416,7 +416,7 @@ static void demand_replica(struct demands *d, uint32_t vm, const struct judge_re
     bool may_queue = transfers > 0 && s->scenario->standby_count > transfers;
     bool is_idle = state == REPLICA_STATE_REPLICATING ||
                    (state == REPLICA_STATE_RESYNC_REQUIRED && !may_queue);
-    if (!is_idle || leg->first_copy > 0 || leg->resyncs > 0) {
+    if (!is_idle || leg->first_copy > 0 || leg->resync > 0) {
         longer += later(replica->first_copy.takes_ns, 0) +
                   calm_time_to_copy(s->scenario, vm, replica->rate_bps) +
                   calm_time_to_copy(s->scenario, vm, replica->first_copy.rate_bps);
