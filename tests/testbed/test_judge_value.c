@@ -64,11 +64,19 @@ static const char server_base[] =
     "images: {plain: {debian: [none]}}\n"
     "vms: {db: {node: node1, memory: 96MiB, guest: {image: plain, services: {it: {run: it}}}}}\n"
     "timeline:\n";
+#define TXN "\"process\": 0, \"f\": \"txn\", \"value\": [[\"append\", 1, 1], [\"r\", 1, [1]]]"
 static const char server[] =
     "  - {at: 0s, exec: {vm: db, run: print 1}}\n"
     "  - {at: 0s, workload: {vm: db, servers: db, for: 1s, add: 'add {value}', list: list}}\n"
     "  - {at: 2s, workload: {vm: db, servers: db, for: 1s, every: 100ms, write: 'write {value}', "
     "read: read}}\n"
+    "  - at: 0s\n"
+    "    workload:\n"
+    "      vm: db\n"
+    "      for: 1s\n"
+    "      run: |\n"
+    "        say {\"type\": \"invoke\", " TXN "}\n"
+    "        {\"type\": \"ok\", " TXN "}\n"
     "end: {at: 4s}\n";
 
 static char cache[] = "/tmp/orrery-images-XXXXXX";
