@@ -106,6 +106,10 @@ RT_BLOCKS void vms_await_entry(struct vms_vm *vm);
 /* Makes the changes so far durable, or returns an error of rt_store_put. `vm` may be NULL. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_store_entry(struct vms_vm *vm);
 
+/* Where its entry says that it lives. */
+enum vms_home { VMS_HOME_UNKNOWN, VMS_HOME_HERE, VMS_HOME_ELSEWHERE };
+enum vms_home vms_home(const struct vms_vm *vm);
+
 enum vms_hand_over {
     VMS_EXPECTED, /* its instance is being filled here */
     VMS_OWNED,

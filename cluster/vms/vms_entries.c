@@ -249,6 +249,15 @@ void vms_await_entry(struct vms_vm *vm)
 
 /* ---- hand-overs (E4) ---- */
 
+enum vms_home vms_home(const struct vms_vm *vm)
+{
+    if (vm->lone == NULL || !vm->lone->is_stored || !vm->service->is_recalled ||
+        vm->service->held_back != VMS_PROCEEDS) {
+        return VMS_HOME_UNKNOWN;
+    }
+    return vm->lone->entry.lives_here ? VMS_HOME_HERE : VMS_HOME_ELSEWHERE;
+}
+
 /* Only a VM that is on migrates, and its configuration has brought its limits. */
 static void expect(struct vms_vm *vm)
 {

@@ -95,7 +95,8 @@ static uint64_t digest_of(const struct copy *copy, uint64_t page, uint32_t crc)
 static bool is_at_primary(const struct copy *copy, uint32_t vm)
 {
     const struct scenario *scenario = copy->node->world->scenario;
-    return scenario_site_vm(scenario, scenario_site_vm_on(scenario, vm, copy->item->target)) ==
+    return scenario_site_vm(scenario,
+                            scenario_site_vm_on(scenario, vm, copy->item->delivery.node)) ==
            world_vm_at_primary(copy->node->world, vm);
 }
 
@@ -107,7 +108,7 @@ static bool note_vms(const struct copy *copy)
         world->snapshots != NULL ? world_export_of(world, copy->item->number) : NULL;
     for (uint32_t i = 0; made != NULL && i < world->scenario->vm_count; i++) {
         if (world->scenario->vms[i].folder.name != NULL && is_at_primary(copy, i)) {
-            world_note_backup(world, i, copy->item->target, copy->volume, made);
+            world_note_backup(world, i, copy->item->delivery.node, copy->volume, made);
         }
     }
     return made != NULL && made->vms != NULL;
@@ -239,6 +240,18 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
     return err;
 }
 
+struct volume_view {
+    uint32_t number;
+    bool is_coordinated_here;
+};
+
+static void look_at_volume(struct world_machine *node, void *data)
+{
+    const struct csv_service *service = world_service(node, &node_service_volumes);
+    struct volume_view *view = data;
+    view->is_coordinated_here = service != NULL && csv_coordinates(service, view->number);
+}
+
 /* A node that has lost quorum may still take itself for it. */
 static uint32_t find_coordinator(const struct world *world, uint32_t volume)
 {
@@ -247,10 +260,9 @@ static uint32_t find_coordinator(const struct world *world, uint32_t volume)
     uint32_t found = SIM_NONE;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         uint32_t node = cluster->nodes.items[i].index;
-        const struct csv_service *service =
-            world_service(&world->nodes[node], &node_service_volumes);
-        if (service != NULL && csv_coordinates(service, volume - cluster->first_volume) &&
-            (found == SIM_NONE || world_has_quorum(world, node))) {
+        struct volume_view view = {.number = volume - cluster->first_volume};
+        if (world_ask(world, node, look_at_volume, &view, sizeof view) &&
+            view.is_coordinated_here && (found == SIM_NONE || world_has_quorum(world, node))) {
             found = node;
         }
     }
@@ -303,6 +315,7 @@ const struct action action_backup = {
     .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Back up a shared volume with all its VMs.",
     .map = &map,
+    .is_only_simulated = true,
     .check = check,
     .start = start,
     .can_be_cancelled = true,

@@ -70,6 +70,7 @@ const struct action action_burst = {
     .word = "burst",
     .meaning = "Speed up a workload for some operations.",
     .map = &map,
+    .is_only_simulated = true,
     .check = check,
     .start = start,
 };

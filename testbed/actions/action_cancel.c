@@ -27,32 +27,44 @@ static const struct schema_map cancel_map = {
         "Cancels a backup, or a migration or storage move that has not passed its commit point.",
 };
 
+static struct result result_of_cancel(enum rt_error err)
+{
+    if (err == RT_OK) {
+        return result_of(OUTCOME_SUCCEEDED, "asked");
+    }
+    return result_of(OUTCOME_REFUSED,
+                     err == RT_WRONG_STATE
+                         ? REASON(WRONG_STATE, "too late: the VM has been given")
+                         : REASON(NOT_FOUND, "too late: there is no such migration"));
+}
+
+static void take(struct timeline_item *item, struct world_machine *node, const void *other)
+{
+    order_answer(item, result_of_cancel(order_cancel_here(node, *(const uint32_t *)other)));
+}
+
+/* Of several repetitions that are under way, the last one gives the result. */
 static void cancel_migration(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
     uint32_t first = timeline_scenario_item(item)->action.cancel.migration;
-    uint32_t repetitions = world->scenario->timeline[first].repetitions;
-    bool asked = false, given = false;
-    for (uint32_t i = 0; i < world->scenario->node_count; i++) {
-        struct migration_service *service = world->nodes[i].migration;
-        for (uint32_t j = 0; service != NULL && j < repetitions; j++) {
-            enum rt_error err = migration_service_cancel(service, first + j + 1);
-            asked = asked || err == RT_OK;
-            given = given || err == RT_WRONG_STATE;
+    const struct timeline_item *last = NULL;
+    for (uint32_t i = first; i < first + world->scenario->timeline[first].repetitions; i++) {
+        const struct timeline_item *other = &item->timeline->items[i];
+        if (!other->ended && other->delivery.node != SIM_NONE) {
+            if (last != NULL) {
+                order_cancel(last);
+            }
+            last = other;
         }
     }
-    for (uint32_t i = first; i < first + repetitions; i++) {
-        struct timeline_item *other = &item->timeline->items[i];
-        other->cancelled = action_of(timeline_scenario_item(other))->can_be_cancelled &&
-                           other->fired && !other->ended;
-        asked = asked || other->cancelled;
-    }
     timeline_call_off(item->timeline, first);
-    timeline_say_end(
-        item, result_of(asked ? OUTCOME_SUCCEEDED : OUTCOME_REFUSED,
-                        asked   ? "asked"
-                        : given ? REASON(WRONG_STATE, "too late: the VM has been given")
-                                : REASON(NOT_FOUND, "too late: there is no such migration")));
+    if (last != NULL) {
+        order_call(item, last->delivery.node, take, &last->number, sizeof last->number);
+    } else {
+        order_answer(item, result_of_cancel(RT_NOT_FOUND));
+    }
+    order_wake(item);
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -68,6 +80,7 @@ const struct action action_cancel = {
     .meaning = "Cancel a migration, a storage move or a backup.",
     .map = &cancel_map,
     .start = cancel_migration,
+    .wake = order_wake,
     .tell = order_tell_asked,
     .subject = subject,
 };

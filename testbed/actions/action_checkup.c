@@ -115,6 +115,7 @@ const struct action action_checkup = {
     .word = "checkup",
     .meaning = "Demand that VMs, disks, replicas, mirrors and orders work.",
     .map = &map,
+    .is_only_simulated = true,
     .add_steps = checkup_add_steps,
     .common_properties = &order_properties,
     .start = start,

@@ -99,6 +99,8 @@ static void resolve_name(struct scenario *scenario, struct scenario_item *item,
 
 /* ---- an order ---- */
 
+#define AT_REPLICA_SITE REASON(WRONG_STATE, "the VM is at the site of its replica")
+
 static uint32_t node_of(const struct timeline_item *item)
 {
     const struct change *change = timeline_arguments(item);
@@ -107,15 +109,14 @@ static uint32_t node_of(const struct timeline_item *item)
 
 /* At the site of a replica disks can grow. One that the first site has left behind can be removed,
  * so that the VM can go home, and be added again. */
-static bool is_possible_there(const struct timeline_item *item)
+static bool is_possible_on(const struct timeline_item *item, uint32_t node)
 {
     const struct world *world = item->timeline->world;
     const struct change *change = timeline_arguments(item);
     const struct action *action = action_of(timeline_scenario_item(item));
     const struct scenario_vm *vm = &world->scenario->vms[change->vm];
     struct layout_view home;
-    if (action == &action_resize_disk ||
-        scenario_site_of(world->scenario, change->vm, item->target) == 0) {
+    if (action == &action_resize_disk || scenario_site_of(world->scenario, change->vm, node) == 0) {
         return true;
     }
     if ((action != &action_add_disk && action != &action_remove_disk) ||
@@ -138,11 +139,11 @@ RT_BLOCKS static enum rt_error carry_out(struct timeline_item *item,
     order_begin_change(item, &stored);
     struct disk_order order = {
         .point = &stored.point,
-        .vm = is_possible_there(item) ? world_layout(node->world, item->target, change->vm) : NULL,
+        .vm = world_layout(node->world, item->delivery.node, change->vm),
         .operation = {.kind = resizes ? VMS_RESIZE : VMS_DISK_CHANGE, .doing = reason}};
     enum rt_error err = order.vm != NULL
                             ? disk_order_begin(&order, world_service(node, &node_service_vms))
-                            : disk_order_refuse(&order, "the VM is at the site of its replica");
+                            : disk_order_refuse(&order, AT_REPLICA_SITE);
     if (err == RT_OK) {
         err = body(item, &order);
         disk_order_end(&order);
@@ -154,10 +155,14 @@ RT_BLOCKS static enum rt_error carry_out(struct timeline_item *item,
     return err;
 }
 
-static void start_on(struct timeline_item *item, uint32_t node, world_order_work *work)
+static void start_on(struct timeline_item *item, uint32_t node, order_work *work)
 {
-    order_set_stage(item, STAGE_PREPARES, NULL);
-    order_run(item, node, work);
+    if (is_possible_on(item, node)) {
+        order_set_stage(item, STAGE_PREPARES, NULL);
+        order_run(item, node, work);
+    } else {
+        order_end(item, OUTCOME_REFUSED, AT_REPLICA_SITE);
+    }
 }
 
 static void add_disk_name(struct report_text *text, const struct scenario_item *item,
@@ -279,7 +284,7 @@ RT_BLOCKS static enum rt_error add(struct timeline_item *item, struct disk_order
         change->disk != QUANTITY_ABSENT ? (uint32_t)disk_of(timeline_scenario_item(item)) - 1 : 0;
     while (change->disk == QUANTITY_ABSENT && layout->slots[disk] != RT_SCSI_DETACHED) {
         if (++disk == layout->part_count) {
-            return disk_order_refuse(order, "all its disks are attached");
+            return disk_order_refuse(order, REASON(WRONG_STATE, "all its disks are attached"));
         }
     }
     return disk_order_add(order, disk,
@@ -289,7 +294,7 @@ RT_BLOCKS static enum rt_error add(struct timeline_item *item, struct disk_order
 
 RT_BLOCKS static enum rt_error add_work(struct timeline_item *item, struct world_machine *node)
 {
-    return carry_out(item, node, "a disk is being added to the VM", add);
+    return carry_out(item, node, REASON(BUSY, "a disk is being added to the VM"), add);
 }
 
 static void add_start(struct timeline_item *item)
@@ -385,12 +390,12 @@ RT_BLOCKS static enum rt_error take_out(struct timeline_item *item, struct disk_
             return disk_order_remove(order, disk);
         }
     }
-    return disk_order_refuse(order, "no SCSI disk is attached");
+    return disk_order_refuse(order, REASON(WRONG_STATE, "no SCSI disk is attached"));
 }
 
 RT_BLOCKS static enum rt_error remove_work(struct timeline_item *item, struct world_machine *node)
 {
-    return carry_out(item, node, "a disk is being removed from the VM", take_out);
+    return carry_out(item, node, REASON(BUSY, "a disk is being removed from the VM"), take_out);
 }
 
 static void declare_removal(struct scenario *scenario, const struct scenario_item *item,
@@ -460,7 +465,8 @@ RT_BLOCKS static enum rt_error set_controllers(struct timeline_item *item, struc
 RT_BLOCKS static enum rt_error controllers_work(struct timeline_item *item,
                                                 struct world_machine *node)
 {
-    return carry_out(item, node, "the VM's SCSI controllers are being changed", set_controllers);
+    return carry_out(item, node, REASON(BUSY, "the VM's SCSI controllers are being changed"),
+                     set_controllers);
 }
 
 static void controllers_start(struct timeline_item *item)
@@ -541,7 +547,8 @@ RT_BLOCKS static enum rt_error move(struct timeline_item *item, struct disk_orde
     const struct move_options options = {
         .request = order_request(item),
         .rate_bps = change->rate_bps != QUANTITY_ABSENT ? (uint64_t)change->rate_bps : 0,
-        .at_once = (uint32_t)world->scenario->nodes[item->target].migration.max_storage_moves,
+        .at_once =
+            (uint32_t)world->scenario->nodes[item->delivery.node].migration.max_storage_moves,
         .cancelled = &item->cancelled,
     };
     layout_relocate(order->next, world_plan_move(world, &to, order->next));
@@ -550,7 +557,7 @@ RT_BLOCKS static enum rt_error move(struct timeline_item *item, struct disk_orde
 
 RT_BLOCKS static enum rt_error move_work(struct timeline_item *item, struct world_machine *node)
 {
-    return carry_out(item, node, "the VM's storage is being moved", move);
+    return carry_out(item, node, REASON(BUSY, "the VM's storage is being moved"), move);
 }
 
 static void move_start(struct timeline_item *item)
@@ -680,7 +687,7 @@ RT_BLOCKS static enum rt_error resize(struct timeline_item *item, struct disk_or
 {
     const struct change *change = timeline_arguments(item);
     const struct world *world = item->timeline->world;
-    const struct scenario_vm *vm = scenario_vm_on(world->scenario, change->vm, item->target);
+    const struct scenario_vm *vm = scenario_vm_on(world->scenario, change->vm, item->delivery.node);
     uint32_t disk = (uint32_t)disk_of(timeline_scenario_item(item)) - 1;
     const struct resize_options options = {
         .disk = disk,
@@ -695,7 +702,7 @@ RT_BLOCKS static enum rt_error resize(struct timeline_item *item, struct disk_or
 
 RT_BLOCKS static enum rt_error resize_work(struct timeline_item *item, struct world_machine *node)
 {
-    return carry_out(item, node, "a disk of the VM is being resized", resize);
+    return carry_out(item, node, REASON(BUSY, "a disk of the VM is being resized"), resize);
 }
 
 static void resize_start(struct timeline_item *item)
@@ -801,6 +808,5 @@ const struct action action_resize_disk = {
     .subject = resize_subject,
     .common_properties = &order_properties,
     .wake = order_wake,
-    .go_on = order_go_on,
     .tell = resize_tell,
 };

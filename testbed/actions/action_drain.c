@@ -1,6 +1,6 @@
 /* testbed/actions/action_drain.c - `drain` and `return`; testbed/run/drain_plan.h writes their orders. */
 #include "sim/assert.h"
-#include "testbed/actions/order.h"
+#include "testbed/actions/migration_order.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/values.h"
@@ -9,9 +9,7 @@
 #include "testbed/report/name_list.h"
 #include "testbed/report/teller.h"
 #include "testbed/run/drain_plan.h"
-#include "testbed/run/vm_orders.h"
 #include "testbed/world/service_groups.h"
-#include "testbed/world/service_vms.h"
 #include "testbed/world/world_layouts.h"
 
 #include <string.h>
@@ -139,16 +137,15 @@ static void say_move(const struct timeline_item *item, const struct move_news *n
     struct timeline_item *move = migration_of(item, news->vm);
     const int64_t values[] = {(int64_t)item->number + 1, (int64_t)world->nodes[news->target].origin,
                               (int64_t)world->nodes[news->source].origin};
-    move->destination = news->target;
     move->trigger = world_say(world, RUN_DRAIN_MOVES, world->action_origins[move->number], 0,
                               values, world->scenario->vms[news->vm].name);
     timeline_say_start(move);
-    if (world->stand_in != NULL && news->kind == ORDERS_MOVES) {
-        order_follow(move, news->source);
+    if (news->kind == ORDERS_MOVES) {
+        migration_order_follow(move, news->source);
     }
 }
 
-/* A migration that its source has begun ends by its own records, or as lost_nodes.h says. */
+/* A migration that its source has begun ends as migration_order.h says. */
 static void hear(struct timeline_item *item, const struct move_news *news)
 {
     struct world *world = item->timeline->world;
@@ -191,9 +188,9 @@ static void count_moves(const struct timeline_item *item, const struct given_ord
         const struct judge_migration *m = judge_migration(item->timeline->judge, move->number);
         /* A node that has lost power may have announced a migration that it never ordered. */
         if (move->fired && !m->ordered && !m->ended && given_order_has_failed(given)) {
-            timeline_say_end(
-                migration_of(item, vm),
-                result_with(OUTCOME_FAILED, given->result.cause, result_detail(given->result)));
+            timeline_say_end(migration_of(item, vm),
+                             result_with(OUTCOME_FAILED, given->delivery.result.cause,
+                                         result_detail(given->delivery.result)));
         }
         tally->open += move->fired && !m->ended;
         if (move->fired && !m->made_good && tally->cause == CAUSE_NONE) {
@@ -202,8 +199,8 @@ static void count_moves(const struct timeline_item *item, const struct given_ord
         leaves_one |= !move->fired && !plan->stays[vm];
     }
     if (given_order_has_failed(given) &&
-        (leaves_one || (given->order.in_cluster && !given->is_taken))) {
-        tally->failure = &given->result;
+        (leaves_one || given->delivery.stage == STAGE_FOR_CLUSTER)) {
+        tally->failure = &given->delivery.result;
     }
 }
 
@@ -212,11 +209,11 @@ static void say_unmoved(struct timeline_item *item, const struct given_order *gi
 {
     struct world *world = item->timeline->world;
     bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
-    if (!given_order_has_failed(given) || given->result.outcome == OUTCOME_IN_DOUBT) {
+    if (!given_order_has_failed(given) || given->delivery.result.outcome == OUTCOME_IN_DOUBT) {
         return;
     }
     const char *why =
-        arena_print(&world->arena, "no migration began: %s", result_detail(given->result));
+        arena_print(&world->arena, "no migration began: %s", result_detail(given->delivery.result));
     for (uint32_t i = 0; i < given->order.move_count; i++) {
         uint32_t vm = given->order.moves[i].vm;
         bool is_on_host = world_home_of_vm(world, vm) == given->order.host;
@@ -233,15 +230,16 @@ static bool give_orders(struct timeline_item *item)
     uint32_t busy = 0;
     bool are_over = true;
     for (struct given_order *given = plan->orders; given < plan->orders + plan->count; given++) {
-        busy += given->item != NULL && !given_order_is_over(given) && given->order.move_count > 0;
+        busy += given->delivery.item != NULL && !given_order_is_over(given) &&
+                given->order.move_count > 0;
     }
     for (struct given_order *given = plan->orders; given < plan->orders + plan->count; given++) {
-        if (given->item == NULL && busy < plan->at_once) {
+        if (given->delivery.item == NULL && busy < plan->at_once) {
             given->hears = hear;
             given_order_start(item, given);
             busy += !given_order_is_over(given) && given->order.move_count > 0;
         }
-        are_over = are_over && given->has_ended;
+        are_over = are_over && given->delivery.has_ended;
     }
     return are_over;
 }
@@ -264,60 +262,44 @@ static void say_unknown(struct timeline_item *item, const struct given_order *gi
     }
 }
 
-/* A drained member also moves the VMs that have come since the plan, but may fail to. */
-static void say_latecomers(struct timeline_item *item, const struct given_order *given)
+/* Why a VM that the drain has not tried to move keeps the host from being empty; or NULL. A member moves
+ * the VMs that have come since the plan, but may fail to. Outside of a cluster nobody moves them. */
+static const char *why_still_there(struct world *world, uint32_t host, struct vm_view view)
 {
-    struct world *world = item->timeline->world;
-    uint32_t host = given->order.host;
-    if (given->order.kind != ORDER_DRAIN || !given->order.in_cluster ||
-        given_order_has_failed(given)) {
-        return;
+    bool is_group = world_is_group(world, host, view.vm);
+    if (view.runs && world_node_of_vm(world, view.vm) != host) {
+        return REASON(WRONG_STATE, "it runs twice since its failover");
     }
-    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        if (world_is_group(world, host, vm) && !migration_of(item, vm)->fired &&
-            world_node_of_vm(world, vm) == host && world_home_of_vm(world, vm) == host) {
-            drain_plan_say_stays(
-                item, item->state, vm,
-                REASON(OVERTAKEN, "it came during the drain, and could not be moved on"));
-        }
+    if (is_group && view.is_on && world_home_of_vm(world, view.vm) == host) {
+        return REASON(OVERTAKEN, "it came during the drain, and could not be moved on");
     }
+    if (!is_group && (view.runs || (view.is_on && !view.is_leaving))) {
+        return REASON(OVERTAKEN, "it came to run there during the drain");
+    }
+    if (!is_group && (view.is_starting || view.is_restarting) && !view.lives_elsewhere) {
+        return REASON(OVERTAKEN, "it is being started");
+    }
+    /* It has no instance to move, but the host works on its disks and may then start it. */
+    return view.is_reverting && world_owner_of_vm(world, view.vm) == host
+               ? REASON(OVERTAKEN, "its disks are being replaced")
+               : NULL;
 }
 
-/* Outside of a cluster nobody moves them. A migration that was under way may have turned back. */
-static void say_lone_latecomers(struct timeline_item *item)
+/* The drained host says whether it is empty. */
+static void ask_host(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
     uint32_t host = timeline_scenario_item(item)->action.drain.node;
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         const struct timeline_item *move = migration_of(item, vm);
-        bool has_left = judge_migration(item->timeline->judge, move->number)->completed;
-        if (!world_is_group(world, host, vm) && (!move->fired || has_left) &&
-            world_node_of_vm(world, vm) == host &&
-            judge_vm(item->timeline->judge, vm)->state == JUDGE_VM_RUNNING) {
-            drain_plan_say_stays(
-                item, item->state, vm,
-                has_left ? REASON(OVERTAKEN, "it had moved, but came back during the drain")
-                         : REASON(OVERTAKEN, "it came to run there during the drain"));
-        } else if (!move->fired && world_home_of_vm(world, vm) == host &&
-                   vm_is_starting(world, vm)) {
-            drain_plan_say_stays(item, item->state, vm, REASON(OVERTAKEN, "it is being started"));
-        } else if (!move->fired && world_runs_second_instance(world, host, vm)) {
-            drain_plan_say_stays(item, item->state, vm,
-                                 REASON(WRONG_STATE, "it runs twice since its failover"));
+        const struct vm_view view = world_see_vm(world, host, vm);
+        const char *why = move->fired ? NULL : why_still_there(world, host, view);
+        if (view.runs && !world_is_group(world, host, vm) &&
+            judge_migration(item->timeline->judge, move->number)->completed) {
+            why = REASON(OVERTAKEN, "it had moved, but came back during the drain");
         }
-    }
-}
-
-/* Such a VM has no instance to move, but the node works on its disks and may then start it. */
-static void say_reverting(struct timeline_item *item)
-{
-    struct world *world = item->timeline->world;
-    uint32_t host = timeline_scenario_item(item)->action.drain.node;
-    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        if (!migration_of(item, vm)->fired && world_is_reverting(world, host, vm) &&
-            world_owner_of_vm(world, vm) == host) {
-            drain_plan_say_stays(item, item->state, vm,
-                                 REASON(OVERTAKEN, "its disks are being replaced"));
+        if (why != NULL) {
+            drain_plan_say_stays(item, item->state, vm, why);
         }
     }
 }
@@ -336,13 +318,9 @@ static void go_on(struct timeline_item *item)
     if (tally.open > 0) {
         return;
     }
-    for (uint32_t i = 0; i < plan->count; i++) {
-        say_latecomers(item, &plan->orders[i]);
-    }
     bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
     if (!returns && tally.failure == NULL) {
-        say_lone_latecomers(item);
-        say_reverting(item);
+        ask_host(item);
     }
     uint32_t cause = tally.cause != CAUSE_NONE ? tally.cause : plan->cause;
     const struct result result =
@@ -617,7 +595,6 @@ const struct action action_drain = {
     .declare = layout_rules_drain,
     .properties = &properties,
     .start = start_drain,
-    .wake = go_on,
     .go_on = go_on,
     .headline = tell_drain,
 };
@@ -632,7 +609,6 @@ const struct action action_return = {
     .declare = layout_rules_drain,
     .properties = &properties,
     .start = start_drain,
-    .wake = go_on,
     .go_on = go_on,
     .headline = tell_drain,
 };

@@ -170,6 +170,7 @@ const struct action action_exec = {
     .word = "exec",
     .meaning = "Run a command in a guest with an image.",
     .map = &exec_map,
+    .is_only_simulated = true,
     .check = check,
     .properties = &properties,
     .start = start,

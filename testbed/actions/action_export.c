@@ -35,9 +35,10 @@ static void on_frozen(void *context)
     const struct snapshot_action *action = timeline_arguments(item);
     struct world *world = item->timeline->world;
     struct world_export *made = world_export_of(world, item->number);
-    const struct vm_layout *layout = world_layout(world, item->target, action->vm);
+    const struct vm_layout *layout = world_layout(world, item->delivery.node, action->vm);
     uint32_t count = world->scenario->vms[action->vm].disk_count;
-    world_note_export(world, scenario_site_vm_on(world->scenario, action->vm, item->target), made);
+    world_note_export(world, scenario_site_vm_on(world->scenario, action->vm, item->delivery.node),
+                      made);
     if (layout != NULL) {
         made->attached = arena_alloc(&world->arena, count * sizeof *made->attached);
         for (uint32_t i = 0; i < count; i++) {
@@ -75,6 +76,7 @@ const struct action action_export = {
     .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE | ACTION_COPIES_VM,
     .meaning = "Copy a VM with its snapshots into a folder.",
     .map = &export_map,
+    .is_only_simulated = true,
     .create = snapshot_order_want_folder,
     .start = start_export,
     .subject = subject_of_export,
@@ -186,7 +188,7 @@ static void on_copied(void *context)
     const struct timeline_item *item = context;
     const struct snapshot_action *action = timeline_arguments(item);
     struct world *world = item->timeline->world;
-    world_note_import(world, scenario_site_vm_on(world->scenario, action->vm, item->target),
+    world_note_import(world, scenario_site_vm_on(world->scenario, action->vm, item->delivery.node),
                       source_of(item));
 }
 
@@ -244,6 +246,7 @@ const struct action action_import = {
     .traits = ACTION_REVERTS_DISKS | ACTION_REPLACES_FILES | ACTION_COPIES_VM,
     .meaning = "Restore or clone a VM from an export.",
     .map = &import_map,
+    .is_only_simulated = true,
     .create = snapshot_order_want_folder,
     .check = check_import,
     .start = start_import,
@@ -335,6 +338,7 @@ const struct action action_restore = {
     .traits = ACTION_REVERTS_DISKS | ACTION_REPLACES_FILES | ACTION_COPIES_VM,
     .meaning = "Restore a VM from a backup of its volume.",
     .map = &restore_map,
+    .is_only_simulated = true,
     .create = snapshot_order_want_folder,
     .check = check_restore,
     .start = start_restore,

@@ -168,6 +168,7 @@ const struct action action_add_space = {
     .traits = ACTION_KEEPS_VMS_RUNNING,
     .meaning = "Add capacity to a thin disk.",
     .map = &space_map,
+    .is_only_simulated = true,
     .check = check_space,
     .start = start_space,
     .subject = space_subject,

@@ -126,20 +126,12 @@ static void start(struct timeline_item *item)
     }
 }
 
-static void wake(struct timeline_item *item)
-{
-    const struct fail_over *order = timeline_arguments(item);
-    if (order->how != HOW_UNSET) {
-        replica_order_wake(item, order->vm);
-    } else {
-        given_order_follow_item(item);
-    }
-}
-
 static void go_on(struct timeline_item *item)
 {
     const struct fail_over *order = timeline_arguments(item);
-    (order->how != HOW_UNSET ? order_go_on : given_order_follow_item)(item);
+    if (order->how == HOW_UNSET) {
+        given_order_follow_item(item);
+    }
 }
 
 /* ---- properties and report ---- */
@@ -228,7 +220,7 @@ const struct action action_fail_over = {
     .subject = subject,
     .common_properties = &order_properties,
     .readings = replica_order_readings,
-    .wake = wake,
+    .wake = order_wake,
     .go_on = go_on,
     .headline = headline,
     .tell = tell,

@@ -27,20 +27,27 @@ static const struct schema_map force_resume_map = {
         "Forces the target to run a VM whose hand-over is stuck because the source has failed.",
 };
 
-static void force_resume(struct timeline_item *item)
+static void take(struct timeline_item *item, struct world_machine *node, const void *data)
 {
-    struct world *world = item->timeline->world;
-    const struct scenario_force_resume *force = &timeline_scenario_item(item)->action.force_resume;
-    struct migration_service *service = world->nodes[force->node].migration;
+    const struct world *world = node->world;
+    const struct scenario_force_resume *force = timeline_arguments(item);
+    struct migration_service *service = node->migration;
+    (void)data;
     enum rt_error err =
         service != NULL
             ? migration_service_force_resume(service, world->scenario->vms[force->vm].name)
             : RT_NOT_FOUND;
-    timeline_say_end(
-        item, err == RT_OK ? result_of(OUTCOME_SUCCEEDED, "asked")
+    order_answer(item, err == RT_OK
+                           ? result_of(OUTCOME_SUCCEEDED, "asked")
                            : result_of(OUTCOME_REFUSED,
                                        REASON(NOT_FOUND,
                                               "there is no prepared VM of that name on the node")));
+}
+
+static void force_resume(struct timeline_item *item)
+{
+    order_call(item, timeline_scenario_item(item)->action.force_resume.node, take, NULL, 0);
+    order_wake(item);
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -57,6 +64,7 @@ const struct action action_force_resume = {
     .meaning = "Run a VM whose hand-over hangs.",
     .map = &force_resume_map,
     .start = force_resume,
+    .wake = order_wake,
     .tell = order_tell_asked,
     .subject = subject,
 };

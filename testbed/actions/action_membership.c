@@ -219,14 +219,26 @@ const struct action action_force_quorum = {
 
 /* ---- prevent-quorum ---- */
 
-static void start_prevent(struct timeline_item *item)
+static void prevent(struct timeline_item *item, struct world_machine *node, const void *data)
 {
-    struct world *world = item->timeline->world;
-    struct world_machine *node = &world->nodes[node_of(timeline_scenario_item(item))];
-    if (world_prevent_quorum(node)) {
+    struct members *members = world_service(node, &node_service_members);
+    (void)data;
+    if (members == NULL || members_prevent_quorum(members)) {
         order_succeed(item);
     } else {
         order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "%s has quorum"), node->name);
+    }
+}
+
+static void start_prevent(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    uint32_t node = node_of(timeline_scenario_item(item));
+    if (world_runs_service(world, node, &node_service_members)) {
+        order_call(item, node, prevent, NULL, 0);
+    } else {
+        world->nodes[node].prevents_quorum = true;
+        order_succeed(item);
     }
 }
 

@@ -85,15 +85,15 @@ static void follow_set(struct timeline_item *item)
     if (given == NULL || item->ended || !given_order_is_over(given)) {
         return;
     }
-    if (given->result.outcome == OUTCOME_REFUSED && given->result.cause == CAUSE_OVERTAKEN &&
-        keeper_of(item) != given->node) {
+    if (given->delivery.result.outcome == OUTCOME_REFUSED &&
+        given->delivery.result.cause == CAUSE_OVERTAKEN && keeper_of(item) != given->node) {
         start_set(item);
         return;
     }
     if (!given_order_has_failed(given)) {
         tell_replicas(item, given->order);
     }
-    timeline_say_end(item, given->result);
+    timeline_say_end(item, given->delivery.result);
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -112,7 +112,6 @@ const struct action action_set_memory = {
     .start = start_set,
     .subject = subject,
     .common_properties = &order_properties,
-    .wake = follow_set,
     .go_on = follow_set,
     .tell = order_tell,
 };

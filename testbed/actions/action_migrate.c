@@ -1,8 +1,7 @@
 /* testbed/actions/action_migrate.c - `live-migrate` and `quick-migrate`. Migrations are the main
  * subject of the report, which tells them together (testbed/report/report_happened.c). */
-#include "cluster/migration/migration_run.h"
 #include "sim/assert.h"
-#include "testbed/actions/order.h"
+#include "testbed/actions/migration_order.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_wires.h"
 #include "testbed/judge/values.h"
@@ -17,9 +16,6 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/schema_maps.h"
-#include "testbed/run/timeline_item.h"
-#include "testbed/world/service_orders.h"
-#include "testbed/world/service_vms.h"
 #include "testbed/world/world_layouts.h"
 
 #include <string.h>
@@ -334,37 +330,6 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     check_migration(scenario, &item->action.migrate, diagnostics);
 }
 
-/* ---- the run --------------------------------------------------------------------------------- */
-
-/* The node that has the VM, or is about to start it. */
-static uint32_t source_of(struct world *world, uint32_t vm)
-{
-    uint32_t host = world_node_of_vm(world, vm), home = world_home_of_vm(world, vm);
-    const struct vms_vm *record = world_vm_record(world, home, vm);
-    return host == SIM_NONE && record != NULL && vms_has(record, VMS_POWER_ON) ? home : host;
-}
-
-/* The administrator asks the node that runs the VM. */
-static void start_migration(struct timeline_item *item)
-{
-    struct world *world = item->timeline->world;
-    const struct scenario_migrate *migrate = &timeline_scenario_item(item)->action.migrate;
-    uint32_t source = source_of(world, migrate->vm);
-    struct migration_order order = {0};
-    item->destination = migrate->to;
-    const char *refusal =
-        source == SIM_NONE || world->nodes[source].migration == NULL
-            ? REASON(NOT_FOUND, "refused: no node has the VM")
-            : world_describe_migration(world, item->number, source, migrate->to, &order);
-    if (refusal == NULL &&
-        migration_service_order(world->nodes[source].migration, &order) != RT_OK) {
-        refusal = MIGRATION_NOT_ORDERED;
-    }
-    if (refusal != NULL) {
-        timeline_say_end(item, result_of(OUTCOME_REFUSED, refusal));
-    }
-}
-
 /* ---- properties and report ------------------------------------------------------------------- */
 
 static const char *outcome_of(const struct judge_item *item)
@@ -515,7 +480,8 @@ const struct action action_live_migrate = {
     .declare = declare,
     .check = check,
     .properties = &properties,
-    .start = start_migration,
+    .start = migration_order_start,
+    .wake = order_wake,
 };
 
 const struct action action_quick_migrate = {
@@ -526,5 +492,6 @@ const struct action action_quick_migrate = {
     .map = &quick_map,
     .check = check,
     .properties = &properties,
-    .start = start_migration,
+    .start = migration_order_start,
+    .wake = order_wake,
 };

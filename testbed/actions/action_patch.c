@@ -178,7 +178,7 @@ static void go_on(struct timeline_item *item)
         return;
     }
     if (!item->ended && given_order_is_over(&run->given)) {
-        timeline_say_end(item, run->given.result);
+        timeline_say_end(item, run->given.delivery.result);
     }
     sim_time next = SIM_NEVER;
     for (uint32_t at = 0; at < MEMBERS_MAX; at++) {
@@ -189,7 +189,7 @@ static void go_on(struct timeline_item *item)
         }
         next = run->on_at[at] != 0 && run->on_at[at] < next ? run->on_at[at] : next;
     }
-    if (next != SIM_NEVER && (item->ended || next - sim_now(sim) <= SIM_S)) {
+    if (next != SIM_NEVER) {
         sim_event_arm(sim, item->event, next);
     }
 }

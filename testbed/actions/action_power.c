@@ -60,15 +60,15 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-/* The state is the order that a node has for a VM, or the shutdown of a node. */
 /* The source of a migration takes its own copy for the VM, also if that of the target has crashed. */
 static bool has_met_old_copy(const struct timeline_item *item, const struct vm_order *order)
 {
     const struct judge_vm *vm = judge_vm(item->timeline->judge, order->vm);
-    return order->verb == VMS_ORDER_ON && !order->is_for_cluster && order->was_on &&
-           order->has_ended && order->why == NULL && vm->asked_off && vm->state == JUDGE_VM_PAUSED;
+    return order->verb == VMS_ORDER_ON && order->was_on && vm->asked_off &&
+           vm->state == JUDGE_VM_PAUSED;
 }
 
+/* The state is the order that a node has for a VM, or the shutdown of a node. */
 static void go_on(struct timeline_item *item)
 {
     const struct scenario_power *power = timeline_arguments(item);
@@ -79,25 +79,14 @@ static void go_on(struct timeline_item *item)
     if (item->state == NULL || item->ended) {
         return;
     }
-    struct sim *sim = item->timeline->world->sim;
-    const struct vm_order *order = item->state = vm_order_follow(item->state);
     struct result result;
-    if (has_met_old_copy(item, order)) {
-        timeline_end_as(item, OUTCOME_FAILED, REASON(BUSY, "the VM is being handed over"));
-    } else if (vm_order_result(order, &result)) {
-        timeline_say_end(item, result);
-    } else if (order->is_for_cluster) {
-        sim_event_arm(sim, item->event, sim_now(sim) + DELIVERY_LOOK_NS);
-    } else {
-        item->target = order->has_ended ? order->other->node : order->node;
+    if (!vm_order_result(item->state, &result)) {
+        return;
     }
-}
-
-static void on_ended(void *context, const struct vm_order *order)
-{
-    const struct timeline_item *item = context;
-    if (order->is_given) {
-        timeline_look_soon(item->timeline);
+    if (result.outcome == OUTCOME_SUCCEEDED && has_met_old_copy(item, item->state)) {
+        timeline_end_as(item, OUTCOME_FAILED, REASON(BUSY, "the VM is being handed over"));
+    } else {
+        timeline_say_end(item, result);
     }
 }
 
@@ -124,7 +113,7 @@ static void start(struct timeline_item *item)
         shutdown_start(item, power->machine, SCENARIO_SHUTDOWN_AS_CLUSTER, QUANTITY_ABSENT);
         return;
     }
-    const struct vm_order order = {.cause = item->cause, .ends = on_ended, .context = item};
+    const struct vm_order order = {.cause = item->cause, .item = item};
     item->state = fault_driver_power(item->timeline->faults, power, order);
     if (item->state != NULL) {
         go_on(item);

@@ -85,6 +85,7 @@ const struct action action_replace_disk = {
     .word = "replace-disk",
     .meaning = "Replace a drive of a pool.",
     .map = &map,
+    .is_only_simulated = true,
     .check = check,
     .start = try_to_pull,
     .subject = subject,

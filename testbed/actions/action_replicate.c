@@ -119,12 +119,6 @@ static void start(struct timeline_item *item)
     replica_order_give(item, given->vm, at_receiver ? receiver : sender, order);
 }
 
-static void wake(struct timeline_item *item)
-{
-    const struct replicate *given = timeline_arguments(item);
-    replica_order_wake(item, given->vm);
-}
-
 static void subject(struct report_text *text, const struct scenario *scenario,
                     const struct scenario_item *item)
 {
@@ -152,8 +146,5 @@ const struct action action_replicate = {
     .start = start,
     .readings = replica_order_readings,
     .subject = subject,
-    .common_properties = &order_properties,
-    .wake = wake,
-    .go_on = order_go_on,
-    .tell = order_tell,
+    ORDER_ACTION,
 };

@@ -174,6 +174,7 @@ const struct action action_request = {
     .word = "request",
     .meaning = "Send requests to a server.",
     .map = &request_map,
+    .is_only_simulated = true,
     .check = check,
     .properties = &properties,
     .is_endless = is_endless,

@@ -4,7 +4,6 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/run/vm_orders.h"
-#include "testbed/world/service_vms.h"
 
 struct restart {
     const struct yaml_node *source;
@@ -51,46 +50,24 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-static void on_ended(void *context, const struct vm_order *order)
+static void go_on(struct timeline_item *item)
 {
-    struct timeline_item *item = context;
-    struct vms_vm *record = world_vm_record(item->timeline->world, order->node, order->vm);
-    if (order->err == RT_OK && record != NULL && vms_instance(record) == NULL) {
-        order_end(item, OUTCOME_SUCCEEDED,
-                  "the guest stopped, but its node lost the VM and left the boot to the cluster");
-    } else if (order->err == RT_OK) {
-        order_succeed(item);
-    } else {
-        order_end(item, order->err == RT_REFUSED ? OUTCOME_REFUSED : OUTCOME_FAILED, "%s",
-                  order->why);
+    struct result result;
+    if (vm_order_result(item->state, &result)) {
+        (void)sim_because(item->timeline->world->sim, item->trigger);
+        timeline_say_end(item, result);
     }
-}
-
-static bool may_stop(void *item)
-{
-    return order_pass_stage(item, STAGE_HALF_DONE, " after the guest had stopped");
 }
 
 static void start(struct timeline_item *item)
 {
     const struct restart *restart = timeline_arguments(item);
-    const struct machine *guest =
-        world_clock(item->timeline->world, (struct scenario_part){SCENARIO_VM, restart->vm});
     const struct vm_order wanted = {.verb = VMS_ORDER_RESTART,
                                     .flush_ns = restart->timeout_ns,
                                     .vm = restart->vm,
                                     .cause = item->cause,
-                                    .may_stop = may_stop,
-                                    .ends = on_ended,
-                                    .context = item};
-    bool hangs = guest != NULL && machine_is_frozen(guest); /* nobody can log on to it */
-    order_set_stage(item, STAGE_PREPARES, NULL);
-    uint32_t node = hangs ? SIM_NONE : vm_order_give(item->timeline->faults, wanted)->node;
-    if (node == SIM_NONE) {
-        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "the VM is not running"));
-    } else {
-        order_follow(item, node);
-    }
+                                    .item = item};
+    item->state = vm_order_give(item->timeline->world, wanted);
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -107,5 +84,7 @@ const struct action action_restart = {
     .check = check,
     .start = start,
     .subject = subject,
-    ORDER_ACTION,
+    .go_on = go_on,
+    .common_properties = &order_properties,
+    .tell = order_tell,
 };

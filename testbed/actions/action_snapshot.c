@@ -303,7 +303,7 @@ static void check_delete(struct scenario *scenario, struct scenario_item *item,
 static const struct judge_snapshots *facts_of(const struct timeline_item *item)
 {
     const struct snapshot_action *action = timeline_arguments(item);
-    return judge_snapshots_on(item->timeline->judge, action->vm, item->target);
+    return judge_snapshots_on(item->timeline->judge, action->vm, item->delivery.node);
 }
 
 RT_BLOCKS static enum rt_error delete_snapshot(struct timeline_item *item,
@@ -315,7 +315,7 @@ RT_BLOCKS static enum rt_error delete_snapshot(struct timeline_item *item,
     enum rt_error err = snapshot_order_give(item, node, &order);
     if (err == RT_OK && !order_is_followed(item) && facts_of(item)->merging) {
         order_set_stage(item, STAGE_HALF_DONE, " before the merge ended; the snapshot is gone");
-        order_follow(item, item->target);
+        order_follow(item, item->delivery.node);
     }
     return err;
 }
@@ -352,9 +352,9 @@ static bool awaits_merge(struct timeline_item *item, int64_t vm, uint32_t node)
 {
     const struct snapshot_action *action = timeline_arguments(item);
     const struct scenario *scenario = item->timeline->world->scenario;
-    return vm == action->vm && order_is_followed(item) && item->stage != STAGE_UNSETTLED &&
+    return vm == action->vm && order_is_followed(item) && item->delivery.stage != STAGE_UNSETTLED &&
            scenario_site_of(scenario, action->vm, node) ==
-               scenario_site_of(scenario, action->vm, item->target);
+               scenario_site_of(scenario, action->vm, item->delivery.node);
 }
 
 static void *find_merging(void *context, const struct record *record)
@@ -373,7 +373,8 @@ static void take_runs(void *context, const struct record *record)
     const struct vm_runs_fields *said = record_fields(record);
     struct scenario_part vm = judge_part_of(item->timeline->judge, record->origin);
     uint32_t node = judge_part_of(item->timeline->judge, (uint32_t)said->host).index;
-    if (vm.kind == SCENARIO_VM && node != item->target && awaits_merge(item, vm.index, node) &&
+    if (vm.kind == SCENARIO_VM && node != item->delivery.node &&
+        awaits_merge(item, vm.index, node) &&
         scenario_vm_on(item->timeline->world->scenario, vm.index, node)->cluster == SIM_NONE) {
         order_follow(item, node);
     }
@@ -420,7 +421,7 @@ static void take_stop(void *context, const struct record *record)
     struct timeline_item *item = context;
     const struct group_stops_fields *said = record_fields(record);
     uint32_t node = judge_part_of(item->timeline->judge, record->origin).index;
-    if (node == item->target && said->reason == REASON_OWNER_LOST) {
+    if (node == item->delivery.node && said->reason == REASON_OWNER_LOST) {
         order_end(
             item, OUTCOME_FAILED,
             REASON(VM_LOST, "the snapshot is gone, but %s lost the VM before the merge ended"),

@@ -336,6 +336,7 @@ const struct action action_tcp_bulk = {
     .word = "tcp-bulk",
     .meaning = "Send bytes as fast as TCP can.",
     .map = &bulk_map,
+    .is_only_simulated = true,
     .check = check,
     .properties = &properties,
     .start = start_bulk,

@@ -205,6 +205,7 @@ const struct action action_video = {
     .word = "video",
     .meaning = "Stream a video from a VM.",
     .map = &video_map,
+    .is_only_simulated = true,
     .check = check,
     .properties = &properties,
     .is_endless = is_endless,

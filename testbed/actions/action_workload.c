@@ -217,6 +217,7 @@ const struct action action_workload = {
     .word = "workload",
     .meaning = "Run operations against your software, and check their history.",
     .map = &workload_map,
+    .is_only_simulated = true,
     .check = check,
     .properties = &judge_workload_properties,
     .start = workload_start,

@@ -9,8 +9,7 @@
 #include "testbed/run/given_orders.h"
 
 #define CLUSTER_ORDER_ACTION                                                                       \
-    .common_properties = &order_properties, .wake = given_order_follow_item,                       \
-    .go_on = given_order_follow_item, .tell = order_tell
+    .common_properties = &order_properties, .go_on = given_order_follow_item, .tell = order_tell
 
 struct scenario_cluster;
 

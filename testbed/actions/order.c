@@ -5,7 +5,6 @@
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/values.h"
 #include "testbed/report/teller.h"
-#include "testbed/run/delivery.h"
 #include "testbed/world/node_services.h"
 
 #include <stdarg.h>
@@ -14,33 +13,11 @@
 
 static const char *const outcomes[] = {"succeeded", "failed", "refused", NULL};
 
-struct order {
-    enum rt_error (*work)(struct timeline_item *item, struct world_machine *node);
-    uint64_t incarnation; /* of the node when it got the order */
-    struct result result; /* without a sentence until the end */
-    bool is_followed;
-};
-
-static struct order *order_of(struct timeline_item *item)
-{
-    if (item->state == NULL) {
-        item->state = arena_alloc(&item->timeline->world->arena, sizeof(struct order));
-    }
-    return item->state;
-}
-
 /* ---- the end --------------------------------------------------------------------------------- */
 
-static void end_as(struct timeline_item *item, enum order_outcome outcome, const char *reason)
+void order_answer(struct timeline_item *item, struct result result)
 {
-    struct world *world = item->timeline->world;
-    struct order *order = order_of(item);
-    if (order->result.sentence != NULL || item->ended) {
-        return;
-    }
-    order->result = timeline_result(world, outcome, "%s", reason);
-    item->trigger = sim_cause(world->sim);
-    sim_event_arm(world->sim, item->event, sim_now(world->sim));
+    delivery_end(item->timeline->world, item->delivery.ticket, result);
 }
 
 void order_end(struct timeline_item *item, enum order_outcome outcome, const char *reason, ...)
@@ -50,7 +27,7 @@ void order_end(struct timeline_item *item, enum order_outcome outcome, const cha
     va_start(arguments, reason);
     format_text_list(text, sizeof text, reason, arguments);
     va_end(arguments);
-    end_as(item, outcome, text);
+    order_answer(item, timeline_result(item->timeline->world, outcome, "%s", text));
 }
 
 void order_succeed(struct timeline_item *item)
@@ -60,67 +37,27 @@ void order_succeed(struct timeline_item *item)
 
 void order_wake(struct timeline_item *item)
 {
-    if (order_of(item)->result.sentence == NULL) {
-
-        return;
-    }
-    (void)sim_because(item->timeline->world->sim, item->trigger);
-    timeline_say_end(item, order_of(item)->result);
-}
-
-bool order_lost_node(struct timeline_item *item)
-{
-    if (item->target == SIM_NONE) {
-        return false;
-    }
-    const struct machine *machine = item->timeline->world->nodes[item->target].machine;
-    return !machine_is_on(machine) || machine_incarnation(machine) != order_of(item)->incarnation;
-}
-
-/* The last records of a real process may arrive after its end, so there any order stays open. */
-void order_set_stage(struct timeline_item *item, enum item_stage stage, const char *remark)
-{
-    if (item->timeline->world->stand_in == NULL) {
-        item->stage = stage;
-        item->remark = remark;
+    if (item->delivery.has_ended) {
+        (void)sim_because(item->timeline->world->sim, item->trigger);
+        timeline_say_end(item, item->delivery.result);
     }
 }
 
-bool order_pass_stage(struct timeline_item *item, enum item_stage stage, const char *remark)
+void order_set_stage(struct timeline_item *item, enum order_stage stage, const char *remark)
 {
-    if (!item->ended) {
-        order_set_stage(item, stage, remark);
-    }
-    return !item->ended;
+    delivery_set_stage(item->timeline->world, item->delivery.ticket, stage, remark);
 }
 
-void order_go_on(struct timeline_item *item)
+bool order_pass_stage(struct timeline_item *item, enum order_stage stage, const char *remark)
 {
-    struct world *world = item->timeline->world;
-    const struct order *order = order_of(item);
-    if (!order_lost_node(item) || order->result.sentence != NULL) {
-        return;
-    }
-    if (item->stage == STAGE_COMMITS || item->stage == STAGE_UNSETTLED) {
-        item->stage = STAGE_UNSETTLED; /* lost_nodes.h ends the wait */
-        return;
-    }
-    const char *node = world->nodes[item->target].name;
-    if (item->stage != STAGE_OPEN) {
-        order_end(item, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power%s"), node,
-                  item->remark != NULL ? item->remark : "");
-    } else {
-        order_end(item, OUTCOME_IN_DOUBT,
-                  REASON(NODE_LOST, "%s lost power, and may have committed the order"), node);
-    }
+    return delivery_pass_stage(item->timeline->world, item->delivery.ticket, stage, remark);
 }
 
 /* ---- changes of a VM ------------------------------------------------------------------------- */
 
-static bool is_wanted(void *context)
+static bool is_wanted(void *item)
 {
-    const struct timeline_item *item = context;
-    return !item->ended || item->stage != STAGE_PREPARES;
+    return order_pass_stage(item, STAGE_COMMITS, NULL);
 }
 
 void order_begin_change(struct timeline_item *item, struct vm_change *change)
@@ -130,26 +67,18 @@ void order_begin_change(struct timeline_item *item, struct vm_change *change)
                                  .is_wanted = is_wanted,
                                  .context = item};
     orders_begin_change(
-        world_service(&item->timeline->world->nodes[item->target], &node_service_orders), change);
+        world_service(&item->timeline->world->nodes[item->delivery.node], &node_service_orders),
+        change);
 }
 
 bool order_end_change(struct timeline_item *item, struct vm_change *change)
 {
     orders_end_change(change);
     if (change->point.is_unknown) {
-        order_of(item)->is_followed = true;
+        item->is_followed = true;
         order_set_stage(item, STAGE_UNSETTLED, NULL);
-        timeline_look_soon(item->timeline);
     }
     return !change->point.is_unknown;
-}
-
-void order_take_commit(void *context, const struct record *record)
-{
-    const struct order_commits_fields *said = record_fields(record);
-    if (said->request == order_request(context)) {
-        order_set_stage(context, STAGE_COMMITS, NULL);
-    }
 }
 
 /* A node may also settle an order whose commit has succeeded, and that is still being followed. */
@@ -157,7 +86,7 @@ void order_take_result(void *context, const struct record *record)
 {
     const struct order_settled_fields *said = record_fields(record);
     const struct timeline_item *item = context;
-    if (said->request == order_request(item) && item->stage != STAGE_HALF_DONE) {
+    if (said->request == order_request(item) && item->delivery.stage != STAGE_HALF_DONE) {
         order_end(context, said->failed != 0 ? OUTCOME_FAILED : OUTCOME_SUCCEEDED, "%s",
                   timeline_reason(item->timeline->world, said->cause, record->text));
     }
@@ -172,107 +101,141 @@ uint32_t order_request(const struct timeline_item *item)
     return item->number + 1;
 }
 
-/* The node, or NULL if it refuses (R2). */
-static struct world_machine *bind_to(struct timeline_item *item, uint32_t index)
+static enum order_need need_of(const struct timeline_item *item, uint32_t node)
 {
-    if (index == SIM_NONE) {
+    const struct world *world = item->timeline->world;
+    const struct scenario_item *own = timeline_scenario_item(item);
+    if (timeline_argument(own, "volume") != SIM_NONE) {
+        return NEEDS_QUORUM;
+    }
+    return timeline_vm_of(own) != SIM_NONE ? delivery_need_of_vm(world, node, timeline_vm_of(own))
+                                           : NEEDS_MEMBERSHIP;
+}
+
+struct request {
+    uint32_t item;
+    order_handler *handler;
+    uint64_t data[ORDER_DATA_BYTES / sizeof(uint64_t)];
+};
+
+/* R4 */
+static void take_request(struct world_machine *node, struct order_ticket ticket, void *data)
+{
+    const struct request *request = data;
+    SIM_ASSERT(request->item < node->world->scenario->item_count);
+    struct timeline_item *item = &node->world->timeline->items[request->item];
+    item->delivery.ticket = ticket;
+    item->delivery.node = (uint32_t)(node - node->world->nodes);
+    request->handler(item, node, request->data);
+}
+
+void order_call(struct timeline_item *item, uint32_t node, order_handler *handler, const void *data,
+                size_t bytes)
+{
+    const struct world *world = item->timeline->world;
+    struct request request = {.item = item->number, .handler = handler};
+    SIM_ASSERT(item->fired && !item->ended);
+    SIM_ASSERT(bytes <= sizeof request.data);
+    if (bytes > 0) {
+        memcpy(request.data, data, bytes);
+    }
+    if (node == SIM_NONE) {
         order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "no node can take the order"));
-        return NULL;
+    } else if (!machine_is_on(world->nodes[node].machine)) {
+        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s is off"), world->nodes[node].name);
+    } else {
+        item->delivery.need = need_of(item, node);
+        delivery_send(&item->delivery, node, take_request, &request, sizeof request);
     }
-    struct world_machine *node = &item->timeline->world->nodes[index];
-    if (!machine_is_on(node->machine)) {
-        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s is off"), node->name);
-        return NULL;
-    }
-    item->target = index;
-    order_of(item)->incarnation = machine_incarnation(node->machine);
-    return node;
-}
-
-/* The same, and NULL if it is another process (R4). */
-static struct world_machine *give(struct timeline_item *item, uint32_t index,
-                                  world_order_work *work)
-{
-    struct world_machine *node = bind_to(item, index);
-    if (node != NULL && node->rt == NULL) {
-        node->world->stand_in->pass_order(item, index, work);
-        return NULL;
-    }
-    return node;
-}
-
-void order_pass(struct timeline_item *item, uint32_t node)
-{
-    const struct world_machine *here = give(item, node, NULL);
-    SIM_ASSERT(here == NULL);
-}
-
-void *order_service(struct timeline_item *item, uint32_t node, const struct node_service *service)
-{
-    const struct world_machine *machine = give(item, node, NULL);
-    void *running = machine != NULL ? world_service(machine, service) : NULL;
-    if (machine != NULL && running == NULL) {
-        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s does not run the %s service"),
-                  machine->name, service->name);
-    }
-    return running;
 }
 
 struct following {
     uint32_t item, node;
 };
 
-static void follow_too(struct world *world, const void *data)
+static void hear_following(struct world *world, const void *data)
 {
     const struct following *following = data;
-    struct timeline_item *item = &world->stand_in->timeline->items[following->item];
-    order_of(item)->is_followed = bind_to(item, following->node) != NULL;
+    struct timeline_item *item = &world->timeline->items[following->item];
+    SIM_ASSERT(item->fired);
+    item->is_followed = true;
+    item->delivery.need = need_of(item, following->node);
+    delivery_follow(&item->delivery, following->node);
 }
 
-/* Of a real run, only the supervisor hears all nodes. */
 void order_follow(struct timeline_item *item, uint32_t node)
 {
-    struct world *world = item->timeline->world;
     const struct following following = {item->number, node};
-    if (world->stand_in != NULL && !order_is_followed(item)) {
-        world_show(world, WORLD_IN_PASSING, follow_too, &following, sizeof following);
-    }
-    order_of(item)->is_followed = bind_to(item, node) != NULL;
+    item->is_followed = true;
+    world_show(item->timeline->world, WORLD_IN_PASSING, hear_following, &following,
+               sizeof following);
 }
 
 bool order_is_followed(struct timeline_item *item)
 {
-    return order_of(item)->is_followed;
+    return item->is_followed;
 }
+
+struct order_task {
+    order_work *work;
+};
 
 static void run_work(struct rt *rt, void *argument)
 {
     struct timeline_item *item = argument;
-    (void)rt;
-    enum rt_error err = order_of(item)->work(item, &item->timeline->world->nodes[item->target]);
+    const struct order_task *task = item->state;
+    struct world_machine *node = &item->timeline->world->nodes[item->delivery.node];
+    SIM_ASSERT(rt == node->rt);
+    enum rt_error err = task->work(item, node);
     if (err != RT_OK) {
         order_end(item, OUTCOME_FAILED, "%s", format_error_reason(err));
-    } else if (!order_is_followed(item)) {
+    } else if (!item->is_followed) {
         order_succeed(item);
     }
 }
 
-void order_run(struct timeline_item *item, uint32_t node,
-               enum rt_error (*work)(struct timeline_item *item, struct world_machine *node))
+static void spawn_work(struct timeline_item *item, struct world_machine *node, const void *data)
 {
-    struct world_machine *machine = give(item, node, work);
     struct rt_task *task = NULL;
-    if (machine == NULL) {
-        return;
-    }
-    order_of(item)->work = work;
-    enum rt_error err = rt_spawn(machine->rt, "order", run_work, item, &task);
-
-    if (err != RT_OK) {
+    SIM_ASSERT(item->state == NULL);
+    item->state = memcpy(arena_alloc(&node->world->arena, sizeof(struct order_task)), data,
+                         sizeof(struct order_task));
+    enum rt_error err = rt_spawn(node->rt, "order", run_work, item, &task);
+    if (err == RT_OK) {
+        rt_detach(node->rt, task);
+    } else {
         order_end(item, OUTCOME_FAILED, "%s", format_error_reason(err));
-        return;
     }
-    rt_detach(machine->rt, task);
+}
+
+void order_run(struct timeline_item *item, uint32_t node, order_work *work)
+{
+    const struct order_task task = {work};
+    order_call(item, node, spawn_work, &task, sizeof task);
+}
+
+enum rt_error order_cancel_here(struct world_machine *node, uint32_t number)
+{
+    struct timeline_item *item = &node->world->timeline->items[number];
+    if (action_of(timeline_scenario_item(item))->can_be_cancelled) {
+        item->cancelled = true;
+        return RT_OK;
+    }
+    return node->migration != NULL ? migration_service_cancel(node->migration, order_request(item))
+                                   : RT_NOT_FOUND;
+}
+
+static void take_cancellation(struct world_machine *node, void *number)
+{
+    (void)order_cancel_here(node, *(const uint32_t *)number);
+}
+
+void order_cancel(const struct timeline_item *item)
+{
+    uint32_t number = item->number;
+    SIM_ASSERT(item->delivery.node != SIM_NONE);
+    world_tell(item->timeline->world, item->delivery.node, take_cancellation, &number,
+               sizeof number);
 }
 
 /* ---- properties and report ------------------------------------------------------------------- */

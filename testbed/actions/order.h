@@ -5,19 +5,18 @@
  * `outcome` and `duration` and a sentence in the report. `start` does one of these:
  *
  *   - order_run: runs a blocking function in a task of the node;
- *   - order_service, then hands order_request to the service, which answers with a record that
- *     the row reads, to call order_end;
+ *   - order_call: calls a function there that does not block. That may hand order_request to a service,
+ *     which answers with a record that the row reads, to call order_end;
  *   - anything else, if the action calls order_end sooner or later.
  *
  *  R1. The first end counts. It is recorded in the next wave, so tasks and readings may call
  *      order_end.
- *  R2. An order is refused if its node is off, and fails if the node loses power before the end.
- *      That failure is in doubt, because the order may have been committed, unless its stage
- *      says more (order_set_stage). After a commit point it waits for whoever has the VM next.
- *  R3. item->state, item->target and item->event belong to this module. An action may arm the
+ *  R2. An order is refused if its node is off. What the loss of that node means, testbed/run/delivery.h
+ *      decides by the order's stage.
+ *  R3. item->state, item->delivery and item->event belong to this module. An action may arm the
  *      event while it is not queued, if its `wake` calls order_wake; this module may then move it.
- *  R4. In a real run an order goes to the process of its node, which runs `work`, or else calls
- *      `start` once more. */
+ *  R4. The node may be another process. There an item has only its arguments, `delivery.node` and
+ *      `cancelled`, and the functions below answer the administrator. */
 #ifndef ORRERY_TESTBED_ORDER_H
 #define ORRERY_TESTBED_ORDER_H
 
@@ -27,21 +26,23 @@
 #include "testbed/run/timeline_item.h"
 #include "words/report_text.h"
 
-struct node_service; /* testbed/world/node_services.h */
+typedef enum rt_error order_work(struct timeline_item *item, struct world_machine *node);
+typedef void order_handler(struct timeline_item *item, struct world_machine *node,
+                           const void *data);
 
-#define ORDER_ACTION                                                                               \
-    .common_properties = &order_properties, .wake = order_wake, .go_on = order_go_on,              \
-    .tell = order_tell
+#define ORDER_ACTION .common_properties = &order_properties, .wake = order_wake, .tell = order_tell
 
 /* Runs `work` in a task of a node. Unless it calls order_end, its result is the outcome. A node
  * that is SIM_NONE refuses, here and below. */
-void order_run(struct timeline_item *item, uint32_t node,
-               enum rt_error (*work)(struct timeline_item *item, struct world_machine *node));
-
-/* Gives the order to a service of a node, and returns that service; NULL if it was refused. */
-void *order_service(struct timeline_item *item, uint32_t node, const struct node_service *service);
-/* R4, for a `start` that calls the software of this node directly. */
-void order_pass(struct timeline_item *item, uint32_t node);
+void order_run(struct timeline_item *item, uint32_t node, order_work *work);
+/* Has the node call `handler` with a copy of the data, which is at most ORDER_DATA_BYTES long. */
+#define ORDER_DATA_BYTES 64U
+void order_call(struct timeline_item *item, uint32_t node, order_handler *handler, const void *data,
+                size_t bytes);
+/* Asks the node that has the order to cancel it, and waits for no answer. */
+void order_cancel(const struct timeline_item *item);
+/* What the node then does. As migration_service_cancel. */
+enum rt_error order_cancel_here(struct world_machine *node, uint32_t number);
 /* The number by which records of node software name the order. */
 uint32_t order_request(const struct timeline_item *item);
 /* From `work`: the order does not end when that returns RT_OK, but goes on at this node. Called
@@ -49,14 +50,16 @@ uint32_t order_request(const struct timeline_item *item);
 void order_follow(struct timeline_item *item, uint32_t node);
 bool order_is_followed(struct timeline_item *item);
 /* R2. `remark` is NULL, or a constant that says what the loss of its node then leaves behind. */
-void order_set_stage(struct timeline_item *item, enum item_stage stage, const char *remark);
+void order_set_stage(struct timeline_item *item, enum order_stage stage, const char *remark);
 /* The same, from STAGE_PREPARES. False if the order was given up, and must do nothing more. */
-bool order_pass_stage(struct timeline_item *item, enum item_stage stage, const char *remark);
+bool order_pass_stage(struct timeline_item *item, enum order_stage stage, const char *remark);
 /* From `work`, around an operation that changes a VM (cluster/orders/orders.h O7). The row has
  * ORDER_CHANGE_READINGS. The second returns false if the result is not known yet: `work` then
  * returns RT_OK, and the order goes on. */
 void order_begin_change(struct timeline_item *item, struct vm_change *change);
 bool order_end_change(struct timeline_item *item, struct vm_change *change);
+/* Ends it with exactly this sentence. */
+void order_answer(struct timeline_item *item, struct result result);
 void order_succeed(struct timeline_item *item);
 __attribute__((format(printf, 3, 4))) void order_end(struct timeline_item *item,
                                                      enum order_outcome outcome, const char *reason,
@@ -68,16 +71,10 @@ extern const struct property_set order_properties;
 extern const struct property_set order_result_properties;
 /* `cause` alone. */
 extern const struct property_set order_cause_properties;
-void order_take_commit(void *context, const struct record *record);
 void order_take_result(void *context, const struct record *record);
-#define ORDER_CHANGE_READINGS                                                                      \
-    READS(orders_record_kinds[ORDERS_COMMITS], order_take_commit),                                 \
-        READS(orders_record_kinds[ORDERS_SETTLED], order_take_result)
+#define ORDER_CHANGE_READINGS READS(orders_record_kinds[ORDERS_SETTLED], order_take_result)
 extern const struct reading order_change_readings[]; /* those alone */
 void order_wake(struct timeline_item *item);
-void order_go_on(struct timeline_item *item);
-/* Whether the node that has the order has lost power since it got it. */
-bool order_lost_node(struct timeline_item *item);
 /* "the restart of web, ordered at 5.000 s, failed after 2 s: node1 lost power" */
 void order_tell(const struct teller *teller, uint32_t item);
 

@@ -8,9 +8,6 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/world/node_services.h"
 
-#define SILENCE_MINUTES 5
-#define MINUTE_NS       (60 * SIM_S)
-
 bool replica_order_check(const struct scenario *scenario, uint32_t vm,
                          const struct yaml_node *source, struct diagnostics *diagnostics)
 {
@@ -34,50 +31,40 @@ static uint32_t site_with_order(const struct timeline_item *item, uint32_t vm)
 {
     const struct world *world = item->timeline->world;
     const struct judge_failover *failover = judge_failover(item->timeline->judge, item->number);
-    if (item->target != SIM_NONE) {
-        return scenario_site_of(world->scenario, vm, item->target);
+    if (item->delivery.stage != STAGE_DURABLE) {
+        return scenario_site_of(world->scenario, vm, item->delivery.node);
     }
     return failover->how != REPLICA_HOW_NONE ? failover->to : world->replicas[vm].primary;
 }
 
-void replica_order_wake(struct timeline_item *item, uint32_t vm)
+static uint32_t node_with_order(const struct delivery *delivery)
 {
-    const struct world *world = item->timeline->world;
-    order_wake(item);
-    if (item->ended) {
-        return;
-    }
-    const struct judge_site *site =
-        &judge_replica(item->timeline->judge, vm)->sites[site_with_order(item, vm)];
-    const struct world_machine *node = &world->nodes[site->node];
-    bool is_on = machine_is_on(node->machine);
-    sim_event_arm(world->sim, item->event, sim_now(world->sim) + MINUTE_NS);
-    if ((!is_on || machine_is_frozen(node->machine)) &&
-        sim_now(world->sim) - site->off_since >= SILENCE_MINUTES * MINUTE_NS) {
-        order_end(item, OUTCOME_FAILED,
-                  REASON(NODE_DOWN,
-                         "%s has %s for %d min; the order may still take effect if it comes back"),
-                  node->name, is_on ? "hung" : "been down", SILENCE_MINUTES);
+    const struct timeline_item *item = delivery->item;
+    uint32_t vm = timeline_vm_of(timeline_scenario_item(item));
+    return judge_replica(item->timeline->judge, vm)->sites[site_with_order(item, vm)].node;
+}
+
+static void take(struct timeline_item *item, struct world_machine *node, const void *order)
+{
+    struct replica_service *service = world_service(node, &node_service_replica);
+    uint32_t vm = timeline_vm_of(timeline_scenario_item(item));
+    if (service == NULL) {
+        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s does not run the replica service"),
+                  node->name);
+    } else if (replica_order(service, node->world->scenario->vms[vm].name, order) != RT_OK) {
+        order_end(item, OUTCOME_REFUSED, REASON(NO_MEMORY, "%s has no memory for it"), node->name);
     }
 }
 
 void replica_order_give(struct timeline_item *item, uint32_t vm, uint32_t site,
                         struct replica_order order)
 {
-    const struct world *world = item->timeline->world;
-    struct replica_service *service =
-        order_service(item, world->replicas[vm].sites[site].node, &node_service_replica);
     order.request = order_request(item);
     if (order.verb == REPLICA_PLANNED || order.verb == REPLICA_UNPLANNED) {
         order_set_stage(item, STAGE_VOLATILE, NULL);
     }
-    if (service != NULL && world->stand_in == NULL) {
-        sim_event_arm(world->sim, item->event, sim_now(world->sim) + MINUTE_NS);
-    }
-    if (service != NULL && replica_order(service, world->scenario->vms[vm].name, &order) != RT_OK) {
-        order_end(item, OUTCOME_REFUSED, REASON(NO_MEMORY, "%s has no memory for it"),
-                  world->nodes[item->target].name);
-    }
+    order_call(item, item->timeline->world->replicas[vm].sites[site].node, take, &order,
+               sizeof order);
 }
 
 static void take_ended(void *context, const struct record *record)
@@ -99,7 +86,8 @@ static void take_commit(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
     const struct order_commits_fields *said = record_fields(record);
-    if (said->request == order_request(item) && item->stage != STAGE_OPEN) {
+    if (said->request == order_request(item) && item->delivery.stage != STAGE_OPEN &&
+        item->delivery.stage != STAGE_DURABLE) {
         order_follow(item, judge_part_of(item->timeline->judge, record->origin).index);
         order_set_stage(item, STAGE_COMMITS, NULL);
     }
@@ -110,7 +98,7 @@ static void take_opened(void *context, const struct record *record)
     struct timeline_item *item = context;
     const struct replica_opened_fields *said = record_fields(record);
     uint32_t vm = timeline_vm_of(timeline_scenario_item(item));
-    if (item->stage == STAGE_UNSETTLED && said->vm == vm &&
+    if (item->delivery.stage == STAGE_UNSETTLED && said->vm == vm &&
         said->site == site_with_order(item, vm)) {
         order_end(item, OUTCOME_FAILED,
                   REASON(INTERRUPTED, "it was interrupted before it took effect"));
@@ -120,8 +108,9 @@ static void take_opened(void *context, const struct record *record)
 /* From here on the order belongs to its sites, and to no node. */
 static void leave_node(struct timeline_item *item)
 {
-    item->target = SIM_NONE;
-    order_set_stage(item, STAGE_OPEN, NULL);
+    item->delivery.need = NEEDS_NODE;
+    item->delivery.hooks.awaited = node_with_order;
+    order_set_stage(item, STAGE_DURABLE, NULL);
 }
 
 static void take_locked(void *context, const struct record *record)

@@ -13,8 +13,7 @@ bool replica_order_check(const struct scenario *scenario, uint32_t vm,
 uint32_t replica_order_partner(const struct world_replica *replica);
 void replica_order_give(struct timeline_item *item, uint32_t vm, uint32_t site,
                         struct replica_order order);
-/* For the row of the action. An order fails when the site that has it is down or hangs for long. */
-void replica_order_wake(struct timeline_item *item, uint32_t vm);
+/* For the row of the action. */
 extern const struct reading replica_order_readings[];
 
 /* ---- fail_over_sites.c: the half of `fail-over` that goes to another site ---- */

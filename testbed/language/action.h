@@ -97,6 +97,8 @@ struct action {
                     const struct scenario_item *item);
     /* Traffic shows what users noticed, and is told before other actions. */
     bool is_traffic;
+    /* `--real` refuses it: it needs simulated hardware, or all nodes in one process. */
+    bool is_only_simulated;
 };
 
 /* By enum scenario_action_kind; row 0 stands for an item whose action is missing. */

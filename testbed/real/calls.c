@@ -15,15 +15,17 @@
 
 #define ANSWER_NS (60 * SIM_S)
 
-enum knock { ASKED, RELEASED };
+enum knock { ASKED, RELEASED, DENIED };
 
+/* A piece of a call, so small that a pipe takes it whole. */
 struct told {
-    world_node_call *call;
-    uint64_t data[CALLS_TOLD_BYTES_MAX / sizeof(uint64_t)];
+    world_node_call *call; /* NULL: more follows */
+    uint8_t data[248];
 };
 
 struct shown {
     world_witness_call *call;
+    world_question *question; /* in its place */
     enum world_showing how;
     uint64_t data[];
 };
@@ -88,12 +90,17 @@ void calls_tell(struct calls *calls, uint32_t machine, world_node_call *call, co
                 size_t bytes)
 {
     struct backlog *backlog = &calls->backlogs[machine];
-    struct told *all = realloc(backlog->all, (backlog->count + 1) * sizeof *all);
+    size_t piece_bytes = sizeof backlog->all->data;
+    size_t count = (bytes / piece_bytes) + 1;
+    struct told *all = realloc(backlog->all, (backlog->count + count) * sizeof *all);
     SIM_ASSERT(all != NULL);
-    SIM_ASSERT(bytes <= sizeof all->data);
     backlog->all = all;
-    all[backlog->count] = (struct told){.call = call};
-    memcpy(all[backlog->count++].data, data, bytes);
+    for (size_t at = 0; at <= bytes; at += piece_bytes) {
+        bool is_last = bytes - at < piece_bytes;
+        all[backlog->count] = (struct told){.call = is_last ? call : NULL};
+        memcpy(all[backlog->count++].data, (const uint8_t *)data + at,
+               is_last ? bytes - at : piece_bytes);
+    }
     send_backlog(calls, machine);
 }
 
@@ -112,6 +119,11 @@ bool calls_need_disks(const struct news *news)
 void calls_witness(const struct calls *calls, const struct news *news)
 {
     const struct shown *shown = news->bytes;
+    if (shown->question != NULL) {
+        knock(calls->plan, news->machine,
+              shown->question(calls->plan->world, shown->data) ? RELEASED : DENIED);
+        return;
+    }
     shown->call(calls->plan->world, shown->data);
     if (shown->how != WORLD_IN_PASSING) {
         knock(calls->plan, news->machine, RELEASED);
@@ -131,8 +143,8 @@ void calls_forget(struct calls *calls, uint32_t machine)
 
 /* ---- a machine ---- */
 
-/* Answers the questions that have come. True if it was released. */
-static bool take_knocks(const struct process *process)
+/* Answers the questions that have come. Returns ASKED unless another knock has followed. */
+static enum knock take_knocks(const struct process *process)
 {
     struct plan_board *board = process->plan->board;
     uint8_t why = ASKED;
@@ -140,39 +152,52 @@ static bool take_knocks(const struct process *process)
         board->look(process->machine, board->question);
         (void)sem_post(&board->answered[process->number]);
     }
+    return (enum knock)why;
+}
+
+/* False if the answer is no. */
+static bool await_release(const struct process *process)
+{
+    struct pollfd knocks = {process->plan->machines[process->number].knocks[0], POLLIN, 0};
+    enum knock why = take_knocks(process);
+    for (; why == ASKED; why = take_knocks(process)) {
+        (void)poll(&knocks, 1, -1);
+    }
     return why == RELEASED;
 }
 
-static void await_release(const struct process *process)
+static bool show(const struct process *process, const struct shown *head, const void *data,
+                 size_t bytes)
 {
-    struct pollfd knocks = {process->plan->machines[process->number].knocks[0], POLLIN, 0};
-    while (!take_knocks(process)) {
-        (void)poll(&knocks, 1, -1);
+    struct shown *shown = calloc(1, sizeof *shown + bytes);
+    SIM_ASSERT(shown != NULL);
+    *shown = *head;
+    memcpy(shown->data, data, bytes);
+    process_tell(process, NEWS_SHOW, shown, sizeof *shown + bytes);
+    free(shown);
+    if (head->how == WORLD_IN_PASSING) {
+        return true;
     }
+    /* At time 0 the supervisor waits for this process to serve, and would not hear it. */
+    (void)sem_post(&process->plan->board->serving[process->number]);
+    return await_release(process);
 }
 
 void calls_show(void *context, enum world_showing how, world_witness_call *call, const void *data,
                 size_t bytes)
 {
-    const struct process *process = context;
-    struct shown *shown = calloc(1, sizeof *shown + bytes);
-    SIM_ASSERT(shown != NULL);
-    shown->call = call;
-    shown->how = how;
-    memcpy(shown->data, data, bytes);
-    process_tell(process, NEWS_SHOW, shown, sizeof *shown + bytes);
-    free(shown);
-    if (how != WORLD_IN_PASSING) {
-        /* At time 0 the supervisor waits for this process to serve, and would not hear it. */
-        (void)sem_post(&process->plan->board->serving[process->number]);
-        await_release(process);
-    }
+    (void)show(context, &(struct shown){.call = call, .how = how}, data, bytes);
+}
+
+bool calls_consult(void *context, world_question *question, const void *data, size_t bytes)
+{
+    return show(context, &(struct shown){.question = question, .how = WORLD_AT_REST}, data, bytes);
 }
 
 _Noreturn void calls_stand_still(const struct process *process)
 {
     for (;;) {
-        await_release(process);
+        (void)await_release(process);
     }
 }
 
@@ -187,11 +212,30 @@ static void answer_questions(struct rt *rt, void *context)
     }
 }
 
+/* The pieces that have come of a call. */
+struct inbox {
+    world_node_call *call;
+    uint8_t *data;
+    size_t bytes;
+};
+
 static void make_call(void *context)
 {
-    struct told *told = context;
+    const struct inbox *inbox = context;
     growth_follow(process_self());
-    told->call(process_self()->machine, told->data);
+    inbox->call(process_self()->machine, inbox->data);
+}
+
+static void take_piece(struct process *process, struct inbox *inbox, const struct told *told)
+{
+    uint8_t *data = realloc(inbox->data, inbox->bytes + sizeof told->data);
+    SIM_ASSERT(data != NULL);
+    memcpy(data + inbox->bytes, told->data, sizeof told->data);
+    *inbox = (struct inbox){told->call, data, inbox->bytes + sizeof told->data};
+    if (told->call != NULL) {
+        clock_call(process, make_call, inbox);
+        inbox->bytes = 0;
+    }
 }
 
 static void take_orders(struct rt *rt, void *context)
@@ -200,16 +244,18 @@ static void take_orders(struct rt *rt, void *context)
     int fd = process->plan->machines[process->number].orders[0];
     struct posix_watch *watch = posix_watch_new(rt, fd);
     struct told told;
+    struct inbox inbox = {0};
     SIM_ASSERT(watch != NULL);
     /* The services have been spawned before, and those that listen do so in their first turn. */
     enum rt_error err = rt_sleep_until(rt, rt_now(rt) + SIM_MS);
     (void)sem_post(&process->plan->board->serving[process->number]);
     while (err == RT_OK) {
         while (read(fd, &told, sizeof told) == sizeof told) {
-            clock_call(process, make_call, &told);
+            take_piece(process, &inbox, &told);
         }
         err = posix_watch_wait(watch, RT_FOREVER);
     }
+    free(inbox.data);
 }
 
 void calls_listen(struct process *process)

@@ -1,8 +1,8 @@
 /* testbed/real/calls.h - carries the calls of testbed/world/stand_in.h between processes.
  *
- *     tell   the pipe `orders` of the machine; what does not fit waits in the supervisor
+ *     tell   the pipe `orders` of the machine, in pieces; what does not fit waits in the supervisor
  *     ask    shared memory, and a byte on the pipe `knocks`
- *     show   news; a byte on `knocks` lets the machine go on
+ *     show   news; a byte on `knocks` lets the machine go on, and answers a consultation
  *
  *  A1. Nobody waits for a process that waits for him: a machine answers questions while it waits for
  *      a witness, and the supervisor empties the pipe of news while it waits for an answer. */
@@ -10,8 +10,6 @@
 #define ORRERY_TESTBED_REAL_CALLS_H
 
 #include "testbed/real/process.h"
-
-#define CALLS_TOLD_BYTES_MAX 248u
 
 /* ---- the supervisor; start with {plan, reader} ---- */
 
@@ -41,9 +39,10 @@ void calls_forget(struct calls *calls, uint32_t machine);
 
 /* Starts the tasks that take calls. */
 void calls_listen(struct process *process);
-/* world_stand_in.show; the context is the process. */
+/* Of world_stand_in; the context is the process. */
 void calls_show(void *context, enum world_showing how, world_witness_call *call, const void *data,
                 size_t bytes);
+bool calls_consult(void *context, world_question *question, const void *data, size_t bytes);
 /* Does nothing any more but answer questions. */
 _Noreturn void calls_stand_still(const struct process *process);
 

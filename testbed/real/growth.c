@@ -85,7 +85,7 @@ static bool is_under_way(const void *context, uint32_t item)
 void growth_follow(struct process *process)
 {
     struct world *world = process->world;
-    struct timeline *timeline = world->stand_in->timeline;
+    struct timeline *timeline = world->timeline;
     uint32_t first = world->scenario->item_count;
     if (process->plan->growth->item_count <= first) {
         return;

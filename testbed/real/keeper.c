@@ -67,7 +67,7 @@ static void enter(const struct inside *inside, uint32_t machine)
 }
 
 /* At the start an array is there before the nodes, and these before the clients. */
-static int start(struct inside *inside, uint32_t machine, bool is_first)
+static int start(struct inside *inside, uint32_t machine, int options)
 {
     const struct plan *plan = inside->keeper->plan;
     (void)sem_init(&plan->board->serving[machine], 1, 0);
@@ -77,7 +77,7 @@ static int start(struct inside *inside, uint32_t machine, bool is_first)
         (void)setpgid(0, 0);
         (void)close(inside->keeper->socket);
         enter(inside, machine);
-        process_run(plan, machine, is_first);
+        process_run(plan, machine, options);
     }
     if (process < 0) {
         return errno;
@@ -85,7 +85,7 @@ static int start(struct inside *inside, uint32_t machine, bool is_first)
     (void)setpgid(process, process);
     inside->processes[machine] = process;
     plan->board->runs[machine] = true;
-    if (is_first) {
+    if ((options & BOOT_IS_FIRST) != 0) {
         (void)sem_timedwait(&plan->board->serving[machine],
                             &(struct timespec){.tv_sec = time(NULL) + FIRST_TURN_S});
     }
@@ -127,7 +127,7 @@ static int carry_out(struct inside *inside, struct request request)
 {
     switch (request.verb) {
     case START:
-        return start(inside, request.subject, request.value != 0);
+        return start(inside, request.subject, request.value);
     case SIGNAL:
         return signal_machine(inside, request.subject, request.value);
     case SET_PORT:
@@ -329,9 +329,9 @@ void keeper_close(struct keeper *keeper)
     (void)close(keeper->folder);
 }
 
-void keeper_start(struct keeper *keeper, uint32_t machine, bool is_first)
+void keeper_start(struct keeper *keeper, uint32_t machine, int options)
 {
-    demand(keeper, (struct request){START, machine, is_first});
+    demand(keeper, (struct request){START, machine, options});
 }
 
 void keeper_signal(struct keeper *keeper, uint32_t machine, int number)

@@ -28,8 +28,8 @@ SIM_CHECKED bool keeper_open(struct keeper *keeper, const struct plan *plan, cha
 /* Returns when all processes are gone. */
 void keeper_close(struct keeper *keeper);
 
-/* `is_first`: the run begins, and its VMs with it. */
-void keeper_start(struct keeper *keeper, uint32_t machine, bool is_first);
+/* `options` are of enum boot_option. */
+void keeper_start(struct keeper *keeper, uint32_t machine, int options);
 /* SIGSTOP, SIGCONT or SIGKILL; returns when it has had its effect. */
 void keeper_signal(struct keeper *keeper, uint32_t machine, int number);
 /* Switches the port of a link on or off; its NIC sees that as its carrier. */

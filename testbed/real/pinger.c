@@ -176,12 +176,73 @@ static void start(struct timeline_item *item)
     process_spawn(pinger->process, "ping", listen_to_ping, pinger);
 }
 
-static void stop(struct timeline_item *item)
+struct request {
+    uint32_t item;
+    sim_time fired_at;
+};
+
+static void start_here(struct world_machine *machine, void *data)
 {
+    const struct request *request = data;
+    struct timeline_item *item = &machine->world->timeline->items[request->item];
+    timeline_say_start(item);
+    item->fired_at = request->fired_at;
+    start(item);
+}
+
+static void stop_here(struct world_machine *machine, void *data)
+{
+    const struct request *request = data;
+    const struct timeline_item *item = &machine->world->timeline->items[request->item];
     const struct pinger *pinger = item->state;
-    if (pinger->program > 0) {
+    if (item->fired && !item->ended && pinger->program > 0) {
         (void)kill(pinger->program, SIGKILL);
     }
 }
 
-const struct action pinger_action = {.word = "ping", .start = start, .stop = stop};
+const struct action *pinger_action_in_machine(void *context, const struct scenario_item *item)
+{
+    static const struct action ping = {.word = "ping"};
+    (void)context;
+    return item->kind == SCENARIO_PING ? &ping : action_of(item);
+}
+
+/* ---- in the supervisor ---- */
+
+static void tell_machine(const struct timeline_item *item, world_node_call *call)
+{
+    const struct world *world = item->timeline->world;
+    const struct request request = {item->number, item->fired_at};
+    uint32_t machine = world_machine_number(world, timeline_scenario_item(item)->action.ping.from);
+    world->stand_in->tell(world->stand_in->context, machine, call, &request, sizeof request);
+}
+
+static void start_there(struct timeline_item *item)
+{
+    tell_machine(item, start_here);
+}
+
+static void stop_there(struct timeline_item *item)
+{
+    tell_machine(item, stop_here);
+}
+
+const struct action *pinger_action_in_supervisor(void *context, const struct scenario_item *item)
+{
+    static const struct action ping = {.word = "ping", .start = start_there, .stop = stop_there};
+    (void)context;
+    return item->kind == SCENARIO_PING ? &ping : action_of(item);
+}
+
+bool pinger_take(struct world *world, const struct news_record *record)
+{
+    uint32_t kind = record->kind - world->record_base;
+    if (kind == RUN_ACTION_ENDS) {
+        const struct action_ends_fields *said = record_fields(record);
+        struct timeline_item *item = &world->timeline->items[said->number - 1];
+        SIM_ASSERT(timeline_scenario_item(item)->kind == SCENARIO_PING);
+        timeline_say_end(item, result_with((enum order_outcome)said->outcome, (uint32_t)said->cause,
+                                           record->text));
+    }
+    return kind != RUN_ACTION_STARTS && kind != RUN_ACTION_ENDS;
+}

@@ -17,6 +17,11 @@
 #define PLAN_PATH_BYTES     512u
 #define PLAN_QUESTION_BYTES (16u << 20)
 
+enum boot_option {
+    BOOT_IS_FIRST = 1 << 0, /* the run begins, and its VMs with it */
+    BOOT_PREVENTS_QUORUM = 1 << 1,
+};
+
 struct plan_machine {
     struct scenario_part part;
     struct world_machine *machine;

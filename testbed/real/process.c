@@ -155,12 +155,6 @@ static void on_record(void *context, const struct record *record)
     news_send_record(self.plan, self.number, &news, record->text);
 }
 
-static const struct action *action_here(void *context, const struct scenario_item *item)
-{
-    (void)context;
-    return item->kind == SCENARIO_PING ? &pinger_action : action_of(item);
-}
-
 _Noreturn void process_finish(struct world_machine *machine, void *nothing)
 {
     (void)nothing;
@@ -175,11 +169,12 @@ static void add_timeline(struct world *world)
 {
     struct judge *judge =
         judge_new(world->scenario, world->recorder, world->sim, world->control_origin);
-    self.stand_in =
-        (struct world_stand_in){.context = &self, .action_of = action_here, .show = calls_show};
+    self.stand_in = (struct world_stand_in){.context = &self,
+                                            .action_of = pinger_action_in_machine,
+                                            .show = calls_show,
+                                            .consult = calls_consult};
     world->stand_in = &self.stand_in;
-    self.stand_in.timeline = timeline_new(world, judge, NULL);
-    timeline_disarm(self.stand_in.timeline);
+    timeline_disarm(timeline_new(world, judge, NULL));
     recorder_listen(world->recorder, SIM_NONE, on_record, NULL);
 }
 
@@ -206,7 +201,7 @@ static void print_line(void *context, const char *line)
     (void)fprintf(stderr, "orrery: %s: %s\n", self.machine->name, line);
 }
 
-_Noreturn void process_run(const struct plan *plan, uint32_t machine, bool is_first)
+_Noreturn void process_run(const struct plan *plan, uint32_t machine, int options)
 {
     char store[PLAN_PATH_BYTES];
     struct world_machine *own = plan->machines[machine].machine;
@@ -240,6 +235,8 @@ _Noreturn void process_run(const struct plan *plan, uint32_t machine, bool is_fi
         world_witness_moves(self.world);
         tap_connect(&self);
     }
+    bool is_first = (options & BOOT_IS_FIRST) != 0;
+    own->prevents_quorum = (options & BOOT_PREVENTS_QUORUM) != 0;
     clock_call(&self, power_on, &is_first);
     process_spawn(&self, "clock", clock_follow, &self);
     calls_listen(&self);

@@ -25,7 +25,7 @@ struct process {
 };
 
 /* Becomes that machine, until it is killed. The keeper has put it into its namespace. */
-_Noreturn void process_run(const struct plan *plan, uint32_t machine, bool is_first);
+_Noreturn void process_run(const struct plan *plan, uint32_t machine, int options);
 /* The one that this is: the calls of rt.h have no other context. */
 struct process *process_self(void);
 

@@ -4,9 +4,10 @@
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/user_services.h"
-#include "testbed/real/orders.h"
+#include "testbed/real/plan.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -140,16 +141,11 @@ static void check_fault(struct refusal *refusal, const struct scenario_item *ite
               fault->nth != QUANTITY_ABSENT || fault->frames != NULL ||
                   fault->every_kth != QUANTITY_ABSENT || fault->probability_ppb != QUANTITY_ABSENT,
               item->source, "'%s', a fault that picks single frames", item->given);
-    for (uint32_t i = 0; i < fault->machines.count; i++) {
-        refuse_if(refusal,
-                  fault->machines.count > 1 && fault->machines.items[i].kind == SCENARIO_VM,
-                  item->source, "'%s', a fault of a VM and other machines at once", item->given);
-    }
 }
 
 static void check_item(struct refusal *refusal, const struct scenario_item *item)
 {
-    refuse_if(refusal, !orders_know(item), item->source, "the action `%s` of '%s'",
+    refuse_if(refusal, action_of(item)->is_only_simulated, item->source, "the action `%s` of '%s'",
               action_of(item)->word, item->given);
     refuse_if(refusal, item->trigger == SCENARIO_CALL, item->source, "the `call` of '%s'",
               item->given);

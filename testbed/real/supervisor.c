@@ -11,7 +11,7 @@
 #include "testbed/real/files.h"
 #include "testbed/real/growth.h"
 #include "testbed/real/network.h"
-#include "testbed/real/orders.h"
+#include "testbed/real/pinger.h"
 #include "testbed/real/roll.h"
 #include "testbed/real/tgt.h"
 #include "testbed/real/witnesses.h"
@@ -72,7 +72,7 @@ static void take_record(struct supervisor *supervisor, const struct news *news)
     struct news_record record;
     memcpy(&record, news->bytes, news->length);
     bool counts = supervisor->is_over ? supervisor->phases[news->machine] == GIVES_TOTALS
-                                      : orders_take(supervisor->timeline, &record) &&
+                                      : pinger_take(supervisor->plan.world, &record) &&
                                             roll_take(&supervisor->roll, &record);
     if (counts) {
         recorder_record(supervisor->plan.world->recorder, record.kind, record.origin, 0,
@@ -215,7 +215,9 @@ static void change(struct supervisor *supervisor, uint32_t machine, enum machine
             blind_to_arrays(supervisor);
         }
         network_set_power(supervisor->network, machine, true);
-        keeper_start(&supervisor->keeper, machine, is_first);
+        keeper_start(&supervisor->keeper, machine,
+                     (is_first ? BOOT_IS_FIRST : 0) |
+                         (own->machine->prevents_quorum ? BOOT_PREVENTS_QUORUM : 0));
     } else if (news == MACHINE_CRASHED) {
         kill_machine(supervisor, machine);
     } else if (news == MACHINE_STOPPED) {
@@ -380,11 +382,11 @@ static void *open_run(const struct run_driver *driver, struct world *world, char
         plan->machines[i].machine->rt = NULL;
     }
     supervisor->stand_in = (struct world_stand_in){.context = supervisor,
+                                                   .action_of = pinger_action_in_supervisor,
                                                    .machine_changes = on_change,
                                                    .ask = ask,
                                                    .tell = tell,
                                                    .find_instance = find_instance};
-    orders_delegate(&supervisor->stand_in);
     world->stand_in = &supervisor->stand_in;
     return supervisor;
 }
@@ -394,7 +396,7 @@ static void attach(void *context, struct timeline *timeline, struct oracles *ora
     static const char *const changes[] = {"fault.starts", "fault.stops", "net.link_state"};
     struct supervisor *supervisor = context;
     struct world *world = supervisor->plan.world;
-    supervisor->timeline = supervisor->stand_in.timeline = timeline;
+    supervisor->timeline = timeline;
     supervisor->oracles = oracles;
     supervisor->follow_event = sim_event_new(world->sim, world->control_origin, on_follow, context);
     supervisor->last_event = sim_event_new(world->sim, world->control_origin, on_follow, context);

@@ -80,17 +80,58 @@ static void set_power(struct fault_driver *driver, struct scenario_part part, bo
         world_set_power(driver->world, part, on, cause);
     } else if (on) {
         (void)vm_order_give(
-            driver, (struct vm_order){.verb = VMS_ORDER_ON, .vm = part.index, .cause = cause});
+            driver->world,
+            (struct vm_order){.verb = VMS_ORDER_ON, .vm = part.index, .cause = cause});
     } else {
-        vm_crash(driver, part.index, cause);
+        vm_crash(driver->world, part.index, cause);
     }
+}
+
+/* A guest is hardware of its host, which may be another process. */
+struct guest_freeze {
+    uint32_t vm;
+    bool is_frozen;
+    uint64_t cause;
+};
+
+static uint32_t host_of_guest(struct world *world, uint32_t vm)
+{
+    uint32_t host = world_node_of_vm(world, vm);
+    return host != SIM_NONE ? host : world_home_of_vm(world, vm);
+}
+
+static void freeze_guest(struct world_machine *node, void *data)
+{
+    const struct guest_freeze *freeze = data;
+    fault_machines_set_frozen(node->world->timeline->faults->machines, freeze->vm,
+                              freeze->is_frozen, freeze->cause);
+}
+
+static void look_at_guest(struct world_machine *node, void *data)
+{
+    struct guest_freeze *freeze = data;
+    freeze->is_frozen =
+        fault_machines_is_frozen(node->world->timeline->faults->machines, freeze->vm);
+}
+
+static bool is_frozen(struct world *world, struct scenario_part part)
+{
+    if (part.kind != SCENARIO_VM) {
+        return world_machine(world, part)->frozen;
+    }
+    struct guest_freeze freeze = {.vm = part.index};
+    (void)world_ask(world, host_of_guest(world, part.index), look_at_guest, &freeze, sizeof freeze);
+    return freeze.is_frozen;
 }
 
 static void set_frozen(struct fault_driver *driver, struct scenario_part part, bool frozen,
                        uint64_t cause)
 {
     if (part.kind == SCENARIO_VM) {
-        fault_machines_set_frozen(driver->machines, part.index, frozen, cause);
+        struct guest_freeze freeze = {part.index, frozen,
+                                      world_cause_at_node(driver->world, cause)};
+        world_tell(driver->world, host_of_guest(driver->world, part.index), freeze_guest, &freeze,
+                   sizeof freeze);
     } else {
         world_set_frozen(driver->world, part, frozen, cause);
     }
@@ -225,9 +266,7 @@ static void strike_frozen(struct fault_driver *driver, const struct active *acti
                           struct scenario_part machine, bool begins)
 {
     if (begins) {
-        bool was_frozen = machine.kind == SCENARIO_VM
-                              ? fault_machines_is_frozen(driver->machines, machine.index)
-                              : world_machine(driver->world, machine)->frozen;
+        bool was_frozen = is_frozen(driver->world, machine);
         if (!was_frozen) { /* so an earlier freeze found it off, or ended with its power */
             note_release(driver, machine, false, active->cause);
             note_taken(driver, machine, false);
@@ -246,7 +285,7 @@ static void strike_machine(struct fault_driver *driver, const struct active *act
     if (begins && fault_has(fault, FAULT_MEMORY_ERROR)) {
         uint32_t victim = fault_machines_memory_victim(driver->machines, machine.index);
         if (victim != SIM_NONE) {
-            vm_crash(driver, victim, active->cause);
+            vm_crash(driver->world, victim, active->cause);
         }
     }
     if (fault_has(fault, FAULT_CRASH) || fault_has(fault, FAULT_REBOOT)) {
@@ -537,5 +576,5 @@ struct vm_order *fault_driver_power(struct fault_driver *driver, const struct sc
     }
     order.verb = verbs[power->verb];
     order.vm = power->machine.index;
-    return vm_order_give(driver, order);
+    return vm_order_give(driver->world, order);
 }

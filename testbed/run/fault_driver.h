@@ -31,7 +31,7 @@ void fault_driver_finish(struct fault_driver *driver);
 void fault_driver_switch_on(struct fault_driver *driver, uint32_t node, uint64_t cause);
 /* An order has switched the machine, so the end of no present fault does (D3). */
 void fault_driver_forget_power_loss(struct fault_driver *driver, struct scenario_part machine);
-/* Does what a `power` action says. Of `order` the caller fills in the cause and who hears of its end. Returns the order that a node was
+/* Does what a `power` action says. Of `order` the caller fills in the cause and the item. Returns the order that a node was
  * given for it (testbed/run/vm_orders.h), or NULL if it is done. */
 struct vm_order *fault_driver_power(struct fault_driver *driver, const struct scenario_power *power,
                                     struct vm_order order);

@@ -58,7 +58,7 @@ struct fault_driver {
     struct active *first, *last;
     struct release *releases; /* the latest first */
     struct taken *taken;
-    uint64_t last_order_id;                                          /* for delivery_begin */
+
     struct passive_hold (*passive)[FAULT_DIRECTIONS][PASSIVE_KINDS]; /* by wire */
     struct switch_hold *switches;                                    /* by network */
 };

@@ -1,13 +1,10 @@
 /* testbed/run/given_orders.h - gives orders to cluster/orders, and reads their records.
  *
- * The records end an order. Only where no node is left to write one does it end here:
+ * The records end an order, unless delivery.h gives it up.
  *
- *  H1. One that no member takes fails as delivery.h says. If a member drops it, the next
- *      one with quorum gets it, and it fails when none is left.
- *  H2. One in a node's store fails when that node loses power, and so does the drain of a member.
- *  H3. One whose node hangs, or whose cluster has no quorum, fails as lost_nodes.h says. So does
- *      the drain of a member that has no memory for it.
- *  H4. So does, a minute later, one with no migration under way that a member with quorum does not
+ *  H1. If a member drops it, the next one with quorum gets it, and it fails when none is left.
+ *  H2. The drain of a member fails when that loses power, and is given up if it has no memory for it.
+ *  H3. So is, a minute later, an order with no migration under way that a member with quorum does not
  *      have: that member lacks the memory, or a forced quorum has taken the order back. */
 #ifndef ORRERY_TESTBED_RUN_GIVEN_ORDERS_H
 #define ORRERY_TESTBED_RUN_GIVEN_ORDERS_H
@@ -34,32 +31,31 @@ struct given_order {
     /* Optional. It is called in an event, also after the item has ended. */
     void (*hears)(struct timeline_item *item, const struct move_news *news);
 
-    struct timeline_item *item; /* NULL until it is given */
-    bool is_taken, has_ended;
-    struct result result; /* a success until it has ended */
+    struct delivery delivery; /* zeroes until it is given */
     /* The rest is private. */
     struct given_order *next;
-    struct delivery delivery;
-    uint64_t host_incarnation; /* 0: it was off */
-    sim_time unheard_since;
-    bool may_be_proposed; /* by a member that no longer has it */
-    uint32_t dropped_by;  /* a bit for each member that has dropped it, and said nothing since */
+    uint32_t drops;      /* by the member that had it, without a proposal */
+    uint32_t dropped_by; /* a bit for each member that has dropped it, and said nothing since */
 };
 
 struct given_orders *given_orders_new(struct timeline *timeline);
 void given_orders_close(struct given_orders *orders);
 
-/* From now on the item's `go_on` and `wake` have to call given_order_is_over, which uses its event. */
+/* The item's `go_on` is called when it has ended. */
 void given_order_start(struct timeline_item *item, struct given_order *given);
-bool given_order_is_over(struct given_order *given);
+
+static inline bool given_order_is_over(const struct given_order *given)
+{
+    return given->delivery.has_ended;
+}
 
 static inline bool given_order_has_failed(const struct given_order *given)
 {
-    return given->result.outcome != OUTCOME_SUCCEEDED;
+    return given->delivery.result.outcome != OUTCOME_SUCCEEDED;
 }
 
 /* For an item that is one order of a cluster, and ends with it. It is refused if `node` is SIM_NONE or
- * no member runs. The second is the item's `go_on` and `wake`. */
+ * no member runs. The second is the item's `go_on`. */
 void given_order_start_item(struct timeline_item *item, uint32_t node, struct stored_order order);
 void given_order_follow_item(struct timeline_item *item);
 

@@ -10,7 +10,6 @@
 struct vm_seen {
     sim_time work_ns;
     uint64_t stores;
-    struct vm_host *host;
 };
 
 struct node_seen {
@@ -106,11 +105,6 @@ static void take_vm(struct run_samples *samples, uint32_t vm, sim_time interval_
     struct vm_host *host = vm_world_ran_last(&samples->world->vms, spec);
     struct vm_instance *instance = host != NULL ? vm_host_find(host, spec->name) : NULL;
     struct vm_seen *seen = &samples->vms[vm];
-    /* The target of a migration is the VM's home a moment before the VM runs there. */
-    if (instance != NULL && vm_instance_state(instance) == VM_LOADED && seen->host != NULL) {
-        host = seen->host;
-        instance = vm_host_find(host, spec->name);
-    }
     if (instance == NULL || vm_instance_state(instance) == VM_LOADED) {
         return;
     }
@@ -125,7 +119,7 @@ static void take_vm(struct run_samples *samples, uint32_t vm, sim_time interval_
         say(samples, RUN_SAMPLE_VM, spec->origin,
             (const int64_t[]){vm_instance_number(instance), interval_ns, done_ns, (int64_t)stores});
     }
-    *seen = (struct vm_seen){guest.work_ns, guest.stores, host};
+    *seen = (struct vm_seen){guest.work_ns, guest.stores};
 }
 
 static void take_node(struct run_samples *samples, uint32_t node, sim_time interval_ns)

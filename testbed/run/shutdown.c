@@ -124,18 +124,18 @@ static void cut_power_when_stopped(struct timeline_item *item)
     for (uint32_t i = 0; i < shutdown->count; i++) {
         struct given_order *given = &shutdown->orders[i];
         const struct machine *machine = world->nodes[given->node].machine;
-        if (given->item == NULL && machine_runs(machine) &&
+        if (given->delivery.item == NULL && machine_runs(machine) &&
             machine_incarnation(machine) == shutdown->incarnations[i]) {
             given_order_start(item, given); /* it hung at the start */
         }
-        are_over = (given->item == NULL || given_order_is_over(given)) && are_over;
+        are_over = (given->delivery.item == NULL || given_order_is_over(given)) && are_over;
     }
     if (!are_over) {
         return;
     }
     for (uint32_t i = 0; i < shutdown->count; i++) {
         const struct given_order *given = &shutdown->orders[i];
-        if (given->item == NULL || given_order_has_failed(given)) {
+        if (given->delivery.item == NULL || given_order_has_failed(given)) {
             shutdown->result =
                 timeline_result(world, OUTCOME_FAILED,
                                 REASON(NODE_LOST, "%s lost power before it could %s in order"),

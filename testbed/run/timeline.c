@@ -2,18 +2,19 @@
 #include "testbed/judge/judge_item.h"
 #include "testbed/run/timeline_item.h"
 
-#include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "sim/assert.h"
 #include "sim/planted.h"
+#include "testbed/judge/facts.h"
 #include "testbed/judge/readings.h"
 #include "testbed/language/schema.h"
 #include "testbed/run/given_orders.h"
-#include "testbed/run/lost_nodes.h"
 #include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_calls.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/world/inventory.h"
+#include "testbed/world/service_groups.h"
 #include "testbed/world/world_opening.h"
+#include "vm/vm_records.h"
 
 #include <string.h>
 
@@ -226,44 +227,13 @@ void timeline_go_on(struct timeline *timeline)
     }
 }
 
-static void look_at_nodes(void *context)
-{
-    struct timeline *timeline = context;
-    struct sim *sim = timeline->world->sim;
-    sim_time at = lost_nodes_end_items(timeline);
-    if (at != SIM_NEVER) {
-        sim_event_arm(sim, timeline->nodes_event, at);
-    } else {
-        sim_event_cancel(sim, timeline->nodes_event);
-    }
-}
-
-static bool may_need_quorum(const struct scenario_item *item)
-{
-    return timeline_vm_of(item) != SIM_NONE || timeline_argument(item, "volume") != SIM_NONE;
-}
-
-static void on_quorum(void *context, const struct record *record)
-{
-    struct timeline *timeline = context;
-    struct sim *sim = timeline->world->sim;
-    const struct timeline_item *item = timeline->fired;
-    while (item != NULL && (item->ended || !may_need_quorum(timeline_scenario_item(item)))) {
-        item = item->next_fired;
-    }
-    bool has_quorum = record->values[0] != 0;
-    if (!has_quorum && item != NULL) {
-        sim_event_arm(sim, timeline->nodes_event, sim_now(sim));
-    }
-}
-
 static void look(void *context)
 {
     struct timeline *timeline = context;
     (void)sim_because(timeline->world->sim, timeline->news);
     end_judged(timeline);
+    deliveries_look(timeline->deliveries);
     timeline_go_on(timeline);
-    look_at_nodes(timeline);
     look_for_end(timeline);
 }
 
@@ -393,11 +363,33 @@ static void on_handover(void *context, const struct record *record)
         return;
     }
     struct timeline_item *item = &timeline->items[number];
-    if (!item->is_owned) {
-        item->is_owned = true;
-        world_rehome_vm(timeline->world, scenario->timeline[number].action.migrate.vm,
-                        judge_migration(timeline->judge, item->number)->from_node,
-                        item->destination);
+    uint32_t vm = scenario->timeline[number].action.migrate.vm;
+    uint32_t source = judge_migration(timeline->judge, item->number)->from_node;
+    if (!item->is_owned && timeline->world->homes[vm] == source &&
+        !world_is_group(timeline->world, source, vm)) {
+        world_note_home(timeline->world, vm, judge_part_of(timeline->judge, record->origin).index);
+    }
+    item->is_owned = true;
+}
+
+static void on_vm_runs(void *context, const struct record *record)
+{
+    const struct timeline *timeline = context;
+    const struct vm_runs_fields *said = record_fields(record);
+    struct scenario_part vm = judge_part_of(timeline->judge, record->origin);
+    if (vm.kind == SCENARIO_VM) {
+        world_note_home(timeline->world, vm.index,
+                        judge_part_of(timeline->judge, (uint32_t)said->host).index);
+    }
+}
+
+/* Tasks and readings end orders, and may write no record for that. */
+static void on_order_ends(struct delivery *delivery)
+{
+    struct sim *sim = delivery->world->sim;
+    if (!delivery->item->ended) {
+        delivery->item->trigger = sim_cause(sim);
+        sim_event_arm(sim, delivery->item->event, sim_now(sim));
     }
 }
 
@@ -415,8 +407,8 @@ static void arm_items(struct timeline *timeline, uint32_t first)
         item->timeline = timeline;
         item->number = i;
         item->was = TRUTH_UNKNOWN;
-        item->target = SIM_NONE;
-        item->unheard_since = SIM_NEVER;
+        delivery_init(&item->delivery, world, item);
+        item->delivery.hooks.ends = on_order_ends;
         readings_add(timeline->readings, timeline_row(item)->readings, item, is_listening);
         item->event = sim_event_new(world->sim, world->action_origins[i], on_item, item);
         timeline_calls_add(item);
@@ -434,6 +426,7 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
     struct timeline *timeline = arena_alloc(&world->arena, sizeof *timeline);
     timeline->readings = readings_new(&world->arena, world->recorder);
     timeline->world = world;
+    world->timeline = timeline;
     timeline->judge = judge;
     timeline->end_was = TRUTH_UNKNOWN;
     timeline->faults = fault_driver_new(world);
@@ -442,8 +435,7 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
     timeline->start_event = sim_event_new(world->sim, world->control_origin, on_start, timeline);
     timeline->end_event = sim_event_new(world->sim, world->control_origin, on_end, timeline);
     timeline->look_event = sim_event_new(world->sim, world->control_origin, look, timeline);
-    timeline->nodes_event =
-        sim_event_new(world->sim, world->control_origin, look_at_nodes, timeline);
+    timeline->deliveries = deliveries_new(world);
     /* "(timeline)" sorts before every name, so the world is powered on before anything else of instant 0. */
     sim_event_arm(world->sim, timeline->start_event, 0);
     if (world->scenario->sweep.source != NULL) {
@@ -465,9 +457,7 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
         recorder_kind_find(world->recorder, migration_record_kinds[MIGRATION_HANDOVER].name),
         on_handover, timeline);
     recorder_listen(world->recorder, world->record_base + RUN_MACHINE, on_record, timeline);
-    recorder_listen(world->recorder,
-                    recorder_kind_find(world->recorder, members_record_kinds[CLUSTER_QUORUM].name),
-                    on_quorum, timeline);
+    recorder_listen(world->recorder, world->vms.record_base + VM_RUNS, on_vm_runs, timeline);
     timeline->given_orders = given_orders_new(timeline);
     readings_listen(timeline->readings);
     return timeline;
@@ -571,7 +561,7 @@ void timeline_free(struct timeline *timeline)
     sim_event_free(sim, timeline->start_event);
     sim_event_free(sim, timeline->end_event);
     sim_event_free(sim, timeline->look_event);
-    sim_event_free(sim, timeline->nodes_event);
+    deliveries_close(timeline->deliveries);
     given_orders_close(timeline->given_orders);
     fault_driver_free(timeline->faults);
     if (timeline->point != NULL) {

@@ -3,20 +3,11 @@
 #define ORRERY_TESTBED_TIMELINE_ITEM_H
 
 #include "testbed/language/action.h"
+#include "testbed/run/delivery.h"
 #include "testbed/run/fault_driver.h"
 #include "testbed/run/timeline.h"
 #include "testbed/world/stand_in.h"
 #include "words/results.h"
-
-/* What may become of an order when its node is lost. */
-enum item_stage {
-    STAGE_OPEN,     /* it may take effect */
-    STAGE_VOLATILE, /* a loss of power leaves nothing of it */
-    STAGE_PREPARES, /* it has no effect before its commit point, and stops there once it has ended */
-    STAGE_HALF_DONE, /* it has had the effect that `remark` tells, and lacks only its last step */
-    STAGE_COMMITS,   /* it is stored, and its node is at work on it */
-    STAGE_UNSETTLED, /* its node cannot tell its result; whoever has its VM next does */
-};
 
 struct timeline_item {
     struct timeline *timeline;
@@ -28,15 +19,12 @@ struct timeline_item {
     bool is_owned;   /* a migration whose target has become the owner */
     enum truth was;
     sim_time fired_at;
-    sim_time waited_ns;     /* for a change of settings, before it fired */
-    uint64_t cause;         /* id of its RUN_ACTION_STARTS */
-    uint64_t trigger;       /* of what made its condition true; 0: the clock */
-    uint32_t target;        /* the node that has the order */
-    sim_time unheard_since; /* for lost_nodes.h; SIM_NEVER while that node is well */
-    enum item_stage stage;
-    const char *remark;   /* NULL, or what the loss of its node leaves behind in that stage */
-    uint32_t destination; /* of a migration */
-    void *state;          /* the action's own */
+    sim_time waited_ns;       /* for a change of settings, before it fired */
+    uint64_t cause;           /* id of its RUN_ACTION_STARTS */
+    uint64_t trigger;         /* of what made its condition true; 0: the clock */
+    struct delivery delivery; /* of testbed/actions/order.h; its end arms `event` */
+    bool is_followed;         /* likewise */
+    void *state;              /* the action's own */
     struct timeline_item *next_fired;
 };
 
@@ -45,12 +33,13 @@ struct timeline {
     struct sweep_point *point; /* NULL: the scenario sweeps nothing */
     struct judge *judge;
     struct fault_driver *faults;
+    struct deliveries *deliveries;
     struct given_orders *given_orders;
     struct timeline_calls *calls; /* NULL: nobody watches the calls of node software */
     struct timeline_item *items;
     struct timeline_item *fired; /* by number: all that are under way, and some that have ended */
     struct readings *readings;   /* of the items */
-    uint32_t start_event, end_event, look_event, nodes_event;
+    uint32_t start_event, end_event, look_event;
     bool has_begun, end_armed, is_disarmed;
     bool has_looked_ahead; /* an item has asked which others are yet to come */
     enum truth end_was;

@@ -1,306 +1,294 @@
-/* testbed/run/vm_orders.c - finds the node for an order about a VM, and records what it does. */
+/* testbed/run/vm_orders.c - finds the hosts for an order about a VM, and records what they do. */
 #include "testbed/run/vm_orders.h"
 
-#include "cluster/migration/migration_service.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/run/fault_private.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/world/service_groups.h"
-#include "testbed/world/stand_in.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_replicas.h"
 #include "words/power_state.h"
 
-#include <stdio.h>
-
-/* The end of the instance follows from this record. Returns what it followed from itself. */
-static uint64_t say_off(struct fault_driver *driver, uint32_t vm, uint64_t cause)
-{
-    struct world *world = driver->world;
-    const int64_t values[] = {0};
-    fault_machines_forget(driver->machines, vm);
-    return sim_because(world->sim, world_say(world, RUN_MACHINE, world->vm_specs[vm].origin, cause,
-                                             values, power_state_word(POWER_STATE_OFF)));
-}
+#define NOT_RUNNING REASON(WRONG_STATE, "the VM is not running")
 
 /* ---- on the node: the hypervisor's log has each change too, for other software there ---- */
 
 struct request {
-    struct vm_order *sender; /* may be in another process */
-    bool is_local;           /* it is not */
-    bool is_of_administrator;
     enum vms_verb verb;
     uint32_t vm;
-    uint64_t id;
-    rt_time flush_ns, patience_ns;
-};
-
-struct answer {
-    struct vm_order *sender;
-    bool was_on, has_acted, has_ended;
-    enum rt_error err;
-    char why[RECORD_TEXT_MAX + 1];
+    uint64_t cause;
+    rt_time flush_ns;
+    bool is_of_administrator;
 };
 
 struct held_order {
     struct vms_order order; /* first */
     struct request request;
-    struct answer answer;
+    struct order_ticket ticket;
     struct world_machine *node;
-    struct fault_driver *driver; /* of this process */
+    bool was_on, has_acted;
 };
 
-static void hear(struct world *world, const void *data)
+/* The end of the instance follows from this record. Returns what it followed from itself. */
+static uint64_t say_off(struct world *world, const struct request *request)
 {
-    const struct answer *answer = data;
-    struct vm_order *order = answer->sender;
-    SIM_ASSERT(!order->has_ended);
-    order->was_on = answer->was_on;
-    order->has_acted = answer->has_acted;
-    order->has_ended = answer->has_ended;
-    order->err = answer->err;
-    order->why = answer->err != RT_OK ? arena_print(&world->arena, "%s", answer->why) : NULL;
-    if (order->has_ended && order->ends != NULL) {
-        order->ends(order->context, order);
-    }
+    const int64_t values[] = {0};
+    fault_machines_forget(world->timeline->faults->machines, request->vm);
+    return sim_because(world->sim,
+                       world_say(world, RUN_MACHINE, world->vm_specs[request->vm].origin,
+                                 request->cause, values, power_state_word(POWER_STATE_OFF)));
 }
 
-static void send_answer(const struct held_order *held)
+static struct vm_instance *instance_on(struct world_machine *node, uint32_t vm)
 {
-    if (held->request.is_local) {
-        hear(held->node->world, &held->answer);
-    } else {
-        world_show(held->node->world, WORLD_IN_PASSING, hear, &held->answer, sizeof held->answer);
-    }
-}
-
-static struct vm_instance *instance_of(const struct held_order *held)
-{
-    return vm_host_find(&held->node->vm_host, held->node->world->vm_specs[held->request.vm].name);
+    return vm_host_find(&node->vm_host, node->world->vm_specs[vm].name);
 }
 
 static void on_stops(struct vms_order *given, struct rt_vm *instance)
 {
     const struct held_order *held = (struct held_order *)given;
-    (void)instance;
-    (void)say_off(held->driver, held->request.vm,
-                  held->request.is_local ? held->request.sender->cause : 0);
-    vm_supervisor_note(instance_of(held), given->verb == VMS_ORDER_OFF ? RT_VM_OFF : RT_VM_DIED);
+    SIM_ASSERT(instance != NULL && !held->has_acted);
+    (void)say_off(held->node->world, &held->request);
+    vm_supervisor_note(instance_on(held->node, held->request.vm),
+                       given->verb == VMS_ORDER_OFF ? RT_VM_OFF : RT_VM_DIED);
 }
 
 static bool may_stop(struct vms_order *given)
 {
-    const struct request *request = &((struct held_order *)given)->request;
-    return !request->is_local || request->sender->may_stop == NULL ||
-           request->sender->may_stop(request->sender->context);
+    const struct held_order *held = (struct held_order *)given;
+    SIM_ASSERT(given->verb == VMS_ORDER_RESTART);
+    return delivery_pass_stage(held->node->world, held->ticket, STAGE_HALF_DONE,
+                               " after the guest had stopped");
+}
+
+static void outlast_faults(struct world *world, const void *vm)
+{
+    fault_driver_forget_power_loss(world->timeline->faults,
+                                   (struct scenario_part){SCENARIO_VM, *(const uint32_t *)vm});
 }
 
 static void on_acts(struct vms_order *given)
 {
     struct held_order *held = (struct held_order *)given;
-    bool has_booted =
-        (given->verb == VMS_ORDER_ON && !held->answer.was_on) || given->verb == VMS_ORDER_RESTART;
-    if (has_booted && !vms_is_clustered(given->vm) && instance_of(held) != NULL) {
-        vm_supervisor_note(instance_of(held), RT_VM_ON);
+    struct world *world = held->node->world;
+    struct vm_instance *instance = instance_on(held->node, held->request.vm);
+    bool restarts = given->verb == VMS_ORDER_RESTART;
+    bool has_booted = (given->verb == VMS_ORDER_ON && !held->was_on) || restarts;
+    SIM_ASSERT(!held->has_acted);
+    held->has_acted = true;
+    if (has_booted && !vms_is_clustered(given->vm) && instance != NULL) {
+        vm_supervisor_note(instance, RT_VM_ON);
     }
     if ((given->verb == VMS_ORDER_OFF || has_booted) && held->request.is_of_administrator) {
-        /* It outlasts the faults that have hit the VM. */
-        fault_driver_forget_power_loss(held->driver,
-                                       (struct scenario_part){SCENARIO_VM, held->request.vm});
+        world_show(world, WORLD_IN_PASSING, outlast_faults, &held->request.vm,
+                   sizeof held->request.vm);
     }
-    held->answer.has_acted = true;
-    send_answer(held);
+    if (!restarts && !vms_is_clustered(given->vm)) {
+        delivery_set_stage(world, held->ticket, STAGE_OPEN, NULL); /* its store may have it */
+    }
+}
+
+static struct result success_of(const struct held_order *held)
+{
+    if (held->order.verb != VMS_ORDER_RESTART) {
+        return result_of(OUTCOME_SUCCEEDED, "done");
+    }
+    return timeline_result(
+        held->node->world, OUTCOME_SUCCEEDED, "%s",
+        vms_instance(held->order.vm) == NULL
+            ? "the guest stopped, but its node lost the VM and left the boot to the cluster"
+            : "");
 }
 
 static void on_ends(struct vms_order *given, enum rt_error err, const char *why)
 {
-    struct held_order *held = (struct held_order *)given;
-    if (err == RT_OK && !held->answer.has_acted) {
+    const struct held_order *held = (struct held_order *)given;
+    struct world *world = held->node->world;
+    enum order_outcome failure = err == RT_TIMED_OUT ? OUTCOME_IN_DOUBT : OUTCOME_FAILED;
+    SIM_ASSERT((err == RT_OK) == (why == NULL));
+    if (err == RT_OK && !held->has_acted) {
         on_acts(given);
+    } else if (err == RT_REFUSED && given->verb == VMS_ORDER_RESTART) {
+        failure = OUTCOME_REFUSED;
     }
-    held->answer.has_ended = true;
-    held->answer.err = err;
-    (void)snprintf(held->answer.why, sizeof held->answer.why, "%s", why != NULL ? why : "");
-    send_answer(held);
+    delivery_end(world, held->ticket,
+                 err == RT_OK ? success_of(held) : timeline_result(world, failure, "%s", why));
 }
 
-static struct vms_vm *record_on(const struct world_machine *node, uint32_t vm)
-{
-    return world_vm_record(node->world, (uint32_t)(node - node->world->nodes), vm);
-}
-
-static void take_request(struct world_machine *node, void *data)
+static void take_request(struct world_machine *node, struct order_ticket ticket, void *data)
 {
     const struct request *request = data;
     struct world *world = node->world;
-    struct vms_vm *record = record_on(node, request->vm);
+    struct vms_vm *record = world_vm_record(world, (uint32_t)(node - world->nodes), request->vm);
+    struct vm_instance *instance = instance_on(node, request->vm);
+    if (request->verb == VMS_ORDER_RESTART && instance != NULL &&
+        machine_is_frozen(vm_instance_machine(instance))) { /* nobody can log on to it */
+        delivery_end(world, ticket, timeline_result(world, OUTCOME_REFUSED, NOT_RUNNING));
+        return;
+    }
     struct held_order *held = arena_alloc(&world->arena, sizeof *held);
     *held = (struct held_order){
         .order = {.verb = request->verb,
                   .flush_ns = request->flush_ns,
-                  .id = request->id,
-                  .patience_ns = request->patience_ns,
+                  .id = ticket.id,
+                  .patience_ns = ticket.patience_ns,
                   .may_stop = may_stop,
                   .stops = on_stops,
                   .acts = on_acts,
                   .ends = on_ends},
         .request = *request,
-        .answer = {.sender = request->sender, .was_on = vms_instance(record) != NULL},
+        .ticket = ticket,
         .node = node,
-        .driver = request->is_local ? request->sender->driver : world->stand_in->timeline->faults,
+        .was_on = vms_instance(record) != NULL,
     };
     vms_order(record, &held->order);
 }
 
-/* What a host says of a VM that it may be handing over. */
-struct source_view {
-    uint32_t vm;
-    bool has_instance, has_given;
-};
-
-static void look_at_source(struct world_machine *node, void *data)
-{
-    struct source_view *view = data;
-    struct vms_vm *record = record_on(node, view->vm);
-    view->has_instance = record != NULL && vms_instance(record) != NULL;
-    view->has_given = record != NULL && node->migration != NULL &&
-                      migration_service_has_given(node->migration, record);
-}
-
 /* ---- the administrator ---- */
 
-/* The process of a node reaches no other node. */
-static bool can_reach(const struct world *world, uint32_t node)
+static bool sets_power(const struct vm_order *order)
 {
-    return node != SIM_NONE && machine_is_on(world->nodes[node].machine) &&
-           (world->nodes[node].rt != NULL || world->stand_in->tell != NULL);
+    return order->verb == VMS_ORDER_ON || order->verb == VMS_ORDER_OFF;
 }
 
-static struct vm_order *give_to(struct fault_driver *driver, struct vm_order wanted, uint32_t node)
+static bool has_power(const struct world *world, uint32_t node)
 {
-    struct world *world = driver->world;
-    struct vm_order *order = arena_alloc(&world->arena, sizeof *order);
-    *order = wanted;
-    order->driver = driver;
-    order->is_given = order->has_acted = order->has_ended = false;
-    order->node = can_reach(world, node) ? node : SIM_NONE;
-    if (order->node != SIM_NONE) {
-        uint64_t before = sim_cause(world->sim);
-        struct request request = {.sender = order,
-                                  .is_local = world->nodes[node].rt != NULL,
-                                  .is_of_administrator = order->ends != NULL,
-                                  .verb = order->verb,
-                                  .vm = order->vm,
-                                  .id = order->delivery.id,
-                                  .flush_ns = order->flush_ns};
-        request.patience_ns = delivery_note(&order->delivery, world, node);
-        world_tell(world, node, take_request, &request, sizeof request);
-        order->is_given = true;
-        (void)sim_because(world->sim, before);
+    return node != SIM_NONE && machine_is_on(world->nodes[node].machine);
+}
+
+static struct result lack_of_node(struct world *world, const struct vm_order *order)
+{
+    if (order->verb == VMS_ORDER_RESTART) {
+        return timeline_result(world, OUTCOME_REFUSED, NOT_RUNNING);
     }
-    return order;
+    if (!sets_power(order)) {
+        return timeline_result(world, OUTCOME_FAILED, REASON(WRONG_STATE, "the VM is off"));
+    }
+    bool places = order->verb == VMS_ORDER_ON || order->at_home.stage == STAGE_FOR_CLUSTER;
+    return timeline_result(world, OUTCOME_FAILED, REASON(NODE_DOWN, "its node is off%s"),
+                           places ? ", or has no room for it" : "");
+}
+
+static void give_to(const struct vm_order *order, struct delivery *delivery, uint32_t node)
+{
+    struct world *world = delivery->world;
+    const struct request request = {order->verb, order->vm,
+                                    world_cause_at_node(world, order->cause), order->flush_ns,
+                                    order->item != NULL};
+    if (has_power(world, node)) {
+        delivery->near = node;
+        delivery->need = delivery_need_of_vm(world, node, order->vm);
+        delivery_send(delivery, node, take_request, &request, sizeof request);
+    } else {
+        delivery_end(world, delivery->ticket, lack_of_node(world, order));
+    }
 }
 
 /* Until a hand-over has ended, either host may get the VM. Before the commit point the source answers for
  * it. After that the end of its copy would not stop the VM, so the target goes first. */
-static struct vm_order *turn_off(struct fault_driver *driver, struct vm_order order,
-                                 uint32_t source, uint32_t target)
+static void turn_off(struct world *world, struct vm_order *order, uint32_t source, uint32_t target)
 {
-    struct source_view view = {.vm = order.vm};
-    (void)world_ask(driver->world, source, look_at_source, &view, sizeof view);
-    if (target == SIM_NONE || target == source) {
-        order.misses_other = view.has_given;
-        return give_to(driver, order, source);
+    const struct vm_view view = world_see_vm(world, source, order->vm);
+    bool has_target = target != SIM_NONE && target != source;
+    order->is_handed_over = view.is_given || (has_target && !has_power(world, source));
+    order->owes_source = has_target && view.is_given && view.is_on;
+    if (has_target) {
+        give_to(order, &order->at_target, target);
     }
-    struct vm_order *at_target = give_to(driver, order, target);
-    at_target->misses_other = true;
-    at_target->owes_source = view.has_given && view.has_instance;
-    return view.has_given || !can_reach(driver->world, source) ? vm_order_follow(at_target)
-                                                               : give_to(driver, order, source);
+    if (!has_target || !order->is_handed_over) {
+        give_to(order, &order->at_home, source);
+    }
 }
 
-/* A cluster takes an order for power from any member. */
-struct vm_order *vm_order_give(struct fault_driver *driver, struct vm_order order)
+static void on_answer(struct delivery *delivery)
 {
-    struct world *world = driver->world;
-    uint32_t home = world_home_of_vm(world, order.vm), host = world_node_of_vm(world, order.vm);
-    const struct scenario_vm *vm = &world->scenario->vms[order.vm];
+    if (delivery->item != NULL) {
+        delivery->item->trigger = sim_cause(delivery->world->sim);
+        timeline_look_soon(delivery->item->timeline);
+    }
+}
+
+static struct vm_order *new_order(struct world *world, struct vm_order wanted)
+{
+    struct vm_order *order = arena_alloc(&world->arena, sizeof *order);
+    *order = wanted;
+    delivery_init(&order->at_home, world, order->item);
+    delivery_init(&order->at_target, world, order->item);
+    order->at_home.hooks.ends = order->at_target.hooks.ends = on_answer;
+    order->at_home.stage = order->at_target.stage =
+        order->verb == VMS_ORDER_RESTART ? STAGE_PREPARES : STAGE_VOLATILE;
+    return order;
+}
+
+struct vm_order *vm_order_give(struct world *world, struct vm_order wanted)
+{
+    const struct scenario *scenario = world->scenario;
+    struct vm_order *order = new_order(world, wanted);
+    uint32_t home = world_home_of_vm(world, order->vm);
+    uint32_t host = world_node_of_vm(world, order->vm);
+    const struct scenario_vm *vm = &scenario->vms[order->vm];
     if (vm->starts_with_node && vm->replica.site_count > 0 &&
-        scenario_site_of(world->scenario, order.vm, home) != world->replicas[order.vm].primary) {
-        home = world_owner_of_vm(world, order.vm); /* a former primary has started it since */
+        scenario_site_of(scenario, order->vm, home) != world->replicas[order->vm].primary) {
+        home = world_owner_of_vm(world, order->vm); /* a former primary has started it since */
     }
-    order.delivery = delivery_begin(world, &driver->last_order_id, ORDER_PATIENCE_NS);
-    order.is_for_cluster = (order.verb == VMS_ORDER_ON || order.verb == VMS_ORDER_OFF) &&
-                           world_is_group(world, home, order.vm);
-    if (order.is_for_cluster) {
-        return give_to(driver, order, world_groups_contact(world, home));
-    }
-    if (order.verb != VMS_ORDER_ON && host != SIM_NONE &&
-        scenario_site_of(world->scenario, order.vm, host) !=
-            scenario_site_of(world->scenario, order.vm, home)) {
-        return give_to(driver, order, host);
-    }
-    return order.verb == VMS_ORDER_OFF ? turn_off(driver, order, home, host)
-                                       : give_to(driver, order, home);
-}
-
-struct vm_order *vm_order_follow(struct vm_order *order)
-{
-    struct world *world = order->driver->world;
-    struct vm_order copy = *order;
-    uint32_t node = SIM_NONE;
-    if (order->owes_source && order->has_acted) {
-        node = world_home_of_vm(world, order->vm); /* the target, if that has become the owner */
-        copy.other = order;
-        copy.misses_other = copy.owes_source = false;
-    } else if (order->is_for_cluster && order->node != SIM_NONE && !order->has_ended) {
-        node = delivery_next(&order->delivery, world, order->node);
-    }
-    return can_reach(world, node) ? give_to(order->driver, copy, node) : order;
-}
-
-static bool result_at_node(const struct vm_order *order, struct result *out)
-{
-    struct world *world = order->driver->world;
-    enum vms_verb verb = order->verb;
-    if (order->node == SIM_NONE) {
-        bool needs_node = verb == VMS_ORDER_ON ||
-                          world_is_group(world, world_home_of_vm(world, order->vm), order->vm);
-        *out = timeline_result(
-            world, OUTCOME_FAILED,
-            verb != VMS_ORDER_ON && verb != VMS_ORDER_OFF ? REASON(WRONG_STATE, "the VM is off")
-            : needs_node ? REASON(NODE_DOWN, "its node is off, or has no room for it")
-                         : REASON(NODE_DOWN, "its node is off"));
-    } else if (order->has_ended && order->why == NULL) {
-        *out = result_of(OUTCOME_SUCCEEDED, "done");
-    } else if (order->has_ended) {
-        bool is_in_doubt =
-            order->err == RT_TIMED_OUT && (order->delivery.is_in_doubt || order->has_acted);
-        *out = timeline_result(world, is_in_doubt ? OUTCOME_IN_DOUBT : OUTCOME_FAILED, "%s",
-                               order->why);
-    } else if (order->is_for_cluster) {
-        return delivery_has_failed(&order->delivery, world, order->node, out);
-    } else if (delivery_is_held(&order->delivery, world)) {
-        return false;
+    if (sets_power(order) && world_is_group(world, home, order->vm)) {
+        order->at_home.stage = STAGE_FOR_CLUSTER;
+        give_to(order, &order->at_home, world_groups_contact(world, home));
+    } else if (order->verb != VMS_ORDER_ON && host != SIM_NONE &&
+               scenario_site_of(scenario, order->vm, host) !=
+                   scenario_site_of(scenario, order->vm, home)) {
+        give_to(order, &order->at_home, host);
+    } else if (order->verb == VMS_ORDER_OFF) {
+        turn_off(world, order, home, host);
     } else {
-        *out = timeline_result(world, order->has_acted ? OUTCOME_IN_DOUBT : OUTCOME_FAILED,
-                               REASON(NODE_LOST, "%s lost power"), world->nodes[order->node].name);
+        order->was_on = world_see_vm(world, home, order->vm).is_on;
+        give_to(order, &order->at_home, home);
     }
-    return true;
+    return order;
 }
 
-/* Either host of an open hand-over may get the VM, and start it by its own entry. */
-bool vm_order_result(const struct vm_order *order, struct result *out)
+static struct result with_outcome(struct world *world, struct result result,
+                                  enum order_outcome outcome)
 {
-    struct world *world = order->driver->world;
-    if (!result_at_node(order, out)) {
-        return false;
+    return timeline_result(world, outcome, "%s",
+                           timeline_reason(world, result.cause, result_detail(result)));
+}
+
+/* It has succeeded when both hosts have stored it. */
+static bool result_in_hand_over(struct world *world, struct vm_order *order, struct result *out)
+{
+    const struct delivery *source = &order->at_home;
+    const struct delivery *target = &order->at_target;
+    uint32_t home =
+        world_home_of_vm(world, order->vm); /* the target, if that has become the owner */
+    SIM_ASSERT(order->verb == VMS_ORDER_OFF);
+    if (order->owes_source && target->stage == STAGE_OPEN && has_power(world, home)) {
+        order->owes_source = false;
+        give_to(order, &order->at_home, home);
     }
-    if (out->outcome == OUTCOME_SUCCEEDED && order->misses_other &&
+    if (source->node != SIM_NONE && target->node != SIM_NONE) {
+        bool has_failed = source->result.outcome != OUTCOME_SUCCEEDED;
+        *out = has_failed ? with_outcome(world, source->result, OUTCOME_IN_DOUBT) : target->result;
+        return has_failed || (source->has_ended && target->has_ended);
+    }
+    const struct delivery *only = target->node != SIM_NONE ? target : source;
+    *out = only->result;
+    if (only->has_ended && out->outcome == OUTCOME_SUCCEEDED &&
         world->scenario->vms[order->vm].starts_with_node) {
         *out = timeline_result(
             world, OUTCOME_IN_DOUBT,
             REASON(NODE_DOWN, "the VM is being handed over, and the other node may start it"));
+    }
+    return only->has_ended;
+}
+
+bool vm_order_result(struct vm_order *order, struct result *out)
+{
+    const struct delivery *home = &order->at_home;
+    struct world *world = home->world;
+    *out = home->result;
+    if (!(order->is_handed_over ? result_in_hand_over(world, order, out) : home->has_ended)) {
+        return false;
     }
     uint32_t unaware =
         order->verb == VMS_ORDER_OFF ? world_unaware_host(world, order->vm) : SIM_NONE;
@@ -309,37 +297,48 @@ bool vm_order_result(const struct vm_order *order, struct result *out)
             world, OUTCOME_IN_DOUBT,
             REASON(UNREACHABLE, "%s has not heard of the failover, and may run the VM"),
             world->nodes[unaware].name);
-    } else if (out->outcome == OUTCOME_FAILED && order->other != NULL) { /* the target has acted */
-        *out = timeline_result(world, OUTCOME_IN_DOUBT, "%s",
-                               timeline_reason(world, out->cause, result_detail(*out)));
+    } else if (out->outcome == OUTCOME_IN_DOUBT && home->stage == STAGE_FOR_CLUSTER &&
+               !home->may_be_proposed) {
+        *out = with_outcome(world, *out, OUTCOME_FAILED);
     }
-    return out->outcome != OUTCOME_SUCCEEDED || order->other == NULL ||
-           result_at_node(order->other, out);
+    return true;
 }
 
-bool vm_is_starting(const struct world *world, uint32_t vm)
+/* ---- crashes ---- */
+
+/* Whether its lone host is at work on a start. */
+static bool is_starting(const struct world *world, uint32_t vm)
 {
     uint32_t home = world_home_of_vm(world, vm);
-    const struct vms_vm *record = world_vm_record(world, home, vm);
-    return record != NULL && !world_is_group(world, home, vm) &&
-           (vms_has(record, VMS_POWER_ON) || vms_has(record, VMS_RESTART));
+    const struct vm_view view = world_see_vm(world, home, vm);
+    return !world_is_group(world, home, vm) && (view.is_starting || view.is_restarting);
 }
 
-void vm_crash(struct fault_driver *driver, uint32_t vm, uint64_t cause)
+static void crash_guest(struct world_machine *node, void *data)
 {
-    struct world *world = driver->world;
-    struct vm_instance *instance = vm_world_current(&world->vms, &world->vm_specs[vm]);
+    const struct request *request = data;
+    struct vm_instance *instance = instance_on(node, request->vm);
     if (instance != NULL) {
-        uint64_t before = say_off(driver, vm, cause);
+        uint64_t before = say_off(node->world, request);
         world_crash_guest(instance);
-        (void)sim_because(world->sim, before);
-    } else if (vm_is_starting(world, vm)) {
-        (void)give_to(driver, (struct vm_order){.verb = VMS_ORDER_OFF, .vm = vm, .cause = cause},
-                      world_home_of_vm(world, vm));
+        (void)sim_because(node->world->sim, before);
+    }
+}
+
+void vm_crash(struct world *world, uint32_t vm, uint64_t cause)
+{
+    uint32_t host = world_node_of_vm(world, vm);
+    if (host != SIM_NONE) {
+        struct request request = {.vm = vm, .cause = world_cause_at_node(world, cause)};
+        world_tell(world, host, crash_guest, &request, sizeof request);
+    } else if (is_starting(world, vm)) {
+        struct vm_order *order =
+            new_order(world, (struct vm_order){.verb = VMS_ORDER_OFF, .vm = vm, .cause = cause});
+        give_to(order, &order->at_home, world_home_of_vm(world, vm));
     }
 }
 
 bool vm_is_on(struct world *world, uint32_t vm)
 {
-    return vm_world_current(&world->vms, &world->vm_specs[vm]) != NULL || vm_is_starting(world, vm);
+    return world_node_of_vm(world, vm) != SIM_NONE || is_starting(world, vm);
 }

@@ -167,7 +167,6 @@ struct ballot {
     const struct world_machine *node;
     uint64_t term;
     uint32_t vote;
-    bool starts_prevented; /* the next time */
 };
 
 static void observe_vote(void *observer, uint64_t term, uint32_t vote)
@@ -198,12 +197,6 @@ static const void *member_settings(struct world *world, struct scenario_part mac
     settings->observe_vote = observe_vote;
     settings->observer = ballot;
     return settings;
-}
-
-static struct ballot *ballot_of(const struct world_machine *node)
-{
-    const struct members_settings *settings = world_service_settings(node, &node_service_members);
-    return settings->observer;
 }
 
 static void share_ballot(struct world_machine *node, const struct world_sharing *sharing)
@@ -274,20 +267,13 @@ void world_set_cluster_service(struct world_machine *node, bool runs, uint64_t c
     (void)sim_because(world->sim, before);
 }
 
-bool world_prevent_quorum(struct world_machine *node)
-{
-    struct members *members = world_service(node, &node_service_members);
-    ballot_of(node)->starts_prevented = members == NULL;
-    return members == NULL || members_prevent_quorum(members);
-}
-
 static void *start_member(struct world_machine *machine, const void *settings)
 {
     struct members *members =
         members_start(machine->rt, settings, world_service(machine, &node_service_storage));
     world_restore_bindings(machine, members);
-    if (members != NULL && ballot_of(machine)->starts_prevented) {
-        ballot_of(machine)->starts_prevented = !members_prevent_quorum(members);
+    if (members != NULL && machine->prevents_quorum) {
+        (void)!members_prevent_quorum(members); /* it has no quorum yet */
     }
     return members;
 }

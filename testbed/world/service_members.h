@@ -7,8 +7,6 @@
 
 /* Nothing happens to a node that is off. */
 void world_set_cluster_service(struct world_machine *node, bool runs, uint64_t cause);
-/* As members_prevent_quorum. For a node that is off it applies to its next start. */
-bool world_prevent_quorum(struct world_machine *node);
 
 /* As the node sees it. One that is off, or does not answer, has none. */
 struct world_lease {

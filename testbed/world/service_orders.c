@@ -10,25 +10,11 @@
 #include "testbed/world/stand_in.h"
 
 #include <stdlib.h>
-#include <string.h>
-
-/* An order on its way to a node. */
-struct parcel {
-    struct stored_order order;
-    struct order_terms terms;
-    struct order_move moves[];
-};
 
 struct node_orders {
-    struct orders_settings settings;
-    struct parcel *inbox; /* all nodes share it, and the lists of the settings */
+    struct orders_settings settings; /* all nodes share its lists */
     void *memory;
 };
-
-static size_t parcel_bytes(uint32_t moves)
-{
-    return sizeof(struct parcel) + (moves * sizeof(struct order_move));
-}
 
 /* ---- the service ---- */
 
@@ -52,7 +38,6 @@ static void describe_world(struct world *world, struct node_orders *out)
                                              .vms = vms,
                                              .host_count = scenario->node_count,
                                              .vm_count = scenario->vm_count};
-    out->inbox = arena_alloc(&world->arena, parcel_bytes(scenario->vm_count));
 }
 
 static const void *settings_of(struct world *world, struct scenario_part machine)
@@ -119,44 +104,6 @@ const struct node_service node_service_orders = {
 };
 
 /* ---- for administrators ---- */
-
-/* What world_tell carries to another process is small. */
-struct piece {
-    uint32_t at, length, total;
-    uint8_t bytes[224];
-};
-
-static void take_piece(struct world_machine *node, void *data)
-{
-    const struct piece *piece = data;
-    const struct node_orders *own = world_service_settings(node, &node_service_orders);
-    struct parcel *parcel = own->inbox;
-    memcpy((uint8_t *)parcel + piece->at, piece->bytes, piece->length);
-    if (piece->at + piece->length == piece->total) {
-        parcel->order.moves = parcel->moves;
-        orders_give(world_service(node, &node_service_orders), &parcel->order, &parcel->terms);
-    }
-}
-
-void world_give_order(const struct world *world, uint32_t node, const struct stored_order *order,
-                      const struct order_terms *terms)
-{
-    struct piece piece = {.total = (uint32_t)parcel_bytes(order->move_count)};
-    struct parcel *parcel = calloc(1, piece.total);
-    SIM_ASSERT(parcel != NULL);
-    parcel->order = *order;
-    parcel->terms = *terms;
-    for (uint32_t i = 0; i < order->move_count; i++) {
-        parcel->moves[i] = order->moves[i];
-    }
-    for (; piece.at < piece.total; piece.at += piece.length) {
-        piece.length = piece.total - piece.at;
-        piece.length = piece.length < sizeof piece.bytes ? piece.length : sizeof piece.bytes;
-        memcpy(piece.bytes, (const uint8_t *)parcel + piece.at, piece.length);
-        world_tell(world, node, take_piece, &piece, sizeof piece);
-    }
-    free(parcel);
-}
 
 struct question {
     uint64_t id;

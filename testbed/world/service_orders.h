@@ -1,4 +1,4 @@
-/* testbed/world/service_orders.h - how an administrator's orders reach a node.
+/* testbed/world/service_orders.h - the service that stores an administrator's orders.
  *
  * cluster/orders numbers hosts and VMs as the scenario does its nodes and VMs. */
 #ifndef ORRERY_TESTBED_SERVICE_ORDERS_H
@@ -7,9 +7,6 @@
 #include "cluster/orders/orders.h"
 #include "testbed/world/world.h"
 
-/* As orders_give. The node is on. */
-void world_give_order(const struct world *world, uint32_t node, const struct stored_order *order,
-                      const struct order_terms *terms);
 /* As orders_has; false if the node is off. */
 bool world_has_order(const struct world *world, uint32_t node, uint64_t id);
 

@@ -205,10 +205,3 @@ struct vms_vm *world_vm_record(const struct world *world, uint32_t node, uint32_
     return vms_find(world_service(&world->nodes[node], &node_service_vms),
                     world->vm_specs[vm].name);
 }
-
-bool world_is_reverting(const struct world *world, uint32_t node, uint32_t vm)
-{
-    bool is_up = world_service(&world->nodes[node], &node_service_vms) != NULL;
-    const struct vms_vm *record = is_up ? world_vm_record(world, node, vm) : NULL;
-    return record != NULL && vms_has(record, VMS_REVERT);
-}

@@ -14,7 +14,5 @@ struct vms_vm *world_vm_record(const struct world *world, uint32_t node, uint32_
  * there may give some back, the node is ordered to start it instead. */
 void world_begin_with_vm(struct world *world, uint32_t vm);
 void world_crash_guest(struct vm_instance *instance);
-/* Whether the node is applying a snapshot to that site VM, or importing it. */
-bool world_is_reverting(const struct world *world, uint32_t node, uint32_t vm);
 
 #endif

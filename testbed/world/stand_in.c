@@ -36,6 +36,18 @@ void world_show(struct world *world, enum world_showing how, world_witness_call 
     }
 }
 
+bool world_consult(struct world *world, world_question *question, const void *data, size_t bytes)
+{
+    return world->stand_in != NULL && world->stand_in->consult != NULL
+               ? world->stand_in->consult(world->stand_in->context, question, data, bytes)
+               : question(world, data);
+}
+
+uint64_t world_cause_at_node(const struct world *world, uint64_t cause)
+{
+    return world->stand_in == NULL ? cause : 0;
+}
+
 uint32_t world_find_instance(const struct world *world, uint32_t site_vm, bool *is_filled)
 {
     const struct vm_spec *spec = &world->vm_specs[site_vm];
@@ -58,7 +70,6 @@ void world_share(struct world *world, const struct world_sharing *sharing)
     size_t count = vms->spec_count;
     sharing->share(sharing->context, (void *)&vms->receipts,
                    count * GUEST_DISK_LOADS_MAX * sizeof *vms->receipts);
-    sharing->share(sharing->context, (void *)&vms->ran_last, count * sizeof(struct vm_host *));
     for (size_t i = 0; i < count; i++) {
         sharing->share(sharing->context, (void *)&world->vm_specs[i].memory,
                        sizeof(struct memory_settings));

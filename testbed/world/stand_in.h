@@ -18,11 +18,10 @@
 
 struct action;
 struct scenario_item;
-struct timeline_item;
 
 typedef void world_node_call(struct world_machine *node, void *data);
 typedef void world_witness_call(struct world *world, const void *data);
-typedef enum rt_error world_order_work(struct timeline_item *item, struct world_machine *node);
+typedef bool world_question(struct world *world, const void *data);
 
 /* `look` changes nothing but `data`. False, without a call, where a process cannot answer: it is off
  * or frozen, or this is that of another node. */
@@ -40,11 +39,16 @@ enum world_showing {
 void world_show(struct world *world, enum world_showing how, world_witness_call *call,
                 const void *data, size_t bytes);
 
+/* The node stands still until its administrator has said yes or no. */
+bool world_consult(struct world *world, world_question *question, const void *data, size_t bytes);
+/* The record as a cause for those of a node. Causes do not cross processes. */
+uint64_t world_cause_at_node(const struct world *world, uint64_t cause);
+
 /* The node that has the current instance of a VM or standby; SIM_NONE if none has. `is_filled`: the
  * instance has booted, or has been given a state. */
 uint32_t world_find_instance(const struct world *world, uint32_t site_vm, bool *is_filled);
 
-/* Calls `share` for what belongs to guests or to the administrator, and so outlives the
+/* Calls `share` for what belongs to the loads of guests or to witnesses, and so outlives the
  * process of a node. `place` is the address of a pointer to it, which may be NULL. */
 struct world_sharing {
     void (*share)(void *context, void *place, size_t bytes);
@@ -55,7 +59,6 @@ void world_share(struct world *world, const struct world_sharing *sharing);
 /* What a real run puts into world.stand_in. The context of a call is `context`. */
 struct world_stand_in {
     void *context;
-    struct timeline *timeline;
     /* What carries out an item here. */
     const struct action *(*action_of)(void *context, const struct scenario_item *item);
 
@@ -66,12 +69,11 @@ struct world_stand_in {
     void (*tell)(void *context, uint32_t machine, world_node_call *call, const void *data,
                  size_t bytes);
     uint32_t (*find_instance)(void *context, uint32_t origin, bool *is_filled);
-    /* Has the process of a node run `work` for an item; NULL: the `start` of its action. */
-    void (*pass_order)(struct timeline_item *item, uint32_t node, world_order_work *work);
 
     /* ---- of a machine; NULL elsewhere ---- */
     void (*show)(void *context, enum world_showing how, world_witness_call *call, const void *data,
                  size_t bytes);
+    bool (*consult)(void *context, world_question *question, const void *data, size_t bytes);
 };
 
 #endif

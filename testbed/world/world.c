@@ -95,8 +95,10 @@ const char *world_refuses_vm(const struct world *world, uint32_t vm, uint32_t no
                    : NULL;
     }
     struct processor_question question = {.vm = vm};
-    (void)world_ask(world, world_home_of_vm(world, vm), look_at_processor, &question,
-                    sizeof question);
+    bool is_filled = false;
+    uint32_t host = world_find_instance(world, vm, &is_filled);
+    (void)world_ask(world, is_filled ? host : world_home_of_vm(world, vm), look_at_processor,
+                    &question, sizeof question);
     for (uint32_t i = 0; i < world->scenario->node_count; i++) {
         if (world->nodes[i].vm_host.processor == question.processor) {
             return cpu_table_refuses_vm(nodes[i].cpu, nodes[node].cpu,
@@ -145,14 +147,6 @@ uint32_t world_node_of_vm(struct world *world, uint32_t vm)
 {
     bool is_filled = false;
     return world_find_instance(world, vm, &is_filled);
-}
-
-bool world_runs_second_instance(struct world *world, uint32_t node, uint32_t vm)
-{
-    const struct vm_instance *instance =
-        vm_host_find(&world->nodes[node].vm_host, world->vm_specs[vm].name);
-    return world->stand_in == NULL && instance != NULL &&
-           vm_instance_state(instance) == VM_RUNNING && world_node_of_vm(world, vm) != node;
 }
 
 struct ip4 world_address(const struct world *world, struct scenario_part part, uint32_t network)
@@ -214,6 +208,7 @@ void world_set_power(struct world *world, struct scenario_part part, bool on, ui
     tell_stand_in(m, on ? MACHINE_POWERED_ON : MACHINE_CRASHED);
     if (on) {
         machine_power_on(m->machine);
+        m->prevents_quorum = false;
         before = say_state(m, POWER_STATE_ON, cause);
         set_power_within(world, part, true);
         if (part.kind == SCENARIO_NODE && world->has_begun && m->rt != NULL) {

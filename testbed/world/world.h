@@ -73,6 +73,7 @@ struct world_machine {
     const struct wire_pace **paces; /* by network: of the NIC's wire */
     struct vm_host vm_host;
     bool has_watchdog;
+    bool prevents_quorum;                /* an option for its next boot */
     uint32_t watchdog;                   /* the event that resets it */
     struct migration_service *migration; /* NULL while the node is off */
     struct storage_settings storage;     /* without volumes: no VM here has a disk */
@@ -147,6 +148,8 @@ struct world {
     struct guest_disk_load *disk_loads;
     struct guest_ledger_spec *ledgers;
     uint32_t disk_load_count, ledger_count;
+    uint32_t *homes;           /* by VM: inventory.h */
+    struct timeline *timeline; /* of this process; NULL until a run has made it */
 };
 
 /* Traces that the scenario names, read before the run: by VM, NULL for none. Borrowed for the life of the world. */
@@ -195,8 +198,6 @@ struct machine *world_clock(struct world *world, struct scenario_part part);
 struct ip4 world_address(const struct world *world, struct scenario_part part, uint32_t network);
 /* The node that has the current instance of a VM; SIM_NONE if none has. */
 uint32_t world_node_of_vm(struct world *world, uint32_t vm);
-/* Whether an instance that is not the current one runs on the node, as after an unplanned failover. */
-bool world_runs_second_instance(struct world *world, uint32_t node, uint32_t vm);
 /* Freezes or thaws; powers on, off: with the record that says so, and its cause. */
 void world_set_power(struct world *world, struct scenario_part part, bool on, uint64_t cause);
 void world_set_frozen(struct world *world, struct scenario_part part, bool frozen, uint64_t cause);

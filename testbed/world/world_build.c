@@ -578,6 +578,10 @@ struct world *world_new(const struct scenario *scenario, const struct world_inpu
     world->clients = world_take(scenario->client_count, sizeof *world->clients);
     world->sans = world_take(scenario->san_count, sizeof *world->sans);
     world->controllers = world_take(scenario->controller_count, sizeof *world->controllers);
+    world->homes = arena_alloc(&world->arena, (scenario->vm_count + 1) * sizeof *world->homes);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        world->homes[i] = scenario->vms[i].node;
+    }
     add_networks(world);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         add_node(world, i);

@@ -149,24 +149,6 @@ bool world_see_layout(const struct world *world, uint32_t node, uint32_t vm,
            world_ask(world, node, look_at_layout, view, sizeof *view) && view->is_known;
 }
 
-uint32_t world_home_of_vm(const struct world *world, uint32_t vm)
-{
-    const struct scenario *scenario = world->scenario;
-    const struct vm_host *host = vm_world_ran_last(&world->vms, &world->vm_specs[vm]);
-    uint32_t home = scenario->vms[vm].node;
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        home = host == &world->nodes[i].vm_host ? i : home;
-    }
-    return home;
-}
-
-void world_rehome_vm(struct world *world, uint32_t vm, uint32_t from, uint32_t to)
-{
-    if (world_home_of_vm(world, vm) == from && !world_is_group(world, from, vm)) {
-        world->vms.ran_last[vm] = &world->nodes[to].vm_host;
-    }
-}
-
 uint32_t world_owner_at_site(const struct world *world, uint32_t site_vm)
 {
     const struct scenario *scenario = world->scenario;

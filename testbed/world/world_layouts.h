@@ -4,7 +4,7 @@
 
 #include "cluster/storage/layout.h"
 #include "testbed/language/scenario_layout.h"
-#include "testbed/world/world.h"
+#include "testbed/world/inventory.h"
 
 /* For code that runs on the node. NULL if that is off, or the VM has none there. */
 struct vm_layout *world_layout(const struct world *world, uint32_t node, uint32_t vm);
@@ -26,10 +26,6 @@ struct layout_view {
 bool world_see_layout(const struct world *world, uint32_t node, uint32_t vm,
                       struct layout_view *view);
 
-/* The node where a VM is switched on: where it ran last, or has been handed to since. */
-uint32_t world_home_of_vm(const struct world *world, uint32_t vm);
-/* The target of a migration has become the owner. It may never come to run the VM. */
-void world_rehome_vm(struct world *world, uint32_t vm, uint32_t from, uint32_t to);
 /* The node that may change its layout: in a cluster its owner, otherwise its home. */
 uint32_t world_owner_of_vm(const struct world *world, uint32_t vm);
 /* The same at one site of a replicated VM, primary or not: `entry` is the VM or a standby. */

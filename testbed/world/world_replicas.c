@@ -4,6 +4,7 @@
 #include "testbed/language/rules/replica_rules.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/service_records.h"
+#include "testbed/world/inventory.h"
 #include "testbed/world/replica_losses.h"
 #include "testbed/world/stand_in.h"
 #include "testbed/world/world_costs.h"
@@ -275,7 +276,7 @@ static void take_life(struct world_replica *replica, uint32_t site, bool is_canc
     } else {
         replica_rank_first(site, &replica->primary, &replica->former);
     }
-    world->vms.ran_last[replica->vm] = &world->nodes[replica->sites[replica->primary].node].vm_host;
+    world_note_home(world, replica->vm, replica->sites[replica->primary].node);
 }
 
 /* A primary may also hear late of a failover that has been cancelled. It then soon starts again. */

@@ -1,0 +1,115 @@
+/* testbed/actions/migration_order.c - orders a migration, and says for which node it waits. */
+#include "testbed/actions/migration_order.h"
+
+#include "cluster/base/format.h"
+#include "cluster/migration/migration_run.h"
+#include "testbed/world/inventory.h"
+#include "testbed/world/service_orders.h"
+
+#define NO_SOURCE REASON(NOT_FOUND, "refused: no node has the VM")
+
+static const struct judge_migration *facts_of(const struct delivery *delivery)
+{
+    return judge_migration(delivery->item->timeline->judge, delivery->item->number);
+}
+
+static bool is_given(const struct judge_migration *m)
+{
+    return m->handover_given > m->handover_taken_back;
+}
+
+/* Outside a cluster a hand-over stays open until both of its nodes answer. */
+static uint32_t awaited(const struct delivery *delivery)
+{
+    const struct judge_migration *m = facts_of(delivery);
+    if (!m->ordered || m->ended) {
+        return SIM_NONE;
+    }
+    bool needs_target = is_given(m) && delivery->need == NEEDS_NODE;
+    return needs_target && !machine_runs(delivery->world->nodes[m->to_node].machine) ? m->to_node
+                                                                                     : m->from_node;
+}
+
+/* After the commit point the target may still be restoring the VM. */
+static bool may_still_arrive(const struct delivery *delivery)
+{
+    const struct judge_migration *m = facts_of(delivery);
+    const struct scenario_migrate *migrate = timeline_arguments(delivery->item);
+    return is_given(m) && !m->running_known &&
+           !delivery_is_written_off(delivery->world, m->to_node) &&
+           world_see_vm(delivery->world, m->to_node, migrate->vm).is_arriving;
+}
+
+static void give_up(struct delivery *delivery, const char *reason, bool is_fenced)
+{
+    const struct judge_migration *m = facts_of(delivery);
+    bool is_open = !is_fenced && m->step >= JUDGE_STOP_COPY;
+    char why[RECORD_TEXT_MAX + 1];
+    SIM_ASSERT(m->ordered && !m->ended);
+    if (is_fenced && may_still_arrive(delivery)) {
+        return;
+    }
+    if (!is_fenced) {
+        order_cancel(delivery->item);
+    }
+    format_text(why, sizeof why, "the %s %s%s%s",
+                awaited(delivery) == m->to_node ? "target" : "source", reason,
+                is_fenced ? ", and its cluster removed it" : "",
+                is_open ? ", and the hand-over may still be open" : "");
+    order_answer(delivery->item, m->arrived
+                                     ? result_of(OUTCOME_SUCCEEDED, "completed")
+                                     : result_of(is_open ? OUTCOME_IN_DOUBT : OUTCOME_FAILED, why));
+}
+
+static void prepare(struct timeline_item *item, enum order_stage stage)
+{
+    item->delivery.hooks.awaited = awaited;
+    item->delivery.hooks.give_up = give_up;
+    item->delivery.stage = stage;
+}
+
+void migration_order_follow(struct timeline_item *item, uint32_t source)
+{
+    prepare(item, STAGE_DURABLE);
+    order_follow(item, source);
+}
+
+static void take(struct timeline_item *item, struct world_machine *node, const void *data)
+{
+    const struct scenario_migrate *migrate = timeline_arguments(item);
+    struct migration_order order = {0};
+    const char *refusal = node->migration == NULL
+                              ? NO_SOURCE
+                              : world_describe_migration(node->world, item->number,
+                                                         item->delivery.node, migrate->to, &order);
+    (void)data;
+    if (refusal == NULL && migration_service_order(node->migration, &order) != RT_OK) {
+        refusal = MIGRATION_NOT_ORDERED;
+    }
+    if (refusal != NULL) {
+        order_answer(item, result_of(OUTCOME_REFUSED, refusal));
+    } else {
+        order_set_stage(item, STAGE_DURABLE, NULL);
+    }
+}
+
+/* The node that has the VM, or is about to start it. */
+static uint32_t source_of(struct world *world, uint32_t vm)
+{
+    uint32_t host = world_node_of_vm(world, vm);
+    uint32_t home = world_home_of_vm(world, vm);
+    return host == SIM_NONE && world_see_vm(world, home, vm).is_starting ? home : host;
+}
+
+void migration_order_start(struct timeline_item *item)
+{
+    const struct scenario_migrate *migrate = timeline_arguments(item);
+    uint32_t source = source_of(item->timeline->world, migrate->vm);
+    if (source == SIM_NONE) {
+        order_answer(item, result_of(OUTCOME_REFUSED, NO_SOURCE));
+    } else {
+        prepare(item, STAGE_VOLATILE);
+        order_call(item, source, take, NULL, 0);
+    }
+    order_wake(item);
+}

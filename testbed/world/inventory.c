@@ -1,0 +1,65 @@
+/* testbed/world/inventory.c - asks hosts about their VMs. */
+#include "testbed/world/inventory.h"
+
+#include "sim/assert.h"
+#include "testbed/language/scenario_replica.h"
+#include "testbed/world/service_groups.h"
+#include "testbed/world/service_vms.h"
+#include "testbed/world/stand_in.h"
+
+static void look_at_vm(struct world_machine *node, void *data)
+{
+    struct vm_view *view = data;
+    const struct world *world = node->world;
+    const struct vms_vm *record = world_vm_record(world, (uint32_t)(node - world->nodes), view->vm);
+    if (record == NULL) {
+        return;
+    }
+    const struct vm_instance *instance =
+        vm_host_find(&node->vm_host, world->vm_specs[view->vm].name);
+    enum vm_instance_state state = instance != NULL ? vm_instance_state(instance) : VM_EMPTY;
+    view->lives_here = vms_home(record) == VMS_HOME_HERE;
+    view->lives_elsewhere = vms_home(record) == VMS_HOME_ELSEWHERE;
+    view->is_on = state != VM_EMPTY && state != VM_LOADED;
+    view->runs = state == VM_RUNNING;
+    view->is_starting = vms_has(record, VMS_POWER_ON);
+    view->is_restarting = vms_has(record, VMS_RESTART);
+    view->is_arriving = vms_has(record, VMS_ARRIVAL);
+    view->is_leaving = vms_has(record, VMS_MIGRATION);
+    view->is_reverting = vms_has(record, VMS_REVERT);
+    view->is_given =
+        node->migration != NULL && migration_service_has_given(node->migration, record);
+}
+
+struct vm_view world_see_vm(const struct world *world, uint32_t node, uint32_t vm)
+{
+    struct vm_view view = {.vm = vm};
+    SIM_ASSERT(node < world->scenario->node_count);
+    (void)world_ask(world, node, look_at_vm, &view, sizeof view);
+    SIM_ASSERT(!view.lives_here || !view.lives_elsewhere);
+    return view;
+}
+
+/* During a hand-over no entry claims the VM, and its source answers for it. */
+uint32_t world_home_of_vm(const struct world *world, uint32_t vm)
+{
+    const struct scenario *scenario = world->scenario;
+    SIM_ASSERT(vm < scenario->vm_count);
+    uint32_t last = world->homes[vm];
+    if (world_is_group(world, last, vm) || !world_see_vm(world, last, vm).lives_elsewhere) {
+        return last;
+    }
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        if (scenario_site_of(scenario, vm, node) == scenario_site_of(scenario, vm, last) &&
+            world_see_vm(world, node, vm).lives_here) {
+            return node;
+        }
+    }
+    return last;
+}
+
+void world_note_home(struct world *world, uint32_t vm, uint32_t node)
+{
+    SIM_ASSERT(vm < world->scenario->vm_count && node < world->scenario->node_count);
+    world->homes[vm] = node;
+}
