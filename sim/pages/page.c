@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #if defined(__SANITIZE_ADDRESS__)
 #define PAGE_ASAN 1
@@ -22,19 +23,21 @@
 #define ASAN_UNPOISON_MEMORY_REGION(address, bytes) ((void)(address), (void)(bytes))
 #endif
 
-#define SIZE_CLASSES   4u
-#define SLAB_BYTES     (256u * 1024)
-#define ITEMS_AT_START 64u
-#define CRC32C_OF_ZERO UINT32_C(0x98f94189)
+#define SIZE_CLASSES    4u
+#define SLAB_BYTES      (256u * 1024)
+#define SMALL_SLABS     32u /* later ones are a huge page of the system each */
+#define HUGE_SLAB_BYTES (2048u * 1024)
+#define ITEMS_AT_START  64u
+#define CRC32C_OF_ZERO  UINT32_C(0x98f94189)
 
 __extension__ typedef unsigned __int128 page_product;
 
 static const uint32_t class_bytes[SIZE_CLASSES] = {64, 256, 1024, PAGE_BYTES};
 
-/* Blocks of one size. Freed ones are a list through their first bytes; fresh ones are cut off the newest slab, so a slab costs
- * memory only as far as it was ever used. */
+/* Blocks of one size. A freed one stays with its item and is not touched, for a fork would have to copy it. Fresh ones are cut
+ * off the newest slab. */
 struct blocks {
-    uint8_t *freed;
+    uint32_t freed; /* first item without a literal, SIM_NONE for none; `identity` holds the next */
     uint8_t *fresh;
     uint8_t *fresh_end;
 };
@@ -43,7 +46,6 @@ struct page_pool {
     struct page_literals
         literals; /* first: the inline functions of sim/pages/page.h find it there */
     uint32_t capacity;
-    uint32_t freed; /* first item without a literal, SIM_NONE for none; `identity` holds the next */
     uint32_t live;
     size_t live_bytes;
     struct blocks blocks[SIZE_CLASSES];
@@ -59,7 +61,9 @@ struct page_pool *page_pool_new(void)
 {
     struct page_pool *pool = calloc(1, sizeof *pool);
     SIM_ASSERT(pool != NULL);
-    pool->freed = SIM_NONE;
+    for (uint32_t i = 0; i < SIZE_CLASSES; i++) {
+        pool->blocks[i].freed = SIM_NONE;
+    }
     page_pattern_init(&pool->pattern);
     return pool;
 }
@@ -92,7 +96,7 @@ void page_pool_check(const struct page_pool *pool)
     for (uint32_t i = 0; i < pool->literals.count; i++) {
         const struct page_literal *literal = &pool->literals.items[i];
         if (literal->references == 0) {
-            SIM_ASSERT(literal->bytes == NULL);
+            SIM_ASSERT(literal->length == 0);
             continue;
         }
         SIM_ASSERT(literal->size_class < SIZE_CLASSES);
@@ -102,11 +106,15 @@ void page_pool_check(const struct page_pool *pool)
         live_bytes += class_bytes[literal->size_class];
     }
     uint32_t freed = 0;
-    for (uint32_t i = pool->freed; i != SIM_NONE; i = (uint32_t)pool->literals.items[i].identity) {
-        SIM_ASSERT(i < pool->literals.count);
-        SIM_ASSERT(pool->literals.items[i].references == 0);
-        SIM_ASSERT(freed < pool->literals.count);
-        freed++;
+    for (uint32_t size_class = 0; size_class < SIZE_CLASSES; size_class++) {
+        for (uint32_t i = pool->blocks[size_class].freed; i != SIM_NONE;
+             i = (uint32_t)pool->literals.items[i].identity) {
+            SIM_ASSERT(i < pool->literals.count);
+            SIM_ASSERT(pool->literals.items[i].references == 0);
+            SIM_ASSERT(freed < pool->literals.count);
+            SIM_ASSERT(pool->literals.items[i].size_class == size_class);
+            freed++;
+        }
     }
     SIM_ASSERT(live == pool->live);
     SIM_ASSERT(live_bytes == pool->live_bytes);
@@ -120,47 +128,27 @@ static void slab_add(struct page_pool *pool, struct blocks *blocks)
         pool->slabs = realloc(pool->slabs, pool->slab_capacity * sizeof *pool->slabs);
         SIM_ASSERT(pool->slabs != NULL);
     }
-    uint8_t *slab = aligned_alloc(PAGE_BYTES, SLAB_BYTES);
+    bool is_huge = pool->slab_count >= SMALL_SLABS;
+    uint32_t bytes = is_huge ? HUGE_SLAB_BYTES : SLAB_BYTES;
+    uint8_t *slab = aligned_alloc(is_huge ? bytes : PAGE_BYTES, bytes);
     SIM_ASSERT(slab != NULL);
-    ASAN_POISON_MEMORY_REGION(slab, SLAB_BYTES);
+    if (is_huge) {
+        (void)madvise(slab, bytes, MADV_HUGEPAGE); /* only speed depends on it */
+    }
+    ASAN_POISON_MEMORY_REGION(slab, bytes);
     pool->slabs[pool->slab_count++] = slab;
     blocks->fresh = slab;
-    blocks->fresh_end = slab + SLAB_BYTES;
+    blocks->fresh_end = slab + bytes;
 }
 
-static uint8_t *block_take(struct page_pool *pool, uint32_t size_class)
-{
-    struct blocks *blocks = &pool->blocks[size_class];
-    uint32_t bytes = class_bytes[size_class];
-    uint8_t *block = blocks->freed;
-    if (SIM_LIKELY(block != NULL)) {
-        ASAN_UNPOISON_MEMORY_REGION(block, bytes);
-        memcpy(&blocks->freed, block, sizeof blocks->freed);
-        return block;
-    }
-    if (blocks->fresh == blocks->fresh_end) {
-        slab_add(pool, blocks);
-    }
-    block = blocks->fresh;
-    blocks->fresh += bytes;
-    ASAN_UNPOISON_MEMORY_REGION(block, bytes);
-    return block;
-}
-
-static void block_give_back(struct page_pool *pool, uint32_t size_class, uint8_t *block)
-{
-    struct blocks *blocks = &pool->blocks[size_class];
-    memcpy(block, &blocks->freed, sizeof blocks->freed);
-    blocks->freed = block;
-    ASAN_POISON_MEMORY_REGION(block, class_bytes[size_class]);
-}
-
-static uint32_t item_take(struct page_pool *pool)
+/* An item with a block of that size. */
+static uint32_t item_take(struct page_pool *pool, uint32_t size_class)
 {
     struct page_literals *literals = &pool->literals;
-    if (SIM_LIKELY(pool->freed != SIM_NONE)) {
-        uint32_t index = pool->freed;
-        pool->freed = (uint32_t)literals->items[index].identity;
+    struct blocks *blocks = &pool->blocks[size_class];
+    if (SIM_LIKELY(blocks->freed != SIM_NONE)) {
+        uint32_t index = blocks->freed;
+        blocks->freed = (uint32_t)literals->items[index].identity;
         return index;
     }
     if (literals->count == pool->capacity) {
@@ -169,6 +157,11 @@ static uint32_t item_take(struct page_pool *pool)
         literals->items = realloc(literals->items, pool->capacity * sizeof *literals->items);
         SIM_ASSERT(literals->items != NULL);
     }
+    if (blocks->fresh == blocks->fresh_end) {
+        slab_add(pool, blocks);
+    }
+    literals->items[literals->count].bytes = blocks->fresh;
+    blocks->fresh += class_bytes[size_class];
     return literals->count++;
 }
 
@@ -184,9 +177,10 @@ struct page page_literal(struct page_pool *pool, const void *bytes, uint32_t len
     while (length > class_bytes[size_class]) {
         size_class++;
     }
-    uint8_t *block = block_take(pool, size_class);
+    uint32_t index = item_take(pool, size_class);
+    uint8_t *block = pool->literals.items[index].bytes;
+    ASAN_UNPOISON_MEMORY_REGION(block, class_bytes[size_class]);
     memcpy(block, bytes, length);
-    uint32_t index = item_take(pool);
     pool->literals.items[index] = (struct page_literal){
         .references = 1,
         .length = (uint16_t)length,
@@ -204,13 +198,14 @@ void page_literal_free(struct page_pool *pool, struct page page)
 {
     struct page_literal *literal = page_literal_get(pool, page);
     SIM_ASSERT(literal->references == 0);
-    SIM_ASSERT(literal->bytes != NULL);
-    block_give_back(pool, literal->size_class, literal->bytes);
+    SIM_ASSERT(literal->length > 0);
+    struct blocks *blocks = &pool->blocks[literal->size_class];
+    ASAN_POISON_MEMORY_REGION(literal->bytes, class_bytes[literal->size_class]);
     pool->live--;
     pool->live_bytes -= class_bytes[literal->size_class];
-    literal->bytes = NULL;
-    literal->identity = pool->freed;
-    pool->freed = (uint32_t)(page.v - 1);
+    literal->length = 0;
+    literal->identity = blocks->freed;
+    blocks->freed = (uint32_t)(page.v - 1);
 }
 
 void page_copy_out(const struct page_pool *pool, struct page page, uint32_t offset, uint32_t length,
