@@ -217,7 +217,6 @@ static bool take_plan(void *context, uint32_t index, const struct trial *trial)
 static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
     struct trial_batch batch = {.sketch = &subject->sketch, .count = 1};
-    fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
     struct trial_verdict verdict = trial_run(&fuzz->runner, &batch);
     fuzz->runner.recovery_ns = subject->rules.recovery_ns;
     subject->rules.servers = verdict.window;
@@ -239,6 +238,12 @@ static double cpu_limit(const struct fuzz *fuzz, const struct fuzz_subject *subj
                                        : MAX(HANG_SECONDS_MIN, factor * plain_seconds);
 }
 
+/* Whether all its trials are forks of one booted run. The runner has only one of those. */
+static bool shares_boots(const struct fuzz_subject *subject)
+{
+    return subject->rules.has_servers && subject->worlds.range_count == 0;
+}
+
 /* As it is written, and when it runs for as long as a plan does. */
 static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
@@ -246,6 +251,8 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     double cpu_before = fuzz->runner.cpu_seconds;
     fuzz->line.subject = subject;
     fuzz->line.stage = FUZZ_AS_WRITTEN;
+    fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
+    double boots = shares_boots(subject) ? booted_boot(&fuzz->runner, &subject->sketch) : 0;
     take_control(&search, 0, &(struct trial){.verdict = measure_window(fuzz, subject)});
     if (subject->findings == NULL && subject->rules.recovery_ns > 0) {
         fuzz->line.stage = FUZZ_WITHOUT_FAULTS;
@@ -255,7 +262,7 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
                                                        .done = take_control,
                                                        .context = &search});
     }
-    subject->cpu_limit = cpu_limit(fuzz, subject, fuzz->runner.cpu_seconds - cpu_before);
+    subject->cpu_limit = cpu_limit(fuzz, subject, boots + fuzz->runner.cpu_seconds - cpu_before);
     return subject->findings == NULL;
 }
 
@@ -329,7 +336,7 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
         }
     }
     struct fuzz_subject *subject = search->subject;
-    if (size > 0 && subject->rules.has_servers && subject->worlds.range_count == 0) {
+    if (size > 0 && shares_boots(subject)) {
         booted_park(&search->fuzz->runner, &subject->sketch, first_fork);
     }
     const struct trial_plans plans = {&subject->worlds,
@@ -416,7 +423,7 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
     fuzz->runner.look_context = &fuzz->line;
     fuzz->runner.deadline = cuts_runs ? end + GRACE_SECONDS : 0;
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
-        if (passes_without_faults(fuzz, subject)) {
+        if (shares_boots(subject) || passes_without_faults(fuzz, subject)) {
             sound++;
         } else {
             hand_over(fuzz, subject, done);
@@ -424,6 +431,13 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
     }
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         if (subject->findings != NULL) {
+            continue;
+        }
+        fuzz->runner.deadline = cuts_runs ? end + GRACE_SECONDS : 0;
+        if (shares_boots(subject) && !passes_without_faults(fuzz, subject)) {
+            booted_close(&fuzz->runner);
+            sound--;
+            hand_over(fuzz, subject, done);
             continue;
         }
         double began = wall_clock_seconds();
@@ -449,6 +463,7 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
 const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number)
 {
     struct fuzz_subject *subject = fuzz->subjects;
+    fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
     struct trial_verdict plain = measure_window(fuzz, subject);
     if (plain.simulated_ns == 0) {
         terminal_complain("%s does not run to its end: %s", subject->name, plain.failure.message);

@@ -1,5 +1,6 @@
 #include "testbed/fuzz/trials/booted.h"
 
+#include "testbed/fuzz/trials/settle.h"
 #include "testbed/fuzz/trials/trial_child.h"
 #include "testbed/judge/judge_services.h"
 #include "testbed/judge/judge_workloads.h"
@@ -10,9 +11,11 @@
 
 #include <stdlib.h>
 #include <sys/param.h>
+#include <time.h>
 
-#define SLICE_NS   (50 * SIM_MS) /* between two looks at the signal */
-#define RESTART_NS (10 * SIM_S)  /* for the step that heals a fault, before the checkup begins */
+#define SLICE_NS         SIM_MS /* between two looks at the guests and the signal */
+#define BOOT_SECONDS_MAX 20.0   /* of CPU time; a trial does the rest, and shows its progress */
+#define RESTART_NS       (10 * SIM_S) /* for the step that heals a fault, before the checkup begins */
 
 static bool is_answered_change(const struct operation *operation)
 {
@@ -92,6 +95,7 @@ struct servers_window booted_window(const struct run_result *result)
         for (uint32_t i = 0; i < scenario->vm_count; i++) {
             window.begin = MAX(window.begin, judge_inside(result->judge, i)->first_ready_at);
         }
+        window.begin = roundup(window.begin + 1, SLICE_NS) - 1; /* where booted_boot stops */
     }
     qsort(window.answers, window.answer_count, sizeof *window.answers, op_history_compare_values);
     /* With the last answer a workload may ask for its list, and no plan can branch after that. */
@@ -104,24 +108,64 @@ struct servers_window booted_window(const struct run_result *result)
     return window;
 }
 
+static void open_plain(struct trial_runner *runner, struct sketch *sketch)
+{
+    if (runner->booted.run == NULL && runner->play == NULL) {
+        struct sketch plain;
+        sketch_from_text(&plain, sketch_text(sketch), sketch->injected);
+        sketch_remove_injected(&plain);
+        runner->booted = checkpoint_open(sketch_load(&plain, NULL),
+                                         trial_child_run_options(&(struct trial_batch){0}));
+        sketch_close(&plain);
+    }
+}
+
+static bool may_advance(const struct trial_runner *runner)
+{
+    return runner->booted.run != NULL && !runner->booted.is_over && *runner->signal == 0 &&
+           !trial_is_overdue(runner);
+}
+
+static bool only_boots(const struct checkpoint *booted)
+{
+    const struct judge *judge = run_judge(booted->run);
+    for (uint32_t i = 0; i < booted->scenario->item_count; i++) {
+        if (judge_action_start(judge, i) != SIM_NEVER) {
+            return false;
+        }
+    }
+    return booted->scenario->software_count == 0 &&
+           !settle_guests_are_ready(judge, booted->scenario);
+}
+
+double booted_boot(struct trial_runner *runner, struct sketch *sketch)
+{
+    const clock_t began = clock();
+    double seconds = 0;
+    double limit =
+        runner->cpu_limit > 0 ? MIN(runner->cpu_limit, BOOT_SECONDS_MAX) : BOOT_SECONDS_MAX;
+    open_plain(runner, sketch);
+    for (sim_time to = SLICE_NS;
+         may_advance(runner) && only_boots(&runner->booted) && seconds < limit; to += SLICE_NS) {
+        checkpoint_advance(&runner->booted, to);
+        seconds = (double)(clock() - began) / CLOCKS_PER_SEC;
+    }
+    if (!may_advance(runner) || run_now(runner->booted.run) == 0) {
+        booted_close(runner);
+    }
+    return seconds;
+}
+
 void booted_park(struct trial_runner *runner, struct sketch *sketch, sim_time time)
 {
     struct checkpoint *booted = &runner->booted;
     if (booted->run != NULL && run_now(booted->run) >= time) {
         booted_close(runner);
     }
-    if (booted->run == NULL && runner->play == NULL) {
-        struct sketch plain;
-        sketch_from_text(&plain, sketch_text(sketch), sketch->injected);
-        sketch_remove_injected(&plain);
-        *booted = checkpoint_open(sketch_load(&plain, NULL),
-                                  trial_child_run_options(&(struct trial_batch){0}));
-        sketch_close(&plain);
-    }
-    for (sim_time to = 0; to < time && booted->run != NULL && *runner->signal == 0;) {
+    open_plain(runner, sketch);
+    for (sim_time to = 0; to < time && may_advance(runner);) {
         to = MIN(run_now(booted->run) + SLICE_NS, time);
         checkpoint_advance(booted, to);
-        to = booted->is_over || trial_is_overdue(runner) ? time : to;
     }
 }
 

@@ -135,7 +135,7 @@ static bool workloads_have_settled(const struct judge *judge, const struct scena
     return since <= now - SUCCESSES_NS;
 }
 
-static bool guests_are_ready(const struct judge *judge, const struct scenario *scenario)
+bool settle_guests_are_ready(const struct judge *judge, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         if (scenario->vms[i].guest.image != NULL && !judge_is_ready(judge, i)) {
@@ -151,12 +151,12 @@ bool settle_servers(struct run *run, sim_time from, sim_time end_from)
     bool is_cut = false;
     const struct judge *judge = run_judge(run);
     for (sim_time now = from; run_go(run, now) == RUN_GOES_ON; now += LOOK_NS) {
-        if (guests_are_ready(judge, scenario) && workloads_have_settled(judge, scenario, now) &&
-            may_pass(judge, scenario)) {
+        if (settle_guests_are_ready(judge, scenario) &&
+            workloads_have_settled(judge, scenario, now) && may_pass(judge, scenario)) {
             is_cut |= run_cut_short(run);
         }
         if (scenario->end.kind == SCENARIO_END_AT && now >= end_from && run_is_at_rest(run) &&
-            guests_are_ready(judge, scenario) && may_pass(judge, scenario)) {
+            settle_guests_are_ready(judge, scenario) && may_pass(judge, scenario)) {
             run_move_end(run, now + 1);
             (void)run_go(run, SIM_NEVER);
             return true;

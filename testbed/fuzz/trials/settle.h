@@ -17,5 +17,6 @@ bool settle_run(struct run *run, const struct observer *observer, sim_time from,
  * ready and each workload has had a series of successes, the workloads go on to their lists. */
 /* An end at a fixed time leaves room for a checkup. From `end_from` on, it comes when all is well. */
 bool settle_servers(struct run *run, sim_time from, sim_time end_from);
+bool settle_guests_are_ready(const struct judge *judge, const struct scenario *scenario);
 
 #endif
