@@ -525,7 +525,9 @@ static int conclude(const struct boot_run *run, int status)
     }
     char missed[POST_MORTEM_LINE_BYTES];
     if (post_mortem_missed(run->board, missed)) {
-        fprintf(stderr, "orrery boot: %s\n", missed);
+        fprintf(stderr,
+                "orrery boot: %s; --cpu intel/icelake-v3 has all up to x86-64-v3, AES-NI and SHA\n",
+                missed);
     }
     if (run->result != 0) {
         fprintf(stderr, "orrery boot: the guest wrote %u to port 0xF4\n", run->result);

@@ -8,12 +8,12 @@ __extension__ typedef unsigned __int128 wide;
 
 static uint32_t fraction_bits(uint32_t bytes)
 {
-    return bytes == 4 ? 23 : 52;
+    return bytes == 8 ? 52 : bytes == 4 ? 23 : 10;
 }
 
 static int32_t bias(uint32_t bytes)
 {
-    return bytes == 4 ? 127 : 1023;
+    return bytes == 8 ? 1023 : bytes == 4 ? 127 : 15;
 }
 
 static uint64_t zero(uint32_t bytes, bool negative)
@@ -195,6 +195,50 @@ uint64_t ieee_multiply(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b)
                            (wide)x.significand * y.significand);
 }
 
+/* Its lowest bit stands for all that are shifted out. */
+static wide shifted(wide value, int32_t count)
+{
+    return count >= 128 ? 1 : value >> count | (value >> count << count != value);
+}
+
+/* Both terms end in at least 21 zeros, so one loses bits only where it is too small to cancel the other. */
+static uint64_t fuse_finite(struct ieee *e, uint32_t bytes, const struct number n[3], bool negative)
+{
+    int32_t of_product = n[0].exponent + n[1].exponent + 2;
+    int32_t of_addend = n[2].kind == ZERO ? of_product : n[2].exponent + 1;
+    int32_t exponent = of_product > of_addend ? of_product : of_addend;
+    wide x = shifted((wide)n[0].significand * n[1].significand >> 1, exponent - of_product);
+    wide y = shifted((wide)n[2].significand << 63, exponent - of_addend);
+    wide sum = negative == n[2].negative ? x + y : x > y ? x - y : y - x;
+    return sum == 0 ? zero(bytes, ieee_rounding(e) == IEEE_DOWN)
+                    : pack(e, bytes, x > y ? negative : n[2].negative, exponent, sum);
+}
+
+uint64_t ieee_fused(struct ieee *e, uint32_t bytes, const struct ieee_terms *terms)
+{
+    struct number n[3];
+    for (uint32_t i = 0; i < 3; i++) {
+        n[i] = unpack(e, bytes, terms->numbers[i]);
+        e->raised |= n[i].kind == SIGNALLING ? IEEE_INVALID : 0;
+    }
+    if (has_nan(&n[0], &n[1]) || n[2].kind >= QUIET) {
+        return first_nan(e, bytes, &n[0], n[1].kind >= QUIET ? &n[1] : &n[2]);
+    }
+    bool negative = (n[0].negative != n[1].negative) != terms->negates_product;
+    bool is_zero = n[0].kind == ZERO || n[1].kind == ZERO;
+    bool is_infinite = n[0].kind == INFINITE || n[1].kind == INFINITE;
+    n[2].negative ^= terms->subtracts;
+    if (is_infinite && (is_zero || (n[2].kind == INFINITE && n[2].negative != negative))) {
+        return invalid(e, bytes);
+    }
+    note_denormals(e, &n[0], n[1].is_denormal ? &n[1] : &n[2]);
+    if (is_zero || is_infinite || n[2].kind == INFINITE) {
+        return ieee_add(e, bytes, (is_infinite ? infinity : zero)(bytes, negative), n[2].bits,
+                        terms->subtracts);
+    }
+    return fuse_finite(e, bytes, n, negative);
+}
+
 uint64_t ieee_divide(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b)
 {
     struct number x = unpack(e, bytes, a), y = unpack(e, bytes, b);
@@ -269,10 +313,9 @@ uint64_t ieee_estimate(uint64_t a, bool of_root)
 
 /* ---- conversions ---- */
 
-uint64_t ieee_convert(struct ieee *e, uint32_t bytes, uint64_t a)
+uint64_t ieee_convert(struct ieee *e, uint32_t bytes, uint64_t a, uint32_t other)
 {
     struct number x = unpack(e, bytes, a);
-    uint32_t other = 12 - bytes;
     if (x.kind >= QUIET) {
         uint64_t payload = first_nan(e, bytes, &x, &x) << (64 - fraction_bits(bytes));
         return infinity(other, x.negative) | payload >> (64 - fraction_bits(other));

@@ -1,6 +1,6 @@
 /* cpu/float/ieee.h - arithmetic in single and double precision, as SSE does it.
  *
- * Numbers are their bits, and `bytes` is their size: 4 or 8.
+ * Numbers are their bits, and `bytes` is their size: 4 or 8, and for ieee_convert also 2.
  *
  *  I1. Computed in integers: the same bits with every compiler and on every host.
  *  I2. Exceptions are collected in `raised`. What is returned is what SSE stores where they are masked.
@@ -43,6 +43,12 @@ uint64_t ieee_add(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b, bool s
 uint64_t ieee_multiply(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b);
 uint64_t ieee_divide(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b);
 uint64_t ieee_root(struct ieee *e, uint32_t bytes, uint64_t a);
+/* The product of the first two numbers plus the third, with one rounding. */
+struct ieee_terms {
+    uint64_t numbers[3];
+    bool negates_product, subtracts;
+};
+uint64_t ieee_fused(struct ieee *e, uint32_t bytes, const struct ieee_terms *terms);
 /* `signals`: a quiet NaN is invalid, too. */
 enum ieee_order ieee_compare(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b, bool signals);
 /* `a` if it compares so with `b`, else `b`: MIN and MAX. */
@@ -50,8 +56,8 @@ uint64_t ieee_choose(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b, enu
 /* 1/a, or 1/sqrt(a), of a single, rounded to 12 bits behind the point. Processors differ in these. */
 uint64_t ieee_estimate(uint64_t a, bool of_root);
 
-/* To the other precision. */
-uint64_t ieee_convert(struct ieee *e, uint32_t bytes, uint64_t a);
+/* To the precision of `other` bytes. */
+uint64_t ieee_convert(struct ieee *e, uint32_t bytes, uint64_t a, uint32_t other);
 uint64_t ieee_from_integer(struct ieee *e, uint32_t bytes, int64_t value);
 /* What does not fit into `integer_bytes` is invalid, and becomes the least integer. */
 uint64_t ieee_to_integer(struct ieee *e, uint32_t bytes, uint64_t a, uint32_t integer_bytes,

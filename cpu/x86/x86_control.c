@@ -101,7 +101,8 @@ bool x86_sti(struct x86 *cpu)
 static uint32_t cr4_defined(const struct x86 *cpu)
 {
     static const struct {
-        uint32_t feature, bits;
+        uint64_t feature;
+        uint32_t bits;
     } bits[] = {
         {X86_HAS_VME, X86_CR4_VME | X86_CR4_PVI},
         {X86_HAS_TSC, X86_CR4_TSD},
@@ -112,6 +113,7 @@ static uint32_t cr4_defined(const struct x86 *cpu)
         {X86_HAS_PGE, X86_CR4_PGE},
         {X86_HAS_FXSR, X86_CR4_OSFXSR},
         {X86_HAS_SSE, X86_CR4_OSXMMEXCPT},
+        {X86_HAS_XSAVE, X86_CR4_OSXSAVE},
     };
     uint32_t defined = 0;
     for (uint32_t i = 0; i < sizeof bits / sizeof *bits; i++) {

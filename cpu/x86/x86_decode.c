@@ -197,7 +197,7 @@ static void append_instruction(struct builder *b, struct x86_instruction *i, uin
         append_jump(b, x86_row_cost(i->row), i->bytes, i->op.immediate);
     } else if (flat && wide && i->row->execute == x86_call_near) {
         append_call(b, i);
-    } else if (!flat || !append_fast(b, i)) {
+    } else if (!flat || (i->opcode & X86_OPCODE_VEX) != 0 || !append_fast(b, i)) {
         append_plain(b, i);
     }
 }

@@ -1,6 +1,5 @@
 /* cpu/x86/x86_float_ops.c - what the processor does for its floating-point unit: operands, exceptions, where the last operation was. */
 #include "cpu/x86/x86_functions.h"
-#include "cpu/x86/x86_watch.h"
 
 #include "cpu/little_endian.h"
 
@@ -134,75 +133,5 @@ bool x86_float(struct x86 *cpu, const struct x86_op *op)
         return false;
     }
     note(cpu, op, opcode, modrm);
-    return true;
-}
-
-/* ---- FXSAVE, FXRSTOR -------------------------------------------------------------------------------------------------------------------- */
-
-static bool fx_address(struct x86 *cpu, const struct x86_op *op, enum guest_access access)
-{
-    if (!is_available(cpu, X86_CR0_EM | X86_CR0_TS) || !x86_address(cpu, op, 512, access)) {
-        return false;
-    }
-    return (cpu->linear & 15) == 0 || x86_fault_code(cpu, X86_GP, 0);
-}
-
-/* Places in the area, beside those of the x87. */
-enum { CODE_POINTER_AT = 8, DATA_POINTER_AT = 16, MXCSR_AT = 24, MXCSR_MASK_AT = 28, XMM_AT = 160 };
-
-static size_t xmm_bytes(const struct x86 *cpu)
-{
-    return x86_in_64_bit_mode(cpu) ? sizeof cpu->xmm : sizeof cpu->xmm / 2;
-}
-
-void x86_get_float_registers(const struct x86 *cpu, uint8_t out[512])
-{
-    x87_fxsave(&cpu->x87, out);
-    put_le64(out + CODE_POINTER_AT, cpu->x87.code_offset);
-    put_le64(out + DATA_POINTER_AT, cpu->x87.data_offset);
-    put_le32(out + MXCSR_AT, cpu->mxcsr);
-    memcpy(out + XMM_AT, cpu->xmm, sizeof cpu->xmm);
-}
-
-bool x86_fxsave(struct x86 *cpu, const struct x86_op *op)
-{
-    uint8_t area[512];
-    if (!fx_address(cpu, op, GUEST_WRITE) ||
-        !x86_probe(cpu, cpu->linear, sizeof area, GUEST_WRITE, cpu->cpl == 3) ||
-        !x86_read_bytes(cpu, cpu->linear, area, sizeof area)) {
-        return false;
-    }
-    x87_fxsave(&cpu->x87, area);
-    if ((op->form & X86_FORM_QUAD) != 0) {
-        put_le64(area + CODE_POINTER_AT, cpu->x87.code_offset);
-        put_le64(area + DATA_POINTER_AT, cpu->x87.data_offset);
-    }
-    if ((cpu->features & X86_HAS_SSE) != 0) {
-        put_le32(area + MXCSR_AT, cpu->mxcsr);
-        put_le32(area + MXCSR_MASK_AT, X86_MXCSR_BITS);
-        memcpy(area + XMM_AT, cpu->xmm, xmm_bytes(cpu));
-    }
-    return x86_write_bytes(cpu, cpu->linear, area, sizeof area);
-}
-
-bool x86_fxrstor(struct x86 *cpu, const struct x86_op *op)
-{
-    uint8_t area[512];
-    if (!fx_address(cpu, op, GUEST_READ) || !x86_read_bytes(cpu, cpu->linear, area, sizeof area)) {
-        return false;
-    }
-    if ((cpu->features & X86_HAS_SSE) != 0) {
-        if (get_le32(area + MXCSR_AT) > X86_MXCSR_BITS) {
-            return x86_fault_code(cpu, X86_GP, 0);
-        }
-        cpu->mxcsr = get_le32(area + MXCSR_AT);
-        memcpy(cpu->xmm, area + XMM_AT, xmm_bytes(cpu));
-    }
-    x87_fxrstor(&cpu->x87, area);
-    if ((op->form & X86_FORM_QUAD) != 0) {
-        cpu->x87.code_offset = get_le64(area + CODE_POINTER_AT);
-        cpu->x87.data_offset = get_le64(area + DATA_POINTER_AT);
-        cpu->x87.code_selector = cpu->x87.data_selector = 0;
-    }
     return true;
 }

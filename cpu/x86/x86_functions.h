@@ -80,11 +80,14 @@ x86_execute x86_wrmsr_op, x86_rdmsr_op, x86_rdtsc_op, x86_rdpmc_op, x86_cpuid_op
 /* vector/x86_vector.c; the first one is all other instructions of MMX and SSE */
 x86_execute x86_vector, x86_emms, x86_ldmxcsr, x86_stmxcsr, x86_crc32;
 
+/* vector/x86_save_area.c; variant: 0 FXSAVE, FXRSTOR and XGETBV; 1 XSAVE, XRSTOR and XSETBV */
+x86_execute x86_save_area, x86_restore_area, x86_move_xcr;
+
 /* long/x86_syscall.c */
 x86_execute x86_syscall, x86_sysret, x86_swapgs, x86_rdtscp;
 
 /* x86_float_ops.c */
-x86_execute x86_float, x86_fwait, x86_fxsave, x86_fxrstor;
+x86_execute x86_float, x86_fwait;
 /* False: an exception of an earlier x87 operation is raised now. */
 SIM_CHECKED bool x86_float_is_quiet(struct x86 *cpu);
 

@@ -22,6 +22,7 @@
 #define AFTER_K10     (X86_HAS_SSSE3 | X86_HAS_SSE41 | X86_HAS_SSE42)
 #define NEHALEM_64    (FIRST_64 | AFTER_K10)
 #define AFTER_NEHALEM (X86_HAS_MOVBE | X86_HAS_RDRAND)
+#define LEVEL_3       (X86_HAS_XSAVE | X86_HAS_AVX | X86_HAS_BMI | X86_HAS_AES | X86_HAS_PCLMUL)
 
 /* What processor compatibility mode hides: all that came after the oldest host of the scenario language. For 64-bit mode
  * that is its maker's first one with second-level tables. */
@@ -41,20 +42,23 @@
     {"amd/k8"            SUFFIX, X86_AMD,   0x20f32,  PENTIUM2,                 {0x40020140, 0x04008140}, "AMD Opteron(tm) Processor"},       \
     {"amd/k10"           SUFFIX, X86_AMD,   0x100f42, NEHALEM & ~(uint64_t)(HIDDEN),      {0x40020140, 0x02008140}, "AMD Opteron(tm) Processor (K10)"}, \
     {"amd/zen"           SUFFIX, X86_AMD,   0x800f12, HASWELL & ~(uint64_t)(HIDDEN),      {0x20080140, 0x02006140}, "AMD EPYC Processor"}
-#define MODELS_64(SUFFIX, OF_WESTMERE, OF_INTEL, OF_AMD)                                                                                          \
+#define MODELS_64(SUFFIX, OF_WESTMERE, OF_INTEL, OF_AMD, V3, SHA)                                                                                 \
     {"intel/nehalem-64"   SUFFIX, X86_INTEL, 0x106a5,  NEHALEM_64,              {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Nehalem)"},      \
     {"intel/westmere-64"  SUFFIX, X86_INTEL, 0x206c2,  NEHALEM_64 | (OF_WESTMERE), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Westmere)"},  \
     {"intel/haswell-64"   SUFFIX, X86_INTEL, 0x306f2,  NEHALEM_64 | (OF_INTEL), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Haswell)"},      \
     {"intel/broadwell-64" SUFFIX, X86_INTEL, 0x406f1,  NEHALEM_64 | (OF_INTEL), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Broadwell)"},    \
     {"amd/k10-64"         SUFFIX, X86_AMD,   0x100f42, K10_64,                  {0x40020140, 0x02008140}, "AMD Opteron(tm) Processor (K10)"},     \
-    {"amd/zen-64"         SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD),       {0x20080140, 0x02006140}, "AMD EPYC Processor"}
+    {"amd/zen-64"         SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD),       {0x20080140, 0x02006140}, "AMD EPYC Processor"},                  \
+    {"intel/haswell-v3"   SUFFIX, X86_INTEL, 0x306f2,  NEHALEM_64 | (OF_INTEL) | (V3),         {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Haswell)"},  \
+    {"intel/icelake-v3"   SUFFIX, X86_INTEL, 0x606a6,  NEHALEM_64 | (OF_INTEL) | (V3) | (SHA), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Ice Lake)"}, \
+    {"amd/zen-v3"         SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD) | (V3) | (SHA),       {0x20080140, 0x02006140}, "AMD EPYC Processor"}
 /* clang-format on */
 
 static const struct x86_model models[] = {
     MODELS("", 0u),
     MODELS_64("", X86_HAS_HUGE_PAGES, X86_HAS_HUGE_PAGES | X86_HAS_X2APIC | AFTER_NEHALEM,
-              AFTER_K10 | AFTER_NEHALEM),
-    MODELS("/compatible", NEWER), MODELS_64("/compatible", 0u, 0u, 0u)};
+              AFTER_K10 | AFTER_NEHALEM, LEVEL_3, X86_HAS_SHA),
+    MODELS("/compatible", NEWER), MODELS_64("/compatible", 0u, 0u, 0u, 0u, 0u)};
 #define MODEL_COUNT (sizeof models / sizeof *models)
 
 const struct x86_model *x86_model_find(const char *name)
@@ -103,7 +107,8 @@ const char *x86_feature_name(uint64_t features)
         uint64_t feature;
         const char *name;
     } names[] = {
-        {X86_HAS_64, "64-bit mode"},  {X86_HAS_FPU, "x87"},
+        {X86_HAS_64, "64-bit mode"},  {X86_HAS_AVX, "AVX"},
+        {X86_HAS_SHA, "SHA"},         {X86_HAS_FPU, "x87"},
         {X86_HAS_VME, "VME"},         {X86_HAS_DE, "DE"},
         {X86_HAS_PSE, "PSE"},         {X86_HAS_TSC, "TSC"},
         {X86_HAS_MSR, "MSR"},         {X86_HAS_PAE, "PAE"},
@@ -119,7 +124,7 @@ const char *x86_feature_name(uint64_t features)
         {X86_HAS_SSE42, "SSE4.2"},    {X86_HAS_CLFLUSH, "CLFLUSH"},
         {X86_HAS_CX16, "CMPXCHG16B"}, {X86_HAS_RDRAND, "RDRAND"},
         {X86_HAS_AES, "AES-NI"},      {X86_HAS_XSAVE, "XSAVE"},
-        {X86_HAS_BMI, "BMI"},         {X86_HAS_AVX, "AVX"},
+        {X86_HAS_BMI, "BMI"},         {X86_HAS_PCLMUL, "PCLMULQDQ"},
         {X86_HAS_AVX512, "AVX-512"},  {X86_HAS_HUGE_PAGES, "pages of 1 GiB"},
         {X86_HAS_X2APIC, "x2APIC"},
     };
@@ -152,34 +157,69 @@ static uint32_t text_at(const char *text, size_t at)
     return value;
 }
 
-static struct x86_cpuid basic_leaf(const struct x86_model *model, uint32_t leaf)
+#define XSAVE_LEAF 0xdu
+/* Leaf 1, ECX */
+#define HAS_FMA    (1u << 12)
+#define USES_XSAVE (1u << 27)
+#define HAS_F16C   (1u << 29)
+/* Leaf 7, EBX */
+#define HAS_BMI1 (1u << 3)
+#define HAS_AVX2 (1u << 5)
+#define HAS_BMI2 (1u << 8)
+#define HAS_SHA  (1u << 29)
+
+static uint32_t last_basic_leaf(const struct x86_model *model)
+{
+    return (model->features & X86_HAS_XSAVE) != 0               ? XSAVE_LEAF
+           : (model->features & X86_HAS_X2APIC) != 0            ? X86_TOPOLOGY_LEAF
+           : model->maker == X86_INTEL && model->caches[0] != 0 ? 2
+                                                                : 1;
+}
+
+static struct x86_cpuid basic_leaf(const struct x86_model *model,
+                                   struct x86_cpuid_question question)
 {
     const char *maker = model->maker == X86_INTEL ? "GenuineIntel" : "AuthenticAMD";
-    uint32_t last = (model->features & X86_HAS_X2APIC) != 0              ? X86_TOPOLOGY_LEAF
-                    : model->maker == X86_INTEL && model->caches[0] != 0 ? 2
-                                                                         : 1;
-    uint64_t elsewhere =
-        X86_HAS_POPCNT | X86_HAS_MOVBE | X86_HAS_64 | X86_HAS_HUGE_PAGES | X86_HAS_X2APIC;
-    switch (leaf) {
+    uint64_t elsewhere = X86_HAS_POPCNT | X86_HAS_MOVBE | X86_HAS_64 | X86_HAS_HUGE_PAGES |
+                         X86_HAS_X2APIC | X86_HAS_BMI | X86_HAS_SHA;
+    uint32_t of_leaf_7 = (model->features & X86_HAS_BMI ? HAS_BMI1 | HAS_BMI2 : 0) |
+                         (model->features & X86_HAS_AVX ? HAS_AVX2 : 0) |
+                         (model->features & X86_HAS_SHA ? HAS_SHA : 0);
+    switch (question.leaf) {
     case 0:
-        return (struct x86_cpuid){last, text_at(maker, 0), text_at(maker, 8), text_at(maker, 4)};
+        return (struct x86_cpuid){last_basic_leaf(model), text_at(maker, 0), text_at(maker, 8),
+                                  text_at(maker, 4)};
     case 1:
         return (struct x86_cpuid){
             .eax = model->signature,
             .ebx = model->features & X86_HAS_CLFLUSH ? 8u << 8 : 0, /* lines of 64 bytes */
             .ecx = (uint32_t)((model->features & ~elsewhere) >> 32) |
                    (model->features & X86_HAS_POPCNT ? 1u << 23 : 0) |
-                   (model->features & X86_HAS_MOVBE ? 1u << 22 : 0),
+                   (model->features & X86_HAS_MOVBE ? 1u << 22 : 0) |
+                   (model->features & X86_HAS_AVX ? HAS_FMA | HAS_F16C : 0) |
+                   (question.uses_xsave ? USES_XSAVE : 0),
             .edx = (uint32_t)(model->features & ~elsewhere),
         };
     case 2:
-        return (struct x86_cpuid){.eax = model->caches[0], .edx = model->caches[1]};
+        return model->maker == X86_INTEL
+                   ? (struct x86_cpuid){.eax = model->caches[0], .edx = model->caches[1]}
+                   : (struct x86_cpuid){0};
+    case 7:
+        return (struct x86_cpuid){.ebx = question.subleaf == 0 ? of_leaf_7 : 0};
+    case XSAVE_LEAF: /* the whole area, and then the size and place of each further part */
+        return question.subleaf == 0
+                   ? (struct x86_cpuid){X86_XCR0_ALL, x86_xsave_bytes(question.xcr0),
+                                        X86_XSAVE_BYTES, 0}
+               : question.subleaf == 2
+                   ? (struct x86_cpuid){X86_XSAVE_BYTES - X86_XSAVE_AVX_AT, X86_XSAVE_AVX_AT, 0, 0}
+                   : (struct x86_cpuid){0};
     default:
         return (struct x86_cpuid){0};
     }
 }
 
 #define HAS_LAHF       (1u << 0)
+#define HAS_LZCNT      (1u << 5)
 #define HAS_SYSCALL    (1u << 11)
 #define HAS_NX         (1u << 20)
 #define HAS_HUGE_PAGES (1u << 26)
@@ -200,7 +240,7 @@ static struct x86_cpuid extended_leaf(const struct x86_model *model, uint32_t le
     case 0x80000001: /* AMD repeats what leaf 1 says */
         return (struct x86_cpuid){
             .eax = amd ? model->signature : 0,
-            .ecx = has_64 ? HAS_LAHF : 0,
+            .ecx = (has_64 ? HAS_LAHF : 0) | (model->features & X86_HAS_BMI ? HAS_LZCNT : 0),
             .edx = (amd ? shared : 0) |
                    (has_64 ? HAS_SYSCALL | HAS_NX | HAS_RDTSCP | HAS_LONG_MODE : 0) |
                    (model->features & X86_HAS_HUGE_PAGES ? HAS_HUGE_PAGES : 0)};
@@ -219,16 +259,17 @@ static struct x86_cpuid extended_leaf(const struct x86_model *model, uint32_t le
     }
 }
 
-struct x86_cpuid x86_model_cpuid(const struct x86_model *model, uint32_t leaf)
+struct x86_cpuid x86_model_cpuid(const struct x86_model *model, struct x86_cpuid_question question)
 {
-    uint32_t last = basic_leaf(model, 0).eax;
+    uint32_t leaf = question.leaf, last = last_basic_leaf(model);
     if (leaf <= last) {
-        return basic_leaf(model, leaf);
+        return basic_leaf(model, question);
     }
     if (model->brand != NULL && leaf >= 0x80000000 &&
         leaf <= extended_leaf(model, 0x80000000).eax) {
         return extended_leaf(model, leaf);
     }
     /* Beyond the last leaf Intel's processors answer with the last basic one, AMD's with zeros. */
-    return model->maker == X86_INTEL ? basic_leaf(model, last) : (struct x86_cpuid){0};
+    question.leaf = last;
+    return model->maker == X86_INTEL ? basic_leaf(model, question) : (struct x86_cpuid){0};
 }

@@ -5,7 +5,8 @@
  *
  *  The table has the processors of the scenario language (testbed/language/cpu_table.h) as a 32-bit guest sees them, and the generations before them. Each is there
  *  twice: whole, and as processor compatibility mode shows it, "intel/haswell/compatible". Such a model has neither SSE nor 64-bit mode;
- *  "intel/haswell-64" is the same processor with both, up to x86-64-v2. What is shown is what cpu/ executes. The local APIC is the board's.
+ *  "intel/haswell-64" is the same processor with both, up to x86-64-v2, and "intel/haswell-v3" has x86-64-v3.
+ *  What is shown is what cpu/ executes. The local APIC is the board's.
  *
  * Spec: Intel SDM Vol. 2, CPUID; AMD's "CPUID Specification"; Intel AP-485 for signatures and cache descriptors. */
 #ifndef ORRERY_CPU_X86_MODEL_H
@@ -50,12 +51,32 @@
 /* Long mode, with SYSCALL, execute-disable, LAHF, RDTSCP and PREFETCHW; and pages of 1 GiB. CPUID has them in another leaf. */
 #define X86_HAS_64         (UINT64_C(1) << 63)
 #define X86_HAS_HUGE_PAGES (UINT64_C(1) << 34)
-/* No model has these. */
-#define X86_HAS_BMI    (UINT64_C(1) << 48)
+/* Those of the models "-v3". The first four are in their places of ECX, too. */
+#define X86_HAS_PCLMUL (UINT64_C(1) << 33)
 #define X86_HAS_AES    (UINT64_C(1) << 57)
 #define X86_HAS_XSAVE  (UINT64_C(1) << 58)
-#define X86_HAS_AVX    (UINT64_C(1) << 60)
+#define X86_HAS_AVX    (UINT64_C(1) << 60) /* with AVX2, FMA and F16C */
+#define X86_HAS_BMI    (UINT64_C(1) << 48) /* BMI1, BMI2 and LZCNT */
+#define X86_HAS_SHA    (UINT64_C(1) << 35)
+/* No model has this. */
 #define X86_HAS_AVX512 (UINT64_C(1) << 61)
+
+/* The parts of the state that XSAVE knows, and its area. */
+#define X86_XCR0_X87     1u
+#define X86_XCR0_SSE     2u
+#define X86_XCR0_AVX     4u
+#define X86_XCR0_ALL     7u
+#define X86_XSAVE_AVX_AT 576u
+#define X86_XSAVE_BYTES  832u
+/* Each part needs those before it. */
+static inline bool x86_is_xcr0(uint64_t value)
+{
+    return value == X86_XCR0_X87 || value == (X86_XCR0_X87 | X86_XCR0_SSE) || value == X86_XCR0_ALL;
+}
+static inline uint32_t x86_xsave_bytes(uint32_t parts)
+{
+    return (parts & X86_XCR0_AVX) != 0 ? X86_XSAVE_BYTES : X86_XSAVE_AVX_AT;
+}
 
 enum x86_maker { X86_INTEL, X86_AMD };
 
@@ -84,6 +105,11 @@ const char *x86_model_lacks(const struct x86_model *shown, const struct x86_mode
 struct x86_cpuid {
     uint32_t eax, ebx, ecx, edx;
 };
-struct x86_cpuid x86_model_cpuid(const struct x86_model *model, uint32_t leaf);
+struct x86_cpuid_question {
+    uint32_t leaf, subleaf;
+    uint32_t xcr0;
+    bool uses_xsave; /* CR4.OSXSAVE */
+};
+struct x86_cpuid x86_model_cpuid(const struct x86_model *model, struct x86_cpuid_question question);
 
 #endif

@@ -317,7 +317,11 @@ bool x86_rdpmc(struct x86 *cpu)
 
 void x86_cpuid(struct x86 *cpu)
 {
-    struct x86_cpuid leaf = x86_model_cpuid(cpu->model, X86_R32(X86_EAX));
+    struct x86_cpuid leaf = x86_model_cpuid(
+        cpu->model, (struct x86_cpuid_question){.leaf = X86_R32(X86_EAX),
+                                                .subleaf = X86_R32(X86_ECX),
+                                                .xcr0 = cpu->xcr0,
+                                                .uses_xsave = (cpu->cr4 & X86_CR4_OSXSAVE) != 0});
     if (cpu->platform != NULL) {
         cpu->platform->cpuid(cpu->bus_context, X86_R32(X86_EAX), &leaf);
     }

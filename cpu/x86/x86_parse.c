@@ -1,5 +1,7 @@
 #include "cpu/x86/x86_parse.h"
 
+#include "cpu/x86/x86_vex.h"
+
 enum { REX_B = 1, REX_X = 2, REX_R = 4, REX_W = 8 };
 
 struct reader {
@@ -8,6 +10,7 @@ struct reader {
     uint32_t limit; /* of the position: no instruction has more than 15 bytes */
     bool ended;
     bool is_64; /* 64-bit mode */
+    bool is_protected;
     uint64_t features;
 };
 
@@ -16,6 +19,7 @@ struct prefixes {
     uint8_t rex;     /* or 0 */
     uint8_t repeat;  /* F2, F3 or 0 */
     uint8_t segment; /* X86_SEGMENTS: none */
+    uint32_t vex;    /* its fields (x86_vex.h X2), or 0 */
 };
 
 static inline uint32_t take(struct reader *reader, uint32_t bytes)
@@ -123,8 +127,9 @@ static uint32_t take_address32(struct reader *reader, const struct prefixes *pre
         uint32_t sib = take(reader, 1);
         uint8_t index = extended(sib >> 3, prefixes, REX_X);
         op->base = extended(sib, prefixes, REX_B);
-        op->index = index == X86_ESP ? X86_ZERO : index;
-        op->scale = index == X86_ESP ? 0 : (uint8_t)(sib >> 6);
+        bool is_none = index == X86_ESP && (out->row->flags & X86_ROW_VECTOR_INDEX) == 0;
+        op->index = is_none ? X86_ZERO : index;
+        op->scale = is_none ? 0 : (uint8_t)(sib >> 6);
     }
     if (mod == 0 && (op->base & 7) == X86_EBP) {
         out->is_relative = reader->is_64 && rm != 4;
@@ -203,6 +208,36 @@ static uint64_t announced(const struct reader *reader, uint8_t first)
     return first == 0x62 ? X86_HAS_AVX512 : is_scalar ? X86_HAS_BMI : X86_HAS_AVX;
 }
 
+/* If the ModRM byte is in the next page, any row that reads it will do. Each group has a /2 with a register. */
+static uint8_t peek_modrm(const struct reader *reader)
+{
+    return reader->position < reader->available ? peek(reader, 0) : 0xd0;
+}
+
+/* The rest of a VEX prefix, and the opcode. R, X, B and vvvv are inverted.
+ *
+ *     C4   R X B m m m m m   W v v v v L p p          C5   R v v v v L p p */
+static const struct x86_row *take_vex(struct reader *reader, uint8_t first,
+                                      struct prefixes *prefixes, struct x86_instruction *out)
+{
+    static const uint8_t implied[4] = {0, 0x66, 0xf3, 0xf2};
+    uint32_t second = take(reader, 1), third = first == 0xc4 ? take(reader, 1) : second & 0x7f;
+    second = first == 0xc4 ? second : (second & 0x80) | 0x61;
+    uint32_t opcode = (second & 31) << 8 | take(reader, 1);
+    if (prefixes->operand || prefixes->repeat != 0 || prefixes->rex != 0) {
+        return &no_row;
+    }
+    prefixes->rex = reader->is_64 ? (uint8_t)((~second >> 5 & 7) | (third >> 4 & REX_W)) : 0;
+    prefixes->vex = X86_VEX | (~third >> 3 & 15) << X86_VEX_REGISTER_SHIFT |
+                    ((third & 4) != 0 ? X86_VEX_256 : 0) | (third >= 0x80 ? X86_VEX_W : 0);
+    const struct x86_row *row =
+        x86_vex_find(implied[third & 3], opcode, peek_modrm(reader), &prefixes->vex);
+    prefixes->vex &= reader->is_64 ? UINT32_MAX : ~(8u << X86_VEX_REGISTER_SHIFT);
+    out->opcode = (uint16_t)(X86_OPCODE_VEX | opcode);
+    out->op.form |= X86_FORM_WIDE;
+    return row != NULL ? row : &no_row;
+}
+
 /* Behind 0F. `opcode` has its map in bits 9:8: 1 for 0F, 2 for 0F 38, 3 for 0F 3A. */
 static const struct x86_row *escaped_row(const struct reader *reader, uint32_t opcode,
                                          const struct prefixes *prefixes)
@@ -217,19 +252,19 @@ static const struct x86_row *escaped_row(const struct reader *reader, uint32_t o
     if (opcode == 0x1b8 && prefix == 0xf3) {
         return &x86_row_popcnt;
     }
+    if ((opcode & ~1u) == 0x1bc && prefix == 0xf3 && (reader->features & X86_HAS_BMI) != 0) {
+        return &x86_row_count_zeros[opcode & 1];
+    }
     if (row->execute != NULL || row->group != NULL) {
         return prefix != 0 && (opcode == 0x177 || opcode == 0x1c3) ? &no_row : row;
     }
-    /* If the ModRM byte is in the next page, any row that reads it will do. Each group has a /2. */
-    uint32_t digit = reader->position < reader->available ? peek(reader, 0) >> 3 & 7 : 2;
-    row = x86_vector_find(prefix, opcode, digit);
+    row = x86_vector_find(prefix, opcode, peek_modrm(reader) >> 3 & 7);
     return row != NULL ? row : &no_row;
 }
 
 /* The row of an opcode, with what prefixes and further bytes make of it. */
 static const struct x86_row *take_opcode(struct reader *reader, uint8_t first,
-                                         const struct prefixes *prefixes,
-                                         struct x86_instruction *out)
+                                         struct prefixes *prefixes, struct x86_instruction *out)
 {
     out->opcode = first;
     if (first == 0x90 && prefixes->repeat == 0xf3 && (reader->features & X86_HAS_APIC) != 0) {
@@ -237,7 +272,11 @@ static const struct x86_row *take_opcode(struct reader *reader, uint8_t first,
         return &x86_row_pause;
     }
     if (first != 0x0f) {
-        out->lacks = announced(reader, first);
+        uint64_t extension = announced(reader, first);
+        out->lacks = extension & ~reader->features;
+        if (extension != out->lacks && first != 0x62 && reader->is_protected) {
+            return take_vex(reader, first, prefixes, out);
+        }
         return first == 0x63 && reader->is_64 ? &x86_row_movsxd : x86_row(first);
     }
     uint32_t second = take(reader, 1);
@@ -245,7 +284,6 @@ static const struct x86_row *take_opcode(struct reader *reader, uint8_t first,
     uint32_t opcode = second == 0x38   ? 0x200 | take(reader, 1)
                       : second == 0x3a ? 0x300 | take(reader, 1)
                                        : out->opcode;
-    out->lacks = opcode >= 0x2db && opcode <= 0x2df ? X86_HAS_AES : 0;
     return escaped_row(reader, opcode, prefixes);
 }
 
@@ -280,7 +318,10 @@ static const struct x86_row *row_in_group(const struct reader *reader,
     if (i->opcode == 0x1ae && i->modrm >= 0xe8) {
         return (reader->features & (X86_HAS_APIC | X86_HAS_SSE2)) != 0 ? &x86_row_fence : &no_row;
     }
-    i->lacks = i->opcode == 0x101 && i->modrm == 0xd0 ? X86_HAS_XSAVE : 0;
+    if (i->opcode == 0x101 && (i->modrm & ~1u) == 0xd0 && !prefixes->operand &&
+        prefixes->repeat == 0) {
+        return &x86_row_xcr[i->modrm & 1];
+    }
     return &i->row->group[digit];
 }
 
@@ -329,6 +370,10 @@ static bool is_defined(const struct x86_instruction *i, const struct prefixes *p
     if (prefixes->lock && (!memory || (i->row->flags & X86_ROW_LOCK) == 0)) {
         return false;
     }
+    if ((i->row->flags & X86_ROW_VECTOR_INDEX) != 0) {
+        return memory && (i->modrm & 7) == 4 &&
+               (reader->is_64 || (i->op.form & X86_FORM_ADDRESS32) != 0);
+    }
     return (i->row->flags & (memory ? X86_ROW_NO_MEMORY : X86_ROW_MEMORY)) == 0;
 }
 
@@ -340,6 +385,7 @@ enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode
                             .limit = available < X86_INSTRUCTION_BYTES ? available
                                                                        : X86_INSTRUCTION_BYTES,
                             .is_64 = (mode & X86_MODE_64) != 0,
+                            .is_protected = (mode & (X86_MODE_PROTECTED | X86_MODE_64)) != 0,
                             .features = features};
     struct prefixes prefixes = {.segment = X86_SEGMENTS};
     *out = (struct x86_instruction){.op = {.base = X86_ZERO, .index = X86_ZERO}};
@@ -370,6 +416,9 @@ enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode
     }
     if (out->row->execute == x86_vector) {
         x86_vector_note(out->row, op);
+    }
+    if (prefixes.vex != 0) {
+        op->immediate = op->immediate % (1u << X86_VEX_REGISTER_SHIFT) | prefixes.vex;
     }
     out->bytes = (uint8_t)reader.position;
     return X86_PARSED;

@@ -11,7 +11,7 @@
 struct x86_instruction {
     const struct x86_row *row;
     struct x86_op op; /* operands; not yet what it runs */
-    uint16_t opcode;  /* as x86_row has it */
+    uint16_t opcode;  /* as x86_row has it; or with its map and X86_OPCODE_VEX */
     uint8_t modrm;
     uint8_t bytes;
     bool is_relative; /* its displacement counts from the next instruction */

@@ -71,6 +71,7 @@
 #define X86_CR4_PCE        (1u << 8)
 #define X86_CR4_OSFXSR     (1u << 9)
 #define X86_CR4_OSXMMEXCPT (1u << 10)
+#define X86_CR4_OSXSAVE    (1u << 18)
 
 #define X86_EFER_SCE (1u << 0)
 #define X86_EFER_LME (1u << 8)
@@ -252,6 +253,9 @@ struct x86 {
     struct x86_trail trail[X86_TRAIL]; /* exception n is at n modulo their number */
     uint64_t trail_count;
     uint64_t long_mode_asked; /* instructions before it last looked for 64-bit mode, plus 1; or 0 */
+
+    uint32_t xcr0;
+    _Alignas(max_align_t) union x86_vector_value ymm_upper[X86_REGISTERS];
 };
 
 /* ---- flags (x86_flags.h) ---- */
@@ -293,6 +297,11 @@ static inline bool x86_in_long_mode(const struct x86 *cpu)
 static inline bool x86_in_64_bit_mode(const struct x86 *cpu)
 {
     return (cpu->mode & X86_MODE_64) != 0;
+}
+/* Of all XMM registers that the mode has. */
+static inline size_t x86_xmm_bytes(const struct x86 *cpu)
+{
+    return x86_in_64_bit_mode(cpu) ? sizeof cpu->xmm : sizeof cpu->xmm / 2;
 }
 /* An offset in a segment as a linear address. In 64-bit mode only FS and GS have a base. */
 static inline uint64_t x86_linear(const struct x86 *cpu, uint32_t segment, uint64_t offset)

@@ -7,9 +7,11 @@
 #include <string.h>
 
 #define STATE_TAG UINT32_C(0x58383653) /* "X86S" */
-/* Version 2 is that of models with 64-bit mode. It adds the upper halves, and the registers that only they have. */
-#define VERSION_32 1u
-#define VERSION_64 2u
+/* Version 2 is that of models with 64-bit mode. It adds the upper halves, and the registers that only they have.
+ * Version 3 is that of models with XSAVE. It adds XCR0 and the upper halves of the YMM registers. */
+#define VERSION_32  1u
+#define VERSION_64  2u
+#define VERSION_AVX 3u
 
 #define EFLAGS_FIXED 2u /* bit 1 is always set */
 
@@ -38,6 +40,12 @@ static struct x86_registers reset_registers(const struct x86 *cpu)
     return registers;
 }
 
+static void reset_avx(struct x86 *cpu)
+{
+    cpu->xcr0 = X86_XCR0_X87;
+    memset(cpu->ymm_upper, 0, sizeof cpu->ymm_upper);
+}
+
 void x86_reset(struct x86 *cpu)
 {
     struct x86_registers registers = reset_registers(cpu);
@@ -57,6 +65,7 @@ void x86_reset(struct x86 *cpu)
     memset(cpu->msr_long, 0, sizeof cpu->msr_long);
     memset(cpu->xmm, 0, sizeof cpu->xmm);
     cpu->mxcsr = X86_MXCSR_RESET;
+    reset_avx(cpu);
     cpu->cr8 = 0;
     x86_set_registers(cpu, &registers);
 }
@@ -331,6 +340,23 @@ static uint64_t load_64(struct x86 *cpu, struct x86_registers *registers,
     return features | X86_HAS_64;
 }
 
+static void save_avx(const struct x86 *cpu, struct state_writer *writer)
+{
+    state_put_u32(writer, cpu->xcr0);
+    for (uint32_t i = 0; i < 2 * X86_REGISTERS; i++) {
+        state_put_u64(writer, cpu->ymm_upper[i / 2].halves[i % 2]);
+    }
+}
+
+static bool load_avx(struct x86 *cpu, struct state_reader *reader)
+{
+    cpu->xcr0 = state_get_u32(reader);
+    for (uint32_t i = 0; i < 2 * X86_REGISTERS; i++) {
+        cpu->ymm_upper[i / 2].halves[i % 2] = state_get_u64(reader);
+    }
+    return x86_is_xcr0(cpu->xcr0);
+}
+
 /* Pins, and what stands between two instructions. */
 #define CONDITIONS 8u
 #define SECOND_NMI (1u << (CONDITIONS + 4)) /* above the four breakpoints */
@@ -362,8 +388,10 @@ void x86_save(const struct x86 *cpu, struct state_writer *writer)
 {
     struct x86_registers registers;
     x86_get_registers(cpu, &registers);
-    bool has_64 = (cpu->features & X86_HAS_64) != 0;
-    size_t section = state_begin_section(writer, STATE_TAG, has_64 ? VERSION_64 : VERSION_32);
+    uint32_t version = (cpu->features & X86_HAS_XSAVE) != 0 ? VERSION_AVX
+                       : (cpu->features & X86_HAS_64) != 0  ? VERSION_64
+                                                            : VERSION_32;
+    size_t section = state_begin_section(writer, STATE_TAG, version);
     state_put_u32(writer, (uint32_t)cpu->features);
     state_put_u64(writer, SIM_PLANTED(cycles_go_back) ? x86_cycles(cpu) & ~UINT64_C(1023)
                                                       : x86_cycles(cpu));
@@ -371,26 +399,36 @@ void x86_save(const struct x86 *cpu, struct state_writer *writer)
     save_registers(&registers, writer);
     save_msrs(cpu, writer);
     x87_save(&cpu->x87, writer);
-    if (has_64) {
+    if (version >= VERSION_64) {
         save_64(cpu, &registers, writer);
     }
+    if (version >= VERSION_AVX) {
+        save_avx(cpu, writer);
+    }
     state_end_section(writer, section);
+}
+
+static bool has_version(struct state_reader reader, uint32_t version)
+{
+    return !state_get_section(&reader, STATE_TAG, version).failed;
 }
 
 bool x86_load(struct x86 *cpu, struct state_reader *reader)
 {
     struct x86_registers registers = {0};
-    struct state_reader trial = *reader;
-    bool has_64 = !state_get_section(&trial, STATE_TAG, VERSION_64).failed;
-    struct state_reader section =
-        state_get_section(reader, STATE_TAG, has_64 ? VERSION_64 : VERSION_32);
+    uint32_t version = has_version(*reader, VERSION_AVX)  ? VERSION_AVX
+                       : has_version(*reader, VERSION_64) ? VERSION_64
+                                                          : VERSION_32;
+    struct state_reader section = state_get_section(reader, STATE_TAG, version);
     uint64_t features = state_get_u32(&section);
     uint64_t cycles = state_get_u64(&section);
     uint32_t conditions = state_get_u32(&section);
     load_registers(&registers, &section);
     load_msrs(cpu, &registers, &section);
     bool loaded = x87_load(&cpu->x87, &section);
-    features |= has_64 ? load_64(cpu, &registers, &section) : 0;
+    features |= version >= VERSION_64 ? load_64(cpu, &registers, &section) : 0;
+    reset_avx(cpu);
+    loaded = loaded && (version < VERSION_AVX || load_avx(cpu, &section));
     loaded = loaded && state_reader_done(&section) && (features & ~cpu->features) == 0;
     if (loaded) {
         x86_set_cycles(cpu, cycles);

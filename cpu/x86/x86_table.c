@@ -116,12 +116,12 @@ static const struct x86_row group_0f01[8] = {
     ROW(x86_invlpg_op, X86_MODRM, SYSTEM | MEMORY, 0, 30),
 };
 static const struct x86_row group_0fae[8] = {
-    FEATURE(x86_fxsave, X86_MODRM, MEMORY, 0, 60, X86_HAS_FXSR),
-    FEATURE(x86_fxrstor, X86_MODRM, MEMORY, 0, 60, X86_HAS_FXSR),
+    FEATURE(x86_save_area, X86_MODRM, MEMORY, 0, 60, X86_HAS_FXSR),
+    FEATURE(x86_restore_area, X86_MODRM, MEMORY, 0, 60, X86_HAS_FXSR),
     FEATURE(x86_ldmxcsr, X86_MODRM, MEMORY, 0, 4, X86_HAS_SSE),
     FEATURE(x86_stmxcsr, X86_MODRM, MEMORY, 0, 2, X86_HAS_SSE),
-    FEATURE(x86_undefined, X86_MODRM, MEMORY, 0, 1, X86_HAS_XSAVE),
-    FEATURE(x86_undefined, X86_MODRM, MEMORY, 0, 1, X86_HAS_XSAVE),
+    FEATURE(x86_save_area, X86_MODRM, MEMORY, 1, 80, X86_HAS_XSAVE),
+    FEATURE(x86_restore_area, X86_MODRM, MEMORY, 1, 80, X86_HAS_XSAVE),
     {0},
     FEATURE(x86_flush_line, X86_MODRM, MEMORY, 0, 10, X86_HAS_CLFLUSH),
 };
@@ -361,6 +361,10 @@ const struct x86_row x86_row_swapgs = ROW(x86_swapgs, X86_MODRM, 0, 0, 6);
 const struct x86_row x86_row_rdtscp = FEATURE(x86_rdtscp, X86_MODRM, 0, 0, 24, X86_HAS_64);
 const struct x86_row x86_row_cmpxchg16b =
     FEATURE(x86_cmpxchg8b, X86_MODRM, LOCK | MEMORY, 0, 12, X86_HAS_CX16);
+const struct x86_row x86_row_xcr[2] = {
+    FEATURE(x86_move_xcr, X86_MODRM, 0, 0, 8, X86_HAS_XSAVE),
+    FEATURE(x86_move_xcr, X86_MODRM, SYSTEM, 1, 60, X86_HAS_XSAVE),
+};
 const struct x86_row x86_row_crc32[2] = {
     FEATURE(x86_crc32, X86_MODRM, BYTE, 0, 3, X86_HAS_SSE42),
     FEATURE(x86_crc32, X86_MODRM, 0, 0, 3, X86_HAS_SSE42),

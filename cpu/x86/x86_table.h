@@ -33,6 +33,12 @@ enum x86_format {
 #define X86_ROW_NEAR      0x400u /* in 64-bit mode its operand size is 64, whatever prefixes say */
 #define X86_ROW_NO_MEMORY 0x800u /* there is no form with memory */
 
+#define X86_ROW_VECTOR_INDEX 0x1000u /* it needs a SIB byte, whose index is a YMM register */
+
+/* Bits of an opcode, above its map. */
+#define X86_OPCODE_VEX 0x400u
+#define X86_OPCODE_W   0x800u
+
 struct x86_row {
     x86_execute *execute;        /* NULL: there is no such instruction */
     const struct x86_row *group; /* by ModRM.reg, instead */
@@ -63,13 +69,15 @@ extern const struct x86_row x86_row_fence;
 extern const struct x86_row x86_row_movsxd, x86_row_swapgs, x86_row_cmpxchg16b;
 /* 0F 01 F9 */
 extern const struct x86_row x86_row_rdtscp;
+/* 0F 01 D0 and D1 */
+extern const struct x86_row x86_row_xcr[2];
 /* F2 0F 38 F0 and F1 */
 extern const struct x86_row x86_row_crc32[2];
 
 /* ---- vector/x86_vector_table.c: MMX and SSE ---- */
 /* `prefix` is 0, 66, F2 or F3; `opcode` has its map in bits 9:8; `digit` is ModRM.reg. NULL: there is none. */
 const struct x86_row *x86_vector_find(uint8_t prefix, uint32_t opcode, uint32_t digit);
-/* An operation has the number of its row in the immediate, above the byte that belongs there. */
+/* An operation has the number of its row in bits 19:8 of the immediate. */
 void x86_vector_note(const struct x86_row *row, struct x86_op *op);
 
 #endif

@@ -12,6 +12,7 @@
 #define ORRERY_CPU_X86_WATCH_H
 
 #include "cpu/x86/x86.h"
+#include "cpu/x86/x86_model.h"
 
 #define X86_STRETCH_STEPS 65536u
 
@@ -43,7 +44,7 @@ struct x86_watch {
 
 /* Not while it runs. The watch is borrowed. */
 void x86_set_watch(struct x86 *cpu, struct x86_watch *watch);
-/* The x87 and SSE registers, as FXSAVE stores them in 64-bit mode. */
-void x86_get_float_registers(const struct x86 *cpu, uint8_t out[512]);
+/* The x87, SSE and AVX registers, as XSAVE stores them in 64-bit mode. */
+void x86_get_float_registers(const struct x86 *cpu, uint8_t out[X86_XSAVE_BYTES]);
 
 #endif

@@ -3,12 +3,13 @@
 #define ORRERY_TESTBED_GDB_REGISTERS_H
 
 #include "cpu/x86/x86.h"
+#include "cpu/x86/x86_model.h"
 
 #include <stdio.h>
 
 struct gdb_registers {
     struct x86_registers core;
-    uint8_t floats[512]; /* as FXSAVE has them */
+    uint8_t floats[X86_XSAVE_BYTES]; /* as XSAVE has them */
     /* Of a task: a bit for each general register that is known besides RIP. 0: all registers are. */
     uint32_t known;
 };

@@ -60,9 +60,12 @@ const char *cpu_table_refuses_vm(enum scenario_cpu booted_on, enum scenario_cpu 
 
 const char *cpu_table_pc_model(enum scenario_cpu cpu)
 {
-    enum scenario_cpu newest =
-        scenario_cpu_is_intel(cpu) ? SCENARIO_CPU_BROADWELL : SCENARIO_CPU_ZEN;
-    return scenario_cpu_word(cpu < newest ? cpu : newest);
+    if (!scenario_cpu_is_intel(cpu)) {
+        return cpu >= SCENARIO_CPU_ZEN ? "amd/zen-v3" : scenario_cpu_word(cpu);
+    }
+    return cpu >= SCENARIO_CPU_ICE_LAKE  ? "intel/icelake-v3"
+           : cpu >= SCENARIO_CPU_HASWELL ? "intel/haswell-v3"
+                                         : scenario_cpu_word(cpu);
 }
 
 const char *cpu_table_refuses_paging(enum scenario_cpu cpu, enum scenario_paging paging)

@@ -1,10 +1,16 @@
 /* What guests that are machines did, and what kept them from it: sentences and two tables, for the report and for the page. */
+#include "cpu/x86/x86_model.h"
 #include "testbed/judge/judge_pcs.h"
+#include "testbed/language/cpu_table.h"
+#include "testbed/language/files/boot_files.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
+#include "testbed/report/report_services.h"
 #include "testbed/report/teller.h"
 #include "vm/pc/pc.h"
+
+#include <string.h>
 
 static void tell_death(const struct teller *teller, uint32_t vm)
 {
@@ -18,12 +24,54 @@ static void tell_death(const struct teller *teller, uint32_t vm)
     }
 }
 
-static void tell_missed(const struct teller *teller, uint32_t vm)
+/* Many programs ask CPUID first, and end with a message instead of #UD. These are words of glibc's, Go's and others'. */
+static bool has_asked_for_v3(const struct teller *teller, uint32_t vm)
 {
-    const struct judge_pc *pc = judge_pc(teller->judge, vm);
+    static const char *const words[] = {"x86-64-v3", "ISA level", "v3 microarchitecture", "AVX"};
+    const struct scenario_guest *guest = &teller->scenario->vms[vm].guest;
+    bool has_asked = false;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        struct report_text said = {0};
+        report_add_last_lines(&said, &judge_inside(teller->judge, vm)->services[i].last_words);
+        for (size_t k = 0; k < sizeof words / sizeof *words; k++) {
+            has_asked |= strstr(said.bytes, words[k]) != NULL;
+        }
+    }
+    return has_asked && (boot_files_model(guest)->features & X86_HAS_AVX) == 0;
+}
+
+/* The lines that give a 64-bit guest more: all that its node has, or else all that its maker has. */
+static void add_remedy(struct report_text *text, const struct scenario *scenario,
+                       const struct scenario_vm *vm)
+{
+    uint64_t shown = boot_files_model(&vm->guest)->features;
+    enum scenario_cpu present = scenario->nodes[vm->node != SIM_NONE ? vm->node : 0].cpu,
+                      host = present;
+    const struct x86_model *model = x86_model_find(cpu_table_pc_model(host));
+    if ((model->features & ~shown & (X86_HAS_AVX | X86_HAS_SHA)) == 0) {
+        host = scenario_cpu_is_intel(host) ? SCENARIO_CPU_ICE_LAKE : SCENARIO_CPU_ZEN;
+        model = x86_model_find(cpu_table_pc_model(host));
+    }
+    if ((shown & X86_HAS_64) == 0 || (shown & X86_HAS_SHA) != 0) {
+        return;
+    }
+    report_add(text, "; for x86-64-v3 with AVX2%s, give its guest 'cpu: %s'%s",
+               (model->features & X86_HAS_SHA) != 0 ? ", AES-NI and SHA" : " and AES-NI",
+               model->name, vm->guest.compatible ? " without 'compatible'" : "");
+    if (host != present) {
+        report_add(text, " and its nodes 'cpu: %s'", scenario_cpu_word(host));
+    }
+}
+
+static void tell_missed(const struct teller *teller, uint32_t index)
+{
+    const struct scenario_vm *vm = &teller->scenario->vms[index];
+    const char *missed = judge_pc(teller->judge, index)->missed;
     struct report_text text = {0};
-    if (pc->missed[0] != 0) {
-        report_add(&text, "in %s %s", teller->scenario->vms[vm].label.shown, pc->missed);
+    if (missed[0] != 0 || has_asked_for_v3(teller, index)) {
+        report_add(&text, "in %s %s", vm->label.shown,
+                   missed[0] != 0 ? missed : "a service seems to need a newer processor");
+        add_remedy(&text, teller->scenario, vm);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
     }
 }

@@ -25,6 +25,7 @@ expect_said 'a program needs AVX'
 scenario avx 4MiB '' '{at: 10ms}'
 "$orrery" run s.yaml | tr -s ' \n' ' ' >"$scratch/out"
 expect_said 'a program needs AVX'
+expect_said "give its guest 'cpu: intel/icelake-v3' and its nodes 'cpu: intel/icelake'"
 while IFS='|' read -r setting said; do
     expect_exit 2 "$orrery" check s.yaml --set "$setting"
     expect_said "$said"
@@ -32,6 +33,7 @@ done <<'WRONG'
 vms.web.guest.cpu=intel/nehalem|the kernel is 64-bit
 nodes.node1..node2.paging=shadow|64-bit mode over EPT or NPT
 nodes.node1..node2.cpu=amd/k10|has SSSE3
+vms.web.guest.cpu=intel/haswell-v3|give the node 'cpu: intel/haswell'
 vms.web.guest.date="2026-02-30"|a day of the years
 vms.web.memory=65GiB|up to 64GiB
 WRONG
@@ -67,6 +69,21 @@ expect_said '15 memory references'
 expect_exit 2 "$orrery" walk s.yaml --vm web --at 4ms --gva 0x800000000000
 expect_said 'not canonical'
 expect_exit 2 "$orrery" walk s.yaml --vm web --at 4ms --gva 0 --mmu shadow
+
+# It counts in the upper half of a YMM register, across a migration. Compatibility mode hides XSAVE, and then it stops at once.
+assemble wide <<'ASM'
+    mov $1, %eax; cpuid; bt $26, %ecx; jnc 2f
+    mov %cr4, %rax; or $0x40200, %eax; mov %rax, %cr4; xor %ecx, %ecx; xor %edx, %edx; mov $7, %eax; xsetbv
+    vpcmpeqb %ymm1, %ymm1, %ymm1
+1:  inc %r9; vpsubq %ymm1, %ymm12, %ymm12; vextracti128 $1, %ymm12, %xmm0; vmovq %xmm0, %rbx; cmp %rbx, %r9; je 1b
+2:  hlt
+ASM
+scenario wide 4MiB '{at: 5ms, live-migrate: {vm: web, to: node2}, as: move}' '{when: move.end, then: 5ms}'
+v3=(--set vms.web.guest.cpu=intel/haswell-v3 --set nodes.node1..node2.cpu=intel/skylake)
+expect_exit 0 "$orrery" run s.yaml "${v3[@]}" --set 'expect=[move.outcome == succeeded, web.instructions > 10000]'
+! grep -q 'stopped for good' "$scratch/out" || fail 'the guest has lost an upper half'
+"$orrery" run s.yaml "${v3[@]:0:2}" --set vms.web.guest.compatible=true | tr -s ' \n' ' ' >"$scratch/out"
+expect_said 'halted with interrupts off'
 
 # A Multiboot image of 32 bits takes two processors into long mode, as those of kvm-unit-tests do. Each
 # counts in registers and in a page of its own at the top of the memory, and prints A or B while they agree.

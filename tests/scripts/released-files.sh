@@ -88,3 +88,14 @@ END
 expect_exit 0 "$orrery" run hyper-v.yaml
 expect_said 'console of parallel: 3 lines'
 expect_said 'digest b52e24a4'
+
+# A 64-bit PC has 200 ms left of counting in R9 and XMM9, and stops if they disagree. A boot would take 800 ms.
+tar -xzf "$released/0.4.0/pc-64-export.tar.gz"
+cat >pc-64.yaml <<END
+nodes: {node1: {memory: 64MiB, cpu: intel/haswell, disks: [1GiB]}}
+vms: {counter: {node: node1, from: counter}}
+timeline: [{at: 10ms, apply-snapshot: {vm: counter, name: saved}}]
+end: {at: 600ms}
+expect: [counter.exit-value == 0]
+END
+expect_exit 0 "$orrery" run pc-64.yaml

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Translator and interpreter have the same registers and memory at random cuts of real guests: Redis, and with ORRERY_TEST_LONG a
-# JVM that migrates.
+# Translator and interpreter have the same registers and memory at random cuts of real guests: Redis, and with ORRERY_TEST_LONG
+# the same on x86-64-v3, and a JVM that migrates.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
@@ -35,4 +35,6 @@ compare() { # MODES FILE OPTION...
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 compare 'on scrambled' scenarios/software/redis.yaml --cell sync=always
+! is_long "x86-64-v3" || compare 'on scrambled' scenarios/software/redis.yaml --cell sync=always \
+    --set nodes.node1..node2.cpu=intel/icelake --set=vms.{db,client}.guest.cpu=intel/icelake-v3
 ! is_long "a JVM" || compare on scenarios/software/migration/jvm.yaml

@@ -34,14 +34,8 @@ static void put_opcode(struct emitter *e, uint32_t opcode, uint32_t bytes, uint3
     e->at = at + 1;
 }
 
-void emit_modrm(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg,
-                struct host_operand rm)
+static void put_operands(struct emitter *e, uint32_t reg, struct host_operand rm)
 {
-    /* Without REX, the byte of that number is BH. */
-    bool may_be_dil = (bytes == 1 && reg == HOST_RDI) || (!rm.is_memory && rm.base == HOST_RDI);
-    put_opcode(e, opcode, bytes,
-               rex_for(reg, REX_R) | rex_for(rm.index, REX_X) | rex_for(rm.base, REX_B) |
-                   (may_be_dil ? REX : 0));
     uint32_t field = (reg & 7) << 3, base = rm.base == HOST_NONE ? HOST_RBP : rm.base & 7u;
     if (!rm.is_memory) {
         emit_bytes(e, 0xc0 | field | base, 1);
@@ -58,6 +52,28 @@ void emit_modrm(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg
         emit_bytes(e, mod << 6 | field | base, 1);
     }
     emit_bytes(e, (uint32_t)rm.displacement, rm.base == HOST_NONE || mod == 2 ? 4 : mod);
+}
+
+void emit_modrm(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg,
+                struct host_operand rm)
+{
+    /* Without REX, the byte of that number is BH. */
+    bool may_be_dil = (bytes == 1 && reg == HOST_RDI) || (!rm.is_memory && rm.base == HOST_RDI);
+    put_opcode(e, opcode, bytes,
+               rex_for(reg, REX_R) | rex_for(rm.index, REX_X) | rex_for(rm.base, REX_B) |
+                   (may_be_dil ? REX : 0));
+    put_operands(e, reg, rm);
+}
+
+void emit_vex(struct emitter *e, uint32_t opcode, struct host_vex vex, uint32_t reg,
+              struct host_operand rm)
+{
+    uint32_t rex = rex_for(reg, REX_R) | rex_for(rm.index, REX_X) | rex_for(rm.base, REX_B);
+    uint32_t prefix = opcode >> 16, implied = prefix == 0xf2 ? 3 : prefix == 0xf3 ? 2 : prefix != 0;
+    uint32_t second = (~rex & 7) << 5 | (opcode >> 8 & 3);
+    uint32_t third = (vex.has_w ? 0x80 : 0) | (~vex.reg & 15) << 3 | (vex.is_256 ? 4 : 0) | implied;
+    emit_bytes(e, 0xc4 | second << 8 | third << 16 | opcode << 24, 4);
+    put_operands(e, reg, rm);
 }
 
 void emit_short(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg)

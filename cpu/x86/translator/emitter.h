@@ -35,6 +35,7 @@ enum host_opcode {
     HOST_PUSHF = 0x9c, HOST_POPF = 0x9d, HOST_SAHF = 0x9e, HOST_LAHF = 0x9f, HOST_MOV_AL = 0xb0,
     HOST_RET = 0xc3, HOST_MOV_IMMEDIATE = 0xc7, HOST_MOVSXD = 0x63, HOST_SET = 0x190, HOST_MOVZX8 = 0x1b6,
     HOST_MOVZX16 = 0x1b7, HOST_CMOV = 0x140, HOST_BSWAP = 0x1c8, HOST_LOAD_XMM = 0x110, HOST_STORE_XMM = 0x111,
+    HOST_XOR_XMM = 0x157, HOST_INSERT_HALF = 0x660318, HOST_EXTRACT_HALF = 0x660319,
 };
 /* clang-format on */
 
@@ -67,6 +68,13 @@ void emit_bytes(struct emitter *e, uint64_t value, uint32_t count);
 /* `bytes` is the operand size. `reg` is a register, or the digit that extends the opcode. */
 void emit_modrm(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg,
                 struct host_operand rm);
+/* The same with a VEX prefix. */
+struct host_vex {
+    uint32_t reg; /* vvvv; 0 also where it names nothing */
+    bool is_256, has_w;
+};
+void emit_vex(struct emitter *e, uint32_t opcode, struct host_vex vex, uint32_t reg,
+              struct host_operand rm);
 /* One that has its register in the opcode. */
 void emit_short(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg);
 

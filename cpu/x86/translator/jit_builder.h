@@ -20,9 +20,9 @@ struct jit_builder {
     uint32_t unpaid; /* the cost of instructions up to this one that has not been charged (W3) */
     uint32_t exit;   /* to this instruction's plain function; 0: it has none yet */
     bool flags_in_host, flags_in_ax;
-    bool after_logic; /* the host's AF is undefined, and the guest's is clear */
-    bool has_window;  /* T0 holds the host address of the stack window */
-    bool has_sse;     /* that has been checked */
+    bool after_logic;      /* the host's AF is undefined, and the guest's is clear */
+    bool has_window;       /* T0 holds the host address of the stack window */
+    bool has_sse, has_avx; /* that has been checked */
 };
 
 /* ---- flags (jit_operands.c) ---- */

@@ -1,6 +1,7 @@
 #include "cpu/x86/translator/jit_instructions.h"
 
 #include "cpu/x86/translator/emitter.h"
+#include "cpu/x86/x86_vex.h"
 
 struct row {
     uint16_t first, last; /* opcodes, as x86_instruction has them */
@@ -50,8 +51,15 @@ static bool counts_bits(struct jit_instruction *i)
     return true;
 }
 
-static bool sums_crc(struct jit_instruction *i)
+static bool is_crc_or_movbe(struct jit_instruction *i)
 {
+    if (i->row->execute == x86_movbe) {
+        bool stores = x86_variant(&i->op) != 0;
+        i->opcode = stores ? 0x2f1 : 0x2f0;
+        i->reg = stores ? JIT_READ : JIT_WRITE;
+        i->rm = stores ? JIT_WRITE : JIT_READ;
+        return jit_host_has(X86_HAS_MOVBE);
+    }
     i->opcode = 0xf202f1;
     return i->row->execute == x86_crc32;
 }
@@ -67,6 +75,11 @@ static bool by_constant(struct jit_instruction *i)
 static bool rotates(struct jit_instruction *i)
 {
     return in_register(i) && by_constant(i);
+}
+
+static bool keeps_xmm(struct jit_instruction *i)
+{
+    return !x86_vex_has(&i->op, X86_VEX_256);
 }
 
 static bool is_swapgs(struct jit_instruction *i)
@@ -139,7 +152,7 @@ static const struct row rows[] = {
     {0x190, 0x19f, DIGIT(0), 1,     NO, W,  READS,               jit_same, NULL},        /* SETcc */
     {0x1c0, 0x1c1, ANY,      ANY,   RW, RW, SETS,                jit_same, in_memory},   /* XADD */
     {0x1b8, 0x1b8, ANY,      WIDE,  W,  R,  SETS,                jit_same, counts_bits}, /* POPCNT */
-    {0x138, 0x138, ANY,      WIDE,  RW, R,  0,                   jit_same, sums_crc},    /* CRC32 */
+    {0x138, 0x138, ANY,      WIDE,  RW, R,  0,                   jit_same, is_crc_or_movbe},
     {0x0c0, 0x0c1, SHIFTS,   ANY,   NO, RW, SETS,                jit_shift, by_constant},
     {0x0d0, 0x0d1, SHIFTS,   ANY,   NO, RW, SETS,                jit_shift, by_constant},
     {0x0d3, 0x0d3, SHIFTS,   WIDE,  NO, RW, 0,                   jit_shift, in_register},
@@ -175,6 +188,7 @@ static const struct row rows[] = {
     {0x0fc, 0x0fc, ANY,      ANY,   NO, NO, READS,               jit_clear_direction, NULL},
     {0x101, 0x101, DIGIT(7), ANY,   NO, NO, EXITS,               jit_swap_gs, is_swapgs},
     {0x08c, 0x08c, DIGIT(6) - 1, WIDE, NO, W, 0,                 jit_read_selector, in_register},
+    {X86_OPCODE_VEX | 0x177, X86_OPCODE_VEX | 0x177, ANY, ANY, NO, NO, EXITS, jit_zero_upper, keeps_xmm},
 };
 /* clang-format on */
 
@@ -231,7 +245,9 @@ void jit_describe(const struct x86_instruction *parsed, uint64_t eip, struct jit
                                     .bytes = bytes,
                                     .rm_bytes = bytes,
                                     .immediate_bytes = immediate_bytes(parsed->row, bytes)};
-    (parsed->row->execute == x86_vector ? jit_describe_vector : describe_general)(out);
+    (parsed->row->execute == x86_vector ? jit_describe_vector
+     : parsed->row->execute == x86_bmi  ? jit_describe_bmi
+                                        : describe_general)(out);
     if (out->emit == NULL || ((out->op.form & X86_FORM_MEMORY) != 0 && !has_usual_address(out))) {
         out->emit = NULL;
         out->reg = out->rm = JIT_UNUSED;

@@ -76,7 +76,13 @@ jit_emit jit_nothing, jit_same, jit_move, jit_move_constant, jit_lea, jit_widen,
 jit_emit jit_push, jit_push_flags, jit_pop, jit_leave, jit_branch, jit_jump, jit_call,
     jit_jump_indirect, jit_return, jit_set_interrupts, jit_clear_direction, jit_swap_gs,
     jit_read_selector;
-/* jit_vector.c: the rows of SSE are those of vector/x86_vector_table.c that compute in integers. */
+/* jit_vector.c: the rows of SSE and AVX are those of vector/x86_vector_table.c that compute in integers. */
 void jit_describe_vector(struct jit_instruction *i);
+jit_emit jit_zero_upper;
+/* jit_bmi.c */
+void jit_describe_bmi(struct jit_instruction *i);
+
+/* Of those beyond x86-64-v2, as X86_HAS_*. An instruction that the host lacks is left to its plain function. */
+bool jit_host_has(uint64_t features);
 
 #endif

@@ -5,6 +5,7 @@
 #include "cpu/x86/translator/jit_instructions.h"
 #include "cpu/x86/translator/translator.h"
 #include "cpu/x86/x86_descriptor.h"
+#include "cpu/x86/x86_vex.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -192,6 +193,7 @@ static struct jit_resumption enter_block(struct x86 *cpu, uint32_t code)
 {
     processor_of(cpu)->lacks_sse =
         (cpu->cr0 & (X86_CR0_EM | X86_CR0_TS)) != 0 || (cpu->cr4 & X86_CR4_OSFXSR) == 0;
+    processor_of(cpu)->lacks_avx = !x86_avx_is_enabled(cpu) || (cpu->cr0 & X86_CR0_TS) != 0;
     processor_of(cpu)->sequel = 0;
     cpu->repeating = false;
     (void)open_window(cpu, cpu->r[X86_ESP]);
@@ -344,6 +346,35 @@ static bool host_is_fit(void)
 #else
     return false;
 #endif
+}
+
+static uint64_t host_lacks(void)
+{
+#if defined(__x86_64__)
+    unsigned unused, basic = 0, structured = 0, extended = 0;
+    (void)__get_cpuid(1, &unused, &unused, &basic, &unused);
+    (void)__get_cpuid_count(7, 0, &unused, &structured, &unused, &unused);
+    (void)__get_cpuid(0x80000001, &unused, &unused, &extended, &unused);
+    return (__builtin_cpu_supports("avx2") ? 0 : X86_HAS_AVX) |
+           ((~structured & (bit_BMI | bit_BMI2)) == 0 && (extended & bit_LZCNT) != 0
+                ? 0
+                : X86_HAS_BMI) |
+           ((basic & bit_AES) != 0 ? 0 : X86_HAS_AES) |
+           ((basic & bit_PCLMUL) != 0 ? 0 : X86_HAS_PCLMUL) |
+           ((basic & bit_MOVBE) != 0 ? 0 : X86_HAS_MOVBE) |
+           ((structured & bit_SHA) != 0 ? 0 : X86_HAS_SHA);
+#else
+    return UINT64_MAX;
+#endif
+}
+
+bool jit_host_has(uint64_t features)
+{
+    static bool has_asked;
+    static uint64_t lacks;
+    lacks = has_asked ? lacks : host_lacks();
+    has_asked = true;
+    return (features & lacks) == 0;
 }
 
 bool x86_translator_is_available(void)

@@ -15,12 +15,12 @@
 /* It follows its processor in memory, so that translated code reaches both by one register. */
 struct jit_processor {
     struct x86 cpu;
-    uint32_t generation;      /* of the cache, when the tables below were last right */
-    bool lacks_sse;           /* CR0 or CR4 makes its instructions fault */
-    uint8_t outcome;          /* enum jit_outcome, when translated code is left */
-    const void *host_stack;   /* when translated code was entered */
-    const uint8_t *not_found; /* the gate of that name */
-    uint64_t runs;            /* how often translated code was entered */
+    uint32_t generation;       /* of the cache, when the tables below were last right */
+    bool lacks_sse, lacks_avx; /* CR0, CR4 or XCR0 makes their instructions fault */
+    uint8_t outcome;           /* enum jit_outcome, when translated code is left */
+    const void *host_stack;    /* when translated code was entered */
+    const uint8_t *not_found;  /* the gate of that name */
+    uint64_t runs;             /* how often translated code was entered */
     uint64_t sequel; /* the eip behind the last plain function: no block should begin there */
     uint16_t pages[GUEST_TLB_ENTRIES]; /* a guess, by the index of the linear page */
     uint64_t places[JIT_PAGES];

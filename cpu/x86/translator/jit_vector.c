@@ -1,21 +1,32 @@
-/* cpu/x86/translator/jit_vector.c - SSE that computes in integers. Floating point and MMX are left to their plain function.
+/* cpu/x86/translator/jit_vector.c - SSE and AVX that compute in integers. Floating point and MMX are left to their plain function.
  *
- * The guest's XMM registers stay in struct x86. An instruction works on the host's XMM0 for ModRM.reg, and XMM1 for ModRM.rm. */
+ * The guest's registers stay in struct x86, and an instruction works on copies in the host's. It leaves the host's upper halves
+ * clear, because SSE is slow otherwise. */
 #include "cpu/x86/translator/jit_builder.h"
 
 #include "cpu/x86/vector/x86_vector.h"
+#include "cpu/x86/x86_vex.h"
 
-enum { XMM_REG, XMM_RM };
+#define VZEROUPPER 0x77f8c5u
+
+enum { XMM_THIRD, XMM_REG, XMM_RM, XMM_VEX };
 enum { MOVNTPS = 0x12b, MOVNTDQ = 0x1e7, MOVNTDQA = 0x22a, LDDQU = 0x1f0, PCMPISTRI = 0x660363 };
 
-/* None of these has an implicit operand, or depends on MXCSR. */
+/* None of these depends on MXCSR. */
 static x86_vector_compute *const listed[] = {
-    x86_vector_move,      x86_vector_move_scalar, x86_vector_move_low,      x86_vector_move_high,
-    x86_vector_take_high, x86_vector_lanes,       x86_vector_pairs,         x86_vector_shift,
-    x86_vector_shift_by,  x86_vector_shift_bytes, x86_vector_pack,          x86_vector_unpack,
-    x86_vector_shuffle,   x86_vector_shuffle_two, x86_vector_shuffle_bytes, x86_vector_repeat,
-    x86_vector_align,     x86_vector_signs,       x86_vector_extend,        x86_vector_extract,
-    x86_vector_insert,    x86_vector_test,
+    x86_vector_move,           x86_vector_move_scalar, x86_vector_move_low,
+    x86_vector_move_high,      x86_vector_take_high,   x86_vector_lanes,
+    x86_vector_pairs,          x86_vector_shift,       x86_vector_shift_by,
+    x86_vector_shift_bytes,    x86_vector_pack,        x86_vector_unpack,
+    x86_vector_shuffle,        x86_vector_shuffle_two, x86_vector_shuffle_bytes,
+    x86_vector_repeat,         x86_vector_align,       x86_vector_signs,
+    x86_vector_extend,         x86_vector_extract,     x86_vector_insert,
+    x86_vector_test,           x86_vector_blend,       x86_vector_shift_each,
+    x86_vector_broadcast,      x86_vector_permute,     x86_vector_permute_across,
+    x86_vector_permute_halves, x86_vector_insert_half, x86_vector_extract_half,
+    x86_vector_aes_round,      x86_vector_aes_unmix,   x86_vector_aes_key,
+    x86_vector_carryless,      x86_vector_sha1_rounds, x86_vector_sha256_rounds,
+    x86_vector_sha_message,
 };
 
 static struct host_operand xmm_of(uint32_t number)
@@ -23,39 +34,122 @@ static struct host_operand xmm_of(uint32_t number)
     return jit_field_at(offsetof(struct x86, xmm) + number * sizeof(union x86_vector_value));
 }
 
-static struct host_operand open_rm(struct jit_builder *b, const struct jit_instruction *i)
+static struct host_operand upper_of(uint32_t number)
 {
-    if (i->rm == JIT_UNUSED) {
-        emit_modrm(b->e, HOST_LOAD_XMM, 4, XMM_RM, xmm_of(i->op.b));
-        return host_direct(XMM_RM);
+    return jit_field_at(offsetof(struct x86, ymm_upper) + number * sizeof(union x86_vector_value));
+}
+
+static bool has_vex(const struct jit_instruction *i)
+{
+    return x86_vex_has(&i->op, X86_VEX);
+}
+
+static bool is_256(const struct jit_instruction *i)
+{
+    return x86_vex_has(&i->op, X86_VEX_256);
+}
+
+static void check_unit(struct jit_builder *b, const struct jit_instruction *i)
+{
+    bool *is_checked = has_vex(i) ? &b->has_avx : &b->has_sse;
+    if (!*is_checked) {
+        jit_free_flags(b);
+        emit_test_byte(b->e, has_vex(i) ? JIT_FIELD(lacks_avx) : JIT_FIELD(lacks_sse), 1);
+        jit_exit_to_plain(b, i, HOST_IF_NE);
+        *is_checked = true;
     }
-    return jit_open_rm(b, i);
+}
+
+/* Returns `host`. */
+static uint32_t load(struct jit_builder *b, const struct jit_instruction *i, uint32_t host,
+                     uint32_t number)
+{
+    if (is_256(i)) {
+        emit_vex(b->e, HOST_LOAD_XMM, (struct host_vex){0}, host, xmm_of(number));
+        emit_vex(b->e, HOST_INSERT_HALF, (struct host_vex){.reg = host, .is_256 = true}, host,
+                 upper_of(number));
+        emit_bytes(b->e, 1, 1);
+    } else {
+        emit_modrm(b->e, HOST_LOAD_XMM, 4, host, xmm_of(number));
+    }
+    return host;
+}
+
+static void clear_upper(struct jit_builder *b, uint32_t first, uint32_t count)
+{
+    emit_modrm(b->e, HOST_XOR_XMM, 4, XMM_THIRD, host_direct(XMM_THIRD));
+    for (uint32_t number = first; number < first + count; number++) {
+        emit_modrm(b->e, HOST_STORE_XMM, 4, XMM_THIRD, upper_of(number));
+    }
+}
+
+static void store(struct jit_builder *b, const struct jit_instruction *i, uint32_t host,
+                  uint32_t number)
+{
+    if (is_256(i)) {
+        emit_vex(b->e, HOST_STORE_XMM, (struct host_vex){0}, host, xmm_of(number));
+        emit_vex(b->e, HOST_EXTRACT_HALF, (struct host_vex){.is_256 = true}, host,
+                 upper_of(number));
+        emit_bytes(b->e, 1, 1);
+        return;
+    }
+    emit_modrm(b->e, HOST_STORE_XMM, 4, host, xmm_of(number));
+    if (has_vex(i)) {
+        clear_upper(b, number, 1);
+    }
+}
+
+void jit_zero_upper(struct jit_builder *b, const struct jit_instruction *i)
+{
+    check_unit(b, i);
+    clear_upper(b, 0, X86_REGISTERS);
+}
+
+/* With the sources that ModRM does not name. */
+static void emit_itself(struct jit_builder *b, const struct jit_instruction *i, uint32_t reg,
+                        struct host_operand rm)
+{
+    const struct x86_vector_row *row = x86_vector_row(&i->op);
+    struct host_vex vex = {.is_256 = is_256(i),
+                           .has_w = i->bytes == 8 || (i->opcode & X86_OPCODE_W) != 0};
+    uint32_t immediate = i->op.immediate & UINT8_MAX;
+    if (row->compute == x86_vector_sha256_rounds ||
+        (row->compute == x86_vector_blend && row->variant != 0)) {
+        immediate = load(b, i, XMM_THIRD, has_vex(i) ? immediate >> 4 : 0) << 4;
+    }
+    if (x86_vex_has(&i->op, X86_VEX_HAS_REGISTER)) {
+        vex.reg =
+            x86_vector_has_digit(row) ? XMM_RM : load(b, i, XMM_VEX, x86_vex_register(&i->op));
+    }
+    if (has_vex(i)) {
+        emit_vex(b->e, i->opcode, vex, reg, rm);
+    } else {
+        emit_modrm(b->e, i->opcode, i->bytes, reg, rm);
+    }
+    emit_bytes(b->e, immediate, i->immediate_bytes);
 }
 
 static void emit_vector(struct jit_builder *b, const struct jit_instruction *i)
 {
     const struct x86_vector_row *row = x86_vector_row(&i->op);
-    bool stores = (row->flags & X86_VECTOR_STORES) != 0;
-    bool has_digit = row->compute == x86_vector_shift_by || row->compute == x86_vector_shift_bytes;
-    bool has_xmm = row->reg == X86_XMM && !has_digit;
-    if (!b->has_sse) {
-        jit_free_flags(b);
-        emit_test_byte(b->e, JIT_FIELD(lacks_sse), 1);
-        jit_exit_to_plain(b, i, HOST_IF_NE);
-        b->has_sse = true;
+    bool stores = (row->flags & X86_VECTOR_STORES) != 0, looks = (i->effects & JIT_SETS_FLAGS) != 0;
+    bool has_xmm = row->reg == X86_XMM && !x86_vector_has_digit(row);
+    check_unit(b, i);
+    struct host_operand rm =
+        i->rm == JIT_UNUSED ? host_direct(load(b, i, XMM_RM, i->op.b)) : jit_open_rm(b, i);
+    if (has_xmm && (stores || looks || (!has_vex(i) && row->compute != x86_vector_move))) {
+        (void)load(b, i, XMM_REG, i->op.a);
     }
-    struct host_operand rm = open_rm(b, i);
-    if (has_xmm && (stores || row->compute != x86_vector_move)) {
-        emit_modrm(b->e, HOST_LOAD_XMM, 4, XMM_REG, xmm_of(i->op.a));
-    }
-    emit_modrm(b->e, i->opcode, i->bytes, has_xmm ? XMM_REG : jit_open_reg(b, i), rm);
-    emit_bytes(b->e, i->op.immediate, i->immediate_bytes);
-    if ((i->effects & JIT_SETS_FLAGS) != 0) {
+    emit_itself(b, i, has_xmm ? XMM_REG : jit_open_reg(b, i), rm);
+    if (looks) {
         jit_flags_in_host(b, false);
     } else if (has_xmm && !stores) {
-        emit_modrm(b->e, HOST_STORE_XMM, 4, XMM_REG, xmm_of(i->op.a));
+        store(b, i, XMM_REG, i->op.a);
     } else if (stores && i->rm == JIT_UNUSED) {
-        emit_modrm(b->e, HOST_STORE_XMM, 4, XMM_RM, xmm_of(i->op.b));
+        store(b, i, XMM_RM, has_vex(i) && !has_xmm ? x86_vex_register(&i->op) : i->op.b);
+    }
+    if (is_256(i)) {
+        emit_bytes(b->e, VZEROUPPER, 3);
     }
     if (i->opcode == PCMPISTRI) {
         emit_move(b->e, 4, jit_home(X86_ECX).base, host_direct(HOST_RCX));
@@ -87,10 +181,13 @@ void jit_describe_vector(struct jit_instruction *i)
     const struct x86_vector_row *row = x86_vector_row(&i->op);
     bool in_memory = (i->op.form & X86_FORM_MEMORY) != 0;
     i->opcode = without_hint(x86_vector_opcode(row));
-    i->emit = is_listed(row, i->opcode) ? emit_vector : NULL;
-    i->bytes = i->bytes == 8 && (row->flags & X86_VECTOR_SIZED) != 0 ? 8 : 4;
-    i->rm_bytes = in_memory && i->bytes == 4 ? row->bytes : i->bytes;
-    i->is_aligned = x86_vector_is_aligned(row);
+    i->emit =
+        is_listed(row, i->opcode) && jit_host_has(row->row.feature | (has_vex(i) ? X86_HAS_AVX : 0))
+            ? emit_vector
+            : NULL;
+    i->bytes = x86_vector_is_doubled(row, &i->op) ? 8 : 4;
+    i->rm_bytes = in_memory && i->bytes == 4 ? (uint8_t)x86_avx_bytes(&i->op) : i->bytes;
+    i->is_aligned = has_vex(i) ? x86_avx_is_aligned(&i->op) : x86_vector_is_aligned(row);
     i->reg = row->reg == X86_GENERAL ? JIT_WRITE : JIT_UNUSED;
     if (in_memory || row->rm == X86_GENERAL) {
         i->rm = (row->flags & X86_VECTOR_STORES) != 0 ? JIT_WRITE : JIT_READ;

@@ -4,7 +4,7 @@
  *     jit_block.c         a block from guest code, and links between blocks   jit_gates.c   from C to translated code and back
  *     jit_instructions.c  the table of what is translated                     emitter.c     the host's encodings
  *     jit_operands.c      the guest's flags, registers and memory
- *     jit_integer.c, jit_control.c, jit_vector.c    what the rows of the table emit
+ *     jit_integer.c, jit_control.c, jit_vector.c, jit_bmi.c    what the rows of the table emit
  *
  *  J1. It changes no bit. Registers, memory, cycles and TLB are the interpreter's wherever a run ends, whatever is cached.
  *      The exception is a guest that maps the page that it runs in to other code, without a flush. An indirect jump within that

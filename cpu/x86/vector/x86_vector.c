@@ -1,5 +1,6 @@
 #include "cpu/x86/vector/x86_vector.h"
 
+#include "cpu/x86/x86_vex.h"
 #include "sim/crc32c.h"
 
 #define X87_TOP 0x3800u
@@ -44,7 +45,7 @@ static void set_x87_tags(struct x86 *cpu, uint8_t valid)
 }
 
 /* Exceptions that are found before anything is computed keep the others from being found. */
-static bool conclude(struct x86 *cpu, uint32_t raised)
+bool x86_vector_conclude(struct x86 *cpu, uint32_t raised)
 {
     uint32_t unmasked = ~cpu->mxcsr >> IEEE_MASKS_SHIFT,
              early = raised & (IEEE_INVALID | IEEE_DENORMAL | IEEE_BY_ZERO);
@@ -78,18 +79,18 @@ static void put(struct x86 *cpu, enum x86_vector_place place, uint32_t number,
     }
 }
 
-static bool locate(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_row *row,
-                   uint32_t bytes, enum guest_access access)
+inline bool x86_vector_locate(struct x86 *cpu, const struct x86_op *op, uint32_t bytes,
+                              bool is_aligned, enum guest_access access)
 {
-    if (x86_vector_is_aligned(row) &&
-        x86_linear(cpu, op->scale >> X86_SEGMENT_SHIFT, x86_offset(cpu, op)) % 16 != 0) {
+    if (is_aligned &&
+        (x86_linear(cpu, op->scale >> X86_SEGMENT_SHIFT, x86_offset(cpu, op)) & (bytes - 1)) != 0) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
     return x86_address(cpu, op, bytes, access);
 }
 
-/* Stores at DS:rDI those bytes of `a` whose byte in `b` is negative. */
-static bool store_masked(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_work *w)
+bool x86_vector_store_masked(struct x86 *cpu, const struct x86_op *op,
+                             const struct x86_vector_work *w)
 {
     struct x86_op at = x86_operand_at(cpu, op, cpu->r[X86_EDI]);
     bool done = x86_address(cpu, &at, w->width, GUEST_WRITE) &&
@@ -107,15 +108,15 @@ static bool to_reg(struct x86 *cpu, const struct x86_op *op, const struct x86_ve
     w->a = get(cpu, row->reg, op->a);
     if (!w->memory) {
         w->b = get(cpu, row->rm, op->b);
-    } else if (!locate(cpu, op, row, w->bytes, GUEST_READ) ||
+    } else if (!x86_vector_locate(cpu, op, w->bytes, x86_vector_is_aligned(row), GUEST_READ) ||
                !x86_read_bytes(cpu, cpu->linear, &w->b, w->bytes)) {
         return false;
     }
     if ((row->flags & X86_VECTOR_MASKED) != 0) {
-        return store_masked(cpu, op, w);
+        return x86_vector_store_masked(cpu, op, w);
     }
     row->compute(w);
-    if (w->ieee.raised != 0 && !conclude(cpu, w->ieee.raised)) {
+    if (w->ieee.raised != 0 && !x86_vector_conclude(cpu, w->ieee.raised)) {
         return false;
     }
     if ((row->flags & X86_VECTOR_ONLY_LOOKS) == 0) {
@@ -131,7 +132,7 @@ static bool to_rm(struct x86 *cpu, const struct x86_op *op, const struct x86_vec
     w->b = get(cpu, row->reg, op->a);
     row->compute(w);
     if (w->memory) {
-        return locate(cpu, op, row, w->bytes, GUEST_WRITE) &&
+        return x86_vector_locate(cpu, op, w->bytes, x86_vector_is_aligned(row), GUEST_WRITE) &&
                x86_write_bytes(cpu, cpu->linear, &w->a, w->bytes);
     }
     put(cpu, row->rm, op->b, w);
@@ -142,21 +143,13 @@ static bool to_rm(struct x86 *cpu, const struct x86_op *op, const struct x86_vec
 
 bool x86_vector(struct x86 *cpu, const struct x86_op *op)
 {
+    if (x86_vex_has(op, X86_VEX)) {
+        return x86_avx(cpu, op);
+    }
     const struct x86_vector_row *row = x86_vector_row(op);
-    bool memory = (op->form & X86_FORM_MEMORY) != 0, quad = (op->form & X86_FORM_QUAD) != 0;
-    bool uses_xmm = row->reg == X86_XMM || row->rm == X86_XMM;
-    bool uses_mmx = row->reg == X86_MMX || (row->rm == X86_MMX && !memory);
-    bool doubles = quad && (row->flags & X86_VECTOR_SIZED) != 0;
-    struct x86_vector_work w = {.width = uses_xmm ? 16 : 8,
-                                .bytes = doubles ? 8 : row->bytes,
-                                .lane = doubles ? 8 : row->lane,
-                                .variant = row->variant,
-                                .immediate = op->immediate & 0xff,
-                                .memory = memory,
-                                .quad = quad,
-                                .ieee = {.control = cpu->mxcsr},
-                                .cpu = cpu};
-    if (!is_available(cpu, uses_xmm, uses_mmx)) {
+    struct x86_vector_work w = x86_vector_begin(cpu, op, row);
+    bool uses_mmx = row->reg == X86_MMX || (row->rm == X86_MMX && !w.memory);
+    if (!is_available(cpu, w.width == 16, uses_mmx)) {
         return false;
     }
     bool done =
@@ -177,10 +170,15 @@ bool x86_emms(struct x86 *cpu, const struct x86_op *op)
     return true;
 }
 
+static bool reaches_mxcsr(struct x86 *cpu, const struct x86_op *op)
+{
+    return x86_vex_has(op, X86_VEX) ? x86_avx_is_available(cpu) : is_available(cpu, true, false);
+}
+
 bool x86_ldmxcsr(struct x86 *cpu, const struct x86_op *op)
 {
     uint64_t value;
-    if (!is_available(cpu, true, false) || !x86_get_rm(cpu, op, 4, &value)) {
+    if (!reaches_mxcsr(cpu, op) || !x86_get_rm(cpu, op, 4, &value)) {
         return false;
     }
     if (value > X86_MXCSR_BITS) {
@@ -192,7 +190,7 @@ bool x86_ldmxcsr(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_stmxcsr(struct x86 *cpu, const struct x86_op *op)
 {
-    return is_available(cpu, true, false) && x86_put_rm(cpu, op, 4, cpu->mxcsr);
+    return reaches_mxcsr(cpu, op) && x86_put_rm(cpu, op, 4, cpu->mxcsr);
 }
 
 /* The instruction does not invert its sum before and after, as crc32c does. */

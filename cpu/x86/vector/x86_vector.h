@@ -1,9 +1,10 @@
-/* cpu/x86/vector/x86_vector.h - MMX, and SSE up to 4.2.
+/* cpu/x86/vector/x86_vector.h - MMX, SSE up to 4.2, and what AVX computes (x86_vex.h).
  *
  *     x86_vector_table.c    a row for each instruction: where its operands are, and what computes it
  *     x86_vector.c          their one plain function: checks, fetches, computes, raises exceptions, stores
  *     x86_vector_lanes.c    integer arithmetic       x86_vector_moves.c     what rearranges lanes
  *     x86_vector_float.c    floating point           x86_vector_strings.c   PCMPxSTRx
+ *     x86_vector_crypto.c   AES, PCLMULQDQ and SHA
  *
  *  V1. What computes sees values, never registers or memory. So it is the same for MMX and XMM registers, and a fault changes nothing.
  *
@@ -22,7 +23,12 @@ struct x86_vector_work {
     uint32_t lane, variant, immediate;
     bool memory, quad; /* ModRM.rm is in memory; there is REX.W */
     struct ieee ieee;
-    struct x86 *cpu; /* for the few that set flags or have implicit operands */
+    struct x86 *cpu;                 /* for the few that set flags or have implicit operands */
+    const union x86_vector_value *c; /* a third source; without VEX it is XMM0 */
+    /* With VEX, `a` begins as the first source. */
+    bool has_vex;
+    uint32_t half;                                   /* 1 for the upper one, which comes second */
+    const union x86_vector_value *whole_a, *whole_b; /* both halves */
 };
 typedef void x86_vector_compute(struct x86_vector_work *w);
 
@@ -33,6 +39,7 @@ enum x86_vector_place { X86_XMM, X86_MMX, X86_GENERAL };
 #define X86_VECTOR_SIZED      0x04u /* with REX.W the operand of ModRM.rm has 8 bytes instead of 4 */
 #define X86_VECTOR_ONLY_LOOKS 0x08u /* the destination stays as it is */
 #define X86_VECTOR_MASKED     0x10u /* MASKMOVQ and MASKMOVDQU */
+#define X86_VECTOR_DIGIT      0x20u /* ModRM.reg belongs to the opcode */
 
 struct x86_vector_row {
     struct x86_row row;
@@ -43,13 +50,48 @@ struct x86_vector_row {
 
 /* Of an operation that x86_vector_note has seen. */
 const struct x86_vector_row *x86_vector_row(const struct x86_op *op);
-/* With its map in bits 9:8, and its prefix in bits 23:16. */
+/* With its map in bits 9:8, X86_OPCODE_W if it needs that, and its prefix in bits 23:16. */
 uint32_t x86_vector_opcode(const struct x86_vector_row *row);
 
 static inline bool x86_vector_is_aligned(const struct x86_vector_row *row)
 {
     return row->bytes == 16 && (row->flags & X86_VECTOR_UNALIGNED) == 0;
 }
+
+static inline bool x86_vector_is_doubled(const struct x86_vector_row *row, const struct x86_op *op)
+{
+    return (op->form & X86_FORM_QUAD) != 0 && (row->flags & X86_VECTOR_SIZED) != 0;
+}
+static inline bool x86_vector_has_digit(const struct x86_vector_row *row)
+{
+    return (row->flags & X86_VECTOR_DIGIT) != 0;
+}
+
+/* ---- the steps that x86_vector and x86_avx share ---- */
+
+/* All but the values of the operands. */
+static inline struct x86_vector_work x86_vector_begin(struct x86 *cpu, const struct x86_op *op,
+                                                      const struct x86_vector_row *row)
+{
+    return (struct x86_vector_work){.width = row->reg == X86_XMM || row->rm == X86_XMM ? 16 : 8,
+                                    .bytes = x86_vector_is_doubled(row, op) ? 8 : row->bytes,
+                                    .lane = x86_vector_is_doubled(row, op) ? 8 : row->lane,
+                                    .variant = row->variant,
+                                    .immediate = op->immediate & 0xff,
+                                    .memory = (op->form & X86_FORM_MEMORY) != 0,
+                                    .quad = (op->form & X86_FORM_QUAD) != 0,
+                                    .ieee = {.control = cpu->mxcsr},
+                                    .cpu = cpu,
+                                    .c = cpu->xmm};
+}
+/* As x86_address. */
+SIM_CHECKED bool x86_vector_locate(struct x86 *cpu, const struct x86_op *op, uint32_t bytes,
+                                   bool is_aligned, enum guest_access access);
+/* Stores at DS:rDI those bytes of `a` whose byte in `b` is negative. */
+SIM_CHECKED bool x86_vector_store_masked(struct x86 *cpu, const struct x86_op *op,
+                                         const struct x86_vector_work *w);
+/* Notes exceptions in MXCSR. False: one is not masked. */
+SIM_CHECKED bool x86_vector_conclude(struct x86 *cpu, uint32_t raised);
 
 /* ---- lanes of 1, 2, 4 or 8 bytes ---- */
 
@@ -92,7 +134,8 @@ enum x86_lane_operation {
 };
 /* Lane with lane; neighbours with each other; each lane by one count, from the source or the immediate. */
 x86_vector_compute x86_vector_lanes, x86_vector_pairs, x86_vector_shift, x86_vector_shift_by;
-/* The variant of packing is 1 for unsigned results. */
+x86_vector_compute x86_vector_shift_each; /* by its own lane of the source */
+/* The variant of packing is 1 for unsigned results, and that of a test 1 if only signs count. */
 x86_vector_compute x86_vector_pack, x86_vector_distances, x86_vector_least, x86_vector_test;
 /* Moves the first lane of each pair of neighbours, of both operands, to `a`, and the second one to `b`. */
 void x86_vector_split_pairs(struct x86_vector_work *w);
@@ -102,7 +145,9 @@ x86_vector_compute x86_vector_move, x86_vector_move_scalar, x86_vector_move_low,
     x86_vector_move_high, x86_vector_take_high, x86_vector_unpack, x86_vector_shuffle,
     x86_vector_repeat, x86_vector_shuffle_two, x86_vector_shuffle_bytes, x86_vector_align,
     x86_vector_shift_bytes, x86_vector_signs, x86_vector_extend, x86_vector_blend,
-    x86_vector_extract, x86_vector_insert, x86_vector_insert_single;
+    x86_vector_extract, x86_vector_insert, x86_vector_insert_single, x86_vector_broadcast,
+    x86_vector_permute, x86_vector_permute_across, x86_vector_permute_halves,
+    x86_vector_insert_half, x86_vector_extract_half;
 #define X86_EXTEND_SIGNED 0x10u
 
 /* ---- x86_vector_float.c ---- */
@@ -133,8 +178,17 @@ enum x86_conversion {
 #define X86_CONVERT_TRUNCATES 0x10u
 #define X86_CONVERT_MERGES    0x20u /* the other lanes stay, instead of becoming 0 */
 x86_vector_compute x86_vector_convert;
+/* From and to half precision. */
+x86_vector_compute x86_vector_from_16, x86_vector_to_16;
+/* FMA; the variant is the last byte of the opcode. */
+x86_vector_compute x86_vector_fused;
 
 /* ---- x86_vector_strings.c; the variant is the opcode's lowest two bits ---- */
 x86_vector_compute x86_vector_strings;
+
+/* ---- x86_vector_crypto.c; the variant of an AES round is the opcode's lowest two bits ---- */
+enum x86_sha_message { X86_SHA1NEXTE, X86_SHA1MSG1, X86_SHA1MSG2, X86_SHA256MSG1, X86_SHA256MSG2 };
+x86_vector_compute x86_vector_aes_round, x86_vector_aes_unmix, x86_vector_aes_key,
+    x86_vector_carryless, x86_vector_sha1_rounds, x86_vector_sha256_rounds, x86_vector_sha_message;
 
 #endif

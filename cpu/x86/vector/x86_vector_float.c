@@ -1,14 +1,17 @@
 /* cpu/x86/vector/x86_vector_float.c - floating point on lanes. */
 #include "cpu/x86/vector/x86_vector.h"
 
-/* The predicates of CMPPS are EQ, LT, LE and UNORD, and their opposites. */
+/* The predicates of CMPPS are EQ, LT, LE and UNORD, and their opposites. With VEX, bit 3 inverts the answer
+ * for a NaN, and bit 4 whether a quiet one is invalid. */
 static uint64_t compare(struct x86_vector_work *w, uint64_t a, uint64_t b)
 {
     static const uint8_t orders[4] = {1 << IEEE_EQUAL, 1 << IEEE_LESS,
                                       1 << IEEE_LESS | 1 << IEEE_EQUAL, 1 << IEEE_UNORDERED};
-    uint32_t predicate = w->immediate & 3;
-    enum ieee_order order = ieee_compare(&w->ieee, w->lane, a, b, predicate == 1 || predicate == 2);
-    return (orders[predicate] >> order & 1u) != (w->immediate >> 2 & 1) ? UINT64_MAX : 0;
+    uint32_t predicate = w->immediate & 3, more = w->has_vex ? w->immediate : 0;
+    bool signals = (predicate == 1 || predicate == 2) != ((more & 16) != 0);
+    uint32_t holds = orders[predicate] ^ ((more & 8) != 0 ? 1u << IEEE_UNORDERED : 0);
+    enum ieee_order order = ieee_compare(&w->ieee, w->lane, a, b, signals);
+    return (holds >> order & 1u) != (w->immediate >> 2 & 1) ? UINT64_MAX : 0;
 }
 
 /* Bit 2 of the immediate leaves the direction to MXCSR; bit 3 hides that the result is inexact. */
@@ -116,9 +119,48 @@ void x86_vector_convert(struct x86_vector_work *w)
     for (uint32_t i = 0; i * w->lane < w->bytes; i++) {
         uint64_t value = x86_lane(&w->b, w->lane, i);
         x86_set_lane(&w->a, to, i,
-                     kind == X86_TO_OTHER_PRECISION ? ieee_convert(e, w->lane, value)
+                     kind == X86_TO_OTHER_PRECISION ? ieee_convert(e, w->lane, value, to)
                      : kind >= X86_TO_INTEGER
                          ? ieee_to_integer(e, w->lane, value, to, rounding)
                          : ieee_from_integer(e, to, x86_signed(value, w->lane)));
+    }
+}
+
+/* Numbers of half precision know neither DAZ, nor FTZ, nor the exception for a denormal operand. */
+void x86_vector_from_16(struct x86_vector_work *w)
+{
+    w->ieee.control &= ~(uint32_t)IEEE_DENORMALS_ARE_ZERO;
+    for (uint32_t i = 0; i < 4; i++) {
+        w->a.doublewords[i] = (uint32_t)ieee_convert(&w->ieee, 2, w->b.words[i], 4);
+    }
+    w->ieee.raised &= ~(uint32_t)IEEE_DENORMAL;
+}
+
+void x86_vector_to_16(struct x86_vector_work *w)
+{
+    uint32_t rounding = (w->immediate & 4) != 0 ? ieee_rounding(&w->ieee) : w->immediate & 3;
+    w->ieee.control &= ~(IEEE_FLUSH_TO_ZERO | 3u << IEEE_ROUNDING_SHIFT);
+    w->ieee.control |= rounding << IEEE_ROUNDING_SHIFT;
+    w->a.halves[1] = 0;
+    for (uint32_t i = 0; i < 4; i++) {
+        w->a.words[i] = (uint16_t)ieee_convert(&w->ieee, 4, w->b.doublewords[i], 2);
+    }
+}
+
+/* Opcodes 9x, Ax and Bx take their operands in the orders 132, 213 and 231. From x8 on, bit 1 negates the addend and
+ * bit 2 the product; x6 subtracts in even lanes, and x7 in odd ones. */
+void x86_vector_fused(struct x86_vector_work *w)
+{
+    static const uint8_t orders[3][3] = {{0, 2, 1}, {1, 0, 2}, {1, 2, 0}};
+    const union x86_vector_value operands[3] = {*w->c, w->a, w->b};
+    uint32_t kind = w->variant & 15;
+    w->a = *w->c;
+    for (uint32_t i = 0; i * w->lane < w->bytes; i++) {
+        struct ieee_terms terms = {.negates_product = kind >= 12,
+                                   .subtracts = kind < 8 ? i % 2 == kind % 2 : (kind & 2) != 0};
+        for (uint32_t k = 0; k < 3; k++) {
+            terms.numbers[k] = x86_lane(&operands[orders[w->variant / 16 - 9][k]], w->lane, i);
+        }
+        x86_set_lane(&w->a, w->lane, i, ieee_fused(&w->ieee, w->lane, &terms));
     }
 }

@@ -116,17 +116,28 @@ void x86_vector_pairs(struct x86_vector_work *w)
     x86_vector_lanes(w);
 }
 
+static inline void shift_lane(struct x86_vector_work *w, uint32_t index, uint64_t count)
+{
+    uint64_t value = x86_lane(&w->a, w->lane, index), top = 8 * w->lane - 1;
+    if (w->variant == X86_LANE_RIGHT_SIGNED) {
+        value = (uint64_t)(x86_signed(value, w->lane) >> (count < top ? count : top));
+    } else {
+        value = count > top ? 0 : w->variant == X86_LANE_LEFT ? value << count : value >> count;
+    }
+    x86_set_lane(&w->a, w->lane, index, value);
+}
+
 void x86_vector_shift(struct x86_vector_work *w)
 {
-    uint64_t count = w->b.halves[0], top = 8 * w->lane - 1;
     for (uint32_t i = 0; i * w->lane < w->width; i++) {
-        uint64_t value = x86_lane(&w->a, w->lane, i);
-        if (w->variant == X86_LANE_RIGHT_SIGNED) {
-            value = (uint64_t)(x86_signed(value, w->lane) >> (count < top ? count : top));
-        } else {
-            value = count > top ? 0 : w->variant == X86_LANE_LEFT ? value << count : value >> count;
-        }
-        x86_set_lane(&w->a, w->lane, i, value);
+        shift_lane(w, i, w->b.halves[0]);
+    }
+}
+
+void x86_vector_shift_each(struct x86_vector_work *w)
+{
+    for (uint32_t i = 0; i * w->lane < w->width; i++) {
+        shift_lane(w, i, x86_lane(&w->b, w->lane, i));
     }
 }
 
@@ -151,10 +162,11 @@ void x86_vector_pack(struct x86_vector_work *w)
 void x86_vector_distances(struct x86_vector_work *w)
 {
     const union x86_vector_value a = w->a;
+    uint32_t places = w->immediate >> 3 * w->half;
     for (uint32_t i = 0; i < 8; i++) {
         uint32_t window;
-        memcpy(&window, a.bytes + (w->immediate & 4) + i, sizeof window);
-        w->a.words[i] = (uint16_t)distances(window, w->b.doublewords[w->immediate & 3], 4);
+        memcpy(&window, a.bytes + (places & 4) + i, sizeof window);
+        w->a.words[i] = (uint16_t)distances(window, w->b.doublewords[places & 3], 4);
     }
 }
 
@@ -171,6 +183,9 @@ void x86_vector_least(struct x86_vector_work *w)
 void x86_vector_test(struct x86_vector_work *w)
 {
     const uint64_t *a = w->a.halves, *b = w->b.halves;
-    x86_set_arithmetic_flags(w->cpu, (((a[0] & b[0]) | (a[1] & b[1])) == 0 ? X86_ZF : 0) |
-                                         (((~a[0] & b[0]) | (~a[1] & b[1])) == 0 ? X86_CF : 0));
+    uint64_t bits =
+        w->variant == 0 ? UINT64_MAX : UINT64_C(1) << 63 | UINT64_C(1) << (8 * w->lane - 1);
+    uint32_t flags = ((((a[0] & b[0]) | (a[1] & b[1])) & bits) == 0 ? X86_ZF : 0) |
+                     ((((~a[0] & b[0]) | (~a[1] & b[1])) & bits) == 0 ? X86_CF : 0);
+    x86_set_arithmetic_flags(w->cpu, w->half == 0 ? flags : flags & x86_flags(w->cpu));
 }

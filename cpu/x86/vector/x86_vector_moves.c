@@ -67,13 +67,14 @@ void x86_vector_repeat(struct x86_vector_work *w)
     x86_vector_shuffle(w);
 }
 
-/* SHUFPS and SHUFPD */
+/* SHUFPS and SHUFPD. The variant is 1 if all lanes come from the source. */
 void x86_vector_shuffle_two(struct x86_vector_work *w)
 {
-    const union x86_vector_value a = w->a;
-    uint32_t count = 16 / w->lane, bits = count / 2;
+    const union x86_vector_value a = w->variant != 0 ? w->b : w->a;
+    uint32_t count = 16 / w->lane, bits = count / 2,
+             order = w->immediate >> count * bits * w->half % 8;
     for (uint32_t i = 0; i < count; i++) {
-        copy_lane(w, i, i < count / 2 ? &a : &w->b, w->immediate >> bits * i & (count - 1));
+        copy_lane(w, i, i < count / 2 ? &a : &w->b, order >> bits * i & (count - 1));
     }
 }
 
@@ -121,12 +122,13 @@ void x86_vector_extend(struct x86_vector_work *w)
     }
 }
 
-/* The variant is 1 if the signs of XMM0 choose, instead of the immediate. */
+/* The variant is 1 if the signs of the third source choose, instead of the immediate. */
 void x86_vector_blend(struct x86_vector_work *w)
 {
     for (uint32_t i = 0; i * w->lane < 16; i++) {
-        if (w->variant != 0 ? w->cpu->xmm[0].bytes[(i + 1) * w->lane - 1] >= 0x80
-                            : (w->immediate >> i & 1) != 0) {
+        if (w->variant != 0
+                ? w->c->bytes[(i + 1) * w->lane - 1] >= 0x80
+                : (w->immediate >> (i + (w->half != 0 ? 16 / w->lane % 8 : 0)) & 1) != 0) {
             copy_lane(w, i, &w->b, i);
         }
     }
@@ -154,4 +156,48 @@ void x86_vector_insert_single(struct x86_vector_work *w)
     for (uint32_t i = 0; i < 4; i++) {
         w->a.doublewords[i] &= (w->immediate >> i & 1) - 1;
     }
+}
+
+/* ---- only with VEX ---- */
+
+void x86_vector_broadcast(struct x86_vector_work *w)
+{
+    for (uint32_t i = 0; i < 16; i++) {
+        w->a.bytes[i] = w->b.bytes[i & (w->lane - 1)];
+    }
+}
+
+/* VPERMILPS and VPERMILPD. Each lane of the source has the number of a doubleword. */
+void x86_vector_permute(struct x86_vector_work *w)
+{
+    for (uint32_t at = 0; at < 16; at += w->lane) {
+        copy_lane(w, at / w->lane, &w->whole_a[w->half], w->b.bytes[at] % 4u * 4 / w->lane);
+    }
+}
+
+/* VPERMD by the first source, and VPERMQ by the immediate. */
+void x86_vector_permute_across(struct x86_vector_work *w)
+{
+    uint32_t count = 16 / w->lane;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t from = w->lane == 4 ? w->a.doublewords[i] : w->immediate >> (4 * w->half + 2 * i);
+        copy_lane(w, i, &w->whole_b[from / count % 2], from % count);
+    }
+}
+
+void x86_vector_permute_halves(struct x86_vector_work *w)
+{
+    uint32_t from = w->immediate >> 4 * w->half;
+    w->a = (from & 8) != 0 ? (union x86_vector_value){0}
+                           : ((from & 2) != 0 ? w->whole_b : w->whole_a)[from & 1];
+}
+
+void x86_vector_insert_half(struct x86_vector_work *w)
+{
+    w->a = w->half == (w->immediate & 1) ? w->b : w->a;
+}
+
+void x86_vector_extract_half(struct x86_vector_work *w)
+{
+    w->a = w->half == 0 ? w->whole_b[w->immediate & 1] : (union x86_vector_value){0};
 }

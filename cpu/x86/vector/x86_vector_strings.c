@@ -75,6 +75,9 @@ void x86_vector_strings(struct x86_vector_work *w)
                                                                : __builtin_ctz(found));
     } else {
         cpu->xmm[0] = (union x86_vector_value){.halves = {found, 0}};
+        if (w->has_vex) {
+            cpu->ymm_upper[0] = (union x86_vector_value){0};
+        }
         for (uint32_t i = 0; last_or_wide && i < count; i++) {
             x86_set_lane(&cpu->xmm[0], 16 / count, i, (found >> i & 1) != 0 ? UINT64_MAX : 0);
         }

@@ -1,4 +1,4 @@
-/* cpu/x86/vector/x86_vector_table.c - the instructions of MMX and SSE. Opcode maps: SDM Vol. 2, appendix A. */
+/* cpu/x86/vector/x86_vector_table.c - the instructions of MMX, SSE and AVX. Opcode maps: SDM Vol. 2, appendix A. */
 #include "cpu/x86/vector/x86_vector.h"
 
 struct entry {
@@ -26,7 +26,7 @@ struct entry {
     {{{.execute = x86_vector, .format = ((flags_) & IMM) ? X86_MODRM_IMM8 : X86_MODRM,                                  \
        .flags = (((flags_) & MEMORY) ? X86_ROW_MEMORY : 0) | (((flags_) & REGISTER) ? X86_ROW_NO_MEMORY : 0),           \
        .cycles = 1 + ((flags_) >> 16), .feature = X86_HAS_##feature_},                                                  \
-      x86_vector_##compute, X86_##reg, X86_##rm, bytes, lane, variant, (flags_) & 0xff}, opcode, prefix}
+      x86_vector_##compute, X86_##reg, X86_##rm, bytes, lane, variant, ((flags_) & 0xff) | ((opcode) >> 12 ? X86_VECTOR_DIGIT : 0)}, opcode, prefix}
 #define XMM(prefix, opcode, feature, bytes, ...) ROW(prefix, opcode, feature, XMM, XMM, bytes, __VA_ARGS__)
 /* For MMX registers, and with 66 for XMM registers. */
 #define TWINS(opcode, first, second, ...) ROW(0, opcode, first, MMX, MMX, 8, __VA_ARGS__), XMM(0x66, opcode, second, 16, __VA_ARGS__)
@@ -49,6 +49,17 @@ struct entry {
     ROW(0x66, opcode, SSE2, MMX, XMM, 16, convert, 8, X86_TO_INTEGER | (how), CYCLES(3)), \
     ROW(0xf3, opcode, SSE, GENERAL, XMM, 4, convert, 4, X86_TO_SIZED_INTEGER | (how), CYCLES(3)), \
     ROW(0xf2, opcode, SSE2, GENERAL, XMM, 8, convert, 8, X86_TO_SIZED_INTEGER | (how), CYCLES(3))
+/* Only with VEX: with W clear, with W set, and with W for lanes of 8 bytes instead of 4. */
+#define AVX(opcode, ...) XMM(0x66, X86_OPCODE_VEX | (opcode), AVX, __VA_ARGS__)
+#define AVX_W(opcode, ...) AVX(X86_OPCODE_W | (opcode), __VA_ARGS__)
+#define BY_W(opcode, compute, variant, flags) AVX(opcode, 16, compute, 4, variant, flags), AVX_W(opcode, 16, compute, 8, variant, flags)
+#define FUSED_PACKED(opcode) BY_W(opcode, fused, (opcode) & 0xff, CYCLES(4))
+#define FUSED_BOTH(opcode) FUSED_PACKED(opcode), AVX((opcode) + 1, 4, fused, 4, (opcode) & 0xff, CYCLES(4)), AVX_W((opcode) + 1, 8, fused, 8, (opcode) & 0xff, CYCLES(4))
+#define FUSED(opcode) FUSED_PACKED((opcode) + 6), FUSED_PACKED((opcode) + 7), \
+    FUSED_BOTH((opcode) + 8), FUSED_BOTH((opcode) + 10), FUSED_BOTH((opcode) + 12), FUSED_BOTH((opcode) + 14)
+#define BROADCAST(opcode, lane) AVX(opcode, lane, broadcast, lane, 0, 0)
+#define AES(opcode, compute, flags) XMM(0x66, opcode, AES, 16, aes_##compute, 4, (opcode) & 3, (flags) | CYCLES(3))
+#define SHA(opcode, name) XMM(0, opcode, SHA, 16, sha_message, 4, X86_##name, CYCLES(2))
 
 /* Opcodes 1xx follow 0F, 2xx follow 0F 38, and 3xx follow 0F 3A. */
 static const struct entry entries[] = {
@@ -148,6 +159,26 @@ static const struct entry entries[] = {
     XMM(0, 0x15b, SSE2, 16, convert, 4, X86_TO_SINGLE, CYCLES(3)), XMM(0xf3, 0x1e6, SSE2, 8, convert, 4, X86_TO_DOUBLE, CYCLES(3)),
     XMM(0x66, 0x15b, SSE2, 16, convert, 4, X86_TO_INTEGER, CYCLES(3)), XMM(0xf3, 0x15b, SSE2, 16, convert, 4, X86_TO_INTEGER | TRUNCATES, CYCLES(3)),
     XMM(0xf2, 0x1e6, SSE2, 16, convert, 8, X86_TO_INTEGER, CYCLES(3)), XMM(0x66, 0x1e6, SSE2, 16, convert, 8, X86_TO_INTEGER | TRUNCATES, CYCLES(3)),
+
+    /* Ciphers and hashes. */
+    AES(0x2dc, round, 0), AES(0x2dd, round, 0), AES(0x2de, round, 0), AES(0x2df, round, 0), AES(0x2db, unmix, 0), AES(0x3df, key, IMM),
+    XMM(0x66, 0x344, PCLMUL, 16, carryless, 8, 0, IMM | CYCLES(4)),
+    XMM(0, 0x3cc, SHA, 16, sha1_rounds, 4, 0, IMM | CYCLES(6)), XMM(0, 0x2cb, SHA, 16, sha256_rounds, 4, 0, CYCLES(4)),
+    SHA(0x2c8, SHA1NEXTE), SHA(0x2c9, SHA1MSG1), SHA(0x2ca, SHA1MSG2), SHA(0x2cc, SHA256MSG1), SHA(0x2cd, SHA256MSG2),
+
+    /* What SSE does not have; x86_vex.c names them. */
+    BROADCAST(0x278, 1), BROADCAST(0x279, 2), BROADCAST(0x258, 4), BROADCAST(0x259, 8), BROADCAST(0x218, 4), BROADCAST(0x219, 8),
+    AVX(0x21a, 16, move, 8, 0, UNALIGNED | MEMORY), AVX(0x25a, 16, move, 8, 0, UNALIGNED | MEMORY),
+    AVX(0x318, 16, insert_half, 8, 0, IMM), AVX(0x319, 16, extract_half, 8, 0, STORES | IMM), AVX(0x306, 16, permute_halves, 8, 0, IMM),
+    AVX(0x338, 16, insert_half, 8, 0, IMM), AVX(0x339, 16, extract_half, 8, 0, STORES | IMM), AVX(0x346, 16, permute_halves, 8, 0, IMM),
+    AVX(0x20c, 16, permute, 4, 0, 0), AVX(0x20d, 16, permute, 8, 0, 0), AVX(0x304, 16, shuffle, 4, 0, IMM), AVX(0x305, 16, shuffle_two, 8, 1, IMM),
+    AVX(0x216, 16, permute_across, 4, 0, 0), AVX(0x236, 16, permute_across, 4, 0, 0),
+    AVX_W(0x300, 16, permute_across, 8, 0, IMM), AVX_W(0x301, 16, permute_across, 8, 0, IMM),
+    AVX(0x302, 16, blend, 4, 0, IMM), AVX(0x34a, 16, blend, 4, 1, IMM), AVX(0x34b, 16, blend, 8, 1, IMM), AVX(0x34c, 16, blend, 1, 1, IMM),
+    BY_W(0x245, shift_each, X86_LANE_RIGHT, 0), AVX(0x246, 16, shift_each, 4, X86_LANE_RIGHT_SIGNED, 0), BY_W(0x247, shift_each, X86_LANE_LEFT, 0),
+    AVX(0x20e, 16, test, 4, 1, LOOKS), AVX(0x20f, 16, test, 8, 1, LOOKS),
+    AVX(0x213, 8, from_16, 2, 0, CYCLES(3)), AVX(0x31d, 8, to_16, 2, 0, STORES | IMM | CYCLES(3)),
+    FUSED(0x290), FUSED(0x2a0), FUSED(0x2b0),
 };
 /* clang-format on */
 
@@ -169,11 +200,11 @@ void x86_vector_note(const struct x86_row *row, struct x86_op *op)
 
 const struct x86_vector_row *x86_vector_row(const struct x86_op *op)
 {
-    return &entries[op->immediate >> 8].row;
+    return &entries[op->immediate >> 8 & 0xfff].row;
 }
 
 uint32_t x86_vector_opcode(const struct x86_vector_row *row)
 {
     const struct entry *entry = (const struct entry *)row;
-    return (uint32_t)entry->prefix << 16 | (entry->opcode & 0x3ffu);
+    return (uint32_t)entry->prefix << 16 | (entry->opcode & (X86_OPCODE_W | 0x3ffu));
 }

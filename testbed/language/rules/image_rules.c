@@ -1,6 +1,7 @@
 #include "testbed/language/rules/image_rules.h"
 
 #include "cpu/boot/boot.h"
+#include "cpu/x86/x86_model.h"
 #include "scenarios/guests/agent/wire.h"
 #include "testbed/language/cpu_table.h"
 #include "testbed/language/loader.h"
@@ -131,8 +132,8 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
         bool is_wrong;
     } keys[] = {
         {"boot", "boots Debian's kernel", guest->boot.source != NULL},
-        {"cpu", "needs a processor whose name ends in -64",
-         strstr(scenario_pc_cpu(guest), "-64") == NULL},
+        {"cpu", "needs a processor whose name ends in -64 or -v3",
+         (x86_model_find(scenario_pc_cpu(guest))->features & X86_HAS_64) == 0},
         {"board", "needs ACPI", guest->board == SCENARIO_LEGACY_BOARD},
         {"nic", "has virtio devices", guest->nic != SCENARIO_VIRTIO},
         {"disk-controller", "has virtio devices", guest->disk_controller != SCENARIO_ON_VIRTIO},

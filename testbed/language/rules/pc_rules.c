@@ -7,6 +7,7 @@
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_vms.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define MEMORY_MIN INT64_C(1048576)
@@ -31,12 +32,19 @@ static void check_node(const struct scenario *scenario, const struct scenario_vm
 {
     const struct scenario_node *node = vm->node != SIM_NONE ? &scenario->nodes[vm->node] : NULL;
     const char *lacks = node != NULL ? pc_rules_lacks(&vm->guest, node) : NULL;
-    if (lacks != NULL) {
-        diagnostics_error(diagnostics, loader_place(vm->guest.source, "cpu"),
-                          "%s has %s, and the processor of '%s' (%s) has not",
-                          scenario_pc_cpu(&vm->guest), lacks, node->name,
-                          scenario_cpu_word(node->cpu));
+    if (lacks == NULL) {
+        return;
     }
+    char hint[64] = "";
+    for (struct scenario_node newer = *node; hint[0] == '\0' && ++newer.cpu < SCENARIO_CPUS;) {
+        if (pc_rules_lacks(&vm->guest, &newer) == NULL) {
+            snprintf(hint, sizeof hint, "; give the node 'cpu: %s'", scenario_cpu_word(newer.cpu));
+        }
+    }
+    diagnostics_error(diagnostics, loader_place(vm->guest.source, "cpu"),
+                      "%s has %s, and the processor of '%s' (%s) has not%s",
+                      scenario_pc_cpu(&vm->guest), lacks, node->name, scenario_cpu_word(node->cpu),
+                      hint);
 }
 
 static void check_processors(const struct scenario_vm *vm, struct diagnostics *diagnostics)

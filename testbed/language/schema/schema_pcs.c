@@ -25,6 +25,9 @@ const struct schema_choice schema_pc_cpus[] = {
     {"intel/broadwell-64", 15, "x86-64-v2, MOVBE, RDRAND"},
     {"amd/k10-64", 16, "64-bit mode and SSE up to 3"},
     {"amd/zen-64", 17, "x86-64-v2, MOVBE, RDRAND"},
+    {"intel/haswell-v3", 18, "x86-64-v3 with AVX2, AES-NI, PCLMULQDQ"},
+    {"intel/icelake-v3", 19, "x86-64-v3, AES-NI, PCLMULQDQ, SHA"},
+    {"amd/zen-v3", 20, "x86-64-v3, AES-NI, PCLMULQDQ, SHA"},
     {0}};
 
 const struct schema_choice schema_pc_boards[] = {

@@ -113,7 +113,9 @@ static void set_registers(struct x86 *cpu, const uint8_t *header)
     r.segments[X86_GS].base = LONG_WINDOW;
     r.segments[X86_FS].base = ANY_CODE_FS;
     r.cr0 |= X86_CR0_AM | (header[3] % 32 == 1 ? X86_CR0_TS : header[3] % 32 == 2 ? X86_CR0_EM : 0);
-    r.cr4 &= header[3] % 32 == 3 ? ~X86_CR4_OSFXSR : UINT32_MAX;
+    r.cr4 &= header[3] % 32 == 3   ? ~X86_CR4_OSFXSR
+             : header[3] % 32 == 4 ? ~X86_CR4_OSXSAVE
+                                   : UINT32_MAX;
     r.eflags = ((header[0] & TRAPS) == TRAPS ? X86_TF : 0) | (header[0] & ALIGNS ? X86_AC : 0);
     r.eflags |= header[3] % 4 != 0 ? X86_IOPL : 0;
     for (size_t i = 0; i < X86_REGISTERS; i++) {
@@ -127,6 +129,7 @@ static uint32_t digest_of(const struct x86 *cpu, uint32_t digest)
 {
     const uint64_t rest[] = {cpu->eip, x86_flags(cpu), x86_cycles(cpu), cpu->cr2, cpu->mxcsr};
     digest = crc32c(digest, cpu->r, X86_REGISTERS * sizeof *cpu->r);
+    digest = crc32c(digest, cpu->ymm_upper, sizeof cpu->ymm_upper);
     return crc32c(crc32c(digest, cpu->xmm, sizeof cpu->xmm), rest, sizeof rest);
 }
 
@@ -150,6 +153,11 @@ static void run(struct x86 *cpu, uint64_t slice, struct outcome *out)
     }
 }
 
+const char *any_code_model(const uint8_t *data)
+{
+    return (data[0] & AMD) != 0 ? "amd/zen-v3" : "intel/haswell-64";
+}
+
 static void execute(const uint8_t *data, size_t size, enum x86_translation translation,
                     uint64_t slice, struct outcome *out)
 {
@@ -157,8 +165,7 @@ static void execute(const uint8_t *data, size_t size, enum x86_translation trans
     struct x86_statistics statistics;
     uint8_t code[CODE_BYTES];
     x86_translator_choose(translation);
-    long_machine_open(&m, (data[0] & AMD) != 0 ? "amd/zen-64" : "intel/haswell-64",
-                      (data[0] & RING_3) != 0 ? 3 : 0);
+    long_machine_open(&m, any_code_model(data), (data[0] & RING_3) != 0 ? 3 : 0);
     write_kernel(&m);
     for (size_t i = 0; i < sizeof code; i++) {
         code[i] = data[ANY_CODE_HEADER + i % (size - ANY_CODE_HEADER)];
@@ -166,6 +173,8 @@ static void execute(const uint8_t *data, size_t size, enum x86_translation trans
     machine_write(&m, CODE, code, sizeof code);
     machine_write(&m, DATA + 0x800, code, sizeof code);
     set_registers(m.cpu, data);
+    memcpy(m.cpu->xmm, code, sizeof m.cpu->xmm);
+    memcpy(m.cpu->ymm_upper, code + sizeof m.cpu->xmm, sizeof m.cpu->ymm_upper);
     *out = (struct outcome){.cpu = m.cpu};
     m.on_text = look;
     m.context = out;

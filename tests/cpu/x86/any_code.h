@@ -19,5 +19,7 @@ struct any_code_counts {
 /* Runs it whole and in slices, interpreted and translated. Asserts that all runs have the same registers at each interrupt and each
  * output to port E9, and end alike, in a state that hardware could be in. The engines also agree after each slice. */
 struct any_code_counts any_code_run(const uint8_t *data, size_t size);
+/* The processor that a header asks for. */
+const char *any_code_model(const uint8_t *data);
 
 #endif

@@ -9,6 +9,7 @@
 
 #define USER_FLAGS  (X86_ARITHMETIC | X86_DF)
 #define UNITS_BYTES 416u /* the rest of the area is the kernel's */
+#define IN_USE_AT   512u
 
 static const int places[X86_REGISTERS] = {REG_RAX, REG_RCX, REG_RDX, REG_RBX, REG_RSP, REG_RBP,
                                           REG_RSI, REG_RDI, REG_R8,  REG_R9,  REG_R10, REG_R11,
@@ -22,6 +23,8 @@ static void on_signal(int number, siginfo_t *info, void *context)
 {
     mcontext_t *machine = &((ucontext_t *)context)->uc_mcontext;
     greg_t *r = machine->gregs;
+    uint8_t *area = (uint8_t *)machine->fpregs;
+    bool has_avx = __builtin_cpu_supports("avx");
     (void)info;
     if (number == SIGUSR1) {
         memcpy(own_registers, r, sizeof own_registers);
@@ -32,6 +35,10 @@ static void on_signal(int number, siginfo_t *info, void *context)
         r[REG_RIP] = (greg_t)running->eip;
         r[REG_EFL] = (r[REG_EFL] & ~(greg_t)USER_FLAGS) | running->flags;
         memcpy(machine->fpregs, &running->units, UNITS_BYTES);
+        if (has_avx) {
+            memcpy(area + X86_XSAVE_AVX_AT, running->upper, sizeof running->upper);
+            area[IN_USE_AT] |= X86_XCR0_ALL;
+        }
     } else {
         for (uint32_t i = 0; i < X86_REGISTERS; i++) {
             running->general[i] = (uint64_t)r[places[i]];
@@ -41,6 +48,12 @@ static void on_signal(int number, siginfo_t *info, void *context)
         running->vector = (uint32_t)r[REG_TRAPNO];
         running->cr2 = (uint64_t)r[REG_CR2];
         memcpy(&running->units, machine->fpregs, UNITS_BYTES);
+        if (has_avx) {
+            memset(running->upper, 0, sizeof running->upper);
+            memcpy(running->upper, area + X86_XSAVE_AVX_AT,
+                   (area[IN_USE_AT] & X86_XCR0_AVX) != 0 ? sizeof running->upper : 0);
+            area[IN_USE_AT] &= (uint8_t)~X86_XCR0_AVX;
+        }
         memcpy(r, own_registers, sizeof own_registers);
         memcpy(machine->fpregs, own_units, UNITS_BYTES);
     }

@@ -21,6 +21,7 @@ struct case_64 {
         union x86_vector_value x87[8], xmm[X86_REGISTERS];
         uint8_t rest[96];
     } units;
+    union x86_vector_value upper[X86_REGISTERS]; /* of the YMM registers, if the host has any */
     uint8_t code[MMU_PAGE_BYTES], data[2 * MMU_PAGE_BYTES];
 };
 

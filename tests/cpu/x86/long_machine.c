@@ -30,7 +30,8 @@ void long_machine_open(struct machine *machine, const char *model, uint16_t ring
     r.idt.limit = 0;
     r.cr0 = X86_CR0_PE | X86_CR0_NE | X86_CR0_WP | X86_CR0_PG;
     r.cr3 = LONG_TABLES;
-    r.cr4 = X86_CR4_PAE | X86_CR4_OSFXSR | X86_CR4_OSXMMEXCPT;
+    r.cr4 = X86_CR4_PAE | X86_CR4_OSFXSR | X86_CR4_OSXMMEXCPT | X86_CR4_OSXSAVE;
+    machine->cpu->xcr0 = (machine->cpu->features & X86_HAS_AVX) != 0 ? X86_XCR0_ALL : X86_XCR0_X87;
     r.efer = X86_EFER_LME | X86_EFER_NXE | X86_EFER_SCE;
     x86_set_registers(machine->cpu, &r);
 }

@@ -1,8 +1,9 @@
 /* Random instructions of 64-bit mode in ring 3: the plain functions against this machine's processor, and fast operations against the plain
  * functions. Opcodes are drawn from the whole maps, so one that Orrery lacks or invents shows, too. */
+#include "cpu/x86/translator/jit_instructions.h"
 #include "cpu/x86/translator/translator.h"
 #include "cpu/x86/vector/x86_vector.h"
-#include "cpu/x86/x86_parse.h"
+#include "cpu/x86/x86_vex.h"
 #include "tests/cpu/x86/host_64.h"
 
 #include <criterion/criterion.h>
@@ -11,7 +12,7 @@
 
 #define COUNT(array) ((uint32_t)(sizeof(array) / sizeof *(array)))
 
-#define MODEL   "intel/haswell-64"
+#define MODEL   "intel/icelake-v3"
 #define CODE_AT 0x10000u
 #define DATA_AT 0x20000u
 #define START   0x800u
@@ -80,6 +81,7 @@ static void draw_state(struct case_64 *c, uint32_t pointers_in_8)
     for (uint32_t i = 0; i < X86_REGISTERS; i++) {
         c->general[i] = i == X86_ESP || draw(8) < pointers_in_8 ? draw_pointer() : draw_integer();
         c->units.xmm[i] = (union x86_vector_value){.halves = {draw_half(kind), draw_half(kind)}};
+        c->upper[i] = (union x86_vector_value){.halves = {draw_half(kind), draw_half(kind)}};
         c->units.x87[i / 2] = (union x86_vector_value){
             .halves = {draw_half(kind), draw(2) == 0 ? 0xffff : 0x3ff0 + draw(90)}};
     }
@@ -123,7 +125,9 @@ static bool is_left_out(uint32_t opcode, uint8_t prefix, uint8_t modrm)
     bool repeats = prefix >= 0xf2, memory = modrm < 0xc0;
     return (prefix == 0x66 &&
             is_in("63 70-7f c2-c3 c8 e0-eb ff 180-18f 1a4-1a5 1ac-1ad 1c8-1cf", opcode)) ||
-           (repeats && is_in("e0-e1 12b 1bc-1bd 1c7", opcode)) ||
+           (repeats && is_in("e0-e1 12b 1c7", opcode)) ||
+           (repeats && is_in("1bc-1bd", opcode) &&
+            (prefix == 0xf2 || !jit_host_has(X86_HAS_BMI))) ||
            (opcode == 0xff && (digit == 3 || digit == 5)) ||
            (is_in("8f c6-c7", opcode) && digit != 0) ||
            (is_in("db dd df", opcode) && (digit != 1 || !memory)) ||
@@ -157,7 +161,7 @@ static struct instruction write_instruction(uint8_t *code, const char *opcodes, 
     struct instruction i;
     uint8_t prefix, modrm, text[40];
     do {
-        i.opcode = draw(0x364);
+        i.opcode = draw(0x400);
         prefix = prefixes[draw(opcodes == vector_opcodes ? 6 : COUNT(prefixes))];
         modrm = (uint8_t)(bits() | (draw(3) == 0 ? 0xc0 : 0));
     } while (!is_in(opcodes, i.opcode) || is_left_out(i.opcode, prefix, modrm));
@@ -211,6 +215,7 @@ static uint64_t run(struct machine *m, struct case_64 *c, uint32_t slice)
     machine_write(m, DATA_AT, c->data, sizeof c->data);
     memcpy(cpu->r, c->general, sizeof c->general);
     memcpy(cpu->xmm, c->units.xmm, sizeof cpu->xmm);
+    memcpy(cpu->ymm_upper, c->upper, sizeof c->upper);
     x87_fxrstor(&cpu->x87, (const uint8_t *)&c->units);
     cpu->mxcsr = c->units.mxcsr;
     cpu->eip = c->eip;
@@ -222,6 +227,7 @@ static uint64_t run(struct machine *m, struct case_64 *c, uint32_t slice)
     }
     memcpy(c->general, cpu->r, sizeof c->general);
     memcpy(c->units.xmm, cpu->xmm, sizeof cpu->xmm);
+    memcpy(c->upper, cpu->ymm_upper, sizeof c->upper);
     x87_fxsave(&cpu->x87, (uint8_t *)&c->units);
     c->units.mxcsr = cpu->mxcsr;
     c->eip = cpu->eip;
@@ -242,7 +248,8 @@ static const char *difference(const struct case_64 *a, const struct case_64 *b,
            : a->units.mxcsr != b->units.mxcsr                       ? "MXCSR"
            : memcmp(a->units.xmm->bytes, b->units.xmm->bytes, sizeof a->units.xmm) != 0
                ? "XMM registers"
-           : memcmp(&a->units, &b->units, 5) != 0 ? "x87 status"
+           : memcmp(a->upper->bytes, b->upper->bytes, sizeof a->upper) != 0 ? "upper halves"
+           : memcmp(&a->units, &b->units, 5) != 0                           ? "x87 status"
            : memcmp(a->units.x87->bytes, b->units.x87->bytes, sizeof a->units.x87) != 0
                ? "MMX registers"
            : memcmp(a->data, b->data, sizeof a->data) != 0 ? "memory"
@@ -265,7 +272,11 @@ static void complain(const char *what, uint32_t bytes, const struct case_64 *con
 
 static uint32_t undefined_flags(const struct instruction *i)
 {
-    x86_execute *plain = i->parsed.row->execute;
+    x86_execute *plain = i->parsed.row != NULL ? i->parsed.row->execute : NULL;
+    if (plain == x86_bmi && x86_bmi_flags(x86_variant(&i->parsed.op)) != 0) {
+        return X86_ARITHMETIC &
+               ~(x86_bmi_flags(x86_variant(&i->parsed.op)) | (i->opcode >= 0x200 ? X86_OF : 0));
+    }
     if (plain == x86_shift_rm || plain == x86_shld || plain == x86_shrd) {
         bool may_outgrow = x86_operand_bytes(&i->parsed.op) < 4 && x86_digit(&i->parsed.op) >= 4;
         return x86_variant(&i->parsed.op) == 1 ? X86_AF
@@ -304,71 +315,248 @@ static void allow_for_choices(const struct instruction *i, struct case_64 *own,
     uint32_t number = i->parsed.op.a % X86_REGISTERS, lane = i->opcode == 0x341 ? 8 : 4;
     uint64_t infinity = lane == 8 ? UINT64_C(0x7ff) << 52 : 0xffu << 23,
              magnitude = x86_mask(lane) >> 1;
-    for (uint32_t at = 0; at < 16 / lane; at++) {
-        uint64_t a = x86_lane(&own->units.xmm[number], lane, at),
-                 b = x86_lane(&host->units.xmm[number], lane, at);
+    for (uint32_t at = 0; at < 32; at += lane) {
+        union x86_vector_value *half = &(at < 16 ? own->units.xmm : own->upper)[number];
+        uint64_t a = x86_lane(half, lane, at % 16 / lane),
+                 b = x86_lane(&(at < 16 ? host->units.xmm : host->upper)[number], lane,
+                              at % 16 / lane);
         bool is_near = (a - b + 0x2000 <= 0x4000 && (a & infinity) != infinity) ||
                        ((a | b) & magnitude) <= 0x802000;
         if (is_in("152-153", i->opcode)
                 ? is_near
                 : is_in("340-341", i->opcode) && (a & magnitude) > infinity &&
                       (b & magnitude) > infinity) {
-            x86_set_lane(&own->units.xmm[number], lane, at, b);
+            x86_set_lane(half, lane, at % 16 / lane, b);
         }
     }
 }
 
-/* The host must not be led to memory of this process. Long instructions may fault at different points. */
+/* The host must not be led to memory of this process. Long instructions may fault at different points, and AMD's
+ * processors do not ask that the operands of SHA be aligned. */
 static bool is_comparable(const struct instruction *i, const struct case_64 *own)
 {
     bool ended = own->vector == X86_GP && own->eip != WINDOW_CODE + START;
     return own->vector != UINT32_MAX &&
            (own->vector != X86_PAGE || own->cr2 - LONG_WINDOW < WINDOW_BYTES) &&
-           (ended || own->vector == X86_UD || !is_in("a4-a7 aa-af c8 1f7 340-341", i->opcode));
+           (ended || own->vector == X86_UD ||
+            !is_in("a4-a7 aa-af c8 1f7 22e-22f 28e 290-293 2c8-2cd 31d 340-341 3cc", i->opcode));
 }
 
-static void compare_with_host(const char *opcodes, uint32_t count)
+/* What a test has done so far. */
+static struct {
+    struct machine machine;
+    uint32_t compared, failures;
+} so_far;
+
+static void open_comparison(uint64_t features)
 {
-    static struct case_64 given, own, host;
-    struct machine m;
-    uint32_t compared = 0, failures = 0;
-    if (!host_64_open()) {
-        cr_skip_test("this machine has no processor with x86-64-v2");
+    if (!host_64_open() || !jit_host_has(features)) {
+        cr_skip_test("this machine has no processor with %s",
+                     features != 0 ? x86_feature_name(features) : "x86-64-v2");
     }
-    open_machine(&m, false);
-    count *= getenv("ORRERY_TEST_LONG") != NULL ? 20 : 1;
-    for (uint32_t n = 0; n < count && failures < 30; n++) {
+    open_machine(&so_far.machine, false);
+}
+
+static uint32_t scaled(uint32_t count)
+{
+    return getenv("ORRERY_TEST_LONG") != NULL ? 20 * count : count;
+}
+
+/* True: it has been compared, and has not faulted. */
+static bool compare_case(const struct case_64 *given, const struct instruction *i)
+{
+    static struct case_64 own, host;
+    own = host = *given;
+    (void)run(&so_far.machine, &own, 600);
+    if (!is_comparable(i, &own)) {
+        return false;
+    }
+    host_64_run(&host);
+    if (host.units.mxcsr > X86_MXCSR_BITS) { /* AMD's has a further bit */
+        return false;
+    }
+    so_far.compared += own.vector != X86_UD;
+    allow_for_choices(i, &own, &host);
+    /* An address that is not canonical is one with five levels of tables. */
+    host.vector =
+        host.vector == X86_PAGE && !guest_is_canonical(host.cr2) ? own.vector : host.vector;
+    const char *what = difference(&own, &host, undefined_flags(i));
+    if (what != NULL) {
+        complain(what, i->bytes, (const struct case_64 *const[]){given, &own, &host});
+        cr_assert_lt(++so_far.failures, 30);
+    }
+    return own.eip != given->eip;
+}
+
+static void compare_with_host(uint64_t features, const char *opcodes, uint32_t count,
+                              uint32_t least)
+{
+    static struct case_64 given;
+    open_comparison(features);
+    for (uint32_t n = scaled(count); n > 0; n--) {
         draw_state(&given, 1 + draw(7));
         struct instruction i = write_instruction(given.code + START, opcodes, 0);
-        own = host = given;
-        (void)run(&m, &own, 600);
-        if (!is_comparable(&i, &own)) {
-            continue;
-        }
-        host_64_run(&host);
-        compared += own.vector != X86_UD;
-        allow_for_choices(&i, &own, &host);
-        /* An address that is not canonical is one with five levels of tables. */
-        host.vector =
-            host.vector == X86_PAGE && !guest_is_canonical(host.cr2) ? own.vector : host.vector;
-        const char *what = difference(&own, &host, undefined_flags(&i));
-        if (what != NULL) {
-            complain(what, i.bytes, (const struct case_64 *const[]){&given, &own, &host});
-            failures++;
-        }
+        (void)compare_case(&given, &i);
     }
-    cr_expect(failures > 0 || compared > count / 4, "only %u cases were compared", compared);
-    machine_close(&m);
+    cr_expect_gt(so_far.compared, scaled(least), "only %u cases were compared", so_far.compared);
+    machine_close(&so_far.machine);
 }
 
 Test(x86_64, general_instructions_do_what_the_host_does)
 {
-    compare_with_host(general_opcodes, 15000);
+    compare_with_host(0, general_opcodes, 15000, 3750);
 }
 
 Test(x86_64, vector_instructions_do_what_the_host_does)
 {
-    compare_with_host(vector_opcodes, 30000);
+    compare_with_host(0, vector_opcodes, 30000, 7500);
+}
+
+Test(x86_64, aes_and_carryless_products_do_what_the_host_does)
+{
+    compare_with_host(X86_HAS_AES | X86_HAS_PCLMUL, "2db-2df 344 3df", 3000, 200);
+}
+
+Test(x86_64, sha_does_what_the_host_does)
+{
+    compare_with_host(X86_HAS_SHA, "2c8-2cd 3cc", 2000, 200);
+}
+
+Test(x86_64, counts_of_zeros_do_what_the_host_does)
+{
+    compare_with_host(X86_HAS_BMI, "1bc-1bd", 2000, 1000);
+}
+
+/* ---- with a VEX prefix ---- */
+
+/* `fields` has W, L and pp in their places. False: Orrery finds it undefined. */
+static bool write_vex(uint8_t text[24], uint32_t opcode, uint32_t fields, struct instruction *i)
+{
+    static const uint8_t prefixes[] = {0x66, 0xf2, 0xf3, 0xf0, 0x40, 0x67, 0x3e};
+    uint32_t length = draw(32) == 0, inverted = draw(8) << 5;
+    uint32_t modrm = draw(256) | (draw(3) == 0 ? 0xc0 : 0);
+    text[0] = prefixes[draw(COUNT(prefixes))];
+    fields |= (draw(2) == 0 ? 15 : draw(16)) << 3;
+    bool is_short = opcode < 0x200 && fields < 0x80 && draw(2) == 0;
+    text[length++] = is_short ? 0xc5 : 0xc4;
+    if (!is_short) {
+        text[length++] = (uint8_t)(inverted | opcode >> 8);
+    }
+    text[length++] = (uint8_t)(fields | (is_short ? inverted & 0x80 : 0));
+    text[length++] = (uint8_t)opcode;
+    length += write_operands(text + length, (uint8_t)(draw(4) == 0 ? (modrm & ~7u) | 4 : modrm));
+    text[length++] = (uint8_t)(draw(2) == 0 ? bits() : draw(34));
+    bool is_defined = x86_parse(text, length, X86_MODE_64 | X86_MODE_CODE32,
+                                so_far.machine.cpu->features, &i->parsed) == X86_PARSED;
+    i->opcode = opcode;
+    i->bytes = is_defined ? i->parsed.bytes : length;
+    return is_defined;
+}
+
+static bool compare_vex(const uint8_t *text, const struct instruction *i)
+{
+    static struct case_64 given;
+    const struct x86_op *op = &i->parsed.op;
+    draw_state(&given, i->parsed.row->execute == x86_bmi ? 2 : 6);
+    memcpy(given.code + START, text, i->bytes);
+    if (i->parsed.row->execute == x86_avx_gather && op->index < X86_REGISTERS) {
+        for (uint32_t at = 0, lane = 4u << i->opcode % 2; at < 32; at += lane) {
+            x86_set_lane(&(at < 16 ? given.units.xmm : given.upper)[op->index], lane,
+                         at % 16 / lane, draw(32) - UINT64_C(16));
+        }
+    }
+    return compare_case(&given, i);
+}
+
+/* Each opcode with each W, L and pp: one that Orrery has must complete often, and any other must be #UD on the host. */
+Test(x86_64, each_instruction_with_vex_does_what_the_host_does)
+{
+    static const char later_extensions[] =
+        "141-14b 190-199 249-24b 250-253 25c-25e 26c 272 2b0-2b5 2cb-2da 2e0-2ef 330-333 348-349 "
+        "35c-35f 368-37f 3ce-3de";
+    uint32_t encodings = 0, wanted = scaled(20);
+    open_comparison(X86_HAS_AVX | X86_HAS_BMI | X86_HAS_AES | X86_HAS_PCLMUL);
+    for (uint32_t n = 0x1000; n < 0x4000; n++) {
+        uint32_t opcode = n >> 4, fields = (n & 8) << 4 | (n & 7), defined = 0, undefined = 0,
+                 completed = 0;
+        /* AMD's processors take VPERMQ also without W. */
+        if (is_in(later_extensions, opcode) || (fields < 0x80 && is_in("300-301", opcode)) ||
+            ((fields & 4) != 0 && is_in("2dc-2df 344", opcode))) {
+            continue;
+        }
+        for (uint32_t tries = 0; completed < wanted && tries < (defined > 0 ? 200 * wanted : 100);
+             tries++) {
+            uint8_t text[24];
+            struct instruction i;
+            if (write_vex(text, opcode, fields, &i)) {
+                defined++;
+                completed += compare_vex(text, &i);
+            } else if (undefined < (defined + wanted) / 10) {
+                undefined++;
+                (void)compare_vex(text, &i);
+            }
+        }
+        if (defined > 0 && completed < wanted) {
+            cr_expect_fail("%x with %02x completed only %u times", opcode, fields, completed);
+        }
+        encodings += defined > 0;
+    }
+    cr_expect_eq(encodings, 1175, "there are %u", encodings);
+    machine_close(&so_far.machine);
+}
+
+/* Random operands hardly ever cancel. Here the difference is the error of a rounded product. */
+Test(x86_64, fused_products_round_once_as_the_host_does)
+{
+    static const uint8_t codes[2][9] = {
+        /* vmulps %ymm2, %ymm1, %ymm0; vfmsub231ps %ymm2, %ymm1, %ymm0; and of doubles */
+        {0xc5, 0xf4, 0x59, 0xc2, 0xc4, 0xe2, 0x75, 0xba, 0xc2},
+        {0xc5, 0xf5, 0x59, 0xc2, 0xc4, 0xe2, 0xf5, 0xba, 0xc2}};
+    static struct case_64 given;
+    const struct instruction i = {.opcode = 0x2ba, .bytes = sizeof *codes};
+    open_comparison(X86_HAS_AVX);
+    for (uint32_t n = scaled(2000); n > 0; n--) {
+        draw_state(&given, 0);
+        memcpy(given.code + START, codes[n % 2], sizeof *codes);
+        (void)compare_case(&given, &i);
+    }
+    cr_expect_eq(so_far.compared, scaled(2000));
+    machine_close(&so_far.machine);
+}
+
+/* XSAVE of some parts, instructions that change each part, and XRSTOR of others, some as not in use. Then the
+ * area is cleared, since processors may leave a part unwritten, and differ in their pointers and their mask for MXCSR. */
+Test(x86_64, xsave_and_xrstor_do_what_the_host_does)
+{
+    /* clang-format off */
+    static const uint8_t code[] = {
+        0x0f, 0xae, 0x27,                   /* xsave (%rdi) */
+        0xc5, 0xfe, 0x6f, 0x04, 0x2f,       /* vmovdqu (%rdi,%rbp), %ymm0 */
+        0xc4, 0xc1, 0xf9, 0x7e, 0xc0,       /* vmovq %xmm0, %r8 */
+        0x0f, 0xfe, 0xca,                   /* paddd %mm2, %mm1 */
+        0xc5, 0x6c, 0x58, 0xcb,             /* vaddps %ymm3, %ymm2, %ymm9 */
+        0x20, 0x9f, 0x00, 0x02, 0, 0,       /* and %bl, 512(%rdi) */
+        0x89, 0xf0, 0x0f, 0xae, 0x2f,       /* mov %esi, %eax; xrstor (%rdi) */
+        0x29, 0xc0, 0xfc, 0xf3, 0x48, 0xab, /* sub %eax, %eax; cld; rep stosq */
+    };
+    /* clang-format on */
+    static struct case_64 given;
+    const struct instruction i = {.opcode = 0x1ae, .bytes = sizeof code};
+    open_comparison(X86_HAS_AVX);
+    for (uint32_t n = 0; n < 1000; n++) {
+        draw_state(&given, 0);
+        memcpy(given.code + START, code, sizeof code);
+        given.units.mxcsr |= X86_MXCSR_RESET;
+        given.general[X86_EAX] = draw(8);
+        given.general[X86_ESI] = draw(8);
+        given.general[X86_ECX] = X86_XSAVE_BYTES / 8;
+        given.general[X86_EDX] = 0;
+        given.general[X86_EBP] = (draw(2) == 0 ? 160 : X86_XSAVE_AVX_AT) + 8 * draw(28);
+        given.general[X86_EDI] = WINDOW_DATA + (draw(16) == 0 ? 32 : 64);
+        (void)compare_case(&given, &i);
+    }
+    cr_expect_gt(so_far.compared, 900);
+    machine_close(&so_far.machine);
 }
 
 /* ---- fast operations ---- */

@@ -79,6 +79,31 @@ LONG_PROGRAM(indirect_astray, ASTRAY "mov %rbp, 0x20000; jmp *0x20000");
 LONG_PROGRAM(table_astray, ASTRAY "mov %rbp, 0x20002; lidt 0x20000");
 LONG_PROGRAM(flush_astray, ASTRAY "invlpg (%rbp); inc %eax");
 LONG_PROGRAM(whole_status_word, "dec %rax; smsw %rax; mov %cr0, %rbx; sub %rbx, %rax");
+LONG_PROGRAM(tzcnt_is_bsf, "mov $5, %eax; xor %ebx, %ebx; tzcnt %ebx, %eax");
+
+/* With x86-64-v3. */
+#define XCR0(value) "xor %ecx, %ecx; xor %edx, %edx; mov $" #value ", %eax; xsetbv;"
+#define ONES        "vpcmpeqb %ymm1, %ymm1, %ymm1;"
+LONG_PROGRAM(upper_half_stays, ONES "pxor %xmm1, %xmm1; vpmovmskb %ymm1, %eax");
+LONG_PROGRAM(avx_is_off, XCR0(3) "andn %eax, %ecx, %ebx; xgetbv; add %ebx, %eax;" ONES "inc %eax");
+LONG_PROGRAM(xsave_is_off, "mov %cr4, %rbx; btr $18, %rbx; mov %rbx, %cr4;" ONES "inc %eax");
+LONG_PROGRAM(avx_without_sse, XCR0(5));
+LONG_PROGRAM(xcr0_in_ring_3, TO_RING_3(0x2b) XCR0(7));
+LONG_PROGRAM(avx_task_switched, "mov %cr0, %rbx; or $8, %rbx; mov %rbx, %cr0; vzeroupper");
+LONG_PROGRAM(size_of_area, XCR0(3) "mov $13, %eax; cpuid; lea (%rbx,%rcx), %eax");
+LONG_PROGRAM(compacted_area, "movb $0x80, 0x2020f; xrstor 0x20000");
+LONG_PROGRAM(unknown_part, "movb $8, 0x20200; xrstor 0x20000");
+LONG_PROGRAM(avx_in_32_bits,
+             TO_RING_3(0x1b) ".code32;" ONES "vpsrlq $62, %ymm1, %ymm2; vpsrlvq %ymm2, %ymm1, "
+                             "%ymm1; vpmovmskb %ymm1, %eax; .code64");
+/* Memory ends at 2 MiB. The first lane of the gather is there, and the handler of its fault looks at the mask. */
+LONG_PROGRAM(masked_store_faults,
+             ONES "movw $1f-0b, 0x90e0; movw $AT >> 16, 0x90e6; vpmaskmovd %ymm1, %ymm1, "
+                  "0x1ffff0; 1: mov 0x1ffff0, %eax; push $0xa000; ret");
+LONG_PROGRAM(gather_faults, ONES "movw $1f-0b, 0x90e0; movw $AT >> 16, 0x90e6; movl $0x500, "
+                                 "0x1ffffc; vmovss %xmm1, %xmm2, %xmm2;"
+                                 "vpgatherdd %ymm1, 0x200000(,%ymm2,4), %ymm3; 1: vmovmskps %ymm1, "
+                                 "%eax; vmovd %xmm3, %ebx; add %ebx, %eax; push $0xa000; ret");
 
 static const struct row {
     const char *name;
@@ -86,11 +111,12 @@ static const struct row {
     int vector; /* -1: it reaches the handler without one */
     uint32_t code;
     uint64_t rax, rsp;
+    const char *model;
 } rows[] = {
-#define ROW(name, vector, code, rax, rsp)                                                          \
-    {                                                                                              \
-#name, PROGRAM_OF(name), vector, code, rax, rsp                                            \
-    }
+/* clang-format off */
+#define ROW(name, ...) {#name, PROGRAM_OF(name), __VA_ARGS__, "intel/haswell-64"}
+#define V3(name, ...)  {#name, PROGRAM_OF(name), __VA_ARGS__, "intel/haswell-v3"}
+    /* clang-format on */
     ROW(ring_3, X86_UD, 0, 0x2b, RING_0_STACK - FRAME),
     ROW(compatibility, X86_UD, 0, 7, RING_0_STACK - FRAME),
     ROW(own_stack, X86_DE, 0, 0, OWN_STACK - FRAME),
@@ -131,9 +157,22 @@ static const struct row {
     ROW(table_astray, X86_GP, 0, 0, STACK - 16 - FRAME),
     ROW(flush_astray, X86_UD, 0, 1, STACK - 8 - FRAME),
     ROW(whole_status_word, X86_UD, 0, 0, STACK - 8 - FRAME),
+    ROW(tzcnt_is_bsf, X86_UD, 0, 5, STACK - 8 - FRAME),
+    V3(upper_half_stays, X86_UD, 0, 0xffff0000, STACK - 8 - FRAME),
+    V3(avx_is_off, X86_UD, 0, 6, STACK - 8 - FRAME),
+    V3(xsave_is_off, X86_UD, 0, 0, STACK - 8 - FRAME),
+    V3(avx_without_sse, X86_GP, 0, 5, STACK - 16 - FRAME),
+    V3(xcr0_in_ring_3, X86_GP, 0, 7, RING_0_STACK - 8 - FRAME),
+    V3(avx_task_switched, X86_NM, 0, 0, STACK - 8 - FRAME),
+    V3(size_of_area, X86_UD, 0, 576 + 832, STACK - 8 - FRAME),
+    V3(compacted_area, X86_GP, 0, 0, STACK - 16 - FRAME),
+    V3(unknown_part, X86_GP, 0, 0, STACK - 16 - FRAME),
+    V3(avx_in_32_bits, X86_UD, 0, 0x7f7f7f7f, RING_0_STACK - FRAME),
+    V3(masked_store_faults, X86_PAGE, 2, 0, STACK - 16 - FRAME),
+    V3(gather_faults, X86_PAGE, 0, 0x5fe, STACK - 16 - FRAME),
 };
 
-static void start(struct machine *m, const struct program *program)
+static void start(struct machine *m, const struct program *program, const char *model)
 {
     static const uint64_t gdt[] = {0,
                                    0x00af9b000000ffff,
@@ -146,7 +185,7 @@ static void start(struct machine *m, const struct program *program)
                                    0x0000ec0000080000 | HANDLER,
                                    0};
     struct x86_registers r;
-    long_machine_open(m, "intel/haswell-64", 0);
+    long_machine_open(m, model, 0);
     long_machine_map(m, 0, UINT64_C(1) << 63 | 0x20003);
     machine_write(m, GDT, gdt, sizeof gdt);
     long_machine_poke(m, TSS + 4, RING_0_STACK);
@@ -185,7 +224,7 @@ Test(x86_long_mode, programs_end_as_the_manual_says_also_when_saved_after_each_i
         const struct row *row = &rows[i / 2];
         struct machine m;
         struct x86_trail trail[2];
-        start(&m, &row->program);
+        start(&m, &row->program, row->model);
         while (x86_run(m.cpu, x86_cycles(m.cpu) + (i % 2 == 0 ? 100000 : 1)) == X86_LIMIT &&
                x86_cycles(m.cpu) < 100000) {
             save_and_load(m.cpu);
@@ -218,7 +257,7 @@ Test(x86_long_mode, an_interrupt_waits_for_the_instruction_behind_sti)
 {
     for (uint64_t cycle = 1000; cycle < 1020; cycle++) {
         struct machine m;
-        start(&m, &(struct program)PROGRAM_OF(shadowed));
+        start(&m, &(struct program)PROGRAM_OF(shadowed), "intel/haswell-64");
         m.bus.acknowledge = first_vector;
         (void)x86_run(m.cpu, cycle);
         x86_set_interrupt(m.cpu, true);
@@ -226,4 +265,26 @@ Test(x86_long_mode, an_interrupt_waits_for_the_instruction_behind_sti)
         cr_expect_eq(m.cpu->r[X86_EAX], 2);
         machine_close(&m);
     }
+}
+
+Test(x86_long_mode, saved_state_goes_to_a_processor_with_avx_but_not_back)
+{
+    struct machine machines[2];
+    long_machine_open(&machines[0], "intel/haswell-64", 0);
+    long_machine_open(&machines[1], "intel/haswell-v3", 0);
+    machines[0].cpu->xmm[9].halves[1] = machines[1].cpu->ymm_upper[9].halves[1] = 5;
+    for (uint32_t from = 0; from < 2; from++) {
+        struct state_writer writer;
+        struct state_reader reader;
+        state_writer_init(&writer);
+        x86_save(machines[from].cpu, &writer);
+        state_reader_init(&reader, writer.bytes, writer.length);
+        cr_expect_eq(x86_load(machines[1 - from].cpu, &reader), from == 0);
+        state_writer_close(&writer);
+    }
+    const struct x86 *cpu = machines[1].cpu;
+    cr_expect(cpu->xmm[9].halves[1] == 5 && cpu->ymm_upper[9].halves[1] == 0 &&
+              cpu->xcr0 == X86_XCR0_X87);
+    machine_close(&machines[0]);
+    machine_close(&machines[1]);
 }

@@ -31,3 +31,16 @@ Test(parse, no_beginning_of_an_instruction_is_undefined)
         }
     }
 }
+
+Test(parse, nor_is_one_with_a_vex_prefix)
+{
+    for (uint32_t i = 0; i < 3 * 256 * 64; i++) {
+        const uint8_t code[X86_INSTRUCTION_BYTES] = {
+            0xc4, (uint8_t)(0xe1 + (i >> 14)), (uint8_t)(0x70 | (i & 15) | (i & 16) << 3),
+            (uint8_t)(i >> 6), (i & 32) != 0 ? 0xf0 : 0x14};
+        if (!waits_for_the_rest(code, X86_MODE_CODE32 | X86_MODE_PROTECTED) ||
+            !waits_for_the_rest(code, X86_MODE_CODE32 | X86_MODE_64)) {
+            cr_assert_fail("c4 %02x %02x %02x %02x", code[1], code[2], code[3], code[4]);
+        }
+    }
+}

@@ -59,7 +59,9 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
 {
     static const uint8_t prefixes[] = {0x66, 0x66, 0xf2, 0xf3, 0xf0, 0x64, 0x65, 0, 0, 0, 0, 0};
     static const uint8_t groups[] = {0x83, 0xc0, 0xc1, 0xd1, 0xd3, 0xf7, 0xf7, 0xff};
-    uint64_t features = x86_model_find("intel/haswell-64")->features;
+    uint64_t features = x86_model_find(any_code_model(p->bytes))->features;
+    bool has_vex =
+        (features & X86_HAS_AVX) != 0 && jit_host_has(X86_HAS_AVX | X86_HAS_BMI) && draw(p, 2) == 0;
     for (struct x86_instruction parsed;;) {
         uint32_t map = draw(p, 6) % 4, length = 0;
         text[length] = prefixes[draw(p, sizeof prefixes)];
@@ -70,6 +72,16 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
         length += map < 2 ? map : 2;
         text[length++] =
             map == 0 && draw(p, 4) == 0 ? groups[draw(p, sizeof groups)] : (uint8_t)bits(p);
+        if (has_vex) { /* map 0 stands for the opcodes of BMI */
+            uint32_t opcode =
+                map == 0 ? 0x2f0 + 0x100 * draw(p, 2) + draw(p, 8) : map << 8 | draw(p, 256);
+            text[0] = 0xc4;
+            text[1] = (uint8_t)(draw(p, 8) << 5 | opcode >> 8);
+            text[2] = (uint8_t)bits(p);
+            text[2] |= draw(p, 2) == 0 ? 0x78 : 0;
+            text[3] = (uint8_t)opcode;
+            length = 4;
+        }
         memcpy(text + length, &(uint64_t){bits(p)}, 8);
         memcpy(text + length + 8, &(uint64_t){bits(p)}, 8);
         text[length] |= draw(p, 2) == 0 ? 0xc0 : 0;
@@ -106,7 +118,7 @@ static void put_instruction(struct program *p)
                  draw(p, i.emit == jit_bit ? 100 : 2) - UINT64_C(1));
     }
     uint64_t index = i.op.index != X86_ZERO ? draw_integer(p) : 0, pointer = draw_pointer(p);
-    pointer -= (i.is_aligned && draw(p, 20) != 0 ? pointer % 16 : 0) +
+    pointer -= (i.is_aligned && draw(p, 20) != 0 ? pointer % i.rm_bytes : 0) +
                (jit_segment(&i) == X86_GS   ? LONG_WINDOW
                 : jit_segment(&i) == X86_FS ? ANY_CODE_FS
                                             : 0);
@@ -187,7 +199,7 @@ static struct any_code_counts run_program(uint64_t seed)
 
 Test(x86_translator, does_what_the_interpreter_does)
 {
-    uint64_t count = getenv("ORRERY_TEST_LONG") != NULL ? 1000 : 50, instructions = 0, runs = 0;
+    uint64_t count = getenv("ORRERY_TEST_LONG") != NULL ? 1000 : 80, instructions = 0, runs = 0;
     if (!x86_translator_is_available()) {
         cr_skip_test("there is no translator on this machine");
     }

@@ -316,14 +316,15 @@ Test(x86_control, time_stamp_counts_cycles_from_what_is_written)
 Test(x86_control, cpuid_names_the_processor)
 {
     const struct x86_model *pentium3 = x86_model_find("intel/pentium3");
-    struct x86_cpuid leaf = x86_model_cpuid(pentium3, 0);
+    struct x86_cpuid leaf = x86_model_cpuid(pentium3, (struct x86_cpuid_question){0});
     cr_assert_eq(leaf.eax, 2);
     cr_assert(memcmp(&leaf.ebx, "Genu", 4) == 0 && memcmp(&leaf.edx, "ineI", 4) == 0 &&
               memcmp(&leaf.ecx, "ntel", 4) == 0);
-    leaf = x86_model_cpuid(pentium3, 1);
+    leaf = x86_model_cpuid(pentium3, (struct x86_cpuid_question){.leaf = 1});
     cr_assert_eq(leaf.eax >> 8 & 15, 6);
     cr_assert(leaf.edx & X86_HAS_CMOV);
-    leaf = x86_model_cpuid(x86_model_find("amd/zen"), 0x80000002);
+    leaf =
+        x86_model_cpuid(x86_model_find("amd/zen"), (struct x86_cpuid_question){.leaf = 0x80000002});
     cr_assert(memcmp(&leaf.eax, "AMD ", 4) == 0);
     cr_assert_eq(x86_model_find("intel/8086"), NULL);
 }
@@ -338,6 +339,10 @@ Test(x86_control, guests_miss_what_an_older_processor_lacks)
         {"intel/core2", "intel/haswell", NULL},
         {"intel/haswell/compatible", "intel/core2", NULL},
         {"amd/zen/compatible", "amd/k8", NULL},
+        {"intel/haswell-v3", "intel/haswell-64", "AVX"},
+        {"intel/icelake-v3", "intel/haswell-v3", "SHA"},
+        {"intel/icelake-v3/compatible", "intel/nehalem-64", NULL},
+        {"amd/zen-v3/compatible", "amd/k10-64", NULL},
         {"intel/pentium2", "intel/pentium-pro", "SYSENTER"},
         {"intel/pentium-pro", "intel/pentium", "PAE"},
     };

@@ -34,6 +34,7 @@ enum x86_stop cut_run(struct x86 *cpu, uint64_t until)
     const uint64_t rest[] = {cpu->eip, x86_flags(cpu), x86_cycles(cpu), statistics.instructions,
                              cpu->memory->statistics.references};
     digest = crc32c(digest, cpu->r, X86_REGISTERS * sizeof *cpu->r);
+    digest = crc32c(digest, cpu->ymm_upper, sizeof cpu->ymm_upper);
     digest = crc32c(crc32c(digest, cpu->xmm, sizeof cpu->xmm), rest, sizeof rest);
     if (cuts % CUTS_A_LINE == 0) {
         fprintf(stderr, "cut %" PRIu64 ": registers %08x, memory %08x\n", cuts, digest,
