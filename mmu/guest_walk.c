@@ -189,11 +189,11 @@ static bool descend(struct walker *walker, uint64_t linear, uint32_t top, uint64
     }
 }
 
-static bool walk_tables(struct walker *walker, uint64_t linear)
+static bool walk_tables(struct walker *walker, uint64_t cr3, uint64_t linear)
 {
     const struct guest_mmu *mmu = walker->mmu;
     uint32_t top = mmu->format == GUEST_FORMAT_FOUR_LEVEL ? 4 : 2;
-    uint64_t table = top == 4 ? mmu->registers.cr3 : (uint32_t)mmu->registers.cr3;
+    uint64_t table = top == 4 ? cr3 : (uint32_t)cr3;
     if (mmu->format == GUEST_FORMAT_PAE) {
         uint32_t index = linear >> 30 & 3;
         uint64_t at = (table & ~31u) + index * 8;
@@ -273,7 +273,7 @@ void guest_mmu_walk(const struct guest_mmu *mmu, uint64_t linear, enum guest_acc
     bool shadowed = mmu->shadow != NULL && note_shadow(&walker, (uint32_t)linear);
     hardware = out->count;
     out->answer = GUEST_MMU_FAULT;
-    if (mmu->format != GUEST_FORMAT_OFF && !walk_tables(&walker, linear)) {
+    if (mmu->format != GUEST_FORMAT_OFF && !walk_tables(&walker, mmu->registers.cr3, linear)) {
         return;
     }
     if (shadowed) {
@@ -294,16 +294,22 @@ void guest_mmu_walk(const struct guest_mmu *mmu, uint64_t linear, enum guest_acc
 
 size_t guest_peek(const struct guest_mmu *mmu, uint64_t linear, void *out, size_t length)
 {
+    return guest_peek_through(mmu, (struct gpa){mmu->registers.cr3}, linear, out, length);
+}
+
+size_t guest_peek_through(const struct guest_mmu *mmu, struct gpa tables, uint64_t linear,
+                          void *out, size_t length)
+{
     size_t done = 0;
     while (done < length) {
-        struct guest_walk walk;
         uint64_t at = linear + done, room = MMU_PAGE_BYTES - (at & PAGE_MASK);
         uint32_t piece = (uint32_t)(length - done < room ? length - done : room);
         if (mmu->format == GUEST_FORMAT_FOUR_LEVEL ? !guest_is_canonical(at) : at > UINT32_MAX) {
             break;
         }
-        guest_mmu_walk(mmu, at, GUEST_READ, false, &walk);
-        if (walk.answer == GUEST_MMU_FAULT ||
+        struct guest_walk walk = {.page_bytes = MMU_PAGE_BYTES, .gpa = {at}};
+        struct walker walker = {.mmu = mmu, .out = &walk, .access = GUEST_READ};
+        if ((mmu->format != GUEST_FORMAT_OFF && !walk_tables(&walker, tables.v, at)) ||
             !guest_peek_physical(mmu, walk.gpa, (uint8_t *)out + done, piece)) {
             break;
         }

@@ -347,8 +347,7 @@ static uint64_t steps_of(const struct x86 *cpu)
 static __attribute__((noinline)) void run_watched(struct x86 *cpu, struct x86_watch *watch)
 {
     const struct x86_where where = {.linear = x86_linear(cpu, X86_CS, cpu->eip),
-                                    .cr3 = cpu->cr3,
-                                    .fs_base = cpu->segments[X86_FS].base,
+                                    .allows_interrupts = (cpu->eflags & X86_IF) != 0,
                                     .is_user = cpu->cpl == 3,
                                     .goes_on = cpu->repeating && cpu->eip == cpu->eip_start};
     watch->bus_context = cpu->bus_context;

@@ -18,8 +18,8 @@
 
 /* Of the next instruction. */
 struct x86_where {
-    uint64_t linear, cr3, fs_base;
-    bool is_user;
+    uint64_t linear;
+    bool is_user, allows_interrupts;
     bool goes_on; /* a string instruction that has begun */
 };
 

@@ -1,6 +1,7 @@
 #include "testbed/debug/gdb_guest.h"
 
 #include "cpu/x86/x86_model.h"
+#include "testbed/debug/gdb_linux.h"
 #include "testbed/debug/guest_process.h"
 #include "testbed/world/world.h"
 
@@ -9,37 +10,79 @@
 
 struct guest {
     struct replay *replay;
-    struct guest_process process; /* its space is 0 if the target is the machine */
+    struct gdb_server *server;
+    uint32_t processors;
+    bool is_process; /* else the target is the machine */
+    struct guest_process process;
 };
 
-static uint32_t processor_of(const struct guest *guest, uint32_t thread)
-{
-    return guest->process.space != 0 ? replay_state(guest->replay)->stop.thread : thread;
-}
-
-static void describe(void *context, uint32_t thread, struct report_text *out)
+static uint32_t thread_at(void *context, uint32_t index)
 {
     const struct guest *guest = context;
-    if (guest->process.space != 0) {
-        report_add(out, "process %" PRIu64 " on ", guest->process.id);
+    if (!guest->is_process) {
+        return index < guest->processors ? index + 1 : 0;
     }
-    report_add(out, "processor %u", processor_of(guest, thread));
+    const struct linux_threads *threads = replay_threads(guest->replay);
+    return index < threads->count ? threads->each[index].id : 0;
+}
+
+static void describe(void *context, uint32_t index, struct report_text *out)
+{
+    const struct guest *guest = context;
+    uint32_t processor = index;
+    if (guest->is_process) {
+        const struct linux_thread *thread = &replay_threads(guest->replay)->each[index];
+        processor = thread->processor;
+        report_add(out, "%s of process %u%s", thread->name, guest->process.identity.id,
+                   processor != SIM_NONE ? " on " : "");
+    }
+    if (processor != SIM_NONE) {
+        report_add(out, "processor %u", processor);
+    }
 }
 
 static void registers(void *context, uint32_t thread, struct gdb_registers *out)
 {
-    struct guest *guest = context;
-    replay_registers(guest->replay, processor_of(guest, thread), out);
+    replay_registers(((struct guest *)context)->replay, thread, out);
 }
 
 static size_t read_memory(void *context, uint32_t thread, uint64_t address, uint8_t *out,
                           size_t length)
 {
     struct guest *guest = context;
-    size_t got = replay_read(guest->replay, processor_of(guest, thread), address, out, length);
-    return got > 0 || guest->process.space == 0
+    size_t got = replay_read(guest->replay, thread, address, out, length);
+    return got > 0 || !guest->is_process
                ? got
                : guest_process_read_absent(&guest->process, address, out, length);
+}
+
+static void tell_end(const struct guest *guest, const struct gdb_stop *stop)
+{
+    struct report_text text = {0};
+    uint32_t signal = stop->number & 0x7f;
+    report_add(&text, "\nProcess %u ", guest->process.identity.id);
+    if (stop->reason != GDB_EXITED) {
+        report_add(&text, "%s",
+                   stop->reason == GDB_LOST ? "ended with its guest"
+                                            : "ended by executing another program");
+    } else if (signal == 0) {
+        report_add(&text, "exited with code %u", stop->number >> 8 & 0xff);
+    } else {
+        report_add(&text, "terminated with signal ");
+        gdb_linux_add_signal(&text, signal);
+    }
+    report_add(&text, ". You can go back from here.\n");
+    gdb_server_say(guest->server, &text);
+}
+
+/* That thread, or the first one if it has exited. */
+static uint32_t living(struct guest *guest, uint32_t thread)
+{
+    uint32_t index = 0;
+    while (thread_at(guest, index) != 0 && thread_at(guest, index) != thread) {
+        index++;
+    }
+    return index == 0 || thread_at(guest, index) != 0 ? thread : thread_at(guest, 0);
 }
 
 static struct gdb_stop go(void *context, const struct gdb_motion *motion,
@@ -47,7 +90,11 @@ static struct gdb_stop go(void *context, const struct gdb_motion *motion,
 {
     struct guest *guest = context;
     struct gdb_stop stop = replay_go(guest->replay, motion, points);
-    stop.thread = guest->process.space != 0 ? 0 : stop.thread;
+    if (stop.reason >= GDB_EXITED) {
+        tell_end(guest, &stop);
+        stop.thread = motion->is_alone ? motion->thread : stop.thread;
+    }
+    stop.thread = living(guest, stop.thread);
     return stop;
 }
 
@@ -81,11 +128,12 @@ static int open_file(void *context, const char *path)
 static void serve(struct guest *guest, const struct replay_options *options)
 {
     const struct pc_spec *spec = run_world(options->run)->vms.specs[options->vm].pc;
-    bool is_process = guest->process.space != 0;
+    bool is_process = guest->is_process;
+    guest->processors = spec->processors > 0 ? spec->processors : 1;
     const struct gdb_target target = {
-        .is_64 = (spec->model->features & X86_HAS_64) != 0,
-        .thread_count = is_process || spec->processors == 0 ? 1 : spec->processors,
-        .first_stop.thread = is_process ? 0 : replay_state(guest->replay)->stop.thread,
+        .features = spec->model->features,
+        .first_thread = replay_state(guest->replay)->stop.thread,
+        .thread_at = thread_at,
         .describe = describe,
         .registers = registers,
         .read = read_memory,
@@ -103,14 +151,16 @@ static void serve(struct guest *guest, const struct replay_options *options)
 bool gdb_guest_serve(const struct replay_options *options, struct instant instant,
                      const char *process, struct report_text *why)
 {
-    struct guest guest = {.replay = replay_new(options, instant)};
+    struct guest guest = {.replay = replay_new(options, instant),
+                          .server = options->server,
+                          .is_process = process != NULL};
     if (guest.replay == NULL) {
         instant_add_missed(why, options->run);
         return false;
     }
     bool is_found = process == NULL ||
                     guest_process_find(&guest.process, options->run, options->vm, process, why);
-    bool runs = is_found && replay_focus(guest.replay, guest.process.space);
+    bool runs = is_found && replay_focus(guest.replay, &guest.process.identity);
     if (runs) {
         serve(&guest, options);
     } else if (is_found) {

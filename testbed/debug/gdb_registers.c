@@ -34,7 +34,7 @@ enum {
 struct walk {
     FILE *out;
     const struct gdb_registers *of;
-    bool is_64, describes;
+    bool is_64, has_avx, describes;
     bool is_known; /* the next one */
 };
 
@@ -111,13 +111,15 @@ static void put_x87(const struct walk *walk)
     put_number(walk, "fop", "int", get_le16(area + OPCODE_AT), 4);
 }
 
-static void put_all(struct walk *walk)
+static void put_all(struct walk *walk, uint64_t features)
 {
     static const struct {
         const char *name;
         enum x86_segment_register number;
     } segments[] = {{"cs", X86_CS}, {"ss", X86_SS}, {"ds", X86_DS},
                     {"es", X86_ES}, {"fs", X86_FS}, {"gs", X86_GS}};
+    walk->is_64 = (features & X86_HAS_64) != 0;
+    walk->has_avx = (features & X86_HAS_AVX) != 0;
     const struct x86_registers *core = &walk->of->core;
     uint32_t width = walk->is_64 ? 8 : 4;
     char name[16];
@@ -134,6 +136,11 @@ static void put_all(struct walk *walk)
         put(walk, name, "vector", walk->of->floats + XMM_AT + (size_t)16 * i, 16);
     }
     put(walk, "mxcsr", "int", walk->of->floats + MXCSR_AT, 4);
+    say(walk, walk->has_avx ? "</feature><feature name='org.gnu.gdb.i386.avx'>" : "");
+    for (uint32_t i = 0; walk->has_avx && i < 2 * width; i++) {
+        (void)snprintf(name, sizeof name, "ymm%uh", i);
+        put(walk, name, "uint128", walk->of->floats + X86_XSAVE_AVX_AT + (size_t)16 * i, 16);
+    }
     /* Without this one GDB looks for no shared libraries. */
     say(walk, "</feature><feature name='org.gnu.gdb.i386.linux'>");
     put_number(walk, walk->is_64 ? "orig_rax" : "orig_eax", "int", UINT64_MAX, width);
@@ -149,16 +156,17 @@ static void put_all(struct walk *walk)
     say(walk, "</feature>");
 }
 
-void gdb_registers_describe(FILE *out, bool is_64, bool is_linux)
+void gdb_registers_describe(FILE *out, uint64_t features, bool is_linux)
 {
     static const struct gdb_registers none;
     (void)fprintf(out, "<target><architecture>%s</architecture><osabi>%s</osabi>",
-                  is_64 ? "i386:x86-64" : "i386", is_linux ? "GNU/Linux" : "none");
-    put_all(&(struct walk){.out = out, .of = &none, .is_64 = is_64, .describes = true});
+                  (features & X86_HAS_64) != 0 ? "i386:x86-64" : "i386",
+                  is_linux ? "GNU/Linux" : "none");
+    put_all(&(struct walk){.out = out, .of = &none, .describes = true}, features);
     (void)fputs("</target>", out);
 }
 
-void gdb_registers_print(FILE *out, bool is_64, const struct gdb_registers *registers)
+void gdb_registers_print(FILE *out, uint64_t features, const struct gdb_registers *registers)
 {
-    put_all(&(struct walk){.out = out, .of = registers, .is_64 = is_64});
+    put_all(&(struct walk){.out = out, .of = registers}, features);
 }

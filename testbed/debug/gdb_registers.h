@@ -15,9 +15,9 @@ struct gdb_registers {
 };
 
 /* The document target.xml. */
-void gdb_registers_describe(FILE *out, bool is_64, bool is_linux);
+void gdb_registers_describe(FILE *out, uint64_t features, bool is_linux);
 /* The answer to `g`. */
-void gdb_registers_print(FILE *out, bool is_64, const struct gdb_registers *registers);
+void gdb_registers_print(FILE *out, uint64_t features, const struct gdb_registers *registers);
 /* Two digits for each byte. */
 void gdb_print_hex(FILE *out, const void *bytes, size_t length);
 

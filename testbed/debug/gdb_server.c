@@ -1,149 +1,33 @@
 #include "testbed/debug/gdb_server.h"
 
 #include "sim/assert.h"
+#include "testbed/debug/gdb_link.h"
+#include "testbed/debug/gdb_linux.h"
 
-#include <ctype.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <poll.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/time.h>
 #include <unistd.h>
 
-#define PACKET_BYTES 16384U
-#define FILES_MAX    256U
-#define CTRL_C       3
-#define MALFORMED    "E16" /* EINVAL */
-#define NO_MEMORY    "E0e" /* EFAULT */
-#define READ_ONLY    "E1e" /* EROFS */
-#define NO_ROOM      "E1c" /* ENOSPC */
+#define FILES_MAX 256U
+#define NO_MEMORY "E0e" /* EFAULT */
+#define READ_ONLY "E1e" /* EROFS */
+#define NO_ROOM   "E1c" /* ENOSPC */
+
+#define SIGINFO_BYTES      128U
+#define SIGINFO_USED_BYTES 48U /* the kernel keeps no more */
 
 struct gdb_server {
-    int input, output;
+    struct gdb_link link;
     const struct gdb_target *target;
-    uint8_t buffer[4096];
-    size_t buffered, taken;
-    bool is_gone, has_no_acks;
-    char *last; /* packet that was sent */
-    size_t last_length;
-    uint32_t thread; /* whose registers and memory are asked for */
+    uint32_t thread;        /* whose registers and memory are asked for */
+    uint32_t mover;         /* that GDB has chosen for steps; 0: the same */
+    uint64_t module_symbol; /* GDB_LINUX_MODULE_SYMBOL */
     struct gdb_stop stop;
     struct gdb_points points;
     int files[FILES_MAX]; /* -1: free */
 };
-
-/* ---- bytes and packets ---- */
-
-static volatile sig_atomic_t awaited_at = -1; /* the output, while GDB waits */
-
-static void on_timer(int number)
-{
-    int before = errno;
-    (void)number;
-    if (awaited_at >= 0 && write(awaited_at, " ", 1) < 0) {
-        _exit(0);
-    }
-    errno = before;
-}
-
-static void send_bytes(struct gdb_server *server, const char *bytes, size_t length)
-{
-    awaited_at = -1;
-    while (length > 0 && !server->is_gone) {
-        ssize_t sent = write(server->output, bytes, length);
-        server->is_gone = sent < 0 && errno != EINTR;
-        bytes += sent > 0 ? sent : 0;
-        length -= sent > 0 ? (size_t)sent : 0;
-    }
-}
-
-/* -1 if GDB is gone. */
-static int next_byte(struct gdb_server *server)
-{
-    while (server->taken == server->buffered && !server->is_gone) {
-        ssize_t count = read(server->input, server->buffer, sizeof server->buffer);
-        server->is_gone = count == 0 || (count < 0 && errno != EINTR);
-        server->buffered = count > 0 ? (size_t)count : 0;
-        server->taken = 0;
-    }
-    return server->is_gone ? -1 : server->buffer[server->taken++];
-}
-
-bool gdb_server_is_interrupted(struct gdb_server *server)
-{
-    struct pollfd input = {.fd = server->input, .events = POLLIN};
-    while (server->taken < server->buffered || poll(&input, 1, 0) > 0) {
-        int byte = next_byte(server);
-        if (byte == '$') { /* it has not waited for the answer */
-            server->taken--;
-            return false;
-        }
-        if (byte == CTRL_C || byte < 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void send_packet(struct gdb_server *server, const char *bytes, size_t length)
-{
-    uint8_t sum = 0;
-    free(server->last);
-    char *out = server->last = malloc((2 * length) + sizeof "$#00");
-    SIM_ASSERT(out != NULL);
-    *out++ = '$';
-    for (size_t i = 0; i < length; i++) {
-        bool is_special = bytes[i] != '\0' && strchr("$#}*", bytes[i]) != NULL;
-        if (is_special) {
-            *out++ = '}';
-        }
-        *out++ = (char)(is_special ? bytes[i] ^ 0x20 : bytes[i]);
-    }
-    for (const char *at = server->last + 1; at < out; at++) {
-        sum += (uint8_t)*at;
-    }
-    server->last_length = (size_t)(out - server->last) + (size_t)sprintf(out, "#%02x", sum);
-    send_bytes(server, server->last, server->last_length);
-}
-
-static int digit_of(int byte)
-{
-    return byte < 0 || isxdigit(byte) == 0 ? -1
-           : byte <= '9'                   ? byte - '0'
-                                           : (byte | 0x20) - 'a' + 10;
-}
-
-/* False if none has come that is to be answered. */
-static bool receive_packet(struct gdb_server *server, char packet[PACKET_BYTES + 1])
-{
-    int byte = next_byte(server);
-    if (byte == '-' && server->last != NULL && !server->has_no_acks) {
-        send_bytes(server, server->last, server->last_length);
-    }
-    if (byte != '$') {
-        return false;
-    }
-    size_t length = 0;
-    uint8_t sum = 0;
-    while ((byte = next_byte(server)) >= 0 && byte != '#') {
-        packet[length < PACKET_BYTES ? length : PACKET_BYTES] = (char)byte;
-        length = byte == '$' ? 0 : length + 1;
-        sum = (uint8_t)(byte == '$' ? 0 : sum + byte);
-    }
-    int high = digit_of(next_byte(server)), low = digit_of(next_byte(server));
-    bool is_whole = high >= 0 && low >= 0 && (16 * high) + low == sum;
-    if (!server->has_no_acks) {
-        send_bytes(server, is_whole ? "+" : "-", 1);
-    }
-    if (is_whole ? length > PACKET_BYTES : server->has_no_acks) {
-        send_packet(server, MALFORMED, strlen(MALFORMED));
-    }
-    packet[length < PACKET_BYTES ? length : PACKET_BYTES] = '\0';
-    return is_whole && length <= PACKET_BYTES;
-}
 
 /* ---- arguments: each function steps over what it has taken ---- */
 
@@ -157,8 +41,8 @@ static bool take_text(const char **at, const char *text)
 static bool take_number(const char **at, uint64_t *out)
 {
     const char *first = *at;
-    for (*out = 0; digit_of((uint8_t) * *at) >= 0 && *out >> 60 == 0; ++*at) {
-        *out = *out << 4 | (uint64_t)digit_of((uint8_t) * *at);
+    for (*out = 0; gdb_digit((uint8_t) * *at) >= 0 && *out >> 60 == 0; ++*at) {
+        *out = *out << 4 | (uint64_t)gdb_digit((uint8_t) * *at);
     }
     return *at > first;
 }
@@ -172,24 +56,27 @@ static bool take_last_pair(const char **at, uint64_t *first, uint64_t *second)
 static bool take_hex_text(const char **at, char out[PATH_MAX])
 {
     size_t length = 0;
-    for (; digit_of((uint8_t)(*at)[0]) >= 0 && digit_of((uint8_t)(*at)[1]) >= 0 &&
+    for (; gdb_digit((uint8_t)(*at)[0]) >= 0 && gdb_digit((uint8_t)(*at)[1]) >= 0 &&
            length + 1 < PATH_MAX;
          *at += 2) {
-        out[length++] = (char)((16 * digit_of((uint8_t)(*at)[0])) + digit_of((uint8_t)(*at)[1]));
+        out[length++] = (char)((16 * gdb_digit((uint8_t)(*at)[0])) + gdb_digit((uint8_t)(*at)[1]));
     }
     out[length] = '\0';
-    return strlen(out) == length && digit_of((uint8_t) * *at) < 0;
+    return strlen(out) == length && gdb_digit((uint8_t) * *at) < 0;
 }
 
 /* Any or all of them stand for the one that has stopped. */
 static bool take_thread(const struct gdb_server *server, const char **at, uint32_t *out)
 {
     uint64_t id = 0;
-    if ((!take_text(at, "-1") && !take_number(at, &id)) || id > server->target->thread_count) {
+    if (!take_text(at, "-1") && !take_number(at, &id)) {
         return false;
     }
-    *out = id == 0 ? server->stop.thread : (uint32_t)id - 1;
-    return true;
+    *out = server->stop.thread;
+    for (uint32_t i = 0; id != 0 && *out != id && *out != 0; i++) {
+        *out = server->target->thread_at(server->target->context, i);
+    }
+    return id == 0 || *out != 0;
 }
 
 /* ---- answers: each prints one, or returns it ---- */
@@ -201,13 +88,17 @@ static const char *tell_stop(struct gdb_server *server, const char *at, FILE *ou
                                         [GDB_WATCH] = "watch:",
                                         [GDB_ACCESS] = "awatch:",
                                         [GDB_INTERRUPTED] = "",
+                                        [GDB_SIGNAL] = "",
                                         [GDB_AT_BEGIN] = "replaylog:begin;",
                                         [GDB_AT_END] = "replaylog:end;"};
     const struct gdb_stop *stop = &server->stop;
     (void)at;
     server->thread = stop->thread;
-    (void)fprintf(out, "T%02xthread:%x;%s", stop->reason == GDB_INTERRUPTED ? 2 : 5,
-                  stop->thread + 1, words[stop->reason]);
+    uint32_t signal = stop->reason == GDB_SIGNAL        ? gdb_linux_signal(stop->number)
+                      : stop->reason == GDB_INTERRUPTED ? 2
+                                                        : 5;
+    (void)fprintf(out, "T%02xthread:%x;%s", signal, stop->thread,
+                  words[stop->reason < GDB_AT_END ? stop->reason : GDB_AT_END]);
     if (stop->reason == GDB_WATCH || stop->reason == GDB_ACCESS) {
         (void)fprintf(out, "%" PRIx64 ";", stop->address);
     }
@@ -237,7 +128,7 @@ static const char *go_on(struct gdb_server *server, const char *at, FILE *out)
         if ((!steps && !take_text(&at, ";c") &&
              !(take_text(&at, ";C") && take_number(&at, &signal))) ||
             (take_text(&at, ":") && !take_thread(server, &at, &thread))) {
-            return MALFORMED;
+            return GDB_MALFORMED;
         }
         motion.thread = steps ? thread : motion.thread;
         motion.steps |= steps;
@@ -246,16 +137,21 @@ static const char *go_on(struct gdb_server *server, const char *at, FILE *out)
     return go(server, motion, out);
 }
 
+static uint32_t mover_of(const struct gdb_server *server)
+{
+    return server->mover != 0 ? server->mover : server->thread;
+}
+
 static const char *go_back(struct gdb_server *server, const char *at, FILE *out)
 {
     if (strcmp(at, "s") != 0 && strcmp(at, "c") != 0) {
-        return MALFORMED;
+        return GDB_MALFORMED;
     }
     return go(server,
               (struct gdb_motion){.is_backward = true,
                                   .steps = *at == 's',
                                   .is_alone = *at == 's',
-                                  .thread = server->thread},
+                                  .thread = mover_of(server)},
               out);
 }
 
@@ -263,22 +159,23 @@ static const char *step(struct gdb_server *server, const char *at, FILE *out)
 {
     return *at != '\0'
                ? READ_ONLY
-               : go(server, (struct gdb_motion){.steps = true, .thread = server->thread}, out);
+               : go(server, (struct gdb_motion){.steps = true, .thread = mover_of(server)}, out);
 }
 
 static const char *resume(struct gdb_server *server, const char *at, FILE *out)
 {
-    return *at != '\0' ? READ_ONLY : go(server, (struct gdb_motion){.thread = server->thread}, out);
+    return *at != '\0' ? READ_ONLY
+                       : go(server, (struct gdb_motion){.thread = mover_of(server)}, out);
 }
 
 static const char *tell_registers(struct gdb_server *server, const char *at, FILE *out)
 {
     struct gdb_registers registers = {0};
     if (*at != '\0') {
-        return MALFORMED;
+        return GDB_MALFORMED;
     }
     server->target->registers(server->target->context, server->thread, &registers);
-    gdb_registers_print(out, server->target->is_64, &registers);
+    gdb_registers_print(out, server->target->features, &registers);
     return "";
 }
 
@@ -287,7 +184,7 @@ static const char *tell_memory(struct gdb_server *server, const char *at, FILE *
     uint8_t bytes[GDB_READ_BYTES];
     uint64_t address, length;
     if (!take_last_pair(&at, &address, &length)) {
-        return MALFORMED;
+        return GDB_MALFORMED;
     }
     length = server->target->read(server->target->context, server->thread, address, bytes,
                                   length < sizeof bytes ? length : sizeof bytes);
@@ -299,12 +196,12 @@ static const char *choose_thread(struct gdb_server *server, const char *at, FILE
 {
     uint32_t thread;
     (void)out;
-    bool is_any = strcmp(at, "c0") == 0 || strcmp(at, "c-1") == 0;
+    bool is_mover = *at == 'c', is_any = strcmp(at, "c0") == 0 || strcmp(at, "c-1") == 0;
     if ((!take_text(&at, "g") && !take_text(&at, "c")) || !take_thread(server, &at, &thread) ||
         *at != '\0') {
-        return MALFORMED;
+        return GDB_MALFORMED;
     }
-    server->thread = is_any ? server->thread : thread;
+    *(is_mover ? &server->mover : &server->thread) = is_any ? 0 : thread;
     return "OK";
 }
 
@@ -312,7 +209,7 @@ static const char *tell_alive(struct gdb_server *server, const char *at, FILE *o
 {
     uint32_t thread;
     (void)out;
-    return take_thread(server, &at, &thread) && *at == '\0' ? "OK" : MALFORMED;
+    return take_thread(server, &at, &thread) && *at == '\0' ? "OK" : GDB_MALFORMED;
 }
 
 /* Types 0 and 1 are breakpoints 2 is a watchpoint for writes, and 4 one for all accesses.
@@ -323,7 +220,7 @@ static const char *change_point(struct gdb_points *points, const char *at, bool 
     uint32_t i = 0;
     if (!take_number(&at, &type) || !take_text(&at, ",") ||
         !take_last_pair(&at, &address, &length)) {
-        return MALFORMED;
+        return GDB_MALFORMED;
     }
     if (type == 3 || type > 4) {
         return "";
@@ -375,17 +272,19 @@ static const char *tell_features(struct gdb_server *server, const char *at, FILE
     (void)fprintf(out,
                   "PacketSize=%x;QStartNoAckMode+;swbreak+;qXfer:features:read+;qXfer:threads:read+"
                   ";ReverseStep+;ReverseContinue+",
-                  PACKET_BYTES);
-    return server->target->program != NULL ? ";qXfer:auxv:read+;qXfer:exec-file:read+" : "";
+                  GDB_PACKET_BYTES);
+    return server->target->program != NULL
+               ? ";qXfer:auxv:read+;qXfer:exec-file:read+;qXfer:siginfo:read+;QPassSignals+"
+               : "";
 }
 
 static void print_threads(const struct gdb_target *target, FILE *out)
 {
     (void)fputs("<threads>", out);
-    for (uint32_t i = 0; i < target->thread_count; i++) {
+    for (uint32_t i = 0, id; (id = target->thread_at(target->context, i)) != 0; i++) {
         struct report_text text = {0};
         target->describe(target->context, i, &text);
-        (void)fprintf(out, "<thread id='%x'>", i + 1);
+        (void)fprintf(out, "<thread id='%x'>", id);
         for (const char *at = text.bytes; *at != '\0'; at++) {
             (void)fputc(*at < ' ' || *at > '~' || strchr("<>&", *at) != NULL ? '?' : *at, out);
         }
@@ -404,13 +303,18 @@ static const char *transfer(struct gdb_server *server, const char *at, FILE *out
     FILE *document = open_memstream(&bytes, &size);
     SIM_ASSERT(document != NULL);
     if (take_text(&at, "features:read:target.xml:")) {
-        gdb_registers_describe(document, target->is_64, target->program != NULL);
+        gdb_registers_describe(document, target->features, target->program != NULL);
     } else if (take_text(&at, "threads:read::")) {
         print_threads(target, document);
     } else if (target->program != NULL && take_text(&at, "auxv:read::")) {
         (void)fwrite(target->auxv, 1, target->auxv_bytes, document);
     } else if (target->program != NULL && take_text(&at, "exec-file:read::")) {
         (void)fputs(target->program, document);
+    } else if (server->stop.reason == GDB_SIGNAL && take_text(&at, "siginfo:read::")) {
+        uint8_t info[SIGINFO_BYTES] = {(uint8_t)server->stop.number};
+        (void)target->read(target->context, server->thread, server->stop.address, info,
+                           SIGINFO_USED_BYTES);
+        (void)fwrite(info, 1, sizeof info, document);
     }
     bool is_valid = fclose(document) == 0 && size > 0 && take_last_pair(&at, &offset, &length);
     if (is_valid) {
@@ -420,7 +324,7 @@ static const char *transfer(struct gdb_server *server, const char *at, FILE *out
         (void)fwrite(bytes + offset, 1, length, out);
     }
     free(bytes);
-    return is_valid ? "" : MALFORMED;
+    return is_valid ? "" : GDB_MALFORMED;
 }
 
 static const char *monitor(struct gdb_server *server, const char *at, FILE *out)
@@ -428,7 +332,7 @@ static const char *monitor(struct gdb_server *server, const char *at, FILE *out)
     char command[PATH_MAX], *said = NULL;
     size_t size = 0;
     if (!take_hex_text(&at, command) || *at != '\0') {
-        return MALFORMED;
+        return GDB_MALFORMED;
     }
     FILE *text = open_memstream(&said, &size);
     SIM_ASSERT(text != NULL);
@@ -438,6 +342,49 @@ static const char *monitor(struct gdb_server *server, const char *at, FILE *out)
     gdb_print_hex(out, said, size);
     free(said);
     return size > 0 ? "" : "OK";
+}
+
+/* ---- of a Linux process ---- */
+
+static const char *pass_signals(struct gdb_server *server, const char *at, FILE *out)
+{
+    (void)out;
+    server->points.signals = UINT64_MAX;
+    for (uint64_t passed; take_number(&at, &passed); (void)take_text(&at, ";")) {
+        for (uint32_t i = 0; i < GDB_SIGNALS; i++) {
+            server->points.signals &= ~((uint64_t)(gdb_linux_signal(i + 1) == passed) << i);
+        }
+    }
+    return *at == '\0' ? "OK" : GDB_MALFORMED;
+}
+
+/* GDB offers to look up symbols, and then tells the address of the one that it was asked for. */
+static const char *ask_symbol(struct gdb_server *server, const char *at, FILE *out)
+{
+    if (strcmp(at, ":") != 0) {
+        (void)take_number(&at, &server->module_symbol);
+        return "OK";
+    }
+    (void)fputs("qSymbol:", out);
+    gdb_print_hex(out, GDB_LINUX_MODULE_SYMBOL, strlen(GDB_LINUX_MODULE_SYMBOL));
+    return "";
+}
+
+static const char *tell_local(struct gdb_server *server, const char *at, FILE *out)
+{
+    struct gdb_module module = {.symbol = server->module_symbol};
+    uint32_t thread;
+    uint64_t offset;
+    if (!take_thread(server, &at, &thread) || !take_text(&at, ",") ||
+        !take_last_pair(&at, &offset, &module.link_map)) {
+        return GDB_MALFORMED;
+    }
+    uint64_t block = gdb_linux_locals(server->target, thread, module);
+    if (block == 0) {
+        return NO_MEMORY;
+    }
+    (void)fprintf(out, "%" PRIx64, block + offset);
+    return "";
 }
 
 /* ---- files, from which GDB takes symbols ---- */
@@ -477,7 +424,7 @@ static int *take_file(struct gdb_server *server, const char **at)
 
 static const char *read_file(struct gdb_server *server, const char *at, FILE *out)
 {
-    char bytes[PACKET_BYTES];
+    char bytes[GDB_PACKET_BYTES];
     uint64_t length, offset;
     const int *file = take_file(server, &at);
     if (file == NULL || !take_text(&at, ",") || !take_last_pair(&at, &length, &offset)) {
@@ -526,6 +473,9 @@ static const struct {
     {"qSupported", tell_features, NULL},
     {"qXfer:", transfer, NULL},
     {"qRcmd,", monitor, NULL},
+    {"QPassSignals:", pass_signals, NULL},
+    {"qSymbol:", ask_symbol, NULL},
+    {"qGetTLSAddr:", tell_local, NULL},
     {"vFile:open:", open_file, NULL},
     {"vFile:pread:", read_file, NULL},
     {"vFile:close:", close_file, NULL},
@@ -546,7 +496,6 @@ static void answer(struct gdb_server *server, const char *packet)
     size_t length = 0;
     FILE *out = open_memstream(&bytes, &length);
     SIM_ASSERT(out != NULL);
-    awaited_at = server->output;
     for (size_t i = 0; i < sizeof requests / sizeof *requests; i++) {
         if (take_text(&packet, requests[i].start)) {
             (void)fputs(requests[i].answer != NULL ? requests[i].answer(server, packet, out)
@@ -557,60 +506,66 @@ static void answer(struct gdb_server *server, const char *packet)
     }
     int closed = fclose(out);
     SIM_ASSERT(closed == 0);
-    send_packet(server, bytes, length);
+    gdb_link_send(&server->link, bytes, length);
     free(bytes);
 }
 
 struct gdb_server *gdb_server_open(int input, int output)
 {
-    const struct timeval half_a_second = {.tv_usec = 500000};
     struct gdb_server *server = calloc(1, sizeof *server);
     SIM_ASSERT(server != NULL);
-    server->input = input;
-    server->output = output;
     memset(server->files, -1, sizeof server->files);
-    (void)signal(SIGPIPE, SIG_IGN);
-    (void)sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_timer, .sa_flags = SA_RESTART},
-                    NULL);
-    awaited_at = output;
-    (void)setitimer(ITIMER_REAL, &(struct itimerval){half_a_second, half_a_second}, NULL);
+    gdb_link_open(&server->link, input, output);
     return server;
 }
 
 void gdb_server_serve(struct gdb_server *server, const struct gdb_target *target)
 {
-    static char packet[PACKET_BYTES + 1];
+    static char packet[GDB_PACKET_BYTES + 1];
     server->target = target;
-    server->stop = target->first_stop;
+    server->points.signals = UINT64_MAX;
+    server->stop = (struct gdb_stop){.thread = target->first_thread};
     server->thread = server->stop.thread;
-    awaited_at = -1;
-    while (!server->is_gone) {
-        if (!receive_packet(server, packet)) {
+    while (!server->link.is_gone) {
+        if (!gdb_link_receive(&server->link, packet)) {
             continue;
         }
         if (packet[0] != 'k') {
             answer(server, packet);
         }
-        server->has_no_acks |= strcmp(packet, "QStartNoAckMode") == 0;
-        server->is_gone |= packet[0] == 'k' || packet[0] == 'D' || strncmp(packet, "vKill", 5) == 0;
+        server->link.has_no_acks |= strcmp(packet, "QStartNoAckMode") == 0;
+        server->link.is_gone |=
+            packet[0] == 'k' || packet[0] == 'D' || strncmp(packet, "vKill", 5) == 0;
     }
+}
+
+bool gdb_server_is_interrupted(struct gdb_server *server)
+{
+    return gdb_link_is_interrupted(&server->link);
+}
+
+void gdb_server_say(struct gdb_server *server, const struct report_text *text)
+{
+    char packet[(2 * REPORT_TEXT_BYTES) + 2] = "O";
+    for (size_t i = 0; i < text->length; i++) {
+        (void)snprintf(packet + 1 + (2 * i), 3, "%02x", (uint8_t)text->bytes[i]);
+    }
+    gdb_link_send(&server->link, packet, strlen(packet));
 }
 
 void gdb_server_disown(const struct gdb_server *server)
 {
-    (void)close(server->input);
-    (void)close(server->output);
+    (void)close(server->link.input);
+    (void)close(server->link.output);
 }
 
 void gdb_server_close(struct gdb_server *server)
 {
-    awaited_at = -1;
-    (void)setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL);
+    gdb_link_close(&server->link);
     for (uint32_t i = 0; i < FILES_MAX; i++) {
         if (server->files[i] >= 0) {
             (void)close(server->files[i]);
         }
     }
-    free(server->last);
     free(server);
 }

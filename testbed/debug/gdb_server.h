@@ -15,8 +15,10 @@
 #define GDB_WATCHES_MAX 8U
 #define GDB_WATCH_BYTES 4096U /* of each, at most */
 #define GDB_READ_BYTES  4096U /* at once, at most */
+#define GDB_SIGNALS     64U
 
 struct gdb_points {
+    uint64_t signals; /* that stop; bit 0 is Linux's signal 1 */
     uint32_t break_count, watch_count;
     uint64_t breaks[GDB_BREAKS_MAX];
     struct gdb_watch {
@@ -39,21 +41,28 @@ struct gdb_stop {
         GDB_WATCH,
         GDB_ACCESS,
         GDB_INTERRUPTED,
+        GDB_SIGNAL,
         GDB_AT_BEGIN,
-        GDB_AT_END
+        GDB_AT_END,
+        /* Ends of a process. GDB is told that the history ends there, since it could not go back from an exit. */
+        GDB_EXITED,
+        GDB_REPLACED, /* by another program */
+        GDB_LOST,     /* with its guest */
     } reason;
     uint32_t thread;
-    uint64_t address; /* of the watchpoint */
+    uint64_t address; /* of the watchpoint, or of the siginfo */
+    uint32_t number;  /* Linux's signal, or the status as wait() gives it */
 };
 
 struct gdb_server;
 
-/* Threads count from 0. All calls get `context`. */
+/* Threads are named by their IDs, none of which is 0. All calls get `context`. */
 struct gdb_target {
-    bool is_64;
-    uint32_t thread_count;
-    struct gdb_stop first_stop;
-    void (*describe)(void *context, uint32_t thread, struct report_text *out);
+    uint64_t features; /* X86_HAS_64 and X86_HAS_AVX decide about registers */
+    uint32_t first_thread;
+    /* The threads that there are now; 0 behind the last. */
+    uint32_t (*thread_at)(void *context, uint32_t index);
+    void (*describe)(void *context, uint32_t index, struct report_text *out);
     void (*registers)(void *context, uint32_t thread, struct gdb_registers *out);
     /* Returns how many of the bytes, from the first on, are there. */
     size_t (*read)(void *context, uint32_t thread, uint64_t address, uint8_t *out, size_t length);
@@ -77,6 +86,8 @@ struct gdb_server *gdb_server_open(int input, int output);
 void gdb_server_serve(struct gdb_server *server, const struct gdb_target *target);
 /* For `go`: GDB has sent Ctrl-C, or is gone. */
 bool gdb_server_is_interrupted(struct gdb_server *server);
+/* For `go`, just before it returns: GDB prints this. */
+void gdb_server_say(struct gdb_server *server, const struct report_text *text);
 /* In a child process, which must not keep GDB's connection open. */
 void gdb_server_disown(const struct gdb_server *server);
 void gdb_server_close(struct gdb_server *server);

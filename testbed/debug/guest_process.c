@@ -1,33 +1,28 @@
 #include "testbed/debug/guest_process.h"
 
-#include "mmu/guest_peek.h"
 #include "sim/assert.h"
 #include "testbed/campaign/jobs.h"
 #include "testbed/campaign/repeat_command.h"
 #include "testbed/debug/guest_command.h"
 #include "vm/pc/pc.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
-#define MARK          "ORRYMARK"
-#define KERNEL_ENTRY  (511U * 8) /* of a top-level table; all processes have the same */
 #define FETCH_LIMIT_S 120
 
-/* Prints the ID, the address of the mark and the number of debug files where GDB looks for them; then
+/* Prints the ID and the number of debug files where GDB looks for them; then
  * the program, the auxiliary vector, and the mappings. */
 static const char questions[] =
     "\nPATH=/.orrery/bin\n"
     "case $p in '' | *[!0-9]*) p=$(pidof -- \"$p\" | tr ' ' '\\n' | sort -n | head -n 1) ;; esac\n"
     "[ -n \"$p\" ] && cd /proc/$p && [ -e exe ] || exit\n"
-    "at=$(sed 's/.*) //' stat | cut -d ' ' -f 26)\n"
-    "printf " MARK " | dd of=mem bs=1 seek=$at conv=notrunc || exit\n"
+    "p=$(sed -n 's/^Tgid:.//p' status)\n"
     "debug=$({ find /usr/lib/debug/; grep -o '/.*/' maps | sort -u | while read -r folder; do\n"
     "    find \"$folder\" \"$folder.debug\" -maxdepth 1; done; } 2>&- | grep -c '[.]debug$')\n"
-    "echo $p $at $debug && readlink exe && echo $(od -An -v -tx8 auxv) && cat maps\n";
+    "echo $p $debug && readlink exe && echo $(od -An -v -tx8 auxv) && cat maps\n";
 
 struct fetched_file {
     struct fetched_file *next;
@@ -155,32 +150,7 @@ size_t guest_process_read_absent(struct guest_process *process, uint64_t address
 
 /* ---- the process ---- */
 
-/* The top-level table with which that address holds the mark; 0 if there is none. This wrecks the MMU. */
-static uint64_t find_space(struct guest_mmu *memory, uint64_t address)
-{
-    struct guest_paging_registers registers;
-    uint64_t kernel = 0, entry = 0;
-    uint8_t found[sizeof MARK - 1];
-    sim_time ignored = 0;
-    guest_mmu_get_registers(memory, &registers);
-    (void)guest_peek_physical(memory,
-                              (struct gpa){guest_process_space(registers.cr3) + KERNEL_ENTRY},
-                              &kernel, sizeof kernel);
-    for (registers.cr3 = 0; registers.cr3 < guest_mmu_ram_bytes(memory);
-         registers.cr3 += MMU_PAGE_BYTES) {
-        if (guest_peek_physical(memory, (struct gpa){registers.cr3 + KERNEL_ENTRY}, &entry,
-                                sizeof entry) &&
-            entry >> MMU_PAGE_SHIFT == kernel >> MMU_PAGE_SHIFT &&
-            guest_mmu_set_registers(memory, &registers, &ignored) &&
-            guest_peek(memory, address, found, sizeof found) == sizeof found &&
-            memcmp(found, MARK, sizeof found) == 0) {
-            return guest_process_space(registers.cr3);
-        }
-    }
-    return 0;
-}
-
-/* The answer is the space in a line, and then what `questions` prints. */
+/* The answer is a struct linux_process, and then what `questions` prints. */
 static int ask_process(const struct question *question, FILE *out)
 {
     const struct guest_process *process = question->process;
@@ -203,11 +173,14 @@ static int ask_process(const struct question *question, FILE *out)
     if (guest_command_run(process->run, &command, question->why) != 0 || fclose(output) != 0) {
         return -1;
     }
-    uint64_t address = strtoull(said + strcspn(said, " "), NULL, 10);
-    uint64_t space =
-        find_space(board_memory(pc_board(guest_command_pc(process->run, process->vm))), address);
-    (void)fprintf(out, "%" PRIu64 "\n%s", space, said);
-    return space == 0;
+    struct board *board = pc_board(guest_command_pc(process->run, process->vm));
+    struct linux_process identity = {.id = (uint32_t)strtoul(said, NULL, 10)};
+    const char *missing = linux_kernel_read(board_memory(board), &identity.kernel);
+    if (missing != NULL) {
+        report_add(question->why, "the guest's kernel does not say where it has %s", missing);
+    }
+    return missing != NULL || !linux_process_find(&identity, board) ||
+           fwrite(&identity, sizeof identity, 1, out) != 1 || fputs(said, out) < 0;
 }
 
 bool guest_process_find(struct guest_process *process, struct run *run, uint32_t vm,
@@ -223,11 +196,10 @@ bool guest_process_find(struct guest_process *process, struct run *run, uint32_t
     size_t length = (size_t)lseek(file, 0, SEEK_END);
     char *text = process->maps = calloc(length + 1, 1), *at = NULL;
     SIM_ASSERT(text != NULL);
-    (void)!pread(file, text, length, 0);
+    (void)!pread(file, &process->identity, sizeof process->identity, 0);
+    (void)!pread(file, text, length, sizeof process->identity);
     (void)close(file);
-    process->space = strtoull(text, &at, 10);
-    process->id = strtoull(at, &at, 10);
-    (void)strtoull(at, &at, 10);
+    (void)strtoull(text, &at, 10);
     process->has_debug_files = strtoull(at, &at, 10) > 0;
     (void)strsep(&at, "\n");
     (void)snprintf(process->program, sizeof process->program, "%s",

@@ -1,11 +1,10 @@
 /* testbed/debug/guest_process.h - one process of a guest with an image, as GDB needs to know it.
  *
- * Nothing here knows Linux's data structures. Each question is a command in a branch of the run, which a child
- * process has and takes with it. To find the page tables of the process, that command writes a mark into its stack,
- * and the branch looks for the tables that lead to the mark. */
+ * Each question is a command in a branch of the run, which a child process has and takes with it. */
 #ifndef ORRERY_TESTBED_GUEST_PROCESS_H
 #define ORRERY_TESTBED_GUEST_PROCESS_H
 
+#include "testbed/debug/linux_process.h"
 #include "testbed/run/run.h"
 #include "words/report_text.h"
 
@@ -14,7 +13,7 @@
 struct guest_process {
     struct run *run; /* stands still */
     uint32_t vm;
-    uint64_t id, space;
+    struct linux_process identity;
     char program[PATH_MAX];
     uint64_t auxv[128];
     size_t auxv_bytes;
@@ -32,11 +31,5 @@ int guest_process_open(struct guest_process *process, const char *path);
 /* What a page holds that the process has mapped but not touched. Returns how many of the bytes it knows. */
 size_t guest_process_read_absent(struct guest_process *process, uint64_t address, uint8_t *out,
                                  size_t length);
-
-/* What all values of CR3 have in common that one process runs with: Linux may keep a second table behind the first. */
-static inline uint64_t guest_process_space(uint64_t cr3)
-{
-    return cr3 & ~UINT64_C(0x1fff);
-}
 
 #endif

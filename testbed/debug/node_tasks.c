@@ -255,6 +255,11 @@ static void print_list(FILE *out, const struct tasks *tasks)
 
 /* ---- as GDB's target ---- */
 
+static uint32_t thread_at(void *context, uint32_t index)
+{
+    return index < ((const struct tasks *)context)->count ? index + 1 : 0;
+}
+
 static void describe(void *context, uint32_t number, struct report_text *out)
 {
     const struct thread *thread = &((const struct tasks *)context)->threads[number];
@@ -266,9 +271,9 @@ static void describe(void *context, uint32_t number, struct report_text *out)
     add_state(out, thread);
 }
 
-static void registers(void *context, uint32_t number, struct gdb_registers *out)
+static void registers(void *context, uint32_t thread, struct gdb_registers *out)
 {
-    *out = ((const struct tasks *)context)->threads[number].registers;
+    *out = ((const struct tasks *)context)->threads[thread - 1].registers;
 }
 
 static size_t read_memory(void *context, uint32_t thread, uint64_t address, uint8_t *out,
@@ -296,8 +301,9 @@ static void serve(struct tasks *tasks, struct gdb_server *server)
     (void)!readlink("/proc/self/exe", program, sizeof program - 1);
     tasks->memory = open("/proc/self/mem", O_RDONLY | O_CLOEXEC);
     gdb_server_serve(server,
-                     &(struct gdb_target){.is_64 = true,
-                                          .thread_count = tasks->count,
+                     &(struct gdb_target){.features = X86_HAS_64,
+                                          .first_thread = 1,
+                                          .thread_at = thread_at,
                                           .describe = describe,
                                           .registers = registers,
                                           .read = read_memory,

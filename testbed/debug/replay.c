@@ -30,7 +30,9 @@ struct replay {
     uint32_t count;
     uint64_t bytes; /* that they take at most */
     struct copy present;
-    uint64_t space;
+    struct linux_process process;
+    struct linux_threads threads;
+    bool knows_threads;
     bool is_interrupted; /* the move that is under way */
 };
 
@@ -262,8 +264,7 @@ static bool go_back(struct replay *replay, struct copy_order order, struct gdb_s
 
 static struct copy_order order_for_any(const struct replay *replay)
 {
-    const struct copy_subject any = {.processor = SIM_NONE, .space = replay->space};
-    return (struct copy_order){.verb = COPY_FORWARD, .steps = true, .stepper = any, .breaker = any};
+    return (struct copy_order){.verb = COPY_FORWARD, .steps = true, .process = replay->process};
 }
 
 static bool go_to_next(struct replay *replay)
@@ -273,21 +274,22 @@ static bool go_to_next(struct replay *replay)
     return move(replay, &replay->present, order);
 }
 
-/* From between two slices, where a process has no registers, and a VM that is off has none either. */
+/* From between two slices, where a process may be gone, and a VM that is off has no registers. */
 static bool go_to_last(struct replay *replay)
 {
     struct gdb_stop stop;
     bool was_interrupted = replay->is_interrupted;
-    bool is_there = (replay->space == 0 && replay->present.state.has_processors) ||
+    bool is_there = (replay->process.id == 0 && replay->present.state.has_processors) ||
                     go_back(replay, order_for_any(replay), &stop);
     replay->is_interrupted = was_interrupted;
     return is_there;
 }
 
-bool replay_focus(struct replay *replay, uint64_t space)
+bool replay_focus(struct replay *replay, const struct linux_process *process)
 {
-    replay->space = space;
-    return (space == 0 && replay->present.state.has_processors) || go_to_next(replay) ||
+    replay->process = *process;
+    return (process->id == 0 && replay->present.state.has_processors) ||
+           (go_to_next(replay) && replay->present.state.stop.reason < GDB_EXITED) ||
            go_to_last(replay);
 }
 
@@ -297,27 +299,31 @@ struct gdb_stop replay_go(struct replay *replay, const struct gdb_motion *motion
     const struct copy_state *present = &replay->present.state;
     struct copy_order order = order_for_any(replay);
     struct gdb_stop stop = {.reason = motion->is_backward ? GDB_AT_BEGIN : GDB_AT_END};
+    bool is_machine = replay->process.id == 0;
     order.steps = motion->steps;
     order.points = *points;
-    order.stepper.processor = replay->space == 0 ? motion->thread : SIM_NONE;
-    order.stepper.fs_base = replay->space == 0 ? 0 : present->fs_base;
-    order.breaker = motion->is_alone ? order.stepper : order.breaker;
-    replay->is_interrupted = false;
+    /* GDB would try to step over the handler, forwards. */
+    order.points.signals = motion->is_backward && motion->steps ? 0 : points->signals;
+    order.stepper = motion->thread;
+    order.breaker = motion->is_alone ? motion->thread : 0;
+    replay->is_interrupted = replay->knows_threads = false;
     if (motion->is_backward) {
         struct gdb_stop found;
         if (go_back(replay, order, &found)) {
             return found;
         }
-        if (!replay->is_interrupted && !motion->steps && replay->space == 0) {
+        if (!replay->is_interrupted && !motion->steps && is_machine) {
             (void)seek(replay, 0);
         }
-    } else if (move(replay, &replay->present, order)) {
+    } else if (present->stop.reason >= GDB_EXITED || move(replay, &replay->present, order)) {
         return present->stop;
     } else {
+        stop.reason = is_machine || replay_threads(replay)->count > 0 ? GDB_AT_END : GDB_LOST;
+        replay->knows_threads = false;
         (void)go_to_last(replay);
     }
     stop.reason = replay->is_interrupted ? GDB_INTERRUPTED : stop.reason;
-    stop.thread = motion->steps && replay->space == 0 ? motion->thread : present->stop.thread;
+    stop.thread = motion->steps ? motion->thread : present->stop.thread;
     return stop;
 }
 
@@ -328,25 +334,37 @@ const struct copy_state *replay_state(const struct replay *replay)
     return &replay->present.state;
 }
 
-void replay_registers(struct replay *replay, uint32_t processor, struct gdb_registers *out)
+void replay_registers(struct replay *replay, uint32_t thread, struct gdb_registers *out)
 {
     ask(&replay->present,
-        &(struct copy_order){.verb = COPY_REGISTERS, .stepper.processor = processor}, out,
-        sizeof *out);
+        &(struct copy_order){.verb = COPY_REGISTERS, .stepper = thread, .process = replay->process},
+        out, sizeof *out);
 }
 
-size_t replay_read(struct replay *replay, uint32_t processor, uint64_t address, uint8_t *out,
+size_t replay_read(struct replay *replay, uint32_t thread, uint64_t address, uint8_t *out,
                    size_t length)
 {
     struct copy_bytes got;
     ask(&replay->present,
         &(struct copy_order){.verb = COPY_READ,
-                             .stepper.processor = processor,
+                             .stepper = thread,
+                             .process = replay->process,
                              .address = address,
                              .length = length},
         &got, sizeof got);
     memcpy(out, got.bytes, got.length);
     return got.length;
+}
+
+const struct linux_threads *replay_threads(struct replay *replay)
+{
+    if (!replay->knows_threads) {
+        ask(&replay->present,
+            &(struct copy_order){.verb = COPY_THREADS, .process = replay->process},
+            &replay->threads, sizeof replay->threads);
+    }
+    replay->knows_threads = true;
+    return &replay->threads;
 }
 
 bool replay_hash(struct replay *replay, char out[17])

@@ -30,17 +30,19 @@ struct replay_options {
 struct replay *replay_new(const struct replay_options *options, struct instant instant);
 void replay_free(struct replay *replay);
 
-/* From now on only the user mode of this address space counts, if it is not 0. Then moves to a point with
+/* From now on only this process counts, if it has an ID (replay_copy.h Y4). Then moves to a point with
  * registers: the present, else the next, else the last one. False if the run has none. */
-bool replay_focus(struct replay *replay, uint64_t space);
-/* `thread` is a processor, unless a space is in focus. */
+bool replay_focus(struct replay *replay, const struct linux_process *process);
+/* It never goes beyond the end of that process. */
 struct gdb_stop replay_go(struct replay *replay, const struct gdb_motion *motion,
                           const struct gdb_points *points);
 
 const struct copy_state *replay_state(const struct replay *replay);
-void replay_registers(struct replay *replay, uint32_t processor, struct gdb_registers *out);
-size_t replay_read(struct replay *replay, uint32_t processor, uint64_t address, uint8_t *out,
+void replay_registers(struct replay *replay, uint32_t thread, struct gdb_registers *out);
+size_t replay_read(struct replay *replay, uint32_t thread, uint64_t address, uint8_t *out,
                    size_t length);
+/* Of the process. They are good until the next move. */
+const struct linux_threads *replay_threads(struct replay *replay);
 /* The hash that the present copy has when it runs to the end. False if that was interrupted. */
 bool replay_hash(struct replay *replay, char out[17]);
 /* How many copies are parked; `bytes` is their memory. */

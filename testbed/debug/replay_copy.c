@@ -4,7 +4,6 @@
 #include "mmu/guest_peek.h"
 #include "sim/assert.h"
 #include "testbed/debug/guest_command.h"
-#include "testbed/debug/guest_process.h"
 #include "testbed/debug/instant.h"
 #include "testbed/world/world.h"
 #include "vm/pc/pc_watch.h"
@@ -24,12 +23,13 @@ static struct {
     struct x86_watch watch;
     struct board *board; /* NULL: the VM runs nowhere */
     struct x86_where where;
+    struct linux_entry entries[BOARD_PROCESSORS_MAX];
     struct copy_order order;
     struct copy_state state;
     bool is_stepper;  /* the stretch that runs is of order.stepper */
     bool has_stepped; /* such a one has run */
     /* Blocks end before all that were breakpoints, for GDB takes them away and sets them again at each stop. */
-    uint64_t fences[2 * GDB_BREAKS_MAX];
+    uint64_t fences[(2 * GDB_BREAKS_MAX) + LINUX_EVENTS];
     uint32_t fence_count;
     /* What the watchpoints held before the stores that may have changed them. */
     bool has_stored;
@@ -112,6 +112,14 @@ static uint32_t present_processor(void)
     return number;
 }
 
+/* Y4; 0 if another process runs. */
+static uint32_t present_thread(void)
+{
+    return copy.order.process.id != 0 && copy.board != NULL
+               ? linux_process_current(&copy.order.process, copy.board, present_processor())
+               : present_processor() + 1;
+}
+
 static void read_memory(uint32_t processor, uint64_t address, size_t length, struct copy_bytes *out)
 {
     out->length = copy.board != NULL ? guest_peek(board_memory_at(copy.board, processor), address,
@@ -127,18 +135,43 @@ static void tell_state(void)
     state->work = copy_work();
     state->time = run_now(copy.run);
     state->has_processors = copy.board != NULL;
-    state->fs_base = copy.where.fs_base;
     answer(state, sizeof *state);
 }
 
-static void tell_registers(uint32_t processor)
+static void tell_registers(const struct copy_order *order)
 {
     struct gdb_registers registers = {0};
-    if (copy.board != NULL) {
-        x86_get_registers(board_processor_at(copy.board, processor), &registers.core);
-        x86_get_float_registers(board_processor_at(copy.board, processor), registers.floats);
+    if (copy.board != NULL && order->process.id != 0) {
+        linux_process_registers(&order->process, copy.board, copy.entries, order->stepper,
+                                &registers);
+    } else if (copy.board != NULL) {
+        x86_get_registers(board_processor_at(copy.board, order->stepper - 1), &registers.core);
+        x86_get_float_registers(board_processor_at(copy.board, order->stepper - 1),
+                                registers.floats);
     }
     answer(&registers, sizeof registers);
+}
+
+static void tell_memory(const struct copy_order *order)
+{
+    struct copy_bytes got = {0};
+    if (copy.board != NULL && order->process.id != 0) {
+        got.length = linux_process_read(&order->process, copy.board, order->address, got.bytes,
+                                        order->length);
+    } else {
+        read_memory(order->stepper - 1, order->address, order->length, &got);
+    }
+    answer(&got, sizeof got);
+}
+
+static void tell_threads(const struct copy_order *order)
+{
+    static struct linux_threads threads;
+    threads.count = 0;
+    if (copy.board != NULL) {
+        linux_process_threads(&order->process, copy.board, &threads);
+    }
+    answer(&threads, sizeof threads);
 }
 
 /* ---- orders ---- */
@@ -151,16 +184,22 @@ static bool has_address(const uint64_t *addresses, uint32_t count, uint64_t addr
     return count > 0;
 }
 
+static void add_fences(const uint64_t *addresses, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (!has_address(copy.fences, copy.fence_count, addresses[i])) {
+            copy.fences[copy.fence_count++] = addresses[i];
+            copy.watch.edition++;
+        }
+    }
+}
+
 static void begin(const struct copy_order *order)
 {
     const struct gdb_points *points = &order->points, *old = &copy.order.points;
     copy.fence_count = copy.fence_count > GDB_BREAKS_MAX ? 0 : copy.fence_count;
-    for (uint32_t i = 0; i < points->break_count; i++) {
-        if (!has_address(copy.fences, copy.fence_count, points->breaks[i])) {
-            copy.fences[copy.fence_count++] = points->breaks[i];
-            copy.watch.edition++;
-        }
-    }
+    add_fences(points->breaks, points->break_count);
+    add_fences(order->process.kernel.symbols, order->process.id != 0 ? LINUX_EVENTS : 0);
     copy.watch.edition +=
         points->watch_count > old->watch_count ||
         memcmp(points->watches, old->watches, points->watch_count * sizeof *old->watches) != 0;
@@ -189,15 +228,15 @@ static void fork_copy(int socket)
 static void stand(void)
 {
     struct copy_order order;
-    struct copy_bytes bytes = {0};
     int passed = -1;
     tell_state();
     while (copy_receive(copy.socket, &order, sizeof order, &passed)) {
         if (order.verb == COPY_REGISTERS) {
-            tell_registers(order.stepper.processor);
+            tell_registers(&order);
         } else if (order.verb == COPY_READ) {
-            read_memory(order.stepper.processor, order.address, order.length, &bytes);
-            answer(&bytes, sizeof bytes);
+            tell_memory(&order);
+        } else if (order.verb == COPY_THREADS) {
+            tell_threads(&order);
         } else if (order.verb == COPY_FORK) {
             fork_copy(passed);
         } else {
@@ -210,21 +249,42 @@ static void stand(void)
 
 /* ---- the watch ---- */
 
-static bool is_subject(const struct copy_subject *subject)
+static bool is_subject(uint32_t thread)
 {
-    return (subject->processor == SIM_NONE || subject->processor == present_processor()) &&
-           (subject->space == 0 ||
-            (copy.where.is_user && guest_process_space(copy.where.cr3) == subject->space)) &&
-           (subject->fs_base == 0 || subject->fs_base == copy.where.fs_base);
+    uint32_t present = copy.order.process.id == 0 || copy.where.is_user ? present_thread() : 0;
+    return present != 0 && (thread == 0 || thread == present);
 }
 
 /* A reason to stop has come, with the instruction that follows so many steps. */
-static void meet(enum gdb_reason reason, uint64_t steps, uint64_t address)
+static void meet_stop(struct gdb_stop stop, uint64_t steps)
 {
-    copy.state.stop = (struct gdb_stop){reason, present_processor(), address};
+    copy.state.stop = stop;
     copy.state.found_at = steps;
     if (copy.order.verb == COPY_FORWARD) {
         stand();
+    }
+}
+
+static void meet(enum gdb_reason reason, uint64_t steps, uint64_t address)
+{
+    meet_stop((struct gdb_stop){.reason = reason, .thread = present_thread(), .address = address},
+              steps);
+}
+
+/* A scan has no use for the end of a process, since nothing of the process comes after that. */
+static void look_at_events(void)
+{
+    const struct copy_order *order = &copy.order;
+    struct gdb_stop stop;
+    for (uint32_t event = 0; order->process.id != 0 && event < LINUX_EVENTS; event++) {
+        if (copy.where.linear == order->process.kernel.symbols[event] &&
+            linux_process_event(&order->process, copy.board, present_processor(), event, &stop) &&
+            (stop.reason != GDB_SIGNAL
+                 ? order->verb == COPY_FORWARD
+                 : (order->points.signals >> (stop.number - 1) & 1) != 0 &&
+                       (order->breaker == 0 || order->breaker == stop.thread))) {
+            meet_stop(stop, copy.watch.steps);
+        }
     }
 }
 
@@ -233,7 +293,7 @@ static bool breaks_here(void)
     const struct gdb_points *points = &copy.order.points;
     return !copy.where.goes_on &&
            has_address(points->breaks, points->break_count, copy.where.linear) &&
-           is_subject(&copy.order.breaker);
+           is_subject(copy.order.breaker);
 }
 
 static void look_at_watches(void)
@@ -259,7 +319,7 @@ static void look_at_watches(void)
 static bool guards(struct x86_watch *watch, uint64_t linear, bool stores)
 {
     const struct gdb_points *points = &copy.order.points;
-    uint64_t page = linear / MMU_PAGE_BYTES, space = copy.order.breaker.space;
+    uint64_t page = linear / MMU_PAGE_BYTES;
     bool is_guarded = false;
     (void)watch;
     for (uint32_t i = 0; i < points->watch_count; i++) {
@@ -267,8 +327,7 @@ static bool guards(struct x86_watch *watch, uint64_t linear, bool stores)
         is_guarded |= page == each->address / MMU_PAGE_BYTES ||
                       page == (each->address + each->length - 1) / MMU_PAGE_BYTES;
     }
-    if (is_guarded && stores && !copy.has_stored &&
-        (space == 0 || space == guest_process_space(copy.where.cr3))) {
+    if (is_guarded && stores && !copy.has_stored && present_thread() != 0) {
         copy.has_stored = true;
         for (uint32_t i = 0; i < points->watch_count; i++) {
             read_memory(present_processor(), points->watches[i].address, points->watches[i].length,
@@ -298,7 +357,7 @@ static bool sees_accesses(void)
     for (uint32_t i = 0; i < copy.order.points.watch_count; i++) {
         sees |= copy.order.points.watches[i].sees_all != 0;
     }
-    return sees && is_subject(&copy.order.breaker);
+    return sees && is_subject(copy.order.breaker);
 }
 
 static bool breaks_at(struct x86_watch *watch, uint64_t linear)
@@ -313,21 +372,27 @@ static bool before(struct x86_watch *watch, const struct x86_where *where)
     copy.board = watch->bus_context;
     copy.where = *where;
     copy.touched = NULL;
+    uint32_t processor = present_processor();
+    linux_entry_follow(&copy.entries[processor], copy.board, processor, where);
     look_at_watches(); /* an interrupt has pushed */
     if (order->verb == COPY_FORWARD && breaks_here()) {
         meet(GDB_BREAK, watch->steps, 0);
-    } else if (order->verb == COPY_FORWARD && copy.has_stepped && is_subject(&order->stepper)) {
+    } else if (order->verb == COPY_FORWARD && copy.has_stepped && is_subject(order->stepper)) {
         meet(GDB_STEPPED, watch->steps, 0);
+    } else if (order->verb == COPY_FORWARD) {
+        look_at_events();
     }
     while (order->verb == COPY_SEEK && watch->steps >= order->goal) {
-        copy.state.stop.thread = present_processor();
+        copy.state.stop = (struct gdb_stop){.thread = present_thread()};
         stand();
     }
     if (order->verb == COPY_SCAN && breaks_here()) {
         meet(GDB_BREAK, watch->steps, 0);
+    } else if (order->verb == COPY_SCAN) {
+        look_at_events();
     }
     watch->touches = sees_accesses() ? touches : NULL;
-    copy.is_stepper = order->steps && is_subject(&order->stepper);
+    copy.is_stepper = order->steps && is_subject(order->stepper);
     return order->verb == COPY_FORWARD ? copy.is_stepper
                                        : order->goal - watch->steps <= X86_STRETCH_STEPS;
 }
@@ -377,7 +442,7 @@ _Noreturn void copy_serve(int socket, bool is_over)
         copy.board = pc != NULL ? pc_board(pc) : NULL;
         copy.state.has_paused = true;
         if (copy.order.verb == COPY_FORWARD) {
-            copy.state.stop.thread = present_processor();
+            copy.state.stop.thread = present_thread();
         }
         stand();
         if (copy.order.verb == COPY_FINISH) {

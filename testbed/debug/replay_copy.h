@@ -2,11 +2,12 @@
  *
  *  Y1. A point of the run is a number of steps that the PC's processors have made together (cpu/x86/x86_watch.h).
  *  Y2. A copy waits for orders wherever it has stopped, which is mostly deep within a slice of the PC.
- *  Y3. Each order is one message on its socket, and so is each answer. When the socket closes, the copy ends. */
+ *  Y3. Each order is one message on its socket, and so is each answer. When the socket closes, the copy ends.
+ *  Y4. If an order names a process, the threads are its own, and only their user mode counts. Else thread 1 is processor 0, and so on. */
 #ifndef ORRERY_TESTBED_REPLAY_COPY_H
 #define ORRERY_TESTBED_REPLAY_COPY_H
 
-#include "testbed/debug/gdb_server.h"
+#include "testbed/debug/linux_process.h"
 #include "testbed/run/run.h"
 
 #include <sys/types.h>
@@ -14,29 +15,24 @@
 /* Work is the CPU time that it took to get somewhere, in ns. It decides where copies pause and are parked, and no result. */
 #define COPY_PAUSE_WORK (250 * SIM_MS)
 
-/* Whose instructions count. */
-struct copy_subject {
-    uint32_t processor; /* SIM_NONE: any */
-    uint64_t space;     /* 0: all; else only user mode with this top-level table */
-    uint64_t fs_base;   /* 0: any; else only this thread */
-};
-
 struct copy_order {
     enum copy_verb {
-        COPY_FORWARD, /* to the next breakpoint, changed value or finished step */
+        COPY_FORWARD, /* to the next breakpoint, changed value, finished step, signal or end */
         COPY_SCAN,    /* until `goal` steps are made, and tell of the last such thing before that */
         COPY_SEEK,    /* to the instruction that follows `goal` steps */
         /* Those three are answered by a struct copy_state. */
-        COPY_REGISTERS, /* of the stepper's processor: struct gdb_registers */
-        COPY_READ, /* `length` bytes at `address`, as that processor sees them: struct copy_bytes */
-        COPY_FORK, /* with a socket, on which the new copy sends its struct copy_state */
-        COPY_FINISH, /* a run that is over: its hash in 17 bytes */
+        COPY_REGISTERS, /* of the stepper: struct gdb_registers */
+        COPY_READ,    /* `length` bytes at `address`, as the stepper sees them: struct copy_bytes */
+        COPY_THREADS, /* of the process: struct linux_threads */
+        COPY_FORK,    /* with a socket, on which the new copy sends its struct copy_state */
+        COPY_FINISH,  /* a run that is over: its hash in 17 bytes */
     } verb;
     uint64_t goal, address, length;
-    bool steps;      /* instructions of `stepper` are stops */
-    bool is_content; /* also with the first of them, which it has not executed yet */
-    bool has_begun;  /* after a pause: the stepper may have made its step */
-    struct copy_subject stepper, breaker;
+    bool steps;                /* instructions of `stepper` are stops */
+    bool is_content;           /* also with the first of them, which it has not executed yet */
+    bool has_begun;            /* after a pause: the stepper may have made its step */
+    uint32_t stepper, breaker; /* threads; 0: any */
+    struct linux_process process;
     struct gdb_points points;
 };
 
@@ -49,7 +45,6 @@ struct copy_state {
     bool has_processors;  /* the VM runs somewhere */
     struct gdb_stop stop; /* why it stands; after a scan, what was found */
     uint64_t found_at;    /* by a scan: the steps before that instruction; UINT64_MAX: nothing */
-    uint64_t fs_base;     /* at an instruction */
 };
 
 struct copy_bytes {

@@ -64,7 +64,8 @@ def answer() -> bytes:
 link.sendall(b"$g#00")
 assert next(byte for byte in iter(lambda: answers.read(1), b"") if byte != b" ") == b"-"
 wrong = [b"m", b"m1", b"mx,1", b"m1,1,", b"m" + b"f" * 17 + b",1", b"mffffffffffffffff,ffffffffffffffff", b"Z0", b"Z2,1,0", b"Z2,1,ffffff",
-         b"Hg9", b"T9", b"vCont", b"vCont;x", b"vCont;s:9", b"bx", b"qRcmd,1", b"qXfer:features:read:target.xml:x", b"M0,1:00", b"G00", b"c100",
+         b"Hg9", b"Hg100000001", b"QPassSignals:x", b"qGetTLSAddr:9,0,0", b"qGetTLSAddr:1,0,8", b"qXfer:siginfo:read::0,80",
+         b"T9", b"vCont", b"vCont;x", b"vCont;s:9", b"bx", b"qRcmd,1", b"qXfer:features:read:target.xml:x", b"M0,1:00", b"G00", b"c100",
          b"m" + b"0" * 100000]
 for packet in wrong:
     send(packet)

@@ -8,21 +8,8 @@ type -P gdb >/dev/null || skip 'there is no gdb'
 [[ $(uname -m) == x86_64 ]] || skip 'the tools of this host are not for x86-64'
 cd "$scratch" || exit 1
 
-under_gdb() { # PROGRAM OPTIONS COMMAND...
-    local each commands=()
-    for each in "${@:3}"; do
-        commands+=(-ex "$each")
-    done
-    timeout 600 gdb -nx -batch -ex "target remote | '$orrery' debug $2 --gdb" "${commands[@]}" ${1:+"$1"} >out 2>&1 </dev/null
-}
-hash_of() { # SCENARIO
-    "$orrery" run "$1" | sed -n 's/^repeat .* \(hash [0-9a-f]*\)$/\1/p' | grep . || echo 'no hash'
-}
-expect_lines() { # PATTERN...; in this order
-    local pattern
-    printf -v pattern '%s.*' "$@"
-    [[ $(<out) =~ $pattern ]] || fail "GDB does not say '$pattern' but: $(tail -n 12 out | tr '\n' '|')"
-}
+# shellcheck source=tests/lib/tools/under-gdb.sh
+. "$root/tests/lib/tools/under-gdb.sh"
 
 # ---- in round 300 it clears a byte too many, and much later it notices ----
 cat >kernel.c <<'END'

@@ -1,0 +1,226 @@
+#include "testbed/debug/linux_kernel.h"
+
+#include "cpu/little_endian.h"
+#include "sim/assert.h"
+
+#include <linux/btf.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define TABLE_BYTES_MAX (32U << 20)
+#define NESTING_MAX     8U
+
+static const char *const symbol_names[LINUX_SYMBOLS] = {
+    [LINUX_SEND_SIGNAL] = "send_signal_locked",
+    [LINUX_EXIT] = "do_exit",
+    [LINUX_EXEC] = "begin_new_exec",
+    [LINUX_INIT_TASK] = "init_task",
+    [LINUX_CURRENT_TASK] = "current_task",
+    [LINUX_PER_CPU_OFFSETS] = "__per_cpu_offset",
+    [LINUX_DIRECT_MAP] = "page_offset_base",
+    [LINUX_BTF] = "__start_BTF",
+    [LINUX_BTF_END] = "__stop_BTF",
+};
+
+static const char *const field_paths[LINUX_FIELDS] = {
+    [TASK_FLAGS] = "task_struct.thread_info.flags",
+    [TASK_STACK] = "task_struct.stack",
+    [TASK_PROCESSES] = "task_struct.tasks",
+    [TASK_THREADS] = "task_struct.thread_node",
+    [TASK_ID] = "task_struct.pid",
+    [TASK_NAME] = "task_struct.comm",
+    [TASK_LEADER] = "task_struct.group_leader",
+    [TASK_START] = "task_struct.start_time",
+    [TASK_CANARY] = "task_struct.stack_canary",
+    [TASK_EXECS] = "task_struct.self_exec_id",
+    [TASK_MEMORY] = "task_struct.mm",
+    [TASK_GROUP] = "task_struct.signal",
+    [TASK_FS_BASE] = "task_struct.thread.fsbase",
+    [TASK_GS_BASE] = "task_struct.thread.gsbase",
+    [TASK_FLOATS] = "task_struct.thread.fpu.fpstate",
+    [THREAD_GROUP_FLAGS] = "signal_struct.flags",
+    [THREAD_GROUP_LIVE] = "signal_struct.live",
+    [THREAD_GROUP_THREADS] = "signal_struct.thread_head",
+    [MM_TABLES] = "mm_struct.pgd",
+    [FLOATS_AREA] = "fpstate.regs",
+};
+
+uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address)
+{
+    uint8_t bytes[8];
+    return guest_peek(memory, address, bytes, sizeof bytes) == sizeof bytes ? get_le64(bytes) : 0;
+}
+
+/* A copy of some of the guest's memory. All beyond its end reads as zeros, since a guest may have anything there. */
+struct table {
+    uint8_t *bytes;
+    size_t size;
+};
+
+static struct table copy_table(const struct guest_mmu *memory, uint64_t first, uint64_t end)
+{
+    size_t size = end - first <= TABLE_BYTES_MAX ? end - first : 0;
+    uint8_t *bytes = calloc(size + sizeof(uint32_t), 1);
+    SIM_ASSERT(bytes != NULL);
+    return (struct table){bytes, guest_peek(memory, first, bytes, size)};
+}
+
+static const uint8_t *at_offset(const struct table *table, size_t offset)
+{
+    return table->bytes + (offset < table->size ? offset : table->size);
+}
+
+/* ---- symbols ---- */
+
+static uint64_t noted(const char *notes, const char *key)
+{
+    const char *found = strstr(notes, key);
+    return found != NULL ? strtoull(found + strlen(key), NULL, 16) : 0;
+}
+
+/* A name is its length in LEB128, and then numbers of tokens; its first letter is its type. An offset that is
+ * not negative is one into each processor's own data. */
+static void read_symbols(const struct guest_mmu *memory, const char *notes,
+                         struct linux_kernel *out)
+{
+    uint64_t names = noted(notes, "(kallsyms_names)="),
+             offsets = noted(notes, "(kallsyms_offsets)=");
+    uint64_t tokens = noted(notes, "(kallsyms_token_table)=") - names;
+    uint64_t index = noted(notes, "(kallsyms_token_index)=") - names;
+    uint64_t base = linux_kernel_word(memory, noted(notes, "(kallsyms_relative_base)="));
+    uint32_t count = (uint32_t)linux_kernel_word(memory, noted(notes, "(kallsyms_num_syms)="));
+    struct table table = copy_table(memory, names, names + index + (256 * sizeof(uint16_t)));
+    for (size_t i = 0, at = 0; i < count && at < table.size; i++) {
+        char name[32] = "";
+        size_t length = *at_offset(&table, at++);
+        length = length < 0x80 ? length : (length & 0x7f) | (size_t)*at_offset(&table, at++) << 7;
+        for (; length > 0; length--) {
+            size_t token =
+                get_le16(at_offset(&table, index + (sizeof(uint16_t) * *at_offset(&table, at++))));
+            strncat(name, (const char *)at_offset(&table, tokens + token),
+                    sizeof name - 1 - strlen(name));
+        }
+        for (uint32_t k = 0; k < LINUX_SYMBOLS; k++) {
+            if (strcmp(name + 1, symbol_names[k]) == 0) {
+                int64_t offset = (int32_t)linux_kernel_word(memory, offsets + (4 * i));
+                out->symbols[k] = offset >= 0 ? (uint64_t)offset : base - 1 - (uint64_t)offset;
+            }
+        }
+    }
+    free(table.bytes);
+}
+
+/* VMCOREINFO has a page of its own. */
+static void find_symbols(const struct guest_mmu *memory, struct linux_kernel *out)
+{
+    static const char start[] = "OSRELEASE=";
+    char notes[MMU_PAGE_BYTES + 1] = "";
+    for (struct gpa page = {0};
+         page.v < guest_mmu_ram_bytes(memory) && out->symbols[LINUX_BTF] == 0;
+         page.v += MMU_PAGE_BYTES) {
+        if (guest_peek_physical(memory, page, notes, sizeof start) &&
+            strncmp(notes, start, strlen(start)) == 0 &&
+            guest_peek_physical(memory, page, notes, MMU_PAGE_BYTES)) {
+            read_symbols(memory, notes, out);
+        }
+    }
+}
+
+/* ---- types ---- */
+
+struct types {
+    struct table table;
+    size_t strings;
+    size_t *places; /* of each type, by its number */
+    uint32_t count;
+};
+#define FIELD(types, place, type, member)                                                          \
+    get_le32(at_offset(&(types)->table, (place) + offsetof(struct type, member)))
+
+static void index_types(struct types *types)
+{
+    /* By kind: the bytes that follow a type once, and for each of its parts. Older headers do not name the last two. */
+    enum { DECL_TAG = 17, ENUM64 = 19, KINDS = 32 };
+    static const uint8_t once[KINDS] = {
+        [BTF_KIND_INT] = 4, [BTF_KIND_ARRAY] = 12, [BTF_KIND_VAR] = 4, [DECL_TAG] = 4};
+    static const uint8_t each[KINDS] = {
+        [BTF_KIND_STRUCT] = 12,    [BTF_KIND_UNION] = 12,   [BTF_KIND_ENUM] = 8,
+        [BTF_KIND_FUNC_PROTO] = 8, [BTF_KIND_DATASEC] = 12, [ENUM64] = 12};
+    size_t header = FIELD(types, 0, btf_header, hdr_len),
+           at = header + FIELD(types, 0, btf_header, type_off);
+    size_t end = at + FIELD(types, 0, btf_header, type_len);
+    types->strings = header + FIELD(types, 0, btf_header, str_off);
+    types->places =
+        calloc((types->table.size / sizeof(struct btf_type)) + 2, sizeof *types->places);
+    SIM_ASSERT(types->places != NULL);
+    for (types->count = 1; at < end && at < types->table.size; types->count++) {
+        size_t info = FIELD(types, at, btf_type, info), kind = info >> 24 & (KINDS - 1);
+        types->places[types->count] = at;
+        at += sizeof(struct btf_type) + once[kind] + (each[kind] * BTF_INFO_VLEN(info));
+    }
+}
+
+/* The path without its first name, if that is this one; else NULL. */
+static const char *behind_name(const struct types *types, uint32_t name_at, const char *path)
+{
+    const char *name = (const char *)at_offset(&types->table, types->strings + name_at);
+    size_t length = strcspn(path, ".");
+    return strncmp(name, path, length) == 0 && name[length] == '\0'
+               ? path + length + (path[length] == '.')
+               : NULL;
+}
+
+/* SIM_NONE if that type has no such member. NOLINTNEXTLINE(misc-no-recursion): `depth` bounds it. */
+static uint32_t offset_in(const struct types *types, uint32_t type, const char *path,
+                          uint32_t depth)
+{
+    size_t at =
+        type < types->count && depth < NESTING_MAX ? types->places[type] : types->table.size;
+    uint32_t info = FIELD(types, at, btf_type, info);
+    uint32_t count = BTF_INFO_KIND(info) == BTF_KIND_STRUCT ? BTF_INFO_VLEN(info) : 0;
+    for (at += sizeof(struct btf_type); count > 0; count--, at += sizeof(struct btf_member)) {
+        uint32_t name_at = FIELD(types, at, btf_member, name_off);
+        const char *rest = name_at == 0 ? path : behind_name(types, name_at, path);
+        uint32_t inner =
+            rest == NULL    ? SIM_NONE
+            : *rest == '\0' ? 0
+                            : offset_in(types, FIELD(types, at, btf_member, type), rest, depth + 1);
+        if (inner != SIM_NONE) {
+            return (BTF_MEMBER_BIT_OFFSET(FIELD(types, at, btf_member, offset)) / 8) + inner;
+        }
+    }
+    return SIM_NONE;
+}
+
+static uint32_t offset_of(const struct types *types, const char *path)
+{
+    uint32_t offset = SIM_NONE;
+    for (uint32_t type = 1; type < types->count && offset == SIM_NONE; type++) {
+        const char *rest =
+            behind_name(types, FIELD(types, types->places[type], btf_type, name_off), path);
+        offset = rest != NULL ? offset_in(types, type, rest, 0) : SIM_NONE;
+    }
+    return offset;
+}
+
+const char *linux_kernel_read(const struct guest_mmu *memory, struct linux_kernel *out)
+{
+    *out = (struct linux_kernel){0};
+    find_symbols(memory, out);
+    for (uint32_t i = 0; i < LINUX_SYMBOLS; i++) {
+        if (out->symbols[i] == 0) {
+            return symbol_names[i];
+        }
+    }
+    const char *missing = NULL;
+    struct types types = {
+        .table = copy_table(memory, out->symbols[LINUX_BTF], out->symbols[LINUX_BTF_END])};
+    index_types(&types);
+    for (uint32_t i = 0; i < LINUX_FIELDS; i++) {
+        out->fields[i] = offset_of(&types, field_paths[i]);
+        missing = out->fields[i] == SIM_NONE ? field_paths[i] : missing;
+    }
+    free(types.places);
+    free(types.table.bytes);
+    return missing;
+}

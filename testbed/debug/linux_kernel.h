@@ -1,0 +1,61 @@
+/* testbed/debug/linux_kernel.h - where a running Linux has some of its symbols, and some fields of its structs.
+ *
+ * The kernel says that itself: its VMCOREINFO leads to its table of symbols, and that to its types in BTF. So any build of
+ * Linux 6.1 for x86-64 will do that has these, as Debian's have.
+ *
+ * Spec: Linux, Documentation/admin-guide/kdump/vmcoreinfo.rst and <linux/btf.h>. */
+#ifndef ORRERY_TESTBED_LINUX_KERNEL_H
+#define ORRERY_TESTBED_LINUX_KERNEL_H
+
+#include "mmu/guest_peek.h"
+
+enum linux_symbol {
+    /* The functions whose entries are events of a process (linux_process.h). */
+    LINUX_SEND_SIGNAL,
+    LINUX_EXIT,
+    LINUX_EXEC,
+    LINUX_EVENTS,
+    LINUX_INIT_TASK = LINUX_EVENTS,
+    LINUX_CURRENT_TASK,
+    LINUX_PER_CPU_OFFSETS,
+    LINUX_DIRECT_MAP,
+    LINUX_BTF,
+    LINUX_BTF_END,
+    LINUX_SYMBOLS
+};
+
+enum linux_field {
+    TASK_FLAGS,
+    TASK_STACK,
+    TASK_PROCESSES,
+    TASK_THREADS,
+    TASK_ID,
+    TASK_NAME,
+    TASK_LEADER,
+    TASK_START,
+    TASK_CANARY,
+    TASK_EXECS,
+    TASK_MEMORY,
+    TASK_GROUP,
+    TASK_FS_BASE,
+    TASK_GS_BASE,
+    TASK_FLOATS,
+    THREAD_GROUP_FLAGS,
+    THREAD_GROUP_LIVE,
+    THREAD_GROUP_THREADS,
+    MM_TABLES,
+    FLOATS_AREA,
+    LINUX_FIELDS
+};
+
+struct linux_kernel {
+    uint64_t symbols[LINUX_SYMBOLS];
+    uint32_t fields[LINUX_FIELDS]; /* offsets in bytes */
+};
+
+/* Returns NULL, or the name of what it has not found. */
+const char *linux_kernel_read(const struct guest_mmu *memory, struct linux_kernel *out);
+/* The eight bytes at that address; 0 where there are none. */
+uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address);
+
+#endif
