@@ -108,15 +108,13 @@ static uint64_t memory_of_vms(const struct history *history, const struct histor
     return bytes;
 }
 
-static enum spare_lack lack_at(const struct history *history, const struct history_cluster *cluster,
-                               sim_time at)
+static uint32_t lacks_at(const struct history *history, const struct history_cluster *cluster,
+                         sim_time at)
 {
     const struct cluster_status status = cluster_status_at(history, cluster, at);
     uint64_t all = 0, largest = 0;
-    if (!status.quorum ||
-        (status.leader != NULL && status.votes_heard <= status.votes_all / 2 + 1)) {
-        return SPARE_NO_VOTE;
-    }
+    bool lacks_vote =
+        !status.quorum || (status.leader != NULL && status.votes_heard <= status.votes_all / 2 + 1);
     for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
         const struct history_member *member = &cluster->members[__builtin_ctz(set)];
         const struct history_member_state state = cluster_member_at(history, member, at);
@@ -126,9 +124,17 @@ static enum spare_lack lack_at(const struct history *history, const struct histo
         all += bytes;
         largest = bytes > largest ? bytes : largest;
     }
-    return memory_of_vms(history, cluster, at) > all - largest ? SPARE_NO_MEMORY
-           : lacks_copy(history, cluster, at)                  ? SPARE_NO_COPY
-                                                               : SPARE_ENOUGH;
+    bool lacks_memory = status.quorum && memory_of_vms(history, cluster, at) > all - largest;
+    return (uint32_t)lacks_vote << SPARE_NO_VOTE | (uint32_t)lacks_memory << SPARE_NO_MEMORY |
+           (uint32_t)lacks_copy(history, cluster, at) << SPARE_NO_COPY;
+}
+
+/* The worst of those that are asked for. */
+static enum spare_lack lack_at(const struct history *history, const struct history_cluster *cluster,
+                               sim_time at, uint32_t asked)
+{
+    return (enum spare_lack)(
+        31 - __builtin_clz((lacks_at(history, cluster, at) & asked) | 1U << SPARE_ENOUGH));
 }
 
 static sim_time sooner(sim_time next, const void *items, uint32_t count, size_t bytes, sim_time at)
@@ -166,19 +172,35 @@ static sim_time next_change(const struct history *history, const struct history_
     return next;
 }
 
-bool spare_next_lack(const struct history *history, const struct history_cluster *cluster,
-                     struct spare_span *span)
+static bool next_lack(const struct history *history, const struct history_cluster *cluster,
+                      uint32_t asked, struct spare_span *span)
 {
     sim_time at = span->until > cluster->formed ? span->until : cluster->formed;
     while (at < history->end) {
-        *span = (struct spare_span){at, at, lack_at(history, cluster, at)};
+        *span = (struct spare_span){at, at, lack_at(history, cluster, at, asked)};
         do {
             at = span->until = next_change(history, cluster, at);
-        } while (at < history->end && lack_at(history, cluster, at) == span->lack);
+        } while (at < history->end && lack_at(history, cluster, at, asked) == span->lack);
         /* Votes and leases take a moment to follow a change. */
         if (span->lack != SPARE_ENOUGH && span->until - span->from >= SIM_S) {
             return true;
         }
     }
     return false;
+}
+
+bool spare_next_lack(const struct history *history, const struct history_cluster *cluster,
+                     struct spare_span *span)
+{
+    return next_lack(history, cluster, UINT32_MAX, span);
+}
+
+sim_time spare_time_lacking(const struct history *history, const struct history_cluster *cluster,
+                            enum spare_lack lack)
+{
+    sim_time all = 0;
+    for (struct spare_span span = {0}; next_lack(history, cluster, 1U << lack, &span);) {
+        all += span.until - span.from;
+    }
+    return all;
 }

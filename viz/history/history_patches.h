@@ -19,12 +19,12 @@ struct patch_night {
 };
 struct patch_night patch_night_of(const struct history *history);
 
-/* What one more crash would have cost. */
+/* What one more crash would have cost; the worst comes last. */
 enum spare_lack {
     SPARE_ENOUGH,
     SPARE_NO_COPY,   /* a mirror is not healthy */
     SPARE_NO_MEMORY, /* the VMs need more than the hosts in service have, without the largest */
-    SPARE_NO_VOTE,   /* and perhaps no memory */
+    SPARE_NO_VOTE,
     SPARE_LACKS
 };
 /* Words that follow "One more crash could have". */
@@ -32,10 +32,13 @@ extern const char *const spare_costs[SPARE_LACKS];
 
 struct spare_span {
     sim_time from, until;
-    enum spare_lack lack;
+    enum spare_lack lack; /* the worst */
 };
 /* The next time in which the cluster lacks something; start with zeros. False behind the last. */
 bool spare_next_lack(const struct history *history, const struct history_cluster *cluster,
                      struct spare_span *span);
+/* It includes the times in which something worse was lacking too. */
+sim_time spare_time_lacking(const struct history *history, const struct history_cluster *cluster,
+                            enum spare_lack lack);
 
 #endif

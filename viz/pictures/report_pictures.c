@@ -313,15 +313,12 @@ bool report_picture_hurt(FILE *out, struct report_pictures *pictures)
 static void print_risk(FILE *out, const struct history *history,
                        const struct history_cluster *cluster)
 {
-    sim_time lasted[SPARE_LACKS] = {0};
     char figure[REPORT_FIGURE_BYTES];
-    for (struct spare_span span = {0}; spare_next_lack(history, cluster, &span);) {
-        lasted[span.lack] += span.until - span.from;
-    }
     for (enum spare_lack lack = SPARE_ENOUGH + 1; lack < SPARE_LACKS; lack++) {
-        if (lasted[lack] > 0) {
+        sim_time lasted = spare_time_lacking(history, cluster, lack);
+        if (lasted > 0) {
             fprintf(out, "<p class=\"caption\">For %s, one more crash in ",
-                    report_time(lasted[lack], figure));
+                    report_time(lasted, figure));
             xml_print(out, cluster->name);
             fprintf(out, " could have %s.</p>\n", spare_costs[lack]);
         }

@@ -24,15 +24,6 @@ static void open_night(struct seen *seen, int nodes, int node_mib)
     seen_draw(seen, 1280, 720, 12);
 }
 
-static sim_time time_lacking(const struct history *history, enum spare_lack lack)
-{
-    sim_time all = 0;
-    for (struct spare_span span = {0}; spare_next_lack(history, &history->clusters[0], &span);) {
-        all += span.lack == lack ? span.until - span.from : 0;
-    }
-    return all;
-}
-
 Test(patch, shows_each_host_and_each_move)
 {
     struct seen seen;
@@ -61,11 +52,13 @@ Test(patch, finds_the_time_without_reserve)
         enum spare_lack lack;
         const char *words;
     } nights[] = {{5, 52, SPARE_NO_MEMORY, "no memory to spare"},
-                  {3, 256, SPARE_NO_VOTE, "no vote to spare"}};
+                  {3, 256, SPARE_NO_VOTE, "no vote to spare"},
+                  {3, 128, SPARE_NO_MEMORY, "no vote to spare"}};
     for (size_t i = 0; i < sizeof nights / sizeof *nights; i++) {
         struct seen seen;
         open_night(&seen, nights[i].nodes, nights[i].node_mib);
-        sim_time each = time_lacking(seen.history, nights[i].lack) / nights[i].nodes;
+        sim_time each = spare_time_lacking(seen.history, seen.history->clusters, nights[i].lack) /
+                        nights[i].nodes;
         cr_expect(each >= 20 * SIM_S && each < 25 * SIM_S, "%s: %lld ns", nights[i].words,
                   (long long)each);
         cr_expect(seen_says(&seen.display, nights[i].words));
