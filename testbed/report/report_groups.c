@@ -18,10 +18,15 @@
 #define NAMES_TOLD     3u
 #define TOGETHER_NS    (2 * SIM_S)
 
-/* Different names, of which the first few are kept. */
+/* Different names, of which the first few are sorted for telling. */
 struct names {
-    const char *first[16];
+    const char *first[NAMES_TOLD];
     uint32_t count;
+    const struct seen_name *seen;
+};
+struct seen_name {
+    const struct seen_name *next;
+    const char *name;
 };
 
 /* Outages that began together, for one cause, and ended in the same way. */
@@ -31,20 +36,23 @@ struct incident {
 };
 
 struct incidents {
+    struct arena arena;
     struct incident items[INCIDENTS_MAX];
     uint32_t count;
     uint32_t outages; /* all, also those that found no room */
 };
 
-static void names_add(struct names *names, const char *name)
+static void names_add(struct arena *arena, struct names *names, const char *name)
 {
-    const uint32_t kept = sizeof names->first / sizeof *names->first;
-    for (uint32_t i = 0; i < names->count && i < kept; i++) {
-        if (names->first[i] == name) {
+    for (const struct seen_name *each = names->seen; each != NULL; each = each->next) {
+        if (each->name == name) {
             return;
         }
     }
-    if (names->count < kept) {
+    struct seen_name *seen = arena_alloc(arena, sizeof *seen);
+    *seen = (struct seen_name){names->seen, name};
+    names->seen = seen;
+    if (names->count < NAMES_TOLD) {
         uint32_t at = names->count;
         for (; at > 0 && strverscmp(names->first[at - 1], name) > 0; at--) {
             names->first[at] = names->first[at - 1];
@@ -136,14 +144,14 @@ static void add_outage(const struct run_result *result, const struct outage *out
         incident->longest = outage;
     }
     all->count += at == all->count;
-    names_add(&incident->vms, scenario->vms[outage->vm].label.shown);
-    names_add(&incident->from, scenario->nodes[outage->from].label.shown);
+    names_add(&all->arena, &incident->vms, scenario->vms[outage->vm].label.shown);
+    names_add(&all->arena, &incident->from, scenario->nodes[outage->from].label.shown);
     if (outage->to != SIM_NONE) {
-        names_add(&incident->to, scenario->nodes[outage->to].label.shown);
+        names_add(&all->arena, &incident->to, scenario->nodes[outage->to].label.shown);
     }
 }
 
-/* Those that last until the end come first. */
+/* Those that last until the end come first. The caller closes the arena. */
 static void gather(const struct run_result *result, struct incidents *all)
 {
     memset(all, 0, sizeof *all);
@@ -273,7 +281,7 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
 {
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    const struct names from = {{teller_node(teller, move->from)}, 1};
+    const struct names from = {{teller_node(teller, move->from)}, 1, NULL};
     const char *verb = move->completed      ? "moved"
                        : move->request == 0 ? "proposed to move"
                                             : "tried to move";
@@ -385,6 +393,7 @@ static void tell(const struct teller *teller)
                    report_plural(all.outages, "more outage", "more outages", figure));
         teller_say(teller, &text);
     }
+    arena_close(&all.arena);
     tell_second_copies(teller);
     tell_moves(teller);
 }
@@ -486,6 +495,7 @@ static void show(struct report_page *page)
                        page->result->scenario->vms[outage->vm].label.shown, outage->waited);
         }
     }
+    arena_close(&all.arena);
     if (omits_boot(page->result)) {
         report_add(
             &text,

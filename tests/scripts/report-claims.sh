@@ -47,3 +47,17 @@ expect_exit 0 "$orrery" run --html page.html scenarios/cluster/host-cut-off.yaml
 told=$(sed -n 's/.*db was down for \([0-9.]* s\).*/\1/p' out | head -n 1)
 drawn=$(grep -oE '>[^<>]+<' page.html | tr -d '<>' | grep -A1 -x 'db downtime' | grep -E '^[0-9.]+ m?s$' | sort -u)
 [[ -n $told && $drawn == "$told" ]] || fail "the report says '$told', and the pictures '$drawn'"
+
+# Each node counts once, however many there are.
+cat >many.yaml <<'END'
+networks: {lan: 10Gbit/s}
+nodes: {a1..a10: &node {memory: 1GiB, nics: [lan]}, b1..b10: *node}
+clusters: {east: {nodes: a*}, west: {nodes: b*}}
+vms:
+  e1..e27: {cluster: east, node: a1, memory: 16MiB}
+  w1..w27: {cluster: west, node: b1, memory: 16MiB}
+timeline: [{at: 2s, fault: {machine: [a1, b1], crash: true}}]
+end: {at: 15s}
+END
+expect_exit 0 "$orrery" run many.yaml
+tr -s ' \n' ' ' <out | grep -qF 'restarted on 18 nodes' || fail "nodes are miscounted: $(head -n 2 out)"
