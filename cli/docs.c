@@ -10,6 +10,7 @@
 #include "testbed/language/versions.h"
 #include "testbed/report/report_docs.h"
 #include "testbed/report/report_validated.h"
+#include "testbed/report/windows/differences.h"
 #include "testbed/session/openrpc.h"
 
 static void print_page_names(FILE *out)
@@ -45,6 +46,7 @@ static const struct {
     {"scenario-index", schema_docs_print_index}, /* docs/scenario.md */
     {"scenario-pages", print_page_names},        /* each is a PAGE, too: docs/scenario/PAGE.md */
     {"scenario-schema", schema_json_print},      /* docs/orrery.schema.json */
+    {"differences", differences_print},          /* docs/differences.md */
     {"inventory-columns", columns_print},        /* docs/formats/inventory-columns.md */
     {"metrics", report_docs_print},              /* docs/metrics.md */
     {"operations", print_operations},            /* the table of docs/internals/operations.md */

@@ -50,6 +50,7 @@ generate_reference() {
     for name in $("$orrery" docs scenario-pages); do
         generate "docs/scenario/$name.md" "$name"
     done
+    generate docs/differences.md differences
     generate docs/metrics.md metrics
     generate docs/versions.md versions
     generate docs/formats/inventory-columns.md inventory-columns
@@ -61,7 +62,7 @@ generate_reference() {
 # The users' pages are README.md and those in docs/ itself that are not generated.
 check_length() {
     local words
-    words=$(printf '%s\n' README.md docs/*.md | grep -vxE 'docs/(metrics|scenario|versions)\.md' | xargs cat | wc -w)
+    words=$(printf '%s\n' README.md docs/*.md | grep -vxE 'docs/(differences|metrics|scenario|versions)\.md' | xargs cat | wc -w)
     if ((words <= manual_words_max)); then
         passed=$((passed + 1))
     else

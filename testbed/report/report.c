@@ -17,6 +17,7 @@
 #include "testbed/report/report_validated.h"
 #include "testbed/report/report_versions.h"
 #include "testbed/report/sections.h"
+#include "testbed/report/windows/differences.h"
 #include "words/terminal.h"
 
 #include <ctype.h>
@@ -875,6 +876,7 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     print_expectations(&page);
     report_versions_tell(result, result->verbose ? UINT32_MAX : DEFAULTS_TOLD, print_version_line,
                          &(struct version_lines){out, "version"});
+    differences_tell(result, print_version_line, &(struct version_lines){out, "windows"});
     if (result->real != NULL) {
         fputs("real    ", out);
         report_wrap(out, EXPECT_INDENT, EXPECT_INDENT, result->real);

@@ -13,6 +13,7 @@
 #include "testbed/report/report_validated.h"
 #include "testbed/report/report_versions.h"
 #include "testbed/report/sections.h"
+#include "testbed/report/windows/differences.h"
 #include "viz/paint/svg.h"
 #include "viz/paint/xml_text.h"
 #include "words/utf8.h"
@@ -604,6 +605,13 @@ static void print_version_line(void *context, const char *text)
     fputs(".</p>\n", context);
 }
 
+static void print_difference(void *context, const char *text)
+{
+    fputs("<p><b>Unlike Windows:</b> ", context);
+    html_text(context, text);
+    fputs(".</p>\n", context);
+}
+
 static void print_repeat(const struct html_page *page)
 {
     const struct run_result *result = page->result;
@@ -624,6 +632,7 @@ static void print_repeat(const struct html_page *page)
     xml_print(page->out, result->ended);
     fputs(".</p>\n", page->out);
     report_versions_tell(result, UINT32_MAX, print_version_line, page->out);
+    differences_tell(result, print_difference, page->out);
     fprintf(page->out, "<p><b>%s:</b> ", result->real != NULL ? "Real" : "Model");
     html_text(page->out, result->real != NULL ? result->real : trust.bytes);
     fputs(".</p></section>\n", page->out);

@@ -26,6 +26,7 @@
     ROW(labels) \
     ROW(script) \
     ROW(versions) \
+    ROW(differences) \
     /* end of the table */
 /* clang-format on */
 

@@ -84,7 +84,7 @@ static const struct schema_key boot_keys[] = {
      .type = SCHEMA_PATH,
      .group = WHAT,
      .group_value = SCENARIO_BOOT_KERNEL,
-     .meaning = "A Linux kernel for i386: vmlinuz, or vmlinux as ELF, which saves its "
+     .meaning = "A Linux kernel for i386 or x86-64: vmlinuz, or vmlinux as ELF, which saves its "
                 "decompression."},
     {.name = "multiboot",
      AT(scenario_boot, multiboot),

@@ -1,0 +1,234 @@
+#include "testbed/report/windows/circumstances.h"
+
+#include "testbed/judge/judge_cluster.h"
+#include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_item.h"
+#include "testbed/judge/judge_memory.h"
+#include "testbed/judge/judge_owners.h"
+#include "testbed/judge/judge_pcs.h"
+#include "testbed/judge/judge_replica.h"
+#include "testbed/judge/judge_volumes.h"
+#include "testbed/language/action.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/language/yaml/yaml_tree.h"
+
+#include <string.h>
+
+#define ROUNDS_OF_2008_R2 10U
+
+struct survey {
+    const struct scenario *scenario;
+    const struct judge *judge;
+    enum scenario_version version; /* of the part that is being looked at */
+    struct circumstances met;
+};
+
+static void note(struct survey *s, enum circumstance circumstance, bool holds)
+{
+    s->met.versions[circumstance] |= (uint32_t)holds << s->version;
+}
+
+static void look_from(struct survey *s, uint32_t index)
+{
+    const struct scenario_node *node = &s->scenario->nodes[index];
+    bool inherits = node->version == SCENARIO_VERSION_NONE && node->cluster != SIM_NONE;
+    s->version = inherits ? s->scenario->clusters[node->cluster].version : node->version;
+}
+
+/* ---- the timeline ---- */
+
+static void survey_volume_order(struct survey *s, const struct scenario_item *item)
+{
+    const struct schema_key *key = schema_key_find(action_of(item)->map, "volume");
+    uint32_t volume = 0;
+    memcpy(&volume, (const char *)action_arguments(item) + key->offset, sizeof volume);
+    const struct scenario_volume *of = s->scenario->volumes[volume];
+    s->version = s->scenario->clusters[of->cluster].version;
+    note(s, MET_BACKUP, action_is(item, backup));
+    note(s, MET_MAINTENANCE,
+         action_is(item, maintenance) && of->maintenance == SCENARIO_MAINTENANCE_STOPS);
+}
+
+static void survey_item(struct survey *s, uint32_t index)
+{
+    const struct scenario_item *item = &s->scenario->timeline[index];
+    const struct judge_item *seen = judge_item(s->judge, index);
+    if (seen->started_at == SIM_NEVER || seen->outcome == OUTCOME_REFUSED) {
+        return;
+    }
+    if (item->kind == SCENARIO_MIGRATE && judge_migration(s->judge, index)->completed) {
+        const struct judge_migration *move = judge_migration(s->judge, index);
+        look_from(s, move->from_node);
+        note(s, MET_LIVE_MIGRATION, true);
+        note(s, MET_TEN_ROUNDS, move->round_count == ROUNDS_OF_2008_R2 + 1);
+    } else if (action_is(item, backup) || action_is(item, maintenance)) {
+        survey_volume_order(s, item);
+    }
+}
+
+/* ---- clusters ---- */
+
+static uint32_t members_among(const struct survey *s, struct scenario_parts parts, uint32_t cluster)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < parts.count; i++) {
+        count += parts.items[i].kind == SCENARIO_NODE &&
+                 s->scenario->nodes[parts.items[i].index].cluster == cluster;
+    }
+    return count;
+}
+
+/* It had members on both sides, and others that reached both. */
+static bool had_partial_partition(const struct survey *s, uint32_t cluster)
+{
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        const struct scenario_fault *fault = &s->scenario->timeline[i].action.fault;
+        if (s->scenario->timeline[i].kind != SCENARIO_FAULT ||
+            judge_action_start(s->judge, i) == SIM_NEVER ||
+            yaml_tree_get(fault->source, "partition") == NULL) {
+            continue;
+        }
+        uint32_t here = members_among(s, fault->between, cluster);
+        uint32_t there = members_among(s, fault->others, cluster);
+        if (here > 0 && there > 0 && here + there < s->scenario->clusters[cluster].nodes.count) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void survey_cluster(struct survey *s, uint32_t index)
+{
+    const struct scenario_cluster *cluster = &s->scenario->clusters[index];
+    s->version = cluster->version;
+    for (const struct cluster_event *e = judge_cluster(s->judge, index)->events; e != NULL;
+         e = e->next) {
+        if (e->kind == CLUSTER_MEMBER) {
+            note(s, MET_QUARANTINE, e->said.member.state == PHASE_QUARANTINED);
+            bool is_missed = e->is_removal || e->said.member.state == PHASE_ISOLATED;
+            note(s, MET_PARTITION, is_missed && had_partial_partition(s, index));
+        }
+    }
+}
+
+static void survey_volume(struct survey *s, uint32_t index)
+{
+    const struct scenario_volume *volume = s->scenario->volumes[index];
+    s->version = s->scenario->clusters[volume->cluster].version;
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+        note(s, MET_REDIRECTION,
+             volume->lun != SIM_NONE && judge_volume(s->judge, index)->access[i].bytes > 0);
+    }
+}
+
+/* ---- VMs ---- */
+
+/* How many VMs have booted on its new node while it waited to start there. */
+static int64_t boots_ahead(const struct survey *s, const struct outage *outage)
+{
+    sim_time started = outage->ended - outage_part(outage, OUTAGE_BOOT);
+    sim_time placed = started - outage_part(outage, OUTAGE_START);
+    int64_t count = 0;
+    bool follows_one = false;
+    for (const struct outage *o = judge_outages(s->judge); o != NULL; o = o->next) {
+        sim_time boot = o->restarted && o->to == outage->to ? outage_part(o, OUTAGE_BOOT) : 0;
+        if (boot > 0 && o->ended > placed && o->ended - boot < started) {
+            count++;
+            follows_one |= o->ended <= started;
+        }
+    }
+    return follows_one ? count : 0;
+}
+
+static void survey_restart(struct survey *s, const struct outage *outage, uint32_t index)
+{
+    const struct scenario_cluster *cluster = &s->scenario->clusters[index];
+    const struct scenario_failover *own = &s->scenario->vms[outage->vm].failover;
+    sim_time isolation =
+        own->isolation_ns != QUANTITY_ABSENT ? own->isolation_ns : cluster->isolation_ns;
+    bool host_lived = outage->cause == OUTAGE_HOST_FROZEN || outage->cause == OUTAGE_LEASE;
+    int64_t at_once = cluster->placement.starts_at_once;
+    note(s, MET_SILENCE_ACROSS_SUBNETS,
+         (host_lived || outage->cause == OUTAGE_HOST_OFF) &&
+             cluster->heartbeat.lease_threshold > cluster->heartbeat.threshold);
+    note(s, MET_MIXED_ISOLATION, host_lived && isolation > cluster->node_isolation_ns);
+    note(s, MET_GROUP_TAKEN_OFFLINE,
+         outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR &&
+             outage->to != outage->from);
+    note(s, MET_START_QUEUE, at_once > 0 && boots_ahead(s, outage) >= at_once);
+    note(s, MET_START_ON_LAST_OWNER,
+         outage->to == outage->from && own->preferred.count > 0 &&
+             own->preferred.items[0] != outage->to &&
+             judge_cluster(s->judge, index)->without_quorum_ns > 0);
+}
+
+static void survey_outage(struct survey *s, const struct outage *outage)
+{
+    const struct scenario_vm *vm = &s->scenario->vms[outage->vm];
+    const struct judge_owned_vm *owned = judge_owned_vm(s->judge, outage->vm);
+    bool was_stopped = outage->cause == OUTAGE_STOPPED;
+    look_from(s, outage->from);
+    note(s, MET_FULL_HOST, outage->waited != NULL && strstr(outage->waited, " free") != NULL);
+    note(s, MET_DEAD_SERVICE, outage->service_died);
+    note(s, MET_STORAGE_LOST, was_stopped && outage->reason == REASON_STORAGE_LOST);
+    note(s, MET_REPLICATING_HOST_SHUT_DOWN,
+         vm->replica.site_count > 0 && (owned->stops + owned->saves > 0 ||
+                                        (was_stopped && outage->reason == REASON_HOST_SHUT_DOWN)));
+    if (vm->cluster == SIM_NONE) {
+        note(s, MET_LONE_GUEST_CRASHED,
+             outage->cause == OUTAGE_GUEST && outage->ended == SIM_NEVER &&
+                 judge_pc(s->judge, outage->vm)->state_count > 0);
+        note(s, MET_SAVED_STATE_UNUSED,
+             outage->restarted && outage->to == outage->from && owned->saves > owned->restores);
+    } else if (outage->restarted && s->scenario->nodes[outage->to].cluster == vm->cluster) {
+        survey_restart(s, outage, vm->cluster);
+    }
+}
+
+static void survey_vm(struct survey *s, uint32_t vm)
+{
+    const struct judge_held_vm *held =
+        s->scenario->volume_count > 0 ? judge_held_vm(s->judge, vm) : NULL;
+    const struct judge_replica *replica = judge_replica(s->judge, vm);
+    const struct judge_memory *memory =
+        judge_memory(s->judge, (struct scenario_part){SCENARIO_VM, vm});
+    look_from(s, s->scenario->vms[vm].node);
+    note(s, MET_FULL_DISK, judge_owned_vm(s->judge, vm)->full_pauses > 0);
+    note(s, MET_FULL_VOLUME, held != NULL && held->pauses > 0 && held->reason == CSV_VOLUME_FULL);
+    note(s, MET_SMART_PAGING, judge_spell_ns(s->judge, &memory->paged) > 0);
+    note(s, MET_FULL_HOST,
+         memory->last_refused_by != SIM_NONE || (memory->lacked_most > 0 && !memory->at_maximum));
+    for (const struct judge_failover *f = replica != NULL ? replica->failover : NULL; f != NULL;
+         f = f->earlier) {
+        note(s, MET_PLANNED_FAILOVER, f->how == REPLICA_HOW_PLANNED);
+    }
+}
+
+struct circumstances circumstances_of(const struct run_result *result)
+{
+    struct survey s = {.scenario = result->scenario, .judge = result->judge};
+    for (uint32_t i = 0; i < s.scenario->item_count; i++) {
+        survey_item(&s, i);
+    }
+    for (uint32_t i = 0; i < s.scenario->cluster_count; i++) {
+        survey_cluster(&s, i);
+    }
+    for (uint32_t i = 0; i < s.scenario->volume_count; i++) {
+        survey_volume(&s, i);
+    }
+    for (uint32_t i = 0; i < s.scenario->vm_count; i++) {
+        survey_vm(&s, i);
+    }
+    for (const struct outage *o = judge_outages(s.judge); o != NULL; o = o->next) {
+        if (o->from != SIM_NONE) {
+            survey_outage(&s, o);
+        }
+    }
+    for (const struct own_move *m = judge_own_moves(s.judge); m != NULL; m = m->next) {
+        look_from(&s, m->from);
+        note(&s, MET_BALANCING, m->completed && m->reason == REASON_BALANCE);
+    }
+    return s.met;
+}

@@ -1,0 +1,41 @@
+/* testbed/report/windows/circumstances.h - what can happen in a run that makes a difference from Windows matter. */
+#ifndef ORRERY_TESTBED_CIRCUMSTANCES_H
+#define ORRERY_TESTBED_CIRCUMSTANCES_H
+
+#include "testbed/report/report.h"
+
+/* The table of differences.c says each in words. */
+enum circumstance {
+    MET_SILENCE_ACROSS_SUBNETS,
+    MET_MIXED_ISOLATION,
+    MET_QUARANTINE,
+    MET_DEAD_SERVICE,
+    MET_PARTITION,
+    MET_GROUP_TAKEN_OFFLINE,
+    MET_LONE_GUEST_CRASHED,
+    MET_SAVED_STATE_UNUSED,
+    MET_START_QUEUE,
+    MET_START_ON_LAST_OWNER,
+    MET_BALANCING,
+    MET_TEN_ROUNDS,
+    MET_LIVE_MIGRATION,
+    MET_REDIRECTION,
+    MET_STORAGE_LOST,
+    MET_FULL_DISK,
+    MET_FULL_VOLUME,
+    MET_MAINTENANCE,
+    MET_BACKUP,
+    MET_PLANNED_FAILOVER,
+    MET_REPLICATING_HOST_SHUT_DOWN,
+    MET_SMART_PAGING,
+    MET_FULL_HOST,
+    CIRCUMSTANCES
+};
+
+/* For each, a bit for every enum scenario_version of a node or cluster that met it. */
+struct circumstances {
+    uint32_t versions[CIRCUMSTANCES];
+};
+struct circumstances circumstances_of(const struct run_result *result);
+
+#endif

@@ -1,0 +1,13 @@
+/* testbed/report/windows/differences.h - the known differences from Windows that can change a result. */
+#ifndef ORRERY_TESTBED_DIFFERENCES_H
+#define ORRERY_TESTBED_DIFFERENCES_H
+
+#include "testbed/report/report.h"
+
+/* Calls `line` with a sentence for each that a node or cluster with a `version` has met in this run. */
+void differences_tell(const struct run_result *result,
+                      void (*line)(void *context, const char *text), void *context);
+/* All of them, as docs/differences.md. */
+void differences_print(FILE *out);
+
+#endif

@@ -1,0 +1,58 @@
+#!/usr/bin/env bash
+# A run with a version names the differences from Windows that it met, and no others. Each row of their table has a case.
+. "${0%/*}/../lib/tools/script-test.sh"
+
+meets() { # NAMES SCENARIO OPTION...
+    local met
+    "$orrery" run "scenarios/$2.yaml" "${@:3}" --json "$scratch/run.json" >"$scratch/out" 2>&1
+    (($? <= 1)) || fail "$2 has no verdict: $(head -n 1 "$scratch/out")"
+    met=$(grep -B2 '"error": "' "$scratch/run.json" | sed -n 's/.*"name": "\(.*\)",/\1/p' | paste -sd' ')
+    [[ $met == "$1" ]] || fail "${*:2} meets '$met', not '$1'"
+    echo "$met" >>"$scratch/met"
+}
+in_office() { # NAMES VERSION ACTION OPTION...
+    meets "$1" versions/worlds/office --set "clusters.office.version=$2" --set "timeline=[{at: 5s, $3}]" --set 'end={at: 40s}' "${@:4}"
+}
+
+move='live-migrate: {vm: db, to: node1}'
+in_office fixed-times 2022 "$move" --html "$scratch/run.html"
+expect_said 'windows the fixed times of a move were fitted to 2012'
+grep -q 'Unlike Windows:</b> the fixed times' "$scratch/run.html" || fail "the page names no difference"
+in_office '' 2012 "$move"
+in_office '' none "$move"
+in_office ten-rounds 2012 "$move" --set 'vms.db.memory=64MiB' --set 'vms.db.guest={dirty: {rate: 400MB/s, interval: 100ms, working-set: 48MiB}}'
+in_office '' 2012 'fault: {between: node2, and: [node1, node3], partition: true}'
+in_office no-relay 2012 'fault: {between: node2, and: node1, partition: true}'
+in_office offline-shuts-down 2022 'fail-over: {vm: db, to: node1}' --set 'vms.db.failover={offline-action: shut-down}'
+in_office last-owner 2022 'fault: {machine: node*, crash: true, for: 2s}' --set 'vms.db.failover={preferred-owners: [node3]}'
+
+meets one-threshold versions/heartbeats-across-subnets --cell version=2012-r2 --set 'vms={db: {cluster: office, node: node2, memory: 16MiB}}' \
+    --set 'timeline=[{at: 2s, fault: {machine: node2, crash: true}}]'
+meets '' versions/isolation-of-a-vm
+meets shortest-isolation versions/isolation-of-a-vm --set 'timeline=[{at: 5s, fault: {machine: node2, freeze: true}}]'
+meets cluster-service versions/service-crashes --cell version=2012-r2
+meets quarantined-member versions/service-crashes --cell version=2019
+meets '' versions/saved-with-host --cell what=nothing
+meets saved-state-lost versions/saved-with-host --cell 'what=a power cut'
+meets starts-at-once versions/boot-storm --cell version=2008-r2
+meets balancing versions/balance --cell version=2016,joins=1min
+meets redirection versions/backup --cell version=2008-r2
+meets backup versions/backup-saves --cell version=2016
+meets volume-retry versions/storage-outage --cell version=2012-r2,away=2min
+meets '' versions/full-disk --cell version=2016
+meets full-disk versions/full-disk --set vary.1.version=2012 --cell version=2012
+meets full-volume versions/full-volume --cell version=2016
+meets maintenance versions/maintenance --cell version=2022
+meets planned-failover versions/saved-then-failed-over
+meets 'planned-failover replica-suspended' versions/saved-then-failed-over --set nodes.branch.version=2012-r2
+meets host-reserve versions/reserve --cell version=2022,memory=8000MiB
+meets 'smart-paging host-reserve' memory/smart-paging --set nodes.node1.version=2022
+
+# Its firmware is nothing but HLT, with interrupts off.
+head -c 65536 /dev/zero | tr '\0' '\364' >"$scratch/halts"
+in_office crash-stays-off 2022 'pause-node: node3' \
+    --set "vms.pc={node: node1, memory: 16MiB, guest: {machine: pc, boot: {rom: $scratch/halts}}}"
+
+for name in $("$orrery" docs differences | sed -n 's/^| [^A-Z]\([a-z-]*\). |.*/\1/p'); do
+    grep -qE "(^| )$name( |$)" "$scratch/met" || fail "no case meets $name"
+done
