@@ -341,6 +341,7 @@ RIGS_luns      := scenario_run
 RIGS_members   := scenario_run
 RIGS_orders    := scenario_run
 RIGS_plans     := scenario_run
+RIGS_pool      := scenario_run
 RIGS_checkup   := scenario_run
 RIGS_calls     := scenario_run
 RIGS_promises  := scenario_run

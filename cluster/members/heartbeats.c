@@ -1,6 +1,8 @@
 /* cluster/members/heartbeats.c - who hears whom on which network: the view and the routes. */
 #include "cluster/members/members_private.h"
 
+#include "cluster/base/paths.h"
+
 #include <string.h>
 
 #define NO_NETWORK MEMBERS_NETWORKS_MAX
@@ -52,15 +54,41 @@ static uint32_t list_routes(const struct members *m, uint32_t member,
     return count;
 }
 
-uint32_t members_routes(const struct members *members, uint32_t member,
-                        uint32_t ip4[MEMBERS_NETWORKS_MAX])
+void members_paths(const struct members *members, uint32_t member, struct paths *paths)
 {
-    uint32_t networks[MEMBERS_NETWORKS_MAX];
-    uint32_t count = list_routes(members, member, networks);
-    for (uint32_t i = 0; i < count; i++) {
-        ip4[i] = members->settings->nodes[member].ip4[networks[i]];
+    const struct members_settings *settings = members->settings;
+    const struct peer *peer = &members->peers[member];
+    _Static_assert(2 * MEMBERS_NETWORKS_MAX <= PATHS_MAX, "each network may be wide");
+    paths->count = 0;
+    for (uint32_t i = 0; i < settings->network_count; i++) {
+        for (uint32_t left = settings->networks[i].is_wide ? 2 : 1; left > 0; left--) {
+            struct path *path = &paths->each[paths->count++];
+            path->ip4 =
+                set_has(peer->up & members->networks_used, i) ? settings->nodes[member].ip4[i] : 0;
+            path->rank = settings->networks[i].storage_rank;
+            path->is_silent = set_has(peer->late, i);
+        }
     }
-    return count;
+}
+
+/* A heartbeat arrives on `network`. Only one that follows its predecessor in time says anything of the
+ * others, so the silence of a whole node changes no path. */
+static void find_late_networks(struct members *m, struct peer *peer, uint32_t network, rt_time now)
+{
+    const rt_time since = now - m->interval_ns - (m->interval_ns / 2);
+    uint32_t late = peer->late & ~set_of(network);
+    if (peer->heard_at[network] >= since && set_has(peer->up, network)) {
+        uint32_t good = 0;
+        for (uint32_t i = 0; i < m->settings->network_count; i++) {
+            good |= peer->heard_at[i] >= since ? set_of(i) : 0;
+        }
+        late = peer->up & ~((good & peer->hears) != 0 ? good & peer->hears : good);
+    }
+    if (late != peer->late) {
+        peer->late = late;
+        m->has_changed = true;
+        members_wake(m);
+    }
 }
 
 /* The best route carries the cluster's own traffic, so it comes last among those of its rank. */
@@ -138,9 +166,10 @@ void heartbeats_take(struct members *m, const struct members_datagram *datagram,
     m->time_offset_ns = time_max(m->time_offset_ns, datagram->heartbeat.cluster_time - now);
     leases_measure_lag(m, datagram, now);
     peer->boot = datagram->boot;
+    peer->hears = datagram->heartbeat.hears;
+    find_late_networks(m, peer, network, now);
     peer->up |= set_of(network);
     peer->heard_at[network] = now;
-    peer->hears = datagram->heartbeat.hears;
     peer->load = datagram->heartbeat.load;
     if (datagram->heartbeat.grant.boot != 0) {
         leases_take_offer(m, &datagram->heartbeat.grant);

@@ -25,6 +25,7 @@
 
 struct members;
 struct members_settings; /* cluster/members/members_settings.h */
+struct paths;            /* cluster/base/paths.h */
 struct storage_service;
 
 /* `storage` has the cluster's LUNs, or is NULL. Does not block. NULL if the node has no memory for it. */
@@ -73,10 +74,10 @@ static inline uint64_t members_fenced_up_to(const struct members *members, uint3
 }
 /* A condition for db_commit: state and incarnation of the member are still what members_info says now. */
 struct db_change members_unchanged(const struct members *members, uint32_t member);
-/* The member's addresses on the cluster networks on which it is heard, the lowest metric first. Returns how many there are. */
-uint32_t members_routes(const struct members *members, uint32_t member,
-                        uint32_t ip4[MEMBERS_NETWORKS_MAX]);
-/* The same for a migration: only the networks that it may take, in the order in which it tries them. */
+/* Brings the paths to a member up to date: one for each cluster network on which it is heard. One is silent
+ * if a heartbeat was missed there, in either direction, and came on another. */
+void members_paths(const struct members *members, uint32_t member, struct paths *paths);
+/* Its addresses on those that a migration may take, in the order in which it tries them. Returns how many there are. */
 uint32_t members_migration_routes(const struct members *members, uint32_t member,
                                   uint32_t ip4[MEMBERS_NETWORKS_MAX]);
 

@@ -24,6 +24,9 @@ struct members_network {
     enum network_role role;
     uint32_t metric; /* the working network with the lowest one carries the cluster's traffic */
     uint32_t migration_rank; /* the lowest is tried first; 0: migrations never take it */
+    uint32_t
+        storage_rank; /* as `metric`, but the same for networks that share the requests to volumes */
+    bool is_wide;     /* one connection cannot fill it, so it counts as two paths */
 };
 
 struct members_node {

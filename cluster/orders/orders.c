@@ -30,6 +30,9 @@ const char *job_shut_down(struct job *job)
     vms_stop_host(with->vms);
     bool is_done = !job->order.leaves_cluster ||
                    (with->groups != NULL && groups_shut_down(with->groups, job->order.how));
+    if (job->order.leaves_cluster && job->order.how == SHUTDOWN_CLUSTER && with->pool != NULL) {
+        pool_stop(with->pool);
+    }
     return is_done ? NULL : REASON(NO_QUORUM, "it could not leave the cluster in order");
 }
 
@@ -74,6 +77,11 @@ const struct order_kind order_kinds[ORDER_KINDS] = {
                         .commit = job_commit_settings,
                         .settle_ns = ORDERS_SETTLE_NS},
     [ORDER_MODE] = {.carry_out = job_set_mode, .subject = OF_MODE, .plan = job_plan_mode},
+    [ORDER_POOL] = {.carry_out = job_move_and_conclude,
+                    .subject = OF_DRIVES,
+                    .refuse = job_refuse_pool,
+                    .commit = job_commit_pool,
+                    .settle_ns = ORDERS_SETTLE_NS},
 };
 
 bool job_drains(const struct job *job)
@@ -81,10 +89,10 @@ bool job_drains(const struct job *job)
     return order_kinds[job->order.kind].pauses || job->order.patch.phase == PATCH_DRAINING;
 }
 
-const char *orders_keep_host(const struct orders *orders, uint16_t host, bool *is_mending)
+const char *orders_keep_host(const struct orders *orders, bool *is_mending)
 {
     const struct orders_services *with = &orders->with;
-    return with->keeps_host != NULL ? with->keeps_host(with->context, host, is_mending) : NULL;
+    return with->pool != NULL ? pool_needs_all_members(with->pool, is_mending) : NULL;
 }
 
 /* ---- for all parts ---- */

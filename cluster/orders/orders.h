@@ -73,13 +73,11 @@ struct orders_services {
     struct members *members;             /* these two are NULL outside a cluster */
     struct groups *groups;
     struct csv_service *volumes; /* or NULL */
+    struct pool_service *pool;   /* or NULL */
     /* Fills in the policy and the networks that the administrator has chosen for a request. Returns
      * NULL, or why there can be no such migration. */
     const char *(*describe)(void *context, uint64_t request, uint16_t target,
                             struct migration_order *out);
-    /* Optional: NULL, or a constant sentence why the cluster must not lose this host now. Then a drain
-     * is refused, and a patch waits: without a limit while `is_mending`. It does not block. */
-    const char *(*keeps_host)(void *context, uint16_t host, bool *is_mending);
     void *context;
 };
 

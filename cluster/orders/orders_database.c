@@ -106,6 +106,11 @@ static struct last_order last_order_like(const struct orders *orders,
                     order->mode.for_ns > 0 ? "timed" : "mode", order->mode.volume,
                     order->mode.mode);
         break;
+    case OF_DRIVES:
+        format_text(last.key, sizeof last.key, LAST_PREFIX "%s/%u",
+                    order->pool.verb == POOL_ADD_DRIVES ? "added" : "drives",
+                    drive_set_first(&order->pool.drives));
+        break;
     case OF_VOLUME:
         format_text(last.key, sizeof last.key, LAST_PREFIX "volume/%u", order->file.volume);
         break;
@@ -354,9 +359,7 @@ static const char *refusal(const struct job *job, const struct last_order *last)
         return REASON(NO_QUORUM, "the cluster did not confirm the order in time");
     }
     bool is_mending = false;
-    return job->order.kind == ORDER_DRAIN
-               ? orders_keep_host(job->orders, job->order.host, &is_mending)
-               : NULL;
+    return job->order.kind == ORDER_DRAIN ? orders_keep_host(job->orders, &is_mending) : NULL;
 }
 
 bool job_take_in_cluster(struct job *job)

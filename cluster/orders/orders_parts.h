@@ -10,6 +10,7 @@
  *   orders_owners.c    failovers and moves
  *   orders_members.c   evictions and joins
  *   orders_settings.c  the settings of VMs
+ *   orders_pool.c      the drives of a pool
  *   orders_modes.c     the modes of a shared volume
  *   orders_files.c     orders for the files of a shared volume */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
@@ -69,7 +70,16 @@ struct orders {
 };
 
 /* Of what a cluster keeps the last order (O1). */
-enum order_subject { OF_HOST, OF_PATCHES, OF_BELONGING, OF_VM, OF_VOLUME, OF_SETTINGS, OF_MODE };
+enum order_subject {
+    OF_HOST,
+    OF_PATCHES,
+    OF_BELONGING,
+    OF_VM,
+    OF_VOLUME,
+    OF_SETTINGS,
+    OF_MODE,
+    OF_DRIVES
+};
 
 struct order_kind {
     RT_BLOCKS void (*carry_out)(struct job *job); /* this node's part, once the order is taken */
@@ -107,8 +117,9 @@ bool job_is_late(const struct job *job);
 bool job_drains(const struct job *job);
 /* Stops the node's VMs, and leaves the cluster if the order says so. Returns why it failed. */
 RT_BLOCKS const char *job_shut_down(struct job *job);
-/* As orders_services.keeps_host. */
-const char *orders_keep_host(const struct orders *orders, uint16_t host, bool *is_mending);
+/* NULL, or a constant sentence why the cluster must not lose a host now. Then a drain is refused, and
+ * a patch waits: without a limit while `is_mending`. */
+const char *orders_keep_host(const struct orders *orders, bool *is_mending);
 /* Records a kind that has at most one field between the order and the cause. */
 void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
                    const char *text);
@@ -188,6 +199,8 @@ RT_BLOCKS void job_change_file(struct job *job);
 const char *job_refuse_settings(const struct job *job);
 RT_BLOCKS bool job_commit_settings(struct job *job, const struct db_change with[2]);
 RT_BLOCKS void job_change_settings(struct job *job);
+const char *job_refuse_pool(const struct job *job);
+RT_BLOCKS bool job_commit_pool(struct job *job, const struct db_change with[2]);
 void job_plan_mode(struct job *job);
 RT_BLOCKS void job_set_mode(struct job *job);
 

@@ -112,8 +112,7 @@ static const char *obstacle(const struct job *job, bool *is_mending)
     if (!members_can_spare(orders->with.members, member_of(job))) {
         return REASON(NO_REDUNDANCY, "the cluster would lose its quorum without it");
     }
-    return job->order.patch.is_heedless ? NULL
-                                        : orders_keep_host(orders, job->order.host, is_mending);
+    return job->order.patch.is_heedless ? NULL : orders_keep_host(orders, is_mending);
 }
 
 RT_BLOCKS static bool may_go_on(struct job *job)

@@ -140,6 +140,9 @@ void stored_order_encode(const struct stored_order *order, struct encoder *out)
         groups_encode_change(&order->settings, out);
     } else if (order->kind == ORDER_MODE) {
         encode_mode(&order->mode, out);
+    } else if (order->kind == ORDER_POOL) {
+        encode_u8(out, (uint8_t)order->pool.verb);
+        drive_set_encode(out, &order->pool.drives);
     }
     encode_u32(out, order->move_count);
     for (uint32_t i = 0; i < order->move_count; i++) {
@@ -186,6 +189,9 @@ bool stored_order_decode(struct decoder *in, struct stored_order *out)
         out->settings = groups_decode_change(in, MEMBERS_MAX);
     } else if (out->kind == ORDER_MODE) {
         decode_mode(in, &out->mode);
+    } else if (out->kind == ORDER_POOL) {
+        out->pool.verb = (enum pool_verb)decode_below(in, POOL_VERBS);
+        out->pool.drives = drive_set_decode(in);
     }
     out->move_count = decode_u32(in);
     return format == FORMAT && !in->failed &&

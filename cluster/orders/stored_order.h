@@ -7,6 +7,7 @@
 #include "cluster/base/codec.h"
 #include "cluster/base/commit_point.h"
 #include "cluster/groups/groups_settings.h"
+#include "cluster/pool/pool.h"
 #include "cluster/volumes/csv.h"
 
 #define HOST_NONE        UINT16_MAX
@@ -29,6 +30,7 @@ enum stored_order_kind {
     ORDER_FILE,     /* of a shared volume */
     ORDER_SETTINGS, /* of a VM */
     ORDER_MODE,     /* of a shared volume */
+    ORDER_POOL,     /* for drives of the cluster's pool */
     ORDER_KINDS
 };
 
@@ -128,6 +130,7 @@ struct stored_order {
     struct file_order file;
     struct vm_settings_change settings;
     struct mode_order mode;
+    struct pool_change pool;
 
     /* ---- of a shutdown ---- */
     bool leaves_cluster;

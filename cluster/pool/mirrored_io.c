@@ -4,6 +4,8 @@
 #include "cluster/base/requests.h"
 #include "san/iscsi/iscsi_pdu.h"
 
+#define REMOTE_COST 3U
+
 /* ---- claims ---- */
 
 /* By an earlier claim, or by any if this one is not listed. */
@@ -113,7 +115,13 @@ bool mirrored_miss(struct mirrored *mirror, uint64_t sector, uint32_t copies)
     return mirrored_wait(mirror, &mirror->changed, RT_FOREVER); /* or the epoch ends */
 }
 
-/* This node's own copy, or else another for each region. `copies` if none is ready. `missing` gets a bit
+/* The way to another node counts as much as a few requests in the queue. */
+static uint32_t cost_of_read(const struct drive_link *link)
+{
+    return link->call_count + (link->session->local != NULL ? 0 : REMOTE_COST);
+}
+
+/* The cheapest, and among equals another for each region. `copies` if none is ready. `missing` gets a bit
  * for each that would do if it were. */
 static uint32_t choose_copy(const struct mirrored *mirror, uint64_t sector, uint32_t shunned,
                             uint32_t *missing)
@@ -130,8 +138,8 @@ static uint32_t choose_copy(const struct mirrored *mirror, uint64_t sector, uint
         }
         if (mirror->links[drive].state != LINK_READY) {
             *missing |= 1U << copy;
-        } else if (chosen == count ||
-                   mirror->layout->drives[drive].member == mirror->service->self) {
+        } else if (chosen == count || cost_of_read(&mirror->links[drive]) <
+                                          cost_of_read(&mirror->links[copies[chosen].drive])) {
             chosen = copy;
         }
     }
@@ -161,6 +169,10 @@ enum rt_error mirrored_get(struct mirrored *mirror, struct rt_disk_request *requ
         request->sector = pool_drive_sector(mirror->layout, copy, sector);
         enum rt_error err = link_run(link, request);
         request->sector = sector;
+        if (request->op == RT_DISK_BLOCK_STATUS &&
+            mirrored_copies(mirror, sector)[*source].drive != copy.drive) {
+            continue; /* it has no claim, and the copy has moved */
+        }
         if (err == RT_OK) {
             return RT_OK;
         }
@@ -236,6 +248,9 @@ RT_BLOCKS static enum rt_error run_piece(struct mirrored *mirror, struct rt_disk
     if (request_changes_blocks(piece)) {
         struct claim claim = {.first = piece->sector, .end = end};
         bool is_written = mirrored_claim(mirror, &claim) && write_claimed(mirror, piece);
+        if (is_written) {
+            moves_write(mirror, piece);
+        }
         mirrored_release(mirror, &claim);
         return is_written ? RT_OK : RT_RESET;
     }

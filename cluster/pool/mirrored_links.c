@@ -14,8 +14,18 @@
 #define FAILED_RETRY_NS (5 * POOL_SECOND_NS)
 #define PREPARERS_MAX   4U /* of a session */
 
+static void leave_lane(struct drive_call *call)
+{
+    if (call->lane != PATH_NONE) {
+        paths_give_back(&call->link->session->lanes.paths, call->lane);
+    }
+    call->lane = PATH_NONE;
+}
+
 static void end_call(struct drive_call *call, enum rt_error error)
 {
+    leave_lane(call);
+    call->link->call_count--;
     call->is_over = true;
     call->error = error;
     rt_signal(call->link->mirror->rt, &call->ended);
@@ -30,14 +40,30 @@ void link_break(struct drive_link *link)
         link->state = LINK_DOWN;
         link->attach_tag = 0;
         link->has_marks = false;
+        link->is_rerouted = false;
+        link->mirror->batch.is_spoiled |=
+            drive_set_has(&link->mirror->batch.targets, link->drive) &&
+            !RT_PLANTED(pool_move_outlives_drive);
         link->due = rt_now(link->mirror->rt) + (link->has_failed ? FAILED_RETRY_NS : POOL_RETRY_NS);
         mirrored_changed(link->mirror);
     }
 }
 
+/* Only by its label is a drive known to be the same afterwards. */
+void link_reroute(struct drive_link *link)
+{
+    if (link->state == LINK_DOWN || !link->has_label) {
+        link_break(link);
+    } else {
+        link->is_rerouted = true;
+        link->attach_tag = 0;
+        link->due = 0;
+    }
+}
+
 void link_show(struct drive_link *link)
 {
-    bool may_be_dropped = link->state == LINK_DOWN || link->is_missed;
+    bool may_be_dropped = link->state == LINK_DOWN || link->is_missed || link->rests;
     mirrored_show(link->mirror,
                   (struct pool_sight){.what = may_be_dropped ? POOL_MISSES : POOL_REACHES,
                                       .drive = link->drive});
@@ -61,31 +87,20 @@ static uint32_t next_tag(struct drive_link *link)
     return pool_tag(link->drive, link->last_count);
 }
 
-RT_BLOCKS static void send_message(struct drive_link *link, const struct csv_message *message,
-                                   rt_time deadline)
+static bool is_unsent(const struct drive_call *call)
 {
-    link->users++;
-    if (csv_send(link->mirror->rt, &link->session->channel, message, deadline) != RT_OK) {
-        session_break(link->session);
-    }
-    if (--link->users == 0 && link->state != LINK_READY) {
-        mirrored_changed(link->mirror);
-    }
+    return !call->is_over && call->serial != call->link->serial && !call->link->is_rerouted;
 }
 
-void link_post(struct drive_link *link, struct drive_call *call, struct rt_disk_request *request)
+RT_BLOCKS static void send_call(struct drive_call *call)
 {
-    struct rt *rt = link->mirror->rt;
-    *call = (struct drive_call){.link = link,
-                                .request = request,
-                                .tag = next_tag(link),
-                                .deadline = rt_now(rt) + POOL_DRIVE_NS};
-    if (link->state == LINK_DOWN) {
-        end_call(call, RT_RESET);
-        return;
-    }
-    struct csv_message message = {.op = CSV_IO,
+    const struct rt_disk_request *request = call->request;
+    RT_SOMETIMES(call->serial != 0, "a request to a drive is sent again on another network");
+    leave_lane(call);
+    call->serial = call->link->serial;
+    struct csv_message message = {.op = CSV_DRIVE_IO,
                                   .tag = call->tag,
+                                  .serial = call->serial,
                                   .io = request->op,
                                   .sector = request->sector,
                                   .sectors = request->sectors};
@@ -93,16 +108,39 @@ void link_post(struct drive_link *link, struct drive_call *call, struct rt_disk_
         message.data = request->slices;
         message.data_bytes = request->sectors * POOL_SECTOR_BYTES;
     }
-    call->next = link->calls;
+    session_send(call->link->session, &message, &call->lane, call->deadline);
+}
+
+void link_post(struct drive_link *link, struct drive_call *call, struct rt_disk_request *request)
+{
+    *call = (struct drive_call){.next = link->calls,
+                                .link = link,
+                                .request = request,
+                                .tag = next_tag(link),
+                                .lane = PATH_NONE,
+                                .deadline = rt_now(link->mirror->rt) + POOL_DRIVE_NS};
+    link->call_count++;
+    if (link->state == LINK_DOWN) {
+        end_call(call, RT_RESET);
+        return;
+    }
     link->calls = call;
-    send_message(link, &message, call->deadline);
+    if (is_unsent(call)) {
+        send_call(call);
+    }
 }
 
 enum rt_error link_await(struct drive_call *call)
 {
     while (!call->is_over) {
-        if (rt_wait(call->link->mirror->rt, &call->ended, call->deadline) != RT_OK &&
-            !call->is_over) {
+        if (is_unsent(call)) {
+            /* Its caller may have been waiting for another drive meanwhile. */
+            call->deadline = call->was_repeated ? call->deadline
+                                                : rt_now(call->link->mirror->rt) + POOL_DRIVE_NS;
+            call->was_repeated = true;
+            send_call(call);
+        } else if (rt_wait(call->link->mirror->rt, &call->ended, call->deadline) != RT_OK &&
+                   !call->is_over) {
             RT_REACHED("a drive of a pool does not answer");
             call->link->has_failed = true;
             link_break(call->link);
@@ -189,9 +227,26 @@ static bool deliver(struct drive_link *link, struct csv_message *reply)
     return true;
 }
 
+/* P9 */
+static void end_reroute(struct drive_link *link, const struct csv_message *reply)
+{
+    link->has_failed = reply->error != RT_OK;
+    if (link->has_failed || (reply->flags & CSV_FLAG_ALLOCATED) == 0) {
+        link_break(link);
+        return;
+    }
+    link->attach_tag = 0;
+    link->is_rerouted = false;
+    for (struct drive_call *call = link->calls; call != NULL; call = call->next) {
+        rt_signal(link->mirror->rt, &call->ended);
+    }
+}
+
 void link_take_reply(struct drive_link *link, struct csv_message *reply)
 {
-    if (link->attach_tag != 0 && reply->tag == link->attach_tag) {
+    if (link->attach_tag != 0 && reply->tag == link->attach_tag && link->is_rerouted) {
+        end_reroute(link, reply);
+    } else if (link->attach_tag != 0 && reply->tag == link->attach_tag) {
         link->has_label = (reply->flags & CSV_FLAG_ALLOCATED) != 0;
         link->has_failed = reply->error != RT_OK;
         if (link->has_failed) {
@@ -242,6 +297,9 @@ RT_BLOCKS static bool give_label(struct drive_link *link)
 static bool may_be_prepared(const struct drive_link *link)
 {
     const struct mirrored *mirror = link->mirror;
+    if (link->rests) {
+        return false;
+    }
     if (mirrored_is_current(mirror, link->drive)) {
         return link->has_label;
     }
@@ -306,7 +364,7 @@ RT_BLOCKS static void attach(struct drive_link *link)
                                         .volume = mirror->number,
                                         .epoch = mirror->epoch,
                                         .serial = ++link->serial};
-    send_message(link, &request, link->due);
+    session_send(link->session, &request, NULL, link->due);
 }
 
 rt_time link_tend(struct drive_link *link)
@@ -316,7 +374,8 @@ rt_time link_tend(struct drive_link *link)
         link->session->preparers < PREPARERS_MAX) {
         start_preparing(link);
     }
-    if (link->state != LINK_DOWN || link->users > 0) {
+    if (!link->is_rerouted && (link->state != LINK_DOWN || link->users > 0 ||
+                               !pool_has_drive(mirror->service, link->drive))) {
         return RT_FOREVER;
     }
     if (rt_now(mirror->rt) >= link->due && link->attach_tag != 0) {

@@ -298,3 +298,36 @@ void marks_give(struct drive_link *link)
         }
     }
 }
+
+/* ---- a copy that moves ---- */
+
+static struct claim regions_of_slab(const struct mirrored *mirror, uint64_t slab)
+{
+    const uint64_t per_slab = mirror->layout->slab_sectors / mirror->layout->region_sectors;
+    return (struct claim){
+        .first = slab * per_slab,
+        .end = pool_min((slab + 1) * per_slab, pool_region_count(mirror->layout, mirror->shape))};
+}
+
+bool marks_give_slab(struct mirrored *mirror, struct pool_move move)
+{
+    const struct claim regions = regions_of_slab(mirror, move.slab);
+    for (uint64_t number = regions.first / POOL_MARKS_PER_SECTOR;
+         number * POOL_MARKS_PER_SECTOR < regions.end; number++) {
+        if (!RT_PLANTED(pool_move_forgets_marks) && lock(mirror, number)) {
+            (void)!store(mirror, number, &move.to, 1); /* a failure spoils the batch */
+            unlock(mirror, number);
+        }
+    }
+    return !mirror->is_over;
+}
+
+void marks_forgive(struct mirrored *mirror, struct pool_move move)
+{
+    const struct claim regions = regions_of_slab(mirror, move.slab);
+    for (uint64_t region = regions.first; region < regions.end; region++) {
+        if (marks_owed(mirror, region) != 0) {
+            marks_set_owed(mirror, region, marks_owed(mirror, region) & ~(1U << move.copy));
+        }
+    }
+}

@@ -8,13 +8,14 @@
 #include "cluster/base/codec.h"
 #include "san/scsi/scsi_device.h"
 
+#define EMPTY_COPY   (1U << POOL_COPIES_MAX) /* in a set of copies: one that is being filled */
 #define PASS_GAP_NS  POOL_SECOND_NS
 #define STUCK_GAP_NS (10 * POOL_SECOND_NS) /* after a pass that could not read all */
 
 static bool is_filling(const struct drive_link *link)
 {
     const struct mirrored *mirror = link->mirror;
-    return drive_set_has(&mirror->blank, link->drive) &&
+    return drive_set_has(&mirror->blank, link->drive) && mirror->shape->held[link->drive] > 0 &&
            !mirrored_is_current(mirror, link->drive) &&
            link->fill_slab < pool_slab_count(mirror->layout, mirror->shape);
 }
@@ -55,18 +56,25 @@ RT_BLOCKS static enum rt_error fetch(struct mirrored *mirror, struct rt_disk_req
     return err;
 }
 
+RT_BLOCKS static bool give_to(struct mirrored *mirror, const struct rt_disk_request *request,
+                              struct pool_copy copy)
+{
+    struct rt_disk_request change = *request;
+    change.sector = pool_drive_sector(mirror->layout, copy, request->sector);
+    return mirror->links[copy.drive].state == LINK_READY &&
+           (RT_PLANTED(pool_repair_skips) ||
+            link_run(&mirror->links[copy.drive], &change) == RT_OK);
+}
+
 /* Returns a bit for each of the copies that has got it. */
 RT_BLOCKS static uint32_t give(struct mirrored *mirror, const struct rt_disk_request *request,
-                               uint32_t copies)
+                               uint32_t copies, struct pool_copy empty)
 {
-    uint32_t reached = 0;
+    uint32_t reached =
+        (copies & EMPTY_COPY) != 0 && give_to(mirror, request, empty) ? EMPTY_COPY : 0;
     for (uint32_t i = 0; i < mirror->shape->copies; i++) {
-        const struct pool_copy copy = mirrored_copies(mirror, request->sector)[i];
-        struct rt_disk_request change = *request;
-        change.sector = pool_drive_sector(mirror->layout, copy, request->sector);
-        if ((copies >> i & 1) != 0 && mirror->links[copy.drive].state == LINK_READY &&
-            (RT_PLANTED(pool_repair_skips) ||
-             link_run(&mirror->links[copy.drive], &change) == RT_OK)) {
+        if ((copies >> i & 1) != 0 &&
+            give_to(mirror, request, mirrored_copies(mirror, request->sector)[i])) {
             reached |= 1U << i;
         }
     }
@@ -75,9 +83,10 @@ RT_BLOCKS static uint32_t give(struct mirrored *mirror, const struct rt_disk_req
 
 /* Sectors on their way from a good copy to the others. Sets of copies have a bit for each. */
 struct transfer {
-    uint32_t shunned; /* are not read */
-    uint32_t targets; /* at the end, those that have all of it */
-    uint64_t bytes;   /* of data that has reached a copy */
+    uint32_t shunned;       /* are not read */
+    uint32_t targets;       /* at the end, those that have all of it */
+    uint64_t bytes;         /* of data that has reached a copy */
+    struct pool_copy empty; /* where EMPTY_COPY lies */
 };
 
 /* The sectors are claimed. Where no copy can give all at once, each may still have a part. MEDIUM, RESET. */
@@ -89,7 +98,8 @@ RT_BLOCKS static enum rt_error transfer(struct mirrored *mirror, struct transfer
         uint32_t source = 0;
         const enum rt_error err = fetch(mirror, &request, transfer->shunned, &source);
         if (err == RT_OK) {
-            const uint32_t reached = give(mirror, &request, transfer->targets & ~(1U << source));
+            const uint32_t reached =
+                give(mirror, &request, transfer->targets & ~(1U << source), transfer->empty);
             transfer->targets &= reached | 1U << source;
             transfer->bytes += reached != 0 && request.op == RT_DISK_WRITE
                                    ? request.sectors * POOL_SECTOR_BYTES
@@ -199,12 +209,12 @@ RT_BLOCKS static void pace(struct mirrored *mirror, uint64_t bytes)
 
 /* Copies one hole, or at most a region of data, from `*at` on. Where the current copies differ, the
  * blank one owes the region, too, and gets it later. */
-RT_BLOCKS static bool fill_some(struct drive_link *link, uint32_t copy, uint64_t *at, uint64_t end)
+RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, uint64_t *at,
+                                uint64_t end)
 {
-    struct mirrored *mirror = link->mirror;
     struct rt_disk_request request = {
         .op = RT_DISK_BLOCK_STATUS, .sector = *at, .sectors = end - *at};
-    struct transfer done = {.targets = 1U << copy};
+    struct transfer done = {.targets = EMPTY_COPY, .empty = to};
     uint32_t source = 0;
     if (mirrored_get(mirror, &request, 0, &source) != RT_OK) {
         return false;
@@ -219,7 +229,7 @@ RT_BLOCKS static bool fill_some(struct drive_link *link, uint32_t copy, uint64_t
         goes_on = mirrored_get(mirror, &request, 0, &source) == RT_OK;
         request.sectors = request.allocated ? 0 : request.allocated_sectors;
         request.op = RT_DISK_UNMAP;
-        goes_on = goes_on && (request.sectors == 0 || give(mirror, &request, done.targets) != 0);
+        goes_on = goes_on && (request.sectors == 0 || give_to(mirror, &request, to));
     } else if (goes_on) {
         const enum rt_error err = transfer(mirror, &done, *at, *at + request.sectors);
         mirror->repair.has_failed |= err == RT_MEDIUM;
@@ -228,6 +238,17 @@ RT_BLOCKS static bool fill_some(struct drive_link *link, uint32_t copy, uint64_t
     mirrored_release(mirror, &claim);
     *at += request.sectors;
     pace(mirror, done.bytes);
+    return goes_on;
+}
+
+bool repair_fill_slab(struct mirrored *mirror, uint64_t slab, struct pool_copy to)
+{
+    uint64_t at = slab * mirror->layout->slab_sectors;
+    const uint64_t end = pool_slab_end(mirror->layout, mirror->shape, at);
+    bool goes_on = true;
+    while (at < end && goes_on) {
+        goes_on = fill_some(mirror, to, &at, end);
+    }
     return goes_on;
 }
 
@@ -271,19 +292,16 @@ RT_BLOCKS static bool fill_next_slab(struct drive_link *link)
     struct mirrored *mirror = link->mirror;
     struct claim fill = {.next = link->fills, .first = link->fill_slab, .end = link->fill_slab + 1};
     struct claim **place = &link->fills;
-    uint64_t at = fill.first * mirror->layout->slab_sectors;
-    const uint64_t end = pool_slab_end(mirror->layout, mirror->shape, at);
-    const uint32_t copy = pool_copy_on(mirror->shape, mirrored_copies(mirror, at), link->drive);
-    bool goes_on = true;
+    const struct pool_copy *copies =
+        mirrored_copies(mirror, fill.first * mirror->layout->slab_sectors);
+    const uint32_t copy = pool_copy_on(mirror->shape, copies, link->drive);
     link->fill_slab = fill.end;
     if (copy == mirror->shape->copies) {
         return true;
     }
     link->fills = &fill;
-    while (at < end && goes_on) {
-        RT_REACHED("a blank drive of a pool is filled");
-        goes_on = fill_some(link, copy, &at, end);
-    }
+    RT_REACHED("a blank drive of a pool is filled");
+    const bool goes_on = repair_fill_slab(mirror, fill.first, copies[copy]);
     while (*place != &fill) {
         place = &(*place)->next;
     }
@@ -366,7 +384,8 @@ static uint64_t bytes_left(const struct mirrored *mirror)
         if (is_filling(link)) {
             uint64_t slabs = pool_slab_count(layout, mirror->shape) - link->fill_slab;
             sectors +=
-                ((slabs * mirror->shape->copies / layout->drive_count) + 1) * layout->slab_sectors;
+                ((slabs * mirror->shape->held[i] / pool_slab_count(layout, mirror->shape)) + 1) *
+                layout->slab_sectors;
         }
     }
     return sectors * POOL_SECTOR_BYTES;
@@ -376,7 +395,9 @@ rt_time repair_tend(struct mirrored *mirror)
 {
     struct repair *repair = &mirror->repair;
     const rt_time now = rt_now(mirror->rt);
-    const uint64_t left = bytes_left(mirror);
+    const uint64_t lacking = bytes_left(mirror),
+                   left = lacking +
+                          (moves_left(mirror) * mirror->layout->slab_sectors * POOL_SECTOR_BYTES);
     if ((left > 0) != repair->is_recorded ||
         (left > 0 && now - repair->recorded_at >= POOL_SECOND_NS)) {
         const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch,
@@ -386,8 +407,8 @@ rt_time repair_tend(struct mirrored *mirror)
         repair->is_recorded = left > 0;
         repair->recorded_at = now;
     }
-    repair->failed_passes = left > 0 ? repair->failed_passes : 0;
-    if (left > 0 && repair->workers == 0 && now >= repair->not_before) {
+    repair->failed_passes = lacking > 0 ? repair->failed_passes : 0;
+    if (lacking > 0 && repair->workers == 0 && now >= repair->not_before) {
         repair->region = 0;
         repair->has_failed = false;
         while (repair->workers < mirror->service->settings->repair_depth &&

@@ -3,20 +3,23 @@
  * One task connects and tends the links to the node's drives, and another reads the replies. */
 #include "cluster/pool/pool_parts.h"
 
-/* Whether the node is heard at the address that the session uses. */
-static bool has_route(const struct node_session *session)
+static void close_session(struct node_session *session)
 {
-    uint32_t routes[MEMBERS_NETWORKS_MAX];
-    uint32_t count = members_routes(session->mirror->service->members, session->member, routes);
-    while (count > 0 && routes[count - 1] != session->ip4) {
-        count--;
+    session->is_up = false;
+    csv_lanes_close(&session->lanes);
+    if (session->local != NULL) {
+        pool_close_local(session->local);
+        session->local = NULL;
     }
-    return count > 0;
 }
 
 void session_break(struct node_session *session)
 {
-    csv_channel_close(session->mirror->rt, &session->channel);
+    if (session->is_up) {
+        mirrored_changed(session->mirror);
+    }
+    close_session(session);
+    session->is_rerouted = false;
     for (uint32_t i = 0; i < session->link_count; i++) {
         link_break(&session->links[i]);
     }
@@ -35,116 +38,156 @@ void session_doubt(struct node_session *session)
     session_break(session);
 }
 
-void session_review(struct node_session *session)
+/* A failure that only follows from a reroute is none. */
+static void fail(struct node_session *session)
 {
-    const struct pool_service *service = session->mirror->service;
-    struct member_info about;
-    if (session->channel.stream == NULL || session->member == service->self) {
-        return;
-    }
-    members_info(service->members, session->member, &about);
-    if (about.state != MEMBER_IN || about.incarnation != session->incarnation ||
-        !has_route(session)) {
+    if (!session->is_rerouted) {
         session_break(session);
     }
 }
 
-/* A node reaches its own drives at one of its own addresses. 0: there is no way. */
-static uint32_t find_address(const struct node_session *session)
+void session_review(struct node_session *session)
 {
-    const struct pool_service *service = session->mirror->service;
-    uint32_t routes[MEMBERS_NETWORKS_MAX];
-    struct rt_nic_info nic;
-    if (session->member == service->self) {
-        return rt_nic_info(service->rt, 0, &nic) == RT_OK ? nic.ip4 : 0;
+    struct member_info about;
+    if (!session->lanes.is_open && !session->is_rerouted) {
+        return;
     }
-    return pool_hears(service, session->member) &&
-                   members_routes(service->members, session->member, routes) > 0
-               ? routes[0]
-               : 0;
+    members_info(session->mirror->service->members, session->member, &about);
+    if (about.state != MEMBER_IN || about.incarnation != session->incarnation ||
+        !csv_lanes_reach(&session->lanes, session->member)) {
+        session_break(session);
+    } else if (!csv_lanes_review(&session->lanes)) {
+        RT_REACHED("a session of a pool changes its networks");
+        close_session(session);
+        session->is_rerouted = true;
+        for (uint32_t i = 0; i < session->link_count; i++) {
+            link_reroute(&session->links[i]);
+        }
+    }
 }
 
-RT_BLOCKS static bool open_session(struct node_session *session)
+/* ---- messages ---- */
+
+void session_send(struct node_session *session, const struct csv_message *message, uint32_t *lane,
+                  rt_time deadline)
 {
-    struct rt *rt = session->mirror->rt;
-    struct member_info about;
-    members_info(session->mirror->service->members, session->member, &about);
-    session->incarnation = about.incarnation;
-    session->ip4 = find_address(session);
-    struct rt_stream *stream = NULL;
-    if (rt_connect(rt, (struct rt_address){session->ip4, POOL_PORT}, rt_now(rt) + POOL_STEP_NS,
-                   &stream) != RT_OK) {
-        return false;
+    struct csv_lanes *lanes = &session->lanes;
+    RT_ASSERT(lanes->rt, session->is_up);
+    if (session->local != NULL) {
+        if (!pool_send_local(session->local, message)) {
+            session_break(session);
+        }
+        return;
     }
-    rt_delay_keep_alive(rt, stream, POOL_IDLE_NS);
-    session->channel.stream = stream;
-    session_review(session);
-    return !session->mirror->is_over;
+    struct csv_channel *channel = csv_first_lane(lanes);
+    if (lane != NULL) {
+        *lane = csv_lanes_take(lanes);
+        channel = &lanes->each[*lane].channel;
+    }
+    session->senders++;
+    if (csv_send(lanes->rt, channel, message, deadline) != RT_OK) {
+        fail(session);
+    }
+    if (--session->senders == 0 && !session->is_up) {
+        mirrored_changed(session->mirror);
+    }
+}
+
+void session_take_reply(void *context, struct csv_message *reply)
+{
+    struct node_session *session = context;
+    const uint32_t index = pool_tag_drive(reply->tag) - session->links[0].drive;
+    if (session->is_up && reply->op == CSV_REPLY && index < session->link_count) {
+        link_take_reply(&session->links[index], reply);
+    } else {
+        fail(session);
+    }
+    csv_message_release(session->mirror->rt, reply);
+}
+
+static void name_session(void *context, struct csv_message *join)
+{
+    const struct node_session *session = context;
+    join->tag = pool_tag(session->links[0].drive, 0);
+    join->volume = session->mirror->number;
+    join->epoch = session->mirror->epoch;
 }
 
 RT_BLOCKS static void read_replies(struct rt *rt, void *context)
 {
     struct node_session *session = context;
     struct csv_message reply;
-    bool goes_on = true;
-    /* Until the session is broken, which closes the channel. */
-    while (goes_on && csv_receive(rt, &session->channel, &reply, RT_FOREVER) == RT_OK) {
-        const uint32_t index = pool_tag_drive(reply.tag) - session->links[0].drive;
-        goes_on = reply.op == CSV_REPLY && index < session->link_count;
-        if (goes_on) {
-            link_take_reply(&session->links[index], &reply);
-        }
-        csv_message_release(rt, &reply);
+    /* Until the lanes are closed. */
+    while (csv_receive(rt, csv_first_lane(&session->lanes), &reply, RT_FOREVER) == RT_OK) {
+        session_take_reply(session, &reply);
     }
-    session_break(session);
+    fail(session);
     session->is_read = false;
     mirrored_task_ends(session->mirror);
+}
+
+/* ---- its life ---- */
+
+static bool can_open(const struct node_session *session)
+{
+    const struct pool_service *service = session->mirror->service;
+    return session->mirror->is_entered && !session->is_read && session->senders == 0 &&
+           (session->member == service->self ||
+            (pool_hears(service, session->member) &&
+             csv_lanes_reach(&session->lanes, session->member)));
+}
+
+RT_BLOCKS static bool open_session(struct node_session *session)
+{
+    struct pool_service *service = session->mirror->service;
+    struct member_info about;
+    if (session->member == service->self) {
+        session->local = pool_open_local(service, session);
+        return session->local != NULL;
+    }
+    members_info(service->members, session->member, &about);
+    session->incarnation = about.incarnation;
+    session->is_rerouted = false;
+    session->is_read = csv_lanes_open(&session->lanes, session->member) &&
+                       mirrored_spawn(session->mirror, "pool reader", read_replies, session, NULL);
+    return session->is_read;
 }
 
 RT_BLOCKS static void tend_links(struct node_session *session)
 {
     struct mirrored *mirror = session->mirror;
-    while (session->channel.stream != NULL) {
+    while (session->is_up) {
         const uint64_t seen = mirror->changes;
         rt_time next_look = RT_FOREVER;
-        for (uint32_t i = 0; i < session->link_count && session->channel.stream != NULL; i++) {
+        for (uint32_t i = 0; i < session->link_count && session->is_up; i++) {
             const rt_time due = link_tend(&session->links[i]);
             next_look = due < next_look ? due : next_look;
         }
-        if (seen == mirror->changes && session->channel.stream != NULL) {
+        if (seen == mirror->changes && session->is_up) {
             (void)mirrored_wait(mirror, &mirror->changed, next_look);
         }
     }
 }
 
-/* Whether a task may still use the channel. */
-static bool is_used(const struct node_session *session)
-{
-    bool has_user = session->is_read;
-    for (uint32_t i = 0; i < session->link_count; i++) {
-        has_user |= session->links[i].users > 0;
-    }
-    return has_user;
-}
-
 void session_task(struct rt *rt, void *context)
 {
+    static const struct csv_lanes_kind kind = {POOL_PORT, POOL_IDLE_NS, name_session,
+                                               session_take_reply};
     struct node_session *session = context;
     struct mirrored *mirror = session->mirror;
+    session->lanes = (struct csv_lanes){
+        .rt = rt, .members = mirror->service->members, .kind = &kind, .context = session};
     while (!mirror->is_over) {
-        if (!mirror->is_entered || is_used(session) || find_address(session) == 0) {
+        if (!can_open(session)) {
             /* Until its node is heard. */
             (void)mirrored_wait(mirror, &mirror->changed, RT_FOREVER);
             continue;
         }
-        session->is_read = open_session(session) &&
-                           mirrored_spawn(mirror, "pool reader", read_replies, session, NULL);
-        if (session->is_read) {
-            tend_links(session);
-        }
-        session_break(session);
-        (void)mirrored_sleep(mirror, rt_now(rt) + POOL_RETRY_NS);
+        session->is_up = open_session(session);
+        tend_links(session);
+        fail(session);
+        csv_lanes_finish(&session->lanes);
+        (void)mirrored_sleep(mirror, session->is_rerouted ? 0 : rt_now(rt) + POOL_RETRY_NS);
     }
-    session->task = NULL;
     mirrored_task_ends(mirror);
 }

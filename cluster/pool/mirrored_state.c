@@ -9,31 +9,9 @@
 
 #include "cluster/volumes/csv_medium.h"
 
-#include <string.h>
-
-#define GATHER_NS    (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
-#define PATIENCE_NS  (30 * POOL_SECOND_NS) /* for the database */
-#define STUCK_PASSES 3U /* after which a repair that cannot read is no longer taken to end */
-#define SWEEP_NS     (10 * POOL_SECOND_NS)
-
-static struct pool_volume *volume_of(const struct mirrored *mirror)
-{
-    return &mirror->service->volumes[mirror->number];
-}
-
-static bool are_equal(const struct drive_set *a, const struct drive_set *b)
-{
-    return memcmp(a, b, sizeof *a) == 0;
-}
-
-static bool includes(const struct drive_set *whole, const struct drive_set *part)
-{
-    uint64_t outside = 0;
-    for (size_t i = 0; i < sizeof whole->words / sizeof *whole->words; i++) {
-        outside |= part->words[i] & ~whole->words[i];
-    }
-    return outside == 0;
-}
+#define GATHER_NS   (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
+#define PATIENCE_NS (30 * POOL_SECOND_NS) /* for the database */
+#define SWEEP_NS    (10 * POOL_SECOND_NS)
 
 /* ---- tasks ---- */
 
@@ -86,9 +64,6 @@ void mirrored_stop(struct mirrored *mirror)
     mirror->is_over = true;
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         session_break(&mirror->sessions[i]);
-        if (mirror->sessions[i].task != NULL) {
-            rt_cancel(mirror->rt, mirror->sessions[i].task);
-        }
     }
     if (mirror->keeper != NULL) {
         rt_cancel(mirror->rt, mirror->keeper);
@@ -98,136 +73,25 @@ void mirrored_stop(struct mirrored *mirror)
     mirrored_changed(mirror);
 }
 
-/* ---- what the drives are like ---- */
-
-struct census {
-    struct drive_set usable; /* current, and ready */
-    struct drive_set kept;   /* those, and the current ones that nobody has missed */
-    struct drive_set blank;
-    uint32_t present;
-    bool awaits; /* a current drive that may yet come */
-    enum pool_health health;
-};
-
-static enum pool_drive_state state_of(const struct drive_link *link)
-{
-    if (link->state == LINK_DOWN) {
-        return link->has_failed ? POOL_DRIVE_FAILED : POOL_DRIVE_MISSING;
-    }
-    return mirrored_is_current(link->mirror, link->drive) && link->has_label ? POOL_DRIVE_CURRENT
-                                                                             : POOL_DRIVE_STALE;
-}
-
-static bool may_yet_come(const struct drive_link *link)
-{
-    struct member_info about;
-    members_info(link->mirror->service->members, link->mirror->layout->drives[link->drive].member,
-                 &about);
-    bool is_expected =
-        about.state == MEMBER_ABSENT || (about.state == MEMBER_IN && about.in_view) ||
-        link->mirror->layout->drives[link->drive].member == link->mirror->service->self;
-    return link->state == LINK_DOWN ? is_expected && !link->has_failed
-                                    : link->state == LINK_ADMITTED && link->has_label;
-}
-
-static struct census take_census(const struct mirrored *mirror)
-{
-    struct census census = {.blank = mirror->blank, .health = POOL_HEALTHY};
-    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
-        const struct drive_link *link = &mirror->links[i];
-        bool is_current = mirrored_is_current(mirror, i),
-             is_usable = is_current && link->state == LINK_READY;
-        const bool is_blank = link->state == LINK_ADMITTED && !link->has_label;
-        drive_set_put(&census.usable, i, is_usable);
-        drive_set_put(&census.kept, i, is_current && !is_blank && !link->is_missed);
-        if (is_usable || is_blank) {
-            drive_set_put(&census.blank, i, !is_usable);
-        }
-        census.present += link->state != LINK_DOWN;
-        census.awaits |= is_current && may_yet_come(link);
-        if (!is_usable && drive_set_has(&mirror->shape->drives, i) &&
-            census.health != POOL_DEGRADED) {
-            census.health = link->state == LINK_DOWN || mirror->repair.failed_passes >= STUCK_PASSES
-                                ? POOL_DEGRADED
-                                : POOL_REPAIRING;
-        }
-    }
-    if (2 * census.present < mirror->layout->drive_count && !RT_PLANTED(pool_ignores_quorum)) {
-        census.health = POOL_NO_QUORUM;
-    } else if (!includes(&census.usable, &mirror->enough) && !RT_PLANTED(pool_drops_last_copy) &&
-               !pool_covers(mirror->layout, mirror->shape, &census.usable)) {
-        census.health = POOL_NO_COPY;
-    }
-    return census;
-}
-
-/* A repaired drive counts only when the database names it, for the next coordinator knows no more. And a
- * proposal to drop one may still be committed. */
-enum pool_answer pool_can_spare(const struct pool_service *service, uint32_t number, uint32_t drive,
-                                const struct drive_set *suspect)
-{
-    RT_ASSERT(service->rt,
-              number < service->layout->mirror_count && drive < service->layout->drive_count);
-    const struct mirrored *mirror = service->volumes[number].mirror;
-    const struct mirror_entry *entry = &service->volumes[number].entry;
-    if (mirror == NULL || mirror->is_over || mirror->epoch != entry->epoch ||
-        mirror->recorded == POOL_HEALTHS) {
-        return POOL_CANNOT_TELL;
-    }
-    if (!mirrored_is_current(mirror, drive) && !drive_set_has(&entry->current, drive)) {
-        return POOL_SPARES_DRIVE;
-    }
-    struct drive_set others = take_census(mirror).usable;
-    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
-        if (i == drive || mirror->links[i].is_missed || !drive_set_has(&entry->current, i) ||
-            drive_set_has(suspect, i)) {
-            drive_set_put(&others, i, false);
-        }
-    }
-    if (!pool_covers(mirror->layout, mirror->shape, &others) &&
-        !RT_PLANTED(pool_spares_last_copy)) {
-        return POOL_NEEDS_DRIVE;
-    }
-    return mirror->has_open_drop ? POOL_CANNOT_TELL : POOL_SPARES_DRIVE;
-}
-
-static void record_state(struct mirrored *mirror, const struct census *census)
-{
-    bool differs = census->health != mirror->recorded;
-    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
-        struct drive_link *link = &mirror->links[i];
-        if (state_of(link) != link->recorded) {
-            const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch, i,
-                                      state_of(link)};
-            rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_DRIVE], values,
-                      mirror->layout->drives[i].name);
-            link->recorded = state_of(link);
-            link_show(link);
-            differs = true;
-        }
-    }
-    if (differs) {
-        const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch, census->health,
-                                  census->present};
-        rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_HEALTH], values, mirror->shape->name);
-        mirror->recorded = census->health;
-    }
-}
-
 /* ---- the keeper ---- */
 
 /* P4. Until the drives have been seen, a coordinator that did not leave in order is taken for a missing one. */
 RT_BLOCKS static enum rt_error enter(struct mirrored *mirror)
 {
-    struct mirror_entry next = volume_of(mirror)->entry;
+    struct mirror_entry next = mirrored_volume(mirror)->entry;
     mirror->was_clean = next.is_clean || RT_PLANTED(pool_trusts_unclean);
     mirror->current = next.current;
     mirror->enough = next.current;
     mirror->blank = next.blank;
+    mirror->retired = next.retired;
+    mirror->ended_plan = next.is_settled ? next.plan : next.plan - 1;
+    if (next.plan == mirror->service->plan.number) {
+        pool_apply_moves(mirrored_volume(mirror), next.moved);
+    }
     next.health = !next.is_clean && next.health == POOL_HEALTHY ? POOL_DEGRADED : next.health;
     next.epoch = mirror->epoch;
     next.is_clean = false;
-    enum rt_error err = pool_commit(volume_of(mirror), &next);
+    enum rt_error err = pool_commit(mirrored_volume(mirror), &next);
     mirror->is_entered = err == RT_OK;
     mirrored_changed(mirror);
     return err;
@@ -259,17 +123,18 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
                                       .what = POOL_DROPS, .drive = i, .version = next->version});
         }
     }
-    enum rt_error err = pool_commit(volume_of(mirror), next);
+    enum rt_error err = pool_commit(mirrored_volume(mirror), next);
     links_void_proofs(mirror);
     for (uint32_t i = 0; i < mirror->layout->drive_count && err == RT_OK; i++) {
         struct drive_link *link = &mirror->links[i];
         if (mirrored_is_current(mirror, i) && !drive_set_has(&next->current, i) &&
-            link->has_label) {
+            link->has_label && !(link->rests && link->state == LINK_ADMITTED && link->users == 0)) {
             link_break(link); /* it may have come meanwhile, and been taken for current */
         }
     }
     if (err == RT_OK) {
-        RT_SOMETIMES(!are_equal(&mirror->current, &next->current), "a drive of a pool is dropped");
+        RT_SOMETIMES(!drive_sets_equal(&mirror->current, &next->current),
+                     "a drive of a pool is dropped");
         mirror->current = next->current;
         mirror->blank = next->blank;
         mirror->has_open_drop = false;
@@ -312,12 +177,61 @@ static void go_online(struct mirrored *mirror)
     csv_medium_changed(mirror->service->csv, mirror->shape->volume);
 }
 
+static struct mirror_entry wanted_entry(const struct mirrored *mirror, const struct census *census)
+{
+    const struct pool_service *service = mirror->service;
+    const bool can_serve = census->health < POOL_NO_COPY;
+    return (struct mirror_entry){.version = mirrored_volume(mirror)->entry.version,
+                                 .epoch = mirror->epoch,
+                                 .health = census->health,
+                                 .current = can_serve ? census->kept : mirror->current,
+                                 .blank = can_serve ? census->blank : mirror->blank,
+                                 .holders = mirror->shape->drives,
+                                 .retired = mirror->retired,
+                                 .attached = drive_set_without(census->usable, &service->resting),
+                                 .plan = service->plan.number,
+                                 .moved = mirrored_volume(mirror)->moved,
+                                 .is_settled = mirror->ended_plan == service->plan.number &&
+                                               !mirror->has_mover};
+}
+
+static bool is_committed(const struct mirrored *mirror, const struct mirror_entry *next)
+{
+    const struct mirror_entry *entry = &mirrored_volume(mirror)->entry;
+    return next->health == entry->health && next->plan == entry->plan &&
+           next->is_settled == entry->is_settled &&
+           drive_sets_equal(&next->current, &entry->current) &&
+           drive_sets_equal(&next->blank, &entry->blank) &&
+           drive_sets_equal(&next->holders, &entry->holders) &&
+           drive_sets_equal(&next->retired, &entry->retired) &&
+           drive_sets_equal(&next->attached, &entry->attached) &&
+           drive_sets_equal(&next->current, &mirror->current) &&
+           drive_sets_equal(&next->blank, &mirror->blank) && !mirror->has_open_drop;
+}
+
+/* The entry says what is so. */
+RT_BLOCKS static enum rt_error tend_work(struct mirrored *mirror, rt_time *next_look)
+{
+    const rt_time due = mirror->is_online ? repair_tend(mirror) : RT_FOREVER;
+    *next_look = due < *next_look ? due : *next_look;
+    if (mirror->batch.step == BATCH_IS_FULL) {
+        return moves_commit(mirror);
+    }
+    return mirror->number == 0 ? pool_tend_plans(mirror->service) : RT_OK;
+}
+
 /* One step towards an entry that says what is so. `next_look` is when to come again at the latest. */
 RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_look)
 {
-    const struct mirror_entry *entry = &volume_of(mirror)->entry;
+    if (mirror->batch.step == BATCH_IS_PROPOSED) {
+        return moves_commit(mirror);
+    }
+    *next_look = census_tend_drives(mirror);
+    if (!moves_tend(mirror)) {
+        return RT_NO_MEMORY;
+    }
     promote_repaired(mirror);
-    const struct census census = take_census(mirror);
+    const struct census census = census_take(mirror);
     const bool can_serve = census.health < POOL_NO_COPY;
     mirror->enough = can_serve ? census.usable : mirror->enough;
     if (!mirror->is_online && rt_now(mirror->rt) < mirror->began + GATHER_NS &&
@@ -326,7 +240,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
         return RT_OK;
     }
     if (census.health != POOL_HEALTHY) {
-        record_state(mirror, &census); /* bad news does not wait for the database */
+        census_record(mirror, &census); /* bad news does not wait for the database */
     }
     if (mirror->is_online && !can_serve) {
         RT_REACHED("a mirror goes offline");
@@ -337,23 +251,15 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     if (err != RT_OK) {
         return err == RT_WRONG_STATE ? RT_OK : err; /* each answer is a change */
     }
-    struct mirror_entry next = {entry->version,
-                                mirror->epoch,
-                                census.health,
-                                false,
-                                can_serve ? census.kept : mirror->current,
-                                can_serve ? census.blank : mirror->blank};
-    if (next.health != entry->health || !are_equal(&next.current, &entry->current) ||
-        !are_equal(&next.blank, &entry->blank) || !are_equal(&next.current, &mirror->current) ||
-        !are_equal(&next.blank, &mirror->blank) || mirror->has_open_drop) {
+    const struct mirror_entry next = wanted_entry(mirror, &census);
+    if (!is_committed(mirror, &next)) {
         return commit(mirror, &next);
     }
-    record_state(mirror, &census);
+    census_record(mirror, &census);
     if (can_serve && !mirror->is_online) {
         go_online(mirror);
     }
-    *next_look = can_serve ? repair_tend(mirror) : RT_FOREVER;
-    return RT_OK;
+    return tend_work(mirror, next_look);
 }
 
 RT_BLOCKS static void keeper_task(struct rt *rt, void *context)
@@ -362,9 +268,11 @@ RT_BLOCKS static void keeper_task(struct rt *rt, void *context)
     for (rt_time heard_at = rt_now(rt); !mirror->is_over;) {
         uint64_t seen = mirror->changes;
         rt_time next_look = RT_FOREVER;
-        if (volume_of(mirror)->entry.epoch > mirror->epoch || rt_now(rt) - heard_at > PATIENCE_NS) {
+        if (mirrored_volume(mirror)->entry.epoch > mirror->epoch ||
+            rt_now(rt) - heard_at > PATIENCE_NS) {
             mirrored_fail(mirror);
-        } else if ((mirror->is_entered ? keep_up(mirror, &next_look) : enter(mirror)) != RT_OK) {
+        } else if (!pool_follow_plans(mirror->service) ||
+                   (mirror->is_entered ? keep_up(mirror, &next_look) : enter(mirror)) != RT_OK) {
             (void)wait_for_memory(rt);
         } else {
             if (seen == mirror->changes) {
@@ -434,7 +342,7 @@ struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
     for (uint32_t i = 0; i < MEMBERS_MAX && has_started; i++) {
         struct node_session *session = &mirror->sessions[i];
         has_started = session->link_count == 0 ||
-                      mirrored_spawn(mirror, "pool link", session_task, session, &session->task);
+                      mirrored_spawn(mirror, "pool link", session_task, session, NULL);
     }
     volume->mirror = mirror;
     if (!has_started) {
@@ -456,7 +364,7 @@ static bool are_current_copies_equal(const struct mirrored *mirror)
 void mirrored_end(struct mirrored *mirror)
 {
     struct rt *rt = mirror->rt;
-    struct pool_volume *volume = volume_of(mirror);
+    struct pool_volume *volume = mirrored_volume(mirror);
     if (mirror->is_online) {
         marks_sweep(mirror, true);
     }

@@ -1,13 +1,71 @@
 /* cluster/pool/pool_layout.c - deals slabs out to drives, and writes and reads labels. */
 #include "cluster/pool/pool_layout.h"
 
-#include "cluster/base/codec.h"
-
 #include <string.h>
 
-#define NODES_MAX     16U
-#define LABEL_MAGIC   UINT64_C(0x4f525259504f4f4c) /* "ORRYPOOL" */
-#define LABEL_VERSION 1U
+#define NODES_MAX      16U
+#define TURNS_PER_SLAB 3U                           /* only stirs the ties */
+#define LABEL_MAGIC    UINT64_C(0x4f525259504f4f4c) /* "ORRYPOOL" */
+#define LABEL_VERSION  1U
+
+/* Words that are zero to its end are left out. */
+void drive_set_encode(struct encoder *out, const struct drive_set *set)
+{
+    uint8_t count = sizeof set->words / sizeof *set->words;
+    while (count > 0 && set->words[count - 1] == 0) {
+        count--;
+    }
+    encode_u8(out, count);
+    for (uint32_t i = 0; i < count; i++) {
+        encode_u64(out, set->words[i]);
+    }
+}
+
+struct drive_set drive_set_decode(struct decoder *in)
+{
+    struct drive_set set = {{0}};
+    const uint32_t count = decode_below(in, (sizeof set.words / sizeof *set.words) + 1);
+    for (uint32_t i = 0; i < count && !in->failed; i++) {
+        set.words[i] = decode_u64(in);
+    }
+    return set;
+}
+
+uint32_t drive_set_first(const struct drive_set *set)
+{
+    uint32_t drive = 0;
+    while (drive < POOL_DRIVES_MAX && !drive_set_has(set, drive)) {
+        drive++;
+    }
+    return drive;
+}
+
+bool drive_sets_equal(const struct drive_set *a, const struct drive_set *b)
+{
+    return memcmp(a, b, sizeof *a) == 0;
+}
+
+bool drive_set_includes(const struct drive_set *whole, const struct drive_set *part)
+{
+    const struct drive_set both = drive_set_with(*whole, part);
+    return drive_sets_equal(&both, whole);
+}
+
+struct drive_set drive_set_with(struct drive_set set, const struct drive_set *more)
+{
+    for (size_t i = 0; i < sizeof set.words / sizeof *set.words; i++) {
+        set.words[i] |= more->words[i];
+    }
+    return set;
+}
+
+struct drive_set drive_set_without(struct drive_set set, const struct drive_set *less)
+{
+    for (size_t i = 0; i < sizeof set.words / sizeof *set.words; i++) {
+        set.words[i] &= ~less->words[i];
+    }
+    return set;
+}
 
 struct drive_set drive_set_all(uint32_t count)
 {
@@ -41,36 +99,111 @@ uint32_t pool_copy_on(const struct pool_mirror *mirror, const struct pool_copy *
     return copy;
 }
 
-bool pool_covers(const struct pool_layout *layout, const struct pool_mirror *mirror,
-                 const struct drive_set *drives)
+/* No slab has fewer copies on the drives, since a member has at most one. */
+static uint32_t sure_copies(const struct pool_layout *layout, const struct pool_mirror *mirror,
+                            const struct drive_set *drives)
 {
     uint32_t lacking = 0; /* members, whose drives follow one another */
     for (uint32_t i = 0, last = UINT32_MAX; i < layout->drive_count; i++) {
-        if (!drive_set_has(drives, i) && layout->drives[i].member != last) {
+        if (mirror->held[i] > 0 && !drive_set_has(drives, i) && layout->drives[i].member != last) {
             last = layout->drives[i].member;
             lacking++;
         }
     }
-    if (lacking < mirror->copies) {
-        return true;
-    }
-    for (uint64_t slab = 0, slabs = pool_slab_count(layout, mirror); slab < slabs; slab++) {
-        bool is_there = false;
+    return lacking < mirror->copies ? mirror->copies - lacking : 0;
+}
+
+uint32_t pool_fewest_copies(const struct pool_layout *layout, const struct pool_mirror *mirror,
+                            const struct drive_set *drives)
+{
+    const uint32_t sure = sure_copies(layout, mirror, drives);
+    uint32_t fewest = mirror->copies;
+    for (uint64_t slab = 0, slabs = pool_slab_count(layout, mirror); slab < slabs && fewest > sure;
+         slab++) {
+        uint32_t count = 0;
         for (uint32_t copy = 0; copy < mirror->copies; copy++) {
-            is_there |= drive_set_has(drives, mirror->table[(slab * mirror->copies) + copy].drive);
+            count += drive_set_has(drives, mirror->table[(slab * mirror->copies) + copy].drive);
         }
-        if (!is_there) {
+        fewest = count < fewest ? count : fewest;
+    }
+    return fewest;
+}
+
+bool pool_covers(const struct pool_layout *layout, const struct pool_mirror *mirror,
+                 const struct drive_set *drives)
+{
+    return sure_copies(layout, mirror, drives) > 0 ||
+           pool_fewest_copies(layout, mirror, drives) > 0;
+}
+
+struct drive_set pool_first_drives(const struct pool_layout *layout)
+{
+    struct drive_set set = {{0}};
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        drive_set_put(&set, i, layout->drives[i].joins == POOL_FROM_START);
+    }
+    return set;
+}
+
+/* ---- moves ---- */
+
+/* A drive has at most one copy of a slab, and gets it in its first free slot. */
+uint32_t pool_slot_limit(const struct pool_layout *layout, uint32_t drive)
+{
+    uint64_t slabs = 0;
+    for (uint32_t i = 0; i < layout->mirror_count; i++) {
+        slabs += pool_slab_count(layout, &layout->mirrors[i]);
+    }
+    return slabs < layout->drives[drive].slots ? (uint32_t)slabs : layout->drives[drive].slots;
+}
+
+uint32_t pool_held_slots(const struct pool_layout *layout, uint32_t drive)
+{
+    uint32_t slots = 0;
+    for (uint32_t i = 0; i < layout->mirror_count; i++) {
+        slots += layout->mirrors[i].held[drive];
+    }
+    return slots;
+}
+
+bool pool_may_move(const struct pool_layout *layout, const struct pool_mirror *mirror,
+                   struct pool_move move)
+{
+    const struct pool_copy *copies = &mirror->table[(size_t)move.slab * mirror->copies];
+    const struct pool_drive *from = &layout->drives[copies[move.copy].drive],
+                            *to = &layout->drives[move.to.drive];
+    uint32_t here = 0, there = 0;
+    for (uint32_t i = 0; i < mirror->copies; i++) {
+        const struct pool_drive *other = &layout->drives[copies[i].drive];
+        if (other != from && other->member == to->member) {
             return false;
         }
+        here += other != from && other->domain == from->domain;
+        there += other != from && other->domain == to->domain;
     }
-    return true;
+    return to != from && (there <= here || RT_PLANTED(pool_ignores_domains));
+}
+
+void pool_apply_move(struct pool_mirror *mirror, struct pool_move move)
+{
+    struct pool_copy *copy = &mirror->table[((size_t)move.slab * mirror->copies) + move.copy];
+    drive_set_put(&mirror->drives, copy->drive, --mirror->held[copy->drive] > 0);
+    drive_set_put(&mirror->drives, move.to.drive, true);
+    mirror->held[move.to.drive]++;
+    *copy = move.to;
 }
 
 /* ---- dealing ---- */
 
+struct domain {
+    uint64_t free_slots;
+    uint32_t nodes; /* a bit for each */
+};
+
 struct node {
     uint32_t first_drive, drive_count;
     uint64_t free_slots;
+    struct domain *domain;
 };
 
 /* Where the search for the most free slots begins, by the finalizer of SplitMix64. */
@@ -87,37 +220,48 @@ static struct pool_copy take_slot(struct pool_layout *layout, struct node *node,
     struct pool_drive *drives = &layout->drives[node->first_drive], *best = drives;
     uint32_t most = 0;
     for (uint32_t n = 0, i = first_of(~turn, node->drive_count); n < node->drive_count; n++) {
-        const uint32_t free_slots = drives[i].slots - drives[i].used_slots;
+        const uint32_t free_slots =
+            drives[i].joins == POOL_FROM_START ? drives[i].slots - drives[i].used_slots : 0;
         best = free_slots > most ? &drives[i] : best;
         most = free_slots > most ? free_slots : most;
         i = i + 1 < node->drive_count ? i + 1 : 0;
     }
     node->free_slots--;
+    node->domain->free_slots--;
     return (struct pool_copy){(uint32_t)(best - layout->drives), best->used_slots++};
+}
+
+static bool is_emptier(const struct node *a, const struct node *b)
+{
+    return a->domain != b->domain ? a->domain->free_slots > b->domain->free_slots
+                                  : a->free_slots > b->free_slots;
 }
 
 /* `nodes` are the `count` that have drives. */
 static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t count,
                        struct pool_mirror *mirror, uint64_t slab)
 {
-    uint32_t taken = 0;
+    uint32_t taken = 0, served = 0; /* nodes; those whose domain has had its turn in this round */
     for (uint32_t copy = 0; copy < mirror->copies; copy++) {
-        const uint64_t turn = (((mirror->volume * POOL_SLABS_MAX) + slab) * POOL_COPIES_MAX) + copy;
-        uint32_t best = 0;
-        uint64_t most = 0;
+        const uint64_t turn = (((mirror->volume * POOL_SLABS_MAX) + slab) * TURNS_PER_SLAB) + copy;
+        uint32_t best = count;
+        served = served == (1U << count) - 1 ? 0 : served;
         for (uint32_t n = 0, i = first_of(turn, count); n < count; n++) {
-            const uint64_t free_slots = (taken >> i & 1) == 0 ? nodes[i].free_slots : 0;
-            best = free_slots > most ? i : best;
-            most = free_slots > most ? free_slots : most;
+            if (((taken | served) >> i & 1) == 0 && nodes[i].free_slots > 0 &&
+                (best == count || is_emptier(&nodes[i], &nodes[best]))) {
+                best = i;
+            }
             i = i + 1 < count ? i + 1 : 0;
         }
-        if (most == 0) {
+        if (best == count) {
             return false;
         }
         taken |= 1U << best;
+        served |= nodes[best].domain->nodes;
         struct pool_copy place = take_slot(layout, &nodes[best], turn);
         mirror->table[(slab * mirror->copies) + copy] = place;
         drive_set_put(&mirror->drives, place.drive, true);
+        mirror->held[place.drive]++;
     }
     return true;
 }
@@ -125,6 +269,7 @@ static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t 
 const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fitted_slabs)
 {
     struct node nodes[NODES_MAX] = {{0}};
+    struct domain domains[NODES_MAX] = {{0}};
     uint32_t count = 0;
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         layout->mirrors[i].label_sector = layout->slot_sector;
@@ -136,11 +281,17 @@ const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fit
             drive->sectors > layout->slot_sector ? drive->sectors - layout->slot_sector : 0;
         uint64_t slots = room / layout->slab_sectors;
         drive->slots = slots < UINT32_MAX ? (uint32_t)slots : UINT32_MAX;
-        if (i == 0 || drive->member != drive[-1].member) {
-            nodes[count++].first_drive = i;
+        if (drive->joins != POOL_FROM_START) {
+            continue;
         }
-        nodes[count - 1].drive_count++;
-        nodes[count - 1].free_slots += drive->slots;
+        if (count == 0 || drive->member != layout->drives[nodes[count - 1].first_drive].member) {
+            domains[drive->domain].nodes |= 1U << count;
+            nodes[count++] = (struct node){.first_drive = i, .domain = &domains[drive->domain]};
+        }
+        struct node *node = &nodes[count - 1];
+        node->drive_count = i + 1 - node->first_drive;
+        node->free_slots += drive->slots;
+        node->domain->free_slots += drive->slots;
     }
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         struct pool_mirror *mirror = &layout->mirrors[i];

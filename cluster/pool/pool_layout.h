@@ -8,15 +8,18 @@
 #ifndef ORRERY_CLUSTER_POOL_POOL_LAYOUT_H
 #define ORRERY_CLUSTER_POOL_POOL_LAYOUT_H
 
+#include "cluster/base/codec.h"
 #include "rt/rt.h"
 
 #define POOL_SECTOR_BYTES     512U
 #define POOL_PAGE_SECTORS     8U
 #define POOL_MARKS_PER_SECTOR 4096U
-#define POOL_COPIES_MAX       3U
+#define POOL_COPIES_MAX       4U
 #define POOL_DRIVES_MAX       512U
 #define POOL_SLABS_MAX        (UINT64_C(1) << 21) /* of all mirrors of a pool */
 #define POOL_REGIONS_MAX      (UINT64_C(1) << 28) /* of one mirror */
+
+#define DRIVE_SET_BYTES ((POOL_DRIVES_MAX / 8) + 1) /* encoded, at most */
 
 struct drive_set {
     uint64_t words[POOL_DRIVES_MAX / 64];
@@ -33,6 +36,14 @@ static inline void drive_set_put(struct drive_set *set, uint32_t drive, bool is_
     set->words[drive / 64] = is_in ? set->words[drive / 64] | bit : set->words[drive / 64] & ~bit;
 }
 
+void drive_set_encode(struct encoder *out, const struct drive_set *set);
+struct drive_set drive_set_decode(struct decoder *in);
+/* POOL_DRIVES_MAX if it is empty. */
+uint32_t drive_set_first(const struct drive_set *set);
+bool drive_sets_equal(const struct drive_set *a, const struct drive_set *b);
+bool drive_set_includes(const struct drive_set *whole, const struct drive_set *part);
+struct drive_set drive_set_with(struct drive_set set, const struct drive_set *more);
+struct drive_set drive_set_without(struct drive_set set, const struct drive_set *less);
 /* Drives 0 to `count` - 1. */
 struct drive_set drive_set_all(uint32_t count);
 
@@ -41,10 +52,18 @@ struct pool_drive {
     uint32_t member;
     uint64_t sectors;
     uint32_t slots, used_slots; /* by pool_lay_out */
+    uint32_t domain;            /* P12: the number of a member that stands for it */
+    enum { POOL_FROM_START, POOL_WITH_NODE, POOL_BY_ORDER } joins;
 };
 
 struct pool_copy {
     uint32_t drive, slot;
+};
+
+/* One copy of a slab goes to another drive. */
+struct pool_move {
+    uint32_t slab, copy;
+    struct pool_copy to;
 };
 
 struct pool_mirror {
@@ -53,9 +72,10 @@ struct pool_mirror {
     uint32_t copies;
     uint64_t sectors;
     /* By pool_lay_out. */
-    struct pool_copy *table; /* by slab, then by copy; the caller gives it room */
-    uint64_t label_sector;   /* its marks begin a page later */
-    struct drive_set drives; /* that have a copy */
+    struct pool_copy *table;        /* by slab, then by copy; the caller gives it room */
+    uint64_t label_sector;          /* its marks begin a page later */
+    struct drive_set drives;        /* that have a copy */
+    uint32_t held[POOL_DRIVES_MAX]; /* how many */
 };
 
 struct pool_layout {
@@ -66,10 +86,21 @@ struct pool_layout {
     uint64_t slot_sector;                  /* by pool_lay_out: where slot 0 begins */
 };
 
-/* Gives each slab the nodes with the most free slots, and there the drives with the most; ties are
+/* Gives each slab the fault domains, nodes and drives with the most free slots; ties are
  * broken at random, so that a repair reads from all. Returns the first mirror that does not fit, and
  * how many of its slabs did; or NULL. */
 const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fitted_slabs);
+/* Those that the pool has from the start. */
+struct drive_set pool_first_drives(const struct pool_layout *layout);
+/* No slot beyond so many is ever used. */
+uint32_t pool_slot_limit(const struct pool_layout *layout, uint32_t drive);
+/* Those that all mirrors have on the drive now. */
+uint32_t pool_held_slots(const struct pool_layout *layout, uint32_t drive);
+/* P12: whether that copy of a slab may go to the drive. */
+bool pool_may_move(const struct pool_layout *layout, const struct pool_mirror *mirror,
+                   struct pool_move move);
+/* The table has to be the caller's own. */
+void pool_apply_move(struct pool_mirror *mirror, struct pool_move move);
 
 static inline uint64_t pool_slab_count(const struct pool_layout *layout,
                                        const struct pool_mirror *mirror)
@@ -113,6 +144,9 @@ uint64_t pool_slab_end(const struct pool_layout *layout, const struct pool_mirro
 /* Which of its copies is on the drive; `mirror->copies` if none is. */
 uint32_t pool_copy_on(const struct pool_mirror *mirror, const struct pool_copy *copies,
                       uint32_t drive);
+/* The fewest copies that a slab has on the drives. */
+uint32_t pool_fewest_copies(const struct pool_layout *layout, const struct pool_mirror *mirror,
+                            const struct drive_set *drives);
 /* Whether each slab has a copy on one of the drives. */
 bool pool_covers(const struct pool_layout *layout, const struct pool_mirror *mirror,
                  const struct drive_set *drives);

@@ -1,25 +1,30 @@
 /* cluster/pool/pool_parts.h - what the files of this folder share; everybody else sees pool.h.
  *
  *   every member    pool_service.c    start, the entries of the database, and a mirror as a medium
- *                   pool_server.c     serves its drives (P4)
+ *                   pool_server.c     serves its drives (P4, P9)
+ *                   pool_admin.c      added drives, maintenance, and the stop of the cluster (P14)
+ *                   pool_plans.c      the plans in the database (P11)
+ *                   pool_planner.c    the moves of a plan (P12)
  *   a coordinator   mirrored_state.c    which drives are current (P1, P3, P6)
+ *                   mirrored_census.c   what they are like: health, retirement, maintenance (P13)
  *                   mirrored_sessions.c its sessions with the nodes
  *                   mirrored_links.c    its links to their drives
  *                   mirrored_io.c       reads and writes
  *                   mirrored_marks.c    which regions may differ (P2)
  *                   mirrored_repair.c   makes them equal, and fills blank drives (P5)
+ *                   mirrored_moves.c    moves copies to other drives (P10)
  *
- * A session is a TCP connection for one mirror, one epoch and one node, with the messages of
+ * A session is for one mirror, one epoch and one node. It has lanes, or calls on the coordinator's own node, with the messages of
  * cluster/volumes/csv_wire.h. Each tag names a drive. An ATTACH has the mirror as `volume`, and its reply
- * has CSV_FLAG_ALLOCATED if the drive has the mirror's label. IO counts the drive's sectors. A reply
+ * has CSV_FLAG_ALLOCATED if the drive has the mirror's label. DRIVE_IO counts the drive's sectors. A reply
  * whose tag has the count 0 says that the drive has failed or was pulled. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_PARTS_H
 #define ORRERY_CLUSTER_POOL_POOL_PARTS_H
 
 #include "cluster/base/tasks.h"
 #include "cluster/pool/pool.h"
-#include "cluster/pool/pool_records.h"
-#include "cluster/volumes/csv_channel.h"
+#include "cluster/pool/pool_planner.h"
+#include "cluster/volumes/csv_lanes.h"
 
 #define POOL_SECOND_NS INT64_C(1000000000)
 #define POOL_STEP_NS   (5 * POOL_SECOND_NS)  /* a commit, a connection */
@@ -46,6 +51,10 @@ struct mirror_entry {
     enum pool_health health;
     bool is_clean; /* its last coordinator has left the current copies equal */
     struct drive_set current, blank;
+    struct drive_set holders, retired;
+    struct drive_set attached; /* and current, and not in maintenance */
+    uint32_t plan, moved;      /* so many of its moves in that plan have been made */
+    bool is_settled;           /* and no more will be */
 };
 
 enum link_state {
@@ -60,11 +69,12 @@ struct node_session {
     uint32_t member;
     struct drive_link *links;
     uint32_t link_count; /* 0: the node has no drives */
-    uint32_t ip4;
     uint64_t incarnation;
-    struct rt_task *task;
-    struct csv_channel channel;
-    bool is_read;
+    struct csv_lanes lanes;
+    struct session *local; /* in their place, with the coordinator's own node */
+    bool is_up, is_read;
+    bool is_rerouted; /* it was closed for want of a network, and its links wait for the next */
+    uint32_t senders;
     uint32_t preparers;
 };
 
@@ -81,10 +91,13 @@ struct drive_link {
     enum { PROOF_NONE, PROOF_ASKED, PROOF_ASKED_TOO_EARLY, PROOF_GIVEN } proof;
     uint64_t serial;     /* of the last ATTACH */
     uint32_t attach_tag; /* while that has no reply; else 0 */
+    bool is_rerouted;    /* P9: it keeps its state, and its calls wait for the next ATTACH */
+    bool rests;          /* P13 */
+    rt_time retires_at;  /* 0 while it is not dead */
     rt_time due;         /* of that reply, or of the next ATTACH */
     struct drive_call *calls;
-    uint32_t last_count;
-    uint32_t users; /* tasks that may still send on this link */
+    uint32_t call_count, last_count;
+    uint32_t users; /* tasks that prepare it */
 
     uint64_t owed_regions;
     uint64_t fill_slab;  /* of a blank drive: those before it are copied, or being copied */
@@ -97,8 +110,9 @@ struct drive_call {
     struct drive_call *next;
     struct drive_link *link;
     struct rt_disk_request *request;
-    uint32_t tag;
-    bool is_over;
+    uint32_t tag, lane;
+    uint64_t serial; /* of the attachment in which it was sent; 0: none yet */
+    bool is_over, was_repeated;
     enum rt_error error;
     rt_time deadline;
     struct rt_condition ended;
@@ -138,6 +152,16 @@ struct repair {
     uint32_t failed_passes; /* in a row */
 };
 
+/* The moves that a coordinator has begun and not yet made: those from pool_volume.moved to `end`. */
+struct batch {
+    enum { BATCH_NONE, BATCH_FILLS, BATCH_IS_FULL, BATCH_IS_PROPOSED } step;
+    uint32_t end;
+    struct drive_set targets;
+    bool is_spoiled;         /* a new copy may lack something */
+    uint32_t fillers, users; /* the latter: all tasks that write to the new copies */
+    rt_time closes_at;
+};
+
 /* A mirror on its coordinator, for one epoch. */
 struct mirrored {
     struct rt *rt;
@@ -159,6 +183,11 @@ struct mirrored {
     struct claim *claims;         /* the oldest first */
     struct rt_condition released; /* a claim or a chunk */
     struct repair repair;
+    struct drive_set retired;
+    struct batch batch;
+    bool has_mover;
+    uint32_t ended_plan;      /* it begins no more moves of this one */
+    uint32_t spoiled_batches; /* in a row */
 
     struct rt_task *keeper;
     uint32_t tasks;
@@ -177,12 +206,19 @@ struct pool_volume {
     uint64_t key;
     uint32_t key_count;
     struct mirrored *mirror; /* NULL unless this node coordinates it */
+    struct pool_moves moves; /* of the service's plan */
+    uint32_t moved;          /* so many of them are in its layout */
 };
 
 struct pool_service {
     struct rt *rt;
     const struct pool_settings *settings;
-    const struct pool_layout *layout;
+    /* As of `plan`. Only coordinators keep both up to date, and the tables are shared until they change. */
+    struct pool_layout *layout;
+    struct pool_plan plan;
+    struct pool_plan idle_plan;      /* the last that was found to have no moves */
+    struct drive_set added, resting; /* by an administrator */
+    struct rt_condition changed;     /* the database */
     struct members *members;
     struct csv_service *csv;
     uint32_t self;
@@ -195,6 +231,12 @@ struct pool_service {
 static inline uint64_t pool_min(uint64_t a, uint64_t b)
 {
     return a < b ? a : b;
+}
+
+static inline bool pool_has_drive(const struct pool_service *service, uint32_t drive)
+{
+    return service->layout->drives[drive].joins != POOL_BY_ORDER ||
+           drive_set_has(&service->added, drive);
 }
 
 static inline void pool_show(const struct pool_service *service, struct pool_sight sight)
@@ -224,7 +266,14 @@ static inline bool mirrored_is_current(const struct mirrored *mirror, uint32_t d
     return drive_set_has(&mirror->current, drive);
 }
 
+static inline struct pool_volume *mirrored_volume(const struct mirrored *mirror)
+{
+    return &mirror->service->volumes[mirror->number];
+}
+
 /* ---- pool_service.c ---- */
+
+#define POOL_DB_PREFIX "pool/"
 
 /* Replaces the entry, if it still has the version of `next`. Errors of db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error pool_commit(struct pool_volume *volume,
@@ -236,10 +285,48 @@ bool pool_hears(const struct pool_service *service, uint32_t member);
 /* The epoch is over, and the key with it. Requests end with RESET. */
 void mirrored_fail(struct mirrored *mirror);
 
+/* ---- pool_admin.c ---- */
+
+/* Reads `added` and `resting`. */
+void pool_load_orders(struct pool_service *service);
+
+/* ---- pool_plans.c ---- */
+
+/* Brings the layout to the start of the database's last plan. False: no memory. */
+RT_CHECKED bool pool_follow_plans(struct pool_service *service);
+/* Puts the first `count` moves of the plan into the layout. */
+void pool_apply_moves(struct pool_volume *volume, uint32_t count);
+/* Whether a plan that was made now would have other drives. */
+bool pool_plan_is_outdated(const struct pool_service *service);
+/* Makes the next plan if it is due, and has moves. Errors of db_commit. */
+RT_CHECKED RT_BLOCKS enum rt_error pool_tend_plans(struct pool_service *service);
+
 /* ---- pool_server.c ---- */
 
 /* False: no memory. */
 bool pool_start_server(struct pool_service *service);
+/* A session with this node's own drives. It calls session_take_reply, and session_break if it ends by
+ * itself. NULL: no memory. */
+struct session *pool_open_local(struct pool_service *service, struct node_session *owner);
+/* Borrows the message only for the call. False: the session has to end. */
+RT_CHECKED bool pool_send_local(struct session *session, const struct csv_message *message);
+void pool_close_local(struct session *session);
+
+/* ---- mirrored_census.c ---- */
+
+struct census {
+    struct drive_set usable; /* current, and ready */
+    struct drive_set kept;   /* those, and the current ones that nobody has missed */
+    struct drive_set blank;
+    uint32_t present, expected; /* P6 */
+    bool awaits;                /* a current drive that may yet come */
+    enum pool_health health;
+};
+
+struct census census_take(const struct mirrored *mirror);
+void census_record(struct mirrored *mirror, const struct census *census);
+/* Decides which drives rest and which are retired. Returns when to call it again at the latest. */
+rt_time census_tend_drives(struct mirrored *mirror);
 
 /* ---- mirrored_state.c ---- */
 
@@ -263,9 +350,14 @@ void mirrored_task_ends(struct mirrored *mirror);
 /* ---- mirrored_sessions.c ---- */
 
 RT_BLOCKS void session_task(struct rt *rt, void *session);
+/* Takes over the message. */
+void session_take_reply(void *session, struct csv_message *reply);
+/* `lane` gets the one that it has taken, for paths_give_back; without it, it takes the first. */
+RT_BLOCKS void session_send(struct node_session *session, const struct csv_message *message,
+                            uint32_t *lane, rt_time deadline);
 /* With all its links. */
 void session_break(struct node_session *session);
-/* Breaks it if the node has gone, or is to be reached by another way. */
+/* Breaks it if the node has gone, and reroutes it if a network has. */
 void session_review(struct node_session *session);
 /* An ATTACH had no answer. TCP may be waiting for a minute to repeat a segment, so the session gets
  * a new connection, unless a drive still uses this one. */
@@ -276,6 +368,8 @@ void session_doubt(struct node_session *session);
 /* Takes the next step towards READY, if it may. Returns when to call it again at the latest. */
 RT_BLOCKS rt_time link_tend(struct drive_link *link);
 void link_break(struct drive_link *link);
+/* P9. Its session has ended, and the next is about to begin. */
+void link_reroute(struct drive_link *link);
 /* P3. A request cannot go on while this drive is current and not ready. `changed` tells when that ends. */
 void link_miss(struct drive_link *link);
 /* Takes its data. */
@@ -342,12 +436,19 @@ RT_CHECKED RT_BLOCKS bool marks_load(struct drive_link *link);
 RT_CHECKED RT_BLOCKS bool marks_erase(struct drive_link *link);
 /* ... and gives it the mirror's, once it is ready. */
 RT_BLOCKS void marks_give(struct drive_link *link);
+/* P10. Gives the marks of a slab, which is claimed, to its new drive. False: the epoch is over. */
+RT_CHECKED RT_BLOCKS bool marks_give_slab(struct mirrored *mirror, struct pool_move move);
+/* The copy is about to be replaced, so it owes nothing. */
+void marks_forgive(struct mirrored *mirror, struct pool_move move);
 
 /* ---- mirrored_repair.c ---- */
 
 /* Makes the current copies of the regions equal, where they may differ. MEDIUM, RESET. */
 RT_CHECKED RT_BLOCKS enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first,
                                                       uint64_t end);
+/* Copies a slab from its current copies, at the rate of repairs. False: it has to be tried again. */
+RT_CHECKED RT_BLOCKS bool repair_fill_slab(struct mirrored *mirror, uint64_t slab,
+                                           struct pool_copy to);
 /* How far a blank drive that has its label is filled. */
 RT_CHECKED RT_BLOCKS bool repair_store_progress(struct drive_link *link);
 RT_BLOCKS void repair_load_progress(struct drive_link *link);
@@ -355,5 +456,16 @@ RT_BLOCKS void repair_load_progress(struct drive_link *link);
 bool repair_is_done(const struct drive_link *link);
 /* Starts workers if there is work, and records the progress. Returns when to call it again. */
 rt_time repair_tend(struct mirrored *mirror);
+
+/* ---- mirrored_moves.c ---- */
+
+/* How many of the plan it still means to make. */
+uint32_t moves_left(const struct mirrored *mirror);
+/* Starts or ends the work on the plan. False: no memory. */
+RT_CHECKED bool moves_tend(struct mirrored *mirror);
+/* A change within one slab, which is claimed, also goes to a new copy. */
+RT_BLOCKS void moves_write(struct mirrored *mirror, const struct rt_disk_request *piece);
+/* For the keeper: commits a batch that is full or proposed. Errors of db_commit. */
+RT_CHECKED RT_BLOCKS enum rt_error moves_commit(struct mirrored *mirror);
 
 #endif

@@ -7,13 +7,14 @@
 #include "rt/record_list.h"
 #include "rt/rt.h"
 
-/* From good to bad. With the last two the volume is offline. */
+/* From good to bad. From POOL_NO_COPY on the volume is offline. */
 enum pool_health {
     POOL_HEALTHY,
     POOL_REPAIRING,
     POOL_DEGRADED,
     POOL_NO_COPY,
     POOL_NO_QUORUM,
+    POOL_NO_CLUSTER, /* which has no quorum; no coordinator says this */
     POOL_HEALTHS
 };
 
@@ -22,14 +23,18 @@ enum pool_drive_state {
     POOL_DRIVE_STALE,
     POOL_DRIVE_MISSING,
     POOL_DRIVE_FAILED,
+    POOL_DRIVE_RETIRED,
+    POOL_DRIVE_IN_MAINTENANCE,
+    POOL_DRIVE_NOT_ADDED,
     POOL_DRIVE_STATES
 };
 
 /* clang-format off */
 #define POOL_RECORD_LIST(KIND, FIELD)                                                              \
     KIND(POOL_RECORD_HEALTH, mirror_health, "mirror.health",                                       \
-         FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(health, NUMBER) FIELD(drives, COUNT),    \
-         "The health of a mirror. Its coordinator reaches so many `drives` of the pool.",          \
+         FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(health, NUMBER) FIELD(drives, COUNT)     \
+         FIELD(of, COUNT),                                                                         \
+         "What a coordinator finds of its mirror. It reaches so many `drives` `of` the pool's.",   \
          .text = "volume")                                                                         \
     KIND(POOL_RECORD_DRIVE, mirror_drive, "mirror.drive",                                          \
          FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(drive, NUMBER) FIELD(state, NUMBER),     \

@@ -1,13 +1,16 @@
 /* cluster/pool/pool_server.c - serves the drives of this node to the coordinators of mirrors.
  *
- * One task of a session reads requests and submits them, and another sends the replies. Neither waits
+ * Each lane is a session of its own here. One task of it reads requests and submits them, and another sends the replies. Neither waits
  * for a drive, so one that is stuck holds up no other. An ATTACH is a job of several steps (P4):
  *
  *     WAITS for all earlier requests ──► READS_LABEL ──► WRITES_LABEL ──► ANSWERS */
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/base/requests.h"
+#include "san/iscsi/iscsi_pdu.h"
 #include "san/scsi/scsi_device.h"
+
+#include <string.h>
 
 #define BACKLOG  256U
 #define WATCH_NS (10 * POOL_SECOND_NS)
@@ -32,6 +35,7 @@ struct job {
     struct job *next;
     enum { JOB_RUNS, JOB_WAITS, JOB_READS_LABEL, JOB_WRITES_LABEL, JOB_ANSWERS } step;
     uint32_t tag;
+    uint64_t serial;
     struct rt_disk_request request;
     struct rt_slice label; /* its bytes follow the job of an ATTACH */
 };
@@ -39,8 +43,9 @@ struct job {
 struct session {
     struct pool_service *service;
     struct csv_channel channel;
+    struct node_session *owner; /* in its place, if the coordinator is this node */
     uint32_t mirror;
-    uint64_t epoch; /* 0 before the first ATTACH */
+    uint64_t epoch; /* 0 before the first ATTACH or JOIN */
     struct job *jobs;
     bool is_closed;
     struct rt_condition completed;
@@ -83,6 +88,7 @@ static void show(const struct session *session, const struct job *job, struct po
     sight.mirror = session->mirror;
     sight.drive = pool_tag_drive(job->tag);
     sight.epoch = session->epoch;
+    sight.serial = job->serial;
     pool_show(session->service, sight);
 }
 
@@ -126,18 +132,24 @@ static void close_session(struct session *session)
             dismiss(&tenants[session->mirror]);
         }
     }
+    struct node_session *owner = session->owner;
+    session->owner = NULL;
+    if (owner != NULL) {
+        owner->local = NULL;
+        session_break(owner);
+    }
 }
 
 static void dismiss_and_tell(const struct served_drive *drive, uint32_t mirror, enum rt_error why)
 {
     struct tenant *tenant = &drive->tenants[mirror];
     struct session *session = tenant->session;
-    const bool is_admitted = session != NULL && tenant->attach == NULL;
-    struct job *news = is_admitted ? add_job(session, pool_tag(drive->number, 0), 0) : NULL;
+    const bool was_told = session != NULL && tenant->attach == NULL; /* that it is admitted */
+    struct job *news = was_told ? add_job(session, pool_tag(drive->number, 0), 0) : NULL;
     dismiss(tenant);
     if (news != NULL) {
         answer(session, news, why);
-    } else if (is_admitted) {
+    } else if (was_told) {
         close_session(session);
     }
 }
@@ -315,12 +327,15 @@ RT_BLOCKS static void reply_and_free(struct session *session, struct job *job)
                                 .error = request->error,
                                 .flags = request->allocated ? CSV_FLAG_ALLOCATED : 0,
                                 .sectors = request->allocated_sectors};
-    if (request->op == RT_DISK_READ && request->error == RT_OK) {
+    if (request->op == RT_DISK_READ && request->error == RT_OK && request->sectors > 0) {
         reply.data = request->slices;
         reply.data_bytes = request->sectors * POOL_SECTOR_BYTES;
     }
-    if (!session->is_closed &&
-        csv_send(rt, &session->channel, &reply, rt_now(rt) + POOL_DRIVE_NS) != RT_OK) {
+    if (session->owner != NULL) {
+        job->request.slices = reply.data_bytes > 0 ? (struct rt_slices){0} : request->slices;
+        session_take_reply(session->owner, &reply);
+    } else if (!session->is_closed &&
+               csv_send(rt, &session->channel, &reply, rt_now(rt) + POOL_DRIVE_NS) != RT_OK) {
         close_session(session);
     }
     while (*at != job) {
@@ -350,47 +365,59 @@ RT_BLOCKS static void send_replies(struct rt *rt, void *context)
 
 /* ---- requests ---- */
 
-/* The first ATTACH says whose session it is. */
+/* The first message says whose session it is. */
 static bool belongs(struct session *session, const struct csv_message *message)
 {
     const struct pool_layout *layout = session->service->layout;
-    if (session->epoch == 0 && message->op == CSV_ATTACH &&
+    if (session->epoch == 0 && (message->op == CSV_ATTACH || message->op == CSV_JOIN) &&
         message->volume < layout->mirror_count) {
         session->mirror = (uint32_t)message->volume;
         session->epoch = message->epoch;
     }
     return session->epoch != 0 && pool_tag_drive(message->tag) < layout->drive_count &&
            drive_of(session, message->tag)->tenants != NULL &&
-           (message->op == CSV_IO ||
-            (message->op == CSV_ATTACH && message->volume == session->mirror &&
-             message->epoch == session->epoch));
+           (message->op == CSV_DRIVE_IO ||
+            ((message->op == CSV_ATTACH || message->op == CSV_JOIN) &&
+             message->volume == session->mirror && message->epoch == session->epoch));
 }
 
-/* Takes the data of the message. False: the session has to end. */
-static bool take_request(struct session *session, struct csv_message *message)
+/* P4, P9 */
+static bool is_admitted(const struct session *session, const struct job *job)
 {
-    const bool attaches = message->op == CSV_ATTACH;
-    struct job *job = !session->is_closed && belongs(session, message)
-                          ? add_job(session, message->tag, attaches ? POOL_SECTOR_BYTES : 0)
-                          : NULL;
-    if (job == NULL) {
-        return false;
-    }
     const struct tenant *tenant = tenant_of(session, job->tag);
-    if (attaches) {
+    return tenant->session != NULL &&
+           (RT_PLANTED(pool_not_fenced) ||
+            (tenant->attach == NULL && tenant->epoch == session->epoch &&
+             (tenant->serial == job->serial || RT_PLANTED(pool_takes_late_request))));
+}
+
+/* It has room for `extra_bytes` behind it. NULL: the session has to end. */
+static struct job *job_for(struct session *session, const struct csv_message *message,
+                           size_t extra_bytes)
+{
+    return !session->is_closed && belongs(session, message)
+               ? add_job(session, message->tag,
+                         message->op == CSV_ATTACH ? POOL_SECTOR_BYTES : extra_bytes)
+               : NULL;
+}
+
+/* The job has the data of the message. */
+static void begin_job(struct session *session, struct job *job, const struct csv_message *message)
+{
+    job->serial = message->serial;
+    if (message->op == CSV_ATTACH) {
         begin_attach(session, job, message->serial);
-    } else if ((tenant->session == session && tenant->attach == NULL) ||
-               (RT_PLANTED(pool_not_fenced) && tenant->session != NULL)) {
-        job->request = (struct rt_disk_request){.op = (enum rt_disk_op)message->io,
-                                                .sector = message->sector,
-                                                .sectors = message->sectors,
-                                                .slices = message->data};
-        message->data = (struct rt_slices){0};
+    } else if (message->op == CSV_JOIN) {
+        answer(session, job, RT_OK);
+    } else if (is_admitted(session, job)) {
+        job->request.op = (enum rt_disk_op)message->io;
+        job->request.sector = message->sector;
+        job->request.sectors = message->sectors;
         submit(session, job);
     } else {
+        RT_REACHED("a drive refuses a request of an earlier attachment");
         answer(session, job, RT_RESET);
     }
-    return true;
 }
 
 RT_BLOCKS static void serve(struct rt *rt, void *context)
@@ -401,7 +428,13 @@ RT_BLOCKS static void serve(struct rt *rt, void *context)
     bool goes_on = rt_spawn(rt, "pool replies", send_replies, session, &replier) == RT_OK;
     /* Until the coordinator or this node closes the session. */
     while (goes_on && csv_receive(rt, &session->channel, &message, RT_FOREVER) == RT_OK) {
-        goes_on = take_request(session, &message);
+        struct job *job = job_for(session, &message, 0);
+        goes_on = job != NULL;
+        if (goes_on) {
+            job->request.slices = message.data;
+            message.data = (struct rt_slices){0};
+            begin_job(session, job, &message);
+        }
         csv_message_release(rt, &message);
     }
     close_session(session);
@@ -432,6 +465,64 @@ RT_BLOCKS static void listen_task(struct rt *rt, void *service)
             rt_close(rt, stream);
         }
     }
+}
+
+/* ---- a coordinator on this node ---- */
+
+RT_BLOCKS static void serve_local(struct rt *rt, void *session)
+{
+    send_replies(rt, session);
+    rt_free(rt, session);
+}
+
+struct session *pool_open_local(struct pool_service *service, struct node_session *owner)
+{
+    struct session *session = rt_alloc(service->rt, sizeof *session);
+    if (session == NULL || !spawn_detached(service->rt, "pool replies", serve_local, session)) {
+        rt_free(service->rt, session);
+        return NULL;
+    }
+    *session = (struct session){.service = service, .owner = owner};
+    return session;
+}
+
+/* The drive may keep a write for longer than its caller waits, so the job gets data of its own. */
+bool pool_send_local(struct session *session, const struct csv_message *message)
+{
+    struct rt *rt = session->service->rt;
+    const struct rt_slices *data = &message->data;
+    struct rt_slices own = {0};
+    size_t plain_bytes = 0;
+    for (uint32_t i = 0; i < data->count; i++) {
+        plain_bytes += data->items[i].bytes != NULL ? data->items[i].length : 0;
+    }
+    struct job *job = data->count == 0 || iscsi_slices_reserve(rt, &own, data->count)
+                          ? job_for(session, message, plain_bytes)
+                          : NULL;
+    if (job == NULL) {
+        rt_release_all(rt, &own);
+        return false;
+    }
+    for (uint8_t *room = (uint8_t *)(job + 1); own.count < data->count; own.count++) {
+        struct rt_slice slice = data->items[own.count];
+        if (slice.bytes != NULL) {
+            memcpy(room, (const uint8_t *)slice.bytes + slice.offset, slice.length);
+            slice = (struct rt_slice){.bytes = room, .length = slice.length};
+            room += slice.length;
+        } else {
+            slice.page = rt_page_ref(rt, slice.page);
+        }
+        own.items[own.count] = slice;
+    }
+    job->request.slices = own;
+    begin_job(session, job, message);
+    return true;
+}
+
+void pool_close_local(struct session *session)
+{
+    session->owner = NULL;
+    close_session(session);
 }
 
 /* ---- drives ---- */

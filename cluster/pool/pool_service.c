@@ -7,10 +7,10 @@
 #include "cluster/volumes/csv_medium.h"
 #include "rt/reason.h"
 
-#define DB_PREFIX     "pool/"
-#define ENTRY_VERSION 1U
-#define ENTRY_BYTES   (11U + (2 * sizeof(struct drive_set)))
-#define SET_WORDS     (POOL_DRIVES_MAX / 64)
+#include <string.h>
+
+#define ENTRY_VERSION 2U
+#define ENTRY_BYTES   (20U + (5 * DRIVE_SET_BYTES))
 
 static const struct pool_mirror *shape_of(const struct pool_volume *volume)
 {
@@ -21,7 +21,7 @@ static const struct pool_mirror *shape_of(const struct pool_volume *volume)
 
 static const char *db_key_of(const struct pool_volume *volume, char key[DB_KEY_BYTES])
 {
-    return format_text(key, DB_KEY_BYTES, DB_PREFIX "%u", volume->number);
+    return format_text(key, DB_KEY_BYTES, POOL_DB_PREFIX "%u", volume->number);
 }
 
 /* Returns whether it has changed. */
@@ -40,15 +40,21 @@ static bool load_entry(struct pool_volume *volume)
     entry->epoch = decode_u64(&in);
     entry->health = (enum pool_health)decode_below(&in, POOL_HEALTHS);
     entry->is_clean = decode_u8(&in) != 0;
-    for (uint32_t i = 0; i < SET_WORDS; i++) {
-        entry->current.words[i] = decode_u64(&in);
-        entry->blank.words[i] = decode_u64(&in);
-    }
+    entry->current = drive_set_decode(&in);
+    entry->blank = drive_set_decode(&in);
+    entry->holders = drive_set_decode(&in);
+    entry->retired = drive_set_decode(&in);
+    entry->attached = drive_set_decode(&in);
+    entry->plan = decode_u32(&in);
+    entry->moved = decode_u32(&in);
+    entry->is_settled = decode_u8(&in) != 0;
     RT_ASSERT(volume->service->rt, version == ENTRY_VERSION && decode_finished(&in));
     pool_show(volume->service, (struct pool_sight){.what = POOL_APPLIES,
                                                    .mirror = volume->number,
                                                    .epoch = entry->epoch,
                                                    .version = entry->version,
+                                                   .plan = entry->plan,
+                                                   .moved = entry->moved,
                                                    .current = &entry->current});
     return true;
 }
@@ -63,10 +69,14 @@ enum rt_error pool_commit(struct pool_volume *volume, const struct mirror_entry 
     encode_u64(&out, next->epoch);
     encode_u8(&out, (uint8_t)next->health);
     encode_u8(&out, next->is_clean);
-    for (uint32_t i = 0; i < SET_WORDS; i++) {
-        encode_u64(&out, next->current.words[i]);
-        encode_u64(&out, next->blank.words[i]);
-    }
+    drive_set_encode(&out, &next->current);
+    drive_set_encode(&out, &next->blank);
+    drive_set_encode(&out, &next->holders);
+    drive_set_encode(&out, &next->retired);
+    drive_set_encode(&out, &next->attached);
+    encode_u32(&out, next->plan);
+    encode_u32(&out, next->moved);
+    encode_u8(&out, next->is_settled);
     RT_ASSERT(rt, !out.failed && next->epoch >= volume->entry.epoch); /* P3 */
     const uint64_t expected = RT_PLANTED(pool_commits_unchecked) ? DB_ANY_VERSION : next->version;
     const struct db_change change = {DB_PUT, db_key_of(volume, key), expected, bytes, out.length};
@@ -214,12 +224,13 @@ static void on_database(void *context, const char *key)
 {
     struct pool_service *service = context;
     (void)key;
+    pool_load_orders(service);
+    rt_signal_all(service->rt, &service->changed);
     for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
         struct pool_volume *volume = &service->volumes[i];
-        if (!load_entry(volume)) {
-            continue;
+        if (load_entry(volume)) {
+            csv_medium_changed(service->csv, shape_of(volume)->volume);
         }
-        csv_medium_changed(service->csv, shape_of(volume)->volume);
         if (volume->mirror != NULL && volume->entry.epoch > volume->mirror->epoch) {
             RT_REACHED("the coordinator of a mirror learns of a later epoch");
             mirrored_fail(volume->mirror);
@@ -234,6 +245,9 @@ static void on_members(void *context, enum members_event event)
     struct pool_service *service = context;
     struct members_status status;
     members_status(service->members, &status);
+    pool_show(service, (struct pool_sight){.what = POOL_BELONGS,
+                                           .member = status.self,
+                                           .has_quorum = status.quorum});
     for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
         struct pool_volume *volume = &service->volumes[i];
         if (volume->key != 0 && status.incarnation > fence_key_incarnation(volume->key)) {
@@ -255,8 +269,9 @@ static bool lacks_drive(const struct pool_volume *volume)
     const struct pool_layout *layout = volume->service->layout;
     bool lacks = volume->entry.health > POOL_REPAIRING;
     for (uint32_t drive = 0; drive < layout->drive_count && !lacks; drive++) {
-        lacks = drive_set_has(&shape_of(volume)->drives, drive) &&
-                !pool_hears(volume->service, layout->drives[drive].member);
+        lacks = drive_set_has(&volume->entry.holders, drive) &&
+                (drive_set_has(&volume->service->resting, drive) ||
+                 !pool_hears(volume->service, layout->drives[drive].member));
     }
     return lacks;
 }
@@ -280,22 +295,27 @@ const char *pool_needs_all_members(const struct pool_service *service, bool *is_
 struct pool_service *pool_start(struct rt *rt, const struct pool_settings *settings,
                                 struct members *members, struct csv_service *volumes)
 {
-    const struct pool_layout *layout = settings->layout;
+    const uint32_t count = settings->layout->mirror_count;
     struct pool_service *service =
-        rt_alloc(rt, sizeof *service + (layout->mirror_count * sizeof *service->volumes));
+        rt_alloc(rt, sizeof *service + (count * sizeof *service->volumes));
+    struct pool_layout *layout = rt_alloc(rt, sizeof *layout + (count * sizeof *layout->mirrors));
     struct members_status status;
-    if (service == NULL) {
+    if (service == NULL || layout == NULL) {
         return NULL;
     }
+    const struct drive_set first = pool_first_drives(settings->layout);
+    *layout = *settings->layout;
+    layout->mirrors = memcpy(layout + 1, layout->mirrors, count * sizeof *layout->mirrors);
     members_status(members, &status);
     *service = (struct pool_service){
         .rt = rt,
         .settings = settings,
         .layout = layout,
+        .plan = {.newcomers = drive_set_without(drive_set_all(layout->drive_count), &first)},
         .members = members,
         .csv = volumes,
         .self = status.self,
-        .db_watch = {.prefix = DB_PREFIX, .changed = on_database, .context = service},
+        .db_watch = {.prefix = POOL_DB_PREFIX, .changed = on_database, .context = service},
         .members_watch = {.happened = on_members, .context = service},
     };
     if (!pool_start_server(service)) {
@@ -303,13 +323,16 @@ struct pool_service *pool_start(struct rt *rt, const struct pool_settings *setti
     }
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         struct pool_volume *volume = &service->volumes[i];
-        *volume = (struct pool_volume){
-            .service = service,
-            .number = i,
-            .entry = {.is_clean = true, .current = drive_set_all(layout->drive_count)}};
+        *volume = (struct pool_volume){.service = service,
+                                       .number = i,
+                                       .entry = {.is_clean = true,
+                                                 .is_settled = true,
+                                                 .current = first,
+                                                 .holders = layout->mirrors[i].drives}};
         (void)load_entry(volume);
         csv_set_medium(volumes, layout->mirrors[i].volume, &medium_kind, volume);
     }
+    pool_load_orders(service);
     db_watch(members_database(members), &service->db_watch);
     members_watch(members, &service->members_watch);
     return service;

@@ -6,6 +6,7 @@
 #include "cluster/base/tasks.h"
 #include "cluster/shares/ext4_files.h"
 #include "cluster/shares/shares_records.h"
+#include "rt/links.h"
 #include "rt/wire_bytes.h"
 #include "san/nfs/nfs_server.h"
 #include "san/nfs/nfs_wire.h"
@@ -14,12 +15,11 @@
 
 #include <string.h>
 
-#define ACTIVE_KEY  "file-server/active"
-#define BEAT_NS     (SHARE_SECOND_NS / 2)
-#define TAKEOVER_NS (3 * SHARE_SECOND_NS)
-#define COPY_BYTES  64u
-#define KEY_BYTES   64u
-#define UNKNOWN     UINT64_MAX /* the store cannot be read */
+#define ACTIVE_KEY "file-server/active"
+#define BEAT_NS    (SHARE_SECOND_NS / 2)
+#define COPY_BYTES 64u
+#define KEY_BYTES  64u
+#define UNKNOWN    UINT64_MAX /* the store cannot be read */
 
 struct unit {
     struct file_server *server;
@@ -95,16 +95,19 @@ static void keep_watch(struct rt *rt, void *context)
     rt_time heard_at = rt_now(rt);
     do {
         uint64_t beat = read_number(rt, beat_keys[number]);
-        if (beat != UNKNOWN) {
+        /* One that nobody can reach gives no sign of life, and misses none. */
+        const bool is_cut_off = rt_has_lost_all_links(rt);
+        if (beat != UNKNOWN && !is_cut_off) {
             write_number(rt, beat_keys[number], ++beat);
         }
         uint64_t other = read_number(rt, beat_keys[1 - number]), term = read_term(server);
-        if (other != heard) {
+        if (other != heard || is_cut_off) {
             heard = other;
             heard_at = rt_now(rt);
         }
-        bool is_silent = rt_now(rt) - heard_at >= TAKEOVER_NS && !RT_PLANTED(no_share_takeover);
-        if (term != UNKNOWN && beat != UNKNOWN &&
+        bool is_silent = rt_now(rt) - heard_at >= server->settings->takeover_ns &&
+                         !RT_PLANTED(no_share_takeover);
+        if (term != UNKNOWN && beat != UNKNOWN && !is_cut_off &&
             (is_own(server, term) ? server->hands_over && !is_silent : is_silent)) {
             RT_REACHED("the shares of a file server change their controller");
             begin_term(server, term, beat);

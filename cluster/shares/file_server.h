@@ -41,6 +41,8 @@ struct file_server_settings {
     uint32_t client_count;
     bool has_partner;
     uint32_t number; /* 0 or 1: 0 is active at first */
+    rt_time
+        takeover_ns; /* for so long the other has been dead, or without links, when this one takes over */
 };
 
 struct file_server;

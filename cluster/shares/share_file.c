@@ -50,8 +50,7 @@ RT_BLOCKS static enum rt_error persist(struct hold *hold, bool changes,
 
 static enum rt_error send_request(struct hold *hold, void *request)
 {
-    struct share_client *client = hold->mount->client;
-    return client->kind->run(client, &hold->file->handle, request, &hold->wait);
+    return mount_run(hold, request);
 }
 
 /* Carries out the longest piece from `*done` sectors into the request. */
@@ -238,6 +237,7 @@ RT_BLOCKS static enum rt_error take_file(struct hold *hold, const char *path,
     }
     if (file == NULL && (file = rt_alloc(mount->rt, sizeof *file)) != NULL) {
         *find_file(mount, path) = file;
+        rt_signal(mount->rt, &mount->has_news);
     }
     if (file == NULL) {
         return RT_NO_MEMORY;

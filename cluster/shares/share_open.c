@@ -22,6 +22,7 @@ enum rt_error mount_connect(struct mount *mount, struct share_wait *wait)
     enum rt_error err = share_client_connect(client, wait);
     if (err == RT_OK && mount->said_connection != client->connection) {
         mount->said_connection = client->connection;
+        rt_signal(mount->rt, &mount->has_news);
         mount_record(mount, SHARE_CONNECTED, true, mount->settings->medium);
     }
     return err;

@@ -189,7 +189,8 @@ static bool start_mount(struct shares_service *service, const struct share_setti
     mount->client = settings->protocol == SHARE_BY_SMB
                         ? smb_client_new(service->rt, &mount->options)
                         : nfs_client_new(service->rt, &mount->options);
-    return mount->client != NULL && spawn_detached(service->rt, "share", keep_mounted, mount);
+    return mount->client != NULL && mount_start_channels(mount) &&
+           spawn_detached(service->rt, "share", keep_mounted, mount);
 }
 
 static void on_members(void *context, enum members_event event)

@@ -20,6 +20,8 @@
  *  S7. The target of a migration has a permit for a file once it holds it, and the source has then
  *      confirmed that it still wants the migration. It holds its open on SMB, and a claim of its
  *      connection on NFS. Each later move ends that first.
+ *  S8. SMB: reads and writes take all of the fastest networks that work. They belong to one session, and
+ *      a request is sent again only in the next.
  *
  * docs/internals/never-two.md has the whole argument. */
 #ifndef ORRERY_CLUSTER_SHARES_SHARES_H
@@ -35,9 +37,11 @@ struct share_settings {
     const char *medium;         /* its name among the holders of the storage service */
     const char *server, *share; /* "filer", "vms" */
     enum share_protocol_kind protocol;
-    const struct rt_address *portals; /* of all its controllers */
-    uint32_t portal_count;
-    bool is_soft;           /* NFS: a request fails after `timeout_ns` */
+    const struct rt_address *portals; /* by network, then by controller */
+    uint32_t portal_count, controllers;
+    const uint32_t
+        *ranks;   /* S8, by network, as in cluster/base/paths.h; NULL: one network at a time */
+    bool is_soft; /* NFS: a request fails after `timeout_ns` */
     rt_time timeout_ns;     /* SMB: then its VM is paused */
     rt_time pause_limit_ns; /* ... and so much later given up; 0: also when a handle is lost */
 };

@@ -3,10 +3,12 @@
  *   shares.c        the mounts, and the opener of places and folders
  *   share_file.c    files: their requests, and their life
  *   share_open.c    opening a file so that no stale node writes to it (S1 to S3, S7)
+ *   share_channels.c  several networks at once (S8)
  *   share_hold.c    requests that wait, and their VMs (S6) */
 #ifndef ORRERY_CLUSTER_SHARES_SHARES_PARTS_H
 #define ORRERY_CLUSTER_SHARES_SHARES_PARTS_H
 
+#include "cluster/base/paths.h"
 #include "cluster/members/members.h"
 #include "cluster/shares/shares.h"
 #include "cluster/shares/shares_records.h"
@@ -32,6 +34,11 @@ struct mount {
     uint64_t barred[MEMBERS_MAX]; /* S3: up to that incarnation */
     bool has_lost_vms;            /* for mount_tend_vms */
     struct rt_condition changed, has_work;
+    /* S8 */
+    struct paths paths;
+    struct channel *channels;     /* by path; NULL: there is only one */
+    rt_time asked_at;             /* for a sign of life on all of them; 0 once that is decided */
+    struct rt_condition has_news; /* a file or a connection */
 };
 
 struct shares_service {
@@ -98,6 +105,12 @@ RT_BLOCKS void hold_end(struct hold *hold);
 void mount_tend_vms(struct mount *mount);
 void mount_record(const struct mount *mount, enum shares_record kind, int64_t value,
                   const char *text);
+
+/* ---- share_channels.c ---- */
+/* False: no memory. */
+bool mount_start_channels(struct mount *mount);
+/* share_client_kind.run for the hold's file. */
+RT_CHECKED RT_BLOCKS enum rt_error mount_run(struct hold *hold, struct rt_disk_request *request);
 
 /* ---- share_open.c ---- */
 void mount_name_node(const struct mount *mount, const char *node, char out[MOUNT_NAME_BYTES]);

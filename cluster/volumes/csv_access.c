@@ -110,7 +110,7 @@ static void publish(struct csv_volume *volume, enum csv_state state, enum csv_re
     csv_record(
         volume, CSV_RECORD_ACCESS, NULL,
         (struct csv_values){{state, reason, event, redirected ? (int64_t)volume->link.member : -1,
-                             redirected ? volume->link.ip4 : 0}});
+                             redirected ? csv_link_address(&volume->link) : 0}});
     access->state = state;
     access->reason = reason;
     access->recorded_serial = access->link_serial;

@@ -27,8 +27,10 @@ struct csv_session {
     uint32_t member;
     bool closed;
     uint32_t running;
-    struct csv_channel channel; /* without a stream for the coordinator's own session */
-    struct rt_condition ended;  /* a request */
+    /* Without streams for the coordinator's own session. Whoever has opened it reads the first. */
+    struct csv_channel lanes[PATHS_MAX];
+    uint32_t joined;           /* further lanes that are being read */
+    struct rt_condition ended; /* a request, or such a lane */
 };
 
 struct csv_coordinator {
@@ -62,8 +64,9 @@ RT_BLOCKS void csv_listen_task(struct rt *rt, void *service);
  * NULL: this is not the coordinator of that epoch, or the request is out of date. */
 RT_BLOCKS struct csv_session *csv_session_open(struct csv_volume *volume,
                                                struct csv_message *attach);
-/* Takes over a request, and serves it on a task of its own. */
-void csv_session_submit(struct csv_session *session, struct csv_message *request);
+/* Takes over a request, and serves it on a task of its own. The coordinator's own session has no `lane`. */
+void csv_session_submit(struct csv_session *session, struct csv_channel *lane,
+                        struct csv_message *request);
 /* Serves it on the caller's task. False: there is no reply, and the session is closed. */
 RT_BLOCKS bool csv_session_serve(struct csv_session *session, const struct csv_message *request,
                                  struct csv_message *reply);

@@ -6,7 +6,7 @@
 
 struct csv_call {
     struct csv_call *next;
-    uint32_t tag;
+    uint32_t tag, lane;
     bool answered;
     struct csv_message *reply;
     struct rt_condition ended;
@@ -17,10 +17,7 @@ void csv_link_break(struct csv_volume *volume)
     struct csv_link *link = &volume->link;
     bool was_up = link->up;
     link->up = false;
-    if (link->connecting != NULL) {
-        rt_cancel(volume->rt, link->connecting);
-    }
-    csv_channel_close(volume->rt, &link->channel);
+    csv_lanes_close(&link->lanes);
     for (struct csv_call *call = link->calls; call != NULL; call = call->next) {
         rt_signal(volume->rt, &call->ended);
     }
@@ -29,25 +26,22 @@ void csv_link_break(struct csv_volume *volume)
     }
 }
 
-/* The coordinator's address on the working network with the lowest metric; 0 if there is none. */
-static uint32_t best_route(const struct csv_service *service, uint32_t member)
+uint32_t csv_link_address(const struct csv_link *link)
 {
-    uint32_t routes[MEMBERS_NETWORKS_MAX];
-    return member != service->self && members_routes(service->members, member, routes) > 0
-               ? routes[0]
-               : 0;
+    return link->lanes.is_open ? link->lanes.paths.each[link->lanes.first].ip4 : 0;
 }
 
 static bool is_current(const struct csv_volume *volume)
 {
     const struct csv_link *link = &volume->link;
     return volume->role.key != 0 && link->epoch == volume->role.epoch &&
-           link->incarnation == volume->service->incarnation &&
-           link->ip4 == best_route(volume->service, link->member);
+           link->incarnation == volume->service->incarnation && !link->has_lost_path;
 }
 
 void csv_link_review(struct csv_volume *volume)
 {
+    struct csv_link *link = &volume->link;
+    link->has_lost_path |= link->lanes.is_open && !csv_lanes_review(&link->lanes);
     if (!is_current(volume)) {
         csv_link_break(volume);
     }
@@ -108,16 +102,20 @@ RT_BLOCKS static bool run_local(struct csv_volume *volume, struct csv_message *a
     return true;
 }
 
-/* On a task of its own, so that news of another coordinator can cancel it. */
-RT_BLOCKS static void connect(struct rt *rt, void *context)
+static void name_session(void *context, struct csv_message *greeting)
 {
-    struct csv_link *link = context;
-    struct rt_stream *stream = NULL;
-    if (rt_connect(rt, (struct rt_address){link->ip4, CSV_PORT}, rt_now(rt) + CSV_STEP_NS,
-                   &stream) == RT_OK) {
-        link->channel.stream = stream;
-    }
-    link->connecting = NULL;
+    const struct csv_volume *volume = context;
+    greeting->volume = volume->number;
+    greeting->epoch = volume->link.epoch;
+    greeting->member = volume->service->self;
+    greeting->incarnation = volume->link.incarnation;
+    greeting->serial = volume->link.serial;
+}
+
+static void take_reply(void *volume, struct csv_message *reply)
+{
+    reply->tag = reply->op == CSV_REPLY ? reply->tag : 0; /* no call has tag 0 */
+    csv_link_deliver(volume, reply);
 }
 
 RT_BLOCKS static bool run_remote(struct csv_volume *volume, const struct csv_message *attach)
@@ -125,27 +123,23 @@ RT_BLOCKS static bool run_remote(struct csv_volume *volume, const struct csv_mes
     struct rt *rt = volume->rt;
     struct csv_link *link = &volume->link;
     struct csv_message reply = {0};
-    /* The attempt to connect has a deadline. */
-    if (rt_spawn(rt, "volume connect", connect, link, &link->connecting) != RT_OK ||
-        rt_join(rt, link->connecting, RT_FOREVER) != RT_OK) {
-        return false;
-    }
-    csv_link_review(volume);
+    bool attached = csv_lanes_open(&link->lanes, link->member);
+    struct csv_channel *channel = csv_first_lane(&link->lanes);
     rt_time deadline = rt_now(rt) + 2 * CSV_STEP_NS;
-    bool attached = csv_send(rt, &link->channel, attach, deadline) == RT_OK &&
-                    csv_receive(rt, &link->channel, &reply, deadline) == RT_OK &&
-                    reply.op == CSV_REPLY && link->channel.stream != NULL;
+    attached = attached && csv_send(rt, channel, attach, deadline) == RT_OK &&
+               csv_receive(rt, channel, &reply, deadline) == RT_OK && reply.op == CSV_REPLY &&
+               channel->stream != NULL;
     csv_message_release(rt, &reply);
     if (attached) {
         link->up = true;
         csv_changed(volume);
     }
     /* It listens until the link is broken, which closes the channel. */
-    while (link->up && csv_receive(rt, &link->channel, &reply, RT_FOREVER) == RT_OK) {
-        reply.tag = reply.op == CSV_REPLY ? reply.tag : 0; /* no call has tag 0 */
-        csv_link_deliver(volume, &reply);
+    while (link->up && csv_receive(rt, channel, &reply, RT_FOREVER) == RT_OK) {
+        take_reply(volume, &reply);
     }
     csv_link_break(volume);
+    csv_lanes_finish(&link->lanes);
     return attached;
 }
 
@@ -162,16 +156,12 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
     link->epoch = volume->role.epoch;
     link->incarnation = service->incarnation;
     link->member = fence_key_member(volume->role.key);
-    link->ip4 = best_route(service, link->member);
-    if (link->ip4 == 0 && link->member != service->self) {
+    link->has_lost_path = false;
+    if (link->member != service->self && !csv_lanes_reach(&link->lanes, link->member)) {
         return RT_FOREVER;
     }
-    struct csv_message attach = {.op = CSV_ATTACH,
-                                 .volume = volume->number,
-                                 .epoch = link->epoch,
-                                 .member = service->self,
-                                 .incarnation = link->incarnation,
-                                 .serial = link->serial};
+    struct csv_message attach = {.op = CSV_ATTACH};
+    name_session(volume, &attach);
     rt_time again_at = rt_now(volume->rt) + CSV_RETRY_NS;
     bool was_up =
         list_maps(volume, &attach) &&
@@ -186,9 +176,13 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
     return rt_now(volume->rt) + (was_up ? 0 : CSV_SECOND_NS);
 }
 
-void csv_link_task(struct rt *rt, void *volume)
+void csv_link_task(struct rt *rt, void *context)
 {
-    (void)rt;
+    static const struct csv_lanes_kind kind = {
+        .port = CSV_PORT, .name_session = name_session, .take_reply = take_reply};
+    struct csv_volume *volume = context;
+    volume->link.lanes = (struct csv_lanes){
+        .rt = rt, .members = volume->service->members, .kind = &kind, .context = volume};
     csv_follow(volume, attach_once);
 }
 
@@ -200,8 +194,12 @@ RT_BLOCKS static bool submit(struct csv_volume *volume, const struct csv_message
 {
     struct csv_link *link = &volume->link;
     if (link->local == NULL) {
-        return csv_send(volume->rt, &link->channel, request, rt_now(volume->rt) + CSV_IO_NS) ==
-               RT_OK;
+        /* All but I/O keeps its order. */
+        call->lane = request->op == CSV_IO
+                         ? csv_lanes_take(&link->lanes)
+                         : paths_take(&link->lanes.paths, 1U << link->lanes.first);
+        return csv_send(volume->rt, &link->lanes.each[call->lane].channel, request,
+                        rt_now(volume->rt) + CSV_IO_NS) == RT_OK;
     }
     if (request->op == CSV_IO) {
         call->answered = csv_session_serve(link->local, request, call->reply);
@@ -211,7 +209,7 @@ RT_BLOCKS static bool submit(struct csv_volume *volume, const struct csv_message
     if (!csv_message_own_list(volume->rt, &copy)) {
         return false;
     }
-    csv_session_submit(link->local, &copy);
+    csv_session_submit(link->local, NULL, &copy);
     return true;
 }
 
@@ -222,6 +220,9 @@ static void forget_call(struct csv_volume *volume, const struct csv_call *call)
         at = &(*at)->next;
     }
     *at = call->next;
+    if (call->lane != PATH_NONE) {
+        paths_give_back(&volume->link.lanes.paths, call->lane);
+    }
     if (!volume->link.up && volume->link.calls == NULL) {
         csv_changed(volume);
     }
@@ -238,7 +239,8 @@ enum rt_error csv_call_once(struct csv_hold *hold, struct csv_message *request,
     }
     link->last_tag = link->last_tag % UINT32_MAX + 1;
     request->tag = link->last_tag;
-    struct csv_call call = {.next = link->calls, .tag = request->tag, .reply = reply};
+    struct csv_call call = {
+        .next = link->calls, .tag = request->tag, .lane = PATH_NONE, .reply = reply};
     link->calls = &call;
     rt_time overdue = rt_now(volume->rt) + CSV_IO_NS;
     enum rt_error err = submit(volume, request, &call) ? RT_OK : RT_RESET;

@@ -22,7 +22,7 @@
 #include "cluster/storage/place.h"
 #include "cluster/storage/unflushed.h"
 #include "cluster/vms/vms.h"
-#include "cluster/volumes/csv_channel.h"
+#include "cluster/volumes/csv_lanes.h"
 #include "cluster/volumes/csv_medium.h"
 #include "cluster/volumes/csv_records.h"
 
@@ -53,10 +53,10 @@ struct csv_link {
     bool up;         /* attached, and calls may be made */
     uint64_t serial; /* grows with each attempt to attach */
     uint64_t epoch, incarnation;
-    uint32_t member, ip4;
-    struct csv_channel channel;
-    struct rt_task *connecting;
-    struct csv_session *local; /* in the place of the channel, on the coordinator itself */
+    uint32_t member;
+    struct csv_lanes lanes;
+    bool has_lost_path;
+    struct csv_session *local; /* in the place of the lanes, on the coordinator itself */
     struct csv_call *calls;
     uint32_t last_tag;
 };
@@ -234,9 +234,11 @@ void csv_watch_wake(struct csv_service *service, bool is_urgent);
 
 /* ---- csv_link.c ---- */
 RT_BLOCKS void csv_link_task(struct rt *rt, void *volume);
-/* Breaks the link if the epoch, the incarnation or the best route has changed. */
+/* Breaks the link if the epoch, the incarnation or the best paths have changed. */
 void csv_link_review(struct csv_volume *volume);
 void csv_link_break(struct csv_volume *volume);
+/* The coordinator's address on the first lane; 0 on the coordinator itself. */
+uint32_t csv_link_address(const struct csv_link *link);
 /* Takes over a reply. */
 void csv_link_deliver(struct csv_volume *volume, struct csv_message *reply);
 /* One attempt. RT_OK: there is a reply, which the caller releases. Otherwise the outcome is unknown:

@@ -22,7 +22,9 @@ static void close_session(struct csv_session *session)
     session->closed = true;
     client_of(session)->session = NULL;
     client_of(session)->ending += session->running;
-    csv_channel_close(volume->rt, &session->channel);
+    for (uint32_t i = 0; i < PATHS_MAX; i++) {
+        csv_channel_close(volume->rt, &session->lanes[i]);
+    }
     csv_changed(volume);
 }
 
@@ -103,21 +105,21 @@ struct csv_session *csv_session_open(struct csv_volume *volume, struct csv_messa
     return session;
 }
 
-RT_BLOCKS static void await_fewer(struct csv_session *session, uint32_t limit)
+/* Until one of its requests or lanes has ended. */
+RT_BLOCKS static void await_an_end(struct csv_session *session)
 {
     struct rt *rt = session->coordinator->volume->rt;
-    while (session->running >= limit) {
-        /* Until one of its requests has ended. */
-        enum rt_error err = rt_wait(rt, &session->ended, RT_FOREVER);
-        RT_ASSERT(rt, err == RT_OK);
-    }
+    enum rt_error err = rt_wait(rt, &session->ended, RT_FOREVER);
+    RT_ASSERT(rt, err == RT_OK);
 }
 
 void csv_session_end(struct csv_session *session)
 {
     struct csv_volume *volume = session->coordinator->volume;
     close_session(session);
-    await_fewer(session, 1);
+    while (session->running > 0 || session->joined > 0) {
+        await_an_end(session);
+    }
     RT_ASSERT(volume->rt, session->closed && session->coordinator->users > 0);
     session->coordinator->users--;
     rt_free(volume->rt, session);
@@ -212,7 +214,7 @@ static void end_request(struct csv_session *session)
     RT_ASSERT(volume->rt,
               !session->closed || client_of(session)->ending >= session->running); /* C5 */
     session->running--;
-    rt_signal(volume->rt, &session->ended);
+    rt_signal_all(volume->rt, &session->ended);
     if (session->closed && --client_of(session)->ending == 0) {
         csv_changed(volume);
     }
@@ -240,6 +242,7 @@ bool csv_session_serve(struct csv_session *session, const struct csv_message *re
 
 struct job {
     struct csv_session *session;
+    struct csv_channel *lane;
     struct csv_message request;
 };
 
@@ -254,7 +257,7 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
             csv_link_deliver(volume, &reply);
         } else {
             /* A failure closes the stream, whose reader then ends the session. */
-            (void)!csv_send(rt, &session->channel, &reply, rt_now(rt) + CSV_IO_NS);
+            (void)!csv_send(rt, job->lane, &reply, rt_now(rt) + CSV_IO_NS);
             csv_message_release(rt, &reply);
         }
     }
@@ -263,12 +266,13 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
     end_request(session);
 }
 
-void csv_session_submit(struct csv_session *session, struct csv_message *request)
+void csv_session_submit(struct csv_session *session, struct csv_channel *lane,
+                        struct csv_message *request)
 {
     struct rt *rt = session->coordinator->volume->rt;
     struct job *job = session->closed ? NULL : rt_alloc(rt, sizeof *job);
     if (job != NULL && spawn_detached(rt, "volume request", run_job, job)) {
-        *job = (struct job){session, *request};
+        *job = (struct job){session, lane, *request};
         session->running++;
         return;
     }
@@ -284,41 +288,63 @@ struct connection {
     struct csv_channel channel;
 };
 
-RT_BLOCKS static struct csv_session *greet(struct rt *rt, struct connection *connection)
+/* Answers the greeting, and listens until the member or this coordinator closes the session. */
+RT_BLOCKS static void serve_lane(struct csv_session *session, struct csv_channel *lane,
+                                 struct csv_channel *connection)
 {
-    struct csv_service *service = connection->service;
-    struct csv_session *session = NULL;
-    struct csv_message attach;
-    if (csv_receive(rt, &connection->channel, &attach, rt_now(rt) + CSV_STEP_NS) == RT_OK &&
-        attach.op == CSV_ATTACH && attach.volume < service->volume_count &&
-        attach.member < service->member_count && attach.member != service->self) {
-        session = csv_session_open(&service->volumes[attach.volume], &attach);
+    struct rt *rt = session->coordinator->volume->rt;
+    struct csv_message message = {.op = CSV_REPLY};
+    lane->stream = connection->stream;
+    connection->stream = NULL;
+    enum rt_error err = csv_send(rt, lane, &message, rt_now(rt) + CSV_STEP_NS);
+    while (err == RT_OK && csv_receive(rt, lane, &message, RT_FOREVER) == RT_OK) {
+        csv_session_submit(session, lane, &message);
+        while (session->running >= (uint32_t)rt_threshold(rt, RT_THRESHOLD_VOLUME_REQUESTS)) {
+            await_an_end(session); /* further requests wait in the stream */
+        }
     }
-    csv_message_release(rt, &attach);
-    if (session != NULL) {
-        session->channel.stream = connection->channel.stream;
-    } else {
-        csv_channel_close(rt, &connection->channel);
-    }
-    return session;
+    close_session(session);
 }
 
-RT_BLOCKS static void serve_connection(struct rt *rt, void *connection)
+/* C3: a lane belongs to one session, and ends with it. */
+RT_BLOCKS static void join_session(const struct csv_volume *volume, const struct csv_message *join,
+                                   struct csv_channel *connection)
 {
-    struct csv_session *session = greet(rt, connection);
-    struct csv_message message = {.op = CSV_REPLY};
-    rt_free(rt, connection);
-    if (session == NULL) {
+    if (volume->mounted == NULL || volume->mounted->epoch != join->epoch) {
         return;
     }
-    enum rt_error err = csv_send(rt, &session->channel, &message, rt_now(rt) + CSV_STEP_NS);
-    /* It listens until the member or this coordinator closes the session. */
-    while (err == RT_OK && csv_receive(rt, &session->channel, &message, RT_FOREVER) == RT_OK) {
-        csv_session_submit(session, &message);
-        /* Further requests wait in the stream. */
-        await_fewer(session, (uint32_t)rt_threshold(rt, RT_THRESHOLD_VOLUME_REQUESTS));
+    const struct csv_client *client = &volume->mounted->clients[join->member];
+    struct csv_session *session = client->session;
+    if (session != NULL && client->reported && client->incarnation == join->incarnation &&
+        client->serial == join->serial && session->joined + 1 < PATHS_MAX) {
+        serve_lane(session, &session->lanes[++session->joined], connection);
+        session->joined--;
+        rt_signal_all(volume->rt, &session->ended);
     }
-    csv_session_end(session);
+}
+
+RT_BLOCKS static void serve_connection(struct rt *rt, void *context)
+{
+    struct connection connection = *(struct connection *)context;
+    struct csv_service *service = connection.service;
+    struct csv_session *session = NULL;
+    struct csv_message greeting;
+    rt_free(rt, context);
+    const bool is_valid =
+        csv_receive(rt, &connection.channel, &greeting, rt_now(rt) + CSV_STEP_NS) == RT_OK &&
+        greeting.volume < service->volume_count && greeting.member < service->member_count &&
+        greeting.member != service->self;
+    if (is_valid && greeting.op == CSV_ATTACH) {
+        session = csv_session_open(&service->volumes[greeting.volume], &greeting);
+    } else if (is_valid && greeting.op == CSV_JOIN) {
+        join_session(&service->volumes[greeting.volume], &greeting, &connection.channel);
+    }
+    csv_message_release(rt, &greeting);
+    if (session != NULL) {
+        serve_lane(session, &session->lanes[0], &connection.channel);
+        csv_session_end(session);
+    }
+    csv_channel_close(rt, &connection.channel);
 }
 
 void csv_listen_task(struct rt *rt, void *service)

@@ -10,6 +10,8 @@
 
 _Static_assert(CSV_OPS <= 1u << OP_BITS, "an op leaves room for the version");
 
+#define GREETINGS (OP(ATTACH) | OP(JOIN))
+#define ALL_IO    (OP(IO) | OP(DRIVE_IO))
 #define WITH_PATH (OP(OPEN) | OP(GROW) | OP(PUT) | OP(DELETE) | OP(RENAME) | OP(ERASE))
 #define WITH_LIST (OP(REPLY) | OP(ATTACH) | OP(OPEN))
 
@@ -20,21 +22,21 @@ static const struct field {
     uint32_t ops;
 } fields[] = {
     {AT(error), RT_ERROR_COUNT - 1, OP(REPLY)},
-    {AT(flags), UINT8_MAX, OP(REPLY) | OP(OPEN) | OP(IO)},
-    {AT(io), RT_DISK_BLOCK_STATUS, OP(IO)},
-    {AT(volume), CSV_VOLUMES_MAX - 1, OP(ATTACH)},
-    {AT(epoch), UINT64_MAX, OP(ATTACH)},
-    {AT(member), MEMBERS_MAX - 1, OP(ATTACH)},
-    {AT(incarnation), UINT64_MAX, OP(ATTACH)},
-    {AT(serial), UINT64_MAX, OP(ATTACH) | OP(FROZEN)},
+    {AT(flags), UINT8_MAX, OP(REPLY) | OP(OPEN) | ALL_IO},
+    {AT(io), RT_DISK_BLOCK_STATUS, ALL_IO},
+    {AT(volume), CSV_VOLUMES_MAX - 1, GREETINGS},
+    {AT(epoch), UINT64_MAX, GREETINGS},
+    {AT(member), MEMBERS_MAX - 1, GREETINGS},
+    {AT(incarnation), UINT64_MAX, GREETINGS},
+    {AT(serial), UINT64_MAX, GREETINGS | OP(FROZEN) | OP(DRIVE_IO)},
     {AT(key), UINT64_MAX, OP(FENCE)},
     {AT(handle), UINT32_MAX, OP(OPEN) | OP(GROW) | OP(CLOSE)},
     {AT(inode), UINT32_MAX, OP(REPLY) | OP(GROW) | OP(CLOSE)},
     {AT(bytes), BYTES_MAX, OP(REPLY) | OP(GROW) | OP(PUT) | OP(EXTEND)},
     {AT(wanted_bytes), BYTES_MAX, OP(GROW)},
-    {AT(sector), BYTES_MAX / 512, OP(IO) | OP(SAVE)},
-    {AT(sectors), BYTES_MAX / 512, OP(REPLY) | OP(IO) | OP(SAVE)},
-    {AT(data_bytes), CSV_DATA_BYTES_MAX, OP(REPLY) | OP(IO)},
+    {AT(sector), BYTES_MAX / 512, ALL_IO | OP(SAVE)},
+    {AT(sectors), BYTES_MAX / 512, OP(REPLY) | ALL_IO | OP(SAVE)},
+    {AT(data_bytes), CSV_DATA_BYTES_MAX, OP(REPLY) | ALL_IO},
     {AT(vms), UINT16_MAX, OP(FROZEN)},
     {AT(quiesced), UINT16_MAX, OP(FROZEN)},
 };
@@ -94,6 +96,7 @@ static bool is_consistent(const struct csv_message *message)
     case CSV_OPEN:
         return message->list_count <= MEMBERS_MAX;
     case CSV_IO:
+    case CSV_DRIVE_IO:
         return message->data_bytes == (message->io == RT_DISK_WRITE ? message->sectors * 512 : 0) &&
                (message->io != RT_DISK_READ || message->sectors * 512 <= CSV_DATA_BYTES_MAX);
     default:

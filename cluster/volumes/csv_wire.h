@@ -2,7 +2,7 @@
  *
  *     | length of the head, u32 | head: version 3 bits, op 5 bits, tag u32, the fields of that op | data |
  *
- * A member opens one TCP connection for each volume and epoch, and begins with ATTACH. Each request
+ * A member opens one session for each volume and epoch, and begins with ATTACH. Each request
  * but CLOSE gets a REPLY with its tag; replies come in any order. Numbers are big-endian.
  *
  * A message of another version ends the connection. A member of version 0 would write behind the
@@ -33,6 +33,8 @@ enum csv_op {
     CSV_FROZEN, /* serial of the backup, vms, quiesced */
     CSV_ERASE,  /* path: DELETE by the owner of the VM whose file it is (C7) */
     CSV_SAVE,   /* sector, sectors: the sender is about to write them directly, during a backup */
+    CSV_JOIN, /* as the session's ATTACH, without the list: begins a further connection (csv_lanes.h) */
+    CSV_DRIVE_IO, /* as IO, to a drive of a pool; serial: of the drive's ATTACH */
     CSV_OPS
 };
 

@@ -1,5 +1,7 @@
 #include "san/iscsi/iscsi_array.h"
 
+#include "rt/links.h"
+
 #define ACTIVE_KEY   "array/active"
 #define BEAT_NS      INT64_C(500000000)
 #define TAKEOVER_NS  INT64_C(3000000000)
@@ -125,18 +127,6 @@ RT_BLOCKS static enum rt_error renew_units(struct iscsi_array *array)
 
 /* ---- two controllers --------------------------------------------------------------------------------------------------------------------- */
 
-static bool has_lost_all_links(struct rt *rt)
-{
-    struct rt_nic_info nic;
-    uint32_t count = 0;
-    for (; rt_nic_info(rt, count, &nic) == RT_OK; count++) {
-        if (nic.up) {
-            return false;
-        }
-    }
-    return count > 0;
-}
-
 static const char *beat_key(uint32_t number)
 {
     return number == 0 ? "array/beat0" : "array/beat1";
@@ -207,7 +197,7 @@ RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
     const struct iscsi_array_settings *settings = array->settings;
     rt_time patience = settings->takeover_ns > 0 ? settings->takeover_ns : TAKEOVER_NS;
     /* One that nobody can reach gives no sign of life, and misses none. */
-    bool is_cut_off = has_lost_all_links(rt);
+    bool is_cut_off = rt_has_lost_all_links(rt);
     array->heard_at = is_cut_off ? rt_now(rt) : array->heard_at;
     enum rt_error err = is_cut_off ? RT_OK : beat(array);
     uint32_t active = who_is_active(rt);

@@ -18,6 +18,7 @@ struct smb_client {
     uint64_t session, previous_session;
     uint32_t tree;
     bool is_continuous;
+    const struct smb_client *owner; /* of the session, if this is a further channel */
 };
 
 struct exchange {
@@ -136,8 +137,8 @@ RT_BLOCKS static enum rt_error log_on(struct smb_client *client, uint32_t step,
     const uint32_t bytes = step == 1 ? 32 : 64;
     struct exchange x;
     begin(&x, &client->base, SMB_SESSION_SETUP, 0);
-    SHARE_PUT(x.out, {2, 25}, {1, 0}, {1, 1}, {8, 0}, {2, SMB_HEADER_BYTES + 24}, {2, bytes},
-              {8, client->previous_session});
+    SHARE_PUT(x.out, {2, 25}, {1, client->owner != NULL}, {1, 1}, {8, 0},
+              {2, SMB_HEADER_BYTES + 24}, {2, bytes}, {8, client->previous_session});
     share_put_bytes(x.out, "NTLMSSP", 8);
     SHARE_PUT(x.out, {4, step}, {step == 1 ? 4 : 0, NTLM_FLAGS});
     for (uint32_t i = 0; i < (step == 1 ? 2 : 6); i++) {
@@ -176,6 +177,11 @@ static enum rt_error greet(struct share_client *base, struct share_wait *wait)
     base->next_id = client->session = client->tree = 0;
     base->credits = 1;
     enum rt_error err = negotiate(client, wait);
+    if (err == RT_OK && client->owner != NULL) {
+        client->session = client->owner->session;
+        client->tree = client->owner->tree;
+        return log_on(client, 3, wait);
+    }
     err = err != RT_OK ? err : log_on(client, 1, wait);
     err = err != RT_OK ? err : log_on(client, 3, wait);
     if (err != RT_OK) {
@@ -445,4 +451,15 @@ struct share_client *smb_client_new(struct rt *rt, const struct share_client_opt
             rt_draw(rt, "smb client", (uint64_t)rt_wall_clock(rt)) ^ share_hash(options->name);
     }
     return client;
+}
+
+struct share_client *smb_channel_new(const struct share_client *client)
+{
+    struct smb_client *channel = (struct smb_client *)share_client_new(
+        client->rt, client->kind, client->options, sizeof *channel);
+    if (channel != NULL) {
+        channel->owner = (const struct smb_client *)client;
+        channel->guid = channel->owner->guid;
+    }
+    return (struct share_client *)channel;
 }

@@ -16,5 +16,9 @@
 
 /* NULL if there is no memory. It has at most one open of a path at a time. */
 struct share_client *smb_client_new(struct rt *rt, const struct share_client_options *options);
+/* Another connection for the session that `client` has at the time when this one connects. It can `run`
+ * requests with copies of that client's handles. Unlike in [MS-SMB2] the binding is not signed, so only
+ * Orrery's server takes it. NULL if there is no memory. */
+struct share_client *smb_channel_new(const struct share_client *client);
 
 #endif

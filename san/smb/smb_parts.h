@@ -70,6 +70,7 @@ struct smb_share {
 struct smb_session {
     uint64_t id; /* 0: the slot is free */
     bool is_valid;
+    bool is_bound; /* it is that of another connection, and ends with that */
     uint32_t last_tree;
     struct smb_tree {
         uint32_t id;
@@ -119,6 +120,8 @@ uint32_t smb_connect_tree(struct smb_request *request);
 uint32_t smb_disconnect_tree(struct smb_request *request);
 /* Both return NULL if the request's is not, or no longer, there. */
 struct smb_session *smb_session_of(const struct smb_request *request);
+/* On all its connections. */
+void smb_end_session(struct smb_server *server, uint64_t id);
 struct smb_tree *smb_tree_of(const struct smb_request *request);
 
 /* ---- smb_create.c ---- */

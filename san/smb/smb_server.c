@@ -56,8 +56,8 @@ static uint32_t take_open(struct smb_request *request, uint32_t at)
         persistent = id = request->last_open;
     }
     struct smb_open *open = persistent == id ? smb_find_open(request->share, id) : NULL;
-    if (open == NULL || open->connection != request->connection ||
-        open->session != request->header.session || open->tree != request->header.tree) {
+    if (open == NULL || open->connection == NULL || open->session != request->header.session ||
+        open->tree != request->header.tree) {
         return request->header.command == SMB_IOCTL && id == UINT64_MAX ? SMB_NOT_SUPPORTED
                                                                         : SMB_FILE_CLOSED;
     }
@@ -215,8 +215,8 @@ static void forget(struct share_connection *connection)
     for (uint32_t i = 0; i < SMB_SESSIONS_MAX; i++) {
         uint64_t id = sessions[i].id;
         sessions[i].id = 0;
-        if (id != 0) {
-            smb_disconnect_opens((struct smb_server *)connection->server, id, 0);
+        if (id != 0 && !sessions[i].is_bound) {
+            smb_end_session((struct smb_server *)connection->server, id);
         }
     }
 }

@@ -86,7 +86,7 @@ struct smb_session *smb_session_of(const struct smb_request *request)
     return id != 0 ? find_session(request->connection, id) : NULL;
 }
 
-static void end_session(struct smb_server *server, uint64_t id)
+void smb_end_session(struct smb_server *server, uint64_t id)
 {
     for (struct share_connection *each = server->base.connections; each; each = each->next) {
         struct smb_session *session = find_session((struct smb_connection *)each, id);
@@ -135,6 +135,27 @@ static void put_challenge(struct smb_request *request, bool is_wrapped)
     SHARE_PUT(out, {4, 0});
 }
 
+/* A further channel of the same client gets the trees that the session has now. The server does not
+ * announce this, because it cannot sign. */
+static uint32_t bind_session(struct smb_request *request)
+{
+    struct smb_connection *own = request->connection;
+    struct smb_session *slot = smb_session_of(request) == NULL ? find_session(own, 0) : NULL;
+    for (struct share_connection *each = request->server->base.connections;
+         each != NULL && slot != NULL; each = each->next) {
+        struct smb_connection *other = (struct smb_connection *)each;
+        const struct smb_session *session = find_session(other, request->header.session);
+        if (session != NULL && session->is_valid &&
+            memcmp(other->client, own->client, SMB_GUID_BYTES) == 0) {
+            *slot = *session;
+            slot->is_bound = true;
+            SHARE_PUT(request->out, {2, 9}, {2, IS_ANONYMOUS}, {2, SMB_HEADER_BYTES + 8}, {3, 0});
+            return SMB_OK;
+        }
+    }
+    return SMB_NOT_SUPPORTED;
+}
+
 uint32_t smb_set_up_session(struct smb_request *request)
 {
     static const char completed[] = "\xa1\x07\x30\x05\xa0\x03\x0a\x01\x00";
@@ -146,7 +167,7 @@ uint32_t smb_set_up_session(struct smb_request *request)
     struct share_reader ntlm = find_ntlm(share_part(in, token_at, token_bytes), &is_wrapped);
     uint32_t step = share_take32(&ntlm);
     if (in->failed || binds) {
-        return in->failed ? SMB_INVALID_PARAMETER : SMB_NOT_SUPPORTED;
+        return in->failed ? SMB_INVALID_PARAMETER : bind_session(request);
     }
     struct smb_session *session = find_session(request->connection, request->header.session);
     if (session == NULL) {
@@ -167,7 +188,7 @@ uint32_t smb_set_up_session(struct smb_request *request)
     }
     session->is_valid = true;
     if (previous != 0 && previous != session->id) {
-        end_session(request->server, previous);
+        smb_end_session(request->server, previous);
     }
     uint32_t bytes = is_wrapped ? sizeof completed - 1 : 0;
     SHARE_PUT(request->out, {2, 9}, {2, has_user ? IS_GUEST : IS_ANONYMOUS},
@@ -178,7 +199,7 @@ uint32_t smb_set_up_session(struct smb_request *request)
 
 uint32_t smb_log_off(struct smb_request *request)
 {
-    end_session(request->server, request->header.session);
+    smb_end_session(request->server, request->header.session);
     SHARE_PUT(request->out, {2, 4}, {2, 0});
     return SMB_OK;
 }

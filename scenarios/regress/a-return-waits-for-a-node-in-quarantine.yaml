@@ -36,8 +36,8 @@ timeline:
 - {at: 7s, replace-disk: node2/disk1}
 - {at: 9s, put-file: {volume: office/Volume1, path: tmp/fuzz1.iso, size: 4KiB}, as: fuzz1}
 - {when: fuzz1.end, delete-file: {volume: office/Volume1, path: tmp/fuzz1.iso}, as: fuzz1-undo}
-- {call: {machine: "node2", name: rt_disk_submit, in: "submit", task: "pool session", object: "write"}, nth: 141, fault: {machine: node2, crash: true, for: 15s}, as: fuzz3}
-- {call: {machine: "node3", name: rt_wait, in: "mirrored_wait", task: "pool drive"}, fault: {machine: node2, crash: true, for: 1s}, as: fuzz5}
+- {at: 10s, fault: {machine: node2, crash: true, for: 15s}, as: fuzz3}
+- {at: 26s, fault: {machine: node2, crash: true, for: 1s}, as: fuzz5}
 - {at: 160s, drain: {node: node2}, as: fuzz6}
 - {when: fuzz6.end, return: fuzz6, as: fuzz6-undo}
 end: {at: 220s}

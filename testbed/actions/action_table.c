@@ -63,6 +63,8 @@
     ROW(replace_disk) \
     ROW(burst) \
     ROW(checkup) \
+    ROW(add_to_pool) \
+    ROW(storage_maintenance) \
     /* end of the table */
 /* clang-format on */
 

@@ -196,8 +196,7 @@ static sim_time time_offline(const struct checkup *c, uint32_t volume)
     if (c->scenario->volumes[volume]->lun != SIM_NONE) {
         return 0;
     }
-    const struct judge_mirror *mirror = judge_mirror(c->judge, volume);
-    return mirror->spent_ns[POOL_NO_COPY] + mirror->spent_ns[POOL_NO_QUORUM];
+    return judge_mirror_offline(judge_mirror(c->judge, volume));
 }
 
 /* One that has all its nodes and drives needs no part that is down. */

@@ -59,7 +59,8 @@ sim_time demands_limit(const struct scenario *scenario)
         vms = later(vms, time_to_start(scenario, &scenario->vms[i]));
     }
     for (uint32_t i = 0; i < scenario->san_count; i++) {
-        requests = later(requests, scenario_path_wait(&scenario->sans[i]));
+        requests = later(
+            requests, later(scenario_path_wait(&scenario->sans[i]), scenario->sans[i].takeover_ns));
     }
     for (uint32_t i = 0; i < scenario->share_count; i++) {
         requests = later(requests, scenario->shares[i]->timeout_ns);

@@ -4,6 +4,7 @@
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_memory.h"
+#include "testbed/judge/judge_mirrors.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/language/action.h"
 #include "testbed/language/rules/fault_rules.h"
@@ -157,6 +158,11 @@ static void read_machines(struct situation *s)
             if (since[i] != SIM_NEVER) {
                 add_loss(s, (struct scenario_part){kind, i}, since[i]);
             }
+        }
+    }
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        if (judge_drive_state(s->judge, i) == POOL_DRIVE_IN_MAINTENANCE) {
+            add_loss(s, (struct scenario_part){SCENARIO_DISK, i}, s->now);
         }
     }
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {

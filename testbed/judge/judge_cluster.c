@@ -173,7 +173,7 @@ static void take_network(void *context, const struct record *record)
 {
     struct judge_member *member = context;
     const struct cluster_network_fields *said = record_fields(record);
-    member->cluster->networks[said->network] = text_of(member, record);
+    member->networks[said->network] = text_of(member, record);
 }
 
 static void take_link(void *context, const struct record *record)
@@ -198,7 +198,7 @@ static void take_link(void *context, const struct record *record)
     }
     if ((missed != 0) != set_has(cluster->networks_broken, network)) {
         cluster->networks_broken ^= set_of(network);
-        keep(member, CLUSTER_LINK, record)->detail = up ? NULL : cluster->networks[route];
+        keep(member, CLUSTER_LINK, record)->detail = up ? NULL : member->networks[route];
     }
 }
 

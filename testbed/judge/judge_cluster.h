@@ -57,12 +57,12 @@ struct judge_member {
     bool service_dead, only_joins;
     /* By network: the members that it misses there while it hears them elsewhere. */
     uint32_t missed[MEMBERS_NETWORKS_MAX];
+    const char *networks[MEMBERS_NETWORKS_MAX]; /* NULL where it has no NIC */
 };
 
 struct judge_cluster {
     uint32_t index;
     struct judge_member members[MEMBERS_MAX];
-    const char *networks[MEMBERS_NETWORKS_MAX];
     uint32_t networks_broken;
     uint32_t voters;
     int64_t voters_term;

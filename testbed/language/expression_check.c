@@ -359,7 +359,12 @@ static bool refuse_units(const struct checker *checker, const struct expression_
          refuse_bare_number(checker, node->left, node->right))) {
         return false;
     }
-    if (simple) {
+    if (strcmp(node_text(checker, node->left, left), "'time'") == 0) {
+        CHECK_ERROR(checker, node,
+                    "%s is no property; name an item of the timeline with `as: NAME`, and write "
+                    "NAME.start for the time from then on",
+                    left);
+    } else if (simple) {
         CHECK_ERROR(checker, node, "%s (%s) and %s (%s) cannot be %s",
                     node_text(checker, node->left, left), type_words(node->left),
                     node_text(checker, node->right, right), type_words(node->right), how);

@@ -37,12 +37,15 @@ static void report_double(const struct scenario_name *first, const struct scenar
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
     bool elsewhere = first->place.source != second->place.source;
     diagnostics_error(diagnostics, second->place,
-                      "%s is the name of a%s %s already (line %u%s%s); a name is given once",
+                      "%s is the name of a%s %s already (line %u%s%s); a name is given once%s",
                       diagnostics_quote(second->name, quoted),
                       first->part.kind == SCENARIO_ACTION ? "n" : "",
                       scenario_part_kind_name(first->part.kind), (unsigned)first->place.line,
                       elsewhere ? " of " : "",
-                      elsewhere ? diagnostics_source_name(diagnostics, first->place.source) : "");
+                      elsewhere ? diagnostics_source_name(diagnostics, first->place.source) : "",
+                      (first->part.kind == SCENARIO_SITE) != (second->part.kind == SCENARIO_SITE)
+                          ? ", so add `-site` to the name of the site"
+                          : "");
 }
 
 void part_names_add(struct scenario *scenario, const struct scenario_name *names, uint32_t count,
@@ -189,6 +192,13 @@ bool part_names_resolve(const struct scenario *scenario, const struct schema_key
         diagnostics_error(
             diagnostics, place,
             "%s is a NIC of a VM and has no link; expected a link of a node or client", quoted);
+        return false;
+    }
+    if (strchr(text, '*') != NULL) {
+        diagnostics_error(diagnostics, place,
+                          "%s is a pattern; expected %s; in the timeline write a range such as "
+                          "web1..web3, or an item for each",
+                          quoted, expected);
         return false;
     }
     struct nearest_word nearest;

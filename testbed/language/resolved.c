@@ -66,7 +66,7 @@ static bool has_value(const struct schema_key *key, const void *object)
 static bool is_chosen(const struct schema_map *map, const struct schema_key *key,
                       const void *object)
 {
-    if (key->next) {
+    if (key->next || key->repeats) {
         return false;
     }
     if (key->group != 0 && map->groups[key->group - 1].stored) {

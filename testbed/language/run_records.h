@@ -188,7 +188,14 @@
     KIND(RUN_CHECKUP, checkup_result, "checkup.result",                                            \
          FIELD(held, COUNT) FIELD(failed, FLAG) FIELD(excuses, NUMBER),                            \
          "A checkup has ended, and so many of its demands held. `excuses` has a bit for each "     \
-         "reason for which it left one out.", .text = "what is wrong")
+         "reason for which it left one out.", .text = "what is wrong")                             \
+    KIND(RUN_MIRROR_STATE, mirror_state, "mirror.state",                                           \
+         FIELD(health, NUMBER) FIELD(copies, COUNT) FIELD(of, COUNT),                              \
+         "The `health` of a mirror. Each slab has at least so many current `copies` in use.",      \
+         .text = "volume")                                                                         \
+    KIND(RUN_POOL_DRIVE, pool_drive, "pool.drive",                                                 \
+         FIELD(state, NUMBER) FIELD(bytes, BYTES) FIELD(allocated, BYTES),                         \
+         "The `pool-state` of a drive, its room for slabs, and what they take.", .text = "drive")
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

@@ -45,6 +45,9 @@ struct scenario_pool {
     int64_t repair_depth;
     int64_t repair_bps;               /* QUANTITY_ABSENT: no limit */
     const struct pool_layout *layout; /* decided; NULL after an error */
+    struct scenario_parts added_later;
+    int64_t retire_after_ns; /* QUANTITY_ABSENT: never */
+    enum { SCENARIO_DOMAIN_NODE, SCENARIO_DOMAIN_RACK, SCENARIO_DOMAIN_SITE } fault_domain;
 };
 
 enum scenario_network_role {
@@ -63,6 +66,9 @@ struct scenario_cluster_network {
     uint32_t network;
     /* Networks of different nodes that lines join count as one: the position of the first of them. */
     uint32_t joined;
+    /* As `joined`. If a cluster has too many networks, those without a common node also share one number. */
+    uint32_t numbered_as;
+    int64_t storage_rank; /* as `metric`, but the same for networks that are used together */
 };
 
 enum scenario_quorum {
@@ -118,6 +124,7 @@ struct scenario_cluster {
     /* Decided. */
     struct scenario_part witness; /* a LUN, a client, or SCENARIO_NO_PART */
     uint32_t first_volume;        /* into scenario.volumes */
+    bool is_multichannel;
 };
 
 /* The node's number in the cluster; SIM_NONE if it is no member. */

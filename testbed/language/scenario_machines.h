@@ -97,6 +97,7 @@ struct scenario_node {
     struct scenario_disk *disks;
     uint32_t disk_count;
     uint32_t cluster; /* decided: that it belongs to, or SIM_NONE */
+    const char *rack; /* or NULL */
 };
 
 struct scenario_client {

@@ -29,6 +29,7 @@ struct scenario_disk {
     struct scenario_part machine;
     int64_t taken_bytes; /* by disks of VMs, or by LUNs */
     bool is_pooled;      /* the pool of its node's cluster has all of it */
+    int64_t count;       /* as written: the loader has made so many */
 };
 
 static inline bool scenario_disk_has_sheet(const struct scenario_disk *disk)
@@ -86,6 +87,7 @@ struct scenario_san {
     uint32_t share_count;
     uint32_t first_controller; /* into scenario.controllers */
     uint32_t first_lun;        /* into scenario.luns */
+    int64_t takeover_ns;
 };
 
 /* How long a node waits on a silent path, and the key that says so. */

@@ -79,6 +79,7 @@ struct schema_key {
         has_twin; /* another row has its name: a map fills the one of SCHEMA_PARTS, and all else the other */
     bool
         within; /* of parts: each stands in a part of its own, and is called by both names, as `array/vms` */
+    bool repeats; /* a number, named `count`: the loader makes so many of this item of a list */
 };
 
 /* Keys of which one must be there (`required`), and at most one (`exclusive`). */

@@ -39,6 +39,14 @@
         .meaning = "Any text of up to 255 bytes, which reports and the window show for its name."  \
     }
 
+#define TAKEOVER_KEY                                                                               \
+    {                                                                                              \
+        .name = "takeover", AT(scenario_san, takeover_ns), .type = SCHEMA_QUANTITY,                \
+        .unit = QUANTITY_TIME, .min = 2 * SIM_S, .max = QUANTITY_HOUR_NS, .default_text = "3s",    \
+        .meaning = "How long after the active controller has died, or lost all its links, the "    \
+                   "standby takes over."                                                           \
+    }
+
 #define KIB   INT64_C(1024)
 #define MIB   (KIB * 1024)
 #define GIB   (MIB * 1024)

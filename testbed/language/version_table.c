@@ -69,6 +69,10 @@ static const struct version_source policies = {
     "Failover policies", "https://blogs.msdn.com/b/clustering/archive/2010/12/14/10104402.aspx"};
 static const struct version_source sites = {"Van Hoye on sites",
                                             "https://blog.workinghardinit.work/tag/csv/"};
+static const struct version_source retirement = {
+    "Errors on physical disks",
+    "https://social.technet.microsoft.com/wiki/contents/articles/"
+    "17947.how-storage-spaces-responds-to-errors-on-physical-disks.aspx"};
 static const struct version_source failed_volume = {
     "Volume goes offline",
     "https://learn.microsoft.com/troubleshoot/windows-server/high-availability/"
@@ -223,6 +227,19 @@ const struct version_row version_rows[] = {
      {NULL, "false", "false", "true", "true", "true", "true", "true"},
      .source = &volumes,
      .test = "coordinator"},
+    {"clusters",
+     "multichannel",
+     "SMB Multichannel",
+     {NULL, "false", "true", "true", "true", "true", "true", "true"},
+     .source = &volumes,
+     .test = "multichannel"},
+    {"clusters",
+     "pool.retire-after",
+     NULL,
+     {NULL, "1min", "1min", "1min", "1min", "1min", "1min", "1min"},
+     .source = &retirement,
+     .ours = "the time",
+     .test = "rebuild"},
     {"clusters",
      "volumes.pause-after",
      NULL,

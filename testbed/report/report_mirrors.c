@@ -1,51 +1,77 @@
 /* testbed/report/report_mirrors.c - mirrored volumes in the report: how long they lacked a copy, and their repairs. */
 #include "testbed/judge/judge_mirrors.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/report/sections.h"
-
-static sim_time offline_ns(const struct judge_mirror *mirror)
-{
-    return mirror->spent_ns[POOL_NO_COPY] + mirror->spent_ns[POOL_NO_QUORUM];
-}
 
 static sim_time unhealthy_ns(const struct judge_mirror *mirror)
 {
-    return mirror->spent_ns[POOL_REPAIRING] + mirror->spent_ns[POOL_DEGRADED] + offline_ns(mirror);
+    return mirror->spent_ns[POOL_REPAIRING] + mirror->spent_ns[POOL_DEGRADED] +
+           judge_mirror_offline(mirror);
 }
 
 static void tell_offline(const struct teller *teller, uint32_t volume)
 {
     const struct judge_mirror *mirror = judge_mirror(teller->judge, volume);
     const bool is_still = mirror->health >= POOL_NO_COPY;
-    const bool lacks_quorum =
-        is_still ? mirror->health == POOL_NO_QUORUM
-                 : mirror->spent_ns[POOL_NO_QUORUM] > mirror->spent_ns[POOL_NO_COPY];
+    static const char *const reasons[POOL_HEALTHS] = {
+        [POOL_NO_COPY] = "a part of it had no current copy in reach",
+        [POOL_NO_QUORUM] = "fewer than half of the drives of its pool were in reach",
+        [POOL_NO_CLUSTER] = "its cluster had no quorum"};
+    uint32_t longest = POOL_NO_COPY;
+    for (uint32_t i = longest; i < POOL_HEALTHS; i++) {
+        longest = mirror->spent_ns[i] > mirror->spent_ns[longest] ? i : longest;
+    }
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     report_add(&text, "%s was offline for %s%s: %s", teller->scenario->volumes[volume]->label.shown,
-               report_time(offline_ns(mirror), figure),
+               report_time(judge_mirror_offline(mirror), figure),
                is_still ? ", and still was when the run ended" : "",
-               lacks_quorum ? "fewer than half of the drives of its pool were in reach"
-                            : "a part of it had no current copy in reach");
-    teller_say_as(
-        teller, &text,
-        is_still ? (struct sentence_traits){.harm = HARM_STILL_DOWN}
-                 : (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = offline_ns(mirror)});
+               reasons[is_still ? mirror->health : longest]);
+    teller_say_as(teller, &text,
+                  is_still ? (struct sentence_traits){.harm = HARM_STILL_DOWN}
+                           : (struct sentence_traits){.harm = HARM_INTERRUPTION,
+                                                      .size = judge_mirror_offline(mirror)});
+}
+
+static void tell_retired(const struct teller *teller, uint32_t disk)
+{
+    const uint64_t left = judge_drive_allocated(teller->judge, disk);
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(&text, "%s was retired, and ", teller->scenario->disks[disk]->label.shown);
+    if (left > 0) {
+        report_add(&text, "%s of it had not been rebuilt when the run ended",
+                   report_size(left, figure));
+    } else {
+        report_add(&text, "rebuilt on the other drives");
+    }
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){.harm = left > 0 ? HARM_UNPROTECTED : HARM_NONE});
 }
 
 static void tell(const struct teller *teller)
 {
+    for (uint32_t i = 0; i < teller->scenario->disk_count; i++) {
+        if (judge_drive_state(teller->judge, i) == POOL_DRIVE_RETIRED) {
+            tell_retired(teller, i);
+        }
+    }
     for (uint32_t i = 0; i < teller->scenario->volume_count; i++) {
         const struct judge_mirror *mirror = judge_mirror(teller->judge, i);
         struct report_text text = {0};
         char figure[REPORT_FIGURE_BYTES];
-        if (offline_ns(mirror) > 0) {
+        if (judge_mirror_offline(mirror) > 0) {
             tell_offline(teller, i);
         } else if (unhealthy_ns(mirror) > 0) {
             report_add(&text, "%s lacked a copy for %s%s",
                        teller->scenario->volumes[i]->label.shown,
                        report_time(unhealthy_ns(mirror), figure),
                        mirror->health != POOL_HEALTHY ? ", and still did when the run ended" : "");
+            if (mirror->fewest_copies + 1 < teller->scenario->volumes[i]->copies) {
+                report_add(&text, "; at worst a part of it had %u of its %d copies",
+                           mirror->fewest_copies, (int)teller->scenario->volumes[i]->copies);
+            }
             teller_say_as(teller, &text,
                           (struct sentence_traits){.harm = mirror->health != POOL_HEALTHY
                                                                ? HARM_UNPROTECTED
@@ -65,7 +91,7 @@ static void show(struct report_page *page)
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         const struct judge_mirror *mirror = judge_mirror(page->result->judge, i);
         const sim_time times[] = {mirror->spent_ns[POOL_DEGRADED], mirror->spent_ns[POOL_REPAIRING],
-                                  offline_ns(mirror)};
+                                  judge_mirror_offline(mirror)};
         if (scenario->volumes[i]->copies == QUANTITY_ABSENT) {
             continue;
         }

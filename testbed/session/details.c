@@ -68,6 +68,42 @@ static bool is_migrating(const struct session *session, uint32_t vm)
     return false;
 }
 
+static json_t *migration_of(const struct scenario *scenario, uint32_t from, uint32_t to,
+                            sim_time ended, sim_time downtime)
+{
+    return json_pack("{sssssIsI}", "from", scenario->nodes[from].name, "to",
+                     scenario->nodes[to].name, "end_ns", (json_int_t)ended, "downtime_ns",
+                     (json_int_t)downtime);
+}
+
+/* The live migrations that have completed, in no order. */
+static json_t *migrations_of(const struct session *session, uint32_t vm)
+{
+    const struct scenario *scenario = session_scenario(session);
+    const struct judge *judge = session_judge(session);
+    json_t *all = json_array();
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const struct judge_migration *move =
+            scenario_action_moves_one(item->kind) && item->action.migrate.vm == vm
+                ? judge_migration(judge, i)
+                : NULL;
+        if (move != NULL && move->completed && move->paused_known && move->running_known &&
+            move->round_count > move->has_final) {
+            json_array_append_new(all,
+                                  migration_of(scenario, move->from_node, move->to_node,
+                                               move->ended_at, move->resumed_at - move->paused_at));
+        }
+    }
+    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
+        if (move->vm == vm && move->completed && move->ended != SIM_NEVER) {
+            json_array_append_new(
+                all, migration_of(scenario, move->from, move->to, move->ended, move->downtime));
+        }
+    }
+    return all;
+}
+
 static json_t *disk_of(const struct session *session, uint32_t vm, uint32_t index)
 {
     const struct scenario *scenario = session_scenario(session);
@@ -154,7 +190,8 @@ static json_t *missed_of(const struct session *session, uint32_t node)
         member++;
     }
     for (uint32_t i = 0; i < MEMBERS_NETWORKS_MAX; i++) {
-        if (cluster->networks[i] == NULL) {
+        const char *network = cluster->members[member].networks[i];
+        if (network == NULL) {
             continue;
         }
         json_t *names = json_array();
@@ -164,7 +201,7 @@ static json_t *missed_of(const struct session *session, uint32_t node)
                     names, json_string(scenario_part_name(scenario, nodes->items[other])));
             }
         }
-        json_object_set_new(missed, cluster->networks[i], names);
+        json_object_set_new(missed, network, names);
     }
     return missed;
 }
@@ -281,6 +318,7 @@ json_t *details_of(const struct session *session, struct scenario_part part)
                       (json_int_t)uptime_of(session, part.index), "migrating",
                       is_migrating(session, part.index), "disks", disks_of(session, part.index));
         json_object_set_new(details, "replica", replica_of(session, part.index));
+        json_object_set_new(details, "migrations", migrations_of(session, part.index));
         add_holds(details, session, part.index);
         add_snapshots(details, judge_snapshots(session_judge(session), part.index));
         return details;

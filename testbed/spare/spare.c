@@ -1,6 +1,7 @@
 /* testbed/spare/spare.c - counts the paths, votes, copies and memory that are left. */
 #include "testbed/spare/spare.h"
 
+#include "cluster/pool/pool_layout.h"
 #include "testbed/language/rules/pc_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
@@ -270,6 +271,18 @@ static uint32_t count_lost_drives(const struct spare *spare, const struct scenar
     return lacking;
 }
 
+/* Drives that are added later are not counted on. */
+static bool mirror_serves(const struct pool_layout *layout, uint32_t copies, uint32_t lacking,
+                          uint32_t lost_drives)
+{
+    uint32_t drives = 0, domains = 0;
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        drives += layout->drives[i].joins == POOL_FROM_START;
+        domains |= (lacking >> layout->drives[i].member & 1U) << layout->drives[i].domain;
+    }
+    return (count_of(lacking) < copies || count_of(domains) == 1) && 2 * lost_drives <= drives;
+}
+
 uint32_t spare_nodes_without_drive(const struct spare *spare,
                                    const struct scenario_cluster *cluster, uint32_t members)
 {
@@ -287,9 +300,10 @@ bool spare_serves(const struct spare *spare, uint32_t node, struct scenario_part
     const struct scenario_cluster *cluster = &spare->scenario->clusters[volume->cluster];
     if (volume->lun == SIM_NONE) {
         uint32_t drives = 0;
-        uint32_t nodes = count_of(count_lost_drives(spare, cluster, members, &drives));
-        return drives == 0 || (spare->was_whole && nodes < volume->copies &&
-                               2 * drives <= cluster->pool.disks.count);
+        uint32_t lacking = count_lost_drives(spare, cluster, members, &drives);
+        return drives == 0 ||
+               (spare->was_whole &&
+                mirror_serves(cluster->pool.layout, (uint32_t)volume->copies, lacking, drives));
     }
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         if ((members >> i & 1U) != 0 &&

@@ -155,6 +155,32 @@ static bool is_far_from(const struct validator *v, uint32_t member, uint32_t net
            (own != its && own != SIM_NONE && its != SIM_NONE);
 }
 
+static uint32_t members_on(const struct validator *v, uint32_t network)
+{
+    uint32_t set = 0;
+    for (uint32_t i = 0; i < v->nodes.count; i++) {
+        set |= (uint32_t)(scenario_link_find(v->scenario, v->nodes.items[i], network) != SIM_NONE)
+               << i;
+    }
+    return set;
+}
+
+/* Whether each two nodes have a network of their own, as in a cluster without storage switches. */
+static bool has_full_mesh(const struct validator *v)
+{
+    for (uint32_t a = 0; a < v->nodes.count; a++) {
+        uint32_t reached = 0;
+        for (uint32_t network = 0; network < v->scenario->network_count; network++) {
+            const uint32_t set = members_on(v, network);
+            reached |= __builtin_popcount(set) == 2 && set_has(set, a) ? set : 0;
+        }
+        if (reached != all_members(v)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void check_nics(struct validator *v)
 {
     static const char *const network_headings[] = {"network", "subnet", "rate", "MTU",
@@ -182,6 +208,9 @@ void check_nics(struct validator *v)
             continue;
         }
         list_network(v, networks, network);
+        if (__builtin_popcount(connected) == 2 && has_full_mesh(v)) {
+            continue;
+        }
         for (uint32_t i = 0; i < v->nodes.count; i++) {
             if (!set_has(connected, i) && !is_far_from(v, i, network)) {
                 check_finds(v, CHECK_WARNING, member_name(v, i),

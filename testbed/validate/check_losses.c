@@ -74,11 +74,14 @@ static const char *quorum_remedy(const struct scenario_cluster *cluster)
 static bool has_most_drives(const struct scenario_cluster *cluster, uint32_t node)
 {
     const struct pool_layout *layout = cluster->pool.layout;
-    uint32_t count = 0;
+    uint32_t count = 0, all = 0;
     for (uint32_t i = 0; layout != NULL && i < layout->drive_count; i++) {
-        count += cluster->nodes.items[layout->drives[i].member].index == node;
+        if (layout->drives[i].joins == POOL_FROM_START) {
+            count += cluster->nodes.items[layout->drives[i].member].index == node;
+            all++;
+        }
     }
-    return layout != NULL && 2 * count > layout->drive_count;
+    return 2 * count > all;
 }
 
 void check_quorum(struct validator *v)

@@ -113,6 +113,9 @@ void check_processors(struct validator *v);
 void check_disks(struct validator *v); /* sets `lun_members` */
 void check_latency(struct validator *v);
 void check_multipath(struct validator *v);
+/* check_pool.c */
+bool uses_pool(const struct validator *v);
+void check_pool(struct validator *v);
 /* check_shares.c */
 bool uses_shares(const struct validator *v);
 void check_shares(struct validator *v);

@@ -60,6 +60,7 @@ static const struct check_row checks[] = {
      "crashed each LUN's owner and read its data"},
     {"storage.multipath", check_multipath, NEEDS_LUNS, "failed each path and each controller"},
     {"storage.volumes", check_volumes, NEEDS_QUORUM, "mounted each shared volume"},
+    {"storage.pool", check_pool, NEEDS_QUORUM, ""},
     {"storage.shares", check_shares, NEEDS_QUORUM,
      "failed each path and controller of file servers"},
     {"system.processors", check_processors, NEEDS_QUORUM,
@@ -285,7 +286,8 @@ static void run_check(struct validator *v, const struct check_row *row, const ch
 {
     v->progress.step++;
     bool is_moot = row->need == NEEDS_REPLICAS ? !has_replica(v->written)
-                                               : row->run == check_shares && !uses_shares(v);
+                                               : (row->run == check_shares && !uses_shares(v)) ||
+                                                     (row->run == check_pool && !uses_pool(v));
     if (!is_wanted(row, v->only) || (is_moot && v->only == NULL)) {
         return;
     }

@@ -54,7 +54,14 @@ struct listing {
     struct report_table *table; /* the first row has the headings */
 };
 
-enum margin_kind { MARGIN_VMS, MARGIN_MEMORY, MARGIN_SPACE, MARGIN_REPLICATION, MARGIN_KINDS };
+enum margin_kind {
+    MARGIN_VMS,
+    MARGIN_MEMORY,
+    MARGIN_SPACE,
+    MARGIN_REPLICATION,
+    MARGIN_POOL,
+    MARGIN_KINDS
+};
 
 /* How much more the configuration bears: VMs, percent of memory, bytes, bits a second. */
 struct margin {

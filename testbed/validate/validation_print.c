@@ -291,10 +291,9 @@ static void json_row(void *context, uint32_t number, const char *const *cells, u
 static json_t *json_margins(const struct margin *margin)
 {
     static const char *const words[MARGIN_KINDS][2] = {
-        [MARGIN_VMS] = {"vms", "count"},
-        [MARGIN_MEMORY] = {"memory", "percent"},
-        [MARGIN_SPACE] = {"space", "bytes"},
-        [MARGIN_REPLICATION] = {"replication", "bps"},
+        [MARGIN_VMS] = {"vms", "count"},     [MARGIN_MEMORY] = {"memory", "percent"},
+        [MARGIN_SPACE] = {"space", "bytes"}, [MARGIN_REPLICATION] = {"replication", "bps"},
+        [MARGIN_POOL] = {"pool", "bytes"},
     };
     json_t *all = json_array();
     for (; margin != NULL; margin = margin->next) {

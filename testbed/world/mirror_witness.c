@@ -190,9 +190,10 @@ static void touch(const struct world_mirror *mirror, const struct pool_sight *si
     const uint64_t first =
         sight->sector > layout->slot_sector ? sight->sector - layout->slot_sector : 0;
     for (uint64_t slot = first / layout->slab_sectors;
-         slot < layout->drives[sight->drive].used_slots &&
          layout->slot_sector + (slot * layout->slab_sectors) < sight->sector + sight->sectors;
          slot++) {
+        SIM_ASSERT(slot < layout->drives[sight->drive].used_slots ||
+                   slot < pool_slot_limit(layout, sight->drive));
         mirror->touched[sight->drive][slot / 8] |= (uint8_t)(1U << slot % 8);
     }
 }
@@ -263,7 +264,84 @@ static void expect_written(struct world_mirror *mirror, const struct pool_sight 
     }
 }
 
+/* ---- copies that move ---- */
+
+/* P12 */
+static void expect_spread(struct world_mirror *mirror, uint64_t sector)
+{
+    const struct pool_layout *layout = mirror->layout;
+    const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, sector);
+    uint32_t in_domain[32] = {0}, members = 0, domains = 0;
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        domains |= (uint32_t)(layout->drives[i].joins == POOL_FROM_START)
+                   << layout->drives[i].domain;
+    }
+    for (uint32_t i = 0; i < mirror->shape->copies; i++) {
+        const struct pool_drive *drive = &layout->drives[copies[i].drive];
+        if ((members >> drive->member & 1) != 0 ||
+            in_domain[drive->domain]++ * (uint32_t)__builtin_popcount(domains) >=
+                mirror->shape->copies) {
+            say_wrong(mirror, "the fault domain of %s has too many copies of sector %" PRIu64,
+                      drive->name, sector);
+        }
+        members |= 1U << drive->member;
+    }
+}
+
+/* P10, P11 */
+static void see_move(struct world_mirror *mirror, struct pool_move move)
+{
+    const uint64_t sector = move.slab * mirror->layout->slab_sectors;
+    const struct pool_copy from = pool_copies_at(mirror->layout, mirror->shape, sector)[move.copy];
+    uint8_t *const *taken = mirror->pool->taken;
+    if ((taken[move.to.drive][move.to.slot / 8] >> move.to.slot % 8 & 1) != 0) {
+        say_wrong(mirror, "a copy moves to a slot of %s that another has",
+                  name_of(mirror, move.to.drive));
+    }
+    taken[move.to.drive][move.to.slot / 8] |= (uint8_t)(1U << move.to.slot % 8);
+    taken[from.drive][from.slot / 8] &= (uint8_t) ~(1U << from.slot % 8);
+    if (!mirror->has_own_table) {
+        const size_t bytes =
+            pool_slab_count(mirror->layout, mirror->shape) * mirror->shape->copies * sizeof from;
+        mirror->shape->table =
+            memcpy(arena_alloc(&mirror->world->arena, bytes), mirror->shape->table, bytes);
+        mirror->has_own_table = true;
+    }
+    pool_apply_move(mirror->shape, move);
+    const struct pool_sight slab = {
+        .sector = sector, .sectors = pool_slab_end(mirror->layout, mirror->shape, sector) - sector};
+    expect_spread(mirror, sector);
+    expect_equal(mirror, &slab, false, "when a copy has moved");
+    expect_slab_equal_unless_marked(mirror, sector);
+}
+
+static void see_proposed_moves(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    const bool is_made =
+        mirror->move_count == 0 && sight->plan == mirror->plan && sight->moved == mirror->moved;
+    if (sight->version == mirror->entry_version && !is_made) {
+        memcpy(mirror->moves, sight->moves, sight->move_count * sizeof *sight->moves);
+        mirror->move_count = sight->move_count;
+        mirror->plan = sight->plan;
+        mirror->moved = sight->moved;
+    }
+}
+
 /* ---- sights ---- */
+
+static void see_findings(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        mirror->states[i] = sight->states[i];
+        if (sight->health == POOL_NO_COPY && sight->states[i] == POOL_DRIVE_IN_MAINTENANCE &&
+            drive_set_has(sight->current, i)) { /* P13 */
+            say_wrong(mirror, "it is offline, and does not use %s, which is current",
+                      name_of(mirror, i));
+        }
+    }
+    mirror->found = sight->health;
+    world_tell_health(mirror->pool);
+}
 
 static void see_entry(struct world_mirror *mirror, const struct pool_sight *sight)
 {
@@ -278,6 +356,13 @@ static void see_entry(struct world_mirror *mirror, const struct pool_sight *sigh
     mirror->entry_epoch = sight->epoch;
     mirror->named = *sight->current;
     mirror->doubted = (struct drive_set){{0}};
+    if (mirror->move_count > 0 && sight->plan == mirror->plan && sight->moved == mirror->moved) {
+        for (uint32_t i = 0; i < mirror->move_count; i++) {
+            see_move(mirror, mirror->moves[i]);
+        }
+        mirror->move_count = 0;
+        world_tell_health(mirror->pool);
+    }
 }
 
 static void see_choice(struct world_mirror *mirror, const struct pool_sight *sight)
@@ -362,7 +447,7 @@ static void see_old_coordinator(struct world_mirror *mirror, const struct pool_s
 
 static void see_drive(struct world_mirror *mirror, const struct pool_sight *sight)
 {
-    uint64_t *admitted = &mirror->admitted[sight->drive];
+    struct attachment *admitted = &mirror->admitted[sight->drive];
     if (sight->what == POOL_SUBMITS) {
         touch(mirror, sight);
     }
@@ -372,23 +457,35 @@ static void see_drive(struct world_mirror *mirror, const struct pool_sight *sigh
         say_wrong(mirror, "%s is taken for the drive that it has replaced",
                   name_of(mirror, sight->drive));
     }
-    if (sight->what == POOL_SUBMITS && sight->epoch < *admitted) {
+    if (sight->what == POOL_SUBMITS && sight->epoch < admitted->epoch) {
         say_wrong(mirror,
                   "%s gets a write of epoch %" PRIu64 " after it has admitted epoch %" PRIu64,
-                  name_of(mirror, sight->drive), sight->epoch, *admitted);
+                  name_of(mirror, sight->drive), sight->epoch, admitted->epoch);
+    } else if (sight->what == POOL_SUBMITS && sight->epoch == admitted->epoch &&
+               sight->serial < admitted->serial &&
+               sight->sector != mirror->shape->label_sector) { /* P9 */
+        say_wrong(mirror, "%s gets a write that was given up, after it was attached again",
+                  name_of(mirror, sight->drive));
     }
-    *admitted = sight->what == POOL_ADMITS && sight->has_label && sight->epoch > *admitted
-                    ? sight->epoch
-                    : *admitted;
+    if (sight->what == POOL_ADMITS && sight->has_label && sight->epoch >= admitted->epoch) {
+        *admitted = (struct attachment){sight->epoch, sight->serial};
+    }
 }
 
 void mirror_witness_see(void *context, const struct pool_sight *sight)
 {
-    struct world_mirror *mirror = context;
-    while (mirror->layout == NULL || mirror->shape != &mirror->layout->mirrors[sight->mirror]) {
-        mirror++;
-    }
-    if (sight->what == POOL_ADMITS || sight->what == POOL_SUBMITS) {
+    struct world_pool *pool = context;
+    struct world_mirror *mirror = world_pool_mirror(pool, sight->mirror);
+    if (sight->what == POOL_BELONGS) {
+        if ((pool->with_quorum >> sight->member & 1) != sight->has_quorum) {
+            pool->with_quorum ^= 1U << sight->member;
+            world_tell_health(pool);
+        }
+    } else if (sight->what == POOL_MOVES) {
+        see_proposed_moves(mirror, sight);
+    } else if (sight->what == POOL_FINDS && sight->epoch >= mirror->entry_epoch) {
+        see_findings(mirror, sight);
+    } else if (sight->what == POOL_ADMITS || sight->what == POOL_SUBMITS) {
         see_drive(mirror, sight);
     } else if (sight->what == POOL_APPLIES) {
         see_entry(mirror, sight);

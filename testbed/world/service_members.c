@@ -14,6 +14,8 @@
 #include "testbed/world/service_groups.h"
 #include "testbed/world/stand_in.h"
 
+#define ONE_TASK_BPS INT64_C(50000000000) /* a task keeps up with that */
+
 static uint32_t address_on(const struct world_machine *machine, uint32_t network)
 {
     for (uint32_t i = 0; i < machine->link_count; i++) {
@@ -24,7 +26,7 @@ static uint32_t address_on(const struct world_machine *machine, uint32_t network
     return 0;
 }
 
-/* Fills the next place with the networks that are joined with the one at `first`. A node knows them
+/* Fills the next place with the networks that are numbered as the one at `first`. A node knows them
  * by the one that it is on. */
 static void add_network(struct world *world, const struct scenario_cluster *cluster, uint32_t first,
                         struct members_settings *out)
@@ -36,13 +38,15 @@ static void add_network(struct world *world, const struct scenario_cluster *clus
     };
     const struct scenario_cluster_network *own = &cluster->networks[first];
     uint32_t place = out->network_count++;
-    for (uint32_t i = first; i < cluster->network_count; i++) {
-        const struct scenario_cluster_network *use = &cluster->networks[i];
-        for (uint32_t j = 0; j < cluster->nodes.count && use->joined == first; j++) {
-            uint32_t address =
+    const struct scenario_cluster_network *end = cluster->networks + cluster->network_count;
+    const struct world_machine *self = world_machine(world, cluster->nodes.items[out->self]);
+    for (const struct scenario_cluster_network *use = own; use < end; use++) {
+        own = use->numbered_as == first && address_on(self, use->network) != 0 ? use : own;
+    }
+    for (const struct scenario_cluster_network *use = cluster->networks; use < end; use++) {
+        for (uint32_t j = 0; j < cluster->nodes.count && use->joined == own->joined; j++) {
+            out->nodes[j].ip4[place] |=
                 address_on(world_machine(world, cluster->nodes.items[j]), use->network);
-            out->nodes[j].ip4[place] |= address;
-            own = address != 0 && j == out->self ? use : own;
         }
     }
     /* A network of the role `none` that an administrator binds is the last choice. */
@@ -51,6 +55,12 @@ static void add_network(struct world *world, const struct scenario_cluster *clus
         .name = world->scenario->networks[own->network].name,
         .role = roles[own->role],
         .metric = (uint32_t)own->metric,
+        .is_wide = cluster->is_multichannel &&
+                   world->scenario->networks[own->network].rate_bps * world->scenario->divisor >
+                       ONE_TASK_BPS,
+        .storage_rank = cluster->is_multichannel
+                            ? (uint32_t)own->storage_rank
+                            : ((uint32_t)own->metric * MEMBERS_NETWORKS_MAX) + place,
         .migration_rank =
             is_last ? UINT32_MAX : cluster_migration_rank(world->scenario, cluster, own->network),
     };
@@ -66,7 +76,7 @@ static void add_networks(struct world *world, const struct scenario_cluster *clu
             any = any || (cluster->networks[i].joined == first &&
                           cluster->networks[i].role != SCENARIO_ROLE_NONE);
         }
-        if (cluster->networks[first].joined == first && any == used) {
+        if (cluster->networks[first].numbered_as == first && any == used) {
             add_network(world, cluster, first, out);
         }
     }

@@ -72,13 +72,6 @@ static const char *describe(void *context, uint64_t request, uint16_t target,
                                     target, out);
 }
 
-static const char *keeps_host(void *context, uint16_t host, bool *is_mending)
-{
-    const struct pool_service *pool = world_service(context, &node_service_pool);
-    (void)host;
-    return pool != NULL ? pool_needs_all_members(pool, is_mending) : NULL;
-}
-
 static void *start(struct world_machine *machine, const void *settings)
 {
     const struct node_orders *own = settings;
@@ -91,7 +84,7 @@ static void *start(struct world_machine *machine, const void *settings)
         .groups = world_service(machine, &node_service_groups),
         .volumes = world_service(machine, &node_service_volumes),
         .describe = describe,
-        .keeps_host = keeps_host,
+        .pool = world_service(machine, &node_service_pool),
         .context = machine,
     };
     return orders_start(machine->rt, &own->settings, &services, own->memory);

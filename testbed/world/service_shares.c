@@ -46,6 +46,7 @@ static const void *server_settings(struct world *world, struct scenario_part mac
     }
     *settings = (struct file_server_settings){.shares = shares,
                                               .share_count = server->share_count,
+                                              .takeover_ns = server->takeover_ns,
                                               .has_partner = server->controllers > 1,
                                               .number = machine.index - server->first_controller};
     add_clients(world, settings);
@@ -74,8 +75,21 @@ static void add_portals(struct world *world, uint32_t node, const struct scenari
     const uint16_t port = share->protocol == SCENARIO_NFS ? NFS_PORT : SMB_PORT;
     struct rt_address *portals = arena_alloc(
         &world->arena, (size_t)server->controllers * server->portals.count * sizeof *portals);
+    const uint32_t cluster = world->scenario->nodes[node].cluster;
+    uint32_t *ranks = arena_alloc(&world->arena, server->portals.count * sizeof *ranks);
+    out->controllers = (uint32_t)server->controllers;
+    if (share->protocol != SCENARIO_NFS &&
+        (cluster == SIM_NONE || world->scenario->clusters[cluster].is_multichannel)) {
+        out->ranks = ranks;
+    }
     for (uint32_t i = 0; i < server->portals.count; i++) {
-        bool is_used = scenario_path_to_portal(world->scenario, node, share->server, i) != SIM_NONE;
+        const uint32_t network = scenario_path_to_portal(world->scenario, node, share->server, i);
+        const bool is_used = network != SIM_NONE;
+        if (is_used) {
+            const int64_t rate_bps =
+                scenario_route(world->scenario, network, server->portals.items[i]).rate_bps;
+            *ranks++ = INT32_MAX - (uint32_t)(rate_bps / 10000);
+        }
         for (uint32_t k = 0; is_used && k < server->controllers; k++) {
             portals[out->portal_count++] = (struct rt_address){
                 world->controllers[server->first_controller + k].addresses[i].v, port};

@@ -15,6 +15,7 @@
 #include "testbed/world/service_vms.h"
 #include "testbed/world/stand_in.h"
 #include "testbed/world/world_layouts.h"
+#include "testbed/world/world_mirrors.h"
 #include "testbed/world/world_opening.h"
 #include "testbed/world/world_replicas.h"
 #include "testbed/world/world_volumes.h"
@@ -226,6 +227,9 @@ void world_set_power(struct world *world, struct scenario_part part, bool on, ui
         }
         world_tell_witnesses(world, part);
         machine_crash(m->machine);
+        if (part.kind == SCENARIO_NODE) {
+            world_pool_loses_node(world, part.index);
+        }
     }
     (void)sim_because(world->sim, before);
 }

@@ -11,15 +11,49 @@
 
 #include <string.h>
 
+static struct world_pool *new_pool(struct world *world, const struct scenario_cluster *cluster)
+{
+    const struct pool_layout *first = cluster->pool.layout;
+    const size_t mirrors_bytes = first->mirror_count * sizeof *first->mirrors;
+    struct world_pool *pool = arena_alloc(&world->arena, sizeof *pool);
+    *pool = (struct world_pool){
+        .world = world,
+        .cluster = cluster,
+        .layout = *first,
+        .taken = (uint8_t **)arena_alloc(&world->arena, first->drive_count * sizeof(uint8_t *)),
+        .said = arena_alloc(&world->arena, first->drive_count * sizeof *pool->said)};
+    pool->layout.mirrors =
+        memcpy(arena_alloc(&world->arena, mirrors_bytes), first->mirrors, mirrors_bytes);
+    for (uint32_t i = 0; i < first->drive_count; i++) {
+        const uint32_t used = first->drives[i].used_slots;
+        pool->taken[i] = memset(arena_alloc(&world->arena, (pool_slot_limit(first, i) / 8) + 1),
+                                UINT8_MAX, used / 8);
+        pool->taken[i][used / 8] = (uint8_t)((1U << used % 8) - 1);
+    }
+    return pool;
+}
+
+static enum pool_drive_state *first_states(struct world *world, const struct pool_layout *layout)
+{
+    enum pool_drive_state *states =
+        arena_alloc(&world->arena, layout->drive_count * sizeof *states);
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        states[i] =
+            layout->drives[i].joins == POOL_FROM_START ? POOL_DRIVE_CURRENT : POOL_DRIVE_NOT_ADDED;
+    }
+    return states;
+}
+
 static void add_pool(struct world *world, const struct scenario_cluster *cluster)
 {
-    const struct pool_layout *layout = cluster->pool.layout;
+    struct world_pool *pool = new_pool(world, cluster);
+    const struct pool_layout *layout = &pool->layout;
     struct disk **drives =
         (struct disk **)arena_alloc(&world->arena, layout->drive_count * sizeof(struct disk *));
     uint8_t **touched =
         (uint8_t **)arena_alloc(&world->arena, layout->drive_count * sizeof(uint8_t *));
     for (uint32_t i = 0; i < layout->drive_count; i++) {
-        touched[i] = arena_alloc(&world->arena, (layout->drives[i].used_slots / 8) + 1);
+        touched[i] = arena_alloc(&world->arena, (pool_slot_limit(layout, i) / 8) + 1);
         drives[i] = world->disks[scenario_find(world->scenario, layout->drives[i].name).index].disk;
     }
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
@@ -29,9 +63,12 @@ static void add_pool(struct world *world, const struct scenario_cluster *cluster
             .shape = &layout->mirrors[i],
             .drives = drives,
             .touched = touched,
-            .current = drive_set_all(layout->drive_count),
-            .named = drive_set_all(layout->drive_count),
-            .admitted = arena_alloc(&world->arena, layout->drive_count * sizeof(uint64_t))};
+            .pool = pool,
+            .current = pool_first_drives(layout),
+            .named = pool_first_drives(layout),
+            .states = first_states(world, layout),
+            .admitted =
+                arena_alloc(&world->arena, layout->drive_count * sizeof(struct attachment))};
     }
 }
 
@@ -47,6 +84,19 @@ void world_add_mirrors(struct world *world)
             add_pool(world, &scenario->clusters[i]);
         }
     }
+}
+
+struct world_pool *world_pool_of(const struct world *world, uint32_t cluster)
+{
+    const struct scenario_cluster *own = &world->scenario->clusters[cluster];
+    return world->mirrors != NULL && own->pool.layout != NULL
+               ? world->mirrors[own->first_volume + own->pool.layout->mirrors[0].volume].pool
+               : NULL;
+}
+
+struct world_mirror *world_pool_mirror(const struct world_pool *pool, uint32_t number)
+{
+    return &pool->world->mirrors[pool->cluster->first_volume + pool->layout.mirrors[number].volume];
 }
 
 struct world_mirror *world_mirror_of(const struct world *world, struct scenario_part place)
@@ -94,6 +144,9 @@ static void write_labels(const struct world_mirror *mirror)
     uint8_t bytes[POOL_SECTOR_BYTES];
     for (uint32_t drive = 0; drive < mirror->layout->drive_count; drive++) {
         struct rope data;
+        if (mirror->layout->drives[drive].joins != POOL_FROM_START) {
+            continue;
+        }
         pool_label_encode(
             (struct pool_label){(uint32_t)(mirror->shape - mirror->layout->mirrors), drive, 0},
             bytes);
@@ -130,7 +183,7 @@ void world_fill_mirror(const struct world_mirror *mirror, const struct memory_di
 void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *out)
 {
     const struct pool_layout *layout = mirror->layout;
-    uint64_t next_used[POOL_DRIVES_MAX] = {0}; /* later slabs lie further on */
+    uint64_t next_used[POOL_DRIVES_MAX] = {0}; /* until copies move, later slabs lie further on */
     memory_disk_init(out, mirror->world->pages, mirror->shape->sectors * POOL_SECTOR_BYTES);
     for (uint64_t sector = 0; sector < mirror->shape->sectors; sector += layout->slab_sectors) {
         const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, sector);
@@ -138,7 +191,7 @@ void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *ou
         const uint64_t first = pool_drive_sector(layout, copy, sector) / POOL_PAGE_SECTORS;
         const uint64_t pages =
             (pool_slab_end(layout, mirror->shape, sector) - sector) / POOL_PAGE_SECTORS;
-        if (next_used[copy.drive] < first) {
+        if (next_used[copy.drive] < first || mirror->has_own_table) {
             next_used[copy.drive] = disk_next_used_page(mirror->drives[copy.drive], first);
         }
         if (next_used[copy.drive] < first + pages) {
@@ -233,9 +286,9 @@ void world_replace_drive(struct world *world, uint32_t disk, bool is_granted)
         }
         if (drive != SIM_NONE) {
             drive_set_put(&world->mirrors[i].replaced, drive, true);
-            world->mirrors[i].admitted[drive] = 0;
+            world->mirrors[i].admitted[drive] = (struct attachment){0};
             memset(world->mirrors[i].touched[drive], UINT8_MAX,
-                   (world->mirrors[i].layout->drives[drive].used_slots / 8) + 1);
+                   (pool_slot_limit(world->mirrors[i].layout, drive) / 8) + 1);
             number = drive;
         }
     }

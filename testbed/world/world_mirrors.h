@@ -7,11 +7,25 @@
 #include "testbed/images/memory_disk.h"
 #include "testbed/world/world.h"
 
+struct world_pool {
+    struct world *world;
+    const struct scenario_cluster *cluster;
+    struct pool_layout layout; /* with the moves that any member's database has had */
+    uint8_t **taken;           /* by drive: a bit for each slot with a copy */
+    uint32_t with_quorum;      /* a bit for each member */
+    struct said_drive {
+        bool is_said;
+        enum pool_drive_state state;
+        uint32_t slots;
+    } * said;
+};
+
 /* By volume; one on a LUN has no layout. */
 struct world_mirror {
     struct world *world;
     const struct pool_layout *layout;
-    const struct pool_mirror *shape;
+    struct world_pool *pool;
+    struct pool_mirror *shape;
     struct disk **drives;
     /* What its latest coordinator has shown, and since when that is the latest. */
     uint64_t epoch;
@@ -26,7 +40,17 @@ struct world_mirror {
     struct drive_set doubted;  /* a proposal that may still be committed drops them from it */
     struct drive_set replaced; /* and not yet labelled */
     struct drive_set missed;   /* out of the coordinator's reach */
-    uint64_t *admitted;        /* by drive: the latest epoch */
+    struct attachment {
+        uint64_t epoch, serial;
+    } * admitted; /* by drive: the latest */
+    /* The last proposal to move copies, until it is committed. */
+    struct pool_move moves[POOL_BATCH_MOVES];
+    uint32_t move_count, plan, moved;
+    bool has_own_table;
+    /* What its latest coordinator has found, and what was last recorded. */
+    enum pool_health found, said_health;
+    enum pool_drive_state *states;
+    uint32_t said_copies;
     /* By drive, for all mirrors of the pool: a bit for each slot that may have changed since the start. */
     uint8_t **touched;
     bool is_wrong;
@@ -34,6 +58,9 @@ struct world_mirror {
 
 /* When the disks are there. */
 void world_add_mirrors(struct world *world);
+/* NULL unless the cluster has mirrors. */
+struct world_pool *world_pool_of(const struct world *world, uint32_t cluster);
+struct world_mirror *world_pool_mirror(const struct world_pool *pool, uint32_t number);
 /* NULL unless the place is a mirror. */
 struct world_mirror *world_mirror_of(const struct world *world, struct scenario_part place);
 
@@ -57,11 +84,18 @@ enum pool_answer world_ask_to_spare(const struct world *world, uint32_t disk, co
 /* `is_granted`: they have just said so, which the witness checks. */
 void world_replace_drive(struct world *world, uint32_t disk, bool is_granted);
 
+/* ---- mirror_health.c ---- */
+
+/* Records what has changed. */
+void world_tell_health(struct world_pool *pool);
+/* Any node has lost its power. */
+void world_pool_loses_node(struct world *world, uint32_t node);
+
 /* ---- mirror_witness.c ---- */
 
 void mirror_witness_pull(struct world_mirror *mirror, uint32_t pulled);
 
-/* For pool_settings. The context is the first volume of the pool's cluster in world->mirrors. */
+/* For pool_settings. The context is a world_pool. */
 void mirror_witness_see(void *context, const struct pool_sight *sight);
 /* At the end of a run. */
 void mirror_witness_finish(struct world_mirror *mirror);

@@ -132,6 +132,7 @@ static void fill_controller(struct world *world, uint32_t index)
                                              .portals = portals,
                                              .portal_count = own,
                                              .other_count = others,
+                                             .takeover_ns = san->takeover_ns,
                                              .number = number,
                                              .max_burst_bytes = or_default(san->max_burst_bytes),
                                              .outstanding_r2ts = or_default(san->outstanding_r2ts),

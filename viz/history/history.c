@@ -261,6 +261,9 @@ static void free_parts(struct history *history)
     for (uint32_t i = 0; i < history->mirror_count; i++) {
         free(history->mirrors[i].changes);
     }
+    for (uint32_t i = 0; i < history->drive_count; i++) {
+        free(history->drives[i].changes);
+    }
     history_free_replicas(history);
     history_free_sites(history);
     for (uint32_t i = 0; i < history->probe_count; i++) {
@@ -282,7 +285,7 @@ void history_close(struct history *history)
         history->faults,   history->moves,    history->probes, history->videos,  history->marks,
         history->events,   book->kinds,       book->places,    book->next_links, book->next_moves,
         book->settled,     history->disks,    history->mounts, history->walks,   (void *)book->text,
-        history->mirrors};
+        history->mirrors,  history->drives};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
         free(lists[i]);
     }
@@ -291,8 +294,8 @@ void history_close(struct history *history)
     }
     free(book->rooms);
     struct history_map *const maps[] = {
-        &book->names, &book->texts,  &book->actions, &book->moves,    &book->faults,
-        &book->stays, &book->memory, &book->mounts,  &book->replicas, &book->mirrors};
+        &book->names,  &book->texts,  &book->actions,  &book->moves,   &book->faults, &book->stays,
+        &book->memory, &book->mounts, &book->replicas, &book->mirrors, &book->drives};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         history_map_free(maps[i]);
     }

@@ -357,7 +357,8 @@ struct history {
     struct history_mount *mounts; /* viz/history/history_volumes.h */
     uint32_t mount_count;
     struct history_mirror *mirrors; /* viz/history/history_mirrors.h */
-    uint32_t mirror_count;
+    uint32_t mirror_count, drive_count;
+    struct history_drive *drives;     /* of pools, likewise */
     struct history_replica *replicas; /* viz/history/history_replicas.h */
     uint32_t replica_count;
     struct history_action *actions;

@@ -90,6 +90,7 @@ struct history_book {
     struct history_map stays;    /* instance */
     struct history_map mounts;   /* volume and machine */
     struct history_map mirrors;  /* volume */
+    struct history_map drives;   /* of pools, by name */
     struct history_map replicas; /* VM and cut */
     struct history_map memory;   /* instance and figure: pages */
     const char **text;

@@ -1,6 +1,7 @@
 /* viz/history/history_mirrors.c - reads the records of mirrored volumes. */
 #include "viz/history/history_mirrors.h"
 
+#include "testbed/language/run_records.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_volumes.h"
@@ -13,20 +14,21 @@ bool history_mirror_is_of(const struct history_mirror *mirror,
 {
     bool found = false;
     for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
-        found |= cluster->members[__builtin_ctz(set)].machine == mirror->changes[0].coordinator;
+        found |= cluster->members[__builtin_ctz(set)].machine == mirror->coordinator;
     }
     return found;
 }
 
-const struct history_health *history_health_at(const struct history *history,
-                                               const struct history_mirror *mirror, sim_time at)
+const struct history_health *history_health_at(const struct history_mirror *mirror, sim_time at)
 {
     uint32_t last = facts_last(mirror->changes, mirror->change_count, sizeof *mirror->changes, at);
-    const struct history_health *health = last != SIM_NONE ? &mirror->changes[last] : NULL;
-    return health != NULL &&
-                   !history_went_off(&history->machines[health->coordinator], health->at, at)
-               ? health
-               : NULL;
+    return &mirror->changes[last != SIM_NONE ? last : 0];
+}
+
+const struct history_drive_change *history_drive_at(const struct history_drive *drive, sim_time at)
+{
+    uint32_t last = facts_last(drive->changes, drive->change_count, sizeof *drive->changes, at);
+    return &drive->changes[last != SIM_NONE ? last : 0];
 }
 
 void history_add_health(struct report_text *text, const struct history_health *health, bool brief)
@@ -34,11 +36,15 @@ void history_add_health(struct report_text *text, const struct history_health *h
     static const char *const words[POOL_HEALTHS][2] = {
         [POOL_HEALTHY] = {"healthy", "healthy"},
         [POOL_REPAIRING] = {"being repaired", "repairing"},
-        [POOL_DEGRADED] = {"degraded (a copy is missing)", "degraded"},
+        [POOL_DEGRADED] = {"degraded", "degraded"},
         [POOL_NO_COPY] = {"offline (no current copy is in reach)", "offline"},
-        [POOL_NO_QUORUM] = {"offline (the pool is without quorum)", "offline"}};
+        [POOL_NO_QUORUM] = {"offline (the pool is without quorum)", "offline"},
+        [POOL_NO_CLUSTER] = {"offline (the cluster is without quorum)", "offline"}};
     char figure[REPORT_FIGURE_BYTES];
     report_add(text, "%s", words[health->health][brief]);
+    if (!brief && health->health == POOL_DEGRADED && health->copies < health->of) {
+        report_add(text, ", %u of %u copies", health->copies, health->of);
+    }
     if (!brief && health->left_bytes > 0) {
         report_add(text, ", %s left", report_size(health->left_bytes, figure));
     }
@@ -49,86 +55,105 @@ static uint64_t key_of(const struct record *record)
     return history_hash(record->text, strlen(record->text));
 }
 
-/* Appends a copy of the mirror's present state, for the caller to change. NULL for old news of a
- * coordinator that hung or was cut off. */
-static struct history_health *change(struct history_book *book, const struct record *record,
-                                     int64_t epoch)
+/* A mirror begins healthy. */
+static struct history_mirror *mirror_of(struct history_book *book, const struct record *record)
 {
     struct history *history = &book->history;
-    const uint64_t key = key_of(record);
-    const uint32_t machine = history_machine(book, record->origin, true);
-    uint32_t index = history_map_find(&book->mirrors, key);
-    if (machine == SIM_NONE || (index != SIM_NONE && epoch < history->mirrors[index].epoch)) {
-        return NULL;
-    }
+    uint32_t index = history_map_find(&book->mirrors, key_of(record));
     if (index == SIM_NONE) {
-        const struct history_mirror mirror = {.volume = history_volume_name(book, record)};
+        struct history_mirror mirror = {.volume = history_volume_name(book, record),
+                                        .coordinator = SIM_NONE};
+        HISTORY_ADD(book, mirror.changes, mirror.change_count) = (struct history_health){0};
         index = history->mirror_count;
-        history_map_set(book, &book->mirrors, key, index);
+        history_map_set(book, &book->mirrors, key_of(record), index);
         HISTORY_ADD(book, history->mirrors, history->mirror_count) = mirror;
     }
-    struct history_mirror *mirror = &history->mirrors[index];
-    struct history_health next = {0};
-    if (mirror->change_count > 0 && epoch == mirror->epoch) {
-        next = mirror->changes[mirror->change_count - 1];
-    }
+    return &history->mirrors[index];
+}
+
+/* Appends a copy of the mirror's present state, for the caller to change. */
+static struct history_health *change(struct history_book *book, const struct record *record)
+{
+    struct history_mirror *mirror = mirror_of(book, record);
+    struct history_health next = mirror->changes[mirror->change_count - 1];
     next.at = record->time;
-    next.coordinator = machine;
-    mirror->epoch = epoch;
     HISTORY_ADD(book, mirror->changes, mirror->change_count) = next;
     return &mirror->changes[mirror->change_count - 1];
 }
 
-/* When a node of the coordinator's cluster lost its power after `since`; SIM_NEVER if none is off. */
-static sim_time node_lost_at(const struct history *history, uint32_t coordinator, sim_time since)
+/* The same for news of a coordinator. NULL if that hung or was cut off. */
+static struct history_health *change_in_epoch(struct history_book *book,
+                                              const struct record *record, int64_t epoch)
 {
-    const struct history_member *own = history->machines[coordinator].member;
-    sim_time first = SIM_NEVER;
-    for (uint32_t i = 0; own != NULL && i < history->machine_count; i++) {
-        const struct history_machine *node = &history->machines[i];
-        if (node->member != NULL && node->member->cluster == own->cluster &&
-            node->power_count > 0) {
-            const struct history_power_change *last = &node->power[node->power_count - 1];
-            first = last->power == HISTORY_OFF && last->at >= since && last->at < first ? last->at
-                                                                                        : first;
-        }
+    struct history_mirror *mirror = mirror_of(book, record);
+    if (epoch < mirror->epoch) {
+        return NULL;
     }
-    return first;
+    struct history_health *next = change(book, record);
+    next->left_bytes = epoch > mirror->epoch ? 0 : next->left_bytes;
+    mirror->epoch = epoch;
+    mirror->coordinator = history_machine(book, record->origin, true);
+    return next;
 }
 
-/* As in the report, a copy is missing from when its node lost power, however late that is noticed. */
-static void date_back(struct history_book *book, const struct record *record)
+static void set_health(struct history_health *next, int64_t health)
 {
-    struct history_mirror *mirror =
-        &book->history.mirrors[history_map_find(&book->mirrors, key_of(record))];
-    struct history_health *last = &mirror->changes[mirror->change_count - 1];
-    if (mirror->change_count > 1 && last->health == POOL_DEGRADED &&
-        last[-1].health < POOL_DEGRADED) {
-        sim_time lost = node_lost_at(&book->history, last->coordinator, last[-1].at);
-        last->at = lost < last->at ? lost : last->at;
-    }
+    next->health = (uint64_t)health < POOL_HEALTHS ? (enum pool_health)health : next->health;
+    next->left_bytes = next->health >= POOL_NO_COPY ? 0 : next->left_bytes;
 }
 
+static void take_state(struct history_book *book, const struct record *record)
+{
+    const struct mirror_state_fields *said = record_fields(record);
+    struct history_health *next = change(book, record);
+    set_health(next, said->health);
+    next->copies = (uint32_t)said->copies;
+    next->of = (uint32_t)said->of;
+}
+
+/* A recording without states has only what coordinators have found. */
 static void take_health(struct history_book *book, const struct record *record)
 {
     const struct mirror_health_fields *said = record_fields(record);
-    struct history_health *next =
-        (uint64_t)said->health < POOL_HEALTHS ? change(book, record, said->epoch) : NULL;
-    if (next != NULL && next->health != (enum pool_health)said->health) {
-        next->health = (enum pool_health)said->health;
-        next->left_bytes = 0;
-        date_back(book, record);
+    struct history_health *next = change_in_epoch(book, record, said->epoch);
+    if (next != NULL && next->of == 0) {
+        set_health(next, said->health);
     }
 }
 
 static void take_repair(struct history_book *book, const struct record *record)
 {
     const struct mirror_repair_fields *said = record_fields(record);
-    struct history_health *next = change(book, record, said->epoch);
+    struct history_health *next = change_in_epoch(book, record, said->epoch);
     if (next != NULL) {
         next->left_bytes = (uint64_t)said->left;
     }
 }
 
-const struct history_reading history_mirror_readings[] = {
-    {"mirror.health", take_health}, {"mirror.repair", take_repair}, {0}};
+static void take_drive(struct history_book *book, const struct record *record)
+{
+    const struct pool_drive_fields *said = record_fields(record);
+    struct history *history = &book->history;
+    const uint32_t machine = history_machine(book, record->origin, true);
+    uint32_t index = history_map_find(&book->drives, key_of(record));
+    if (machine == SIM_NONE || (uint64_t)said->state >= POOL_DRIVE_STATES ||
+        (uint64_t)said->allocated > (uint64_t)said->bytes) {
+        return;
+    }
+    if (index == SIM_NONE) {
+        index = history->drive_count;
+        history_map_set(book, &book->drives, key_of(record), index);
+        HISTORY_ADD(book, history->drives, history->drive_count) =
+            (struct history_drive){.machine = machine};
+    }
+    struct history_drive *drive = &history->drives[index];
+    HISTORY_ADD(book, drive->changes, drive->change_count) = (struct history_drive_change){
+        record->time, (enum pool_drive_state)said->state,
+        (uint32_t)((uint64_t)said->allocated / (((uint64_t)said->bytes / 1000) + 1))};
+}
+
+const struct history_reading history_mirror_readings[] = {{"mirror.state", take_state},
+                                                          {"mirror.health", take_health},
+                                                          {"mirror.repair", take_repair},
+                                                          {"pool.drive", take_drive},
+                                                          {0}};

@@ -1,4 +1,4 @@
-/* viz/history/history_mirrors.h - how healthy each mirrored volume was, as its coordinators saw it. */
+/* viz/history/history_mirrors.h - how healthy each mirrored volume was, and the drives of pools. */
 #ifndef ORRERY_VIZ_HISTORY_MIRRORS_H
 #define ORRERY_VIZ_HISTORY_MIRRORS_H
 
@@ -9,23 +9,35 @@
 struct history_health {
     sim_time at;
     enum pool_health health;
-    uint32_t coordinator; /* the machine that has said so */
-    uint64_t left_bytes;  /* of its repair */
+    uint32_t copies, of; /* both 0 in old recordings */
+    uint64_t left_bytes; /* of its repair */
 };
 
 struct history_mirror {
     const char *volume; /* as in struct history_mount */
     int64_t epoch;
+    uint32_t coordinator; /* the latest, a machine; or SIM_NONE */
     struct history_health *changes;
     uint32_t change_count;
 };
 
+struct history_drive_change {
+    sim_time at;
+    enum pool_drive_state state;
+    uint32_t permille; /* that is allocated */
+};
+
+struct history_drive {
+    uint32_t machine;
+    struct history_drive_change *changes;
+    uint32_t change_count;
+};
+
+const struct history_drive_change *history_drive_at(const struct history_drive *drive, sim_time at);
 /* Whether the mirror is a volume of that cluster. */
 bool history_mirror_is_of(const struct history_mirror *mirror,
                           const struct history_cluster *cluster);
-/* NULL before the first news, and from the loss of a coordinator until the next has some. */
-const struct history_health *history_health_at(const struct history *history,
-                                               const struct history_mirror *mirror, sim_time at);
+const struct history_health *history_health_at(const struct history_mirror *mirror, sim_time at);
 /* "being repaired, 1.2 GiB left", or in brief "repairing". */
 void history_add_health(struct report_text *text, const struct history_health *health, bool brief);
 

@@ -87,8 +87,7 @@ static bool lacks_copy(const struct history *history, const struct history_clust
 {
     bool lacks = false;
     for (uint32_t i = 0; i < history->mirror_count; i++) {
-        const struct history_health *health = history_health_at(history, &history->mirrors[i], at);
-        lacks |= health != NULL && health->health != POOL_HEALTHY &&
+        lacks |= history_health_at(&history->mirrors[i], at)->health != POOL_HEALTHY &&
                  history_mirror_is_of(&history->mirrors[i], cluster);
     }
     return lacks;
@@ -162,8 +161,7 @@ static sim_time next_change(const struct history *history, const struct history_
         uint32_t nth =
             facts_first(mirror->changes, mirror->change_count, sizeof *mirror->changes, at + 1);
         while (nth > 0 && nth < mirror->change_count && mirror->changes[nth].at < next &&
-               mirror->changes[nth].health == mirror->changes[nth - 1].health &&
-               mirror->changes[nth].coordinator == mirror->changes[nth - 1].coordinator) {
+               mirror->changes[nth].health == mirror->changes[nth - 1].health) {
             nth++; /* the progress of a repair */
         }
         next = sooner(next, mirror->changes + nth, mirror->change_count - nth,

@@ -157,6 +157,8 @@ int32_t view_failovers_height(const struct view *view, int32_t width);
 int32_t view_patch_height(const struct view *view, int32_t width);
 int32_t view_volumes_height(const struct view *view); /* 0: there are none */
 int32_t view_volumes_width(const struct view *view);  /* with which no name is cut */
+void view_pool(struct display *display, const struct view *view, struct box box);
+int32_t view_pool_height(const struct view *view, int32_t width); /* 0: there is none */
 int32_t view_replicas_height(const struct view *view);
 int32_t view_strips_height(const struct view *view); /* 0: all would be empty */
 int32_t view_timeline_height(const struct view *view);

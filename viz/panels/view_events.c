@@ -38,7 +38,7 @@ static bool is_routine(const char *name)
         "io.stalled",     "cluster.applied", "group.defined",   "storage.progress",
         "volume.changed", "volume.mapped",   "volume.unmapped", "volume.carried",
         "replica.sent",   "cluster.network", "mirror.repair",   "net.egress_shared",
-        "replica.step",   "group.moves"};
+        "replica.step",   "group.moves",     "pool.drive",      "mirror.state"};
     for (uint32_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (strcmp(name, names[i]) == 0)
             return true;

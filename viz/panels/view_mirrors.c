@@ -8,8 +8,8 @@
 static void draw_health(struct display *display, const struct view *view, struct box box,
                         const struct history_health *health)
 {
-    static const enum ink inks[POOL_HEALTHS] = {INK_GRID, INK_STORAGE, INK_WARNING, INK_ALARM,
-                                                INK_ALARM};
+    static const enum ink inks[POOL_HEALTHS] = {INK_GRID,  INK_STORAGE, INK_WARNING,
+                                                INK_ALARM, INK_ALARM,   INK_ALARM};
     const bool is_healthy = health->health == POOL_HEALTHY;
     const struct text_style style =
         parts_style(view, PARTS_SMALL, is_healthy ? INK_TEXT : INK_TEXT_ON_ACCENT);
@@ -29,17 +29,20 @@ static void draw_health(struct display *display, const struct view *view, struct
     }
 }
 
+void view_mirror_health(struct display *display, const struct view *view, struct box box,
+                        uint32_t number)
+{
+    draw_health(display, view, box,
+                history_health_at(&view->history->mirrors[number], view->selection->at));
+}
+
 void view_mirror_cell(struct display *display, const struct view *view, struct box box,
                       const char *volume)
 {
     const struct history *history = view->history;
     for (uint32_t i = 0; i < history->mirror_count; i++) {
-        const struct history_health *health =
-            strcmp(history->mirrors[i].volume, volume) == 0
-                ? history_health_at(history, &history->mirrors[i], view->selection->at)
-                : NULL;
-        if (health != NULL) {
-            draw_health(display, view, box, health);
+        if (strcmp(history->mirrors[i].volume, volume) == 0) {
+            view_mirror_health(display, view, box, i);
         }
     }
 }
@@ -51,7 +54,7 @@ static const struct history_health *health_of_pixel(const struct strip *strip,
     const sim_time from = parts_axis_at(&strip->axis, x),
                    until = parts_axis_at(&strip->axis, x + 1);
     const struct history_health *worst =
-        from <= strip->history->end ? history_health_at(strip->history, mirror, from) : NULL;
+        from <= strip->history->end ? history_health_at(mirror, from) : NULL;
     uint32_t first = 0;
     const uint32_t count = strip_samples(strip, mirror->changes, mirror->change_count,
                                          sizeof *mirror->changes, x, &first);

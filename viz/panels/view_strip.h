@@ -44,7 +44,10 @@ void strip_draw_mount(const struct strip *strip, uint32_t number);
 void strip_draw_mirror(const struct strip *strip, uint32_t number);
 void strip_draw_video(const struct strip *strip, uint32_t number);
 
-/* The health of a volume at the selected instant, if it is a mirror. */
+/* The health of a mirror at the selected instant, ... */
+void view_mirror_health(struct display *display, const struct view *view, struct box box,
+                        uint32_t number);
+/* ... and that of a volume, if it is one. */
 void view_mirror_cell(struct display *display, const struct view *view, struct box box,
                       const char *volume);
 

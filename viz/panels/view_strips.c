@@ -14,6 +14,7 @@
 #define STRIPS_MAX    16u
 #define LOOKS         16u /* at most so many samples of a pixel are looked at */
 #define MOUNTS_MAX    3u
+#define MIRRORS_MAX   4u
 #define PEEKS         1024u /* samples of a strip that decide whether it is empty */
 #define PIXELS        512   /* about the width of a strip */
 #define SEEN_PERMILLE 50u   /* less would be a pixel high at most */
@@ -236,21 +237,40 @@ static bool is_disturbed(const struct view *view, const struct history_mount *mo
     return false;
 }
 
-/* Mirrors that lack a copy at some time that the axes show. */
+/* For how much of the time that the axes show it lacks a copy. Being offline outweighs that. */
+static uint64_t trouble_of(const struct history_mirror *mirror, const struct selection *selection)
+{
+    const struct history_health *end = mirror->changes + mirror->change_count;
+    uint64_t trouble = 0;
+    for (const struct history_health *each = history_health_at(mirror, selection->from);
+         each < end && each->at <= selection->until; each++) {
+        const sim_time from = each->at > selection->from ? each->at : selection->from,
+                       until = each + 1 < end && each[1].at < selection->until ? each[1].at
+                                                                               : selection->until;
+        trouble += each->health != POOL_HEALTHY ? (uint64_t)(until - from) + 1 : 0;
+        trouble |= (uint64_t)(each->health >= POOL_NO_COPY) << 63;
+    }
+    return trouble;
+}
+
+/* The mirrors with the most trouble. */
 static void add_mirrors(struct choices *choices, const struct view *view)
 {
-    const uint32_t end = choices->count + MOUNTS_MAX;
-    for (uint32_t i = 0; i < view->history->mirror_count && choices->count < end; i++) {
-        const struct history_mirror *mirror = &view->history->mirrors[i];
-        uint32_t at = facts_last(mirror->changes, mirror->change_count, sizeof *mirror->changes,
-                                 view->selection->from);
-        at = at != SIM_NONE ? at : 0;
-        while (at < mirror->change_count && mirror->changes[at].health == POOL_HEALTHY) {
-            at++;
+    struct {
+        uint64_t trouble;
+        uint32_t number;
+    } worst[MIRRORS_MAX + 1] = {{0}};
+    for (uint32_t i = 0; i < view->history->mirror_count; i++) {
+        const uint64_t trouble = trouble_of(&view->history->mirrors[i], view->selection);
+        uint32_t at = MIRRORS_MAX;
+        for (; at > 0 && worst[at - 1].trouble < trouble; at--) {
+            worst[at] = worst[at - 1];
         }
-        if (at < mirror->change_count && mirror->changes[at].at <= view->selection->until) {
-            add(choices, strip_draw_mirror, i);
-        }
+        worst[at].trouble = trouble;
+        worst[at].number = i;
+    }
+    for (uint32_t i = 0; i < MIRRORS_MAX && worst[i].trouble > 0; i++) {
+        add(choices, strip_draw_mirror, worst[i].number);
     }
 }
 

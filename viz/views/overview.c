@@ -27,6 +27,12 @@ static void draw(struct display *display, const struct view *view, struct box re
     nodes = nodes > 8 ? (nodes + 1) / 2 : nodes < 3 ? 3 : nodes;
     int32_t wanted = (nodes + 1) * parts_em(view, NODE_WIDTH), least = view_world_width(view);
     arrange_events(display, view, &rest, wanted > least ? wanted : least);
+    int32_t pool = view_pool_height(view, rest.width);
+    if (pool > 0) {
+        view_pool(display, view,
+                  parts_cut_bottom(&rest, pool < rest.height / 3 ? pool : rest.height / 3));
+        parts_cut_bottom(&rest, parts_em(view, 5));
+    }
     int32_t spare = rest.height - view_world_height(view, rest.width, false);
     bool has_strips = spare >= parts_em(view, 100) && arrange_strips_height(view, NULL) > 0;
     arrange_world(display, view, &rest, has_strips ? 1 : 0);

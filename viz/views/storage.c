@@ -11,8 +11,7 @@ static const enum strip_topic topics[] = {STRIPS_DISKS, STRIPS_VOLUMES, STRIPS_L
 static bool is_disturbed(const struct history *history, sim_time at)
 {
     for (uint32_t i = 0; i < history->mirror_count; i++) {
-        const struct history_health *health = history_health_at(history, &history->mirrors[i], at);
-        if (health != NULL && health->health != POOL_HEALTHY) {
+        if (history_health_at(&history->mirrors[i], at)->health != POOL_HEALTHY) {
             return true;
         }
     }

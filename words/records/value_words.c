@@ -43,6 +43,16 @@ const char *const volume_reason_words[] = {
     NULL,
 };
 
+static const char *const drive_words[] = {"current", "stale or blank", "out of reach",  "failed",
+                                          "retired", "in maintenance", "not yet added", NULL};
+static const char *const health_words[] = {"healthy",
+                                           "being repaired",
+                                           "degraded",
+                                           "offline for want of a current copy",
+                                           "offline for want of quorum",
+                                           "offline with its cluster",
+                                           NULL};
+
 const char *const balloon_words[] = {
     [RT_BALLOON_STATIC] = "static",   [RT_BALLOON_STARTING] = "starting",
     [RT_BALLOON_WORKS] = "works",     [RT_BALLOON_REFUSES] = "refuses",
@@ -68,10 +78,10 @@ static const struct value_words rows[] = {
      WORDS("is being set up", "could not be set up", "started", "", "is ready", "ended by itself",
            "was killed")},
     {"memory.vm", "driver", balloon_words},
-    {"mirror.drive", "state", WORDS("current", "stale or blank", "out of reach", "failed")},
-    {"mirror.health", "health",
-     WORDS("healthy", "being repaired", "degraded", "offline for want of a current copy",
-           "offline for want of quorum")},
+    {"mirror.drive", "state", drive_words},
+    {"mirror.health", "health", health_words},
+    {"mirror.state", "health", health_words},
+    {"pool.drive", "state", drive_words},
     {"order.ends", "result",
      WORDS("has succeeded", "has failed", "was refused", "has failed and may still take effect")},
     {"owner.stops", "action", WORDS("", "shut down", "save")},

@@ -65,8 +65,13 @@ static bool expect_kind(struct loader *loader, const struct schema_key *key,
         yaml_report_missing_space(node->text, node->length, node->place, loader->diagnostics)) {
         return false;
     }
-    LOADER_ERROR(loader, node->place, "%s: found %s; expected %s", key->name, found[node->kind],
-                 schema_expected(key, expected, sizeof(expected)));
+    const bool lists_switches =
+        node->kind == YAML_NODE_SEQUENCE && strcmp(key->name, "switch") == 0;
+    LOADER_ERROR(loader, node->place, "%s: found %s; expected %s%s", key->name, found[node->kind],
+                 schema_expected(key, expected, sizeof(expected)),
+                 lists_switches ? "; for a switch that carries several networks write an item for "
+                                  "each, with the same `at`"
+                                : "");
     return false;
 }
 

@@ -74,6 +74,17 @@ static const struct synonym *find_synonym(const struct schema_map *map, const ch
     return NULL;
 }
 
+const char *loader_left_out(const char *word)
+{
+    static const char
+        parity[] = "Orrery has no parity and no nested resiliency; write `mirror: 2`, 3 or 4",
+        cache[] = "Orrery has no cache or other tiers; leave the cache drives out of the pool";
+    if (strstr(word, "parity") != NULL || strstr(word, "nested") != NULL) {
+        return parity;
+    }
+    return strstr(word, "cache") != NULL || strstr(word, "tier") != NULL ? cache : NULL;
+}
+
 static void report_unknown_key(struct loader *loader, const struct schema_map *map,
                                const struct yaml_node *child)
 {
@@ -82,6 +93,12 @@ static void report_unknown_key(struct loader *loader, const struct schema_map *m
     diagnostics_quote(child->key, quoted);
     if (key != NULL) {
         LOADER_ERROR(loader, child->key_place, "%s comes with a later version", quoted);
+        return;
+    }
+    const bool is_of_pool =
+        schema_key_find(map, "mirror") != NULL || schema_key_find(map, "slab") != NULL;
+    if (is_of_pool && loader_left_out(child->key) != NULL) {
+        LOADER_ERROR(loader, child->key_place, "%s: %s", quoted, loader_left_out(child->key));
         return;
     }
     const struct synonym *synonym = find_synonym(map, child->key);

@@ -104,4 +104,7 @@ void loader_look_up_names(struct loader *loader);
 /* Runs once names are looked up. */
 void loader_apply_versions(struct loader *loader);
 
+/* If the word names what pools leave out, a sentence that says so; else NULL. */
+const char *loader_left_out(const char *word);
+
 #endif

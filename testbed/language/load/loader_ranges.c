@@ -143,12 +143,27 @@ static const struct schema_key *naming_key(const struct schema_map *map)
     return NULL;
 }
 
+/* A wrong count is reported when the item is filled. */
+static uint32_t repeats_of(const struct schema_map *map, const struct yaml_node *node)
+{
+    const struct yaml_node *given =
+        node->kind == YAML_NODE_MAPPING ? yaml_tree_get(node, "count") : NULL;
+    const struct schema_key *key =
+        given != NULL && given->kind == YAML_NODE_SCALAR ? schema_key_find(map, "count") : NULL;
+    char error[QUANTITY_ERROR_BYTES];
+    int64_t count = 0;
+    return key != NULL && key->repeats && quantity_parse(key->unit, given->text, &count, error) &&
+                   count >= key->min && count <= key->max
+               ? (uint32_t)count
+               : 1;
+}
+
 struct loader_turn loader_first_turn(const struct loader *loader, const struct schema_map *map,
                                      const struct yaml_node *node, uint32_t *count)
 {
     const struct schema_key *naming = naming_key(map);
     const struct schema_key element = {.map = map};
-    *count = 1;
+    *count = repeats_of(map, node);
     if (naming == NULL || node->kind != YAML_NODE_MAPPING) {
         return loader->turn;
     }

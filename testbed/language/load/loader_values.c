@@ -29,6 +29,10 @@ static void fill_quantity(struct loader *loader, const struct schema_key *key,
         high[QUANTITY_TEXT_BYTES];
     int64_t value;
     *out = QUANTITY_ABSENT;
+    if (strcmp(key->name, "mirror") == 0 && loader_left_out(node->text) != NULL) {
+        LOADER_ERROR(loader, node->place, "%s: %s", key->name, loader_left_out(node->text));
+        return;
+    }
     if (!quantity_parse(key->unit, node->text, &value, error)) {
         LOADER_ERROR(loader, node->place, "%s: %s %s", key->name,
                      diagnostics_quote(node->text, quoted), error);

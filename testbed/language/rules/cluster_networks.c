@@ -164,6 +164,44 @@ static bool has_common_network(const struct scenario *scenario,
     return false;
 }
 
+static uint32_t members_numbered_as(const struct scenario *scenario,
+                                    const struct scenario_cluster *cluster, uint32_t first)
+{
+    uint32_t set = 0;
+    for (uint32_t i = first; i < cluster->network_count; i++) {
+        for (uint32_t k = 0; k < cluster->nodes.count && cluster->networks[i].numbered_as == first;
+             k++) {
+            set |= (uint32_t)is_on(scenario, cluster->nodes.items[k], cluster->networks[i].network)
+                   << k % MEMBERS_MAX;
+        }
+    }
+    return set;
+}
+
+/* A mesh without switches has many networks, of which each node is on a few. Returns how many numbers are used. */
+static uint32_t number_networks(const struct scenario *scenario, struct scenario_cluster *cluster)
+{
+    struct scenario_cluster_network *all = cluster->networks;
+    uint32_t used = 0;
+    for (uint32_t i = 0; i < cluster->network_count; i++) {
+        all[i].numbered_as = all[i].joined;
+        used += users_of(scenario, cluster, i) > 0;
+    }
+    for (uint32_t i = 0; i < cluster->network_count && used > MEMBERS_NETWORKS_MAX; i++) {
+        const uint32_t own = members_numbered_as(scenario, cluster, i);
+        const bool is_cable = is_used(&all[i]) && __builtin_popcount(own) == 2 &&
+                              members_on(scenario, cluster, all[i].network) == 2;
+        for (uint32_t first = 0; is_cable && first < all[i].numbered_as; first++) {
+            if (all[first].numbered_as == first && is_used(&all[first]) &&
+                (members_numbered_as(scenario, cluster, first) & own) == 0) {
+                all[i].numbered_as = first;
+                used--;
+            }
+        }
+    }
+    return used;
+}
+
 bool scenario_are_far_apart(const struct scenario *scenario, const struct scenario_cluster *cluster,
                             struct scenario_part a, struct scenario_part b)
 {
@@ -236,7 +274,7 @@ static bool is_preferred(const struct scenario *scenario, const struct scenario_
 
 static int64_t automatic_metric(const struct scenario *scenario,
                                 const struct scenario_cluster *cluster,
-                                const struct scenario_cluster_network *use)
+                                const struct scenario_cluster_network *use, bool breaks_ties)
 {
     bool preferred = is_preferred(scenario, cluster, use);
     int64_t metric = preferred ? METRIC_CLUSTER : METRIC_OTHER;
@@ -244,8 +282,8 @@ static int64_t automatic_metric(const struct scenario *scenario,
     for (uint32_t i = 0; i < cluster->network_count; i++) {
         const struct scenario_cluster_network *other = &cluster->networks[i];
         sim_time its = slowness_of(scenario, cluster, other);
-        bool wins_tie =
-            other->role != use->role ? other->role == SCENARIO_ROLE_CLUSTER : i < use->joined;
+        bool wins_tie = other->role != use->role ? other->role == SCENARIO_ROLE_CLUSTER
+                                                 : breaks_ties && i < use->joined;
         if (other->joined == i && i != use->joined && is_used(other) == is_used(use) &&
             (its < own || (its == own && wins_tie)) &&
             is_preferred(scenario, cluster, other) == preferred) {
@@ -350,13 +388,10 @@ static void check_migration_networks(const struct scenario *scenario,
 void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster *cluster,
                              struct diagnostics *diagnostics)
 {
-    uint32_t used = 0;
     list_networks(scenario, cluster, diagnostics);
     join_networks(scenario, cluster);
     decide_roles(scenario, cluster);
-    for (uint32_t i = 0; i < cluster->network_count; i++) {
-        used += users_of(scenario, cluster, i) > 0;
-    }
+    const uint32_t used = number_networks(scenario, cluster);
     if (cluster->nodes.count > 1 && !has_common_network(scenario, cluster)) {
         diagnostics_error(diagnostics, loader_place(cluster->source, "nodes"),
                           "the nodes of '%s' have no common network for heartbeats; give each a "
@@ -373,10 +408,11 @@ void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster 
                           cluster->name, used, MEMBERS_NETWORKS_MAX);
     }
     for (uint32_t i = 0; i < cluster->network_count; i++) {
-        if (cluster->networks[i].metric == QUANTITY_ABSENT) {
-            cluster->networks[i].metric =
-                automatic_metric(scenario, cluster, &cluster->networks[i]);
-        }
+        struct scenario_cluster_network *use = &cluster->networks[i];
+        const bool is_given = use->metric != QUANTITY_ABSENT;
+        use->metric = is_given ? use->metric : automatic_metric(scenario, cluster, use, true);
+        use->storage_rank =
+            is_given ? use->metric : automatic_metric(scenario, cluster, use, false);
     }
     check_migration_networks(scenario, cluster, diagnostics);
 }

@@ -5,7 +5,12 @@
 #include "cluster/pool/pool_layout.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
+#include "words/report_text.h"
+
+#include <string.h>
 
 static uint32_t member_with(const struct scenario_cluster *cluster,
                             const struct scenario_disk *disk)
@@ -14,7 +19,74 @@ static uint32_t member_with(const struct scenario_cluster *cluster,
                                                : SIM_NONE;
 }
 
-/* Returns how many nodes have a drive in the pool. */
+static bool lists(const struct scenario_parts *disks, uint32_t disk)
+{
+    for (uint32_t i = 0; i < disks->count; i++) {
+        if (disks->items[i].index == disk) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* NULL if the member is in none. */
+static const char *domain_name(const struct scenario *scenario,
+                               const struct scenario_cluster *cluster, uint32_t member)
+{
+    const struct scenario_part node = cluster->nodes.items[member];
+    const uint32_t site = scenario_site_holding(scenario, node);
+    switch (cluster->pool.fault_domain) {
+    case SCENARIO_DOMAIN_RACK:
+        return scenario->nodes[node.index].rack;
+    case SCENARIO_DOMAIN_SITE:
+        return site != SIM_NONE ? scenario->sites[site].name : NULL;
+    default:
+        return scenario->nodes[node.index].name;
+    }
+}
+
+/* The first member that is in the same. */
+static uint32_t domain_of(const struct scenario *scenario, const struct scenario_cluster *cluster,
+                          uint32_t member)
+{
+    const char *own = domain_name(scenario, cluster, member);
+    for (uint32_t i = 0; i < member && own != NULL; i++) {
+        const char *other = domain_name(scenario, cluster, i);
+        if (other != NULL && strcmp(own, other) == 0) {
+            return i;
+        }
+    }
+    return member;
+}
+
+static void check_domains(const struct scenario *scenario, const struct scenario_cluster *cluster,
+                          struct diagnostics *diagnostics)
+{
+    const struct scenario_pool *pool = &cluster->pool;
+    const struct source_place place = loader_place(pool->source, "fault-domain");
+    const bool by_rack = pool->fault_domain == SCENARIO_DOMAIN_RACK;
+    uint32_t domains = 0;
+    for (uint32_t i = 0; i < pool->disks.count; i++) {
+        const uint32_t disk = pool->disks.items[i].index,
+                       member = member_with(cluster, scenario->disks[disk]);
+        if (domain_name(scenario, cluster, member) == NULL) {
+            diagnostics_error(diagnostics, place,
+                              "fault-domain: '%s' has drives in the pool, so %s",
+                              scenario_part_name(scenario, cluster->nodes.items[member]),
+                              by_rack ? "give it a `rack`" : "put it into one of the `sites`");
+            return;
+        }
+        domains |= (uint32_t)!lists(&pool->added_later, disk)
+                   << domain_of(scenario, cluster, member) % MEMBERS_MAX;
+    }
+    if (__builtin_popcount(domains) == 1) {
+        diagnostics_error(diagnostics, place,
+                          "fault-domain: all drives that the pool begins with are in one %s",
+                          by_rack ? "rack" : "site");
+    }
+}
+
+/* Returns how many nodes have a drive in the pool from the start. */
 static uint32_t take_drives(const struct scenario *scenario, const struct scenario_cluster *cluster,
                             struct diagnostics *diagnostics)
 {
@@ -42,7 +114,16 @@ static uint32_t take_drives(const struct scenario *scenario, const struct scenar
         }
         disk->is_pooled = true;
         disk->taken_bytes = disk->size_bytes;
-        members |= 1U << member % MEMBERS_MAX;
+        members |= (uint32_t)!lists(&pool->added_later, pool->disks.items[i].index)
+                   << member % MEMBERS_MAX;
+    }
+    for (uint32_t i = 0; i < pool->added_later.count; i++) {
+        if (!lists(&pool->disks, pool->added_later.items[i].index)) {
+            diagnostics_error(diagnostics, loader_place(pool->source, "added-later"),
+                              "added-later: name '%s' under `disks`, too",
+                              scenario_part_name(scenario, pool->added_later.items[i]));
+            break;
+        }
     }
     return (uint32_t)__builtin_popcount(members);
 }
@@ -73,7 +154,7 @@ static void check_mirror(const struct scenario_cluster *cluster, struct scenario
 /* ---- the layout ---- */
 
 static void add_drives(struct scenario *scenario, const struct scenario_cluster *cluster,
-                       struct pool_layout *layout)
+                       struct pool_layout *layout, bool awaits_nodes)
 {
     const struct scenario_parts *disks = &cluster->pool.disks;
     layout->drives = arena_alloc(&scenario->arena, disks->count * sizeof *layout->drives);
@@ -81,10 +162,17 @@ static void add_drives(struct scenario *scenario, const struct scenario_cluster 
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         const struct scenario_disk *disk = scenario->disks[i];
         if (disk->is_pooled && member_with(cluster, disk) != SIM_NONE) {
-            layout->drives[layout->drive_count++] =
-                (struct pool_drive){.name = disk->name,
-                                    .member = member_with(cluster, disk),
-                                    .sectors = (uint64_t)disk->size_bytes / POOL_SECTOR_BYTES};
+            struct pool_drive *drive = &layout->drives[layout->drive_count++];
+            *drive = (struct pool_drive){.name = disk->name,
+                                         .member = member_with(cluster, disk),
+                                         .sectors = (uint64_t)disk->size_bytes / POOL_SECTOR_BYTES};
+            drive->domain = domain_of(scenario, cluster, drive->member);
+            if (lists(&cluster->pool.added_later, i)) {
+                drive->joins = POOL_BY_ORDER;
+            } else if (awaits_nodes &&
+                       scenario_lists_node(&cluster->joins_later, disk->machine.index)) {
+                drive->joins = POOL_WITH_NODE;
+            }
         }
     }
 }
@@ -122,12 +210,28 @@ static bool add_mirrors(struct scenario *scenario, const struct scenario_cluster
     return true;
 }
 
+static void report_unfit(const struct scenario *scenario, const struct scenario_cluster *cluster,
+                         const struct pool_mirror *unfit, uint64_t room_bytes,
+                         struct diagnostics *diagnostics)
+{
+    const struct scenario_volume *volume = &cluster->volumes[unfit->volume];
+    const char *advice = cluster->pool.fault_domain == SCENARIO_DOMAIN_NODE
+                             ? "; small drives need a smaller `slab`"
+                             : "; each fault domain needs a node for each copy that it gets";
+    char wanted[REPORT_FIGURE_BYTES], room[REPORT_FIGURE_BYTES];
+    diagnostics_error(
+        diagnostics, loader_place(volume->source, "size"),
+        "'%s' has %s in %u copies, and the pool has room for only %s of that%s", volume->name,
+        report_size((uint64_t)(volume->mirror_bytes * scenario->divisor), wanted), unfit->copies,
+        report_size(room_bytes * (uint64_t)scenario->divisor, room), room_bytes == 0 ? advice : "");
+}
+
 static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
                     struct diagnostics *diagnostics)
 {
     struct pool_layout *layout = arena_alloc(&scenario->arena, sizeof *layout);
     struct scenario_pool *pool = &cluster->pool;
-    char wanted[QUANTITY_TEXT_BYTES], room[QUANTITY_TEXT_BYTES];
+    char room[QUANTITY_TEXT_BYTES];
     uint64_t fitted = 0;
     if (scenario->divisor > 1 && pool->slab_bytes < pool->region_bytes) {
         pool->region_bytes = pool->slab_bytes; /* only the slab has been divided */
@@ -138,23 +242,25 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
                           quantity_print(QUANTITY_SIZE, pool->region_bytes, room));
         return;
     }
-    layout->region_sectors = (uint64_t)pool->region_bytes / POOL_SECTOR_BYTES;
-    layout->slab_sectors =
-        (uint64_t)(pool->slab_bytes / pool->region_bytes) * layout->region_sectors;
-    add_drives(scenario, cluster, layout);
-    if (!add_mirrors(scenario, cluster, layout, diagnostics)) {
-        return;
+    const uint64_t region_sectors = (uint64_t)pool->region_bytes / POOL_SECTOR_BYTES;
+    const struct pool_mirror *unfit = NULL;
+    /* Nodes that join later get copies from the start only if the others cannot have them all. */
+    for (uint32_t attempt = cluster->joins_later.count == 0; attempt < 2; attempt++) {
+        *layout = (struct pool_layout){
+            .region_sectors = region_sectors,
+            .slab_sectors = (uint64_t)(pool->slab_bytes / pool->region_bytes) * region_sectors};
+        add_drives(scenario, cluster, layout, attempt == 0);
+        if (!add_mirrors(scenario, cluster, layout, diagnostics)) {
+            return;
+        }
+        unfit = pool_lay_out(layout, &fitted);
+        if (unfit == NULL) {
+            break;
+        }
     }
-    const struct pool_mirror *unfit = pool_lay_out(layout, &fitted);
     if (unfit != NULL) {
-        const struct scenario_volume *volume = &cluster->volumes[unfit->volume];
-        diagnostics_error(
-            diagnostics, loader_place(volume->source, "size"),
-            "'%s' has %s in %u copies, and the pool has room for only %s of that%s", volume->name,
-            quantity_print(QUANTITY_SIZE, volume->mirror_bytes, wanted), unfit->copies,
-            quantity_print(QUANTITY_SIZE,
-                           (int64_t)(fitted * layout->slab_sectors * POOL_SECTOR_BYTES), room),
-            fitted == 0 ? "; small drives need a smaller `slab`" : "");
+        report_unfit(scenario, cluster, unfit, fitted * layout->slab_sectors * POOL_SECTOR_BYTES,
+                     diagnostics);
         return;
     }
     cluster->pool.layout = layout->mirror_count > 0 ? layout : NULL;
@@ -185,6 +291,9 @@ void pool_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics
         uint32_t nodes = take_drives(scenario, cluster, diagnostics);
         bool are_drives_known =
             diagnostics_reports(diagnostics) == reports && cluster->pool.disks.count > 0;
+        if (are_drives_known && cluster->pool.fault_domain != SCENARIO_DOMAIN_NODE) {
+            check_domains(scenario, cluster, diagnostics);
+        }
         for (uint32_t k = 0; k < cluster->volume_count; k++) {
             if (cluster->volumes[k].copies != QUANTITY_ABSENT) {
                 check_mirror(cluster, &cluster->volumes[k],

@@ -147,6 +147,12 @@ static const struct schema_map volume_map = {
                "LUN may stand in place of the map.",
 };
 
+static const struct schema_choice domain_choices[] = {
+    {"node", SCENARIO_DOMAIN_NODE, "the nodes"},
+    {"rack", SCENARIO_DOMAIN_RACK, "the racks that the nodes name with `rack`"},
+    {"site", SCENARIO_DOMAIN_SITE, "the `sites`"},
+    {0}};
+
 static const struct schema_key pool_keys[] = {
     {.name = "disks",
      AT(scenario_pool, disks),
@@ -155,6 +161,26 @@ static const struct schema_key pool_keys[] = {
      .required = true,
      .meaning = "Its drives, at most 512: disks of the cluster's nodes, such as `hv*/disk*`. They "
                 "hold nothing else."},
+    {.name = "added-later",
+     AT(scenario_pool, added_later),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_DISK),
+     .meaning = "Those of its drives that it does not have until `add-to-pool` adds them."},
+    {.name = "fault-domain",
+     AT(scenario_pool, fault_domain),
+     .type = SCHEMA_CHOICE,
+     .choices = domain_choices,
+     .default_text = "node",
+     .meaning = "Over what the copies of a slab are spread evenly. No node ever has two."},
+    {.name = "retire-after",
+     AT(scenario_pool, retire_after_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_S,
+     .max = 8760 * QUANTITY_HOUR_NS,
+     .derived = "never",
+     .meaning = "When a drive has been dead for so long, or its node evicted, its copies are "
+                "rebuilt in the free space of the others."},
     {.name = "repair-depth",
      AT(scenario_pool, repair_depth),
      .type = SCHEMA_QUANTITY,
@@ -472,6 +498,12 @@ static const struct schema_key cluster_keys[] = {
      .type = SCHEMA_MAP,
      .map = &pool_map,
      .meaning = "Drives of its nodes that hold [mirrored volumes](../pools.md)."},
+    {.name = "multichannel",
+     AT(scenario_cluster, is_multichannel),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .meaning = "Whether pools, redirected I/O and SMB shares use equal networks together. Between "
+                "nodes these have the same role and speed, or are given the same `metric`."},
     {.name = "spread-volumes",
      AT(scenario_cluster, spreads_volumes),
      .type = SCHEMA_FLAG,

@@ -514,6 +514,11 @@ static const struct schema_key node_keys[] = {
      .type = SCHEMA_MAP_LIST,
      .map = &schema_disk,
      .meaning = "Local disks, named NODE/disk1, NODE/disk2, and so on."},
+    {.name = "rack",
+     AT(scenario_node, rack),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .meaning = "Any name, for a pool with `fault-domain: rack`."},
     LABEL(scenario_node),
 };
 

@@ -72,8 +72,9 @@ static const struct schema_key san_keys[] = {
      .min = 1,
      .max = 2,
      .default_text = "1",
-     .meaning = "Number of controllers, named ARRAY/controller1 and ARRAY/controller2. The standby "
-                "takes over after 3 s without a heartbeat."},
+     .meaning = "Number of controllers, named ARRAY/controller1 and ARRAY/controller2. The second "
+                "is a standby."},
+    TAKEOVER_KEY,
     {.name = "cores",
      AT(scenario_san, cores),
      .type = SCHEMA_QUANTITY,

@@ -78,7 +78,8 @@ static const struct schema_key server_keys[] = {
      .max = 2,
      .default_text = "1",
      .meaning = "Number of controllers, named SERVER/controller1 and SERVER/controller2. The "
-                "standby takes over after 3 s without a heartbeat."},
+                "second is a standby."},
+    TAKEOVER_KEY,
     {.name = "cores",
      AT(scenario_san, cores),
      .type = SCHEMA_QUANTITY,

@@ -94,6 +94,15 @@ static const struct schema_key disk_keys[] = {
      .meaning =
          "Whether the cache writes back only for a flush or when it is half full, instead of "
          "as soon as it can. A power loss then exposes a missing flush."},
+    {.name = "count",
+     AT(scenario_disk, count),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 256,
+     .default_text = "1",
+     .repeats = true,
+     .meaning = "This item of the list stands for so many equal disks."},
     LABEL(scenario_disk),
 };
 

@@ -2,7 +2,6 @@
  * witness saw it on the drives (testbed/world/mirror_witness.c). */
 #include "cluster/pool/pool_records.h"
 #include "testbed/language/run_records.h"
-#include "testbed/language/scenario_clusters.h"
 #include "testbed/oracles/trackers/damage.h"
 
 static void take_checked(void *context, const struct record *record)
@@ -21,9 +20,7 @@ static void take_health(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     const struct mirror_health_fields *said = record_fields(record);
-    const struct scenario_place place =
-        scenario_place(oracle->scenario, scenario_find(oracle->scenario, record->text));
-    const uint32_t drives = oracle->scenario->clusters[place.cluster].pool.disks.count;
+    const uint32_t drives = (uint32_t)said->of;
     if (said->health < POOL_NO_COPY && 2 * said->drives < drives) {
         oracle_check(oracle, record->time, false, "%s is used with %d of the %u drives of its pool",
                      record->text, (int)said->drives, drives);

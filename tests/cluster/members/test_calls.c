@@ -1,4 +1,5 @@
 /* tests/cluster/members/test_calls.c - what no scenario can say: bad datagrams, a full store, large databases. */
+#include "cluster/base/paths.h"
 #include "tests/cluster/members/cluster_run.h"
 
 #include "cluster/members/members_settings.h"
@@ -149,15 +150,18 @@ Test(calls, routes_follow_metrics_and_bindings)
     const struct cluster_case c = {
         "routes", 2, "", "", "20s", ALWAYS("each(n*.quorum)"), "on the network beat"};
     struct scenario_run run;
-    uint32_t routes[MEMBERS_NETWORKS_MAX];
+    struct paths paths = {0};
     cluster_run_make(&run, &c);
     const struct world_machine *second = node_at(&run, 2, 2);
-    cr_assert_eq(members_routes(members_of(node_at(&run, 1, 2)), 1, routes), 2);
-    cr_expect_eq(routes[0], second->addresses[1].v);
+    members_paths(members_of(node_at(&run, 1, 2)), 1, &paths);
+    const struct path *beat = &paths.each[paths_take(&paths, paths_best(&paths, 0))];
+    cr_expect_eq(beat->ip4, second->addresses[1].v);
     cr_expect_eq(members_use_network(members_of(second), "san", true), RT_NOT_FOUND);
     cr_expect_eq(members_use_network(members_of(second), "beat", false), RT_OK);
-    cr_assert_eq(members_routes(members_of(node_at(&run, 1, 4)), 1, routes), 2);
-    cr_expect_eq(routes[0], second->addresses[0].v);
-    cr_expect_eq(members_routes(members_of(node_at(&run, 1, 10)), 1, routes), 1);
+    members_paths(members_of(node_at(&run, 1, 4)), 1, &paths);
+    cr_expect(beat->is_silent && beat->ip4 != 0);
+    cr_expect_eq(paths.each[paths_take(&paths, paths_best(&paths, 0))].ip4, second->addresses[0].v);
+    members_paths(members_of(node_at(&run, 1, 10)), 1, &paths);
+    cr_expect_eq(beat->ip4, 0);
     cluster_run_finish(&run, &c);
 }

@@ -28,6 +28,11 @@ static const char with_volume[] =
     HARDWARE "sans: {s: {portals: [lan], disks: [1GiB], luns: {l: 64MiB}}}\n"
              "clusters: {c: {nodes: [n1, n3, n2], volumes: {v: s/l}}}\n"
              "timeline:\n";
+static const char with_pool[] =
+    "networks: {lan: {rate: 100Mbit/s, delay: 1ms}}\n"
+    "nodes: {n1..n3: {memory: 32MiB, nics: [lan], disks: [1GiB]}}\n"
+    "clusters: {c: {nodes: n*, pool: n*/disk1, volumes: {v: {size: 64MiB, mirror: 3}}}}\n"
+    "timeline:\n";
 static const char with_replica[] =
     "networks: {lan: {rate: 100Mbit/s, delay: 1ms}}\n"
     "nodes: {n1..n2: {memory: 32MiB, nics: [lan], disks: [{size: 1GiB, model: sas-7200}]}}\n"
@@ -79,6 +84,7 @@ static const struct order {
     {alone, "", "shut-down: {machine: n2, for: 5s}", NULL, false, false},
     {alone, "", "live-migrate: {vm: a, to: n3}", NULL, false, false},
     {alone, "", "restart: a", NULL, false, true},
+    {with_pool, "", "storage-maintenance: n2", NULL, false, true},
 };
 
 static const struct trouble {

@@ -81,7 +81,7 @@ Test(volumes, a_mirror_shows_its_health)
                 {20 * SIM_S, "degraded"},
                 {34 * SIM_S, "repairing"},
                 {69 * SIM_S, "healthy"},
-                {71 * SIM_S, ""}};
+                {71 * SIM_S, "degraded"}};
     struct seen seen;
     struct report_text way = {0};
     char why[512];
@@ -90,11 +90,8 @@ Test(volumes, a_mirror_shows_its_health)
     cr_assert_eq(seen.history->mirror_count, 1);
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         struct report_text text = {0};
-        const struct history_health *health =
-            history_health_at(seen.history, seen.history->mirrors, rows[i].at);
-        if (health != NULL) {
-            history_add_health(&text, health, true);
-        }
+        history_add_health(&text, history_health_at(seen.history->mirrors, rows[i].at), true);
+        seen.selection.view = i % 2 == 0 ? VIEW_STORAGE : VIEW_OVERVIEW;
         cr_expect(strcmp(text.bytes, rows[i].words) == 0, "row %zu: %s", i, text.bytes);
         seen.selection.at = rows[i].at;
         for (int32_t width = 800; width < 3000; width += 900) {

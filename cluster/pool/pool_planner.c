@@ -1,0 +1,188 @@
+/* cluster/pool/pool_planner.c - rebuilds retired drives in the free slots of others, and fills new ones. */
+#include "cluster/pool/pool_planner.h"
+
+#define SLACK 50U /* a newcomer may lack one in so many of its share */
+
+struct planned_drive {
+    uint8_t *taken; /* a bit for each slot */
+    uint32_t next_slot, free_slots;
+    /* Of the present mirror: copies above its share; those that it is to get, and has got. */
+    uint32_t surplus, wanted, got;
+};
+
+struct pool_planner {
+    struct rt *rt;
+    const struct pool_layout *layout;
+    const struct pool_plan *plan;
+    const struct pool_mirror *mirror;
+    bool knows_slots;
+    struct planned_drive drives[];
+};
+
+struct pool_planner *pool_planner_new(struct rt *rt, const struct pool_layout *layout,
+                                      const struct pool_plan *plan)
+{
+    size_t bytes = sizeof(struct pool_planner);
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        bytes += sizeof(struct planned_drive) + (pool_slot_limit(layout, i) / 8) + 1;
+    }
+    struct pool_planner *planner = rt_alloc(rt, bytes);
+    if (planner == NULL) {
+        return NULL;
+    }
+    *planner =
+        (struct pool_planner){.rt = rt, .layout = layout, .plan = plan, .mirror = layout->mirrors};
+    uint8_t *bits = (uint8_t *)&planner->drives[layout->drive_count];
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        planner->drives[i].taken = bits;
+        planner->drives[i].free_slots = drive_set_has(&plan->targets, i)
+                                            ? layout->drives[i].slots - pool_held_slots(layout, i)
+                                            : 0;
+        bits += (pool_slot_limit(layout, i) / 8) + 1;
+    }
+    return planner;
+}
+
+/* ---- slots ---- */
+
+static void find_taken_slots(struct pool_planner *planner)
+{
+    const struct pool_layout *layout = planner->layout;
+    for (const struct pool_mirror *mirror = layout->mirrors;
+         mirror < layout->mirrors + layout->mirror_count; mirror++) {
+        const struct pool_copy *end =
+            mirror->table + (pool_slab_count(layout, mirror) * mirror->copies);
+        for (const struct pool_copy *copy = mirror->table; copy < end; copy++) {
+            planner->drives[copy->drive].taken[copy->slot / 8] |= (uint8_t)(1U << copy->slot % 8);
+        }
+        if (RT_PLANTED(pool_takes_used_slot)) {
+            break;
+        }
+    }
+    planner->knows_slots = true;
+}
+
+static uint32_t take_slot(struct pool_planner *planner, uint32_t number)
+{
+    struct planned_drive *drive = &planner->drives[number];
+    if (!planner->knows_slots) {
+        find_taken_slots(planner);
+    }
+    while ((drive->taken[drive->next_slot / 8] >> drive->next_slot % 8 & 1) != 0) {
+        drive->next_slot++;
+    }
+    RT_ASSERT(planner->rt, drive->free_slots > 0 &&
+                               drive->next_slot < planner->layout->drives[number].slots); /* P11 */
+    drive->free_slots--;
+    return drive->next_slot++;
+}
+
+static uint32_t drive_left_by(const struct pool_planner *planner, struct pool_move move)
+{
+    return planner->mirror->table[((size_t)move.slab * planner->mirror->copies) + move.copy].drive;
+}
+
+/* ---- rebuilding ---- */
+
+static uint64_t count_on_sources(const struct pool_planner *planner)
+{
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < planner->layout->drive_count; i++) {
+        count += drive_set_has(&planner->plan->sources, i) ? planner->mirror->held[i] : 0;
+    }
+    return count;
+}
+
+/* Fills in the copy and the drive for the slab of `out`. */
+static bool choose_rebuild(const struct pool_planner *planner, struct pool_move *out)
+{
+    uint32_t most = 0;
+    for (struct pool_move move = *out; move.copy < planner->mirror->copies && most == 0;
+         move.copy++) {
+        if (!drive_set_has(&planner->plan->sources, drive_left_by(planner, move))) {
+            continue;
+        }
+        for (move.to.drive = 0; move.to.drive < planner->layout->drive_count; move.to.drive++) {
+            if (planner->drives[move.to.drive].free_slots > most &&
+                pool_may_move(planner->layout, planner->mirror, move)) {
+                most = planner->drives[move.to.drive].free_slots;
+                *out = move;
+            }
+        }
+    }
+    return most > 0;
+}
+
+/* ---- filling newcomers ---- */
+
+/* Shares follow the sizes of the drives. Returns how many copies are wanted. */
+static uint64_t find_shares(struct pool_planner *planner)
+{
+    const struct pool_layout *layout = planner->layout;
+    const struct pool_mirror *mirror = planner->mirror;
+    const uint64_t copies = pool_slab_count(layout, mirror) * mirror->copies;
+    uint64_t slots = 0, wanted = 0;
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        slots += drive_set_has(&planner->plan->targets, i) ? layout->drives[i].slots : 0;
+    }
+    for (uint32_t i = 0; i < layout->drive_count && slots > 0; i++) {
+        struct planned_drive *drive = &planner->drives[i];
+        const uint32_t share = drive_set_has(&planner->plan->targets, i)
+                                   ? (uint32_t)(copies * layout->drives[i].slots / slots)
+                                   : 0,
+                       held = mirror->held[i];
+        drive->surplus = held > share ? held - share : 0;
+        drive->wanted =
+            drive_set_has(&planner->plan->newcomers, i) && held + (share / SLACK) < share
+                ? share - held
+                : 0;
+        drive->got = 0;
+        wanted += drive->wanted;
+    }
+    return wanted;
+}
+
+/* As choose_rebuild. A newcomer gets its copies from all along the mirror. */
+static bool choose_gift(struct pool_planner *planner, struct pool_move *out)
+{
+    const uint64_t slabs = pool_slab_count(planner->layout, planner->mirror);
+    uint32_t most = 0;
+    for (struct pool_move move = *out; move.to.drive < planner->layout->drive_count && most == 0;
+         move.to.drive++) {
+        const struct planned_drive *taker = &planner->drives[move.to.drive];
+        if (taker->free_slots == 0 ||
+            taker->got * slabs >= taker->wanted * (move.slab + UINT64_C(1))) {
+            continue;
+        }
+        for (move.copy = 0; move.copy < planner->mirror->copies; move.copy++) {
+            const uint32_t surplus = planner->drives[drive_left_by(planner, move)].surplus;
+            if (surplus > most && pool_may_move(planner->layout, planner->mirror, move)) {
+                most = surplus;
+                *out = move;
+            }
+        }
+    }
+    if (most > 0) {
+        planner->drives[drive_left_by(planner, *out)].surplus--;
+        planner->drives[out->to.drive].got++;
+    }
+    return most > 0;
+}
+
+bool pool_planner_next(struct pool_planner *planner, struct pool_moves *out)
+{
+    const bool is_whole = drive_set_includes(&planner->plan->targets, &planner->mirror->drives);
+    const uint64_t most = is_whole ? find_shares(planner) : count_on_sources(planner),
+                   slabs = pool_slab_count(planner->layout, planner->mirror);
+    *out = (struct pool_moves){.items = most > 0 ? rt_alloc(planner->rt, most * sizeof *out->items)
+                                                 : NULL};
+    for (uint32_t slab = 0; out->items != NULL && slab < slabs && out->count < most; slab++) {
+        struct pool_move move = {.slab = slab};
+        if (is_whole ? choose_gift(planner, &move) : choose_rebuild(planner, &move)) {
+            move.to.slot = take_slot(planner, move.to.drive);
+            out->items[out->count++] = move;
+        }
+    }
+    planner->mirror++;
+    return most == 0 || out->items != NULL;
+}

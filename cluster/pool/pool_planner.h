@@ -1,0 +1,30 @@
+/* cluster/pool/pool_planner.h - which copies a plan moves, and where. The same layout and plan give the same moves.
+ *
+ * The copies on the sources go to the targets with the most free slots, as far as there is room. A mirror that
+ * has all its copies on targets gives the newcomers their share. A plan moves at most one copy of a slab. */
+#ifndef ORRERY_CLUSTER_POOL_POOL_PLANNER_H
+#define ORRERY_CLUSTER_POOL_POOL_PLANNER_H
+
+#include "cluster/pool/pool_layout.h"
+
+struct pool_plan {
+    uint32_t number; /* from 1 */
+    struct drive_set sources, targets;
+    struct drive_set newcomers; /* were added, or have been sources */
+};
+
+/* Of one mirror, in the order of the slabs. */
+struct pool_moves {
+    struct pool_move *items; /* of rt_alloc */
+    uint32_t count;
+};
+
+struct pool_planner;
+
+/* Borrows both. rt_free it. NULL: no memory. */
+struct pool_planner *pool_planner_new(struct rt *rt, const struct pool_layout *layout,
+                                      const struct pool_plan *plan);
+/* For each mirror in turn. False: no memory. */
+RT_CHECKED bool pool_planner_next(struct pool_planner *planner, struct pool_moves *out);
+
+#endif

@@ -1,0 +1,140 @@
+/* testbed/actions/action_pool.c - `add-to-pool` and `storage-maintenance`: orders for the drives of a pool. */
+#include "testbed/actions/cluster_order.h"
+#include "testbed/language/loader.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/language/schema_maps.h"
+
+extern const struct action action_add_to_pool;
+
+struct drives_order {
+    const struct yaml_node *source;
+    struct scenario_parts parts;
+    bool enable;
+    /* Decided. */
+    uint32_t node; /* of one of the drives */
+    struct drive_set drives;
+};
+
+static const struct schema_key keys[] = {
+    {.name = "disks",
+     AT(drives_order, parts),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_DISK) | PART(SCENARIO_NODE),
+     .required = true,
+     .meaning = "Drives of one pool. A node stands for all that it has there."},
+    {.name = "enable",
+     AT(drives_order, enable),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .meaning = "`false` ends the maintenance, and a repair follows."},
+};
+static const struct schema_map add_map = {
+    .name = "timeline.add-to-pool",
+    .bytes = sizeof(struct drives_order),
+    .keys = keys,
+    .key_count = 1,
+    .shorthand = "disks",
+    .meaning = "A pool gets drives of its `added-later`, and then moves their share of the copies "
+               "to them. Short form: the disks alone.",
+};
+static const struct schema_map maintenance_map = {
+    .name = "timeline.storage-maintenance",
+    .bytes = sizeof(struct drives_order),
+    KEYS(keys),
+    .shorthand = "disks",
+    .meaning = "Mirrors go on without these drives, which are not retired. It is refused while a "
+               "copy is lacking in another fault domain. Short form: the disks alone.",
+};
+
+static bool adds(const struct scenario_item *item)
+{
+    return action_of(item) == &action_add_to_pool;
+}
+
+/* Returns whether the part stands for any drive that the order can have. */
+static bool take_part(const struct scenario *scenario, struct drives_order *order,
+                      struct scenario_part part, bool only_later)
+{
+    const uint32_t index = scenario->nodes[order->node].cluster;
+    const struct pool_layout *layout =
+        index != SIM_NONE ? scenario->clusters[index].pool.layout : NULL;
+    bool has_any = false;
+    for (uint32_t i = 0; layout != NULL && i < layout->drive_count; i++) {
+        const struct pool_drive *drive = &layout->drives[i];
+        const struct scenario_part own = part.kind == SCENARIO_NODE
+                                             ? scenario->clusters[index].nodes.items[drive->member]
+                                             : scenario_find(scenario, drive->name);
+        if (own.index == part.index && (!only_later || drive->joins == POOL_BY_ORDER)) {
+            drive_set_put(&order->drives, i, true);
+            has_any = true;
+        }
+    }
+    return has_any;
+}
+
+static void check(struct scenario *scenario, struct scenario_item *item,
+                  struct diagnostics *diagnostics)
+{
+    struct drives_order *order = (struct drives_order *)action_arguments(item);
+    for (uint32_t i = 0; i < order->parts.count; i++) {
+        const struct scenario_part part = order->parts.items[i],
+                                   machine = part.kind == SCENARIO_DISK
+                                                 ? scenario->disks[part.index]->machine
+                                                 : part;
+        order->node = i == 0 ? machine.index : order->node;
+        if (machine.kind != SCENARIO_NODE || !take_part(scenario, order, part, adds(item))) {
+            diagnostics_error(diagnostics, loader_place(order->source, "disks"), "'%s' %s %s %s",
+                              scenario_part_name(scenario, part),
+                              part.kind == SCENARIO_NODE ? "has no drive" : "is not",
+                              adds(item) ? "under `added-later` of" : "in",
+                              i == 0 ? "a pool with mirrors" : "the same pool");
+            return;
+        }
+    }
+}
+
+static void start(struct timeline_item *item)
+{
+    const struct drives_order *order = timeline_arguments(item);
+    const enum pool_verb maintenance =
+        order->enable ? POOL_BEGIN_MAINTENANCE : POOL_END_MAINTENANCE;
+    const struct pool_change change = {
+        adds(timeline_scenario_item(item)) ? POOL_ADD_DRIVES : maintenance, order->drives};
+    given_order_start_item(
+        item, order->node,
+        (struct stored_order){.kind = ORDER_POOL, .host = (uint16_t)order->node, .pool = change});
+}
+
+static void subject(struct report_text *text, const struct scenario *scenario,
+                    const struct scenario_item *item)
+{
+    const struct drives_order *order = action_arguments(item);
+    const char *maintenance =
+        order->enable ? "turning on storage maintenance of" : "turning off storage maintenance of";
+    report_add(text, "%s %s", adds(item) ? "adding" : maintenance,
+               scenario_part_name(scenario, order->parts.items[0]));
+    if (order->parts.count > 1) {
+        report_add(text, " and %u more", order->parts.count - 1);
+    }
+    report_add(text, "%s", adds(item) ? " to the pool" : "");
+}
+
+#define POOL_ACTION CLUSTER_ORDER_ACTION, .check = check, .start = start, .subject = subject
+
+const struct action action_add_to_pool = {
+    .word = "add-to-pool",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
+    .meaning = "Add drives to a pool.",
+    .map = &add_map,
+    POOL_ACTION,
+};
+
+const struct action action_storage_maintenance = {
+    .word = "storage-maintenance",
+    .traits = ACTION_KEEPS_VMS_RUNNING,
+    .meaning = "Turn the maintenance mode of a pool's drives on or off.",
+    .map = &maintenance_map,
+    POOL_ACTION,
+};

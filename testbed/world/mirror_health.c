@@ -1,0 +1,91 @@
+/* testbed/world/mirror_health.c - the one definition of a mirror's health, and of the states of drives.
+ *
+ * It is what the latest coordinator has found, less the drives of nodes that have lost power since. So it
+ * does not wait until the cluster notices a crash, and holds while there is no coordinator. */
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/world/world_mirrors.h"
+
+static struct world_machine *node_with(const struct world_pool *pool, uint32_t drive)
+{
+    return world_machine(pool->world,
+                         pool->cluster->nodes.items[pool->layout.drives[drive].member]);
+}
+
+static void say_health(struct world_mirror *mirror)
+{
+    struct drive_set in_use = {{0}}, in_reach = {{0}};
+    uint32_t present = 0, expected = 0;
+    enum pool_health health = mirror->found;
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        const bool is_on = machine_is_on(node_with(mirror->pool, i)->machine),
+                   holds = mirror->shape->held[i] > 0;
+        enum pool_drive_state *state = &mirror->states[i];
+        *state = !is_on && *state < POOL_DRIVE_RETIRED ? POOL_DRIVE_MISSING : *state;
+        const bool answers =
+            is_on && (*state <= POOL_DRIVE_STALE || *state == POOL_DRIVE_IN_MAINTENANCE);
+        drive_set_put(&in_use, i, *state == POOL_DRIVE_CURRENT);
+        drive_set_put(&in_reach, i,
+                      *state == POOL_DRIVE_CURRENT ||
+                          (answers && drive_set_has(&mirror->current, i)));
+        present += answers;
+        expected += holds || (*state != POOL_DRIVE_RETIRED && *state != POOL_DRIVE_NOT_ADDED);
+        health = holds && *state == POOL_DRIVE_MISSING && health < POOL_DEGRADED ? POOL_DEGRADED
+                                                                                 : health;
+    }
+    const uint32_t copies = pool_fewest_copies(mirror->layout, mirror->shape, &in_use);
+    if (2 * present < expected) {
+        health = POOL_NO_QUORUM;
+    } else if (copies == 0 && !pool_covers(mirror->layout, mirror->shape, &in_reach)) {
+        health = POOL_NO_COPY;
+    } else if (health == POOL_DEGRADED && mirror->epoch > 0 && mirror->pool->with_quorum == 0) {
+        health = POOL_NO_CLUSTER;
+    }
+    if (health != mirror->said_health || copies != mirror->said_copies) {
+        const int64_t values[] = {health, copies, mirror->shape->copies};
+        world_say(mirror->world, RUN_MIRROR_STATE,
+                  world_origin_of(mirror->world, mirror->shape->name), 0, values,
+                  mirror->shape->name);
+        mirror->said_health = health;
+        mirror->said_copies = copies;
+    }
+}
+
+/* A drive has the last of the states that the mirrors give it. */
+static void say_drive(struct world_pool *pool, uint32_t drive)
+{
+    const struct pool_layout *layout = &pool->layout;
+    const uint64_t slab_bytes = layout->slab_sectors * POOL_SECTOR_BYTES;
+    struct said_drive now = {.is_said = true, .slots = pool_held_slots(layout, drive)},
+                      *said = &pool->said[drive];
+    for (uint32_t i = 0; i < layout->mirror_count; i++) {
+        const enum pool_drive_state state = world_pool_mirror(pool, i)->states[drive];
+        now.state = state > now.state ? state : now.state;
+    }
+    if (!said->is_said || now.state != said->state || now.slots != said->slots) {
+        const int64_t values[] = {now.state, (int64_t)(layout->drives[drive].slots * slab_bytes),
+                                  (int64_t)(now.slots * slab_bytes)};
+        world_say(pool->world, RUN_POOL_DRIVE, node_with(pool, drive)->origin, 0, values,
+                  layout->drives[drive].name);
+        *said = now;
+    }
+}
+
+void world_tell_health(struct world_pool *pool)
+{
+    for (uint32_t i = 0; i < pool->layout.mirror_count; i++) {
+        say_health(world_pool_mirror(pool, i));
+    }
+    for (uint32_t i = 0; i < pool->layout.drive_count; i++) {
+        say_drive(pool, i);
+    }
+}
+
+void world_pool_loses_node(struct world *world, uint32_t node)
+{
+    const uint32_t cluster = world->scenario->nodes[node].cluster;
+    struct world_pool *pool = cluster != SIM_NONE ? world_pool_of(world, cluster) : NULL;
+    if (pool != NULL) {
+        pool->with_quorum &= ~(1U << scenario_member_of(pool->cluster, node));
+        world_tell_health(pool);
+    }
+}

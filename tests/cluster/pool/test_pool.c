@@ -1,0 +1,121 @@
+/* Layouts against their rules, the choice of paths, and the stop of a whole cluster. */
+#include "cluster/base/paths.h"
+#include "cluster/pool/pool_layout.h"
+#include "tests/lib/scenario_run.h"
+
+#include <criterion/criterion.h>
+
+enum { NODES = 6, DRIVES = 2 * NODES, SLABS = 40 };
+
+/* P12, for one slab. */
+static bool is_spread(const struct pool_layout *layout, const struct pool_copy *copies,
+                      uint32_t domains)
+{
+    uint32_t on_node[NODES] = {0}, in_domain[NODES] = {0};
+    bool is = true;
+    for (uint32_t i = 0; i < layout->mirrors->copies; i++) {
+        is &= on_node[layout->drives[copies[i].drive].member]++ == 0;
+        in_domain[layout->drives[copies[i].drive].domain]++;
+    }
+    for (uint32_t i = 0; i < domains * domains; i++) {
+        is &= in_domain[i / domains] <= in_domain[i % domains] + 1;
+    }
+    return is;
+}
+
+/* Tries each move of the slab, and keeps those that are allowed. */
+static void try_moves(struct pool_layout *layout, uint32_t slab, uint32_t domains)
+{
+    struct pool_mirror *mirror = layout->mirrors;
+    const struct pool_copy *copies = &mirror->table[(size_t)slab * mirror->copies];
+    for (uint32_t i = 0; i < mirror->copies * DRIVES; i++) {
+        const struct pool_move move = {slab, i / DRIVES, {(i + slab) % DRIVES, 0}},
+                               back = {slab, move.copy, copies[move.copy]};
+        const bool may = pool_may_move(layout, mirror, move);
+        pool_apply_move(mirror, move);
+        cr_assert_eq(may, move.to.drive != back.to.drive && is_spread(layout, copies, domains));
+        if (!may) {
+            pool_apply_move(mirror, back);
+        }
+    }
+}
+
+static void check_counts(const struct pool_layout *layout)
+{
+    const struct pool_mirror *mirror = layout->mirrors;
+    for (struct drive_set set = {{0}}; set.words[0] < 1U << DRIVES; set.words[0] += 13) {
+        uint32_t fewest = mirror->copies;
+        for (uint32_t slab = 0; slab < SLABS; slab++) {
+            uint32_t count = 0;
+            for (uint32_t i = 0; i < mirror->copies; i++) {
+                count += drive_set_has(&set, mirror->table[(slab * mirror->copies) + i].drive);
+            }
+            fewest = count < fewest ? count : fewest;
+        }
+        cr_assert(pool_fewest_copies(layout, mirror, &set) == fewest &&
+                  pool_covers(layout, mirror, &set) == (fewest > 0));
+    }
+}
+
+Test(pool, copies_are_spread_and_stay_so)
+{
+    for (uint32_t domains = 2; domains <= NODES; domains++) {
+        for (uint32_t copies = 2; copies <= POOL_COPIES_MAX; copies++) {
+            struct pool_drive drives[DRIVES];
+            struct pool_copy table[SLABS * POOL_COPIES_MAX];
+            struct pool_mirror mirror = {
+                .copies = copies, .sectors = UINT64_C(8) * SLABS, .table = table};
+            struct pool_layout layout = {drives, &mirror, DRIVES, 1, 8, 8, 0};
+            uint64_t fitted = 0;
+            for (uint32_t i = 0; i < DRIVES; i++) {
+                drives[i] = (struct pool_drive){
+                    .member = i / 2, .domain = i / 2 % domains, .sectors = 200 + (8 * i)};
+            }
+            cr_assert_null(pool_lay_out(&layout, &fitted));
+            for (uint32_t slab = 0; slab < SLABS; slab++) {
+                cr_assert(is_spread(&layout, &table[(size_t)slab * copies], domains));
+                try_moves(&layout, slab, domains);
+            }
+            check_counts(&layout);
+        }
+    }
+}
+
+Test(paths, equal_ones_take_turns_and_worse_ones_wait)
+{
+    struct paths paths = {0};
+    cr_expect_eq(paths_take(&paths, paths_best(&paths, 0)), PATH_NONE);
+    paths_add(&paths, 1, 20);
+    paths_add(&paths, 2, 10);
+    paths_add(&paths, 3, 10);
+    cr_expect_eq(paths_take(&paths, paths_best(&paths, 0)), 1);
+    cr_expect_eq(paths_take(&paths, paths_best(&paths, 0)), 2);
+    paths_give_back(&paths, 2);
+    cr_expect_eq(paths_take(&paths, paths_best(&paths, 0)), 2);
+    paths.each[1].is_silent = true;
+    paths_fail(&paths, 2, 0);
+    cr_expect_eq(paths_best(&paths, 1), 1U << 0);
+    paths_fail(&paths, 0, 1);
+    cr_expect_eq(paths_best(&paths, 2), 1U << 2);
+    paths.each[1].is_silent = false;
+    cr_expect_eq(paths_best(&paths, PATH_REST_NS), 1U << 1 | 1U << 2);
+}
+
+/* P14. The VM is saved long after the coordinator's own node is ready. */
+Test(pool, an_orderly_stop_needs_no_repair)
+{
+    struct scenario_run run;
+    scenario_run_open(
+        &run, "stop",
+        "networks: {lan: 1Gbit/s}\n"
+        "nodes: {n1..n3: {memory: 1GiB, nics: [lan], disks: [{size: 1GiB, model: nvme}]}}\n"
+        "clusters: {c: {nodes: n*, version: 2022, pool: n*/disk*,\n"
+        "  volumes: {v: {size: 512MiB, mirror: 3, coordinator: n1}}}}\n"
+        "vms: {db: {cluster: c, node: n2, memory: 32MiB, disks: [{size: 8MiB, place: c/v}],\n"
+        "  guest: {io: [{rate: 10/s, writes: 100%}]}}}\n",
+        "timeline: [{at: 5s, shut-down: {machine: c, for: 10s}}]\n"
+        "end: {at: 2min}\n"
+        "expect: [c/v.repaired == 0B, c/v.health == healthy, db.state == running]\n");
+    scenario_run_verdicts(&run, "stop", "ppp");
+    scenario_run_close(&run);
+}
