@@ -2,13 +2,52 @@ using namespace Microsoft.FailoverClusters.PowerShell
 
 Set-StrictMode -Version Latest
 
+# Runs a script on a node. False after an error, which it reports.
+function Invoke-UpdateScript([Management.Automation.PSCmdlet] $Cmdlet, [ClusterNode] $Node, [string] $Path) {
+    try {
+        if ($Path) { $null = Invoke-Command -ComputerName $Node.Name -FilePath $Path -ErrorAction Stop }
+        $true
+    } catch {
+        [Orrery.Session]::Fail($Cmdlet, "Could not update ${Node}: $Path has failed: $_", $Node)
+        $false
+    }
+}
+
+# One node of a run with scripts. The first may drain it, and put its drives into maintenance mode.
+function Update-Node([Management.Automation.PSCmdlet] $Cmdlet, [ClusterNode] $Node, [hashtable] $Item) {
+    $pool = [Orrery.Pool]::Of($Node.Part)
+    while ($pool -and $pool.Mirrors.Where{ $_.Word('health') -eq 'repairing' }) { [Orrery.Session]::Sleep([timespan]::FromSeconds(5)) }
+    $wasPaused = $Node.State -eq 'Paused'
+    if (-not (Invoke-UpdateScript $Cmdlet $Node ([Orrery.Given]::Value($Cmdlet, 'PreUpdateScript')))) { return $false }
+    $own = $Item + @{ nodes = @($Node.Part.Key); 'wait-for-repair' = -not ($pool -and $pool.IsInMaintenance($Node.Part)) }
+    if (-not (Invoke-OrreryOrder $Cmdlet "update $Node" @{ patch = $own })) { return $false }
+    if (-not $wasPaused -and $Node.State -eq 'Paused') { $null = $Node | Resume-ClusterNode -Failback ($Item.refill ? 'Immediate' : 'NoFailback') }
+    $isDone = Invoke-UpdateScript $Cmdlet $Node ([Orrery.Given]::Value($Cmdlet, 'PostUpdateScript'))
+    [Orrery.Session]::Sleep([timespan]::FromSeconds(5)) # until the pool has found the node's drives
+    $isDone
+}
+
+# Returns whether all have been updated.
+function Update-EachNode([Management.Automation.PSCmdlet] $Cmdlet, [string[]] $Keys, [hashtable] $Item, [int] $MaxFailed, $StopAfter) {
+    $began, $failed = [Orrery.Session]::Now, 0
+    foreach ($node in $Keys.ForEach{ [Find]::Node($_) }) {
+        if ($StopAfter -and [Orrery.Session]::Now - $began -gt $StopAfter) {
+            [Orrery.Session]::Fail($Cmdlet, "Could not update ${node}: the time of -StopAfter is over.", $node)
+            return $false
+        }
+        if (-not (Update-Node $Cmdlet $node $Item) -and ++$failed -gt $MaxFailed) { break }
+    }
+    $failed -eq 0
+}
+
 <#
 .SYNOPSIS
 Drains, reboots and refills each node of a cluster in turn, and waits until that is over.
 .DESCRIPTION
 It gives the cluster a `patch`. Each node is away for the --reboot-time of `orrery script`. A run in
 which a node fails, or that runs out of time, is an error. Without -MaxFailedNodes it stops at the first
-node that fails.
+node that fails. -PreUpdateScript runs on each node before its drain, and -PostUpdateScript after its refill.
+Options for plug-ins, retries and the kind of reboot change nothing.
 .EXAMPLE
 Invoke-CauRun -ClusterName prod -MaxFailedNodes 1 -Force
 #>
@@ -19,8 +58,14 @@ function Invoke-CauRun {
         [timespan] $StopAfter, [timespan] $WarnAfter, [ValidateRange(1, 525600)] [int] $RebootTimeoutMinutes = 15,
         [ValidateSet('NoFailback', 'Immediate', 'Policy')] [string] $FailbackMode = 'Immediate',
         [string[]] $CauPluginName, [hashtable[]] $CauPluginArguments, [pscredential] $Credential, [switch] $EnableFirewallRules,
-        [switch] $Force, [int] $MaxRetriesPerNode, [Orrery.NotSimulated()] [string] $PreUpdateScript,
-        [Orrery.NotSimulated()] [string] $PostUpdateScript, [Orrery.NotSimulated()] [switch] $ForceRecovery)
+        [switch] $Force, [int] $MaxRetriesPerNode, [string] $PreUpdateScript, [string] $PostUpdateScript, [string] $ConfigurationName,
+        [switch] $RunPluginsSerially, [switch] $StopOnPluginFailure, [switch] $SeparateReboots, [switch] $AttemptSoftReboot,
+        [ValidateSet('ClusProp', 'FullReboot', 'SoftReboot', 'PluginCustomReboot', 'OrchestratorDefault')] [string] $RebootMode,
+        [switch] $ForceSelfUpdate, [switch] $SkipUpdateChecks, [switch] $OsRollingUpgrade, [int] $SuspendRetriesPerNode,
+        [ValidateRange(1, 525600)] [int] $SuspendClusterNodeTimeoutMinutes,
+        [Orrery.NotSimulated()] [int] $WaitForStorageRepairTimeoutMinutes, [Orrery.NotSimulated()] [switch] $ForcePauseNoDrain,
+        [Orrery.NotSimulated()] [switch] $ForcePauseAndDrain, [Orrery.NotSimulated()] [switch] $ForcePauseDrainAndReboot,
+        [Orrery.NotSimulated()] [switch] $SiteAwareUpdatingOrder, [Orrery.NotSimulated()] [switch] $ForceRecovery)
     foreach ($cluster in [Find]::Clusters($PSCmdlet, 'ClusterName').Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
         $all = @($cluster.Part.Texts('nodes').ForEach{ [Find]::Node($_) })
         $down = $all.Where{ $_.State -eq 'Down' }
@@ -34,13 +79,21 @@ function Invoke-CauRun {
             continue
         }
         $reboot = [long] [Orrery.Session]::RebootTime.TotalMilliseconds
+        $keys = @(($first + $all.Part).Key | Select-Object -Unique)
         $item = @{
-            cluster = $cluster.Part.Key; nodes = @(($first + $all.Part).Key | Select-Object -Unique); reboot = "$([Math]::Max($reboot, 1))ms"
+            cluster = $cluster.Part.Key; reboot = "$([Math]::Max($reboot, 1))ms"
             rejoin = "$([Math]::Max($RebootTimeoutMinutes * 60000L - $reboot, 1000))ms"
-            'max-failed' = [Math]::Min($MaxFailedNodes, $all.Count); refill = $FailbackMode -eq 'Immediate'
+            refill = $FailbackMode -eq 'Immediate'
         }
-        if ($StopAfter) { $item['stop-after'] = "$([long] $StopAfter.TotalSeconds)s" }
-        if (Invoke-OrreryOrder $PSCmdlet "update $cluster" @{ patch = $item }) {
+        if ($SuspendClusterNodeTimeoutMinutes) { $item.wait = "$($SuspendClusterNodeTimeoutMinutes)min" }
+        if ($PreUpdateScript -or $PostUpdateScript) {
+            $isDone = Update-EachNode $PSCmdlet $keys $item $MaxFailedNodes $StopAfter
+        } else {
+            $item += @{ nodes = $keys; 'max-failed' = [Math]::Min($MaxFailedNodes, $all.Count) }
+            if ($StopAfter) { $item['stop-after'] = "$([long] $StopAfter.TotalSeconds)s" }
+            $isDone = Invoke-OrreryOrder $PSCmdlet "update $cluster" @{ patch = $item }
+        }
+        if ($isDone) {
             New-OrreryRecord Orrery.CauRun $cluster.Name ([ordered]@{
                     ClusterName = $cluster.Name; Status = 'Succeeded'
                 })

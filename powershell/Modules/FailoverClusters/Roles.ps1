@@ -98,9 +98,23 @@ function Move-ClusterGroup {
     }
 }
 
+# No VM reaches a volume that is offline.
+function Switch-Volume([Management.Automation.PSCmdlet] $Cmdlet, [ClusterSharedVolume] $Volume, [bool] $On, [int] $Wait) {
+    if (-not $On -and $Volume.HasRunningVm()) {
+        [Orrery.Session]::Lack($Cmdlet, "it is not simulated that stopping '$Volume' makes its running VMs fail")
+    }
+    $item = @{ maintenance = @{ volume = $Volume.Part.Key; enable = -not $On } }
+    if (Invoke-OrreryOrder $Cmdlet "bring $Volume $($On ? 'online' : 'offline')" $item $Wait) {
+        [void] ($On ? [ClusterSharedVolume]::Stopped.Remove($Volume.Part) : [ClusterSharedVolume]::Stopped.Add($Volume.Part))
+        if ($On) { [void] [Orrery.Session]::WaitUntil("$($Volume.Part.Key).state != maintenance", ($Wait -ge 0 ? $Wait : 60)) }
+        $Volume
+    }
+}
+
 # Switches the VM of each group or resource on or off.
 function Switch-Role([Management.Automation.PSCmdlet] $Cmdlet, [ClusterObject[]] $Roles, [bool] $On, [int] $Wait) {
     foreach ($role in $Roles) {
+        if ($role -is [ClusterSharedVolume] -and (-not $On -or $role.State -eq 'Offline')) { Switch-Volume $Cmdlet $role $On $Wait; continue }
         $vm = $role.Part
         if ($vm.Kind -ne 'vms' -or ($role -is [ClusterResource] -and $role.ResourceType.Name -ne 'Virtual Machine')) {
             if ($On -and $role.State -ne 'Failed') { $role; continue }
@@ -156,7 +170,7 @@ function Find-Resource([Management.Automation.PSCmdlet] $Cmdlet) {
 
 <#
 .SYNOPSIS
-Starts a VM by its resource of the type Virtual Machine. Other resources are online unless they have failed.
+Starts a VM by its resource of the type Virtual Machine, or a shared volume. Other resources are online unless they have failed.
 #>
 function Start-ClusterResource {
     [CmdletBinding()]
@@ -168,7 +182,7 @@ function Start-ClusterResource {
 
 <#
 .SYNOPSIS
-Takes a VM offline by its resource of the type Virtual Machine, as Stop-ClusterGroup does.
+Takes a VM offline by its resource of the type Virtual Machine, as Stop-ClusterGroup does; or a shared volume without running VMs.
 #>
 function Stop-ClusterResource {
     [CmdletBinding()]

@@ -319,8 +319,11 @@ public sealed class ClusterSharedVolume(Part part) : ClusterObject(part)
     /// How a node reaches it: as the property `io.way` says, and why not directly.
     public string WayOf(Part node) => (string)Part.Details["access"][node.Key]["way"];
     public string ReasonOf(Part node) => (string)Part.Details["access"][node.Key]["reason"];
+    /// Those that a script has taken offline. In the simulation they are in maintenance mode.
+    public static readonly System.Collections.Generic.HashSet<Part> Stopped = [];
     public ClusterResourceState State => Part.Word("state") switch
     {
+        _ when Stopped.Contains(Part) => ClusterResourceState.Offline,
         "offline" => ClusterResourceState.Failed,
         "paused" => ClusterResourceState.OnlinePending,
         _ => ClusterResourceState.Online,

@@ -6,10 +6,14 @@ using System.Management.Automation;
 
 namespace Orrery;
 
+/// A node, or those of a rack or site.
+public sealed record FaultDomain(string Type, Part[] Nodes);
+
 public sealed class Pool(Part cluster)
 {
-    /// Of the cluster of a node or a volume. Null if there is none.
-    public static Pool Of(Part part) => part.Kind is "nodes" or "volumes" && part.Cluster?.Has("pool.disks") == true ? new(part.Cluster) : null;
+    /// Of the cluster of a node, a drive or a volume. Null if there is none.
+    public static Pool Of(Part part) => part.Kind == "disks" ? Of(NodeOf(part))
+        : part.Kind is "nodes" or "volumes" && part.Cluster?.Has("pool.disks") == true ? new(part.Cluster) : null;
 
     public Part[] Drives => [.. cluster.Texts("pool.disks").Select(World.Get)];
     public Part[] Mirrors => [.. World.Volumes.Where(volume => volume.Cluster == cluster && volume.Has("mirror"))];
@@ -18,14 +22,46 @@ public sealed class Pool(Part cluster)
     public PSObject Instance => Record.Of("Orrery.MSFT_StoragePool", $"S2D on {cluster}", new OrderedDictionary
     {
         ["FriendlyName"] = $"S2D on {cluster}", ["IsPrimordial"] = false, ["IsClustered"] = true,
-        ["OperationalStatus"] = Drives.All(IsPresent) ? "OK" : IsInUse ? "Degraded" : Record.Unknown,
-        ["HealthStatus"] = Drives.All(IsPresent) ? "Healthy" : IsInUse ? "Warning" : Record.Unknown, ["IsReadOnly"] = IsInUse ? false : Record.Unknown,
-        ["Size"] = Drives.Sum(drive => drive.Number("size")), ["AllocatedSize"] = Mirrors.Sum(FootprintOf),
+        ["OperationalStatus"] = Added.All(IsPresent) ? "OK" : IsInUse ? "Degraded" : Record.Unknown,
+        ["HealthStatus"] = Added.All(IsPresent) ? "Healthy" : IsInUse ? "Warning" : Record.Unknown, ["IsReadOnly"] = IsInUse ? false : Record.Unknown,
+        ["Size"] = Added.Sum(drive => drive.Number("size")), ["AllocatedSize"] = Mirrors.Sum(FootprintOf), ["FaultDomainAwarenessDefault"] = Awareness,
     }, this);
 
-    public PSObject[] PhysicalDisks => [.. Drives.Select(PhysicalDisk)];
+    /// `within` is the source of the object that a cmdlet was given, or null.
+    public PSObject[] PhysicalDisks(object within) => [.. Drives.Select((drive, index) => (drive, index))
+        .Where(each => within is Pool ? IsAdded(each.drive) : Meets(within, [NodeOf(each.drive)])).Select(each => PhysicalDisk(each.drive, each.index))];
     public PSObject[] VirtualDisks => [.. Mirrors.Select(VirtualDisk)];
-    public PSObject[] Jobs => [.. Mirrors.Where(mirror => mirror.Word("health") != "healthy").Select(Job)];
+    public PSObject[] Jobs => [.. Mirrors.Where(mirror => mirror.Word("health") != "healthy" || mirror.Amount("repair.left") > 0).Select(Job)];
+    public bool IsInMaintenance(Part node) => Added.Any(drive => NodeOf(drive) == node && drive.Word("pool-state") == "maintenance");
+
+    /// Without a type, those of all types.
+    public PSObject[] FaultDomains(string type, object within)
+    {
+        bool IsWanted(string own) => string.IsNullOrEmpty(type) || World.Same(type, own);
+        PSObject[] By(string own, Func<Part, string> name) => !IsWanted(own) ? [] : [.. Nodes.GroupBy(name)
+            .Where(group => group.Key != null && Meets(within, [.. group])).Select(group => Domain(group.Key, new(own, [.. group])))];
+        return [.. By("StorageSite", node => node.Site?.Name), .. By("StorageRack", node => node.Text("rack")), .. By("StorageScaleUnit", node => node.Name),
+                .. IsWanted("PhysicalDisk") ? PhysicalDisks(within) : Array.Empty<PSObject>()];
+    }
+
+    public PSObject[] StorageNodes(object within) => [.. Nodes.Where(node => Meets(within, [node])).Select(node =>
+        Record.Of("Orrery.MSFT_StorageNode", node.FullName, new OrderedDictionary
+        {
+            ["Name"] = node.FullName, ["Manufacturer"] = "Orrery", ["SerialNumber"] = node.Id.ToString("N"),
+            ["OperationalStatus"] = $"{Microsoft.FailoverClusters.PowerShell.ClusterNode.Of(node).State}",
+        }, new FaultDomain("StorageNode", [node])))];
+
+    Part[] Added => [.. Drives.Where(IsAdded)];
+    Part[] Nodes => [.. Drives.Select(NodeOf).Distinct()];
+    string Awareness => cluster.Text("pool.fault-domain") switch { "rack" => "StorageRack", "site" => "StorageSite", _ => "StorageScaleUnit" };
+    static Part NodeOf(Part drive) => World.Get(drive.Key.Split('/')[0]);
+    static bool IsAdded(Part drive) => drive.Word("pool-state") != "not-added";
+    static bool Meets(object within, Part[] nodes) => within switch
+    {
+        FaultDomain domain => domain.Nodes.Intersect(nodes).Any(),
+        Part { Kind: "disks" } drive => nodes.Contains(NodeOf(drive)),
+        _ => true,
+    };
 
     bool IsInUse => Mirrors.Length == 0 || Mirrors.Any(mirror => mirror.Word("health") != "offline");
     static bool IsPresent(Part drive) => drive.Word("pool-state") is "current" or "stale";
@@ -41,20 +77,40 @@ public sealed class Pool(Part cluster)
         _ => ("Unknown", "Detached"),
     };
 
+    static (string, string) StatusOfDrive(Part drive) => drive.Word("pool-state") switch
+    {
+        "failed" or "retired" => ("Unhealthy", "IO Error"),
+        "missing" => ("Warning", "Lost Communication"),
+        "maintenance" => ("Warning", "In Maintenance Mode"),
+        _ => ("Healthy", "OK"),
+    };
+
+    /// It has the status that all its drives share.
+    PSObject Domain(string name, FaultDomain domain)
+    {
+        var states = Added.Where(drive => domain.Nodes.Contains(NodeOf(drive))).Select(StatusOfDrive).Distinct().ToArray();
+        var (health, status) = states.Length == 1 ? states[0] : ("Healthy", "OK");
+        return Record.Of($"Orrery.MSFT_{domain.Type}", name, new OrderedDictionary
+        {
+            ["FriendlyName"] = name, ["SerialNumber"] = World.IdOf(name).ToString("N"), ["HealthStatus"] = health, ["OperationalStatus"] = status,
+        }, domain);
+    }
+
     static PSObject PhysicalDisk(Part drive, int index)
     {
         string model = drive.Text("model") ?? "drive", id = drive.Id.ToString("N");
-        var (health, status) = IsPresent(drive) ? ("Healthy", "OK") : drive.Word("pool-state") == "failed" ? ("Unhealthy", "IO Error") : ("Warning", "Lost Communication");
+        var (health, status) = StatusOfDrive(drive);
         return Record.Of("Orrery.MSFT_PhysicalDisk", $"Orrery {model}", new OrderedDictionary
         {
             ["DeviceId"] = $"{1000 + index}", ["FriendlyName"] = $"Orrery {model}", ["Manufacturer"] = "Orrery", ["Model"] = $"Orrery {model}",
             ["SerialNumber"] = id, ["UniqueId"] = id, ["MediaType"] = model.StartsWith("sas") ? "HDD" : "SSD", ["BusType"] = model == "nvme" ? "NVMe" : "SAS",
-            ["CanPool"] = false, ["Usage"] = "Auto-Select", ["Size"] = drive.Number("size"), ["HealthStatus"] = health, ["OperationalStatus"] = status,
-            ["PhysicalLocation"] = drive.Key,
+            ["CanPool"] = !IsAdded(drive), ["Usage"] = drive.Word("pool-state") == "retired" ? "Retired" : "Auto-Select",
+            ["Size"] = drive.Number("size"), ["AllocatedSize"] = drive.Amount("pool-allocated"), ["VirtualDiskFootprint"] = drive.Amount("pool-allocated"),
+            ["HealthStatus"] = health, ["OperationalStatus"] = status, ["PhysicalLocation"] = drive.Key,
         }, drive);
     }
 
-    static PSObject VirtualDisk(Part mirror)
+    PSObject VirtualDisk(Part mirror)
     {
         var (health, status) = StatusOf(mirror);
         return Record.Of("Orrery.MSFT_VirtualDisk", NameOf(mirror), new OrderedDictionary
@@ -62,6 +118,7 @@ public sealed class Pool(Part cluster)
             ["FriendlyName"] = NameOf(mirror), ["UniqueId"] = mirror.Id.ToString("N"), ["ResiliencySettingName"] = "Mirror", ["ProvisioningType"] = "Fixed",
             ["NumberOfDataCopies"] = mirror.Number("mirror"), ["PhysicalDiskRedundancy"] = mirror.Number("mirror") - 1,
             ["OperationalStatus"] = status, ["HealthStatus"] = health, ["Size"] = mirror.Number("size"), ["FootprintOnPool"] = FootprintOf(mirror),
+            ["AllocatedSize"] = mirror.Number("size"), ["FaultDomainAwareness"] = Awareness,
         }, mirror);
     }
 
@@ -69,9 +126,11 @@ public sealed class Pool(Part cluster)
     static PSObject Job(Part mirror)
     {
         long left = mirror.Amount("repair.left"), done = left > 0 ? mirror.Amount("repair.done") : 0;
-        return Record.Of("Orrery.MSFT_StorageJob", $"{NameOf(mirror)}-Repair", new OrderedDictionary
+        string health = mirror.Word("health"), name = $"{NameOf(mirror)}-{(health == "healthy" ? "Optimize" : "Repair")}";
+        return Record.Of("Orrery.MSFT_StorageJob", name, new OrderedDictionary
         {
-            ["Name"] = $"{NameOf(mirror)}-Repair", ["IsBackgroundTask"] = true, ["JobState"] = mirror.Word("health") == "repairing" ? "Running" : "Suspended",
+            ["Name"] = name, ["IsBackgroundTask"] = true, ["JobState"] = health is "repairing" or "healthy" ? "Running" : "Suspended",
+            ["ElapsedTime"] = Session.Span(left > 0 ? mirror.Amount("repair.time") : 0),
             ["PercentComplete"] = (int)(100 * done / Math.Max(done + left, 1)), ["BytesProcessed"] = done, ["BytesTotal"] = done + left,
         }, mirror);
     }

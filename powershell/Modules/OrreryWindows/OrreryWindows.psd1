@@ -7,10 +7,11 @@
     RequiredModules   = @('Orrery')
     CmdletsToExport   = @()
     FunctionsToExport = @(
+        'Add-PhysicalDisk', 'Disable-StorageMaintenanceMode', 'Enable-StorageMaintenanceMode',
         'Clear-Host', 'Enter-OrreryComputer', 'Enter-OrreryShell', 'Get-CimInstance', 'Get-Counter', 'Get-Credential',
         'Get-Date', 'Get-Disk', 'Get-HotFix', 'Get-Job', 'Get-NetAdapter', 'Get-PSSession', 'Get-Partition',
         'Get-PhysicalDisk', 'Get-Service', 'Get-StorageJob', 'Get-StoragePool', 'Get-StorageSubSystem',
-        'Get-VirtualDisk', 'Get-Volume', 'Get-WindowsFeature',
+        'Get-StorageFaultDomain', 'Get-StorageNode', 'Get-VirtualDisk', 'Get-Volume', 'Get-WinEvent', 'Get-WindowsFeature',
         'Invoke-Command', 'Measure-Command', 'New-EventLog', 'New-PSSession', 'New-PSSessionOption', 'New-TimeSpan',
         'Out-GridView', 'Out-OrreryHost', 'Receive-Job', 'Remove-Job', 'Remove-PSSession', 'Restart-Computer',
         'Restart-Service', 'Send-MailMessage', 'Set-ExecutionPolicy', 'Start-Job', 'Start-Service', 'Start-Sleep',

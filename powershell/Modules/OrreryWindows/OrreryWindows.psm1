@@ -9,6 +9,8 @@ Set-StrictMode -Version Latest
 . $PSScriptRoot/Inventory.ps1
 . $PSScriptRoot/Wmi.ps1
 . $PSScriptRoot/Storage.ps1
+. $PSScriptRoot/Pool.ps1
+. $PSScriptRoot/Events.ps1
 
 Set-OrreryView Orrery.Service Status, Name, DisplayName
 Set-OrreryView Orrery.NetAdapter Name, InterfaceDescription, Status, LinkSpeed
@@ -21,3 +23,4 @@ Set-OrreryView Orrery.MSFT_VirtualDisk FriendlyName, OperationalStatus, HealthSt
 Set-OrreryView Orrery.MSFT_StorageJob Name, JobState, PercentComplete, BytesTotal
 Set-OrreryView Orrery.MSFT_StorageSubSystem FriendlyName, HealthStatus, OperationalStatus
 Set-OrreryView Orrery.Win32_LogicalDisk DeviceID, VolumeName, Size, FreeSpace
+Set-OrreryView Orrery.EventLogRecord TimeCreated, Id, LevelDisplayName, Message

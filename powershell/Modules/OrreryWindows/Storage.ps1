@@ -21,6 +21,7 @@ function Find-Pool([Management.Automation.PSCmdlet] $Cmdlet) {
     [Orrery.Session]::Charge($Cmdlet)
     foreach ($source in $given.Where{ $_ -is [Orrery.Record] }.ForEach{ $_.Source }) {
         if ($source -is [Orrery.Pool]) { $source }
+        elseif ($source -is [Orrery.FaultDomain]) { [Orrery.Pool]::Of($source.Nodes[0]) }
         elseif ($source -is [Orrery.Part] -and [Orrery.Pool]::Of($source)) { [Orrery.Pool]::Of($source) }
     }
 }
@@ -69,12 +70,16 @@ Gets the same disks as drives, and all drives of the pool.
 function Get-PhysicalDisk {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [string[]] $FriendlyName, [string[]] $SerialNumber, [Alias('Id')] [string[]] $UniqueId, [string[]] $HealthStatus,
-        [bool] $CanPool, [Parameter(ValueFromPipeline)] [Alias('StorageSubSystem', 'StoragePool')] [ValidateNotNull()] [psobject] $InputObject,
+        [bool] $CanPool, [string[]] $Usage, [switch] $PhysicallyConnected,
+        [Parameter(ValueFromPipeline)] [Alias('StorageSubSystem', 'StoragePool', 'StorageNode')] [ValidateNotNull()] [psobject] $InputObject,
         [Alias('Session')] [ValidateNotNullOrEmpty()] [string[]] $CimSession, [int] $ThrottleLimit)
     process {
-        $disks = $InputObject -is [Orrery.Record] -and $InputObject.Source -is [Orrery.Pool] ? @() : (Find-Disk $PSCmdlet)
+        $source = $InputObject -is [Orrery.Record] ? $InputObject.Source : $null
+        $isDomain = $source -is [Orrery.FaultDomain]
+        $within = $isDomain -and $source.Type -eq 'StorageNode' -and -not $PhysicallyConnected ? $null : $source
+        $disks = $isDomain -or $source -is [Orrery.Pool] ? @() : (Find-Disk $PSCmdlet)
         $pools = $InputObject ? @(Find-Pool $PSCmdlet) : @($disks).Where{ $_.Number -eq 0 }.ForEach{ [Orrery.Pool]::Of($_.Computer) }
-        Select-Instance $PSCmdlet MSFT_PhysicalDisk $disks FriendlyName, SerialNumber, UniqueId, HealthStatus, CanPool @($pools.Where{ $_ }.ForEach{ $_.PhysicalDisks })
+        Select-Instance $PSCmdlet MSFT_PhysicalDisk $disks FriendlyName, SerialNumber, UniqueId, HealthStatus, CanPool, Usage @($pools.Where{ $_ }.ForEach{ $_.PhysicalDisks($within) })
     }
 }
 
@@ -149,7 +154,7 @@ function Get-VirtualDisk {
 
 <#
 .SYNOPSIS
-Gets a job for each mirror that is not healthy. It is running while the mirror is repaired, and suspended while a drive is missing.
+Gets a job for each mirror that is not healthy, or moves copies to new drives. It is running while the mirror is repaired, and suspended while a drive is missing.
 #>
 function Get-StorageJob {
     [CmdletBinding()]
