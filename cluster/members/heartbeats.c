@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-#define NO_NETWORK MEMBERS_NETWORKS_MAX
+#define NO_NETWORK      MEMBERS_NETWORKS_MAX
+#define DOUBT_INTERVALS 10
 
 /* ---- routes ---- */
 
@@ -71,18 +72,45 @@ void members_paths(const struct members *members, uint32_t member, struct paths 
     }
 }
 
+/* One that has lost a heartbeat lately may be losing other frames too. It stays out while an equal one works. */
+static uint32_t without_doubted(const struct members *m, struct peer *peer, uint32_t good,
+                                rt_time now)
+{
+    const struct members_network *all = m->settings->networks;
+    uint32_t best_rank = UINT32_MAX;
+    for (uint32_t i = 0; i < m->settings->network_count; i++) {
+        if (set_has(peer->proven & ~good, i)) {
+            peer->doubted_until[i] = now + (DOUBT_INTERVALS * m->interval_ns);
+        } else if (set_has(good, i) && now >= peer->doubted_until[i] &&
+                   all[i].storage_rank < best_rank) {
+            best_rank = all[i].storage_rank;
+        }
+    }
+    peer->proven |= good & peer->hears;
+    for (uint32_t i = 0; i < m->settings->network_count; i++) {
+        good &=
+            now < peer->doubted_until[i] && all[i].storage_rank == best_rank ? ~set_of(i) : good;
+    }
+    return good;
+}
+
 /* A heartbeat arrives on `network`. Only one that follows its predecessor in time says anything of the
  * others, so the silence of a whole node changes no path. */
 static void find_late_networks(struct members *m, struct peer *peer, uint32_t network, rt_time now)
 {
     const rt_time since = now - m->interval_ns - (m->interval_ns / 2);
-    uint32_t late = peer->late & ~set_of(network);
-    if (peer->heard_at[network] >= since && set_has(peer->up, network)) {
-        uint32_t good = 0;
-        for (uint32_t i = 0; i < m->settings->network_count; i++) {
-            good |= peer->heard_at[i] >= since ? set_of(i) : 0;
-        }
-        late = peer->up & ~((good & peer->hears) != 0 ? good & peer->hears : good);
+    uint32_t late = peer->late, good = 0;
+    for (uint32_t i = 0; i < m->settings->network_count; i++) {
+        good |= peer->heard_at[i] >= since ? set_of(i) & peer->up : 0;
+    }
+    if (set_has(good, network)) {
+        good = (good & peer->hears) != 0 ? good & peer->hears : good;
+        late = peer->up & ~without_doubted(m, peer, good, now);
+    } else if (good == 0) {
+        peer->proven = 0;
+        late &= ~set_of(network);
+    } else {
+        late |= peer->proven & set_of(network);
     }
     if (late != peer->late) {
         peer->late = late;

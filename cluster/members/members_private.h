@@ -73,7 +73,9 @@ struct peer {
     uint32_t inherited_boot; /* its boot by the log that this node has booted with */
     /* Sets of networks: both have a NIC; it is heard; its loss is recorded; it hears this node. */
     uint32_t shared, up, lost, hears;
-    uint32_t late;      /* the silent ones of members_paths */
+    uint32_t late;   /* the silent ones of members_paths */
+    uint32_t proven; /* they have worked in both directions since it was last silent on all */
+    rt_time doubted_until[MEMBERS_NETWORKS_MAX];
     rt_time silence_ns; /* after which it counts as lost */
     rt_time heard_at[MEMBERS_NETWORKS_MAX];
     struct member_load load;

@@ -106,10 +106,10 @@ static struct last_order last_order_like(const struct orders *orders,
                     order->mode.for_ns > 0 ? "timed" : "mode", order->mode.volume,
                     order->mode.mode);
         break;
-    case OF_DRIVES:
-        format_text(last.key, sizeof last.key, LAST_PREFIX "%s/%u",
-                    order->pool.verb == POOL_ADD_DRIVES ? "added" : "drives",
-                    drive_set_first(&order->pool.drives));
+    case OF_DRIVES: /* additions have no order among themselves */
+        format_text(last.key, sizeof last.key, LAST_PREFIX "drives/%u",
+                    order->pool.verb == POOL_ADD_DRIVES ? drive_set_first(&order->pool.drives)
+                                                        : POOL_DRIVES_MAX);
         break;
     case OF_VOLUME:
         format_text(last.key, sizeof last.key, LAST_PREFIX "volume/%u", order->file.volume);

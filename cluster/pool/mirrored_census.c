@@ -20,7 +20,7 @@ static enum pool_drive_state state_of(const struct drive_link *link)
     if (!is_added(link)) {
         return POOL_DRIVE_NOT_ADDED;
     }
-    if (link->rests) {
+    if (link->rests && !(link->state == LINK_DOWN && link->has_failed)) {
         return POOL_DRIVE_IN_MAINTENANCE;
     }
     if (link->state == LINK_DOWN) {
@@ -75,6 +75,13 @@ struct census census_take(const struct mirrored *mirror)
             drive_set_put(&census.blank, i, !is_usable);
         }
         census.present += link->state != LINK_DOWN;
+        drive_set_put(&census.answering, i, link->state != LINK_DOWN);
+        census.is_preparing |=
+            is_current && link->state == LINK_ADMITTED && link->has_label && !link->rests;
+        census.awaits_start |= !mirror->is_online && link->state == LINK_DOWN &&
+                               !link->has_failed &&
+                               drive_set_has(&mirrored_volume(mirror)->entry.attached, i) &&
+                               pool_has_stopped(mirror->service, link->session->member);
         census.awaits |= is_current && may_yet_come(link);
         const bool holds = mirror->shape->held[i] > 0;
         census.expected += holds || (is_added(link) && !drive_set_has(&mirror->retired, i));

@@ -6,8 +6,9 @@
  * Once the epoch is over the node may follow a later plan, so the list of moves is not looked at then. */
 #include "cluster/pool/pool_parts.h"
 
-#define BATCH_NS    (10 * POOL_SECOND_NS) /* after which it takes no further move */
-#define RETRY_STEPS 10U /* so many seconds lie between two spoiled batches at most */
+#define BATCH_NS (10 * POOL_SECOND_NS)  /* after which it takes no further move */
+#define ATTEMPTS 5U                     /* at a batch, each a second later than the last, ... */
+#define PAUSE_NS (120 * POOL_SECOND_NS) /* ... before the mirror is left out of plans for so long */
 
 uint32_t moves_left(const struct mirrored *mirror)
 {
@@ -101,18 +102,23 @@ RT_BLOCKS static void switch_over(struct mirrored *mirror)
     const struct pool_volume *volume = mirrored_volume(mirror);
     const uint64_t slab_sectors = mirror->layout->slab_sectors;
     struct batch *batch = &mirror->batch;
-    struct claim claim = {.first = volume->moves.items[volume->moved].slab * slab_sectors,
-                          .end = (volume->moves.items[batch->end - 1].slab + 1) * slab_sectors};
-    bool goes_on = mirrored_claim(mirror, &claim);
-    for (uint32_t at = volume->moved; at < batch->end && goes_on && is_sound(mirror); at++) {
-        goes_on = marks_give_slab(mirror, volume->moves.items[at]);
+    struct claim claims[POOL_BATCH_MOVES];
+    uint32_t count = 0;
+    for (bool goes_on = true; goes_on && is_sound(mirror) && volume->moved + count < batch->end;
+         count++) {
+        const struct pool_move move = volume->moves.items[volume->moved + count];
+        claims[count] = (struct claim){.first = move.slab * slab_sectors,
+                                       .end = (move.slab + 1) * slab_sectors};
+        goes_on = mirrored_claim(mirror, &claims[count]) && marks_give_slab(mirror, move);
     }
     batch->step = is_sound(mirror) ? BATCH_IS_FULL : BATCH_NONE;
     mirrored_changed(mirror);
     /* Until the keeper knows the outcome, or the epoch ends. */
     while (batch->step != BATCH_NONE && mirrored_wait(mirror, &mirror->changed, RT_FOREVER)) {
     }
-    mirrored_release(mirror, &claim);
+    while (count > 0) {
+        mirrored_release(mirror, &claims[--count]);
+    }
 }
 
 /* A proposal cannot be taken back, so it is repeated until it succeeds. */
@@ -184,9 +190,11 @@ RT_BLOCKS static void move_all(struct rt *rt, void *context)
         run_batch(mirror);
         RT_SOMETIMES(mirror->batch.is_spoiled, "a drive fails while copies move to it");
         mirror->spoiled_batches = mirror->batch.is_spoiled ? mirror->spoiled_batches + 1 : 0;
-        (void)mirrored_sleep(
-            mirror, rt_now(rt) +
-                        ((rt_time)pool_min(mirror->spoiled_batches, RETRY_STEPS) * POOL_SECOND_NS));
+        if (mirror->spoiled_batches >= ATTEMPTS) {
+            mirror->moves_again_at = rt_now(rt) + PAUSE_NS;
+            break;
+        }
+        (void)mirrored_sleep(mirror, rt_now(rt) + (mirror->spoiled_batches * POOL_SECOND_NS));
     }
     mirror->spoiled_batches = 0;
     mirror->has_mover = false;
@@ -195,7 +203,8 @@ RT_BLOCKS static void move_all(struct rt *rt, void *context)
 
 bool moves_tend(struct mirrored *mirror)
 {
-    if (moves_left(mirror) == 0 || pool_plan_is_outdated(mirror->service)) {
+    if (moves_left(mirror) == 0 || rt_now(mirror->rt) < mirror->moves_again_at ||
+        pool_plan_is_outdated(mirror->service)) {
         RT_SOMETIMES(moves_left(mirror) > 0, "a pool gives up a plan");
         mirror->ended_plan = mirror->service->plan.number;
     } else if (mirror->is_online && !mirror->has_mover) {

@@ -10,6 +10,7 @@
 #include "cluster/volumes/csv_medium.h"
 
 #define GATHER_NS   (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
+#define START_NS    (45 * POOL_SECOND_NS) /* ... and for nodes that stopped with the cluster (P14) */
 #define PATIENCE_NS (30 * POOL_SECOND_NS) /* for the database */
 #define SWEEP_NS    (10 * POOL_SECOND_NS)
 
@@ -181,25 +182,27 @@ static struct mirror_entry wanted_entry(const struct mirrored *mirror, const str
 {
     const struct pool_service *service = mirror->service;
     const bool can_serve = census->health < POOL_NO_COPY;
-    return (struct mirror_entry){.version = mirrored_volume(mirror)->entry.version,
-                                 .epoch = mirror->epoch,
-                                 .health = census->health,
-                                 .current = can_serve ? census->kept : mirror->current,
-                                 .blank = can_serve ? census->blank : mirror->blank,
-                                 .holders = mirror->shape->drives,
-                                 .retired = mirror->retired,
-                                 .attached = drive_set_without(census->usable, &service->resting),
-                                 .plan = service->plan.number,
-                                 .moved = mirrored_volume(mirror)->moved,
-                                 .is_settled = mirror->ended_plan == service->plan.number &&
-                                               !mirror->has_mover};
+    return (struct mirror_entry){
+        .version = mirrored_volume(mirror)->entry.version,
+        .epoch = mirror->epoch,
+        .health = census->health,
+        .current = can_serve ? census->kept : mirror->current,
+        .blank = can_serve ? census->blank : mirror->blank,
+        .holders = mirror->shape->drives,
+        .retired = mirror->retired,
+        .cannot_move = !can_serve || rt_now(mirror->rt) < mirror->moves_again_at,
+        .attached =
+            drive_set_without(can_serve ? census->usable : census->answering, &service->resting),
+        .plan = service->plan.number,
+        .moved = mirrored_volume(mirror)->moved,
+        .is_settled = mirror->ended_plan == service->plan.number && !mirror->has_mover};
 }
 
 static bool is_committed(const struct mirrored *mirror, const struct mirror_entry *next)
 {
     const struct mirror_entry *entry = &mirrored_volume(mirror)->entry;
     return next->health == entry->health && next->plan == entry->plan &&
-           next->is_settled == entry->is_settled &&
+           next->is_settled == entry->is_settled && next->cannot_move == entry->cannot_move &&
            drive_sets_equal(&next->current, &entry->current) &&
            drive_sets_equal(&next->blank, &entry->blank) &&
            drive_sets_equal(&next->holders, &entry->holders) &&
@@ -209,11 +212,34 @@ static bool is_committed(const struct mirrored *mirror, const struct mirror_entr
            drive_sets_equal(&next->blank, &mirror->blank) && !mirror->has_open_drop;
 }
 
+/* Whether it is too early to say what the mirror lacks. */
+static bool awaits_drives(struct mirrored *mirror, const struct census *census, rt_time *next_look)
+{
+    const rt_time now = rt_now(mirror->rt);
+    if (mirror->is_online) {
+        return census->health == POOL_NO_COPY &&
+               census->is_preparing; /* P13: it is ready at once */
+    }
+    if (census->awaits_start && now < mirror->began + START_NS) {
+        mirror->gathers_until = now + GATHER_NS;
+        *next_look = now + POOL_RETRY_NS;
+        return true;
+    }
+    if (now < mirror->gathers_until && (census->awaits || census->health >= POOL_NO_COPY)) {
+        *next_look = mirror->gathers_until;
+        return true;
+    }
+    return false;
+}
+
 /* The entry says what is so. */
 RT_BLOCKS static enum rt_error tend_work(struct mirrored *mirror, rt_time *next_look)
 {
     const rt_time due = mirror->is_online ? repair_tend(mirror) : RT_FOREVER;
     *next_look = due < *next_look ? due : *next_look;
+    if (rt_now(mirror->rt) < mirror->moves_again_at && mirror->moves_again_at < *next_look) {
+        *next_look = mirror->moves_again_at;
+    }
     if (mirror->batch.step == BATCH_IS_FULL) {
         return moves_commit(mirror);
     }
@@ -234,9 +260,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     const struct census census = census_take(mirror);
     const bool can_serve = census.health < POOL_NO_COPY;
     mirror->enough = can_serve ? census.usable : mirror->enough;
-    if (!mirror->is_online && rt_now(mirror->rt) < mirror->began + GATHER_NS &&
-        (census.awaits || !can_serve)) {
-        *next_look = mirror->began + GATHER_NS;
+    if (awaits_drives(mirror, &census, next_look)) {
         return RT_OK;
     }
     if (census.health != POOL_HEALTHY) {
@@ -332,6 +356,7 @@ struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
                           .number = volume->number,
                           .epoch = epoch,
                           .began = rt_now(service->rt),
+                          .gathers_until = rt_now(service->rt) + GATHER_NS,
                           .recorded = POOL_HEALTHS,
                           .chunks = (struct mark_chunk **)(mirror->links + layout->drive_count),
                           .chunk_count = chunks};

@@ -83,7 +83,7 @@ static const char *stop_key(uint32_t member, char key[DB_KEY_BYTES])
     return format_text(key, DB_KEY_BYTES, POOL_DB_PREFIX "stop/%u", member);
 }
 
-static bool has_stopped(const struct pool_service *service, uint32_t member)
+bool pool_has_stopped(const struct pool_service *service, uint32_t member)
 {
     char key[DB_KEY_BYTES];
     const struct db_object *object =
@@ -117,12 +117,12 @@ RT_BLOCKS static bool await_members(struct pool_service *service)
     struct members_status status;
     do {
         members_status(service->members, &status);
-        if (status.quorum && !has_stopped(service, service->self)) {
+        if (status.quorum && !pool_has_stopped(service, service->self)) {
             announce(service, status.incarnation);
         }
         bool have_all = true;
         for (uint32_t member = 0; member < status.count; member++) {
-            have_all &= !pool_hears(service, member) || has_stopped(service, member);
+            have_all &= !pool_hears(service, member) || pool_has_stopped(service, member);
         }
         if (have_all) {
             return status.quorum;

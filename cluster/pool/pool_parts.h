@@ -52,9 +52,12 @@ struct mirror_entry {
     bool is_clean; /* its last coordinator has left the current copies equal */
     struct drive_set current, blank;
     struct drive_set holders, retired;
-    struct drive_set attached; /* and current, and not in maintenance */
-    uint32_t plan, moved;      /* so many of its moves in that plan have been made */
-    bool is_settled;           /* and no more will be */
+    struct drive_set
+        attached;         /* and not in maintenance; while it is online, only the current ones */
+    uint32_t plan, moved; /* so many of its moves in that plan have been made */
+    bool is_settled;      /* and no more will be */
+    bool
+        cannot_move; /* it is offline, or its moves keep failing; the other mirrors go on without it */
 };
 
 enum link_state {
@@ -170,7 +173,7 @@ struct mirrored {
     const struct pool_mirror *shape;
     uint32_t number;
     uint64_t epoch;
-    rt_time began;
+    rt_time began, gathers_until;
     bool is_entered, is_online, is_over;
     bool has_open_drop; /* one was proposed, and no commit has succeeded since */
     bool was_clean;
@@ -188,6 +191,7 @@ struct mirrored {
     bool has_mover;
     uint32_t ended_plan;      /* it begins no more moves of this one */
     uint32_t spoiled_batches; /* in a row */
+    rt_time moves_again_at;   /* after too many of them */
 
     struct rt_task *keeper;
     uint32_t tasks;
@@ -289,6 +293,8 @@ void mirrored_fail(struct mirrored *mirror);
 
 /* Reads `added` and `resting`. */
 void pool_load_orders(struct pool_service *service);
+/* The member has stopped with the whole cluster, and has not joined since. */
+bool pool_has_stopped(const struct pool_service *service, uint32_t member);
 
 /* ---- pool_plans.c ---- */
 
@@ -317,9 +323,11 @@ void pool_close_local(struct session *session);
 struct census {
     struct drive_set usable; /* current, and ready */
     struct drive_set kept;   /* those, and the current ones that nobody has missed */
-    struct drive_set blank;
+    struct drive_set blank, answering;
     uint32_t present, expected; /* P6 */
     bool awaits;                /* a current drive that may yet come */
+    bool is_preparing;          /* one that has come */
+    bool awaits_start;          /* one whose node has stopped with the cluster */
     enum pool_health health;
 };
 

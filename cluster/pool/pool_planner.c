@@ -171,6 +171,12 @@ static bool choose_gift(struct pool_planner *planner, struct pool_move *out)
 
 bool pool_planner_next(struct pool_planner *planner, struct pool_moves *out)
 {
+    if (drive_set_has(&planner->plan->left_out,
+                      (uint32_t)(planner->mirror - planner->layout->mirrors))) {
+        *out = (struct pool_moves){0};
+        planner->mirror++;
+        return true;
+    }
     const bool is_whole = drive_set_includes(&planner->plan->targets, &planner->mirror->drives);
     const uint64_t most = is_whole ? find_shares(planner) : count_on_sources(planner),
                    slabs = pool_slab_count(planner->layout, planner->mirror);

@@ -11,6 +11,7 @@ struct pool_plan {
     uint32_t number; /* from 1 */
     struct drive_set sources, targets;
     struct drive_set newcomers; /* were added, or have been sources */
+    struct drive_set left_out;  /* by the numbers of mirrors: those that could make no move */
 };
 
 /* Of one mirror, in the order of the slabs. */

@@ -1,6 +1,6 @@
 /* cluster/pool/pool_plans.c - the plans in the cluster database, and the layout that follows from them (P11).
  *
- *     pool/plan/K    its sources and targets, and how many moves of plan K - 1 each mirror has made
+ *     pool/plan/K    its sets, and how many moves of plan K - 1 each mirror has made
  *
  * A plan is never changed or removed. The coordinator of the first mirror makes them. */
 #include "cluster/base/format.h"
@@ -9,7 +9,9 @@
 #include <string.h>
 
 #define PLAN_VERSION 1U
-#define PLAN_BYTES   (1U + (2 * DRIVE_SET_BYTES) + (4 * CSV_VOLUMES_MAX))
+#define PLAN_BYTES   (1U + (3 * DRIVE_SET_BYTES) + (4 * CSV_VOLUMES_MAX))
+
+_Static_assert(CSV_VOLUMES_MAX <= POOL_DRIVES_MAX, "a set has a bit for each mirror");
 
 static const char *next_key(const struct pool_service *service, char key[DB_KEY_BYTES])
 {
@@ -80,6 +82,7 @@ bool pool_follow_plans(struct pool_service *service)
         const uint8_t version = decode_u8(&in);
         plan.sources = drive_set_decode(&in);
         plan.targets = drive_set_decode(&in);
+        plan.left_out = drive_set_decode(&in);
         for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
             pool_apply_moves(&service->volumes[i], decode_u32(&in));
         }
@@ -112,13 +115,16 @@ static struct pool_plan wanted_plan(const struct pool_service *service)
             drive_set_with(drive_set_without(all, &entry->attached), &entry->retired);
         plan.sources = drive_set_with(plan.sources, &entry->retired);
         plan.targets = drive_set_without(plan.targets, &unfit);
+        drive_set_put(&plan.left_out, i, entry->cannot_move);
     }
     return plan;
 }
 
 static bool have_same_drives(const struct pool_plan *a, const struct pool_plan *b)
 {
-    return drive_sets_equal(&a->sources, &b->sources) && drive_sets_equal(&a->targets, &b->targets);
+    return drive_sets_equal(&a->sources, &b->sources) &&
+           drive_sets_equal(&a->targets, &b->targets) &&
+           drive_sets_equal(&a->left_out, &b->left_out);
 }
 
 bool pool_plan_is_outdated(const struct pool_service *service)
@@ -137,6 +143,7 @@ RT_BLOCKS static enum rt_error commit_plan(struct pool_service *service,
     encode_u8(&out, PLAN_VERSION);
     drive_set_encode(&out, &plan->sources);
     drive_set_encode(&out, &plan->targets);
+    drive_set_encode(&out, &plan->left_out);
     for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
         encode_u32(&out, service->volumes[i].moved);
     }

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define ENTRY_VERSION 2U
-#define ENTRY_BYTES   (20U + (5 * DRIVE_SET_BYTES))
+#define ENTRY_BYTES   (21U + (5 * DRIVE_SET_BYTES))
 
 static const struct pool_mirror *shape_of(const struct pool_volume *volume)
 {
@@ -48,6 +48,7 @@ static bool load_entry(struct pool_volume *volume)
     entry->plan = decode_u32(&in);
     entry->moved = decode_u32(&in);
     entry->is_settled = decode_u8(&in) != 0;
+    entry->cannot_move = decode_u8(&in) != 0;
     RT_ASSERT(volume->service->rt, version == ENTRY_VERSION && decode_finished(&in));
     pool_show(volume->service, (struct pool_sight){.what = POOL_APPLIES,
                                                    .mirror = volume->number,
@@ -77,6 +78,7 @@ enum rt_error pool_commit(struct pool_volume *volume, const struct mirror_entry 
     encode_u32(&out, next->plan);
     encode_u32(&out, next->moved);
     encode_u8(&out, next->is_settled);
+    encode_u8(&out, next->cannot_move);
     RT_ASSERT(rt, !out.failed && next->epoch >= volume->entry.epoch); /* P3 */
     const uint64_t expected = RT_PLANTED(pool_commits_unchecked) ? DB_ANY_VERSION : next->version;
     const struct db_change change = {DB_PUT, db_key_of(volume, key), expected, bytes, out.length};

@@ -17,6 +17,7 @@
 
 #define ACTIVE_KEY "file-server/active"
 #define BEAT_NS    (SHARE_SECOND_NS / 2)
+#define ALIVE_NS   (4 * BEAT_NS) /* only a partner that was heard so lately is given the shares */
 #define COPY_BYTES 64u
 #define KEY_BYTES  64u
 #define UNKNOWN    UINT64_MAX /* the store cannot be read */
@@ -108,7 +109,8 @@ static void keep_watch(struct rt *rt, void *context)
         bool is_silent = rt_now(rt) - heard_at >= server->settings->takeover_ns &&
                          !RT_PLANTED(no_share_takeover);
         if (term != UNKNOWN && beat != UNKNOWN && !is_cut_off &&
-            (is_own(server, term) ? server->hands_over && !is_silent : is_silent)) {
+            (is_own(server, term) ? server->hands_over && rt_now(rt) - heard_at < ALIVE_NS
+                                  : is_silent)) {
             RT_REACHED("the shares of a file server change their controller");
             begin_term(server, term, beat);
         }

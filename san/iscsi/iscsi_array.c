@@ -216,6 +216,8 @@ RT_BLOCKS static enum rt_error look_after(struct iscsi_array *array)
         return hand_over(array);
     }
     bool is_offered = active == OFFERED_TO + settings->number;
+    /* An offer to a dead controller is taken back soon, however long a takeover lasts. */
+    patience = active == OFFERED_TO + 1 - settings->number ? TAKEOVER_NS : patience;
     bool is_silent = rt_now(rt) - array->heard_at >= patience && !RT_PLANTED(no_array_takeover);
     if (!array->is_active && (is_mine || is_offered || is_silent)) {
         return take_over(array);

@@ -35,7 +35,7 @@ vms:
     cluster: prod
     memory: 8GiB
     nics: [lan]
-    disks: [{size: 100GiB, used: 30GiB, place: prod/Volume1..prod/Volume4, as: vhdx}]
+    disks: [{size: 100GiB, used: 30GiB, place: prod/Volume1..Volume4, as: vhdx}]
     guest:
       dirty: 5MB/s
       io: [{size: 16KiB, rate: 100/s, writes: 40%, span: 10GiB}]

@@ -196,7 +196,9 @@ static sim_time time_offline(const struct checkup *c, uint32_t volume)
     if (c->scenario->volumes[volume]->lun != SIM_NONE) {
         return 0;
     }
-    return judge_mirror_offline(judge_mirror(c->judge, volume));
+    const struct judge_mirror *mirror = judge_mirror(c->judge, volume);
+    return mirror->spent_ns[POOL_NO_COPY] +
+           mirror->spent_ns[POOL_NO_QUORUM]; /* the cluster's has its own demand */
 }
 
 /* One that has all its nodes and drives needs no part that is down. */

@@ -1,8 +1,12 @@
 #include "testbed/spare/single_failures.h"
 
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_sites.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_vms.h"
 
 #include <string.h>
 
@@ -66,4 +70,54 @@ struct single_failure *single_failures(const struct scenario *scenario, struct a
 bool single_failures_are_alike(const struct single_failure *a, const struct single_failure *b)
 {
     return strcmp(a->noun, b->noun) == 0 && strcmp(a->verb, b->verb) == 0;
+}
+
+static bool has_bound_vm(const struct scenario *scenario, uint32_t node)
+{
+    bool has = false;
+    for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
+         vm++) {
+        bool is_bound = vm->cluster == SIM_NONE || vm->failover.possible.count > 0;
+        for (uint32_t i = 0; i < vm->disk_count; i++) {
+            is_bound |= vm->disks[i].on.kind == SCENARIO_DISK;
+        }
+        has |= vm->node == node && is_bound;
+    }
+    return has;
+}
+
+static bool are_twin_hosts(const struct scenario *scenario, struct scenario_part a,
+                           struct scenario_part b)
+{
+    if (a.kind != SCENARIO_NODE || b.kind != SCENARIO_NODE) {
+        return false;
+    }
+    const struct scenario_node *one = &scenario->nodes[a.index], *other = &scenario->nodes[b.index];
+    return one->cluster != SIM_NONE && one->cluster == other->cluster &&
+           one->memory_bytes == other->memory_bytes && one->nics.count == other->nics.count &&
+           one->disk_count == other->disk_count &&
+           scenario_site_holding(scenario, a) == scenario_site_holding(scenario, b) &&
+           !has_bound_vm(scenario, a.index) && !has_bound_vm(scenario, b.index);
+}
+
+bool single_failures_are_twins(const struct scenario *scenario, const struct single_failure *a,
+                               const struct single_failure *b)
+{
+    if (!single_failures_are_alike(a, b)) {
+        return false;
+    }
+    if (a->part.kind == SCENARIO_DISK) {
+        const struct scenario_disk *one = scenario->disks[a->part.index],
+                                   *other = scenario->disks[b->part.index];
+        return one->is_pooled && other->is_pooled &&
+               scenario->nodes[one->machine.index].cluster ==
+                   scenario->nodes[other->machine.index].cluster;
+    }
+    if (a->part.kind == SCENARIO_LINK) {
+        const struct scenario_link *one = &scenario->links[a->part.index],
+                                   *other = &scenario->links[b->part.index];
+        return one->network == other->network &&
+               are_twin_hosts(scenario, one->machine, other->machine);
+    }
+    return are_twin_hosts(scenario, a->part, b->part);
 }

@@ -16,5 +16,9 @@ struct single_failure {
 struct single_failure *single_failures(const struct scenario *scenario, struct arena *arena,
                                        uint32_t *count);
 bool single_failures_are_alike(const struct single_failure *a, const struct single_failure *b);
+/* Alike, and of parts with the same task: drives of one pool, hosts of one cluster at one site to which no VM
+ * is bound, or their cables on one network. */
+bool single_failures_are_twins(const struct scenario *scenario, const struct single_failure *a,
+                               const struct single_failure *b);
 
 #endif

@@ -20,6 +20,8 @@
 #define WORK_MAX        4000
 #define WORK_OF_VM      10
 #define WORK_OF_UNPACED 10000
+#define ALL_TRIALS_MAX                                                                             \
+    64U /* of more, one stands for its twins, unless the check is asked for by its full name */
 
 /* From the least to the worst. */
 enum effect { EFFECT_NONE, EFFECT_WAIT, EFFECT_ERRORS, EFFECT_RESTART, EFFECT_LASTING };
@@ -253,17 +255,39 @@ static int64_t work_of_trial(const struct scenario *scenario)
     return work;
 }
 
+/* Leaves out those that have an earlier twin, and returns how many remain. */
+static uint32_t drop_twins(const struct scenario *scenario, struct single_failure *all,
+                           uint32_t count)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t twin = 0;
+        while (twin < kept && !single_failures_are_twins(scenario, &all[twin], &all[i])) {
+            twin++;
+        }
+        if (twin == kept) {
+            all[kept++] = all[i];
+        }
+    }
+    return kept;
+}
+
 void check_single_failures(struct validator *v)
 {
     struct arena *arena = &v->validation->arena;
     uint32_t count = 0, lasting = 0;
-    const struct single_failure *all = single_failures(v->scenario, arena, &count);
+    struct single_failure *all = single_failures(v->scenario, arena, &count);
+    const uint32_t listed = count;
+    if (count > ALL_TRIALS_MAX && (v->only == NULL || strcmp(v->only, v->check->name) != 0)) {
+        count = drop_twins(v->scenario, all, count);
+    }
     if (v->scenario->vm_count == 0) {
         check_skip(v, "there is no VM that could notice");
         return;
     }
     if (v->only == NULL && work_of_trial(v->scenario) > WORK_MAX / count) {
-        check_skip(v, WORDS(v, "takes long; --only failures tries all %u", count));
+        check_skip(v, WORDS(v, "takes long; --only failures tries %s%u",
+                            count == listed ? "all " : "", count));
         return;
     }
     struct rows rows = {arena_alloc(arena, sizeof(struct row) * count * EFFECT_LASTING), 0, count};
@@ -285,4 +309,8 @@ void check_single_failures(struct validator *v)
         lasting += row->effect == EFFECT_LASTING ? row->part_count : 0;
     }
     v->check->summary = WORDS(v, "tried %u single failures; %u left VMs down", count, lasting);
+    if (count < listed) {
+        v->check->summary =
+            WORDS(v, "tried %u for %u like ones; %u left VMs down", count, listed, lasting);
+    }
 }

@@ -370,10 +370,12 @@ static uint32_t carrier_count(const struct scenario *scenario)
     return scenario->line_count + scenario->link_count;
 }
 
-/* Fills in the lines and then the links. What has no way left stops, and loads nothing. */
+/* Fills in the lines and then the links. What has no way left stops, and loads nothing.
+ * Of a line the busier direction counts. */
 static void load_carriers(const struct scenario *scenario, uint32_t lost_node,
                           struct carrier *carriers)
 {
+    struct carrier backwards[64] = {{0}}; /* a route has a bit for each line */
     memset(carriers, 0, carrier_count(scenario) * sizeof *carriers);
     for (uint32_t site_vm = scenario->vm_count; site_vm < scenario_site_vm_count(scenario);
          site_vm++) {
@@ -393,12 +395,21 @@ static void load_carriers(const struct scenario *scenario, uint32_t lost_node,
         uint64_t lines = scenario_route(scenario, from, to).lines;
         for (uint32_t i = 0; i < scenario->line_count; i++) {
             if ((lines >> i & 1) != 0) {
-                add_traffic(&carriers[i], scenario->lines[i].name, scenario->lines[i].rate_bps,
-                            &traffic);
+                const bool is_back =
+                    (scenario_route(scenario, from, scenario->lines[i].between.items[0]).lines >>
+                         i &
+                     1) != 0;
+                add_traffic(is_back ? &backwards[i] : &carriers[i], scenario->lines[i].name,
+                            scenario->lines[i].rate_bps, &traffic);
             }
         }
         add_traffic(&carriers[scenario->line_count + link], scenario->links[link].name,
                     scenario->networks[to].rate_bps, &traffic);
+    }
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        if (carriers[i].name == NULL || backwards[i].changes_bps > carriers[i].changes_bps) {
+            carriers[i] = backwards[i];
+        }
     }
 }
 

@@ -11,7 +11,20 @@ static struct world_machine *node_with(const struct world_pool *pool, uint32_t d
                          pool->cluster->nodes.items[pool->layout.drives[drive].member]);
 }
 
-static void say_health(struct world_mirror *mirror)
+static bool has_lost_quorum(struct world_pool *pool)
+{
+    const struct scenario_parts *nodes = &pool->cluster->nodes;
+    bool has_quorum = false;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        const struct world_machine *node = world_machine(pool->world, nodes->items[i]);
+        pool->with_quorum &= ~((uint32_t)!machine_is_on(node->machine) << i);
+        has_quorum |= (pool->with_quorum >> i & 1) != 0 && !node->frozen;
+    }
+    pool->has_formed |= has_quorum;
+    return pool->has_formed && !has_quorum;
+}
+
+static void say_health(struct world_mirror *mirror, bool lacks_cluster)
 {
     struct drive_set in_use = {{0}}, in_reach = {{0}};
     uint32_t present = 0, expected = 0;
@@ -37,7 +50,7 @@ static void say_health(struct world_mirror *mirror)
         health = POOL_NO_QUORUM;
     } else if (copies == 0 && !pool_covers(mirror->layout, mirror->shape, &in_reach)) {
         health = POOL_NO_COPY;
-    } else if (health == POOL_DEGRADED && mirror->epoch > 0 && mirror->pool->with_quorum == 0) {
+    } else if (health < POOL_NO_COPY && lacks_cluster) {
         health = POOL_NO_CLUSTER;
     }
     if (health != mirror->said_health || copies != mirror->said_copies) {
@@ -72,20 +85,21 @@ static void say_drive(struct world_pool *pool, uint32_t drive)
 
 void world_tell_health(struct world_pool *pool)
 {
+    const bool lacks_cluster = has_lost_quorum(pool);
     for (uint32_t i = 0; i < pool->layout.mirror_count; i++) {
-        say_health(world_pool_mirror(pool, i));
+        say_health(world_pool_mirror(pool, i), lacks_cluster);
     }
     for (uint32_t i = 0; i < pool->layout.drive_count; i++) {
         say_drive(pool, i);
     }
 }
 
-void world_pool_loses_node(struct world *world, uint32_t node)
+void world_tell_pool_of(struct world *world, struct scenario_part machine)
 {
-    const uint32_t cluster = world->scenario->nodes[node].cluster;
+    const uint32_t cluster =
+        machine.kind == SCENARIO_NODE ? world->scenario->nodes[machine.index].cluster : SIM_NONE;
     struct world_pool *pool = cluster != SIM_NONE ? world_pool_of(world, cluster) : NULL;
     if (pool != NULL) {
-        pool->with_quorum &= ~(1U << scenario_member_of(pool->cluster, node));
         world_tell_health(pool);
     }
 }

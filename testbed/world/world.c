@@ -227,9 +227,7 @@ void world_set_power(struct world *world, struct scenario_part part, bool on, ui
         }
         world_tell_witnesses(world, part);
         machine_crash(m->machine);
-        if (part.kind == SCENARIO_NODE) {
-            world_pool_loses_node(world, part.index);
-        }
+        world_tell_pool_of(world, part);
     }
     (void)sim_because(world->sim, before);
 }
@@ -242,6 +240,7 @@ void world_set_frozen(struct world *world, struct scenario_part part, bool froze
     }
     tell_stand_in(m, frozen ? MACHINE_STOPPED : MACHINE_STARTED);
     m->frozen = frozen;
+    world_tell_pool_of(world, part);
     uint64_t before = say_state(m, frozen ? POWER_STATE_FROZEN : POWER_STATE_THAWED, cause);
     if (frozen) {
         machine_freeze(m->machine);

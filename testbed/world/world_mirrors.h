@@ -13,6 +13,7 @@ struct world_pool {
     struct pool_layout layout; /* with the moves that any member's database has had */
     uint8_t **taken;           /* by drive: a bit for each slot with a copy */
     uint32_t with_quorum;      /* a bit for each member */
+    bool has_formed;
     struct said_drive {
         bool is_said;
         enum pool_drive_state state;
@@ -88,8 +89,8 @@ void world_replace_drive(struct world *world, uint32_t disk, bool is_granted);
 
 /* Records what has changed. */
 void world_tell_health(struct world_pool *pool);
-/* Any node has lost its power. */
-void world_pool_loses_node(struct world *world, uint32_t node);
+/* Any machine has lost its power, hangs or goes on. */
+void world_tell_pool_of(struct world *world, struct scenario_part machine);
 
 /* ---- mirror_witness.c ---- */
 

@@ -6,6 +6,7 @@ vary:
   - {fault: {link: hv1/smb1, loss: 100%, direction: to, for: 15s}}
   - {fault: {link: hv1/smb2, loss: 100%, direction: from, for: 15s}}
   - {fault: {switch: smb1, crash: true, for: 15s}}
+  - {fault: {link: hv1/smb2, loss: 50%, for: 24s}}
 timeline: [{at: 5100ms, fault: $fault}]
 expect:
   - {always: each(prod/*.health == healthy)}

@@ -6,3 +6,4 @@ timeline:
   - {at: 8s, fault: {machine: hv4, crash: true}}
 expect:
   - prod/B.health == degraded and db2.io.longest-stall < 10s
+  - {never: prod/B.health == offline}
