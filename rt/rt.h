@@ -154,7 +154,7 @@ static inline void rt_free(struct rt *rt, void *memory)
 {
     rt->node->free(rt, memory);
 }
-/* Processor time for bulk work that no call accounts for. It is paid before the task next acts on the world. */
+/* Processor time for bulk work that no call accounts for. It is paid before the task next acts on the world. Below 0 it cancels unpaid time. */
 static inline void rt_charge(struct rt *rt, rt_time cpu_ns)
 {
     rt->node->charge(rt, cpu_ns);

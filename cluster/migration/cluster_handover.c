@@ -55,7 +55,9 @@ RT_BLOCKS static void let_go(struct migration_source *m)
     if (!m->order.quick) {
         migration_source_step(m, LIVE_MIGRATION_RESUME);
     }
-    (void)!migration_say(rt, m->stream, MIGRATION_GO, m->id, 0, rt_now(rt) + MIGRATION_ASK_NS);
+    if (m->stream != NULL) {
+        (void)!migration_say(rt, m->stream, MIGRATION_GO, m->id, 0, rt_now(rt) + MIGRATION_ASK_NS);
+    }
 }
 
 /* A1 */
@@ -92,7 +94,9 @@ RT_BLOCKS static void free_taken(struct migration_source *m)
     struct rt *rt = m->service->rt;
     RT_ASSERT(rt, m->given && m->sure);
     struct migration_message done;
-    (void)!migration_receive(rt, m->stream, &done, rt_now(rt) + MIGRATION_ASK_NS);
+    if (m->stream != NULL) {
+        (void)!migration_receive(rt, m->stream, &done, rt_now(rt) + MIGRATION_ASK_NS);
+    }
     vms_destroy(m->record, m->vm);
     migration_record_handover(rt, m->order.request, m->id, HANDOVER_FREED);
     if (m->service->settings.clean_up_ns > 0) {

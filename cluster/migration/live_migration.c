@@ -3,6 +3,8 @@
 #include "cluster/base/format.h"
 #include "cluster/migration/migration_disks.h"
 #include "cluster/migration/migration_rounds.h"
+#include "cluster/migration/migration_sender.h"
+#include "cluster/migration/migration_streams.h"
 #include "cluster/migration/quick_migration.h"
 #include "rt/reason.h"
 
@@ -51,6 +53,29 @@ void migration_source_why(struct migration_source *m, const char *what, const ch
     migration_source_result(m, OUTCOME_FAILED, what, detail);
 }
 
+enum rt_error migration_source_lacks_memory(struct migration_source *m)
+{
+    migration_source_why(m, REASON(NO_MEMORY, "no memory at the source"), "");
+    return RT_NO_MEMORY;
+}
+
+void migration_source_discarded(struct migration_source *m, uint64_t objection)
+{
+    if (objection == MIGRATION_BAD_STATE) {
+        migration_source_why(
+            m, REASON(INCOMPATIBLE, "the target could not load the VM's CPU and device state"), "");
+    } else if (objection == MIGRATION_STRANGER) {
+        migration_source_why(
+            m,
+            REASON(INTERRUPTED,
+                   "an earlier migration of a VM on the same LUN is not settled at the target"),
+            "");
+    } else { /* it does not say why */
+        migration_source_why(m, REASON(STALLED, "unexpected answer from the target: "),
+                             migration_message_name(MIGRATION_DISCARDED));
+    }
+}
+
 const char *migration_source_reason(const struct migration_source *m, enum rt_error err)
 {
     if (err == RT_TIMED_OUT && rt_now(m->service->rt) >= m->give_up_at) {
@@ -63,8 +88,14 @@ const char *migration_source_reason(const struct migration_source *m, enum rt_er
 enum rt_error migration_source_connect(struct migration_source *m, rt_time patience_ns)
 {
     struct rt *rt = m->service->rt;
-    enum rt_error err =
-        migration_connect(rt, &m->order.target, patience_ns, m->give_up_at, &m->stream);
+    enum rt_error err = RT_UNREACHABLE;
+    for (uint32_t i = 0; i < m->order.target.address_count && err != RT_OK && err != RT_CANCELLED;
+         i++) {
+        const struct migration_peer one = {.address_count = 1,
+                                           .addresses = {m->order.target.addresses[i]}};
+        m->address = i;
+        err = migration_connect(rt, &one, patience_ns, m->give_up_at, &m->stream);
+    }
     if (err == RT_OK) {
         rt_set_patience(rt, m->stream, m->order.policy.silence_timeout_ns);
         rt_delay_keep_alive(rt, m->stream, m->order.policy.silence_timeout_ns);
@@ -156,23 +187,8 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
                                 text);
         return message.argument == MIGRATION_TRY_AGAIN ? RT_IN_USE : RT_DENIED;
     }
-    if (message.type == MIGRATION_DISCARDED && message.argument == MIGRATION_BAD_STATE) {
-        migration_source_why(
-            m, REASON(INCOMPATIBLE, "the target could not load the VM's CPU and device state"), "");
-        return RT_INVALID;
-    }
-    if (message.type == MIGRATION_DISCARDED && message.argument == MIGRATION_STRANGER) {
-        migration_source_why(
-            m,
-            REASON(INTERRUPTED,
-                   "an earlier migration of a VM on the same LUN is not settled at the target"),
-            "");
-        return RT_INVALID;
-    }
-    if (message.type == MIGRATION_DISCARDED &&
-        type != MIGRATION_DISCARDED) { /* it does not say why */
-        migration_source_why(m, REASON(STALLED, "unexpected answer from the target: "),
-                             migration_message_name(message.type));
+    if (message.type == MIGRATION_DISCARDED && type != MIGRATION_DISCARDED) {
+        migration_source_discarded(m, message.argument);
         return RT_INVALID;
     }
     if (message.type != type || message.id != m->id) {
@@ -186,6 +202,15 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
 }
 
 /* ---- steps 2 and 3 ------------------------------------------------------------------------------------------------------- */
+
+static uint64_t configure_flags(const struct migration_source *m)
+{
+    if (m->order.quick) {
+        return MIGRATION_BY_DISK;
+    }
+    return (m->transport.is_smb || m->transport.streams > 1 ? MIGRATION_WITH_STREAMS : 0) |
+           (m->transport.has_costs ? m->order.compress_workers << MIGRATION_WORKERS_SHIFT : 0);
+}
 
 RT_BLOCKS static enum rt_error send_configuration(struct migration_source *m)
 {
@@ -213,7 +238,7 @@ RT_BLOCKS static enum rt_error send_configuration(struct migration_source *m)
     message.version = m->order.quick                  ? MIGRATION_VERSION_SAVED
                       : m->order.compress_workers > 0 ? MIGRATION_VERSION_PACKED
                                                       : MIGRATION_VERSION;
-    message.argument = m->order.quick ? MIGRATION_BY_DISK : 0;
+    message.argument = configure_flags(m);
     struct migration_timeouts timeouts = {m->order.policy.silence_timeout_ns,
                                           m->order.policy.disk_wait_ns};
     migration_put_timeouts(&message, timeouts, m->service->settings.stall_limit_ns);
@@ -226,6 +251,17 @@ RT_BLOCKS static enum rt_error send_configuration(struct migration_source *m)
                              migration_source_reason(m, err));
     }
     return err;
+}
+
+/* Over SMB, silence is IN_USE: another attempt may find another network. */
+RT_BLOCKS static enum rt_error await_reservation(struct migration_source *m)
+{
+    uint64_t flags = 0;
+    enum rt_error err = migration_source_await(m, MIGRATION_RESERVED, &flags);
+    m->target_takes_streams = (flags & configure_flags(m) & MIGRATION_WITH_STREAMS) != 0;
+    bool tries_again = err == RT_TIMED_OUT && m->transport.is_smb && !m->order.quick &&
+                       !m->cancel_asked && ++m->lost_networks < m->order.target.address_count;
+    return tries_again ? RT_IN_USE : err;
 }
 
 /* ---- step 5 ------------------------------------------------------------------------------------------------------------------- */
@@ -241,6 +277,9 @@ RT_BLOCKS static enum rt_error send_state(struct migration_source *m)
         migration_source_why(m, REASON(STORAGE_OFFLINE, "the state could not be saved: "),
                              migration_source_reason(m, err));
         return err;
+    }
+    if (m->streams != NULL) {
+        return migration_streams_put_state(m->streams, state, length);
     }
     struct migration_message message = {.type = MIGRATION_STATE, .id = m->id, .length = length};
     err = migration_send(rt, m->stream, &message, state, m->give_up_at);
@@ -273,7 +312,7 @@ enum rt_error migration_source_pause(struct migration_source *m)
 /* What a product does while the VM is paused, and the model does not. */
 RT_BLOCKS static enum rt_error switch_over(struct migration_source *m)
 {
-    return migration_rounds_wait(m, rt_now(m->service->rt) + m->service->settings.switch_over_ns);
+    return migration_sender_wait(m, rt_now(m->service->rt) + m->service->settings.switch_over_ns);
 }
 
 RT_BLOCKS static enum rt_error stop_and_copy(struct migration_source *m)
@@ -320,7 +359,6 @@ RT_BLOCKS static enum rt_error copy_memory(struct migration_source *m)
 RT_BLOCKS static enum rt_error live_migrate(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
-    uint64_t ignored = 0;
 
     migration_source_step(m, LIVE_MIGRATION_CONNECT);
     enum rt_error err = set_up(m);
@@ -339,7 +377,7 @@ RT_BLOCKS static enum rt_error live_migrate(struct migration_source *m)
         return err;
     }
     migration_source_step(m, LIVE_MIGRATION_RESERVE);
-    err = migration_source_await(m, MIGRATION_RESERVED, &ignored);
+    err = await_reservation(m);
     if (err == RT_OK) {
         err = migration_disks_begin(m);
     }
@@ -355,7 +393,11 @@ RT_BLOCKS static enum rt_error live_migrate(struct migration_source *m)
     if (err == RT_OK) {
         err = migration_disks_complete(m);
     }
+    if (err == RT_OK && m->streams != NULL) {
+        err = migration_streams_choose(m->streams);
+    }
     if (err == RT_OK) {
+        migration_streams_stop(m);
         err = migration_source_give(m);
     }
     if (err != RT_OK) {
@@ -386,6 +428,7 @@ RT_BLOCKS static void undo(struct migration_source *m)
     } else {
         migration_source_run_on(m);
     }
+    migration_streams_stop(m);
     if (m->stream != NULL) {
         rt_time deadline = rt_now(rt) + MIGRATION_ASK_NS;
         rt_set_patience(rt, m->stream, 0);
@@ -549,8 +592,7 @@ RT_BLOCKS static enum rt_error prepare(struct migration_source *m)
     rt_free(rt, m->dirty);
     m->dirty = rt_alloc(rt, (size_t)((info.pages + WORD_BITS - 1) / WORD_BITS) * sizeof *m->dirty);
     if (m->dirty == NULL) {
-        migration_source_why(m, REASON(NO_MEMORY, "no memory at the source"), "");
-        return RT_NO_MEMORY;
+        return migration_source_lacks_memory(m);
     }
     err = migration_source_disown_arrivals(m);
     err = err != RT_OK ? err : take_id(m);
@@ -615,7 +657,8 @@ RT_BLOCKS static enum rt_error attempt(struct migration_source *m)
         undo(m);
     }
     RT_ASSERT(rt, m->packer == NULL && m->again == NULL); /* N3 */
-    RT_ASSERT(rt, m->share_percent == 0);                 /* O3 */
+    RT_ASSERT(rt, m->streams == NULL);
+    RT_ASSERT(rt, m->share_percent == 0); /* O3 */
     migration_disks_end(m, m->outcome == OUTCOME_SUCCEEDED);
     if (m->group != NULL) {
         m->service->arbiter->end(m->group, m->id);

@@ -5,7 +5,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/disks/mirror.h"
-#include "cluster/migration/migration_rounds.h"
+#include "cluster/migration/migration_sender.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -194,7 +194,7 @@ RT_BLOCKS static enum rt_error await_copier(struct migration_source *m)
             err = RT_WRONG_STATE;
         }
         if (err == RT_OK && rt_now(rt) >= ask_at) {
-            err = migration_rounds_ask(m);
+            err = migration_sender_confirm(m);
             ask_at = rt_now(rt) + every_ns;
         }
     }

@@ -47,14 +47,19 @@ struct migration_source {
     struct migration_service *service;
     struct migration_source *next;
     struct migration_order order;
+    struct migration_transport transport; /* the node's, when it was ordered */
     struct vms_vm *record;
     struct vms_operation operation; /* of the present attempt */
     struct group *group;            /* in a cluster, from `depart` to `end`; else NULL */
     uint64_t id;                    /* of the present attempt; 0 until the journal gave one */
     struct rt_vm *vm;               /* NULL in a node that rebooted after GIVEN */
     struct rt_stream *stream;       /* NULL where not connected */
-    rt_time give_up_at;             /* end of the time limit; for ever once the VM is paused */
-    uint64_t pages;                 /* of the VM */
+    uint32_t address;               /* of the target, that it was connected to */
+    bool target_takes_streams;
+    uint32_t lost_networks; /* attempts over SMB that lost theirs before they had streams */
+    struct migration_streams *streams; /* replace `stream` from pre-copy until PREPARE; or NULL */
+    rt_time give_up_at;                /* end of the time limit; for ever once the VM is paused */
+    uint64_t pages;                    /* of the VM */
     uint64_t entries_sent;
     uint64_t *dirty; /* bitmap: what the present round sends */
     struct migration_batch batch;
@@ -70,8 +75,11 @@ struct migration_source {
     enum migration_decision early;   /* what ended a round half-way */
     uint64_t next_word;              /* of `dirty`: where the next round begins */
     rt_time round_began_at;
-    uint64_t rate_bps; /* 0: as fast as it goes */
-    rt_time pace_at;   /* the next batch may go */
+    uint64_t rate_bps;            /* 0: as fast as it goes */
+    rt_time pace_at;              /* the next batch may go */
+    uint32_t batch_pages;         /* that the present batch is to have */
+    rt_time paced_ns, busy_ns;    /* what the batches took of the policy's rate, and of this task */
+    struct migration_meter meter; /* of `stream` */
     rt_time paused_at;
     uint32_t share_percent;        /* of its time that the guest has; 0 outside of rounds */
     struct migration_disks *disks; /* cluster/migration/migration_disks.h; may be NULL */
@@ -129,6 +137,7 @@ struct migration_incoming {
     uint64_t entries_received;
     uint64_t pages, pages_present; /* of the VM; those that have arrived at least once */
     uint64_t *present;
+    struct migration_filling *filling; /* while connections fill it; else NULL */
     struct rt_announcement announcement;
     struct rt_condition changed;
 };
@@ -139,10 +148,12 @@ struct migration_service {
     const struct migration_arbiter *arbiter; /* NULL outside of a cluster */
     struct migration_source *outgoing;
     struct migration_incoming *incoming;
-    rt_time begin_at;       /* the next outgoing migration begins no earlier */
-    bool found_entries;     /* in the journal, at the boot */
-    bool is_taken_up;       /* each hand-over among them is an operation on its VM */
-    bool is_recovered;      /* each arrival among them is in `incoming` */
+    struct migration_cores cores;
+    rt_time booked_until, booked_ns; /* of its bandwidth: when that is free again, and the sum */
+    rt_time begin_at;                /* the next outgoing migration begins no earlier */
+    bool found_entries;              /* in the journal, at the boot */
+    bool is_taken_up;                /* each hand-over among them is an operation on its VM */
+    bool is_recovered;               /* each arrival among them is in `incoming` */
     uint32_t forgetting;    /* entries OWNED that are in the store only, and being removed */
     bool numbering;         /* a task takes an id from the journal, and waits for its store, ... */
     bool numbering_awaited; /* ... and others wait for it */
@@ -185,6 +196,10 @@ void migration_source_result(struct migration_source *m, enum order_outcome outc
                              const char *what, const char *detail);
 /* The same for a failure. */
 void migration_source_why(struct migration_source *m, const char *what, const char *detail);
+/* ... for want of memory, which it returns. */
+enum rt_error migration_source_lacks_memory(struct migration_source *m);
+/* ... because the target said DISCARDED with this argument. */
+void migration_source_discarded(struct migration_source *m, uint64_t objection);
 /* What a failed call came to. A wait on the stream is late when nothing has moved on it for the stall limit, or the time limit has passed. */
 const char *migration_source_reason(const struct migration_source *m, enum rt_error err);
 /* Pauses the VM for this migration. An error and its reason. */
@@ -215,6 +230,9 @@ RT_CHECKED RT_BLOCKS enum rt_error migration_source_await(struct migration_sourc
 RT_BLOCKS void migration_target_serve(struct rt *rt, struct migration_service *service,
                                       struct rt_stream *stream,
                                       const struct migration_message *configure);
+/* The same for JOIN or CANCEL. */
+RT_BLOCKS void migration_target_join(struct migration_service *service, struct rt_stream *stream,
+                                     const struct migration_message *first);
 /* GO for an entry of ours: takes the VM over if it is PREPARED, and answers DONE or DISCARDED on the stream (NULL: on an administrator's
  * word, nobody to answer). Hears FORGET there too, if it comes. */
 RT_BLOCKS void migration_target_go(struct rt *rt, struct migration_service *service,

@@ -1,16 +1,17 @@
 #include "cluster/migration/migration_packer.h"
 
-#include <string.h>
-
 enum slot_state { SLOT_EMPTY, SLOT_PUT, SLOT_PACKING, SLOT_PACKED };
 
 struct slot {
     enum slot_state state;
+    bool found_no_core;
+    enum rt_error error;
     struct migration_batch batch;
 };
 
 struct migration_packer {
     struct rt *rt;
+    struct migration_packer_options options;
     uint32_t workers, running; /* tasks; those that have not ended */
     uint32_t slot_count;
     uint32_t oldest, count; /* slots in use, from the oldest on */
@@ -59,6 +60,47 @@ static void count_batch(struct migration_packer *packer, const struct migration_
     packer->totals.before_bytes += (uint64_t)batch->page_count * RT_PAGE_BYTES;
 }
 
+/* Compresses or expands, at the speed of the product's compressor where that is known. */
+static void convert(struct migration_packer *packer, struct slot *slot)
+{
+    struct rt *rt = packer->rt;
+    const struct migration_transport *transport = packer->options.transport;
+    rt_time busy = rt_busy(rt), cost_ns = 0;
+    if (packer->options.expands) {
+        for (uint32_t i = 0; i < slot->batch.unexpanded.pages; i++) {
+            cost_ns += slot->batch.unexpanded.lengths[i] < RT_PAGE_BYTES ? transport->expand_ns : 0;
+        }
+        slot->error = migration_expand(rt, &slot->batch);
+    } else {
+        cost_ns = slot->batch.page_count * transport->compress_ns;
+        migration_pack(rt, &slot->batch);
+    }
+    if (transport->has_costs) {
+        rt_charge(rt, cost_ns - (rt_busy(rt) - busy));
+    }
+    packer->totals.busy_ns += rt_busy(rt) - busy;
+}
+
+RT_BLOCKS static enum rt_error work_on(struct migration_packer *packer, struct slot *slot)
+{
+    struct rt *rt = packer->rt;
+    bool needs_core = packer->options.transport->has_costs;
+    slot->error = RT_OK;
+    slot->found_no_core = needs_core && !migration_cores_take(rt, packer->options.cores);
+    if (slot->found_no_core) { /* P4 */
+        return RT_OK;
+    }
+    convert(packer, slot);
+    enum rt_error err = rt_sleep_until(rt, rt_now(rt)); /* the time that it took passes (P2) */
+    if (needs_core) {
+        migration_cores_give_back(rt, packer->options.cores);
+    }
+    if (slot->batch.is_packed) {
+        count_batch(packer, &slot->batch);
+    }
+    return err;
+}
+
 RT_BLOCKS static void work(struct rt *rt, void *context)
 {
     struct migration_packer *packer = context;
@@ -72,12 +114,8 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
             continue;
         }
         slot->state = SLOT_PACKING;
-        rt_time busy = rt_busy(rt);
-        migration_pack(rt, &slot->batch);
-        packer->totals.busy_ns += rt_busy(rt) - busy;
-        enum rt_error err = rt_sleep_until(rt, rt_now(rt)); /* the time that it took passes (P2) */
-        RT_ASSERT(rt, slot->state == SLOT_PACKING);         /* P2 */
-        count_batch(packer, &slot->batch);
+        enum rt_error err = work_on(packer, slot);
+        RT_ASSERT(rt, slot->state == SLOT_PACKING); /* P2 */
         slot->state = SLOT_PACKED;
         rt_signal_all(rt, &packer->done);
         if (err != RT_OK) {
@@ -88,8 +126,10 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
     rt_signal_all(rt, &packer->done);
 }
 
-struct migration_packer *migration_packer_start(struct rt *rt, uint32_t workers)
+struct migration_packer *migration_packer_start(struct rt *rt,
+                                                const struct migration_packer_options *options)
 {
+    uint32_t workers = options->workers;
     uint32_t slots = workers * 2;
     RT_ASSERT(rt, workers > 0 && workers <= MIGRATION_WORKERS_MAX);
     struct migration_packer *packer =
@@ -98,6 +138,7 @@ struct migration_packer *migration_packer_start(struct rt *rt, uint32_t workers)
         return NULL;
     }
     packer->rt = rt;
+    packer->options = *options;
     packer->slot_count = slots;
     for (uint32_t i = 0; i < workers; i++) {
         struct rt_task *task = NULL;
@@ -131,11 +172,9 @@ void migration_packer_put(struct migration_packer *packer, struct migration_batc
     RT_ASSERT(packer->rt, !packer->stopping); /* P3 */
     struct slot *slot = slot_at(packer, packer->count);
     RT_ASSERT(packer->rt, slot->state == SLOT_EMPTY);
-    slot->batch = *batch;
+    migration_move_batch(&slot->batch, batch);
     slot->state = SLOT_PUT;
     packer->count++;
-    batch->count = 0;
-    batch->page_count = 0;
     rt_signal(packer->rt, &packer->work);
 }
 
@@ -152,16 +191,15 @@ enum rt_error migration_packer_take(struct migration_packer *packer, struct migr
         }
     }
     RT_ASSERT(packer->rt, slot == slot_at(packer, 0)); /* P1 */
-    RT_ASSERT(packer->rt, slot->batch.is_packed);      /* P2 */
-    *out = slot->batch;
+    if (slot->found_no_core && packer->options.expands) {
+        convert(packer, slot); /* P4 */
+    }
+    migration_move_batch(out, &slot->batch);
     slot->state = SLOT_EMPTY;
-    slot->batch.count = 0;
-    slot->batch.page_count = 0;
-    memset(slot->batch.packed, 0, sizeof slot->batch.packed);
     packer->oldest = (packer->oldest + 1) % packer->slot_count;
     packer->count--;
     migration_packer_check(packer);
-    return RT_OK;
+    return slot->error;
 }
 
 void migration_packer_totals(const struct migration_packer *packer,

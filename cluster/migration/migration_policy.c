@@ -223,8 +223,8 @@ static void measure_bandwidth(const struct migration_policy *policy,
                               struct migration_progress *progress)
 {
     uint64_t bps = bps_of(progress->sent_bytes, progress->took_ns);
-    if (bps == 0 ||
-        (policy->continuous && (has_recent_bandwidth(progress) || progress->unsent_pages > 0))) {
+    if (bps == 0 || (policy->continuous && !progress->has_streams &&
+                     (has_recent_bandwidth(progress) || progress->unsent_pages > 0))) {
         return;
     }
     bool told = progress->took_ns >= MIGRATION_WINDOW_NS || progress->goodput_bps == 0;

@@ -90,6 +90,7 @@ struct migration_policy {
     } ramp;
     uint32_t batch_pages;                    /* in one message; 0: as many as the protocol allows */
     rt_time page_cost_ns, zero_page_cost_ns; /* processor time of the product's sender */
+    bool page_cost_is_default;               /* then the costs of a node replace it */
     /* Before the commit point a migration fails if its connection makes no progress for so long, or
      * if the VM's disks take so long. Whole milliseconds; 0: the service's stall limit. */
     rt_time silence_timeout_ns, disk_wait_ns;
@@ -123,6 +124,8 @@ struct migration_progress {
     rt_time checked_at, window_at;
     uint64_t window_bytes;
     uint32_t windows; /* finished since the connection was last empty */
+    /* Set by the caller. The buffers of streams can hold more than a window measures, so whole rounds count. */
+    bool has_streams;
 };
 
 enum migration_decision {

@@ -43,12 +43,39 @@
          "the processor time that it took there.", .text = "end")                                  \
     KIND(MIGRATION_THRESHOLD, migration_threshold, "migration.threshold",                          \
          FIELD(request, NUMBER) FIELD(round, COUNT) FIELD(threshold, NS),                          \
-         "The downtime threshold was raised in this round.")
+         "The downtime threshold was raised in this round.")                                       \
+    KIND(MIGRATION_STREAM, migration_stream, "migration.stream",                                   \
+         FIELD(request, NUMBER) FIELD(number, COUNT) FIELD(address, NUMBER) FIELD(bytes, BYTES)    \
+         FIELD(took, NS) FIELD(limit, NUMBER) FIELD(percent, COUNT) FIELD(broke, FLAG),            \
+         "What a stream's connection carried, and which limit it used most at one end.",           \
+         .text = "end")
 /* clang-format on */
 
 enum migration_record { RECORD_CONSTANTS(MIGRATION_RECORD_LIST) MIGRATION_RECORDS };
 RECORD_STRUCTS(MIGRATION_RECORD_LIST)
 extern const struct rt_record_kind migration_record_kinds[MIGRATION_RECORDS];
+
+/* The `limit` of MIGRATION_STREAM. Recordings hold these numbers. */
+enum migration_limit {
+    MIGRATION_LIMIT_ELSEWHERE, /* the network, or the other end */
+    MIGRATION_LIMIT_THREAD,    /* the stream's own */
+    MIGRATION_LIMIT_WORKERS,   /* that compress or expand */
+    MIGRATION_LIMIT_READER,    /* the thread that reads the VM's memory for all streams */
+    MIGRATION_LIMIT_POLICY,
+    MIGRATION_LIMIT_BANDWIDTH,
+    MIGRATION_LIMIT_CORES,
+    MIGRATION_LIMITS
+};
+
+/* A limit held a stream back if it was in use for this share of the time. */
+#define MIGRATION_REACHED_PERCENT 90
+
+/* Of two limits, the one with the higher rank tells more. Full cores explain only what no other does. */
+static inline int64_t migration_limit_rank(int64_t limit, int64_t percent)
+{
+    bool is_capped = limit == MIGRATION_LIMIT_CORES && percent >= MIGRATION_REACHED_PERCENT;
+    return is_capped ? 2 * MIGRATION_REACHED_PERCENT - 1 : 2 * percent;
+}
 
 /* Texts of MIGRATION_STEP. */
 #define MIGRATION_STEP_CONNECT   "connect"
@@ -75,7 +102,7 @@ extern const struct rt_record_kind migration_record_kinds[MIGRATION_RECORDS];
 #define HANDOVER_FORGOTTEN            "forgotten"
 #define HANDOVER_FORCED               "forced"
 
-/* Texts of MIGRATION_PACKED_PAGES. */
+/* Texts of MIGRATION_PACKED_PAGES and MIGRATION_STREAM. */
 #define PACKED_AT_SOURCE "source"
 #define PACKED_AT_TARGET "target"
 

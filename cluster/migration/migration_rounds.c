@@ -1,5 +1,6 @@
 #include "cluster/migration/migration_rounds.h"
 
+#include "cluster/migration/migration_sender.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -9,141 +10,7 @@ _Static_assert(MIGRATION_BATCH_PAGES == WORD_BITS, "only an empty batch has room
 /* What a guest has that nobody throttles. */
 #define FULL_PERCENT 100u
 
-/* ---- the target's word ------------------------------------------------------------------------------------------------------- */
-
-/* Has the target confirm everything up to here (M2). */
-RT_BLOCKS static enum rt_error confirm_round(struct migration_source *m, uint32_t round)
-{
-    uint64_t received = 0;
-    enum rt_error err =
-        migration_say(m->service->rt, m->stream, MIGRATION_ROUND_END, m->id, round, m->give_up_at);
-    if (err != RT_OK) {
-        migration_source_why(m, REASON(UNREACHABLE, "the end of a round could not be sent: "),
-                             migration_source_reason(m, err));
-        return err;
-    }
-    err = migration_source_await(m, MIGRATION_ROUND_OK, &received);
-    if (err == RT_OK && received != m->entries_sent) {
-        migration_source_why(m, REASON(BAD_DATA, "the target received another number of pages"),
-                             "");
-        err = RT_INVALID;
-    }
-    return err;
-}
-
-enum rt_error migration_rounds_ask(struct migration_source *m)
-{
-    return confirm_round(m, m->progress.round + m->paused);
-}
-
-enum rt_error migration_rounds_wait(struct migration_source *m, rt_time until)
-{
-    struct rt *rt = m->service->rt;
-    rt_time patience = m->order.policy.silence_timeout_ns;
-    enum rt_error err = RT_OK;
-    while (err == RT_OK && until - rt_now(rt) > patience) {
-        err = migration_source_take_time(m, rt_now(rt) + patience);
-        if (err == RT_OK) {
-            err = migration_rounds_ask(m);
-        }
-    }
-    return err == RT_OK ? migration_source_take_time(m, until) : err;
-}
-
-/* ---- pace -------------------------------------------------------------------------------------------------------------- */
-
-/* Waits until the rate allows the next batch. A time limit ends the wait: then the caller sees it. */
-RT_BLOCKS static enum rt_error keep_pace(struct migration_source *m)
-{
-    struct rt *rt = m->service->rt;
-    rt_time until = m->pace_at < m->give_up_at ? m->pace_at : m->give_up_at;
-    if (m->rate_bps == 0 || until <= rt_now(rt)) {
-        return RT_OK;
-    }
-    bool long_wait = until - rt_now(rt) > m->order.policy.silence_timeout_ns;
-    return long_wait ? migration_rounds_wait(m, until) : rt_sleep_until(rt, until);
-}
-
-/* Bytes are on their way, from `began` on. */
-static void count_pace(struct migration_source *m, uint64_t bytes, rt_time began)
-{
-    m->pace_at =
-        (m->pace_at > began ? m->pace_at : began) + migration_policy_pace_ns(m->rate_bps, bytes);
-}
-
 /* ---- batches ------------------------------------------------------------------------------------------------------------ */
-
-/* Sends a batch, compressed or not, and releases it. */
-RT_BLOCKS static enum rt_error send_batch(struct migration_source *m, struct migration_batch *batch)
-{
-    struct rt *rt = m->service->rt;
-    struct migration_sent *sent = &m->sent;
-    uint32_t count = batch->count, pages = batch->page_count;
-    uint64_t bytes = MIGRATION_HEADER_BYTES + 8 * (uint64_t)count + RT_PAGE_BYTES * (uint64_t)pages;
-    enum rt_error err = keep_pace(m);
-    if (err == RT_OK) {
-        err = migration_source_wanted(m);
-    }
-    if (err != RT_OK) {
-        migration_release_batch(rt, batch);
-        return err;
-    }
-    rt_time began = rt_now(rt);
-    rt_time cost_ns =
-        m->order.policy.page_cost_ns * pages + m->order.policy.zero_page_cost_ns * (count - pages);
-    if (cost_ns > 0) {
-        rt_charge(rt, cost_ns);
-    }
-    err = m->packer != NULL
-              ? migration_send_packed(rt, m->stream, m->id, batch, &bytes, m->give_up_at)
-              : migration_send_pages(rt, m->stream, m->id, batch, m->give_up_at);
-    if (err != RT_OK) {
-        migration_source_why(m, REASON(UNREACHABLE, "pages could not be sent: "),
-                             migration_source_reason(m, err));
-        return err;
-    }
-    count_pace(m, bytes, began);
-    if (m->order.policy.continuous) {
-        migration_policy_sent(&m->progress, rt_now(rt), bytes);
-    }
-    m->entries_sent += count;
-    sent->pages += count;
-    sent->zero_pages += count - pages;
-    sent->bytes += bytes;
-    return RT_OK;
-}
-
-/* Sends the oldest batch that the workers have. */
-RT_BLOCKS static enum rt_error send_packed(struct migration_source *m)
-{
-    enum rt_error err = migration_packer_take(m->packer, &m->batch);
-    return err == RT_OK ? send_batch(m, &m->batch) : err;
-}
-
-/* The batch is full, or the round is over. */
-RT_BLOCKS static enum rt_error flush_batch(struct migration_source *m)
-{
-    if (m->packer == NULL) {
-        return send_batch(m, &m->batch);
-    }
-    migration_packer_put(m->packer, &m->batch);
-    return migration_packer_full(m->packer) ? send_packed(m) : RT_OK;
-}
-
-RT_BLOCKS static enum rt_error flush_all(struct migration_source *m)
-{
-    enum rt_error err = m->batch.count > 0 ? flush_batch(m) : RT_OK;
-    while (err == RT_OK && m->packer != NULL && migration_packer_count(m->packer) > 0) {
-        err = send_packed(m);
-    }
-    return err;
-}
-
-static uint32_t batch_pages(const struct migration_source *m)
-{
-    uint32_t pages = m->order.policy.batch_pages;
-    return pages > 0 && pages < MIGRATION_BATCH_PAGES ? pages : MIGRATION_BATCH_PAGES;
-}
 
 /* add_pages for the usual case of the first round: a whole word goes into an empty batch. */
 static void add_word(struct migration_source *m, uint64_t word)
@@ -169,9 +36,9 @@ static uint64_t add_pages(struct migration_source *m, uint64_t word, uint64_t bi
 {
     struct migration_batch *batch = &m->batch;
     uint64_t *entries = &batch->entries[batch->count];
-    uint32_t room = batch_pages(m) - batch->count, count = 0;
+    uint32_t room = m->batch_pages - batch->count, count = 0;
     uint64_t left = bits;
-    RT_ASSERT(m->service->rt, batch->count < batch_pages(m));
+    RT_ASSERT(m->service->rt, batch->count < m->batch_pages);
     if (bits == UINT64_MAX && room == WORD_BITS) {
         add_word(m, word);
         return 0;
@@ -253,6 +120,7 @@ RT_BLOCKS static enum rt_error send_dirty(struct migration_source *m)
     uint64_t words = (m->pages + WORD_BITS - 1) / WORD_BITS;
     RT_ASSERT(rt, m->batch.count == 0);
     RT_ASSERT(rt, !m->paused || m->again == NULL); /* N1 */
+    m->batch_pages = migration_sender_batch_pages(m);
     for (uint64_t i = m->next_word; i < m->next_word + words; i++) {
         uint64_t w = i < words ? i : i - words;
         enum rt_error err = look_again(m);
@@ -262,19 +130,20 @@ RT_BLOCKS static enum rt_error send_dirty(struct migration_source *m)
         uint64_t bits = take_word(m, w);
         while (bits != 0) {
             bits = add_pages(m, w, bits);
-            if (m->batch.count < batch_pages(m)) {
+            if (m->batch.count < m->batch_pages) {
                 continue;
             }
-            err = flush_batch(m);
+            err = migration_sender_put(m);
+            m->batch_pages = migration_sender_batch_pages(m);
             if (err != RT_OK || (!m->paused && ends_early(m))) {
                 m->next_word = m->order.policy.continuous ? w : 0;
                 m->dirty[w] |= bits;
-                return err != RT_OK ? err : flush_all(m);
+                return err != RT_OK ? err : migration_sender_flush(m);
             }
         }
     }
     RT_ASSERT(rt, m->paused || m->left_pages == 0); /* N2 */
-    return flush_all(m);
+    return migration_sender_flush(m);
 }
 
 /* ---- a round ---------------------------------------------------------------------------------------------------------------------- */
@@ -352,13 +221,14 @@ RT_BLOCKS static enum rt_error drain(struct migration_source *m)
 {
     RT_ASSERT(m->service->rt, m->batch.count == 0);                                         /* M2 */
     RT_ASSERT(m->service->rt, m->packer == NULL || migration_packer_count(m->packer) == 0); /* M2 */
-    enum rt_error err = keep_pace(m); /* the last batch takes its time, too */
-    return err == RT_OK ? confirm_round(m, m->progress.round) : err;
+    enum rt_error err = migration_sender_keep_pace(m); /* the last batch takes its time, too */
+    return err == RT_OK ? migration_sender_confirm(m) : err;
 }
 
 /* Sends a round, measures it, and asks the policy. A round that a continuous policy cuts short
  * flows into the next; the target confirms it only if it may be the last. The guest goes on writing
- * while the send buffer drains, so the log is then read once more. */
+ * while the send buffer drains, so the log is then read once more. Streams confirm every round
+ * (migration_streams.h T2). */
 RT_BLOCKS static enum rt_error copy_round(struct migration_source *m,
                                           enum migration_decision *decision,
                                           enum migration_act *act)
@@ -373,7 +243,7 @@ RT_BLOCKS static enum rt_error copy_round(struct migration_source *m,
     enum rt_error err = send_dirty(m);
     RT_ASSERT(rt, m->early == MIGRATION_GO_ON || policy->limit_ns_per_gib > 0 ||
                       policy->progress_limit_ns > 0); /* O1 */
-    bool flows_on = m->left_pages > 0 && m->early == MIGRATION_GO_ON;
+    bool flows_on = m->left_pages > 0 && m->early == MIGRATION_GO_ON && m->streams == NULL;
     if (err == RT_OK && flows_on) {
         err = count_dirtied(m);
         flows_on =
@@ -453,15 +323,13 @@ static enum rt_error begin_rounds(struct migration_source *m)
     if (m->order.policy.skip_redirtied) {
         m->again = rt_alloc(rt, words * sizeof m->again[0]);
     }
-    if (m->order.compress_workers > 0) {
-        m->packer = migration_packer_start(rt, m->order.compress_workers);
+    enum rt_error err = m->order.policy.skip_redirtied && m->again == NULL
+                            ? migration_source_lacks_memory(m)
+                            : migration_sender_begin(m);
+    if (err != RT_OK) {
+        return err;
     }
-    if ((m->order.policy.skip_redirtied && m->again == NULL) ||
-        (m->order.compress_workers > 0 && m->packer == NULL)) {
-        migration_source_why(m, REASON(NO_MEMORY, "no memory at the source"), "");
-        return RT_NO_MEMORY;
-    }
-    enum rt_error err = rt_vm_log_start(rt, m->vm);
+    err = rt_vm_log_start(rt, m->vm);
     if (err != RT_OK) {
         migration_source_why(m, REASON(WRONG_STATE, "the dirty log could not be started: "),
                              migration_source_reason(m, err));
@@ -472,6 +340,7 @@ static enum rt_error begin_rounds(struct migration_source *m)
     migration_policy_begin(&m->order.policy, &m->progress, m->left_pages, rt_now(rt));
     m->rate_bps = m->progress.rate_bps;
     m->share_percent = FULL_PERCENT;
+    m->progress.has_streams = m->streams != NULL;
     m->pace_at = 0;
     return RT_OK;
 }
@@ -525,6 +394,7 @@ enum rt_error migration_rounds_send_rest(struct migration_source *m, uint64_t *p
     if (!RT_PLANTED(no_final_harvest)) {
         err = harvest(m, pages);
     }
+    m->left_pages += m->progress.dirtied_pages + *pages; /* at most */
     return err == RT_OK ? send_dirty(m) : err;
 }
 
@@ -533,10 +403,11 @@ enum rt_error migration_rounds_confirm_rest(struct migration_source *m)
     RT_ASSERT(m->service->rt, m->paused && m->batch.count == 0); /* M2 */
     RT_ASSERT(m->service->rt, m->skipped_pages == 0);            /* N1 */
     RT_ASSERT(m->service->rt, m->early == MIGRATION_GO_ON);      /* N2 */
-    enum rt_error err = confirm_round(m, m->progress.round + 1);
+    enum rt_error err = migration_sender_confirm(m);
     if (err == RT_OK) {
         record_round(m, m->progress.round + 1, rt_now(m->service->rt) - m->paused_at, 0, 0);
         record_pace(m, m->progress.round + 1);
+        migration_sender_record(m);
     }
     return err;
 }
@@ -544,16 +415,7 @@ enum rt_error migration_rounds_confirm_rest(struct migration_source *m)
 void migration_rounds_end(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
-    migration_release_batch(rt, &m->batch);
-    if (m->packer != NULL) {
-        struct migration_packer_totals totals;
-        struct migration_packer *packer = m->packer;
-        m->packer = NULL;
-        migration_packer_totals(packer, &totals);
-        migration_packer_stop(packer);
-        migration_record_packed(rt, m->order.request, totals.pages, totals.before_bytes,
-                                totals.after_bytes, totals.busy_ns, PACKED_AT_SOURCE);
-    }
+    migration_sender_end(m);
     if (m->share_percent > 0 && m->share_percent < FULL_PERCENT) {
         rt_vm_throttle(rt, m->vm, FULL_PERCENT);
     }

@@ -1,8 +1,8 @@
 /* cluster/migration/migration_rounds.h - the rounds of a live migration: which pages go, how fast, and when it is enough.
  *
  * Step 4 of cluster/migration/live_migration.h and the copying of step 5. The rules are the policy's (cluster/migration/migration_policy.h); this is what does as they
- * say: sends and confirms rounds, paces them, skips pages that are written again before their turn, slows the guest down, hands batches to
- * workers that compress them, and says what happened.
+ * say: skips pages that are written again before their turn, slows the guest down, hands batches to the sender
+ * (cluster/migration/migration_sender.h), and says what happened.
  *
  *  N1. A page that is skipped stays in the log, so that a later harvest reports it: none is lost (rt.h R5).
  *  N2. A round that is left half-way leaves the pages that were not sent in the bitmap; the next round sends them.
@@ -17,11 +17,6 @@ RT_CHECKED RT_BLOCKS enum rt_error migration_rounds_copy(struct migration_source
 /* The VM is paused: everything that is left. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_rounds_send_rest(struct migration_source *m,
                                                               uint64_t *pages);
-/* Waits; it can be cancelled, and the time limit counts. A target that hears nothing for long takes the source for dead: it is asked now and then
- * for what it has. The reason is said. */
-RT_CHECKED RT_BLOCKS enum rt_error migration_rounds_wait(struct migration_source *m, rt_time until);
-/* Asks the target for what it has, so that each knows that the other is there. The reason is said. */
-RT_CHECKED RT_BLOCKS enum rt_error migration_rounds_ask(struct migration_source *m);
 /* Has the target confirm the round after the pause, and records it. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_rounds_confirm_rest(struct migration_source *m);
 /* After that, or after any failure: stops the workers and says what they did; gives the guest its time back if it runs or will. */

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#define BACKLOG 16u
+#define BACKLOG (16u * MIGRATION_STREAMS_MAX)
 
 /* A connection that has come in, and the task that serves it. */
 struct visitor {
@@ -158,6 +158,10 @@ RT_BLOCKS static void serve_visitor(struct rt *rt, void *context)
         switch (message.type) {
         case MIGRATION_CONFIGURE:
             migration_target_serve(rt, visitor.service, visitor.stream, &message);
+            break;
+        case MIGRATION_JOIN:
+        case MIGRATION_CANCEL:
+            migration_target_join(visitor.service, visitor.stream, &message);
             break;
         case MIGRATION_DISKS:
             migration_disks_serve(visitor.service, visitor.stream, &message);
@@ -459,13 +463,19 @@ struct migration_service *migration_service_start(struct rt *rt,
     return service;
 }
 
+void migration_service_set_transport(struct migration_service *service,
+                                     const struct migration_transport *transport)
+{
+    service->settings.transport = *transport;
+}
+
 /* Whether compression pays on the way to the first address. A router counts as a slow way. */
 static bool is_slow_way(const struct migration_service *service, const struct migration_peer *peer)
 {
     struct rt_nic_info nic;
     for (uint32_t number = 0; rt_nic_info(service->rt, number, &nic) == RT_OK; number++) {
         if ((uint64_t)(nic.ip4 ^ peer->addresses[0].ip4) >> (32 - nic.prefix_bits) == 0) {
-            return nic.bits_per_second <= service->settings.compress_bps_max;
+            return nic.bits_per_second <= service->settings.transport.compress_bps_max;
         }
     }
     return true;
@@ -488,9 +498,10 @@ static enum rt_error begin(struct migration_service *service, const struct migra
     source->outcome = OUTCOME_FAILED;
     source->order = *order;
     source->waiter = waiter;
-    if (order->compresses_as_node && !order->quick && service->settings.compress_workers > 0 &&
+    source->transport = service->settings.transport;
+    if (order->compresses_as_node && !order->quick && source->transport.compress_workers > 0 &&
         is_slow_way(service, &order->target)) {
-        source->order.compress_workers = service->settings.compress_workers;
+        source->order.compress_workers = source->transport.compress_workers;
     }
     set_timeouts(source);
     source->give_up_at = order->time_limit_ns > 0 ? rt_now(rt) + order->time_limit_ns : RT_FOREVER;

@@ -28,6 +28,7 @@
 #define ORRERY_CLUSTER_MIGRATION_SERVICE_H
 
 #include "cluster/migration/migration_policy.h"
+#include "cluster/migration/migration_transport.h"
 #include "cluster/migration/migration_wire.h"
 
 struct migration_service;
@@ -39,9 +40,7 @@ struct migration_settings {
     uint32_t
         max_per_pair; /* migrations between this node and one other, both directions; at least 1 */
     uint32_t max_at_once; /* the same with all other nodes together; 0: no limit */
-    /* For orders that leave it to the node. On a faster NIC the workers would hold pages up. */
-    uint32_t compress_workers;
-    uint64_t compress_bps_max;
+    struct migration_transport transport;
     /* The time-out of a silent connection or disk where no policy gives one (0: 5 s). A slow link is
      * not silent (rt_set_patience). */
     rt_time stall_limit_ns;
@@ -79,6 +78,9 @@ struct migration_order {
 /* Starts the service: settles journal entries on tasks of its own, listens. NULL where the node has no memory for it. */
 struct migration_service *migration_service_start(struct rt *rt,
                                                   const struct migration_settings *settings);
+/* For the migrations that are ordered from now on; the bandwidth holds at once. */
+void migration_service_set_transport(struct migration_service *service,
+                                     const struct migration_transport *transport);
 /* Begins a live migration; its end is a record MIGRATION_ENDED. Does not block. NO_MEMORY, INVALID. */
 RT_CHECKED enum rt_error migration_service_order(struct migration_service *service,
                                                  const struct migration_order *order);

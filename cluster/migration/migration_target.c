@@ -1,6 +1,6 @@
 #include "cluster/migration/migration_target.h"
 
-#include "cluster/migration/migration_rounds.h"
+#include "cluster/migration/migration_filling.h"
 #include "cluster/migration/quick_migration.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
@@ -14,17 +14,6 @@
 #define WORD_BITS 64u
 #define TAKE_NS   INT64_C(60000000000) /* to become the owner of LUNs: mounting included */
 #define TURN_NS   INT64_C(2000000000) /* for other operations on the VM: less than the source waits */
-
-/* What one connection needs to fill a VM. */
-struct filling {
-    struct migration_incoming *incoming;
-    struct rt_stream *stream;
-    struct migration_batch *batch;
-    struct rt_slices slices;
-    bool state_loaded;
-    uint64_t objection;                    /* the argument of DISCARDED */
-    struct migration_packer_totals packed; /* what came compressed */
-};
 
 struct migration_incoming *migration_incoming_find(struct migration_service *service, uint64_t id)
 {
@@ -88,105 +77,14 @@ RT_BLOCKS static void discard(struct rt *rt, struct migration_incoming *incoming
     migration_record_handover(rt, request, id, HANDOVER_DISCARDED);
 }
 
-/* ---- filling ---------------------------------------------------------------------------------------------------------- */
-
-static bool is_whole_word(const uint64_t *entries)
-{
-    uint64_t differences = (entries[0] >> 1) % WORD_BITS;
-#pragma GCC unroll 16
-    for (uint64_t i = 0; i < WORD_BITS; i++) {
-        differences |= entries[i] ^ (entries[0] + 2 * i);
-    }
-    return differences == 0;
-}
-
-/* Counts the entries, from the first on, that can be stored together: they rise within one word of
- * the bitmap, and all or none of them are zero. */
-static uint32_t gather_word(const uint64_t *entries, uint32_t left, uint64_t *bits_out)
-{
-    const uint64_t place = (WORD_BITS - 1) << 1;
-    uint64_t bits = 0;
-    uint32_t count = 0;
-    if (left >= WORD_BITS && is_whole_word(entries)) {
-        *bits_out = UINT64_MAX;
-        return WORD_BITS;
-    }
-    do {
-        bits |= UINT64_C(1) << (entries[count++] >> 1) % WORD_BITS;
-    } while (count < left && entries[count] > entries[count - 1] &&
-             (entries[count] | place) == (entries[0] | place));
-    *bits_out = bits;
-    return count;
-}
-
-/* Marks `count` pages of a word as present. Returns the bits of those that were so before. */
-static uint64_t mark_present(struct migration_incoming *incoming, uint64_t word, uint64_t bits,
-                             uint32_t count)
-{
-    uint64_t known = incoming->present[word] & bits;
-    if (known != bits) {
-        incoming->present[word] |= bits;
-        incoming->pages_present += count;
-        for (uint64_t each = known; each != 0; each &= each - 1) {
-            incoming->pages_present--;
-        }
-    }
-    return known;
-}
-
-/* Stores a checked batch. INVALID for a page beyond memory: then some may have been stored, and the VM is discarded. */
-static enum rt_error store_batch(struct rt *rt, struct migration_incoming *incoming,
-                                 struct migration_batch *batch)
-{
-    static const struct rt_page zeroes[WORD_BITS] = {{0}};
-    uint32_t next_page = 0, count = 0;
-    for (uint32_t i = 0; i < batch->count; i += count) {
-        uint64_t index = batch->entries[i] >> 1, word = index / WORD_BITS, bits = 0;
-        bool zero = (batch->entries[i] & 1) != 0;
-        const struct rt_page *pages = zero ? zeroes : &batch->pages[next_page];
-        count =
-            gather_word(&batch->entries[i], RT_PLANTED(skip_page) ? 1 : batch->count - i, &bits);
-        next_page += zero ? 0 : count;
-        if (batch->entries[i + count - 1] >> 1 >= incoming->pages) {
-            return RT_INVALID;
-        }
-        if (RT_PLANTED(skip_page) && index == 7 && incoming->entries_received > incoming->pages) {
-            continue;
-        }
-        uint64_t known = mark_present(incoming, word, bits, count);
-        /* The memory of an empty VM is zero already. */
-        enum rt_error err = rt_vm_pages_put(rt, incoming->vm, word, zero ? known : bits, pages);
-        if (err != RT_OK) {
-            return err;
-        }
-    }
-    RT_ASSERT(rt, next_page == batch->page_count && incoming->pages_present <= incoming->pages);
-    incoming->entries_received += batch->count;
-    return RT_OK;
-}
-
-/* Pages in the balloon are not sent; the loaded state says which they are. */
-static bool lacks_pages(struct rt *rt, struct migration_incoming *incoming)
-{
-    return incoming->pages_present != incoming->pages &&
-           migration_mark_pages(rt, incoming->vm, incoming->pages, incoming->present) > 0;
-}
-
 /* Everything is here and right, or on the VM's LUN: PREPARED becomes durable, then READY may be said. */
-RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, struct filling *filling,
-                                               const struct migration_message *message)
+RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, struct migration_incoming *incoming,
+                                               struct migration_filled *filled)
 {
-    struct migration_incoming *incoming = filling->incoming;
-    RT_ASSERT(rt, message->length == 0); /* W1 */
-    if (message->type == MIGRATION_PREPARE &&
-        (message->argument != incoming->entries_received || !filling->state_loaded ||
-         lacks_pages(rt, incoming))) {
-        return RT_INVALID;
-    }
-    incoming->company = message->type == MIGRATION_SAVED ? message->argument : 0;
+    incoming->company = filled->company;
     if (incoming->company != 0 && quick_migration_meets_strangers(incoming)) {
         RT_REACHED("a target still has a neighbour from an earlier migration");
-        filling->objection = MIGRATION_STRANGER;
+        filled->objection = MIGRATION_STRANGER;
         return RT_WRONG_STATE;
     }
     incoming->entry.stage = MIGRATION_STAGE_PREPARED;
@@ -203,93 +101,6 @@ RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, struct filling *fi
     set_state(incoming, MIGRATION_INCOMING_PREPARED);
     migration_record_handover(rt, incoming->entry.request, incoming->entry.id, HANDOVER_PREPARED);
     return RT_OK;
-}
-
-RT_BLOCKS static enum rt_error load_state(struct rt *rt, struct filling *filling,
-                                          const struct migration_message *message)
-{
-    uint8_t *state = NULL;
-    enum rt_error err = migration_receive_content(rt, filling->stream, message, &state, RT_FOREVER);
-    if (err != RT_OK) {
-        return err;
-    }
-    err = rt_vm_state_load(rt, filling->incoming->vm, state, message->length);
-    rt_free(rt, state);
-    filling->state_loaded = err == RT_OK;
-    filling->objection = err == RT_INVALID ? MIGRATION_BAD_STATE : 0;
-    return err;
-}
-
-/* Receives a batch and stores it; of one that comes compressed, counts what that costs. */
-RT_BLOCKS static enum rt_error take_batch(struct rt *rt, struct filling *filling,
-                                          const struct migration_message *message)
-{
-    struct migration_batch *batch = filling->batch;
-    rt_time busy = rt_busy(rt);
-    enum rt_error err =
-        migration_receive_pages(rt, filling->stream, message, batch, &filling->slices, RT_FOREVER);
-    if (err != RT_OK) {
-        return err;
-    }
-    if (message->type == MIGRATION_PACKED) {
-        filling->packed.busy_ns += rt_busy(rt) - busy;
-        filling->packed.pages += batch->page_count;
-        filling->packed.before_bytes += (uint64_t)batch->page_count * RT_PAGE_BYTES;
-        filling->packed.after_bytes += message->length - 8 * message->argument;
-    }
-    err = store_batch(rt, filling->incoming, batch);
-    migration_release_batch(rt, batch);
-    return err;
-}
-
-/* One message of the source while the VM is FILLING. */
-RT_BLOCKS static enum rt_error fill_with(struct rt *rt, struct filling *filling,
-                                         const struct migration_message *message)
-{
-    struct migration_incoming *incoming = filling->incoming;
-    if (message->id != incoming->entry.id) {
-        return RT_INVALID;
-    }
-    if (incoming->by_disk && message->type != MIGRATION_ROUND_END) {
-        return message->type == MIGRATION_SAVED ? become_prepared(rt, filling, message)
-                                                : RT_INVALID;
-    }
-    switch (message->type) {
-    case MIGRATION_PAGES:
-    case MIGRATION_PACKED:
-        return take_batch(rt, filling, message);
-    case MIGRATION_ROUND_END:
-        return migration_say(rt, filling->stream, MIGRATION_ROUND_OK, incoming->entry.id,
-                             incoming->entries_received, RT_FOREVER);
-    case MIGRATION_STATE:
-        return load_state(rt, filling, message);
-    case MIGRATION_PREPARE:
-        return become_prepared(rt, filling, message);
-    default:
-        return RT_INVALID; /* CANCEL too: it is discarded and said so */
-    }
-}
-
-/* Reads until PREPARED or failure. The source may be busy with a harvest or waiting for a store: twice its patience. */
-RT_BLOCKS static enum rt_error fill(struct rt *rt, struct filling *filling)
-{
-    enum rt_error err = RT_OK;
-    rt_time patience = filling->incoming->timeouts.silence_ns;
-    rt_time disks_ns = filling->incoming->timeouts.disks_ns;
-    rt_set_patience(rt, filling->stream, 2 * patience);
-    rt_delay_keep_alive(rt, filling->stream, patience);
-    while (err == RT_OK && filling->incoming->state == MIGRATION_INCOMING_FILLING) {
-        struct migration_message message;
-        if (disks_ns > patience && (filling->state_loaded || filling->incoming->by_disk)) {
-            rt_set_patience(rt, filling->stream, 2 * disks_ns); /* the source waits for its disks */
-        }
-        err = migration_receive(rt, filling->stream, &message, RT_FOREVER);
-        if (err == RT_OK) {
-            err = fill_with(rt, filling, &message);
-        }
-    }
-    rt_set_patience(rt, filling->stream, filling->incoming->service->settings.stall_limit_ns);
-    return err;
 }
 
 /* ---- the beginning ------------------------------------------------------------------------------------------------------ */
@@ -424,38 +235,40 @@ RT_BLOCKS static void await_go(struct rt *rt, struct migration_service *service,
     }
 }
 
-/* Fills the VM of an entry; on failure nothing of it stays. */
-RT_BLOCKS static bool fill_entry(struct rt *rt, struct migration_incoming *incoming,
-                                 struct rt_stream *stream)
+/* The connection that ends the filling goes on to the hand-over. On failure nothing of the VM stays. */
+RT_BLOCKS static void receive_vm(struct migration_incoming *incoming, struct rt_stream *stream,
+                                 const struct migration_message *first)
 {
-    struct filling filling = {.incoming = incoming, .stream = stream};
+    struct migration_service *service = incoming->service;
+    struct rt *rt = service->rt;
+    struct migration_filled filled;
     uint64_t id = incoming->entry.id;
-    enum rt_error err = RT_NO_MEMORY;
-    filling.batch = rt_alloc(rt, sizeof *filling.batch);
-    if (filling.batch != NULL) {
-        err = migration_say(rt, stream, MIGRATION_RESERVED, id, 0, RT_FOREVER);
+    if (!migration_fill(incoming, stream, first, &filled)) {
+        return;
     }
-    if (err == RT_OK) {
-        err = fill(rt, &filling);
+    rt_set_patience(rt, stream, service->settings.stall_limit_ns);
+    bool is_prepared = filled.is_whole && become_prepared(rt, incoming, &filled) == RT_OK;
+    if (filled.packed.pages > 0) {
+        migration_record_packed(rt, incoming->entry.request, filled.packed.pages,
+                                filled.packed.before_bytes, filled.packed.after_bytes,
+                                filled.packed.busy_ns, PACKED_AT_TARGET);
     }
-    rt_release_all(rt, &filling.slices);
-    rt_free(rt, filling.batch);
-    if (filling.packed.pages > 0) {
-        migration_record_packed(rt, incoming->entry.request, filling.packed.pages,
-                                filling.packed.before_bytes, filling.packed.after_bytes,
-                                filling.packed.busy_ns, PACKED_AT_TARGET);
+    if (!is_prepared) {
+        /* An unsure PREPARED counts as PREPARED for the removal (rt.h R4). */
+        if (incoming->entry.stage == MIGRATION_STAGE_PREPARED) {
+            set_state(incoming, MIGRATION_INCOMING_PREPARED);
+        }
+        discard(rt, incoming);
+        (void)!migration_say(rt, stream, MIGRATION_DISCARDED, id, filled.objection,
+                             rt_now(rt) + MIGRATION_ASK_NS);
+    } else if (incoming->group == NULL) {
+        await_go(rt, service, stream, id);
+    } else if (cluster_handover_receive(incoming, stream)) {
+        drop_entry(rt, incoming);
+        (void)!migration_say(rt, stream, MIGRATION_DONE, id, 0, rt_now(rt) + MIGRATION_ASK_NS);
+    } else {
+        discard(rt, incoming);
     }
-    if (err == RT_OK) {
-        return true;
-    }
-    /* An unsure PREPARED counts as PREPARED for the removal (rt.h R4). */
-    if (incoming->entry.stage == MIGRATION_STAGE_PREPARED) {
-        set_state(incoming, MIGRATION_INCOMING_PREPARED);
-    }
-    discard(rt, incoming);
-    (void)!migration_say(rt, stream, MIGRATION_DISCARDED, id, filling.objection,
-                         rt_now(rt) + MIGRATION_ASK_NS);
-    return false;
 }
 
 void migration_target_serve(struct rt *rt, struct migration_service *service,
@@ -483,16 +296,18 @@ void migration_target_serve(struct rt *rt, struct migration_service *service,
         return;
     }
     incoming->timeouts = migration_get_timeouts(message, service->settings.stall_limit_ns);
-    if (!fill_entry(rt, incoming, stream)) {
-        return;
-    }
-    if (incoming->group == NULL) {
-        await_go(rt, service, stream, id);
-    } else if (cluster_handover_receive(incoming, stream)) {
-        drop_entry(rt, incoming);
-        (void)!migration_say(rt, stream, MIGRATION_DONE, id, 0, rt_now(rt) + MIGRATION_ASK_NS);
-    } else {
-        discard(rt, incoming);
+    receive_vm(incoming, stream, message);
+}
+
+void migration_target_join(struct migration_service *service, struct rt_stream *stream,
+                           const struct migration_message *first)
+{
+    struct migration_incoming *incoming = migration_incoming_find(service, first->id);
+    if (incoming == NULL && first->type == MIGRATION_JOIN) {
+        (void)!migration_say(service->rt, stream, MIGRATION_DISCARDED, first->id, 0,
+                             rt_now(service->rt) + MIGRATION_ASK_NS);
+    } else if (incoming != NULL && incoming->filling != NULL) {
+        receive_vm(incoming, stream, first);
     }
 }
 

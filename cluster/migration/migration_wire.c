@@ -15,9 +15,10 @@
 const char *migration_message_name(enum migration_message_type type)
 {
     static const char *const names[MIGRATION_MESSAGE_TYPES] = {
-        "?",         "CONFIGURE", "RESERVED", "REFUSED", "PAGES", "ROUND_END", "ROUND_OK",
-        "STATE",     "PREPARE",   "READY",    "GO",      "DONE",  "FORGET",    "CANCEL",
-        "DISCARDED", "DISCARD",   "QUERY",    "PACKED",  "SAVED", "DISKS",     "CONFIRM",
+        "?",        "CONFIGURE", "RESERVED",  "REFUSED", "PAGES", "ROUND_END",
+        "ROUND_OK", "STATE",     "PREPARE",   "READY",   "GO",    "DONE",
+        "FORGET",   "CANCEL",    "DISCARDED", "DISCARD", "QUERY", "PACKED",
+        "SAVED",    "DISKS",     "CONFIRM",   "JOIN",    "PASS",
     };
     return type < MIGRATION_MESSAGE_TYPES ? names[type] : names[0];
 }
@@ -52,6 +53,7 @@ static uint32_t least_version(enum migration_message_type type)
            : type == MIGRATION_SAVED   ? MIGRATION_VERSION_SAVED
            : type == MIGRATION_DISKS   ? MIGRATION_VERSION_DISKS
            : type == MIGRATION_CONFIRM ? MIGRATION_VERSION_PERMIT
+           : type >= MIGRATION_JOIN    ? MIGRATION_VERSION_STREAMS
                                        : MIGRATION_VERSION;
 }
 
@@ -78,7 +80,7 @@ enum rt_error migration_decode_header(const uint8_t bytes[MIGRATION_HEADER_BYTES
     uint32_t type = decode_u16(&in);
     if (magic != MAGIC || type == 0 || type >= MIGRATION_MESSAGE_TYPES ||
         version < least_version((enum migration_message_type)type) ||
-        version > MIGRATION_VERSION_PERMIT) {
+        version > MIGRATION_VERSION_STREAMS) {
         return RT_INVALID;
     }
     struct migration_message decoded = {.type = (enum migration_message_type)type,
@@ -222,8 +224,8 @@ enum rt_error migration_send(struct rt *rt, struct rt_stream *stream,
     return rt_write(rt, stream, slices, message->length > 0 ? 2 : 1, deadline);
 }
 
-enum rt_error migration_send_pages(struct rt *rt, struct rt_stream *stream, uint64_t id,
-                                   struct migration_batch *batch, rt_time deadline)
+RT_BLOCKS static enum rt_error write_pages(struct rt *rt, struct rt_stream *stream, uint64_t id,
+                                           const struct migration_batch *batch, rt_time deadline)
 {
     uint8_t head[MIGRATION_HEADER_BYTES + 8 * MIGRATION_BATCH_PAGES];
     struct rt_slice slices[1 + MIGRATION_BATCH_PAGES];
@@ -248,9 +250,7 @@ enum rt_error migration_send_pages(struct rt *rt, struct rt_stream *stream, uint
     seal_header(rt, message, crc, head);
     slices[0] =
         (struct rt_slice){.bytes = head, .length = MIGRATION_HEADER_BYTES + 8 * batch->count};
-    enum rt_error err = rt_write(rt, stream, slices, 1 + batch->page_count, deadline);
-    migration_release_batch(rt, batch);
-    return err;
+    return rt_write(rt, stream, slices, 1 + batch->page_count, deadline);
 }
 
 void migration_pack(struct rt *rt, struct migration_batch *batch)
@@ -264,9 +264,8 @@ void migration_pack(struct rt *rt, struct migration_batch *batch)
     }
 }
 
-enum rt_error migration_send_packed(struct rt *rt, struct rt_stream *stream, uint64_t id,
-                                    struct migration_batch *batch, uint64_t *bytes,
-                                    rt_time deadline)
+RT_BLOCKS static enum rt_error write_packed(struct rt *rt, struct rt_stream *stream, uint64_t id,
+                                            const struct migration_batch *batch, rt_time deadline)
 {
     uint8_t head[MIGRATION_HEADER_BYTES + 8 * MIGRATION_BATCH_PAGES];
     struct rt_slice slices[1 + MIGRATION_BATCH_PAGES];
@@ -292,8 +291,29 @@ enum rt_error migration_send_packed(struct rt *rt, struct rt_stream *stream, uin
     seal(rt, message, crc, covered_bytes(&message, batch->page_count), head);
     slices[0] =
         (struct rt_slice){.bytes = head, .length = MIGRATION_HEADER_BYTES + 8 * batch->count};
-    *bytes = MIGRATION_HEADER_BYTES + length;
-    enum rt_error err = rt_write(rt, stream, slices, 1 + batch->page_count, deadline);
+    return rt_write(rt, stream, slices, 1 + batch->page_count, deadline);
+}
+
+uint64_t migration_batch_bytes(const struct migration_batch *batch)
+{
+    uint64_t bytes = MIGRATION_HEADER_BYTES + 8 * batch->count + RT_PAGE_BYTES * batch->page_count;
+    for (uint32_t i = 0; batch->is_packed && i < batch->page_count; i++) {
+        bytes -= batch->packed[i].length > 0 ? RT_PAGE_BYTES - batch->packed[i].length : 0;
+    }
+    return bytes;
+}
+
+enum rt_error migration_write_batch(struct rt *rt, struct rt_stream *stream, uint64_t id,
+                                    const struct migration_batch *batch, rt_time deadline)
+{
+    return batch->is_packed ? write_packed(rt, stream, id, batch, deadline)
+                            : write_pages(rt, stream, id, batch, deadline);
+}
+
+enum rt_error migration_send_pages(struct rt *rt, struct rt_stream *stream, uint64_t id,
+                                   struct migration_batch *batch, rt_time deadline)
+{
+    enum rt_error err = migration_write_batch(rt, stream, id, batch, deadline);
     migration_release_batch(rt, batch);
     return err;
 }
@@ -543,8 +563,57 @@ enum rt_error migration_receive_pages(struct rt *rt, struct rt_stream *stream,
     return err;
 }
 
+enum rt_error migration_receive_packed(struct rt *rt, struct rt_stream *stream,
+                                       const struct migration_message *message,
+                                       struct migration_batch *batch, rt_time deadline)
+{
+    struct migration_unexpanded *wire = &batch->unexpanded;
+    RT_ASSERT(rt, message->type == MIGRATION_PACKED && batch->page_count == 0);
+    wire->message = *message;
+    enum rt_error err = receive_entries(rt, stream, message, batch, wire->lengths, &wire->pages,
+                                        &wire->crc, deadline);
+    for (uint32_t at = 0, step = READ_BYTES; err == RT_OK && at < wire->pages;) {
+        uint64_t bytes = 0;
+        uint32_t count = pages_of_read(&wire->lengths[at], wire->pages - at, step, &bytes);
+        err = rt_read_exact(rt, stream, bytes, &wire->slices, deadline);
+        at += stream_step_shrinks(&step, &err) ? 0 : count;
+    }
+    if (err != RT_OK) {
+        migration_release_batch(rt, batch);
+    }
+    return err;
+}
+
+enum rt_error migration_expand(struct rt *rt, struct migration_batch *batch)
+{
+    const struct migration_unexpanded *wire = &batch->unexpanded;
+    enum rt_error err = take_pages(rt, &wire->slices, wire->lengths, wire->pages, batch);
+    if (err == RT_OK) {
+        err =
+            check_crc(rt, &wire->message, rt_pages_crc32c(rt, wire->crc, batch->pages, wire->pages),
+                      covered_bytes(&wire->message, wire->pages));
+    }
+    if (err != RT_OK) {
+        migration_release_batch(rt, batch);
+    }
+    return err;
+}
+
+void migration_move_batch(struct migration_batch *to, struct migration_batch *from)
+{
+    size_t packed_bytes = from->is_packed ? from->page_count * sizeof from->packed[0] : 0;
+    memcpy(to, from, offsetof(struct migration_batch, packed) + packed_bytes);
+    to->unexpanded = from->unexpanded;
+    from->count = from->page_count = 0;
+    from->is_packed = false;
+    from->unexpanded.slices = (struct rt_slices){0};
+}
+
 void migration_release_batch(struct rt *rt, struct migration_batch *batch)
 {
+    if (batch->unexpanded.slices.items != NULL) {
+        rt_release_all(rt, &batch->unexpanded.slices);
+    }
     rt_pages_unref(rt, batch->pages, batch->page_count);
     for (uint32_t i = 0; batch->is_packed && i < batch->page_count; i++) {
         if (batch->packed[i].length > 0) {

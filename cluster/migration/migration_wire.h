@@ -1,4 +1,4 @@
-/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 6 (docs/formats.md, "Live migration").
+/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 7 (docs/formats.md, "Live migration").
  *
  *       0        4       6      8                16               24       28       32
  *      ┌────────┬───────┬──────┬────────────────┬────────────────┬────────┬────────┬─────────────┐
@@ -31,6 +31,8 @@
  * Version 4 adds the source's time-outs to that argument, if they are not the default.
  * Version 5 adds DISKS, which opens a second connection (cluster/migration/migration_disks.h). Version 6 adds CONFIRM there,
  * and the argument of SAVED (cluster/migration/quick_migration.h Q6).
+ * Version 7 adds JOIN and PASS (cluster/migration/migration_streams.h). CONFIGURE only offers them, by a flag that older
+ * targets ignore, and they follow only if RESERVED has the same flag.
  *
  *  W1. A message is used only after its CRC was right, content included.
  *  W2. Lengths are checked against what the type allows before memory is taken. */
@@ -40,22 +42,30 @@
 #include "cluster/base/codec.h"
 #include "rt/rt.h"
 
-#define MIGRATION_PORT           6600 /* DOMAIN: Hyper-V's */
-#define MIGRATION_VERSION        1u
-#define MIGRATION_VERSION_PACKED 2u
-#define MIGRATION_VERSION_SAVED  3u
-#define MIGRATION_VERSION_TIMED  4u
-#define MIGRATION_VERSION_DISKS  5u
-#define MIGRATION_VERSION_PERMIT 6u
-#define MIGRATION_BY_DISK        1u
-#define MIGRATION_HEADER_BYTES   32u
-#define MIGRATION_BATCH_PAGES    64u
-#define MIGRATION_CONTENT_MAX    (64u << 20)
-#define MIGRATION_NAME_MAX       64u
-#define MIGRATION_ADDRESSES_MAX  8u
-#define MIGRATION_TRY_AGAIN      1u /* argument of REFUSED */
-#define MIGRATION_BAD_STATE      1u /* argument of DISCARDED */
-#define MIGRATION_STRANGER       2u /* likewise */
+#define MIGRATION_PORT            6600 /* DOMAIN: Hyper-V's */
+#define MIGRATION_VERSION         1u
+#define MIGRATION_VERSION_PACKED  2u
+#define MIGRATION_VERSION_SAVED   3u
+#define MIGRATION_VERSION_TIMED   4u
+#define MIGRATION_VERSION_DISKS   5u
+#define MIGRATION_VERSION_PERMIT  6u
+#define MIGRATION_VERSION_STREAMS 7u
+#define MIGRATION_BY_DISK         1u
+#define MIGRATION_HEADER_BYTES    32u
+#define MIGRATION_BATCH_PAGES     64u
+#define MIGRATION_CONTENT_MAX     (64u << 20)
+#define MIGRATION_NAME_MAX        64u
+#define MIGRATION_ADDRESSES_MAX   8u
+#define MIGRATION_TRY_AGAIN       1u /* argument of REFUSED */
+#define MIGRATION_BAD_STATE       1u /* argument of DISCARDED */
+#define MIGRATION_STRANGER        2u /* likewise */
+
+/* In the arguments of CONFIGURE, RESERVED and JOIN. */
+#define MIGRATION_BY_RDMA       1u /* JOIN */
+#define MIGRATION_WITH_STREAMS  2u /* CONFIGURE and RESERVED */
+#define MIGRATION_WORKERS_SHIFT 2u /* CONFIGURE and JOIN: how many should expand its pages */
+#define MIGRATION_WORKERS_MASK  31u
+#define MIGRATION_NUMBER_SHIFT  8u /* JOIN: of the stream */
 
 enum migration_message_type {
     MIGRATION_CONFIGURE = 1,
@@ -78,6 +88,8 @@ enum migration_message_type {
     MIGRATION_SAVED,
     MIGRATION_DISKS,
     MIGRATION_CONFIRM,
+    MIGRATION_JOIN,
+    MIGRATION_PASS,
     MIGRATION_MESSAGE_TYPES
 };
 
@@ -117,6 +129,13 @@ struct migration_batch {
     bool is_packed; /* migration_pack has filled in `packed` */
     struct rt_slice
         packed[MIGRATION_BATCH_PAGES]; /* of `pages`, compressed; length 0: as it is. Owned */
+    /* Between migration_receive_packed and migration_expand. */
+    struct migration_unexpanded {
+        struct migration_message message;
+        struct rt_slices slices; /* owned */
+        uint16_t lengths[MIGRATION_BATCH_PAGES];
+        uint32_t pages, crc;
+    } unexpanded;
 };
 
 const char *migration_message_name(enum migration_message_type type);
@@ -149,16 +168,19 @@ struct migration_timeouts migration_get_timeouts(const struct migration_message 
 RT_CHECKED RT_BLOCKS enum rt_error migration_send(struct rt *rt, struct rt_stream *stream,
                                                   const struct migration_message *message,
                                                   const void *content, rt_time deadline);
-/* Sends a batch as PAGES and releases its pages, whatever the result. */
+/* The length of a batch's message. */
+uint64_t migration_batch_bytes(const struct migration_batch *batch);
+/* Sends a batch, as PACKED if migration_pack has seen it and else as PAGES. */
+RT_CHECKED RT_BLOCKS enum rt_error migration_write_batch(struct rt *rt, struct rt_stream *stream,
+                                                         uint64_t id,
+                                                         const struct migration_batch *batch,
+                                                         rt_time deadline);
+/* The same, and releases its pages, whatever the result. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_send_pages(struct rt *rt, struct rt_stream *stream,
                                                         uint64_t id, struct migration_batch *batch,
                                                         rt_time deadline);
 /* Compresses the pages of a batch, each once: bulk work of the processor, which is paid for before the batch is sent. */
 void migration_pack(struct rt *rt, struct migration_batch *batch);
-/* Sends a batch that migration_pack has seen as PACKED, and releases it, whatever the result. `bytes` is the length of the message. */
-RT_CHECKED RT_BLOCKS enum rt_error migration_send_packed(struct rt *rt, struct rt_stream *stream,
-                                                         uint64_t id, struct migration_batch *batch,
-                                                         uint64_t *bytes, rt_time deadline);
 /* Receives a header. The content is still in the stream. Errors of rt_read_bytes, INVALID. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_receive(struct rt *rt, struct rt_stream *stream,
                                                      struct migration_message *message,
@@ -173,6 +195,15 @@ RT_CHECKED RT_BLOCKS enum rt_error migration_receive_pages(struct rt *rt, struct
                                                            struct migration_batch *batch,
                                                            struct rt_slices *slices,
                                                            rt_time deadline);
+/* The same for PACKED in two halves, so that another task can do the second. After a failure of
+ * either, the batch is empty. */
+RT_CHECKED RT_BLOCKS enum rt_error migration_receive_packed(struct rt *rt, struct rt_stream *stream,
+                                                            const struct migration_message *message,
+                                                            struct migration_batch *batch,
+                                                            rt_time deadline);
+RT_CHECKED enum rt_error migration_expand(struct rt *rt, struct migration_batch *batch);
+/* Leaves `from` empty. */
+void migration_move_batch(struct migration_batch *to, struct migration_batch *from);
 void migration_release_batch(struct rt *rt, struct migration_batch *batch);
 
 #endif

@@ -1,6 +1,6 @@
 #include "cluster/migration/quick_migration.h"
 
-#include "cluster/migration/migration_rounds.h"
+#include "cluster/migration/migration_sender.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
 #include "rt/reason.h"
@@ -173,7 +173,7 @@ enum rt_error quick_migration_join(struct migration_source *m, enum quick_migrat
         rt_time until = rt_now(rt) + m->order.policy.silence_timeout_ns;
         err = rt_wait(rt, &m->service->changed, until);
         if (err == RT_TIMED_OUT && stage == QUICK_MIGRATION_SAVED) {
-            err = migration_rounds_ask(m);
+            err = migration_sender_confirm(m);
         }
         if (err != RT_OK && err != RT_TIMED_OUT) {
             return err;
@@ -246,7 +246,7 @@ RT_BLOCKS static enum rt_error await_saving(struct migration_source *m, struct s
             err = migration_source_wanted(m);
         }
         if (err == RT_OK && waited == RT_TIMED_OUT) {
-            err = migration_rounds_ask(m);
+            err = migration_sender_confirm(m);
         }
         saving->given_up = err != RT_OK;
     }

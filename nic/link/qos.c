@@ -39,7 +39,7 @@ static struct qos_flow flow_of(const struct frame *frame, enum qos_class traffic
 {
     uint32_t addresses =
         frame->ether_type == ETHER_IPV4 ? frame->ip_source.v ^ frame->ip_destination.v : 0;
-    return (struct qos_flow){traffic, addresses, vm, frame_flow(frame)};
+    return (struct qos_flow){traffic, addresses, vm, frame_flow(frame), 0};
 }
 
 static struct qos_flow flow_of_machine(const struct frame *frame)
@@ -48,6 +48,7 @@ static struct qos_flow flow_of_machine(const struct frame *frame)
     if (frame->fragment_offset == 0 && frame->protocol == IP_TCP) {
         flow.traffic =
             qos_class_of_ports(IP_TCP, frame->tcp.source_port, frame->tcp.destination_port);
+        flow.ports = (uint32_t)frame->tcp.source_port + frame->tcp.destination_port;
     } else if (frame->fragment_offset == 0 && frame->protocol == IP_UDP) {
         flow.traffic =
             qos_class_of_ports(IP_UDP, frame->udp.source_port, frame->udp.destination_port);

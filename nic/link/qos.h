@@ -56,6 +56,7 @@ struct qos_flow {
     uint32_t addresses; /* the exclusive or of both IP addresses */
     struct mac vm;      /* 0 unless the class is QOS_VMS */
     uint64_t hash;      /* frame_flow */
+    uint32_t ports;     /* the sum of both, for a machine's own TCP */
 };
 
 enum qos_group { QOS_NO_GROUP, QOS_GROUP_VMS, QOS_GROUP_OTHER, QOS_GROUPS };

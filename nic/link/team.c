@@ -20,10 +20,15 @@ struct team {
     struct team_options options;
     struct team_member members[NIC_LINKS_MAX];
     uint32_t count, usable_count;
+    bool spreads_migrations;
 };
 
-static uint64_t number_of(enum team_balance balance, const struct qos_flow *flow)
+static uint64_t number_of(const struct team *team, enum team_balance balance,
+                          const struct qos_flow *flow)
 {
+    if (team->spreads_migrations && flow->traffic == QOS_MIGRATION && balance != TEAM_FAILOVER) {
+        return flow->ports;
+    }
     switch (balance) {
     case TEAM_BY_PORT:
         /* The MACs of VMs are consecutive, so the VMs are dealt out in turn. */
@@ -55,13 +60,14 @@ static const struct team_member *member_for(const struct team *team, uint64_t nu
 static struct egress *choose_at_host(void *context, const struct qos_flow *flow)
 {
     const struct team *team = context;
-    return link_pace(member_for(team, number_of(team->options.balance, flow))->from)->egress;
+    return link_pace(member_for(team, number_of(team, team->options.balance, flow))->from)->egress;
 }
 
 static struct frame_sink way_to_host(const struct team *team, const struct frame *frame)
 {
     struct qos_flow flow = qos_flow_at_host(frame, frame->destination, team->options.host);
-    return egress_entrance(member_for(team, number_of(team->options.switch_balance, &flow))->to);
+    return egress_entrance(
+        member_for(team, number_of(team, team->options.switch_balance, &flow))->to);
 }
 
 static void send_to_host(void *context, struct frame *frame)
@@ -77,6 +83,14 @@ bool team_trace(struct frame_sink *sink, const struct frame *frame)
     }
     *sink = way_to_host(sink->context, frame);
     return true;
+}
+
+void team_spread_migrations(struct team *team, bool spreads)
+{
+    if (spreads != team->spreads_migrations) {
+        trains_stop(team->net);
+        team->spreads_migrations = spreads;
+    }
 }
 
 struct frame_sink team_switch_side(struct team *team)

@@ -30,6 +30,9 @@ struct team *team_new(struct net *net, const struct team_options *options);
 void team_free(struct team *team);
 /* The links are borrowed and have their schedulers; that of `to` is optional. */
 void team_add(struct team *team, struct link *from, struct link *to);
+/* Whether both ends deal the connections of migrations out in turn, as if each member had a virtual NIC
+ * of its own for SMB. A team that only fails over does not. */
+void team_spread_migrations(struct team *team, bool spreads);
 /* Where the switch sends the frames for the host. */
 struct frame_sink team_switch_side(struct team *team);
 /* If `sink` is that, moves it on to where the frame would go. */

@@ -10,6 +10,22 @@ struct found {
     uint32_t ports;
 };
 
+/* They differ only in the client's port. */
+static uint32_t keep_nth(struct found *found, uint32_t count, uint32_t nth)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t place = 1;
+        for (uint32_t other = 0; other < count; other++) {
+            place += found[other].ports < found[i].ports;
+        }
+        if (place == nth) {
+            found[0] = found[i];
+            return 1;
+        }
+    }
+    return 0;
+}
+
 static uint32_t find_all(const struct tcp_layer *layer, const struct tcp_fault_match *match,
                          struct found *found)
 {
@@ -18,11 +34,12 @@ static uint32_t find_all(const struct tcp_layer *layer, const struct tcp_fault_m
          c != NULL && count < MATCHES_MAX; c = tcp_layer_next(layer, c)) {
         uint16_t local = (uint16_t)c->ports, peer = (uint16_t)(c->ports >> 16);
         if (c->in_table && (uint32_t)(c->addresses >> 32) == match->peer.v &&
-            (match->server ? local : peer) == match->port && c->state != TCP_TIME_WAIT) {
+            (match->server ? local : peer) == match->port &&
+            (match->nth > 0 ? c->state == TCP_ESTABLISHED : c->state != TCP_TIME_WAIT)) {
             found[count++] = (struct found){c->addresses, c->ports};
         }
     }
-    return count;
+    return match->nth > 0 ? keep_nth(found, count, match->nth) : count;
 }
 
 /* ---- resets ---------------------------------------------------------------------------------------------------------------- */

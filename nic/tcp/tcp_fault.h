@@ -18,7 +18,8 @@
 struct tcp_fault_match {
     struct ip4 peer;
     uint16_t port;
-    bool server; /* the end is the one that has the port; else its peer is */
+    bool server;  /* the end is the one that has the port; else its peer is */
+    uint32_t nth; /* only this of the established ones, from 1 and by the client's port; 0: all */
 };
 
 enum tcp_fault_reset { TCP_FAULT_EXACT, TCP_FAULT_BLIND };

@@ -177,7 +177,11 @@ static void node_free(struct rt *rt, void *memory)
 static void node_charge(struct rt *rt, rt_time cpu_ns)
 {
     (void)rt;
-    rt_side_charge(cpu_ns);
+    if (cpu_ns >= 0) {
+        rt_side_charge(cpu_ns);
+    } else {
+        task_turn.debt = task_turn.debt + cpu_ns > 0 ? task_turn.debt + cpu_ns : 0;
+    }
 }
 
 static rt_time node_busy(struct rt *rt)

@@ -65,6 +65,7 @@
     ROW(checkup) \
     ROW(add_to_pool) \
     ROW(storage_maintenance) \
+    ROW(set_migration) \
     /* end of the table */
 /* clang-format on */
 

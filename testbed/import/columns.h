@@ -78,7 +78,8 @@ struct column_rule {
     const char *words; /* what it becomes; of a marked one, what Orrery does instead */
     const char *usual; /* patterns with ';' between them; an empty value is always usual */
     const char *key;   /* of the part in the scenario: "failover.period" */
-    /* "0=none;1=propose", or else the unit of a number from `least` to `most`. */
+    /* "0=none;1=propose", or else the unit of a number from `least` to `most`. A value such as
+     * "transport: smb" names a key below `key`. */
     const char *values;
     int64_t least, most;
 };

@@ -135,7 +135,7 @@ static const struct column_rule host[] = {
     EXPORTED("MemoryCapacity;MaximumVirtualMachineMigrations", "`memory` and `migration.max-per-pair`"),
     EXPORTED("NumberOfCores", "Of Win32_Processor, with its name: `cores` and `cpu`"),
     NUMBER("MaximumStorageMigrations", "2", "migration.max-storage-moves", "", 1, 1000000),
-    CHOICE("VirtualMachineMigrationPerformanceOption", "Compression", "migration.compress", "TCPIP=0"),
+    CHOICE("VirtualMachineMigrationPerformanceOption", "Compression", "migration", "TCPIP=compress: 0;SMB=transport: smb"),
     MARKED("VirtualMachineMigrationEnabled", "True", "the host can migrate here"),
     MARKED("NumaSpanningEnabled", "True", "a VM may use all memory of the host here"),
     NO_BEARING("LogicalProcessorCount;FullyQualifiedDomainName;VirtualHardDiskPath;VirtualMachinePath;"

@@ -278,7 +278,13 @@ static void apply_rule(struct row *row, struct column *column, struct inventory_
     }
     const char *value =
         rule->key != NULL ? setting_of(&inventory->arena, rule, column->cell) : NULL;
-    if (value != NULL) {
+    const char *colon = value != NULL ? strstr(value, ": ") : NULL;
+    if (colon != NULL) {
+        inventory_set(
+            inventory, part,
+            arena_print(&inventory->arena, "%s.%.*s", rule->key, (int)(colon - value), value),
+            colon + 2);
+    } else if (value != NULL) {
         inventory_set(inventory, part, rule->key, value);
     } else if (part != &inventory->whole) {
         inventory_note(inventory, part, "left out: %s of %s is %.120s; %s", column->title,

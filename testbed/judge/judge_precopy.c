@@ -77,6 +77,24 @@ static void take_threshold(void *context, const struct record *record)
     precopy->threshold_ns = said->threshold;
 }
 
+static void take_stream(void *context, const struct record *record)
+{
+    struct judge_precopy *precopy = context;
+    const struct migration_stream_fields *said = record_fields(record);
+    void *grown = realloc(precopy->streams, (precopy->stream_count + 1) * sizeof *precopy->streams);
+    SIM_ASSERT(grown != NULL);
+    precopy->streams = grown;
+    precopy->streams[precopy->stream_count++] =
+        (struct judge_stream){*said, record_says(record, PACKED_AT_TARGET)};
+}
+
+static void take_packed(void *context, const struct record *record)
+{
+    struct judge_precopy *precopy = context;
+    (void)record;
+    precopy->had_workers = true;
+}
+
 static void *open_precopy(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {
     struct state *state = arena_alloc(arena, sizeof *state);
@@ -94,12 +112,15 @@ static void close_precopy(void *context)
     struct state *state = context;
     for (uint32_t i = 0; i < state->judge->scenario->item_count; i++) {
         free(state->items[i].after_round);
+        free(state->items[i].streams);
     }
 }
 
 static const struct reading readings[] = {
     READS_INTO(migration_record_kinds[MIGRATION_ROUND], find, take_round),
     READS_INTO(migration_record_kinds[MIGRATION_THRESHOLD], find, take_threshold),
+    READS_INTO(migration_record_kinds[MIGRATION_STREAM], find, take_stream),
+    READS_INTO(migration_record_kinds[MIGRATION_PACKED_PAGES], find, take_packed),
     {0},
 };
 

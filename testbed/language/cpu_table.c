@@ -68,6 +68,15 @@ const char *cpu_table_pc_model(enum scenario_cpu cpu)
                                          : scenario_cpu_word(cpu);
 }
 
+/* The three costs are fitted: docs/internals/validation.md, "Fast networks". */
+sim_time cpu_table_page_cost(enum scenario_cpu cpu)
+{
+    if (cpu < (scenario_cpu_is_intel(cpu) ? SCENARIO_CPU_HASWELL : SCENARIO_CPU_ZEN)) {
+        return 8000;
+    }
+    return cpu == SCENARIO_CPU_HASWELL ? 4500 : CPU_TABLE_PAGE_COST_NS;
+}
+
 const char *cpu_table_refuses_paging(enum scenario_cpu cpu, enum scenario_paging paging)
 {
     SIM_ASSERT(cpu < SCENARIO_CPUS);

@@ -25,6 +25,9 @@ const char *cpu_table_refuses_vm(enum scenario_cpu booted_on, enum scenario_cpu 
                                  bool compatible);
 /* The model of cpu/x86/x86_model.h that has all that the processor can show to a PC guest. */
 const char *cpu_table_pc_model(enum scenario_cpu cpu);
+/* What it costs to migrate a page over TCP, at full size. A node that names no processor has one of today. */
+#define CPU_TABLE_PAGE_COST_NS 2000
+sim_time cpu_table_page_cost(enum scenario_cpu cpu);
 /* Why the processor cannot do it; NULL if it can. */
 const char *cpu_table_refuses_paging(enum scenario_cpu cpu, enum scenario_paging paging);
 const char *cpu_table_refuses_dirty_log(enum scenario_cpu cpu, enum scenario_paging paging,

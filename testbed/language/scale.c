@@ -68,6 +68,7 @@ static const struct exception {
     {"vms.NAME.guest", "scale", DIVIDED},
     {"policy", "few-pages", DIVIDED},
     {"policy", "look-every", DIVIDED},
+    {"nodes.NAME.migration", "page-cost", MULTIPLIED},
     {"policy", "page-cost", MULTIPLIED},
     {"policy", "zero-page-cost", MULTIPLIED},
     /* Left to scale_decided. */

@@ -49,6 +49,7 @@ struct scenario_connection {
     struct scenario_part from, to;
     int64_t port;
     enum scenario_end_of_connection end; /* SCENARIO_END_AUTO: resets strike both, `to` forgets */
+    int64_t nth;                         /* QUANTITY_ABSENT: all */
 };
 
 /* Which kinds there are, and what each value means: testbed/language/fault_table.h. */

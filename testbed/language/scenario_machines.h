@@ -55,6 +55,12 @@ enum scenario_dirty_log {
 };
 enum scenario_when_busy { SCENARIO_QUEUE, SCENARIO_REFUSE, SCENARIO_AS_NODE };
 
+enum scenario_transport {
+    SCENARIO_TRANSPORT_UNSET,
+    SCENARIO_TRANSPORT_TCP,
+    SCENARIO_TRANSPORT_SMB
+};
+
 struct scenario_migration_rules {
     const struct yaml_node *source;
     int64_t max_per_pair;
@@ -64,6 +70,9 @@ struct scenario_migration_rules {
     int64_t setup_ns, switch_over_ns, clean_up_ns; /* what the product takes for itself */
     int64_t spacing_ns;                            /* from one beginning to the next */
     enum scenario_when_busy when_busy;             /* never SCENARIO_AS_NODE */
+    enum scenario_transport transport;
+    int64_t streams, bandwidth_bps, compress_bps; /* each may be QUANTITY_ABSENT */
+    int64_t page_cost_ns; /* decided; QUANTITY_ABSENT: only the calls of rt take time */
 };
 
 struct scenario_node_replica {

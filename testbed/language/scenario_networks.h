@@ -43,6 +43,7 @@ struct scenario_network {
     int64_t mtu_bytes;
     enum scenario_framing framing;
     enum scenario_network_kind kind;
+    bool rdma;
     int64_t queue_bytes;      /* of each NIC, frames not yet started */
     int64_t port_queue_bytes; /* the same of each switch port; on a cable, `queue_bytes` */
     int64_t ageing_ns;        /* of the switch's address table */

@@ -44,6 +44,7 @@ struct scenario_policy {
     int64_t sync_every_ns, page_cost_ns, zero_page_cost_ns;
     int64_t silence_timeout_ns, disk_wait_ns;
     uint32_t batch_pages; /* no key: scale.c decides it; else 0 */
+    bool has_page_cost;   /* decided: `page-cost` is not that of `like` */
 };
 
 #endif

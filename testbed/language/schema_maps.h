@@ -77,6 +77,7 @@ extern const struct schema_map schema_san;                     /* schema_sans.c 
 extern const struct schema_map schema_file_server;             /* schema_shares.c */
 extern const struct schema_map schema_item;                    /* schema_timeline.c */
 extern const struct schema_map schema_fault;                   /* schema_faults.c */
+extern const struct schema_choice transport_choices[];         /* schema_machines.c */
 extern const struct schema_map schema_policy, schema_compress; /* schema_policy.c */
 
 extern const struct schema_map schema_image, schema_program, schema_writable; /* schema_images.c */

@@ -42,6 +42,10 @@ static const struct version_source parallel = {
 static const struct version_source compression = {
     "Armstrong 2013", "https://blogs.msdn.microsoft.com/virtual_pc_guy/2013/10/29/"
                       "faster-live-migration-with-compression-in-windows-server-2012-r2/"};
+static const struct version_source performance_options = {"Finn 2013",
+                                                          "https://aidanfinn.com/?p=14907"};
+static const struct version_source fast_networks = {"fitted",
+                                                    "internals/validation.md#fast-networks"};
 static const struct version_source finn = {"fitted to Finn 2012", "https://aidanfinn.com/?p=12228"};
 static const struct version_source networks = {
     "Armstrong 2014", "https://blogs.msdn.microsoft.com/virtual_pc_guy/2014/03/11/"
@@ -386,6 +390,23 @@ const struct version_row version_rows[] = {
      .source = &compression,
      .ours = "the number of threads",
      .test = "migration"},
+    {"nodes",
+     "migration.compress-rate",
+     NULL,
+     {NULL, NULL, NULL, "350MB/s", "350MB/s", "350MB/s", "350MB/s", "350MB/s"},
+     .source = &performance_options,
+     .ours = "the rate, which is fitted to QEMU's zstd",
+     .test = "fast-migration"},
+    {"nodes", "migration.transport", "VirtualMachineMigrationPerformanceOption",
+     .new_words = {{"smb", SCENARIO_VERSION_2012_R2}}, .source = &performance_options,
+     .test = "fast-migration"},
+    {"nodes",
+     "migration.page-cost",
+     NULL,
+     {NULL, "8us", "8us", "4500ns", "2us", "2us", "2us", "2us"},
+     .source = &fast_networks,
+     .ours = "to borrow the cost from other products from 2016 on; a node's `cpu` goes first",
+     .test = "fast-migration"},
     {"nodes",
      "migration.setup",
      NULL,

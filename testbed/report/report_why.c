@@ -154,6 +154,7 @@ static struct why_facts gather(const struct run_result *result, uint32_t item)
     facts.sharing_percent = sharing_of(&facts);
     find_busy(&facts);
     find_speed(&facts);
+    why_find_streams(&facts);
     facts.contention = contention_of(result, item);
     return facts;
 }
@@ -168,7 +169,8 @@ static char upper(char c)
 /* The text goes on behind "Why: ", so a sentence of ours begins small; a name of the scenario stays as it is. */
 static void begin_small(struct report_text *text)
 {
-    static const char *const ours[] = {"The ", "Neither ", "Packet ", "Other ", "Migrations "};
+    static const char *const ours[] = {"The ",    "One ",   "Neither ",
+                                       "Packet ", "Other ", "Migrations "};
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++) {
         if (strncmp(text->bytes, ours[i], strlen(ours[i])) == 0) {
             text->bytes[0] = (char)(text->bytes[0] - 'A' + 'a');
@@ -497,6 +499,7 @@ void report_explain(const struct run_result *result, uint32_t item, struct repor
     add_policy(&facts, &out->text);
     why_add_causes(&facts, &out->text);
     add_compression(&facts, &out->text);
+    why_add_stream_troubles(&facts, &out->text);
     add_surprise(&facts, &out->text);
     add_lun_hand_over(&facts, &out->text);
     add_timeouts(&facts, &out->text);

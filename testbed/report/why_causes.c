@@ -12,6 +12,9 @@
 /* A link, a cap or a processor counts as fully used from these shares on. */
 #define LINK_FULL_PERCENT 90
 #define FULL_PERCENT      80
+/* A thread or a rate limit that is used so much was the limit, even if the link was nearly full. */
+#define SATURATED_PERCENT 98
+#define MOSTLY_PERCENT    70
 /* A round no longer gains if three quarters of what it sent is dirty again. */
 #define PLATEAU_PERCENT 75
 #define SETS_NAMED      3u
@@ -38,9 +41,12 @@ static void add_speed(const struct why_facts *facts, const char *pages, struct r
         return;
     }
     report_add(text, "%s were sent at %s", pages, report_rate(facts->goodput_bps, goodput));
-    if (facts->capacity_bps > 0) {
-        const struct scenario_network *network = facts->m->way;
-        uint64_t percent = report_percent(facts->goodput_bps, facts->capacity_bps);
+    const struct scenario_network *network = facts->streams.network;
+    uint64_t percent = report_percent(facts->goodput_bps, facts->capacity_bps);
+    if (facts->streams.links > 1) {
+        report_add(text, ", %llu%% of TCP's maximum on %u links",
+                   (unsigned long long)(percent < 100 ? percent : 100), facts->streams.links);
+    } else if (facts->capacity_bps > 0) {
         report_add(
             text, ", %llu%% of TCP's maximum on the %s %s '%s'",
             (unsigned long long)(percent < 100 ? percent : 100),
@@ -60,6 +66,13 @@ static void add_speed(const struct why_facts *facts, const char *pages, struct r
 
 static bool link_is_full(const struct why_facts *facts)
 {
+    if (facts->streams.count > 0 && facts->streams.percent >= SATURATED_PERCENT &&
+        facts->streams.limit != MIGRATION_LIMIT_CORES) {
+        return false;
+    }
+    if (facts->streams.links > 1 && facts->contention.migration_percent >= LINK_FULL_PERCENT) {
+        return true; /* one of them is */
+    }
     return report_percent(facts->goodput_bps * facts->sharing_percent / 100, facts->capacity_bps) >=
            LINK_FULL_PERCENT;
 }
@@ -68,6 +81,23 @@ static void tell_link(const struct why_facts *facts, struct report_text *text)
 {
     report_add(text, "The link was the bottleneck: ");
     add_speed(facts, "pages", text);
+    why_add_link_remedy(facts, text);
+}
+
+static bool is_at_bandwidth(const struct why_facts *facts)
+{
+    return facts->streams.limit == MIGRATION_LIMIT_BANDWIDTH &&
+           facts->streams.percent >= MIGRATION_REACHED_PERCENT;
+}
+
+static void tell_bandwidth(const struct why_facts *facts, struct report_text *text)
+{
+    const struct scenario_node *node = &facts->result->scenario->nodes[facts->m->from_node];
+    char rate[REPORT_FIGURE_BYTES];
+    report_add(text, "The bandwidth limit was the bottleneck: %s allows its migrations %s together",
+               node->label.shown, report_rate((uint64_t)node->migration.bandwidth_bps, rate));
+    add_speed(facts, ", so pages", text);
+    report_add(text, "A higher migration.bandwidth would lift that. ");
 }
 
 static bool is_at_cap(const struct why_facts *facts)
@@ -161,6 +191,7 @@ static bool window_is_full(const struct why_facts *facts)
         return false;
     }
     uint64_t allowed_bps = report_bps(window_of(facts).bytes, report_round_trip(network_of(facts)));
+    allowed_bps *= facts->streams.count > 1 ? facts->streams.count : 1;
     return allowed_bps < facts->capacity_bps &&
            report_percent(facts->goodput_bps, allowed_bps) >= WINDOW_PERCENT;
 }
@@ -414,14 +445,31 @@ static void tell_policy(const struct why_facts *facts, struct report_text *text)
     add_speed(facts, "Pages", text);
 }
 
+static bool streams_lack_cpu(const struct why_facts *facts)
+{
+    enum migration_limit limit = facts->streams.limit;
+    /* Pages that differ, or migrations that come and go, make limits take turns. */
+    bool is_disturbed = had_timeouts(facts) || link_is_degraded(facts) || window_is_full(facts);
+    return facts->streams.percent >= (is_disturbed ? MIGRATION_REACHED_PERCENT : MOSTLY_PERCENT) &&
+           limit != MIGRATION_LIMIT_POLICY && limit != MIGRATION_LIMIT_BANDWIDTH;
+}
+
 static bool lacks_cpu(const struct why_facts *facts)
 {
-    return facts->rounds > 0 && (facts->busy_percent >= FULL_PERCENT ||
-                                 facts->contention.guests_percent >= CONTENTION_GUESTS_PERCENT);
+    return facts->rounds > 0 &&
+           (streams_lack_cpu(facts) ||
+            (facts->streams.count == 0 && facts->busy_percent >= FULL_PERCENT) ||
+            facts->contention.guests_percent >= CONTENTION_GUESTS_PERCENT);
 }
 
 static void tell_cpu(const struct why_facts *facts, struct report_text *text)
 {
+    if (streams_lack_cpu(facts)) {
+        why_add_busy_part(facts, text);
+        add_speed(facts, ", and pages", text);
+        why_add_cpu_remedy(facts, text);
+        return;
+    }
     report_add(text, "The CPU was the bottleneck: ");
     if (facts->contention.guests_percent >= CONTENTION_GUESTS_PERCENT) {
         report_add(text, "guests used %llu%% of %s's cores",
@@ -432,6 +480,10 @@ static void tell_cpu(const struct why_facts *facts, struct report_text *text)
                    node_name(facts, facts->busy_node), (unsigned long long)facts->busy_percent);
     }
     add_speed(facts, ", and pages", text);
+    if (facts->contention.guests_percent < CONTENTION_GUESTS_PERCENT &&
+        facts->m->packed[0].pages == 0) {
+        why_add_cpu_remedy(facts, text);
+    }
 }
 
 static void tell_none(const struct why_facts *facts, struct report_text *text)
@@ -461,15 +513,17 @@ static const struct cause {
     [REPORT_LIMIT_LINK] =
         {"link", link_is_full, tell_link,
          "the migrations on the link together reached 90% of TCP's maximum throughput"},
+    [REPORT_LIMIT_BANDWIDTH] = {"bandwidth", is_at_bandwidth, tell_bandwidth,
+                                "they reached 90% of the source's `migration.bandwidth`"},
     [REPORT_LIMIT_CAP] = {"cap", is_at_cap, tell_cap,
                           "they reached 90% of the network's QoS maximum for migrations"},
     [REPORT_LIMIT_TRAFFIC] = {"traffic", shares_full_link, tell_traffic,
                               "other traffic took at least 10% of a link that was 80% full"},
     [REPORT_LIMIT_POLICY] = {"policy", is_paced, tell_policy,
                              "the policy's rate limit was reached"},
-    [REPORT_LIMIT_PROCESSOR] =
-        {"processor", lacks_cpu, tell_cpu,
-         "a node's software was busy 80% of the time, or its guests used 75% of its cores"},
+    [REPORT_LIMIT_PROCESSOR] = {"processor", lacks_cpu, tell_cpu,
+                                "a thread or the compressor was busy most of the time, or a node's "
+                                "guests used 75% of its cores"},
     [REPORT_LIMIT_LOSSES] = {"losses", had_timeouts, tell_losses, "TCP timed out"},
     [REPORT_LIMIT_FAULT] = {"fault", link_is_degraded, tell_degraded,
                             "a fault slowed one of its links for at least 25% of the time"},
@@ -491,7 +545,7 @@ const char *report_limit_meaning(enum report_limit limit)
 /* The others are read from the models of processors, frames and TCP, which real processes lack. */
 static bool can_tell(const struct why_facts *facts, uint32_t limit)
 {
-    return facts->result->real == NULL || limit <= REPORT_LIMIT_LINK ||
+    return facts->result->real == NULL || limit <= REPORT_LIMIT_BANDWIDTH ||
            limit == REPORT_LIMIT_POLICY;
 }
 

@@ -4,6 +4,7 @@
 
 #include "cluster/migration/migration_policy.h"
 #include "testbed/report/contention.h"
+#include "testbed/report/why_streams.h"
 
 #include <string.h>
 
@@ -25,6 +26,7 @@ struct why_facts {
     uint32_t timeouts;
     sim_time end;
     uint64_t goodput_bps, capacity_bps; /* as in struct report_why */
+    struct why_streams streams;
 };
 
 static inline bool is_rule(const struct judge_migration *m, enum migration_decision decision)

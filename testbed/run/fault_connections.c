@@ -85,6 +85,7 @@ static void strike_end(struct visit *visit, bool server)
         .peer = server ? visit->from : visit->to,
         .port = (uint16_t)fault->connection.port,
         .server = server,
+        .nth = fault->connection.nth > 0 ? (uint32_t)fault->connection.nth : 0,
     };
     if (has(fault, FAULT_TCP_HALF_OPEN)) {
         uint32_t count = tcp_fault_forget(ip_stack_tcp(stack), &match);

@@ -17,6 +17,7 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/yaml/yaml_tree.h"
+#include "testbed/world/service_migration.h"
 #include "testbed/world/world.h"
 #include "words/json_output.h"
 #include "words/records/value_words.h"
@@ -206,6 +207,15 @@ static json_t *missed_of(const struct session *session, uint32_t node)
     return missed;
 }
 
+static const char *migrates_by(const struct world_machine *node)
+{
+    const struct scenario_migration_rules *rules = world_migration_rules(node);
+    if (rules->transport == SCENARIO_TRANSPORT_SMB) {
+        return "smb";
+    }
+    return rules->compress_workers > 0 ? "compression" : "tcp";
+}
+
 /* The networks whose metric is not automatic. */
 static json_t *given_metrics_of(const struct scenario *scenario, uint32_t index)
 {
@@ -304,9 +314,11 @@ json_t *details_of(const struct session *session, struct scenario_part part)
     switch (part.kind) {
     case SCENARIO_NODE:
     case SCENARIO_CLIENT:
-        return json_pack("{sosIso*}", "addresses", addresses_of(session, part), "uptime_ns",
-                         (json_int_t)machine_uptime(world_machine(world, part)->machine), "missed",
-                         part.kind == SCENARIO_NODE ? missed_of(session, part.index) : NULL);
+        return json_pack(
+            "{sosIso*ss*}", "addresses", addresses_of(session, part), "uptime_ns",
+            (json_int_t)machine_uptime(world_machine(world, part)->machine), "missed",
+            part.kind == SCENARIO_NODE ? missed_of(session, part.index) : NULL, "migrates_by",
+            part.kind == SCENARIO_NODE ? migrates_by(world_machine(world, part)) : NULL);
     case SCENARIO_CLUSTER:
         return json_pack("{so}", "given_metrics",
                          given_metrics_of(session_scenario(session), part.index));

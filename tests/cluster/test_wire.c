@@ -165,7 +165,8 @@ static void write_message(struct fake_rt *fake, struct rt_stream *stream, uint32
             rt_page_unref(rt, batch.pages[0]);
             batch.pages[0] = fake_page(fake, bytes);
             migration_pack(rt, &batch);
-            err = migration_send_packed(rt, stream, 80, &batch, &wire, RT_FOREVER);
+            wire = migration_batch_bytes(&batch);
+            err = migration_send_pages(rt, stream, 80, &batch, RT_FOREVER);
             cr_assert(wire == MIGRATION_HEADER_BYTES + 3 * 8 + 2049 + 4096);
         } else {
             err = migration_send_pages(rt, stream, 79, &batch, RT_FOREVER);

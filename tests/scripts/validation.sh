@@ -4,6 +4,8 @@
 [[ -n $orrery ]] || skip 'there is no program'
 expect_exit 0 "$orrery" test scenarios/validation/*.yaml
 grep -q '^54 passed, 0 failed' "$scratch/out" || fail "not 54 runs: $(tail -n 1 "$scratch/out")"
+expect_exit 0 "$orrery" test scenarios/validation/fast
+grep -q '^13 passed, 0 failed' "$scratch/out" || fail "not 13 runs: $(tail -n 1 "$scratch/out")"
 # A tolerance that nothing could miss would prove nothing: with other rules, or without what was missing, the same guests come out of it.
 expect_exit 1 "$orrery" run scenarios/validation/clark-2005-specweb.yaml --set policy=hyper-v
 expect_exit 1 "$orrery" run scenarios/validation/clark-2005-muncher.yaml --set policy=xen

@@ -251,6 +251,7 @@ static void free_parts(struct history *history)
         free(history->moves[i].steps);
         free(history->moves[i].stages);
         free(history->moves[i].rounds);
+        free(history->moves[i].streams);
     }
     for (uint32_t i = 0; i < history->disk_count; i++) {
         free(history->disks[i].use);

@@ -254,6 +254,16 @@ struct history_round {
     sim_time pause_if_stopped_ns;
 };
 
+/* One connection of a stream of a migration. */
+struct history_stream {
+    uint32_t number, address;
+    sim_time from, until;
+    uint64_t bytes;
+    uint32_t limit, percent; /* enum migration_limit, and how much it was used */
+    bool at_target;          /* the limit was there */
+    bool broke;
+};
+
 /* A migration. */
 struct history_move {
     uint32_t vm, source, target; /* target: SIM_NONE until it is known */
@@ -273,7 +283,9 @@ struct history_move {
     uint32_t stage_count;
     struct history_round *rounds; /* that ended */
     uint32_t round_count;
-    uint64_t pages_all; /* that the VM has */
+    uint64_t pages_all;             /* that the VM has */
+    struct history_stream *streams; /* that ended */
+    uint32_t stream_count;
 };
 
 /* Something that a client tries again and again: pings, requests. */

@@ -167,6 +167,40 @@ static void take_round(struct history_book *book, const struct record *record)
     HISTORY_ADD(book, move->rounds, move->round_count) = round;
 }
 
+/* The target speaks after the source, of the connections that lasted to the end. */
+static void take_stream(struct history_book *book, const struct record *record)
+{
+    const struct migration_stream_fields *said = record_fields(record);
+    struct history_move *move = move_of(book, record);
+    if (move == NULL || said->limit < 0 || said->limit >= MIGRATION_LIMITS || said->number < 1 ||
+        said->number > UINT8_MAX) {
+        return;
+    }
+    const struct history_stream stream = {.number = history_u32(said->number),
+                                          .address = history_u32(said->address),
+                                          .from = record->time -
+                                                  history_lasted(said->took, record->time),
+                                          .until = record->time,
+                                          .bytes = history_count(said->bytes),
+                                          .limit = history_u32(said->limit),
+                                          .percent = history_u32(said->percent),
+                                          .broke = said->broke != 0};
+    if (strcmp(record->text, PACKED_AT_SOURCE) == 0) {
+        HISTORY_ADD(book, move->streams, move->stream_count) = stream;
+        return;
+    }
+    for (uint32_t i = 0; i < move->stream_count; i++) {
+        struct history_stream *sent = &move->streams[i];
+        if (sent->number == stream.number && sent->bytes == stream.bytes &&
+            migration_limit_rank(stream.limit, stream.percent) >
+                migration_limit_rank(sent->limit, sent->percent)) {
+            sent->limit = stream.limit;
+            sent->percent = stream.percent;
+            sent->at_target = true;
+        }
+    }
+}
+
 static void take_rule(struct history_book *book, const struct record *record)
 {
     struct history_move *move = move_of(book, record);
@@ -200,8 +234,12 @@ static void take_ended(struct history_book *book, const struct record *record)
     }
 }
 
-const struct history_reading history_move_readings[] = {
-    {"migration.ordered", take_ordered}, {"migration.waits", take_waits},
-    {"migration.step", take_step},       {"migration.round", take_round},
-    {"migration.rule", take_rule},       {"migration.handover", take_handover},
-    {"migration.ended", take_ended},     {0}};
+const struct history_reading history_move_readings[] = {{"migration.ordered", take_ordered},
+                                                        {"migration.waits", take_waits},
+                                                        {"migration.step", take_step},
+                                                        {"migration.round", take_round},
+                                                        {"migration.rule", take_rule},
+                                                        {"migration.handover", take_handover},
+                                                        {"migration.ended", take_ended},
+                                                        {"migration.stream", take_stream},
+                                                        {0}};

@@ -2,6 +2,7 @@
 #include "viz/views/views.h"
 
 #include "viz/panels/view_parts.h"
+#include "viz/panels/view_streams.h"
 
 static const enum strip_topic topics[] = {STRIPS_GUEST,  STRIPS_LINKS, STRIPS_LINES,
                                           STRIPS_MEMORY, STRIPS_DISKS, STRIPS_END};
@@ -83,6 +84,11 @@ static void draw(struct display *display, const struct view *view, struct box re
         return;
     }
     if (rounds && rest.width > 0) {
+        int32_t streams = view_streams_height(view), most = rest.height * 55 / 100;
+        if (streams > 0 && rest.height >= parts_em(view, 140)) {
+            view_streams(display, view,
+                         arrange_cut_top(view, &rest, streams < most ? streams : most));
+        }
         bool shares = strips && rest.height >= parts_em(view, 200);
         view_rounds(display, view,
                     arrange_cut_top(view, &rest, shares ? rest.height * 46 / 100 : rest.height));

@@ -13,7 +13,7 @@
         'Get-VMNetworkAdapterVlan', 'Get-VMProcessor', 'Get-VMReplication', 'Get-VMReplicationServer', 'Get-VMSnapshot',
         'Get-VMSwitch', 'Measure-VMReplication', 'Move-VM', 'Move-VMStorage', 'Remove-VMSnapshot',
         'Reset-VMReplicationStatistics', 'Restart-VM', 'Restore-VMSnapshot', 'Resume-VM', 'Resume-VMReplication',
-        'Set-VMReplication', 'Start-VM', 'Start-VMFailover', 'Start-VMInitialReplication', 'Stop-VM', 'Stop-VMFailover',
+        'Set-VMHost', 'Set-VMReplication', 'Start-VM', 'Start-VMFailover', 'Start-VMInitialReplication', 'Stop-VM', 'Stop-VMFailover',
         'Suspend-VM', 'Suspend-VMReplication', 'Wait-VM'
     )
     AliasesToExport   = @(

@@ -264,7 +264,7 @@ function Get-VMHost {
                     MaximumVirtualMachineMigrations           = $node.Migrations
                     MaximumStorageMigrations                  = $node.Number('migration.max-storage-moves') ? $node.Number('migration.max-storage-moves') : [Orrery.Record]::Unknown
                     VirtualMachineMigrationAuthenticationType = 'Kerberos'
-                    VirtualMachineMigrationPerformanceOption  = $node.Number('migration.compress') -gt 0 ? 'Compression' : 'TCPIP'
+                    VirtualMachineMigrationPerformanceOption  = $node.MigratesBy
                     UseAnyNetworkForMigration                 = -not ($node.Cluster -and $node.Cluster.Texts('migration-networks'))
                     MacAddressMinimum                         = '00155D000000'
                     MacAddressMaximum                         = '00155DFFFFFF'
@@ -274,6 +274,32 @@ function Get-VMHost {
                     VirtualMachinePath                        = 'C:\Hyper-V'
                     VirtualHardDiskPath                       = 'C:\Hyper-V'
                 })
+        }
+    }
+}
+
+<#
+.SYNOPSIS
+Sets whether a host migrates over TCP, with compression or over SMB. Its other settings are not simulated.
+#>
+function Set-VMHost {
+    [CmdletBinding(SupportsShouldProcess)]
+    param([Parameter(Position = 0, ValueFromPipelineByPropertyName)] [ValidateNotNullOrEmpty()] [string[]] $ComputerName,
+        [Parameter(Position = 1)] [pscredential[]] $Credential, [string[]] $CimSession, [switch] $Passthru,
+        [ValidateSet('TCPIP', 'Compression', 'SMB')] [string] $VirtualMachineMigrationPerformanceOption,
+        [Orrery.NotSimulated()] [uint32] $MaximumVirtualMachineMigrations, [Orrery.NotSimulated()] [uint32] $MaximumStorageMigrations,
+        [Orrery.NotSimulated()] [string] $VirtualMachineMigrationAuthenticationType, [Orrery.NotSimulated()] [bool] $UseAnyNetworkForMigration,
+        [Orrery.NotSimulated()] [string] $VirtualHardDiskPath, [Orrery.NotSimulated()] [string] $VirtualMachinePath,
+        [Orrery.NotSimulated()] [bool] $NumaSpanningEnabled, [Orrery.NotSimulated()] [bool] $EnableEnhancedSessionMode)
+    process {
+        $option = $VirtualMachineMigrationPerformanceOption
+        foreach ($node in [Orrery.Given]::Computers($PSCmdlet)) {
+            if ($node.Kind -ne 'nodes') { [Orrery.Session]::Fail($PSCmdlet, "$node is no Hyper-V host.", $node); continue }
+            if (-not [Orrery.Session]::Should($PSCmdlet, $node.Name)) { continue }
+            $threads = $node.Number('migration.compress') ? $node.Number('migration.compress') : 4
+            $item = @{ node = $node.Key; transport = $option -eq 'SMB' ? 'smb' : 'tcp'; compress = $option -eq 'Compression' ? $threads : 0 }
+            $order = $option ? [Orrery.Order]::new(@{ 'set-migration' = $item }) : $null
+            if (Complete-OrreryOrder $PSCmdlet "set up $node" $order $node) { Get-VMHost $node.Name }
         }
     }
 }

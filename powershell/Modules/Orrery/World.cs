@@ -47,6 +47,7 @@ public sealed class Part(string kind, JsonNode listed)
     public long Cores => Number(kind == "vms" ? "vcpus" : "cores");
     /// How many live migrations a host allows at once.
     public long Migrations => Number("migration.max-at-once") is > 0 and long most ? most : Number("migration.max-per-pair");
+    public string MigratesBy => (string)Details["migrates_by"] switch { "smb" => "SMB", "compression" => "Compression", _ => "TCPIP" };
     public Windows Windows => Windows.Of(Text("version") ?? "none");
     public Guid Id => World.IdOf(Key);
     public string FullName => Name.Contains('.') ? Name : $"{Name}.{World.Domain}";

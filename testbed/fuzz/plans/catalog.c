@@ -379,6 +379,9 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, damage: '*', for: 200ms};! fault: {machine: $T, $B: true, for: 1ms}"},
     {"burst", FAMILY_ADMIN, SCENARIO_ACTION, CATALOG_NEEDS_IMAGE, 4,
      "burst: {workload: $T, every: <2|20|20>ms}"},
+    {"stream-reset", FAMILY_MESSAGE, SCENARIO_NODE, CATALOG_DISTURBS, 8,
+     "fault: {connection: {from: $T, to: $N, port: 6600, nth: <1|1|1|2|2|2|3|3|4|4|5|6|7|8>}, "
+     "tcp-<reset|half-open>: true, for: 1ms}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

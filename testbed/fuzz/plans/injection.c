@@ -8,6 +8,7 @@
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/yaml/yaml_flow.h"
@@ -95,10 +96,22 @@ static bool stops_vms_for_good(const struct scenario *scenario, const struct cat
     return stops && scenario->expect_count > 0 && strstr(row->pattern, "maintenance") != NULL;
 }
 
+static bool has_streams(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_migration_rules *rules = &scenario->nodes[i].migration;
+        if (rules->streams > 1 || rules->transport == SCENARIO_TRANSPORT_SMB) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row)
 {
     return injection_target_count(scenario, row->target) > 0 &&
            !stops_vms_for_good(scenario, row) &&
+           (strstr(row->pattern, "6600, nth") == NULL || has_streams(scenario)) &&
            ((row->effect != CATALOG_NEEDS_IMAGE && row->effect != CATALOG_CUTS_SERVER) ||
             scenario_boots_images(scenario)) &&
            (scenario->node_count > 0 || strstr(row->pattern, "$N") == NULL) &&

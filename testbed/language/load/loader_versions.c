@@ -1,6 +1,7 @@
 /* testbed/language/load/loader_versions.c - gives keys the defaults of their version, and warns of
  * values that it would refuse (testbed/language/versions.h). */
 #include "sim/pages/page.h"
+#include "testbed/language/cpu_table.h"
 #include "testbed/language/load/loader_private.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
@@ -118,6 +119,32 @@ static void reconcile_limits(struct scenario_migration_rules *rules)
     }
 }
 
+/* Hyper-V either compresses or uses SMB. */
+static void reconcile_transport(struct scenario_migration_rules *rules)
+{
+    if (rules->transport == SCENARIO_TRANSPORT_SMB &&
+        yaml_tree_get(rules->source, "compress") == NULL) {
+        rules->compress_workers = 0;
+    }
+}
+
+/* Pages have a cost with a version, or with a key of fast networks. A processor that is named goes first. */
+static void decide_page_cost(struct scenario_node *node, int64_t divisor)
+{
+    struct scenario_migration_rules *rules = &node->migration;
+    bool has_cost = rules->page_cost_ns != QUANTITY_ABSENT ||
+                    rules->transport != SCENARIO_TRANSPORT_UNSET || rules->streams > 0 ||
+                    rules->bandwidth_bps > 0 || rules->compress_bps > 0;
+    if (!has_cost || yaml_tree_get(rules->source, "page-cost") != NULL) {
+        return;
+    }
+    if (yaml_tree_get(node->source, "cpu") != NULL) {
+        rules->page_cost_ns = cpu_table_page_cost(node->cpu) * divisor;
+    } else if (rules->page_cost_ns == QUANTITY_ABSENT) {
+        rules->page_cost_ns = CPU_TABLE_PAGE_COST_NS * divisor;
+    }
+}
+
 /* No real host is so small that this matters, but the nodes of examples are. */
 static void limit_reserve(struct scenario_node *node)
 {
@@ -139,6 +166,8 @@ void loader_apply_versions(struct loader *loader)
     }
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         reconcile_limits(&scenario->nodes[i].migration);
+        reconcile_transport(&scenario->nodes[i].migration);
+        decide_page_cost(&scenario->nodes[i], scenario->divisor);
         limit_reserve(&scenario->nodes[i]);
     }
 }

@@ -112,6 +112,7 @@ struct migration_policy policy_rules_policy(const struct scenario_policy *p)
         .sync_every_ns = p->sync_every_ns,
         .batch_pages = p->batch_pages,
         .page_cost_ns = p->page_cost_ns,
+        .page_cost_is_default = !p->has_page_cost,
         .zero_page_cost_ns = p->zero_page_cost_ns,
         .silence_timeout_ns = p->silence_timeout_ns,
         .disk_wait_ns = p->disk_wait_ns,
@@ -196,6 +197,7 @@ static void decide(struct scenario_policy *own, const struct scenario_policy *ba
     overlay_quantity(&out.zero_page_cost_ns, own->zero_page_cost_ns);
     overlay_quantity(&out.silence_timeout_ns, own->silence_timeout_ns);
     overlay_quantity(&out.disk_wait_ns, own->disk_wait_ns);
+    out.has_page_cost = out.page_cost_ns != preset(out.like).page_cost_ns;
     *own = out;
 }
 

@@ -46,6 +46,15 @@ static const struct schema_key connection_keys[] = {
      .choices = end_choices,
      .default_text = "auto",
      .meaning = "Which end is reset or loses its state."},
+    {.name = "nth",
+     AT(scenario_connection, nth),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 64,
+     .derived = "all",
+     .meaning = "Which of the open connections on each network is reset or loses its state, from "
+                "the oldest: one stream of a migration."},
 };
 static const struct schema_map connection_map = {
     .name = "timeline.fault.connection",

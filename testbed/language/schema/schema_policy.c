@@ -149,7 +149,8 @@ static const struct schema_key policy_keys[] = {
              "With `predict-by: continuous` and `throttle`: the longest round after the first. 0s: "
              "no limit, as in QEMU before 9.2."),
     CONSTANT("page-cost", page_cost_ns, QUANTITY_TIME, 0, SIM_MS,
-             "Additional CPU time of the sending thread for each page with data."),
+             "Additional CPU time of the sending thread for each page with data. A node's "
+             "`page-cost` replaces its default."),
     CONSTANT("zero-page-cost", zero_page_cost_ns, QUANTITY_TIME, 0, SIM_MS,
              "The same for each zero page."),
     CONSTANT("silence-timeout", silence_timeout_ns, QUANTITY_TIME, 100 * SIM_MS, 24 * HOURS,

@@ -134,7 +134,6 @@ static uint64_t send_all_pages(struct puppet *puppet, struct rt_stream *stream, 
                                uint64_t first, bool packed)
 {
     struct migration_batch batch = {0};
-    uint64_t bytes = 0;
     struct rt_vm *vm = vm_here(puppet);
     for (uint64_t index = first; index < PUPPET_PAGES; index++) {
         struct rt_page page = rt_vm_page_get(puppet->rt, vm, index);
@@ -149,9 +148,7 @@ static uint64_t send_all_pages(struct puppet *puppet, struct rt_stream *stream, 
     if (packed) {
         migration_pack(puppet->rt, &batch);
     }
-    if (stream == NULL ||
-        (packed ? migration_send_packed(puppet->rt, stream, id, &batch, &bytes, deadline)
-                : migration_send_pages(puppet->rt, stream, id, &batch, deadline)) != RT_OK) {
+    if (stream == NULL || migration_send_pages(puppet->rt, stream, id, &batch, deadline) != RT_OK) {
         puppet_fail(puppet, "pages could not be sent");
     }
     return count;
@@ -193,7 +190,7 @@ static struct migration_message next_message(struct puppet *puppet, struct rt_st
         return (struct migration_message){0};
     }
     if (message.type == MIGRATION_PAGES) {
-        struct migration_batch batch;
+        struct migration_batch batch = {0};
         struct rt_slices slices = {0};
         if (migration_receive_pages(puppet->rt, stream, &message, &batch, &slices, deadline) ==
             RT_OK) {
@@ -290,6 +287,9 @@ static void order(struct world *world)
         .policy = {.rounds_max = 2},
         .announcement = {.count = 1},
     };
+    /* The puppet ignores the offer of streams, as targets of version 6 do, so the source has to do without. */
+    migration_service_set_transport(world->nodes[0].migration,
+                                    &(struct migration_transport){.streams = 4});
     enum rt_error err = migration_service_order(world->nodes[0].migration, &order);
     SIM_ASSERT(err == RT_OK);
 }

@@ -152,7 +152,7 @@ static void wrong_count(struct puppet *p)
     for (int i = 0; i < 3; i++) {
         struct migration_message message;
         uint8_t *content = NULL;
-        struct migration_batch batch;
+        struct migration_batch batch = {0};
         struct rt_slices slices = {0};
         rt_time deadline = rt_now(p->rt) + SIM_S;
         if (migration_receive(p->rt, stream, &message, deadline) != RT_OK) {

@@ -16,6 +16,7 @@ Test-Step 'C:\ClusterStorage\Volume1' { (Get-ClusterSharedVolume Volume1).Shared
 Test-Step 'Direct Direct Direct' { (Get-ClusterSharedVolumeState Volume1).StateInfo }
 Test-Step 'Online' { (Update-ClusterVirtualMachineConfiguration 'Virtual Machine Configuration web').State }
 Test-Step "4 $(4GB)" { (Get-VMHost hv2).ForEach{ $_.LogicalProcessorCount, $_.MemoryCapacity } }
+Test-Step 'SMB Compression TCPIP' { 'SMB', 'Compression', 'TCPIP' | ForEach-Object { (Set-VMHost hv3 -VirtualMachineMigrationPerformanceOption $_ -Passthru).VirtualMachineMigrationPerformanceOption } }
 Test-Step 'lan lan' { Get-VMSwitch; (Get-VMNetworkAdapter web).SwitchName }
 Test-Step "$(64MB)" { (Get-VMHardDiskDrive web | Get-VHD).Size }
 Test-Step "0 2 $(16MB)" { @(Get-VMDvdDrive web).Count; (Get-VMProcessor web).Count; (Get-VMMemory web).Startup }

@@ -226,8 +226,9 @@ static bool has_action(const char *pattern, const char *word)
 /* An action that no row has is traffic, ends the run, or needs what only an author can provide. */
 Test(reach, every_action)
 {
-    static const char left_out[] = " ping request tcp-bulk stop video console add-space "
-                                   "remove-virtual-network set-controllers checkup exec workload ";
+    static const char left_out[] =
+        " ping request tcp-bulk stop video console add-space "
+        "set-migration remove-virtual-network set-controllers checkup exec workload ";
     for (uint32_t action = 1; action < action_count; action++) {
         char word[64];
         bool has_row = false;

@@ -1,0 +1,44 @@
+/* cluster/migration/migration_streams.h - several connections for one live migration, at its source.
+ *
+ *      put ─► queue ─► whichever stream is free ─► held until the target has confirmed it
+ *               ▲                                              │ its connection breaks
+ *               └──────────────────────────────────────────────┘
+ *
+ * A stream is a task with one connection at a time. Over TCP all take the path of the first
+ * connection; over SMB they take the best paths (cluster/base/paths.h), and others when those fail.
+ * No connection is special: the streams replace the first one, and one of theirs carries the hand-over.
+ *
+ *  T1. What a stream holds when its connection breaks is sent again.
+ *  T2. Batches belong to a pass, in which no page occurs twice. A pass begins only when the target has
+ *      confirmed all of the one before, on all streams.
+ *  T3. A connection names its pass before it carries anything of it. So the target can drop what a
+ *      connection delivers after it was given up (migration_filling.h F1).
+ *  T4. The migration fails when no stream is connected and every path has failed since the last
+ *      confirmation, or when every stream has failed again and again without one.
+ *
+ * The calls are for the migration's task. Those that fail say the reason. */
+#ifndef ORRERY_CLUSTER_MIGRATION_STREAMS_H
+#define ORRERY_CLUSTER_MIGRATION_STREAMS_H
+
+#include "cluster/migration/migration_internal.h"
+
+/* Takes m->stream, and sets m->streams. migration_streams_stop follows, whatever the result. */
+RT_CHECKED enum rt_error migration_streams_start(struct migration_source *m);
+uint32_t migration_streams_count(const struct migration_streams *all);
+/* Moves a batch in, and waits while the queue is full. */
+RT_CHECKED RT_BLOCKS enum rt_error migration_streams_put(struct migration_streams *all,
+                                                         struct migration_batch *batch);
+/* Waits until the target has confirmed all that was put, and begins the next pass. */
+RT_CHECKED RT_BLOCKS enum rt_error migration_streams_confirm(struct migration_streams *all);
+/* Sends STATE in a pass of its own. Takes the bytes, which are from rt_alloc. */
+RT_CHECKED RT_BLOCKS enum rt_error migration_streams_put_state(struct migration_streams *all,
+                                                               void *state, uint32_t length);
+/* Records what each stream has carried since it was last recorded. */
+void migration_streams_record(struct migration_streams *all);
+/* All streams ask the target, and the connection that has the first answer becomes m->stream. */
+RT_CHECKED RT_BLOCKS enum rt_error migration_streams_choose(struct migration_streams *all);
+/* Ends the streams, if there are any. Where none was chosen, m->stream becomes a new connection on a
+ * path that still worked, if that can be had: it serves to say CANCEL. */
+RT_BLOCKS void migration_streams_stop(struct migration_source *m);
+
+#endif

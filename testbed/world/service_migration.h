@@ -1,0 +1,13 @@
+/* testbed/world/service_migration.h - the migration settings of a node, which an administrator can change. */
+#ifndef ORRERY_TESTBED_SERVICE_MIGRATION_H
+#define ORRERY_TESTBED_SERVICE_MIGRATION_H
+
+#include "testbed/language/scenario_machines.h"
+#include "testbed/world/world.h"
+
+const struct scenario_migration_rules *world_migration_rules(const struct world_machine *node);
+/* Of these, those of the transport take effect at once. They outlive a reboot. */
+void world_set_migration_rules(struct world_machine *node,
+                               const struct scenario_migration_rules *rules);
+
+#endif

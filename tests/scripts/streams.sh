@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# Migrations over several streams: what they outlive, how fast they are, and which limit the report names.
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+expect_exit 0 "$orrery" test tests/data/streams
+
+# The network, the source, the target, the VM, the rate on the wire, and words of "Why".
+while IFS='|' read -r network source target vm rate words; do
+    cat >"$scratch/case.yaml" <<END
+networks: {lan: {mtu: 9000B, $network}}
+nodes:
+  a: {memory: 4GiB, nics: [lan], $source}
+  b: {memory: 4GiB, nics: [lan], ${target:-$source}}
+vms: {v: {node: a, memory: 1GiB, $vm}}
+timeline: [{at: 1s, live-migrate: {vm: v, to: b}, as: move}]
+expect: [move.goodput == $rate +- 6%]
+END
+    expect_exit 0 "$orrery" run "$scratch/case.yaml"
+    tr -s ' \n' ' ' <"$scratch/out" | grep -q "$words" || fail "$network, $source: not '$words': $(cat "$scratch/out")"
+    # A scaled run starts from the resolved text, which has to give the same costs.
+    [[ $source == cores:\ 2* ]] || expect_exit 0 "$orrery" run "$scratch/case.yaml" --scale 8
+done <<'END'
+rate: 25Gbit/s|version: 2022|||15.2Gbit/s|the sending thread of a was busy.*More streams
+rate: 25Gbit/s|version: 2022, cpu: intel/haswell|||7Gbit/s|One thread was the bottleneck
+rate: 25Gbit/s|migration: {streams: 2}|migration: {page-cost: 8us}||8.2Gbit/s|the receiving threads of b were busy
+rate: 25Gbit/s|migration: {streams: 2}|||24.8Gbit/s|The link was the bottleneck
+rate: 100Gbit/s|cores: 2, migration: {streams: 8}|cores: 16||30.5Gbit/s|all cores of a were busy
+rate: 40Gbit/s, rdma: true|migration: {transport: smb, streams: 1}|||26Gbit/s|One thread was the bottleneck
+rate: 40Gbit/s, rdma: true|migration: {transport: tcp}|||15.2Gbit/s|migration.transport: smb
+rate: 10Gbit/s, team: 2|migration: {streams: 4}|||9.9Gbit/s|more NICs at once
+rate: 10Gbit/s, team: 3|version: 2022, migration: {transport: smb}|||29.7Gbit/s|maximum on 3 links
+rate: 10Gbit/s, team: {nics: 2, balance: failover}|migration: {transport: smb}|||9.9Gbit/s|A faster network would
+rate: 10Gbit/s|version: 2022, migration: {transport: smb, bandwidth: 750MB/s}|||6Gbit/s|The bandwidth limit was.*migration.bandwidth
+rate: 10Gbit/s|cores: 8, version: 2022||guest: {content: {compressible: 100%}}|3.2Gbit/s|The compressor was the bottleneck
+rate: 1Gbit/s|cores: 2, version: 2022||vcpus: 2, guest: {load: 100%, content: {compressible: 100%}}|990Mbit/s|100% of the pages went uncompressed
+END
