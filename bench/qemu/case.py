@@ -40,7 +40,8 @@ class Case:
     guests: list[Guest]  # all move at once; the first is measured
     link_bps: float
     limit_bps: float  # 0: none
-    streams: int
+    streams: int  # of other traffic
+    channels: int  # of multifd; 0: it is off
     loss: Loss | None
 
 
@@ -104,6 +105,7 @@ def cases_of(orrery: Path, file: Path, wanted: list[str]) -> list[Case]:
             link_bps=number(scenario["networks"]["lan"]["rate"]),
             limit_bps=number(scenario["policy"].get("rate-max", QEMU_LIMIT)),
             streams=row.get("streams", 0),
+            channels=row.get("channels", 0),
             loss=loss_of(scenario["timeline"]),
         ))
     return cases

@@ -146,6 +146,11 @@ def start_streams(source: Host, target: Host, count: int) -> "subprocess.Popen[b
     return client
 
 
+def use_multifd(qemu: Qemu, channels: int) -> None:
+    qemu.ask("migrate-set-capabilities", {"capabilities": [{"capability": "multifd", "state": True}]})
+    qemu.ask("migrate-set-parameters", {"multifd-channels": channels})
+
+
 def prepare(qemu: Qemu, case: Case) -> None:
     capabilities = [{"capability": name, "state": True} for name in ("events", "auto-converge")]
     qemu.ask("migrate-set-capabilities", {"capabilities": capabilities})
@@ -169,8 +174,12 @@ def measure(case: Case, image: Path) -> dict[str, float]:
         for i, guest in enumerate(case.guests):
             uri = f"tcp:{TARGET}:{FIRST_PORT + i}"
             moves.append((Qemu(source, guest, image, folder / f"source{i}"),
-                          Qemu(target, guest, image, folder / f"target{i}", "-incoming", uri), uri))
-        for leaves, _, _ in moves:
+                          Qemu(target, guest, image, folder / f"target{i}", "-incoming", "defer"), uri))
+        for leaves, arrives, uri in moves:
+            if case.channels:
+                use_multifd(leaves, case.channels)
+                use_multifd(arrives, case.channels)
+            arrives.ask("migrate-incoming", {"uri": uri})
             prepare(leaves, case)
         streams = start_streams(source, target, case.streams) if case.streams else None
         if case.loss and case.loss.after_s <= 0:
