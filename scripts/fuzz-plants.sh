@@ -30,6 +30,7 @@ world_for() { # PLANT SCENARIO
     *volume* | *' suite') echo busy-volume ;;
     */disks.yaml) echo local ;;
     *cluster-* | *failover-*) echo cluster ;;
+    */streams.yaml) echo streams ;;
     *machine*) echo pc ;;
     *disk-changes*) echo disks ;;
     *clones*) echo clones ;;

@@ -185,7 +185,8 @@ struct tcp_connection *tcp_connection_place(struct tcp_layer *layer, uint64_t ad
         .source = ip_stack_interface(layer->stack, path.interface)->mac,
         .flow = {.traffic = qos_class_of_ports(IP_TCP, (uint16_t)ports, (uint16_t)(ports >> 16)),
                  .addresses = (uint32_t)(addresses ^ addresses >> 32),
-                 .hash = c->flow},
+                 .hash = c->flow,
+                 .ports = (ports & 0xffff) + (ports >> 16)},
     };
     c->profile = options->profile != NULL ? options->profile : layer->profile;
     c->no_delay = options->no_delay;

@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_precopy.h"
 #include "testbed/language/action.h"
 #include "testbed/language/rules/policy_rules.h"
 #include "testbed/language/scenario_timeline.h"
@@ -269,6 +270,7 @@ static void compare_settings(const struct run_result *result, struct report_vali
 static void compare_conditions(const struct run_result *result, struct report_validated *out)
 {
     uint64_t faults = 0, packed = 0;
+    int64_t streams = 0;
     bool quick = false;
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
         const struct scenario_item *item = &result->scenario->timeline[i];
@@ -277,6 +279,11 @@ static void compare_conditions(const struct run_result *result, struct report_va
                   !is_measured_fault(result, i);
         quick = quick || (began(result, i) && item->kind == SCENARIO_QUICK_MIGRATE);
         packed += began(result, i) && judge_migration(result->judge, i)->packed[0].before > 0;
+        const struct judge_precopy *precopy = judge_precopy(result->judge, i);
+        for (uint32_t n = 0; n < precopy->stream_count; n++) {
+            streams = precopy->streams[n].said.number > streams ? precopy->streams[n].said.number
+                                                                : streams;
+        }
     }
     if (faults > 0) {
         report_plural(faults, "fault", "faults", add(out, "faults")->value);
@@ -285,6 +292,11 @@ static void compare_conditions(const struct run_result *result, struct report_va
         struct report_beyond *beyond = add(out, "method");
         snprintf(beyond->value, sizeof beyond->value, "quick");
         snprintf(beyond->measured, sizeof beyond->measured, "about 30 s for 2 GiB");
+    }
+    if (streams > 1) {
+        struct report_beyond *beyond = add(out, "streams");
+        snprintf(beyond->value, sizeof beyond->value, "%d", (int)streams);
+        snprintf(beyond->measured, sizeof beyond->measured, "1; more are fitted");
     }
     if (packed > 0) {
         report_plural(packed, "compressed move", "compressed moves",

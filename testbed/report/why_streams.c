@@ -151,8 +151,12 @@ void why_add_cpu_remedy(const struct why_facts *facts, struct report_text *text)
 {
     const struct why_streams *streams = &facts->streams;
     if (streams->limit == MIGRATION_LIMIT_WORKERS) {
-        report_add(text, "More threads (compress), a higher migration.compress-rate or no "
-                         "compression would lift that. ");
+        const struct judge_packed *packed = &facts->m->packed[0];
+        bool slows = report_percent(facts->goodput_bps, facts->capacity_bps) <
+                     report_percent(packed->after, packed->before);
+        report_add(
+            text, "More threads (compress) or a higher migration.compress-rate would lift that%s. ",
+            slows ? "; the link alone is faster" : "");
     } else if (streams->limit == MIGRATION_LIMIT_CORES) {
         report_add(text, "More idle cores would lift that. ");
     } else if (streams->limit != MIGRATION_LIMIT_READER) {

@@ -49,6 +49,16 @@ static bool goes_on(const struct history_move *move, sim_time at)
     return move->ordered <= at && at < move->until;
 }
 
+/* Its streams took several networks, and it did not need them all. */
+static bool has_other_ways(const struct history_move *move)
+{
+    bool differ = false;
+    for (uint32_t i = 1; i < move->stream_count; i++) {
+        differ |= move->streams[i].address != move->streams[0].address;
+    }
+    return differ && move->completed;
+}
+
 static void add_move(struct report_text *text, const struct history *history,
                      const struct history_move *move, sim_time at)
 {
@@ -56,6 +66,10 @@ static void add_move(struct report_text *text, const struct history *history,
     uint32_t trouble = hindrance == SIM_NONE
                            ? caption_trouble_of(history, move->source, move->target, move->vm, at)
                            : SIM_NONE;
+    if (hindrance != SIM_NONE && at < move->paused && has_other_ways(move)) {
+        trouble = hindrance;
+        hindrance = SIM_NONE;
+    }
     bool given = false, owned = false;
     for (uint32_t i = 0; i < move->stage_count && move->stages[i].at <= at; i++) {
         given |= strcmp(move->stages[i].name, HANDOVER_GIVEN) == 0;

@@ -185,7 +185,7 @@ static void take_stream(struct history_book *book, const struct record *record)
                                           .limit = history_u32(said->limit),
                                           .percent = history_u32(said->percent),
                                           .broke = said->broke != 0};
-    if (strcmp(record->text, PACKED_AT_SOURCE) == 0) {
+    if (record_says(record, PACKED_AT_SOURCE)) {
         HISTORY_ADD(book, move->streams, move->stream_count) = stream;
         return;
     }

@@ -426,7 +426,7 @@ static const struct schema_key migration_rules_keys[] = {
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
      .max = SIM_MS,
-     .derived = "[by the processor](../migration.md#fast-networks)",
+     .derived = "none; 2 to 8 us by `cpu` with any of the four keys above",
      .meaning = "CPU time that a stream's thread takes to send or receive 4 KiB over TCP. Copying "
                 "alone takes 0.85 us."},
     {.name = "spacing",

@@ -10,6 +10,7 @@ timeline:
   - {at: 100ms, demand: {vm: elastic, size: 10MiB, for: 1s}}
   - {at: 200ms, set-memory: {vm: elastic, minimum: 2MiB, maximum: 32MiB}}
   - {at: 300ms, tcp-bulk: {from: node1, to: node2, bytes: 1MiB, from-disk: {rate: 1Gbit/s}, compress: {to: 50%, rate: 1Gbit/s}}}
+  - {at: 500ms, set-migration: {node: node1, transport: smb}}
   - {at: 1s, drain: node1}
   - {at: 2s, remove-virtual-network: node1/lan}
 end: {at: 3s}
