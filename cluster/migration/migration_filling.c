@@ -6,6 +6,7 @@
 #include "cluster/migration/migration_rounds.h"
 
 #define WORD_BITS 64U
+#define REJOIN_NS INT64_C(500000000) /* for a stream to come back, when the last one has broken */
 
 /* Freed by the last of its receivers. */
 struct migration_filling {
@@ -395,6 +396,11 @@ static struct receiver *add_receiver(struct migration_incoming *incoming,
     return receiver;
 }
 
+static bool is_last(const struct receiver *receiver)
+{
+    return receiver->filling->receivers == receiver && receiver->next == NULL;
+}
+
 static void remove_receiver(struct receiver *receiver)
 {
     struct rt *rt = receiver->rt;
@@ -436,7 +442,10 @@ bool migration_fill(struct migration_incoming *incoming, struct rt_stream *strea
     if (receiver->packer != NULL) {
         migration_packer_stop(receiver->packer);
     }
-    if (filling->receivers == receiver && receiver->next == NULL) {
+    if (is_last(receiver) && filling->has_streams && !filling->is_over) {
+        (void)!rt_sleep_until(rt, rt_now(rt) + REJOIN_NS);
+    }
+    if (is_last(receiver)) {
         decide(receiver, *out);
     }
     const bool ends = receiver->has_decided;

@@ -6,7 +6,7 @@
  *  F1. Pages of a pass are dropped once any connection has named a later one. They come from a connection
  *      that the source has given up, and may be older than what is stored (migration_streams.h T2, T3).
  *  F2. The filling ends with PREPARE, SAVED, CANCEL or a wrong message on any connection, or when the last
- *      one breaks. Exactly one task learns of that, and no other touches the VM afterwards. */
+ *      one breaks and none follows. Exactly one task learns of that, and no other touches the VM afterwards. */
 #ifndef ORRERY_CLUSTER_MIGRATION_FILLING_H
 #define ORRERY_CLUSTER_MIGRATION_FILLING_H
 

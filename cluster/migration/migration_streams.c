@@ -7,10 +7,7 @@
 #include "cluster/base/paths.h"
 #include "cluster/migration/migration_sender.h"
 
-/* Windows' ConnectionCountPerRssNetworkInterface and ConnectionCountPerRdmaNetworkInterface. */
-#define STREAMS_PER_NIC      4U
-#define STREAMS_PER_RDMA_NIC 2U
-#define QUEUED_PER_STREAM    2U
+#define QUEUED_PER_STREAM 2U
 /* A stream asks for a confirmation after so many batches, and waits for one when it holds so many. */
 #define ASK_BATCHES      32U
 #define HELD_BATCHES_MAX 1024U
@@ -19,6 +16,9 @@
 /* T4: in a row, beyond one for each path. */
 #define FAILURES_MAX 2U
 #define LOOK_NS      INT64_C(100000000) /* whether the migration is still wanted */
+/* While another path is idle, a stream may be silent for so long, and for a turn of each stream on its link. */
+#define LAG_NS     INT64_C(1000000000)
+#define TURN_BYTES UINT64_C(65536)
 
 struct job {
     struct job *next;
@@ -43,6 +43,7 @@ struct stream {
     /* Of its present connection. */
     struct rt_stream *connection;
     bool has_joined;
+    rt_time known_rest; /* of its path, at the last answer */
     uint64_t pass, entries_confirmed;
     struct jobs held;
     uint32_t unasked; /* the last of those */
@@ -134,6 +135,7 @@ RT_BLOCKS static enum rt_error hear(struct stream *stream, enum migration_messag
         return RT_DENIED;
     }
     all->heard_path = stream->path;
+    stream->known_rest = all->paths.each[stream->path].rests_until;
     return answer.type == type && answer.id == all->m->id && answer.argument == argument
                ? RT_OK
                : RT_INVALID;
@@ -239,17 +241,25 @@ RT_BLOCKS static enum rt_error offer_connection(struct stream *stream)
     return err;
 }
 
+/* Its path has failed another stream since it last heard the target. It asks before it takes more. */
+static bool is_in_doubt(const struct stream *stream)
+{
+    return stream->all->paths.each[stream->path].rests_until != stream->known_rest;
+}
+
 RT_BLOCKS static enum rt_error carry(struct stream *stream)
 {
     struct migration_streams *all = stream->all;
     const rt_time idle_ns = all->m->order.policy.silence_timeout_ns / ASKS_PER_TIMEOUT;
     enum rt_error err = RT_OK;
     while (err == RT_OK && all->phase != STREAMS_STOP) {
-        if (all->queue.count > 0) {
+        if (all->queue.count > 0 && !is_in_doubt(stream)) {
             err = send_next(stream);
         } else if (all->phase == STREAMS_CHOOSE) {
             err = offer_connection(stream);
-        } else if (all->phase == STREAMS_CONFIRM && stream->held.count > 0) {
+        } else if (is_in_doubt(stream) ||
+                   (all->phase == STREAMS_CONFIRM && stream->held.count > 0)) {
+            rt_signal(all->rt, &all->work); /* in case it was woken for a batch */
             err = settle(stream);
         } else {
             err = rt_wait(all->rt, &all->work, rt_now(all->rt) + idle_ns);
@@ -356,35 +366,18 @@ RT_BLOCKS static void run_stream(struct rt *rt, void *context)
 
 /* ---- paths ---- */
 
-/* Nothing is known of a path through a router. */
-static struct migration_nic nic_towards(const struct migration_transport *transport, uint32_t ip4)
-{
-    for (uint32_t i = 0; i < transport->nic_count && transport->is_smb; i++) {
-        if ((ip4 & transport->nics[i].mask) == transport->nics[i].subnet) {
-            return transport->nics[i];
-        }
-    }
-    return (struct migration_nic){.members = 1};
-}
-
-/* As SMB Multichannel: RDMA first, then the faster NIC. */
-static bool is_better(const struct migration_nic *a, const struct migration_nic *b)
-{
-    return a->has_rdma != b->has_rdma ? a->has_rdma : a->bps > b->bps;
-}
-
 static void find_paths(struct migration_streams *all)
 {
     const struct migration_source *m = all->m;
     const struct migration_peer *target = &m->order.target;
     for (uint32_t i = 0; i < target->address_count; i++) {
-        all->nics[i] = nic_towards(&m->transport, target->addresses[i].ip4);
+        all->nics[i] = migration_nic_towards(&m->transport, target->addresses[i].ip4);
     }
     for (uint32_t i = 0; i < target->address_count; i++) {
         const bool is_usable = m->transport.is_smb || i == m->address;
         uint32_t rank = 0;
         for (uint32_t other = 0; other < target->address_count; other++) {
-            rank += is_better(&all->nics[other], &all->nics[i]);
+            rank += migration_nic_is_better(&all->nics[other], &all->nics[i]);
         }
         paths_add(&all->paths, is_usable ? target->addresses[i].ip4 : 0, rank);
         all->usable_paths |= (uint32_t)is_usable << i;
@@ -404,7 +397,7 @@ static void place_streams(struct migration_streams *all)
     for (uint32_t rest = best; rest != 0; rest &= rest - 1) {
         const struct migration_nic *nic = &all->nics[__builtin_ctz(rest)];
         members += nic->members;
-        usual += nic->members * (nic->has_rdma ? STREAMS_PER_RDMA_NIC : STREAMS_PER_NIC);
+        usual += migration_nic_streams(nic);
     }
     uint32_t wanted = all->m->transport.streams > 0 ? all->m->transport.streams : usual;
     wanted = wanted < MIGRATION_STREAMS_MAX ? wanted : MIGRATION_STREAMS_MAX;
@@ -498,6 +491,25 @@ enum rt_error migration_streams_put(struct migration_streams *all, struct migrat
     return err;
 }
 
+/* A round need not wait for the whole time-out of a path whose pages another could carry. */
+static void set_patience(struct migration_streams *all)
+{
+    const rt_time silence_ns = all->m->order.policy.silence_timeout_ns;
+    uint32_t idle_paths = 0;
+    for (const struct stream *stream = all->each; stream < all->each + all->count; stream++) {
+        idle_paths |= stream->has_joined && stream->held.count == 0 ? 1U << stream->path : 0;
+    }
+    for (const struct stream *stream = all->each; stream < all->each + all->count; stream++) {
+        const uint64_t bps = all->nics[stream->path].bps;
+        const rt_time lag_ns = LAG_NS + migration_policy_pace_ns(bps, all->count * TURN_BYTES);
+        const bool lags = stream->held.count > 0 && (idle_paths & ~(1U << stream->path)) != 0 &&
+                          bps > 0 && lag_ns < silence_ns;
+        if (stream->has_joined) {
+            rt_set_patience(all->rt, stream->connection, lags ? lag_ns : silence_ns);
+        }
+    }
+}
+
 enum rt_error migration_streams_confirm(struct migration_streams *all)
 {
     enum rt_error err = check(all);
@@ -507,6 +519,7 @@ enum rt_error migration_streams_confirm(struct migration_streams *all)
     }
     while (err == RT_OK && all->unconfirmed > 0) {
         err = await_streams(all);
+        set_patience(all);
     }
     if (err == RT_OK) {
         all->phase = STREAMS_SEND;

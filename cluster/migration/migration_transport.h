@@ -36,11 +36,14 @@ struct migration_transport {
     rt_time compress_ns, expand_ns; /* for a page, in place of what rt charges */
 };
 
-static inline void migration_charge_bytes(struct rt *rt, rt_time page_ns, uint64_t bytes)
-{
-    if (page_ns > 0) {
-        rt_charge(rt, page_ns * (rt_time)bytes / RT_PAGE_BYTES);
-    }
-}
+/* The NIC by which SMB reaches an address. Nothing is known of that of TCP, or of a path through a router. */
+struct migration_nic migration_nic_towards(const struct migration_transport *transport,
+                                           uint32_t ip4);
+/* As SMB Multichannel: RDMA first, then the faster NIC. */
+bool migration_nic_is_better(const struct migration_nic *a, const struct migration_nic *b);
+/* How many streams SMB opens on it. */
+uint32_t migration_nic_streams(const struct migration_nic *nic);
+/* Charges the calling task `page_ns` for each 4,096 bytes. */
+void migration_charge_bytes(struct rt *rt, rt_time page_ns, uint64_t bytes);
 
 #endif

@@ -55,7 +55,11 @@ static void start(struct timeline_item *item)
     rules.transport = change->transport;
     rules.compress_workers = change->compress_workers;
     if (rules.page_cost_ns == QUANTITY_ABSENT) {
-        rules.page_cost_ns = CPU_TABLE_PAGE_COST_NS * node->world->scenario->divisor;
+        /* A resolved scenario does not tell whether the default processor was named. */
+        enum scenario_cpu cpu = node->node->cpu;
+        rules.page_cost_ns =
+            (cpu == SCENARIO_CPU_NEHALEM ? CPU_TABLE_PAGE_COST_NS : cpu_table_page_cost(cpu)) *
+            node->world->scenario->divisor;
     }
     world_set_migration_rules(node, &rules);
     order_succeed(item);

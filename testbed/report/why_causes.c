@@ -220,8 +220,17 @@ static bool slows_a_link_of(const struct why_facts *facts, const struct scenario
     return slows && concerns;
 }
 
+/* Streams fell silent, and others finished their work. */
+static bool lost_a_path(const struct why_facts *facts)
+{
+    return facts->streams.broken > 0 && facts->timeouts > 0 && facts->m->completed;
+}
+
 static bool link_is_degraded(const struct why_facts *facts)
 {
+    if (lost_a_path(facts)) {
+        return true;
+    }
     const struct scenario *scenario = facts->result->scenario;
     sim_time began = facts->m->step_at[JUDGE_PRE_COPY];
     if (facts->rounds == 0 || facts->m->network == SIM_NONE || began == SIM_NEVER) {
@@ -247,12 +256,16 @@ static bool link_is_degraded(const struct why_facts *facts)
 
 static void tell_degraded(const struct why_facts *facts, struct report_text *text)
 {
-    add_speed(facts, "The link was slowed by a fault: pages", text);
+    add_speed(facts,
+              lost_a_path(facts)
+                  ? "The wait for streams that had fallen silent was the bottleneck: pages"
+                  : "The link was slowed by a fault: pages",
+              text);
 }
 
 static bool had_timeouts(const struct why_facts *facts)
 {
-    return facts->timeouts > 0;
+    return facts->timeouts > 0 && !lost_a_path(facts);
 }
 
 static void tell_losses(const struct why_facts *facts, struct report_text *text)
@@ -525,8 +538,9 @@ static const struct cause {
                                 "a thread or the compressor was busy most of the time, or a node's "
                                 "guests used 75% of its cores"},
     [REPORT_LIMIT_LOSSES] = {"losses", had_timeouts, tell_losses, "TCP timed out"},
-    [REPORT_LIMIT_FAULT] = {"fault", link_is_degraded, tell_degraded,
-                            "a fault slowed one of its links for at least 25% of the time"},
+    [REPORT_LIMIT_FAULT] =
+        {"fault", link_is_degraded, tell_degraded,
+         "a fault slowed one of its links for at least 25% of the time, or silenced streams"},
     [REPORT_LIMIT_WINDOW] = {"window", window_is_full, tell_window,
                              "TCP's buffers allowed less per round trip than the link carries"},
     [REPORT_LIMIT_NONE] = {"none", NULL, tell_none, "there was no bottleneck, or no page was sent"},

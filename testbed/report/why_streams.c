@@ -1,9 +1,11 @@
 /* testbed/report/why_streams.c - sums up the streams of a migration, and says what would speed them up. */
 #include "testbed/report/why_streams.h"
 
+#include "cluster/migration/migration_transport.h"
 #include "testbed/judge/judge_precopy.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_timeline.h"
+#include "testbed/language/versions.h"
 #include "testbed/report/why_causes.h"
 
 /* A rate that is this share of a link's, or more, needs one more. */
@@ -147,6 +149,15 @@ void why_add_busy_part(const struct why_facts *facts, struct report_text *text)
     report_add(text, " %u%% of the time", streams->percent);
 }
 
+/* Whether the node's version has SMB, and the scenario does not give it that. */
+static bool could_take_smb(const struct why_facts *facts, uint32_t index)
+{
+    const struct scenario_node *node = &facts->result->scenario->nodes[index];
+    return node->migration.transport != SCENARIO_TRANSPORT_SMB &&
+           (node->version == SCENARIO_VERSION_NONE ||
+            node->version >= version_row_of("migration.transport")->new_words[0].since);
+}
+
 void why_add_cpu_remedy(const struct why_facts *facts, struct report_text *text)
 {
     const struct why_streams *streams = &facts->streams;
@@ -159,9 +170,14 @@ void why_add_cpu_remedy(const struct why_facts *facts, struct report_text *text)
             slows ? "; the link alone is faster" : "");
     } else if (streams->limit == MIGRATION_LIMIT_CORES) {
         report_add(text, "More idle cores would lift that. ");
-    } else if (streams->limit != MIGRATION_LIMIT_READER) {
+    } else if (streams->limit == MIGRATION_LIMIT_READER ||
+               streams->count == MIGRATION_STREAMS_MAX) {
+        report_add(text, "Only several migrations at once would lift that. ");
+    } else {
         report_add(text, "More streams (migration.streams%s) would lift that. ",
-                   streams->count > 1 ? "" : ", or migration.transport: smb");
+                   streams->count > 1 || !could_take_smb(facts, facts->m->from_node)
+                       ? ""
+                       : ", or migration.transport: smb");
     }
 }
 
@@ -181,11 +197,11 @@ void why_add_link_remedy(const struct why_facts *facts, struct report_text *text
                          : scenario_team_size(&network->team);
         }
     }
-    const bool has_smb =
-        scenario->nodes[facts->m->from_node].migration.transport == SCENARIO_TRANSPORT_SMB;
+    const bool could =
+        could_take_smb(facts, facts->m->from_node) || could_take_smb(facts, facts->m->to_node);
     report_add(text, "A faster network%s would lift that. ",
-               links > facts->streams.links && !has_smb
-                   ? ", or more NICs at once (migration.transport: smb),"
+               links > facts->streams.links && could
+                   ? ", or more NICs at once (migration.transport: smb on both nodes),"
                    : "");
 }
 
@@ -199,8 +215,19 @@ void why_add_stream_troubles(const struct why_facts *facts, struct report_text *
         report_add(text, "%s broke, and unconfirmed pages were sent again. ",
                    report_plural(facts->streams.broken, "stream", "streams", figure));
     }
-    if (judge_precopy(facts->result->judge, facts->item)->had_workers && m->completed &&
-        pages > 0 && packed_percent < NEARLY_ALL_PERCENT) {
+    const bool had_workers = judge_precopy(facts->result->judge, facts->item)->had_workers;
+    if (facts->streams.links > 0 && !had_workers) {
+        const struct scenario_migration_rules *rules =
+            &facts->result->scenario->nodes[m->from_node].migration;
+        const int64_t bps =
+            rules->compress_bps > 0 ? rules->compress_workers * rules->compress_bps : 0;
+        if (bps > 0 && bps < m->way->rate_bps) {
+            report_add(
+                text, "Nothing was compressed, as the network is faster than the compressor's %s. ",
+                report_rate((uint64_t)bps, figure));
+        }
+    }
+    if (had_workers && m->completed && pages > 0 && packed_percent < NEARLY_ALL_PERCENT) {
         report_add(text, "%u%% of the pages went uncompressed, because no core was idle. ",
                    (unsigned)(100 - packed_percent));
     }

@@ -20,7 +20,7 @@ END
     # A scaled run starts from the resolved text, which has to give the same costs.
     [[ $source == cores:\ 2* ]] || expect_exit 0 "$orrery" run "$scratch/case.yaml" --scale 8
 done <<'END'
-rate: 25Gbit/s|version: 2022|||15.2Gbit/s|the sending thread of a was busy.*More streams
+rate: 25Gbit/s|version: 2022|||15.2Gbit/s|the sending thread of a was busy.*More streams.*Nothing was compressed
 rate: 25Gbit/s|version: 2022, cpu: intel/haswell|||7Gbit/s|One thread was the bottleneck
 rate: 25Gbit/s|migration: {streams: 2}|migration: {page-cost: 8us}||8.2Gbit/s|the receiving threads of b were busy
 rate: 25Gbit/s|migration: {streams: 2}|||24.8Gbit/s|The link was the bottleneck
@@ -28,6 +28,7 @@ rate: 100Gbit/s|cores: 2, migration: {streams: 8}|cores: 16||30.5Gbit/s|all core
 rate: 40Gbit/s, rdma: true|migration: {transport: smb, streams: 1}|||26Gbit/s|One thread was the bottleneck
 rate: 40Gbit/s, rdma: true|migration: {transport: tcp}|||15.2Gbit/s|migration.transport: smb
 rate: 10Gbit/s, team: 2|migration: {streams: 4}|||9.9Gbit/s|more NICs at once
+rate: 10Gbit/s, team: 2|migration: {transport: smb, streams: 2}|cores: 4||9.9Gbit/s|smb on both nodes
 rate: 10Gbit/s, team: 3|version: 2022, migration: {transport: smb}|||29.7Gbit/s|maximum on 3 links
 rate: 10Gbit/s, team: {nics: 2, balance: failover}|migration: {transport: smb}|||9.9Gbit/s|A faster network would
 rate: 10Gbit/s|version: 2022, migration: {transport: smb, bandwidth: 750MB/s}|||6Gbit/s|The bandwidth limit was.*migration.bandwidth
