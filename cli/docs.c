@@ -8,9 +8,9 @@
 #include "testbed/language/schema/schema_docs.h"
 #include "testbed/language/schema/schema_json.h"
 #include "testbed/language/versions.h"
+#include "testbed/report/differences.h"
 #include "testbed/report/report_docs.h"
 #include "testbed/report/report_validated.h"
-#include "testbed/report/windows/differences.h"
 #include "testbed/session/openrpc.h"
 
 static void print_page_names(FILE *out)

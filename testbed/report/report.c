@@ -12,12 +12,12 @@
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/contention.h"
+#include "testbed/report/differences.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/report_script.h"
 #include "testbed/report/report_validated.h"
 #include "testbed/report/report_versions.h"
 #include "testbed/report/sections.h"
-#include "testbed/report/windows/differences.h"
 #include "words/terminal.h"
 
 #include <ctype.h>

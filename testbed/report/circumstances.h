@@ -1,4 +1,4 @@
-/* testbed/report/windows/circumstances.h - what can happen in a run that makes a difference from Windows matter. */
+/* testbed/report/circumstances.h - what can happen in a run that makes a difference from Windows matter. */
 #ifndef ORRERY_TESTBED_CIRCUMSTANCES_H
 #define ORRERY_TESTBED_CIRCUMSTANCES_H
 

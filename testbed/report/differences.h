@@ -1,4 +1,4 @@
-/* testbed/report/windows/differences.h - the known differences from Windows that can change a result. */
+/* testbed/report/differences.h - the known differences from Windows that can change a result. */
 #ifndef ORRERY_TESTBED_DIFFERENCES_H
 #define ORRERY_TESTBED_DIFFERENCES_H
 

@@ -1,8 +1,8 @@
-#include "testbed/report/windows/differences.h"
+#include "testbed/report/differences.h"
 
 #include "testbed/language/versions.h"
+#include "testbed/report/circumstances.h"
 #include "testbed/report/sections.h"
-#include "testbed/report/windows/circumstances.h"
 
 #include <ctype.h>
 #include <jansson.h>

@@ -1,4 +1,4 @@
-#include "testbed/report/windows/circumstances.h"
+#include "testbed/report/circumstances.h"
 
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_groups.h"
