@@ -6,6 +6,7 @@
 #define FORMAT       1u
 #define FORMAT_SAVED 2u /* the same fields, of a group that is `saved` */
 #define FORMAT_ORDER 2u /* of a power entry: the first has neither `is_order` nor `order_id` */
+#define FORMAT_START 3u /* ... and names the request of a failover */
 #define NO_MEMBER    0xffu
 
 void group_entry_encode(const struct group_entry *entry, uint8_t out[GROUP_ENTRY_BYTES])
@@ -88,16 +89,20 @@ bool host_entry_decode(const uint8_t *bytes, uint32_t length, struct host_entry 
     return true;
 }
 
-void power_entry_encode(const struct power_entry *entry, uint8_t out[POWER_ENTRY_BYTES])
+uint32_t power_entry_encode(const struct power_entry *entry, uint8_t out[POWER_ENTRY_BYTES])
 {
     struct encoder to = {.capacity = POWER_ENTRY_BYTES};
     to.bytes = out;
-    encode_u8(&to, FORMAT_ORDER);
+    encode_u8(&to, entry->started_for != 0 ? FORMAT_START : FORMAT_ORDER);
     encode_u8(&to, (uint8_t)entry->member);
     encode_u8(&to, entry->had_lease);
     encode_u64(&to, (uint64_t)entry->made_at);
     encode_u8(&to, entry->is_order);
     encode_u64(&to, entry->order_id);
+    if (entry->started_for != 0) {
+        encode_u32(&to, entry->started_for);
+    }
+    return to.length;
 }
 
 bool power_entry_decode(const uint8_t *bytes, uint32_t length, struct power_entry *out)
@@ -108,11 +113,12 @@ bool power_entry_decode(const uint8_t *bytes, uint32_t length, struct power_entr
     entry.member = decode_below(&in, MEMBERS_MAX);
     entry.had_lease = decode_below(&in, 2) != 0;
     entry.made_at = (rt_time)decode_u64(&in);
-    if (format == FORMAT_ORDER) {
+    if (format >= FORMAT_ORDER) {
         entry.is_order = decode_below(&in, 2) != 0;
         entry.order_id = decode_u64(&in);
     }
-    if ((format != FORMAT && format != FORMAT_ORDER) || !decode_finished(&in)) {
+    entry.started_for = format == FORMAT_START ? decode_u32(&in) : 0;
+    if (format < FORMAT || format > FORMAT_START || !decode_finished(&in)) {
         return false;
     }
     *out = entry;

@@ -14,7 +14,7 @@
 #define MEMORY_PREFIX     "memory/" /* groups_memory.c */
 #define GROUP_ENTRY_BYTES 52u
 #define HOST_ENTRY_BYTES  18u
-#define POWER_ENTRY_BYTES 20u
+#define POWER_ENTRY_BYTES 24u /* at most */
 
 enum group_state {
     GROUP_ONLINE,
@@ -55,9 +55,10 @@ struct host_entry {
 struct power_entry {
     uint32_t member; /* on which it was made */
     bool had_lease;
-    rt_time made_at;   /* rt_wall_clock */
-    bool is_order;     /* an administrator's */
-    uint64_t order_id; /* of the last request that was one; 0: none was */
+    rt_time made_at;      /* rt_wall_clock */
+    bool is_order;        /* an administrator's */
+    uint64_t order_id;    /* of the last request that was one; 0: none was */
+    uint32_t started_for; /* vms_start_for */
 };
 
 void group_entry_encode(const struct group_entry *entry, uint8_t out[GROUP_ENTRY_BYTES]);
@@ -66,7 +67,8 @@ bool group_entry_decode(const uint8_t *bytes, uint32_t length, uint32_t members,
                         struct group_entry *out);
 void host_entry_encode(const struct host_entry *entry, uint8_t out[HOST_ENTRY_BYTES]);
 bool host_entry_decode(const uint8_t *bytes, uint32_t length, struct host_entry *out);
-void power_entry_encode(const struct power_entry *entry, uint8_t out[POWER_ENTRY_BYTES]);
+/* Returns the length: that of the oldest format which holds it. */
+uint32_t power_entry_encode(const struct power_entry *entry, uint8_t out[POWER_ENTRY_BYTES]);
 bool power_entry_decode(const uint8_t *bytes, uint32_t length, struct power_entry *out);
 
 /* Begins an epoch in which the VM boots: memory from earlier ones is void. */

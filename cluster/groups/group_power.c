@@ -37,6 +37,15 @@ bool group_is_ordered_off(const struct group *group)
     return group->entry.state == GROUP_TURNED_OFF && read_last(group, &last) && last.is_order;
 }
 
+/* While the VM is online its start may not have finished, and a second request does no harm. */
+bool group_was_started_for(void *context, uint32_t request)
+{
+    const struct group *group = context;
+    struct power_entry last;
+    return read_last(group, &last) && last.started_for == request &&
+           (group->entry.state != GROUP_ONLINE || group_is_ordered_off(group));
+}
+
 void group_request_power(struct group *group, enum vms_power power, struct vms_order *order)
 {
     struct rt *rt = group->groups->rt;
@@ -120,11 +129,15 @@ static bool has_lost_vm(const struct group *group)
 RT_BLOCKS static bool commit_request(const struct group *group, const struct power_entry *last)
 {
     const struct power_request *request = &group->request;
+    uint32_t starts_for =
+        request->as_owner && request->power == VMS_START ? vms_starts_for(group->record) : 0;
     const struct power_entry next = {.member = group->groups->status.self,
                                      .had_lease = request->had_lease,
                                      .made_at = request->made_at,
                                      .is_order = request->id != 0,
-                                     .order_id = request->id != 0 ? request->id : last->order_id};
+                                     .order_id = request->id != 0 ? request->id : last->order_id,
+                                     .started_for =
+                                         starts_for != 0 ? starts_for : last->started_for};
     struct transaction transaction = {.groups = group->groups};
     struct group_entry entry = group->entry;
     char key[DB_KEY_BYTES];
@@ -136,10 +149,10 @@ RT_BLOCKS static bool commit_request(const struct group *group, const struct pow
         entry.state = request->power == VMS_SHUT_DOWN ? GROUP_OFFLINE : GROUP_TURNED_OFF;
         entry.ready = entry.saved = false;
     }
-    power_entry_encode(&next, bytes);
+    uint32_t length = power_entry_encode(&next, bytes);
     transaction_put(&transaction, group, &entry);
     transaction_add(&transaction, (struct db_change){DB_PUT, power_key(group, key), DB_ANY_VERSION,
-                                                     bytes, sizeof bytes});
+                                                     bytes, length});
     return transaction_commit(&transaction);
 }
 

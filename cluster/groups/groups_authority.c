@@ -151,6 +151,7 @@ void groups_take_authority(struct groups *groups)
         .owns = owns,
         .keeps_running = keeps_running,
         .is_ordered_off = is_ordered_off,
+        .was_started_for = group_was_started_for,
         .read_limits = group_read_limits,
         .set_power = set_power,
         .take_order = take_order,

@@ -231,6 +231,7 @@ void group_close_request(struct group *group, enum request_state state);
 uint64_t group_power_version(const struct group *group);
 /* Whether the request needs its task. The worker begins no step meanwhile. */
 bool group_request_is_due(const struct group *group);
+bool group_was_started_for(void *context, uint32_t request);
 bool group_is_ordered_off(const struct group *group);
 RT_BLOCKS void group_request_task(struct rt *rt, void *context);
 

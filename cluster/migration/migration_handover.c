@@ -184,8 +184,8 @@ enum rt_error migration_source_disown_arrivals(struct migration_source *m)
     return err;
 }
 
-/* The VM runs at the target: nothing of it stays here. */
-RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
+/* The VM is the target's: nothing of it stays here. False if the task is cancelled. */
+RT_BLOCKS static bool part_with_vm(struct rt *rt, struct migration_source *m)
 {
     RT_ASSERT(rt, m->sure); /* H2 */
     if (m->vm != NULL) {
@@ -197,10 +197,15 @@ RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
     struct storage_service *storage = m->service->settings.storage;
     while (storage != NULL && storage_part(storage, m->order.vm) != RT_OK) {
         if (rt_sleep_until(rt, rt_now(rt) + m->service->settings.retry_ns) != RT_OK) {
-            return;
+            return false;
         }
     }
-    if (!migration_forget(m->service, m->record, m->id)) {
+    return migration_forget(m->service, m->record, m->id);
+}
+
+RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
+{
+    if (!part_with_vm(rt, m)) {
         return; /* a target that has forgotten would answer GO with DISCARDED (H4) */
     }
     migration_record_handover(rt, m->order.request, m->id, HANDOVER_FREED);
@@ -310,6 +315,7 @@ bool migration_source_settle(struct rt *rt, struct migration_source *m)
             err = migration_say(rt, m->stream, MIGRATION_GO, m->id, 0, m->give_up_at);
         }
         if (err == RT_OK) {
+            (void)!vms_store_entry(m->record); /* E4, while the target is at work */
             err = hear_of_go(m, &answer);
         }
         if (err == RT_OK && answer.id == m->id && answer.type == MIGRATION_DONE) {
@@ -319,6 +325,12 @@ bool migration_source_settle(struct rt *rt, struct migration_source *m)
         if (err == RT_OK && answer.id == m->id && answer.type == MIGRATION_DISCARDED) {
             take_back(rt, m);
             return true;
+        }
+        if (m->is_written_off) {
+            migration_record_handover(rt, m->order.request, m->id, HANDOVER_WRITTEN_OFF);
+            migration_source_why(m, REASON(VM_LOST, "an administrator declared the target dead"),
+                                 "");
+            return part_with_vm(rt, m);
         }
         if (rt_now(rt) - since >= DOUBT_NS) {
             vms_refuse(

@@ -101,6 +101,7 @@ struct migration_source {
     bool released, left; /* its disks; its LUNs */
     bool cancel_asked;
     bool is_inherited;               /* from an earlier boot, by way of the journal */
+    bool is_written_off;             /* its target, by an administrator */
     struct migration_waiter *waiter; /* or NULL */
     bool paused;                     /* by us */
     bool logging;

@@ -100,6 +100,7 @@ static inline int64_t migration_limit_rank(int64_t limit, int64_t percent)
 #define HANDOVER_LOST_WITH_ITS_HOST   "lost with its host"
 #define HANDOVER_FREED                "freed"
 #define HANDOVER_FORGOTTEN            "forgotten"
+#define HANDOVER_WRITTEN_OFF          "written off"
 #define HANDOVER_FORCED               "forced"
 
 /* Texts of MIGRATION_PACKED_PAGES and MIGRATION_STREAM. */

@@ -600,13 +600,30 @@ enum rt_error migration_service_force_resume(struct migration_service *service, 
     return RT_OK;
 }
 
-bool migration_service_has_given(const struct migration_service *service, const struct vms_vm *vm)
+static struct migration_source *find_given(const struct migration_service *service,
+                                           const struct vms_vm *vm)
 {
-    const struct migration_source *s = service->outgoing;
+    struct migration_source *s = service->outgoing;
     while (s != NULL && !(s->record == vm && s->given)) {
         s = s->next;
     }
-    return s != NULL;
+    return s;
+}
+
+const char *migration_service_given_to(const struct migration_service *service,
+                                       const struct vms_vm *vm)
+{
+    const struct migration_source *s = find_given(service, vm);
+    return s != NULL ? s->order.target.name : NULL;
+}
+
+void migration_service_write_off(struct migration_service *service, const struct vms_vm *vm)
+{
+    struct migration_source *s = find_given(service, vm);
+    if (s != NULL) {
+        RT_ASSERT(service->rt, s->group == NULL);
+        s->is_written_off = true;
+    }
 }
 
 uint32_t migration_service_active(const struct migration_service *service)

@@ -90,8 +90,11 @@ RT_CHECKED enum rt_error migration_service_cancel(struct migration_service *serv
 /* An administrator says that the source will not come back: the target runs its PREPARED VM. NOT_FOUND. */
 RT_CHECKED enum rt_error migration_service_force_resume(struct migration_service *service,
                                                         const char *vm);
-/* Whether a migration of the VM from this node has reached its commit point. */
-bool migration_service_has_given(const struct migration_service *service, const struct vms_vm *vm);
+/* The target of a hand-over of this VM that has passed its commit point and is still open; or NULL. */
+const char *migration_service_given_to(const struct migration_service *service,
+                                       const struct vms_vm *vm);
+/* An administrator says that this target is dead. It may have run the VM, so the source frees its copy. */
+void migration_service_write_off(struct migration_service *service, const struct vms_vm *vm);
 /* Migrations that are not settled: outgoing, incoming. */
 uint32_t migration_service_active(const struct migration_service *service);
 

@@ -343,6 +343,10 @@ RT_BLOCKS static enum rt_error restore(struct migration_source *m, const char **
     }
     *why = REASON(INCOMPLETE, ", and it had not been saved");
     enum rt_error err = vms_find_saved(m->record, m->id, &m->saved);
+    if (vms_is_being_disowned(m->record)) {
+        *why = REASON(OVERTAKEN, ", and another node has taken it since");
+        return RT_INVALID;
+    }
     if (err == RT_OK) { /* it waits until the array is back */
         err = storage_arrive(storage, m->order.vm, RT_FOREVER);
     }

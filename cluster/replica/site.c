@@ -73,11 +73,10 @@ void site_say(struct site *site, enum replica_record kind, const char *text, int
     }
 }
 
-void relation_answer(const struct relation *relation, uint32_t request, const char *why, bool begun)
+void relation_answer(const struct relation *relation, uint32_t request, const char *why,
+                     enum replica_outcome failure)
 {
-    enum replica_outcome outcome = why == NULL ? REPLICA_SUCCEEDED
-                                   : begun     ? REPLICA_FAILED
-                                               : REPLICA_REFUSED;
+    enum replica_outcome outcome = why == NULL ? REPLICA_SUCCEEDED : failure;
     say(relation, REPLICA_ENDED, why != NULL ? why : "",
         (int64_t[8]){0, 0, request, outcome, reason_cause(why)});
 }

@@ -181,9 +181,9 @@ bool site_is_active(const struct site *site);
 /* SITE_SAY(site, kind, text, the values behind vm and site...) */
 #define SITE_SAY(site, kind, text, ...) site_say(site, kind, text, (int64_t[8]){0, 0, __VA_ARGS__})
 void site_say(struct site *site, enum replica_record kind, const char *text, int64_t *values);
-/* Ends an order; `why` NULL: it succeeded. Unless it had `begun`, it is refused. */
+/* Ends an order; `why` NULL: it succeeded. */
 void relation_answer(const struct relation *relation, uint32_t request, const char *why,
-                     bool begun);
+                     enum replica_outcome failure);
 /* A failover's order is about to enter the journal, or was found there. */
 void site_say_commit(const struct site *site);
 void site_step(struct site *site, const char *step);
@@ -374,8 +374,7 @@ bool site_host_speaks(const struct relation *relation);
 RT_CHECKED RT_BLOCKS enum rt_error site_host_remember(const struct relation *relation, bool holds);
 bool site_host_runs(const struct relation *relation);
 bool site_host_has_vm(const struct relation *relation);
-/* A start that the journal could not be told of is kept in the node's store, against a crash. */
-RT_BLOCKS void site_host_store_start(const struct relation *relation);
+/* Whether a start has been done that the journal could not be told of. */
 bool site_host_has_started(const struct relation *relation, uint32_t request);
 /* Returns why it failed, or NULL. */
 RT_BLOCKS const char *site_host_start(const struct relation *relation);

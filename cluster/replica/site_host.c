@@ -85,22 +85,10 @@ enum rt_error site_host_remember(const struct relation *relation, bool holds)
 
 /* ---- a start that the journal has missed ---- */
 
+/* Stores of 0.4.0 may have this key. Since then the power of the VM has the request (vms_start_for). */
 static const char *start_key_of(const struct relation *relation, char key[KEY_BYTES])
 {
     return format_text(key, KEY_BYTES, "replica/%u/started", relation->vm->number);
-}
-
-/* Only a request tells one start from a later one. If the store fails too, memory has to do. */
-void site_host_store_start(const struct relation *relation)
-{
-    struct rt *rt = relation->service->rt;
-    char key[KEY_BYTES];
-    uint8_t bytes[4];
-    put_be32(bytes, relation->started_for);
-    if (relation->has_started && relation->started_for != 0) {
-        (void)!rt_store_put(rt, start_key_of(relation, key), bytes, sizeof bytes,
-                            rt_now(rt) + SITE_DISK_NS);
-    }
 }
 
 bool site_host_has_started(const struct relation *relation, uint32_t request)

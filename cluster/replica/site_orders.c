@@ -19,6 +19,7 @@ struct job {
     struct relation *relation;
     struct site *site;
     bool begun;                /* so that it fails, rather than is refused */
+    bool is_in_doubt;          /* the journal may have it */
     bool answered_later;       /* when the VM has started, or the test has ended */
     bool was_primary;          /* when an unplanned failover to it began */
     struct replica_life after; /* the life of an unplanned failover comes after this one too */
@@ -167,6 +168,7 @@ RT_BLOCKS static const char *change_role(struct job *job)
     SITE_SAY(site, REPLICA_LOCKED, "", job->order.request, state->life.number, peer);
     SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)cut);
     site_step(site, "hand over");
+    job->is_in_doubt = !job->answered_later;
     return job->answered_later ? NULL : LOST_COMMIT;
 }
 
@@ -409,6 +411,7 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
     site_sender_interrupt(site);
     site_say_commit(site);
     job->answered_later = site_commit(site);
+    job->is_in_doubt = !job->answered_later;
     return job->answered_later ? NULL : LOST_COMMIT;
 }
 
@@ -693,7 +696,10 @@ static void run_job(struct rt *rt, void *context)
         site_test_boot(job->site);
     }
     if (!job->answered_later) {
-        relation_answer(job->relation, job->order.request, why, job->begun);
+        relation_answer(job->relation, job->order.request, why,
+                        job->is_in_doubt ? REPLICA_IN_DOUBT
+                        : job->begun     ? REPLICA_FAILED
+                                         : REPLICA_REFUSED);
     }
     site_unlock(rt, &job->relation->orders);
     if (why == NULL && verb == REPLICA_TEST) {

@@ -22,7 +22,7 @@ void site_fail_start(struct site *site, const char *why)
 {
     struct site_start *start = &site->state.start;
     if (start->request != 0 && (start->due || site->state.handing_over)) {
-        relation_answer(site->relation, start->request, why, true);
+        relation_answer(site->relation, start->request, why, REPLICA_FAILED);
     }
     start->answer_by = 0;
 }
@@ -131,12 +131,15 @@ RT_BLOCKS static void start_vm(struct site *site)
         site_log_close(site);
     }
     /* Without a request it only undoes a stop, and an administrator may have spoken since. */
-    bool is_wanted = start->request != 0 || !vms_is_ordered_off(site->relation->record);
+    bool is_wanted = start->request != 0
+                         ? !vms_was_started_for(site->relation->record, start->request)
+                         : !vms_is_ordered_off(site->relation->record);
     if (is_wanted && !site->closed && site_is_active(site)) {
+        vms_start_for(site->relation->record, start->request);
         why = site_host_start(site->relation);
     }
     if (start->request != 0 && !site->closed && site_is_active(site)) {
-        relation_answer(site->relation, start->request, why, true);
+        relation_answer(site->relation, start->request, why, REPLICA_FAILED);
     }
     if (!await_start_request(site)) {
         return;
@@ -145,9 +148,7 @@ RT_BLOCKS static void start_vm(struct site *site)
     site->relation->has_started = !site->closed; /* otherwise the next site has to see to it */
     site->relation->started_for = start->request;
     rt_signal_all(site->rt, &site->changed);
-    if (!site_commit(site)) {
-        site_host_store_start(site->relation);
-    }
+    site_commit(site);
 }
 
 RT_BLOCKS static enum rt_error locked(struct site *site, enum rt_error (*work)(struct site *site))

@@ -51,7 +51,7 @@ void site_test_end(struct site *site, const char *why)
         return;
     }
     vms_turn_off(site->relation->test_record);
-    relation_answer(site->relation, test->request, why, true);
+    relation_answer(site->relation, test->request, why, REPLICA_FAILED);
     spool_delete(&site->spool, &test->scratch);
     spool_index_clear(site->rt, &test->index);
     test->request = 0;

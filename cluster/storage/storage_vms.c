@@ -4,6 +4,7 @@
 #include "cluster/base/names.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/lun_owner.h"
+#include "cluster/storage/storage_moves.h"
 #include "cluster/storage/storage_parts.h"
 #include "rt/reason.h"
 
@@ -368,4 +369,20 @@ const char *storage_obtain_luns(struct storage_service *service, const char *vm)
 const char *storage_force_luns(struct storage_service *service, const char *vm)
 {
     return obtain(service, vm, LUN_TO_FORCE);
+}
+
+enum rt_error storage_disown(struct storage_service *service, const char *vm)
+{
+    struct storage_vm *record = storage_find_vm(service, vm);
+    if (record == NULL) {
+        return RT_NOT_FOUND;
+    }
+    RT_ASSERT(service->rt, !vm_is_departing(record));
+    for (const struct volume *volume = record->volumes; volume != NULL; volume = volume->next) {
+        if (volume->source->owner != NULL) { /* N1 no longer holds for its neighbours */
+            lun_owner_doubt(volume->source->owner, LUN_NO_VM);
+        }
+    }
+    vm_hear(record, STORAGE_LETS_GO);
+    return storage_part(service, vm);
 }

@@ -67,5 +67,7 @@ RT_CHECKED RT_BLOCKS const char *storage_obtain_luns(struct storage_service *ser
 /* The same, but an owner that does not answer loses them. */
 RT_CHECKED RT_BLOCKS const char *storage_force_luns(struct storage_service *service,
                                                     const char *vm);
+/* Another node has done that, and has the VM now. As storage_part; `service` may be NULL. */
+RT_CHECKED RT_BLOCKS enum rt_error storage_disown(struct storage_service *service, const char *vm);
 
 #endif

@@ -15,6 +15,7 @@ void vm_entry_encode(const struct vm_entry *entry, uint8_t out[VM_ENTRY_BYTES])
     encode_u64(&to, entry->arrived_by);
     encode_u64(&to, entry->left_by);
     encode_u8(&to, (uint8_t)entry->power);
+    encode_u32(&to, entry->started_for);
     encode_u8(&to, entry->is_saved);
     encode_u32(&to, entry->area_disk);
     encode_u64(&to, entry->area_sector);
@@ -35,6 +36,7 @@ bool vm_entry_decode(const uint8_t *bytes, uint32_t length, struct vm_entry *ent
     read.arrived_by = decode_u64(&in);
     read.left_by = decode_u64(&in);
     read.power = (enum entry_power)decode_below(&in, ENTRY_POWERS);
+    read.started_for = decode_u32(&in);
     read.is_saved = decode_below(&in, 2) != 0;
     read.area_disk = decode_u32(&in);
     read.area_sector = decode_u64(&in);

@@ -6,16 +6,17 @@
  *  E3. Changes are written behind. An order for power ends only when they are durable, if a boot would act
  *      on them: the VM starts with its host, or has a replica.
  *  E4. The journal of migrations decides where a VM lives. The entry follows it once for each hand-over, and
- *      is durable before the journal forgets that. The target has the rest before it is prepared.
+ *      is durable before the journal forgets that. If a boot would act on the rest, the target has that before
+ *      it is prepared. For any other VM nothing is written that would lengthen its pause.
  *  E5. A VM is saved from one boot into the next, and nothing happens to it while the store may say so.
- *  E6. An entry is stored only if a boot has a use for it: the VM starts with its host, is saved with it,
- *      or has a replica or dynamic memory. Any other VM is off after a boot, until an administrator starts it. */
+ *  E6. Without a hand-over a VM changes its host only on an administrator's word that the host is dead. The new
+ *      one fences its LUNs first, and the old one has to disown it before it starts any VM again. */
 #ifndef ORRERY_CLUSTER_VMS_VM_ENTRY_H
 #define ORRERY_CLUSTER_VMS_VM_ENTRY_H
 
 #include "cluster/base/memory_limits.h"
 
-#define VM_ENTRY_BYTES (32U + MEMORY_LIMITS_BYTES)
+#define VM_ENTRY_BYTES (36U + MEMORY_LIMITS_BYTES)
 
 /* The numbers are stored. */
 enum entry_power { ENTRY_OFF, ENTRY_ON, ENTRY_ORDERED_OFF, ENTRY_POWERS };
@@ -24,6 +25,7 @@ struct vm_entry {
     bool lives_here;
     uint64_t arrived_by, left_by; /* the ids of the last hand-overs */
     enum entry_power power;
+    uint32_t started_for; /* vms_start_for */
     bool is_saved;
     uint32_t
         area_disk; /* of its saved state: 1 + its place among the spare disks; 0: none of them */

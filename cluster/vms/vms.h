@@ -41,7 +41,7 @@
  *      from saved memory (vms_memory.h), and it leaves that state when it is run in another way, is
  *      turned off, or its disks change.
  *
- * A VM outside a cluster may have an entry in the store of its host (vm_entry.h). All else is in memory
+ * A VM outside a cluster has an entry in the store of its host (vm_entry.h). All else is in memory
  * only: a crash of the node ends its operations, too. */
 #ifndef ORRERY_CLUSTER_VMS_VMS_H
 #define ORRERY_CLUSTER_VMS_VMS_H
@@ -118,6 +118,14 @@ enum vms_hand_over {
 };
 /* E4 */
 void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id);
+/* E6: takes the VM's LUNs by force, and makes it a VM of this host that is off. After an error `why` is a
+ * reason. TIMED_OUT: it is done, but may not be durable. */
+RT_CHECKED RT_BLOCKS enum rt_error vms_adopt(struct vms_vm *vm, const char **why);
+/* E6: another host has done that. The first call ends all work on the VM. The second follows it, waits for
+ * that, and returns false if the store fails. */
+void vms_begin_to_disown(struct vms_vm *vm);
+RT_CHECKED RT_BLOCKS bool vms_disown(struct vms_vm *vm);
+bool vms_is_being_disowned(const struct vms_vm *vm);
 /* Waits for its migrations, and changes its limits as memory_limits_change does. REFUSED: nothing was
  * changed. After any other error they hold, but may not be durable. `why` is then a reason. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_change_limits(struct vms_vm *vm,
@@ -300,6 +308,8 @@ struct vms_authority {
     bool (*keeps_running)(void *context);
     /* Of one that `places`: whether the last word on its power is an administrator's OFF. */
     bool (*is_ordered_off)(void *context);
+    /* Of one that `places`: as vms_was_started_for. */
+    bool (*was_started_for)(void *context, uint32_t request);
     /* Of one that `places`: replaces the limits of its memory, if it has stored others. */
     void (*read_limits)(void *context, struct rt_memory_limits *limits);
     /* The request is void once this node has lost the VM, and `await_power` then fails. */
@@ -333,6 +343,12 @@ bool vms_owns(const struct vms_vm *vm);
 bool vms_should_run(struct vms_vm *vm);
 /* Whether an administrator has switched it off, and nobody has started it since. */
 bool vms_is_ordered_off(const struct vms_vm *vm);
+/* The next start is that of a failover with this request; 0: of none. The authority stores the request with
+ * the VM's power, so that a journal which is out of date cannot undo a later power-off. */
+void vms_start_for(struct vms_vm *vm, uint32_t request);
+uint32_t vms_starts_for(const struct vms_vm *vm);
+/* Whether that start has been done, and must not be repeated. */
+bool vms_was_started_for(const struct vms_vm *vm, uint32_t request);
 /* Whether a start can be expected to find its memory. */
 bool vms_has_room(const struct vms_vm *vm);
 /* For services; an administrator gives orders, below. The first has the authority start or stop the

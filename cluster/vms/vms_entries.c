@@ -77,10 +77,8 @@ void vms_entry_changed(struct vms_vm *vm)
     struct lone_vm *lone = vm->lone;
     RT_ASSERT(rt, vm->service->is_recalled);               /* E1 */
     RT_ASSERT(rt, !lone->entry.is_saved || vm->is_marked); /* E5 */
-    if (lone->is_stored) {
-        lone->changes++;
-        lone->has_writer = lone->has_writer || spawn_detached(rt, "vm-entry", write_behind, vm);
-    }
+    lone->changes++;
+    lone->has_writer = lone->has_writer || spawn_detached(rt, "vm-entry", write_behind, vm);
 }
 
 /* ---- power ---- */
@@ -99,11 +97,37 @@ void vms_note_power(struct vms_vm *vm, enum entry_power power)
     struct vm_entry *entry = &vm->lone->entry;
     RT_ASSERT(vm->service->rt, power != ENTRY_ON || vm->instance != NULL);
     vm->lone->owes_start = false;
-    if (entry->power != power || (power == ENTRY_ON && !entry->lives_here)) {
+    uint32_t started_for =
+        power == ENTRY_ON && vm->starts_for != 0 ? vm->starts_for : entry->started_for;
+    if (entry->power != power || entry->started_for != started_for ||
+        (power == ENTRY_ON && !entry->lives_here)) {
         entry->power = power;
+        entry->started_for = started_for;
         entry->lives_here |= power == ENTRY_ON; /* as after an import */
         vms_entry_changed(vm);
     }
+}
+
+void vms_start_for(struct vms_vm *vm, uint32_t request)
+{
+    RT_ASSERT(vm->service->rt, vm->lone == NULL || vm->service->is_recalled); /* E1 */
+    vm->starts_for = request;
+    if (vms_instance(vm) != NULL) {
+        vms_note_power(vm, ENTRY_ON);
+    }
+}
+
+uint32_t vms_starts_for(const struct vms_vm *vm)
+{
+    return vm->starts_for;
+}
+
+bool vms_was_started_for(const struct vms_vm *vm, uint32_t request)
+{
+    RT_ASSERT(vm->service->rt, request != 0);
+    return vm->lone != NULL ? vm->lone->entry.started_for == request
+                            : vm->authority->was_started_for != NULL &&
+                                  vm->authority->was_started_for(vm->authority_context, request);
 }
 
 /* The hypervisor records a start that finds no memory. */
@@ -188,7 +212,7 @@ bool vms_recall(struct vms_service *service)
     }
     struct vms_vm *end = service->vms + service->count;
     for (struct vms_vm *vm = service->vms; vm < end; vm++) {
-        if (vm->lone != NULL && vm->lone->is_stored && !read_entry(vm)) {
+        if (vm->lone != NULL && !read_entry(vm)) {
             return false;
         }
     }
@@ -227,8 +251,6 @@ void vms_open_entries(struct vms_service *service)
                 .entry = {.lives_here = is_first,
                           .power = is_first && own->begins_on ? ENTRY_ON : ENTRY_OFF,
                           .limits = own->limits}};
-            vm->lone->is_stored = own->starts_with_host || own->has_replica ||
-                                  own->stop_action == VMS_STOP_SAVE || own->limits.maximum > 0;
         }
     }
     service->spares = (struct rt_disk **)next;
@@ -251,8 +273,7 @@ void vms_await_entry(struct vms_vm *vm)
 
 enum vms_home vms_home(const struct vms_vm *vm)
 {
-    if (vm->lone == NULL || !vm->lone->is_stored || !vm->service->is_recalled ||
-        vm->service->held_back != VMS_PROCEEDS) {
+    if (vm->lone == NULL || !vm->service->is_recalled || vm->service->held_back != VMS_PROCEEDS) {
         return VMS_HOME_UNKNOWN;
     }
     return vm->lone->entry.lives_here ? VMS_HOME_HERE : VMS_HOME_ELSEWHERE;
@@ -273,6 +294,13 @@ static void expect(struct vms_vm *vm)
     }
 }
 
+/* E4 */
+static bool matters_to_boot(const struct vms_vm_settings *own)
+{
+    return own->starts_with_host || own->has_replica || own->stop_action == VMS_STOP_SAVE ||
+           own->limits.maximum > 0;
+}
+
 void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id)
 {
     if (vm == NULL || vm->lone == NULL) {
@@ -291,8 +319,12 @@ void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id)
     } else {
         return; /* a boot has found it in the journal again */
     }
-    vms_entry_changed(vm);
-    start_soon(vm);
+    if (matters_to_boot(vm->settings)) {
+        vms_entry_changed(vm);
+        start_soon(vm);
+    } else if (step != VMS_EXPECTED) {
+        vm->lone->changes++;
+    }
 }
 
 /* ---- the limits of its memory ---- */

@@ -177,7 +177,7 @@ static void enlist(struct vms_vm *vm, struct vms_operation *operation, bool over
     operation->next = *link;
     *link = operation;
     operation->vm = vm;
-    operation->ended = NULL;
+    operation->ended = vm->lone != NULL && vm->lone->is_disowned ? VMS_HAS_MOVED : NULL;
     operation->begun = operation->moves_storage = false;
 }
 
@@ -216,17 +216,26 @@ RT_BLOCKS static const char *obtain_luns(struct vms_operation *operation)
     return why;
 }
 
+void vms_interrupt(struct vms_operation *operation, const char *why)
+{
+    struct vms_service *service = operation->vm->service;
+    RT_ASSERT(service->rt, why != NULL);
+    if (operation->ended == NULL) {
+        operation->ended = why;
+        if (operation->interrupt != NULL) {
+            operation->interrupt(operation->context);
+        }
+        vms_notify(service);
+    }
+}
+
 static void begin(struct vms_operation *operation)
 {
     struct vms_vm *vm = operation->vm;
     for (struct vms_operation *first = vm->operations; first != operation; first = first->next) {
         if (vms_rule(first->kind, operation->kind) == VMS_ENDS && first->ended == NULL) {
             RT_REACHED("an operation on a VM ends another");
-            first->ended = operation->doing;
-            if (first->interrupt != NULL) {
-                first->interrupt(first->context);
-            }
-            vms_notify(vm->service);
+            vms_interrupt(first, operation->doing);
         }
     }
     if (operation->kind == VMS_UNDO_FAILOVER) { /* it has made its checks before */

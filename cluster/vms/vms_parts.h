@@ -6,6 +6,7 @@
  *   vms_authority.c   the node as the authority; questions to any authority, and to the veto
  *   vms_orders.c      what an administrator asks for
  *   vms_entries.c     reads, changes and writes the entries of vm_entry.h
+ *   vms_adoption.c    takes a VM over from a host that is dead
  *   vms_health.c      guests that hang, and storage that is lost or full
  *   vms_memory.c      saves and loads the memory of a VM, as saved_vm.h lays it out
  *   vms_saved.c       saves a VM with its host or for a backup */
@@ -29,10 +30,10 @@
 struct lone_vm {
     struct vm_entry entry;
     uint32_t changes, stored_changes; /* in this boot */
-    bool is_stored;                   /* E6 */
     bool is_writing, has_writer;
-    bool is_saving;  /* its host shuts down, and has given it an area */
-    bool owes_start; /* E2, if a hand-over ends here */
+    bool is_disowned; /* E6, until that is durable: no operation on it goes on */
+    bool is_saving;   /* its host shuts down, and has given it an area */
+    bool owes_start;  /* E2, if a hand-over ends here */
     struct vms_order start;
 };
 
@@ -47,6 +48,7 @@ struct vms_vm {
     bool keeps_memory;      /* the host has kept that of its last instance for a restart */
     bool is_switching;      /* the hypervisor is pausing or resuming it */
     uint32_t switchers;     /* tasks that do that, or wait for their turn */
+    uint32_t starts_for;    /* vms_start_for */
     bool storage_lost;
     const char *saved_disk;           /* of vms_settings */
     bool is_marked;                   /* the store may tell the next boot that it is saved */
@@ -97,6 +99,8 @@ RT_BLOCKS bool vms_wait(struct vms_service *service, rt_time deadline);
 
 void vms_enlist(struct vms_vm *vm, struct vms_operation *operation);
 RT_CHECKED RT_BLOCKS const char *vms_await_turn(struct vms_operation *operation);
+/* It has to give up, unless it has been told so. */
+void vms_interrupt(struct vms_operation *operation, const char *why);
 /* Whether an operation is under way that may yet call vms_change_disks. */
 bool vms_disks_may_change(const struct vms_vm *vm);
 /* Whether vms_await_turn would block. */

@@ -1,6 +1,9 @@
-/* testbed/actions/action_force_luns.c - `force-luns`: a VM that was left behind gets its LUNs from a dead owner. */
+/* testbed/actions/action_force_luns.c - `force-luns`: a VM gets its LUNs from a dead owner. */
 #include "cluster/storage/storage_vms.h"
-#include "testbed/actions/order.h"
+#include "testbed/actions/dead_host.h"
+#include "testbed/language/loader.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/world/node_services.h"
@@ -8,7 +11,7 @@
 
 struct force_luns {
     const struct yaml_node *source;
-    uint32_t vm;
+    uint32_t vm, to;
 };
 
 static const struct schema_key force_luns_keys[] = {
@@ -18,6 +21,12 @@ static const struct schema_key force_luns_keys[] = {
      .parts = PART(SCENARIO_VM),
      .required = true,
      .meaning = "A VM outside of a cluster, whose LUN another node owns."},
+    {.name = "to",
+     AT(force_luns, to),
+     .type = SCHEMA_INDEX,
+     .parts = PART(SCENARIO_NODE),
+     .derived = "the VM stays on its node",
+     .meaning = "Its new node, if its own is off. It is off there until `power-on`."},
 };
 static const struct schema_map force_luns_map = {
     .name = "timeline.force-luns",
@@ -27,6 +36,45 @@ static const struct schema_map force_luns_map = {
     .meaning = "The node of a VM asks the owners of its LUNs for them, and takes those whose owner "
                "stays silent. If that owner only hangs, its VMs lose their disks.",
 };
+
+/* Only a reservation fences a dead host. */
+static bool can_be_taken(const struct scenario *scenario, const struct scenario_vm_disk *disk,
+                         uint32_t node)
+{
+    return scenario_place_of(scenario, disk).has_one_owner &&
+           scenario_reaches(scenario, node, disk->on);
+}
+
+static const char *obstacle_to_move(const struct scenario *scenario, const struct force_luns *order)
+{
+    const struct scenario_vm *vm = &scenario->vms[order->vm];
+    bool is_fenced = vm->disk_count > 0; /* its snapshots lie beside its disks */
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        is_fenced = is_fenced && can_be_taken(scenario, &vm->disks[i], order->to);
+    }
+    if (vm->cluster != SIM_NONE || vm->replica.site_count > 0) {
+        return "it has a cluster or a replica; use `fail-over`";
+    }
+    if (vm->layout != NULL) {
+        return "the timeline changes its disks, and only its own node stores that";
+    }
+    return is_fenced ? NULL
+                     : "its disks have to be on LUNs that are not shared, and that "
+                       "this node reaches";
+}
+
+static void check(struct scenario *scenario, struct scenario_item *item,
+                  struct diagnostics *diagnostics)
+{
+    const struct force_luns *order = action_arguments(item);
+    const char *obstacle =
+        order->vm != SIM_NONE && order->to != SIM_NONE ? obstacle_to_move(scenario, order) : NULL;
+    if (obstacle != NULL) {
+        diagnostics_error(diagnostics, loader_place(order->source, "to"),
+                          "'%s' cannot take '%s': %s", scenario->nodes[order->to].name,
+                          scenario->vms[order->vm].name, obstacle);
+    }
+}
 
 static enum rt_error force(struct timeline_item *item, struct world_machine *node)
 {
@@ -47,13 +95,22 @@ static enum rt_error force(struct timeline_item *item, struct world_machine *nod
 static void start_force(struct timeline_item *item)
 {
     const struct force_luns *order = timeline_arguments(item);
-    order_run(item, world_home_of_vm(item->timeline->world, order->vm), force);
+    if (order->to != SIM_NONE) {
+        dead_host_take_vm(item, order->vm, order->to);
+    } else {
+        order_run(item, world_home_of_vm(item->timeline->world, order->vm), force);
+    }
 }
 
 static void name_force(struct report_text *text, const struct scenario *scenario,
                        const struct scenario_item *item)
 {
     const struct force_luns *order = action_arguments(item);
+    if (order->to != SIM_NONE) {
+        report_add(text, "taking %s and its LUNs to %s by force", scenario->vms[order->vm].name,
+                   scenario->nodes[order->to].name);
+        return;
+    }
     report_add(text, "taking the LUNs of %s by force", scenario->vms[order->vm].name);
 }
 
@@ -64,5 +121,8 @@ const struct action action_force_luns = {
     .map = &force_luns_map,
     .start = start_force,
     .subject = name_force,
-    ORDER_ACTION,
+    .check = check,
+    .wake = dead_host_wake,
+    .common_properties = &order_properties,
+    .tell = order_tell,
 };

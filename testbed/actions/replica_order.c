@@ -72,7 +72,8 @@ static void take_ended(void *context, const struct record *record)
     const struct replica_ended_fields *said = record_fields(record);
     static const enum order_outcome outcomes[] = {[REPLICA_FAILED] = OUTCOME_FAILED,
                                                   [REPLICA_SUCCEEDED] = OUTCOME_SUCCEEDED,
-                                                  [REPLICA_REFUSED] = OUTCOME_REFUSED};
+                                                  [REPLICA_REFUSED] = OUTCOME_REFUSED,
+                                                  [REPLICA_IN_DOUBT] = OUTCOME_IN_DOUBT};
     struct timeline_item *item = context;
     if (said->request == order_request(item)) {
         order_end(item, outcomes[said->outcome], "%s",

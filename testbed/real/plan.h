@@ -20,6 +20,7 @@
 enum boot_option {
     BOOT_IS_FIRST = 1 << 0, /* the run begins, and its VMs with it */
     BOOT_PREVENTS_QUORUM = 1 << 1,
+    BOOT_HOLDS_VMS = 1 << 2,
 };
 
 struct plan_machine {

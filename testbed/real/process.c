@@ -236,6 +236,7 @@ _Noreturn void process_run(const struct plan *plan, uint32_t machine, int option
         tap_connect(&self);
     }
     bool is_first = (options & BOOT_IS_FIRST) != 0;
+    own->holds = (options & BOOT_HOLDS_VMS) != 0;
     own->prevents_quorum = (options & BOOT_PREVENTS_QUORUM) != 0;
     clock_call(&self, power_on, &is_first);
     process_spawn(&self, "clock", clock_follow, &self);

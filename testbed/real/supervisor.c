@@ -217,7 +217,8 @@ static void change(struct supervisor *supervisor, uint32_t machine, enum machine
         network_set_power(supervisor->network, machine, true);
         keeper_start(&supervisor->keeper, machine,
                      (is_first ? BOOT_IS_FIRST : 0) |
-                         (own->machine->prevents_quorum ? BOOT_PREVENTS_QUORUM : 0));
+                         (own->machine->prevents_quorum ? BOOT_PREVENTS_QUORUM : 0) |
+                         (own->machine->holds > 0 ? BOOT_HOLDS_VMS : 0));
     } else if (news == MACHINE_CRASHED) {
         kill_machine(supervisor, machine);
     } else if (news == MACHINE_STOPPED) {

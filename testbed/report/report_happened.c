@@ -5,6 +5,7 @@
 #include "testbed/judge/judge_memory.h"
 #include "testbed/language/action.h"
 #include "testbed/language/fault_table.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema.h"
@@ -60,9 +61,16 @@ static void add_absence(const struct judge_migration *m, const char *before,
 /* What its time away consisted of, where its memory or its disks went by way of a LUN. */
 static void add_parts(const struct teller *teller, uint32_t item, struct report_text *text)
 {
-    static const char *const parts[][2] = {{"save-time", "to save it"},
-                                           {"hand-over-time", "to hand its LUN over"},
-                                           {"restore-time", "to restore it"}};
+    const struct scenario_vm *vm =
+        &teller->scenario->vms[teller->scenario->timeline[item].action.migrate.vm];
+    bool has_lun = false;
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        has_lun |= scenario_place_of(teller->scenario, &vm->disks[i]).has_one_owner;
+    }
+    const char *const parts[][2] = {
+        {"save-time", "to save it"},
+        {"hand-over-time", has_lun ? "to hand its LUN over" : "to hand it over"},
+        {"restore-time", "to restore it"}};
     const struct scenario_part part = {SCENARIO_ACTION, item};
     char figure[REPORT_FIGURE_BYTES];
     const char *before = ": ";

@@ -27,8 +27,10 @@ static void look_at_vm(struct world_machine *node, void *data)
     view->is_arriving = vms_has(record, VMS_ARRIVAL);
     view->is_leaving = vms_has(record, VMS_MIGRATION);
     view->is_reverting = vms_has(record, VMS_REVERT);
-    view->is_given =
-        node->migration != NULL && migration_service_has_given(node->migration, record);
+    const char *target =
+        node->migration != NULL ? migration_service_given_to(node->migration, record) : NULL;
+    view->is_given = target != NULL;
+    view->target = target != NULL ? scenario_find(world->scenario, target).index : SIM_NONE;
 }
 
 struct vm_view world_see_vm(const struct world *world, uint32_t node, uint32_t vm)

@@ -16,6 +16,7 @@ struct vm_view {
     bool is_starting, is_restarting, is_arriving, is_leaving;
     bool is_reverting; /* a snapshot is being applied to it, or it is being imported */
     bool is_given;     /* a hand-over from here has passed its commit point, and is still open */
+    uint32_t target;   /* of that */
 };
 struct vm_view world_see_vm(const struct world *world, uint32_t node, uint32_t vm);
 

@@ -212,7 +212,7 @@ void world_set_power(struct world *world, struct scenario_part part, bool on, ui
         m->prevents_quorum = false;
         before = say_state(m, POWER_STATE_ON, cause);
         set_power_within(world, part, true);
-        if (part.kind == SCENARIO_NODE && world->has_begun && m->rt != NULL) {
+        if (part.kind == SCENARIO_NODE && world->has_begun && m->rt != NULL && m->holds == 0) {
             vms_start_with_host(world_service(m, &node_service_vms));
         }
     } else {

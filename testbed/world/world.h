@@ -73,8 +73,9 @@ struct world_machine {
     const struct wire_pace **paces; /* by network: of the NIC's wire */
     struct vm_host vm_host;
     bool has_watchdog;
-    bool prevents_quorum;                /* an option for its next boot */
-    uint32_t watchdog;                   /* the event that resets it */
+    bool prevents_quorum; /* an option for its next boot */
+    uint32_t holds;       /* while an administrator has any, it boots without starting its VMs */
+    uint32_t watchdog;    /* the event that resets it */
     struct migration_service *migration; /* NULL while the node is off */
     struct storage_settings storage;     /* without volumes: no VM here has a disk */
 };

@@ -59,6 +59,12 @@ expect: [undo.outcome == succeeded, web.state == running, web.ledger.missing == 
 END
 expect_exit 0 "$orrery" run import.yaml
 
+# This saved memory has a configuration without limits or a processor.
+tar -xzf "$released/0.4.0/dynamic-memory-export.tar.gz"
+sed 's/web/elastic/g; s/installed/saved/' import.yaml >elastic.yaml
+expect_exit 0 "$orrery" run elastic.yaml --json elastic.json
+expect_exit 0 jq -e 'all(.orders[]; .sentence == "succeeded")' elastic.json
+
 # Two PCs go on from their saved memory: one has 10 of its 100 sweeps left, and one a card that is set up.
 tar -xzf "$released/0.3.0/pc-export.tar.gz"
 cat >pc.yaml <<END

@@ -106,7 +106,7 @@ static const struct value_words rows[] = {
     {"replica.checked", "occasion",
      WORDS("after a merge", "before a boot", "after a restart", "after a test")},
     {"replica.cycle", "kind", WORDS("changes", "the first copy", "a resynchronisation")},
-    {"replica.ended", "outcome", WORDS("failed", "succeeded", "refused")},
+    {"replica.ended", "outcome", WORDS("failed", "succeeded", "refused", "in doubt")},
     {"replica.life", "how", WORDS("", "planned", "unplanned", "as a test copy", "cancelled")},
     {"replica.status", "state", replica_state_words},
     {"replica.status", "health", replica_health_words},

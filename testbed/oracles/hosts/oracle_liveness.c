@@ -91,7 +91,8 @@ static void take_handover(void *context, const struct record *record)
     }
     if (record_says(record, HANDOVER_OWNED)) {
         liveness_owned(oracle->state, item, record->time);
-    } else if (record_says(record, HANDOVER_OWNED_BEFORE_RESTART)) {
+    } else if (record_says(record, HANDOVER_OWNED_BEFORE_RESTART) ||
+               record_says(record, HANDOVER_WRITTEN_OFF)) {
         liveness_lost(oracle->state, item);
     } else if (record_says(record, HANDOVER_LOST_WITH_ITS_HOST)) {
         liveness_not_restored(oracle->state, item);

@@ -84,8 +84,19 @@ Test(entries, a_power_entry_of_the_first_format_names_no_order)
 
     entry.is_order = true;
     entry.order_id = 7;
-    power_entry_encode(&entry, bytes);
+    uint32_t length = power_entry_encode(&entry, bytes);
     cr_assert_not(power_entry_decode(bytes, sizeof old, &entry));
-    cr_assert(bytes[0] == 2 && power_entry_decode(bytes, sizeof bytes, &entry));
+    cr_assert(bytes[0] == 2 && power_entry_decode(bytes, length, &entry));
     cr_assert(entry.is_order && entry.order_id == 7 && entry.made_at == 5000000000);
+}
+
+Test(entries, a_power_entry_keeps_the_request_of_a_failover)
+{
+    struct power_entry entry = {.order_id = 5, .started_for = 7};
+    struct power_entry read;
+    uint8_t bytes[POWER_ENTRY_BYTES];
+    uint32_t length = power_entry_encode(&entry, bytes);
+    cr_assert_not(power_entry_decode(bytes, length - 4, &read));
+    cr_assert(power_entry_decode(bytes, length, &read));
+    cr_expect(read.order_id == 5 && read.started_for == 7);
 }

@@ -37,6 +37,8 @@ static const char scenario[] =
     "  - a.state == running and b.state != running\n"
     "  - night.patched >= 2\n";
 
+static const char *stores; /* the file; each test is a process */
+
 static void fill_store(struct rt *rt, void *context)
 {
     const struct world_machine *node = context;
@@ -45,7 +47,7 @@ static void fill_store(struct rt *rt, void *context)
     char name[16];
     char key[64];
     char digits[1024];
-    FILE *file = fopen("tests/data/released/0.3.0/stores.txt", "r");
+    FILE *file = fopen(stores, "r");
     cr_assert_not_null(file);
     node_store_forget(node->side->store, "", "");
     while (fgets(line, sizeof line, file) != NULL) {
@@ -65,8 +67,9 @@ static void fill_store(struct rt *rt, void *context)
     cr_assert_eq(fclose(file), 0);
 }
 
-Test(old_stores, they_open_whole_and_take_new_orders)
+static void open_and_give_orders(const char *file)
 {
+    stores = file;
     struct scenario_run run;
     scenario_run_make(&run, "old stores", scenario, "");
     struct world *world = run_world(run.run);
@@ -85,4 +88,14 @@ Test(old_stores, they_open_whole_and_take_new_orders)
                      expectation.actual, run.story);
     }
     scenario_run_close(&run);
+}
+
+Test(old_stores, of_0_3_0)
+{
+    open_and_give_orders("tests/data/released/0.3.0/stores.txt");
+}
+
+Test(old_stores, of_0_4_0)
+{
+    open_and_give_orders("tests/data/released/0.4.0/stores.txt");
 }

@@ -2,10 +2,11 @@
 #include "cluster/vms/vm_entry.h"
 
 #include <criterion/criterion.h>
+#include <stdio.h>
 
 Test(entry, comes_back_whole_or_not_at_all)
 {
-    const struct vm_entry entry = {true, 2, 3, ENTRY_ORDERED_OFF, true, 4, 5, {6, 7, 8, 9}};
+    const struct vm_entry entry = {true, 2, 3, ENTRY_ORDERED_OFF, 10, true, 4, 5, {6, 7, 8, 9}};
     struct vm_entry read = {0};
     uint8_t bytes[VM_ENTRY_BYTES], again[VM_ENTRY_BYTES];
     vm_entry_encode(&entry, bytes);
@@ -21,8 +22,12 @@ Test(entry, comes_back_whole_or_not_at_all)
 
 Test(entry, reads_the_mark_of_0_4_0)
 {
-    const uint8_t mark[] = {1};
+    uint8_t mark[VM_ENTRY_BYTES];
+    FILE *file = fopen("tests/data/released/0.4.0/saved-mark.bin", "rb");
+    cr_assert_not_null(file);
+    uint32_t length = (uint32_t)fread(mark, 1, sizeof mark, file);
+    cr_assert_eq(fclose(file), 0);
     struct vm_entry read = {.limits.maximum = 7};
-    cr_assert(vm_entry_decode(mark, sizeof mark, &read));
+    cr_assert(vm_entry_decode(mark, length, &read));
     cr_expect(read.is_saved && read.lives_here && read.area_disk == 0 && read.limits.maximum == 7);
 }

@@ -10,7 +10,14 @@ import subprocess
 import sys
 from pathlib import Path
 
-NAMES = {"db": "damaged-room", "web": "was-full", "node": "no-space"}
+import yaml
+
+PREFIX = "damaged-no-room-"
+SECTIONS = ("networks", "nodes", "clients", "sans", "clusters", "vms")
+OTHER_FILE = re.compile(r"[\w./-]+\.yaml")
+# A part that is called like a word of the language cannot be told from it here.
+SCHEMA = Path("docs/orrery.schema.json").read_text()
+RESERVED = set(re.findall(r'"([a-z-]+)"', SCHEMA))
 
 
 def runs_in(document):
@@ -37,15 +44,43 @@ def judged(runs):
     ]
 
 
+def texts_of(file):
+    """The file and those that it extends, without comments."""
+    text = re.sub(r"(?m)^\s*#.*", "", file.read_text())
+    texts = {file.resolve(): text}
+    for other in OTHER_FILE.findall(text):
+        texts.update(texts_of(file.parent / other))
+    return texts
+
+
+def rename(file, scratch):
+    """Copies them with another name for each network, machine, cluster and VM."""
+    texts, patterns = texts_of(file), {"(?!)"}
+    for text in texts.values():
+        document = yaml.load(text, yaml.BaseLoader)
+        for section in SECTIONS:
+            parts = document.get(section)
+            for name in parts if isinstance(parts, dict) else ():
+                stem = re.match(r"[A-Za-z-]*", name)[0]
+                if stem and name not in RESERVED:
+                    patterns.add(stem + (r"(?![\w-])" if stem == name else r"(?=[\d*?\[$])"))
+    names = re.compile(rf"({OTHER_FILE.pattern})|(?<![\w$-])(?<!\w\.)(?:{'|'.join(patterns)})")
+    for path, text in texts.items():
+        copy = scratch / path.relative_to(path.anchor)
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        copy.write_text(names.sub(lambda found: found[1] or PREFIX + found[0], text))
+    return scratch / file.resolve().relative_to(file.resolve().anchor)
+
+
 def main():
     orrery, scratch, every = sys.argv[1], Path(sys.argv[2]), int(sys.argv[3])
-    failures = reworded = renamed = 0
+    count = reworded = renamed = 0
     for file in sys.argv[4::every]:
         status, runs = run(orrery, scratch, file)
         orders = [order for each in runs for order in each["orders"]]
-        if all(order["cause"] == "none" for order in orders):
+        if not orders:
             continue
-        failures += 1
+        count += 1
         for sentence in {order["sentence"] for order in orders if order["cause"] == "unspecified"}:
             print(f"FAIL {file}: no cause for '{sentence}'")
         if re.search("[\xff\ufffd]", json.dumps(runs, ensure_ascii=False)):
@@ -54,17 +89,14 @@ def main():
         reworded += [each["orders"] for each in others] != [each["orders"] for each in runs]
         if other_status != status or judged(others) != judged(runs):
             print(f"FAIL {file}: other sentences change its results")
-        text = Path(file).read_text()
-        if "extends" not in text:
-            copy = scratch / "renamed.yaml"
-            copy.write_text(re.sub(r"\b(db\b|web\b|node(?=[\d*]))", lambda name: NAMES[name[0]], text))
-            # Chance is keyed by names, so an expectation may miss its moment. No oracle may fail.
-            _, others = run(orrery, scratch, copy)
-            renamed += bool(others)
-            if any(each["failed_by"] == "oracle" for each in others) and status == 0:
-                print(f"FAIL {file}: an oracle fails with other names")
-    if not failures or reworded < failures / 2 or renamed < failures / 3:
-        print(f"FAIL of {failures} scenarios with a failed order, {reworded} were reworded and {renamed} renamed")
+        # Chance is keyed by names, so an expectation may miss its moment. No oracle may fail.
+        _, others = run(orrery, scratch, rename(Path(file), scratch))
+        renamed += bool(others)
+        if any(each["failed_by"] == "oracle" for each in others) and status == 0:
+            print(f"FAIL {file}: an oracle fails with other names")
+    print(f"of {count} scenarios with an order, {reworded} were reworded and {renamed} renamed")
+    if not count or reworded < count * 0.8 or renamed < count * 0.8:
+        print("FAIL too few were changed")
 
 
 main()

@@ -1,0 +1,85 @@
+/* cluster/vms/vms_adoption.c - a VM changes its lone host without a hand-over (vm_entry.h E6). */
+#include "cluster/vms/vms_parts.h"
+
+#define IDLE_NS (120 * VMS_S) /* for a hand-over to end that has been given up */
+
+RT_BLOCKS static bool await_idle(struct vms_vm *vm)
+{
+    struct vms_service *service = vm->service;
+    rt_time deadline = rt_now(service->rt) + IDLE_NS;
+    while (vm->operations != NULL || vms_home(vm) == VMS_HOME_UNKNOWN) {
+        if (rt_now(service->rt) >= deadline || !vms_wait(service, deadline)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Memory that was saved here is older than the disks (V9). */
+static void set_home(struct vms_vm *vm, bool is_here)
+{
+    RT_ASSERT(vm->service->rt, vm->operations == NULL && !vm->is_restorable);
+    vms_turn_off(vm);
+    vm->lone->owes_start = false;
+    vm->lone->entry.lives_here = is_here;
+    vm->lone->entry.power = ENTRY_OFF;
+    vms_entry_changed(vm);
+}
+
+enum rt_error vms_adopt(struct vms_vm *vm, const char **why)
+{
+    struct vms_service *service = vm->service;
+    RT_ASSERT(service->rt, vm->lone != NULL && vm->veto == NULL);
+    if (service->storage == NULL) {
+        *why = REASON(STORAGE_OFFLINE, "the node does not run the storage service");
+        return RT_REFUSED;
+    }
+    if (!await_idle(vm) || !vms_is_off(vm)) {
+        *why = REASON(BUSY, "the node is at work on the VM");
+        return RT_REFUSED;
+    }
+    *why = storage_force_luns(service->storage, vm->settings->name);
+    if (vm->operations != NULL || !vms_is_off(vm)) {
+        *why = REASON(OVERTAKEN, "another order has reached the VM meanwhile");
+        return RT_WRONG_STATE;
+    }
+    if (*why != NULL) {
+        storage_tell(service->storage, vm->settings->name, STORAGE_LETS_GO);
+        return RT_DENIED;
+    }
+    RT_ASSERT(service->rt, storage_has_luns(service->storage, vm->settings->name)); /* E6 */
+    set_home(vm, true);
+    vms_acquire(vm);
+    *why = VMS_NOT_STORED;
+    return vms_confirm_entry(vm) == RT_OK ? RT_OK : RT_TIMED_OUT;
+}
+
+void vms_begin_to_disown(struct vms_vm *vm)
+{
+    RT_ASSERT(vm->service->rt, vm->lone != NULL && vm->veto == NULL);
+    vm->lone->is_disowned = true;
+    for (struct vms_operation *each = vm->operations; each != NULL; each = each->next) {
+        vms_interrupt(each, VMS_HAS_MOVED);
+    }
+    vms_turn_off(vm);
+}
+
+bool vms_disown(struct vms_vm *vm)
+{
+    RT_ASSERT(vm->service->rt, vm->lone->is_disowned);
+    if (!await_idle(vm)) {
+        return false;
+    }
+    set_home(vm, false);
+    if (storage_disown(vm->service->storage, vm->settings->name) != RT_OK ||
+        vms_store_entry(vm) != RT_OK) {
+        return false;
+    }
+    vm->lone->is_disowned = false;
+    return true;
+}
+
+bool vms_is_being_disowned(const struct vms_vm *vm)
+{
+    return vm->lone != NULL && vm->lone->is_disowned;
+}

@@ -1,0 +1,187 @@
+/* testbed/actions/dead_host.c - has one host adopt a VM, and the other disown it. */
+#include "testbed/actions/dead_host.h"
+
+#include "cluster/base/tasks.h"
+#include "testbed/world/inventory.h"
+#include "testbed/world/node_services.h"
+#include "testbed/world/service_vms.h"
+
+#define RETRY_NS SIM_S
+
+/* ---- on the nodes ---- */
+
+RT_BLOCKS static enum rt_error adopt(struct timeline_item *item, struct world_machine *node)
+{
+    struct vms_vm *vm = world_vm_record(node->world, item->delivery.node,
+                                        timeline_vm_of(timeline_scenario_item(item)));
+    const char *why = NULL;
+    if (node->migration != NULL) {
+        migration_service_write_off(node->migration, vm);
+    }
+    enum rt_error err = vms_adopt(vm, &why);
+    if (err == RT_TIMED_OUT) {
+        order_end(item, OUTCOME_IN_DOUBT, "%s", why);
+    } else if (err != RT_OK) {
+        order_end(item, OUTCOME_FAILED, "%s", why);
+    }
+    return err;
+}
+
+struct disowning {
+    struct world *world;
+    struct order_ticket ticket;
+    struct vms_vm *vm;
+};
+
+RT_BLOCKS static void disown(struct rt *rt, void *context)
+{
+    const struct disowning *own = context;
+    (void)rt;
+    delivery_end(own->world, own->ticket,
+                 vms_disown(own->vm)
+                     ? result_of(OUTCOME_SUCCEEDED, "done")
+                     : result_of(OUTCOME_FAILED, REASON(STALLED, "the node could not store that")));
+}
+
+static void take_disowning(struct world_machine *node, struct order_ticket ticket, void *vm)
+{
+    struct world *world = node->world;
+    struct disowning *own = arena_alloc(&world->arena, sizeof *own);
+    *own = (struct disowning){
+        world, ticket,
+        world_vm_record(world, (uint32_t)(node - world->nodes), *(const uint32_t *)vm)};
+    vms_begin_to_disown(own->vm);
+    if (!spawn_detached(node->rt, "order", disown, own)) {
+        delivery_end(world, ticket,
+                     result_of(OUTCOME_FAILED, REASON(NO_MEMORY, "the node has no memory left")));
+    }
+}
+
+static void start_vms(struct world_machine *node, void *nothing)
+{
+    (void)nothing;
+    vms_start_with_host(world_service(node, &node_service_vms));
+}
+
+/* ---- the administrator ---- */
+
+struct hold {
+    struct timeline_item *item;
+    uint32_t vm, host;
+    struct delivery *disowning; /* in the host's present boot, or NULL */
+    bool is_over;
+};
+
+static void wake_after(const struct hold *hold, sim_time delay_ns)
+{
+    struct sim *sim = hold->item->timeline->world->sim;
+    sim_event_arm(sim, hold->item->event, sim_now(sim) + delay_ns);
+}
+
+static void on_host(void *context, enum machine_news news)
+{
+    struct hold *hold = context;
+    if (news == MACHINE_POWERED_ON && !hold->is_over) {
+        hold->disowning = NULL;
+        wake_after(hold, 0);
+    }
+}
+
+static void on_disowned(struct delivery *delivery)
+{
+    wake_after(delivery->context, delivery->result.outcome == OUTCOME_SUCCEEDED ? 0 : RETRY_NS);
+}
+
+static void release(struct world *world, struct hold *hold)
+{
+    struct world_machine *host = &world->nodes[hold->host];
+    SIM_ASSERT(host->holds > 0 && !hold->is_over);
+    hold->is_over = true;
+    if (--host->holds == 0 && machine_is_on(host->machine)) {
+        world_tell(world, hold->host, start_vms, hold, 0);
+    }
+}
+
+void dead_host_wake(struct timeline_item *item)
+{
+    struct world *world = item->timeline->world;
+    struct hold *hold = item->delivery.context;
+    enum order_outcome outcome = item->delivery.result.outcome;
+    bool is_taken = outcome == OUTCOME_SUCCEEDED || outcome == OUTCOME_IN_DOUBT;
+    if (hold != NULL && item->delivery.has_ended && !item->ended && is_taken) {
+        world_note_home(world, hold->vm, item->delivery.node);
+    }
+    order_wake(item);
+    if (hold == NULL || !item->ended || hold->is_over ||
+        (hold->disowning != NULL && !hold->disowning->has_ended)) {
+        return;
+    }
+    if (!is_taken ||
+        (hold->disowning != NULL && hold->disowning->result.outcome == OUTCOME_SUCCEEDED)) {
+        release(world, hold);
+    } else if (machine_is_on(world->nodes[hold->host].machine)) { /* A2 */
+        hold->disowning = arena_alloc(&world->arena, sizeof *hold->disowning);
+        delivery_init(hold->disowning, world, NULL);
+        hold->disowning->hooks.ends = on_disowned;
+        hold->disowning->context = hold;
+        delivery_send(hold->disowning, hold->host, take_disowning, &hold->vm, sizeof hold->vm);
+    }
+}
+
+static bool has_rival(const struct timeline_item *item, uint32_t vm)
+{
+    for (const struct timeline_item *other = item->timeline->fired; other != NULL;
+         other = other->next_fired) {
+        const struct scenario_item *its = timeline_scenario_item(other);
+        if (!other->ended && other->delivery.node != SIM_NONE && action_is(its, force_luns) &&
+            timeline_vm_of(its) == vm) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A host that has a copy of the VM, or may get it back; or SIM_NONE. */
+static uint32_t find_open_end(const struct world *world, uint32_t vm, uint32_t to)
+{
+    for (uint32_t node = 0; node < world->scenario->node_count; node++) {
+        const struct vm_view view = world_see_vm(world, node, vm);
+        if (view.is_arriving || (view.is_given ? node != to : view.is_on)) {
+            return node;
+        }
+    }
+    return SIM_NONE;
+}
+
+void dead_host_take_vm(struct timeline_item *item, uint32_t vm, uint32_t to)
+{
+    struct world *world = item->timeline->world;
+    const struct vm_view there = world_see_vm(world, to, vm);
+    uint32_t host = there.is_given ? there.target : world_home_of_vm(world, vm);
+    uint32_t open_end = find_open_end(world, vm, to);
+    if (has_rival(item, vm) ||
+        (world->nodes[to].holds > 0 && machine_is_on(world->nodes[to].machine))) {
+        order_end(item, OUTCOME_REFUSED,
+                  REASON(BUSY, "an earlier `force-luns` has not been completed"));
+    } else if (host == to && there.lives_here) {
+        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "the VM is on that node"));
+    } else if (open_end != SIM_NONE &&
+               (open_end != host || world_see_vm(world, host, vm).is_given)) {
+        order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "%s has an open migration of the VM"),
+                  world->nodes[open_end].name);
+    } else if (host == to) { /* an earlier order has ended in doubt */
+        order_run(item, to, adopt);
+    } else if (machine_is_on(world->nodes[host].machine)) {
+        order_end(
+            item, OUTCOME_REFUSED,
+            REASON(WRONG_STATE, "%s still has power, and may run the VM; switch it off first"),
+            world->nodes[host].name);
+    } else {
+        struct hold *hold = item->delivery.context = arena_alloc(&world->arena, sizeof *hold);
+        *hold = (struct hold){.item = item, .vm = vm, .host = host};
+        world->nodes[host].holds++; /* A1 */
+        world_note_home(world, vm, host);
+        machine_watch(world->nodes[host].machine, on_host, hold);
+        order_run(item, to, adopt);
+    }
+}
