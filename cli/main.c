@@ -31,6 +31,8 @@ static const struct command commands[] = {
     {"image", cmd_image, "build the images in which guests run your software"},
     {"explain", cmd_explain, "tell how a run came to fail, beside one that passes"},
     {"debug", cmd_debug, "look inside a run: a shell in a guest, or GDB that steps backwards"},
+    {"pack", cmd_pack, "pack a finding with its images and files, to send it"},
+    {"unpack", cmd_unpack, "check and unpack such a file"},
     {"merge", cmd_merge, "merge the results of fuzzing from several shards or nights"},
     {"diff", cmd_diff, "show the first difference between two runs"},
     {"export", cmd_export, "write a recording for Perfetto, as JSON lines or as a table"},

@@ -4,7 +4,7 @@ _orrery() {
     [[ ${COMP_WORDS[0]##*/} != orrery-viz ]] || command=viz
     COMPREPLY=()
     if [[ $COMP_CWORD -eq 1 && ${COMP_WORDS[0]##*/} != orrery-viz ]]; then
-        mapfile -t COMPREPLY < <(compgen -W 'run test fuzz merge check validate explain debug diff export session script ctl viz walk vhd serve node boot image new schema bench docs --help' -- "$word")
+        mapfile -t COMPREPLY < <(compgen -W 'run test fuzz pack unpack merge check validate explain debug diff export session script ctl viz walk vhd serve node boot image new schema bench docs --help' -- "$word")
         return
     fi
     case $previous in
@@ -70,7 +70,9 @@ _orrery() {
     validate) options='--nodes --only --set --cell --json --html --strict --quiet --scale --help' ;;
     diff) options='--help' ;;
     export) options='--perfetto --jsonl --csv --elle --porcupine --workload --what --from --until --help' ;;
-    image) options='--update --versions --set --help' ;;
+    image) options='--update --versions --list --prune --set --help' ;;
+    pack) options='--output --force --cell --seed --set --scale --help' ;;
+    unpack) options='--output --help' ;;
     viz)
         options='--at --bench --contact-sheet --every --frames --pause-at --png --size --speed --text --theme --until
             --view --vm --zoom
@@ -106,7 +108,7 @@ _orrery() {
         ;;
     boot) options='--kernel --multiboot --rom --disk --program --initrd --append --symbols --memory --cpu --clock --board --vcpus --until --realtime --help' ;;
     node) options='--self --state --arguments --help' ;;
-    new) options='--output --force --from --cluster --help' ;;
+    new) options='--output --force --from --cluster --env-file --profile --help' ;;
     schema) options='--report --reference --metrics --help' ;;
     bench) options='--json --list --runs --help' ;;
     esac
@@ -130,10 +132,10 @@ _orrery() {
         mapfile -t COMPREPLY < <(compgen -f -- "$word")
     elif [[ $command == bench ]]; then
         mapfile -t COMPREPLY < <(compgen -W "$(orrery bench --list 2>/dev/null | cut -d ' ' -f 1)" -- "$word")
-    elif [[ $command == vhd || $command == serve && $previous == --@(lun|state) ]]; then
+    elif [[ $command == @(vhd|unpack) || $command == serve && $previous == --@(lun|state) ]]; then
         compopt -o filenames 2>/dev/null
         mapfile -t COMPREPLY < <(compgen -f -- "$word")
-    elif [[ $command =~ ^(run|test|fuzz|check|validate|explain|debug|diff|viz|walk)$ ]]; then
+    elif [[ $command =~ ^(run|test|fuzz|image|pack|check|validate|explain|debug|diff|viz|walk)$ ]]; then
         compopt -o filenames 2>/dev/null
         mapfile -t COMPREPLY < <(compgen -d -- "$word"; compgen -f -X '!*.@(yaml|yml|orr)' -- "$word")
     fi

@@ -2,10 +2,12 @@
 #include "cli/base/command.h"
 #include "cli/base/scenario_arguments.h"
 #include "sim/assert.h"
+#include "testbed/language/files/image_cache.h"
 #include "testbed/language/files/image_scripts.h"
 #include "testbed/language/files/image_store.h"
 #include "testbed/language/load/cells.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/scenario_vms.h"
 #include "words/program.h"
 #include "words/report_text.h"
 #include "words/terminal.h"
@@ -15,17 +17,21 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
-#define WHY_BYTES 1024U
+#define WHY_BYTES  1024U
+#define DAY_S      86400
+#define PRUNE_DAYS 30
 
-enum { OPTION_UPDATE = 256, OPTION_VERSIONS };
+enum { OPTION_UPDATE = 256, OPTION_VERSIONS, OPTION_LIST, OPTION_PRUNE };
 
 struct builder {
     struct scenario_arguments scenario;
     char **files;
     int file_count;
-    bool updates, lists_all;
+    bool updates, lists_all, lists_cache, prunes;
+    long days; /* of --prune; -1: not given */
     struct arena arena;
     const char *done; /* names of parts and images that this command has dealt with, each in <> */
 };
@@ -34,16 +40,31 @@ static const struct argp_option options[] = {
     {"update", OPTION_UPDATE, NULL, 0, "fetch the kernel and the packages again", 0},
     {"versions", OPTION_VERSIONS, NULL, 0, "list every package, and not only those that FILE names",
      0},
+    {"list", OPTION_LIST, NULL, 0, "list what the cache holds", 0},
+    {"prune", OPTION_PRUNE, "DAYS", OPTION_ARG_OPTIONAL,
+     "remove from the cache what no FILE needs and no run has used for DAYS (default: 30, or 0 "
+     "with a FILE), and all saved boots",
+     0},
     {0}};
 
 static error_t parse_option(int key, char *arg, struct argp_state *state)
 {
     struct builder *builder = state->input;
-    (void)arg;
     if (key == ARGP_KEY_INIT) {
         state->child_inputs[0] = &builder->scenario;
-    } else if (key == ARGP_KEY_NO_ARGS) {
+    } else if (key == ARGP_KEY_NO_ARGS && !builder->lists_cache && !builder->prunes) {
         argp_error(state, "give a scenario");
+    } else if (key == ARGP_KEY_END && builder->prunes && builder->updates) {
+        argp_error(state, "--prune builds nothing; run --update before it");
+    } else if (key == OPTION_LIST) {
+        builder->lists_cache = true;
+    } else if (key == OPTION_PRUNE) {
+        if (arg != NULL &&
+            (arg[0] == '\0' || strlen(arg) > 5 || arg[strspn(arg, "0123456789")] != '\0')) {
+            argp_error(state, "--prune: expected a number of days");
+        }
+        builder->prunes = true;
+        builder->days = arg != NULL ? strtol(arg, NULL, 10) : -1;
     } else if (key == ARGP_KEY_ARGS) {
         builder->files = state->argv + state->next;
         builder->file_count = state->argc - state->next;
@@ -58,7 +79,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
 static const struct argp parser = {
     .options = options,
     .parser = parse_option,
-    .args_doc = "FILE...",
+    .args_doc = "FILE...\n--list\n--prune [FILE...]",
     .children = (const struct argp_child[]){{&scenario_arguments_parser, 0, NULL, 0}, {0}},
     .doc = "Build the images that scenarios name, and list their packages' versions.\vWhat has "
            "been built is kept in $ORRERY_IMAGES, or else in ~/.cache/orrery/images. Debian's "
@@ -85,7 +106,8 @@ static bool run_script(struct arena *arena, const char *const *arguments)
     while (arguments[count] != NULL) {
         count++;
     }
-    const char *first[] = {"bash", "-c", arena_print(arena, "%s%s", debian_sh, build_sh),
+    const char *first[] = {"bash", "-c",
+                           arena_print(arena, "%s%s%s", debian_sh, archive_sh, build_sh),
                            program_name()};
     char **words = (char **)arena_alloc(arena, sizeof first + ((count + 1) * sizeof *words));
     memcpy((void *)words, (const void *)first, sizeof first);
@@ -131,6 +153,26 @@ static uint32_t list_versions(struct builder *builder, const struct scenario_ima
     return others;
 }
 
+/* Only a container runs as the user of its image. */
+static void name_user(struct builder *builder, const struct scenario *scenario,
+                      const struct scenario_image *image, const struct image_part *root)
+{
+    const char *user = image_cache_note(&builder->arena, root->link, "user");
+    for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
+         vm++) {
+        for (uint32_t i = 0; i < vm->guest.program_count && vm->guest.image == image; i++) {
+            const struct scenario_program *program = &vm->guest.programs[i];
+            if (user[0] != '\0' && program->run != NULL && program->user == NULL) {
+                terminal_print(stdout,
+                               "  Its user is %s, but the service %s of %s runs as root. Give it a "
+                               "`user`, or `command` in place of `run`.\n",
+                               user, program->name, vm->name);
+                return;
+            }
+        }
+    }
+}
+
 static void list_image(struct builder *builder, const struct scenario_image *image,
                        const struct image_part *parts, const struct boot_options *boot)
 {
@@ -156,7 +198,8 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
     char why[WHY_BYTES];
     bool good = image_store_parts(&builder->arena, scenario, image, parts, why, sizeof why);
     for (uint32_t i = IMAGE_PARTS; good && i-- > 0;) { /* what needs no download fails first */
-        if (parts[i].name == NULL || !is_new(builder, parts[i].name) ||
+        if (parts[i].name == NULL || parts[i].arguments == NULL ||
+            !is_new(builder, parts[i].name) ||
             (access(parts[i].link, F_OK) == 0 && !(builder->updates && parts[i].is_fetched))) {
             continue;
         }
@@ -172,9 +215,97 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
     }
     if (is_new(builder, arena_print(&builder->arena, "%s %s", image->name, boot.digest))) {
         list_image(builder, image, parts, &boot);
+        name_user(builder, scenario, image, &parts[IMAGE_ROOT]);
     }
     return true;
 }
+
+/* ---- the cache ---- */
+
+/* A finding needs the parts that it was found with, and those that it would run with now. */
+static bool spare_image(struct builder *builder, const struct scenario *scenario,
+                        const struct scenario_image *image)
+{
+    const char *now[IMAGE_PARTS] = {0}, *then[IMAGE_PARTS] = {0};
+    char why[WHY_BYTES];
+    bool is_built = image_store_locate(&builder->arena, scenario, image, now, why, sizeof why);
+    if (!image_cache_find(&builder->arena, image, then) && !is_built) {
+        terminal_complain("nothing was removed, because %s", why);
+        return false;
+    }
+    for (uint32_t i = 0; i < IMAGE_PARTS; i++) {
+        (void)is_new(builder, now[i] != NULL ? basename(now[i]) : "");
+        (void)is_new(builder, then[i] != NULL ? basename(then[i]) : "");
+    }
+    return true;
+}
+
+static void print_part(const char *before, const struct image_cache_part *part)
+{
+    char size[REPORT_FIGURE_BYTES], day[16] = "";
+    struct tm used;
+    if (localtime_r(&part->used_at, &used) != NULL) {
+        strftime(day, sizeof day, "%F", &used);
+    }
+    terminal_print(stdout, "%s%-12.12s  %10s  %s  %s\n", before, basename(part->folder),
+                   report_size(part->bytes, size), day, part->source);
+}
+
+static bool prune_cache(struct builder *builder)
+{
+    long days = builder->days >= 0 ? builder->days : builder->file_count > 0 ? 0 : PRUNE_DAYS;
+    uint32_t recent = 0;
+    for (const struct image_cache_part *part = image_cache_list(&builder->arena); part != NULL;
+         part = part->next) {
+        if (!is_new(builder, basename(part->folder))) {
+            continue;
+        }
+        if (days > 0 && part->used_at > time(NULL) - (days * DAY_S)) {
+            recent++;
+        } else if (image_cache_remove(&builder->arena, part)) {
+            print_part("removed ", part);
+        } else {
+            terminal_complain("%s: %s", part->folder, strerror(errno));
+            return false;
+        }
+    }
+    image_cache_tidy(&builder->arena);
+    if (recent > 0) {
+        printf("kept what was used within %ld day%s; --prune=0 removes that too\n", days,
+               days == 1 ? "" : "s");
+    }
+    return true;
+}
+
+static bool tend_cache(struct builder *builder)
+{
+    char size[REPORT_FIGURE_BYTES], boots[REPORT_FIGURE_BYTES];
+    const char *cache = image_store_folder(&builder->arena);
+    uint64_t bytes = 0;
+    if (cache == NULL) {
+        terminal_complain("there is no place for images; set ORRERY_IMAGES to a folder");
+        return false;
+    }
+    if (builder->prunes && !prune_cache(builder)) {
+        return false;
+    }
+    const struct image_cache_part *part = image_cache_list(&builder->arena);
+    if (builder->lists_cache && part != NULL) {
+        printf("%-12s  %10s  %-10s  %s\n", "part", "size", "last used", "made of");
+    }
+    for (; part != NULL; part = part->next) {
+        bytes += part->bytes;
+        if (builder->lists_cache) {
+            print_part("", part);
+        }
+    }
+    terminal_print(stdout, "%s holds %s of images and %s of saved boots\n", cache,
+                   report_size(bytes, size),
+                   report_size(image_cache_boot_bytes(&builder->arena), boots));
+    return true;
+}
+
+/* ---- the command ---- */
 
 static bool build_file(struct builder *builder, const char *file)
 {
@@ -188,13 +319,16 @@ static bool build_file(struct builder *builder, const char *file)
         struct scenario *scenario = scenario_cell_load(cells, cell, diagnostics);
         good = scenario != NULL;
         for (uint32_t i = 0; good && i < scenario->image_count; i++) {
-            good = build_image(builder, scenario, &scenario->images[i]);
+            good = (builder->prunes ? spare_image : build_image)(builder, scenario,
+                                                                 &scenario->images[i]);
             has_images = true;
         }
         scenario_free(scenario);
     }
     if (good && !has_images) {
-        terminal_print(stdout, "%s has no images\n", file);
+        terminal_print(stdout, "%s has no images%s\n", file,
+                       builder->prunes ? "; nothing was removed" : "");
+        good = !builder->prunes;
     }
     diagnostics_print(diagnostics, stderr);
     diagnostics_free(diagnostics);
@@ -210,6 +344,7 @@ int cmd_image(int argc, char **argv)
     for (int i = 0; good && i < builder.file_count; i++) {
         good = build_file(&builder, builder.files[i]);
     }
+    good = good && (!(builder.prunes || builder.lists_cache) || tend_cache(&builder));
     if (fflush(stdout) != 0) {
         terminal_complain("standard output: %s", strerror(errno));
         good = false;

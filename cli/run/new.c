@@ -23,7 +23,14 @@ struct new_arguments {
     struct new_from from;
 };
 
-enum { OPTION_OUTPUT = 'o', OPTION_FORCE = 'f', OPTION_FROM = 256, OPTION_CLUSTER };
+enum {
+    OPTION_OUTPUT = 'o',
+    OPTION_FORCE = 'f',
+    OPTION_FROM = 256,
+    OPTION_CLUSTER,
+    OPTION_ENV_FILE,
+    OPTION_PROFILE
+};
 
 static const struct argp_option options[] = {
     {"output", OPTION_OUTPUT, "FILE", 0,
@@ -33,9 +40,12 @@ static const struct argp_option options[] = {
      "describe a real cluster, from what Export-OrreryInventory.ps1, 'Get-VM | Export-Csv' or "
      "RVTools wrote, as .xlsx or CSV; more files may follow, and a folder stands for its CSV "
      "files. "
-     "Or a VM for each service of a Compose file",
+     "Or a VM for each service of a Compose file, which further ones override",
      0},
     {"cluster", OPTION_CLUSTER, "NAME", 0, "with --from: import only this cluster", 0},
+    {"env-file", OPTION_ENV_FILE, "FILE", 0, "with a Compose file: read this instead of .env", 0},
+    {"profile", OPTION_PROFILE, "NAME", 0, "with a Compose file: also the services of this profile",
+     0},
     {0}};
 
 static void add_source(struct argp_state *state, const char *path)
@@ -46,6 +56,18 @@ static void add_source(struct argp_state *state, const char *path)
         return;
     }
     from->paths[from->count++] = path;
+}
+
+static void add_word(struct argp_state *state, const char **words, const char *word)
+{
+    if (words[NEW_FROM_FILES_MAX - 1] != NULL) {
+        argp_error(state, "an option can be given at most %u times", NEW_FROM_FILES_MAX);
+        return;
+    }
+    while (*words != NULL) {
+        words++;
+    }
+    *words = word;
 }
 
 static error_t parse_option(int key, char *arg, struct argp_state *state)
@@ -60,6 +82,10 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case OPTION_CLUSTER:
         a->from.cluster = arg;
+        return 0;
+    case OPTION_ENV_FILE:
+    case OPTION_PROFILE:
+        add_word(state, key == OPTION_PROFILE ? a->from.profiles : a->from.env_files, arg);
         return 0;
     case OPTION_FROM:
         add_source(state, arg);
@@ -77,6 +103,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     case ARGP_KEY_END:
         if (a->from.count == 0 && a->from.cluster != NULL) {
             argp_error(state, "--cluster needs --from");
+        }
+        if (a->from.count == 0 && (a->from.env_files[0] != NULL || a->from.profiles[0] != NULL)) {
+            argp_error(state, "--env-file and --profile need --from");
         }
         if (a->from.count == 0 && a->name == NULL && (a->output != NULL || a->force)) {
             argp_error(state, "which template? 'orrery new' lists them");

@@ -3,14 +3,14 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
-#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "cli/base/command.h"
 #include "cli/run/question_file.h"
-#include "testbed/import/compose.h"
+#include "testbed/compose/compose.h"
 #include "testbed/import/import.h"
 #include "words/arena.h"
 #include "words/program.h"
@@ -179,22 +179,12 @@ static bool write_files(const struct import_result *result, const char *output, 
     return true;
 }
 
-/* The folder of a Compose file, as the scenario names it. */
-static const char *folder_from(struct arena *arena, const char *file, const char *output)
-{
-    char own[PATH_MAX], other[PATH_MAX];
-    const char *folder = dirname(arena_copy(arena, file, strlen(file)));
-    bool is_same = realpath(folder, own) == NULL ||
-                   (realpath(dirname(arena_copy(arena, output, strlen(output))), other) != NULL &&
-                    strcmp(own, other) == 0);
-    return is_same ? "" : arena_print(arena, "%s/", own);
-}
-
-static bool write_composed(struct inputs *inputs, bool force)
+static bool write_composed(struct inputs *inputs, const struct new_from *from, bool force)
 {
     const char *output = inputs->output;
-    struct compose_result result = compose_import(
-        &inputs->arena, inputs->files, folder_from(&inputs->arena, inputs->files->name, output));
+    struct compose_result result =
+        compose_import(&inputs->arena, &(struct compose_request){from->paths, from->env_files,
+                                                                 from->profiles, environ, output});
     if (result.error != NULL) {
         terminal_complain("%s", result.error);
         return false;
@@ -210,12 +200,16 @@ static bool write_composed(struct inputs *inputs, bool force)
     return error == 0 || whole_file_complain(output, error);
 }
 
-static bool write_scenario(struct inputs *inputs, const char *cluster, bool force)
+static bool write_scenario(struct inputs *inputs, const struct new_from *from, bool force)
 {
-    if (inputs->count == 1 && cluster == NULL && compose_recognizes(inputs->files)) {
-        return write_composed(inputs, force);
+    if (from->cluster == NULL && compose_recognizes(inputs->files->name, inputs->files->bytes)) {
+        return write_composed(inputs, from, force);
     }
-    struct import_result result = import_scenario(inputs->files, inputs->count, cluster);
+    if (from->env_files[0] != NULL || from->profiles[0] != NULL) {
+        terminal_complain("--env-file and --profile are for Compose files");
+        return false;
+    }
+    struct import_result result = import_scenario(inputs->files, inputs->count, from->cluster);
     if (result.error != NULL) {
         terminal_complain("%s", result.error);
     }
@@ -236,7 +230,7 @@ int new_from_write(const struct new_from *from, const char *output, bool force)
     for (uint32_t i = 0; i < inputs.count && done; i++) {
         done = read_file(&inputs.files[i]);
     }
-    done = done && write_scenario(&inputs, from->cluster, force);
+    done = done && write_scenario(&inputs, from, force);
     for (uint32_t i = 0; i < inputs.count; i++) {
         free((void *)inputs.files[i].bytes);
     }

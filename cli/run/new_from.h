@@ -7,7 +7,9 @@
 #define NEW_FROM_FILES_MAX 256u
 
 struct new_from {
-    const char *paths[NEW_FROM_FILES_MAX]; /* a folder stands for the CSV files in it */
+    const char *paths[NEW_FROM_FILES_MAX + 1]; /* these three end with NULL */
+    const char *env_files[NEW_FROM_FILES_MAX + 1],
+        *profiles[NEW_FROM_FILES_MAX + 1]; /* a folder stands for the CSV files in it */
     uint32_t count;
     const char *cluster; /* NULL: all */
 };

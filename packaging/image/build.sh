@@ -1,39 +1,41 @@
 # shellcheck shell=bash
-# Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh.
+# Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh and archive.sh.
 # testbed/language/files/image_store.h describes the cache.
 #
-# usage: CACHE NAME kernel | debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
+# usage: CACHE NAME TAG kernel [xfs] | debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
 set -u -o pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin SOURCE_DATE_EPOCH=1700000000
 export E2FSPROGS_FAKE_TIME=$SOURCE_DATE_EPOCH
 umask 022
-cache=$(realpath -ms -- "$1") name=$2 source=$3
-shift 3
+cache=$(realpath -ms -- "$1") name=$2 tag=$3 source=$4
+shift 4
 
 need() { # PROGRAM PACKAGE
     type -P "$1" >/dev/null || fail "there is no $1; install Debian's package $2"
 }
 
-# ---- the kernel, and the tools of boot.sh ----
+# ---- the kernel, and the tools of init.sh ----
 
 # Linux would spend longer on a module's signature and type information than on all the rest of it.
 strip_modules() { # FOLDER
     sed -i 's/\x00\.BTF\x00/\x00.btf\x00/; s/~Module signature appended~$/~Module signature left out~/' "$1"/*.ko
 }
 
-build_kernel() {
+build_kernel() { # [xfs]
     local fetched=$work/fetch/root tools=$work/initrd/.orrery file
     # shellcheck disable=SC2034 # debian.sh reads it
     architecture=amd64
     need lz4 lz4
-    fetch_packages "$work/fetch" cloud-amd64 busybox-static e2fsprogs libc6 libext2fs2 libcom-err2 libblkid1 libuuid1 >/dev/null || exit 1
+    fetch_packages "$work/fetch" cloud-amd64 busybox-static e2fsprogs libc6 libext2fs2 libcom-err2 libblkid1 libuuid1 \
+        ${1:+xfsprogs libinih1 liburcu8} >/dev/null || exit 1
     unpack_kernel "$fetched"/boot/vmlinuz-* "$out/vmlinux"
     copy_modules "$fetched" "$tools/modules" virtio virtio_ring virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci \
         virtio_blk overlay failover net_failover virtio_net virtio_balloon button evdev \
-        scsi_common scsi_mod sd_mod virtio_scsi
+        scsi_common scsi_mod sd_mod virtio_scsi ${1:+libcrc32c xfs}
     strip_modules "$tools/modules" && mkdir "$tools/e2fs" || exit 1
     cp "$(find "$fetched" -type f -path '*bin/busybox' -print -quit)" "$tools/" || fail "no package has busybox"
-    for file in mke2fs mke2fs.conf ld-linux-x86-64.so.2 libc.so.6 libext2fs.so.2 libe2p.so.2 libcom_err.so.2 libblkid.so.1 libuuid.so.1; do
+    for file in mke2fs mke2fs.conf ld-linux-x86-64.so.2 libc.so.6 libext2fs.so.2 libe2p.so.2 libcom_err.so.2 libblkid.so.1 libuuid.so.1 \
+        ${1:+mkfs.xfs libinih.so.1 liburcu.so.8}; do
         cp -L "$(find "$fetched" -name "$file" ! -lname '/*' -print -quit)" "$tools/e2fs/" || fail "no package has $file"
     done
     pack_initrd "$work/initrd" "$out/initrd"
@@ -43,13 +45,6 @@ build_kernel() {
 }
 
 # ---- trees: each function fills $tree ----
-
-# The Debian 12 mirrors of this system's apt, as lines of a sources.list.
-host_sources() {
-    # shellcheck disable=SC2016
-    apt-get indextargets --no-release-info --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 2>/dev/null |
-        grep -E ' bookworm(-updates|-security)? [a-z-]+$' | sort -u
-}
 
 list_packages() {
     if [[ -f $tree/root/var/lib/dpkg/status ]] && is_within "$tree" "$tree/root/var/lib/dpkg/status"; then
@@ -62,7 +57,8 @@ list_packages() {
 fetch_debian() { # PACKAGE...
     local sources options=() line IFS=,
     need mmdebstrap mmdebstrap
-    mapfile -t sources < <(host_sources)
+    line=$(debian_sources) || exit 1
+    mapfile -t sources <<<"$line"
     while read -r line; do
         options+=("--aptopt=$line")
     done < <(apt-config dump | grep -iE '^Acquire::https?::(Proxy|CaInfo)')
@@ -74,6 +70,7 @@ fetch_debian() { # PACKAGE...
         need newuidmap uidmap
         fail "Debian's packages need root, or user namespaces and a range for $(id -un) in /etc/subuid and /etc/subgid"
     fi
+    check_keys "$work/log"
     grep -E '^(E|W|dpkg):|Depends:' "$work/log" | uniq | head -n 12 >&2
     fail "mmdebstrap could not install $*"
 }
@@ -113,75 +110,6 @@ tree_of_debian() {
 
 is_within() { # FOLDER PATH
     [[ $(realpath -e -- "$2" 2>/dev/null) == "$(realpath "$1")"/* ]]
-}
-
-# A file that the archive names. It may be a link, but only to another file of the archive.
-member() { # NAME
-    if ! is_within "$work/archive" "$work/archive/$1" || [[ ! -f $work/archive/$1 ]]; then
-        fail "the archive names a file that it does not have: ${1//[^[:print:]]/?}"
-    fi
-    realpath -- "$work/archive/$1"
-}
-
-# Prints the names of the configuration and the layers of the archive's first image for amd64.
-archive_members() {
-    local file depth
-    if [[ -e $work/archive/manifest.json ]]; then
-        file=$(member manifest.json) && jq -r '.[0] | .Config, .Layers[]' "$file"
-        return
-    fi
-    file=$(member index.json) || exit 1
-    for ((depth = 0; depth < 4; depth++)); do
-        jq -e .manifests "$file" >/dev/null || break
-        file=$(jq -r '[.manifests[] | select((.platform.architecture // "amd64") == "amd64")][0].digest // "a manifest for amd64"' "$file") &&
-            file=$(member "blobs/${file/://}") || exit 1
-    done
-    jq -r '(.config, .layers[]).digest | "blobs/" + sub(":"; "/")' "$file"
-}
-
-# Puts a file into the layout that umoci gets, and prints its descriptor.
-add_blob() { # FILE MEDIA_TYPE
-    local sum
-    sum=$(sha256sum <"$1") && ln -f "$1" "$work/layout/blobs/sha256/${sum%% *}" &&
-        printf '{"mediaType": "application/vnd.oci.image.%s", "digest": "sha256:%s", "size": %s}' "$2" "${sum%% *}" "$(stat -c %s "$1")"
-}
-
-add_layer() { # FILE
-    case $(od -An -N 4 -t x1 "$1" | tr -d ' ') in
-    1f8b*) add_blob "$1" layer.v1.tar+gzip ;;
-    28b52ffd) need zstd zstd && zstd -dcq "$1" >"$work/plain" && add_blob "$work/plain" layer.v1.tar && rm "$work/plain" ;;
-    *) add_blob "$1" layer.v1.tar ;;
-    esac
-}
-
-# Both kinds of archive become one OCI layout. umoci keeps each layer within the root.
-tree_of_oci() { # ARCHIVE
-    local names config each file layers='' descriptor
-    need umoci umoci
-    need jq jq
-    mkdir -p "$work/archive" "$work/layout/blobs/sha256" || exit 1
-    if [[ -d $1 ]]; then
-        cp -R "$1/." "$work/archive" || exit 1
-    else
-        tar -xf "$1" -C "$work/archive" --no-same-owner --no-same-permissions || fail "$1 is no archive that tar can unpack safely"
-    fi
-    [[ -e $work/archive/manifest.json || -e $work/archive/index.json ]] || fail "$1 is neither an OCI archive nor one of 'docker save'"
-    names=$(archive_members) || fail "cannot read the manifest of $1"
-    config=$(member "${names%%$'\n'*}") || exit 1
-    jq -e '(.architecture // "amd64") | . == "amd64" or . == "386"' "$config" >/dev/null || fail "$1 is not an image for amd64"
-    while read -r each; do
-        file=$(member "$each") && layers+=${layers:+,}$(add_layer "$file") || exit 1
-    done < <(tail -n +2 <<<"$names")
-    echo "{\"schemaVersion\": 2, \"config\": $(add_blob "$config" config.v1+json), \"layers\": [$layers]}" >"$work/manifest"
-    descriptor=$(add_blob "$work/manifest" manifest.v1+json) || exit 1
-    jq '{schemaVersion: 2, manifests: [.annotations = {"org.opencontainers.image.ref.name": "it"}]}' <<<"$descriptor" >"$work/layout/index.json"
-    echo '{"imageLayoutVersion": "1.0.0"}' >"$work/layout/oci-layout"
-    umoci raw unpack "${rootless[@]}" --image "$work/layout:it" "$tree/root" 2>"$work/log" ||
-        fail "umoci could not unpack $1: $(tail -n 1 "$work/log")"
-    jq -r '.config // {} | (.Env // [] | .[] | select(test("^[A-Za-z_][A-Za-z0-9_]*=")) | @sh "export \(.)"),
-        (.WorkingDir // "" | select(. != "") | @sh "directory=\(.)")' "$config" >"$tree/environment" &&
-        jq -r '.config.Volumes // {} | keys[] | select(test("^/[^/\\n][^\\n]*\\z"))' "$config" >"$tree/volumes" &&
-        jq -r '.config // {} | "#!/bin/sh", @sh "[ $# -gt 0 ] || set -- \(.Cmd // [])", @sh "exec \(.Entrypoint // []) \"$@\""' "$config" >"$tree/entrypoint"
 }
 
 # What lies in a folder belongs to root, whoever checked it out and when.
@@ -234,7 +162,7 @@ as_root() { # FUNCTION ARGUMENT...
     fi
     unshare -r "${map[@]}" true 2>/dev/null || map=() rootless=(--rootless)
     unshare -r "${map[@]}" true || fail "this needs root, or user namespaces"
-    unshare -r "${map[@]}" bash -c "set -u -o pipefail; $(declare -f && declare -p work out source began rootless); \"\$@\"" "$0" "$@"
+    unshare -r "${map[@]}" bash -c "set -u -o pipefail; $(declare -f && declare -p work out tag source began rootless); \"\$@\"" "$0" "$@"
 }
 
 remove_work() {
@@ -248,7 +176,7 @@ content_of() { # PATH...
     local path
     for path in "$@"; do
         find -H "$path" -printf '%P %y %m %l\0' | sort -z && find -H "$path" -type f -print0 | sort -z | xargs -0r sha256sum -- | cut -d ' ' -f 1 | tr -d '\134' || exit 1
-    done | sha256sum | cut -c 1-32
+    done | cat - <(printf %s "$tag") | sha256sum | cut -c 1-32
 }
 
 name_part() { # NAME DIGEST
@@ -271,13 +199,13 @@ else
 fi
 
 if [[ $source == kernel ]]; then
-    build_kernel
+    build_kernel "$@"
 else
     need mke2fs e2fsprogs
     [[ $source != debian ]] || fetch_debian "$@"
     as_root build_disk "$@" || exit 1
 fi
 [[ $content == "$name" || $content == *-"$(content_of "$@")" ]] || fail "$* changed during the build; build it again"
-digest=$(cat "$out"/* | b2sum -l 128 | cut -c 1-32) && sync "$out"/* || exit 1
+digest=$(cat "$out"/* | b2sum -l 128 | cut -c 1-32) && echo "$source $*${tag:+ $tag}" >"$out/source" && sync "$out"/* || exit 1
 mv -T "$out" "$cache/parts/$digest" 2>/dev/null || [[ -d $cache/parts/$digest ]] || fail "cannot write to $cache"
 name_part "$content" "$digest" && name_part "$name" "$digest"

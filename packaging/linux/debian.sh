@@ -3,6 +3,7 @@
 # Neither the system's architectures nor its package lists change, and no special rights are needed.
 
 architecture=i386 # a caller may change it
+keyring=/usr/share/keyrings/debian-archive-keyring.gpg
 
 fail() { # MESSAGE
     local name=${0##*/}
@@ -19,13 +20,43 @@ apt_in() { # FOLDER PROGRAM [ARGUMENT...]
         -o Dir::Cache="$folder/cache" "${sources[@]}" "$@"
 }
 
-apt_sources() { # FIELD FIELD
-    apt-get indextargets --format "\$($1) \$($2)" 'Created-By: Packages' 2>/dev/null
+# Prints "URI RELEASE COMPONENT LABEL" for each source of this system's apt. A list of mirrors stands for its first.
+apt_sources() { # [OPTION]
+    local uri rest
+    # shellcheck disable=SC2016
+    apt-get indextargets "$@" --format '$(REPO_URI) $(RELEASE) $(COMPONENT) $(LABEL)' 'Created-By: Packages' 2>/dev/null | while read -r uri rest; do
+        [[ $uri != mirror+file:* ]] || { uri=${uri%/} && uri=$(awk '/^[a-z]/ { print $1; exit }' "${uri#*:}"); }
+        echo "$uri $rest"
+    done
+}
+
+has_debian_12() {
+    apt_sources --no-release-info | grep ' bookworm main ' >/dev/null && ! apt_sources | grep -E ' (trixie|forky|sid) main Debian$| Ubuntu$' >/dev/null
+}
+
+# Prints a sources.list for Debian 12. The mirrors of another Debian have that release, too.
+debian_sources() {
+    local found
+    if has_debian_12; then
+        apt_sources --no-release-info | awk '$2 ~ /^bookworm(-updates|-security)?$/ && $3 ~ /^[a-z-]+$/ { print "deb", $1, $2, $3 }' | sort -u
+        return
+    fi
+    [[ -r $keyring ]] || fail "there is no $keyring, which has the keys of Debian's packages; install the package debian-archive-keyring"
+    # Labels are known only after `apt-get update`. Without them, a mirror that also has updates is Debian's.
+    found=$(apt_sources | grep -E ' main Debian(-Security)?$') ||
+        found=$(apt_sources --no-release-info | grep -E ' (bullseye|trixie|forky|sid|((old)?stable|testing)-[a-z]+)(-updates|-security)? main ' | sort -srk 2,2)
+    awk -v line="deb [signed-by=$keyring]" '{ kind = $2 ~ /-security$/ } !(kind in first) { first[kind] = $1 }
+        END { print line, first[0], "bookworm main"; if (1 in first) print line, first[1], "bookworm-security main" }' \
+        <<<"${found:-http://deb.debian.org/debian-security -security}"$'\nhttp://deb.debian.org/debian'
+}
+
+check_keys() { # LOG-OF-APT
+    ! grep -qE 'NO_PUBKEY|Missing key' "$1" || echo "apt lacks a key; those of Debian 12 are in the package debian-archive-keyring, from version 2023.3 on" >&2
 }
 
 # Unpacks the packages into FOLDER/root, and prints the name of the kernel's. FOLDER is an absolute path.
 fetch_packages() { # FOLDER FLAVOUR PACKAGE...
-    local folder flavour=$2 program kernel package mirror
+    local folder flavour=$2 program kernel package
     folder=$(realpath -ms -- "$1") # apt takes other paths as relative to its own folders
     shift 2
     for program in apt-get dpkg-deb xz cpio; do
@@ -34,12 +65,10 @@ fetch_packages() { # FOLDER FLAVOUR PACKAGE...
     rm -rf "$folder"
     mkdir -p "$folder"/{state,lists/partial,cache/archives/partial,files,root} || exit 1
     : >"$folder/status"
-    # The system's own sources serve where it is a Debian 12 itself. Another Debian's mirror has Debian 12, too.
-    if ! apt_sources RELEASE COMPONENT | grep -x 'bookworm main' >/dev/null; then
-        mirror=$(apt_sources LABEL REPO_URI | sed -n 's/^Debian //p' | head -n 1)
-        echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror:-http://deb.debian.org/debian} bookworm main" >"$folder/sources.list"
-    fi
-    apt_in "$folder" apt-get update >&2 || echo "some package lists could not be fetched" >&2
+    has_debian_12 || debian_sources >"$folder/sources.list"
+    apt_in "$folder" apt-get update >"$folder/log" 2>&1 || echo "some package lists could not be fetched" >&2
+    cat "$folder/log" >&2
+    check_keys "$folder/log"
     kernel=$(apt_in "$folder" apt-cache depends --important "linux-image-$flavour" | sed -n 's/.*Depends: \(linux-image-[^ ]*\)$/\1/p' | head -n 1)
     [[ -n $kernel ]] || fail "apt does not find linux-image-$flavour of Debian 12"
     (cd "$folder/files" && apt_in "$folder" apt-get download "$kernel" "$@" >&2) || fail "apt could not fetch $kernel $*"

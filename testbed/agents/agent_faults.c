@@ -39,6 +39,7 @@ static void say_trouble(struct agent *agent)
     if (agent->faults.is_full) {
         agent->met_full_disk = (uint32_t)((UINT64_C(1) << agent->vm->guest.program_count) - 1);
     }
+    agent->met_full_disk &= ~agent->reached[SCENARIO_HAS_FINISHED];
     uint32_t trouble =
         agent->has_disk_error || agent->is_damaged ? UINT32_MAX : agent->met_full_disk;
     if (trouble != agent->disk_trouble) {
@@ -98,7 +99,8 @@ void agents_damage(struct agents *agents, uint32_t vm, uint32_t origin, const ch
 {
     static const char script[] =
         "exec >&2; PATH=/.orrery/bin\n"
-        "all=$(find /data -type f -size +0 -path \"$pattern\" | sort)\n"
+        "[ -d /data/.orrery ] && top=/data || top=/.orrery/disk\n"
+        "all=$(find $top -type f -size +0 -path \"$pattern\" | sort)\n"
         "[ -n \"$all\" ] || { echo 'no file matches'; exit 1; }\n"
         "file=$(echo \"$all\" | sed -n $((draw % $(echo \"$all\" | wc -l) + 1))p)\n"
         "at=$((draw / 65536 % $(stat -c %s \"$file\")))\n"

@@ -28,39 +28,50 @@ void agent_print_quoted(FILE *out, const char *text)
 
 /* ---- commands ---- */
 
-/* The value of the placeholder that begins at `text`, or NULL. */
-static const char *value_at(const char *text, const char *const *pairs)
+/* The placeholder that begins at `text`, and its value; or NULL. */
+static const char *const *pair_at(const char *text, const char *const *pairs)
 {
     for (; pairs != NULL && *pairs != NULL; pairs += 2) {
         if (strncmp(text, pairs[0], strlen(pairs[0])) == 0) {
-            return pairs[1];
+            return pairs;
         }
     }
     return NULL;
 }
 
-/* `${name}` is the shell's. Without its last line break, sh becomes a single command instead of waiting for it. */
-static char *fill_in(const struct scenario_vm *vm, const struct vm_spec *spec, const char *text,
-                     const char *const *more)
+/* `${name}` is the shell's. */
+static void print_filled_in(FILE *out, const struct scenario_vm *vm, const struct vm_spec *spec,
+                            const char *text, const char *const *more)
 {
-    char address[INET_ADDRSTRLEN], *command = NULL;
+    char address[INET_ADDRSTRLEN];
     const char *const own[] = {
         "{name}", vm->name, "{address}",
         dotted(spec->nic_count > 0 ? spec->nics[0].address.v : INADDR_LOOPBACK, address), NULL};
+    for (const char *at = text; *at != '\0';) {
+        const char *const *pair = pair_at(at, own) != NULL ? pair_at(at, own) : pair_at(at, more);
+        if (pair != NULL && (at == text || at[-1] != '$')) {
+            fputs(pair[1], out);
+            at += strlen(pair[0]);
+        } else {
+            fputc(*at++, out);
+        }
+    }
+}
+
+/* Without its last line break, sh becomes a single command instead of waiting for it. */
+static char *fill_in(const struct scenario_vm *vm, const struct vm_spec *spec, const char *text,
+                     const char *const *more)
+{
+    char *command = NULL;
     size_t length = 0;
     FILE *out = open_memstream(&command, &length);
     SIM_ASSERT(out != NULL);
-    for (const char *at = text; at[strspn(at, "\n")] != '\0'; at++) {
-        const char *value = value_at(at, own) != NULL ? value_at(at, own) : value_at(at, more);
-        if (value != NULL && (at == text || at[-1] != '$')) {
-            fputs(value, out);
-            at = strchr(at, '}');
-        } else {
-            fputc(*at, out);
-        }
-    }
+    print_filled_in(out, vm, spec, text, more);
     int closed = fclose(out);
     SIM_ASSERT(closed == 0);
+    while (length > 0 && command[length - 1] == '\n') {
+        command[--length] = '\0';
+    }
     if (length > 2 * (size_t)SCENARIO_COMMAND_BYTES_MAX) {
         snprintf(command, length,
                  "echo 'with its names filled in, the command is too long' >&2; exit 126");
@@ -74,6 +85,42 @@ char *agents_command(const struct agents *agents, uint32_t vm, const char *text,
     return fill_in(&agents->scenario->vms[vm], &agents->vms->specs[vm], text, more);
 }
 
+static void print_setting(FILE *out, const struct agent *agent, const struct vm_spec *spec,
+                          enum agent_setting kind, const char *name, const char *text)
+{
+    static const char *const escapes[] = {"{{name}}", "{name}", "{{address}}", "{address}", NULL};
+    fprintf(out, "%c%s%s", kind, name, name[0] != '\0' ? "=" : "");
+    print_filled_in(out, agent->vm, spec, text, escapes);
+    fputc('\0', out);
+}
+
+static void print_service_settings(const struct agent *agent, const struct vm_spec *spec,
+                                   uint32_t service, FILE *out)
+{
+    const struct scenario_program *program = &agent->vm->guest.programs[service];
+    for (const struct yaml_node *each = program->env != NULL ? program->env->first_child : NULL;
+         each != NULL; each = each->next) {
+        print_setting(out, agent, spec, AGENT_VARIABLE, each->key, each->text);
+    }
+    for (uint32_t i = 0; i < program->entrypoint_count; i++) {
+        print_setting(out, agent, spec, AGENT_ENTRYPOINT, "", program->entrypoint[i].text);
+    }
+    for (uint32_t i = 0; i < program->command_count; i++) {
+        print_setting(out, agent, spec, AGENT_ARGUMENT, "", program->command[i].text);
+    }
+    if (program->directory != NULL) {
+        print_setting(out, agent, spec, AGENT_DIRECTORY, "", program->directory);
+    }
+    if (program->run == NULL) {
+        print_setting(out, agent, spec, AGENT_IS_CONTAINER, "", "");
+    }
+    if (program->restart == SCENARIO_RESTARTS_ON_FAILURE) {
+        bool has = (agent->reached[SCENARIO_HAS_FINISHED] >> service & 1U) != 0;
+        print_setting(out, agent, spec, has ? AGENT_HAS_FINISHED : AGENT_MAY_FINISH, "", "");
+    }
+    fputc('\0', out);
+}
+
 void agent_print_service(const struct agent *agent, const struct vm_spec *spec, uint32_t service,
                          FILE *out)
 {
@@ -83,17 +130,19 @@ void agent_print_service(const struct agent *agent, const struct vm_spec *spec, 
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
         char *command = fill_in(agent->vm, spec, commands[i] != NULL ? commands[i] : "", NULL);
         if (i == 0 && command[0] != '\0') {
-            /* The mark becomes durable only after all that the setup wrote. */
+            /* The mark becomes durable only after all that the setup wrote. A guest that 0.4.0 saved knows its disk only as /data. */
             fprintf(out,
-                    "[ ! -e /data/.orrery/%s.done ] || exit 0; (%s\n) && /.orrery/bin/sync && "
-                    ": >/data/.orrery/%s.done && /.orrery/bin/sync",
-                    program->name, command, program->name);
+                    "set -- /.orrery/disk; [ -d $1 ] || set -- /data; set -- $1/.orrery/%s.done; "
+                    "[ ! -e $1 ] || exit 0; (shift; %s\n) && /.orrery/bin/sync && "
+                    ": >$1 && /.orrery/bin/sync",
+                    program->name, command);
         } else {
             fputs(command, out);
         }
         fputc('\0', out);
         free(command);
     }
+    print_service_settings(agent, spec, service, out);
 }
 
 /* ---- the network ---- */
@@ -117,21 +166,32 @@ static const struct vm_nic_spec *nic_on(const struct vm_spec *spec, uint32_t net
     return NULL;
 }
 
+static void print_host(FILE *out, uint32_t address, const struct scenario_vm *vm)
+{
+    char text[INET_ADDRSTRLEN];
+    fprintf(out, "\n%s", dotted(address, text));
+    if (vm->guest.hostname != NULL) {
+        fprintf(out, " %s", vm->guest.hostname);
+    }
+    fprintf(out, " %s", vm->name);
+    for (uint32_t i = 0; i < vm->guest.alias_count; i++) {
+        fprintf(out, " %s", vm->guest.aliases[i].text);
+    }
+}
+
 static void print_hosts(const struct agent *agent, const struct vm_spec *spec, FILE *out)
 {
     const struct scenario *scenario = agent->all->scenario;
     uint32_t own_items[VM_NICS_MAX], other_items[VM_NICS_MAX];
     const struct scenario_indices own = networks_of(spec, own_items);
-    char address[INET_ADDRSTRLEN];
-    fprintf(out, "hosts='127.0.0.1 localhost\n%s %s",
-            dotted(spec->nic_count > 0 ? spec->nics[0].address.v : INADDR_LOOPBACK, address),
-            agent->vm->name);
+    fputs("hosts='127.0.0.1 localhost", out);
+    print_host(out, spec->nic_count > 0 ? spec->nics[0].address.v : INADDR_LOOPBACK, agent->vm);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct vm_spec *other = &agent->all->vms->specs[i];
         const struct scenario_indices others = networks_of(other, other_items);
         const struct vm_nic_spec *nic = nic_on(other, scenario_meeting(scenario, &own, &others));
         if (nic != NULL && &scenario->vms[i] != agent->vm) {
-            fprintf(out, "\n%s %s", dotted(nic->address.v, address), other->name);
+            print_host(out, nic->address.v, &scenario->vms[i]);
         }
     }
     fputs("'\n", out);
@@ -182,17 +242,64 @@ static void print_disks(const struct vm_spec *spec, FILE *out)
             spec->memory != NULL ? " virtio_balloon" : "");
 }
 
-static void print_files(const struct scenario_guest *guest, FILE *out)
+struct mount {
+    const char *how, *source, *path; /* as `place` of the script has them */
+    size_t order;
+};
+
+static struct mount print_file(struct arena *arena, const struct scenario_image_file *file,
+                               uint32_t number, uint32_t stored, FILE *out)
 {
-    fputs("add_own_files() {\n:\n", out);
+    struct mount mount = {file->is_writable ? "rw" : "ro",
+                          arena_print(arena, "/.orrery/files/%u", stored), file->to, 0};
+    if (file->text != NULL) {
+        mount.source = arena_print(arena, "/.orrery/text-%u", number);
+        fputs("printf %s ", out);
+        agent_print_quoted(out, file->text);
+        fprintf(out, " >%s\n", mount.source);
+    }
+    if (file->is_writable || file->owner != NULL || file->mode != NULL) {
+        fprintf(out, "keep file-%u %s '%s' '%s'\n", number, mount.source,
+                file->owner != NULL ? file->owner : "", file->mode != NULL ? file->mode : "");
+        mount.source = arena_print(arena, "$kept/file-%u", number);
+    }
+    return mount;
+}
+
+static int compare_mounts(const void *a, const void *b)
+{
+    const struct mount *x = a, *y = b;
+    return (x->order > y->order) - (x->order < y->order);
+}
+
+/* All is copied before any of it is hidden. A container gets a folder before what lies in it. */
+static void print_files(struct arena *arena, const struct scenario_guest *guest, FILE *out)
+{
+    size_t count = (size_t)guest->writable_count + guest->tmpfs_count + guest->image->file_count;
+    struct mount *mounts = arena_alloc(arena, count * sizeof *mounts), *next = mounts;
+    bool has_container = scenario_guest_has_container(guest);
+    fprintf(out, "has_container=%s\nadd_own_files() {\n:\n", has_container ? "yes" : "");
     for (uint32_t i = 0; i < guest->writable_count; i++) {
-        fprintf(out, "make_writable %u ", i);
+        fprintf(out, "keep %u ", i);
         agent_print_quoted(out, guest->writable[i].text);
         fputc('\n', out);
+        *next++ =
+            (struct mount){"rw", arena_print(arena, "$kept/%u", i), guest->writable[i].text, 0};
     }
-    for (uint32_t i = 0; i < guest->image->file_count; i++) {
-        fprintf(out, "place_file %u ", i);
-        agent_print_quoted(out, guest->image->files[i].to);
+    for (uint32_t i = 0; i < guest->tmpfs_count; i++) {
+        *next++ = (struct mount){"memory", "/", guest->tmpfs[i].text, 0};
+    }
+    for (uint32_t i = 0, stored = 0; i < guest->image->file_count; i++) {
+        *next++ = print_file(arena, &guest->image->files[i], i, stored, out);
+        stored += guest->image->files[i].text == NULL;
+    }
+    for (size_t i = 0; i < count; i++) {
+        mounts[i].order = i + (has_container ? strlen(mounts[i].path) * count : 0);
+    }
+    qsort(mounts, count, sizeof *mounts, compare_mounts);
+    for (size_t i = 0; i < count; i++) {
+        fprintf(out, "place %s %s ", mounts[i].how, mounts[i].source);
+        agent_print_quoted(out, mounts[i].path);
         fputc('\n', out);
     }
     fputs("}\n", out);
@@ -202,12 +309,14 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
 {
     const struct scenario_vm *vm = agent->vm;
     bool has_data = vm->disk_count > 0 && vm->disks[0].attached && !vm->disks[0].is_created;
-    fprintf(out, "name=%s\ndata_disk=%s\n", vm->name,
+    fprintf(out, "name=%s\nfile_system=%s\ndata_disk=%s\n",
+            vm->guest.hostname != NULL ? vm->guest.hostname : vm->name,
+            vm->guest.file_system == SCENARIO_XFS ? "xfs" : "ext4",
             !has_data                ? ""
             : spec->disks[0].is_scsi ? "sda"
                                      : "vda");
     print_disks(spec, out);
     print_hosts(agent, spec, out);
     print_network(agent->all->scenario, spec, out);
-    print_files(&vm->guest, out);
+    print_files(&agent->all->arena, &vm->guest, out);
 }

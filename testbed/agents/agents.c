@@ -14,7 +14,8 @@
 #define JOB_NUMBERS   (UINT32_C(1) << 24)
 
 _Static_assert(CHANNEL_MARK == X86_CHANNEL_MARK, "both ends have the same mark");
-_Static_assert(7 * SCENARIO_COMMAND_BYTES_MAX + 1024 < AGENT_ORDER_BYTES,
+_Static_assert(7 * SCENARIO_COMMAND_BYTES_MAX + SCENARIO_SETTINGS_BYTES_MAX + 1024 <
+                   AGENT_ORDER_BYTES,
                "a service fits into an order");
 
 /* The context of a channel. */
@@ -157,7 +158,9 @@ static bool next_order(const struct agent *agent, struct agent_order *order, str
     } else if (agent->added < count) {
         *order = (struct agent_order){AGENT_ADD, agent->added, 0};
     } else if (service < count) {
-        *order = (struct agent_order){AGENT_HOLD, service, agent->services[service].holds};
+        const struct agent_service *own = &agent->services[service];
+        *order =
+            (struct agent_order){AGENT_HOLD, service, own->holds | (own->waits ? AGENT_DOWN : 0)};
     } else if (agent->cancelled_count > 0) {
         *order =
             (struct agent_order){AGENT_CANCEL, agent->cancelled[agent->cancelled_count - 1], 0};
@@ -182,6 +185,41 @@ static void note_taken(struct agent *agent, const struct agent_order *order, str
         agent->cancelled_count--;
     } else {
         job->state = JOB_RUNS;
+    }
+}
+
+/* ---- the order of starts ---- */
+
+static bool has_to_wait(const struct agent *agent, uint32_t service)
+{
+    const struct scenario_program *program = &agent->vm->guest.programs[service];
+    const struct scenario *scenario = agent->all->scenario;
+    bool waits = false;
+    for (uint32_t i = 0; i < program->dependency_count; i++) {
+        const struct scenario_dependency *each = &program->dependencies[i];
+        const struct agent *other =
+            &scenario->vms[each->vm] == agent->vm ? agent : agent->all->of_vm[each->vm];
+        waits |= (scenario_dependency_services(scenario, each) & ~other->reached[each->until]) != 0;
+    }
+    return waits;
+}
+
+static void note_milestone(struct agent *agent, uint32_t service, enum scenario_milestone reached)
+{
+    for (uint32_t i = 0; i <= reached; i++) {
+        agent->reached[i] |= 1U << service;
+    }
+    for (struct agent *each = agent->all->first; each != NULL; each = each->next) {
+        for (uint32_t i = 0; i < each->vm->guest.program_count; i++) {
+            if (!each->services[i].waits || has_to_wait(each, i)) {
+                continue;
+            }
+            each->services[i].waits = each->services[i].is_told = false;
+            each->rings = true;
+            if (each != agent) { /* which is running */
+                agent_ring(agent->all, (uint32_t)(each->vm - agent->all->scenario->vms));
+            }
+        }
     }
 }
 
@@ -262,6 +300,10 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
     }
     if (news->state == AGENT_STARTED) {
         agent_heal_disk(agent, number);
+        note_milestone(agent, number, SCENARIO_HAS_STARTED);
+    } else if (news->state == AGENT_READY || news->state == AGENT_DONE) {
+        note_milestone(agent, number,
+                       news->state == AGENT_DONE ? SCENARIO_HAS_FINISHED : SCENARIO_IS_READY);
     }
     if (news->state != AGENT_NOT_READY) {
         agents_say(agent->all, GUEST_SERVICE, agent->origin,
@@ -432,7 +474,9 @@ static void on_boot(void *context)
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
         uint32_t holds = agent->services[i].holds & ~(uint32_t)AGENT_KILLED;
         agent_log(agent, agent->origin, i, &agent->services[i].log, NULL, 0);
-        agent->services[i] = (struct agent_service){.holds = holds, .is_told = holds == 0};
+        bool waits = has_to_wait(agent, i);
+        agent->services[i] =
+            (struct agent_service){.holds = holds, .waits = waits, .is_told = holds == 0 && !waits};
     }
     agents_say(agent->all, GUEST_BOOTS, agent->origin, NULL, end->spec->pc->boot.digest);
     while (agent->jobs != NULL && agent->jobs->state == JOB_RUNS) {

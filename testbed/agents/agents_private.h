@@ -16,6 +16,7 @@
 struct agent_service {
     uint32_t holds;
     bool is_told; /* of its holds */
+    bool waits;   /* for other services, before its first start */
     struct agent_line log, probe;
     char probed[RECORD_TEXT_MAX + 1]; /* the last line of its present probe */
     uint64_t probed_before;           /* a digest of the last one that was recorded */
@@ -30,7 +31,8 @@ struct agent {
     bool rings, is_paused;
     uint32_t added; /* services that this boot knows */
     struct agent_service *services;
-    struct agent_job *jobs; /* that wait or run, the oldest first */
+    uint32_t reached[SCENARIO_HAS_FINISHED + 1]; /* a bit for each service, in any boot */
+    struct agent_job *jobs;                      /* that wait or run, the oldest first */
     uint32_t next_job;
     uint32_t cancelled[AGENT_JOBS_MAX], cancelled_count;
     uint64_t randoms;

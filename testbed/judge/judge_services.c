@@ -161,11 +161,14 @@ static void take_service(void *context, const struct record *record)
              guest_state_words(said->state), said->status);
     keep(context, record,
          (struct judge_happening){.service = (uint32_t)said->service, .text = text});
-    if (said->state == AGENT_READY && !service->was_ready) {
+    enum agent_state state =
+        said->state == AGENT_DONE ? AGENT_READY : (enum agent_state)said->state;
+    if (state == AGENT_READY && !service->was_ready) {
         inside->first_ready_at = record->time;
     }
-    set_state(service, (enum agent_state)said->state, record->time);
-    service->was_ready |= said->state == AGENT_READY;
+    set_state(service, state, record->time);
+    service->was_ready |= state == AGENT_READY;
+    service->has_finished |= said->state == AGENT_DONE;
     service->probe_status = 0;
     if (said->state == AGENT_ENDED || said->state == AGENT_SETUP_FAILED) {
         service->ends += said->state == AGENT_ENDED;

@@ -18,6 +18,7 @@ struct judge_lines {
 struct judge_service {
     enum agent_state state; /* AGENT_STATES: it has not started in this boot */
     bool was_ready;         /* ever */
+    bool has_finished;      /* its state is AGENT_READY then */
     int64_t status;         /* of its last end, or of its setup */
     uint32_t ends;          /* by itself */
     sim_time ended_at, ready_until;

@@ -29,7 +29,8 @@ const char *guest_signal_name(int64_t status)
 
 const char *guest_state_words(int64_t state)
 {
-    static const char *const words[] = {"is being set up", "could not be set up", "starts",    "",
-                                        "is ready",        "has ended",           "was killed"};
+    static const char *const words[] = {
+        "is being set up", "could not be set up", "starts",     "",
+        "is ready",        "has ended",           "was killed", "has finished"};
     return words[state];
 }

@@ -47,6 +47,8 @@ static bool has_value(const struct schema_key *key, const void *object)
         return ((const struct scenario_part *)member)->kind != SCENARIO_NO_PART;
     case SCHEMA_PART_LIST:
         return ((const struct scenario_parts *)member)->count > 0;
+    case SCHEMA_TEXT_MAP:
+        return *(const struct yaml_node *const *)member != NULL;
     case SCHEMA_STEP:
         return false;
     case SCHEMA_CONDITION:
@@ -287,6 +289,17 @@ static void print_parts(struct printer *printer, const struct schema_key *key, c
     }
 }
 
+static void print_texts(struct printer *printer, const struct yaml_node *map, uint32_t indent)
+{
+    for (const struct yaml_node *each = map->first_child; each != NULL; each = each->next) {
+        start_line(printer, indent);
+        print_text(printer->out, each->key);
+        fputs(": ", printer->out);
+        print_text(printer->out, each->text);
+        fputc('\n', printer->out);
+    }
+}
+
 static void print_key(struct printer *printer, const struct schema_key *key, const void *object,
                       uint32_t indent)
 {
@@ -309,6 +322,10 @@ static void print_key(struct printer *printer, const struct schema_key *key, con
     case SCHEMA_MAP_LIST:
         fputc('\n', printer->out);
         print_list(printer, key, object, indent + 1);
+        break;
+    case SCHEMA_TEXT_MAP:
+        fputc('\n', printer->out);
+        print_texts(printer, *(const struct yaml_node *const *)member, indent + 1);
         break;
     case SCHEMA_PARTS:
         fputc('\n', printer->out);

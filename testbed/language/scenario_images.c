@@ -42,3 +42,35 @@ uint32_t scenario_program_find(const struct scenario_guest *guest, const char *n
     }
     return SIM_NONE;
 }
+
+bool scenario_guest_has_container(const struct scenario_guest *guest)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        has |= guest->programs[i].run == NULL;
+    }
+    return has;
+}
+
+uint32_t scenario_dependency_services(const struct scenario *scenario,
+                                      const struct scenario_dependency *dependency)
+{
+    const struct scenario_guest *guest = &scenario->vms[dependency->vm].guest;
+    uint32_t services = 0;
+    for (uint32_t i = 0, bit = 1; i < guest->program_count; i++, bit <<= 1) {
+        if (dependency->service == NULL ||
+            strcmp(dependency->service, guest->programs[i].name) == 0) {
+            services |= bit;
+        }
+    }
+    return services;
+}
+
+uint32_t scenario_image_stored_files(const struct scenario_image *image)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < image->file_count; i++) {
+        count += image->files[i].text == NULL;
+    }
+    return count;
+}

@@ -7,8 +7,9 @@
 
 #include "testbed/language/scenario.h"
 
-#define SCENARIO_COMMAND_BYTES_MAX 8192U
-#define SCENARIO_CHECKUP_NS        (60 * SIM_S) /* that servers have to recover, by default */
+#define SCENARIO_COMMAND_BYTES_MAX  8192U
+#define SCENARIO_SETTINGS_BYTES_MAX 65536U /* of a service's `env`, `entrypoint` and `command` */
+#define SCENARIO_CHECKUP_NS         (60 * SIM_S) /* that servers have to recover, by default */
 
 /* An element of a list of texts. */
 struct scenario_word {
@@ -18,10 +19,19 @@ struct scenario_word {
 
 struct scenario_image_file {
     const struct yaml_node *source;
-    const char *from, *to;
+    const char *from, *text, *to;
+    const char *owner, *mode; /* may be NULL */
+    bool is_writable;
 };
 
-enum scenario_image_kind { SCENARIO_NO_IMAGE, SCENARIO_DEBIAN, SCENARIO_OCI, SCENARIO_FOLDER };
+enum scenario_image_kind {
+    SCENARIO_NO_IMAGE,
+    SCENARIO_DEBIAN,
+    SCENARIO_OCI,
+    SCENARIO_FOLDER,
+    SCENARIO_PACKED
+};
+enum scenario_file_system { SCENARIO_EXT4, SCENARIO_XFS };
 
 struct scenario_image {
     const struct yaml_node *source;
@@ -29,18 +39,36 @@ struct scenario_image {
     int kind;
     struct scenario_word *packages;
     uint32_t package_count;
-    const char *oci, *folder;
+    const char *oci, *tag, *folder, *packed;
     struct scenario_image_file *files;
     uint32_t file_count;
     const char *digest; /* that it had when the file was written, or NULL */
     bool resumes;
+    bool needs_xfs, has_containers; /* decided: for one of its guests */
+    const char *const *folders;     /* of its parts, if a caller has chosen them; else NULL */
 };
 
-/* A service of a guest with an image. All but `run` may be NULL. */
+enum scenario_milestone { SCENARIO_HAS_STARTED, SCENARIO_IS_READY, SCENARIO_HAS_FINISHED };
+
+struct scenario_dependency {
+    const struct yaml_node *source;
+    uint32_t vm;
+    const char *service; /* NULL: all of the VM's */
+    enum scenario_milestone until;
+};
+
+enum scenario_service_restart { SCENARIO_RESTARTS_ALWAYS, SCENARIO_RESTARTS_ON_FAILURE };
+
+/* A service of a guest with an image. Its texts may be NULL. Without `run` it is a container. */
 struct scenario_program {
     const struct yaml_node *source;
     const char *name;
-    const char *run, *setup, *ready, *user;
+    const char *run, *setup, *ready, *user, *directory;
+    const struct yaml_node *env; /* a map, or NULL */
+    struct scenario_word *entrypoint, *command;
+    struct scenario_dependency *dependencies;
+    uint32_t entrypoint_count, command_count, dependency_count;
+    enum scenario_service_restart restart;
     bool may_crash;
 };
 
@@ -78,5 +106,11 @@ bool scenario_has_channels(const struct scenario *scenario);
 bool scenario_boots_images(const struct scenario *scenario);
 /* The index of a guest's service, or SIM_NONE. */
 uint32_t scenario_program_find(const struct scenario_guest *guest, const char *name);
+bool scenario_guest_has_container(const struct scenario_guest *guest);
+/* A bit for each service of its VM that it waits for. */
+uint32_t scenario_dependency_services(const struct scenario *scenario,
+                                      const struct scenario_dependency *dependency);
+/* How many of its `files` are no `text`, and so lie on a disk. */
+uint32_t scenario_image_stored_files(const struct scenario_image *image);
 
 #endif

@@ -144,8 +144,10 @@ struct scenario_guest {
     const struct scenario_image *image; /* decided */
     struct scenario_program *programs;  /* its `services` */
     uint32_t program_count;
-    struct scenario_word *writable;
-    uint32_t writable_count;
+    struct scenario_word *writable, *tmpfs, *aliases;
+    uint32_t writable_count, tmpfs_count, alias_count;
+    const char *hostname;
+    int file_system; /* enum scenario_file_system */
     /* Of a model. */
     struct scenario_content content;
     struct scenario_load *writers;

@@ -126,6 +126,7 @@ const char *schema_expected(const struct schema_key *key, char *out, size_t capa
         [SCHEMA_MAP] = "a map",
         [SCHEMA_INDEX_LIST] = "a list of names, as in [lan, migration]",
         [SCHEMA_PARTS] = "a map from names to maps",
+        [SCHEMA_TEXT_MAP] = "a map from names to texts",
     };
     out[0] = '\0';
     switch (key->type) {

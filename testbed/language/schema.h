@@ -37,6 +37,7 @@ enum schema_type {
     SCHEMA_INDEX_LIST, /* a list of names as of SCHEMA_INDEX: struct scenario_indices         */
     SCHEMA_MAP_LIST,   /* a list of maps: pointer here, uint32_t at count_offset              */
     SCHEMA_PARTS,      /* a map from names and ranges to maps: the same                       */
+    SCHEMA_TEXT_MAP,   /* a map from any texts to texts: const struct yaml_node *             */
     SCHEMA_TYPES
 };
 

@@ -67,7 +67,7 @@ extern const struct schema_map schema_disk, schema_vm_disk, schema_io,
 extern const struct schema_choice schema_orders[], schema_page_classes[]; /* schema_vms.c */
 extern const struct schema_map schema_boot;                               /* schema_pcs.c */
 extern const struct schema_choice schema_machines[], schema_pc_cpus[], schema_pc_boards[],
-    schema_pc_nics[], schema_pc_buses[], schema_guest_programs[];
+    schema_pc_nics[], schema_file_systems[], schema_pc_buses[], schema_guest_programs[];
 extern const struct schema_map schema_site, schema_line;       /* schema_sites.c */
 extern const struct schema_map schema_cluster;                 /* schema_clusters.c */
 extern const struct schema_map schema_replica;                 /* schema_replica.c */
@@ -80,7 +80,8 @@ extern const struct schema_map schema_fault;                   /* schema_faults.
 extern const struct schema_choice transport_choices[];         /* schema_machines.c */
 extern const struct schema_map schema_policy, schema_compress; /* schema_policy.c */
 
-extern const struct schema_map schema_image, schema_program, schema_writable; /* schema_images.c */
+extern const struct schema_map schema_image, schema_program, schema_writable, schema_tmpfs,
+    schema_alias;                                                 /* schema_images.c */
 extern const struct schema_map schema_dirty, schema_writer_phase; /* schema_workload.c */
 
 #endif

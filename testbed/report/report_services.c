@@ -85,12 +85,22 @@ static void add_ends(struct report_text *text, const struct judge_service *servi
 static void tell_service(const struct teller *teller, uint32_t index, uint32_t number)
 {
     const struct scenario_vm *vm = &teller->scenario->vms[index];
+    const struct scenario_program *program = &vm->guest.programs[number];
     const struct judge_service *service = &judge_inside(teller->judge, index)->services[number];
     struct report_text text = {0};
     if (!judge_inside(teller->judge, index)->is_booted && service->ends == 0) {
         return;
     }
-    report_add(&text, "the service %s of %s ", vm->guest.programs[number].name, vm->label.shown);
+    report_add(&text, "the service %s of %s ", program->name, vm->label.shown);
+    if (service->has_finished) {
+        report_add(&text, "finished with status 0");
+        if (service->ends > 0) {
+            report_add(&text, ", after it had ");
+            add_ends(&text, service);
+        }
+        teller_say(teller, &text);
+        return;
+    }
     if (service->state == AGENT_SETUP_FAILED) {
         report_add(&text, "could not start: its setup ended with status %" PRId64, service->status);
         report_add_last_lines(&text, &service->last_words);
@@ -107,6 +117,11 @@ static void tell_service(const struct teller *teller, uint32_t index, uint32_t n
         report_add(&text, "was %s when the run ended",
                    service->state == AGENT_SETS_UP ? "still in its setup" : "not yet ready");
         report_add_last_lines(&text, &service->output);
+    } else if (!service->was_ready && program->dependency_count > 0) {
+        for (uint32_t i = 0; i < program->dependency_count; i++) {
+            report_add(&text, "%s%s", i == 0 ? "never started; it waits for " : ", ",
+                       teller->scenario->vms[program->dependencies[i].vm].label.shown);
+        }
     } else {
         return;
     }

@@ -113,6 +113,15 @@ static json_t *maps_of(const struct scenario *scenario, const struct schema_key 
     return maps;
 }
 
+static json_t *texts_of(const struct yaml_node *map)
+{
+    json_t *texts = json_object();
+    for (const struct yaml_node *each = map->first_child; each != NULL; each = each->next) {
+        json_object_set_new(texts, each->key, json_output_text(each->text));
+    }
+    return texts;
+}
+
 static json_t *setting_of(const struct scenario *scenario, const struct schema_key *key,
                           const char *object)
 {
@@ -126,6 +135,8 @@ static json_t *setting_of(const struct scenario *scenario, const struct schema_k
         return json_string(schema_choice_word(key->choices, *(const int *)member));
     case SCHEMA_QUANTITY:
         return json_integer(*(const int64_t *)member);
+    case SCHEMA_TEXT_MAP:
+        return texts_of(*(const struct yaml_node *const *)member);
     case SCHEMA_SUBNET:
         return subnet_of(member);
     case SCHEMA_INDEX:

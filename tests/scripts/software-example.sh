@@ -21,7 +21,7 @@ timeline:
   - {when: writes.acknowledged == 9, fault: {machine: node1, crash: true, for: 100ms}, as: outage}
   - {when: outage.end, delay: 100ms, power: {machine: db, do: power-on}, as: start}
   - {when: start.end and db.ready, exec: {vm: db, run: grep -cx redis /var/lib/redis/log}, as: setups}
-  - {at: 0s, exec: {vm: client, run: "touch /usr/file || ! touch /tmp/a /run/a /dev/shm/a /data/a"}, as: writable}
+  - {at: 0s, exec: {vm: client, run: "touch /usr/file /tmp/a /run/a /dev/shm/a /data/a"}, as: writable}
   - {at: 0s, exec: {vm: db, run: &draw "cksum </proc/sys/kernel/random/boot_id | cut -c 1-8"}, as: first}
   - {when: setups.end, exec: {vm: db, run: *draw}, as: second}
   - {when: setups.end, exec: {vm: db, run: date +%-S}, as: seconds}
@@ -35,7 +35,7 @@ expect:
   - {within: 100ms, after: killed.start, holds: not db.ready}
   - waits.status == 0 and waits.end > paused.end
   - first.value != second.value and seconds.value >= 4
-  - setups.value == 1 and writable.status == 1
+  - setups.value == 1 and writable.status == 0
   - writes.lost > 0 and writes.lost < 9 and writes.invented == 0
 END
 # The path of a cache in CI is often relative.

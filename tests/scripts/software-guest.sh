@@ -22,7 +22,7 @@ cat >it.yaml <<'END'
 nodes: {node1: {memory: 1GiB, disks: [2GiB]}}
 images: {tiny: {folder: root}}
 vms:
-  db: {node: node1, memory: 96MiB, disks: [64MiB], guest: {image: tiny, services: {slow: {run: sleep 1000, ready: sleep 11}}}}
+  db: {node: node1, memory: 96MiB, disks: [300MiB], guest: {image: tiny, services: {slow: {run: sleep 1000, ready: sleep 11}}}}
 timeline:
   - {at: 2s, exec: {vm: db, run: sh /sdk, user: '1000'}}
   - {at: 3s, exec: {vm: db, run: date +%s}, as: before}
@@ -54,3 +54,7 @@ fi
 expect_exit 0 "$orrery" run it.yaml --verbose
 expect_said 'flipped a bit'
 [[ $(grep -cE 'sometimes +met +(first|second|third)' out) == 3 ]] || fail "assertions are missing: $(<out)"
+
+is_long 'the same on XFS, which needs a second download' || exit 0
+expect_exit 0 "$orrery" image it.yaml --set vms.db.guest.file-system=xfs
+expect_exit 0 "$orrery" run it.yaml --set vms.db.guest.file-system=xfs

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `orrery image` on folders and archives, and `orrery new --from` on a Compose file.
+# `orrery image` on folders and archives, its mirrors, and its cache.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 # shellcheck source=tests/lib/tools/stand-in.sh
@@ -52,47 +52,41 @@ PATH=$scratch/editor:$PATH expect_refusal 'folder: copy' 'changed during the bui
 expect_refusal 'folder: absent' 'absent: No such file'
 expect_refusal 'debian: [redis-server]' ORRERY_OFFLINE
 
-# ---- Compose ----
-cat >compose.yaml <<'END'
-x-common: &common
-  image: example/db:1
-  restart: no
-  environment: {PASSWORD: "a b'$$c", LEVEL: "${LEVEL:-info}"}
-services:
-  db.one:
-    <<: *common
-    command: serve --name "the one"
-    ports: [22:22]
-    volumes: [data:/var/lib/db, ./copy/file:/etc/db.conf:ro, /var/run/docker.sock:/var/run/docker.sock]
-    healthcheck: {test: [CMD, ping, -q]}
-    mem_limit: 1g
-  web: {build: ., entrypoint: [/web], user: "1000", depends_on: [db.one]}
-END
-expect_exit 0 "$orrery" new --from compose.yaml
-expect_said 'wrote compose-orrery.yaml with 2 VMs; it marks 6 things as left out'
-expect_exit 0 "$orrery" check compose-orrery.yaml --resolved
-expect_said "export 'PASSWORD=a b'\\\\''\$\$c'; export LEVEL=info; exec entrypoint serve --name 'the one'"
-for word in 'memory: 1120MiB' '- /var/lib/db' 'to: /etc/db.conf' 'exec ping -q' 'run: exec /web'; do
-    expect_said "$word"
-done
-cat >odd.yaml <<'END'
-services:
-  one: {image: a, entrypoint: [], volumes: [both:/system/x, {type: bind, source: copy, target: /copy, read_only: true}]}
-  two: {image: a, environment: {JAVA_OPTS: -Xms512m -Xmx1g}, command: "${A:-${B:-z}} {name}", volumes: [both:/b], healthcheck: {test: never, disable: true}}
-END
-expect_exit 0 "$orrery" new --from odd.yaml
-expect_exit 0 cat odd-orrery.yaml
-for word in 'not shared with one' 'writable: ["/system/x"]' 'to: "/copy"' 'it is empty' "entrypoint z '{name}'" 'stands for that of the VM'; do
-    expect_said "$word"
-done
-! grep -q never out || fail 'a disabled health check is used'
-expect_said 'memory: 1536MiB'
-! grep -q two.tar out || fail 'one image is to be saved twice'
-for text in $'services: {a: {}}\n---\nservices: {b: {}}' 'services: [' 'services: {a: &a {x: *a}}' 'services: 5' 'services: {a.b: {}, a-b: {}}'; do
-    echo "$text" >bad.yaml
-    expect_exit 2 "$orrery" new --from bad.yaml
-    expect_said bad.yaml
-done
+# ---- mirrors: apt reads the sources of other systems, and fetches nothing ----
+mkdir -p apt/{parts,lists} && touch apt/keyring && printf '# near\nhttp://near.test/debian\tpriority:1\n' >apt/mirrors
+printf 'Dir::%s "%s";\n' Etc::SourceList /dev/null Etc::SourceParts "$scratch/apt/parts" State::Lists "$scratch/apt/lists" Cache "$scratch/apt" >apt/conf
+sources_on() { # KEYRING [URI SUITES]...
+    printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\n\n' "${@:2}" >apt/parts/it.sources
+    APT_CONFIG=$scratch/apt/conf bash -c '. "$0" && keyring=$1 && debian_sources' "$root/packaging/linux/debian.sh" "$1"
+}
+if has_program apt-get; then
+    expect_exit 0 sources_on apt/keyring http://vendor.test/ trixie "mirror+file://$scratch/apt/mirrors" 'trixie trixie-updates' http://safe.test/ trixie-security
+    expect_said 'http://near.test/debian bookworm main'
+    expect_said 'http://safe.test/ bookworm-security main'
+    expect_exit 0 sources_on apt/keyring http://ubuntu.test/ 'noble noble-security' http://vendor.test/ stable
+    ! grep -q '\.test' out || fail "on Ubuntu the sources are $(<out)"
+    expect_exit 1 sources_on absent http://ubuntu.test/ noble
+    expect_said 'install the package debian-archive-keyring'
+fi
+
+# ---- the cache ----
+expect_exit 0 "$orrery" image --list
+expect_said 'debian db'
+mkdir images/{building.recent,building.killed,parts/mine} && touch -d 2020-01-01 images/building.killed images/parts/*
+expect_exit 0 "$orrery" run world.yaml --until 1s
+expect_exit 2 "$orrery" image --prune image.yaml
+expect_said 'nothing was removed'
+expect_exit 0 "$orrery" image --prune
+expect_said 'debian db'
+[[ $(echo images/building.* images/parts/m* images/boots/*) == 'images/building.recent images/parts/mine images/boots/*' && -z $(find images -xtype l) ]] ||
+    fail "pruning leaves $(ls images images/*)"
+digest_of 'folder: copy' >/dev/null
+expect_exit 0 "$orrery" image --prune world.yaml
+expect_said /copy
+expect_exit 0 "$orrery" run world.yaml --until 1s
+expect_exit 0 "$orrery" image --prune=0
+expect_exit 2 "$orrery" run world.yaml
+rmdir images/building.recent
 
 # ---- archives ----
 type -P umoci >/dev/null || skip 'there is no umoci'
@@ -130,7 +124,21 @@ layers = [tar([("etc/kept", b"kept\n"), ("etc/gone", b"")]), tar([("etc/.wh.gone
 packed = [gzip.compress(each) for each in layers]
 manifest = json.dumps({"config": {"digest": digest(config(layers))}, "layers": [{"digest": digest(each)} for each in packed]}).encode()
 index = json.dumps({"manifests": [{"digest": "sha256:0", "platform": {"architecture": "arm64"}}, {"digest": digest(manifest)}]}).encode()
+def several(*images: tuple[str, str]) -> list[tuple[str, bytes | str]]:
+    """Of names and platforms, which each image also has in its file `is`."""
+    blobs, entries = [], []
+    for name, platform in images:
+        layer = tar([("is", f"{name} {platform}".encode())])
+        blobs += [layer, config([layer]), json.dumps({"config": {"digest": digest(config([layer]))}, "layers": [{"digest": digest(layer)}]}).encode()]
+        entries.append({"digest": digest(blobs[-1]), "annotations": {"io.containerd.image.name": "docker.io/library/" + name},
+                        "platform": dict(zip(["os", "architecture", "variant"], platform.split("/")))})
+    return [("index.json", json.dumps({"manifests": entries}).encode()), *(("blobs/" + digest(each).replace(":", "/"), each) for each in blobs)]
+
+arm = [("manifest.json", b'[{"Config": "arm.json", "Layers": []}]'), ("arm.json", b'{"architecture": "arm64"}')]
 archives = {
+    "arm": arm,
+    "platforms": arm + several(("db:1", "windows/amd64"), ("db:1", "linux/amd64/v3"), ("db:1", "linux/amd64"), ("db:1", "linux/amd64/v2")),
+    "two": several(("db:1", "linux/amd64"), ("db:latest", "linux/amd64/v2")),
     "saved": saved(layers),
     "oci": [("index.json", index), *(("blobs/" + digest(each).replace(":", "/"), each) for each in [manifest, config(layers), *packed])],
     "escapes": saved([tar([("link", outside), ("link/a", b"a"), ("../" * 12 + outside + "/b", b"b"), (outside + "/c", b"c")])]),
@@ -142,10 +150,15 @@ for name, members in archives.items():
 END
 first=$(digest_of 'oci: saved.tar')
 [[ $(in_newest 'cat root/etc/kept') == kept && $(in_newest 'ls root/etc') != *gone* ]] || fail "the layers are not applied: $(<said)"
-[[ $(in_newest 'cat environment') == "export 'A=b c'" ]] || fail "the environment is: $(in_newest 'cat environment')"
+[[ $(in_newest 'cat settings' | tr '\0' '|') == 'VA=b c|E/it|' ]] || fail 'the settings are wrong'
 [[ $(in_newest 'cat volumes') == /var/lib/it ]] || fail "the volumes are: $(in_newest 'cat volumes')"
 [[ -n $first && $(digest_of 'oci: oci.tar') == "$first" ]] || fail "an OCI archive of the same layers is another image: $(<said)"
 [[ -n $(digest_of 'oci: escapes.tar') ]] || fail "links within a layer are refused: $(<said)"
 [[ -z $(digest_of 'oci: outer.tar') && -z $(ls outside) ]] || fail "an archive wrote outside its image: $(ls outside)"
+[[ -n $(digest_of 'oci: platforms.tar') && $(in_newest 'cat root/is') == 'db:1 linux/amd64' ]] || fail "another platform is taken: $(<said)"
+[[ -n $(digest_of 'oci: two.tar, tag: db') && $(in_newest 'cat root/is') == db:latest* ]] || fail "another tag is taken: $(<said)"
+expect_refusal 'oci: two.tar' 'several images'
+expect_refusal 'oci: two.tar, tag: "db:2"' 'has no image db:2, but'
+expect_refusal 'oci: arm.tar' 'but for linux/arm64'
 expect_refusal 'oci: reads.tar' 'does not have'
 [[ -z $(digest_of 'oci: world.yaml') && -z $(find images -name 'building*') ]] || fail 'a failed build is taken, or leaves its folder'

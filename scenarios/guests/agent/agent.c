@@ -3,6 +3,7 @@
  *
  *     agent                  as the first process, when packaging/image/init.sh has made the root
  *     agent settings         waits until it is in a VM, and prints what that script needs to know
+ *     entrypoint [WORD...]   runs the program of the image
  *     orrery-report JSON...  says each argument on the channel, or else each line of its input */
 #include "scenarios/guests/agent/faults.h"
 #include "scenarios/guests/agent/resume.h"
@@ -81,8 +82,9 @@ static void take_orders(void)
         } else if (order.head.verb == AGENT_FAULTS) {
             faults_set(order.texts);
             (void)faults_go_on(now_ms());
-        } else if (child_start(CHANNEL_OUTPUT, number, order.texts,
-                               order.texts + text_length(order.texts) + 1) == NULL) {
+        } else if (child_start(CHANNEL_OUTPUT, number,
+                               &(struct process){order.texts, text_behind(order.texts), "", 0}) ==
+                   NULL) {
             say_ended(number, NOT_STARTED);
         }
     }
@@ -148,7 +150,7 @@ static void serve(void)
     waits[SIGNALS] = (struct pollfd){
         (int)SYSTEM(SYS_SIGNALFD4, -1, &signals, sizeof signals, O_CLOEXEC), POLLIN, 0};
     waits[DOORBELL] = open_source("/dev/ttyS1");
-    waits[SDK_LINES] = open_source("/run/orrery/sdk.jsonl");
+    waits[SDK_LINES] = open_source(AGENT_SDK_FOLDER "/sdk.jsonl");
     waits[POWER_BUTTON] = open_source("/dev/input/event0");
     waits[SDK_FILES] = (struct pollfd){sdk_files_open(), POLLIN, 0};
     const int64_t wall_clock = clock_ns(CLOCK_REALTIME);
@@ -192,13 +194,16 @@ static void report(char **arguments)
 _Noreturn void agent_main(long *stack)
 {
     char **arguments = (char **)(stack + 1);
-    if (!text_is(arguments[0], "/.orrery/agent")) {
+    if (text_is(arguments[0], "entrypoint") || text_is(arguments[0], "/.orrery/bin/entrypoint")) {
+        process_init(arguments + stack[0] + 1);
+        process_run_entrypoint(arguments + 1);
+    } else if (!text_is(arguments[0], "/.orrery/agent")) {
         report(arguments + 1);
     } else if (arguments[1] != NULL) {
         resume_await();
         SYSTEM(SYS_WRITE, 1, buffer, channel_ask(CHANNEL_SETTINGS, buffer, sizeof buffer));
     } else {
-        children_init(arguments + stack[0] + 1);
+        process_init(arguments + stack[0] + 1);
         serve();
     }
     for (;;) {

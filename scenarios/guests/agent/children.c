@@ -2,25 +2,10 @@
 
 #include "scenarios/guests/agent/sdk_files.h"
 
-#define VARIABLES_MAX 1024U
-#define PASSWD_BYTES  65536U
-#define NAME_BYTES    256U
-#define PIPE_BYTES    65536U /* what a pipe holds */
-#define CANNOT_RUN    126
+#define PIPE_BYTES 65536U /* what a pipe holds */
 
 struct child children[CHILDREN_MAX];
-static char home[sizeof "HOME=" + NAME_BYTES], user_name[sizeof "USER=" + NAME_BYTES];
 static char sdk_file[80] = "ANTITHESIS_SDK_LOCAL_OUTPUT=" SDK_FILES_FOLDER "/";
-static char *variables[VARIABLES_MAX] = {home, user_name};
-
-void children_init(char **environment)
-{
-    uint32_t count = 2;
-    while (*environment != NULL && count + 2 < VARIABLES_MAX) {
-        variables[count++] = *environment++;
-    }
-    variables[count] = sdk_file; /* the shell takes the last of two */
-}
 
 void control_group_set(uint32_t service, const char *file, const char *value)
 {
@@ -36,85 +21,7 @@ void control_group_set(uint32_t service, const char *file, const char *value)
     SYSTEM(SYS_CLOSE, fd);
 }
 
-/* ---- in the child ---- */
-
-static _Noreturn void give_up(const char *why, const char *what)
-{
-    SYSTEM(SYS_WRITE, 2, why, text_length(why));
-    SYSTEM(SYS_WRITE, 2, what, text_length(what));
-    for (;;) {
-        SYSTEM(SYS_EXIT_GROUP, CANNOT_RUN);
-    }
-}
-
-/* -1 unless it is a number. */
-static long number_of(const char *text)
-{
-    long number = *text != '\0' && text_length(text) < 10 ? 0 : -1;
-    for (; *text != '\0' && number >= 0; text++) {
-        number = *text >= '0' && *text <= '9' ? (number * 10) + (*text - '0') : -1;
-    }
-    return number;
-}
-
-/* Ends the text at `separator`, and returns what follows. */
-static char *cut(char *text, char separator)
-{
-    while (*text != '\0' && *text != separator) {
-        text++;
-    }
-    if (*text != '\0') {
-        *text++ = '\0';
-    }
-    return text;
-}
-
-/* A name or a number, as /etc/passwd has them. A number need not be there. */
-static void become(const char *user)
-{
-    static char passwd[PASSWD_BYTES];
-    enum { NAME, PASSWORD, UID, GID, COMMENT, HOME, FIELDS };
-    long uid = number_of(user), gid = uid;
-    long fd = SYSTEM(SYS_OPEN, "/etc/passwd", O_RDONLY | O_CLOEXEC);
-    SYSTEM(SYS_READ, fd, passwd, sizeof passwd - 1);
-    text_copy(home, "HOME=/tmp");
-    text_copy(user_name, "USER=");
-    for (char *line = passwd; *line != '\0';) {
-        char *rest = cut(line, '\n'), *fields[FIELDS];
-        bool fits = text_length(line) < NAME_BYTES;
-        for (uint32_t i = 0; i < FIELDS; i++) {
-            fields[i] = line;
-            line = cut(line, ':');
-        }
-        if (fits && (text_is(fields[NAME], user) || text_is(fields[UID], user))) {
-            uid = number_of(fields[UID]);
-            gid = number_of(fields[GID]);
-            text_copy(text_copy(home, "HOME="), fields[HOME]);
-            text_copy(text_copy(user_name, "USER="), fields[NAME]);
-            break;
-        }
-        line = rest;
-    }
-    if (uid < 0 || SYSTEM(SYS_SETGID, gid) != 0 || SYSTEM(SYS_SETUID, uid) != 0) {
-        give_up("the image has no user ", user);
-    }
-}
-
-static _Noreturn void execute(const char *user, const char *command)
-{
-    const char *arguments[] = {"sh", "-c", command, NULL};
-    const uint64_t none = 0;
-    SYSTEM(SYS_SIGPROCMASK, SIG_SETMASK, &none, NULL, sizeof none);
-    SYSTEM(SYS_SETSID);
-    become(user[0] != '\0' ? user : "0");
-    SYSTEM(SYS_EXECVE, "/bin/sh", arguments, variables);
-    give_up("cannot run ", "/bin/sh");
-}
-
-/* ---- in the agent ---- */
-
-struct child *child_start(enum channel_call output, uint32_t number, const char *user,
-                          const char *command)
+struct child *child_start(enum channel_call output, uint32_t number, const struct process *process)
 {
     struct child *child = children;
     while (child->pid != 0) {
@@ -125,7 +32,7 @@ struct child *child_start(enum channel_call output, uint32_t number, const char 
     int out[2] = {-1, -1}, errors[2] = {-1, -1};
     bool has_pipes = SYSTEM(SYS_PIPE2, out, O_CLOEXEC) == 0 &&
                      (output != CHANNEL_OUTPUT || SYSTEM(SYS_PIPE2, errors, O_CLOEXEC) == 0);
-    int pid = has_pipes ? (int)SYSTEM(SYS_FORK) : -1;
+    int pid = has_pipes ? process_fork(process) : -1;
     if (pid == 0) {
         SYSTEM(SYS_DUP2, out[1], 1);
         SYSTEM(SYS_DUP2, errors[1] >= 0 ? errors[1] : out[1], 2);
@@ -133,7 +40,7 @@ struct child *child_start(enum channel_call output, uint32_t number, const char 
             control_group_set(number, "cgroup.procs", "0");
         }
         text_number(sdk_file + text_length(sdk_file), (uint32_t)(child - children));
-        execute(user, command);
+        process_run(process, sdk_file);
     }
     *child = (struct child){pid, {out[0], errors[0]}, output, number};
     for (uint32_t i = 0; i < 2; i++) {

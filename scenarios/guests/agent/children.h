@@ -3,7 +3,7 @@
 #define ORRERY_GUESTS_AGENT_CHILDREN_H
 
 #include "scenarios/guests/agent/channel.h"
-#include "scenarios/guests/agent/system.h"
+#include "scenarios/guests/agent/process.h"
 
 #define CHILDREN_MAX (AGENT_JOBS_MAX + (2 * AGENT_SERVICES_MAX))
 
@@ -15,11 +15,8 @@ struct child {
 };
 extern struct child children[CHILDREN_MAX];
 
-/* The environment of all of them. The entries HOME and USER are replaced. */
-void children_init(char **environment);
-/* Runs a command in sh, in a session of its own; a service in its control group. NULL if it cannot. */
-struct child *child_start(enum channel_call output, uint32_t number, const char *user,
-                          const char *command);
+/* Runs it in a session of its own; a service in its control group. NULL if it cannot. */
+struct child *child_start(enum channel_call output, uint32_t number, const struct process *process);
 /* Passes on what one of its pipes holds now. False if that was nothing. */
 bool child_drain(struct child *child, uint32_t pipe);
 /* It has ended: passes on the rest, and frees the slot. */

@@ -34,21 +34,21 @@ void faults_set(const char *bytes)
     SYSTEM(SYS_ADJTIMEX, &change);
     if (wanted.is_full != present.is_full) {
         SYSTEM(SYS_CLOSE, filler);
-        filler =
-            wanted.is_full ? SYSTEM(SYS_OPEN, "/data", O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600) : -1;
+        filler = wanted.is_full
+                     ? SYSTEM(SYS_OPEN, "/.orrery/disk", O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)
+                     : -1;
         refill_at = 0;
     }
     present = wanted;
 }
 
-/* Room that a program frees is taken as well. ext4 keeps what a call that fails has allocated. */
+/* Room that a program frees is taken as well. */
 int64_t faults_go_on(int64_t now)
 {
     if (filler >= 0 && now >= refill_at) {
-        for (int64_t bytes = BLOCK_BYTES;
-             SYSTEM(SYS_FALLOCATE, filler, 0, SYSTEM(SYS_LSEEK, filler, 0, SEEK_END), bytes) ==
-             0;) {
-            bytes *= 2;
+        for (int64_t bytes = BLOCK_BYTES; bytes >= BLOCK_BYTES;) {
+            long end = SYSTEM(SYS_LSEEK, filler, 0, SEEK_END);
+            bytes = SYSTEM(SYS_FALLOCATE, filler, 0, end, bytes) == 0 ? bytes * 2 : bytes / 4;
         }
         refill_at = now + REFILL_MS;
     }

@@ -6,9 +6,11 @@
 #ifndef ORRERY_GUESTS_AGENT_SDK_FILES_H
 #define ORRERY_GUESTS_AGENT_SDK_FILES_H
 
+#include "scenarios/guests/agent/wire.h"
+
 #include <stddef.h>
 
-#define SDK_FILES_FOLDER "/run/orrery/local"
+#define SDK_FILES_FOLDER AGENT_SDK_FOLDER "/local"
 
 /* Returns what to wait for. */
 int sdk_files_open(void);

@@ -8,6 +8,7 @@
 
 struct service {
     const char *user, *setup, *run, *ready; /* `run` NULL: there is no such service */
+    const char *settings;
     struct child *main, *probe;
     bool is_set_up, is_ready;
     uint32_t holds;
@@ -29,6 +30,12 @@ static int64_t least(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
+static void finish(uint32_t number)
+{
+    services[number].start_at = SERVICES_NEVER;
+    tell(number, AGENT_DONE, 0);
+}
+
 void service_add(uint32_t number, const char *texts)
 {
     struct service *service = &services[number];
@@ -37,7 +44,13 @@ void service_add(uint32_t number, const char *texts)
     for (uint32_t i = 0; i < 4; i++) {
         *members[i] = to;
         to = text_copy(to, texts) + 1;
-        texts += text_length(texts) + 1;
+        texts = text_behind(texts);
+    }
+    for (service->settings = to; *texts != '\0'; texts = text_behind(texts)) {
+        to = text_copy(to, texts) + 1;
+    }
+    if (setting_find(service->settings, AGENT_HAS_FINISHED) != NULL) {
+        finish(number);
     }
     service->is_set_up = service->setup[0] == '\0';
     service->probe_lasts_ms = PROBE_LASTS_MS;
@@ -59,8 +72,9 @@ static void start(uint32_t number, int64_t now)
 {
     struct service *service = &services[number];
     tell(number, service->is_set_up ? AGENT_STARTED : AGENT_SETS_UP, 0);
-    service->main = child_start(CHANNEL_LOG, number, service->user,
-                                service->is_set_up ? service->run : service->setup);
+    const char *command = service->is_set_up ? service->run : service->setup;
+    service->main = child_start(CHANNEL_LOG, number,
+                                &(struct process){service->user, command, service->settings, 0});
     service->started_at = now;
     service->start_at = now + RESTART_MS_MAX; /* if it could not */
     service->probe_ms = PROBE_MS_MIN;
@@ -83,10 +97,14 @@ static void hear_main(uint32_t number, uint32_t status, int64_t now)
         }
         return;
     }
-    tell(number, was_killed ? AGENT_WAS_KILLED : AGENT_ENDED, status);
     if (service->probe != NULL) {
         child_kill(service->probe);
     }
+    if (status == 0 && !was_killed && setting_find(service->settings, AGENT_MAY_FINISH) != NULL) {
+        finish(number);
+        return;
+    }
+    tell(number, was_killed ? AGENT_WAS_KILLED : AGENT_ENDED, status);
     if (was_killed || now - service->started_at > RESTART_MS_MAX) {
         service->restart_ms = RESTART_MS_MIN;
     }
@@ -119,14 +137,17 @@ static int64_t probe(uint32_t number, int64_t now)
     if (now < service->probe_at) {
         return service->probe_at;
     }
-    if (service->ready[0] == '\0') {
+    if (service->ready[0] == '\0' &&
+        (service->run[0] != '\0' || !process_image_has(AGENT_HEALTH_CHECK))) {
         service->is_ready = true;
         tell(number, AGENT_READY, 0);
     } else if (service->probe != NULL) {
         child_kill(service->probe);
         service->probe_lasts_ms *= 2;
     } else {
-        service->probe = child_start(CHANNEL_PROBE, number, service->user, service->ready);
+        service->probe = child_start(CHANNEL_PROBE, number,
+                                     &(struct process){service->user, service->ready,
+                                                       service->settings, service->main->pid});
     }
     service->probe_at = now + service->probe_lasts_ms;
     return service->probe_at;

@@ -21,24 +21,31 @@ enum system_call {
     SYS_WAIT4 = 61,
     SYS_KILL = 62,
     SYS_FCNTL = 72,
+    SYS_CHDIR = 80,
     SYS_MKDIR = 83,
     SYS_UNLINK = 87,
     SYS_READLINK = 89,
     SYS_CHMOD = 90,
+    SYS_FCHOWN = 93,
     SYS_SETUID = 105,
     SYS_SETGID = 106,
     SYS_SETSID = 112,
+    SYS_SETGROUPS = 116,
     SYS_ADJTIMEX = 159,
     SYS_SYNC = 162,
+    SYS_MOUNT = 165,
     SYS_REBOOT = 169,
     SYS_CLOCK_SETTIME = 227,
     SYS_CLOCK_GETTIME = 228,
     SYS_EXIT_GROUP = 231,
+    SYS_UNSHARE = 272,
     SYS_FALLOCATE = 285,
     SYS_SIGNALFD4 = 289,
     SYS_PIPE2 = 293,
     SYS_FANOTIFY_INIT = 300,
     SYS_FANOTIFY_MARK = 301,
+    SYS_SETNS = 308,
+    SYS_PIDFD_OPEN = 434,
 };
 
 enum { O_RDONLY = 0, O_WRONLY = 1, O_RDWR = 2, O_NOCTTY = 0400, O_NONBLOCK = 04000 };
@@ -80,6 +87,11 @@ static inline size_t text_length(const char *text)
         length++;
     }
     return length;
+}
+
+static inline const char *text_behind(const char *text)
+{
+    return text + text_length(text) + 1;
 }
 
 static inline bool text_is(const char *text, const char *other)

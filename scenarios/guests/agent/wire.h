@@ -21,8 +21,9 @@
 #define CHANNEL_REFUSED   (-2)
 
 #define AGENT_SERVICES_MAX 32U
-#define AGENT_JOBS_MAX     128U   /* at a time */
-#define AGENT_ORDER_BYTES  65536U /* at most */
+#define AGENT_JOBS_MAX     128U    /* at a time */
+#define AGENT_ORDER_BYTES  131072U /* at most */
+#define AGENT_SDK_FOLDER   "/.orrery/sdk"
 
 enum channel_call {
     CHANNEL_SAY,    /* one JSON object */
@@ -49,6 +50,7 @@ enum agent_state {
     AGENT_READY,
     AGENT_ENDED,
     AGENT_WAS_KILLED, /* by AGENT_KILLED, or as the guest shuts down */
+    AGENT_DONE,       /* with AGENT_MAY_FINISH, instead of AGENT_ENDED with status 0 */
     AGENT_STATES
 };
 
@@ -58,11 +60,25 @@ struct agent_news {
 };
 
 enum agent_verb {
-    AGENT_ADD,    /* a service; texts: user, setup, run, ready */
+    AGENT_ADD,    /* a service; texts: user, setup, run, ready, and its settings */
     AGENT_HOLD,   /* a service, as `holds` says */
     AGENT_RUN,    /* a job; texts: user, command */
     AGENT_CANCEL, /* a job */
     AGENT_FAULTS, /* a struct agent_faults follows instead of texts */
+};
+
+/* A setting is a text that begins with one of these letters, and an empty text ends them. Those of
+ * an image are stored in it, by packaging/image/archive.sh. */
+enum agent_setting {
+    AGENT_VARIABLE = 'V',   /* NAME=VALUE */
+    AGENT_ENTRYPOINT = 'E', /* one word of it */
+    AGENT_ARGUMENT = 'A',   /* one word behind those */
+    AGENT_DIRECTORY = 'D',
+    AGENT_USER = 'U',         /* of an image */
+    AGENT_HEALTH_CHECK = 'H', /* of an image: one word of it */
+    AGENT_IS_CONTAINER = 'c',
+    AGENT_MAY_FINISH = 'm',   /* it does not start again after status 0 */
+    AGENT_HAS_FINISHED = 'f', /* in an earlier boot */
 };
 
 enum agent_hold {

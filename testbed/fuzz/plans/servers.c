@@ -153,6 +153,25 @@ uint32_t servers_weight(const struct catalog_row *row)
     return is_asked_for ? row->weight : 0;
 }
 
+/* Others wait until all its services have finished, so that it is idle when the faults come. */
+static bool is_job(const struct scenario *scenario, uint32_t vm)
+{
+    for (const struct scenario_vm *other = scenario->vms;
+         other < scenario->vms + scenario->vm_count; other++) {
+        for (uint32_t i = 0; i < other->guest.program_count; i++) {
+            const struct scenario_program *program = &other->guest.programs[i];
+            for (uint32_t k = 0; k < program->dependency_count; k++) {
+                const struct scenario_dependency *each = &program->dependencies[k];
+                if (each->vm == vm && each->service == NULL &&
+                    each->until == SCENARIO_HAS_FINISHED) {
+                    return true;
+                }
+            }
+        }
+    }
+    return false;
+}
+
 /* A store that is a library uses the disk of its workload's VM, which is among `servers` or alone. */
 static bool is_client(const struct scenario *scenario, uint32_t vm)
 {
@@ -163,7 +182,7 @@ static bool is_client(const struct scenario *scenario, uint32_t vm)
         serves |= workload != NULL &&
                   fault_has_part(&workload->servers, (struct scenario_part){SCENARIO_VM, vm});
     }
-    return works && scenario->vms[vm].guest.program_count == 0 &&
+    return (scenario->vms[vm].guest.program_count == 0 ? works : is_job(scenario, vm)) &&
            !(serves && scenario->vms[vm].disk_count > 0);
 }
 

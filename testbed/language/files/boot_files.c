@@ -156,7 +156,9 @@ static bool get_image(const struct scenario *scenario, const struct scenario_vm 
         return false;
     }
     out->command_line = vm->guest.boot.cmdline;
-    out->saved = vm->guest.image->resumes ? boot_store_get : NULL;
+    out->saved = !vm->guest.image->resumes                  ? NULL
+                 : vm->guest.image->kind == SCENARIO_PACKED ? boot_store_get_packed
+                                                            : boot_store_get;
     bool loads = try_out(vm, out, reason);
     if (!loads) {
         snprintf(why, why_capacity, "%s cannot boot its image: %s", vm->name, reason);

@@ -137,3 +137,8 @@ struct boot_file boot_store_get(uint64_t key, boot_maker *make, const void *cont
     arena_close(&arena);
     return added->boot;
 }
+
+struct boot_file boot_store_get_packed(uint64_t key, boot_maker *make, const void *context)
+{
+    return boot_store_get(~key, make, context);
+}

@@ -2,6 +2,6 @@
 #ifndef ORRERY_TESTBED_IMAGE_SCRIPTS_H
 #define ORRERY_TESTBED_IMAGE_SCRIPTS_H
 
-extern const char debian_sh[], build_sh[], init_sh[];
+extern const char debian_sh[], archive_sh[], build_sh[], init_sh[];
 
 #endif

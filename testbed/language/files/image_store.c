@@ -16,8 +16,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Of what build.sh makes. A new one makes every name new. */
-#define FORMAT "1"
+/* Of what build.sh makes. Archives of format 1 have a script in place of their settings. */
+#define FORMAT         1U
+#define ARCHIVE_FORMAT 2U
 
 /* ---- names ---- */
 
@@ -68,21 +69,23 @@ static int add_stamps(char *path, uint64_t *sum)
     return error;
 }
 
-/* The script's arguments: the cache, the name, the kind of source, and the sources. */
-enum { ARGUMENT_CACHE, ARGUMENT_NAME, ARGUMENT_KIND, ARGUMENT_SOURCES };
+/* The script's arguments: the cache, the name, the tag, the kind of source, and the sources. */
+enum { ARGUMENT_CACHE, ARGUMENT_NAME, ARGUMENT_TAG, ARGUMENT_KIND, ARGUMENT_SOURCES };
 
 static struct image_part new_part(struct arena *arena, const char *kind, uint32_t sources)
 {
     const char **arguments =
         (const char **)arena_alloc(arena, (ARGUMENT_SOURCES + sources + 1) * sizeof(char *));
     arguments[ARGUMENT_CACHE] = image_store_folder(arena);
+    arguments[ARGUMENT_TAG] = "";
     arguments[ARGUMENT_KIND] = kind;
     return (struct image_part){.arguments = arguments};
 }
 
-static void name_part(struct arena *arena, struct image_part *part, uint64_t digest)
+static void name_part(struct arena *arena, struct image_part *part, uint32_t format,
+                      uint64_t digest)
 {
-    part->name = arena_print(arena, "%s-" FORMAT, part->arguments[ARGUMENT_KIND]);
+    part->name = arena_print(arena, "%s-%u", part->arguments[ARGUMENT_KIND], format);
     if (part->arguments[ARGUMENT_SOURCES] != NULL) {
         part->name = arena_print(arena, "%s-%016" PRIx64, part->name, digest);
     }
@@ -100,7 +103,7 @@ static struct image_part packages_part(struct arena *arena, const char *kind,
         sum += mix_text(0, packages[i].text);
     }
     part.is_fetched = true;
-    name_part(arena, &part, sum);
+    name_part(arena, &part, FORMAT, sum);
     return part;
 }
 
@@ -122,8 +125,34 @@ static bool name_files(struct arena *arena, const struct scenario *scenario,
         *source = arena_copy(arena, path, strlen(path));
         digest = mix(digest, sum);
     }
-    name_part(arena, part, digest);
+    name_part(arena, part, FORMAT, digest);
+    if (strcmp(part->arguments[ARGUMENT_KIND], "oci") == 0) {
+        part->older_link = part->link;
+        name_part(arena, part, ARCHIVE_FORMAT, mix_text(digest, part->arguments[ARGUMENT_TAG]));
+    }
     return true;
+}
+
+static bool packed_parts(struct arena *arena, const struct scenario *scenario,
+                         const struct scenario_image *image, struct image_part parts[IMAGE_PARTS],
+                         char *why, size_t capacity)
+{
+    char path[PATH_MAX], name[64];
+    uint32_t count = 0;
+    FILE *list =
+        scenario_path(scenario, image->packed, path, sizeof path) ? fopen(path, "re") : NULL;
+    if (list == NULL) {
+        snprintf(why, capacity, "%s: %s", image->packed, strerror(errno));
+        return false;
+    }
+    parts[IMAGE_FILES] = (struct image_part){0};
+    while (count < IMAGE_PARTS && fscanf(list, "%63[a-z0-9-] ", name) == 1) {
+        const char *link = arena_print(arena, "%.*s%s", (int)(basename(path) - path), path, name);
+        parts[count++] = (struct image_part){.name = link, .link = link};
+    }
+    fclose(list);
+    snprintf(why, capacity, "%s is no packed image with these `files`", image->packed);
+    return count == (scenario_image_stored_files(image) > 0 ? IMAGE_PARTS : IMAGE_FILES);
 }
 
 bool image_store_parts(struct arena *arena, const struct scenario *scenario,
@@ -134,12 +163,19 @@ bool image_store_parts(struct arena *arena, const struct scenario *scenario,
         snprintf(why, capacity, "there is no place for images; set ORRERY_IMAGES to a folder");
         return false;
     }
-    parts[IMAGE_KERNEL] = packages_part(arena, "kernel", NULL, 0);
-    parts[IMAGE_FILES] = new_part(arena, "files", image->file_count);
-    for (uint32_t i = 0; i < image->file_count; i++) {
-        parts[IMAGE_FILES].arguments[ARGUMENT_SOURCES + i] = image->files[i].from;
+    if (image->kind == SCENARIO_PACKED) {
+        return packed_parts(arena, scenario, image, parts, why, capacity);
     }
-    if (image->file_count > 0 && !name_files(arena, scenario, &parts[IMAGE_FILES], why, capacity)) {
+    parts[IMAGE_KERNEL] =
+        packages_part(arena, "kernel", &(struct scenario_word){.text = "xfs"}, image->needs_xfs);
+    parts[IMAGE_FILES] = new_part(arena, "files", image->file_count);
+    uint32_t stored = 0;
+    for (uint32_t i = 0; i < image->file_count; i++) {
+        if (image->files[i].from != NULL) {
+            parts[IMAGE_FILES].arguments[ARGUMENT_SOURCES + stored++] = image->files[i].from;
+        }
+    }
+    if (stored > 0 && !name_files(arena, scenario, &parts[IMAGE_FILES], why, capacity)) {
         return false;
     }
     if (image->kind == SCENARIO_DEBIAN) {
@@ -149,7 +185,83 @@ bool image_store_parts(struct arena *arena, const struct scenario *scenario,
     bool is_oci = image->kind == SCENARIO_OCI;
     parts[IMAGE_ROOT] = new_part(arena, is_oci ? "oci" : "folder", 1);
     parts[IMAGE_ROOT].arguments[ARGUMENT_SOURCES] = is_oci ? image->oci : image->folder;
+    parts[IMAGE_ROOT].arguments[ARGUMENT_TAG] = image->tag != NULL ? image->tag : "";
     return name_files(arena, scenario, &parts[IMAGE_ROOT], why, capacity);
+}
+
+/* ---- folders ---- */
+
+static uint64_t digest_of(const struct scenario_image *image,
+                          const char *const folders[IMAGE_PARTS])
+{
+    uint64_t digest = 0;
+    for (uint32_t i = 0; i < IMAGE_PARTS && folders[i] != NULL; i++) {
+        digest = mix_text(digest, basename(folders[i]));
+    }
+    for (uint32_t i = 0; i < image->file_count; i++) {
+        digest = mix_text(digest, image->files[i].to);
+    }
+    return digest;
+}
+
+bool image_store_matches(const struct scenario_image *image, const char *const folders[IMAGE_PARTS],
+                         const char *digest)
+{
+    return digest != NULL && strtoull(digest, NULL, 16) == digest_of(image, folders);
+}
+
+static const char *folder_behind(struct arena *arena, const char *link)
+{
+    char folder[PATH_MAX];
+    return link != NULL && realpath(link, folder) != NULL ? arena_print(arena, "%s", folder) : NULL;
+}
+
+static bool say_unbuilt(const struct scenario *scenario, const struct scenario_image *image,
+                        char *why, size_t capacity)
+{
+    if (image->kind == SCENARIO_PACKED) {
+        snprintf(why, capacity, "a part of the image '%s' is missing; unpack it again",
+                 image->name);
+    } else {
+        snprintf(why, capacity, "the image '%s' has not been built%s; build it with: %s image %s",
+                 image->name,
+                 image->kind != SCENARIO_DEBIAN || image->file_count > 0
+                     ? " from its files as they are now"
+                 : image->needs_xfs ? " with XFS"
+                                    : "",
+                 program_name(), scenario->file);
+    }
+    return false;
+}
+
+bool image_store_locate(struct arena *arena, const struct scenario *scenario,
+                        const struct scenario_image *image, const char *folders[IMAGE_PARTS],
+                        char *why, size_t capacity)
+{
+    struct image_part parts[IMAGE_PARTS];
+    if (image->folders != NULL) {
+        memcpy((void *)folders, (const void *)image->folders, IMAGE_PARTS * sizeof *folders);
+        return true;
+    }
+    if (!image_store_parts(arena, scenario, image, parts, why, capacity)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < IMAGE_PARTS; i++) {
+        folders[i] = folder_behind(arena, parts[i].link);
+    }
+    const char *older[] = {folders[IMAGE_KERNEL],
+                           folder_behind(arena, parts[IMAGE_ROOT].older_link),
+                           folders[IMAGE_FILES]};
+    if (!image->has_containers && image->tag == NULL &&
+        (folders[IMAGE_ROOT] == NULL || image_store_matches(image, older, image->digest))) {
+        folders[IMAGE_ROOT] = older[IMAGE_ROOT];
+    }
+    for (uint32_t i = 0; i < IMAGE_PARTS; i++) {
+        if (parts[i].name != NULL && folders[i] == NULL) {
+            return say_unbuilt(scenario, image, why, capacity);
+        }
+    }
+    return true;
 }
 
 /* ---- bytes ---- */
@@ -221,6 +333,7 @@ static bool map_file(const char *folder, const char *name, struct boot_file *out
     if (!image_store_map(path, out)) {
         return false;
     }
+    (void)utimensat(AT_FDCWD, folder, NULL, 0); /* I1 */
     *out = strcmp(name, "initrd") == 0 ? with_agent(*out) : *out;
     struct mapping *mapping = malloc(sizeof *mapping + strlen(path) + 1);
     SIM_ASSERT(mapping != NULL);
@@ -230,43 +343,26 @@ static bool map_file(const char *folder, const char *name, struct boot_file *out
     return true;
 }
 
-static bool map_parts(const struct scenario_image *image, const struct image_part *parts,
-                      struct boot_options *out)
+static bool map_parts(const char *const folders[IMAGE_PARTS], struct boot_options *out)
 {
-    uint64_t digest = 0;
-    for (uint32_t i = 0; i < IMAGE_PARTS && parts[i].name != NULL; i++) {
-        char folder[PATH_MAX];
-        if (realpath(parts[i].link, folder) == NULL ||
-            !(i == IMAGE_KERNEL ? map_file(folder, "vmlinux", &out->image) &&
-                                      map_file(folder, "initrd", &out->initrd)
-                                : map_file(folder, "disk", &out->read_only[i - IMAGE_ROOT]))) {
-            return false;
-        }
-        digest = mix_text(digest, basename(folder));
-    }
-    for (uint32_t i = 0; i < image->file_count; i++) {
-        digest = mix_text(digest, image->files[i].to);
-    }
-    snprintf(out->digest, sizeof out->digest, "%016" PRIx64, digest);
-    return true;
+    return map_file(folders[IMAGE_KERNEL], "vmlinux", &out->image) &&
+           map_file(folders[IMAGE_KERNEL], "initrd", &out->initrd) &&
+           map_file(folders[IMAGE_ROOT], "disk", &out->read_only[0]) &&
+           (folders[IMAGE_FILES] == NULL ||
+            map_file(folders[IMAGE_FILES], "disk", &out->read_only[1]));
 }
 
 bool image_store_boot(const struct scenario *scenario, const struct scenario_image *image,
                       struct boot_options *out, char *why, size_t capacity)
 {
     struct arena arena;
-    struct image_part parts[IMAGE_PARTS];
+    const char *folders[IMAGE_PARTS];
     arena_init(&arena);
     *out = (struct boot_options){.kind = BOOT_LINUX};
-    bool is_named = image_store_parts(&arena, scenario, image, parts, why, capacity);
-    bool is_built = is_named && map_parts(image, parts, out);
-    if (is_named && !is_built) {
-        snprintf(why, capacity, "the image '%s' has not been built%s; build it with: %s image %s",
-                 image->name,
-                 image->kind != SCENARIO_DEBIAN || image->file_count > 0
-                     ? " from its files as they are now"
-                     : "",
-                 program_name(), scenario->file);
+    bool is_built = image_store_locate(&arena, scenario, image, folders, why, capacity) &&
+                    (map_parts(folders, out) || say_unbuilt(scenario, image, why, capacity));
+    if (is_built) {
+        snprintf(out->digest, sizeof out->digest, "%016" PRIx64, digest_of(image, folders));
     }
     arena_close(&arena);
     return is_built;

@@ -3,14 +3,16 @@
  * An image has up to three parts, which are built and cached each by itself: the kernel, the root,
  * and the user's further files.
  *
- *     CACHE/parts/DIGEST/   `vmlinux` and `initrd`, or `disk` with ext4; and `versions`
+ *     CACHE/parts/DIGEST/   `vmlinux` and `initrd`, or `disk` with ext4; `versions`, and for people `source` and `user`
  *     CACHE/names/NAME      a link to one of those
  *     CACHE/boots/KEY       boot_store.h
  *
- *  I1. A part is named by the digest of its bytes, and never changes.
+ *  I1. A part is named by the digest of its bytes, and never changes. Its folder has the time of its last use.
  *  I2. A name stands for a list of packages, or for files with their present sizes and times. So a
  *      run finds its image without reading the sources, and never finds a stale one.
- *  I3. Only packaging/image/build.sh writes parts and names. A run downloads nothing. */
+ *  I3. Only packaging/image/build.sh writes parts and names. A run downloads nothing.
+ *
+ * A `packed` image is a file with a line for each of its parts, whose folders lie beside it. */
 #ifndef ORRERY_TESTBED_IMAGE_STORE_H
 #define ORRERY_TESTBED_IMAGE_STORE_H
 
@@ -20,9 +22,11 @@
 enum { IMAGE_KERNEL, IMAGE_ROOT, IMAGE_FILES, IMAGE_PARTS };
 
 struct image_part {
-    const char *name;       /* NULL: the image has no such part */
-    const char *link;       /* its path in the cache, which is there if it has been built */
-    const char **arguments; /* of the script, from the cache on; ends with NULL */
+    const char *name; /* NULL: the image has no such part */
+    const char *link; /* its path in the cache, which is there if it has been built */
+    const char *
+        *arguments; /* of the script, from the cache on; ends with NULL. NULL: it is packed */
+    const char *older_link; /* of an earlier format that serves too, or NULL */
     bool is_fetched;        /* from Debian's mirror */
 };
 
@@ -36,6 +40,13 @@ SIM_CHECKED bool image_store_parts(struct arena *arena, const struct scenario *s
                                    const struct scenario_image *image,
                                    struct image_part parts[IMAGE_PARTS], char *why,
                                    size_t capacity);
+/* The folders of the parts that a run boots; NULL for one that the image lacks. False and a message, as below. */
+SIM_CHECKED bool image_store_locate(struct arena *arena, const struct scenario *scenario,
+                                    const struct scenario_image *image,
+                                    const char *folders[IMAGE_PARTS], char *why, size_t capacity);
+/* Whether these parts make the image that has this digest. */
+bool image_store_matches(const struct scenario_image *image, const char *const folders[IMAGE_PARTS],
+                         const char *digest);
 /* Fills in all but the command line. The bytes stay mapped until the process ends. False and a
  * message, which names the command that builds it, if it is not in the cache. */
 SIM_CHECKED bool image_store_boot(const struct scenario *scenario,

@@ -310,6 +310,23 @@ static void fill_parts(struct loader *loader, const struct schema_key *key,
     }
 }
 
+static void fill_text_map(struct loader *loader, const struct schema_key *key,
+                          const struct yaml_node *node, const struct yaml_node **out)
+{
+    char quoted[DIAGNOSTICS_QUOTE_BYTES];
+    if (!expect_kind(loader, key, node, YAML_NODE_MAPPING) || node->child_count == 0) {
+        return;
+    }
+    for (const struct yaml_node *each = node->first_child; each != NULL; each = each->next) {
+        if (each->kind != YAML_NODE_SCALAR || yaml_tree_is_null(each)) {
+            LOADER_ERROR(loader, each->key_place, "%s: expected a text for %s, which may be \"\"",
+                         key->name, diagnostics_quote(each->key, quoted));
+            return;
+        }
+    }
+    *out = node;
+}
+
 /* What stands for "not given", also after a value that was refused. */
 static void clear(const struct schema_key *key, void *out)
 {
@@ -343,6 +360,9 @@ static void fill_value(struct loader *loader, const struct schema_key *key,
         break;
     case SCHEMA_PARTS:
         fill_parts(loader, key, node, out);
+        break;
+    case SCHEMA_TEXT_MAP:
+        fill_text_map(loader, key, node, member);
         break;
     case SCHEMA_STEP:
         LOADER_ERROR(loader, node->place, "'%s' cannot be changed with --set; put it in the file",
@@ -379,7 +399,8 @@ static void fill_key(struct loader *loader, const struct schema_map *map,
                      const struct schema_key *key, const struct yaml_node *node,
                      const struct yaml_node *value, void *out)
 {
-    bool several = key->map != NULL || key->type == SCHEMA_INDEX_LIST;
+    bool several =
+        key->map != NULL || key->type == SCHEMA_INDEX_LIST || key->type == SCHEMA_TEXT_MAP;
     if (value != NULL && several && key->group == 0 && yaml_tree_is_null(value)) {
         value = NULL; /* `vms:` with nothing below it has no VMs */
     }

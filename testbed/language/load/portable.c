@@ -15,6 +15,7 @@ struct move {
     const struct scenario *scenario;
     const char *folder; /* canonical, and ends with a slash; NULL: paths become absolute */
     bool stays;         /* in the scenario's own folder */
+    const char *prefix; /* of absolute paths, or NULL */
 };
 
 /* A variable can make `node1..node1` of a range, where a person would write `node1`. */
@@ -93,6 +94,7 @@ static void move_path(const struct move *move, struct yaml_node *node)
         bool is_relative = move->folder != NULL && file[0] != '/';
         file = absolute_path(move->arena, path);
         file = is_relative ? seen_from(move->arena, move->folder, file) : file;
+        file = move->prefix != NULL ? arena_print(move->arena, "%s%s", move->prefix, file) : file;
     }
     char *text = utf8_repair(file); /* YAML holds nothing else */
     node->text = arena_copy(move->arena, text, strlen(text));
@@ -123,6 +125,13 @@ static void move_paths(const struct move *move, const struct schema_key *key,
     }
 }
 
+static struct yaml_node *moved_tree(const struct move *move)
+{
+    struct yaml_node *root = copy_tree(move->arena, move->scenario->source);
+    move_paths(move, &(struct schema_key){.type = SCHEMA_MAP, .map = &schema_scenario}, root);
+    return root;
+}
+
 struct yaml_node *portable_tree(struct arena *arena, const struct scenario *scenario,
                                 const char *folder)
 {
@@ -132,9 +141,13 @@ struct yaml_node *portable_tree(struct arena *arena, const struct scenario *scen
         .folder = folder != NULL ? canonical_folder(arena, folder) : NULL,
         .stays = folder != NULL && strcmp(folder, scenario->directory) == 0,
     };
-    struct yaml_node *root = copy_tree(arena, scenario->source);
-    move_paths(&move, &(struct schema_key){.type = SCHEMA_MAP, .map = &schema_scenario}, root);
-    return root;
+    return moved_tree(&move);
+}
+
+struct yaml_node *portable_tree_below(struct arena *arena, const struct scenario *scenario,
+                                      const char *prefix)
+{
+    return moved_tree(&(struct move){.arena = arena, .scenario = scenario, .prefix = prefix});
 }
 
 /* The variables of `vary` have been replaced, so each dollar that is left is a literal one. */

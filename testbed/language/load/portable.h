@@ -11,6 +11,9 @@
  * `folder`; they are absolute where that is NULL. */
 struct yaml_node *portable_tree(struct arena *arena, const struct scenario *scenario,
                                 const char *folder);
+/* The same with absolute paths, which have `prefix` before them. */
+struct yaml_node *portable_tree_below(struct arena *arena, const struct scenario *scenario,
+                                      const char *prefix);
 /* Such a tree as text, in which no dollar calls a variable. */
 const char *portable_text(struct arena *arena, const struct yaml_node *root);
 

@@ -2,20 +2,25 @@
 
 #include "cpu/boot/boot.h"
 #include "cpu/x86/x86_model.h"
-#include "scenarios/guests/agent/wire.h"
 #include "testbed/language/cpu_table.h"
 #include "testbed/language/loader.h"
+#include "testbed/language/rules/program_rules.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
 
-#define MEMORY_MIN     (96 * MIB)
-#define DATA_BYTES_MIN (16 * MIB)
-#define CLOCK_HZ       INT64_C(2000000000)
-#define KERNEL_HZ      250
+#define MEMORY_MIN         (96 * MIB)
+#define DATA_BYTES_MIN     (16 * MIB)
+#define XFS_BYTES_MIN      (300 * MIB)
+#define TEXT_BYTES_MAX     131072U /* of the files of an image */
+#define HOSTNAME_BYTES_MAX 64U
+#define ALIAS_BYTES_MAX    253U
+#define CLOCK_HZ           INT64_C(2000000000)
+#define KERNEL_HZ          250
 
 /* ---- images ---- */
 
@@ -52,6 +57,36 @@ static bool is_package(const char *text)
     return length >= 2 && strchr("+-.", text[0]) == NULL && *rest == '\0';
 }
 
+static bool is_unlike(const char *text, const char *pattern)
+{
+    return text != NULL &&
+           (strlen(text) > ALIAS_BYTES_MAX || fnmatch(pattern, text, FNM_EXTMATCH) != 0);
+}
+
+static void check_file(const struct scenario_image *image, const struct scenario_image_file *file,
+                       struct diagnostics *diagnostics)
+{
+    if (image->kind == SCENARIO_PACKED && file->from != NULL) {
+        diagnostics_error(diagnostics, loader_place(file->source, "from"),
+                          "from: a packed image brings its files; a 'text' can hide one");
+    } else if (file->source == NULL ||
+               (image->kind != SCENARIO_PACKED && (file->from == NULL) == (file->text == NULL))) {
+        diagnostics_error(diagnostics,
+                          file->source != NULL ? file->source->place
+                                               : loader_place(image->source, "files"),
+                          "each of the files needs 'to', and either 'from' or 'text'");
+    }
+    if (is_unlike(file->owner, "+([0-9])?(:+([0-9]))")) {
+        diagnostics_error(diagnostics, loader_place(file->source, "owner"),
+                          "owner: expected numbers, as in 999 or \"999:999\"");
+    }
+    if (is_unlike(file->mode, "?([0-7])[0-7][0-7][0-7]")) {
+        diagnostics_error(diagnostics, loader_place(file->source, "mode"),
+                          "mode: expected three or four octal digits, as in 640");
+    }
+    check_guest_path(file->to, loader_place(file->source, "to"), diagnostics);
+}
+
 static void check_image(const struct scenario_image *image, struct diagnostics *diagnostics)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
@@ -74,13 +109,14 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
                 diagnostics_quote(package->text != NULL ? package->text : "", quoted));
         }
     }
+    size_t text_bytes = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
-        if (image->files[i].source == NULL) {
-            diagnostics_error(diagnostics, loader_place(image->source, "files"),
-                              "each of the files needs 'from' and 'to'");
-        }
-        check_guest_path(image->files[i].to, loader_place(image->files[i].source, "to"),
-                         diagnostics);
+        check_file(image, &image->files[i], diagnostics);
+        text_bytes += image->files[i].text != NULL ? strlen(image->files[i].text) : 0;
+    }
+    if (text_bytes > TEXT_BYTES_MAX) {
+        diagnostics_error(diagnostics, loader_place(image->source, "files"),
+                          "files: their texts have more than %u bytes; use 'from'", TEXT_BYTES_MAX);
     }
 }
 
@@ -103,24 +139,34 @@ void image_rules_check_command(const struct yaml_node *source, const char *key,
     }
 }
 
-static void check_programs(const struct scenario_guest *guest, struct diagnostics *diagnostics)
+static void check_host_name(const char *name, uint32_t bytes_max, struct source_place place,
+                            struct diagnostics *diagnostics)
 {
-    static const char *const commands[] = {"run", "setup", "ready", "user"};
-    struct source_place place = loader_place(guest->source, "services");
-    if (guest->program_count > AGENT_SERVICES_MAX) {
-        diagnostics_error(diagnostics, place, "a guest has at most %u services",
-                          AGENT_SERVICES_MAX);
+    if (name == NULL || strlen(name) > bytes_max || is_unlike(name, "+([a-zA-Z0-9_.-])")) {
+        diagnostics_error(diagnostics, place,
+                          "expected a host name: at most %u letters, digits, '.', '-' and '_'",
+                          bytes_max);
     }
-    for (uint32_t i = 0; i < guest->program_count; i++) {
-        const struct scenario_program *program = &guest->programs[i];
-        if (program->source == NULL) {
-            diagnostics_error(diagnostics, place, "the service '%s' needs 'run'", program->name);
-        } else if (i > 0 && strcmp(program->name, program[-1].name) == 0) {
-            diagnostics_error(diagnostics, place, "two services are called '%s'", program->name);
-        }
-        for (size_t k = 0; k < sizeof commands / sizeof *commands; k++) {
-            image_rules_check_command(program->source, commands[k], diagnostics);
-        }
+}
+
+static void check_names_and_folders(const struct scenario_guest *guest,
+                                    struct diagnostics *diagnostics)
+{
+    if (guest->hostname != NULL) {
+        check_host_name(guest->hostname, HOSTNAME_BYTES_MAX,
+                        loader_place(guest->source, "hostname"), diagnostics);
+    }
+    for (uint32_t i = 0; i < guest->alias_count; i++) {
+        check_host_name(guest->aliases[i].text, ALIAS_BYTES_MAX,
+                        loader_place(guest->source, "aliases"), diagnostics);
+    }
+    for (uint32_t i = 0; i < guest->writable_count + guest->tmpfs_count; i++) {
+        bool is_volume = i < guest->writable_count;
+        const char *path =
+            is_volume ? guest->writable[i].text : guest->tmpfs[i - guest->writable_count].text;
+        check_guest_path(path != NULL ? path : "",
+                         loader_place(guest->source, is_volume ? "writable" : "tmpfs"),
+                         diagnostics);
     }
 }
 
@@ -139,6 +185,10 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
         {"disk-controller", "has virtio devices", guest->disk_controller != SCENARIO_ON_VIRTIO},
         {"balloon-device", "has virtio devices", guest->balloon_device != SCENARIO_ON_VIRTIO},
         {"services", "has its services in a map, by their names", guest->service_count > 0},
+        {"file-system", "needs a first disk of 300MiB for XFS",
+         guest->file_system == SCENARIO_XFS &&
+             (vm->disk_count == 0 || (vm->disks[0].size_bytes != QUANTITY_ABSENT &&
+                                      vm->disks[0].size_bytes < XFS_BYTES_MIN))},
     };
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (keys[i].is_wrong) {
@@ -189,7 +239,7 @@ static const char *kernel_arguments(struct arena *arena, const struct scenario_i
         clock_hz / 1000, clock_hz / KERNEL_HZ,
         image != NULL && image->resumes ? " psi=0 randomize_kstack_offset=off hardened_usercopy=off"
                                         : "",
-        image != NULL && image->file_count > 0 ? " has_files=1" : "");
+        image != NULL && scenario_image_stored_files(image) > 0 ? " has_files=1" : "");
 }
 
 static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
@@ -220,6 +270,8 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
         nearest_word_offer(&nearest, scenario->images[i].name);
         if (strcmp(scenario->images[i].name, guest->image_name) == 0) {
             guest->image = &scenario->images[i];
+            scenario->images[i].needs_xfs |= guest->file_system == SCENARIO_XFS;
+            scenario->images[i].has_containers |= scenario_guest_has_container(guest);
         }
     }
     if (guest->image == NULL) {
@@ -229,12 +281,7 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
     }
     make_pc(scenario, vm);
     check_equipment(vm, diagnostics);
-    check_programs(guest, diagnostics);
-    for (uint32_t i = 0; i < guest->writable_count; i++) {
-        const char *path = guest->writable[i].text;
-        check_guest_path(path != NULL ? path : "", loader_place(guest->source, "writable"),
-                         diagnostics);
-    }
+    check_names_and_folders(guest, diagnostics);
 }
 
 void image_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
@@ -259,6 +306,7 @@ void image_rules_apply(struct scenario *scenario, struct diagnostics *diagnostic
                               "list of maps");
         }
     }
+    program_rules_check(scenario, diagnostics);
 }
 
 /* ---- the timeline ---- */

@@ -171,6 +171,11 @@ static json_t *value_schema(const struct schema_key *key)
     case SCHEMA_TEXT:
     case SCHEMA_PATH:
         return any_of(typed("string"), typed("number"));
+    case SCHEMA_TEXT_MAP:
+        schema = typed("object");
+        put(schema, "additionalProperties",
+            json_pack("{s[sss]}", "type", "string", "number", "boolean"));
+        return schema;
     case SCHEMA_STEP:
         return step_schema(key);
     case SCHEMA_VALUE:

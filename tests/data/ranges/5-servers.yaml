@@ -3,7 +3,7 @@ networks: {lan: 1Gbit/s}
 nodes: {node1: {memory: 1GiB, nics: [lan]}}
 images: {plain: {folder: root}}
 vms:
-  db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves}}}}
+  db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves}, then: {run: serves, waits-for: [{vm: db, service: store}]}}}}
 timeline:
   - {when: db.ready, workload: {vm: db, servers: db, every: 50ms, for: 500ms, write: "write {value}", read: read}, as: w}
   - {at: 200ms, burst: {workload: w}}

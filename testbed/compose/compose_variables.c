@@ -1,0 +1,198 @@
+/* testbed/compose/compose_variables.c - `$NAME` and `${NAME...}`, and files of variables. */
+#include "testbed/compose/compose_reader.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define BLANKS " \t\r\v\f"
+
+const char *compose_variable(struct compose_reader *reader, const struct compose_scope *scope,
+                             const char *name)
+{
+    const char *value = NULL;
+    json_object_set(reader->asked, name, json_null());
+    for (size_t i = 0; i < sizeof scope->maps / sizeof(void *) && value == NULL; i++) {
+        value = json_string_value(json_object_get(scope->maps[i], name));
+    }
+    return value != NULL && compose_spend(reader, strlen(value))
+               ? arena_print(reader->arena, "%s", value)
+               : NULL;
+}
+
+/* ---- interpolation ---- */
+
+static const char *interpolate(struct compose_reader *reader, const struct compose_scope *scope,
+                               const char *text, uint32_t depth);
+
+static size_t name_length(const char *text)
+{
+    return isdigit((unsigned char)*text) ? 0 : strspn(text, COMPOSE_LETTERS);
+}
+
+/* The brace that closes this one, or else the last; NULL if there is none. */
+static const char *closing_brace(const char *text)
+{
+    uint32_t open = 0;
+    for (const char *at = text; *at != '\0'; at++) {
+        if (*at == '{' && at[1] != '\0') {
+            open++;
+            at++; /* Compose does not look at what follows an opening brace */
+        } else if (*at == '}' && --open == 0) {
+            return at;
+        }
+    }
+    return strrchr(text, '}');
+}
+
+/* Of NAME, or of NAME with -, + or ? and a text. After a colon, an empty value counts as unset. */
+static const char *evaluate(struct compose_reader *reader, const struct compose_scope *scope,
+                            const char *form, uint32_t depth)
+{
+    const char *rest = form + name_length(form), *sign = rest + (*rest == ':');
+    const char *name = arena_copy(reader->arena, form, (size_t)(rest - form));
+    const char *value = compose_variable(reader, scope, name);
+    bool is_set = value != NULL && (*rest != ':' || *value != '\0');
+    if (rest == form || (*rest != '\0' && strspn(sign, "-+?") == 0) || depth > COMPOSE_DEPTH_MAX) {
+        compose_fail(reader, "Compose cannot fill in ${%.80s}; a plain dollar is written $$", form);
+    } else if (*sign == (is_set ? '+' : '-')) {
+        return interpolate(reader, scope, sign + 1, depth + 1);
+    } else if (!is_set && *sign == '?') {
+        compose_fail(reader, "the variable %s needs a value%s%s", name, sign[1] != '\0' ? ": " : "",
+                     sign + 1);
+    } else if (!is_set && *sign == '\0') {
+        json_object_set_new(reader->left_out, name, json_string("this variable is not set"));
+    }
+    return is_set ? value : "";
+}
+
+static const char *interpolate(struct compose_reader *reader, const struct compose_scope *scope,
+                               const char *text, uint32_t depth)
+{
+    struct compose_text result;
+    compose_text_open(&result);
+    for (const char *at = text; *at != '\0' && reader->error == NULL;) {
+        bool has_braces = at[1] == '{';
+        if (*at != '$' || (!has_braces && name_length(at + 1) == 0)) {
+            fputc(*at, result.out);
+            at += at[0] == '$' && at[1] == '$' ? 2 : 1;
+            continue;
+        }
+        const char *form = at + 1 + has_braces;
+        const char *end = has_braces ? closing_brace(at + 1) : form + name_length(form);
+        if (end == NULL) {
+            compose_fail(reader, "%.80s lacks its closing brace", at);
+            break;
+        }
+        fputs(evaluate(reader, scope, arena_copy(reader->arena, form, (size_t)(end - form)), depth),
+              result.out);
+        at = end + has_braces;
+    }
+    return compose_text_close(reader->arena, &result);
+}
+
+const char *compose_interpolate(struct compose_reader *reader, const struct compose_scope *scope,
+                                const char *text)
+{
+    return strchr(text, '$') != NULL ? interpolate(reader, scope, text, 0) : text;
+}
+
+/* ---- files ---- */
+
+static char *trimmed(struct arena *arena, const char *text, size_t length)
+{
+    while (length > 0 && strchr(BLANKS, text[length - 1]) != NULL) {
+        length--;
+    }
+    return arena_copy(arena, text, length);
+}
+
+/* `at` is behind a backslash. Returns the last byte of the escape. */
+static const char *unescape(const char *at, char quote, FILE *out)
+{
+    static const char letters[] = "abfnrtv\\", meanings[] = "\a\b\f\n\r\t\v\\";
+    if (*at == quote) {
+        fputc(quote, out);
+    } else if (quote == '"' && strchr(letters, *at) != NULL) {
+        fputc(meanings[strchr(letters, *at) - letters], out);
+    } else if (quote == '"' && *at == '0' && strspn(at, "01234567") >= 4) {
+        fputc((int)strtol((char[]){at[1], at[2], at[3], '\0'}, NULL, 8), out);
+        return at + 3;
+    } else {
+        fprintf(out, "%c%c", quote == '"' && *at == '$' ? '$' : '\\', *at);
+    }
+    return at;
+}
+
+/* Moves `*text` behind it. */
+static const char *read_value(struct compose_reader *reader, const struct compose_scope *scope,
+                              const char **text)
+{
+    const char *at = *text + strspn(*text, BLANKS), quote = *at;
+    if (quote != '"' && quote != '\'') {
+        *text = strchrnul(at, '\n');
+        const char *comment = memmem(at, (size_t)(*text - at), " #", 2);
+        return compose_interpolate(
+            reader, scope,
+            trimmed(reader->arena, at, (size_t)((comment != NULL ? comment : *text) - at)));
+    }
+    struct compose_text quoted;
+    compose_text_open(&quoted);
+    for (at++; *at != quote && *at != '\0'; at++) {
+        if (*at == '\\' && at[1] != '\0') {
+            at = unescape(at + 1, quote, quoted.out);
+        } else {
+            fputc(*at, quoted.out);
+        }
+    }
+    if (*at == '\0') {
+        compose_fail(reader, "this value lacks its closing quote");
+    }
+    *text = at + (*at != '\0');
+    const char *value = compose_text_close(reader->arena, &quoted);
+    return quote == '"' ? compose_interpolate(reader, scope, value) : value;
+}
+
+/* Returns what follows it. A name alone takes its value from the scope. */
+static const char *read_assignment(struct compose_reader *reader, const struct compose_scope *scope,
+                                   const char *at, bool is_raw)
+{
+    size_t length = strlen("export");
+    if (!is_raw && strncmp(at, "export", length) == 0 && strspn(at + length, BLANKS) > 0) {
+        at += length + strspn(at + length, BLANKS);
+    }
+    length = strcspn(at, is_raw ? "=\n" : "=:\n");
+    const char *name = trimmed(reader->arena, at, length), *value = NULL;
+    if (name[0] == '\0' || strpbrk(name, BLANKS "!\"#$%&'()*+,/;<>?@\\^`{|}~") != NULL) {
+        compose_fail(reader, "expected NAME=VALUE");
+    }
+    at += length;
+    if (*at == '\n' || *at == '\0') {
+        value = compose_variable(reader, scope, name);
+    } else if (is_raw) {
+        value = arena_copy(reader->arena, at + 1, strcspn(at + 1, "\r\n"));
+        at = strchrnul(at, '\n');
+    } else {
+        at++;
+        value = read_value(reader, scope, &at);
+    }
+    if (value != NULL && json_object_set_new(scope->maps[2], name, json_string(value)) != 0) {
+        compose_fail(reader, "the value of %s is not UTF-8", name);
+    }
+    return at;
+}
+
+void compose_read_env_file(struct compose_reader *reader, const struct compose_scope *scope,
+                           const char *path, bool is_raw)
+{
+    const char *at = compose_read_file(reader, path), *counted = at, *before = reader->place;
+    for (uint32_t line = 1;
+         *(at += strspn(at, BLANKS "\n")) != '\0' && compose_spend(reader, strlen(path));) {
+        for (; counted < at; counted++) {
+            line += *counted == '\n';
+        }
+        reader->place = arena_print(reader->arena, "%s:%u", path, line);
+        at = *at == '#' ? strchrnul(at, '\n') : read_assignment(reader, scope, at, is_raw);
+    }
+    reader->place = before;
+}

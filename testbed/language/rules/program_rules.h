@@ -1,0 +1,10 @@
+/* testbed/language/rules/program_rules.h - the services of guests with an image, and the order of their starts. */
+#ifndef ORRERY_TESTBED_PROGRAM_RULES_H
+#define ORRERY_TESTBED_PROGRAM_RULES_H
+
+#include "testbed/language/scenario_images.h"
+
+/* When each guest has found its image. */
+void program_rules_check(struct scenario *scenario, struct diagnostics *diagnostics);
+
+#endif

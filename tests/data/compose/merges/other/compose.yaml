@@ -1,0 +1,1 @@
+services: {cache: {image: cache, command: $OWN $SHELL_WINS, volumes: [./.env:/env:ro]}}

@@ -1,0 +1,78 @@
+#!/usr/bin/env bash
+# `orrery new --from` reads a Compose project as `docker-compose config` does. Each project in tests/data/compose
+# has that output of Compose 5.5 as config.json; WRITE=1 makes it again, and also tries the wrong files on Compose.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+
+isolated() {
+    env -i PATH="$PATH" HOME="$scratch" SHELL_WINS=shell "$@"
+}
+for project in "$root"/tests/data/compose/*; do
+    cd -P "$project" || exit 1
+    [[ -z ${WRITE:-} ]] || isolated docker-compose config --format json 2>/dev/null | jq -c . | sed "s,$PWD,.,g" >config.json
+    expect_exit 0 isolated "$orrery" new --from compose.yaml -fo "$scratch/it.yaml"
+    expect_exit 0 isolated "$PYTHON" "$root/tests/lib/tools/compose-compare.py" config.json "$scratch/it.yaml" "$PWD"
+    expect_silent
+    "$orrery" check --resolved "$scratch/it.yaml" >"$scratch/resolved.yaml" 2>/dev/null
+    "$orrery" check --resolved "$scratch/resolved.yaml" 2>/dev/null | cmp -s - "$scratch/resolved.yaml" || fail "${project##*/} does not resolve to itself"
+done
+expect_import() { # ARGUMENTS TEXT...
+    local text
+    # shellcheck disable=SC2086
+    expect_exit 0 isolated "$orrery" new -o - --from $1
+    for text in "${@:2}"; do
+        expect_said "$text"
+    done
+}
+expect_import compose.yaml '# read: ".env"' "the shell's variable \"SHELL_WINS\"" '"UNSET"; this variable is not set' '"hidden"; no --profile' '"&& second"'
+
+cd "$scratch" && mkdir folder && install -m 600 /dev/null key && echo TAG=6 >other.env || exit 1
+cat >odd.yaml <<'END'
+services:
+  db.one:
+    image: a:${TAG:-7}
+    entrypoint: []
+    ports: [22:22]
+    mem_limit: 1.5g
+    tmpfs: /scratch
+    volumes: [both:/system/x, ./folder:/folder, ./key:/key:ro, ./new:/new, /var/run/docker.sock:/docker.sock]
+    healthcheck: {test: [CMD, echo, "{name}"], retries: 3}
+    configs: [{source: text, mode: 0440, uid: "5"}, outer]
+  two: {image: "a:${TAG:-7}", environment: {JAVA_OPTS: -Xms512m -Xmx1g}, volumes: [both:/b], deploy: {replicas: 2, mode: global}}
+  web: {build: ., depends_on: [two], profiles: [site], restart: "no"}
+configs: {text: {content: x}, outer: {external: true}}
+END
+echo 'services: {db.one: !reset null, two: {environment: {JAVA_OPTS: !reset null}}}' >more.yaml
+expect_import odd.yaml 'not shared with db-one' 'writable: ["/system/x", "/new"]' 'to: "/folder", writable: true' 'mode: "600"' 'it is empty' \
+    'memory: 1632MiB' 'memory: 1536MiB' 'aliases: ["db.one"' 'tmpfs: ["/scratch"]' "exec echo '{''name}'" 'owner: "5:0", mode: "440"' \
+    'left out: "'{ports,/docker.sock,healthcheck.retries,deploy.mode,/outer,web}'"'
+! grep -q two.tar out || fail 'one image is to be saved twice'
+expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar "a:6"' '{vm: "two-2", until: started}' 'web:latest' 'left out: "restart"'
+! grep -qE 'db.one|JAVA' out || fail '!reset leaves something'
+
+printf 'A=1\nB="open\n' >open.env
+while IFS='|' read -r services words; do
+    printf 'services: %b\n' "$services" >bad.yaml
+    expect_exit 2 isolated "$orrery" new --from bad.yaml
+    expect_said "$words"
+    [[ -z ${WRITE:-} ]] || ! isolated docker-compose -f bad.yaml config &>/dev/null || fail "Compose takes $services"
+done <<'END'
+[|bad.yaml:2:1
+5|a map of `services`
+{a: &a {x: *a}}|no anchor
+{a: {image: a, image: b}}|given twice
+{a.b: {}, a-b: {}}|no valid scenario
+{a: {image: "${A:?say which}"}}|bad.yaml:1:23: the variable A needs a value: say which
+{a: {image: "${A/x/y}"}}|cannot fill in
+{a: {image: "${A"}}|closing brace
+{a: {image: a, command: "'open"}}|services.a.command: a closing ' is missing
+{a: {image: a, environment: A=1}}|services.a.environment
+{a: {image: a, env_file: absent.env}}|absent.env
+{a: {image: a, env_file: open.env}}|open.env:2
+{a: {image: a, extends: a}}|extends itself
+{a: {image: a}}\ninclude: [bad.yaml, bad.yaml]|includes itself
+{a: {image: a, depends_on: [b]}}|no active service
+{a: {image: a, depends_on: [b]}, b: {image: a, depends_on: [a]}}|in a circle
+{a: {image: a, secrets: [b]}}|`secrets` has no 'b'
+END
