@@ -8,6 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#define STATUS_SIGNAL 0x7fU
+
 struct guest {
     struct replay *replay;
     struct gdb_server *server;
@@ -59,7 +61,7 @@ static size_t read_memory(void *context, uint32_t thread, uint64_t address, uint
 static void tell_end(const struct guest *guest, const struct gdb_stop *stop)
 {
     struct report_text text = {0};
-    uint32_t signal = stop->number & 0x7f;
+    uint32_t signal = stop->number & STATUS_SIGNAL;
     report_add(&text, "\nProcess %u ", guest->process.identity.id);
     if (stop->reason != GDB_EXITED) {
         report_add(&text, "%s",
@@ -92,7 +94,9 @@ static struct gdb_stop go(void *context, const struct gdb_motion *motion,
     struct gdb_stop stop = replay_go(guest->replay, motion, points);
     if (stop.reason >= GDB_EXITED) {
         tell_end(guest, &stop);
-        stop.thread = motion->is_alone ? motion->thread : stop.thread;
+        /* Any thread may be the first to die of a signal. */
+        stop.thread =
+            motion->is_alone || (stop.number & STATUS_SIGNAL) != 0 ? motion->thread : stop.thread;
     }
     stop.thread = living(guest, stop.thread);
     return stop;
@@ -143,6 +147,7 @@ static void serve(struct guest *guest, const struct replay_options *options)
         .auxv = guest->process.auxv,
         .auxv_bytes = guest->process.auxv_bytes,
         .open = is_process ? open_file : NULL,
+        .is_static = is_process && strstr(guest->process.maps, ".so") == NULL,
         .context = guest,
     };
     gdb_server_serve(options->server, &target);

@@ -23,6 +23,8 @@ struct gdb_server {
     const struct gdb_target *target;
     uint32_t thread;        /* whose registers and memory are asked for */
     uint32_t mover;         /* that GDB has chosen for steps; 0: the same */
+    bool has_switched;      /* to another thread, since the last stop */
+    bool is_asking;         /* which thread is to step back */
     uint64_t module_symbol; /* GDB_LINUX_MODULE_SYMBOL */
     struct gdb_stop stop;
     struct gdb_points points;
@@ -94,6 +96,7 @@ static const char *tell_stop(struct gdb_server *server, const char *at, FILE *ou
     const struct gdb_stop *stop = &server->stop;
     (void)at;
     server->thread = stop->thread;
+    server->has_switched = server->is_asking = false;
     uint32_t signal = stop->reason == GDB_SIGNAL        ? gdb_linux_signal(stop->number)
                       : stop->reason == GDB_INTERRUPTED ? 2
                                                         : 5;
@@ -146,6 +149,14 @@ static const char *go_back(struct gdb_server *server, const char *at, FILE *out)
 {
     if (strcmp(at, "s") != 0 && strcmp(at, "c") != 0) {
         return GDB_MALFORMED;
+    }
+    /* GDB does not say which thread steps, and the last one that it has looked at may be another. But after
+     * an event that it ignores, it reads the registers of the right one, and asks again. */
+    if (*at == 's' && server->mover == 0 && server->has_switched && !server->is_asking) {
+        server->is_asking = true;
+        server->thread = server->stop.thread;
+        (void)fprintf(out, "T05create:;thread:%x;", server->thread);
+        return "";
     }
     return go(server,
               (struct gdb_motion){.is_backward = true,
@@ -202,6 +213,7 @@ static const char *choose_thread(struct gdb_server *server, const char *at, FILE
         return GDB_MALFORMED;
     }
     *(is_mover ? &server->mover : &server->thread) = is_any ? 0 : thread;
+    server->has_switched |= server->thread != server->stop.thread;
     return "OK";
 }
 
@@ -273,6 +285,7 @@ static const char *tell_features(struct gdb_server *server, const char *at, FILE
                   "PacketSize=%x;QStartNoAckMode+;swbreak+;qXfer:features:read+;qXfer:threads:read+"
                   ";ReverseStep+;ReverseContinue+",
                   GDB_PACKET_BYTES);
+    (void)fputs(server->target->is_static ? ";qXfer:libraries-svr4:read+" : "", out);
     return server->target->program != NULL
                ? ";qXfer:auxv:read+;qXfer:exec-file:read+;qXfer:siginfo:read+;QPassSignals+"
                : "";
@@ -310,6 +323,8 @@ static const char *transfer(struct gdb_server *server, const char *at, FILE *out
         (void)fwrite(target->auxv, 1, target->auxv_bytes, document);
     } else if (target->program != NULL && take_text(&at, "exec-file:read::")) {
         (void)fputs(target->program, document);
+    } else if (target->is_static && take_text(&at, "libraries-svr4:read::")) {
+        (void)fputs("<library-list-svr4 version='1.0'/>", document);
     } else if (server->stop.reason == GDB_SIGNAL && take_text(&at, "siginfo:read::")) {
         uint8_t info[SIGINFO_BYTES] = {(uint8_t)server->stop.number};
         (void)target->read(target->context, server->thread, server->stop.address, info,

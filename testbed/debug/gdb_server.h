@@ -77,6 +77,9 @@ struct gdb_target {
     const void *auxv;
     size_t auxv_bytes;
     int (*open)(void *context, const char *path);
+    /* It has no shared libraries. If GDB looks for them itself, it takes all of the program for the dynamic
+     * linker, and `next` stops nowhere. */
+    bool is_static;
     void *context;
 };
 

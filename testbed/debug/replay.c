@@ -232,7 +232,9 @@ static bool seek(struct replay *replay, uint64_t steps)
         return false;
     }
     struct copy copy = fork_copy(replay, parked_by(replay, steps), false);
-    bool is_there = move(replay, &copy, (struct copy_order){.verb = COPY_SEEK, .goal = steps});
+    bool is_there =
+        move(replay, &copy,
+             (struct copy_order){.verb = COPY_SEEK, .goal = steps, .process = replay->process});
     drop(is_there ? &replay->present : &copy);
     replay->present = is_there ? copy : replay->present;
     return is_there;

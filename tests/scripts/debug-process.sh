@@ -31,12 +31,17 @@ scenario crash
 # The handler of the crash aborts. The service starts again, which is another process.
 in_process 'break main' continue 'print $_siginfo._sifields._sigfault.si_addr' 'print own' 'info threads' \
     'thread 2' 'frame function sleeper' 'info locals' 'print own' 'print (int)errno' 'print $ymm9.v8_int32[7]' 'thread 1' 'print own' \
-    continue bt continue continue reverse-continue reverse-continue 'info threads' reverse-stepi 'print $_thread' \
+    continue bt continue continue reverse-continue reverse-continue 'thread apply all print own' reverse-next 'print $_thread' \
     'watch target' reverse-continue 'print $_thread' 'monitor hash'
 expect_lines 'signal SIGSEGV' 'worker \(' '= \(void \*\) 0x0' '= 52' 'threads of process' 'sleeper of' 'worker of' \
     'local = 41' '= 42' '= 43' '= 41' '= 7' 'signal SIGABRT' ' on_signal ' ' worker ' \
-    'terminated with signal SIGABRT' 'terminated with signal SIGABRT' 'signal SIGABRT' 'signal SIGSEGV' '[$][0-9] = 3' \
+    'terminated with signal SIGABRT' 'terminated with signal SIGABRT' 'signal SIGABRT' 'signal SIGSEGV' '[$][0-9]+ = 3' \
     'New value = [^<]*<cell>' 'target = NULL' '= 1' "$(hash_of s.yaml)"
+
+# Linked statically, lines are stepped too.
+gcc -g -pthread -static -o root/threads "$root/tests/data/software/threads.c" && "$orrery" image s.yaml >built 2>&1 || exit 1
+in_process continue 'print own' reverse-next reverse-next next next
+expect_lines 'signal SIGSEGV' '= 52' "how == 'w'" 'target = 1' 'signal SIGSEGV'
 
 while IFS='|' read -r how fault first second; do
     scenario "$how" "$fault"

@@ -95,7 +95,8 @@ static bool put_result(struct x86 *cpu, const struct x86_op *op, const struct x8
 bool x86_avx(struct x86 *cpu, const struct x86_op *op)
 {
     const struct x86_vector_row *row = x86_vector_row(op);
-    struct x86_vector_work w = x86_vector_begin(cpu, op, row);
+    struct x86_vector_work w;
+    x86_vector_begin(&w, cpu, op, row);
     bool stores = (row->flags & X86_VECTOR_STORES) != 0;
     if (!x86_avx_is_available(cpu) ||
         (w.memory && !locate(cpu, op, stores ? GUEST_WRITE : GUEST_READ))) {

@@ -45,7 +45,7 @@ static void set_x87_tags(struct x86 *cpu, uint8_t valid)
 }
 
 /* Exceptions that are found before anything is computed keep the others from being found. */
-bool x86_vector_conclude(struct x86 *cpu, uint32_t raised)
+inline bool x86_vector_conclude(struct x86 *cpu, uint32_t raised)
 {
     uint32_t unmasked = ~cpu->mxcsr >> IEEE_MASKS_SHIFT,
              early = raised & (IEEE_INVALID | IEEE_DENORMAL | IEEE_BY_ZERO);
@@ -147,7 +147,8 @@ bool x86_vector(struct x86 *cpu, const struct x86_op *op)
         return x86_avx(cpu, op);
     }
     const struct x86_vector_row *row = x86_vector_row(op);
-    struct x86_vector_work w = x86_vector_begin(cpu, op, row);
+    struct x86_vector_work w;
+    x86_vector_begin(&w, cpu, op, row);
     bool uses_mmx = row->reg == X86_MMX || (row->rm == X86_MMX && !w.memory);
     if (!is_available(cpu, w.width == 16, uses_mmx)) {
         return false;

@@ -69,20 +69,23 @@ static inline bool x86_vector_has_digit(const struct x86_vector_row *row)
 
 /* ---- the steps that x86_vector and x86_avx share ---- */
 
-/* All but the values of the operands. */
-static inline struct x86_vector_work x86_vector_begin(struct x86 *cpu, const struct x86_op *op,
-                                                      const struct x86_vector_row *row)
+/* As for SSE, with a source of 0. It sets members one by one, because compilers clear a whole struct of this size slowly. */
+static inline void x86_vector_begin(struct x86_vector_work *w, struct x86 *cpu,
+                                    const struct x86_op *op, const struct x86_vector_row *row)
 {
-    return (struct x86_vector_work){.width = row->reg == X86_XMM || row->rm == X86_XMM ? 16 : 8,
-                                    .bytes = x86_vector_is_doubled(row, op) ? 8 : row->bytes,
-                                    .lane = x86_vector_is_doubled(row, op) ? 8 : row->lane,
-                                    .variant = row->variant,
-                                    .immediate = op->immediate & 0xff,
-                                    .memory = (op->form & X86_FORM_MEMORY) != 0,
-                                    .quad = (op->form & X86_FORM_QUAD) != 0,
-                                    .ieee = {.control = cpu->mxcsr},
-                                    .cpu = cpu,
-                                    .c = cpu->xmm};
+    w->b = (union x86_vector_value){0};
+    w->width = row->reg == X86_XMM || row->rm == X86_XMM ? 16 : 8;
+    w->bytes = x86_vector_is_doubled(row, op) ? 8 : row->bytes;
+    w->lane = x86_vector_is_doubled(row, op) ? 8 : row->lane;
+    w->variant = row->variant;
+    w->immediate = op->immediate & 0xff;
+    w->memory = (op->form & X86_FORM_MEMORY) != 0;
+    w->quad = (op->form & X86_FORM_QUAD) != 0;
+    w->ieee = (struct ieee){.control = cpu->mxcsr};
+    w->cpu = cpu;
+    w->c = cpu->xmm;
+    w->has_vex = false;
+    w->half = 0;
 }
 /* As x86_address. */
 SIM_CHECKED bool x86_vector_locate(struct x86 *cpu, const struct x86_op *op, uint32_t bytes,
