@@ -1,5 +1,5 @@
-/* testbed/validate/check_failures.c - lets each part fail and come back under the guests' load, in a
- * trial of its own, and lists who notices. */
+/* testbed/validate/check_failures.c - lets each part fail and come back under the guests' load,
+ * and lists who notices. */
 #include "testbed/checkup/checkup.h"
 #include "testbed/judge/excuses.h"
 #include "testbed/judge/judge_groups.h"
@@ -15,6 +15,7 @@
 #include <string.h>
 
 #define NOTICED_NS SIM_S
+#define SERIES_MAX 16U /* failures in one trial */
 #define LONGEST_NS (INT64_C(4) * 3600 * SIM_S)
 /* Unless it is asked for, it runs only if the trials times their requests a second are no more. */
 #define WORK_MAX        4000
@@ -84,36 +85,65 @@ static bool *list_working(const struct trial *trial)
     return works;
 }
 
-/* False, after a finding, if no such trial can be made. */
-static bool try_failure(struct validator *v, const struct single_failure *failure,
-                        struct noticed *vms)
-{
+/* A trial in which failures follow each other, each between three checkups. */
+struct series {
     struct trial trial;
-    const char *items =
-        WORDS(v,
-              "[{at: 5s, checkup: {new-order: false}, as: validation-before},"
-              " {when: validation-before.end, delay: 1s, fault: {%s}, as: validation-fault},"
-              " {when: validation-fault.start, checkup: {new-order: false, unharmed: true}, as: "
-              "validation-without},"
-              " {when: validation-without.end, delay: 1s, stop: validation-fault},"
-              " {when: validation-fault.end, checkup: {new-order: false, unharmed: true}}]",
-              failure->fault);
-    if (!trial_start(
-            &trial, v,
-            (struct trial_plan){.last_step = STEP_VMS, .items = items, .with_load = true})) {
-        return false;
+    uint32_t done, left; /* it runs while any is left */
+};
+
+/* After a host or a controller has failed, VMs and roles may stay elsewhere. */
+static bool leaves_trace(const struct scenario *scenario, const struct single_failure *failure)
+{
+    const struct scenario_part part = failure->part;
+    return part.kind == SCENARIO_NODE || part.kind == SCENARIO_CONTROLLER ||
+           (part.kind == SCENARIO_LINK &&
+            scenario->links[part.index].machine.kind == SCENARIO_CONTROLLER);
+}
+
+/* A network that was lost is used again within the pause between two failures. */
+static bool start_series(struct validator *v, struct series *series,
+                         const struct single_failure *failures, uint32_t count)
+{
+    const char *items = "";
+    for (uint32_t i = 0; i < count; i++) {
+        items = WORDS(
+            v,
+            "%s{%s, checkup: {new-order: false}, as: validation-before%u},"
+            " {when: validation-before%u.end, delay: 1s, fault: {%s}, as: validation-fault%u},"
+            " {when: validation-fault%u.start, checkup: {new-order: false, unharmed: true}, as: "
+            "validation-without%u},"
+            " {when: validation-without%u.end, delay: 1s, stop: validation-fault%u},"
+            " {when: validation-fault%u.end, checkup: {new-order: false, unharmed: true}, as: "
+            "validation-after%u}, ",
+            items, i == 0 ? "at: 5s" : WORDS(v, "when: validation-after%u.end, delay: 10s", i - 1),
+            i, i, failures[i].fault, i, i, i, i, i, i, i);
     }
-    const struct judge_health *health = judge_health(trial.judge);
-    bool has_ended = await(&trial, 1), is_sound = has_ended && health->wrong[0] == '\0';
-    const bool *worked = list_working(&trial);
+    *series = (struct series){.left = count};
+    return trial_start(&series->trial, v,
+                       (struct trial_plan){.last_step = STEP_VMS,
+                                           .items = WORDS(v, "[%s]", items),
+                                           .with_load = true});
+}
+
+/* Ends the series unless the world is as it was. False, after a finding, if it was not sound. */
+static bool try_failure(struct validator *v, struct series *series,
+                        const struct single_failure *failure, struct noticed *vms)
+{
+    struct trial *trial = &series->trial;
+    const struct judge_health *health = judge_health(trial->judge);
+    const uint32_t checkups = 3 * series->done++;
+    bool has_ended = await(trial, checkups + 1), is_sound = has_ended && health->wrong[0] == '\0';
+    bool goes_on = --series->left > 0 && !leaves_trace(v->scenario, failure);
+    const bool *worked = list_working(trial);
     if (is_sound) {
-        has_ended = await(&trial, 2);
-        const bool *works = list_working(&trial);
-        note_harm(&trial, vms);
-        has_ended &= await(&trial, 3);
-        note_harm(&trial, vms);
-        for (uint32_t i = 0; i < trial.scenario->vm_count; i++) {
+        has_ended = await(trial, checkups + 2);
+        const bool *works = list_working(trial);
+        note_harm(trial, vms);
+        has_ended &= await(trial, checkups + 3);
+        note_harm(trial, vms);
+        for (uint32_t i = 0; i < trial->scenario->vm_count; i++) {
             vms[i].effect = !worked[i] ? EFFECT_NONE : !works[i] ? EFFECT_LASTING : vms[i].effect;
+            goes_on &= vms[i].effect <= EFFECT_WAIT;
         }
     }
     const char *wrong = has_ended ? health->wrong : "the checkup does not end";
@@ -131,7 +161,10 @@ static bool try_failure(struct validator *v, const struct single_failure *failur
                     "Raise `disk-timeout`, a volume's `pause-limit` or a share's `timeout`, lower "
                     "`path-timeout`, or make the share `continuous`.");
     }
-    trial_end(&trial);
+    if (!goes_on || wrong[0] != '\0' || (health->excuses >> EXCUSE_SHORT_TIMEOUT & 1U) != 0) {
+        series->left = 0;
+        trial_end(trial);
+    }
     return is_sound;
 }
 
@@ -291,9 +324,15 @@ void check_single_failures(struct validator *v)
         return;
     }
     struct rows rows = {arena_alloc(arena, sizeof(struct row) * count * EFFECT_LASTING), 0, count};
+    struct series series = {0};
+    const uint32_t longest =
+        listed > ALL_TRIALS_MAX ? SERIES_MAX : 1; /* a large world takes long to build */
     for (const struct single_failure *each = all; each < all + count; each++) {
         struct noticed *vms = arena_alloc(arena, v->scenario->vm_count * sizeof *vms);
-        if (!try_failure(v, each, vms)) {
+        const uint32_t rest = (uint32_t)(all + count - each);
+        if ((series.left == 0 &&
+             !start_series(v, &series, each, rest < longest ? rest : longest)) ||
+            !try_failure(v, &series, each, vms)) {
             return;
         }
         for (enum effect effect = EFFECT_NONE; effect <= EFFECT_LASTING; effect++) {

@@ -409,10 +409,12 @@ void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster 
     }
     for (uint32_t i = 0; i < cluster->network_count; i++) {
         struct scenario_cluster_network *use = &cluster->networks[i];
-        const bool is_given = use->metric != QUANTITY_ABSENT;
-        use->metric = is_given ? use->metric : automatic_metric(scenario, cluster, use, true);
-        use->storage_rank =
-            is_given ? use->metric : automatic_metric(scenario, cluster, use, false);
+        const int64_t automatic = automatic_metric(scenario, cluster, use, true);
+        use->metric = use->metric != QUANTITY_ABSENT ? use->metric : automatic;
+        /* A resolved scenario gives all metrics, and has to mean the same. */
+        use->storage_rank = use->metric != automatic
+                                ? use->metric
+                                : automatic_metric(scenario, cluster, use, false);
     }
     check_migration_networks(scenario, cluster, diagnostics);
 }
