@@ -132,6 +132,10 @@ has 'vms: {protocol: smb, continuous: true' '\\filer7\vms' 'place: filer/filer7-
     "the rule 'racks'" 'the key colour' 'columns of Get-VMProcessor that Orrery does not know: Future' 'IovWeight of Get-VMNetworkAdapter'
 expect_exit 0 "$orrery" run site-drain.yaml
 
+sed 's/"TCPIP"/"SMB"/' "$data/inventory-2.json" >smb.json
+import smb.json
+has 'migration: {max-storage-moves: 4, transport: smb, max-per-pair: 3}'
+
 # Each cluster gets the bus of its disks, also beside one that has another.
 cluster_on() { # NAME BUS
     printf '{"format": "orrery-inventory", "version": 2, "clusters": [{"name": "%s", "settings": {"Get-Disk": {"BusType": "%s"}}}],
