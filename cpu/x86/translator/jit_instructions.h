@@ -84,5 +84,7 @@ void jit_describe_bmi(struct jit_instruction *i);
 
 /* Of those beyond x86-64-v2, as X86_HAS_*. An instruction that the host lacks is left to its plain function. */
 bool jit_host_has(uint64_t features);
+/* For tests: from now on the host seems to lack these. */
+void jit_host_hide(uint64_t features);
 
 #endif

@@ -24,6 +24,7 @@
 #define PARSED 127u
 
 static enum x86_translation chosen;
+static uint64_t hidden_features;
 static struct jit_cache *cache;
 
 /* The instructions of the latest exits to plain functions, by the number of the exit. */
@@ -374,7 +375,12 @@ bool jit_host_has(uint64_t features)
     static uint64_t lacks;
     lacks = has_asked ? lacks : host_lacks();
     has_asked = true;
-    return (features & lacks) == 0;
+    return (features & (lacks | hidden_features)) == 0;
+}
+
+void jit_host_hide(uint64_t features)
+{
+    hidden_features = features;
 }
 
 bool x86_translator_is_available(void)

@@ -45,7 +45,7 @@ static void set_x87_tags(struct x86 *cpu, uint8_t valid)
 }
 
 /* Exceptions that are found before anything is computed keep the others from being found. */
-inline bool x86_vector_conclude(struct x86 *cpu, uint32_t raised)
+bool x86_vector_conclude(struct x86 *cpu, uint32_t raised)
 {
     uint32_t unmasked = ~cpu->mxcsr >> IEEE_MASKS_SHIFT,
              early = raised & (IEEE_INVALID | IEEE_DENORMAL | IEEE_BY_ZERO);
@@ -79,8 +79,8 @@ static void put(struct x86 *cpu, enum x86_vector_place place, uint32_t number,
     }
 }
 
-inline bool x86_vector_locate(struct x86 *cpu, const struct x86_op *op, uint32_t bytes,
-                              bool is_aligned, enum guest_access access)
+bool x86_vector_locate(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, bool is_aligned,
+                       enum guest_access access)
 {
     if (is_aligned &&
         (x86_linear(cpu, op->scale >> X86_SEGMENT_SHIFT, x86_offset(cpu, op)) & (bytes - 1)) != 0) {

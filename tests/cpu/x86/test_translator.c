@@ -193,7 +193,11 @@ static void write_program(struct program *p)
 static struct any_code_counts run_program(uint64_t seed)
 {
     struct program p = {.drawn = seed << 32};
+    jit_host_hide(0);
     write_program(&p);
+    /* Some run as on an older host. */
+    jit_host_hide(seed % 4 == 3 ? bits(&p) & (X86_HAS_AVX | X86_HAS_BMI | X86_HAS_AES | X86_HAS_SHA)
+                                : 0);
     return any_code_run(p.bytes, p.length);
 }
 
