@@ -238,7 +238,7 @@ static double cpu_limit(const struct fuzz *fuzz, const struct fuzz_subject *subj
                                        : MAX(HANG_SECONDS_MIN, factor * plain_seconds);
 }
 
-/* Whether all its trials are forks of one booted run. The runner has only one of those. */
+/* Whether all its trials are forks of one booted run. */
 static bool shares_boots(const struct fuzz_subject *subject)
 {
     return subject->rules.has_servers && subject->worlds.range_count == 0;
@@ -252,7 +252,10 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     fuzz->line.subject = subject;
     fuzz->line.stage = FUZZ_AS_WRITTEN;
     fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
-    double boots = shares_boots(subject) ? booted_boot(&fuzz->runner, &subject->sketch) : 0;
+    /* A crash in these boots would take other subjects with it, and only a child can be held to a limit. */
+    bool boots_first =
+        shares_boots(subject) && fuzz->subjects->next == NULL && fuzz->options.cpu_limit <= 0;
+    double boots = boots_first ? booted_boot(&fuzz->runner, &subject->sketch) : 0;
     take_control(&search, 0, &(struct trial){.verdict = measure_window(fuzz, subject)});
     if (subject->findings == NULL && subject->rules.recovery_ns > 0) {
         fuzz->line.stage = FUZZ_WITHOUT_FAULTS;
@@ -423,21 +426,15 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
     fuzz->runner.look_context = &fuzz->line;
     fuzz->runner.deadline = cuts_runs ? end + GRACE_SECONDS : 0;
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
-        if (shares_boots(subject) || passes_without_faults(fuzz, subject)) {
+        if (passes_without_faults(fuzz, subject)) {
             sound++;
         } else {
+            booted_close(&fuzz->runner);
             hand_over(fuzz, subject, done);
         }
     }
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         if (subject->findings != NULL) {
-            continue;
-        }
-        fuzz->runner.deadline = cuts_runs ? end + GRACE_SECONDS : 0;
-        if (shares_boots(subject) && !passes_without_faults(fuzz, subject)) {
-            booted_close(&fuzz->runner);
-            sound--;
-            hand_over(fuzz, subject, done);
             continue;
         }
         double began = wall_clock_seconds();

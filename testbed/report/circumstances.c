@@ -1,5 +1,6 @@
 #include "testbed/report/circumstances.h"
 
+#include "cluster/migration/migration_policy.h"
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_item.h"
@@ -62,7 +63,9 @@ static void survey_item(struct survey *s, uint32_t index)
         const struct judge_migration *move = judge_migration(s->judge, index);
         look_from(s, move->from_node);
         note(s, MET_LIVE_MIGRATION, true);
-        note(s, MET_TEN_ROUNDS, move->round_count == ROUNDS_OF_2008_R2 + 1);
+        note(s, MET_TEN_ROUNDS,
+             move->round_count == ROUNDS_OF_2008_R2 + 1 &&
+                 strcmp(move->rule, migration_decision_text(MIGRATION_STOP_ROUNDS)) == 0);
     } else if (action_is(item, backup) || action_is(item, maintenance)) {
         survey_volume_order(s, item);
     }

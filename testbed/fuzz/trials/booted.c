@@ -142,11 +142,10 @@ double booted_boot(struct trial_runner *runner, struct sketch *sketch)
 {
     const clock_t began = clock();
     double seconds = 0;
-    double limit =
-        runner->cpu_limit > 0 ? MIN(runner->cpu_limit, BOOT_SECONDS_MAX) : BOOT_SECONDS_MAX;
     open_plain(runner, sketch);
     for (sim_time to = SLICE_NS;
-         may_advance(runner) && only_boots(&runner->booted) && seconds < limit; to += SLICE_NS) {
+         may_advance(runner) && only_boots(&runner->booted) && seconds < BOOT_SECONDS_MAX;
+         to += SLICE_NS) {
         checkpoint_advance(&runner->booted, to);
         seconds = (double)(clock() - began) / CLOCKS_PER_SEC;
     }
