@@ -109,8 +109,8 @@ expect_exit 0 "$orrery" run copy.yaml
 hospital=$root/scenarios/sites/hospital.yaml
 "$orrery" validate "$hospital" >out 2>&1
 grep -qE '^system.spare-memory +pass' out || fail "spare memory: $(grep -A2 spare-memory out)"
-expect_exit 0 "$orrery" run "$hospital" --set 'timeline=[{at: 5s, drain: e1}, {at: 1min, drain: e2}]' \
-    --set 'expect=[]' --set end.at=2min
+expect_exit 0 "$orrery" run "$hospital" --set 'timeline=[{at: 5s, drain: e1, as: first}, {when: first.end, drain: e2}]' \
+    --set 'expect=[]' --set end.at=150s
 expect_said 'left on e2: desk1..desk16; e1 is paused'
 expect_exit 2 "$orrery" check "$hospital" --set vms.pacs.disks.0.as=fixed-vhdx
 expect_said "with 'as: vhdx' it grows"
