@@ -80,6 +80,8 @@ static const char *merge(const struct group *group, const struct vm_settings_cha
                          struct vm_settings_change *out)
 {
     bool is_on = group->entry.state == GROUP_ONLINE && group->entry.owner != MEMBER_NONE;
+    RT_ASSERT(group->groups->rt, vms_is_clustered(group->record));
+    RT_ASSERT(group->groups->rt, change->preferred.count <= MEMBERS_MAX);
     *out = (struct vm_settings_change){
         true, change->sets_preferred ? change->preferred : group->preferred,
         vms_limits(group->record)};

@@ -91,7 +91,7 @@ static bool waits_for_owner(struct group *group)
             group, format_text(why, sizeof why,
                                is_late_for_start(group)
                                    ? REASON(NODE_DOWN, "%s is late for the start of the cluster")
-                                   : REASON(NODE_DOWN, "the cluster expects %s back"),
+                                   : REASON(UNREACHABLE, "the cluster expects %s back"),
                                owner.name));
         return true;
     }
@@ -236,7 +236,10 @@ static void place(struct pass *pass, struct group *group)
     if (pass->placement->groups[request.group].online) {
         placement_explain(pass->placement, &request, nodes);
         group_record_wait(group, format_text(why, sizeof why,
-                                             REASON(NO_TARGET, "no node is suitable: %s"), nodes));
+                                             placement_lacks_memory(pass->placement, &request)
+                                                 ? REASON(NO_MEMORY, "no node is suitable: %s")
+                                                 : REASON(NO_TARGET, "no node is suitable: %s"),
+                                             nodes));
     }
 }
 

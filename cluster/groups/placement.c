@@ -303,6 +303,12 @@ void placement_explain(const struct placement *placement, const struct placement
     }
 }
 
+bool placement_lacks_memory(const struct placement *placement,
+                            const struct placement_request *request)
+{
+    return barred_by(placement, request, OBSTACLE_MEMORY).count > 0;
+}
+
 bool placement_suits(const struct placement *placement, uint32_t group, uint32_t member)
 {
     const struct preferred_owners *own = placement->groups[group].preferred;

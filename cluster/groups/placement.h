@@ -66,6 +66,9 @@ uint32_t placement_choose(const struct placement *placement,
  * was asked for, the remedy follows. */
 void placement_explain(const struct placement *placement, const struct placement_request *request,
                        char why[PLACEMENT_WHY_BYTES]);
+/* Whether some member is no candidate only for its lack of memory. */
+bool placement_lacks_memory(const struct placement *placement,
+                            const struct placement_request *request);
 /* Whether the group is at least as well off there as where it is, by P3 to P5. */
 bool placement_suits(const struct placement *placement, uint32_t group, uint32_t member);
 /* Moves the group's bundle in the picture, to a member or to MEMBER_NONE. */

@@ -211,6 +211,8 @@ void orders_give(struct orders *orders, const struct stored_order *order,
 {
     RT_ASSERT(orders->rt, !order->in_cluster || orders->with.groups != NULL);
     RT_ASSERT(orders->rt, !order->in_cluster || order->move_count <= ORDER_MOVES_MAX);
+    RT_ASSERT(orders->rt, order->id != 0 && order->kind < ORDER_KINDS);
+    RT_ASSERT(orders->rt, order->host < orders->settings->host_count);
     struct job *job = orders_find_job(orders, order->id);
     job = job != NULL ? job : orders_add_job(orders, order);
     if (job == NULL) {

@@ -270,6 +270,7 @@ static struct db_change make_last(const struct job *job, const struct last_order
                                   uint8_t bytes[LAST_BYTES])
 {
     struct encoder id = {.bytes = bytes, .capacity = LAST_BYTES};
+    RT_ASSERT(job->orders->rt, last->id < job->order.id); /* O1 */
     encode_u8(&id, LAST_FORMAT);
     encode_u64(&id, job->order.id);
     return (struct db_change){DB_PUT, last->key, last->version, bytes, LAST_BYTES};
@@ -326,6 +327,7 @@ RT_BLOCKS static void propose_moves(struct job *job, const struct last_order *la
 RT_BLOCKS static void propose(struct job *job, const struct last_order *last)
 {
     const struct order_kind *kind = &order_kinds[job->order.kind];
+    RT_ASSERT(job->orders->rt, entry_of(job) == NULL); /* O1 */
     if (job->order.move_count > 0) {
         propose_moves(job, last);
         return;
@@ -368,6 +370,7 @@ bool job_take_in_cluster(struct job *job)
     uint64_t id = job->order.id;
     const struct order_kind *kind = &order_kinds[job->order.kind];
     bool has_proposed = false;
+    RT_ASSERT(orders->rt, job->order.in_cluster && !job->is_taken);
     while (entry_of(job) == NULL) {
         const struct last_order last = last_order_of(job);
         const char *objection = kind->refuse != NULL ? kind->refuse(job) : NULL;
@@ -469,6 +472,7 @@ void job_remove_entry(struct job *job)
 void job_end_in_cluster(struct job *job, enum order_outcome result, const char *why)
 {
     const struct stored_order *order = &job->order;
+    RT_ASSERT(job->orders->rt, order->in_cluster && job->is_taken); /* O5 */
     if (!job->has_planned) {
         record_taken(job);
     }

@@ -6,7 +6,8 @@
  * version of the volume's entry, so one that comes late changes nothing. */
 #include "cluster/orders/orders_parts.h"
 
-#define LATE_NS ORDERS_S
+#define LATE_NS     ORDERS_S
+#define LATE_END_NS (ORDERS_S / 20) /* a timed mode ends on time without its finisher too */
 
 static rt_time age_of(const struct job *job)
 {
@@ -16,6 +17,7 @@ static rt_time age_of(const struct job *job)
 void job_plan_mode(struct job *job)
 {
     struct mode_order *mode = &job->order.mode;
+    RT_ASSERT(job->orders->rt, !mode->is_set);
     job_note_members(job);
     mode->ends_at = rt_wall_clock(job->orders->rt) + mode->for_ns - age_of(job);
 }
@@ -31,6 +33,7 @@ static bool is_replaced(const struct job *job)
 /* The id of an order is the administrator's time, so these can be compared. */
 static uint64_t end_of(const struct job *job)
 {
+    RT_ASSERT(job->orders->rt, job->order.mode.for_ns > 0);
     return job->order.id + (uint64_t)job->order.mode.for_ns;
 }
 
@@ -53,7 +56,7 @@ RT_BLOCKS static bool turn(const struct job *job, bool on)
 {
     const struct orders *orders = job->orders;
     const struct mode_order *mode = &job->order.mode;
-    RT_ASSERT(orders->rt, orders_have_lease(orders));
+    RT_ASSERT(orders->rt, orders->with.volumes != NULL);
     return is_replaced(job) ||
            orders_note_commit(orders, csv_set_mode(orders->with.volumes, mode->volume, mode->mode,
                                                    on, rt_now(orders->rt) + ORDERS_COMMIT_NS));
@@ -77,12 +80,15 @@ static rt_time time_to_next_step(const struct job *job)
     if (job->orders->with.volumes == NULL) {
         return ORDERS_S;
     }
-    return is_finisher || !job_member_lives(job, job->order.finisher) ? due : due + LATE_NS;
+    return is_finisher || !job_member_lives(job, job->order.finisher)
+               ? due
+               : due + (job->order.mode.is_set ? LATE_END_NS : LATE_NS);
 }
 
 void job_set_mode(struct job *job)
 {
     struct mode_order *mode = &job->order.mode;
+    RT_ASSERT(job->orders->rt, job->order.in_cluster && job->is_taken); /* O14 */
     while (job_read_with_lease(job)) {
         rt_time wait = time_to_next_step(job);
         if (wait > 0) {

@@ -5,6 +5,7 @@
 
 static const char *vm_name(const struct job *job)
 {
+    RT_ASSERT(job->orders->rt, job->order.kind == ORDER_SETTINGS);
     return job->orders->settings->vms[job->order.vm].name;
 }
 
@@ -16,6 +17,7 @@ const char *job_refuse_settings(const struct job *job)
 bool job_commit_settings(struct job *job, const struct db_change with[2])
 {
     struct orders *orders = job->orders;
+    RT_ASSERT(orders->rt, job->order.in_cluster && !job->is_taken); /* O13 */
     return orders_note_commit(orders, groups_commit_change(orders->with.groups, vm_name(job),
                                                            &job->order.settings, with,
                                                            rt_now(orders->rt) + ORDERS_COMMIT_NS));

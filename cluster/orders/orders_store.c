@@ -46,6 +46,7 @@ bool job_remove_stored(struct job *job)
 
 void job_take_here(struct job *job)
 {
+    RT_ASSERT(job->orders->rt, !job->order.in_cluster && !job->is_taken); /* O6 */
     job->is_taken = true;
     if (job->order.kind != ORDER_SETTINGS && takes_time(job) && job_store(job)) {
         orders_record(job->orders, ORDERS_TAKEN, job->order.id, 0, "");
@@ -55,6 +56,7 @@ void job_take_here(struct job *job)
 /* The power may go as soon as the end is recorded. */
 void job_end_here(struct job *job, enum order_outcome result, const char *why)
 {
+    RT_ASSERT(job->orders->rt, !job->order.in_cluster && job->is_taken); /* O6 */
     (void)job_remove_stored(job);
     orders_record(job->orders, ORDERS_ENDS, job->order.id, result, why);
 }

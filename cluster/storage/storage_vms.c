@@ -351,6 +351,9 @@ RT_BLOCKS static const char *obtain(struct storage_service *service, const char 
         vm_hear(record, STORAGE_LETS_GO);
     }
     RT_SOMETIMES(err == RT_DENIED, "a VM is refused a LUN that another node uses");
+    if (err == RT_TIMED_OUT && purpose == LUN_TO_FORCE) {
+        return REASON(STORAGE_OFFLINE, "the array of its LUN does not answer");
+    }
     return err == RT_OK ? NULL
            : err == RT_DENIED
                ? REASON(IN_USE, "its LUN has one owner at a time, and another node keeps it")

@@ -19,7 +19,7 @@
 #define VM_ENTRY_BYTES (36U + MEMORY_LIMITS_BYTES)
 
 /* The numbers are stored. */
-enum entry_power { ENTRY_OFF, ENTRY_ON, ENTRY_ORDERED_OFF, ENTRY_POWERS };
+enum entry_power { ENTRY_OFF, ENTRY_ON, ENTRY_ORDERED_OFF, ENTRY_DISOWNED, ENTRY_POWERS };
 
 struct vm_entry {
     bool lives_here;

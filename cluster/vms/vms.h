@@ -121,7 +121,7 @@ void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id)
 /* E6: takes the VM's LUNs by force, and makes it a VM of this host that is off. After an error `why` is a
  * reason. TIMED_OUT: it is done, but may not be durable. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_adopt(struct vms_vm *vm, const char **why);
-/* E6: another host has done that. The first call ends all work on the VM. The second follows it, waits for
+/* E6: another host is to do that. The first call ends all work on the VM. The second follows it, waits for
  * that, and returns false if the store fails. */
 void vms_begin_to_disown(struct vms_vm *vm);
 RT_CHECKED RT_BLOCKS bool vms_disown(struct vms_vm *vm);

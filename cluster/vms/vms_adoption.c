@@ -22,7 +22,7 @@ static void set_home(struct vms_vm *vm, bool is_here)
     vms_turn_off(vm);
     vm->lone->owes_start = false;
     vm->lone->entry.lives_here = is_here;
-    vm->lone->entry.power = ENTRY_OFF;
+    vm->lone->entry.power = is_here ? ENTRY_OFF : ENTRY_DISOWNED;
     vms_entry_changed(vm);
 }
 
@@ -38,7 +38,11 @@ enum rt_error vms_adopt(struct vms_vm *vm, const char **why)
         *why = REASON(BUSY, "the node is at work on the VM");
         return RT_REFUSED;
     }
+    set_home(vm, false); /* until it has the LUNs, no other order gets them */
     *why = storage_force_luns(service->storage, vm->settings->name);
+    if (reason_cause(*why) == CAUSE_IN_USE) { /* an old host that boots defends them once */
+        *why = storage_force_luns(service->storage, vm->settings->name);
+    }
     if (vm->operations != NULL || !vms_is_off(vm)) {
         *why = REASON(OVERTAKEN, "another order has reached the VM meanwhile");
         return RT_WRONG_STATE;
@@ -59,14 +63,14 @@ void vms_begin_to_disown(struct vms_vm *vm)
     RT_ASSERT(vm->service->rt, vm->lone != NULL && vm->veto == NULL);
     vm->lone->is_disowned = true;
     for (struct vms_operation *each = vm->operations; each != NULL; each = each->next) {
-        vms_interrupt(each, VMS_HAS_MOVED);
+        vms_interrupt(each, VMS_DISOWNED);
     }
     vms_turn_off(vm);
 }
 
 bool vms_disown(struct vms_vm *vm)
 {
-    RT_ASSERT(vm->service->rt, vm->lone->is_disowned);
+    RT_ASSERT(vm->service->rt, vm->lone != NULL);
     if (!await_idle(vm)) {
         return false;
     }

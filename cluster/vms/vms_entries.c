@@ -40,6 +40,8 @@ enum rt_error vms_store_entry(struct vms_vm *vm)
     char key[KEY_BYTES];
     uint8_t bytes[VM_ENTRY_BYTES];
     uint32_t written = lone->changes;
+    RT_ASSERT(rt, vm->service->is_recalled); /* E1 */
+    RT_ASSERT(rt, !lone->is_writing);
     vm_entry_encode(&lone->entry, bytes);
     lone->is_writing = true;
     enum rt_error err =
@@ -67,6 +69,7 @@ RT_BLOCKS static void write_behind(struct rt *rt, void *context)
     while (vm->lone->stored_changes < vm->lone->changes &&
            (vms_store_entry(vm) == RT_OK || back_off(rt))) {
     }
+    RT_ASSERT(rt, vm->lone->has_writer);
     vm->lone->has_writer = false;
 }
 
@@ -91,7 +94,7 @@ bool vms_power_is_durable(const struct vms_vm *vm)
 
 void vms_note_power(struct vms_vm *vm, enum entry_power power)
 {
-    if (vm->lone == NULL || !vm->service->is_recalled) {
+    if (vm->lone == NULL || !vm->service->is_recalled || vm->lone->entry.power == ENTRY_DISOWNED) {
         return;
     }
     struct vm_entry *entry = &vm->lone->entry;

@@ -133,6 +133,11 @@ static const char *find_obstacle(const struct vms_operation *second, enum vms_ru
                : NULL;
 }
 
+static bool needs_luns(const struct vms_operation *operation)
+{
+    return kinds[operation->kind].needs_owner || operation->kind == VMS_POWER_ON;
+}
+
 /* Why an earlier operation refuses this one, or NULL. */
 static const char *find_refusal(const struct vms_operation *second)
 {
@@ -141,6 +146,10 @@ static const char *find_refusal(const struct vms_operation *second)
         if (first->refusals[second->kind] != NULL) {
             return first->refusals[second->kind];
         }
+    }
+    if (second->vm->lone != NULL && second->vm->lone->entry.power == ENTRY_DISOWNED &&
+        needs_luns(second)) {
+        return VMS_DISOWNED; /* E6 */
     }
     return find_obstacle(second, VMS_REFUSED);
 }
@@ -151,11 +160,6 @@ void vms_refuse(struct vms_operation *operation, enum vms_kind kind, const char 
         operation->refusals[kind] = why;
         vms_notify(operation->vm->service);
     }
-}
-
-static bool needs_luns(const struct vms_operation *operation)
-{
-    return kinds[operation->kind].needs_owner || operation->kind == VMS_POWER_ON;
 }
 
 bool vms_has_to_wait(const struct vms_operation *operation)
@@ -177,7 +181,7 @@ static void enlist(struct vms_vm *vm, struct vms_operation *operation, bool over
     operation->next = *link;
     *link = operation;
     operation->vm = vm;
-    operation->ended = vm->lone != NULL && vm->lone->is_disowned ? VMS_HAS_MOVED : NULL;
+    operation->ended = vms_is_being_disowned(vm) ? VMS_DISOWNED : NULL;
     operation->begun = operation->moves_storage = false;
 }
 

@@ -24,6 +24,7 @@
 #define VMS_DISK_NS (60 * VMS_S)
 
 #define VMS_HAS_MOVED  REASON(OVERTAKEN, "the VM has moved to another node")
+#define VMS_DISOWNED   REASON(OVERTAKEN, "the VM has no node until a `force-luns` succeeds")
 #define VMS_NOT_STORED REASON(IO_ERROR, "its node could not store that, so a reboot may undo it")
 
 /* What a host has only of a VM that no cluster keeps. */

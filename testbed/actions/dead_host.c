@@ -60,6 +60,7 @@ static void take_disowning(struct world_machine *node, struct order_ticket ticke
 static void start_vms(struct world_machine *node, void *nothing)
 {
     (void)nothing;
+    node->holds = 0; /* in its own process too */
     vms_start_with_host(world_service(node, &node_service_vms));
 }
 
@@ -102,24 +103,33 @@ static void release(struct world *world, struct hold *hold)
     }
 }
 
+static void say_end(struct timeline_item *item, uint32_t vm)
+{
+    struct world *world = item->timeline->world;
+    const struct result result = item->delivery.result;
+    if (result.outcome == OUTCOME_SUCCEEDED || result.outcome == OUTCOME_IN_DOUBT) {
+        world_note_home(world, vm, item->delivery.node);
+    }
+    if (result.outcome != OUTCOME_SUCCEEDED) { /* A2 */
+        timeline_end_as(item, result.outcome, "%s; repeat it, or the VM may have no node",
+                        timeline_reason(world, result.cause, result_detail(result)));
+    }
+}
+
 void dead_host_wake(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
     struct hold *hold = item->delivery.context;
-    enum order_outcome outcome = item->delivery.result.outcome;
-    bool is_taken = outcome == OUTCOME_SUCCEEDED || outcome == OUTCOME_IN_DOUBT;
-    if (hold != NULL && item->delivery.has_ended && !item->ended && is_taken) {
-        world_note_home(world, hold->vm, item->delivery.node);
+    if (hold != NULL && item->delivery.has_ended && !item->ended) {
+        say_end(item, hold->vm);
     }
     order_wake(item);
-    if (hold == NULL || !item->ended || hold->is_over ||
-        (hold->disowning != NULL && !hold->disowning->has_ended)) {
+    if (hold == NULL || hold->is_over || (hold->disowning != NULL && !hold->disowning->has_ended)) {
         return;
     }
-    if (!is_taken ||
-        (hold->disowning != NULL && hold->disowning->result.outcome == OUTCOME_SUCCEEDED)) {
+    if (hold->disowning != NULL && hold->disowning->result.outcome == OUTCOME_SUCCEEDED) {
         release(world, hold);
-    } else if (machine_is_on(world->nodes[hold->host].machine)) { /* A2 */
+    } else if (machine_is_on(world->nodes[hold->host].machine)) {
         hold->disowning = arena_alloc(&world->arena, sizeof *hold->disowning);
         delivery_init(hold->disowning, world, NULL);
         hold->disowning->hooks.ends = on_disowned;
@@ -153,35 +163,47 @@ static uint32_t find_open_end(const struct world *world, uint32_t vm, uint32_t t
     return SIM_NONE;
 }
 
+static void begin(struct timeline_item *item, uint32_t vm, uint32_t host, uint32_t to)
+{
+    struct world *world = item->timeline->world;
+    struct hold *hold = item->delivery.context = arena_alloc(&world->arena, sizeof *hold);
+    *hold = (struct hold){.item = item,
+                          .vm = vm,
+                          .host = host,
+                          .is_over = machine_is_on(world->nodes[host].machine)}; /* A2 */
+    if (!hold->is_over) {                                                        /* A1 */
+        world->nodes[host].holds++;
+        world_note_home(world, vm, host);
+        machine_watch(world->nodes[host].machine, on_host, hold);
+    }
+    order_run(item, to, adopt);
+}
+
 void dead_host_take_vm(struct timeline_item *item, uint32_t vm, uint32_t to)
 {
     struct world *world = item->timeline->world;
     const struct vm_view there = world_see_vm(world, to, vm);
     uint32_t host = there.is_given ? there.target : world_home_of_vm(world, vm);
+    const struct machine *machine = world->nodes[host].machine;
+    const struct vm_view before = world_see_vm(world, host, vm);
     uint32_t open_end = find_open_end(world, vm, to);
-    if (has_rival(item, vm) ||
-        (world->nodes[to].holds > 0 && machine_is_on(world->nodes[to].machine))) {
+    bool has_no_host = machine_runs(machine) && before.lives_elsewhere && !there.is_given;
+    if (!machine_is_on(world->nodes[to].machine)) {
+        order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s is off"), world->nodes[to].name);
+    } else if (has_rival(item, vm) || world->nodes[to].holds > 0) {
         order_end(item, OUTCOME_REFUSED,
                   REASON(BUSY, "an earlier `force-luns` has not been completed"));
     } else if (host == to && there.lives_here) {
         order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "the VM is on that node"));
-    } else if (open_end != SIM_NONE &&
-               (open_end != host || world_see_vm(world, host, vm).is_given)) {
+    } else if (open_end != SIM_NONE && (open_end != host || !before.lives_here)) {
         order_end(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "%s has an open migration of the VM"),
                   world->nodes[open_end].name);
-    } else if (host == to) { /* an earlier order has ended in doubt */
-        order_run(item, to, adopt);
-    } else if (machine_is_on(world->nodes[host].machine)) {
+    } else if (machine_is_on(machine) && !has_no_host) {
         order_end(
             item, OUTCOME_REFUSED,
             REASON(WRONG_STATE, "%s still has power, and may run the VM; switch it off first"),
             world->nodes[host].name);
     } else {
-        struct hold *hold = item->delivery.context = arena_alloc(&world->arena, sizeof *hold);
-        *hold = (struct hold){.item = item, .vm = vm, .host = host};
-        world->nodes[host].holds++; /* A1 */
-        world_note_home(world, vm, host);
-        machine_watch(world->nodes[host].machine, on_host, hold);
-        order_run(item, to, adopt);
+        begin(item, vm, host, to);
     }
 }

@@ -1,9 +1,9 @@
 /* testbed/actions/dead_host.h - an administrator takes a VM from a lone host that is off
  * (cluster/vms/vm_entry.h E6).
  *
- *  A1. From the start of the order on, that host boots without starting its VMs.
- *  A2. If the order has succeeded or is in doubt, the host is told in each boot to disown the VM, until it
- *      has stored that. Then, or after any other result, it starts its VMs. */
+ *  A1. Unless the order is refused, that host has lost the VM, whatever the result. It boots without starting
+ *      its VMs and is told to disown this one, until it has stored that.
+ *  A2. So after a failure the VM may have no host, and the order can be repeated for any. */
 #ifndef ORRERY_TESTBED_ACTIONS_DEAD_HOST_H
 #define ORRERY_TESTBED_ACTIONS_DEAD_HOST_H
 

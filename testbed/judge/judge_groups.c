@@ -426,6 +426,8 @@ static void take_waits(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
     if (vm->outage != NULL) {
+        const struct group_waits_fields *said = record_fields(record);
+        vm->outage->wait_cause = (uint32_t)said->cause;
         vm->outage->waited = arena_print(vm->state->arena, "%s", record->text);
     }
 }

@@ -37,10 +37,11 @@ struct outage {
     sim_time began, ended;             /* `ended` is SIM_NEVER while it lasts */
     sim_time part_ended[OUTAGE_PARTS]; /* 0: there was no such part */
     bool restarted, left_off, failed;
-    bool service_died;  /* with OUTAGE_LEASE: that is why its node had no lease */
-    bool was_evicted;   /* likewise */
-    bool was_retried;   /* the cluster had given up, and tried again by itself */
-    const char *waited; /* the last reason why it could not start, or NULL */
+    bool service_died;   /* with OUTAGE_LEASE: that is why its node had no lease */
+    bool was_evicted;    /* likewise */
+    bool was_retried;    /* the cluster had given up, and tried again by itself */
+    const char *waited;  /* the last reason why it could not start, or NULL */
+    uint32_t wait_cause; /* of that reason (rt/reason.h) */
 };
 const struct outage *judge_outages(const struct judge *judge);
 sim_time outage_length(const struct judge *judge, const struct outage *outage);

@@ -173,7 +173,7 @@ static void survey_outage(struct survey *s, const struct outage *outage)
     const struct judge_owned_vm *owned = judge_owned_vm(s->judge, outage->vm);
     bool was_stopped = outage->cause == OUTAGE_STOPPED;
     look_from(s, outage->from);
-    note(s, MET_FULL_HOST, outage->waited != NULL && strstr(outage->waited, " free") != NULL);
+    note(s, MET_FULL_HOST, outage->wait_cause == CAUSE_NO_MEMORY);
     note(s, MET_DEAD_SERVICE, outage->service_died);
     note(s, MET_STORAGE_LOST, was_stopped && outage->reason == REASON_STORAGE_LOST);
     note(s, MET_REPLICATING_HOST_SHUT_DOWN,

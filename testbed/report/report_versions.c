@@ -1,6 +1,7 @@
 /* testbed/report/report_versions.c - finds the defaults that decided an outcome, and names them. */
 #include "testbed/report/report_versions.h"
 
+#include "rt/reason.h"
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_owners.h"
@@ -153,25 +154,20 @@ static void explain_stop(struct decisions *all, const struct outage *outage, uin
     }
 }
 
-static bool has_waited_for(const struct outage *outage, const char *words)
-{
-    return outage->waited != NULL && strstr(outage->waited, words) != NULL;
-}
-
 static void explain_wait(struct decisions *all, const struct outage *outage, uint32_t cluster)
 {
     const struct scenario_node *node = &all->scenario->nodes[outage->from];
     const struct scenario_placement *rules = &all->scenario->clusters[cluster].placement;
     const char *name = all->scenario->vms[outage->vm].label.shown;
     char figure[REPORT_FIGURE_BYTES];
-    if (has_waited_for(outage, " free") && scenario_node_reserve(node) > 0) {
+    if (outage->wait_cause == CAUSE_NO_MEMORY && scenario_node_reserve(node) > 0) {
         decided(all, "reserve.share", outage->from, "%s keeps %s for itself because of",
                 node->label.shown, report_size((uint64_t)scenario_node_reserve(node), figure));
-    } else if (has_waited_for(outage, "late for the start")) {
+    } else if (outage->wait_cause == CAUSE_NODE_DOWN) {
         decided(all, "failover.start-wait", cluster, "%s waited for its node because of", name);
-    } else if (has_waited_for(outage, "state file")) {
+    } else if (outage->wait_cause == CAUSE_NO_SPACE) {
         decided(all, "state-file", outage->vm, "%s needed room to start because of", name);
-    } else if (has_waited_for(outage, "to run first") && rules->start_delay_ns > 0) {
+    } else if (outage->wait_cause == CAUSE_DEPENDENCY && rules->start_delay_ns > 0) {
         decided(all, "failover.start-delay", cluster,
                 "%s started no sooner than %s after those that it needs because of", name,
                 report_time(rules->start_delay_ns, figure));

@@ -126,6 +126,13 @@ static void take_request(struct world_machine *node, struct order_ticket ticket,
         delivery_end(world, ticket, timeline_result(world, OUTCOME_REFUSED, NOT_RUNNING));
         return;
     }
+    if (request->verb == VMS_ORDER_ON && node->holds > 0 && !vms_is_clustered(record)) {
+        delivery_end(world, ticket,
+                     timeline_result(
+                         world, OUTCOME_FAILED,
+                         REASON(BUSY, "its node has yet to store which VMs were taken from it")));
+        return;
+    }
     struct held_order *held = arena_alloc(&world->arena, sizeof *held);
     *held = (struct held_order){
         .order = {.verb = request->verb,

@@ -48,7 +48,9 @@ uint32_t world_home_of_vm(const struct world *world, uint32_t vm)
     const struct scenario *scenario = world->scenario;
     SIM_ASSERT(vm < scenario->vm_count);
     uint32_t last = world->homes[vm];
-    if (world_is_group(world, last, vm) || !world_see_vm(world, last, vm).lives_elsewhere) {
+    const struct vm_view view =
+        world_is_group(world, last, vm) ? (struct vm_view){0} : world_see_vm(world, last, vm);
+    if (!view.lives_elsewhere || view.is_given) {
         return last;
     }
     for (uint32_t node = 0; node < scenario->node_count; node++) {

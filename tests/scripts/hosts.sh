@@ -28,4 +28,4 @@ for way in '' s/live-migrate/quick-migrate/ "$local_disks"; do
     [[ -z $wrong ]] || fail "with '$way': $wrong"
 done
 
-expect_exit 0 "$orrery" test --jobs 1 tests/data/hosts/{saved,limits,store,failed-over,owners,dead,dead-in-hand-over}.yaml
+expect_exit 0 "$orrery" test --jobs 1 tests/data/hosts/{saved,limits,store,failed-over,owners,dead,dead-twice,dead-in-hand-over}.yaml
