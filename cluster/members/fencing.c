@@ -149,7 +149,8 @@ RT_BLOCKS static enum rt_error confirm(void *context, uint64_t incarnation, rt_t
 void fencing_init(struct members *m)
 {
     if (m->storage != NULL) {
-        fence_set_authority(m->storage, &(struct fence_authority){confirm, unfenced, caught_up, m});
+        fence_set_authority(m->storage, &(struct fence_authority){confirm, unfenced, caught_up,
+                                                                  revocations_ask, m});
     }
 }
 
@@ -259,11 +260,16 @@ RT_BLOCKS static enum rt_error fence_expired(struct members *m, uint32_t *failed
     return err;
 }
 
+static bool has_keys_left(const struct members *m)
+{
+    return m->unfenced != 0 || db_next(&m->db, REVOKE_PREFIX, "") != NULL;
+}
+
 RT_BLOCKS static void run_catching_up(struct rt *rt, void *context)
 {
     struct members *m = context;
     RT_ASSERT(rt, m->catches_up);
-    for (enum rt_error err = RT_OK; err != RT_CANCELLED && m->unfenced != 0;) {
+    for (enum rt_error err = RT_OK; err != RT_CANCELLED && has_keys_left(m);) {
         uint64_t applied = m->db.applied;
         if (may_fence(m)) {
             fencing_admit(m, open_incarnation(m));
@@ -271,6 +277,7 @@ RT_BLOCKS static void run_catching_up(struct rt *rt, void *context)
             for (uint32_t i = 0; i < m->settings->node_count && err != RT_CANCELLED; i++) {
                 err = publish_progress(m, i);
             }
+            revocations_serve(m);
         }
         if (err != RT_CANCELLED && applied == m->db.applied) {
             err = rt_wait(rt, &m->changed, rt_now(rt) + m->interval_ns);
@@ -288,14 +295,14 @@ void fencing_run(struct rt *rt, void *context)
         rt_time now = rt_now(rt);
         uint32_t expired = RT_PLANTED(no_fencing) ? 0 : expired_members(m);
         failed &= expired;
-        if (m->unfenced != 0 && m->storage != NULL && !m->catches_up) {
+        if (has_keys_left(m) && m->storage != NULL && !m->catches_up) {
             m->catches_up = spawn_detached(rt, "cluster-catch-up", run_catching_up, m);
         }
         help_at = expired == 0
                       ? RT_FOREVER
                       : time_min(help_at, now + m->interval_ns + m->interval_ns / 8 * m->self);
         if (expired == 0 || !may_fence(m) || (!supervisor_leads(m) && now < help_at)) {
-            bool is_idle = now < help_at && (m->unfenced == 0 || m->catches_up);
+            bool is_idle = now < help_at && (!has_keys_left(m) || m->catches_up);
             err = rt_wait(rt, &m->changed, is_idle ? help_at : now + m->interval_ns);
             continue;
         }

@@ -46,6 +46,8 @@ static void on_written(void *context, const char *key)
         roster_load(m);
     } else if (strncmp(key, UNFENCED_PREFIX, sizeof UNFENCED_PREFIX - 1) == 0) {
         fencing_load(m);
+    } else if (strncmp(key, REVOKE_PREFIX, sizeof REVOKE_PREFIX - 1) == 0) {
+        m->has_changed = true;
     }
 }
 

@@ -128,7 +128,7 @@ struct members {
         bool stopped, only_joins;
     } service;
     uint32_t unfenced; /* the members that have an object under UNFENCED_PREFIX */
-    bool catches_up;   /* a task works on those */
+    bool catches_up;   /* a task works on those, and on revocations */
     uint64_t admitted; /* the incarnation whose keys this node uses on LUNs */
     uint64_t first_incarnation;
 
@@ -274,6 +274,14 @@ void fencing_load(struct members *m);
 void fencing_record(struct members *m);
 void fencing_admit(struct members *m, uint64_t incarnation);
 RT_BLOCKS void fencing_run(struct rt *rt, void *context);
+
+/* revocations.c */
+#define REVOKE_PREFIX "revoke/"
+/* The `revoke` of a fence_authority. */
+RT_BLOCKS enum rt_error revocations_ask(void *context, uint32_t lun, uint64_t key,
+                                        rt_time deadline);
+/* Makes one attempt at each request. */
+RT_BLOCKS void revocations_serve(struct members *m);
 
 /* witness_disk.c */
 RT_BLOCKS bool witness_disk_start(struct members *m);

@@ -30,6 +30,9 @@ struct fence_authority {
     uint64_t (*unfenced)(void *context, uint32_t lun, uint32_t member);
     /* This node has made up for such a fence. */
     void (*caught_up)(void *context);
+    /* Blocks. RT_OK: another member has preempted and aborted this key of the node, and its earlier
+     * ones, on the LUN of that number. After any other result that may still happen. */
+    enum rt_error (*revoke)(void *context, uint32_t lun, uint64_t key, rt_time deadline);
     void *context;
 };
 

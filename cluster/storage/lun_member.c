@@ -3,7 +3,8 @@
 
 #include "cluster/storage/lun_parts.h"
 
-#define ALL_OTHERS UINT64_MAX /* in the place of a victim's last key */
+#define ALL_OTHERS UINT64_MAX           /* in the place of a victim's last key */
+#define SETTLE_NS  INT64_C(10000000000) /* for a path to come back, or for another member to help */
 
 uint64_t lun_key(const struct lun *lun)
 {
@@ -346,14 +347,32 @@ RT_BLOCKS static enum rt_error run_with_key(struct rt *rt, struct lun *lun,
     return err;
 }
 
+/* L5. Without a path, only another member can end what the node has sent. */
+RT_BLOCKS static void end_doubt(struct rt *rt, struct lun *lun)
+{
+    const struct lun_host *host = lun->host;
+    while (iscsi_disk_settle(rt, lun->disk, rt_now(rt) + SETTLE_NS) == RT_TIMED_OUT) {
+        if (host->self.incarnation == 0 ||
+            lun_await_reachable(rt, lun, true, rt_now(rt)) == RT_OK) {
+            continue;
+        }
+        uint64_t last = fence_key(host->self, lun->key_count); /* keys only grow */
+        lun_retire(rt, lun, lun->key);
+        enum rt_error err = host->authority.revoke(host->authority.context, lun->settings->number,
+                                                   last, rt_now(rt) + SETTLE_NS);
+        if (err == RT_OK && last == fence_key(host->self, lun->key_count)) {
+            lun_preempted(rt, lun);
+        }
+    }
+}
+
 RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
                                           struct rt_disk_request *request, rt_time deadline)
 {
     enum rt_error err = run_with_key(rt, lun, request, deadline);
     if (err == RT_RESET || err == RT_TIMED_OUT) {
         RT_REACHED("a member's request to a shared LUN is in doubt");
-        /* Until the array is back: before that, the request may still land. */
-        (void)!iscsi_disk_settle(rt, lun->disk, RT_FOREVER); /* L5 */
+        end_doubt(rt, lun);
     }
     return err;
 }

@@ -20,6 +20,7 @@
  *  L4. A crash or failure at any point of taking or giving leaves at worst a registration that the next owner ends.
  *  L5. A *shared* LUN is the door to Cluster Shared Volumes: each node that uses it registers and stays registered; nobody mounts it anew, and it is never
  *      given. Which node writes where is not decided here; so a request whose outcome nobody knows is kept until nothing of it can land any more.
+ *      A member of a cluster that has no path left asks the others to preempt its key.
  *
  * Times of mounting and unmounting are those of the file system and the cluster software around it, which this does not have: they pass. docs/models.md
  * has their sources.
