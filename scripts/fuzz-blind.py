@@ -125,8 +125,10 @@ def main() -> int:
     options = parser.parse_args()
     build = Build((ROOT / os.environ.get("B", "build")).resolve())
     bugs = [patch.parent for path in options.bugs for patch in sorted(path.rglob("patch"))]
-    results = [result for bug in bugs if (result := measure(bug, build, options)) is not None]
-    print(f"found {sum(results)} of {len(results)}")
+    results = {bug: result for bug in bugs if (result := measure(bug, build, options)) is not None}
+    for folder in sorted({bug.parent for bug in results}):
+        own = [result for bug, result in results.items() if bug.parent == folder]
+        print(f"{folder.name}: found {sum(own)} of {len(own)}")
     return 0 if results else 2
 
 

@@ -5,7 +5,7 @@
 #
 # tests/data/fuzz-plans.txt says how many plans a world gets. With ORRERY_TEST_LONG=1 each gets at least 200.
 # Each order of a world has to succeed in some plan, unless its name begins with "vain".
-# tests/data/fuzz-known.json has the known defects (docs/checkup.md), which are printed and fail nothing.
+# tests/data/fuzz-known.json has the known defects, which are printed and fail nothing.
 # Findings stay in build/findings. Ends with a line "N passed, N failed".
 set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2

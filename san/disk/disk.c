@@ -453,8 +453,26 @@ void disk_set_instant(struct disk *disk, bool is_instant)
     disk->is_instant = is_instant;
 }
 
+static void say_if_busy(struct disk *disk)
+{
+    const sim_time window = 5 * SIM_S, lasted = sim_now(disk->sim) - disk->looked_at;
+    if (lasted < window) {
+        return;
+    }
+    sim_time busy = disk_statistics(disk).busy_ns;
+    uint32_t kind = disk->options.record_base + DISK_WAS_BUSY;
+    if (busy - disk->busy_ns_then >= window / 2 && recorder_wants(disk->recorder, kind)) {
+        sim_time idle = disk->jobs_busy == 0 ? sim_now(disk->sim) - disk->busy_since : 0;
+        const int64_t values[] = {lasted - idle, idle};
+        recorder_record(disk->recorder, kind, disk->origin, 0, values, NULL);
+    }
+    disk->looked_at += lasted;
+    disk->busy_ns_then = busy;
+}
+
 void disk_submit(struct disk *disk, struct disk_request *request)
 {
+    say_if_busy(disk);
     SIM_ASSERT(disk_is_on(disk));
     SIM_ASSERT(request->done != NULL);
     request->error = DISK_OK;

@@ -92,7 +92,8 @@ struct disk {
     uint64_t read_count, write_count; /* opportunities of faults */
     uint64_t lost_pages;              /* by power losses: ordinals of draws */
     uint64_t submitted;
-    sim_time busy_since; /* while it has requests */
+    sim_time busy_since;              /* while it has requests */
+    sim_time looked_at, busy_ns_then; /* for DISK_WAS_BUSY */
     struct disk_statistics statistics;
 };
 

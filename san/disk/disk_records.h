@@ -13,7 +13,9 @@
          "A disk silently lost or corrupted data.", .text = "how")                                 \
     KIND(DISK_LOST_POWER, disk_lost_power, "disk.lost-power",                                      \
          FIELD(unflushed, PAGES) FIELD(kept, PAGES) FIELD(torn, PAGES),                            \
-         "A disk lost power and its unflushed writes.")
+         "A disk lost power and its unflushed writes.")                                         \
+    KIND(DISK_WAS_BUSY, disk_was_busy, "disk.was-busy", FIELD(lasted, NS) FIELD(ended_ago, NS),    \
+         "A disk had requests for much of this time.", .detail = true)
 /* clang-format on */
 
 enum disk_record { RECORD_CONSTANTS(DISK_RECORD_LIST) DISK_RECORD_KINDS };

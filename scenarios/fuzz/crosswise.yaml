@@ -19,7 +19,7 @@ vms:
     memory: 256KiB
     nics: [lan]
     disks: [{size: 2MiB, used: 128KiB, as: $format}, {size: 1MiB, replicate: false}]
-    guest: {ledgers: [{records: 64, batch: 1, every: 4s}]}
+    guest: {ledgers: [{records: 64, batch: 1, every: 4s}], io: [{disk: 2, writes: 100%, rate: 15/min, span: 32KiB}]}
     replica: {to: shop, place: $place, every: 30s, over: lan, first-copy: $first, as: $format, test-network: lab}
   books:
     cluster: shop

@@ -12,7 +12,7 @@ vms:
     stop-action: $stop
     starts-with-node: true
     disks: [{size: 2MiB, as: $format}, {size: 1MiB, bus: scsi}]
-    guest: {ledgers: [{records: 64, batch: 2, every: 500ms}]}
+    guest: {ledgers: [{records: 64, batch: 2, every: 500ms}, {disk: 2, records: 64, batch: 1, every: 1s}]}
 timeline:
   - {at: 1s, shut-down: {machine: node1, for: 1s}}
   - {at: 4s, power: {machine: db, do: pause}}

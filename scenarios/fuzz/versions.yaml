@@ -36,6 +36,7 @@ vms:
     node: node2
     memory: 1MiB
     disks: [{size: 16MiB, place: office/Volume1}]
+    guest: {io: [{writes: 100%, rate: 30/min, span: 32KiB}]}
     failover: {priority: low}
 timeline:
   - {at: 5s, backup: {volume: office/Volume1, rate: 4Mbit/s}}

@@ -16,6 +16,7 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/order_terms.h"
+#include "testbed/spare/spare_waits.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -29,10 +30,6 @@
 #define REQUEST_GAP_NS   (30 * SIM_S)
 #define UNPACED_PER_HOUR 36000 /* at least */
 #define CLOCK_MARGIN_NS  (5 * QUANTITY_HOUR_NS)
-/* A node gives up a command that gets no answer, and a pool a drive, after so long. */
-#define COMMAND_NS (30 * SIM_S)
-/* For a new login, a takeover, and the requests that have queued up. */
-#define TAKEOVER_NS (10 * SIM_S)
 
 static sim_time time_to_start(const struct scenario *scenario, const struct scenario_vm *vm)
 {
@@ -355,6 +352,10 @@ static void demand_disks(struct demands *d, uint32_t vm)
     sim_time since = answers_count_from(s, vm);
     for (uint32_t i = 0; i < own->disk_count; i++) {
         sim_time last = demands_last_answer(s, vm, i);
+        if (own->disks[i].attached && !s->vms[vm].may_lack_disk && own->replica.site_count == 0 &&
+            !judge_disk_is_attached(s->judge, vm, i)) {
+            demands_miss(d, excuse_of_vm(s, vm), 0, "%s lacks disk %u", own->name, i + 1);
+        }
         if (!scenario_disk_is_placed(&own->disks[i]) || !judge_disk_is_attached(s->judge, vm, i)) {
             continue;
         }
@@ -473,54 +474,21 @@ void demands_of_state(struct demands *d)
 
 /* ---- bystanders ---- */
 
-struct timeouts {
-    sim_time detection; /* until the loss of a part is noticed, and another has taken over */
-    sim_time shortest;  /* after which the settings make an error or a stop of a wait */
-};
-
-static void lower(sim_time *time, sim_time other)
+static struct spare_waits timeouts_of(const struct situation *s, uint32_t vm)
 {
-    *time = other >= 0 && other < *time ? other : *time;
-}
-
-static struct timeouts timeouts_of(const struct situation *s, uint32_t vm)
-{
-    const struct scenario *scenario = s->scenario;
-    uint32_t index = s->vms[vm].at_site->cluster;
-    const struct scenario_cluster *cluster = index != SIM_NONE ? &scenario->clusters[index] : NULL;
-    sim_time storage = 0, shortest = scenario->nodes[s->vms[vm].node].disk_timeout_ns;
+    struct spare_waits waits = spare_waits_of(s->scenario, s->vms[vm].at_site);
     const struct scenario_vm_disk *disk;
     for (uint32_t at = 0; (disk = situation_next_disk(s, vm, &at)) != NULL;) {
-        const struct scenario_place place = scenario_place_of(scenario, disk);
-        sim_time wait = place.is_remote ? COMMAND_NS : 0;
-        if (disk->on.kind == SCENARIO_SHARE) {
-            const struct scenario_file_share *share = scenario->shares[disk->on.index];
-            bool is_smb = share->protocol == SCENARIO_SMB;
-            lower(&shortest, is_smb && !share->is_continuous                 ? 0
-                             : is_smb || share->mount == SCENARIO_MOUNT_SOFT ? share->timeout_ns
-                                                                             : SIM_NEVER);
-        } else if (scenario_place_array(place) != SIM_NONE) {
-            wait = (2 * scenario_path_wait(&scenario->sans[place.server.index])) + place.mount_ns;
-        }
-        if (disk->on.kind == SCENARIO_VOLUME) {
-            const struct scenario_volume *volume = scenario->volumes[disk->on.index];
-            lower(&shortest, volume->pause_limit_ns != QUANTITY_ABSENT
-                                 ? volume->pause_after_ns + volume->pause_limit_ns
-                                 : SIM_NEVER);
-        }
-        storage = later(storage, wait);
+        spare_waits_add(&waits, s->scenario, s->vms[vm].at_site, s->vms[vm].node, disk);
     }
-    return (struct timeouts){
-        storage + (cluster != NULL ? spare_removal_time(cluster) - cluster->isolation_ns : 0) +
-            TAKEOVER_NS,
-        shortest};
+    return waits;
 }
 
 void demands_of_bystander(struct demands *d, uint32_t vm)
 {
     const struct situation *s = d->situation;
     const struct judge_vm_health *health = &s->health->vms[vm];
-    const struct timeouts timeouts = timeouts_of(s, vm);
+    const struct spare_waits timeouts = timeouts_of(s, vm);
     sim_time waited = health->longest_stall;
     bool has_stopped = false;
     char figure[REPORT_FIGURE_BYTES];

@@ -18,7 +18,6 @@
 
 #include <string.h>
 
-#define FORMING_NS (5 * SIM_S)
 #define UNBOUND_NS (60 * SIM_S) /* a NIC counts as unbound for so long after a frame that it lost */
 #define DAY_NS     (86400 * SIM_S)
 
@@ -36,16 +35,6 @@ static void add_losses(struct situation *s, const struct scenario_parts *parts, 
     for (uint32_t i = 0; i < parts->count; i++) {
         add_loss(s, parts->items[i], at);
     }
-}
-
-static bool takes_parts_down(const struct scenario_fault *fault)
-{
-    bool does = fault->direction == SCENARIO_BOTH;
-    for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
-        does &= fault->value[kind] == QUANTITY_ABSENT || fault_kind_is(kind, FAULT_OF_POWER) ||
-                kind == FAULT_DOWN || kind == FAULT_DISK_DEAD || kind == FAULT_DISK_STALL;
-    }
-    return does;
 }
 
 static bool is_witness(const struct scenario *scenario, uint32_t cluster,
@@ -125,7 +114,8 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
     bool acts = seen->ended_at == SIM_NEVER;
     for (uint32_t i = 0; i < fault->machines.count && acts; i++) {
         if (fault->machines.items[i].kind == SCENARIO_VM &&
-            fault->value[FAULT_FREEZE] != QUANTITY_ABSENT) {
+            fault->value[FAULT_FREEZE] != QUANTITY_ABSENT &&
+            !spare_watches_guest(s->vms[fault->machines.items[i].index].at_site)) {
             s->vms[fault->machines.items[i].index].doubt = EXCUSE_LASTING_FAULT;
         }
     }
@@ -135,7 +125,7 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
     if (!acts || !calm_is_lasting_fault(item)) {
         return; /* machines tell of their own power */
     }
-    if (takes_parts_down(fault)) {
+    if (spare_is_loss(fault)) {
         add_losses(s, &fault->links, seen->started_at);
         add_losses(s, &fault->disks, seen->started_at);
         if (fault->target == SCENARIO_FAULT_SWITCH) {
@@ -183,7 +173,8 @@ static bool was_whole(const struct situation *s)
 {
     const struct judge_health *health = s->health;
     sim_time whole_at = health->whole_at > health->returned_at ? health->whole_at : SIM_NEVER;
-    whole_at = health->returned_at == 0 && whole_at > FORMING_NS ? FORMING_NS : whole_at;
+    whole_at =
+        health->returned_at == 0 && whole_at > SPARE_FORMING_NS ? SPARE_FORMING_NS : whole_at;
     bool was = true;
     for (uint32_t i = 0; i < s->spare.count; i++) {
         was &= s->losses[i].at >= whole_at;
@@ -263,6 +254,8 @@ static void read_order(struct situation *s, const struct scenario_item *item,
     }
     struct situation_vm *vm = &s->vms[index];
     vm->was_ordered = true;
+    vm->may_lack_disk |= (action_is(item, remove_disk) && seen->outcome != OUTCOME_FAILED) ||
+                         action_has(item, ACTION_REVERTS_DISKS);
     vm->was_paused_as_replica |=
         action_is(item, replicate) && strcmp(order_terms_text(item, "do"), "pause") == 0;
     if (action_has(item, ACTION_REVERTS_DISKS) ||

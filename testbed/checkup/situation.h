@@ -13,7 +13,8 @@ struct situation_vm {
     const struct scenario_vm *at_site; /* that is its primary now */
     uint32_t node;                     /* that has it, or had it last */
     bool runs, is_wanted, was_paused_as_replica;
-    bool was_ordered; /* to do anything but migrate */
+    bool was_ordered;   /* to do anything but migrate */
+    bool may_lack_disk; /* an order may have removed one */
     sim_time started_at,
         stopped_at;      /* the latest order that switched it on, and that may have left it off */
     sim_time decided_at; /* when the latest order about its power began */

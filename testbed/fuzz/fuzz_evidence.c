@@ -30,7 +30,7 @@ void fuzz_evidence_note(struct fuzz *fuzz, struct fuzz_subject *subject, const s
     }
     subject->checked += ending->state != ENDING_NONE;
     subject->fully_checked += ending->state == ENDING_OVER && ending->excuses == 0;
-    if (ending->state == ENDING_OVER && ending->faults[0][0] != '\0') {
+    if (ending->state == ENDING_OVER && ending->faults[0][0] != '\0' && !ending->is_timed) {
         coverage_feature(&subject->coverage, FEATURE_FAILURE, ending->faults[0])->plans++;
     }
     for (uint32_t i = 0; i < EXCUSES; i++) {

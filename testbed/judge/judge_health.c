@@ -50,6 +50,13 @@ static void take_runs(void *context, const struct record *record)
 {
     struct judge_vm_health *vm = context;
     vm->runs_since = record->time;
+}
+
+/* An instance that was paused runs again to shut down, so only a new one shows that the VM is on. */
+static void take_created(void *context, const struct record *record)
+{
+    (void)record;
+    struct judge_vm_health *vm = context;
     vm->is_left_off = vm->has_failed = false;
 }
 
@@ -200,6 +207,7 @@ static void take_checkup(void *context, const struct record *record)
 
 static const struct reading readings[] = {
     READS_INTO(vm_record_kinds[VM_RUNS], by_origin, take_runs),
+    READS_INTO(vm_record_kinds[VM_CREATED], by_origin, take_created),
     READS_INTO(groups_record_kinds[GROUPS_OFFLINE], by_text, take_offline),
     READS_INTO(io_record_kinds[IO_DONE], by_origin, take_done),
     READS_INTO(io_record_kinds[LEDGER_DURABLE], by_origin, take_durable),

@@ -58,6 +58,9 @@ const void *oracle_state_of(const struct oracle_run *oracle, const struct oracle
 struct scenario_part oracle_part(const struct oracle_run *oracle, uint32_t origin);
 uint32_t oracle_index(const struct oracle_run *oracle, uint32_t origin,
                       enum scenario_part_kind kind);
+/* The item of the timeline that has written the record, or NULL. */
+const struct scenario_item *oracle_item(const struct oracle_run *oracle,
+                                        const struct record *record);
 /* The migration of the timeline that a request number stands for, or SIM_NONE. */
 uint32_t oracle_migration(const struct oracle_run *oracle, int64_t request);
 const char *oracle_node_name(const struct oracle_run *oracle, uint32_t node);

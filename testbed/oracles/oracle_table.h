@@ -64,6 +64,7 @@
     ROW(restraints) \
     ROW(idle_memory) \
     ROW(touches) \
+    ROW(losses) \
     ROW(calm) \
     ROW(instances) \
     ROW(damage) \

@@ -132,6 +132,13 @@ uint32_t oracle_index(const struct oracle_run *oracle, uint32_t origin,
 }
 
 /* The item of the timeline that a request number stands for, or SIM_NONE. */
+const struct scenario_item *oracle_item(const struct oracle_run *oracle,
+                                        const struct record *record)
+{
+    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
+    return index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
+}
+
 uint32_t oracle_migration(const struct oracle_run *oracle, int64_t request)
 {
     if (request < 1 || (uint64_t)request > oracle->scenario->item_count ||

@@ -2,13 +2,16 @@
 #include "testbed/spare/spare.h"
 
 #include "cluster/pool/pool_layout.h"
+#include "testbed/language/fault_table.h"
 #include "testbed/language/rules/pc_rules.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 
 #include <string.h>
@@ -19,6 +22,16 @@
 static struct scenario_part part_of(enum scenario_part_kind kind, uint32_t index)
 {
     return (struct scenario_part){kind, index};
+}
+
+bool spare_is_loss(const struct scenario_fault *fault)
+{
+    bool does = fault->direction == SCENARIO_BOTH;
+    for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
+        does &= fault->value[kind] == QUANTITY_ABSENT || fault_kind_is(kind, FAULT_OF_POWER) ||
+                kind == FAULT_DOWN || kind == FAULT_DISK_DEAD || kind == FAULT_DISK_STALL;
+    }
+    return does;
 }
 
 bool spare_is_up(const struct spare *spare, struct scenario_part part)
@@ -99,6 +112,41 @@ bool spare_connects(const struct spare *spare, struct scenario_part a, struct sc
         }
     }
     return false;
+}
+
+uint64_t spare_lines_to(const struct scenario *scenario, uint32_t node,
+                        struct scenario_part machine)
+{
+    if (scenario->line_count == 0 || machine.kind == SCENARIO_NO_PART ||
+        machine.kind == SCENARIO_CLUSTER) {
+        return 0;
+    }
+    const struct scenario_indices *ours = &scenario->nodes[node].nics;
+    const struct scenario_indices *theirs = machine.kind == SCENARIO_SAN
+                                                ? &scenario->sans[machine.index].portals
+                                                : scenario_part_nics(scenario, machine);
+    uint64_t lines = 0;
+    for (uint32_t i = 0; i < ours->count; i++) {
+        for (uint32_t k = 0; k < theirs->count; k++) {
+            lines |= scenario_route(scenario, ours->items[i], theirs->items[k]).lines;
+        }
+    }
+    return lines;
+}
+
+bool spare_uses_lines(const struct scenario *scenario, const struct scenario_vm *vm, uint32_t node)
+{
+    uint64_t lines = 0;
+    for (uint32_t i = 0; vm->cluster != SIM_NONE && i < scenario->clusters[vm->cluster].nodes.count;
+         i++) {
+        lines |= spare_lines_to(scenario, node, scenario->clusters[vm->cluster].nodes.items[i]);
+    }
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        const struct scenario_place place = scenario_place_of(scenario, disk);
+        lines |= place.is_remote ? spare_lines_to(scenario, node, place.server) : 0;
+    }
+    return lines != 0;
 }
 
 /* A LUN, a share, a disk, or a client that is a witness. */
@@ -329,6 +377,11 @@ static bool are_kept_apart(const struct scenario *scenario, const struct scenari
            scenario->clusters[a->cluster].placement.strict_anti_affinity &&
            a->failover.anti_affinity != NULL && b->failover.anti_affinity != NULL &&
            strcmp(a->failover.anti_affinity, b->failover.anti_affinity) == 0;
+}
+
+bool spare_watches_guest(const struct scenario_vm *vm)
+{
+    return vm->cluster != SIM_NONE && vm->failover.heartbeat_timeout_ns > 0;
 }
 
 bool spare_has_networks(const struct spare *spare, const struct scenario_vm *vm, uint32_t node)

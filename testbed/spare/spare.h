@@ -16,6 +16,8 @@
 
 #include "testbed/language/scenario.h"
 
+#define SPARE_FORMING_NS (5 * SIM_S) /* after so long a world without faults is whole */
+
 /* A machine, link, line, network, switch or drive that has been down since `at`. */
 struct spare_loss {
     struct scenario_part part;
@@ -30,12 +32,20 @@ struct spare {
         was_whole; /* all had recovered before the first of them, and nothing else has failed since */
 };
 
+struct scenario_fault;
+/* Whether the fault does nothing but take its parts down. */
+bool spare_is_loss(const struct scenario_fault *fault);
 bool spare_is_up(const struct spare *spare, struct scenario_part part);
 /* P1, from a node to a node, a client or an array. */
 bool spare_connects(const struct spare *spare, struct scenario_part a, struct scenario_part b);
 /* The same for the address that `b` has on this network. */
 bool spare_connects_over(const struct spare *spare, struct scenario_part a, struct scenario_part b,
                          uint32_t network);
+/* A bit for each line on any route from the node to a machine or an array. */
+uint64_t spare_lines_to(const struct scenario *scenario, uint32_t node,
+                        struct scenario_part machine);
+/* Whether a line lies between the node and another of the VM's cluster, or the VM's storage. */
+bool spare_uses_lines(const struct scenario *scenario, const struct scenario_vm *vm, uint32_t node);
 /* P2: a bit for each. */
 uint32_t spare_members(const struct spare *spare, const struct scenario_cluster *cluster);
 /* P3 */
@@ -49,6 +59,8 @@ bool spare_serves(const struct spare *spare, uint32_t node, struct scenario_part
 uint32_t spare_nodes_without_drive(const struct spare *spare,
                                    const struct scenario_cluster *cluster, uint32_t members);
 
+/* Whether a cluster restarts the VM when its guest hangs. */
+bool spare_watches_guest(const struct scenario_vm *vm);
 /* Whether the node has a link to each network of the VM. */
 bool spare_has_networks(const struct spare *spare, const struct scenario_vm *vm, uint32_t node);
 

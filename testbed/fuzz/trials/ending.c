@@ -6,6 +6,7 @@
 #include "testbed/judge/judge_health.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_vms.h"
 #include "testbed/language/timeline_expand.h"
 #include "testbed/language/yaml/yaml_flow.h"
 #include "testbed/run/run.h"
@@ -16,8 +17,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define LONGEST_NS (INT64_C(4) * 3600 * SIM_S)
-#define STEP_NS    (SIM_S / 4)
+#define LONGEST_NS  (INT64_C(4) * 3600 * SIM_S)
+#define STEP_NS     (SIM_S / 4)
+#define TIMED_EVERY 16U /* plans, for each trouble of N4 */
 
 uint32_t ending_room(const struct scenario *scenario)
 {
@@ -83,11 +85,65 @@ static void choose_losses(struct ending *ending, struct run *run, struct arena *
                  all[chance_below(chance, 2, count)].fault);
     }
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
-        ending->gap_ns = MAX(ending->gap_ns, spare_removal_time(&scenario->clusters[i]));
+        const struct scenario_cluster *cluster = &scenario->clusters[i];
+        if (cluster->quorum != SCENARIO_QUORUM_STATIC) { /* it has to count its votes anew */
+            ending->gap_ns = MAX(ending->gap_ns, spare_removal_time(cluster));
+        }
+    }
+}
+
+/* ---- N4 ---- */
+
+static void choose_hang(struct ending *ending, const struct scenario_vm *vm)
+{
+    if (spare_watches_guest(vm)) {
+        snprintf(ending->faults[0], ENDING_FAULT_BYTES, "machine: '%s', freeze: true", vm->name);
+        ending->is_timed = true;
+    }
+}
+
+static void choose_power_cut(struct ending *ending, struct run *run, struct arena *arena,
+                             uint32_t node)
+{
+    const struct scenario *scenario = run_world(run)->scenario;
+    struct scenario_part lost = {SCENARIO_NODE, node};
+    if (node == SIM_NONE || scenario->nodes[node].cluster == SIM_NONE) {
+        return;
+    }
+    const struct scenario_parts *nodes = &scenario->clusters[scenario->nodes[node].cluster].nodes;
+    const char *others = "";
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        if (nodes->items[i].index != node) {
+            others = arena_print(arena, "%s'%s', ", others,
+                                 scenario_part_name(scenario, nodes->items[i]));
+        }
+    }
+    const char *cut = arena_print(arena, "machine: [%s], crash: true, for: 1s", others);
+    if (nodes->count > 2 && strlen(cut) < ENDING_FAULT_BYTES &&
+        checkup_can_spare(scenario, run_judge(run), run_now(run),
+                          &(struct scenario_parts){&lost, 1})) {
+        snprintf(ending->faults[0], ENDING_FAULT_BYTES, "machine: '%s', crash: true",
+                 scenario_part_name(scenario, lost));
+        snprintf(ending->faults[1], ENDING_FAULT_BYTES, "%s", cut);
+        ending->is_timed = true;
     }
 }
 
 /* ---- its items ---- */
+
+static const char *add_timed_items(const struct ending *ending, struct sketch *sketch,
+                                   const char *name)
+{
+    struct arena *arena = &sketch->arena;
+    for (uint32_t i = 0; i < ENDING_LOSSES_MAX && ending->faults[i][0] != '\0'; i++) {
+        sketch_inject(sketch, arena_print(arena, "{when: %s-look1.end, fault: {%s}, as: %s-step%u}",
+                                          name, ending->faults[i], name, i + 1));
+    }
+    sketch_inject(sketch,
+                  arena_print(arena, "{when: %s-step1.start, delay: 2s, checkup: {}, as: %s-look2}",
+                              name, name));
+    return arena_print(arena, "%s-look2", name);
+}
 
 /* Returns the name of the last. Those of a finding that is fuzzed again are taken. */
 static const char *add_items(const struct ending *ending, struct sketch *sketch)
@@ -102,9 +158,13 @@ static const char *add_items(const struct ending *ending, struct sketch *sketch)
     sketch_inject(sketch, arena_print(arena, "{at: %s, checkup: {%s}, as: %s-look1}",
                                       sketch_time(sketch, ending->at),
                                       has_loss ? "new-order: false" : "", name));
-    uint32_t looks = 1;
-    for (; has_loss && looks <= (ending->comes_back || ending->faults[1][0] != '\0' ? 2 : 1);
-         looks++) {
+    if (ending->is_timed) {
+        return add_timed_items(ending, sketch, name);
+    }
+    uint32_t looks = 1, steps = !has_loss                                            ? 0
+                                : ending->comes_back || ending->faults[1][0] != '\0' ? 2
+                                                                                     : 1;
+    for (; looks <= steps; looks++) {
         const char *action = looks == 1 ? arena_print(arena, "fault: {%s}", ending->faults[0])
                              : ending->comes_back ? arena_print(arena, "stop: %s-step1", name)
                                                   : arena_print(arena, "delay: %s, fault: {%s}",
@@ -114,8 +174,9 @@ static const char *add_items(const struct ending *ending, struct sketch *sketch)
                                           looks, action, name, looks));
         sketch_inject(
             sketch,
-            arena_print(arena, "{when: %s-step%u.start, checkup: {unharmed: true}, as: %s-look%u}",
-                        name, looks, name, looks + 1));
+            arena_print(arena,
+                        "{when: %s-step%u.start, checkup: {unharmed: true%s}, as: %s-look%u}", name,
+                        looks, looks < steps ? ", new-order: false" : "", name, looks + 1));
     }
     return arena_print(arena, "%s-look%u", name, looks);
 }
@@ -203,8 +264,13 @@ struct ending ending_try(struct run *run, struct scenario *scenario, struct sket
     if (has_violation(run)) {
         return (struct ending){0};
     }
+    uint32_t vm = (uint32_t)(plan / TIMED_EVERY % MAX(scenario->vm_count, 1));
     if (plan % 2 == 1) {
         choose_losses(&copy.ending, run, &sketch->arena, plan / 2);
+    } else if (scenario->vm_count > 0 && plan % TIMED_EVERY == 0) {
+        choose_hang(&copy.ending, &scenario->vms[vm]);
+    } else if (scenario->vm_count > 0 && plan % TIMED_EVERY == TIMED_EVERY / 2) {
+        choose_power_cut(&copy.ending, run, &sketch->arena, judge_vm(run_judge(run), vm)->node);
     }
     (void)!jobs_run(&(struct jobs_options){.count = 1,
                                            .parallel = 1,

@@ -11,8 +11,6 @@
 #include "cluster/shares/shares_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "cluster/volumes/csv_records.h"
-#include "nic/link/nic.h"
-#include "nic/net_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_places.h"
@@ -108,16 +106,6 @@ static void take_change(void *context, const struct record *record)
     state->was_well = liveness_all_is_well(oracle_state_of(oracle, &liveness_oracle));
 }
 
-/* A NIC that an administrator has unbound is as bad as a fault, for as long as it loses frames. */
-static void take_frame_lost(void *context, const struct record *record)
-{
-    const struct oracle_run *oracle = context;
-    struct state *state = oracle->state;
-    if (record_says(record, NIC_UNBOUND_TEXT)) {
-        state->calm_since = record->time;
-    }
-}
-
 static void take_machine(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -204,9 +192,7 @@ static void take_runs(void *context, const struct record *record)
 static void take_action_end(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
-    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    const struct scenario_item *item =
-        index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
+    const struct scenario_item *item = oracle_item(oracle, record);
     take_change(oracle, record);
     if (item != NULL && item->kind == SCENARIO_POWER && order_terms_vm(item) != SIM_NONE &&
         order_terms_is_success(record)) {
@@ -358,7 +344,6 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_FAULT_STARTS], take_change),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_change),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
-    READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     READS(members_record_kinds[CLUSTER_STARTED], take_started),

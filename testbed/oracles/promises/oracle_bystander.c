@@ -3,6 +3,7 @@
  * It loses no memory and no request. Its disks answer, and after a pause it goes on, within the
  * patience of calm.h. A VM that was touched is a bystander again some time later, so this also judges
  * that it recovers. A PC may stop by itself, and only its requests are judged. */
+#include "nic/net_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/trackers/calm.h"
@@ -19,6 +20,13 @@
 
 #define SERVED_EVERY_NS (15 * SIM_S) /* a longer gap may be a stall */
 
+/* A delay or a failed request. Whether load explains it is known at the end (C3). */
+struct complaint {
+    const char *text;
+    sim_time from, at;
+    bool is_of_requests;
+};
+
 struct life {
     int64_t instance;               /* that ran last; 0: none has */
     sim_time paused_at, resumed_at; /* last */
@@ -26,11 +34,8 @@ struct life {
     bool is_owed;                   /* it stands still, and is to go on from there */
     bool is_held;                   /* by an administrator's pause */
     bool ends_untouched;
-    sim_time due_ns, judged_ns; /* as in oracle_verdict */
-    /* Its first delay or failed request. Whether load explains that is known at the end (C3). */
-    const char *complaint;
-    sim_time complained_at;
-    enum calm_load explained_by;
+    sim_time due_ns, judged_ns;     /* as in oracle_verdict */
+    struct complaint complaints[2]; /* the first and the latest */
 };
 
 struct state {
@@ -47,26 +52,29 @@ static bool is_untouched_since(const struct oracle_run *oracle, uint32_t vm, sim
                                enum harm harm)
 {
     return touches_last_harmful(oracle, vm, harm) < since - TOUCHES_ECHO_NS &&
-           !damage_on_any_disk(oracle);
+           !damage_reaches(oracle, vm);
 }
 
 /* For harm that has come to it. */
 static bool is_excused(struct oracle_run *oracle, uint32_t vm, sim_time since, enum harm harm)
 {
     return oracle_excuses(oracle,
-                          damage_on_any_disk(oracle)       ? EXCUSE_DAMAGED
+                          damage_reaches(oracle, vm)       ? EXCUSE_DAMAGED
                           : touches_lacks_room(oracle, vm) ? EXCUSE_STORAGE_FULL
                                                            : EXCUSE_TOUCHED,
                           !is_untouched_since(oracle, vm, since, harm));
 }
 
-static void complain(struct life *life, sim_time at, enum calm_load explained_by, const char *text)
+static void complain(struct life *life, struct complaint complaint)
 {
-    if (life->complaint == NULL) {
-        life->complaint = text;
-        life->complained_at = at;
-        life->explained_by = explained_by;
-    }
+    life->complaints[life->complaints[0].text != NULL] = complaint;
+}
+
+static bool is_explained(const struct complaint *complaint, struct calm_load load)
+{
+    bool meets_queue = load.until > 0 && complaint->at + TOUCHES_ECHO_NS >= load.from &&
+                       complaint->from - TOUCHES_ECHO_NS <= load.until;
+    return complaint->is_of_requests ? meets_queue : load.is_busy;
 }
 
 /* How much of the time from `from` to `now` lies behind the echo of a fault or an order. */
@@ -84,7 +92,7 @@ static void count_time(void *context, const struct record *record)
     for (uint32_t vm = 0; now - from >= SIM_S && vm < oracle->scenario->vm_count; vm++) {
         struct life *life = life_of(oracle, vm);
         sim_time aimed = life->instance != 0 ? touches_last_aimed(oracle, vm) : SIM_NEVER;
-        sim_time touched = damage_on_any_disk(oracle)
+        sim_time touched = damage_reaches(oracle, vm)
                                ? SIM_NEVER
                                : touches_last_harmful(oracle, vm, HARM_TO_REQUESTS);
         life->due_ns += time_after(aimed, from, now);
@@ -160,9 +168,7 @@ static void take_gone(void *context, const struct record *record)
 static void take_action(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
-    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    const struct scenario_item *item =
-        index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
+    const struct scenario_item *item = oracle_item(oracle, record);
     if (item != NULL && item->kind == SCENARIO_POWER && order_terms_vm(item) != SIM_NONE) {
         struct life *life = life_of(oracle, order_terms_vm(item));
         enum scenario_power_verb verb = item->action.power.verb;
@@ -178,7 +184,7 @@ static void take_stall(void *context, const struct record *record)
     const struct io_stalled_fields *said = record_fields(record);
     uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
     char figure[REPORT_FIGURE_BYTES];
-    if (vm == SIM_NONE || (said->failed == 0 && said->lasted <= calm_patience(oracle->scenario))) {
+    if (vm == SIM_NONE || (said->failed == 0 && said->lasted <= touches_patience(oracle, vm))) {
         return;
     }
     struct life *life = life_of(oracle, vm);
@@ -189,21 +195,19 @@ static void take_stall(void *context, const struct record *record)
     began -= stood > 0 && began <= life->resumed_at && ended >= life->resumed_at ? stood : 0;
     life->failed_at = said->failed > 0 ? began : life->failed_at;
     if (said->failed > 0 && !is_excused(oracle, vm, began, HARM_TO_REQUESTS)) {
-        complain(life, began, CALM_QUEUED,
-                 arena_print(oracle->arena,
-                             "%" PRId64 " requests of %s to disk %" PRId64 " failed, although %s",
-                             said->failed, oracle_vm_name(oracle, vm), said->disk + 1,
-                             why_not(oracle, vm, began)));
-    } else if (!damage_on_any_disk(oracle) && touched < ended) {
+        const char *text = arena_print(
+            oracle->arena, "%" PRId64 " requests of %s to disk %" PRId64 " failed, although %s",
+            said->failed, oracle_vm_name(oracle, vm), said->disk + 1, why_not(oracle, vm, began));
+        complain(life, (struct complaint){text, began, began, true});
+    } else if (!damage_reaches(oracle, vm) && touched < ended) {
         sim_time since = calm_later(ended - said->lasted, touched),
-                 limit = calm_patience(oracle->scenario);
+                 limit = touches_patience(oracle, vm);
         if (!oracle_passes(oracle, ended - since <= limit)) {
-            complain(life, since + limit, CALM_QUEUED,
-                     arena_print(oracle->arena,
-                                 "no request of %s to disk %" PRId64
-                                 " succeeded for %s in which nothing touched it",
-                                 oracle_vm_name(oracle, vm), said->disk + 1,
-                                 report_time(limit, figure)));
+            const char *text = arena_print(
+                oracle->arena,
+                "no request of %s to disk %" PRId64 " succeeded for %s in which nothing touched it",
+                oracle_vm_name(oracle, vm), said->disk + 1, report_time(limit, figure));
+            complain(life, (struct complaint){text, since, since + limit, true});
         }
     }
 }
@@ -215,10 +219,10 @@ static sim_time due_at(const struct oracle_run *oracle, uint32_t vm)
     sim_time since = calm_later(touches_last(oracle, vm), touches_last_order(oracle, vm));
     bool may_be_lost = instances_find(oracle, vm, life->instance) == NULL &&
                        !is_untouched_since(oracle, vm, life->paused_at, HARM_TO_MEMORY);
-    if (!life->is_owed || since == SIM_NEVER || may_be_lost || damage_on_any_disk(oracle)) {
+    if (!life->is_owed || since == SIM_NEVER || may_be_lost || damage_reaches(oracle, vm)) {
         return SIM_NEVER;
     }
-    return calm_later(since, life->paused_at) + calm_patience(oracle->scenario) +
+    return calm_later(since, life->paused_at) + touches_patience(oracle, vm) +
            calm_time_to_copy(oracle->scenario, vm, INT64_MAX);
 }
 
@@ -245,8 +249,7 @@ static bool waits(const struct oracle_run *oracle, sim_time now)
         bool keeps_failing =
             life->failed_at > since && now - since <= TOUCHES_ECHO_NS + SERVED_EVERY_NS;
         if (calm_is_pending(due_at(oracle, vm), now) || keeps_failing ||
-            (may_stall &&
-             now - silent_since <= calm_patience(oracle->scenario) + SERVED_EVERY_NS)) {
+            (may_stall && now - silent_since <= touches_patience(oracle, vm) + SERVED_EVERY_NS)) {
             return true;
         }
     }
@@ -261,12 +264,13 @@ static void take_totals(void *context, const struct record *record)
         const struct instance *last = instances_find(oracle, vm, life_of(oracle, vm)->instance);
         sim_time due = due_at(oracle, vm);
         if (due < record->time) {
-            complain(life_of(oracle, vm), due, CALM_BUSY,
-                     arena_print(oracle->arena, "%s stays paused, although nothing touches it",
-                                 oracle_vm_name(oracle, vm)));
+            const char *text =
+                arena_print(oracle->arena, "%s stays paused, although nothing touches it",
+                            oracle_vm_name(oracle, vm));
+            complain(life_of(oracle, vm), (struct complaint){text, due, due, false});
         } else if (last != NULL && last->running &&
                    touches_last(oracle, vm) < record->time - TOUCHES_ECHO_NS &&
-                   !damage_on_any_disk(oracle)) {
+                   !damage_reaches(oracle, vm)) {
             life_of(oracle, vm)->ends_untouched = true;
         }
     }
@@ -274,22 +278,26 @@ static void take_totals(void *context, const struct record *record)
 
 static void finish(struct oracle_run *oracle, sim_time now)
 {
-    (void)now;
-    const struct life *first = NULL;
+    const struct complaint *first = NULL;
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count && !oracle->is_blind; vm++) {
         const struct life *life = life_of(oracle, vm);
-        enum calm_load load = calm_load_on(oracle, vm);
-        (void)oracle_passes(oracle, life->ends_untouched && load < CALM_QUEUED);
+        const struct calm_load load = calm_load_on(oracle, vm);
+        sim_time queued = load.until == SIM_NEVER ? now
+                          : load.until > 0        ? load.until - load.from + (2 * TOUCHES_ECHO_NS)
+                                                  : 0;
+        (void)oracle_passes(oracle, life->ends_untouched && queued < now);
         oracle->verdict.due_ms += (uint64_t)(life->due_ns / SIM_MS);
-        oracle->verdict.judged_ms += load < CALM_QUEUED ? (uint64_t)(life->judged_ns / SIM_MS) : 0;
-        if (life->complaint != NULL &&
-            !oracle_excuses(oracle, EXCUSE_OVERLOAD, load >= life->explained_by) &&
-            (first == NULL || life->complained_at < first->complained_at)) {
-            first = life;
+        oracle->verdict.judged_ms += (uint64_t)(calm_later(life->judged_ns - queued, 0) / SIM_MS);
+        for (const struct complaint *each = life->complaints; each < life->complaints + 2; each++) {
+            if (each->text != NULL &&
+                !oracle_excuses(oracle, EXCUSE_OVERLOAD, is_explained(each, load)) &&
+                (first == NULL || each->at < first->at)) {
+                first = each;
+            }
         }
     }
     if (first != NULL) {
-        oracle_check(oracle, first->complained_at, false, "%s", first->complaint);
+        oracle_check(oracle, first->at, false, "%s", first->text);
     }
 }
 
@@ -311,6 +319,8 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], count_time),
     READS(run_record_kinds[RUN_ACTION_ENDS], count_time),
     READS(run_record_kinds[RUN_MACHINE], count_time),
+    READS(run_record_kinds[RUN_FAULT_STARTS], count_time),
+    READS(net_record_kinds[NET_FRAME_LOST], count_time),
     {0},
 };
 

@@ -93,19 +93,12 @@ static void take_runs(void *context, const struct record *record)
 
 /* ---- N2 ---- */
 
-static const struct scenario_item *item_of(const struct oracle_run *oracle,
-                                           const struct record *record)
-{
-    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    return index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
-}
-
 /* To pull a machine's plug is as good as a fault. */
 static void take_start(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
     struct state *state = state_of(context);
-    const struct scenario_item *item = item_of(context, record);
+    const struct scenario_item *item = oracle_item(context, record);
     if (item != NULL && action_is(item, patch)) {
         state->patch_at[item - oracle->scenario->timeline] = record->time;
     }
@@ -119,7 +112,7 @@ static void take_end(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     struct state *state = oracle->state;
-    const struct scenario_item *item = item_of(oracle, record);
+    const struct scenario_item *item = oracle_item(oracle, record);
     if (item == NULL || !action_is(item, patch) || !order_terms_is_success(record)) {
         return;
     }

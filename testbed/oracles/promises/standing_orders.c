@@ -57,13 +57,6 @@ static struct standing_files *files_of(const struct oracle_run *oracle)
     return &((struct state *)oracle->state)->files;
 }
 
-static const struct scenario_item *item_of(const struct oracle_run *oracle,
-                                           const struct record *record)
-{
-    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    return index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
-}
-
 static bool is_power(const struct scenario_item *item, enum scenario_power_verb verb)
 {
     return item->kind == SCENARIO_POWER && item->action.power.verb == verb;
@@ -162,7 +155,7 @@ static void take_offline(void *context, const struct record *record)
 static void take_fault(void *context, const struct record *record)
 {
     const struct fault_starts_fields *said = record_fields(record);
-    const struct scenario_item *item = item_of(context, record);
+    const struct scenario_item *item = oracle_item(context, record);
     const struct scenario_parts *machines = item != NULL ? &item->action.fault.machines : NULL;
     for (uint32_t i = 0; machines != NULL && i < machines->count; i++) {
         if (machines->items[i].kind == SCENARIO_VM && said->kind == FAULT_REBOOT) {
@@ -263,7 +256,7 @@ static void forget_all(const struct oracle_run *oracle)
 
 static void take_start(void *context, const struct record *record)
 {
-    const struct scenario_item *item = item_of(context, record);
+    const struct scenario_item *item = oracle_item(context, record);
     if (item == NULL || !order_terms_is_order(item)) {
         return;
     }
@@ -283,7 +276,7 @@ static void take_start(void *context, const struct record *record)
 
 static void take_end(void *context, const struct record *record)
 {
-    const struct scenario_item *item = item_of(context, record);
+    const struct scenario_item *item = oracle_item(context, record);
     if (item == NULL || !order_terms_is_order(item)) {
         return;
     }

@@ -3,9 +3,11 @@
  *
  *  P1. Once the world has healed, the changes of a VM that runs reach its replica again, unless its
  *      status says that it waits for an administrator.
- *  P2. A VM that an unplanned failover has started twice runs once again when its two nodes can talk. */
+ *  P2. A VM that an unplanned failover has started twice runs once again when its two nodes can talk.
+ *  P3. A primary that was paused completes no cycle until another order about its replica or its disks. */
 #include "cluster/replica/replica_records.h"
 #include "rt/reason.h"
+#include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_sites.h"
@@ -13,12 +15,16 @@
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/damage.h"
 #include "testbed/oracles/trackers/instances.h"
+#include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/oracles/trackers/touches.h"
 
 #include <stdio.h>
 #include <string.h>
 
 struct sender {
+    const struct scenario_item
+        *pause; /* P3, at the first site: the latest such order, if it came alone */
+    bool is_paused;
     bool is_known;
     bool lacks_room; /* an error since its last cycle has said so */
     enum replica_state state;
@@ -49,12 +55,40 @@ static void take_status(void *context, const struct record *record)
     }
 }
 
+static void take_start(void *context, const struct record *record)
+{
+    const struct scenario_item *item = oracle_item(context, record);
+    if (item != NULL && action_has(item, ACTION_OF_REPLICA | ACTION_REVERTS_DISKS) &&
+        order_terms_vm(item) != SIM_NONE) {
+        struct sender *sender = sender_of(context, order_terms_vm(item), 0);
+        bool pauses = strcmp(order_terms_text(item, "do"), "pause") == 0 &&
+                      strcmp(order_terms_text(item, "side"), "primary") == 0;
+        sender->pause = pauses && calm_of(context)->orders == 0 ? item : NULL;
+        sender->is_paused = false;
+    }
+}
+
+static void take_end(void *context, const struct record *record)
+{
+    const struct scenario_item *item = oracle_item(context, record);
+    if (item != NULL && action_is(item, replicate) && order_terms_is_success(record)) {
+        struct sender *sender = sender_of(context, order_terms_vm(item), 0);
+        sender->is_paused = sender->pause == item && sender->state == REPLICA_STATE_PAUSED;
+    }
+}
+
 static void take_cycle(void *context, const struct record *record)
 {
     const struct replica_cycle_fields *said = record_fields(record);
     if (said->extended == 0) {
-        sender_of(context, said->vm, said->site)->cycled_at = record->time;
-        sender_of(context, said->vm, said->site)->lacks_room = false;
+        struct sender *sender = sender_of(context, said->vm, said->site);
+        sender->cycled_at = record->time;
+        sender->lacks_room = false;
+        if (sender->is_paused && !damage_on_any_disk(context)) {
+            oracle_check(context, record->time, false,
+                         "%s is replicated, although '%s' has paused that",
+                         oracle_vm_name(context, (uint32_t)said->vm), sender->pause->name);
+        }
     }
 }
 
@@ -191,6 +225,8 @@ static void *open_state(struct oracle_run *oracle)
 }
 
 static const struct reading readings[] = {
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_start),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_end),
     READS(replica_record_kinds[REPLICA_STATUS], take_status),
     READS(replica_record_kinds[REPLICA_CYCLE], take_cycle),
     READS(replica_record_kinds[REPLICA_ERROR], take_error),

@@ -32,13 +32,6 @@ static struct snapshot_tree *tree_of(const struct oracle_run *oracle, uint32_t v
     return (struct snapshot_tree *)oracle->state + vm;
 }
 
-static const struct scenario_item *item_of(const struct oracle_run *oracle,
-                                           const struct record *record)
-{
-    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    return index != SIM_NONE ? &oracle->scenario->timeline[index] : NULL;
-}
-
 /* Without a name, the nearest from which the VM descends. NULL if there is none. */
 static struct taken *find(const struct snapshot_tree *tree, const char *name)
 {
@@ -91,7 +84,7 @@ static bool follow(struct snapshot_tree *tree, const struct scenario_item *order
 static void take_start(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
-    const struct scenario_item *item = item_of(oracle, record);
+    const struct scenario_item *item = oracle_item(oracle, record);
     if (item != NULL && action_has(item, ACTION_CHANGES_SNAPSHOTS)) {
         struct snapshot_tree *tree = tree_of(oracle, order_terms_vm(item));
         tree->is_unknown |= tree->is_busy || item->repetitions > 1;
@@ -108,7 +101,7 @@ static void take_start(void *context, const struct record *record)
 static void take_end(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
-    const struct scenario_item *item = item_of(oracle, record);
+    const struct scenario_item *item = oracle_item(oracle, record);
     if (item == NULL || !action_has(item, ACTION_CHANGES_SNAPSHOTS)) {
         return;
     }

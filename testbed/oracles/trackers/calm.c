@@ -5,6 +5,7 @@
 #include "cluster/pool/pool_records.h"
 #include "nic/link/nic.h"
 #include "nic/net_records.h"
+#include "san/disk/disk_records.h"
 #include "testbed/language/action.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/run_records.h"
@@ -17,6 +18,8 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/trackers/order_terms.h"
+#include "testbed/spare/spare.h"
+#include "testbed/spare/spare_waits.h"
 #include "words/power_state.h"
 
 #include <string.h>
@@ -41,8 +44,9 @@ struct state {
     struct stopped *stopped;
     uint64_t *quarantined; /* by cluster: a bit for each member */
     bool *is_offline;      /* by volume */
-    enum calm_load *disks;
-    bool *is_full; /* by network */
+    struct calm_load *disks;
+    sim_time *links_ns, *lines_ns; /* by network: the longest that one which was full has worked */
+    bool may_have_failed_over;     /* until then no guest waits for the disks of a replica */
 };
 
 const struct calm *calm_of(const struct oracle_run *oracle)
@@ -55,16 +59,11 @@ bool calm_has_healed(const struct calm *calm)
     return calm->faults == 0 && calm->stopped == 0 && calm->kept_offline_at != SIM_NEVER;
 }
 
-static bool is_same(struct scenario_part a, struct scenario_part b)
-{
-    return a.kind == b.kind && a.index == b.index;
-}
-
 bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machine)
 {
     const struct state *state = oracle_state_of(oracle, &calm_tracker);
     const struct stopped *each = state->stopped;
-    while (each != NULL && !is_same(each->machine, machine)) {
+    while (each != NULL && !scenario_same_part(each->machine, machine)) {
         each = each->next;
     }
     return each != NULL;
@@ -206,9 +205,11 @@ sim_time calm_time_for_order(const struct scenario *scenario, const struct scena
 
 /* ---- C3 ---- */
 
-static enum calm_load worse(enum calm_load a, enum calm_load b)
+static struct calm_load worse(struct calm_load a, struct calm_load b)
 {
-    return a > b ? a : b;
+    bool a_is_first = b.until == 0 || (a.until > 0 && a.from < b.from);
+    return (struct calm_load){a.is_busy || b.is_busy, a_is_first ? a.from : b.from,
+                              calm_later(a.until, b.until)};
 }
 
 /* Whether the VM's disks are reached over it: a portal's network, or for a mirror one of the cluster. */
@@ -232,13 +233,15 @@ static bool carries_requests(const struct scenario *scenario, const struct scena
     return does;
 }
 
-static enum calm_load load_of_site(const struct scenario *scenario, const struct state *state,
-                                   const struct scenario_vm *vm)
+static struct calm_load load_of_site(const struct scenario *scenario, const struct state *state,
+                                     const struct scenario_vm *vm)
 {
-    enum calm_load load = CALM_IDLE;
+    struct calm_load load = {0};
     const struct scenario_vm_disk *disk;
+    struct spare_waits timeouts = spare_waits_of(scenario, vm);
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
         const struct scenario_place place = scenario_place_of(scenario, disk);
+        spare_waits_add(&timeouts, scenario, vm, vm->node, disk);
         load = place.disk != SIM_NONE ? worse(load, state->disks[place.disk]) : load;
         const struct scenario_parts *drives =
             scenario_place_is_mirror(place) ? &scenario->clusters[place.server.index].pool.disks
@@ -250,36 +253,45 @@ static enum calm_load load_of_site(const struct scenario *scenario, const struct
     uint32_t folder = scenario_place_of(scenario, &vm->folder).disk;
     load = folder != SIM_NONE ? worse(load, state->disks[folder]) : load;
     for (uint32_t i = 0; i < scenario->network_count; i++) {
-        if (state->is_full[i] &&
+        if (state->links_ns[i] + state->lines_ns[i] > 0 &&
             scenario_nic_towards(scenario, &scenario->nodes[vm->node].nics, i) != SIM_NONE) {
-            load = worse(load, carries_requests(scenario, vm, i) ? CALM_QUEUED : CALM_BUSY);
+            sim_time worked =
+                calm_later(state->links_ns[i],
+                           spare_uses_lines(scenario, vm, vm->node) ? state->lines_ns[i] : 0);
+            bool waits = carries_requests(scenario, vm, i) &&
+                         (worked >= BUSY_NS || worked > timeouts.shortest / 2);
+            load = worse(load, (struct calm_load){true, 0, waits ? SIM_NEVER : 0});
         }
     }
     return load;
 }
 
-enum calm_load calm_load_on(const struct oracle_run *oracle, uint32_t vm)
+struct calm_load calm_load_on(const struct oracle_run *oracle, uint32_t vm)
 {
     const struct scenario *scenario = oracle->scenario;
     const struct state *state = oracle_state_of(oracle, &calm_tracker);
-    enum calm_load load = CALM_IDLE;
+    struct calm_load load = {0};
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         if (scenario_vm_original(scenario, i) == vm) {
-            load = worse(load, load_of_site(scenario, state, scenario_site_vm(scenario, i)));
+            const struct calm_load site =
+                load_of_site(scenario, state, scenario_site_vm(scenario, i));
+            load = worse(load, i == vm || state->may_have_failed_over
+                                   ? site
+                                   : (struct calm_load){.is_busy = site.is_busy});
         }
     }
     for (uint32_t i = 0; vm == SIM_NONE && i < scenario->disk_count; i++) {
         load = worse(load, state->disks[i]);
     }
     for (uint32_t i = 0; vm == SIM_NONE && i < scenario->network_count; i++) {
-        load = state->is_full[i] ? CALM_QUEUED : load;
+        load.is_busy |= state->links_ns[i] + state->lines_ns[i] > 0;
     }
     return load;
 }
 
 bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm)
 {
-    return oracle_excuses(oracle, EXCUSE_OVERLOAD, calm_load_on(oracle, vm) != CALM_IDLE);
+    return oracle_excuses(oracle, EXCUSE_OVERLOAD, calm_load_on(oracle, vm).is_busy);
 }
 
 /* ---- records ---- */
@@ -325,6 +337,7 @@ static void change_order(struct oracle_run *oracle, const struct record *record,
     uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
     if (item != SIM_NONE && order_terms_is_order(&oracle->scenario->timeline[item])) {
         state->calm.ordered_at = record->time;
+        state->may_have_failed_over |= action_is(&oracle->scenario->timeline[item], fail_over);
         set_acts(state, item, starts, &state->calm.orders);
     }
 }
@@ -347,7 +360,7 @@ static void take_machine(void *context, const struct record *record)
     bool stops = power_state_of(record) == POWER_STATE_FROZEN ||
                  (power_state_of(record) == POWER_STATE_OFF && machine.kind != SCENARIO_VM);
     struct stopped **link = &state->stopped;
-    while (*link != NULL && !is_same((*link)->machine, machine)) {
+    while (*link != NULL && !scenario_same_part((*link)->machine, machine)) {
         link = &(*link)->next;
     }
     if (stops || *link != NULL) {
@@ -438,9 +451,10 @@ static void take_link_totals(void *context, const struct record *record)
                    (has_classes || said->queue_peak * 8 >= rate_bps / LONG_QUEUES_PER_S ||
                     is_long(said->busy, record->time));
     if (is_full) {
-        state->is_full[wire.kind == SCENARIO_LINK ? scenario->links[wire.index].network
-                                                  : scenario->lines[wire.index].between.items[0]] =
-            true;
+        sim_time *worked = wire.kind == SCENARIO_LINK
+                               ? &state->links_ns[scenario->links[wire.index].network]
+                               : &state->lines_ns[scenario->lines[wire.index].between.items[0]];
+        *worked = calm_later(*worked, said->busy);
     }
 }
 
@@ -451,9 +465,25 @@ static void take_disk_totals(void *context, const struct record *record)
     struct state *state = oracle->state;
     uint32_t disk = oracle_index(oracle, record->origin, SCENARIO_DISK);
     sim_time each_ns = said->busy / (said->reads + said->writes + said->flushes + 1);
-    if (disk != SIM_NONE && is_long(said->busy, record->time)) {
+    if (disk != SIM_NONE) {
+        struct calm_load *load = &state->disks[disk];
+        load->is_busy = is_long(said->busy, record->time);
+        if (!load->is_busy || said->deepest * each_ns < SIM_S / LONG_QUEUES_PER_S) {
+            load->from = load->until = 0;
+        }
+    }
+}
+
+static void take_disk_busy(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct disk_was_busy_fields *said = record_fields(record);
+    sim_time end = record->time - said->ended_ago;
+    const struct state *state = oracle->state;
+    uint32_t disk = oracle_index(oracle, record->origin, SCENARIO_DISK);
+    if (disk != SIM_NONE) {
         state->disks[disk] =
-            said->deepest * each_ns >= SIM_S / LONG_QUEUES_PER_S ? CALM_QUEUED : CALM_BUSY;
+            worse(state->disks[disk], (struct calm_load){false, end - said->lasted, end});
     }
 }
 
@@ -476,6 +506,7 @@ static const struct reading readings[] = {
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(run_record_kinds[RUN_LINK_TOTALS], take_link_totals),
     READS(run_record_kinds[RUN_DISK_TOTALS], take_disk_totals),
+    READS(disk_record_kinds[DISK_WAS_BUSY], take_disk_busy),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_node_totals),
     {0},
 };
@@ -488,7 +519,10 @@ static void *open_state(struct oracle_run *oracle)
         arena_alloc(oracle->arena, oracle->scenario->cluster_count * sizeof(uint64_t));
     state->is_offline = arena_alloc(oracle->arena, oracle->scenario->volume_count * sizeof(bool));
     state->disks = arena_alloc(oracle->arena, oracle->scenario->disk_count * sizeof *state->disks);
-    state->is_full = arena_alloc(oracle->arena, oracle->scenario->network_count * sizeof(bool));
+    state->links_ns =
+        arena_alloc(oracle->arena, oracle->scenario->network_count * sizeof(sim_time));
+    state->lines_ns =
+        arena_alloc(oracle->arena, oracle->scenario->network_count * sizeof(sim_time));
     state->acts = arena_alloc(oracle->arena, scenario_item_capacity(oracle->scenario));
     return state;
 }

@@ -29,9 +29,12 @@ const struct calm *calm_of(const struct oracle_run *oracle);
 bool calm_has_healed(const struct calm *calm);
 bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machine);
 /* C3. A disk that is busy delays a copy, but only one with a long queue holds requests up. */
-enum calm_load { CALM_IDLE, CALM_BUSY, CALM_QUEUED };
+struct calm_load {
+    bool is_busy;
+    sim_time from, until; /* requests may have queued up in this time; both 0 if they never did */
+};
 /* The worst of what the VM uses; with SIM_NONE, of all. */
-enum calm_load calm_load_on(const struct oracle_run *oracle, uint32_t vm);
+struct calm_load calm_load_on(const struct oracle_run *oracle, uint32_t vm);
 /* For a delay that would fail the oracle. */
 bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm);
 /* Whether the item is a fault that acts until it is stopped. Machines tell of their own power. */

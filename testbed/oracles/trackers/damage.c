@@ -6,6 +6,7 @@
 #include "nic/net_records.h"
 #include "san/disk/disk.h"
 #include "san/disk/disk_records.h"
+#include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
@@ -20,6 +21,7 @@ struct state {
     uint64_t damaged[DAMAGED_FLOWS]; /* flows whose payload a fault changed behind the checksums */
     uint32_t damaged_count;          /* beyond the array: nobody knows which */
     bool disk_lied;                  /* O4 */
+    bool *lied;                      /* by disk */
     bool *changed; /* by array: a fault changed data on their way there or back (O5) */
 };
 
@@ -64,6 +66,32 @@ bool damage_on_any_disk(const struct oracle_run *oracle)
         damaged = damaged || damage_on_array(oracle, i);
     }
     return damaged;
+}
+
+static bool may_be_wrong(const struct state *state, struct scenario_place place)
+{
+    uint32_t array = scenario_place_array(place);
+    return scenario_place_is_mirror(place) || (place.disk != SIM_NONE && state->lied[place.disk]) ||
+           (array != SIM_NONE && state->changed[array]);
+}
+
+bool damage_reaches(const struct oracle_run *oracle, uint32_t vm)
+{
+    if (!damage_on_any_disk(oracle)) {
+        return false;
+    }
+    const struct state *state = oracle_state_of(oracle, &damage_tracker);
+    const struct scenario *scenario = oracle->scenario;
+    const struct scenario_vm *own = &scenario->vms[vm];
+    bool does =
+        own->replica.site_count > 0 || scenario_disk_is_placed(&own->folder) ||
+        (own->cluster != SIM_NONE &&
+         may_be_wrong(state, scenario_place(scenario, scenario->clusters[own->cluster].witness)));
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(own, &at, NULL)) != NULL;) {
+        does |= may_be_wrong(state, scenario_place_of(scenario, disk));
+    }
+    return does;
 }
 
 enum oracle damage_judge_of(const struct oracle_run *oracle, uint32_t vm, uint32_t disk)
@@ -126,8 +154,11 @@ static void take_lie(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     struct state *state = oracle->state;
-    (void)record;
+    uint32_t disk = oracle_index(oracle, record->origin, SCENARIO_DISK);
     state->disk_lied = true;
+    if (disk != SIM_NONE) {
+        state->lied[disk] = true;
+    }
 }
 
 static const struct reading readings[] = {
@@ -141,6 +172,7 @@ static void *open_state(struct oracle_run *oracle)
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     state->changed =
         arena_alloc(oracle->arena, oracle->scenario->san_count * sizeof *state->changed);
+    state->lied = arena_alloc(oracle->arena, oracle->scenario->disk_count * sizeof *state->lied);
     return state;
 }
 

@@ -15,6 +15,9 @@ bool damage_on_array(const struct oracle_run *oracle, uint32_t array);
 /* The same for any place. */
 bool damage_on_place(const struct oracle_run *oracle, struct scenario_place place);
 
+/* Whether it may be under the VM or its cluster's witness. A replica or an import may bring any. */
+bool damage_reaches(const struct oracle_run *oracle, uint32_t vm);
+
 /* The oracle that judges pages of a VM's disk that were never written there; ORACLES if nothing of
  * that disk can be judged. */
 enum oracle damage_judge_of(const struct oracle_run *oracle, uint32_t vm, uint32_t disk);

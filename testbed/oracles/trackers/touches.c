@@ -14,12 +14,15 @@
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/user_services.h"
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/clusters.h"
 #include "testbed/oracles/trackers/instances.h"
+#include "testbed/oracles/trackers/losses.h"
 #include "testbed/oracles/trackers/order_terms.h"
+#include "testbed/spare/spare.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
 #include "vm/vm_records.h"
@@ -31,6 +34,8 @@
 #define ELECTIONS_HEARTBEATS 5
 /* An initiator waits so long before it aborts a command. */
 #define LOST_REPLY_NS (30 * SIM_S)
+/* TCP's first timeout, and the shortest that node software has for a connection. */
+#define ROUND_TRIP_NS_MAX SIM_S
 
 struct trouble {
     uint32_t count; /* that act now */
@@ -54,12 +59,13 @@ struct vm_troubles {
 
 struct state {
     struct trouble any, wires;
+    struct trouble unfit; /* of links, by no fault: a frame is dropped, or the delay is too long */
     uint64_t episode;     /* counts the times that trouble began after a calm */
     struct burden burden; /* of this episode */
     sim_time before_at;   /* the last trouble of the one before */
     struct node_troubles *nodes;
     struct vm_troubles *vms;
-    struct trouble *arrays, *clients;
+    struct trouble *arrays, *clients, *lines;
     const struct node_troubles **coordinators; /* by volume: who mounted it last */
     bool *acts;                                /* by item */
 };
@@ -89,14 +95,26 @@ bool touches_spares(const struct scenario_item *order)
 
 /* ---- what reaches a VM ---- */
 
+static sim_time last_of_lines(const struct scenario *scenario, const struct state *state,
+                              uint64_t lines)
+{
+    sim_time last = CALM_LONG_AGO;
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        last = (lines >> i & 1U) != 0 ? calm_later(last, last_of(state->lines[i])) : last;
+    }
+    return last;
+}
+
 /* T2 */
-static sim_time last_of_cluster(const struct oracle_run *oracle, const struct state *state,
+static sim_time last_of_cluster(const struct scenario *scenario, const struct state *state,
                                 const struct scenario_cluster *cluster)
 {
-    const struct scenario *scenario = oracle->scenario;
     struct scenario_part witness = cluster->witness;
     sim_time newest =
         witness.kind == SCENARIO_CLIENT ? last_of(state->clients[witness.index]) : CALM_LONG_AGO;
+    uint64_t to_witness = spare_lines_to(scenario, cluster->nodes.items[0].index,
+                                         scenario_witness_server(scenario, witness));
+    newest = calm_later(newest, last_of_lines(scenario, state, to_witness));
     sim_time second = CALM_LONG_AGO;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const struct node_troubles *node = &state->nodes[cluster->nodes.items[i].index];
@@ -113,12 +131,7 @@ static sim_time last_of_cluster(const struct oracle_run *oracle, const struct st
                      cluster->quorum != SCENARIO_QUORUM_DISK_ONLY &&
                      (cluster->without_quorum == WITHOUT_QUORUM_PAUSE ||
                       cluster->heartbeat.threshold >= ELECTIONS_HEARTBEATS);
-    sim_time last = bears_one ? second : newest;
-    if (scenario_is_place(witness)) {
-        last = calm_later(last,
-                          last_of(state->arrays[scenario_place(scenario, witness).server.index]));
-    }
-    return last;
+    return bears_one ? second : newest;
 }
 
 /* Each node of a pool may have a copy, or be the coordinator. */
@@ -139,7 +152,7 @@ static sim_time last_of_surroundings(const struct oracle_run *oracle, const stru
     uint32_t node = state->vms[index].node;
     const struct scenario_vm *vm = scenario_vm_on(scenario, index, node);
     const struct scenario_vm_disk *disk;
-    sim_time last = last_of(state->nodes[node].own);
+    sim_time last = CALM_LONG_AGO, votes = CALM_LONG_AGO;
     bool needs_wires = vm->cluster != SIM_NONE;
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
         const struct scenario_place place = scenario_place_of(scenario, disk);
@@ -153,11 +166,23 @@ static sim_time last_of_surroundings(const struct oracle_run *oracle, const stru
         needs_wires |= place.is_remote;
     }
     if (vm->cluster != SIM_NONE) {
-        last = calm_later(last, last_of_cluster(oracle, state, &scenario->clusters[vm->cluster]));
-        last = calm_later(last, calm_of(oracle)->kept_offline_at);
+        const struct scenario_cluster *cluster = &scenario->clusters[vm->cluster];
+        votes =
+            calm_later(last_of_cluster(scenario, state, cluster), calm_of(oracle)->kept_offline_at);
+        if (scenario_is_place(cluster->witness)) {
+            last = calm_later(
+                last,
+                last_of(state->arrays[scenario_place(scenario, cluster->witness).server.index]));
+        }
     }
-    sim_time wires = calm_later(last_of(state->nodes[node].links), last_of(state->wires));
-    return needs_wires ? calm_later(last, wires) : last;
+    last = needs_wires ? calm_later(last, last_of(state->wires)) : last;
+    if (last > last_of(state->unfit) && losses_spare(oracle, index, node) > 0) { /* T7 */
+        last = last_of(state->unfit);
+    }
+    last = needs_wires ? calm_later(last, last_of(state->nodes[node].links)) : last;
+    sim_time lines = last_of_lines(scenario, state, UINT64_MAX);
+    last = lines > last && spare_uses_lines(scenario, vm, node) ? lines : last;
+    return calm_later(calm_later(last, votes), last_of(state->nodes[node].own));
 }
 
 sim_time touches_last(const struct oracle_run *oracle, uint32_t index)
@@ -190,6 +215,13 @@ sim_time touches_last_aimed(const struct oracle_run *oracle, uint32_t index)
     const struct node_troubles *node = &state->nodes[vm->node];
     return calm_later(calm_later(last_of(vm->own), last_of(vm->orders)),
                       calm_later(last_of(node->own), last_of(node->links)));
+}
+
+sim_time touches_patience(const struct oracle_run *oracle, uint32_t vm)
+{
+    const struct state *state = oracle_state_of(oracle, &touches_tracker);
+    return calm_later(calm_patience(oracle->scenario),
+                      losses_spare(oracle, vm, state->vms[vm].node));
 }
 
 bool touches_lacks_room(const struct oracle_run *oracle, uint32_t vm)
@@ -287,9 +319,11 @@ static void touch(void *context, struct scenario_part part)
             touch_machine(change, scenario->clusters[part.index].nodes.items[i], false);
         }
         break;
+    case SCENARIO_LINE:
+        apply_to_world(&state->lines[part.index], change);
+        break;
     case SCENARIO_NETWORK:
     case SCENARIO_ONE_SWITCH:
-    case SCENARIO_LINE:
     case SCENARIO_SITE:
         apply_to_world(&state->wires, change);
         break;
@@ -305,6 +339,10 @@ static void touch_with_fault(struct change change, const struct scenario_fault *
                                             &fault->disks, &fault->luns};
     const struct scenario_parts *ends[] = {&fault->between, &fault->others};
     struct state *state = change.oracle->state;
+    if (fault->target == SCENARIO_FAULT_SWITCH) {
+        apply_to_world(&state->wires, change);
+        return;
+    }
     for (size_t list = 0; list < sizeof parts / sizeof parts[0]; list++) {
         for (uint32_t i = 0; i < parts[list]->count; i++) {
             touch(&change, parts[list]->items[i]);
@@ -318,9 +356,6 @@ static void touch_with_fault(struct change change, const struct scenario_fault *
     if (fault->target == SCENARIO_FAULT_CONNECTION) {
         touch_machine(change, fault->connection.from, true);
         touch_machine(change, fault->connection.to, true);
-    }
-    if (fault->target == SCENARIO_FAULT_SWITCH) {
-        apply_to_world(&state->wires, change);
     }
     if (fault->value[FAULT_CLAIMS] != QUANTITY_ABSENT && change.by >= 0) {
         change.by = 1; /* neighbours believe it for as long as their entries last */
@@ -638,6 +673,9 @@ static void take_frame_lost(void *context, const struct record *record)
 {
     struct change change = {context, record->time, 0, false};
     if (calm_is_disturbing_loss(record)) {
+        if (oracle_part(context, record->origin).kind != SCENARIO_LINE) {
+            apply(&((struct state *)change.oracle->state)->unfit, change);
+        }
         touch(&change, oracle_part(context, record->origin));
     }
 }
@@ -842,6 +880,25 @@ static struct trouble *untroubled(struct arena *arena, uint32_t count)
     return troubles;
 }
 
+/* T5. A round trip crosses four links, or a line twice. */
+static void touch_distant(struct oracle_run *oracle, struct state *state)
+{
+    const struct scenario *scenario = oracle->scenario;
+    struct change change = {oracle, 0, 1, false};
+    oracle->state = state;
+    for (uint32_t i = 0; i < scenario->link_count; i++) {
+        if (4 * scenario->networks[scenario->links[i].network].delay_ns >= ROUND_TRIP_NS_MAX) {
+            touch(&change, (struct scenario_part){SCENARIO_LINK, i});
+        }
+    }
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        if (2 * scenario->lines[i].delay_ns >= ROUND_TRIP_NS_MAX) {
+            touch(&change, (struct scenario_part){SCENARIO_LINE, i});
+        }
+    }
+    state->unfit = state->any;
+}
+
 static void *open_state(struct oracle_run *oracle)
 {
     const struct scenario *scenario = oracle->scenario;
@@ -851,9 +908,11 @@ static void *open_state(struct oracle_run *oracle)
         .any = none,
         .before_at = CALM_LONG_AGO,
         .wires = none,
+        .unfit = none,
         .nodes = arena_alloc(oracle->arena, scenario->node_count * sizeof *state->nodes),
         .vms = arena_alloc(oracle->arena, scenario->vm_count * sizeof *state->vms),
         .arrays = untroubled(oracle->arena, scenario->san_count),
+        .lines = untroubled(oracle->arena, scenario->line_count),
         .clients = untroubled(oracle->arena, scenario->client_count),
         .coordinators =
             arena_alloc(oracle->arena, scenario->volume_count * sizeof(struct node_troubles *)),
@@ -876,6 +935,7 @@ static void *open_state(struct oracle_run *oracle)
             }
         }
     }
+    touch_distant(oracle, state);
     return state;
 }
 

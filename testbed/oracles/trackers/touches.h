@@ -3,7 +3,7 @@
  * It goes by what is wired to what, and knows no protocol.
  *
  *  T1. A VM is touched with its node. If it has a disk on an array or is in a cluster, then also with
- *      its node's links, with every switch and line, and with the arrays that it or its cluster uses.
+ *      its node's links, with every switch, and with the arrays and lines that it or its cluster uses.
  *      A quarantine that may be keeping a mirror offline touches the VMs of clusters (calm.h C2).
  *  T2. A cluster with three votes or more has to bear trouble at one of its nodes or at its witness.
  *      Trouble at a second one touches all its VMs. So does any where short leases turn them off.
@@ -18,8 +18,9 @@
  *      the world touches it, until the world has been calm for TOUCHES_ECHO_NS.
  *  T5. A VM is touched for good once it has found its storage full, or has been split by an unplanned
  *      failover. So is a part that an order has left out of service, a VM whose import or restore has
- *      failed, and a node with a user's own software.
- *  T6. Mild troubles touch a VM, but excuse no harm to it (bearable.h). Nor does a patch of its cluster. */
+ *      failed, a node with a user's own software, and a link or line whose round trip takes a second.
+ *  T6. Mild troubles touch a VM, but excuse no harm to it (bearable.h). Nor does a patch of its cluster.
+ *  T7. A switch or a part of an array or pool does not touch a VM that can spare it (losses.h). */
 #ifndef ORRERY_TESTBED_TOUCHES_H
 #define ORRERY_TESTBED_TOUCHES_H
 
@@ -37,6 +38,8 @@ sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t vm, enum
 sim_time touches_last_aimed(const struct oracle_run *oracle, uint32_t vm);
 /* The same for any order about it, also one that touches nothing. */
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm);
+/* T7. How long it may be held up while nothing touches it. */
+sim_time touches_patience(const struct oracle_run *oracle, uint32_t vm);
 /* T5. Whether it has found its storage full. */
 bool touches_lacks_room(const struct oracle_run *oracle, uint32_t vm);
 /* How many troubles act now, on whatever part. */

@@ -25,7 +25,6 @@ MAPS = json.loads(Path(sys.argv[2]).read_text())
 STOP_CPU_S, KILL_CPU_S, MEMORY_BYTES = 0.3, 30, 4 << 30
 REFUSALS_MAX = 12
 PLACE = r"(?m)^(\S+:\d+:\d+|orrery: \S+): (?!warning)"  # a line, or else the file or part that is at fault
-SLOW_KEYS = r"NAME\.delay$"
 Tree = dict[str, Any]
 
 
@@ -117,9 +116,6 @@ def try_value(site: Site, kind: str, key: str, value: str) -> str:
     site.tree.clear()
     site.tree.update(before)
     if status in (0, 1, 4, 143):
-        return "ran"
-    if status == 5 and re.search(SLOW_KEYS, f"{kind}.{key}") and re.search(r"oracle '(orders|recovery|bystander)'", said):
-        print(f"SKIP part of ranges.sh: the oracles' time limits do not allow for {kind}.{key}: {value}")
         return "ran"
     if status == 2 and re.search(PLACE, said):
         return "refused"

@@ -56,6 +56,8 @@ static const struct {
     {"a VM is wanted off", office,
      AT("10s", "power: {machine: db, do: power-off}") CHECKUP "expect: [db.state != running]\n",
      EXCUSE_NONE},
+    {"a guest hangs unwatched", office, FAULT("machine: db, freeze: true") CHECKUP,
+     EXCUSE_LASTING_FAULT},
     {"two hosts die", office, FAULT("machine: [node1, node2], crash: true") CHECKUP,
      EXCUSE_NO_QUORUM},
     {"a host hangs before another has its vote", office,
@@ -135,6 +137,59 @@ Test(checkup, load_excuses_only_the_vm_that_waits_for_it)
     cr_expect_eq(verdict.held, TRUTH_TRUE);
     cr_expect_eq(verdict.excuses, 1U << EXCUSE_OVERLOAD);
     cr_expect(verdict.judged_ms == 100000 && verdict.due_ms == 200000);
+    scenario_run_close(&run);
+}
+
+Test(checkup, a_bystander_is_judged_while_it_can_spare_what_has_failed)
+{
+    static const char world[] =
+        "networks: {lan: {rate: 1Gbit/s, switches: 2, team: 2}, a: 1Gbit/s, b: 1Gbit/s, far: "
+        "1Gbit/s}\n"
+        "lines: {wan: {between: [lan, far], rate: 10Mbit/s}}\n"
+        "sans: {array: {portals: [a, b], controllers: 2, disks: [1GiB], luns: {vms: 64MiB}}}\n"
+        "nodes: {node1..node3: {memory: 16MiB, nics: [lan, a, b]}}\n"
+        "clusters: {office: {nodes: node*, volumes: {One: array/vms}}}\n"
+        "vms: {db: {cluster: office, memory: 1MiB, disks: [{size: 2MiB, place: office/One}],\n"
+        "           guest: {io: [{rate: 1/s, writes: 50%}]}}}\n"
+        "end: {at: 100s}\n"
+        "timeline:\n";
+    static const struct {
+        const char *timeline;
+        uint64_t judged_s;
+    } losses[] = {
+        {FAULT("switch: a, crash: true"), 100},
+        {FAULT("switch: lan/2, crash: true"), 100},
+        {FAULT("line: wan, loss: 50%"), 100},
+        {FAULT("machine: array/controller1, crash: true")
+             AT("50s", "fault: {switch: b, crash: true}"),
+         100},
+        {FAULT("switch: a, crash: true") AT("50s", "fault: {switch: b, crash: true}"), 50},
+        {FAULT("switch: a, crash: true") AT("50s", "fault: {lun: array/vms, busy: 1%}"), 50},
+        {FAULT("switch: lan, crash: true"), 10},
+        {FAULT("machine: array, crash: true"), 10},
+    };
+    for (size_t i = 0; i < sizeof losses / sizeof losses[0]; i++) {
+        struct scenario_run run;
+        scenario_run_open(&run, "loss", world, losses[i].timeline);
+        const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+        cr_expect_neq(verdict.held, TRUTH_FALSE, "%s", losses[i].timeline);
+        cr_expect_eq((verdict.judged_ms + 500) / 1000, losses[i].judged_s, "%s",
+                     losses[i].timeline);
+        scenario_run_close(&run);
+    }
+}
+
+Test(checkup, load_excuses_only_while_it_lasts)
+{
+    struct scenario_run run;
+    scenario_run_open(&run, "rush",
+                      LONE(", disk-timeout: 1s", ", iops: 10", "256MiB",
+                           "rate: 1/s, depth: 32, phases: [{at: 100s, for: 60s, rate: 50/s}]"),
+                      CHECKUP "end: {at: 1000s}\n");
+    const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+    cr_expect_eq(verdict.held, TRUTH_TRUE);
+    cr_expect_eq(verdict.excuses, 1U << EXCUSE_OVERLOAD);
+    cr_expect(verdict.judged_ms > 700000 && verdict.judged_ms < 940000);
     scenario_run_close(&run);
 }
 

@@ -24,11 +24,12 @@ static const char scenario[] =
     from " " name " fault.starts 0 1 : link\n" to " " name " fault.stops 0 : link\n"
 #define ORDER(name, at, how)                                                                       \
     at " " name " action.starts 1 : order\n" at " " name " action.ends 1 " how "\n"
-#define FAILS(at)        at " web io.stalled 0 1s 0s 3 0\n"
-#define REBOOTS(at)      at " web vm.created 2 node1 256\n" at " web vm.runs 2 node1\n"
-#define HALTS            "5s halt action.starts 1 : power\n5s web vm.gone 1 node1 1 0\n"
-#define END(at)          at " node1 node.totals 0 0 1 0 0\nend " at "\n"
-#define FULL_LINK(queue) "99s node1/lan> link.totals 5 5000 0 " queue " 1s 1 120000000\n"
+#define FAILS(at)   at " web io.stalled 0 1s 0s 3 0\n"
+#define REBOOTS(at) at " web vm.created 2 node1 256\n" at " web vm.runs 2 node1\n"
+#define HALTS       "5s halt action.starts 1 : power\n5s web vm.gone 1 node1 1 0\n"
+#define END(at)     at " node1 node.totals 0 0 1 0 0\nend " at "\n"
+#define FULL_LINK(queue, busy)                                                                     \
+    "99s node1/lan> link.totals 5 5000 0 " queue " " busy " 1 120000000\n"
 
 static const struct {
     const char *name, *records;
@@ -60,10 +61,13 @@ static const struct {
      ORACLE_BYSTANDER, TRUTH_TRUE, ""},
     {"for lack of room", "boot\n8s web io.refused 0 1\n" FAILS("99s") END("99s"), ORACLE_BYSTANDER,
      TRUTH_UNKNOWN, ""},
-    {"a link was full for a second", "boot\n" FAILS("9s") FULL_LINK("0") END("99s"),
+    {"a link was full for a second", "boot\n" FAILS("9s") FULL_LINK("0", "1s") END("99s"),
      ORACLE_BYSTANDER, TRUTH_FALSE, "3 requests"},
-    {"and had a long queue", "boot\n" FAILS("9s") FULL_LINK("20000000") END("99s"),
-     ORACLE_BYSTANDER, TRUTH_UNKNOWN, ""},
+    {"and had a long queue", "boot\n" FAILS("9s") FULL_LINK("20000000", "1s") END("99s"),
+     ORACLE_BYSTANDER, TRUTH_FALSE, "3 requests"},
+    {"for long enough to fail a request",
+     "boot\n" FAILS("9s") FULL_LINK("20000000", "60s") END("99s"), ORACLE_BYSTANDER, TRUTH_UNKNOWN,
+     ""},
     {"it never recovers",
      "boot\n" FAULT("near", "5s", "8s") "200s web io.stalled 0 194s 0s 0 1\n" END("200s"),
      ORACLE_BYSTANDER, TRUTH_FALSE, "no request"},

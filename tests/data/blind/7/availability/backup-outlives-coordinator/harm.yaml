@@ -1,0 +1,11 @@
+networks: {lan: 1Gbit/s, san: 1Gbit/s}
+sans: {array: {portals: [san], path-timeout: 4s, disks: [1GiB], luns: {vms: 256MiB}}}
+nodes: {node1..node3: {memory: 64MiB, nics: [lan, san]}}
+clusters: {office: {nodes: node*, volumes: {V: {lun: array/vms, coordinator: node1}}}}
+vms:
+  db: {cluster: office, node: node2, memory: 1MiB, disks: [{size: 64MiB, place: office/V}], guest: {ledgers: [{records: 1024, batch: 1, every: 200ms}]}}
+timeline:
+  - {at: 5s, backup: {volume: office/V, snapshot-time: 3s}}
+  - {at: 6s, fault: {machine: node1, crash: true}}
+end: {at: 60s}
+expect: [db.ledger.records > 150]

@@ -1,0 +1,10 @@
+networks: {lan: 1Gbit/s, san: 1Gbit/s}
+sans: {array: {portals: [san], path-timeout: 4s, disks: [1GiB], luns: {vms: 256MiB}}}
+nodes: {node1..node3: {memory: 64MiB, nics: [lan, san]}}
+clusters: {office: {nodes: node*, volumes: {V: {lun: array/vms, coordinator: node1}}}}
+vms:
+  db: {cluster: office, node: node2, memory: 1MiB, disks: [{size: 64MiB, place: office/V}], guest: {ledgers: [{records: 1024, batch: 1, every: 200ms}]}}
+timeline:
+  - {at: 5s, fault: {machine: array, crash: true, for: 40s}}
+end: {at: 2min}
+expect: [db.state == running]
