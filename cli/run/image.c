@@ -42,7 +42,7 @@ static const struct argp_option options[] = {
      0},
     {"list", OPTION_LIST, NULL, 0, "list what the cache holds", 0},
     {"prune", OPTION_PRUNE, "DAYS", OPTION_ARG_OPTIONAL,
-     "remove from the cache what no FILE needs and no run has used for DAYS (default: 30, or 0 "
+     "remove from the cache what no FILE needs and no run has used for DAYS (default: 30, or 1 "
      "with a FILE), and all saved boots",
      0},
     {0}};
@@ -66,6 +66,10 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         builder->prunes = true;
         builder->days = arg != NULL ? strtol(arg, NULL, 10) : -1;
     } else if (key == ARGP_KEY_ARGS) {
+        const char *first = state->argv[state->next];
+        if (builder->prunes && first[strspn(first, "0123456789")] == '\0') {
+            argp_error(state, "the days are written as --prune=%s", first);
+        }
         builder->files = state->argv + state->next;
         builder->file_count = state->argc - state->next;
     } else if (key == OPTION_UPDATE || key == OPTION_VERSIONS) {
@@ -253,7 +257,7 @@ static void print_part(const char *before, const struct image_cache_part *part)
 
 static bool prune_cache(struct builder *builder)
 {
-    long days = builder->days >= 0 ? builder->days : builder->file_count > 0 ? 0 : PRUNE_DAYS;
+    long days = builder->days >= 0 ? builder->days : builder->file_count > 0 ? 1 : PRUNE_DAYS;
     uint32_t recent = 0;
     for (const struct image_cache_part *part = image_cache_list(&builder->arena); part != NULL;
          part = part->next) {

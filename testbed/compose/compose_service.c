@@ -12,6 +12,7 @@
 #define MEMORY_MIB_MAX 60000
 #define KERNEL_MIB     96U /* beside a container's limit */
 #define HOST_MIB       4096U
+#define CPU            "intel/icelake" /* images are built for processors with AVX */
 #define GUEST          "      "
 #define SERVICE        "          "
 
@@ -322,6 +323,12 @@ static void print_image(struct compose_writer *writer, const char *name, json_t 
                                            compose_member(writer->project, "name"), name);
     image = strchr(basename(image), ':') != NULL ? image
                                                  : arena_print(writer->arena, "%s:latest", image);
+    if (!isalnum((unsigned char)image[0]) ||
+        image[strspn(image, COMPOSE_LETTERS "-./:@")] != '\0') {
+        compose_leave_out(writer, image, "no image can have this name");
+        image = arena_print(writer->arena, "IMAGE-OF-%s",
+                            writer->vm); /* users paste the comment into a shell */
+    }
     const char *first = compose_member(writer->archives, image), *own = vm_name(writer, name, 0);
     fprintf(writer->images.out, "  \"%s\":\n    oci: \"%s.tar\"", writer->vm,
             first[0] != '\0' ? first : own);
@@ -345,6 +352,7 @@ static void write_vm(struct compose_writer *writer, const char *name, uint32_t r
     compose_write_mounts(writer, service, writable, tmpfs);
     compose_text_open(&guest);
     print_text(writer, guest.out, GUEST "image", vm);
+    fputs(GUEST "cpu: " CPU "-v3\n", guest.out);
     print_text(writer, guest.out, GUEST "hostname", take_text(writer, service, "hostname"));
     print_list(writer, guest.out, GUEST "aliases", aliases_of(writer, name, replica, service));
     print_list(writer, guest.out, GUEST "writable", writable);
@@ -359,8 +367,9 @@ static void write_vm(struct compose_writer *writer, const char *name, uint32_t r
     json_object_del(service, "scale");
     json_object_del(json_object_get(service, "deploy"), "replicas");
     compose_leave_rest(writer, "", service);
-    fprintf(writer->nodes.out, "  %s-host: {memory: %uMiB, nics: [compose-net], disks: [20GiB]}\n",
-            vm, memory + HOST_MIB);
+    fprintf(writer->nodes.out,
+            "  %s-host: {memory: %uMiB, cpu: " CPU ", nics: [compose-net], disks: [20GiB]}\n", vm,
+            memory + HOST_MIB);
     fprintf(writer->vms.out,
             "    node: %s-host\n    memory: %uMiB\n    nics: [compose-net]\n    disks: [4GiB]\n    "
             "guest:\n%s",

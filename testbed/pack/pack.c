@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #define WHY_BYTES 1024U
+#define RECORDED  "recorded"
 #define FILES     "files"
 
 struct packer {
@@ -27,6 +28,7 @@ struct packer {
     struct pack_member *first, **end;
     struct pack_label label;
     struct recording *recording; /* of the finding, or NULL */
+    bool has_console;
 };
 
 static void add(struct packer *packer, struct pack_member member)
@@ -214,7 +216,9 @@ static bool add_scenario(struct packer *packer, const char *path)
                          node != NULL ? node : yaml_tree_get(images, image->source->key));
     }
     for (struct yaml_node *vm = first_in(root, "vms"); vm != NULL; vm = vm->next) {
-        yaml_tree_remove(yaml_tree_get(vm, "guest"), "console");
+        struct yaml_node *guest = yaml_tree_get(vm, "guest");
+        packer->has_console |=
+            yaml_tree_get(guest, "console") != NULL && yaml_tree_remove(guest, "console") != NULL;
     }
     const char *name = arena_print(
         arena, "%s.yaml", file_name_from(basename(path), strcspn(basename(path), "."), "", stem));
@@ -227,7 +231,6 @@ static bool add_scenario(struct packer *packer, const char *path)
     return good;
 }
 
-/* Recordings name the files of this machine, so they lie aside, where no command takes them for the finding's run. */
 static bool add_finding(struct packer *packer, const char *folder, const char *recording)
 {
     static const char *const scenarios[] = {"minimal.yaml", "plan.yaml", "passing.yaml"};
@@ -241,9 +244,16 @@ static bool add_finding(struct packer *packer, const char *folder, const char *r
         terminal_complain("%s is no finding: it has no minimal.yaml, plan.yaml or run.orr", folder);
         return false;
     }
-    add_folder(packer, folder, "@(run|passing).orr", "recorded");
     add_folder(packer, folder, "!(" PACK_LIST "|!(*.@(txt|log|html|json|md)))", ".");
     return packer->label.scenario != NULL || add_scenario(packer, recording);
+}
+
+/* Recordings name the files of this machine, so they lie aside, where no command takes them for the finding's run. */
+static void add_recording(struct packer *packer, const char *name, const char *path)
+{
+    if (!packer->has_console && run_input_is_recording(path)) { /* P1 */
+        add(packer, (struct pack_member){.name = name, .path = path});
+    }
 }
 
 bool pack_write(struct arena *arena, const struct pack_request *request)
@@ -263,6 +273,8 @@ bool pack_write(struct arena *arena, const struct pack_request *request)
     }
     bool good = is_folder ? add_finding(&packer, request->input, recording)
                           : add_scenario(&packer, request->input);
+    add_recording(&packer, RECORDED "/run.orr", recording);
+    add_recording(&packer, RECORDED "/passing.orr", is_folder ? found.passing : "");
     if (packer.recording != NULL) {
         recording_close(packer.recording);
     }
@@ -298,8 +310,14 @@ static bool writes_nothing(struct arena *arena, const char *folder)
     return good;
 }
 
+static bool accepts(struct arena *arena, const char *folder)
+{
+    return writes_nothing(arena, folder) &&
+           writes_nothing(arena, arena_print(arena, "%s/" RECORDED, folder));
+}
+
 bool pack_unpack(struct arena *arena, const char *path, const char *folder,
                  struct pack_label *label)
 {
-    return pack_archive_unpack(arena, path, folder, writes_nothing, label);
+    return pack_archive_unpack(arena, path, folder, accepts, label);
 }

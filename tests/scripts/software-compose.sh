@@ -51,6 +51,9 @@ expect_import odd.yaml 'not shared with db-one' 'writable: ["/system/x", "/new"]
 expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar "a:6"' '{vm: "two-2", until: started}' 'web:latest' 'left out: "restart"'
 ! grep -qE 'db.one|JAVA' out || fail '!reset leaves something'
 
+echo "services: {a: {image: 'x\`id\`'}}" >name.yaml
+expect_import name.yaml 'a.tar "IMAGE-OF-a"'
+
 printf 'A=1\nB="open\n' >open.env
 while IFS='|' read -r services words; do
     printf 'services: %b\n' "$services" >bad.yaml

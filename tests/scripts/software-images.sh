@@ -72,21 +72,21 @@ fi
 # ---- the cache ----
 expect_exit 0 "$orrery" image --list
 expect_said 'debian db'
-mkdir images/{building.recent,building.killed,parts/mine} && touch -d 2020-01-01 images/building.killed images/parts/*
+mkdir -p images/{building.{recent/out,killed/out,photos},parts/mine} && touch -d 2020-01-01 images/building.{killed,photos} images/parts/*
 expect_exit 0 "$orrery" run world.yaml --until 1s
 expect_exit 2 "$orrery" image --prune image.yaml
 expect_said 'nothing was removed'
 expect_exit 0 "$orrery" image --prune
 expect_said 'debian db'
-[[ $(echo images/building.* images/parts/m* images/boots/*) == 'images/building.recent images/parts/mine images/boots/*' && -z $(find images -xtype l) ]] ||
+[[ $(echo images/building.* images/parts/m* images/boots/*) == 'images/building.photos images/building.recent images/parts/mine images/boots/*' && -z $(find images -xtype l) ]] ||
     fail "pruning leaves $(ls images images/*)"
 digest_of 'folder: copy' >/dev/null
-expect_exit 0 "$orrery" image --prune world.yaml
+expect_exit 0 "$orrery" image --prune=0 world.yaml
 expect_said /copy
 expect_exit 0 "$orrery" run world.yaml --until 1s
 expect_exit 0 "$orrery" image --prune=0
 expect_exit 2 "$orrery" run world.yaml
-rmdir images/building.recent
+rm -r images/building.*
 
 # ---- archives ----
 type -P umoci >/dev/null || skip 'there is no umoci'

@@ -12,6 +12,7 @@ extends: world.yaml
 images: {plain: {files: [{text: $$x, to: /text}, {from: own.conf, to: /own}]}}
 vms:
   db: {guest: {console: db.log}}
+  model: {node: node2, memory: 16MiB}
   pc: {node: node2, memory: 16MiB, guest: {machine: pc, clock: 1MHz, boot: {multiboot: kernel}}}
 timeline: [{when: db.ready, as: writes, workload: {vm: db, for: 1s, add: "add {value}", list: list}}]
 end: {when: writes.end, at-most: 20s}
@@ -26,7 +27,7 @@ hash=$(grep -o 'hash .*' out)
 # The image of the finding is packed, whatever has become of its sources.
 echo two >root/file
 expect_exit 0 "$orrery" image it.yaml
-expect_exit 0 "$orrery" image --prune "$finding/minimal.yaml"
+expect_exit 0 "$orrery" image --prune=0 "$finding/minimal.yaml"
 rm -r root own.conf
 expect_exit 0 "$orrery" pack "$finding" -o lost.zip
 expect_exit 2 "$orrery" pack "$finding" -o lost.zip
@@ -53,7 +54,7 @@ done
 rm again.zip
 
 mkdir ../wrong
-"$PYTHON" - "$scratch" <<'END'
+"$PYTHON" - "$scratch" "$finding" <<'END'
 import hashlib, json, sys, zipfile
 
 def write(name, files, listed=None, version=1):
@@ -76,6 +77,7 @@ write("wrong/unlisted", {"a": b"1"}, {"a": b""})
 write("wrong/missing", {}, {"a": b"1"})
 write("wrong/newer", {}, version=2)
 write("wrong/console", {"it.yaml": b"{nodes: {n1: {memory: 1GiB}}, images: {i: {packed: i}}, vms: {a: {node: n1, memory: 96MiB, guest: {image: i, console: stray}}}}"})
+write("wrong/recorded-console", {"recorded/run.orr": open(f"../{sys.argv[2]}/run.orr", "rb").read()})
 whole = open("../lost.zip", "rb").read()
 for number, info in enumerate(each for each in zipfile.ZipFile("../lost.zip").infolist() if each.file_size > 0):
     at = info.header_offset + 50 + len(info.filename)  # the first byte of its data
@@ -88,3 +90,8 @@ for pack in ../wrong/*; do
 done
 [[ -z $(ls -A) ]] || fail "packs have left $(ls -A)"
 expect_exit 0 "$orrery" unpack ../right.zip
+
+expect_exit 0 "$orrery" run "$root/scenarios/live-migration.yaml" --record plain.orr
+expect_exit 0 "$orrery" pack plain.orr
+expect_exit 0 "$orrery" unpack plain.zip
+expect_exit 0 "$orrery" diff plain/plain.yaml plain/recorded/run.orr

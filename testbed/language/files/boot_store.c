@@ -107,7 +107,7 @@ static void write_boot(struct arena *arena, const char *path, uint64_t key, stru
     }
 }
 
-struct boot_file boot_store_get(uint64_t key, boot_maker *make, const void *context)
+static struct boot_file get(bool uses_cache, uint64_t key, boot_maker *make, const void *context)
 {
     for (const struct known *each = known; each != NULL; each = each->next) {
         if (each->key == key) {
@@ -122,15 +122,18 @@ struct boot_file boot_store_get(uint64_t key, boot_maker *make, const void *cont
     arena_init(&arena);
     const char *folder = arena_print(&arena, "%s/boots", image_store_folder(&arena));
     const char *path = arena_print(&arena, "%s/%016" PRIx64, folder, key);
-    if (!read_boot(path, key, &added->boot)) {
+    if (!uses_cache || !read_boot(path, key, &added->boot)) {
         struct state_writer made;
         state_writer_init(&made);
         make(context, &made);
         added->boot = (struct boot_file){made.bytes, made.length};
-        (void)mkdir(folder, 0777);
-        write_boot(&arena, path, key, added->boot);
-        remove_oldest(folder);
-        if (read_boot(path, key, &added->boot)) { /* processes share the pages of a file */
+        if (uses_cache) {
+            (void)mkdir(folder, 0777);
+            write_boot(&arena, path, key, added->boot);
+            remove_oldest(folder);
+        }
+        if (uses_cache &&
+            read_boot(path, key, &added->boot)) { /* processes share the pages of a file */
             state_writer_close(&made);
         }
     }
@@ -138,7 +141,12 @@ struct boot_file boot_store_get(uint64_t key, boot_maker *make, const void *cont
     return added->boot;
 }
 
+struct boot_file boot_store_get(uint64_t key, boot_maker *make, const void *context)
+{
+    return get(true, key, make, context);
+}
+
 struct boot_file boot_store_get_packed(uint64_t key, boot_maker *make, const void *context)
 {
-    return boot_store_get(~key, make, context);
+    return get(false, ~key, make, context);
 }

@@ -11,7 +11,7 @@
 #define BOOT_STORE_FILES 32u
 
 boot_store boot_store_get;
-/* A packed image may claim any digest, so its boots never serve one that was built here. */
+/* A packed image may claim any digest, so its boots stay out of the cache. */
 boot_store boot_store_get_packed;
 
 #endif

@@ -127,7 +127,8 @@ void image_cache_tidy(struct arena *arena)
     }
     for (const char **path = paths_in(arena, ".", "building.??????"); *path != NULL; path++) {
         if (lstat(*path, &file) == 0 && S_ISDIR(file.st_mode) &&
-            file.st_mtime < time(NULL) - ABANDONED_S) {
+            file.st_mtime < time(NULL) - ABANDONED_S &&
+            *host_folder_paths(arena, *path, "@(out|versions)") != NULL) {
             (void)host_folder_remove(*path);
         }
     }
