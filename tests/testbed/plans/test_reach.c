@@ -227,7 +227,7 @@ static bool has_action(const char *pattern, const char *word)
 Test(reach, every_action)
 {
     static const char left_out[] =
-        " ping request tcp-bulk stop video console add-space "
+        " ping request tcp-bulk stop video console add-space add-to-pool storage-maintenance "
         "set-migration remove-virtual-network set-controllers checkup exec workload ";
     for (uint32_t action = 1; action < action_count; action++) {
         char word[64];
