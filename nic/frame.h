@@ -18,6 +18,7 @@
 #define ORRERY_NIC_FRAME_H
 
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/weights.h"
 #include "sim/pages/rope.h"
 #include "sim/recording/run_hash.h"
 
@@ -66,6 +67,7 @@ struct tcp_header {
     bool sack_permitted;
     bool timestamps;
     uint8_t header_bytes; /* 20 to 60, with options padded to 4 */
+    struct ticket ticket; /* of an undivided frame; not on the wire */
     uint32_t ts_value, ts_echo;
     struct tcp_sack_block sack[4];
 };
@@ -123,8 +125,9 @@ struct frame {
     bool corrupt; /* fails its checksum at the receiver: a fault touched it */
     bool more_fragments;
     bool dont_fragment : 1;
-    bool bulk : 1;     /* F5 */
-    bool of_train : 1; /* joins its connection's train when it reaches the link */
+    bool bulk : 1;      /* F5 */
+    bool of_train : 1;  /* joins its connection's train when it reaches the link */
+    bool undivided : 1; /* of a TCP connection that keeps its real speed (nic/link/undivided.h) */
     uint8_t ttl;
     uint16_t ip_id;
     uint16_t fragment_offset; /* bytes, a multiple of 8; L4 header present only where 0 */
@@ -185,6 +188,7 @@ static inline struct frame *frame_new(struct frame_pool *pool)
     frame->cause = 0;
     frame->bulk = false;
     frame->of_train = false;
+    frame->undivided = false;
     return frame;
 }
 /* Gives back its pages and the frame. */

@@ -387,6 +387,63 @@ static inline void rt_disk_close(struct rt *rt, struct rt_disk *disk)
     rt->disks->close(rt, disk);
 }
 
+/* ---- kinds of requests ----
+ * A scaled run makes an N-th of all storage requests. Those of guests are samples, and stand for N.
+ * So do the pieces of a copy, whose number grows with the data; their issuer marks them. All others
+ * count once. The kind follows a request by itself. At full size these calls do nothing. */
+
+/* A piece of a copy begins, after the rest that the task's last one needs. */
+RT_BLOCKS static inline void rt_copy_begin(struct rt *rt)
+{
+    if (rt->copies != NULL) {
+        rt->copies->begin(rt);
+    }
+}
+/* The piece is done, if one has begun. Returns its rest: how long those that it stands for go on. */
+RT_BLOCKS static inline rt_time rt_copy_pass(struct rt *rt)
+{
+    return rt->copies != NULL ? rt->copies->pass(rt) : 0;
+}
+/* Waits for that, or until the task is cancelled. The caller holds nothing that a guest may need. */
+RT_BLOCKS static inline void rt_copy_rest(struct rt *rt)
+{
+    if (rt->copies != NULL) {
+        rt->copies->rest(rt);
+    }
+}
+RT_BLOCKS static inline void rt_copy_end(struct rt *rt)
+{
+    (void)rt_copy_pass(rt);
+    rt_copy_rest(rt);
+}
+/* The stream carries storage requests, although its port is not that of a storage protocol. */
+static inline void rt_carry_requests(struct rt *rt, struct rt_stream *stream)
+{
+    if (rt->copies != NULL) {
+        rt->streams->carry_requests(rt, stream);
+    }
+}
+/* Around work that blocks and that only one request does at a time, such as that under a lock. The
+ * few requests of a scaled run would rarely meet there, and so be too fast. */
+static inline void rt_serial_enter(struct rt *rt, struct rt_serial *serial)
+{
+    if (rt->copies != NULL) {
+        rt->copies->serial(rt, serial, true);
+    }
+}
+static inline void rt_serial_leave(struct rt *rt, struct rt_serial *serial)
+{
+    if (rt->copies != NULL) {
+        rt->copies->serial(rt, serial, false);
+    }
+}
+/* True in a scaled run in which nothing has happened to storage for a while. A routine check of
+ * something that was well may then be left out. */
+static inline bool rt_is_calm(struct rt *rt)
+{
+    return rt->copies != NULL && rt->copies->is_calm(rt);
+}
+
 /* ---- the node's small durable state ---------------------------------------------------------------------------------------------- */
 
 #define RT_STORE_BYTES_MAX (2u << 20)

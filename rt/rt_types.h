@@ -67,6 +67,10 @@ struct rt_address {
 struct rt_condition {
     void *waiters[2];
 };
+/* Beside a lock, for rt_serial_enter. Start with {0}. */
+struct rt_serial {
+    rt_time entered_at, free_at;
+};
 
 struct rt_nic_info {
     char name[32];
@@ -280,7 +284,8 @@ struct rt_stream_table {
     /* May be NULL. */
     enum rt_error (*read_pages)(struct rt *, struct rt_stream *, struct rt_page_reads *,
                                 struct rt_slices *, rt_time);
-    uint64_t (*writable)(struct rt *, struct rt_stream *); /* may be NULL */
+    uint64_t (*writable)(struct rt *, struct rt_stream *);   /* may be NULL */
+    void (*carry_requests)(struct rt *, struct rt_stream *); /* only in a scaled run */
 };
 struct rt_disk_table {
     enum rt_error (*open)(struct rt *, const char *, struct rt_disk **);
@@ -359,6 +364,13 @@ struct rt_memory_table {
     enum rt_error (*reserve)(struct rt *, struct rt_vm *, uint64_t);
     void (*limit)(struct rt *, struct rt_vm *, const struct rt_memory_limits *);
 };
+struct rt_copy_table {
+    void (*begin)(struct rt *);
+    rt_time (*pass)(struct rt *);
+    void (*rest)(struct rt *);
+    void (*serial)(struct rt *, struct rt_serial *, bool);
+    bool (*is_calm)(struct rt *);
+};
 struct rt {
     const struct rt_node_table *node;
     const struct rt_stream_table *streams;
@@ -369,6 +381,7 @@ struct rt {
     const struct rt_memory_table *memory; /* NULL on a side without VMs */
     const char *caller;                   /* the function that makes a call: rt/rt_callers.h */
     const int64_t *thresholds;            /* rt/thresholds.h; NULL: all are as usual */
+    const struct rt_copy_table *copies;   /* NULL but in a scaled run */
 };
 
 #endif

@@ -54,9 +54,14 @@ uint64_t command_line_count(struct argp_state *state, const char *option, const 
 
 struct command_line_scale command_line_scale(struct argp_state *state, const char *text)
 {
-    uint64_t value = command_line_count(state, "scale", text);
+    if (strcmp(text, "auto") == 0) {
+        return (struct command_line_scale){SCALE_AUTO, "scale=auto"};
+    }
+    uint64_t value =
+        text[0] >= '0' && text[0] <= '9' ? command_line_count(state, "scale", text) : 0;
     if (value < 1 || value > SCALE_MAX) {
-        argp_error(state, "--scale %s: a whole number from 1 to %d is expected", text, SCALE_MAX);
+        argp_error(state, "--scale %s: auto or a whole number from 1 to %d is expected", text,
+                   SCALE_MAX);
     }
     struct command_line_scale scale = {.value = (int64_t)value};
     snprintf(scale.assignment, sizeof scale.assignment, "scale=%d", (int)(uint16_t)value);

@@ -17,7 +17,8 @@ uint64_t command_line_size(struct argp_state *state, const char *option, const c
 uint64_t command_line_count(struct argp_state *state, const char *option, const char *text);
 
 #define COMMAND_LINE_SCALE_HELP                                                                    \
-    "divide all memory, data and rates by N, and multiply the figures back: a quick estimate"
+    "divide all memory, data and rates by N, and multiply the figures back: a quick estimate; "    \
+    "auto chooses N"
 struct command_line_scale {
     int64_t value;       /* 0: not given */
     char assignment[16]; /* "scale=N", as --set takes it */

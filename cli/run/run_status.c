@@ -1,6 +1,8 @@
 #include "cli/run/run_status.h"
 
 #include "testbed/campaign/run_progress.h"
+#include "testbed/language/load/scale_choice.h"
+#include "testbed/language/scale.h"
 #include "words/quantity.h"
 
 #include <stdio.h>
@@ -37,18 +39,31 @@ static void print_line(const struct status *status, const struct run_progress *p
             status->terminal ? "" : "\n");
 }
 
-static void suggest_scale(struct status *status, double seconds)
+/* `scale` is one to suggest, SCALE_AUTO, or 1 for none. */
+static void say_long(struct status *status, const char *basis, double seconds, int64_t scale)
 {
     char time[QUANTITY_TEXT_BYTES];
-    int64_t scale = run_progress_good_scale(status->scenario);
     status->suggested = true;
-    if (scale > 1) {
-        erase(status);
-        fprintf(stderr,
-                "orrery: at this pace the run takes %s; --scale %lld gives a quick estimate\n",
-                quantity_print_rounded(QUANTITY_TIME,
-                                       (sim_time)(seconds < 1e9 ? seconds : 1e9) * SIM_S, time),
-                (long long)scale);
+    erase(status);
+    fprintf(stderr, "orrery: %s %s", basis,
+            quantity_print_rounded(QUANTITY_TIME, (sim_time)(seconds < 1e9 ? seconds : 1e9) * SIM_S,
+                                   time));
+    if (scale == SCALE_AUTO) {
+        fputs("; --scale auto gives a quick estimate", stderr);
+    } else if (scale > scale_of(status->scenario)) {
+        fprintf(stderr, "; --scale %lld gives a quick estimate", (long long)scale);
+    }
+    fputc('\n', stderr);
+}
+
+static void foretell(struct status *status)
+{
+    const struct scale_work work = scale_work(status->scenario);
+    const int64_t scale = scale_of(status->scenario);
+    const int64_t seconds = (work.fixed_ms + (work.divided_ms / scale)) / 1000;
+    if ((double)seconds > LONG_SECONDS) {
+        say_long(status, "the whole run will take roughly", (double)seconds,
+                 scale_choose(status->scenario) > scale ? SCALE_AUTO : 1);
     }
 }
 
@@ -58,7 +73,7 @@ static void look(void *context, const struct run_progress *progress)
     double seconds = run_progress_cost(progress, progress->end);
     if (!status->quiet && !status->suggested && progress->cpu_seconds >= JUDGED_SECONDS &&
         seconds > LONG_SECONDS) {
-        suggest_scale(status, seconds);
+        say_long(status, "at this pace the run takes", seconds, scale_largest(status->scenario));
     }
     if (status->terminal && progress->wall_seconds >= 1) {
         print_line(status, progress);
@@ -77,6 +92,9 @@ enum run_state run_status_go(struct run *run, const struct scenario *scenario, b
                             .next_line = RUN_PROGRESS_LINE_SECONDS};
     if (quiet && !status.terminal) {
         return run_go(run, SIM_NEVER);
+    }
+    if (!quiet) {
+        foretell(&status);
     }
     enum run_state state = run_progress_go(run, scenario, look, &status);
     erase(&status);

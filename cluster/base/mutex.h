@@ -8,6 +8,7 @@ struct mutex {
     bool held;
     uint32_t waiting;
     struct rt_condition released;
+    struct rt_serial serial;
 };
 
 /* TIMED_OUT, CANCELLED. */
@@ -20,7 +21,10 @@ RT_CHECKED RT_BLOCKS static inline enum rt_error mutex_take(struct rt *rt, struc
         err = rt_wait(rt, &mutex->released, deadline);
     }
     mutex->waiting--;
-    mutex->held |= err == RT_OK;
+    if (err == RT_OK) {
+        mutex->held = true;
+        rt_serial_enter(rt, &mutex->serial);
+    }
     return err;
 }
 
@@ -28,6 +32,7 @@ static inline void mutex_release(struct rt *rt, struct mutex *mutex)
 {
     RT_ASSERT(rt, mutex->held);
     mutex->held = false;
+    rt_serial_leave(rt, &mutex->serial);
     rt_signal_all(rt, &mutex->released);
 }
 

@@ -66,6 +66,7 @@ RT_CHECKED RT_BLOCKS enum rt_error disk_order_resize(struct disk_order *order,
 struct move_options {
     uint64_t request;      /* by which records name it */
     uint64_t rate_bps;     /* of copying; 0: no limit */
+    uint32_t depth;        /* extents at a time; 0: as RT_THRESHOLD_MOVE_COPIES */
     uint32_t at_once;      /* so many moves on this node, and others wait; 0: no limit */
     const bool *cancelled; /* the move ends soon after this has become true */
 };

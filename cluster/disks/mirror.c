@@ -11,6 +11,7 @@
 #define BLOCK_PAGES_MIN 16u
 #define BLOCKS_MAX      (UINT64_C(1) << 24) /* beyond 1 TiB, blocks grow instead of bitmaps */
 #define ROUNDS_MAX      5u                  /* before mirroring */
+#define SHORT_BLOCKS    2u
 #define SECOND_NS       INT64_C(1000000000)
 #define POLL_NS         (SECOND_NS / 10) /* for a cancellation */
 
@@ -75,9 +76,10 @@ RT_BLOCKS static void copy_pages(struct mirrored_part *part, uint64_t first, uin
 {
     struct mirror *mirror = part->mirror;
     uint64_t rate_bps = mirror->held_at == 0 ? mirror->options.rate_bps : 0;
-    while (first < end &&
-           await_copies(mirror, (uint32_t)rt_threshold(mirror->rt, RT_THRESHOLD_MOVE_COPIES) - 1,
-                        rate_bps > 0 ? mirror->pace_at : 0)) {
+    uint32_t depth = mirror->options.depth > 0
+                         ? mirror->options.depth
+                         : (uint32_t)rt_threshold(mirror->rt, RT_THRESHOLD_MOVE_COPIES);
+    while (first < end && await_copies(mirror, depth - 1, rate_bps > 0 ? mirror->pace_at : 0)) {
         uint64_t pages = least(end - first, MOVE_EXTENT_PAGES), bytes = pages * RT_PAGE_BYTES;
         if (rate_bps > 0) {
             mirror->pace_at = rt_now(mirror->rt) + (rt_time)(bytes * 8 * SECOND_NS / rate_bps);
@@ -117,6 +119,8 @@ RT_BLOCKS static void copy_round(struct mirrored_part *part)
     RT_ASSERT(mirror->rt, part->mirrors || part->rounds < ROUNDS_MAX); /* M2 */
     RT_ASSERT(mirror->rt, part->changed_count <= part->block_count);
     part->rounds++;
+    part->is_short_round =
+        mirror->held_at != 0 || (part->rounds > 1 && part->changed_count <= SHORT_BLOCKS);
     mirror->round_left_bytes = changed_bytes(part);
     memcpy(part->round, part->changed, bitmap_bytes(part)); /* M1 */
     memset(part->changed, 0, bitmap_bytes(part));

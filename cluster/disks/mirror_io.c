@@ -199,6 +199,20 @@ RT_BLOCKS static void write_extent(struct transfer *transfer)
     }
 }
 
+/* A piece of a copy counts as under way while it rests, but no write waits for its pages. */
+RT_BLOCKS static void rest(struct transfer *transfer, rt_time rest_ns)
+{
+    struct mirror *mirror = transfer->part->mirror;
+    const rt_time until = rt_now(mirror->rt) + rest_ns;
+    if (rest_ns == 0) {
+        return;
+    }
+    transfer->first_page = transfer->pages = 0;
+    rt_signal_all(mirror->rt, &mirror->changed);
+    while (mirror->error == RT_OK && rt_wait(mirror->rt, &mirror->changed, until) == RT_OK) {
+    }
+}
+
 RT_BLOCKS static void transfer_run(struct rt *rt, void *context)
 {
     struct transfer *transfer = context;
@@ -209,6 +223,9 @@ RT_BLOCKS static void transfer_run(struct rt *rt, void *context)
     if (RT_PLANTED(no_storage_moves)) {
         transfer->part->mirror->error = RT_NO_SPACE;
     }
+    if (transfer->is_copy && !transfer->part->is_short_round) {
+        rt_copy_begin(rt);
+    }
     while (extent->first_page < end && transfer->part->mirror->error == RT_OK) {
         uint64_t left = end - extent->first_page;
         if (extent->count == 0) {
@@ -218,6 +235,7 @@ RT_BLOCKS static void transfer_run(struct rt *rt, void *context)
         extent->first_page += extent->count;
         drop_pages(rt, extent);
     }
+    rest(transfer, rt_copy_pass(rt));
     transfer_release(transfer);
 }
 

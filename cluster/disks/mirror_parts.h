@@ -17,6 +17,7 @@ struct mirrored_part {
     uint32_t rounds;
     bool mirrors;
     struct transfer *transfers; /* under way or waiting, the oldest first */
+    bool is_short_round; /* it does not grow with the data, so it has no pieces for rt_copy_begin */
 };
 
 struct mirror {

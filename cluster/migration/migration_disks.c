@@ -144,6 +144,7 @@ RT_BLOCKS static void copy(struct rt *rt, void *context)
                                          .cancelled = &m->cancel_asked};
     rt_set_patience(rt, disks->stream, DISKS_STEP_NS + m->order.policy.silence_timeout_ns);
     rt_delay_keep_alive(rt, disks->stream, m->order.policy.silence_timeout_ns);
+    rt_carry_requests(rt, disks->stream);
     send_layouts(disks);
     if (disks->error == RT_OK && move_copies_any(&disks->move)) {
         disks->mirror = mirror_new(&disks->move, &options, write_to_target);

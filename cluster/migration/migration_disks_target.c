@@ -19,6 +19,7 @@ struct session {
     bool is_prepared; /* pages follow, so the source confirms nothing more */
     struct migration_batch batch;
     struct rt_slices slices;
+    struct rt_serial writing; /* one extent at a time */
 };
 
 static bool is_wanted(const struct session *session)
@@ -94,10 +95,12 @@ RT_BLOCKS static enum rt_error take_pages(struct session *session,
     if (err != RT_OK) {
         return err;
     }
+    rt_serial_enter(session->rt, &session->writing);
     err = extent_of(session, &extent)
               ? destination_write(&session->move, &extent, session->order.why)
               : RT_INVALID;
     migration_release_batch(session->rt, &session->batch);
+    rt_serial_leave(session->rt, &session->writing);
     return err != RT_OK ? err : say(session, MIGRATION_ROUND_OK);
 }
 

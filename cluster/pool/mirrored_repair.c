@@ -194,10 +194,15 @@ enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first, uint64
 
 /* ---- workers ---- */
 
+/* Ends a piece of the copy. */
 RT_BLOCKS static void pace(struct mirrored *mirror, uint64_t bytes)
 {
     struct repair *repair = &mirror->repair;
     const uint64_t rate = mirror->service->settings->repair_bytes_per_second;
+    const rt_time rest_ns = rt_copy_pass(mirror->rt);
+    if (rest_ns > 0) {
+        (void)mirrored_sleep(mirror, rt_now(mirror->rt) + rest_ns);
+    }
     const rt_time now = rt_now(mirror->rt);
     repair->done_bytes += bytes;
     if (rate > 0 && bytes > 0) {
@@ -216,7 +221,12 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
         .op = RT_DISK_BLOCK_STATUS, .sector = *at, .sectors = end - *at};
     struct transfer done = {.targets = EMPTY_COPY, .empty = to};
     uint32_t source = 0;
+    /* A scaled pool has as many slabs, so a run of empty ones is no piece of a copy. */
+    if (!mirror->repair.is_in_hole || *at % mirror->layout->slab_sectors != 0) {
+        rt_copy_begin(mirror->rt);
+    }
     if (mirrored_get(mirror, &request, 0, &source) != RT_OK) {
+        pace(mirror, 0);
         return false;
     }
     const bool is_hole = !request.allocated;
@@ -237,6 +247,7 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
     }
     mirrored_release(mirror, &claim);
     *at += request.sectors;
+    mirror->repair.is_in_hole = done.bytes == 0;
     pace(mirror, done.bytes);
     return goes_on;
 }
@@ -333,6 +344,7 @@ RT_BLOCKS static void copy_regions(struct mirrored *mirror)
 {
     struct transfer done;
     for (uint64_t region = 0; !mirror->is_over && next_region(mirror, &region);) {
+        rt_copy_begin(mirror->rt);
         /* The next pass tries it again. */
         const bool has_failed = copy_region(mirror, region, &done) == RT_MEDIUM;
         mirror->repair.has_failed |= has_failed;

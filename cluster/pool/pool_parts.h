@@ -153,6 +153,7 @@ struct repair {
     bool is_recorded;       /* as running */
     bool has_failed;        /* to read something, in this pass */
     uint32_t failed_passes; /* in a row */
+    bool is_in_hole;        /* the last step of a fill found no data */
 };
 
 /* The moves that a coordinator has begun and not yet made: those from pool_volume.moved to `end`. */

@@ -83,7 +83,6 @@ struct replica_vm {
     uint32_t excluded_count; /* further ones in `disks`, which a test copy finds empty */
     const char *journal;     /* a volume whose name sorts after those of the disks */
     uint64_t journal_pages;
-    uint32_t log_batch_pages; /* that the log gathers before it writes them; 0: as many as fit */
     bool compress;
     uint64_t rate_bps;         /* 0: no limit */
     uint32_t consistent_hours; /* between application-consistent points; 0: none */

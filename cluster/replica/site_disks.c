@@ -255,7 +255,9 @@ enum rt_error site_scan(struct site *site, struct site_scan *scan, struct batch 
         uint32_t count = left < BATCH_PAGES - before ? (uint32_t)left : BATCH_PAGES - before;
         RT_ASSERT(site->rt, count > 0 && scan->at + count <= scan->end);
         RT_ASSERT(site->rt, !site_lacks_page(site, scan->at + count - 1)); /* R10 */
+        rt_copy_begin(site->rt);
         err = site_read(site, scan->at, count, out);
+        (void)rt_copy_pass(site->rt); /* it rests while these pages are sent */
         batch_drop_zeroes(site->rt, out, before);
         scan->at += count;
     }

@@ -91,9 +91,7 @@ bool site_log_prepare(struct site *site)
 static bool make_room(struct site *site)
 {
     struct site_log *log = &site->log;
-    uint32_t wanted = site->relation->vm->log_batch_pages;
-    if (log->last != NULL &&
-        log->last->count < (wanted > 0 && wanted < BATCH_PAGES ? wanted : BATCH_PAGES)) {
+    if (log->last != NULL && log->last->count < BATCH_PAGES) {
         return true;
     }
     struct batch *batch = rt_alloc(site->rt, sizeof *batch);
@@ -161,14 +159,22 @@ RT_BLOCKS static bool write_batches(struct site *site, struct batch *list)
 void site_log_writer(struct site *site)
 {
     struct site_log *log = &site->log;
+    rt_time until = 0; /* of the rest after a batch */
     while (!site->closed) {
+        if (rt_now(site->rt) < until) {
+            site_wait(site->rt, &log->filled, until);
+            continue;
+        }
         if (!has_batch_to_write(site)) {
             site_wait(site->rt, &log->filled, RT_FOREVER); /* until a write, or site_close */
             continue;
         }
         site_lock(site->rt, &log->lock);
         if (has_batch_to_write(site)) {
+            rt_copy_begin(site->rt);
             write_batches(site, take_first(log));
+            until = rt_copy_pass(site->rt);
+            until += rt_now(site->rt);
         }
         site_unlock(site->rt, &log->lock);
     }

@@ -64,7 +64,9 @@ RT_BLOCKS static enum rt_error export_to(struct media *media, enum rt_error open
     while (opened != RT_OK && scan.at < scan.end && err == RT_OK) {
         err = site_scan(site, &scan, &media->batch);
         if (err == RT_OK && media->batch.count > 0) {
+            rt_copy_begin(site->rt);
             err = spool_append(&media->spool, &media->file, &media->batch);
+            rt_copy_end(site->rt);
         }
     }
     err = opened != RT_OK && err == RT_OK ? write_label(media) : err;
@@ -113,8 +115,10 @@ RT_BLOCKS static enum rt_error import_from(struct media *media, enum rt_error er
     site_step(site, REPLICA_STEP_IMPORT);
     err = err == RT_OK && !read_label(media, &transfer) ? RT_INVALID : err;
     for (uint64_t at = 0; at < media->file.pages && err == RT_OK;) {
+        rt_copy_begin(site->rt);
         err = spool_read_next(&media->spool, media->file, &at, &media->batch);
         err = err == RT_OK ? site_write(site, &media->batch) : err;
+        rt_copy_end(site->rt);
     }
     err = err == RT_OK ? site_flush(site) : err;
     if (err == RT_OK) {

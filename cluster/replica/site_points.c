@@ -191,7 +191,9 @@ RT_BLOCKS static enum rt_error save_for(struct site *site, struct spool_file fil
     enum rt_error err = RT_OK;
     for (uint64_t at = 0; at < file.pages && err == RT_OK; at += 1 + segment.count) {
         err = spool_read_header(&site->spool, file, at, &segment);
+        rt_copy_begin(site->rt);
         err = err == RT_OK ? save_pages(site, segment.numbers, segment.count) : err;
+        rt_copy_end(site->rt);
     }
     return err;
 }
@@ -202,10 +204,16 @@ RT_BLOCKS static enum rt_error go_through(struct site *site, struct spool_file f
     struct batch *batch = rt_alloc(site->rt, sizeof *batch);
     enum rt_error err = batch != NULL ? RT_OK : RT_NO_MEMORY;
     for (uint64_t at = 0; at < file.pages && err == RT_OK;) {
+        if (file.pages - at > BATCH_PAGES) { /* the last segment is there at any scale */
+            rt_copy_begin(site->rt);
+        }
         err = spool_read_next(&site->spool, file, &at, batch);
+        rt_copy_end(site->rt);
+        rt_copy_begin(site->rt);
         if (err == RT_OK && applies) {
             err = site_write(site, batch);
         }
+        rt_copy_end(site->rt);
     }
     batch_free(site->rt, batch);
     return err == RT_OK && applies && file.pages > 0 ? site_flush(site) : err;

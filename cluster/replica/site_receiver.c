@@ -344,6 +344,9 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
     RT_ASSERT(site->rt, connection->request.base == site->state.in.latest.id); /* R4 */
     drop_lacking_pages(site, batch);
     enum rt_error err = RT_OK;
+    if (is_direct(site) || batch->count >= BATCH_PAGES / 4) { /* else it is the last of a cycle */
+        rt_copy_begin(site->rt);
+    }
     if (is_direct(site) || RT_PLANTED(replica_applies_in_part)) {
         err = site_write(site, batch);
     } else if (batch->count > 0) {
@@ -351,6 +354,7 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
             err = spool_append(&site->spool, &site->state.in.inbox, batch);
         } while (err == RT_NO_SPACE && site_points_make_room(site));
     }
+    (void)rt_copy_pass(site->rt); /* it rests while the next chunk arrives */
     if (err == RT_NO_SPACE && site->state.in.is_own) {
         return give_up_own_disks(site);
     }

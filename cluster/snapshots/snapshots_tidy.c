@@ -15,7 +15,9 @@ typedef enum rt_error chore(struct keeper *keeper, struct layer *layer);
 RT_BLOCKS static enum rt_error remove_memory(struct keeper *keeper, struct layer *layer)
 {
     keeper_step(keeper, "remove memory");
+    rt_copy_begin(keeper->rt); /* each block of the file is discarded */
     enum rt_error err = tree_remove_memory(keeper->tree, layer->state);
+    (void)rt_copy_pass(keeper->rt);
     if (err != RT_OK) {
         return err;
     }
@@ -51,16 +53,21 @@ RT_BLOCKS static enum rt_error reconnect(struct keeper *keeper, struct layer *la
 /* ---- merges ---- */
 
 /* NOT_FOUND: no disk from `merging_disk` on has a block left. */
-RT_BLOCKS static enum rt_error merge_block(struct keeper *keeper, struct open_layer *open)
+RT_BLOCKS static enum rt_error merge_block(struct keeper *keeper, struct open_layer *open,
+                                           bool is_piece)
 {
     rt_time began = rt_now(keeper->rt);
     for (; keeper->merging_disk < keeper->vm->disk_count; keeper->merging_disk++) {
         struct vhd_moved moved;
+        if (is_piece) {
+            rt_copy_begin(keeper->rt);
+        }
         enum rt_error err = vhd_merge_block(keeper->rt, open->disks[keeper->merging_disk].vhd,
                                             &moved, tree_deadline(keeper->tree));
+        rt_time rest_ns = rt_copy_pass(keeper->rt);
         if (err == RT_OK) {
             const int64_t values[] = {keeper->vm->number, (int64_t)moved.bytes,
-                                      (int64_t)moved.pieces, rt_now(keeper->rt) - began,
+                                      (int64_t)moved.pieces, rt_now(keeper->rt) - began + rest_ns,
                                       (int64_t)moved.blocks};
             rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_MERGED], values, "");
         } else if (err == RT_UNREACHABLE) {
@@ -81,7 +88,7 @@ RT_BLOCKS static enum rt_error give_up_layer(struct keeper *keeper, struct open_
     enum rt_error err = RT_OK;
     keeper->merging_disk = 0;
     while (err == RT_OK) { /* a guest that unmaps sectors may have added blocks */
-        err = merge_block(keeper, open);
+        err = merge_block(keeper, open, false);
     }
     err = err != RT_NOT_FOUND ? err : keeper_flush(keeper);
     if (err != RT_OK) {
@@ -99,7 +106,8 @@ RT_BLOCKS static enum rt_error give_up_layer(struct keeper *keeper, struct open_
 RT_BLOCKS static enum rt_error merge(struct keeper *keeper, struct layer *layer)
 {
     struct open_layer *open = NULL;
-    if (keeper->merging != layer->number) {
+    bool begins = keeper->merging != layer->number; /* that step has work that comes only once */
+    if (begins) {
         keeper_step(keeper, "merge");
         keeper->merging = layer->number;
         keeper->merging_disk = 0;
@@ -108,7 +116,7 @@ RT_BLOCKS static enum rt_error merge(struct keeper *keeper, struct layer *layer)
     if (err != RT_OK) {
         return err;
     }
-    err = merge_block(keeper, open);
+    err = merge_block(keeper, open, !begins);
     if (err == RT_NOT_FOUND) {
         err = keeper_close_gate(keeper);
         err = err != RT_OK ? err : give_up_layer(keeper, open);
@@ -210,6 +218,7 @@ RT_BLOCKS static void tidy(struct rt *rt, void *context)
             keeper_problem(keeper, err);
         }
         mutex_release(rt, &keeper->turn);
+        rt_copy_rest(rt);
         if (err != RT_OK) {
             (void)!rt_sleep_until(rt, rt_now(rt) + RETRY_NS);
         }

@@ -62,7 +62,9 @@ RT_BLOCKS static enum rt_error clear_base(struct tree *tree, const struct scsi_m
         struct rt_disk_request unmap = {.op = RT_DISK_UNMAP,
                                         .sector = at,
                                         .sectors = left < CLEAR_SECTORS ? left : CLEAR_SECTORS};
+        rt_copy_begin(tree->rt);
         err = base->run(tree->rt, base->context, &unmap, tree_deadline(tree));
+        rt_copy_end(tree->rt);
     }
     struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
     return err != RT_OK ? err : base->run(tree->rt, base->context, &flush, tree_deadline(tree));
@@ -76,7 +78,9 @@ RT_BLOCKS static enum rt_error clear(const struct tree_copy *copy)
     enum rt_error err = tree_save(tree);
     for (uint32_t i = 0; i < tree->manifest.count && err == RT_OK; i++) {
         const struct layer *layer = &tree->manifest.layers[i];
+        rt_copy_begin(tree->rt); /* each block of the file is discarded */
         err = layer->memory_bytes > 0 ? tree_remove_memory(tree, layer->state) : RT_OK;
+        rt_copy_end(tree->rt);
         err = err != RT_OK || i == 0 ? err : tree_remove_disks(tree, layer->number);
     }
     for (uint32_t i = 0; i < tree->disk_count && err == RT_OK; i++) {
@@ -128,6 +132,7 @@ RT_BLOCKS static enum rt_error copy_file(struct tree_copy *copy, struct folder_f
     for (uint64_t at = 0, end = from->bytes / 512; at < end && err == RT_OK; at += piece) {
         struct rt_disk_request read = {
             .op = RT_DISK_READ, .sector = at, .sectors = end - at < piece ? end - at : piece};
+        rt_copy_begin(rt);
         err = from->kind->run(rt, from, &read, tree_deadline(copy->from));
         struct rt_disk_request write = {.op = RT_DISK_WRITE,
                                         .fua = true,
@@ -136,6 +141,7 @@ RT_BLOCKS static enum rt_error copy_file(struct tree_copy *copy, struct folder_f
                                         .slices = read.slices};
         err = err != RT_OK ? err : to->kind->run(rt, to, &write, tree_deadline(copy->to));
         rt_release_all(rt, &read.slices);
+        rt_copy_end(rt);
         err = err != RT_OK ? err : count(copy, read.sectors * 512);
     }
     return err;
@@ -170,8 +176,10 @@ RT_BLOCKS static enum rt_error copy_layer(struct tree_copy *copy, const struct l
         for (uint64_t sector = 0;
              sector < copy->from->disks[i].base.info.sectors && err == RT_OK;) {
             uint64_t bytes = 0;
+            rt_copy_begin(tree->rt);
             err = vhd_copy_next(tree->rt, from->disks[i].vhd, to->disks[i].vhd, &sector, &bytes,
                                 tree_deadline(tree));
+            rt_copy_end(tree->rt);
             err = err != RT_OK ? err : count(copy, bytes);
         }
     }

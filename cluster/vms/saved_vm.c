@@ -306,12 +306,16 @@ static void copy(struct rt *rt, void *context)
     struct copying *copying = context;
     struct batch *batch = rt_alloc(rt, sizeof *batch);
     enum rt_error err = batch == NULL ? RT_NO_MEMORY : RT_OK;
+    rt_copy_begin(rt);
     while (err == RT_OK && copying->err == RT_OK && take_batch(rt, copying, batch)) {
         err = copying->writes ? write_batch(rt, copying, batch) : read_batch(rt, copying, batch);
+        rt_copy_end(rt);
+        rt_copy_begin(rt);
         if (err == RT_OK && copying->given_up != NULL && *copying->given_up) {
             err = RT_CANCELLED;
         }
     }
+    rt_copy_end(rt);
     rt_free(rt, batch);
     copying->err = copying->err != RT_OK ? copying->err : err;
     copying->at_work--;

@@ -133,6 +133,7 @@ struct csv_backup_order {
     bool by_array;
     rt_time snapshot_ns;       /* how long taking the snapshot lasts */
     uint64_t bytes_per_second; /* of the copy; 0: no limit */
+    uint32_t depth;            /* its reads at a time; 0 counts as 1 */
     /* The instant whose content the backup has. No write is under way. */
     void (*snapshot)(void *context);
     /* A part of that content. Each comes once, in any order; what never comes is zero. An error

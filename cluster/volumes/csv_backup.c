@@ -7,6 +7,7 @@
  * backup first, out of its turn. That is why the coordinator has to see every write.
  * Without `backup_redirects` I/O stays direct: members hold their writes for the snapshot, and
  * announce each one before it begins. */
+#include "cluster/base/tasks.h"
 #include "cluster/volumes/csv_coordinator.h"
 
 #define CHUNK_SECTORS UINT64_C(512)
@@ -94,29 +95,93 @@ RT_BLOCKS static enum rt_error save_chunk(struct csv_copy *copy, uint64_t chunk)
     return err;
 }
 
-/* Saves the chunks before `end`, taking at least `pace_ns` for each one that holds data. A failure
- * ends the backup, but no write of a guest. */
-RT_BLOCKS static void save_range(struct csv_copy *copy, uint64_t chunk, uint64_t end,
-                                 rt_time pace_ns)
+/* Chunks that one or several tasks save in their order. */
+struct range {
+    struct csv_copy *copy;
+    uint64_t next, end;
+    rt_time pace_ns;      /* a task takes at least so long for each one that holds data */
+    uint64_t known_until; /* the last block status holds for the chunks before this one */
+    bool has_data;
+    uint32_t helpers;
+};
+
+/* A failure ends the backup, but no write of a guest. Returns when the task may go on, or 0. */
+RT_BLOCKS static rt_time save_next(struct range *range)
+{
+    struct csv_copy *copy = range->copy;
+    const uint64_t chunk = range->next++;
+    struct rt *rt = copy->coordinator->volume->rt;
+    bool has_data = range->has_data;
+    rt_time next = 0;
+    enum rt_error err = copy->coordinator->stopping ? RT_RESET : RT_OK;
+    if (err == RT_OK && chunk >= range->known_until &&
+        (range->pace_ns > 0 || !is_saved(copy, chunk))) {
+        struct rt_disk_request status = request_for(copy, RT_DISK_BLOCK_STATUS, chunk, range->end);
+        err = csv_coordinator_run(copy->coordinator, &status);
+        const uint64_t until = chunk + status.allocated_sectors / CHUNK_SECTORS;
+        has_data = status.allocated || until == chunk;
+        if (until >= range->known_until) {
+            range->known_until = until;
+            range->has_data = has_data;
+        }
+    }
+    if (err == RT_OK && has_data) {
+        next = range->pace_ns > 0 ? rt_now(rt) + range->pace_ns : 0;
+        err = save_chunk(copy, chunk);
+    }
+    mark_saved(copy, chunk);
+    copy->err = copy->err != RT_OK ? copy->err : err;
+    return err == RT_OK ? next : 0;
+}
+
+static bool has_more(const struct range *range)
+{
+    return range->next < range->end && range->copy->err == RT_OK;
+}
+
+RT_BLOCKS static void copy_range(struct rt *rt, struct range *range)
+{
+    struct csv_copy *copy = range->copy;
+    while (has_more(range)) {
+        rt_copy_begin(rt);
+        const rt_time next = has_more(range) ? save_next(range) : 0;
+        const rt_time rest_ns = rt_copy_pass(rt);
+        const rt_time rested = rt_now(rt) + rest_ns;
+        enum rt_error err = RT_OK;
+        while (err == RT_OK && rest_ns > 0 &&
+               rt_now(rt) < rested) { /* the volume may have to move */
+            err = csv_coordinator_wait(copy->coordinator, rested);
+        }
+        err = err == RT_TIMED_OUT ? RT_OK : err;
+        err = err == RT_OK && next > 0 ? rt_sleep_until(rt, next) : err;
+        copy->err = copy->err != RT_OK ? copy->err : err;
+    }
+}
+
+RT_BLOCKS static void help(struct rt *rt, void *context)
+{
+    struct range *range = context;
+    copy_range(rt, range);
+    range->helpers--;
+    rt_signal_all(rt, &range->copy->progress);
+}
+
+RT_BLOCKS static void copy_all(struct csv_copy *copy)
 {
     struct rt *rt = copy->coordinator->volume->rt;
-    uint64_t known_until = 0; /* the last block status holds for the chunks before this one */
-    bool has_data = false;
-    for (; chunk < end && copy->err == RT_OK; chunk++) {
-        enum rt_error err = copy->coordinator->stopping ? RT_RESET : RT_OK;
-        if (err == RT_OK && chunk >= known_until && (pace_ns > 0 || !is_saved(copy, chunk))) {
-            struct rt_disk_request status = request_for(copy, RT_DISK_BLOCK_STATUS, chunk, end);
-            err = csv_coordinator_run(copy->coordinator, &status);
-            known_until = chunk + status.allocated_sectors / CHUNK_SECTORS;
-            has_data = status.allocated || known_until == chunk;
-        }
-        if (err == RT_OK && has_data) {
-            rt_time next = rt_now(rt) + pace_ns;
-            err = save_chunk(copy, chunk);
-            err = err == RT_OK && pace_ns > 0 ? rt_sleep_until(rt, next) : err;
-        }
-        mark_saved(copy, chunk);
-        copy->err = copy->err != RT_OK ? copy->err : err;
+    const uint64_t rate = copy->order->bytes_per_second;
+    struct range range = {.copy = copy, .end = copy->chunk_count};
+    while (range.helpers + 1 < copy->order->depth && spawn_detached(rt, "backup", help, &range)) {
+        range.helpers++;
+    }
+    if (rate > 0) {
+        range.pace_ns = (rt_time)((range.helpers + 1) * CHUNK_SECTORS * 512 * CSV_SECOND_NS / rate);
+    }
+    copy_range(rt, &range);
+    while (range.helpers > 0) {
+        /* Each ends with the range, or at the first failure. */
+        enum rt_error waited = rt_wait(rt, &copy->progress, RT_FOREVER);
+        RT_ASSERT(rt, waited == RT_OK);
     }
 }
 
@@ -134,7 +199,11 @@ void csv_backup_before_write(struct csv_coordinator *coordinator, uint64_t secto
     if (copy->stage == STAGE_COPYING && !RT_PLANTED(snapshot_overwritten)) {
         RT_REACHED("a write arrives while a backup copies");
         uint64_t end = (sector + sectors + CHUNK_SECTORS - 1) / CHUNK_SECTORS;
-        save_range(copy, sector / CHUNK_SECTORS, csv_min(end, copy->chunk_count), 0);
+        struct range range = {
+            .copy = copy, .next = sector / CHUNK_SECTORS, .end = csv_min(end, copy->chunk_count)};
+        while (has_more(&range)) {
+            (void)save_next(&range);
+        }
     }
     RT_ASSERT(rt, copy->stage != STAGE_SNAPSHOT || copy->err != RT_OK);
     if (--copy->writers == 0 && copy->stage == STAGE_OVER) {
@@ -240,14 +309,12 @@ RT_BLOCKS static enum rt_error take_snapshot(struct csv_copy *copy)
 RT_BLOCKS static enum rt_error back_up(struct csv_copy *copy)
 {
     struct rt *rt = copy->coordinator->volume->rt;
-    uint64_t rate = copy->order->bytes_per_second;
     enum rt_error err = take_snapshot(copy);
     if (err == RT_OK && !copy->order->by_array) {
         set_stage(copy, STAGE_COPYING);
         err = set_phase(copy, CSV_BACKUP_COPY);
         if (err == RT_OK) {
-            save_range(copy, 0, copy->chunk_count,
-                       rate > 0 ? (rt_time)(CHUNK_SECTORS * 512 * CSV_SECOND_NS / rate) : 0);
+            copy_all(copy);
         }
     }
     err = err != RT_OK ? err : copy->err;

@@ -3,6 +3,7 @@
 
 #include "nic/link/egress_meter.h"
 #include "nic/link/link_private.h"
+#include "nic/link/undivided.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
 #include "sim/chance.h"
@@ -532,9 +533,23 @@ static __attribute__((noinline)) void classify_and_send(struct egress *egress, s
     }
 }
 
+static __attribute__((noinline)) void send_undivided(struct egress *egress, struct frame *frame)
+{
+    if (egress->tags) {
+        qos_tag(egress->policy, frame);
+    }
+    if (egress->choose != NULL) {
+        const struct qos_flow flow = flow_of(egress, frame);
+        egress = egress->choose(egress->team, &flow);
+    }
+    link_send(egress->bypass.link, frame);
+}
+
 void egress_schedule(struct egress *egress, struct frame *frame)
 {
-    if (is_of_turn(egress, frame) && !egress->pace->configured) {
+    if (SIM_UNLIKELY(egress->bypass.link->undivided != NULL) && frame_is_undivided(frame)) {
+        send_undivided(egress, frame);
+    } else if (is_of_turn(egress, frame) && !egress->pace->configured) {
         send_in_turn(egress, frame);
     } else {
         classify_and_send(egress, frame);
@@ -681,6 +696,9 @@ struct egress *egress_new(struct net *net, const struct egress_options *options)
     }
     egress_meter_init(&egress->meter, net, options->link);
     egress->pace->egress = egress;
+    if (options->link->undivided != NULL && options->site == QOS_AT_HOST) {
+        options->link->undivided->policy = options->policy;
+    }
     if (options->policy != NULL) {
         egress->tags = !at_switch(egress);
         egress->pace->configured = true;

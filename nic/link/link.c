@@ -2,6 +2,7 @@
 
 #include "nic/frame_bytes.h"
 #include "nic/link/link_private.h"
+#include "nic/link/undivided.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
 #include "sim/kernel/tally.h"
@@ -44,6 +45,7 @@ struct link *link_new(struct net *net, uint32_t origin, const struct link_option
     link->held_event = sim_event_new(net->sim, origin, link_held_arrive, link);
     link_divide(link, 0);
     link_find_patience(link);
+    link->undivided = weights_of(net->sim) != NULL ? undivided_new(link) : NULL;
     return link;
 }
 
@@ -54,6 +56,9 @@ void link_free(struct link *link)
         struct frame *frame = link->first;
         link->first = frame->next;
         net_free_frame(link->net, frame);
+    }
+    if (link->undivided != NULL) {
+        undivided_free(link->undivided);
     }
     link_faults_close(&link->faults);
     sim_event_free(link->net->sim, link->event);
@@ -177,7 +182,8 @@ static __attribute__((noinline)) void link_send_when_full(struct link *link, str
 
 void link_send(struct link *link, struct frame *frame)
 {
-    if (SIM_UNLIKELY(link->pace.port != NULL) && trains_take_frame(link, frame)) {
+    bool is_undivided = SIM_UNLIKELY(link->undivided != NULL) && frame_is_undivided(frame);
+    if (SIM_UNLIKELY(link->pace.port != NULL) && !is_undivided && trains_take_frame(link, frame)) {
         return;
     }
     sim_time now = sim_now(link->net->sim);
@@ -186,6 +192,10 @@ void link_send(struct link *link, struct frame *frame)
     link->digests_sent += frame->digest;
     if (SIM_UNLIKELY(link->down)) {
         link_lose(link, link->down_cause, "down", frame);
+        return;
+    }
+    if (is_undivided) {
+        undivided_send(link->undivided, frame);
         return;
     }
     link_pass_started(link, now);
@@ -431,12 +441,24 @@ static void link_arrival(void *context)
     link_deliver(link, frame);
 }
 
+void link_arrive(struct link *link, struct frame *frame)
+{
+    trains_touch_wire(&link->pace);
+    link->arrivals++;
+    if (link->faulty) {
+        link_suffer(link, frame);
+    } else {
+        link_note_arrival(link, frame);
+        link_deliver(link, frame);
+    }
+}
+
 /* ---- what may change while it runs ---------------------------------------------------------- */
 
 static void link_record_state(const struct link *link, uint64_t cause)
 {
     RECORD(link->net->recorder, link->net->record_base + NET_LINK_STATE, link->origin, cause, "",
-           link->down ? 0 : 1, (int64_t)link->rate_bps, (int64_t)link->delay_ns);
+           link->down ? 0 : 1, (int64_t)link_rate(link), (int64_t)link->delay_ns);
 }
 
 /* Loses `frame` and all behind it; `before` is the one in front, NULL where there is none. The link is idle then. */
@@ -466,6 +488,12 @@ static void link_cut(struct link *link, struct frame *before, struct frame *fram
         if (frame->end > sent_until) {
             link->statistics.busy_ns -= frame->end - sent_until;
         }
+        link_lose(link, cause, reason, frame);
+        frame = next;
+    }
+    frame = link->undivided != NULL ? undivided_cut(link->undivided, link->down ? -1 : now) : NULL;
+    while (frame != NULL) {
+        struct frame *next = frame->next;
         link_lose(link, cause, reason, frame);
         frame = next;
     }
@@ -566,17 +594,28 @@ static void link_retime(struct link *link, bool new_rate)
     link->pace.busy_until = link->last->end;
 }
 
+void link_apply_rate(struct link *link, uint64_t rate_bps)
+{
+    trains_stop_on_wire(&link->pace);
+    link->rate_bps = rate_bps;
+    link->rate_since = sim_now(link->net->sim) + 1;
+    link_divide(link, 0);
+    link_find_patience(link);
+    link_retime(link, true);
+}
+
 void link_set_rate(struct link *link, uint64_t rate_bps, uint64_t cause)
 {
     trains_stop_on_wire(&link->pace);
     SIM_ASSERT(rate_bps > 0);
-    if (rate_bps == link->rate_bps) {
+    if (rate_bps == link_rate(link)) {
         return;
     }
-    link->rate_bps = rate_bps;
-    link_divide(link, 0);
-    link_find_patience(link);
-    link_retime(link, true);
+    if (link->undivided != NULL) {
+        link->undivided->rate_bps = rate_bps;
+        link->undivided->taken = 0;
+    }
+    link_apply_rate(link, rate_bps);
     link_record_state(link, cause);
 }
 
@@ -661,6 +700,10 @@ struct link_statistics link_statistics(const struct link *link)
 {
     sim_catch_up(link->net->sim);
     struct link_statistics statistics = link->statistics;
+    if (link->undivided != NULL) {
+        const sim_time both_ns = statistics.busy_ns + link->undivided->booked_ns;
+        statistics.busy_ns = both_ns < sim_now(link->net->sim) ? both_ns : sim_now(link->net->sim);
+    }
     statistics.bytes_delivered = delivered_bytes(link);
     statistics.second_bytes_peak = second_bytes_peak(link);
     if (statistics.queue_bytes_peak < link->queue_peak_before) {
@@ -691,7 +734,7 @@ uint64_t link_arrivals(const struct link *link)
 
 uint64_t link_rate(const struct link *link)
 {
-    return link->rate_bps;
+    return link->undivided != NULL ? link->undivided->rate_bps : link->rate_bps;
 }
 
 const struct wire_pace *link_pace(const struct link *link)
@@ -726,6 +769,11 @@ bool link_audit(const struct link *link)
     uint64_t digests = link->digests_delivered + link->digests_lost;
     uint64_t frames = link->statistics.frames_delivered + link->statistics.frames_lost;
     for (const struct frame *frame = link->first; frame != NULL; frame = frame->next) {
+        digests += frame->digest;
+        frames++;
+    }
+    for (const struct frame *frame = link->undivided != NULL ? link->undivided->first : NULL;
+         frame != NULL; frame = frame->next) {
         digests += frame->digest;
         frames++;
     }

@@ -35,6 +35,7 @@ struct link {
     uint64_t cached_ns, cached_carry;
     uint64_t queue_bytes_max;
     uint64_t path_hash;
+    struct undivided *undivided; /* NULL at full size */
     struct frame_sink sink;
     uint32_t event, origin;
     bool down;
@@ -58,6 +59,7 @@ struct link {
     sim_time peak_backlog_ns; /* up to this backlog the queue reaches no new peak */
 
     /* Faults and watching. */
+    sim_time rate_since; /* frames that started earlier had another rate */
     uint64_t down_cause, queue_cause;
     uint64_t queue_peak_before; /* it was taken the last time */
     struct chance entry;        /* how long frames take to come in (L5) */
@@ -82,6 +84,9 @@ static inline void link_divide(struct link *link, uint64_t bytes)
 /* The link whose entrance `sink` is, or NULL. */
 struct link *link_behind(struct frame_sink sink);
 void link_begin_second(struct link *link, sim_time now);
+/* For nic/link/undivided.c: one of its frames is at the end of the wire; a rate that is not recorded. */
+void link_arrive(struct link *link, struct frame *frame);
+void link_apply_rate(struct link *link, uint64_t rate_bps);
 
 /* Three fields of a segment, which are compared and hashed as one word. */
 union link_shape {

@@ -151,14 +151,20 @@ static enum nic_use host_use(const struct frame *frame)
 }
 
 /* `local` is the frame's address on this side of the wire. Broadcasts come in, since they are for
- * the host and its VMs alike; whoever is not bound cannot answer them. */
-static bool nic_drop_unbound(struct nic *nic, struct frame *frame, struct mac local)
+ * the host and its VMs alike; whoever is not bound cannot answer them. NIC_USES: it passes. */
+static enum nic_use unbound_use(const struct nic *nic, const struct frame *frame, struct mac local)
 {
     enum nic_use use = NIC_USE_VMS;
     if (mac_same(local, nic->mac)) {
         use = nic_is_bound(nic, NIC_USE_HOST) ? host_use(frame) : NIC_USE_HOST;
     }
-    if (mac_is_group(local) || nic_is_bound(nic, use)) {
+    return mac_is_group(local) || nic_is_bound(nic, use) ? NIC_USES : use;
+}
+
+static bool nic_drop_unbound(struct nic *nic, struct frame *frame, struct mac local)
+{
+    enum nic_use use = unbound_use(nic, frame, local);
+    if (use == NIC_USES) {
         return false;
     }
     net_lose_frame(nic->net, nic->origin, nic->unbind_causes[use], NIC_UNBOUND_TEXT, frame);
@@ -333,7 +339,8 @@ bool nic_trace(struct frame_sink *sink, const struct frame *frame)
         return false;
     }
     const struct nic *nic = sink->context;
-    if (!nic->takes || !nic->sends || nic->ring_count > 0 || nic->unbound != 0 ||
+    if (!nic->takes || !nic->sends || nic->ring_count > 0 ||
+        unbound_use(nic, frame, in ? frame->destination : frame->source) != NIC_USES ||
         frame->wire_bytes > nic->frame_bytes_max ||
         (in && !nic->promiscuous && !mac_same(frame->destination, nic->mac))) {
         return false;

@@ -50,6 +50,15 @@ static struct page_pool *pages_of(const struct rt_side *side)
     return side->pages;
 }
 
+static const struct rt_costs *costs_of(const struct rt_stream *stream)
+{
+    const struct rt_side *side = stream->side;
+    return SIM_LIKELY(side->weights == NULL) || stream->connection == NULL ||
+                   tcp_is_undivided(stream->connection)
+               ? side->costs
+               : &side->divided_costs;
+}
+
 /* ---- objects ------------------------------------------------------------------------------------------------------------ */
 
 static struct rt_stream *stream_new(struct rt_side *side)
@@ -461,6 +470,9 @@ static SIM_INLINE enum rt_error keep_waiting(struct rt_stream *stream, uint64_t 
         return RT_CANCELLED;
     }
     if (readable(stream) >= length) {
+        if (SIM_UNLIKELY(stream->side->weights != NULL) && stream->connection != NULL) {
+            task_work(task_running())->handed = tcp_received_ticket(stream->connection);
+        }
         return RT_OK;
     }
     if (wake != TASK_SIGNALLED) {
@@ -491,7 +503,7 @@ static enum rt_error take_all(struct rt_stream *stream, uint64_t length, struct 
 {
     struct rt_side *side = stream->side;
     enum rt_error err = RT_OK;
-    rt_side_charge((sim_time)(length >> 10) * side->costs->stream_per_kib);
+    rt_side_charge((sim_time)(length >> 10) * costs_of(stream)->stream_per_kib);
     while (length > 0 && err == RT_OK) {
         /* No more than `out` has room for, so that only a single slice can fail. */
         struct slice slices[BURST_SLICES];
@@ -528,7 +540,8 @@ static uint64_t streams_readable(struct rt *rt, struct rt_stream *stream)
 static enum rt_error streams_read_exact(struct rt *rt, struct rt_stream *stream, uint64_t length,
                                         struct rt_slices *out, rt_time deadline)
 {
-    rt_side_charge(rt_side_of(rt)->costs->call);
+    (void)rt;
+    rt_side_charge(costs_of(stream)->call);
     if (length == 0 || length > receive_capacity(stream)) {
         return RT_INVALID;
     }
@@ -594,7 +607,7 @@ static enum rt_error streams_read_pages(struct rt *rt, struct rt_stream *stream,
                                         struct rt_page_reads *reads, struct rt_slices *out,
                                         rt_time deadline)
 {
-    const struct rt_costs *costs = stream->side->costs;
+    const struct rt_costs *costs = costs_of(stream);
     uint64_t length = (uint64_t)reads->piece_pages * PAGE_BYTES;
     if (reads->pieces < 2 || length == 0 || length > receive_capacity(stream) ||
         deadline != RT_FOREVER || stream->connection == NULL || stream->waiters > 0 ||
@@ -638,7 +651,8 @@ static enum rt_error streams_read_pages(struct rt *rt, struct rt_stream *stream,
 static enum rt_error streams_read_some(struct rt *rt, struct rt_stream *stream, uint64_t length_max,
                                        struct rt_slices *out, rt_time deadline)
 {
-    rt_side_charge(rt_side_of(rt)->costs->call);
+    (void)rt;
+    rt_side_charge(costs_of(stream)->call);
     if (length_max == 0) {
         return RT_INVALID;
     }
@@ -667,7 +681,7 @@ static enum rt_error streams_read_bytes(struct rt *rt, struct rt_stream *stream,
         leave(stream);
         return err;
     }
-    rt_side_charge((sim_time)(length * (uint64_t)side->costs->stream_per_kib >> 10));
+    rt_side_charge((sim_time)(length * (uint64_t)costs_of(stream)->stream_per_kib >> 10));
     while (length > 0) {
         struct slice slice = take(stream, length);
         page_copy_out(side->pages, slice.page, slice.offset, slice.length, at);
@@ -744,6 +758,9 @@ static void send_burst(struct rt_stream *stream, const struct rt_slice *slices, 
     struct page_pool *pool = pages_of(stream->side);
     struct slice pieces[BURST_SLICES], *next = pieces, *const full = pieces + BURST_SLICES;
     uint64_t space = tcp_send_space(stream->connection);
+    if (SIM_UNLIKELY(stream->side->weights != NULL)) {
+        tcp_send_ticket(stream->connection, task_ticket(stream->side->weights));
+    }
     tcp_cork(stream->connection);
     while (written->at < count && space > 0) {
         const struct rt_slice *slice = &slices[written->at];
@@ -785,7 +802,7 @@ static enum rt_error streams_write(struct rt *rt, struct rt_stream *stream,
     enum rt_error err = RT_OK;
     sim_time cost_ns = side->costs->call;
     for (uint32_t i = 0; i < count; i++) {
-        cost_ns += (sim_time)(slices[i].length * (uint64_t)side->costs->stream_per_kib >> 10);
+        cost_ns += (sim_time)(slices[i].length * (uint64_t)costs_of(stream)->stream_per_kib >> 10);
     }
     rt_side_charge(cost_ns);
     enter(stream);
@@ -825,6 +842,14 @@ static enum rt_error streams_finish(struct rt *rt, struct rt_stream *stream)
     }
     tcp_shutdown(stream->connection);
     return RT_OK;
+}
+
+static void streams_carry_requests(struct rt *rt, struct rt_stream *stream)
+{
+    (void)rt;
+    if (stream->connection != NULL) {
+        tcp_undivide(stream->connection);
+    }
 }
 
 /* ---- the table ------------------------------------------------------------------------------------------------------------------------------ */
@@ -869,6 +894,7 @@ static const struct rt_stream_table stream_table = {
     .close_socket = rt_sockets_close,
     .readable = streams_readable,
     .writable = streams_writable,
+    .carry_requests = streams_carry_requests,
     .nic_info = streams_nic_info,
 };
 

@@ -42,6 +42,7 @@ struct tcp_profile {
     uint32_t data_retries;            /* time-outs in a row before a connection is given up */
     uint32_t initial_window_segments; /* RFC 6928: 10 */
     uint64_t send_buffer_bytes, receive_buffer_bytes;
+    uint64_t full_send_bytes, full_receive_bytes; /* in a scaled run: before they were divided */
     enum tcp_congestion congestion;
     sim_time time_wait_ns;
     bool timestamps;
@@ -199,5 +200,15 @@ struct tcp_connection *tcp_layer_next(const struct tcp_layer *layer,
                                       const struct tcp_connection *after);
 
 void tcp_layer_check(const struct tcp_layer *layer);
+
+/* ---- in a scaled run ---- */
+
+/* From now on both ends keep the real speed of their links (nic/link/undivided.h), and have the
+ * buffers of full size. The connections of storage protocols begin so. */
+void tcp_undivide(struct tcp_connection *connection);
+bool tcp_is_undivided(const struct tcp_connection *connection);
+/* The ticket of what is sent next, and that of the last data that came. */
+void tcp_send_ticket(struct tcp_connection *connection, struct ticket ticket);
+struct ticket tcp_received_ticket(const struct tcp_connection *connection);
 
 #endif

@@ -426,6 +426,12 @@ static void receive_one(struct tcp_layer *layer, uint32_t interface, struct fram
     if (SIM_UNLIKELY(c->train != NULL)) {
         train_frame_arrives(c->train);
     }
+    if (SIM_UNLIKELY(frame->undivided) && frame->payload_bytes > 0) {
+        c->received_ticket = frame->tcp.ticket;
+        if (!c->undivided) {
+            tcp_undivide(c);
+        }
+    }
     tcp_event_begin(c);
     c->segments_received++;
     bool kept = false;

@@ -62,6 +62,8 @@ static inline __attribute__((always_inline)) struct frame *segment_new(struct tc
 static inline void segment_send(struct tcp_connection *c, struct frame *frame)
 {
     frame->bulk = tcp_is_bulk(c);
+    frame->undivided = c->undivided;
+    frame->tcp.ticket = c->sent_ticket;
     if (SIM_UNLIKELY(c->train != NULL) && train_send_frame(c->train, frame)) {
         return;
     }

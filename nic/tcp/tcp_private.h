@@ -196,6 +196,9 @@ struct tcp_connection {
     struct tcp_cubic cubic;
 
     struct egress_sender sender;
+    uint32_t bulk_bytes; /* TCP_BULK_BYTES, divided by the scale */
+    bool undivided;      /* nic/link/undivided.h */
+    struct ticket sent_ticket, received_ticket;
 
     /* -- trains; none of this is saved, and no result depends on it -- */
     struct train *train;           /* of what this end sends, or NULL */
@@ -298,7 +301,7 @@ static inline uint64_t tcp_send_limit(const struct tcp_connection *c)
 }
 static inline bool tcp_is_bulk(const struct tcp_connection *c)
 {
-    return (int64_t)(c->snd_una - c->snd_start + c->rcv_nxt - c->rcv_start) >= TCP_BULK_BYTES;
+    return (int64_t)(c->snd_una - c->snd_start + c->rcv_nxt - c->rcv_start) >= c->bulk_bytes;
 }
 /* Before a user looks at a connection. */
 static inline void tcp_touch(const struct tcp_connection *c)

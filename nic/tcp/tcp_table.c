@@ -163,6 +163,33 @@ static uint32_t buffer_bytes(uint64_t asked, uint64_t otherwise)
     return bytes < TCP_WINDOW_MAX ? (uint32_t)bytes : TCP_WINDOW_MAX;
 }
 
+void tcp_undivide(struct tcp_connection *connection)
+{
+    struct tcp_connection *c = connection;
+    SIM_ASSERT(c->train == NULL);
+    c->undivided = true;
+    c->pace = NULL;
+    c->send_buffer = buffer_bytes(c->profile->full_send_bytes, c->send_buffer);
+    c->receive_buffer = buffer_bytes(c->profile->full_receive_bytes, c->receive_buffer);
+}
+
+bool tcp_is_undivided(const struct tcp_connection *connection)
+{
+    return connection->undivided;
+}
+
+void tcp_send_ticket(struct tcp_connection *connection, struct ticket ticket)
+{
+    if (ticket.v != 0 || connection->snd_nxt >= connection->snd_end) {
+        connection->sent_ticket = ticket;
+    }
+}
+
+struct ticket tcp_received_ticket(const struct tcp_connection *connection)
+{
+    return connection->received_ticket;
+}
+
 struct tcp_connection *tcp_connection_place(struct tcp_layer *layer, uint64_t addresses,
                                             uint32_t ports, const struct tcp_options *options)
 {
@@ -189,6 +216,8 @@ struct tcp_connection *tcp_connection_place(struct tcp_layer *layer, uint64_t ad
                  .ports = (ports & 0xffff) + (ports >> 16)},
     };
     c->profile = options->profile != NULL ? options->profile : layer->profile;
+    const struct weights *weights = weights_of(layer->net->sim);
+    c->bulk_bytes = TCP_BULK_BYTES / (weights != NULL ? weights_scale(weights) : 1);
     c->no_delay = options->no_delay;
     c->keep_alive = options->keep_alive_ns;
     c->send_buffer = buffer_bytes(options->send_buffer_bytes, c->profile->send_buffer_bytes);
@@ -198,7 +227,11 @@ struct tcp_connection *tcp_connection_place(struct tcp_layer *layer, uint64_t ad
         (uint8_t)(options->congestion < 0 ? (int)c->profile->congestion : options->congestion);
     c->sack = c->profile->sack;
     c->timestamps = c->profile->timestamps;
-    c->rcv_scale_offered = scale_for(c->receive_buffer);
+    c->rcv_scale_offered =
+        scale_for(buffer_bytes(c->profile->full_receive_bytes, c->receive_buffer));
+    if (c->profile->full_receive_bytes > 0 && c->sender.flow.traffic == QOS_STORAGE) {
+        tcp_undivide(c);
+    }
     c->local_mss = (uint16_t)(path.mtu - 40);
     c->mss = c->local_mss;
     c->rcv_mss = 536;

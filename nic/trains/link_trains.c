@@ -17,9 +17,10 @@ static uint32_t sent_bytes(const struct link *link, const struct frame *frame)
 
 bool link_is_plain(const struct link *link)
 {
-    /* After a change of the delay, frames with the old one may be on their way. */
+    /* After a change of the delay, frames with the old one may be on their way. So may, after a change
+     * of the rate, the one that was being sent. */
     for (const struct frame *frame = link->first; frame != NULL; frame = frame->next) {
-        if (frame->arrival != frame->end + link->delay_ns) {
+        if (frame->arrival != frame->end + link->delay_ns || frame->start < link->rate_since) {
             return false;
         }
     }

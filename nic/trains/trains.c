@@ -178,11 +178,11 @@ static struct train *train_new(struct trains *trains, const struct train_route *
 /* Whether one end is fit for a train; if so, finds its route. */
 static bool is_steady(const struct tcp_connection *c, struct train_route *route)
 {
-    return c->train == NULL && c->slow == 0 && c->snd_nxt == c->snd_max && tcp_is_bulk(c) &&
-           c->user != NULL && (c->wake_sequence != 0 || c->user->readable == NULL) &&
-           c->timer.event != SIM_NONE && c->layer->deferred_first == NULL &&
-           train_route_find(c, route) && !egress_holds_frames(route->links[0]->pace.egress) &&
-           train_can_take_frames(c, route);
+    return c->train == NULL && !c->undivided && c->slow == 0 && c->snd_nxt == c->snd_max &&
+           tcp_is_bulk(c) && c->user != NULL &&
+           (c->wake_sequence != 0 || c->user->readable == NULL) && c->timer.event != SIM_NONE &&
+           c->layer->deferred_first == NULL && train_route_find(c, route) &&
+           !egress_holds_frames(route->links[0]->pace.egress) && train_can_take_frames(c, route);
 }
 
 /* A team may send on one member and receive on another, but a link belongs to one port only. */
@@ -249,7 +249,7 @@ static void try_to_start(struct trains *trains, struct tcp_connection *c)
 void trains_apply(struct tcp_connection *c)
 {
     struct net *net = c->layer->net;
-    if (!tcp_is_bulk(c) || c->slow != 0) {
+    if (!tcp_is_bulk(c) || c->undivided || c->slow != 0) {
         c->train_try_at = c->snd_una + RETRY_BYTES;
         return;
     }

@@ -392,6 +392,22 @@ static bool cross_backplane(struct disk_job *job)
     return true;
 }
 
+/* True where a weighted request has yet to wait for those that are booked before it. */
+static bool awaits_booking(struct disk_job *job)
+{
+    if (SIM_LIKELY(job->request->booked_until == 0)) {
+        return false;
+    }
+    if (job->request->number > job->disk->last_stalled) {
+        ticket_cover_past(weights_of(job->disk->sim), job->request->ticket);
+    }
+    if (job->request->booked_until <= sim_now(job->disk->sim)) {
+        return false;
+    }
+    answer(job, job->request->booked_until);
+    return true;
+}
+
 /* It may have nothing to do from now on: what it had to do until now counts. */
 static void rest(struct disk *disk)
 {
@@ -436,7 +452,7 @@ static void on_job(void *context)
         return;
     }
     bool moved = job->state == JOB_MOVES;
-    if (!cross_backplane(job)) {
+    if (!awaits_booking(job) && !cross_backplane(job)) {
         finish(job);
     }
     disk_cache_moved(disk); /* what is replaced on the medium leaves the cache */
@@ -483,6 +499,9 @@ void disk_submit(struct disk *disk, struct disk_request *request)
     uint64_t under_way = disk->jobs_busy + disk->statistics.waiting + 1;
     disk->statistics.deepest =
         under_way > disk->statistics.deepest ? under_way : disk->statistics.deepest;
+    request->booked_until = SIM_UNLIKELY(request->ticket.v != 0) && is_valid(disk, request)
+                                ? disk_book(disk, request)
+                                : 0;
     if (disk->jobs_busy < disk->options.model->queue_depth) {
         struct disk_job *job = disk->jobs;
         while (job->state != JOB_FREE) {
@@ -632,6 +651,10 @@ struct disk *disk_new(struct recorder *recorder, struct page_pool *pages, struct
         disk->jobs[i].disk = disk;
         disk->jobs[i].event = sim_event_new(disk->sim, origin, on_job, &disk->jobs[i]);
     }
+    if (weights_of(disk->sim) != NULL) {
+        disk->calendars = calloc(1, sizeof *disk->calendars);
+        SIM_ASSERT(disk->calendars != NULL);
+    }
     disk_work_open(disk);
     machine_watch(machine, on_machine, disk);
     return disk;
@@ -646,6 +669,7 @@ void disk_free(struct disk *disk)
         sim_event_free(disk->sim, disk->jobs[i].event);
     }
     disk_content_close(&disk->content);
+    free(disk->calendars);
     free(disk->jobs);
     free(disk->faults);
     free(disk);
@@ -670,6 +694,11 @@ struct disk_statistics disk_statistics(const struct disk *disk)
 {
     struct disk_statistics statistics = disk->statistics;
     statistics.busy_ns += disk->jobs_busy > 0 ? sim_now(disk->sim) - disk->busy_since : 0;
+    if (disk->calendars != NULL) {
+        const sim_time ahead_ns = disk->calendars->busy_until - sim_now(disk->sim);
+        const sim_time booked_ns = disk->calendars->busy_ns - (ahead_ns > 0 ? ahead_ns : 0);
+        statistics.busy_ns = booked_ns > statistics.busy_ns ? booked_ns : statistics.busy_ns;
+    }
     statistics.unflushed_pages = disk->content.live;
     statistics.used_pages = disk->content.medium.used;
     return statistics;

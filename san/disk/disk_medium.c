@@ -59,7 +59,7 @@ sim_time disk_medium_command(struct disk_medium *medium, sim_time now, sim_time 
     return turn + (model->delay_ns > 0 ? model->delay_ns : model->command_ns) + extra_ns;
 }
 
-static uint64_t rate_of(const struct disk_medium *medium, uint64_t rate)
+uint64_t disk_medium_rate(const struct disk_medium *medium, uint64_t rate)
 {
     return medium->throttle_rate > 0 && medium->throttle_rate < rate ? medium->throttle_rate : rate;
 }
@@ -73,7 +73,7 @@ static sim_time pass(sim_time *free_at, sim_time begin, sim_time takes)
 
 sim_time disk_medium_cache(struct disk_medium *medium, sim_time begin, uint64_t bytes)
 {
-    uint64_t rate = rate_of(medium, medium->model->interface_rate);
+    uint64_t rate = disk_medium_rate(medium, medium->model->interface_rate);
     return pass(&medium->cache_free, begin, disk_transfer_ns(bytes, rate)) +
            medium->model->cache_ns;
 }
@@ -94,11 +94,11 @@ static sim_time move_flash(struct disk_medium *medium, const struct disk_move *m
 {
     const struct disk_model *model = medium->model;
     if (move->writes) {
-        sim_time takes = disk_transfer_ns(move->bytes, rate_of(medium, model->write_rate));
+        sim_time takes = disk_transfer_ns(move->bytes, disk_medium_rate(medium, model->write_rate));
         sim_time there = pass(&medium->write_free, move->begin, takes);
         return pass(first_channel(medium, model->program_channels), there, model->program_ns);
     }
-    sim_time takes = disk_transfer_ns(move->bytes, rate_of(medium, model->read_rate));
+    sim_time takes = disk_transfer_ns(move->bytes, disk_medium_rate(medium, model->read_rate));
     sim_time read = pass(first_channel(medium, model->channels), move->begin, model->read_ns);
     return pass(&medium->read_free, read, takes);
 }
@@ -115,9 +115,8 @@ static uint64_t square_root(uint64_t value)
     return root;
 }
 
-static sim_time seek_ns(const struct disk_medium *medium, uint64_t to)
+sim_time disk_medium_seek_ns(const struct disk_medium *medium, uint64_t distance)
 {
-    uint64_t distance = to > medium->head ? to - medium->head : medium->head - to;
     if (distance < medium->track_bytes) {
         return 0;
     }
@@ -140,14 +139,17 @@ static sim_time rotation_ns(const struct disk_medium *medium, uint64_t byte, sim
 static sim_time move_arm(struct disk_medium *medium, const struct disk_move *move)
 {
     const struct disk_model *model = medium->model;
-    uint64_t rate = rate_of(medium, move->writes ? model->write_rate : model->read_rate);
+    uint64_t rate = disk_medium_rate(medium, move->writes ? model->write_rate : model->read_rate);
     sim_time takes = disk_transfer_ns(move->bytes, rate), end;
     if (move->byte == medium->head && medium->head_reads && !move->writes) {
         end = later(medium->head_at + takes, move->begin);
     } else if (move->byte == medium->head && move->begin <= medium->head_at) {
         end = medium->head_at + takes;
     } else {
-        sim_time there = later(move->begin, medium->head_at) + seek_ns(medium, move->byte);
+        uint64_t distance =
+            move->byte > medium->head ? move->byte - medium->head : medium->head - move->byte;
+        sim_time there =
+            later(move->begin, medium->head_at) + disk_medium_seek_ns(medium, distance);
         end = there + rotation_ns(medium, move->byte, there) + takes;
     }
     medium->head = move->byte + move->bytes;
@@ -160,7 +162,7 @@ sim_time disk_medium_move(struct disk_medium *medium, const struct disk_move *mo
 {
     SIM_ASSERT(move->byte <= medium->bytes && move->bytes <= medium->bytes - move->byte);
     if (medium->model->delay_ns > 0) {
-        uint64_t rate = rate_of(medium, medium->model->read_rate);
+        uint64_t rate = disk_medium_rate(medium, medium->model->read_rate);
         return pass(&medium->read_free, move->begin, disk_transfer_ns(move->bytes, rate)) +
                (move->writes ? 0 : medium->model->read_ns);
     }

@@ -46,6 +46,9 @@ sim_time disk_medium_command(struct disk_medium *medium, sim_time now, sim_time 
 sim_time disk_medium_cache(struct disk_medium *medium, sim_time begin, uint64_t bytes);
 /* When it is done. Of a spinning disk, call it when the arm is free. */
 sim_time disk_medium_move(struct disk_medium *medium, const struct disk_move *move);
+/* A rate of the model, or that of a throttle if it is lower. */
+uint64_t disk_medium_rate(const struct disk_medium *medium, uint64_t rate);
+sim_time disk_medium_seek_ns(const struct disk_medium *medium, uint64_t distance);
 /* Time for bytes at a rate, rounded up. */
 sim_time disk_transfer_ns(uint64_t bytes, uint64_t rate);
 

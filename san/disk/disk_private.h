@@ -3,6 +3,7 @@
  *     disk.c          requests: queue, controller, cache, completion
  *     disk_work.c     what the medium does next: the arm's elevator, channels, writing the cache back
  *     disk_faults.c   which faults are active, and whom they strike
+ *     disk_weights.c  the load of weighted requests, in a scaled run
  *     disk_medium.c   how long it takes          disk_content.c   what is on it
  *
  *     free ──► ANSWERS ──────────────────────────────► free          an answer at a known time
@@ -94,7 +95,9 @@ struct disk {
     uint64_t submitted;
     sim_time busy_since;              /* while it has requests */
     sim_time looked_at, busy_ns_then; /* for DISK_WAS_BUSY */
+    uint64_t last_stalled; /* the number of the last request that came before a stall ended */
     struct disk_statistics statistics;
+    struct disk_calendars *calendars; /* NULL at full size */
 };
 
 static inline bool disk_has_fault(const struct disk *disk, enum disk_fault fault)
@@ -120,6 +123,16 @@ void disk_work_write_back(struct disk *disk);
 void disk_work_lose_power(struct disk *disk);
 /* What was due while it stalled is due now. */
 void disk_work_resume(struct disk *disk);
+
+/* ---- disk_weights.c ---- */
+struct disk_calendars {
+    struct calendar controller, reads, writes, channels;
+    sim_time busy_ns, busy_until; /* in stretched time */
+    uint64_t ends[2];             /* the bytes behind the last weighted read and write */
+    uint64_t head;                /* the byte behind the last weighted request */
+};
+/* Returns the earliest time at which the request may end. */
+sim_time disk_book(struct disk *disk, const struct disk_request *request);
 
 /* ---- disk_faults.c ---- */
 struct disk_range {

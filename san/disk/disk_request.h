@@ -2,6 +2,7 @@
 #ifndef ORRERY_SAN_DISK_REQUEST_H
 #define ORRERY_SAN_DISK_REQUEST_H
 
+#include "sim/kernel/weights.h"
 #include "sim/pages/rope.h"
 
 #define DISK_SECTOR_BYTES 512u
@@ -37,6 +38,8 @@ struct disk_request {
     uint64_t allocated_sectors;
     sim_time late_ns; /* it takes this much longer, because of a fault */
     enum disk_error error;
+    struct ticket ticket;
+    uint16_t siblings; /* of a sample: how many others of its load are under way or rest */
     /* Within an event of the disk; may submit again. */
     void (*done)(void *context, struct disk_request *request);
     /* Instead, when the disk lost power: it may have happened, in part too. Frees what is the request's, and touches no disk. May be NULL. */
@@ -47,6 +50,7 @@ struct disk_request {
     uint64_t number;
     uint32_t disk;
     uint64_t cause;
+    sim_time booked_until; /* a weighted request does not end before; 0: any other */
 };
 
 /* Whoever takes requests. */

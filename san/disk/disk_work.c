@@ -281,6 +281,7 @@ void disk_work_lose_power(struct disk *disk)
 
 void disk_work_resume(struct disk *disk)
 {
+    disk->last_stalled = disk->submitted;
     for (uint32_t i = 0; i < disk->options.model->queue_depth; i++) {
         if (disk->jobs[i].held) {
             disk->jobs[i].held = false;

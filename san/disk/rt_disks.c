@@ -145,10 +145,12 @@ static void on_done(void *context, struct disk_request *request)
         asked->allocated = request->allocated;
         asked->allocated_sectors = request->allocated_sectors;
     }
+    task_turn.ticket = request->ticket;
     io_free(io);
     if (asked != NULL) {
         end(side, asked, err);
     }
+    task_turn.ticket = (struct ticket){0};
 }
 
 /* The disk lost power, the node perhaps not. */
@@ -239,6 +241,7 @@ static void disks_submit(struct rt *rt, struct rt_disk *disk, struct rt_disk_req
     request->op = ops[asked->op];
     request->fua = asked->fua;
     request->withdrawn = false;
+    request->ticket = side->weights != NULL ? task_ticket(side->weights) : (struct ticket){0};
     request->late_ns = side->hangs_until != 0 ? side->hangs_until - machine_now(side->machine) : 0;
     request->sector = asked->sector + disk->place.first_sector;
     request->sectors = asked->sectors;

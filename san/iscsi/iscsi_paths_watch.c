@@ -259,6 +259,18 @@ RT_BLOCKS static enum rt_error look_if_active(struct rt *rt, struct path *path, 
     return path_look(rt, path, deadline);
 }
 
+/* The path is idle, and either well or standing by for another one that is. */
+static bool is_routine(struct rt *rt, const struct path *path)
+{
+    bool is_served = path_is_ready(rt, path);
+    for (uint32_t i = 0; i < path->disk->path_count && path->access > SCSI_ACTIVE_NON_OPTIMIZED;
+         i++) {
+        is_served |= path_is_ready(rt, &path->disk->paths[i]);
+    }
+    return is_served && path->err == RT_OK && path->depth == 0 &&
+           path->located_at == iscsi_session_logins(path->session);
+}
+
 /* Opens a session, or looks at a new one, or asks an idle unit whether it is ready. */
 RT_BLOCKS static void look_after(struct rt *rt, struct path *path)
 {
@@ -281,7 +293,9 @@ RT_BLOCKS static void look_after(struct rt *rt, struct path *path)
         }
         return;
     }
-    if (path->looked_at != iscsi_session_logins(path->session) || path->suspect) {
+    if (rt_is_calm(rt) && is_routine(rt, path)) {
+        path->pooled->checked_at = rt_now(rt);
+    } else if (path->looked_at != iscsi_session_logins(path->session) || path->suspect) {
         path->err = look_if_active(rt, path, deadline);
         path->why = path->err == RT_WRONG_STATE ? "the path leads to another disk"
                                                 : "the disk does not say what it is";

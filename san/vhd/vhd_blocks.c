@@ -47,6 +47,7 @@ static enum rt_error take_busy(struct rt *rt, struct vhd *vhd, rt_time deadline)
         }
     }
     vhd->busy = true;
+    rt_serial_enter(rt, &vhd->serial);
     return RT_OK;
 }
 
@@ -54,6 +55,7 @@ static void end_busy(struct rt *rt, struct vhd *vhd)
 {
     RT_ASSERT(rt, vhd->busy);
     vhd->busy = false;
+    rt_serial_leave(rt, &vhd->serial);
     rt_signal(rt, &vhd->not_busy);
 }
 

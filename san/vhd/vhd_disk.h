@@ -71,6 +71,7 @@ struct vhd {
     struct rt_condition idle;
     bool busy;
     struct rt_condition not_busy;
+    struct rt_serial serial;
 };
 
 static inline uint64_t vhd_footer_at(const struct vhd *vhd)

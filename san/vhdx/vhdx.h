@@ -88,6 +88,7 @@ struct vhdx_log {
 struct vhdx_lock {
     bool is_held;
     struct rt_condition released;
+    struct rt_serial serial;
 };
 
 struct vhdx {

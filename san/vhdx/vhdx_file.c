@@ -153,6 +153,7 @@ enum rt_error vhdx_lock(struct vhdx *x, struct vhdx_lock *lock, rt_time deadline
         }
     }
     lock->is_held = true;
+    rt_serial_enter(x->rt, &lock->serial);
     return RT_OK;
 }
 
@@ -160,5 +161,6 @@ void vhdx_unlock(struct vhdx *x, struct vhdx_lock *lock)
 {
     RT_ASSERT(x->rt, lock->is_held);
     lock->is_held = false;
+    rt_serial_leave(x->rt, &lock->serial);
     rt_signal_all(x->rt, &lock->released);
 }

@@ -158,9 +158,10 @@ struct sim_clock {
     sim_time now;
     uint64_t cause;
     uint32_t wave;
-    bool lagging;        /* set by the follower while it may be behind */
-    uint64_t step;       /* changes whenever sim_position does */
-    uint64_t events_run; /* the follower adds those it stands in for, and takes off its own */
+    bool lagging;            /* set by the follower while it may be behind */
+    uint64_t step;           /* changes whenever sim_position does */
+    uint64_t events_run;     /* the follower adds those it stands in for, and takes off its own */
+    struct weights *weights; /* sim/kernel/weights.h */
 };
 /* For the follower. */
 static inline struct sim_clock *sim_clock(struct sim *sim)

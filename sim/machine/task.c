@@ -71,6 +71,7 @@ struct task {
     char name[TASK_NAME_BYTES];
     const char *service;
     struct task_notes notes;
+    struct task_work work;
     void (*body)(void *context);
     void *context;
     struct fiber *fiber; /* NULL when it has ended */
@@ -455,6 +456,29 @@ enum task_wake task_sleep_until(sim_time deadline)
     return task_wait_in(NULL, deadline);
 }
 
+struct task_work *task_work(struct task *task)
+{
+    return &task->work;
+}
+
+struct ticket task_ticket(const struct weights *weights)
+{
+    struct ticket ticket = task_turn.ticket;
+    if (task_turn.task != NULL) {
+        const struct task_work *work = &task_turn.task->work;
+        ticket = ticket_is_open(weights, work->own) ? work->own : work->handed;
+    }
+    return ticket_is_open(weights, ticket) ? ticket : (struct ticket){0};
+}
+
+static inline void task_hand_ticket(struct task *task)
+{
+    const struct weights *weights = weights_of(task->host->sim);
+    if (SIM_UNLIKELY(weights != NULL)) {
+        task->work.handed = task_ticket(weights);
+    }
+}
+
 /* Ends the wait of a task, which may already be paying or ready because of its deadline. */
 static inline void task_end_wait(struct task *task, enum task_progress progress)
 {
@@ -462,6 +486,7 @@ static inline void task_end_wait(struct task *task, enum task_progress progress)
     uint64_t cause = sim_cause(task->host->sim);
     task->progress = progress;
     task->signal = cause > task->signal ? cause : task->signal;
+    task_hand_ticket(task);
     task_dequeue(task);
     if (task->state == TASK_WAITING) {
         machine_timer_cancel(&task->timer);
@@ -618,6 +643,8 @@ struct task *task_spawn(struct task_host *host, const char *name, void (*body)(v
     task->service =
         task_turn.task != NULL && task_turn.task->host == host ? task_turn.task->service : NULL;
     task->notes = (struct task_notes){0};
+    task->work = (struct task_work){0};
+    task_hand_ticket(task);
     task->body = body;
     task->context = context;
     task->progress = TASK_NOT_WAITING;

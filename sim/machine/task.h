@@ -33,6 +33,7 @@
 #define ORRERY_SIM_TASK_H
 
 #include "sim/assert.h"
+#include "sim/kernel/weights.h"
 #include "sim/machine/core.h"
 #include "sim/machine/machine.h"
 
@@ -49,6 +50,7 @@ struct fiber_pool;
 extern struct task_turn {
     struct task *task;
     sim_time debt;
+    struct ticket ticket; /* outside of tasks: what an event hands to those that it wakes */
 } task_turn;
 
 /* Tasks of `machine`, which has `cores` cores. Watches the machine: stops and kills tasks as it says. task_host_free kills what
@@ -97,6 +99,17 @@ struct task_notes {
     uint32_t peer;
 };
 struct task_notes *task_notes(struct task *task);
+/* The request that a task works on in a scaled run (sim/kernel/weights.h, W4). */
+struct task_work {
+    struct ticket own;    /* it has issued that one, or taken it from a guest */
+    struct ticket handed; /* by whoever spawned or woke it, or by what it has read */
+    uint32_t pieces;      /* of a copy that it has begun, one within the other */
+    sim_time rest_until;  /* of its last piece, on the run's clock */
+    sim_time charged_ns;  /* by the end of that; later work of the processor prolongs the rest */
+};
+struct task_work *task_work(struct task *task);
+/* Of the running task or event. 0 unless it is open. */
+struct ticket task_ticket(const struct weights *weights);
 
 /* A queue of waiting tasks, in its owner's structure; all zero is empty. Its owner wakes all before it goes; a crash takes
  * the tasks that it kills out of whatever queue they stand in. */

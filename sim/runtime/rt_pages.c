@@ -205,7 +205,7 @@ static enum rt_error pages_make(struct rt *rt, const struct rt_slice *slices, ui
 static enum rt_error pages_compress(struct rt *rt, struct rt_page page, struct rt_slice *out)
 {
     struct rt_side *side = rt_side_of(rt);
-    rt_side_charge(side->costs->page_compress);
+    rt_side_charge(side->divided_costs.page_compress);
     uint32_t length = page_compressed_bytes(side->pages, rt_pages_of(page));
     if (length >= RT_PAGE_BYTES) {
         return RT_NO_SPACE;
@@ -218,7 +218,7 @@ static enum rt_error pages_expand(struct rt *rt, const struct rt_slice *slices, 
                                   struct rt_page *out)
 {
     struct rt_side *side = rt_side_of(rt);
-    rt_side_charge(side->costs->page_expand);
+    rt_side_charge(side->divided_costs.page_expand);
     if (count != 1 || slices[0].bytes != NULL || slices[0].offset != 0 ||
         slices[0].length >= RT_PAGE_BYTES ||
         page_length(side->pages, rt_pages_of(slices[0].page)) != RT_PAGE_BYTES ||
@@ -246,7 +246,7 @@ static uint32_t pages_crc32c_many(struct rt *rt, uint32_t crc, const struct rt_p
                                   uint32_t count)
 {
     struct rt_side *side = rt_side_of(rt);
-    rt_side_charge(count * side->costs->page_crc);
+    rt_side_charge(count * rt_side_page_costs(side)->page_crc);
     return page_crc32c_many(side->pages, crc, rt_pages_of_many(pages), count);
 }
 

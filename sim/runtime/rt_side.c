@@ -338,6 +338,19 @@ static void on_machine(void *context, enum machine_news news)
     }
 }
 
+static void take_scale(struct rt_side *side)
+{
+    const sim_time scale = weights_scale(side->weights);
+    struct rt_costs *costs = &side->divided_costs;
+    side->rt.copies = &rt_copies_table;
+    costs->call *= scale;
+    costs->stream_per_kib *= scale;
+    costs->page *= scale;
+    costs->page_crc *= scale;
+    costs->page_compress *= scale;
+    costs->page_expand *= scale;
+}
+
 struct rt_side *rt_side_new(const struct rt_side_options *options)
 {
     struct rt_side *side = calloc(1, sizeof *side);
@@ -352,6 +365,11 @@ struct rt_side *rt_side_new(const struct rt_side_options *options)
     side->pages = options->pages;
     side->origin = machine_origin(options->machine);
     side->costs = options->costs != NULL ? options->costs : &rt_costs_default;
+    side->divided_costs = *side->costs;
+    side->weights = weights_of(machine_sim(side->machine));
+    if (side->weights != NULL) {
+        take_scale(side);
+    }
     side->record_tables = options->record_tables;
     side->record_table_count = options->record_table_count;
     side->shares_store = options->store != NULL;

@@ -67,6 +67,9 @@ struct rt_side {
     void *tap; /* of testbed/calls */
     /* The call that is being made hangs until this local time where it first pays; 0: it does not. */
     sim_time hangs_until;
+    struct weights *weights; /* NULL at full size */
+    /* Of data that the scale divides and that has no ticket, such as the memory of VMs. */
+    struct rt_costs divided_costs;
 };
 
 struct rt_side_options {
@@ -101,6 +104,14 @@ static inline void rt_side_charge(sim_time cpu_ns)
     if (task_running() != NULL) {
         task_charge(cpu_ns);
     }
+}
+/* For work on pages. A piece of a copy is stretched as a whole, so it has the real costs. */
+static inline const struct rt_costs *rt_side_page_costs(const struct rt_side *side)
+{
+    if (SIM_LIKELY(side->weights == NULL) || task_running() == NULL) {
+        return side->costs;
+    }
+    return task_ticket(side->weights).v != 0 ? side->costs : &side->divided_costs;
 }
 /* Tells the test's eye of a call that may block. */
 static inline void rt_side_probe(struct rt_side *side)
@@ -179,6 +190,8 @@ void rt_page_ledger_free(struct rt_page_ledger *ledger); /* gives all references
 void rt_page_ledger_reset(struct rt_page_ledger *ledger);
 /* References that node software holds to literals. */
 uint64_t rt_page_ledger_held(const struct rt_page_ledger *ledger);
+
+extern const struct rt_copy_table rt_copies_table;
 
 /* ---- the node's store (sim/runtime/rt_store.c) ---- */
 extern const struct rt_store_table rt_store_table;

@@ -2,14 +2,19 @@
  *
  * The copy is kept only if a VM on it could be restored. Its digest is recorded beside that of the array's
  * disk at the instant of the snapshot, for the oracle "backup". */
+#include "san/disk/disk.h"
 #include "sim/crc32c.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/actions/volume_order.h"
+#include "testbed/judge/judge_item.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/run_records.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/report/teller.h"
 #include "testbed/world/disk_witness.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_groups.h"
@@ -17,13 +22,16 @@
 #include "testbed/world/world_replicas.h"
 #include "testbed/world/world_volumes.h"
 
+#define READ_BITS (256 * KIB * 8)
+#define LONG_NS   (30 * SIM_S)
+
 enum snapshot { SOFTWARE, HARDWARE };
 
 struct backup {
     const struct yaml_node *source;
     uint32_t volume;
     enum snapshot snapshot;
-    int64_t snapshot_ns, rate_bps, fails_after_bytes;
+    int64_t snapshot_ns, rate_bps, depth, fails_after_bytes;
 };
 
 static const struct schema_choice snapshots[] = {
@@ -56,6 +64,14 @@ static const struct schema_key keys[] = {
      .max = INT64_C(1000000000000),
      .derived = "as fast as the LUN reads",
      .meaning = "How fast a software snapshot is copied."},
+    {.name = "depth",
+     AT(backup, depth),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 64,
+     .derived = "1",
+     .meaning = "How many reads of 256 KiB the copy has under way at a time."},
     {.name = "fails-after",
      AT(backup, fails_after_bytes),
      .type = SCHEMA_QUANTITY,
@@ -210,6 +226,7 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
                                            .bytes_per_second = backup->rate_bps != QUANTITY_ABSENT
                                                                    ? (uint64_t)backup->rate_bps / 8
                                                                    : 0,
+                                           .depth = backup->depth > 0 ? (uint32_t)backup->depth : 1,
                                            .snapshot = see_snapshot,
                                            .store = store,
                                            .context = &copy};
@@ -310,6 +327,46 @@ static void subject(struct report_text *text, const struct scenario *scenario,
     report_add(text, "the backup of %s", scenario->volumes[backup->volume]->name);
 }
 
+/* By the data sheet of its disk, the most that so many reads at a time can give; 0 where the disk,
+ * the network or `rate` would not allow twice as much. */
+static int64_t depth_limit_bps(const struct scenario *scenario, const struct backup *backup,
+                               int64_t depth)
+{
+    const struct scenario_volume *volume = scenario->volumes[backup->volume];
+    const struct scenario_place place = scenario_volume_place(scenario, volume);
+    const uint32_t index = !scenario_place_is_mirror(place)
+                               ? place.disk
+                               : scenario->clusters[volume->cluster].pool.disks.items[0].index;
+    const struct scenario_disk *disk = scenario->disks[index];
+    const int64_t limits[] = {
+        disk->throughput_bps > 0 ? disk->throughput_bps
+                                 : 8 * (int64_t)disk_models[disk->model].read_rate,
+        disk->iops > 0 ? disk->iops * READ_BITS : 0, scale_host_bps(scenario), backup->rate_bps};
+    int64_t bps = disk->latency_ns > 0 ? depth * READ_BITS * SIM_S / disk->latency_ns : 0;
+    for (size_t i = 0; i < sizeof limits / sizeof *limits; i++) {
+        bps = limits[i] > 0 && limits[i] < 2 * bps ? 0 : bps;
+    }
+    return bps;
+}
+
+static void tell(const struct teller *teller, uint32_t item)
+{
+    const struct backup *backup = action_arguments(&teller->scenario->timeline[item]);
+    const struct judge_item *facts = judge_item(teller->judge, item);
+    const int64_t depth = backup->depth > 0 ? backup->depth : 1;
+    const int64_t bps = depth_limit_bps(teller->scenario, backup, depth);
+    order_tell(teller, item);
+    if (bps > 0 && backup->snapshot == SOFTWARE && facts->ended_at - facts->started_at > LONG_NS) {
+        struct report_text text = {0};
+        subject(&text, teller->scenario, &teller->scenario->timeline[item]);
+        report_add(
+            &text,
+            " waits for its reads: at `depth: %d` the latency of its disk allows at most %lld MB/s",
+            (int)depth, (long long)(bps / 8000000));
+        teller_say(teller, &text);
+    }
+}
+
 const struct action action_backup = {
     .word = "backup",
     .traits = ACTION_KEEPS_VMS_RUNNING,
@@ -320,5 +377,7 @@ const struct action action_backup = {
     .start = start,
     .can_be_cancelled = true,
     .subject = subject,
-    ORDER_ACTION,
+    .common_properties = &order_properties,
+    .wake = order_wake,
+    .tell = tell,
 };

@@ -23,7 +23,7 @@ struct change {
     const struct yaml_node *source;
     uint32_t vm;
     uint32_t added_by; /* the item that `name` names */
-    int64_t disk, controller, count, rate_bps, size_bytes;
+    int64_t disk, controller, count, rate_bps, depth, size_bytes;
     const char *place;
     struct scenario_part to;
     int as; /* enum scenario_disk_as, or AS_DECLARED */
@@ -549,6 +549,7 @@ RT_BLOCKS static enum rt_error move(struct timeline_item *item, struct disk_orde
         .rate_bps = change->rate_bps != QUANTITY_ABSENT ? (uint64_t)change->rate_bps : 0,
         .at_once =
             (uint32_t)world->scenario->nodes[item->delivery.node].migration.max_storage_moves,
+        .depth = change->depth > 0 ? (uint32_t)change->depth : 0,
         .cancelled = &item->cancelled,
     };
     layout_relocate(order->next, world_plan_move(world, &to, order->next));
@@ -608,6 +609,14 @@ static const struct schema_key move_keys[] = {
      .max = INT64_C(1000000000000),
      .derived = "unlimited",
      .meaning = "Limits the copying, to leave bandwidth to the guests."},
+    {.name = "depth",
+     AT(change, depth),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 64,
+     .derived = "4",
+     .meaning = "How many extents of 256 KiB it copies at a time."},
 };
 
 static const struct schema_map move_map = {

@@ -1,6 +1,7 @@
 #include "testbed/campaign/repeat_command.h"
 
 #include "sim/assert.h"
+#include "testbed/language/scale.h"
 #include "words/program.h"
 #include "words/utf8.h"
 
@@ -98,7 +99,9 @@ char *repeat_command_new(const struct repeat_options *options)
             repeat_command_put_word(out, options->set[i]);
         }
     }
-    if (options->scale > 0) {
+    if (options->scale == SCALE_AUTO) {
+        fputs(" --scale auto", out);
+    } else if (options->scale > 0) {
         fprintf(out, " --scale %lld", (long long)options->scale);
     }
     if (options->real) {

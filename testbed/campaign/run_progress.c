@@ -1,19 +1,11 @@
 #include "testbed/campaign/run_progress.h"
 
 #include "testbed/campaign/wall_clock.h"
-#include "testbed/language/load/scenario_divided.h"
-#include "testbed/language/scale.h"
-#include "testbed/language/scenario_load.h"
-#include "testbed/language/scenario_vms.h"
 #include "testbed/run/run_estimate.h"
 
 #include <time.h>
 
-#define LOOK_SECONDS   0.2
-#define GOOD_SCALE_MIN 4
-#define GOOD_SCALE_MAX 32
-/* That a VM should keep. */
-#define GOOD_VM_BYTES (INT64_C(8) << 20)
+#define LOOK_SECONDS 0.2
 
 static double cpu_seconds(void)
 {
@@ -55,21 +47,4 @@ double run_progress_cost(const struct run_progress *progress, sim_time simulated
 {
     return progress->now > 0 ? progress->cpu_seconds * (double)simulated_ns / (double)progress->now
                              : 0;
-}
-
-int64_t run_progress_good_scale(const struct scenario *scenario)
-{
-    struct scenario trial = *scenario;
-    char why[256];
-    trial.scale = scale_of(scenario) == 1 ? GOOD_SCALE_MAX : 1;
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        while (trial.scale > 1 && scenario->vms[i].startup_bytes / trial.scale < GOOD_VM_BYTES) {
-            trial.scale /= 2;
-        }
-    }
-    struct scenario *small =
-        trial.scale >= GOOD_SCALE_MIN ? scenario_divided(&trial, why, sizeof why) : NULL;
-    int64_t scale = small != NULL ? trial.scale : 1;
-    scenario_free(small);
-    return scale;
 }

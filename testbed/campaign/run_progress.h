@@ -20,7 +20,5 @@ enum run_state run_progress_go(struct run *run, const struct scenario *scenario,
                                run_progress_look *look, void *context);
 /* The CPU time that it takes, at its pace so far, to simulate so long. */
 double run_progress_cost(const struct run_progress *progress, sim_time simulated_ns);
-/* A scale that makes the scenario much cheaper and keeps it accurate; 1 if there is none. */
-int64_t run_progress_good_scale(const struct scenario *scenario);
 
 #endif

@@ -5,7 +5,9 @@
 #include "testbed/campaign/repeat_command.h"
 #include "testbed/campaign/sweep_command.h"
 #include "testbed/campaign/sweep_shares.h"
+#include "testbed/language/load/scale_choice.h"
 #include "testbed/language/load/scenario_tree.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/schema.h"
 #include "testbed/language/yaml/yaml_extends.h"
 #include "testbed/run/run_input.h"
@@ -138,6 +140,8 @@ int test_child_run(const struct test_child_options *options, FILE *out)
     }
     if (options->scale > 0) {
         input.scenario->scale = options->scale;
+        input.scenario->chosen_scale =
+            options->scale == SCALE_AUTO ? scale_choose(input.scenario) : 0;
     }
     char *repeat = repeat_command_new(&(struct repeat_options){
         .file = item->file,

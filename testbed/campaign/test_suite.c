@@ -10,6 +10,7 @@
 #include "testbed/campaign/test_child.h"
 #include "testbed/campaign/varying.h"
 #include "testbed/campaign/wall_clock.h"
+#include "testbed/language/scale.h"
 #include "testbed/world/service_crash.h"
 #include "words/file_name.h"
 #include "words/terminal.h"
@@ -615,7 +616,9 @@ static void add_item(struct test_suite *suite, const struct scenario_file *file,
     }
     if (suite->options.scale > 1) { /* so a baseline keeps scaled and exact runs apart */
         char *plain = item.name;
-        item.name = print_text("%s scale %lld", plain, (long long)suite->options.scale);
+        item.name = suite->options.scale == SCALE_AUTO
+                        ? print_text("%s scale auto", plain)
+                        : print_text("%s scale %lld", plain, (long long)suite->options.scale);
         free(plain);
     }
     item.unit = (uint32_t)(*unit % suite->options.shard_count);

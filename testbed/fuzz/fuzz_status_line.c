@@ -2,6 +2,8 @@
 
 #include "testbed/campaign/wall_clock.h"
 #include "testbed/fuzz/fuzz.h"
+#include "testbed/language/load/scale_choice.h"
+#include "testbed/language/scale.h"
 #include "words/terminal.h"
 
 #include <inttypes.h>
@@ -35,7 +37,7 @@ static void tell_cost(struct fuzz_status_line *line, const struct run_progress *
     char simulated[QUANTITY_TEXT_BYTES];
     char cost[QUANTITY_TEXT_BYTES];
     struct scenario *scenario = sketch_load(&subject->sketch, NULL);
-    int64_t scale = scenario != NULL ? run_progress_good_scale(scenario) : 1;
+    int64_t scale = scenario != NULL && scale_of(scenario) == 1 ? scale_largest(scenario) : 1;
     scenario_free(scenario);
     fuzz_status_line_erase(line);
     terminal_print(stderr,

@@ -22,7 +22,7 @@
 #define INVENTORY_GIB        (INT64_C(1) << 30)
 #define INVENTORY_TIB        (INT64_C(1) << 40)
 
-/* What a host may spend on a VM besides its memory, in a run with `scale` up to 64. */
+/* What a host may spend on a VM besides its memory, also in a scaled run. */
 #define INVENTORY_VM_OVERHEAD (256 * INVENTORY_MIB)
 /* The guessed I/O of a VM stays within so much of its disk, lest it fill a thin volume. */
 #define INVENTORY_IO_SPAN (256 * INVENTORY_MIB)

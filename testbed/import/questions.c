@@ -6,20 +6,14 @@
 #include <string.h>
 
 #include "sim/assert.h"
-#include "testbed/language/load/scenario_divided.h"
-#include "testbed/language/scenario_load.h"
-#include "words/diagnostics.h"
 
-#define HOSTS_MAX      16u /* drains, multiplied by VMs, have a limit */
-#define SCALE_MAX      64
-#define SCALED_BPS_MIN 10000000
-#define ISOLATION_S    240 /* of Windows, from 2016 */
-#define RECOVERY_S     210
+#define HOSTS_MAX   16u /* drains, multiplied by VMs, have a limit */
+#define ISOLATION_S 240 /* of Windows, from 2016 */
+#define RECOVERY_S  210
 
 struct subject {
     const struct inventory *inventory;
     struct inventory_list hosts;
-    int64_t scale;
 };
 
 static bool is_kept_running(const struct inventory_vm *vm)
@@ -55,68 +49,23 @@ static struct inventory_list fullest_hosts(struct inventory *inventory)
     return hosts;
 }
 
-/* ---- the scale ---- */
-
-/* Whether what a scaled run adds to each VM takes at most half of what its cluster has to spare. */
-static bool has_room_at(const struct inventory_host *drained, int64_t scale)
-{
-    int64_t spare_bytes = -drained->hardware.memory_bytes, overhead_bytes = 0;
-    INVENTORY_EACH(host, host, drained->cluster->hosts) {
-        spare_bytes += host->hardware.memory_bytes - host->running_bytes;
-        overhead_bytes += INVENTORY_VM_OVERHEAD / SCALE_MAX * scale * host->vms.count;
-    }
-    return spare_bytes <= 0 || overhead_bytes <= spare_bytes / 2;
-}
-
-static bool loads_at(const char *text, int64_t scale)
-{
-    char assignment[32];
-    snprintf(assignment, sizeof assignment, "scale=%" PRId64, scale);
-    struct scenario_options options = {.set = (const char *[]){assignment}, .set_count = 1};
-    struct diagnostics *diagnostics = diagnostics_new();
-    struct scenario *scenario =
-        scenario_load_text("imported", text, strlen(text), &options, diagnostics);
-    char why[256];
-    struct scenario *divided =
-        scenario != NULL ? scenario_divided(scenario, why, sizeof why) : NULL;
-    bool loads = divided != NULL;
-    scenario_free(divided);
-    scenario_free(scenario);
-    diagnostics_free(diagnostics);
-    return loads;
-}
-
-static bool suits(const struct subject *subject, const char *text, int64_t scale)
-{
-    bool fits = true;
-    INVENTORY_EACH(network, network, subject->inventory->parts[INVENTORY_NETWORKS]) {
-        fits &= network->carrier != NULL || network->rate_bps / scale >= SCALED_BPS_MIN;
-    }
-    INVENTORY_EACH(host, host, subject->hosts) {
-        fits &= has_room_at(host, scale);
-    }
-    return fits && loads_at(text, scale);
-}
-
 /* ---- the questions; each returns false if it cannot be asked ---- */
 
-static void print_head(FILE *out, const struct subject *subject, const char *name,
-                       const char *question)
+static void print_head(FILE *out, const char *name, const char *question)
 {
     fprintf(out,
             "# yaml-language-server: $schema=orrery.schema.json\n# %s\n" IMPORT_QUESTION_MARK
             "extends: \nname: %s\n",
             question, name);
-    if (subject->scale > 1) {
-        fprintf(out, "scale: %" PRId64 "  # a quick estimate; delete this line for exact figures\n",
-                subject->scale);
-    }
+    fputs(
+        "scale: auto  # a quick estimate if the run is long; delete this line for exact figures\n",
+        out);
     fputs("timeline:\n", out);
 }
 
 static bool ask_drain(FILE *out, const struct subject *subject)
 {
-    print_head(out, subject, "a host is drained",
+    print_head(out, "a host is drained",
                "The fullest host is drained for maintenance. Do all its VMs move, and how long "
                "does it take?");
     INVENTORY_EACH(host, host, subject->hosts) {
@@ -135,7 +84,7 @@ static bool ask_host_dies(FILE *out, const struct subject *subject)
 {
     int64_t isolation_s = 0;
     print_head(
-        out, subject, "a host dies",
+        out, "a host dies",
         "The fullest host loses power. Do all its VMs come back, and how long are they away?");
     INVENTORY_EACH(host, host, subject->hosts) {
         fprintf(out, "  - {at: 30s, fault: {machine: %s, crash: true}}\n", host->part.key);
@@ -171,7 +120,7 @@ static bool ask_switch_dies(FILE *out, const struct subject *subject)
     if (!has_requests || first == NULL || count < 2 || volume_count == 0) {
         return false;
     }
-    print_head(out, subject, "a storage switch dies",
+    print_head(out, "a storage switch dies",
                "One of the two switches to the storage dies. Do the VMs run on?");
     fprintf(out,
             "  - {at: 10s, fault: {switch: %s, crash: true, for: 50s}}\n"
@@ -187,12 +136,9 @@ void questions_write(struct inventory *inventory, struct import_result *result)
         bool (*ask)(FILE *out, const struct subject *subject);
     } questions[IMPORT_QUESTIONS_MAX] = {
         {"-drain", ask_drain}, {"-host-dies", ask_host_dies}, {"-switch-dies", ask_switch_dies}};
-    struct subject subject = {inventory, fullest_hosts(inventory), SCALE_MAX};
+    struct subject subject = {inventory, fullest_hosts(inventory)};
     if (subject.hosts.count == 0) {
         return;
-    }
-    while (subject.scale > 1 && !suits(&subject, result->scenario, subject.scale)) {
-        subject.scale /= 2;
     }
     for (uint32_t i = 0; i < IMPORT_QUESTIONS_MAX; i++) {
         char *text = NULL;

@@ -225,6 +225,7 @@ struct judge_expectation {
     sim_time
         decided_at; /* when never, always or within was decided; SIM_NEVER for those judged at the end */
     char actual[JUDGE_ACTUAL_BYTES];
+    bool is_close; /* in a scaled run: the margins leave it open, and `actual` says so */
 };
 /* Watches all expectations of the scenario; before the run. */
 void judge_expect(struct judge *judge);

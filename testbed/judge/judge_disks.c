@@ -31,19 +31,6 @@ static void take_wait(struct judge_disks *disks, sim_time began, sim_time now)
     }
 }
 
-static uint64_t weight_of(struct judge_disks *disks, uint32_t load)
-{
-    if (disks->scale == 1) {
-        return 1;
-    }
-    SIM_ASSERT(load < sizeof disks->weights / sizeof *disks->weights);
-    if (disks->weights[load] == 0) {
-        disks->weights[load] =
-            (uint64_t)scale_request_weight(disks->scenario, disks->vm, load, disks->scale);
-    }
-    return disks->weights[load];
-}
-
 static void judge_io_done(void *context, const struct record *record)
 {
     struct judge_disks *disks = context;
@@ -51,15 +38,30 @@ static void judge_io_done(void *context, const struct record *record)
     uint64_t bytes = (uint64_t)said->bytes;
     sim_time began = record->time - said->latency;
     disks->first = disks->done == 0 || began < disks->first ? began : disks->first;
-    take_wait(disks, began, record->time);
+    if (disks->scale == 1) { /* between two samples, others were answered */
+        take_wait(disks, began, record->time);
+    }
     disks->last = record->time;
-    disks->done += weight_of(disks, (uint32_t)said->load);
+    disks->done += (uint64_t)disks->scale;
     if (said->writes != 0) {
         disks->written_bytes += bytes;
     } else {
         disks->read_bytes += bytes;
     }
     judge_take_latency(&disks->latency, said->latency);
+}
+
+static void judge_io_held(void *context, const struct record *record)
+{
+    const struct io_held_fields *said = record_fields(record);
+    take_wait(context, record->time - said->lasted, record->time);
+}
+
+static void judge_io_saturated(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    (void)record;
+    disks->saturated++;
 }
 
 /* A load tells of a failure at once. Stalls tell of all failures, but only when they end. */
@@ -103,7 +105,7 @@ static void judge_io_stalled(void *context, const struct record *record)
         disks->stall_until = until;
         disks->stall_cut_off = cut_off;
     }
-    if (cut_off && failed == 0 && disks->latency.count > 0) {
+    if ((cut_off || disks->scale > 1) && failed == 0 && disks->latency.count > 0) {
         judge_take_unfinished(&disks->latency, lasted);
     }
     disks->failed_in_stalls += failed;
@@ -269,6 +271,8 @@ static void *find_disk(void *context, const struct record *record)
 
 static const struct reading readings[] = {
     READS_INTO(io_record_kinds[IO_DONE], find_vm, judge_io_done),
+    READS_INTO(io_record_kinds[IO_HELD], find_vm, judge_io_held),
+    READS_INTO(io_record_kinds[IO_SATURATED], find_vm, judge_io_saturated),
     READS_INTO(io_record_kinds[IO_FAILED], find_vm, judge_io_failed),
     READS_INTO(io_record_kinds[IO_WAITS], find_vm, judge_io_waits),
     READS_INTO(io_record_kinds[IO_STALLED], find_vm, judge_io_stalled),
@@ -285,8 +289,6 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->vm_count = scenario->vm_count;
     state->vms = arena_alloc(arena, scenario->vm_count * sizeof *state->vms);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        state->vms[i].vm = &scenario->vms[i];
-        state->vms[i].scenario = scenario;
         state->vms[i].scale = scale_of(scenario);
     }
     state->hardware = arena_alloc(arena, scenario->disk_count * sizeof *state->hardware);

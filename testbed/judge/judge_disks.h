@@ -8,10 +8,8 @@
 
 /* A VM's. */
 struct judge_disks {
-    const struct scenario *scenario;
-    const struct scenario_vm *vm;
     int64_t scale;
-    uint64_t weights[16]; /* by load: the requests that one stands for; 0: not known yet */
+    uint64_t saturated; /* samples that met a saturated disk or link */
     uint64_t done, failed;
     uint64_t failed_in_loads, failed_in_stalls;
     uint64_t read_bytes, written_bytes;

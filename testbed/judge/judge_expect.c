@@ -1,6 +1,8 @@
 /* Whether expectations hold. */
 #include "testbed/judge/judge_private.h"
+#include "testbed/language/scale.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -43,10 +45,40 @@ static void on_constant(void *context, enum truth truth)
     }
 }
 
+/* The same in a scaled run, with margins. */
+static void on_estimate(void *context, enum truth truth)
+{
+    struct judge_expect_state *state = context;
+    const struct scenario_expect *expect = &state->judge->scenario->expect[state->index];
+    state->is_clearly_broken |=
+        truth == (expect->kind == SCENARIO_EXPECT_NEVER ? TRUTH_TRUE : TRUTH_FALSE);
+    if (truth == TRUTH_UNKNOWN && !state->is_close) {
+        state->is_close = judge_evaluate(state->judge, expect->holds) != TRUTH_UNKNOWN;
+    }
+}
+
+/* Never at full size, where all margins are 0. */
+static bool is_near_deadline(const struct judge_expect_state *state)
+{
+    const struct judge *judge = state->judge;
+    if (state->deadline == SIM_NEVER ||
+        judge->scenario->expect[state->index].kind != SCENARIO_EXPECT_WITHIN) {
+        return false;
+    }
+    const sim_time took_ns =
+        judge->now - state->deadline + judge->scenario->expect[state->index].within_ns;
+    const bool may_copy = judge->margins.copies && took_ns > SCALE_COPY_NS_MIN;
+    return llabs(judge->now - state->deadline) <
+           scale_margin_of(judge->margins.of[may_copy ? FIGURE_COPY : FIGURE_DOWNTIME], took_ns);
+}
+
 /* within: opens when `after` becomes true, is met when `holds` does. */
 static void on_holds(void *context, enum truth truth)
 {
     struct judge_expect_state *state = context;
+    if (truth == TRUTH_TRUE && state->held != TRUTH_TRUE) {
+        state->is_close |= is_near_deadline(state);
+    }
     if (truth == TRUTH_TRUE && state->deadline != SIM_NEVER &&
         state->judge->now <= state->deadline) {
         judge_decide(state, TRUTH_TRUE);
@@ -78,6 +110,9 @@ static void on_deadline(void *context)
 
 void judge_expect(struct judge *judge)
 {
+    if (scale_of(judge->scenario) > 1) {
+        judge->margins = scale_margins(judge->scenario, scale_of(judge->scenario));
+    }
     for (uint32_t i = 0; i < judge->scenario->expect_count; i++) {
         const struct scenario_expect *expect = &judge->scenario->expect[i];
         struct judge_expect_state *state = &judge->expectations[i];
@@ -91,6 +126,9 @@ void judge_expect(struct judge *judge)
         };
         if (expect->kind == SCENARIO_EXPECT_NEVER || expect->kind == SCENARIO_EXPECT_ALWAYS) {
             judge_watch(judge, expect->holds, on_constant, state);
+            if (scale_of(judge->scenario) > 1) {
+                judge_watch_estimates(judge, expect->holds, on_estimate, state);
+            }
         } else if (expect->kind == SCENARIO_EXPECT_WITHIN) {
             if (judge->sim != NULL) {
                 state->event = sim_event_new(judge->sim, judge->origin, on_deadline, state);
@@ -116,6 +154,37 @@ void judge_free_expectations(struct judge *judge)
         rt_probes_leave(&state->probes);
         free(state->steps);
         state->steps = NULL;
+    }
+}
+
+static struct expression_value resolve_unsaturated(void *judge,
+                                                   const struct expression_reference *reference)
+{
+    struct expression_value value = judge_resolve(judge, reference);
+    value.known = value.known && !judge_is_saturated(judge, reference->part, reference->property);
+    return value;
+}
+
+/* With `scale: auto`, what the margins leave open is unknown. With a number the estimate decides,
+ * unless it is the latency of a saturated resource. */
+static void apply_margins(struct judge_expect_state *state)
+{
+    const struct judge *judge = state->judge;
+    const struct scenario_expect *expect = &judge->scenario->expect[state->index];
+    const bool is_saturated =
+        expect->holds != NULL && judge_evaluate(judge, expect->holds) != TRUTH_UNKNOWN &&
+        judge_evaluate_by(judge, expect->holds, resolve_unsaturated) == TRUTH_UNKNOWN;
+    if (expect->kind == SCENARIO_EXPECT_THAT) {
+        state->is_close = judge_evaluate_by(judge, expect->holds, judge_estimate) == TRUTH_UNKNOWN;
+    }
+    state->is_close |= state->held == TRUTH_FALSE && is_near_deadline(state);
+    state->is_close &= !state->is_clearly_broken;
+    if (state->is_close) {
+        const size_t used = strlen(state->actual);
+        snprintf(state->actual + used, sizeof state->actual - used, ": %s",
+                 is_saturated ? "its storage is saturated" : "too close to call");
+        state->held =
+            is_saturated || judge->scenario->scale == SCALE_AUTO ? TRUTH_UNKNOWN : state->held;
     }
 }
 
@@ -151,11 +220,17 @@ void judge_finish_expectations(struct judge *judge)
         }
         write_actual(state);
     }
+    for (uint32_t i = 0; scale_of(judge->scenario) > 1 && i < judge->scenario->expect_count; i++) {
+        if (judge->expectations[i].judge != NULL && judge->expectations[i].held != TRUTH_UNKNOWN) {
+            apply_margins(&judge->expectations[i]);
+        }
+    }
 }
 
 void judge_expectation(const struct judge *judge, uint32_t index, struct judge_expectation *out)
 {
     const struct judge_expect_state *state = &judge->expectations[index];
-    *out = (struct judge_expectation){.held = state->held, .decided_at = state->decided_at};
+    *out = (struct judge_expectation){
+        .held = state->held, .decided_at = state->decided_at, .is_close = state->is_close};
     memcpy(out->actual, state->actual, sizeof out->actual);
 }

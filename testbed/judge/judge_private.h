@@ -20,6 +20,7 @@
 #include "testbed/judge/judge_guests.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_pcs.h"
+#include "testbed/language/scale_margins.h"
 
 /* Before its first record nobody knows. */
 enum judge_power { JUDGE_UNSEEN, JUDGE_POWERED_DOWN, JUDGE_RUNNING, JUDGE_FROZEN };
@@ -39,8 +40,9 @@ struct judge_watch_entry {
     void (*changed)(void *context, enum truth truth);
     void *context;
     enum truth was;
-    bool due;       /* a part that it reads has changed */
-    uint32_t event; /* for values that grow with time alone; SIM_NONE: it reads none */
+    bool has_margins; /* it reads estimates */
+    bool due;         /* a part that it reads has changed */
+    uint32_t event;   /* for values that grow with time alone; SIM_NONE: it reads none */
 };
 
 /* Who reads a part: a watch, as part `index` of a quantifier or by name. */
@@ -68,6 +70,8 @@ struct judge_expect_state {
     sim_time deadline; /* within: open until then; SIM_NEVER: not running */
     uint32_t event;
     bool decided;
+    bool is_close;          /* within its margins it could have gone the other way */
+    bool is_clearly_broken; /* never, always: beyond the margins */
     char actual[JUDGE_ACTUAL_BYTES];
     /* For judge_onset.c: whether it was ever true, when it last became false, and by what value. */
     bool has_held;
@@ -121,6 +125,7 @@ struct judge {
     sim_time probe_due;
     struct judge_readers *readers; /* of each part */
     uint32_t part_base[SCENARIO_PART_KINDS], part_count;
+    struct scale_margins margins; /* of a scaled run */
 };
 
 /* The resolver (expression.h) whose context is the judge. */
@@ -185,5 +190,18 @@ void judge_socket_timed_out(struct judge *judge, uint32_t node, const struct rec
 bool judge_is_spare_move(const struct judge *judge, struct scenario_part part);
 /* Whether a pattern of the expression matches such an item, and leaves out nothing else at the end. */
 bool judge_has_spare_moves(const struct judge *judge, const struct expression *expression);
+
+/* ---- scaled runs ---- */
+/* judge_resolve, with the margin of the value. */
+expression_resolver judge_estimate;
+/* Whether it is a latency, and more than a quarter of its samples met a saturated resource. */
+bool judge_is_saturated(const struct judge *judge, struct scenario_part part,
+                        const struct property_row *property);
+/* judge_watch by judge_estimate. `changed` is called after each evaluation. */
+void judge_watch_estimates(struct judge *judge, const struct expression *expression,
+                           void (*changed)(void *context, enum truth truth), void *context);
+/* judge_evaluate with another resolver. */
+enum truth judge_evaluate_by(const struct judge *judge, const struct expression *expression,
+                             expression_resolver *resolver);
 
 #endif

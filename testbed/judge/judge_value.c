@@ -189,8 +189,14 @@ struct expression_value judge_compute(const struct judge *judge,
 
 enum truth judge_evaluate(const struct judge *judge, const struct expression *expression)
 {
+    return judge_evaluate_by(judge, expression, judge_resolve);
+}
+
+enum truth judge_evaluate_by(const struct judge *judge, const struct expression *expression,
+                             expression_resolver *resolver)
+{
     struct arena arena;
-    enum truth truth = expression_evaluate(as_meant(judge, expression, &arena), judge_resolve,
+    enum truth truth = expression_evaluate(as_meant(judge, expression, &arena), resolver,
                                            (void *)(uintptr_t)judge);
     arena_close(&arena);
     return truth;
@@ -200,7 +206,7 @@ const char *judge_actual(const struct judge *judge, const struct expression *exp
                          size_t capacity)
 {
     struct arena arena;
-    expression_actual(as_meant(judge, expression, &arena), judge->scenario, judge_resolve,
+    expression_actual(as_meant(judge, expression, &arena), judge->scenario, judge_estimate,
                       (void *)(uintptr_t)judge, out, capacity);
     arena_close(&arena);
     return out;

@@ -1,6 +1,7 @@
 /* Watched conditions: when they are evaluated, and who is told. */
 #include "sim/assert.h"
 #include "testbed/judge/judge_private.h"
+#include "testbed/language/scale.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -80,9 +81,10 @@ static bool reads_time(const struct expression *expression)
 
 static void evaluate(struct judge_watch_entry *watch)
 {
-    enum truth truth =
-        expression_evaluate_again(watch->expression, watch->memory, judge_resolve, watch->judge);
-    if (truth != watch->was) {
+    enum truth truth = expression_evaluate_again(
+        watch->expression, watch->memory, watch->has_margins ? judge_estimate : judge_resolve,
+        watch->judge);
+    if (truth != watch->was || watch->has_margins) {
         watch->was = truth;
         watch->changed(watch->context, truth);
     }
@@ -154,6 +156,14 @@ static void next_instant(const struct judge *judge, const struct expression_node
         if (at > judge->now && at < *next) {
             *next = at;
         }
+    }
+    /* An estimate may enter and leave its margin around that time, without any record. */
+    static const int64_t percents[] = {50, 75, 91, 96, 115, 150, 300};
+    for (size_t i = 0; scale_of(judge->scenario) > 1 && node->value < SIM_NEVER / 8 &&
+                       i < sizeof percents / sizeof *percents;
+         i++) {
+        sim_time at = since + (node->value / 100 * percents[i]);
+        *next = at > judge->now && at < *next ? at : *next;
     }
 }
 
@@ -270,6 +280,22 @@ void judge_watch(struct judge *judge, const struct expression *expression,
     if (judge->sim != NULL && reads_time(expression)) {
         watch->event = sim_event_new(judge->sim, judge->origin, on_time, watch);
     }
+}
+
+static bool folds_values(const struct expression_node *node)
+{
+    return node != NULL && ((node->op >= EXPRESSION_MIN && node->op <= EXPRESSION_AVERAGE) ||
+                            folds_values(node->left) || folds_values(node->right));
+}
+
+void judge_watch_estimates(struct judge *judge, const struct expression *expression,
+                           void (*changed)(void *context, enum truth truth), void *context)
+{
+    judge_watch(judge, expression, changed, context);
+    struct judge_watch_entry *watch = judge->watches[judge->watch_count - 1];
+    watch->has_margins = true;
+    expression_memory_free(watch->memory); /* it keeps truths, but no margins */
+    watch->memory = folds_values(expression->root) ? NULL : expression_memory_new(expression);
 }
 
 void judge_probe_begin(struct judge *judge, const struct expression *expression,

@@ -153,10 +153,14 @@ const struct expression *expression_without(const struct expression *expression,
 
 enum truth { TRUTH_FALSE, TRUTH_TRUE, TRUTH_UNKNOWN };
 
+#define EXPRESSION_NO_ESTIMATE INT64_MAX /* as a margin */
+
 struct expression_value {
     bool known;
     int64_t number;   /* quantity, instant, or truth as 0 and 1 */
     const char *word; /* of words and nodes; borrowed until the evaluation ends */
+    /* Of an estimate: how far off it may be. A comparison that this leaves open is unknown. */
+    int64_t margin;
 };
 
 /* The present value of a reference; `known` false where it has none yet. */

@@ -99,6 +99,15 @@ static void print_value(const struct expression_node *node, const struct express
     } else {
         snprintf(out, capacity, "%s", quantity_print_rounded(node->unit, value->number, text));
     }
+    size_t used = strlen(out);
+    if (value->known && value->margin == EXPRESSION_NO_ESTIMATE) {
+        snprintf(out + used, capacity - used, " +- any amount");
+    } else if (value->known && value->margin > 0) {
+        snprintf(
+            out + used, capacity - used, " +- %s",
+            quantity_print_rounded(node->type == EXPRESSION_INSTANT ? QUANTITY_TIME : node->unit,
+                                   value->margin, text));
+    }
 }
 
 /* "18 of 20", "18 to 19 of 20" where some are unknown; "612 ms (web7)" */

@@ -41,6 +41,17 @@ static struct expression_value known(expression_wide number)
     return (struct expression_value){.known = true, .number = (int64_t)number};
 }
 
+static struct expression_value within(struct expression_value value, expression_wide margin)
+{
+    value.margin = margin < EXPRESSION_NO_ESTIMATE ? (int64_t)margin : EXPRESSION_NO_ESTIMATE;
+    return value;
+}
+
+static expression_wide larger(expression_wide a, expression_wide b)
+{
+    return a > b ? a : b;
+}
+
 static bool in_ppb(const struct expression_node *node)
 {
     return node->unit == QUANTITY_FACTOR || node->unit == QUANTITY_SHARE;
@@ -120,15 +131,59 @@ static struct expression_value folded(struct expression_evaluation *evaluation,
     }
     switch (node->op) {
     case EXPRESSION_MIN:
-        return known(tally.min);
+        return within(known(tally.min), tally.margins > 0 ? tally.min - tally.lowest : 0);
     case EXPRESSION_MAX:
-        return known(tally.max);
+        return within(known(tally.max), tally.margins > 0 ? tally.highest - tally.max : 0);
     case EXPRESSION_SUM:
-        return known(tally.sum);
+        return within(known(tally.sum), tally.margins);
     default:
         SIM_ASSERT(node->op == EXPRESSION_AVERAGE);
-        return known(scaled(node->left, 1, true) * tally.sum / parts);
+        return within(known(scaled(node->left, 1, true) * tally.sum / parts),
+                      tally.margins >= EXPRESSION_NO_ESTIMATE
+                          ? tally.margins
+                          : scaled(node->left, 1, true) * tally.margins / parts);
     }
+}
+
+static struct expression_value combine(const struct expression_node *node, int64_t left,
+                                       int64_t right)
+{
+    bool ppb = in_ppb(node->left) || in_ppb(node->right);
+    switch (node->op) {
+    case EXPRESSION_ADD:
+        return known(scaled(node->left, left, ppb) + scaled(node->right, right, ppb));
+    case EXPRESSION_SUBTRACT:
+        return known(scaled(node->left, left, ppb) - scaled(node->right, right, ppb));
+    case EXPRESSION_MULTIPLY:
+        return multiply(node, left, right);
+    default:
+        SIM_ASSERT(node->op == EXPRESSION_DIVIDE);
+        return divide(node, left, right);
+    }
+}
+
+/* Each operator has its extremes where both operands are at an end of their margins. */
+static struct expression_value with_margin(const struct expression_node *node,
+                                           struct expression_value value,
+                                           struct expression_value left,
+                                           struct expression_value right)
+{
+    expression_wide margin = 0;
+    if (node->op == EXPRESSION_DIVIDE && llabs(right.number) <= right.margin) {
+        return within(value, EXPRESSION_NO_ESTIMATE);
+    }
+    for (int corner = 0; corner < 4; corner++) {
+        struct expression_value a =
+            known(left.number + (expression_wide)(corner < 2 ? -left.margin : left.margin));
+        struct expression_value b =
+            known(right.number + (expression_wide)(corner % 2 == 0 ? -right.margin : right.margin));
+        struct expression_value end =
+            a.known && b.known ? combine(node, a.number, b.number) : unknown;
+        expression_wide off =
+            end.known ? (expression_wide)end.number - value.number : EXPRESSION_NO_ESTIMATE;
+        margin = larger(margin, larger(off, -off));
+    }
+    return within(value, margin);
 }
 
 struct expression_value expression_value(struct expression_evaluation *evaluation,
@@ -155,24 +210,14 @@ struct expression_value expression_value(struct expression_evaluation *evaluatio
         return unknown;
     }
     if (node->op == EXPRESSION_NEGATE) {
-        return known(-(expression_wide)left.number);
+        return within(known(-(expression_wide)left.number), left.margin);
     }
     struct expression_value right = expression_value(evaluation, node->right);
     if (!right.known) {
         return unknown;
     }
-    bool ppb = in_ppb(node->left) || in_ppb(node->right);
-    switch (node->op) {
-    case EXPRESSION_ADD:
-        return known(scaled(node->left, left.number, ppb) + scaled(node->right, right.number, ppb));
-    case EXPRESSION_SUBTRACT:
-        return known(scaled(node->left, left.number, ppb) - scaled(node->right, right.number, ppb));
-    case EXPRESSION_MULTIPLY:
-        return multiply(node, left.number, right.number);
-    default:
-        SIM_ASSERT(node->op == EXPRESSION_DIVIDE);
-        return divide(node, left.number, right.number);
-    }
+    struct expression_value value = combine(node, left.number, right.number);
+    return left.margin > 0 || right.margin > 0 ? with_margin(node, value, left, right) : value;
 }
 
 /* ---- truths -------------------------------------------------------------------------------------------------------- */
@@ -196,7 +241,9 @@ struct expression_range expression_range(struct expression_evaluation *evaluatio
     struct expression_tally tally;
     if (node->op != EXPRESSION_COUNT && node->op != EXPRESSION_MIN && node->op != EXPRESSION_MAX) {
         struct expression_value value = expression_value(evaluation, node);
-        return value.known ? range_of(value.number, value.number) : range;
+        return value.known ? range_of((expression_wide)value.number - value.margin,
+                                      (expression_wide)value.number + value.margin)
+                           : range;
     }
     bool all = true;
     expression_tally(evaluation, node, &tally);
@@ -206,9 +253,11 @@ struct expression_range expression_range(struct expression_evaluation *evaluatio
     }
     all = tally.known == evaluation->expression->quantifiers[node->quantifier].part_count;
     if (tally.known > 0 && node->op == EXPRESSION_MAX) {
-        range = (struct expression_range){true, all, tally.max, tally.max};
+        range = (struct expression_range){true, all, (expression_wide)tally.max - tally.max_margin,
+                                          tally.margins > 0 ? tally.highest : tally.max};
     } else if (tally.known > 0) {
-        range = (struct expression_range){all, true, tally.min, tally.min};
+        range = (struct expression_range){all, true, tally.margins > 0 ? tally.lowest : tally.min,
+                                          (expression_wide)tally.min + tally.min_margin};
     }
     return range;
 }
@@ -380,6 +429,18 @@ static void tally_value(struct expression_tally *out, uint32_t part, int64_t num
     out->known++;
 }
 
+/* After tally_value. */
+static void tally_margin(struct expression_tally *out, uint32_t part, struct expression_value value)
+{
+    const expression_wide low = (expression_wide)value.number - value.margin;
+    const expression_wide high = (expression_wide)value.number + value.margin;
+    out->lowest = out->known == 1 || low < out->lowest ? low : out->lowest;
+    out->highest = out->known == 1 ? high : larger(high, out->highest);
+    out->min_margin = out->min_at == part ? value.margin : out->min_margin;
+    out->max_margin = out->max_at == part ? value.margin : out->max_margin;
+    out->margins += value.margin;
+}
+
 static void tally_again(struct remembered *memory, uint32_t parts)
 {
     memory->tally.known = 0;
@@ -457,6 +518,7 @@ void expression_tally(struct expression_evaluation *evaluation, const struct exp
             struct expression_value value = expression_value(evaluation, node->left);
             if (value.known) {
                 tally_value(out, i, value.number);
+                tally_margin(out, i, value);
             }
         }
     }

@@ -43,6 +43,9 @@ struct expression_tally {
     int64_t min, max;
     uint32_t min_at, max_at; /* the first part that has it */
     expression_wide sum;
+    /* Of estimates, which no memory keeps: the sum of their margins, and how far they reach. */
+    expression_wide margins, lowest, highest;
+    int64_t min_margin, max_margin;
 };
 
 enum truth expression_truth(struct expression_evaluation *evaluation,

@@ -201,7 +201,10 @@ static void print_scalar(const struct printer *printer, const struct schema_key 
         fputs(schema_choice_word(key->choices, *(const int *)member), printer->out);
         break;
     case SCHEMA_QUANTITY:
-        fputs(quantity_print(key->unit, *(const int64_t *)member, text), printer->out);
+        fputs(key->choices != NULL && *(const int64_t *)member == key->choices->value
+                  ? key->choices->word
+                  : quantity_print(key->unit, *(const int64_t *)member, text),
+              printer->out);
         break;
     case SCHEMA_SUBNET:
         subnet = member;

@@ -13,9 +13,6 @@
 
 #define SECTOR 512
 #define PAGE   4096
-/* Requests are made smaller down to this size, and fewer beyond it. Smaller ones would not be
- * noticeably quicker, and would count for too much against a limit of requests a second. */
-#define REQUEST_BYTES_MIN (16 * 1024)
 /* TCP needs a few frames in a queue, and in its buffers, to keep a link busy. */
 #define QUEUE_FRAMES_MIN 16
 #define BUFFER_BYTES_MIN (128 * 1024)
@@ -54,6 +51,9 @@ static const struct exception {
     {"timeline.fault", "black-hole", KEPT},
     {"timeline.ping", "size", KEPT},
     {"vms.NAME", "dirty-page-size", KEPT},
+    /* Disks keep their speed (sim/kernel/weights.h). */
+    {"nodes.NAME.disks", "throughput", KEPT},
+    {"timeline.fault", "throttle", KEPT},
     /* Clients keep their pace, and their messages shrink. */
     {"timeline.request", "size", DIVIDED_BYTES},
     {"timeline.request", "response-size", DIVIDED_BYTES},
@@ -62,7 +62,6 @@ static const struct exception {
     {"tcp", "send-buffer", DIVIDED_BUFFER},
     {"tcp", "receive-buffer", DIVIDED_BUFFER},
     /* Counts of requests and pages, and times for a page or a batch of them. */
-    {"nodes.NAME.disks", "iops", DIVIDED},
     {"guest.ledgers", "records", DIVIDED},
     {"guest.ledgers", "every", MULTIPLIED},
     {"vms.NAME.guest", "scale", DIVIDED},
@@ -164,52 +163,20 @@ static void keep_time_limit(struct scenario_policy *policy, int64_t small_bytes,
     *limit = *limit / small_gib <= INT64_MAX / gib ? *limit / small_gib * gib : INT64_MAX;
 }
 
-/* A scattered write makes a dynamic disk grow by a whole block, and a mirror repair a whole region,
- * however small it is. Such requests have to become fewer, or those would count too often. */
-static bool costs_blocks(const struct scenario *scenario, const struct scenario_vm *vm,
-                         const struct scenario_io *io)
+static int64_t divide_evenly(int64_t value, int64_t divisor)
 {
-    return io->writes_ppb > 0 && io->order != SCENARIO_SEQUENTIAL &&
-           io->requests_per_hour != QUANTITY_ABSENT && io->disk <= vm->disk_count &&
-           (scenario_as_grows(vm->disks[io->disk - 1].as) ||
-            scenario_place_is_mirror(scenario_place_of(scenario, &vm->disks[io->disk - 1])));
+    return value > 0 ? divide(value + (divisor / 2), divisor, 1, 1) : value;
 }
 
-int64_t scale_request_weight(const struct scenario *scenario, const struct scenario_vm *vm,
-                             uint32_t load, int64_t divisor)
+/* Requests keep their size, and become fewer. */
+static void divide_io(struct scenario_io *io, int64_t divisor)
 {
-    const struct scenario_io *io = &vm->guest.io[load];
-    if (costs_blocks(scenario, vm, io)) {
-        return divisor;
-    }
-    int64_t least = io->requests_per_hour == QUANTITY_ABSENT ? PAGE : REQUEST_BYTES_MIN;
-    int64_t shrink = io->size_bytes / least < divisor ? io->size_bytes / least : divisor;
-    while (shrink > 1 && (divisor % shrink != 0 || io->size_bytes % (PAGE * shrink) != 0)) {
-        shrink--;
-    }
-    return shrink > 1 ? divisor / shrink : divisor;
-}
-
-static void divide_io(const struct scenario *small, struct scenario_vm *vm, uint32_t load,
-                      int64_t divisor)
-{
-    struct scenario_io *io = &vm->guest.io[load];
-    int64_t weight = scale_request_weight(small, vm, load, divisor);
-    io->size_bytes /= divisor / weight;
-    if (io->requests_per_hour != QUANTITY_ABSENT) {
-        io->requests_per_hour = divide(io->requests_per_hour, weight, 1, 1);
-    }
+    io->requests_per_hour = divide_evenly(io->requests_per_hour, divisor);
     for (uint32_t i = 0; i < io->phases.count; i++) {
-        io->phases.items[i].value = divide(io->phases.items[i].value, weight, 1, 1);
-    }
-    if (io->align_bytes != QUANTITY_ABSENT) {
-        io->align_bytes = divide(io->align_bytes, divisor / weight, 512, 512);
+        io->phases.items[i].value = divide_evenly(io->phases.items[i].value, divisor);
     }
     if (io->burst != QUANTITY_ABSENT) {
-        io->burst = divide(io->burst, weight, 1, 1);
-    }
-    if (io->flush_every > 0) {
-        io->flush_every = divide(io->flush_every, weight, 1, 1);
+        io->burst = divide(io->burst, divisor, 1, 1);
     }
 }
 
@@ -271,14 +238,26 @@ static void shorten_windows(struct scenario *small)
     }
 }
 
-void scale_decided(struct scenario *small)
+static void keep_buffers(struct scenario_tcp *small, const struct scenario_tcp *full)
 {
+    small->full_send_bytes = full->send_buffer_bytes;
+    small->full_receive_bytes = full->receive_buffer_bytes;
+}
+
+void scale_decided(struct scenario *small, const struct scenario *full)
+{
+    for (uint32_t i = 0; i < small->node_count; i++) {
+        keep_buffers(&small->nodes[i].tcp, &full->nodes[i].tcp);
+    }
+    for (uint32_t i = 0; i < small->san_count; i++) {
+        keep_buffers(&small->sans[i].tcp, &full->sans[i].tcp);
+    }
     int64_t divisor = small->divisor;
     int64_t queue_bytes_min = QUEUE_FRAMES_MIN * divide_queues(small);
     shorten_windows(small);
     for (uint32_t i = 0; i < small->vm_count; i++) {
         for (uint32_t j = 0; j < small->vms[i].guest.io_count; j++) {
-            divide_io(small, &small->vms[i], j, divisor);
+            divide_io(&small->vms[i].guest.io[j], divisor);
         }
     }
     divide_policy(&small->policy, false, divisor);

@@ -9,7 +9,8 @@
  *  X1. Sizes, rates and frequencies are divided, and all other quantities are kept. So a new key of
  *      the schema scales by its unit; scale.c lists the exceptions.
  *  X2. Sizes are rounded down, so that parts which fitted into a whole still do.
- *  X3. A cost for each byte or page is multiplied, here or by the world (world_costs.c).
+ *  X3. A cost for each byte or page is multiplied, here or by the world. Storage keeps its real
+ *      speed, and its requests have weights (sim/kernel/weights.h).
  *  X4. Both scenarios have the same parts and items under the same indices. */
 #ifndef ORRERY_TESTBED_SCALE_H
 #define ORRERY_TESTBED_SCALE_H
@@ -18,34 +19,52 @@
 
 #include <stdio.h>
 
-#define SCALE_MAX 4096
+#define SCALE_MAX  4096
+#define SCALE_AUTO (SCALE_MAX + 1) /* as the value of the key */
 
 struct report_text;
-struct scenario_vm;
+struct scenario_item;
 
-/* The N of `scale: N`; 1 for a scenario that is run at full size. */
+/* The N of `scale: N`, or what `auto` has chosen; 1 for a scenario that is run at full size. */
 static inline int64_t scale_of(const struct scenario *scenario)
 {
-    return scenario->scale > 1 ? scenario->scale : 1;
+    const int64_t scale = scenario->scale == SCALE_AUTO ? scenario->chosen_scale : scenario->scale;
+    return scale > 1 ? scale : 1;
 }
 
 /* For the loader: what a value becomes. It keeps those that scale_decided changes. */
 int64_t scale_value(const struct schema_map *map, const struct schema_key *key, int64_t value,
                     int64_t divisor);
+/* What a place holds that is not divided, and whether its disks can outgrow it at full size. */
+struct scale_room {
+    int64_t fixed_bytes;
+    bool can_fill;
+};
+struct scale_room scale_room(const struct scenario *full, struct scenario_part part);
+/* Before the rules: enlarges each place by that. */
+void scale_make_room(struct scenario *small, const struct scenario *full);
 /* After the rules: divides what they decided, and what depends on several keys. */
-void scale_decided(struct scenario *small);
-/* How many requests at full size one request of the divided load stands for. */
-int64_t scale_request_weight(const struct scenario *scenario, const struct scenario_vm *vm,
-                             uint32_t load, int64_t divisor);
+void scale_decided(struct scenario *small, const struct scenario *full);
+
+/* Processor time of a run at full size: what a scale divides, and what it leaves. */
+struct scale_work {
+    int64_t divided_ms, fixed_ms;
+    bool copies;                  /* something in it copies data on storage */
+    bool copies_vms, moves_disks; /* an order that is no repair; a `move-storage` */
+};
+struct scale_work scale_work(const struct scenario *scenario);
+bool scale_item_copies(const struct scenario *scenario, const struct scenario_item *item);
+/* The slowest of the fastest networks of the hosts that have VMs. */
+int64_t scale_host_bps(const struct scenario *scenario);
+/* How long a MiB takes on the slowest disk and on that network. */
+sim_time scale_piece_ns(const struct scenario *scenario);
 
 /* True, with the reason, if the scenario has something that cannot be divided. */
 bool scale_is_refused(const struct scenario *scenario, struct report_text *why);
-/* Says that figures are scaled, and which cannot be trusted: of that scenario, or with NULL of any. */
+/* Says that figures are scaled, and gives the margins of that scenario, which may be NULL. */
 void scale_add_notice(struct report_text *text, int64_t scale, const struct scenario *scenario);
 /* The same as a paragraph of a report, behind the word "scaled". Nothing at full size. */
 void scale_print_notice(FILE *out, int64_t scale, const struct scenario *scenario);
-/* The shortest stall of a guest that is news: a second, or what the scale alone can cause. */
-sim_time scale_least_stall(const struct scenario *scenario);
 
 /* Asserts that each exception names a key of the schema. */
 void scale_check(void);

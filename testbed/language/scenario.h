@@ -69,7 +69,8 @@ struct scenario {
     const char *name;
     int64_t seed; /* 0 or more */
     enum scenario_ties ties;
-    int64_t scale;   /* as written; read it with scale_of (scale.h) */
+    int64_t scale;        /* as written; read it with scale_of (scale.h) */
+    int64_t chosen_scale; /* for `scale: auto` */
     int64_t divisor; /* that its values have been divided by: 1, but in scenario_divided's result */
     struct scenario_network *networks;
     uint32_t network_count;

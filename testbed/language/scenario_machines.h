@@ -18,6 +18,7 @@ struct scenario_tcp {
     enum scenario_congestion congestion;
     int64_t rto_initial_ns, rto_min_ns, rto_max_ns; /* QUANTITY_ABSENT: as the profile has it */
     int64_t send_buffer_bytes, receive_buffer_bytes;
+    int64_t full_send_bytes, full_receive_bytes; /* no keys: scale.c keeps them; else 0 */
 };
 
 struct scenario_clock {

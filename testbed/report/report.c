@@ -648,7 +648,9 @@ void report_add_actual(struct report_text *text, const struct run_result *result
                        const struct judge_expectation *expectation)
 {
     char figure[REPORT_FIGURE_BYTES];
-    if (expectation->held == TRUTH_UNKNOWN) {
+    if (expectation->is_close) {
+        report_add(text, "%s", expectation->actual);
+    } else if (expectation->held == TRUTH_UNKNOWN) {
         report_add(text, "%s", doubt_of(result, &result->scenario->expect[index], expectation));
     } else if (expectation->held == TRUTH_TRUE &&
                result->scenario->expect[index].kind == SCENARIO_EXPECT_NEVER) {
@@ -855,6 +857,22 @@ static void print_debug_command(FILE *out, const struct run_result *result)
     fputc('\n', out);
 }
 
+/* Where an estimate leaves an expectation open. */
+static void print_exact_command(FILE *out, const struct run_result *result)
+{
+    struct judge_expectation expectation = {0};
+    for (uint32_t i = 0; i < result->scenario->expect_count && !expectation.is_close; i++) {
+        judge_expectation(result->judge, i, &expectation);
+    }
+    if (expectation.is_close) {
+        const char *option = strstr(result->repeat, " --scale ");
+        const char *rest = option != NULL ? strchr(option + strlen(" --scale "), ' ') : NULL;
+        fprintf(out, "exact   %.*s%s --scale 1\n",
+                option != NULL ? (int)(option - result->repeat) : (int)strlen(result->repeat),
+                result->repeat, rest != NULL ? rest : "");
+    }
+}
+
 bool report_print(FILE *out, const struct run_result *result, bool color)
 {
     struct text_page page = {.out = out, .color = color, .result = result};
@@ -885,6 +903,7 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     }
     scale_print_notice(out, scale_of(result->scenario), result->scenario);
     print_left_out(&page);
+    print_exact_command(out, result);
     print_debug_command(out, result);
     if (result->real != NULL) {
         fprintf(out, "repeat  %s\n", result->repeat);

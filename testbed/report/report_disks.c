@@ -3,7 +3,6 @@
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/judge/judge_volumes.h"
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/report_private.h"
@@ -137,7 +136,7 @@ static void tell_stalls(const struct teller *teller)
     char figure[REPORT_FIGURE_BYTES];
     const struct judge_disks *worst = NULL;
     const char *name = NULL;
-    const sim_time least = scale_least_stall(teller->scenario);
+    const sim_time least = SIM_S;
     uint32_t stalled = 0;
     uint64_t failed = 0;
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
@@ -315,8 +314,7 @@ bool report_disks_suffered(const struct run_result *result)
 {
     for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
         const struct judge_disks *disks = judge_disks(result->judge, i);
-        if (disks->stall_until - disks->stall_from >= scale_least_stall(result->scenario) ||
-            disks->failed > 0) {
+        if (disks->stall_until - disks->stall_from >= SIM_S || disks->failed > 0) {
             return true;
         }
     }

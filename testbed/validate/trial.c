@@ -70,6 +70,9 @@ static void derive(const void *context, struct arena *arena, struct yaml_node *r
     if (plan->last_step < STEP_VMS ||
         plan->vm != NULL) { /* these are small, and have sizes of their own */
         yaml_tree_remove(root, "scale");
+    } else if (yaml_tree_get(root, "scale") != NULL) {
+        yaml_set(arena, diagnostics, root,
+                 arena_print(arena, "scale=%lld", (long long)derivation->v->validation->scale));
     }
     if (plan->last_step == STEP_CLUSTER) { /* only VMs need them, and formatting takes time */
         setup_remove_key(root, "clusters", "volumes");

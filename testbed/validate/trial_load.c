@@ -2,7 +2,6 @@
  * second, by which a stall of each disk shows. */
 #include "testbed/validate/trial.h"
 
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_vms.h"
 
 #include <string.h>
@@ -50,10 +49,8 @@ void trial_keep_load(const struct validator *v, struct arena *arena, struct yaml
                 yaml_tree_append(
                     loads,
                     parse(arena, diagnostics,
-                          arena_print(arena,
-                                      "{disk: %u, rate: %lld/s, writes: 100%%, span: %lldKiB}",
-                                      k + 1, (long long)scale_of(v->scenario),
-                                      4 * (long long)scale_of(v->scenario))));
+                          arena_print(arena, "{disk: %u, rate: 1/s, writes: 100%%, span: %lldKiB}",
+                                      k + 1, 4 * (long long)v->validation->scale)));
             }
         }
         yaml_tree_put(node, "guest", node->key_place, guest);

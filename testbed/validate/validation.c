@@ -4,6 +4,7 @@
 #include "testbed/validate/checks.h"
 
 #include "sim/assert.h"
+#include "testbed/language/load/scale_choice.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -355,6 +356,9 @@ struct validation *validation_run(const struct validation_options *options, FILE
     v.progress.step_count =
         FILE_CHECKS + v.written->cluster_count * (uint32_t)(CHECKS - FILE_CHECKS);
     v.validation->scale = scale_of(v.written);
+    if (v.written->scale == SCALE_AUTO && v.scenario != NULL) { /* there are many runs */
+        v.validation->scale = scale_largest(v.scenario);
+    }
     if (has_replica(v.written)) {
         setup_load_replicas(&v);
     }

@@ -54,7 +54,7 @@ static struct migration_transport transport_of(const struct world_machine *node,
 {
     const struct scenario *scenario = node->world->scenario;
     const struct scenario_migration_rules *rules = settings->rules;
-    const struct rt_costs *calls = &node->world->costs->calls;
+    const struct rt_costs *calls = &node->side->divided_costs;
     sim_time compress_ns =
         rules->compress_bps > 0 ? PAGE_BIT_NS / rules->compress_bps : calls->page_compress;
     struct migration_transport transport = {

@@ -75,7 +75,6 @@ static void describe(struct world *world, uint32_t site_vm, uint32_t node, struc
         .site_count = replica->site_count,
         .journal = vm->journal.name,
         .journal_pages = (uint64_t)vm->journal.size_bytes / RT_PAGE_BYTES,
-        .log_batch_pages = world->costs->log_batch_pages,
         .compress = replica->compress,
         .rate_bps = or_zero(replica->rate_bps),
         .consistent_hours = (uint32_t)(or_zero(replica->consistent_ns) / (3600 * SIM_S)),

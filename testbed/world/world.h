@@ -151,6 +151,7 @@ struct world {
     uint32_t disk_load_count, ledger_count;
     uint32_t *homes;           /* by VM: inventory.h */
     struct timeline *timeline; /* of this process; NULL until a run has made it */
+    struct disk_alarm *alarm;  /* NULL at full size */
 };
 
 /* Traces that the scenario names, read before the run: by VM, NULL for none. Borrowed for the life of the world. */

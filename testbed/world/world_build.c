@@ -16,6 +16,7 @@
 #include "testbed/world/world_costs.h"
 #include "testbed/world/world_opening.h"
 #include "testbed/world/world_replicas.h"
+#include "vm/guest/disk_probe.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -196,6 +197,8 @@ const struct tcp_profile *world_profile_of(struct world *world, uint32_t slot,
     if (tcp->receive_buffer_bytes != QUANTITY_ABSENT) {
         profile->receive_buffer_bytes = (uint64_t)tcp->receive_buffer_bytes;
     }
+    profile->full_send_bytes = (uint64_t)tcp->full_send_bytes;
+    profile->full_receive_bytes = (uint64_t)tcp->full_receive_bytes;
     return profile;
 }
 
@@ -322,7 +325,6 @@ static void add_software(struct world *world, struct world_machine *m, int64_t c
         .record_tables = world->service_kinds,
         .record_table_count = all_service_records_count(),
         .store = store,
-        .costs = &world->costs->calls,
     });
     m->rt = &m->side->rt;
     if (world->scenario->thresholds.source != NULL) {
@@ -562,6 +564,9 @@ struct world *world_new(const struct scenario *scenario, const struct world_inpu
         .seed = (uint64_t)scenario->seed,
         .ties_shuffle = scenario->ties == SCENARIO_TIES_SHUFFLE,
     });
+    if (scenario->divisor > 1) {
+        weights_open(world->sim, (uint32_t)scenario->divisor);
+    }
     world->recorder = recorder_new(world->sim);
     world->pages = page_pool_new();
     world->stacks = fiber_pool_new(FIBER_STACK_BYTES);
@@ -596,6 +601,7 @@ struct world *world_new(const struct scenario *scenario, const struct world_inpu
     for (uint32_t i = 0; i < scenario->controller_count; i++) {
         add_controller(world, i);
     }
+    world_add_alarm(world);
     world_add_vms(world);
     world_add_storage(world);
     world_add_replicas(world);
@@ -603,6 +609,7 @@ struct world *world_new(const struct scenario *scenario, const struct world_inpu
     add_services(world, SCENARIO_NODE);
     add_services(world, SCENARIO_CLIENT);
     add_services(world, SCENARIO_CONTROLLER);
+    world_connect_alarm(world);
     world->parents = NULL;
     return world;
 }
@@ -679,6 +686,7 @@ void world_take_down(struct world *world)
     free_machines(world, SCENARIO_SAN, world->scenario->san_count);
     world_free_snapshots(world);
     vm_world_close(&world->vms);
+    disk_alarm_free(world->alarm);
     world_free_egress(world);
     if (world->routers != NULL) {
         routers_free(world->routers);
@@ -706,6 +714,7 @@ void world_close(struct world *world)
     fiber_pool_close(world->stacks);
     recorder_close(world->recorder);
     page_pool_close(world->pages);
+    weights_close(world->sim);
     sim_close(world->sim);
     free(world->networks);
     free(world->links);

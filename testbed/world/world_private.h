@@ -61,4 +61,9 @@ void world_record_disks(struct world *world);
 /* Frees a machine's disks, before it loses power for the last time: that is no part of the run. */
 void world_free_disks(struct world *world, struct scenario_part machine);
 
+/* ---- world_alarm.c ---- */
+void world_add_alarm(struct world *world);
+/* Once the recorder has all kinds. */
+void world_connect_alarm(struct world *world);
+
 #endif

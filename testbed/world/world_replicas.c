@@ -155,10 +155,9 @@ static void add_media(struct world_replica *replica)
     struct world *world = replica->world;
     const struct vm_spec *spec = &world->vm_specs[replica->vm];
     uint32_t origin = world_origin_of(world, arena_print(&world->arena, "%s/media", spec->name));
-    const struct disk_model model =
-        world_disk_model(disk_model_find(MEDIA_MODEL), world->scenario->divisor);
-    struct disk_options options = {
-        .model = &model, .sectors = MEDIA_SPARE_SECTORS, .record_base = world->disk_record_base};
+    struct disk_options options = {.model = disk_model_find(MEDIA_MODEL),
+                                   .sectors = MEDIA_SPARE_SECTORS,
+                                   .record_base = world->disk_record_base};
     for (uint32_t i = 0; i < spec->disk_count; i++) {
         options.sectors +=
             2 * (uint64_t)scenario_disk_largest(&vm_of(replica)->disks[i]) / DISK_SECTOR_BYTES;

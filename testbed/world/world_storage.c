@@ -100,6 +100,7 @@ void world_fill_disks(struct world *world, uint32_t index)
     world->guest_disks[index] = (struct guest_disk_spec){
         .vm = index,
         .staggered = spec->guest.staggered,
+        .alarm = world->alarm,
         .loads = loads,
         .load_count = vm->guest.io_count,
         .ledgers = ledgers,
@@ -142,6 +143,8 @@ void world_fill_disk_specs(struct world *world, uint32_t site_vm)
 
 /* Of the network on which a vendor measures: one switch, with the default delays. */
 #define SHEET_ROUND_TRIP_NS (22 * SIM_US)
+/* A divided cache still has to take a few requests. */
+#define LAZY_CACHE_BYTES_MIN (UINT64_C(128) << 10)
 
 static const struct disk_model *model_of(const struct scenario_disk *disk, int64_t divisor,
                                          struct disk_model *own)
@@ -152,7 +155,11 @@ static const struct disk_model *model_of(const struct scenario_disk *disk, int64
         [SCENARIO_KEEPS_SUBSET] = DISK_KEEPS_SUBSET,
         [SCENARIO_KEEPS_ALL] = DISK_KEEPS_ALL,
     };
-    *own = world_disk_model(&disk_models[disk->model], divisor);
+    *own = disk_models[disk->model];
+    if (disk->lazy_cache && divisor > 1) { /* it has to fill as soon as at full size */
+        uint64_t part = own->cache_bytes / (uint64_t)divisor / PAGE_BYTES * PAGE_BYTES;
+        own->cache_bytes = part > LAZY_CACHE_BYTES_MIN ? part : LAZY_CACHE_BYTES_MIN;
+    }
     own->lazy_cache = disk->lazy_cache;
     if (disk->keeps != SCENARIO_KEEPS_AS_MODEL) {
         own->loss = losses[disk->keeps];

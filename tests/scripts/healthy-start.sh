@@ -7,12 +7,7 @@ is_quiet() { # FILE --scale N
     (($? != 2)) || return 0 # it cannot be scaled so far
     runs=$((runs + 1))
     grep -q '^PASS' "$scratch/out" || fail "$*: $(head -n 3 "$scratch/out")"
-    local harm='no disk|stalled|paused|down|redirected'
-    if (($3 > 1)) && grep -qE '^PASS .* no disk for 1\.[0-9]+ s, from [1-9]' "$scratch/out"; then
-        skip_part "${1##*/}: the scale $3 invents a short stall after the start, as docs/scale.md warns"
-        harm='paused|down|redirected'
-    fi
-    ! sed '/^$/q' "$scratch/out" | grep -E "$harm" || fail "$* reports harm"
+    ! sed '/^$/q' "$scratch/out" | grep -E 'no disk|stalled|paused|down|redirected' || fail "$* reports harm"
 }
 
 runs=0
@@ -21,7 +16,6 @@ for world in "$scratch"/worlds/*.yaml; do
     # Its VMs are too small to be scaled, and larger ones need room for their state files.
     sed -Ei 's/(memory|minimum|maximum): ([0-9]+)MiB/\1: \2GiB/g; s/(memory|minimum|maximum): ([0-9]+)KiB/\1: \2MiB/g' "$world"
     sed -Ei 's/(one|two): 1GiB/\1: 16GiB/g; s/size: 8GiB/size: 64GiB/g' "$world"
-    sed -Ei '/shares:|mirror:/s/size: 1GiB/size: 16GiB/g' "$world"
     for scale in 1 4 16; do
         is_quiet "$world" --scale "$scale"
     done

@@ -103,16 +103,15 @@ expect: [keep.duration > 10s, db.io.latency.max < 5s]
 END
 expect_exit 0 "$orrery" run stream.yaml
 
-# A scale leaves a slow pool so few requests that a healthy guest waits for seconds. That is no news.
+# A large scale lets no healthy guest wait, and still shows an outage.
 cat >slow.yaml <<'END'
 scale: 1024
 nodes: {node1: {memory: 64GiB, disks: [{size: 10TB, iops: 2000, latency: 5ms, throughput: 750MB/s}]}}
 vms: {db: {node: node1, memory: 8GiB, disks: [{size: 3TiB, as: vhdx}], guest: {io: [{writes: 100%, rate: 100/s}]}}}
 end: {at: 1min}
-expect: [db.io.latency.max > 1s]
+expect: [db.io.failed == 0]
 END
 expect_exit 0 "$orrery" run slow.yaml
 denies 'had no disk'
-says 'stalls under 32.0 s are only in the table'
 expect_exit 0 "$orrery" run slow.yaml --set 'timeline=[{at: 20s, fault: {disk: node1/disk1, stuck: true, for: 35s}}]'
 says 'had no disk'

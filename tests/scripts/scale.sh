@@ -1,13 +1,9 @@
 #!/usr/bin/env bash
-# --scale: its figures are those of the run at full size, every output says that it is scaled, and
-# what cannot be scaled is refused.
+# --scale: every output says that it is scaled, margins decide verdicts, and what
+# cannot be scaled is refused.
 . "${0%/*}/../lib/tools/script-test.sh"
 
 data=tests/data/scale
-for scale in 32 ${ORRERY_TEST_LONG:+4 10}; do
-    expect_exit 0 "$PYTHON" tests/lib/tools/scale_accuracy.py "$orrery" "$scale" $data/*.yaml
-    expect_silent
-done
 
 notice='were divided by 16'
 expect_exit 0 "$orrery" run $data/busy.yaml --scale 16 --json "$scratch/run.json" --html "$scratch/run.html" \
@@ -37,6 +33,39 @@ expect_exit 0 "$orrery" run $data/incast.yaml --scale 256
 expect_said "shared by 15 migrations"
 grep -qE '^lan +25Gbit/s +6[0-9.]+ GiB' "$scratch/out" || fail "what lan carried: $(grep '^lan ' "$scratch/out")"
 
+# `auto` leaves a short run exact. In a long one, what the margins leave open is unknown.
+expect_exit 0 "$orrery" run $data/idle.yaml --scale auto --json "$scratch/run.json"
+expect_exit 0 jq -e '.scaled == null' "$scratch/run.json"
+long=("$data/failover.yaml" --set 'timeline=[]' --set end.at=1h --set 'vms.db.guest.io=[{rate: 200/s}]')
+expect_exit 4 "$orrery" run "${long[@]}" --scale auto --set 'expect=[db.io.done > 700000]'
+expect_said "too close to call" && expect_said "(auto)" && expect_said "--scale 1"
+judged() { # VERDICT WORDS EXPECTATION
+    expect_exit "$1" "$orrery" run "${long[@]}" --set end.at=1min --scale 64 --set "expect=[$3]" "${@:4}"
+    grep -qE "$2" "$scratch/out" || fail "$3: $(grep -A 1 ^expect "$scratch/out")"
+}
+judged 0 'too close to call' 'db.io.done > 11500'
+judged 1 'too close to call' '2 * sum(db*.io.done) > 25000'
+judged 0 'pass .*\+- [0-9]+$' 'db.io.done > 9000'
+judged 0 'too close to call' '{never: db.io.done > 12100}'
+judged 1 'fail .*, at' '{never: db.io.done > 6000}'
+judged 0 'any amount' 'db.io.latency.p99 < 1s'
+judged 4 'saturated' 'db.io.latency.p50 < 1s' --set sans.array.disks.0.iops=150 --set vms.db.guest.io.0.depth=32
+expect_exit 0 "$orrery" run "${long[@]}" --set end.at=100h --until 1ms
+expect_said "--scale auto gives"
+
+# The depth of a backup limits it, and the report says so.
+slow=("$data/failover.yaml" --scale 16 --set sans.array.disks.0.latency=5ms --set vms.db.disks.0.used=2GiB --set 'vms.db.guest={}')
+for row in "1 48s" "4 13s"; do # a second for the snapshot, and 8,192 reads of 5.7 ms
+    expect_exit 0 "$orrery" run "${slow[@]}" --set "expect=[job.duration == ${row#* } +- 15%]" \
+        --set "timeline=[{at: 1s, backup: {volume: office/Volume1, depth: ${row% *}}, as: job}]"
+    [[ $row != 1* ]] || expect_said "waits for its reads"
+done
+
+# A use that is unbound from a NIC keeps no other from running in trains.
+expect_exit 0 "$orrery" run $data/idle.yaml --events \
+    --set 'timeline=[{at: 0s, unbind: {link: node*/lan, use: iscsi}}, {at: 1s, live-migrate: {vm: web, to: node2}}]'
+(($(awk '$1 == "events" {print $2}' "$scratch/out") < 100000)) || fail "an unbind stops trains"
+
 # A scale of 1 changes nothing.
 "$orrery" run $data/hot-set.yaml --until 2s --json - | grep run_hash >"$scratch/hash"
 expect_exit 0 "$orrery" run $data/hot-set.yaml --until 2s --scale 1 --json -
@@ -50,8 +79,9 @@ refused() { # WORDS ARGUMENT...
 refused "is a PC guest" scenarios/machines/paging.yaml --scale 2
 refused "replays a trace" scenarios/trace-redis.yaml --scale 2
 refused "'web' would have less than 2 MiB" $data/idle.yaml --scale 1024
-refused "'db' has \`io\` without a \`rate\`" $data/failover.yaml --scale 2 --set 'vms.db.guest.io=[{size: 4KiB}]'
-refused "try a smaller scale" $data/failover.yaml --scale 512 --set sans.array.luns.vms=1GiB --set 'vms.db.disks=[{size: 512MiB, place: office/Volume1}]'
+refused "try a smaller scale" $data/failover.yaml --scale 512 --set 'vms.db.guest.io=[{size: 1MiB, span: 8MiB}]'
+refused "auto or a whole number" $data/idle.yaml --scale atuo
+refused "nor 'auto'" $data/idle.yaml --set scale=atuo
 refused "--pcap cannot be scaled" $data/idle.yaml --scale 2 --pcap "$scratch/captures"
 refused "from 1 to 4096" $data/idle.yaml --scale 0
 

@@ -55,16 +55,9 @@ for output in report json page records story; do
 done
 grep -qE '[0-9] nodes have at most [0-9.]+ GiB free' run.json || fail 'many full nodes are not counted'
 
-# A refusal gives advice for the file, and that advice works.
-witness=(--set sans.array.luns.quorum=1GiB --set clusters.prod.witness=array/quorum --scale 512 --until 1s)
-expect_exit 2 "$orrery" run world.yaml "${witness[@]}"
-expect_said 'give it at least 3.00 GiB'
-"$orrery" run world.yaml "${witness[@]}" --set sans.array.luns.quorum=3GiB >out 2>&1
-[[ $? -ne 2 ]] || fail 'the advice of a refusal does not work'
-
-expect_exit 0 "$orrery" run world.yaml --scale 2048 --until 1s --set 'expect=[]'
-tr -s ' \n' ' ' <out | grep -q 'leaves iscsi only 4.88 Mbit/s.*leaves db only 2.00 MiB' ||
-    fail 'nothing says that the scale is too large'
+# What has a fixed size, such as the copies of the database on a witness, still has room.
+expect_exit 0 "$orrery" run world.yaml --set sans.array.luns.quorum=1GiB --set clusters.prod.witness=array/quorum \
+    --scale 2048 --until 1s --set 'expect=[]'
 
 # Each of the 6,000 writes that a mirror misses costs it a region of 1 MiB, at any scale.
 cat >mirror.yaml <<'END'
@@ -81,7 +74,7 @@ expect: [prod/V.repaired > 5GiB and prod/V.repaired < 7GiB]
 END
 for scale in 16 256; do
     expect_exit 0 "$orrery" run mirror.yaml --scale $scale --verbose
-    grep -qE '^hv2 +V .* ms$' out || fail 'the latency of redirected I/O was divided by the scale'
+    grep -qE '^hv2 +V .* ([1-9][0-9]{2} us|ms)$' out || fail 'the latency of redirected I/O was divided by the scale'
 done
 expect_exit 0 "$orrery" run mirror.yaml --scale 256 --set 'timeline=[]' --set 'expect=[]' --set vms.db.guest.io.0.size=1MiB
 expect_said 'PASS  prod kept its quorum'

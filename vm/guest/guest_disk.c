@@ -2,6 +2,8 @@
 
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
+#include "vm/guest/disk_probe.h"
+#include "vm/guest/disk_samples.h"
 #include "vm/guest/guest_ledger.h"
 #include "vm/guest/io_records.h"
 #include "vm/guest/stagger.h"
@@ -16,6 +18,8 @@
 #define BOOT_SHIFT 33u
 #define REST_NS                                                                                    \
     (100 * SIM_MS) /* after a failure, so that a disk that is gone is not asked without end */
+#define HANGS_NS      SIM_S
+#define WRITE_LOOKS   256u                 /* for the next write of a load */
 #define STATE_TAG     UINT32_C(0x4744534b) /* "GDSK" */
 #define STATE_VERSION 1u
 
@@ -41,6 +45,8 @@ struct load {
     sim_time start_ns, lead_ns, rest_until;
     sim_time slack_ns; /* D8: the touch has the highest rate, and a request takes so much longer */
     struct machine_timer timer;
+    struct disk_samples *samples; /* D9; both are NULL at full size */
+    struct disk_probe *probe;
 };
 
 struct guest_disks {
@@ -50,6 +56,7 @@ struct guest_disks {
     uint32_t port_count;
     struct load *loads;
     struct guest_ledger **ledgers;
+    struct weights *weights;
     uint8_t boot;
     bool loaded, started;
     sim_time stopped_at; /* on its clock; SIM_NEVER while it runs */
@@ -92,13 +99,30 @@ static void on_done(void *context, struct disk_request *request)
     slot->busy = false;
     load->busy--;
     rope_drop(&request->data, load->disks->place.pages, request->data.bytes);
-    if (request->error == DISK_OK) {
+    struct ticket_bill bill = {0};
+    if (load->samples != NULL) {
+        bill = ticket_close(load->disks->weights, request->ticket);
+    }
+    if (request->error == DISK_OK && load->samples != NULL) {
+        const struct io_done_fields done = {.load = load->index,
+                                            .bytes =
+                                                (int64_t)(request->sectors * DISK_SECTOR_BYTES),
+                                            .latency = now - slot->began,
+                                            .writes = request->op == DISK_WRITE};
+        disk_samples_add(load->samples, done, bill);
+    } else if (request->error == DISK_OK) {
         say_done(slot, now - slot->began);
     } else {
         say_failed(slot, now - slot->began);
         load->rest_until = now + REST_NS;
     }
     go_on(load);
+}
+
+static uint64_t owner_of(const struct load *load)
+{
+    return (uint64_t)load->disks->spec->vm << 48 | GUEST_DISK_BIT |
+           (uint64_t)load->index << LOAD_SHIFT | (uint64_t)load->disks->boot << BOOT_SHIFT;
 }
 
 /* D3. Each sector comes from the same place in its pattern as it has in its page of the disk. */
@@ -109,9 +133,7 @@ static void fill_data(struct slot *slot)
     struct disk_request *request = &slot->request;
     bool is_in_pages = (spec->request_sectors | spec->step_sectors) % DISK_PAGE_SECTORS == 0;
     uint64_t pages_max = spec->request_sectors / DISK_PAGE_SECTORS + (is_in_pages ? 0 : 2);
-    uint64_t owner = (uint64_t)load->disks->spec->vm << 48 | GUEST_DISK_BIT |
-                     (uint64_t)load->index << LOAD_SHIFT |
-                     (uint64_t)load->disks->boot << BOOT_SHIFT;
+    uint64_t owner = owner_of(load);
     uint32_t offset = (uint32_t)(request->sector % DISK_PAGE_SECTORS) * DISK_SECTOR_BYTES;
     uint32_t left = spec->request_sectors * DISK_SECTOR_BYTES;
     for (uint64_t number = slot->number * pages_max; left > 0; number++, offset = 0) {
@@ -137,6 +159,10 @@ static void submit(struct slot *slot)
                    chance_hit(load->fua_chance, slot->number, spec->fua_ppb, PPB);
     if (request->op == DISK_WRITE) {
         fill_data(slot);
+    }
+    if (load->samples != NULL) {
+        request->ticket = ticket_open(load->disks->weights);
+        request->siblings = (uint16_t)(load->busy + load->samples->count - 1);
     }
     port->submit(port->context, request);
 }
@@ -194,13 +220,38 @@ static sim_time follow_phases(struct load *load, sim_time now)
     return until != SIM_NEVER ? now + (until - run_time) : SIM_NEVER;
 }
 
+/* Between two requests at full size. */
+static sim_time real_step(const struct load *load)
+{
+    return load->spec->paced ? load->touch.step / weights_scale(load->disks->weights) : 0;
+}
+
+/* Where one sample or probe hangs, so many requests would that they have filled the depth by now. */
+static bool hangs(const struct load *load, sim_time now)
+{
+    sim_time since = disk_probe_waits_since(load->probe);
+    for (uint32_t i = 0; load->busy > 0 && i < load->spec->depth; i++) {
+        since = load->slots[i].busy && load->slots[i].began < since ? load->slots[i].began : since;
+    }
+    return now - since > HANGS_NS + ((load->spec->depth - 1) * real_step(load));
+}
+
 /* Begins what can begin now, and comes back when more can. */
 static void go_on(struct load *load)
 {
     sim_time now = machine_now(load->disks->place.machine);
     sim_time due = load->rest_until;
     sim_time change = follow_phases(load, now);
-    while (load->busy < load->spec->depth && !load->lacks_room &&
+    uint32_t depth = load->spec->depth;
+    if (load->probe != NULL) {
+        sim_time next = disk_samples_settle(load->samples, now);
+        depth = hangs(load, now) ? 0 : depth - load->samples->count;
+        change = next < change ? next : change;
+        if (next != SIM_NEVER) {
+            machine_timer_arm(&load->timer, next);
+        }
+    }
+    while (load->busy < depth && !load->lacks_room &&
            !*load->disks->ports[load->spec->disk].detached) {
         if (load->spec->paced && due_at(load) > due) {
             due = due_at(load);
@@ -219,6 +270,51 @@ static void on_due(void *context)
     go_on(context);
 }
 
+static bool aim_probe(void *context, struct disk_request *request, uint64_t ordinal)
+{
+    const struct load *load = context;
+    const struct guest_disk_load *spec = load->spec;
+    uint64_t number = load->touch.done;
+    if (request->op == DISK_WRITE && spec->write_ppb > 0) {
+        while (number < load->touch.done + WRITE_LOOKS &&
+               !chance_hit(load->chance, number, spec->write_ppb, PPB)) {
+            number++;
+        }
+    } else {
+        request->op = DISK_READ;
+        number += ordinal;
+    }
+    request->sector = spec->step_sectors *
+                      guest_touch_index(&load->touch, guest_touch_choice(&load->touch, number));
+    uint64_t in_page = DISK_PAGE_SECTORS - (request->sector % DISK_PAGE_SECTORS);
+    request->sectors = spec->request_sectors < in_page ? spec->request_sectors : in_page;
+    return !load->lacks_room && !hangs(load, machine_now(load->disks->place.machine));
+}
+
+static void on_probed(void *context, sim_time took_ns)
+{
+    struct load *load = context;
+    disk_samples_note_wait(load->samples, took_ns);
+    go_on(load);
+}
+
+static void begin_sampling(struct load *load)
+{
+    const struct guest_disks *disks = load->disks;
+    load->samples = disk_samples_new(&disks->place, load->spec->depth);
+    load->probe = disk_probe_new(&(struct disk_probe_options){
+        .alarm = disks->spec->alarm,
+        .guest = disks->place.machine,
+        .pages = disks->place.pages,
+        .port = &disks->ports[load->spec->disk],
+        .content = owner_of(load),
+        .gap_ns = real_step(load),
+        .aim = aim_probe,
+        .answered = on_probed,
+        .context = load,
+    });
+}
+
 /* D6. The clock of a paused guest stands, too, so only a freeze counts. */
 static sim_time stood_ns(const struct guest_disks *disks)
 {
@@ -231,6 +327,11 @@ static void on_machine(void *context, enum machine_news news)
     struct guest_disks *disks = context;
     for (uint32_t i = 0; news == MACHINE_STARTED && i < disks->spec->load_count; i++) {
         disks->loads[i].start_ns += stood_ns(disks);
+    }
+    for (uint32_t i = 0; news == MACHINE_STOPPED && i < disks->spec->load_count; i++) {
+        if (disks->loads[i].samples != NULL) {
+            (void)disk_samples_settle(disks->loads[i].samples, SIM_NEVER);
+        }
     }
     disks->stopped_at =
         news == MACHINE_STOPPED && disks->started ? machine_now(disks->place.machine) : SIM_NEVER;
@@ -310,6 +411,7 @@ struct guest_disks *guest_disks_new(const struct guest_disk_spec *spec,
     SIM_ASSERT(spec->load_count <= GUEST_DISK_LOADS_MAX);
     disks->spec = spec;
     disks->place = *place;
+    disks->weights = weights_of(machine_sim(place->machine));
     disks->boot = (uint8_t)place->boot;
     disks->stopped_at = SIM_NEVER;
     machine_watch(place->machine, on_machine, disks);
@@ -336,7 +438,12 @@ void guest_disks_free(struct guest_disks *disks)
         struct load *load = &disks->loads[i];
         for (uint32_t slot = 0; slot < load->spec->depth; slot++) {
             rope_close(&load->slots[slot].request.data, disks->place.pages);
+            if (load->samples != NULL && load->slots[slot].busy) {
+                (void)ticket_close(disks->weights, load->slots[slot].request.ticket);
+            }
         }
+        disk_probe_free(load->probe);
+        free(load->samples);
         machine_timer_close(&load->timer);
         guest_touch_close(&load->touch);
         free(load->slots);
@@ -355,6 +462,9 @@ void guest_disks_start(struct guest_disks *disks)
     disks->started = true;
     for (uint32_t i = 0; i < disks->spec->load_count; i++) {
         struct load *load = &disks->loads[i];
+        if (disks->weights != NULL && load->probe == NULL) {
+            begin_sampling(load);
+        }
         if (!disks->loaded) {
             load->start_ns = machine_now(disks->place.machine);
         }
@@ -377,6 +487,10 @@ void guest_disks_begin_now(struct guest_disks *disks)
         struct load *load = &disks->loads[i];
         for (uint32_t slot = 0; slot < load->spec->depth; slot++) {
             load->slots[slot].began = now;
+            if (load->samples != NULL && load->slots[slot].busy) {
+                (void)ticket_close(disks->weights, load->slots[slot].request.ticket);
+                load->slots[slot].request.ticket = ticket_open(disks->weights);
+            }
         }
         if (load->spec->paced && due_at(load) < now) {
             load->start_ns = now;

@@ -11,7 +11,8 @@
  *  D6. Nor does a load make up for the time in which the guest or its host was frozen.
  *  D7. A load or ledger that reaches beyond the end of its disk waits likewise, until the disk has grown.
  *  D8. With phases, a request follows the one before it at the rate of the moment. When the rate
- *      rises, the next request waits no longer than the new rate has it. */
+ *      rises, the next request waits no longer than the new rate has it.
+ *  D9. In a scaled run each request is a sample (vm/guest/disk_samples.h). */
 #ifndef ORRERY_VM_GUEST_DISK_H
 #define ORRERY_VM_GUEST_DISK_H
 
@@ -54,6 +55,7 @@ struct guest_disk_spec {
     uint32_t load_count;
     const struct guest_ledger_spec *ledgers;
     uint32_t ledger_count;
+    struct disk_alarm *alarm; /* vm/guest/disk_probe.h; NULL at full size */
 };
 
 /* What somebody outside of the guest knows of one of its ledgers. */

@@ -1,6 +1,7 @@
 #include "vm/guest/guest_ledger.h"
 
 #include "sim/assert.h"
+#include "vm/guest/disk_probe.h"
 #include "vm/guest/io_records.h"
 #include "vm/guest/stagger.h"
 
@@ -35,6 +36,11 @@ struct guest_ledger {
         struct disk_request request;
     } writes[GUEST_LEDGER_BATCH_MAX];
     struct disk_request request; /* of all other phases */
+    /* In a scaled run, a batch with its flush and its check is one sample. */
+    struct weights *weights;
+    struct ticket ticket;
+    struct disk_alarm *alarm;
+    struct disk_probe *probe;
 };
 
 /* ---- records ------------------------------------------------------------------------------------------------------------ */
@@ -124,7 +130,27 @@ static void enter(struct guest_ledger *ledger, enum phase phase);
 static void submit(const struct guest_ledger *ledger, struct disk_request *request)
 {
     const struct disk_port *port = &ledger->place.ports[ledger->spec->disk];
+    request->ticket = ledger->ticket;
     port->submit(port->context, request);
+}
+
+/* Returns how long the sample has to rest. */
+static sim_time close_ticket(struct guest_ledger *ledger)
+{
+    const struct ticket ticket = ledger->ticket;
+    ledger->ticket.v = 0;
+    return ticket.v != 0 ? ticket_close(ledger->weights, ticket).rest_ns : 0;
+}
+
+/* It flushes in place of a write, which would destroy a record. */
+static bool aim_probe(void *context, struct disk_request *request, uint64_t ordinal)
+{
+    const struct guest_ledger *ledger = context;
+    (void)ordinal;
+    request->op = request->op == DISK_WRITE ? DISK_FLUSH : DISK_READ;
+    request->sector = ledger->spec->first_page * DISK_PAGE_SECTORS;
+    request->sectors = request->op == DISK_READ ? DISK_PAGE_SECTORS : 0;
+    return ledger->phase == RESTS && ledger->position == WRITES;
 }
 
 /* After a failure the phase is tried again, a little later. */
@@ -132,7 +158,7 @@ static void rest(struct guest_ledger *ledger, enum phase phase, sim_time for_ns)
 {
     ledger->phase = RESTS;
     ledger->position = phase;
-    ledger->rest_until = machine_now(ledger->place.machine) + for_ns;
+    ledger->rest_until = machine_now(ledger->place.machine) + for_ns + close_ticket(ledger);
     machine_timer_arm(&ledger->timer, ledger->rest_until);
 }
 
@@ -287,6 +313,9 @@ static void enter(struct guest_ledger *ledger, enum phase phase)
         read_pages(ledger, ledger->position, left < READ_PAGES ? left : READ_PAGES);
         break;
     case WRITES:
+        if (ledger->weights != NULL && ledger->ticket.v == 0) {
+            ledger->ticket = ticket_open(ledger->weights);
+        }
         ledger->failed = false;
         ledger->under_way = UINT64_MAX >> (64 - ledger->spec->batch);
         write_batch(ledger);
@@ -324,6 +353,8 @@ struct guest_ledger *guest_ledger_new(const struct guest_disk_spec *spec, uint32
     SIM_ASSERT(ledger != NULL);
     ledger->spec = &spec->ledgers[index];
     ledger->place = *place;
+    ledger->weights = weights_of(machine_sim(place->machine));
+    ledger->alarm = spec->alarm;
     ledger->index = index;
     ledger->vm = spec->vm;
     ledger->prefix = GUEST_DISK_BIT | (uint64_t)(GUEST_DISK_LOADS_MAX + index) << LEDGER_SHIFT;
@@ -352,12 +383,25 @@ void guest_ledger_free(struct guest_ledger *ledger)
         rope_close(&ledger->writes[i].request.data, ledger->place.pages);
     }
     rope_close(&ledger->request.data, ledger->place.pages);
+    (void)close_ticket(ledger);
+    disk_probe_free(ledger->probe);
     machine_timer_close(&ledger->timer);
     free(ledger);
 }
 
 void guest_ledger_start(struct guest_ledger *ledger)
 {
+    if (ledger->weights != NULL && ledger->probe == NULL) {
+        ledger->probe = disk_probe_new(&(struct disk_probe_options){
+            .alarm = ledger->alarm,
+            .guest = ledger->place.machine,
+            .pages = ledger->place.pages,
+            .port = &ledger->place.ports[ledger->spec->disk],
+            .gap_ns = ledger->spec->every_ns / weights_scale(ledger->weights),
+            .aim = aim_probe,
+            .context = ledger,
+        });
+    }
     ledger->lead_ns = ledger->loaded ? 0 : ledger->lead_ns;
     if (!ledger->loaded) {
         enter(ledger, receipt_of(ledger)->begun > 0 ? READS : WRITES);

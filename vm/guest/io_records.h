@@ -55,7 +55,12 @@
     KIND(IO_MEDIUM_WRONG, io_medium_wrong, "io.medium-wrong",                                      \
          FIELD(disk, NUMBER) FIELD(page, NUMBER) FIELD(durable, FLAG) FIELD(foreign, FLAG),        \
          "A guest's disk holds wrong data on its medium.",                                         \
-         .text = "when, and what", .detail = true)
+         .text = "when, and what", .detail = true)                                                 \
+    KIND(IO_SATURATED, io_saturated, "io.saturated", FIELD(load, NUMBER),                          \
+         "In a scaled run, a guest's disk request met a saturated disk or link.")                  \
+    KIND(IO_HELD, io_held, "io.held", FIELD(lasted, NS),                                           \
+         "In a scaled run, a guest's sample or probe took this long besides queueing. Recorded "   \
+         "from 100 ms on.")
 /* clang-format on */
 
 enum io_record { RECORD_CONSTANTS(IO_RECORD_LIST) IO_RECORD_KINDS };

@@ -423,6 +423,13 @@ static void count_answer(struct virtual_disks *disks, const struct disk_request 
         RECORD(disks->with.recorder, disks->with.record_base + IO_REFUSED,
                machine_origin(disks->machine), 0, "", port->number, asked->error == DISK_NO_SPACE);
     }
+    if (SIM_UNLIKELY(asked->siblings > 0)) {
+        /* While a sample queued, the requests that its siblings stand for were answered. */
+        sim_time queued_ns =
+            ticket_bill(weights_of(machine_sim(disks->machine)), asked->ticket).queued_ns;
+        sim_time since = port->stall.since + queued_ns - (queued_ns / (asked->siblings + 1));
+        port->stall.since = since < running_time(disks) ? since : running_time(disks);
+    }
     if (disk_stall_answered(&port->stall, running_time(disks), asked->error == DISK_OK, &stall)) {
         say_stalled(port, &stall, false);
     }

@@ -392,7 +392,7 @@ static struct rt_page vms_page_get(struct rt *rt, struct rt_vm *vm, uint64_t ind
 {
     struct rt_side *side = rt_side_of(rt);
     struct vm_instance *instance = instance_of(rt, vm);
-    rt_side_charge(side->costs->page);
+    rt_side_charge(rt_side_page_costs(side)->page);
     if (instance == NULL) {
         return (struct rt_page){0};
     }
@@ -408,7 +408,7 @@ static enum rt_error vms_page_put(struct rt *rt, struct rt_vm *vm, uint64_t inde
 {
     struct rt_side *side = rt_side_of(rt);
     struct vm_instance *instance = instance_of(rt, vm);
-    rt_side_charge(side->costs->page);
+    rt_side_charge(rt_side_page_costs(side)->page);
     if (instance == NULL) {
         return RT_NOT_FOUND;
     }
@@ -445,7 +445,7 @@ static uint64_t vms_pages_get(struct rt *rt, struct rt_vm *vm, uint64_t word, ui
     bool plain = word_is_plain(rt, instance, word);
     if (plain) {
         uint32_t count = vm_memory_peek_word(vm_instance_memory(instance), word, bits, next);
-        rt_side_charge(count * side->costs->page);
+        rt_side_charge(count * rt_side_page_costs(side)->page);
         if (page_all_patterns(next, count)) {
             return bits;
         }
@@ -472,7 +472,7 @@ static enum rt_error vms_pages_put(struct rt *rt, struct rt_vm *vm, uint64_t wor
 {
     struct vm_instance *instance = instance_of(rt, vm);
     if (word_is_plain(rt, instance, word) && vm_instance_state(instance) == VM_EMPTY) {
-        rt_side_charge(__builtin_popcountll(bits) * rt_side_of(rt)->costs->page);
+        rt_side_charge(__builtin_popcountll(bits) * rt_side_page_costs(rt_side_of(rt))->page);
         vm_memory_put_word(vm_instance_memory(instance), word, bits, rt_pages_of_many(pages));
         return RT_OK;
     }
@@ -685,6 +685,9 @@ static enum rt_error vms_disk_next(struct rt *rt, rt_time deadline, struct rt_vm
         }
         enum rt_error err = show(side, request);
         if (err == RT_OK) {
+            if (side->weights != NULL) {
+                *task_work(task_running()) = (struct task_work){.own = request->asked->ticket};
+            }
             *out = &request->shown;
             return RT_OK;
         }

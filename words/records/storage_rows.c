@@ -9,6 +9,8 @@ const struct record_words storage_rows[] = {
            {NULL, STEP_MAJOR, "{part} loses power with {unflushed} not flushed"})},
     {"disk.totals", NULL, ROUTINE},
     /* viz/history/history_disks.c says more */
+    {"io.saturated", "a request met a saturated disk or link", ROUTINE},
+    {"io.held", "a request took {lasted}", ROUTINE},
     {"io.done", "{bytes} in {latency}", ROUTINE},
     {"io.failed", "a request to its disk failed: {text}",
      STEP(STEP_SYMPTOM, "A disk request of {part} fails: {text}")},

@@ -33,7 +33,15 @@ static void fill_quantity(struct loader *loader, const struct schema_key *key,
         LOADER_ERROR(loader, node->place, "%s: %s", key->name, loader_left_out(node->text));
         return;
     }
+    if (key->choices != NULL && strcmp(node->text, key->choices->word) == 0) {
+        *out = key->choices->value; /* a quantity has one word at most */
+        return;
+    }
     if (!quantity_parse(key->unit, node->text, &value, error)) {
+        if (key->choices != NULL) {
+            snprintf(error, sizeof error, "is neither %s nor '%s'", quantity_kind_name(key->unit),
+                     key->choices->word);
+        }
         LOADER_ERROR(loader, node->place, "%s: %s %s", key->name,
                      diagnostics_quote(node->text, quoted), error);
         return;

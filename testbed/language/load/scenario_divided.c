@@ -22,7 +22,7 @@ static struct scenario *load(const struct scenario *scenario, struct diagnostics
     char *text = resolved_text(scenario, &length);
     scenario_tree_read(&tree, scenario->file, text, length, &options, diagnostics);
     struct scenario *small = scenario_tree_load_edited(
-        &tree, 0, 0, &(struct scenario_edit){.divisor = scale_of(scenario)}, diagnostics);
+        &tree, 0, 0, &(struct scenario_edit){.full = scenario}, diagnostics);
     scenario_tree_close(&tree);
     free(text);
     return small;
@@ -90,6 +90,6 @@ struct scenario *scenario_divided(const struct scenario *scenario, char *why, si
     }
     SIM_ASSERT(small->item_count == scenario->item_count);
     SIM_ASSERT(small->disk_count == scenario->disk_count);
-    scale_decided(small);
+    scale_decided(small, scenario);
     return small;
 }

@@ -10,6 +10,7 @@
 #include "testbed/language/files/volume_files.h"
 #include "testbed/language/load/alternatives.h"
 #include "testbed/language/load/expect_sentences.h"
+#include "testbed/language/load/scale_choice.h"
 #include "testbed/language/load/yaml_set.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/rules/intent_rules.h"
@@ -116,7 +117,7 @@ struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree, uin
     SIM_ASSERT(scenario != NULL);
     struct arena *arena = &scenario->arena;
     arena_init(arena);
-    scenario->divisor = edit->divisor > 0 ? edit->divisor : 1;
+    scenario->divisor = edit->full != NULL ? scale_of(edit->full) : 1;
     scenario->file = arena_copy(arena, tree->file, strlen(tree->file));
     scenario->directory = arena_copy(arena, tree->directory, strlen(tree->directory));
     struct yaml_node *root =
@@ -129,6 +130,9 @@ struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree, uin
     if (!diagnostics_gave_up(diagnostics) && loader_load(scenario, root, diagnostics) &&
         understood && edit->unchecked) {
         return scenario;
+    }
+    if (edit->full != NULL && diagnostics_reports(diagnostics) == errors_before) {
+        scale_make_room(scenario, edit->full);
     }
     if (!diagnostics_gave_up(diagnostics)) {
         scenario_rules_apply(scenario, tree->ignore_files, diagnostics);
@@ -152,6 +156,9 @@ struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree, uin
     SIM_CHECK(scale_check());
     scenario_check(scenario);
     intent_rules_warn(scenario, diagnostics);
+    if (scenario->scale == SCALE_AUTO) {
+        scenario->chosen_scale = edit->full != NULL ? scenario->divisor : scale_choose(scenario);
+    }
     return scenario;
 }
 

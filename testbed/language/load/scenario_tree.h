@@ -46,7 +46,7 @@ struct scenario_edit {
     const void *context;
     /* Applies no rules, and accepts unknown names as SIM_NONE. The result can be read, not run. */
     bool unchecked;
-    int64_t divisor; /* of its values (testbed/language/scale.h); 0: none */
+    const struct scenario *full; /* not NULL: it becomes that one, divided by its scale */
 };
 SIM_CHECKED struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree,
                                                        uint32_t cell, uint32_t source_offset,

@@ -233,9 +233,6 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
     struct scenario_pool *pool = &cluster->pool;
     char room[QUANTITY_TEXT_BYTES];
     uint64_t fitted = 0;
-    if (scenario->divisor > 1 && pool->slab_bytes < pool->region_bytes) {
-        pool->region_bytes = pool->slab_bytes; /* only the slab has been divided */
-    }
     if (pool->slab_bytes < pool->region_bytes) {
         diagnostics_error(diagnostics, loader_place(pool->source, "slab"),
                           "slab: it is smaller than a `region`, which has %s",

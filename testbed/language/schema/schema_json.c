@@ -193,7 +193,8 @@ static json_t *value_schema(const struct schema_key *key)
     case SCHEMA_CHOICE:
         return choice_schema(key);
     case SCHEMA_QUANTITY:
-        return quantity_schema(key);
+        return key->choices != NULL ? any_of(quantity_schema(key), choice_schema(key))
+                                    : quantity_schema(key);
     case SCHEMA_SUBNET:
         return with_pattern("^[0-9]{1,3}(\\.[0-9]{1,3}){3}/[0-9]{1,2}$");
     case SCHEMA_INDEX:

@@ -346,6 +346,9 @@ static const struct schema_map best_map = {
 
 /* ---- the whole ----------------------------------------------------------------------------------------------------- */
 
+static const struct schema_choice scale_choices[] = {
+    {"auto", SCALE_AUTO, "chosen from the file, so that the run takes seconds"}, {0}};
+
 static const struct schema_choice ties_choices[] = {
     {"sorted", SCENARIO_TIES_SORTED,
      "events of one instant happen in the order of their parts' names"},
@@ -378,9 +381,10 @@ static const struct schema_key scenario_keys[] = {
      .unit = QUANTITY_COUNT,
      .min = 1,
      .max = SCALE_MAX,
+     .choices = scale_choices,
      .derived = "full size",
      .meaning = "Divides all memory, data and rates by this number, and multiplies the figures "
-                "back: a quick estimate. The option `--scale` sets it."},
+                "back: a quick estimate. `auto` chooses it. The option `--scale` sets it."},
     {.name = "sites",
      LIST_AT(scenario, sites, site_count),
      .type = SCHEMA_PARTS,

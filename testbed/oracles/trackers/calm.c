@@ -136,7 +136,7 @@ sim_time calm_time_to_write(const struct scenario *scenario, int64_t kibibytes, 
         bps = slower(bps, scenario->lines[i].rate_bps);
     }
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
-        bps = slower(bps, scenario->disks[i]->throughput_bps);
+        bps = slower(bps, scenario->disks[i]->throughput_bps / scenario->divisor);
     }
     int64_t seconds =
         (bps < 8192 ? 2 * kibibytes * (8192 / bps + 1) : 2 * kibibytes / (bps / 8192)) + 1;

@@ -1,5 +1,7 @@
-# exact: move.total-time_ns move.bytes-sent
-# rough: move.downtime_ns ping.rtt.p50_ns users.latency.p50_ns users.latency.max_ns
+# migration: move.total-time
+# bytes: move.bytes-sent
+# downtime: move.downtime
+# other: ping.rtt.p50 users.latency.p50 users.latency.max
 extends: base.yaml
 vms:
   web: {node: node1, memory: 1GiB, nics: [lan], guest: {dirty: 10MB/s}}

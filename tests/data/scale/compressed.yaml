@@ -1,5 +1,6 @@
-# exact: move.total-time_ns move.bytes-sent
-# rough: move.downtime_ns
+# migration: move.total-time
+# bytes: move.bytes-sent
+# downtime: move.downtime
 extends: base.yaml
 vms:
   web: {node: node1, memory: 1GiB, nics: [lan], guest: {content: {compressible: 80%}, dirty: 10MB/s}}

@@ -1,5 +1,6 @@
-# exact: empty.duration_ns lan.bytes
-# rough: vm1.downtime_ns vm4.downtime_ns
+# migration: empty.duration
+# bytes: lan.bytes
+# downtime: vm1.downtime vm4.downtime
 extends: base.yaml
 networks: {lan: 10Gbit/s}
 nodes:

@@ -1,5 +1,7 @@
-# exact: db.away_ns db.io.done db.io.written_bytes
-# rough: db.io.latency.p50_ns
+# other: db.away
+# requests: db.io.done
+# bytes: db.io.written
+# median: db.io.latency.p50
 extends: array.yaml
 clusters:
   office: {nodes: node*, volumes: {Volume1: array/vms}}

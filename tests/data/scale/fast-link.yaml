@@ -1,5 +1,6 @@
-# exact: move.total-time_ns move.bytes-sent
-# rough: move.downtime_ns
+# migration: move.total-time
+# bytes: move.bytes-sent
+# downtime: move.downtime
 extends: base.yaml
 networks: {lan: {rate: 25Gbit/s, mtu: 9000B}}
 vms:

@@ -1,4 +1,5 @@
-# exact: copy.duration_ns lan.bytes
+# other: copy.duration
+# bytes: lan.bytes
 extends: base.yaml
 networks: {lan: {rate: 1Gbit/s, delay: 4ms}}
 timeline:

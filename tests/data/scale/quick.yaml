@@ -1,4 +1,4 @@
-# exact: move.total-time_ns move.downtime_ns storage.bytes
+# short: move.total-time move.downtime storage.bytes
 extends: array.yaml
 vms:
   web: {node: node1, memory: 1GiB, nics: [lan], disks: [{size: 10GiB, place: array/vms}]}

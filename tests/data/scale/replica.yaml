@@ -1,5 +1,7 @@
-# exact: db.replica.sent_bytes db.io.written_bytes
-# rough: db.io.latency.p50_ns db.replica.age.max_ns db.replica.first-copy.duration_ns
+# bytes: db.replica.sent db.io.written
+# median: db.io.latency.p50
+# other: db.replica.age.max
+# short: db.replica.first-copy.duration
 networks: {wan: {rate: 500Mbit/s, delay: 2ms}}
 nodes:
   node1..node2: {memory: 16GiB, nics: [wan], disks: [100GiB]}

@@ -1,4 +1,4 @@
-# exact: move.duration_ns storage.bytes
+# short: move.duration storage.bytes
 extends: array.yaml
 nodes:
   node4: {memory: 16GiB, nics: [lan, storage], disks: [100GiB]}

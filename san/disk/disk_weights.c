@@ -1,0 +1,149 @@
+/* san/disk/disk_weights.c - books the stages of san/disk/disk_medium.h for a weighted request.
+ *
+ * The disk carries the request out as at full size. The calendars (sim/kernel/weights.h) only say how
+ * long it would have queued behind all the requests that the scale leaves out. */
+#include "san/disk/disk_private.h"
+
+/* A cache that is stretched would hide N times as much. It hides at most this much of a backlog. */
+#define HIDDEN_NS_MAX (250 * SIM_MS)
+
+struct passage {
+    struct disk *disk;
+    struct weights *weights;
+    const struct disk_request *request;
+    sim_time at, queued_ns;
+};
+
+static sim_time least(sim_time a, sim_time b)
+{
+    return a < b ? a : b;
+}
+
+/* A stage that works on `width` requests at once. */
+static void pass(struct passage *passage, struct calendar *stage, sim_time takes_ns, sim_time width)
+{
+    const struct booking booking = {passage->request->ticket, passage->at, takes_ns / width};
+    const sim_time waited_ns =
+        calendar_book(passage->weights, stage, booking) - booking.at - booking.service_ns;
+    passage->queued_ns += waited_ns;
+    passage->at += waited_ns + takes_ns;
+}
+
+static sim_time backlog_ns(const struct passage *passage, const struct calendar *stage)
+{
+    return calendar_wait(passage->weights, stage,
+                         (struct booking){.ticket = passage->request->ticket, .at = passage->at});
+}
+
+static sim_time transfer_ns(const struct passage *passage, uint64_t rate)
+{
+    return disk_transfer_ns(passage->request->sectors * DISK_SECTOR_BYTES,
+                            disk_medium_rate(&passage->disk->medium, rate));
+}
+
+/* Two random places are a third of their range apart, and an elevator crosses the range once for all
+ * that wait. */
+static sim_time positioning_ns(const struct passage *passage)
+{
+    const struct disk *disk = passage->disk;
+    const uint64_t byte = passage->request->sector * DISK_SECTOR_BYTES;
+    const uint64_t head = disk->calendars->head;
+    const sim_time half_turn_ns = disk->medium.turn_ns / 2;
+    const sim_time waiting = least(backlog_ns(passage, &disk->calendars->reads) /
+                                       (half_turn_ns + transfer_ns(passage, disk->model.read_rate)),
+                                   disk->model.queue_depth);
+    const uint64_t distance = byte > head ? byte - head : head - byte;
+    if (distance > 0 && byte == disk->calendars->ends[passage->request->op != DISK_READ]) {
+        /* The elevator serves all that waits of a sequential stream in one go. */
+        return (half_turn_ns + disk_medium_seek_ns(&disk->medium, distance)) / (1 + waiting);
+    }
+    return distance == 0
+               ? 0
+               : half_turn_ns +
+                     disk_medium_seek_ns(&disk->medium, 3 * distance / (uint64_t)(3 + waiting));
+}
+
+static void pass_medium(struct passage *passage, bool writes)
+{
+    const struct disk_model *model = &passage->disk->model;
+    struct disk_calendars *calendars = passage->disk->calendars;
+    const sim_time moves_ns = transfer_ns(passage, writes ? model->write_rate : model->read_rate);
+    if (model->delay_ns > 0) {
+        pass(passage, &calendars->reads, moves_ns, 1);
+        passage->at += writes ? 0 : model->read_ns;
+    } else if (model->rpm > 0) {
+        pass(passage, &calendars->reads, positioning_ns(passage) + moves_ns, 1);
+    } else if (writes) {
+        pass(passage, &calendars->writes, moves_ns, 1);
+        pass(passage, &calendars->channels, model->program_ns, model->program_channels);
+    } else {
+        passage->at += model->read_ns; /* the controller is slower than all channels together */
+        pass(passage, &calendars->reads, moves_ns, 1);
+    }
+    calendars->head = (passage->request->sector + passage->request->sectors) * DISK_SECTOR_BYTES;
+    calendars->ends[writes] = calendars->head;
+}
+
+/* The medium works behind the cache, or reads ahead. Only a backlog delays the request. */
+static void pass_behind(struct passage *passage, bool writes)
+{
+    struct passage behind = *passage;
+    behind.queued_ns = 0;
+    pass_medium(&behind, writes);
+    const sim_time own_ns = behind.at - passage->at - behind.queued_ns;
+    const sim_time fitting = (sim_time)(passage->disk->model.cache_bytes / DISK_SECTOR_BYTES /
+                                        passage->request->sectors);
+    const sim_time hidden_ns =
+        writes ? least(own_ns * fitting, own_ns + (HIDDEN_NS_MAX / weights_scale(passage->weights)))
+               : 0;
+    const sim_time waited_ns = behind.queued_ns - least(hidden_ns, behind.queued_ns);
+    passage->queued_ns += waited_ns;
+    passage->at += waited_ns;
+}
+
+static void await_write_back(struct passage *passage)
+{
+    const struct disk_model *model = &passage->disk->model;
+    const struct disk_calendars *calendars = passage->disk->calendars;
+    const bool is_flash = model->rpm == 0 && model->delay_ns == 0;
+    const sim_time waited_ns =
+        backlog_ns(passage, is_flash ? &calendars->channels : &calendars->reads);
+    passage->queued_ns += waited_ns;
+    passage->at += waited_ns;
+}
+
+static void count_busy(const struct passage *passage)
+{
+    struct disk_calendars *calendars = passage->disk->calendars;
+    const sim_time now = sim_now(passage->disk->sim);
+    const sim_time from = now + ticket_bill(passage->weights, passage->request->ticket).rest_ns;
+    const sim_time until = from + ((passage->at - now) * weights_scale(passage->weights));
+    if (until > calendars->busy_until) {
+        calendars->busy_ns += least(until - from, until - calendars->busy_until);
+        calendars->busy_until = until;
+    }
+}
+
+sim_time disk_book(struct disk *disk, const struct disk_request *request)
+{
+    const struct disk_model *model = &disk->model;
+    struct passage passage = {disk, weights_of(disk->sim), request, sim_now(disk->sim), 0};
+    const bool is_safe = model->loss == DISK_KEEPS_ALL;
+    const bool reads = request->op == DISK_READ;
+    const bool writes = request->op == DISK_WRITE || request->op == DISK_COMPARE_AND_WRITE;
+    pass(&passage, &disk->calendars->controller, model->command_ns, 1);
+    passage.at += disk_fault_value(disk, DISK_SLOW) +
+                  (model->delay_ns > 0 ? model->delay_ns - model->command_ns : 0);
+    if (request->op == DISK_FLUSH && !is_safe) {
+        await_write_back(&passage);
+    } else if (request->sectors > 0 && (reads || writes)) {
+        const bool is_hidden =
+            reads ? model->rpm > 0 && request->sector * DISK_SECTOR_BYTES == disk->calendars->head
+                  : request->sectors * DISK_SECTOR_BYTES <= model->cache_bytes / 2 &&
+                        (is_safe || !request->fua);
+        (is_hidden ? pass_behind : pass_medium)(&passage, writes);
+    }
+    count_busy(&passage);
+    ticket_cover(passage.weights, request->ticket, passage.at);
+    return passage.queued_ns > 0 ? passage.at : 1;
+}

@@ -1,0 +1,71 @@
+/* sim/runtime/rt_copies.c - gives the pieces of copies their tickets (sim/kernel/weights.h). */
+#include "sim/runtime/rt_side.h"
+
+static struct sim *sim_of(struct task *task)
+{
+    return machine_sim(task_host_machine(task_host_of(task)));
+}
+
+static void on_kill(void *context)
+{
+    (void)ticket_close(weights_of(sim_of(context)), task_work(context)->own);
+}
+
+static void copies_rest(struct rt *rt)
+{
+    struct task *task = task_running();
+    const sim_time worked_ns = task_charged() - task_work(task)->charged_ns;
+    const sim_time left_ns = task_work(task)->rest_until + worked_ns - sim_now(sim_of(task));
+    if (task_work(task)->rest_until > 0 && left_ns > 0) {
+        (void)task_sleep_until(rt_now(rt) + left_ns);
+        task_work(task)->rest_until = 0;
+    }
+}
+
+static void copies_begin(struct rt *rt)
+{
+    struct task *task = task_running();
+    if (task_work(task)->pieces++ == 0) {
+        task_pay();
+        copies_rest(rt);
+        task_work(task)->own = ticket_open(weights_of(sim_of(task)));
+        task_on_kill(task, on_kill, task);
+    }
+}
+
+static rt_time copies_pass(struct rt *rt)
+{
+    (void)rt;
+    struct task *task = task_running();
+    struct task_work *work = task_work(task);
+    if (work->pieces == 0 || --work->pieces > 0) {
+        return 0;
+    }
+    task_pay();
+    task_off_kill(task, on_kill, task);
+    const sim_time rest_ns = ticket_close(weights_of(sim_of(task)), work->own).rest_ns;
+    *work = (struct task_work){.rest_until = sim_now(sim_of(task)) + rest_ns,
+                               .charged_ns = task_charged()};
+    return rest_ns;
+}
+
+static void copies_serial(struct rt *rt, struct rt_serial *serial, bool enters)
+{
+    const struct rt_side *side = rt_side_of(rt);
+    const sim_time now = sim_now(machine_sim(side->machine));
+    if (enters) {
+        serial->entered_at = now;
+    } else {
+        const struct booking held = {task_ticket(side->weights), serial->entered_at,
+                                     now - serial->entered_at};
+        ticket_held_lock(side->weights, held, &serial->free_at);
+    }
+}
+
+static bool copies_is_calm(struct rt *rt)
+{
+    return weights_are_calm(rt_side_of(rt)->weights);
+}
+
+const struct rt_copy_table rt_copies_table = {copies_begin, copies_pass, copies_rest, copies_serial,
+                                              copies_is_calm};

@@ -1,0 +1,190 @@
+/* testbed/judge/judge_margins.c - the margin of each property in a scaled run. */
+#include "testbed/judge/judge_disks.h"
+#include "testbed/judge/judge_private.h"
+#include "testbed/judge/values.h"
+#include "testbed/language/action.h"
+#include "testbed/language/scale.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_vms.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+
+/* The first pattern that fits decides. Without one, the unit does. */
+static const struct {
+    const char *pattern;
+    enum scale_figure figure;
+} declared[] = {
+    {"memory", FIGURE_EXACT},
+    {"disk-size", FIGURE_EXACT},
+    {"io.longest-stall", FIGURE_STALL},
+    {"io.latency.p50", FIGURE_MEDIAN},
+    {"io.latency.min", FIGURE_MEDIAN},
+    {"io.latency.*", FIGURE_UNTOLD},
+    {"io.done", FIGURE_REQUESTS},
+    {"ledger.records", FIGURE_REQUESTS},
+    {"replica.first-copy.duration", FIGURE_COPY},
+    {"replica.resync.duration", FIGURE_CYCLE},
+    {"replica.latency.*", FIGURE_CYCLE},
+    {"replica.*age*", FIGURE_COPY},
+    {"replica.lost", FIGURE_COPY},
+    {"snapshots.merge-time", FIGURE_COPY},
+    {"storage.hold-time", FIGURE_STALL},
+    {"*downtime", FIGURE_DOWNTIME},
+    {"paused-for", FIGURE_DOWNTIME},
+    {"longest-pause", FIGURE_DOWNTIME},
+    {"longest-gap", FIGURE_DOWNTIME},
+    {"rtt.*", FIGURE_DOWNTIME},
+    {"latency.*", FIGURE_DOWNTIME},
+    {"away*", FIGURE_DOWNTIME},
+    {"*rounds", FIGURE_ROUNDS},
+    {"*pages*", FIGURE_PAGES},
+    {"bytes-*", FIGURE_MEMORY_BYTES},
+    {"size", FIGURE_SPACE},
+    {"free", FIGURE_SPACE},
+    {"snapshots.space*", FIGURE_SPACE},
+    {"*.storage", FIGURE_UNTOLD},
+    {"*.cluster", FIGURE_UNTOLD},
+    {"frames", FIGURE_UNTOLD},
+    {"drops", FIGURE_UNTOLD},
+    {"queue-max", FIGURE_UNTOLD},
+    {"busiest-second", FIGURE_UNTOLD},
+    {"retransmissions", FIGURE_UNTOLD},
+    {"growth-waits", FIGURE_UNTOLD},
+};
+/* Counts of which a scaled run tells only whether they are 0. */
+static const char *const sampled[] = {"io.failed", "hits", "*lost-records", "ledger.missing",
+                                      "ledger.damaged"};
+
+static enum scale_figure figure_of(const struct property_row *property)
+{
+    for (size_t i = 0; i < sizeof declared / sizeof *declared; i++) {
+        if (fnmatch(declared[i].pattern, property->name, 0) == 0) {
+            return declared[i].figure;
+        }
+    }
+    if (property->type == PROPERTY_INSTANT || property->unit == QUANTITY_TIME) {
+        return FIGURE_MIGRATION;
+    }
+    if (property->unit == QUANTITY_SIZE) {
+        return FIGURE_DISK_BYTES;
+    }
+    return property->unit == QUANTITY_COUNT ? FIGURE_EXACT : FIGURE_RATE;
+}
+
+/* Whether a time may include a copy on storage. */
+static bool includes_copy(const struct judge *judge, struct scenario_part part,
+                          const struct property_row *property, int64_t ns)
+{
+    if (part.kind == SCENARIO_ACTION && property->type != PROPERTY_INSTANT) {
+        const struct scenario_item *item = &judge->scenario->timeline[part.index];
+        return scale_item_copies(judge->scenario, item) &&
+               (item->kind != SCENARIO_MIGRATE || !property_is(property, "downtime"));
+    }
+    return judge->margins.copies && ns > SCALE_COPY_NS_MIN;
+}
+
+static int64_t root_of(uint64_t count)
+{
+    uint64_t root = 1;
+    while ((root + 1) * (root + 1) <= count) {
+        root++;
+    }
+    return (int64_t)root;
+}
+
+/* The true median lies within three standard errors of the rank of that of the samples. */
+static int64_t median_error(const struct judge *judge, struct scenario_part vm,
+                            const struct property_row *property, int64_t value)
+{
+    const struct judge_disks *disks = judge_disks(judge, vm.index);
+    const int64_t reach_ppm = 1500000 / root_of(disks->latency.count);
+    int64_t error = 0;
+    if (judge_is_saturated(judge, vm, property) || reach_ppm > 500000) {
+        return EXPRESSION_NO_ESTIMATE;
+    }
+    for (int64_t side = -1; side <= 1 && property->percentile_ppm > 0; side += 2) {
+        struct property_row rank = *property;
+        rank.percentile_ppm = (uint32_t)(500000 + (side * (reach_ppm - 1)));
+        const int64_t off = llabs(judge_value(judge, vm, &rank).number - value);
+        error = off > error ? off : error;
+    }
+    return error;
+}
+
+/* What comes from having few samples, beyond the margin of its figure. */
+static int64_t sampling_error(const struct judge *judge, struct scenario_part part,
+                              const struct property_row *property, int64_t value)
+{
+    for (size_t i = 0; i < sizeof sampled / sizeof *sampled; i++) {
+        if (fnmatch(sampled[i], property->name, 0) == 0) {
+            return value > 0 ? value - 1
+                             : 3 * scale_of(judge->scenario) * judge->margins.has_rare_errors;
+        }
+    }
+    if (part.kind != SCENARIO_VM) {
+        return judge->margins.has_large_slabs && fnmatch("repair*", property->name, 0) == 0
+                   ? EXPRESSION_NO_ESTIMATE
+                   : 0;
+    }
+    const struct judge_disks *disks = judge_disks(judge, part.index);
+    const bool is_throughput = property_is(property, "io.done") ||
+                               property_is(property, "io.read") ||
+                               property_is(property, "io.written");
+    if (is_throughput && 4 * disks->saturated > disks->latency.count &&
+        scenario_has_mirrors(judge->scenario)) {
+        return value; /* samples see no queues, and so do not turn to the other copies */
+    }
+    if (property_is(property, "io.read") || property_is(property, "io.written")) {
+        return 2 * (int64_t)(disks->read_bytes + disks->written_bytes) /
+               root_of(disks->latency.count);
+    }
+    if (property_is(property, "io.done") && disks->saturated > 0) {
+        return value / root_of(disks->latency.count);
+    }
+    return figure_of(property) == FIGURE_MEDIAN ? median_error(judge, part, property, value) : 0;
+}
+
+struct expression_value judge_estimate(void *context, const struct expression_reference *reference)
+{
+    const struct judge *judge = context;
+    const struct property_row *property = reference->property;
+    struct expression_value value = judge_resolve(context, reference);
+    if (scale_of(judge->scenario) == 1 || !value.known ||
+        (property->type != PROPERTY_QUANTITY && property->type != PROPERTY_INSTANT)) {
+        return value;
+    }
+    enum scale_figure figure = figure_of(property);
+    const bool is_transfer = figure == FIGURE_MIGRATION || figure == FIGURE_DOWNTIME;
+    if (is_transfer && value.number == 0) {
+        return value; /* it has not happened */
+    }
+    if (is_transfer && includes_copy(judge, reference->part, property, value.number)) {
+        const bool is_cycle =
+            reference->part.kind == SCENARIO_ACTION &&
+            (action_of(&judge->scenario->timeline[reference->part.index])->traits &
+             ACTION_OF_REPLICA) != 0;
+        figure = is_cycle ? FIGURE_CYCLE : FIGURE_COPY;
+    }
+    const struct scale_margin margin = judge->margins.of[figure];
+    const int64_t error = sampling_error(judge, reference->part, property, value.number);
+    if (figure == FIGURE_UNTOLD ||
+        (judge->margins.may_miss_stalls && (figure == FIGURE_STALL || figure == FIGURE_COPY)) ||
+        error == EXPRESSION_NO_ESTIMATE ||
+        (judge->margins.is_untold && figure != FIGURE_EXACT && figure != FIGURE_STALL)) {
+        value.margin = EXPRESSION_NO_ESTIMATE;
+    } else {
+        value.margin = scale_margin_of(margin, llabs(value.number)) + error;
+    }
+    return value;
+}
+
+bool judge_is_saturated(const struct judge *judge, struct scenario_part part,
+                        const struct property_row *property)
+{
+    if (part.kind != SCENARIO_VM || fnmatch("io.latency.*", property->name, 0) != 0) {
+        return false;
+    }
+    const struct judge_disks *disks = judge_disks(judge, part.index);
+    return 4 * disks->saturated > disks->latency.count;
+}

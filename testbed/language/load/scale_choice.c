@@ -1,0 +1,99 @@
+#include "testbed/language/load/scale_choice.h"
+
+#include "testbed/language/load/scenario_divided.h"
+#include "testbed/language/scale.h"
+#include "testbed/language/scale_margins.h"
+#include "testbed/language/scenario_load.h"
+#include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_sites.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/language/schema_maps.h"
+
+#define EXACT_MS   2000 /* a run that is guessed to take less is not scaled */
+#define DIVIDED_MS 500  /* else this much is left of what can be divided, which then costs double */
+#define CHOSEN_MIN 8
+#define CHOSEN_MAX 1024 /* the largest in the table of exact against scaled runs */
+/* A full frame then takes less than TCP's shortest time-out. */
+#define LINK_BPS_MIN  250000
+#define REGION_BYTES  (2 * MIB) /* hosts hand out memory in these */
+#define ROUNDED_SHARE 100       /* of all memory, this part may be lost to that */
+#define FIXED_SHARE   8         /* of a place that can fill, this part may have a fixed size */
+
+static bool memory_bears(const struct scenario *scenario, int64_t scale)
+{
+    const int64_t region_bytes = REGION_BYTES * scale;
+    int64_t bytes = 0;
+    int64_t rounded_bytes = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const int64_t own = scenario->vms[i].startup_bytes;
+        bytes += own;
+        rounded_bytes += (region_bytes - (own % region_bytes)) % region_bytes;
+    }
+    return rounded_bytes <= bytes / ROUNDED_SHARE;
+}
+
+static bool links_bear(const struct scenario *scenario, int64_t scale)
+{
+    bool bear = true;
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        bear &= scenario->networks[i].rate_bps / scale >= LINK_BPS_MIN;
+    }
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        bear &= scenario->lines[i].rate_bps / scale >= LINK_BPS_MIN;
+    }
+    return bear;
+}
+
+static bool places_bear(const struct scenario *scenario, int64_t scale)
+{
+    bool bear = true;
+    for (uint32_t kinds = scenario_place_kinds(); kinds != 0; kinds &= kinds - 1) {
+        struct scenario_part part = {(enum scenario_part_kind)__builtin_ctz(kinds), 0};
+        for (; part.index < scenario_part_count(scenario, part.kind); part.index++) {
+            const struct scale_room room = scale_room(scenario, part);
+            bear &= !room.can_fill || room.fixed_bytes * scale <=
+                                          scenario_place(scenario, part).size_bytes / FIXED_SHARE;
+        }
+    }
+    return bear;
+}
+
+static bool can_be_divided(const struct scenario *scenario, int64_t scale)
+{
+    struct scenario trial = *scenario;
+    char why[256];
+    trial.scale = scale;
+    struct scenario *small = scenario_divided(&trial, why, sizeof why);
+    const bool can = small != NULL;
+    scenario_free(small);
+    return can;
+}
+
+static int64_t largest_up_to(const struct scenario *scenario, int64_t scale)
+{
+    for (; scale >= CHOSEN_MIN; scale /= 2) {
+        if (memory_bears(scenario, scale) && links_bear(scenario, scale) &&
+            places_bear(scenario, scale) && can_be_divided(scenario, scale)) {
+            return scale;
+        }
+    }
+    return 1;
+}
+
+int64_t scale_choose(const struct scenario *scenario)
+{
+    const struct scale_work work = scale_work(scenario);
+    int64_t scale = CHOSEN_MIN;
+    while (scale < CHOSEN_MAX && work.divided_ms / scale > DIVIDED_MS) {
+        scale *= 2;
+    }
+    return work.divided_ms > EXACT_MS && !scale_margins(scenario, scale).may_miss_stalls
+               ? largest_up_to(scenario, scale)
+               : 1;
+}
+
+int64_t scale_largest(const struct scenario *scenario)
+{
+    return largest_up_to(scenario, CHOSEN_MAX);
+}

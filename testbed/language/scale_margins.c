@@ -1,0 +1,196 @@
+#include "testbed/language/scale_margins.h"
+
+#include "san/disk/disk.h"
+#include "testbed/language/scale.h"
+#include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_replica.h"
+#include "testbed/language/scenario_shares.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/language/schema_maps.h"
+#include "words/report_text.h"
+
+static int64_t larger(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+static bool has_zipf_writers(const struct scenario *scenario)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_guest *guest = &scenario->vms[i].guest;
+        for (uint32_t j = 0; j < guest->writer_count; j++) {
+            found |= guest->writers[j].order == SCENARIO_ZIPF;
+        }
+    }
+    return found;
+}
+
+static bool has_faults_of_frames(const struct scenario *scenario)
+{
+    static const enum fault_kind kinds[] = {FAULT_LOSS, FAULT_BURSTS, FAULT_CORRUPT, FAULT_REORDER,
+                                            FAULT_JITTER};
+    bool found = false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        for (size_t j = 0; j < sizeof kinds / sizeof *kinds && item->kind == SCENARIO_FAULT; j++) {
+            found |= item->action.fault.value[kinds[j]] != QUANTITY_ABSENT;
+        }
+    }
+    return found;
+}
+
+static bool has_faults_of_requests(const struct scenario *scenario)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        found |= item->kind == SCENARIO_FAULT &&
+                 (item->action.fault.value[FAULT_READ_ERRORS] != QUANTITY_ABSENT ||
+                  item->action.fault.value[FAULT_WRITE_ERRORS] != QUANTITY_ABSENT);
+    }
+    return found;
+}
+
+static bool has_nfs(const struct scenario *scenario)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < scenario->share_count; i++) {
+        found |= scenario->shares[i]->protocol == SCENARIO_NFS;
+    }
+    return found;
+}
+
+/* Of the networks that migrations prefer. */
+static int64_t slowest_bps(const struct scenario *scenario)
+{
+    int64_t bps = INT64_MAX;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (scenario_action_moves_one(item->kind) && item->action.migrate.over.count > 0) {
+            const int64_t own = scenario->networks[item->action.migrate.over.items[0]].rate_bps;
+            bps = own < bps ? own : bps;
+        }
+    }
+    return bps < INT64_MAX ? bps : scale_host_bps(scenario);
+}
+
+sim_time scale_piece_ns(const struct scenario *scenario)
+{
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        const struct scenario_disk *disk = scenario->disks[i];
+        const struct disk_model *model = &disk_models[disk->model];
+        const int64_t rate =
+            disk->throughput_bps > 0 ? disk->throughput_bps / 8 : (int64_t)model->write_rate;
+        longest = larger(longest, (MIB * SIM_S / rate) +
+                                      larger(disk->latency_ns, model->seek_average_ns) +
+                                      (disk->iops > 0 ? SIM_S / disk->iops : 0));
+    }
+    return longest + (8 * MIB * SIM_S / scale_host_bps(scenario));
+}
+
+/* Calendars serve in order. They do not know how a cache or an elevator gathers requests, which copy
+ * of a mirror is less busy, or whether the reads and writes of a move overlap on a full link. */
+static int64_t copy_percent(const struct scenario *scenario)
+{
+    const bool moves_disks = scale_work(scenario).moves_disks;
+    const int64_t link_bps = scale_host_bps(scenario);
+    int64_t percent = scenario_has_mirrors(scenario) ? 30 : 10;
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        const struct scenario_disk *disk = scenario->disks[i];
+        const struct disk_model *model = &disk_models[disk->model];
+        const int64_t bps =
+            disk->throughput_bps > 0 ? disk->throughput_bps : 8 * (int64_t)model->write_rate;
+        percent = larger(percent,
+                         !scenario_disk_has_sheet(disk) && model->loss != DISK_KEEPS_ALL ? 30 : 0);
+        percent = larger(percent, moves_disks && bps > link_bps ? 100 : 0);
+    }
+    return percent;
+}
+
+struct scale_margins scale_margins(const struct scenario *scenario, int64_t scale)
+{
+    /* A page on the link, and in the hands of both hosts. */
+    const sim_time page_ns =
+        scale * ((8 * SIM_S * PAGE_BYTES / slowest_bps(scenario)) + (6 * SIM_US));
+    const sim_time piece_ns = scale * scale_piece_ns(scenario);
+    return (struct scale_margins){
+        .of = {[FIGURE_MIGRATION] = {5, 16 * page_ns},
+               [FIGURE_DOWNTIME] = {10, 4 * page_ns},
+               [FIGURE_COPY] = {copy_percent(scenario), 16 * piece_ns},
+               [FIGURE_CYCLE] = {60, 16 * piece_ns},
+               [FIGURE_STALL] = {0, 2 * SIM_S},
+               [FIGURE_MEDIAN] = {10, 0},
+               [FIGURE_PAGES] = {5, 4 * scale},
+               [FIGURE_MEMORY_BYTES] = {5, 4 * scale * PAGE_BYTES},
+               [FIGURE_DISK_BYTES] = {scenario_has_mirrors(scenario) ? 15 : 5, 2 * scale * MIB},
+               [FIGURE_REQUESTS] = {5, 4 * scale},
+               [FIGURE_SPACE] = {5, 128 * scale * MIB},
+               [FIGURE_ROUNDS] = {20, 1},
+               [FIGURE_RATE] = {10, 0}},
+        .copies = scale_work(scenario).copies,
+        .has_large_slabs = scale_work(scenario).copies_vms && scenario_has_mirrors(scenario),
+        .may_miss_stalls = has_nfs(scenario) && scale_work(scenario).copies_vms,
+        .has_rare_errors = has_faults_of_requests(scenario),
+        .is_untold = has_zipf_writers(scenario) || has_faults_of_frames(scenario),
+    };
+}
+
+/* ---- the notice ---- */
+
+static void add_margin(struct report_text *text, const char *figures, struct scale_margin margin)
+{
+    char time[REPORT_FIGURE_BYTES];
+    report_add(text, "%s %d%% + %s", figures, (int)margin.percent,
+               report_time(margin.grains, time));
+}
+
+void scale_add_notice(struct report_text *text, int64_t scale, const struct scenario *scenario)
+{
+    report_add(
+        text, "Memory, data and rates were divided by %lld%s, and the figures multiplied back.",
+        (long long)scale, scenario != NULL && scenario->scale == SCALE_AUTO ? " (auto)" : "");
+    if (scenario == NULL) {
+        report_add(text, " The report of each run has its margins.");
+        return;
+    }
+    const struct scale_margins margins = scale_margins(scenario, scale);
+    if (margins.may_miss_stalls) {
+        report_add(text,
+                   " Copies on NFS may cause stalls and time-outs that only --scale 1 shows.");
+    }
+    if (margins.is_untold) {
+        report_add(
+            text,
+            " With faults of single frames or `zipf` writers, transfers may be off by any amount.");
+    }
+    add_margin(text, margins.is_untold ? " Other margins: durations" : " Margins: durations",
+               margins.of[FIGURE_MIGRATION]);
+    add_margin(text, ", downtimes and latencies of clients", margins.of[FIGURE_DOWNTIME]);
+    if (margins.copies) {
+        add_margin(text, ", copies on storage", margins.of[FIGURE_COPY]);
+    }
+    if (scenario_site_vm_count(scenario) > scenario->vm_count) {
+        add_margin(text, ", cycles of replicas", margins.of[FIGURE_CYCLE]);
+    }
+    if (scenario->disk_count > 0) {
+        report_add(
+            text, ", stalls %d s, median disk latencies %d%% (more for a VM with few requests)",
+            (int)(margins.of[FIGURE_STALL].grains / SIM_S), (int)margins.of[FIGURE_MEDIAN].percent);
+    }
+    report_add(text, ". Tails of latencies, saturated queues and counts of frames need --scale 1.");
+}
+
+void scale_print_notice(FILE *out, int64_t scale, const struct scenario *scenario)
+{
+    static const char label[] = "scaled  ";
+    if (scale > 1) {
+        struct report_text text = {0};
+        scale_add_notice(&text, scale, scenario);
+        fputs(label, out);
+        report_wrap(out, sizeof label - 1, sizeof label - 1, text.bytes);
+    }
+}

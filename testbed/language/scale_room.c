@@ -1,0 +1,118 @@
+/* testbed/language/scale_room.c - gives divided places room for what has a fixed size.
+ *
+ * The headers and blocks of VHDs, the saved state of devices, file systems and the copies of a
+ * cluster's database are as large as at full size. Without more room they would fill places that
+ * really have plenty. */
+#include "testbed/language/scale.h"
+
+#include "cluster/ext4/ext4.h"
+#include "cluster/vms/saved_vm.h"
+#include "san/vhd/vhd.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_replica.h"
+#include "testbed/language/scenario_shares.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/language/schema_maps.h"
+
+#define VHDX_HEAD_BYTES (5 * MIB) /* headers, log, metadata and table */
+#define DRIVE_SLABS_MIN 16
+#define STATE_BYTES     ((int64_t)SAVED_VM_STATE_MAX + MIB)
+
+static int64_t fixed_bytes(const struct scenario_vm_disk *disk)
+{
+    if (scenario_as_is_vhdx(disk->as)) {
+        return VHDX_HEAD_BYTES + VHDX_BLOCK_BYTES;
+    }
+    return MIB + (scenario_as_grows(disk->as) ? VHD_BLOCK_BYTES : 0);
+}
+
+struct scale_room scale_room(const struct scenario *full, struct scenario_part part)
+{
+    const struct scenario_place place = scenario_place(full, part);
+    struct scale_room room = {.fixed_bytes = place.holds_files ? (int64_t)EXT4_BYTES_MIN : 0};
+    int64_t promised_bytes = 0;
+    for (uint32_t i = 0; i < scenario_site_vm_count(full); i++) {
+        const struct scenario_vm *vm = scenario_site_vm(full, i);
+        const struct scenario_vm_disk *disk = NULL;
+        uint32_t number = 0;
+        for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, &number)) != NULL;) {
+            if (!scenario_same_part(disk->on, part)) {
+                continue;
+            }
+            if (disk->as == SCENARIO_AS_WHOLE) {
+                return (struct scale_room){0}; /* the guest sees its size */
+            }
+            room.fixed_bytes += (fixed_bytes(disk) + (number == 0 ? STATE_BYTES : 0)) *
+                                (vm->folder.name != NULL ? 2 : 1);
+            promised_bytes += disk->size_bytes;
+        }
+    }
+    for (uint32_t i = 0; i < full->cluster_count; i++) {
+        if (scenario_same_part(full->clusters[i].witness, part)) {
+            room.fixed_bytes += full->clusters[i].nodes.count * MIB;
+        }
+    }
+    room.can_fill = promised_bytes > place.size_bytes;
+    return room;
+}
+
+static void enlarge(int64_t *bytes, int64_t by)
+{
+    *bytes += *bytes != QUANTITY_ABSENT ? by : 0;
+}
+
+/* Small slabs spread the data over the drives as at full size, which a repair needs. But they cut
+ * large requests into pieces, so they stay large where an order copies disks. */
+static int64_t slab_bytes(const struct scenario *full, const struct scenario_pool *pool)
+{
+    int64_t bytes = pool->slab_bytes / scale_of(full);
+    if (scale_work(full).copies_vms) {
+        bytes =
+            full->disks[pool->disks.items[0].index]->size_bytes / scale_of(full) / DRIVE_SLABS_MIN;
+        bytes = bytes < pool->slab_bytes ? bytes : pool->slab_bytes;
+    }
+    return bytes > pool->region_bytes ? bytes - (bytes % pool->region_bytes) : pool->region_bytes;
+}
+
+/* Adds to a place, and to all that it lies on. */
+static void add_room(struct scenario *small, const struct scenario *full, struct scenario_part part)
+{
+    const struct scenario_place place = scenario_place(full, part);
+    const int64_t bytes = scale_room(full, part).fixed_bytes;
+    if (part.kind == SCENARIO_VOLUME) {
+        enlarge(&small->volumes[part.index]->size_bytes, bytes);
+    } else if (part.kind == SCENARIO_SHARE) {
+        enlarge(&small->shares[part.index]->size_bytes, bytes);
+    }
+    if (place.lun != SIM_NONE) {
+        enlarge(&small->luns[place.lun]->size_bytes, bytes);
+    }
+    if (place.disk != SIM_NONE) {
+        /* The least size of a share or a LUN may have rounded it up. */
+        const int64_t least = part.kind == SCENARIO_SHARE ? (int64_t)EXT4_BYTES_MIN : MIB;
+        enlarge(&small->disks[place.disk]->size_bytes,
+                bytes + (part.kind != SCENARIO_DISK ? least : 0));
+        enlarge(&small->disks[place.disk]->space_bytes, place.holds_files ? MIB : 0);
+    } else if (scenario_place_is_mirror(place)) {
+        struct scenario_pool *pool = &small->clusters[place.server.index].pool;
+        pool->slab_bytes = slab_bytes(full, &full->clusters[place.server.index].pool);
+        const int64_t share = bytes / MIB * full->volumes[part.index]->copies / pool->disks.count;
+        for (uint32_t i = 0; i < pool->disks.count; i++) {
+            enlarge(&small->disks[pool->disks.items[i].index]->size_bytes,
+                    ((share + 2) * MIB) + pool->slab_bytes);
+        }
+    }
+}
+
+void scale_make_room(struct scenario *small, const struct scenario *full)
+{
+    for (uint32_t kinds = scenario_place_kinds(); kinds != 0; kinds &= kinds - 1) {
+        const enum scenario_part_kind kind = (enum scenario_part_kind)__builtin_ctz(kinds);
+        for (uint32_t i = 0; i < scenario_part_count(full, kind); i++) {
+            add_room(small, full, (struct scenario_part){kind, i});
+        }
+    }
+}

@@ -1,0 +1,195 @@
+/* testbed/language/scale_work.c - guesses from a file alone what its run at full size costs.
+ *
+ * The guess may be off by a factor of two or three, which moves `scale: auto` by a step or two. */
+#include "testbed/language/scale.h"
+
+#include "cluster/replica/replica.h"
+#include "testbed/language/action.h"
+#include "testbed/language/scenario_clusters.h"
+#include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_vms.h"
+#include "testbed/language/schema_maps.h"
+
+#include <string.h>
+
+/* Processor time, in microseconds. */
+#define REQUEST_US      10
+#define REQUEST_KIB_US  4 /* so many KiB of a request cost one more */
+#define MOVED_MIB_US    40
+#define COPIED_MIB_US   150
+#define REPAIRED_MIB_US 500
+#define HOST_SECOND_US  30
+#define UNPACED_IOPS    10000
+
+/* Sums over the VMs, in MiB and for each second. */
+struct totals {
+    int64_t memory_mib, data_mib, pooled_mib, unsent_mib;
+    int64_t requests_us, mirrored_writes;
+};
+
+/* What an item does. */
+struct job {
+    int64_t seconds, moved_mib, copied_mib, repaired_mib;
+};
+
+static int64_t larger(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+int64_t scale_host_bps(const struct scenario *scenario)
+{
+    int64_t slowest = INT64_C(400000000000);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const uint32_t node = scenario->vms[i].node;
+        int64_t fastest = 0;
+        for (uint32_t k = 0; node != SIM_NONE && k < scenario->nodes[node].nics.count; k++) {
+            fastest =
+                larger(fastest, scenario->networks[scenario->nodes[node].nics.items[k]].rate_bps);
+        }
+        slowest = fastest > 0 && fastest < slowest ? fastest : slowest;
+    }
+    return slowest;
+}
+
+static void add_vm(struct totals *totals, const struct scenario *scenario,
+                   const struct scenario_vm *vm)
+{
+    bool is_pooled = false;
+    totals->memory_mib += vm->startup_bytes / MIB;
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        const int64_t mib = larger(vm->disks[i].used_bytes, 0) / MIB;
+        is_pooled = scenario_place_is_mirror(scenario_place_of(scenario, &vm->disks[i]));
+        totals->data_mib += mib;
+        totals->pooled_mib += is_pooled ? mib : 0;
+        totals->unsent_mib +=
+            vm->replica.site_count > 0 && vm->replica.first_copy.by != REPLICA_SEED_DONE ? mib : 0;
+    }
+    for (uint32_t i = 0; i < vm->guest.io_count; i++) {
+        const struct scenario_io *io = &vm->guest.io[i];
+        const int64_t rate =
+            io->requests_per_hour != QUANTITY_ABSENT ? io->requests_per_hour / 3600 : UNPACED_IOPS;
+        const int64_t writes = rate * (io->writes_ppb / 1000) / 1000000;
+        const int64_t further = writes * ((is_pooled ? 4 : 0) + (vm->replica.site_count > 0));
+        totals->requests_us +=
+            (rate + further) * (REQUEST_US + (io->size_bytes / KIB / REQUEST_KIB_US));
+        totals->mirrored_writes += is_pooled ? writes : 0;
+    }
+}
+
+/* NULL if its action has no such key. */
+static const void *argument(const struct scenario_item *item, const char *name,
+                            enum schema_type type)
+{
+    const struct schema_key *key = schema_key_find(action_of(item)->map, name);
+    return key != NULL && key->type == type ? (const char *)action_arguments(item) + key->offset
+                                            : NULL;
+}
+
+static int64_t seconds_of(const struct scenario_item *item, const char *name)
+{
+    const int64_t *ns = argument(item, name, SCHEMA_QUANTITY);
+    return ns != NULL ? larger(*ns, 0) / SIM_S : 0;
+}
+
+static bool is(const struct scenario_item *item, const char *word)
+{
+    return strcmp(action_of(item)->word, word) == 0;
+}
+
+bool scale_item_copies(const struct scenario *scenario, const struct scenario_item *item)
+{
+    const uint32_t traits = ACTION_TAKES_SPACE | ACTION_CHANGES_SNAPSHOTS | ACTION_REVERTS_DISKS |
+                            ACTION_COPIES_VM | ACTION_OF_REPLICA;
+    if (scenario_action_moves_one(item->kind)) {
+        return item->kind == SCENARIO_QUICK_MIGRATE || item->action.migrate.storage != NULL;
+    }
+    if (scenario_action_moves_many(item->kind)) {
+        return item->action.drain.takes_storage != 0;
+    }
+    return (action_of(item)->traits & traits) != 0 || is(item, "backup") ||
+           is(item, "move-storage") || is(item, "replace-disk") ||
+           (is(item, "patch") && scenario_has_mirrors(scenario));
+}
+
+static struct job job_of(const struct scenario *scenario, const struct totals *all,
+                         const struct scenario_item *item)
+{
+    const int64_t hosts = larger(scenario->node_count, 1);
+    const uint32_t *vm = argument(item, "vm", SCHEMA_INDEX);
+    const bool copies = scale_item_copies(scenario, item);
+    struct job job = {.seconds = seconds_of(item, "for")};
+    if (is(item, "patch")) {
+        const struct scenario_indices *nodes = argument(item, "nodes", SCHEMA_INDEX_LIST);
+        const int64_t count = nodes != NULL && nodes->count > 0 ? nodes->count : hosts;
+        job.seconds = count * seconds_of(item, "reboot");
+        job.moved_mib = 2 * all->memory_mib * count / hosts;
+    } else if (scenario_action_moves_many(item->kind)) {
+        job.moved_mib = all->memory_mib / hosts;
+        job.copied_mib = copies ? all->data_mib / hosts : 0;
+    } else if (is(item, "backup")) {
+        job.copied_mib = all->data_mib / larger(scenario->volume_count, 1);
+    } else if (is(item, "replace-disk")) {
+        job.repaired_mib = 3 * all->pooled_mib / scenario->disk_count;
+    } else if (item->kind == SCENARIO_BULK) {
+        job.moved_mib = item->action.bulk.bytes / MIB;
+    } else if (vm != NULL && *vm < scenario->vm_count) {
+        struct totals own = {0};
+        add_vm(&own, scenario, &scenario->vms[*vm]);
+        const bool moves_disks = !is(item, "quick-migrate") && !is(item, "snapshot") &&
+                                 (action_of(item)->traits & ACTION_OF_REPLICA) == 0;
+        job.moved_mib = scenario_action_moves_one(item->kind) ? own.memory_mib : 0;
+        job.copied_mib = copies ? own.memory_mib + (moves_disks ? own.data_mib : 0) : 0;
+    }
+    if (is(item, "patch") || is(item, "shut-down") || item->kind == SCENARIO_FAULT) {
+        job.repaired_mib =
+            job.seconds * all->mirrored_writes / 2; /* a region for each that is missed */
+    }
+    return job;
+}
+
+struct scale_work scale_work(const struct scenario *scenario)
+{
+    struct totals all = {0};
+    struct scale_work work = {.copies = scenario_has_mirrors(scenario)};
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        add_vm(&all, scenario, &scenario->vms[i]);
+    }
+    const int64_t link_mib = larger(scale_host_bps(scenario) / 8 / MIB, 1); /* a second */
+    const int64_t disk_mib = larger(SIM_S / scale_piece_ns(scenario), 1);
+    int64_t last = 0;
+    int64_t chained = 0; /* items with a condition mostly wait for each other */
+    int64_t data_ms = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (item->of_checkup) {
+            break;
+        }
+        const struct job job = job_of(scenario, &all, item);
+        const int64_t seconds = job.seconds + (job.moved_mib / link_mib) +
+                                ((job.copied_mib + job.repaired_mib) / disk_mib);
+        chained += item->when != NULL ? seconds + (larger(item->delay_ns, 0) / SIM_S) : 0;
+        last = larger(last, item->when == NULL ? seconds + (larger(item->at_ns, 0) / SIM_S) : 0);
+        data_ms += ((job.moved_mib * MOVED_MIB_US) + (job.copied_mib * COPIED_MIB_US) +
+                    (job.repaired_mib * REPAIRED_MIB_US)) /
+                   1000;
+        work.copies_vms |= job.copied_mib > 0 && (action_of(item)->traits & ACTION_OF_REPLICA) == 0;
+        work.moves_disks |= is(item, "move-storage");
+        work.copies |= scale_item_copies(scenario, item);
+    }
+    const struct scenario_end *end = &scenario->end;
+    const int64_t needed =
+        1 + last + chained + (larger(larger(end->then_ns, end->after_last_ns), 0) / SIM_S);
+    const int64_t limit =
+        1 + (larger(end->kind == SCENARIO_END_AT ? end->at_ns : end->at_most_ns, 0) / SIM_S);
+    const int64_t seconds = end->kind == SCENARIO_END_AT || limit < needed ? limit : needed;
+    const int64_t sent_mib =
+        all.unsent_mib < seconds * disk_mib ? all.unsent_mib : seconds * disk_mib;
+    work.divided_ms = (data_ms / larger(needed / seconds, 1)) + (sent_mib * COPIED_MIB_US / 1000) +
+                      (all.requests_us / 100 * seconds / 10);
+    work.fixed_ms =
+        scenario->cluster_count > 0 ? seconds * scenario->node_count * HOST_SECOND_US / 1000 : 0;
+    return work;
+}

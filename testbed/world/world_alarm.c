@@ -1,0 +1,59 @@
+/* testbed/world/world_alarm.c - says when the guests of a scaled run have to probe their disks. */
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_timeline.h"
+#include "testbed/world/world_private.h"
+#include "vm/guest/disk_probe.h"
+
+/* An outage of storage begins with a fault, an action or one of these, or within seconds of it. */
+static const char *const omens[] = {
+    "fault.stops",    "machine.state",  "net.link_state",   "connection.struck", "cluster.member",
+    "cluster.quorum", "volume.mounted", "volume.unmounted", "volume.access",     "mirror.drive",
+    "share.served",   "lun.lost",       "snapshot.step",
+};
+
+static void on_omen(void *context, const struct record *record)
+{
+    const struct world *world = context;
+    (void)record;
+    disk_alarm_raise(world->alarm, OMEN_CHANGE);
+}
+
+/* A VM that migrates live probes when it arrives, and concerns no other. */
+static void on_action(void *context, const struct record *record)
+{
+    const struct world *world = context;
+    const struct action_starts_fields *said = record_fields(record);
+    const enum scenario_action_kind kind = world->scenario->timeline[said->number - 1].kind;
+    if (kind != SCENARIO_MIGRATE && !scenario_action_moves_many(kind)) {
+        disk_alarm_raise(world->alarm, OMEN_FAULT);
+    }
+}
+
+static void on_fault(void *context, const struct record *record)
+{
+    const struct world *world = context;
+    (void)record;
+    disk_alarm_raise(world->alarm,
+                     scenario_has_mirrors(world->scenario) ? OMEN_PARTIAL_FAULT : OMEN_FAULT);
+}
+
+void world_add_alarm(struct world *world)
+{
+    if (weights_of(world->sim) != NULL) {
+        world->alarm = disk_alarm_new(world->sim, world->control_origin);
+    }
+}
+
+void world_connect_alarm(struct world *world)
+{
+    if (world->alarm == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < sizeof omens / sizeof *omens; i++) {
+        const uint32_t kind = recorder_kind_find(world->recorder, omens[i]);
+        SIM_ASSERT(kind != SIM_NONE);
+        recorder_listen(world->recorder, kind, on_omen, world);
+    }
+    recorder_listen(world->recorder, world->record_base + RUN_FAULT_STARTS, on_fault, world);
+    recorder_listen(world->recorder, world->record_base + RUN_ACTION_STARTS, on_action, world);
+}

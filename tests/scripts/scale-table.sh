@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Scaled runs keep within their margins of the stored exact runs, and those are still current.
+# After a change of results: tests/lib/tools/scale_table.py write build/orrery [REGEX]
+. "${0%/*}/../lib/tools/script-test.sh"
+
+table() {
+    expect_exit 0 "$PYTHON" -B tests/lib/tools/scale_table.py check "$orrery" "$@"
+    expect_silent
+}
+if [[ -n ${ORRERY_TEST_LONG:-} ]]; then
+    table .
+else
+    table . 256
+    table '^(copies|replica)-volume' 32
+    table '^(light-.*-latency|stuck-.*|copies-volume-latency|merge-(smb|pool)-iops|busy|drain)$' 1
+fi
+
+# Each action is in the table, or is known to copy nothing.
+expect_exit 0 "$PYTHON" -B tests/lib/tools/scale_table.py actions "$orrery"
+expect_silent

@@ -1,0 +1,178 @@
+#include "vm/guest/disk_probe.h"
+
+#include "sim/assert.h"
+#include "sim/kernel/tally.h"
+#include "vm/guest/stagger.h"
+
+#include <stdlib.h>
+
+/* The gap between two probes grows from the first to the last, and an alarm lasts so long. */
+#define GAP_NS_FIRST (40 * SIM_MS)
+#define GAP_NS_LAST  (2 * SIM_S)
+#define GAP_GROWTH   4
+#define ALARM_NS     (6 * SIM_S)
+#define RETRY_NS     (100 * SIM_MS)
+#define SEARCH_READS 64U /* after a partial alarm: they reach nearly each drive of a pool */
+#define PROBE_BIT    (UINT64_C(1) << 32) /* of page numbers; those of samples stay below */
+
+struct disk_alarm {
+    struct sim *sim;
+    uint32_t event;
+    enum disk_omen omen;
+    uint32_t probes_made;
+    struct disk_probe *first;
+};
+
+struct disk_probe {
+    struct disk_probe_options with;
+    struct disk_probe *next, **link;
+    struct disk_request request;
+    struct machine_timer timer;
+    bool busy;
+    uint32_t count, reads_left;
+    sim_time began, gap_ns, until;
+};
+
+static void plan(struct disk_probe *probe)
+{
+    const sim_time now = machine_now(probe->with.guest);
+    const sim_time gap_ns = probe->gap_ns > probe->with.gap_ns ? probe->gap_ns : probe->with.gap_ns;
+    if (!probe->busy && now < probe->until) {
+        /* Guests keep their phases, and do not all ask in the instant of an alarm. */
+        machine_timer_arm(&probe->timer, now + gap_ns - ((now - probe->began) % gap_ns));
+    }
+}
+
+static void on_done(void *context, struct disk_request *request)
+{
+    struct disk_probe *probe = context;
+    const sim_time now = machine_now(probe->with.guest);
+    rope_drop(&request->data, probe->with.pages, request->data.bytes);
+    probe->busy = false;
+    if (request->error != DISK_OK || now - probe->began > GAP_NS_LAST) { /* B3 */
+        probe->gap_ns = RETRY_NS;
+        probe->until = now + ALARM_NS;
+    } else if (probe->reads_left > 0) {
+        probe->reads_left--;
+    } else {
+        probe->gap_ns *= GAP_GROWTH;
+        probe->gap_ns = probe->gap_ns < GAP_NS_LAST ? probe->gap_ns : GAP_NS_LAST;
+    }
+    plan(probe);
+    if (probe->with.answered != NULL) {
+        probe->with.answered(probe->with.context, now - probe->began);
+    }
+}
+
+static void on_due(void *context)
+{
+    sim_event_is("probes of the disks of model guests");
+    struct disk_probe *probe = context;
+    struct disk_request *request = &probe->request;
+    const uint32_t ordinal = probe->with.alarm->probes_made++;
+    const bool is_third = probe->count++ % 3 == 0 && probe->gap_ns < GAP_NS_LAST;
+    request->op = is_third == (probe->reads_left > 0) ? DISK_WRITE : DISK_READ;
+    if (*probe->with.port->detached || !probe->with.aim(probe->with.context, request, ordinal)) {
+        return;
+    }
+    if (request->op == DISK_WRITE) {
+        const struct page page =
+            page_pattern(PAGE_RANDOM, probe->with.content | PROBE_BIT | ordinal);
+        rope_push(&request->data, probe->with.pages,
+                  (struct slice){
+                      page, (uint32_t)(request->sector % DISK_PAGE_SECTORS) * DISK_SECTOR_BYTES,
+                      (uint32_t)request->sectors * DISK_SECTOR_BYTES});
+    }
+    probe->busy = true;
+    probe->began = machine_now(probe->with.guest);
+    probe->with.port->submit(probe->with.port->context, request);
+}
+
+struct disk_probe *disk_probe_new(const struct disk_probe_options *options)
+{
+    struct disk_probe *probe = malloc(sizeof *probe);
+    const sim_time now = machine_now(options->guest);
+    SIM_ASSERT(probe != NULL);
+    *probe = (struct disk_probe){
+        .with = *options,
+        .next = options->alarm->first,
+        .link = &options->alarm->first,
+        .request = {.done = on_done, .context = probe},
+        .began = now - stagger_lead(options->guest, "guest.disk-probe", 0, GAP_NS_LAST),
+        .gap_ns = GAP_NS_FIRST,
+        .until = now + GAP_NS_FIRST,
+    };
+    if (probe->next != NULL) {
+        probe->next->link = &probe->next;
+    }
+    *probe->link = probe;
+    rope_init(&probe->request.data);
+    machine_timer_init(&probe->timer, options->guest, on_due, probe);
+    plan(probe);
+    return probe;
+}
+
+void disk_probe_free(struct disk_probe *probe)
+{
+    if (probe == NULL) {
+        return;
+    }
+    *probe->link = probe->next;
+    if (probe->next != NULL) {
+        probe->next->link = probe->link;
+    }
+    machine_timer_close(&probe->timer);
+    rope_close(&probe->request.data, probe->with.pages);
+    free(probe);
+}
+
+sim_time disk_probe_waits_since(const struct disk_probe *probe)
+{
+    return probe->busy ? probe->began : SIM_NEVER;
+}
+
+/* ---- the alarm ---- */
+
+static void sound(void *context)
+{
+    struct disk_alarm *alarm = context;
+    weights_disturb(weights_of(alarm->sim));
+    for (struct disk_probe *probe = alarm->first; probe != NULL; probe = probe->next) {
+        if (machine_is_on(probe->with.guest)) {
+            const sim_time now = machine_now(probe->with.guest);
+            const sim_time until = now + (alarm->omen == OMEN_CHANGE ? GAP_NS_LAST : ALARM_NS);
+            probe->gap_ns = now < probe->until ? probe->gap_ns : GAP_NS_LAST;
+            probe->gap_ns = alarm->omen == OMEN_CHANGE ? probe->gap_ns : GAP_NS_FIRST;
+            probe->until = until > probe->until ? until : probe->until;
+            probe->reads_left =
+                alarm->omen == OMEN_PARTIAL_FAULT ? SEARCH_READS : probe->reads_left;
+            plan(probe);
+        }
+    }
+    alarm->omen = OMEN_CHANGE;
+}
+
+void disk_alarm_raise(struct disk_alarm *alarm, enum disk_omen omen)
+{
+    alarm->omen = omen > alarm->omen ? omen : alarm->omen;
+    if (!sim_event_queued(alarm->sim, alarm->event)) {
+        sim_event_arm(alarm->sim, alarm->event, sim_now(alarm->sim));
+    }
+}
+
+struct disk_alarm *disk_alarm_new(struct sim *sim, uint32_t origin)
+{
+    struct disk_alarm *alarm = malloc(sizeof *alarm);
+    SIM_ASSERT(alarm != NULL);
+    *alarm = (struct disk_alarm){.sim = sim, .event = sim_event_new(sim, origin, sound, alarm)};
+    return alarm;
+}
+
+void disk_alarm_free(struct disk_alarm *alarm)
+{
+    if (alarm != NULL) {
+        SIM_ASSERT(alarm->first == NULL);
+        sim_event_free(alarm->sim, alarm->event);
+        free(alarm);
+    }
+}

@@ -1,0 +1,49 @@
+/* vm/guest/disk_probe.h - finds the outages that the few samples of a scaled run would miss.
+ *
+ * After anything that may begin an outage, each load and ledger makes requests of one page for some
+ * seconds. They are single (sim/kernel/weights.h), count in no figure but stalls and failures, and are
+ * not saved with the guest.
+ *
+ *  B1. Probes come no more often than the load's own requests at full size, and one at a time.
+ *  B2. A probe writes only where the load's next sample will write. So dynamic disks, the logs of
+ *      replicas and the marks of mirrors are at most one write ahead.
+ *  B3. A probe that fails is followed by another, until one succeeds. */
+#ifndef ORRERY_VM_DISK_PROBE_H
+#define ORRERY_VM_DISK_PROBE_H
+
+#include "san/disk/disk_request.h"
+#include "sim/machine/machine.h"
+
+/* Reaches all probes of a run. */
+struct disk_alarm;
+struct disk_alarm *disk_alarm_new(struct sim *sim, uint32_t origin);
+void disk_alarm_free(struct disk_alarm *alarm); /* takes NULL */
+enum disk_omen {
+    OMEN_CHANGE,        /* the cluster has changed: a few probes */
+    OMEN_FAULT,         /* or an order: the first probes follow each other closely */
+    OMEN_PARTIAL_FAULT, /* it may concern a small part of a disk, so reads search for that */
+};
+/* Only arms an event. */
+void disk_alarm_raise(struct disk_alarm *alarm, enum disk_omen omen);
+
+struct disk_probe_options {
+    struct disk_alarm *alarm;
+    struct machine *guest;
+    struct page_pool *pages;
+    const struct disk_port *port;
+    uint64_t content; /* the high bits of the pages that it writes */
+    sim_time gap_ns;  /* B1 */
+    /* Sets the place of a read or write, and may change its `op`. `ordinal` differs each time. False:
+     * the load makes no requests now. */
+    bool (*aim)(void *context, struct disk_request *request, uint64_t ordinal);
+    void (*answered)(void *context, sim_time took_ns); /* may be NULL */
+    void *context;
+};
+struct disk_probe;
+/* For a guest that has just started or arrived: it probes at once. */
+struct disk_probe *disk_probe_new(const struct disk_probe_options *options);
+void disk_probe_free(struct disk_probe *probe); /* takes NULL */
+/* On the guest's clock; SIM_NEVER while none is under way. */
+sim_time disk_probe_waits_since(const struct disk_probe *probe);
+
+#endif
