@@ -106,7 +106,7 @@ static int64_t copy_percent(const struct scenario *scenario)
             disk->throughput_bps > 0 ? disk->throughput_bps : 8 * (int64_t)model->write_rate;
         percent = larger(percent,
                          !scenario_disk_has_sheet(disk) && model->loss != DISK_KEEPS_ALL ? 30 : 0);
-        percent = larger(percent, moves_disks && bps > link_bps ? 100 : 0);
+        percent = larger(percent, moves_disks && (bps > link_bps || model->rpm > 0) ? 100 : 0);
     }
     return percent;
 }
