@@ -49,8 +49,10 @@ void trial_keep_load(const struct validator *v, struct arena *arena, struct yaml
                 yaml_tree_append(
                     loads,
                     parse(arena, diagnostics,
-                          arena_print(arena, "{disk: %u, rate: 1/s, writes: 100%%, span: %lldKiB}",
-                                      k + 1, 4 * (long long)v->validation->scale)));
+                          arena_print(arena,
+                                      "{disk: %u, rate: %lld/s, writes: 100%%, span: %lldKiB}",
+                                      k + 1, (long long)v->validation->scale,
+                                      4 * (long long)v->validation->scale)));
             }
         }
         yaml_tree_put(node, "guest", node->key_place, guest);
