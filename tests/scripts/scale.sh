@@ -53,6 +53,20 @@ judged 4 'saturated' 'db.io.latency.p50 < 1s' --set sans.array.disks.0.iops=150 
 expect_exit 0 "$orrery" run "${long[@]}" --set end.at=100h --until 1ms
 expect_said "--scale auto gives"
 
+# One request that hangs on a dead path is no stall of a guest whose others take another path.
+cat >"$scratch/paths.yaml" <<END
+networks: {a: 10Gbit/s, b: 10Gbit/s}
+sans: {array: {portals: [a, b], disks: [1TiB], luns: {vms: 500GiB}}}
+nodes: {node1: {memory: 16GiB, nics: [a, b], version: 2022}}
+vms: {db: {node: node1, memory: 4GiB, disks: [{size: 100GiB, place: array/vms}], guest: {io: [{rate: 100/s, writes: 50%, depth: 8}]}}}
+timeline: [{at: 5s, fault: {switch: a, crash: true}}]
+end: {at: 30s}
+expect: [db.io.longest-stall < 2s]
+END
+for scale in 1 256; do
+    expect_exit 0 "$orrery" run "$scratch/paths.yaml" --scale $scale
+done
+
 # The depth of a backup limits it, and the report says so.
 slow=("$data/failover.yaml" --scale 16 --set sans.array.disks.0.latency=5ms --set vms.db.disks.0.used=2GiB --set 'vms.db.guest={}')
 for row in "1 48s" "4 13s"; do # a second for the snapshot, and 8,192 reads of 5.7 ms

@@ -37,7 +37,7 @@ static void plan(struct disk_probe *probe)
 {
     const sim_time now = machine_now(probe->with.guest);
     const sim_time gap_ns = probe->gap_ns > probe->with.gap_ns ? probe->gap_ns : probe->with.gap_ns;
-    if (!probe->busy && now < probe->until) {
+    if (!probe->busy && !probe->with.is_on_call && now < probe->until) {
         /* Guests keep their phases, and do not all ask in the instant of an alarm. */
         machine_timer_arm(&probe->timer, now + gap_ns - ((now - probe->began) % gap_ns));
     }
@@ -124,6 +124,14 @@ void disk_probe_free(struct disk_probe *probe)
     machine_timer_close(&probe->timer);
     rope_close(&probe->request.data, probe->with.pages);
     free(probe);
+}
+
+void disk_probe_call(struct disk_probe *probe)
+{
+    if (!probe->busy && !machine_timer_armed(&probe->timer)) {
+        probe->gap_ns = probe->with.gap_ns > RETRY_NS ? probe->with.gap_ns : RETRY_NS;
+        machine_timer_arm(&probe->timer, machine_now(probe->with.guest) + probe->gap_ns);
+    }
 }
 
 sim_time disk_probe_waits_since(const struct disk_probe *probe)

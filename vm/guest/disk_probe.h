@@ -33,6 +33,7 @@ struct disk_probe_options {
     const struct disk_port *port;
     uint64_t content; /* the high bits of the pages that it writes */
     sim_time gap_ns;  /* B1 */
+    bool is_on_call;  /* it probes only after disk_probe_call, and not at its start or an alarm */
     /* Sets the place of a read or write, and may change its `op`. `ordinal` differs each time. False:
      * the load makes no requests now. */
     bool (*aim)(void *context, struct disk_request *request, uint64_t ordinal);
@@ -43,6 +44,8 @@ struct disk_probe;
 /* For a guest that has just started or arrived: it probes at once. */
 struct disk_probe *disk_probe_new(const struct disk_probe_options *options);
 void disk_probe_free(struct disk_probe *probe); /* takes NULL */
+/* It probes once, soon, unless it is about to or under way. */
+void disk_probe_call(struct disk_probe *probe);
 /* On the guest's clock; SIM_NEVER while none is under way. */
 sim_time disk_probe_waits_since(const struct disk_probe *probe);
 

@@ -12,9 +12,12 @@ struct disk_samples *disk_samples_new(const struct guest_disk_place *place, uint
     return samples;
 }
 
-void disk_samples_note_wait(const struct disk_samples *samples, sim_time waited_ns)
+void disk_samples_note_wait(struct disk_samples *samples, sim_time waited_ns)
 {
     const struct guest_disk_place *place = samples->place;
+    const sim_time unanswered_ns = machine_now(place->machine) - samples->answered_at;
+    samples->answered_at += unanswered_ns;
+    waited_ns = waited_ns < unanswered_ns ? waited_ns : unanswered_ns;
     if (waited_ns >= DISK_STALL_NOTABLE_NS) {
         RECORD(place->recorder, place->record_base + IO_HELD, machine_origin(place->machine), 0, "",
                waited_ns);

@@ -19,6 +19,7 @@ struct disk_sample {
 
 struct disk_samples {
     const struct guest_disk_place *place;
+    sim_time answered_at; /* the last sample or probe */
     uint32_t count;
     struct disk_sample items[];
 };
@@ -28,7 +29,7 @@ struct disk_samples *disk_samples_new(const struct guest_disk_place *place, uint
 void disk_samples_add(struct disk_samples *samples, struct io_done_fields done,
                       struct ticket_bill bill);
 /* A sample or probe took so long besides queueing: records it if that may be a stall. */
-void disk_samples_note_wait(const struct disk_samples *samples, sim_time waited_ns);
+void disk_samples_note_wait(struct disk_samples *samples, sim_time waited_ns);
 /* Records and forgets what is due by that time of the guest. Returns when more is, or SIM_NEVER. */
 sim_time disk_samples_settle(struct disk_samples *samples, sim_time now);
 

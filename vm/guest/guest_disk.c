@@ -18,7 +18,7 @@
 #define BOOT_SHIFT 33u
 #define REST_NS                                                                                    \
     (100 * SIM_MS) /* after a failure, so that a disk that is gone is not asked without end */
-#define HANGS_NS      SIM_S
+#define HANGS_NS      (250 * SIM_MS)
 #define WRITE_LOOKS   256u                 /* for the next write of a load */
 #define STATE_TAG     UINT32_C(0x4744534b) /* "GDSK" */
 #define STATE_VERSION 1u
@@ -47,6 +47,7 @@ struct load {
     struct machine_timer timer;
     struct disk_samples *samples; /* D9; both are NULL at full size */
     struct disk_probe *probe;
+    struct disk_probe *second; /* with a depth over 1: it probes while another request waits */
 };
 
 struct guest_disks {
@@ -144,6 +145,13 @@ static void fill_data(struct slot *slot)
     }
 }
 
+static void call_second(const struct load *load)
+{
+    if (load->second != NULL) {
+        disk_probe_call(load->second);
+    }
+}
+
 /* Submits what the slot says: anew, or again after the guest moved. */
 static void submit(struct slot *slot)
 {
@@ -162,6 +170,7 @@ static void submit(struct slot *slot)
     }
     if (load->samples != NULL) {
         request->ticket = ticket_open(load->disks->weights);
+        call_second(load);
         request->siblings = (uint16_t)(load->busy + load->samples->count - 1);
     }
     port->submit(port->context, request);
@@ -226,13 +235,22 @@ static sim_time real_step(const struct load *load)
     return load->spec->paced ? load->touch.step / weights_scale(load->disks->weights) : 0;
 }
 
-/* Where one sample or probe hangs, so many requests would that they have filled the depth by now. */
-static bool hangs(const struct load *load, sim_time now)
+/* Of its oldest sample or first probe; SIM_NEVER if none is under way. */
+static sim_time waits_since(const struct load *load)
 {
     sim_time since = disk_probe_waits_since(load->probe);
     for (uint32_t i = 0; load->busy > 0 && i < load->spec->depth; i++) {
         since = load->slots[i].busy && load->slots[i].began < since ? load->slots[i].began : since;
     }
+    return since;
+}
+
+/* One request may hang alone, on a path that the others avoid. Where a second one hangs, so many
+ * would that they have filled the depth by now. */
+static bool hangs(const struct load *load, sim_time now)
+{
+    sim_time since =
+        load->second != NULL ? disk_probe_waits_since(load->second) : waits_since(load);
     return now - since > HANGS_NS + ((load->spec->depth - 1) * real_step(load));
 }
 
@@ -291,10 +309,22 @@ static bool aim_probe(void *context, struct disk_request *request, uint64_t ordi
     return !load->lacks_room && !hangs(load, machine_now(load->disks->place.machine));
 }
 
+static bool aim_first(void *context, struct disk_request *request, uint64_t ordinal)
+{
+    call_second(context);
+    return aim_probe(context, request, ordinal);
+}
+
+static bool aim_second(void *context, struct disk_request *request, uint64_t ordinal)
+{
+    return waits_since(context) != SIM_NEVER && aim_probe(context, request, ordinal);
+}
+
 static void on_probed(void *context, sim_time took_ns)
 {
     struct load *load = context;
     disk_samples_note_wait(load->samples, took_ns);
+    call_second(load);
     go_on(load);
 }
 
@@ -302,17 +332,21 @@ static void begin_sampling(struct load *load)
 {
     const struct guest_disks *disks = load->disks;
     load->samples = disk_samples_new(&disks->place, load->spec->depth);
-    load->probe = disk_probe_new(&(struct disk_probe_options){
+    struct disk_probe_options options = {
         .alarm = disks->spec->alarm,
         .guest = disks->place.machine,
         .pages = disks->place.pages,
         .port = &disks->ports[load->spec->disk],
         .content = owner_of(load),
         .gap_ns = real_step(load),
-        .aim = aim_probe,
+        .aim = aim_first,
         .answered = on_probed,
         .context = load,
-    });
+    };
+    load->probe = disk_probe_new(&options);
+    options.is_on_call = true;
+    options.aim = aim_second;
+    load->second = load->spec->depth > 1 ? disk_probe_new(&options) : NULL;
 }
 
 /* D6. The clock of a paused guest stands, too, so only a freeze counts. */
@@ -443,6 +477,7 @@ void guest_disks_free(struct guest_disks *disks)
             }
         }
         disk_probe_free(load->probe);
+        disk_probe_free(load->second);
         free(load->samples);
         machine_timer_close(&load->timer);
         guest_touch_close(&load->touch);
