@@ -5,8 +5,8 @@
  * not saved with the guest.
  *
  *  B1. Probes come no more often than the load's own requests at full size, and one at a time.
- *  B2. A probe writes only where the load's next sample will write. So dynamic disks, the logs of
- *      replicas and the marks of mirrors are at most one write ahead.
+ *  B2. A probe writes only where the load's next samples will write. So dynamic disks, the logs of
+ *      replicas and the marks of mirrors are at most two writes ahead.
  *  B3. A probe that fails is followed by another, until one succeeds. */
 #ifndef ORRERY_VM_DISK_PROBE_H
 #define ORRERY_VM_DISK_PROBE_H

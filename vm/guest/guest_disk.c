@@ -288,16 +288,22 @@ static void on_due(void *context)
     go_on(context);
 }
 
-static bool aim_probe(void *context, struct disk_request *request, uint64_t ordinal)
+static uint64_t next_write(const struct load *load, uint64_t from)
 {
-    const struct load *load = context;
+    uint64_t number = from;
+    while (number < from + WRITE_LOOKS &&
+           !chance_hit(load->chance, number, load->spec->write_ppb, PPB)) {
+        number++;
+    }
+    return number;
+}
+
+static bool aim_probe(const struct load *load, uint64_t number, struct disk_request *request,
+                      uint64_t ordinal)
+{
     const struct guest_disk_load *spec = load->spec;
-    uint64_t number = load->touch.done;
     if (request->op == DISK_WRITE && spec->write_ppb > 0) {
-        while (number < load->touch.done + WRITE_LOOKS &&
-               !chance_hit(load->chance, number, spec->write_ppb, PPB)) {
-            number++;
-        }
+        number = next_write(load, number);
     } else {
         request->op = DISK_READ;
         number += ordinal;
@@ -311,13 +317,17 @@ static bool aim_probe(void *context, struct disk_request *request, uint64_t ordi
 
 static bool aim_first(void *context, struct disk_request *request, uint64_t ordinal)
 {
-    call_second(context);
-    return aim_probe(context, request, ordinal);
+    const struct load *load = context;
+    call_second(load);
+    return aim_probe(load, load->touch.done, request, ordinal);
 }
 
 static bool aim_second(void *context, struct disk_request *request, uint64_t ordinal)
 {
-    return waits_since(context) != SIM_NEVER && aim_probe(context, request, ordinal);
+    const struct load *load = context;
+    /* A write to the place of the first probe would wait for that one. */
+    return waits_since(load) != SIM_NEVER &&
+           aim_probe(load, next_write(load, load->touch.done) + 1, request, ordinal);
 }
 
 static void on_probed(void *context, sim_time took_ns)
