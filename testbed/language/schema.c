@@ -200,7 +200,8 @@ static void check_key(const struct schema_map *map, const struct schema_key *key
     SIM_ASSERT(!(key->required && key->default_text != NULL));
     SIM_ASSERT(key->group <= map->group_count);
     SIM_ASSERT(key->after == NULL || schema_key_find(map, key->after) != NULL);
-    SIM_ASSERT((key->type == SCHEMA_CHOICE) == (key->choices != NULL));
+    SIM_ASSERT(key->type == SCHEMA_QUANTITY ||
+               (key->type == SCHEMA_CHOICE) == (key->choices != NULL));
     bool has_map =
         key->type == SCHEMA_MAP || key->type == SCHEMA_MAP_LIST || key->type == SCHEMA_PARTS;
     SIM_ASSERT(has_map == (key->map != NULL));
