@@ -68,8 +68,8 @@ static const struct difference {
          "the real downtime may be shorter or longer"},
     [MET_LIVE_MIGRATION] = {"fixed-times", ALL & ~ONLY(2012),
                             "A live migration that was ordered completes",
-                            "the fixed times of a move were fitted to 2012",
-                            "real ones may be shorter or longer"},
+                            "fixed times are fitted to 2012",
+                            "real moves may be shorter or longer"},
     [MET_REDIRECTION] =
         {"redirection", ALL, "I/O to a volume on a LUN is redirected",
          "redirected I/O carries blocks and not files, and only through the coordinator",

@@ -249,6 +249,7 @@ static void look_at_tables(struct rt *rt, void *context)
     (void)context;
     memset((void *)&streams.read_pages, 1, sizeof streams.read_pages); /* rt.h does without these */
     memset((void *)&streams.writable, 1, sizeof streams.writable);
+    memset((void *)&streams.carry_requests, 1, sizeof streams.carry_requests);
     memset((void *)&disks.seize, 1, sizeof disks.seize);
     memset((void *)&pages.crc32c_many, 1, sizeof pages.crc32c_many);
     memset((void *)&pages.unref_many, 1, sizeof pages.unref_many);

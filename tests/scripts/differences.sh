@@ -16,8 +16,8 @@ in_office() { # NAMES VERSION ACTION OPTION...
 
 move='live-migrate: {vm: db, to: node1}'
 in_office fixed-times 2022 "$move" --html "$scratch/run.html"
-expect_said 'windows the fixed times of a move were fitted to 2012'
-grep -q 'Unlike Windows:</b> the fixed times' "$scratch/run.html" || fail "the page names no difference"
+expect_said 'windows fixed times are fitted to 2012'
+grep -q 'Unlike Windows:</b> fixed times' "$scratch/run.html" || fail "the page names no difference"
 in_office '' 2012 "$move"
 in_office '' none "$move"
 in_office ten-rounds 2012 "$move" --set 'vms.db.memory=64MiB' --set 'vms.db.guest={dirty: {rate: 400MB/s, interval: 100ms, working-set: 48MiB}}'

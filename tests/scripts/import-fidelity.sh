@@ -169,7 +169,7 @@ cmp -s ruled copied || fail "the export script and the rules differ: $(diff rule
 { echo VM,Memory,Host,Cluster; printf 'vm%s,1024,h1,C\n' {1..100}; } >many.csv
 import many.csv
 expect_exit 0 "$orrery" validate site.yaml --only inventory
-expect_said 'check 1 of 29: setup.steps'
+expect_said 'check 1 of 30: setup.steps'
 
 # ---- every question gets a verdict, whichever VMs are off; a remark names no part ----
 mkdir "$scratch/off" && cd "$scratch/off" || exit 1
