@@ -94,9 +94,8 @@ def main():
         renamed += bool(others)
         if any(each["failed_by"] == "oracle" for each in others) and status == 0:
             print(f"FAIL {file}: an oracle fails with other names")
-    print(f"of {count} scenarios with an order, {reworded} were reworded and {renamed} renamed")
     if not count or reworded < count * 0.8 or renamed < count * 0.8:
-        print("FAIL too few were changed")
+        print(f"FAIL of {count} scenarios, only {reworded} were reworded and {renamed} renamed")
 
 
 main()
