@@ -9,8 +9,7 @@ mkdir "$scratch/bin"
 cat >"$scratch/bin/apt-get" <<'SCRIPT'
 #!/bin/sh
 case $* in
-*RELEASE*) echo 'trixie main' ;;
-*LABEL*) printf '%s\n' 'Debian-Security file:/security/' 'Debian file:/mirror/' ;;
+indextargets*) printf '%s\n' 'file:/security/ trixie-security main Debian-Security' 'file:/mirror/ trixie main Debian' ;;
 *) exit 1 ;;
 esac
 SCRIPT
