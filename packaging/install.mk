@@ -28,8 +28,9 @@ install-program: $(ORRERY)
 	$Qsed 's,](docs/,](,g' README.md >"$(docdir)/overview.md"
 	$Qsed 's,](docs/,](,g' CONTRIBUTING.md >"$(docdir)/CONTRIBUTING.md"
 	$Qcp -R $(filter-out %.1,$(wildcard docs/*)) "$(docdir)"
+	$Qsed -i -E 's,]\(\.\./(scenarios|scripts|powershell)/,](../../orrery/\1/,g' "$(docdir)"/*.md
 	$Qinstall -d "$(datadir)/scenarios"
-	$Qcp -R powershell "$(datadir)"
+	$Qcp -R --parents powershell scripts/pwt-record.c scripts/pwt-stat.sh "$(datadir)"
 	$Qcp -R scenarios/. "$(datadir)/scenarios"
 	$Qrm -r "$(datadir)/scenarios/guests/images"
 	$Qinstall -d "$(datadir)/linux"

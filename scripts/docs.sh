@@ -10,8 +10,8 @@
 #
 # In a page, each line "$ COMMAND" of a block marked `console` is run, and its output replaces the
 # lines below it. If the last of those is "...", only the first paragraph of the output is shown.
-# Commands run in a scratch directory that has scenarios/, tests/, docs/ and bench/. A block marked `yaml`
-# whose first line is "# NAME.yaml" is saved there under that name.
+# Commands run as a user's do: with an installed Orrery, in an empty folder. A block marked `yaml` whose first line is
+# "# NAME.yaml" is saved there under that name. A block marked `console checkout` runs a tool of the checkout, in the checkout.
 set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2
 orrery=$(realpath -m "${ORRERY:-build/orrery}")
@@ -70,8 +70,11 @@ check_length() {
     fi
 }
 
-print_output() { # COMMAND LAST_LINE_SHOWN
-    (cd "$scratch/examples" && PATH=${orrery%/*}:$PATH bash -c "$1") >"$scratch/output" 2>&1 </dev/null
+print_output() { # COMMAND LAST_LINE_SHOWN FENCE
+    local folder=$scratch/examples
+    [[ $3 == console ]] || folder=.
+    (cd "$folder" && PATH=$scratch/prefix/bin:$PATH bash -c "$1") >"$scratch/output" 2>&1 </dev/null
+    sed -i -E "s,$scratch/prefix/(bin/../)?share/orrery/,,g" "$scratch/output"
     if [[ $2 == ... ]]; then
         sed '/^$/,$d' "$scratch/output"
         echo ...
@@ -85,13 +88,13 @@ remake_page() {
     local line previous='' fence='' command='' file=''
     while IFS= read -r line; do
         if [[ -n $command && ($line == '```' || $line == '$ '*) ]]; then
-            print_output "$command" "$previous"
+            print_output "$command" "$previous" "$fence"
             command=''
         fi
         [[ -n $command ]] || printf '%s\n' "$line"
         if [[ $line == '```'* ]]; then
             fence=${line:3} file=''
-        elif [[ $fence == console && $line == '$ '* ]]; then
+        elif [[ $fence == console* && $line == '$ '* ]]; then
             command=${line:2}
         elif [[ $previous == '```yaml' && $line =~ ^#\ ([a-z0-9-]+\.yaml)$ ]]; then
             file=$scratch/examples/${BASH_REMATCH[1]}
@@ -110,10 +113,10 @@ fi
 scratch=$(mktemp -d) || exit 2
 trap 'rm -rf "$scratch"' EXIT
 mkdir "$scratch/examples"
-ln -s "$PWD"/{scenarios,tests,docs,bench} "$scratch/examples"
+make -s install-program ORRERY= B="${orrery%/*}" PREFIX="$scratch/prefix" DESTDIR= || exit 2
 
 if [[ $# -eq 0 ]]; then
-    mapfile -t pages < <(grep -rlx --include='*.md' --exclude=validation.md '```console' README.md docs | sort)
+    mapfile -t pages < <(grep -rl --include='*.md' --exclude=validation.md '^```console' README.md docs | sort)
     set -- reference length "${pages[@]}"
 fi
 for page in "$@"; do

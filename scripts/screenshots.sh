@@ -41,7 +41,7 @@ paint() { # SCENARIO OPTION...
         shift
     done
     [[ -e $recording ]] || "$orrery" run "$scenario" --quiet --record "$recording" --record-pages all >/dev/null ||
-        [[ $? -eq 1 && $scenario == */tests/viz/explain/* ]] || return 1
+        [[ $? -eq 1 && $scenario == */explain/* ]] || return 1
     if [[ -z $mouse ]]; then
         "$viz" "$recording" "${options[@]}" --png "$scratch/new.png"
         return

@@ -8,13 +8,23 @@
 #include <string.h>
 #include <unistd.h>
 
-char *shipped_scenario(char *argument)
+static char *installed(const char *pattern, char *argument)
 {
     static struct arena paths;
     char path[PATH_MAX];
-    if (fnmatch("scenarios/*.yaml", argument, 0) != 0 || access("scenarios", F_OK) == 0 ||
+    if (fnmatch(pattern, argument, 0) != 0 || access("scenarios", F_OK) == 0 ||
         !shipped_file_path(argument, path, sizeof path)) {
         return argument;
     }
     return arena_copy(&paths, path, strlen(path));
+}
+
+char *shipped_scenario(char *argument)
+{
+    return installed("scenarios/*.yaml", argument);
+}
+
+char *shipped_example(char *argument)
+{
+    return installed("scenarios/*/*", argument);
 }

@@ -6,5 +6,7 @@
  * form scenarios/NAME.yaml becomes the path of the installed file, which is good until the program
  * ends. Folders are not looked up: `orrery test scenarios/` in the wrong place must not pass. */
 char *shipped_scenario(char *argument);
+/* The same for any file or folder in a folder of scenarios/, such as one to import. */
+char *shipped_example(char *argument);
 
 #endif

@@ -1,5 +1,6 @@
 /* cli/run/image.c - `orrery image`: builds the images of scenarios, and lists what they hold. */
 #include "cli/base/command.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/base/scenario_arguments.h"
 #include "sim/assert.h"
 #include "testbed/language/files/image_cache.h"
@@ -72,6 +73,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         }
         builder->files = state->argv + state->next;
         builder->file_count = state->argc - state->next;
+        for (int i = state->next; i < state->argc; i++) {
+            state->argv[i] = shipped_scenario(state->argv[i]);
+        }
     } else if (key == OPTION_UPDATE || key == OPTION_VERSIONS) {
         *(key == OPTION_UPDATE ? &builder->updates : &builder->lists_all) = true;
     } else {

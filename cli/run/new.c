@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "cli/base/command.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/run/new_from.h"
 #include "cli/run/question_file.h"
 #include "cli/run/templates.h"
@@ -48,14 +49,14 @@ static const struct argp_option options[] = {
      0},
     {0}};
 
-static void add_source(struct argp_state *state, const char *path)
+static void add_source(struct argp_state *state, char *path)
 {
     struct new_from *from = &((struct new_arguments *)state->input)->from;
     if (from->count == NEW_FROM_FILES_MAX) {
         argp_error(state, "--from takes at most %u files", NEW_FROM_FILES_MAX);
         return;
     }
-    from->paths[from->count++] = path;
+    from->paths[from->count++] = shipped_example(path);
 }
 
 static void add_word(struct argp_state *state, const char **words, const char *word)

@@ -3,7 +3,7 @@
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
-outage=$root/tests/viz/explain/outage.yaml
+outage=$root/scenarios/explain/outage.yaml
 
 # ---- the report's command shows the tasks ----
 command=$("$orrery" run "$outage" --set "name=it's" | sed -n 's/^debug   orrery //p')

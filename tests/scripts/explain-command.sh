@@ -64,7 +64,7 @@ done
 
 # A finding gives the same text from its scenarios as from its recordings.
 cd "$scratch" && mkdir finding empty || exit 1
-cp "$root/tests/viz/explain/outage.yaml" finding/minimal.yaml
+cp "$root/scenarios/explain/outage.yaml" finding/minimal.yaml
 sed 's/for: 70s/for: 1s/' finding/minimal.yaml >finding/passing.yaml
 "$orrery" explain finding | grep -v ' A FAIL ' >from-scenarios
 "$orrery" run finding/minimal.yaml --quiet --record finding/run.orr

@@ -13,8 +13,9 @@ expect_lines() { # FILE LINE...
     done
 }
 
-for input in get-vm.csv rvtools inventory-1.json; do
-    expect_exit 0 "$orrery" new --from "$data/$input"
+for input in "$data"/{get-vm.csv,inventory-1.json} "$root/scenarios/import/rvtools"; do
+    expect_exit 0 "$orrery" new --from "$input"
+    input=${input##*/}
     expect_exit 0 "$orrery" validate "${input%.*}.yaml" --quiet
 done
 expect_lines get-vm.yaml "label: 'Büro (alt), \$\$5'" 'memory: 1536MiB' 'running: false' 'place: cluster1/SSD-2' \
@@ -57,7 +58,7 @@ expect_exit 0 "$orrery" new --from odd.csv hosts.csv
 expect_said 'wrote odd.yaml with 20 hosts and 32 VMs'
 expect_lines odd.yaml "label: 'yes'" "label: '日本語'" '# guess: split off Big' '# guess: vcpus' '# guess: memory; it has 16.0 GiB'
 ! grep -q $'\e' odd.yaml || fail "a control character got into the scenario"
-expect_exit 0 "$orrery" new --from "$data/rvtools" --cluster lab -o lab.yaml
+expect_exit 0 "$orrery" new --from "$root/scenarios/import/rvtools" --cluster lab -o lab.yaml
 expect_said 'with 2 hosts and 1 VM'
 
 # Clusters without hosts, columns that people have renamed, and what Windows PowerShell writes for nothing.
@@ -94,7 +95,7 @@ PK\x03\x04|the workbook is damaged or cut off
 {"format": "orrery-inventory",\n"version": |wrong.csv:2:
 [{"Name": "a"}]|was not written by Export-OrreryInventory.ps1
 CASES
-expect_exit 2 "$orrery" new --from "$data/rvtools" --cluster test -o -
+expect_exit 2 "$orrery" new --from "$root/scenarios/import/rvtools" --cluster test -o -
 expect_said "there is no cluster 'test'; the inventory has 'Prod', 'Lab'"
 expect_exit 2 "$orrery" new --from "$table"
 expect_said 'get-vm.yaml: already exists'

@@ -82,7 +82,7 @@ has 'cluster: C-2'
 # The names of -DBColumnNames, and the MB of older versions.
 mkdir other
 while read -r table header; do
-    sed "1c $header" "$data/rvtools/RVTools_tab$table.csv" >"other/RVTools_tab$table.csv"
+    sed "1c $header" "$root/scenarios/import/rvtools/RVTools_tab$table.csv" >"other/RVTools_tab$table.csv"
 done <<'END'
 vInfo vInfoVMName,vInfoPowerstate,vInfoTemplate,vInfoCPUs,vInfoMemory,vInfoActiveMemory,vInfoNetwork1,vInfoProvisioned,vInfoInUse,vInfoHARestartPriority,vInfoPath,vInfoDataCenter,vInfoCluster,vInfoHost,vInfoUUID
 vHost vHostName,vHostDatacenter,vHostCluster,vHostCpuModel,vHostCpuMhz,vHostNumCpu,vHostNumCpuCores,vHostMemorySize,vHostOverallMemoryUsage,vHostCurrentEVCModeKey
@@ -91,7 +91,7 @@ vDatastore Name,Type,Capacity MB,In Use MB,Free MB
 vNIC Host,Cluster,Network Device,Driver,Speed,Switch
 vPartition VM,Disk,Capacity MB,Consumed MB,Free MB,Host
 END
-cmp -s <("$orrery" new --from other -o - 2>&1) <("$orrery" new --from "$data/rvtools" -o -) || fail "other headers give another scenario"
+cmp -s <("$orrery" new --from other -o - 2>&1) <("$orrery" new --from "$root/scenarios/import/rvtools" -o -) || fail "other headers give another scenario"
 
 # Each column of RVTools 4 has a decision, and each table is known by its columns alone.
 mkdir named nameless

@@ -5,8 +5,8 @@
 data=$root/tests/data/import
 cd "$scratch" || exit 1
 
-expect_exit 0 "$PYTHON" "$root/tests/lib/tools/workbooks.py" "$data/rvtools"
-"$orrery" new --from "$data/rvtools" -o - >tables.yaml
+expect_exit 0 "$PYTHON" "$root/tests/lib/tools/workbooks.py" "$root/scenarios/import/rvtools"
+"$orrery" new --from "$root/scenarios/import/rvtools" -o - >tables.yaml
 for book in good-*.xlsx "$data"/{libreoffice,openpyxl}.xlsx; do
     "$orrery" new --from "$book" -o - 2>&1 | cmp -s - tables.yaml || fail "$book gives another scenario"
 done
