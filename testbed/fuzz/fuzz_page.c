@@ -145,7 +145,7 @@ static void put_plans(FILE *out, const struct fuzz *fuzz)
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         for (uint32_t i = 0; i < catalog_count; i++) {
             if (fuzz_output_has_servers(each) && each->injected[i] == 0 &&
-                catalog[i].effect != CATALOG_NEEDS_IMAGE) {
+                !catalog_has(&catalog[i], CATALOG_NEEDS_IMAGE)) {
                 continue;
             }
             const char *name = arena_print(

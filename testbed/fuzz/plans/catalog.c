@@ -16,7 +16,7 @@ const char *const catalog_family_names[FAMILIES] = {
 
 /* A fault that takes no time also has a `for`, because oracles judge recovery only after its end. */
 const struct catalog_row catalog[] = {
-    {"link-down", FAMILY_NETWORK, SCENARIO_LINK, CATALOG_TAKES_DOWN, 6,
+    {"link-down", FAMILY_NETWORK, SCENARIO_LINK, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 6,
      "fault: {link: $T, down: true, for: $D}"},
     {"link-one-way", FAMILY_NETWORK, SCENARIO_LINK, CATALOG_TAKES_DOWN, 2,
      "fault: {link: $T, loss: 100%, direction: <to|from>, for: $D}"},
@@ -41,7 +41,7 @@ const struct catalog_row catalog[] = {
     {"switch-learning", FAMILY_NETWORK, SCENARIO_NETWORK, CATALOG_DISTURBS, 1,
      "fault: {switch: $T, <table: 1|stale: true|lose-announcements: 100%|"
      "repeat-announcements: 3>, for: $D}"},
-    {"node-unplugged", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_TAKES_DOWN, 4,
+    {"node-unplugged", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 4,
      "fault: {link: \"$T/*\", down: true, for: $D}"},
     {"node-delay", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_TAKES_DOWN, 2,
      "fault: {link: \"$T/*\", delay: $L, direction: <both|to|from>, for: $D}"},
@@ -121,14 +121,14 @@ const struct catalog_row catalog[] = {
      "fault: {connection: {from: $K, to: $T, port: 80}, "
      "tcp-<reset|half-open|blind-reset|refuse|hang>: true, for: $D}"},
 
-    {"node-crash", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN, 8,
+    {"node-crash", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 8,
      "fault: {machine: $T, crash: true, for: $D}"},
     {"node-reboot", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN, 3,
      "fault: {machine: $T, reboot: true, for: 1ms}"},
     /* Outside a cluster nobody else starts the VM that would notice what its disk has lost. */
     {"reboot-and-start", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN, 3,
      "fault: {machine: $T, reboot: true, for: 1ms}; power: {machine: $V, do: power-on}"},
-    {"node-freeze", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN, 6,
+    {"node-freeze", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 6,
      "fault: {machine: $T, freeze: true, for: $D}"},
     {"power-cut", FAMILY_MACHINE, SCENARIO_CLUSTER, CATALOG_TAKES_DOWN, 2,
      "fault: {machine: $M, crash: true, for: $D}"},
@@ -136,13 +136,13 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, service-crash: true, for: $D}"},
     {"node-slow", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_DISTURBS, 1,
      "fault: {machine: $T, slow: <50|90|99>%, for: $D}"},
-    {"vm-crash", FAMILY_MACHINE, SCENARIO_VM, CATALOG_DISTURBS, 3,
+    {"vm-crash", FAMILY_MACHINE, SCENARIO_VM, CATALOG_FAILS_GUEST, 3,
      "power: {machine: $T, do: crash}; power: {machine: $T, do: power-on}"},
     {"vm-steal", FAMILY_MACHINE, SCENARIO_VM, CATALOG_DISTURBS, 3,
      "fault: {machine: $T, steal: <50|90|99>%, for: $D}"},
-    {"vm-hang", FAMILY_MACHINE, SCENARIO_VM, CATALOG_DISTURBS, 3,
+    {"vm-hang", FAMILY_MACHINE, SCENARIO_VM, CATALOG_FAILS_GUEST, 3,
      "fault: {machine: $T, freeze: true, for: $D}"},
-    {"vm-reboot", FAMILY_MACHINE, SCENARIO_VM, CATALOG_DISTURBS, 1,
+    {"vm-reboot", FAMILY_MACHINE, SCENARIO_VM, CATALOG_FAILS_GUEST, 1,
      "fault: {machine: $T, <crash|reboot>: true, for: $D}"},
     {"client-down", FAMILY_MACHINE, SCENARIO_CLIENT, CATALOG_TAKES_DOWN, 4,
      "fault: {machine: $T, <crash|reboot|freeze>: true, for: $D}"},
@@ -198,7 +198,7 @@ const struct catalog_row catalog[] = {
     {"cancel", FAMILY_ADMIN, SCENARIO_ACTION, CATALOG_MOVES_VM, 4, "cancel: $T"},
     {"restart", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 1, "restart: {vm: $T}"},
     {"fail-over", FAMILY_ADMIN, SCENARIO_VM, CATALOG_MOVES_VM, 2, "fail-over: {vm: $T, to: $N}"},
-    {"shut-down", FAMILY_ADMIN, SCENARIO_NODE, CATALOG_TAKES_DOWN, 2,
+    {"shut-down", FAMILY_ADMIN, SCENARIO_NODE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 2,
      "shut-down: {machine: $T, for: $D<|, vms: migrate|, vms: fail-over|, vms: wait|, vms: save>}"},
     {"cluster-restart", FAMILY_ADMIN, SCENARIO_CLUSTER, CATALOG_TAKES_DOWN, 1,
      "shut-down: {machine: $T, for: $D}"},
@@ -240,7 +240,7 @@ const struct catalog_row catalog[] = {
      "move-volume: {volume: $T}"},
     {"volume-mode", FAMILY_ADMIN, SCENARIO_VOLUME, CATALOG_DISTURBS, 2,
      "redirect: {volume: $T, for: $D}"},
-    {"maintenance", FAMILY_ADMIN, SCENARIO_VOLUME, CATALOG_DISTURBS, 1,
+    {"maintenance", FAMILY_ADMIN, SCENARIO_VOLUME, CATALOG_CLOSES_VOLUME, 1,
      "maintenance: {volume: $T, for: $D}"},
     {"backup", FAMILY_ADMIN, SCENARIO_VOLUME, CATALOG_DISTURBS, 2,
      "backup: {volume: $T, <snapshot: software|snapshot: hardware|rate: 10Mbit/s>}"},
@@ -276,16 +276,16 @@ const struct catalog_row catalog[] = {
     {"receiver-pause", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 1,
      "replicate: {vm: $T, do: pause, side: replica}; replicate: {vm: $T, do: resume, side: "
      "replica}"},
-    {"snapshot", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 3,
+    {"snapshot", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NEEDS_FOLDER, 3,
      "snapshot: {vm: $T, memory: <true|false>}; <apply|delete>-snapshot: $T"},
-    {"apply-snapshot", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 1, "apply-snapshot: $T"},
-    {"delete-snapshot", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 1,
+    {"apply-snapshot", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NEEDS_FOLDER, 1, "apply-snapshot: $T"},
+    {"delete-snapshot", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NEEDS_FOLDER, 1,
      "delete-snapshot: {vm: $T<|, all: true|, subtree: true>}"},
-    {"export", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 1, "export: $T"},
-    {"import", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 2,
+    {"export", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NEEDS_FOLDER, 1, "export: $T"},
+    {"import", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NEEDS_FOLDER, 2,
      "export: $T;? power: {machine: $T, do: power-off}; import: {vm: $T, from: $I}; "
      "power: {machine: $T, do: power-on}"},
-    {"snapshots", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 2,
+    {"snapshots", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NEEDS_FOLDER, 2,
      "snapshot: $T; snapshot: {vm: $T, memory: false}; delete-snapshot: {vm: $T, all: true}"},
     {"convert-disks", FAMILY_ADMIN, SCENARIO_VM, CATALOG_DISTURBS, 2,
      "move-storage: {vm: $T, to: $S, as: <vhdx|fixed-vhd|vhdx>, rate: <8|1000>Mbit/s}"},
@@ -293,7 +293,7 @@ const struct catalog_row catalog[] = {
 
     {"force-quorum", FAMILY_FORCE, SCENARIO_NODE, CATALOG_DISTURBS, 2, "force-quorum: $T"},
     /* It does not end by itself: the others may need this node to form a cluster. */
-    {"prevent-quorum", FAMILY_FORCE, SCENARIO_NODE, CATALOG_TAKES_DOWN, 2,
+    {"prevent-quorum", FAMILY_FORCE, SCENARIO_NODE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 2,
      "fault: {machine: $T, crash: true, for: $D}; prevent-quorum: $T"},
     {"force-luns", FAMILY_FORCE, SCENARIO_VM, CATALOG_DISTURBS, 1,
      "force-luns: $T; power: {machine: $T, do: power-on}"},
@@ -338,11 +338,11 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, call-fails: true, for: $D}"},
     {"call-hangs", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
      "fault: {machine: $T, call-hangs: true, for: $D}"},
-    {"caller-crash", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
+    {"caller-crash", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 0,
      "fault: {machine: $T, crash: true, for: $D}"},
-    {"peer-crash", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
+    {"peer-crash", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 0,
      "fault: {machine: $T, crash: true, for: $D}"},
-    {"caller-freeze", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN, 0,
+    {"caller-freeze", FAMILY_CALLS, CATALOG_MACHINE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 0,
      "fault: {machine: $T, freeze: true, for: $D}"},
     {"disk-fails", FAMILY_CALLS, SCENARIO_DISK, CATALOG_TAKES_DOWN, 0,
      "fault: {disk: $T, read-errors: 100%, write-errors: 100%, flush-errors: 100%, for: $D}"},
@@ -355,14 +355,14 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, stutter: <100us|1ms|10ms|100ms>, for: $D}"},
     {"all-stutter", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
      "fault: {machine: $W, stutter: <50us|500us|5ms>, for: $D}"},
-    {"server-cut-off", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_CUTS_SERVER, 4,
+    {"server-cut-off", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 4,
      "fault: {between: $T, and: $E, partition: true<|||, one-way: true>, for: $D}"},
-    {"servers-power-cut", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_NEEDS_IMAGE, 4,
+    {"servers-power-cut", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_STOPS_SERVERS, 4,
      "fault: {machine: $Q, crash: true, for: $D}"},
     {"servers-kill", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 2,
      "fault: {machine: $Q, kill: true, for: $D}"},
     /* The flush never reaches the disk, and the guest never sees the error. */
-    {"power-cut-at-flush", FAMILY_MACHINE, SCENARIO_VM, CATALOG_CUTS_SERVER, 4,
+    {"power-cut-at-flush", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 4,
      "fault: {machine: $T, flush-errors: <50|100>%, for: 600ms};# fault: {machine: $H, crash: "
      "true, for: 600ms}"},
     {"guest-clock", FAMILY_CLOCK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
@@ -379,9 +379,15 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, damage: '*', for: 200ms};! fault: {machine: $T, $B: true, for: 1ms}"},
     {"burst", FAMILY_ADMIN, SCENARIO_ACTION, CATALOG_NEEDS_IMAGE, 4,
      "burst: {workload: $T, every: <2|20|20>ms}"},
-    {"stream-reset", FAMILY_MESSAGE, SCENARIO_NODE, CATALOG_DISTURBS, 8,
+    {"stream-reset", FAMILY_MESSAGE, SCENARIO_NODE, CATALOG_NEEDS_STREAMS, 8,
      "fault: {connection: {from: $T, to: $N, port: 6600, nth: <1|1|1|2|2|2|3|3|4|4|5|6|7|8>}, "
      "tcp-<reset|half-open>: true, for: 1ms}"},
+    {"add-to-pool", FAMILY_ADMIN, SCENARIO_NODE, CATALOG_NEEDS_POOL, 2, "add-to-pool: $T"},
+    {"storage-maintenance", FAMILY_ADMIN, SCENARIO_NODE, CATALOG_NEEDS_POOL | CATALOG_TAKES_DOWN, 2,
+     "storage-maintenance: $T; storage-maintenance: {disks: $T, enable: false}"},
+    {"dead-host", FAMILY_FORCE, SCENARIO_VM, CATALOG_TAKES_DOWN | CATALOG_MOVES_VM, 3,
+     "fault: {machine: $H, crash: true, for: $D};& force-luns: {vm: $T, to: $N}; "
+     "power: {machine: $T, do: power-on}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];
@@ -395,6 +401,30 @@ uint32_t catalog_named(const char *name)
         SIM_ASSERT(row < catalog_count);
     }
     return row;
+}
+
+bool catalog_uses(const struct catalog_row *row, char variable)
+{
+    return strstr(row->pattern, (const char[]){'$', variable, '\0'}) != NULL;
+}
+
+bool catalog_has_steps(const struct catalog_row *row)
+{
+    return strchr(row->pattern, ';') != NULL;
+}
+
+uint32_t catalog_refusal(uint64_t port)
+{
+    static const struct {
+        uint16_t port;
+        const char *name;
+    } rows[] = {{6600, "migration-refused"}, {5445, "volume-refused"}, {80, "replica-refused"}, {3260, "iscsi-refused"}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].port == port) {
+            return catalog_named(rows[i].name);
+        }
+    }
+    return SIM_NONE;
 }
 
 uint32_t catalog_interruption(uint64_t turn)

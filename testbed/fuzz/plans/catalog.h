@@ -28,20 +28,27 @@ enum catalog_family {
 #define FAMILIES_ALL     ((1U << FAMILIES) - 1)
 #define FAMILIES_DEFAULT (FAMILIES_ALL & ~(1U << FAMILY_CORRUPTION) & ~(1U << FAMILY_FORCE))
 
-enum catalog_effect {
-    CATALOG_DISTURBS,
-    CATALOG_TAKES_DOWN,     /* its target counts against the budget */
-    CATALOG_TAKES_TWO_DOWN, /* so does $N */
-    CATALOG_MOVES_VM,
-    CATALOG_NEEDS_IMAGE, /* disturbs a guest that has one */
-    CATALOG_CUTS_SERVER, /* takes down its target, in a world with such guests */
+/* Plans know a row by these and by its variables, never by the words of its pattern. */
+enum catalog_trait {
+    CATALOG_DISTURBS = 0,
+    CATALOG_TAKES_DOWN = 1 << 0,     /* its target counts against the budget; for a VM, $H does */
+    CATALOG_TAKES_TWO_DOWN = 1 << 1, /* its target and $N do */
+    CATALOG_MOVES_VM = 1 << 2,
+    CATALOG_STOPS_NODE = 1 << 3,    /* or a link of it, wholly and for all of $D */
+    CATALOG_STOPS_SERVERS = 1 << 4, /* the nodes of $Q lose power */
+    CATALOG_FAILS_GUEST = 1 << 5,   /* a cluster counts it against the VM's restarts */
+    CATALOG_CLOSES_VOLUME = 1 << 6,
+    CATALOG_NEEDS_IMAGE = 1 << 7,   /* a guest that boots one */
+    CATALOG_NEEDS_STREAMS = 1 << 8, /* migrations over several connections */
+    CATALOG_NEEDS_FOLDER = 1 << 9,  /* for the snapshots of its target */
+    CATALOG_NEEDS_POOL = 1 << 10,   /* one with mirrors */
 };
 
 struct catalog_row {
     const char *name;
     enum catalog_family family;
     enum scenario_part_kind target; /* CATALOG_MACHINE: any with software, or an array */
-    enum catalog_effect effect;
+    uint32_t traits;
     uint32_t
         weight; /* from 1 to 8; high for what interrupts a protocol at once. 0: only at a call */
     /* `<a|b>` is one of its alternatives. What follows `;` undoes the action, $D after its end;
@@ -65,7 +72,20 @@ extern const struct catalog_row catalog[];
 extern const uint32_t catalog_count;
 extern const char *const catalog_family_names[FAMILIES];
 
+/* Whether it has any of them. */
+static inline bool catalog_has(const struct catalog_row *row, uint32_t traits)
+{
+    return (row->traits & traits) != 0;
+}
+
+/* `variable` is the letter after the `$`. */
+bool catalog_uses(const struct catalog_row *row, char variable);
+/* Whether further items follow its first. */
+bool catalog_has_steps(const struct catalog_row *row);
+
 uint32_t catalog_named(const char *name);
+/* The row that refuses a node's connections to this port, or SIM_NONE. */
+uint32_t catalog_refusal(uint64_t port);
 /* The rows that interrupt whatever a machine is doing, and those that keep its requests in flight
  * for long. Both go round as `turn` grows. */
 uint32_t catalog_interruption(uint64_t turn);

@@ -93,7 +93,7 @@ static bool stops_vms_for_good(const struct scenario *scenario, const struct cat
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         stops |= scenario->volumes[i]->maintenance == SCENARIO_MAINTENANCE_STOPS;
     }
-    return stops && scenario->expect_count > 0 && strstr(row->pattern, "maintenance") != NULL;
+    return stops && scenario->expect_count > 0 && catalog_has(row, CATALOG_CLOSES_VOLUME);
 }
 
 static bool has_streams(const struct scenario *scenario)
@@ -107,42 +107,50 @@ static bool has_streams(const struct scenario *scenario)
     return false;
 }
 
+static bool has_pool(const struct scenario *scenario)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        has |= scenario->clusters[i].pool.layout != NULL;
+    }
+    return has;
+}
+
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row)
 {
     return injection_target_count(scenario, row->target) > 0 &&
            !stops_vms_for_good(scenario, row) &&
-           (strstr(row->pattern, "6600, nth") == NULL || has_streams(scenario)) &&
-           ((row->effect != CATALOG_NEEDS_IMAGE && row->effect != CATALOG_CUTS_SERVER) ||
+           (!catalog_has(row, CATALOG_NEEDS_POOL) || has_pool(scenario)) && (!catalog_has(row, CATALOG_NEEDS_STREAMS) || has_streams(scenario)) &&
+           (!catalog_has(row, CATALOG_NEEDS_IMAGE) ||
             scenario_boots_images(scenario)) &&
-           (scenario->node_count > 0 || strstr(row->pattern, "$N") == NULL) &&
+           (scenario->node_count > 0 || !catalog_uses(row, 'N')) &&
            (scenario->node_count > 1 ||
-            (strstr(row->pattern, "$R") == NULL && row->effect != CATALOG_TAKES_TWO_DOWN)) &&
-           (strstr(row->pattern, "$Q") == NULL || servers_stopped_together(scenario) > 1) &&
-           (scenario->vm_count > 0 || strstr(row->pattern, "$V") == NULL) &&
-           (scenario->client_count > 0 || strstr(row->pattern, "$K") == NULL) &&
-           (scenario->controller_count > 0 || strstr(row->pattern, "$C") == NULL);
+            (!catalog_uses(row, 'R') && !catalog_has(row, CATALOG_TAKES_TWO_DOWN))) &&
+           (!catalog_uses(row, 'Q') || servers_stopped_together(scenario) > 1) &&
+           (scenario->vm_count > 0 || !catalog_uses(row, 'V')) &&
+           (scenario->client_count > 0 || !catalog_uses(row, 'K')) &&
+           (scenario->controller_count > 0 || !catalog_uses(row, 'C'));
 }
 
 sim_time injection_lasts(const struct injection *injection)
 {
-    const char *pattern = catalog[injection->row].pattern;
-    bool ends = strstr(pattern, "$D") != NULL || strchr(pattern, ';') != NULL;
+    const struct catalog_row *row = &catalog[injection->row];
+bool ends = catalog_uses(row, 'D') || catalog_has_steps(row);
     return ends && injection->duration != INJECTION_STAYS ? injection->duration : 0;
 }
 
 void injection_add_down(const struct injection *injection, const struct scenario *scenario,
                         struct scenario_parts *down)
 {
-    enum catalog_effect effect = catalog[injection->row].effect;
-    if (effect == CATALOG_TAKES_DOWN || effect == CATALOG_CUTS_SERVER ||
-        effect == CATALOG_TAKES_TWO_DOWN) {
+    const struct catalog_row *row = &catalog[injection->row];
+if (catalog_has(row, CATALOG_TAKES_DOWN | CATALOG_TAKES_TWO_DOWN)) {
         struct scenario_part target = injection_target(injection, scenario);
         down->items[down->count++] =
-            target.kind == SCENARIO_VM && effect == CATALOG_CUTS_SERVER
+            target.kind == SCENARIO_VM 
                 ? (struct scenario_part){SCENARIO_NODE, scenario->vms[target.index].node}
                 : target;
     }
-    if (effect == CATALOG_TAKES_TWO_DOWN) {
+    if (catalog_has(row, CATALOG_TAKES_TWO_DOWN)) {
         down->items[down->count++] = some_node(injection, scenario);
     }
 }
@@ -237,7 +245,7 @@ static const char *larger_disk(struct writer *w, const struct scenario_vm *vm)
     int64_t bytes = vm->disk_count > 0 ? vm->disks[chosen].size_bytes : 0;
     /* A replica that is left smaller would be a fault that never ends. */
     bool is_alone =
-        vm->replica.site_count > 0 && strchr(catalog[w->injection->row].pattern, ';') == NULL;
+        vm->replica.site_count > 0 && !catalog_has_steps(&catalog[w->injection->row]);
     bytes = (bytes + (is_alone ? 0 : bytes / 4 * (1 + details / 7 % 4))) * w->scenario->divisor;
     return arena_print(&w->sketch->arena, "disk: %u, size: %" PRId64 "KiB", chosen + 1,
                        bytes / 1024);
@@ -369,11 +377,10 @@ static const char *fill_in(struct writer *w, const char *rest)
 /* The folder of a VM without disks gets a large disk of its own, which is dear to mount. */
 static bool needs_missing_disk(const struct injection *injection, const struct scenario *scenario)
 {
-    const char *pattern = catalog[injection->row].pattern;
     struct scenario_part target = injection_target(injection, scenario);
     return target.kind == SCENARIO_VM && scenario->vms[target.index].disk_count == 0 &&
            scenario->vms[target.index].folder.name == NULL &&
-           (strstr(pattern, "snapshot") != NULL || strstr(pattern, "export") != NULL);
+           catalog_has(&catalog[injection->row], CATALOG_NEEDS_FOLDER);
 }
 
 const char *injection_text(const struct injection *injection, const struct scenario *scenario,
@@ -387,7 +394,7 @@ const char *injection_text(const struct injection *injection, const struct scena
                        .sketch = sketch,
                        .chance = chance_key(injection->details, "fuzz.details", "")};
     const char *action = catalog[injection->row].pattern;
-    if ((strstr(action, "$A") != NULL && variable(&w, 'A') == NULL) ||
+    if ((catalog_uses(&catalog[injection->row], 'A') && variable(&w, 'A') == NULL) ||
         needs_missing_disk(injection, scenario)) {
         return NULL;
     }

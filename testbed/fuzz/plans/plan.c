@@ -77,7 +77,7 @@ static bool expects_placement(const struct scenario *scenario)
 bool planner_applies(const struct planner *p, const struct catalog_row *row)
 {
     return (p->rules->families >> row->family & 1U) != 0 && injection_fits(p->scenario, row) &&
-           !(row->effect == CATALOG_MOVES_VM && expects_placement(p->scenario));
+           !(catalog_has(row, CATALOG_MOVES_VM) && expects_placement(p->scenario));
 }
 
 static uint32_t weight_of(const struct planner *p, const struct catalog_row *row)
@@ -296,7 +296,7 @@ static bool is_within_budget(const struct planner *p, const struct injection *ne
 {
     struct scenario_part parts[2 * PLAN_FAULTS_MAX];
     struct scenario_parts down = {parts, 0};
-    if (strstr(catalog[next->row].pattern, "$Q, crash") != NULL) {
+    if (catalog_has(&catalog[next->row], CATALOG_STOPS_SERVERS)) {
         return p->rules->down_max == BUDGET_QUORUM
                    ? p->scenario->cluster_count == 0
                    : p->rules->down_max >= servers_stopped_together(p->scenario);
@@ -316,9 +316,7 @@ static bool is_within_budget(const struct planner *p, const struct injection *ne
 
 static bool fails_guest(const struct injection *injection)
 {
-    const char *name = catalog[injection->row].name;
-    return strcmp(name, "vm-crash") == 0 || strcmp(name, "vm-hang") == 0 ||
-           strcmp(name, "vm-reboot") == 0;
+    return catalog_has(&catalog[injection->row], CATALOG_FAILS_GUEST);
 }
 
 /* A cluster gives up a VM whose guest fails too often, and that would be a fault that never ends. */
@@ -352,7 +350,7 @@ static void set_end(struct planner *p)
 
 static bool is_spared(const struct planner *p, const struct injection *next)
 {
-    return p->rules->has_servers && strstr(catalog[next->row].pattern, "$T") != NULL &&
+    return p->rules->has_servers && catalog_uses(&catalog[next->row], 'T') &&
            servers_spare(p->scenario, injection_target(next, p->scenario));
 }
 
@@ -363,7 +361,7 @@ static bool is_repeated(const struct planner *p, const struct injection *next)
     for (uint32_t i = 0; i < p->plan.count && p->rules->has_servers; i++) {
         const struct injection *other = &p->plan.injections[i];
         is |= other->row == next->row && other->start.at == next->start.at &&
-              (other->target == next->target || strstr(catalog[next->row].pattern, "$T") == NULL);
+              (other->target == next->target || !catalog_uses(&catalog[next->row], 'T'));
     }
     return is;
 }
@@ -405,7 +403,7 @@ static bool may_stay_down(const struct planner *p, const struct injection *next)
     struct scenario_part parts[2];
     struct scenario_parts down = {parts, 0};
     bool may = plan_has_hard_settings(&p->plan, p->rules) && next->details % 4 > 0 &&
-               strchr(catalog[next->row].pattern, ';') == NULL;
+               !catalog_has_steps(&catalog[next->row]);
     for (uint32_t i = 0; i < p->plan.count; i++) {
         may &= p->plan.injections[i].duration != INJECTION_STAYS;
     }
@@ -417,12 +415,9 @@ static bool may_stay_down(const struct planner *p, const struct injection *next)
 struct injection planner_outlast(struct planner *p, struct injection next, bool is_keen)
 {
     const struct scenario *scenario = p->scenario;
-    const char *pattern = catalog[next.row].pattern;
     struct scenario_part target = injection_target(&next, scenario);
     target = target.kind == SCENARIO_LINK ? scenario->links[target.index].machine : target;
-    bool stops = strstr(pattern, "shut-down") != NULL || strstr(pattern, ", down: true") != NULL ||
-                 strstr(pattern, "$T, crash: true") != NULL ||
-                 strstr(pattern, "$T, freeze: true") != NULL;
+    bool stops = catalog_has(&catalog[next.row], CATALOG_STOPS_NODE);
     if (stops && !p->is_dense && !p->rules->has_servers && target.kind == SCENARIO_NODE &&
         scenario->nodes[target.index].cluster != SIM_NONE &&
         draw(p, is_keen                   ? 2

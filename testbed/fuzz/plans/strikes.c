@@ -137,15 +137,7 @@ static uint32_t refusal_of(const struct point *point)
 {
     static const char key[] = "object: \"port ";
     const char *object = strstr(point->kind, key);
-    char wanted[48];
-    snprintf(wanted, sizeof wanted, "port: %lu}, tcp-<refuse",
-             object != NULL ? strtoul(object + strlen(key), NULL, 10) : 0);
-    for (uint32_t row = 0; row < catalog_count; row++) {
-        if (strstr(catalog[row].pattern, wanted) != NULL) {
-            return row;
-        }
-    }
-    return SIM_NONE;
+    return object != NULL ? catalog_refusal(strtoul(object + strlen(key), NULL, 10)) : SIM_NONE;
 }
 
 /* P13. A point does not say which end has connected, so each that is a node is refused. */

@@ -95,7 +95,7 @@ Test(reach, every_fault_on_every_kind_of_target)
                                                             : 2;
         uint32_t machines_hit = tries > 0 && catalog[row].target == CATALOG_MACHINE
                                     ? injection_target_count(world, CATALOG_MACHINE)
-                                : catalog[row].effect == CATALOG_NEEDS_IMAGE ? world->vm_count
+                                : catalog_has(&catalog[row], CATALOG_NEEDS_IMAGE) ? world->vm_count
                                                                              : 1;
         tries *= machines_hit;
         for (uint32_t i = 0; i < tries && injection_fits(world, &catalog[row]); i++) {
@@ -227,7 +227,7 @@ static bool has_action(const char *pattern, const char *word)
 Test(reach, every_action)
 {
     static const char left_out[] =
-        " ping request tcp-bulk stop video console add-space add-to-pool storage-maintenance "
+        " ping request tcp-bulk stop video console add-space "
         "set-migration remove-virtual-network set-controllers checkup exec workload ";
     for (uint32_t action = 1; action < action_count; action++) {
         char word[64];
