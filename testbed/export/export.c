@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "testbed/export/export_history.h"
+#include "testbed/export/old_results.h"
 #include "words/json_output.h"
 #include "words/utf8.h"
 
@@ -125,6 +126,7 @@ bool export_stream_next(struct export_stream *stream)
     stream->record.time = not_before(stream, stream->record.time);
     snprintf(stream->text, sizeof stream->text, "%s", stream->next_record.text);
     stream->record.text = stream->text;
+    old_results_complete(stream->recording, &stream->record);
     read_record(stream);
     return true;
 }

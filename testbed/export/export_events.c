@@ -1,6 +1,7 @@
 #include "testbed/export/export_events.h"
 
 #include "sim/assert.h"
+#include "testbed/export/old_results.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -51,7 +52,7 @@ static void put_argument(struct events *events, const char *name, bool first)
 
 static void put_record_arguments(struct events *events, const struct record *record)
 {
-    const struct record_kind *kind = recording_kind(events->recording, record->kind);
+    const struct record_kind *kind = old_results_kind(events->recording, record->kind);
     char name[EXPORT_NAME_BYTES];
     fputs("\"record\":", events->out);
     export_put_json(events->out, kind->name);
@@ -84,7 +85,7 @@ static void put_record_arguments(struct events *events, const struct record *rec
 static void put_category(struct events *events, const struct record *record)
 {
     char word[64];
-    const char *name = recording_kind(events->recording, record->kind)->name;
+    const char *name = old_results_kind(events->recording, record->kind)->name;
     snprintf(word, sizeof word, "%.*s", (int)strcspn(name, "."), name);
     fputs(",\"cat\":", events->out);
     export_put_json(events->out, word);

@@ -2,6 +2,7 @@
 #include "testbed/export/export_private.h"
 
 #include "sim/assert.h"
+#include "testbed/export/old_results.h"
 #include "words/csv_field.h"
 #include "words/frame_text.h"
 
@@ -44,7 +45,7 @@ static void put_json_head(FILE *out, const struct recording *recording, sim_time
 static void put_json_record(FILE *out, const struct recording *recording,
                             const struct record *record)
 {
-    const struct record_kind *kind = recording_kind(recording, record->kind);
+    const struct record_kind *kind = old_results_kind(recording, record->kind);
     char name[EXPORT_NAME_BYTES];
     put_json_head(out, recording, record->time, record->id, record->cause, kind->name,
                   record->origin);
@@ -194,14 +195,14 @@ static void find_columns(struct columns *columns, struct recording *recording,
     export_stream_close(&stream);
     for (uint32_t i = 0; i < kinds; i++) {
         if (met[i]) {
-            add_kind(columns, recording_kind(recording, i), i);
+            add_kind(columns, old_results_kind(recording, i), i);
         }
     }
     columns->of_length = frames ? add_column(columns, "length_bytes") : NO_COLUMN;
     columns->of_headers = frames ? add_column(columns, "headers") : NO_COLUMN;
     for (uint32_t i = 0; i < kinds; i++) {
         if (met[i]) {
-            add_addresses(columns, recording_kind(recording, i), i);
+            add_addresses(columns, old_results_kind(recording, i), i);
         }
     }
     free(met);
@@ -250,7 +251,7 @@ static void put_csv_record(FILE *out, const struct recording *recording,
                            const struct columns *columns, const struct record *record,
                            uint8_t *filled)
 {
-    const struct record_kind *kind = recording_kind(recording, record->kind);
+    const struct record_kind *kind = old_results_kind(recording, record->kind);
     const uint32_t *own = columns->of_kind[record->kind];
     memset(filled, 0xff, columns->count);
     for (uint32_t i = 0; i < SLOTS; i++) {

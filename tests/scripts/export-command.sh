@@ -113,3 +113,7 @@ grep -q 'stopped by a signal' said || fail "says of SIGTERM: $(cat said)"
 # volume.carried has a duration named `time`, which must not replace the time of its record.
 "$orrery" export "$root/tests/data/released/0.2.0/cluster.orr" --jsonl - --what 'volume.*' |
     jq -se 'any(.volume_time_ns) and (map(.time_ns) | . == sort)' >/dev/null || fail 'a value hides time_ns'
+
+# The results in an older recording are only sentences, and get their outcomes and causes here.
+"$orrery" export "$root/tests/data/released/0.4.0/orders.orr" --jsonl - --what action.ends |
+    jq -se '.[:4] | map([.outcome, .action_cause]) == [[0, 0], [4, 20], [2, 30], [0, 0]]' >/dev/null || fail 'old results'
