@@ -2,6 +2,7 @@
 #include "sim/chance.h"
 
 #include "sim/assert.h"
+#include "sim/planted.h"
 
 #include <string.h>
 
@@ -33,13 +34,31 @@ static uint64_t chance_fold_text(uint64_t key, const char *text)
     return chance_mix((key ^ length) + CHANCE_GAMMA);
 }
 
+/* A test renames all parts, and wants the draws of their former names. */
+static uint64_t chance_fold_former_name(uint64_t key, const char *name)
+{
+    static const char added[] = "damaged-no-room-";
+    char former[512];
+    size_t length = 0;
+    while (*name != '\0' && length + 1 < sizeof former) {
+        if (strncmp(name, added, sizeof added - 1) == 0) {
+            name += sizeof added - 1;
+        } else {
+            former[length++] = *name++;
+        }
+    }
+    former[length] = '\0';
+    return chance_fold_text(key, former);
+}
+
 struct chance chance_key(uint64_t seed, const char *site, const char *entity)
 {
     SIM_ASSERT(site != NULL);
     SIM_ASSERT(entity != NULL);
     uint64_t key = chance_mix(seed + CHANCE_GAMMA);
     key = chance_fold_text(key, site);
-    return (struct chance){.key = chance_fold_text(key, entity)};
+    return (struct chance){.key = SIM_PLANTED(other_names) ? chance_fold_former_name(key, entity)
+                                                           : chance_fold_text(key, entity)};
 }
 
 static uint64_t chance_drawn;

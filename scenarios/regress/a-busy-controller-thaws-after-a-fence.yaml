@@ -1,5 +1,5 @@
 # A write lands while its controller hangs in the middle of a CPU turn. The controller learns of it shortly after its
-# thaw. That is no write after the fence.
+# thaw. That is no write after the fence. Only some seeds draw the requests that lead there; with others the run is UNKNOWN.
 name: a busy controller thaws after a fence
 networks: {storage2: 1Gbit/s}
 sans:

@@ -23,5 +23,5 @@ vms:
     guest: {io: [{writes: 40%, rate: 25/s, depth: 16, span: 64KiB, flush-every: 4}]}
 timeline:
 - {at: 3s, redirect: {volume: office/Volume1, for: 4s}}
-- {call: {machine: node1, name: rt_alloc, in: iscsi_slices_reserve, task: volume request}, nth: 64, fault: {machine: node1, call-fails: true, for: 1s}, as: fuzz1}
+- {call: {machine: node1, name: rt_alloc, in: iscsi_slices_reserve, task: volume request}, nth: 16, fault: {machine: node1, call-fails: true, for: 1s}, as: fuzz1}
 end: {at: 10s}

@@ -21,7 +21,7 @@ timeline:
 - {at: 29s, fail-over: {vm: db, how: unplanned}}
 - {at: 32s, power: {machine: db, do: power-off}}
 - {at: 33s, fail-over: {vm: db, how: unplanned, to: office}}
-- {at: 30s, fault: {disk: office/disk1, write-errors: 10%, for: 5s}}
+- {call: {machine: office, name: rt_disk_submit, task: replica, object: write, after: replica.life}, fault: {disk: office/disk1, write-errors: 100%, for: 1ms}}
 end: {at: 100s}
 expect:
 - db.state == running and db.node == office

@@ -1,5 +1,6 @@
 # The cluster gives the VM to the target, loses both nodes, and gives it back to the source, which has heard none of
 # that. The source resumed it with the files that it had open before it was fenced, and every request failed.
+# That takes the elections and the losses of this seed.
 name: source misses that its VM left and came back
 seed: 570
 networks: {lan: 1Gbit/s, san: 1Gbit/s}

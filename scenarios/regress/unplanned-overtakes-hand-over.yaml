@@ -13,7 +13,7 @@ vms:
     replica: {to: branch, every: 30s, journal: {place: office/disk2}}
 timeline:
   - {at: 40s, fail-over: {vm: db, how: planned}, as: plan}
-  - {at: 40.00135s, fault: {link: office/lan, down: true, for: 60s}}
+  - {call: {machine: office, name: rt_disk_submit, after: replica.step lock}, fault: {link: office/lan, down: true, for: 60s}}
   - {at: 45s, fail-over: {vm: db, how: unplanned}, as: rescue}
   - {at: 200s, fail-over: {vm: db, how: cancel}, as: undo}
 end: {at: 4min}

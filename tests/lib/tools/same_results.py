@@ -6,18 +6,17 @@ usage: same_results.py PLANTED_ORRERY SCRATCH EVERY_NTH SCENARIO...
 import json
 import os
 import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
 
 import yaml
+from rename_parts import renamed
 
-PREFIX = "damaged-no-room-"
-SECTIONS = ("networks", "nodes", "clients", "sans", "clusters", "vms")
-OTHER_FILE = re.compile(r"[\w./-]+\.yaml")
-# A part that is called like a word of the language cannot be told from it here.
-SCHEMA = Path("docs/orrery.schema.json").read_text()
-RESERVED = set(re.findall(r'"([a-z-]+)"', SCHEMA))
+
+class PlainDumper(yaml.CSafeDumper):
+    yaml_implicit_resolvers = {}
 
 
 def runs_in(document):
@@ -44,37 +43,35 @@ def judged(runs):
     ]
 
 
-def texts_of(file):
-    """The file and those that it extends, without comments."""
-    text = re.sub(r"(?m)^\s*#.*", "", file.read_text())
-    texts = {file.resolve(): text}
-    for other in OTHER_FILE.findall(text):
-        texts.update(texts_of(file.parent / other))
-    return texts
+def verdicts(runs):
+    """Longer names make longer messages, so times and counts may differ."""
+    return [
+        (
+            each["verdict"],
+            [check["verdict"] for check in each["expectations"]],
+            [oracle["name"] for oracle in each["oracles"] if oracle["verdict"] == "fail"],
+            [(order["outcome"], order["cause"]) for order in each["orders"]],
+        )
+        for each in runs
+    ]
 
 
-def rename(file, scratch):
-    """Copies them with another name for each network, machine, cluster and VM."""
-    texts, patterns = texts_of(file), {"(?!)"}
-    for text in texts.values():
-        document = yaml.load(text, yaml.BaseLoader)
-        for section in SECTIONS:
-            parts = document.get(section)
-            for name in parts if isinstance(parts, dict) else ():
-                stem = re.match(r"[A-Za-z-]*", name)[0]
-                if stem and name not in RESERVED:
-                    patterns.add(stem + (r"(?![\w-])" if stem == name else r"(?=[\d*?\[$])"))
-    names = re.compile(rf"({OTHER_FILE.pattern})|(?<![\w$-])(?<!\w\.)(?:{'|'.join(patterns)})")
-    for path, text in texts.items():
-        copy = scratch / path.relative_to(path.anchor)
-        copy.parent.mkdir(parents=True, exist_ok=True)
-        copy.write_text(names.sub(lambda found: found[1] or PREFIX + found[0], text))
-    return scratch / file.resolve().relative_to(file.resolve().anchor)
+def compare_names(orrery, scratch, file, first):
+    """Of a file that varies, the first cell. Chance is keyed by names, so the plant keys it by the former ones."""
+    words = shlex.split(first["repeat"]["command"])
+    command = [orrery, "check", "--resolved", file] + (words[words.index("--cell") :][:2] if "--cell" in words else [])
+    text = subprocess.run(command, capture_output=True, check=True).stdout
+    copy = scratch / "renamed.yaml"
+    # The scalars are all text, and are written without quotes where YAML allows it.
+    copy.write_text(yaml.dump(renamed(yaml.load(text, yaml.CBaseLoader)), Dumper=PlainDumper, sort_keys=False, width=9999))
+    _, others = run(orrery, scratch, copy, "other_names")
+    if verdicts(others[:1]) != verdicts([first]):
+        print(f"FAIL {file}: other names make {verdicts(others[:1])} of {verdicts([first])}")
 
 
 def main():
     orrery, scratch, every = sys.argv[1], Path(sys.argv[2]), int(sys.argv[3])
-    count = reworded = renamed = 0
+    count = reworded = 0
     for file in sys.argv[4::every]:
         status, runs = run(orrery, scratch, file)
         orders = [order for each in runs for order in each["orders"]]
@@ -89,13 +86,9 @@ def main():
         reworded += [each["orders"] for each in others] != [each["orders"] for each in runs]
         if other_status != status or judged(others) != judged(runs):
             print(f"FAIL {file}: other sentences change its results")
-        # Chance is keyed by names, so an expectation may miss its moment. No oracle may fail.
-        _, others = run(orrery, scratch, rename(Path(file), scratch))
-        renamed += bool(others)
-        if any(each["failed_by"] == "oracle" for each in others) and status == 0:
-            print(f"FAIL {file}: an oracle fails with other names")
-    if not count or reworded < count * 0.8 or renamed < count * 0.8:
-        print(f"FAIL of {count} scenarios, only {reworded} were reworded and {renamed} renamed")
+        compare_names(orrery, scratch, file, runs[0])
+    if not count or reworded < count * 0.8:
+        print(f"FAIL of {count} scenarios, only {reworded} were reworded")
 
 
 main()

@@ -1,0 +1,77 @@
+"""Gives every part of a resolved scenario another name. The schema tells names from words of the language."""
+
+import json
+import re
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+PREFIX = "damaged-no-room-"  # sim/chance.c knows it
+SCHEMA = json.loads(Path("docs/orrery.schema.json").read_text())
+SECTIONS = ("networks", "lines", "sites", "nodes", "clients", "sans", "file-servers", "clusters", "vms")
+INNER_SECTIONS = ("luns", "shares", "volumes")
+PROSE = ("/name", "call/name", "call/task", "call/in", "call/after", "expect/reaches")
+PATH = re.compile(r"(?<![\w.*?/-])[A-Za-z*?][\w*?/-]*")
+
+
+def choices(schemas):
+    for schema in schemas:
+        if isinstance(schema, dict):
+            yield schema
+            if "$ref" in schema:
+                yield from choices([SCHEMA["definitions"][schema["$ref"].split("/")[-1]]])
+            yield from choices([schema.get("then"), schema.get("else")])
+            for key in ("anyOf", "oneOf", "allOf"):
+                yield from choices(schema.get(key, ()))
+
+
+class Renamer:
+    def __init__(self, document):
+        parts = {name: part for section in SECTIONS for name, part in document.get(section, {}).items()}
+        self.parts, self.vms = set(parts), set(document.get("vms", ()))
+        self.networks = set(document.get("networks", ()))
+        self.inner = self.networks | {n for part in parts.values() for key in INNER_SECTIONS for n in part.get(key, ())}
+        self.actions = {item["as"] for item in document.get("timeline", ()) if "as" in item}
+
+    @staticmethod
+    def word(word, names):
+        return PREFIX + word if word != "*" and any(fnmatchcase(name, word) for name in names) else word
+
+    def action(self, word):
+        """Repetitions, and the migrations of a drain, are named after their item."""
+        for name in sorted(self.actions, key=len, reverse=True):
+            if word.startswith(name + "-") and word not in self.actions:
+                return f"{PREFIX}{name}-{self.word(word[len(name) + 1 :], self.vms)}"
+        return self.word(word, self.actions)
+
+    def path(self, found, key):
+        first, *rest = found[0].split("/")
+        if found.string[: found.start()].endswith(".step == "):
+            return found[0]
+        if key == "call/object" and (rest == ["*"] or first not in self.parts - self.networks):  # a key of a store
+            return "/".join([first] + [self.word(each, self.vms) for each in rest])
+        new = self.word(first, self.parts)
+        if new == first and (found[0] == found.string or found.string[found.end() :].startswith(".")):
+            new = self.action(first)
+        return "/".join([new] + [self.word(each, self.inner) for each in rest])
+
+    def walk(self, node, schemas, key=""):
+        schemas = list(choices(schemas))
+        if isinstance(node, list):
+            return [self.walk(each, [schema.get("items") for schema in schemas], key) for each in node]
+        if isinstance(node, dict):
+            return dict(self.entry(name, value, schemas, key.split("/")[-1]) for name, value in node.items())
+        if key in PROSE or node.startswith("each ") or any(node in schema.get("enum", ()) for schema in schemas):
+            return node
+        return PATH.sub(lambda found: self.path(found, key), node)
+
+    def entry(self, key, value, schemas, parent):
+        known = [schema["properties"][key] for schema in schemas if key in schema.get("properties", ())]
+        if known:
+            return key, self.walk(value, known, f"{parent}/{key}")
+        free = [schema.get("additionalProperties") for schema in schemas]
+        free += [each for schema in schemas for each in schema.get("patternProperties", {}).values()]
+        return self.word(key, self.parts | self.inner), self.walk(value, free)
+
+
+def renamed(document):
+    return Renamer(document).walk(document, [SCHEMA])
