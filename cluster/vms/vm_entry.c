@@ -11,7 +11,7 @@ void vm_entry_encode(const struct vm_entry *entry, uint8_t out[VM_ENTRY_BYTES])
     struct encoder to = {.capacity = VM_ENTRY_BYTES};
     to.bytes = out;
     encode_u8(&to, FORMAT);
-    encode_u8(&to, entry->lives_here);
+    encode_u8(&to, (uint8_t)entry->home);
     encode_u64(&to, entry->arrived_by);
     encode_u64(&to, entry->left_by);
     encode_u8(&to, (uint8_t)entry->power);
@@ -28,11 +28,12 @@ bool vm_entry_decode(const uint8_t *bytes, uint32_t length, struct vm_entry *ent
     struct decoder in = {.bytes = bytes, .length = length};
     uint8_t format = decode_u8(&in);
     if (format == FORMAT_MARK && decode_finished(&in)) {
-        entry->lives_here = entry->is_saved = true;
+        entry->home = ENTRY_HERE;
+        entry->is_saved = true;
         entry->power = ENTRY_ON;
         return true;
     }
-    struct vm_entry read = {.lives_here = decode_below(&in, 2) != 0};
+    struct vm_entry read = {.home = (enum entry_home)decode_below(&in, ENTRY_HOMES)};
     read.arrived_by = decode_u64(&in);
     read.left_by = decode_u64(&in);
     read.power = (enum entry_power)decode_below(&in, ENTRY_POWERS);

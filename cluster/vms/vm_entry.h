@@ -10,7 +10,9 @@
  *      it is prepared. For any other VM nothing is written that would lengthen its pause.
  *  E5. A VM is saved from one boot into the next, and nothing happens to it while the store may say so.
  *  E6. Without a hand-over a VM changes its host only on an administrator's word that the host is dead. The new
- *      one fences its LUNs first, and the old one has to disown it before it starts any VM again. */
+ *      one fences its LUNs first, and the old one has to disown it before it starts any VM again.
+ *  E7. A host whose entry is damaged neither claims the VM nor starts it by itself. It takes an administrator's
+ *      word that the VM is here, or that of the next hand-over. */
 #ifndef ORRERY_CLUSTER_VMS_VM_ENTRY_H
 #define ORRERY_CLUSTER_VMS_VM_ENTRY_H
 
@@ -19,10 +21,11 @@
 #define VM_ENTRY_BYTES (36U + MEMORY_LIMITS_BYTES)
 
 /* The numbers are stored. */
+enum entry_home { ENTRY_ELSEWHERE, ENTRY_HERE, ENTRY_FORGOTTEN, ENTRY_HOMES };
 enum entry_power { ENTRY_OFF, ENTRY_ON, ENTRY_ORDERED_OFF, ENTRY_DISOWNED, ENTRY_POWERS };
 
 struct vm_entry {
-    bool lives_here;
+    enum entry_home home;
     uint64_t arrived_by, left_by; /* the ids of the last hand-overs */
     enum entry_power power;
     uint32_t started_for; /* vms_start_for */

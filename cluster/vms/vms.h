@@ -107,7 +107,7 @@ RT_BLOCKS void vms_await_entry(struct vms_vm *vm);
 RT_CHECKED RT_BLOCKS enum rt_error vms_store_entry(struct vms_vm *vm);
 
 /* Where its entry says that it lives. */
-enum vms_home { VMS_HOME_UNKNOWN, VMS_HOME_HERE, VMS_HOME_ELSEWHERE };
+enum vms_home { VMS_HOME_UNKNOWN, VMS_HOME_HERE, VMS_HOME_ELSEWHERE, VMS_HOME_FORGOTTEN /* E7 */ };
 enum vms_home vms_home(const struct vms_vm *vm);
 
 enum vms_hand_over {
@@ -118,9 +118,11 @@ enum vms_hand_over {
 };
 /* E4 */
 void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id);
-/* E6: takes the VM's LUNs by force, and makes it a VM of this host that is off. After an error `why` is a
- * reason. TIMED_OUT: it is done, but may not be durable. */
-RT_CHECKED RT_BLOCKS enum rt_error vms_adopt(struct vms_vm *vm, const char **why);
+/* E6: takes the VM's LUNs by force, and makes it a VM of this host that is off. `limits` is a change to
+ * those of its settings. After an error `why` is a reason. TIMED_OUT: it is done, but may not be durable. */
+RT_CHECKED RT_BLOCKS enum rt_error vms_adopt(struct vms_vm *vm,
+                                             const struct rt_memory_limits *limits,
+                                             const char **why);
 /* E6: another host is to do that. The first call ends all work on the VM. The second follows it, waits for
  * that, and returns false if the store fails. */
 void vms_begin_to_disown(struct vms_vm *vm);

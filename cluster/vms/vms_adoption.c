@@ -21,12 +21,12 @@ static void set_home(struct vms_vm *vm, bool is_here)
     RT_ASSERT(vm->service->rt, vm->operations == NULL && !vm->is_restorable);
     vms_turn_off(vm);
     vm->lone->owes_start = false;
-    vm->lone->entry.lives_here = is_here;
+    vm->lone->entry.home = is_here ? ENTRY_HERE : ENTRY_ELSEWHERE;
     vm->lone->entry.power = is_here ? ENTRY_OFF : ENTRY_DISOWNED;
     vms_entry_changed(vm);
 }
 
-enum rt_error vms_adopt(struct vms_vm *vm, const char **why)
+enum rt_error vms_adopt(struct vms_vm *vm, const struct rt_memory_limits *limits, const char **why)
 {
     struct vms_service *service = vm->service;
     RT_ASSERT(service->rt, vm->lone != NULL && vm->veto == NULL);
@@ -52,6 +52,8 @@ enum rt_error vms_adopt(struct vms_vm *vm, const char **why)
         return RT_DENIED;
     }
     RT_ASSERT(service->rt, storage_has_luns(service->storage, vm->settings->name)); /* E6 */
+    vm->lone->entry.limits = vm->settings->limits;
+    (void)memory_limits_change(&vm->lone->entry.limits, limits, false); /* it is off */
     set_home(vm, true);
     vms_acquire(vm);
     *why = VMS_NOT_STORED;

@@ -103,10 +103,10 @@ void vms_note_power(struct vms_vm *vm, enum entry_power power)
     uint32_t started_for =
         power == ENTRY_ON && vm->starts_for != 0 ? vm->starts_for : entry->started_for;
     if (entry->power != power || entry->started_for != started_for ||
-        (power == ENTRY_ON && !entry->lives_here)) {
+        (power == ENTRY_ON && entry->home != ENTRY_HERE)) {
         entry->power = power;
         entry->started_for = started_for;
-        entry->lives_here |= power == ENTRY_ON; /* as after an import */
+        entry->home = power == ENTRY_ON ? ENTRY_HERE : entry->home; /* after an import, and E7 */
         vms_entry_changed(vm);
     }
 }
@@ -133,15 +133,19 @@ bool vms_was_started_for(const struct vms_vm *vm, uint32_t request)
                                   vm->authority->was_started_for(vm->authority_context, request);
 }
 
-/* The hypervisor records a start that finds no memory. */
+/* The hypervisor records a start that finds no memory, and a replica or a rival order speaks for itself. */
 static void on_started(struct vms_order *order, enum rt_error err, const char *why)
 {
-    (void)order, (void)err, (void)why;
+    uint32_t cause = reason_cause(why);
+    if (err != RT_OK && (cause == CAUSE_IN_USE || cause == CAUSE_UNREACHABLE) &&
+        !storage_has_luns(order->vm->service->storage, order->vm->settings->name)) {
+        vms_record(order->vm, VMS_RECORD_LEAVES_OFF, cause);
+    }
 }
 
 static bool is_start_due(const struct vms_vm *vm)
 {
-    return vm->lone->owes_start && vm->lone->entry.lives_here && vm->service->has_booted &&
+    return vm->lone->owes_start && vm->lone->entry.home == ENTRY_HERE && vm->service->has_booted &&
            !vms_has(vm, VMS_MIGRATION) && !vms_has(vm, VMS_POWER_OFF);
 }
 
@@ -185,7 +189,7 @@ void vms_follow_power(struct vms_vm *vm)
     start_soon(vm);
     bool may_start = (vm->lone->owes_start && service->has_booted) || vms_has(vm, VMS_POWER_ON) ||
                      vms_has(vm, VMS_RESTART) || vms_has(vm, VMS_REVERT);
-    if (!may_start && vm->lone->entry.lives_here && vm->lone->entry.power == ENTRY_ON &&
+    if (!may_start && vm->lone->entry.home == ENTRY_HERE && vm->lone->entry.power == ENTRY_ON &&
         vms_is_off(vm)) {
         vms_note_power(vm, ENTRY_OFF);
     }
@@ -193,7 +197,6 @@ void vms_follow_power(struct vms_vm *vm)
 
 /* ---- reading (E1) ---- */
 
-/* Nobody knows whether a VM with a damaged entry should run, so that is left to an administrator. */
 static bool read_entry(struct vms_vm *vm)
 {
     struct vm_entry *entry = &vm->lone->entry;
@@ -203,7 +206,9 @@ static bool read_entry(struct vms_vm *vm)
     enum rt_error err =
         rt_store_get(vm->service->rt, key_of(vm, key), bytes, sizeof bytes, &length);
     if (err == RT_INVALID || (err == RT_OK && !vm_entry_decode(bytes, length, entry))) {
-        *entry = (struct vm_entry){.lives_here = true, .limits = vm->settings->limits};
+        *entry =
+            (struct vm_entry){.home = ENTRY_FORGOTTEN, .limits = vm->settings->limits}; /* E7 */
+        vms_record(vm, VMS_RECORD_LEAVES_OFF, CAUSE_DAMAGED);
     }
     return err == RT_OK || err == RT_NOT_FOUND || err == RT_INVALID;
 }
@@ -251,7 +256,7 @@ void vms_open_entries(struct vms_service *service)
         if (!own->awaits_authority) {
             vm->lone = next++;
             *vm->lone = (struct lone_vm){
-                .entry = {.lives_here = is_first,
+                .entry = {.home = is_first ? ENTRY_HERE : ENTRY_ELSEWHERE,
                           .power = is_first && own->begins_on ? ENTRY_ON : ENTRY_OFF,
                           .limits = own->limits}};
         }
@@ -279,7 +284,10 @@ enum vms_home vms_home(const struct vms_vm *vm)
     if (vm->lone == NULL || !vm->service->is_recalled || vm->service->held_back != VMS_PROCEEDS) {
         return VMS_HOME_UNKNOWN;
     }
-    return vm->lone->entry.lives_here ? VMS_HOME_HERE : VMS_HOME_ELSEWHERE;
+    if (vm->lone->entry.home == ENTRY_FORGOTTEN) {
+        return VMS_HOME_FORGOTTEN;
+    }
+    return vm->lone->entry.home == ENTRY_HERE ? VMS_HOME_HERE : VMS_HOME_ELSEWHERE;
 }
 
 /* Only a VM that is on migrates, and its configuration has brought its limits. */
@@ -289,7 +297,8 @@ static void expect(struct vms_vm *vm)
     struct vm_entry *entry = &vm->lone->entry;
     struct rt_vm_memory memory;
     RT_ASSERT(rt, vm->state == VMS_ARRIVING && vms_has(vm, VMS_ARRIVAL));
-    vm->lone->owes_start = entry->lives_here = false;
+    vm->lone->owes_start = false;
+    entry->home = ENTRY_ELSEWHERE;
     entry->power = ENTRY_ON;
     if (entry->limits.maximum > 0 && rt_vm_memory(rt, vm->instance, &memory) == RT_OK) {
         entry->limits = (struct rt_memory_limits){memory.minimum, memory.maximum,
@@ -314,10 +323,10 @@ void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id)
     if (step == VMS_EXPECTED) {
         expect(vm);
     } else if (step == VMS_OWNED && entry->arrived_by != id) {
-        entry->lives_here = true;
+        entry->home = ENTRY_HERE;
         entry->arrived_by = id;
     } else if (step == VMS_TAKEN_BACK || (step == VMS_GIVEN && entry->left_by != id)) {
-        entry->lives_here = step == VMS_TAKEN_BACK;
+        entry->home = step == VMS_TAKEN_BACK ? ENTRY_HERE : ENTRY_ELSEWHERE;
         entry->left_by = id;
     } else {
         return; /* a boot has found it in the journal again */
@@ -366,7 +375,7 @@ enum rt_error vms_change_limits(struct vms_vm *vm, const struct rt_memory_limits
            vms_wait(vm->service, deadline)) {
     }
     *why = may_be_moving(vm) ? REASON(STALLED, "a migration of the VM has not ended")
-           : !vm->lone->entry.lives_here
+           : vm->lone->entry.home == ENTRY_ELSEWHERE
                ? VMS_HAS_MOVED
                : memory_limits_change(&vm->lone->entry.limits, change, !vms_is_off(vm));
     if (*why != NULL) {

@@ -48,8 +48,9 @@ static bool has_to_catch_up(const struct vms_vm *vm, const struct vms_order *ord
 
 RT_BLOCKS static struct ending power_on(struct vms_vm *vm, struct vms_order *order)
 {
-    RT_ASSERT(vm->service->rt, order->operation.begun || vm->instance != NULL);    /* V6 */
-    if (vm->lone != NULL && !vm->lone->entry.lives_here && vm->instance == NULL) { /* E2 */
+    RT_ASSERT(vm->service->rt, order->operation.begun || vm->instance != NULL); /* V6 */
+    if (vm->lone != NULL && vm->lone->entry.home == ENTRY_ELSEWHERE &&
+        vm->instance == NULL) { /* E2 */
         return refused(VMS_HAS_MOVED);
     }
     if (has_to_catch_up(vm, order)) {

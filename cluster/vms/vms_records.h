@@ -19,7 +19,10 @@
          .text = "VM")                                                                             \
     KIND(VMS_RECORD_HAS_ROOM, owner_has_room, "owner.has-room", FIELD(time, NS),                   \
          "That write has succeeded after so long. The VM stays paused until an administrator "     \
-         "resumes it.", .text = "VM")
+         "resumes it.", .text = "VM")                                                              \
+    KIND(VMS_RECORD_LEAVES_OFF, owner_leaves_off, "owner.leaves-off", FIELD(cause, NUMBER),        \
+         "A host that boots does not start a VM: it lacks its LUN, or its entry is damaged.",      \
+         .text = "VM")
 /* clang-format on */
 
 enum vms_record { RECORD_CONSTANTS(VMS_RECORD_LIST) VMS_RECORDS };

@@ -7,6 +7,7 @@
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/actions/volume_order.h"
 #include "testbed/judge/judge_item.h"
+#include "testbed/judge/judge_volumes.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scale.h"
@@ -269,12 +270,14 @@ static void look_at_volume(struct world_machine *node, void *data)
     view->is_coordinated_here = service != NULL && csv_coordinates(service, view->number);
 }
 
-/* A node that has lost quorum may still take itself for it. */
-static uint32_t find_coordinator(const struct world *world, uint32_t volume)
+/* A node that has lost quorum may still take itself for it. One that hangs is known by what it has announced. */
+static uint32_t find_coordinator(const struct timeline *timeline, uint32_t volume)
 {
+    const struct world *world = timeline->world;
+    uint32_t last = judge_volume(timeline->judge, volume)->coordinator;
     const struct scenario_cluster *cluster =
         &world->scenario->clusters[world->scenario->volumes[volume]->cluster];
-    uint32_t found = SIM_NONE;
+    uint32_t found = last != SIM_NONE && world->nodes[last].frozen ? last : SIM_NONE;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         uint32_t node = cluster->nodes.items[i].index;
         struct volume_view view = {.number = volume - cluster->first_volume};
@@ -289,7 +292,7 @@ static uint32_t find_coordinator(const struct world *world, uint32_t volume)
 static void start(struct timeline_item *item)
 {
     const struct backup *backup = timeline_arguments(item);
-    uint32_t coordinator = find_coordinator(item->timeline->world, backup->volume);
+    uint32_t coordinator = find_coordinator(item->timeline, backup->volume);
     if (coordinator == SIM_NONE) {
         order_end(item, OUTCOME_REFUSED, REASON(STORAGE_OFFLINE, "the volume has no coordinator"));
     } else {

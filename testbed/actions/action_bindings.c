@@ -94,7 +94,7 @@ static bool all_nodes_run(struct timeline_item *item)
         const struct world_machine *node =
             world_machine(world, world->scenario->links[binding->links.items[i].index].machine);
         if (!machine_runs(node->machine)) {
-            order_end(item, OUTCOME_REFUSED, "%s %s", node->name,
+            order_end(item, OUTCOME_REFUSED, REASON(NODE_DOWN, "%s %s"), node->name,
                       node->frozen ? "hangs" : "is off");
             return false;
         }

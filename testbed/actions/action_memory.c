@@ -6,10 +6,15 @@
 #include "testbed/language/schema_maps.h"
 #include "testbed/report/teller.h"
 #include "testbed/run/given_orders.h"
+#include "testbed/world/inventory.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_memory.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_replicas.h"
+
+#include <string.h>
+
+#define RETRY_NS (5 * SIM_S)
 
 /* ---- set-memory ---- */
 
@@ -61,21 +66,83 @@ static void start_set(struct timeline_item *item)
     }
 }
 
-/* Nobody waits for these, so a site that is down keeps its limits. */
-static void tell_replicas(struct timeline_item *item, struct stored_order order)
+/* Replication carries no settings. So after a success the administrator gives the VM's limits to each other
+ * site, as soon as that has power, and until it has stored them. The item's state is then one of these for
+ * each site. */
+struct site_limits {
+    struct given_order *given; /* the last attempt, or NULL */
+    sim_time retry_at;
+    bool is_done;
+};
+
+static bool has_stored(const struct given_order *given, const struct rt_memory_limits *limits)
+{
+    const struct rt_memory_limits *sent = &given->order.settings.limits;
+    return !given_order_has_failed(given) && memcmp(sent, limits, sizeof *limits) == 0;
+}
+
+static void tell_site(struct timeline_item *item, uint32_t vm, uint32_t node,
+                      struct site_limits *site)
 {
     struct world *world = item->timeline->world;
-    uint32_t own = scenario_site_of(world->scenario, order.vm, order.host);
-    for (uint32_t i = 0; i < world->scenario->vms[order.vm].replica.site_count; i++) {
-        uint32_t node = world->replicas[order.vm].sites[i].node;
-        if (i != own) {
-            struct given_order *given = arena_alloc(&world->arena, sizeof *given);
-            order.host = (uint16_t)node;
-            order.in_cluster = world_is_group(world, node, order.vm);
-            *given = (struct given_order){.order = order, .node = node};
-            given_order_start(item, given);
+    const struct rt_memory_limits *limits = &world->known[vm].limits;
+    bool in_cluster = world_is_group(world, node, vm);
+    if (site->is_done || (site->given != NULL && !given_order_is_over(site->given))) {
+        return;
+    }
+    site->is_done = site->given != NULL && has_stored(site->given, limits);
+    if (in_cluster ? world_groups_contact(world, node) == SIM_NONE
+                   : !machine_is_on(world->nodes[node].machine)) {
+        site->retry_at = 0;
+    } else if (!site->is_done && sim_now(world->sim) >= site->retry_at) {
+        site->retry_at = sim_now(world->sim) + RETRY_NS;
+        site->given = arena_alloc(&world->arena, sizeof *site->given);
+        *site->given = (struct given_order){.order = {.kind = ORDER_SETTINGS,
+                                                      .in_cluster = in_cluster,
+                                                      .host = (uint16_t)node,
+                                                      .vm = (uint16_t)vm,
+                                                      .settings = {.limits = *limits}},
+                                            .node = node};
+        given_order_start(item, site->given);
+    }
+}
+
+static void tell_sites(struct timeline_item *item)
+{
+    const struct scenario_dynamic_memory *change = timeline_arguments(item);
+    struct world *world = item->timeline->world;
+    struct site_limits *sites = item->state;
+    for (uint32_t i = 0; i < world->scenario->vms[change->vm].replica.site_count; i++) {
+        tell_site(item, change->vm, world->replicas[change->vm].sites[i].node, &sites[i]);
+        if (!sites[i].is_done) {
+            sim_event_arm(world->sim, item->event, sim_now(world->sim) + SIM_S);
         }
     }
+}
+
+static void on_node(void *context, enum machine_news news)
+{
+    const struct timeline_item *item = context;
+    struct sim *sim = item->timeline->world->sim;
+    if (news == MACHINE_POWERED_ON) {
+        sim_event_arm(sim, item->event, sim_now(sim));
+    }
+}
+
+static void note_success(struct timeline_item *item, const struct stored_order *order)
+{
+    struct world *world = item->timeline->world;
+    uint32_t count = world->scenario->vms[order->vm].replica.site_count;
+    (void)memory_limits_change(&world->known[order->vm].limits, &order->settings.limits, false);
+    if (count == 0) {
+        return;
+    }
+    struct site_limits *sites = item->state = arena_alloc(&world->arena, count * sizeof *sites);
+    sites[scenario_site_of(world->scenario, order->vm, order->host)].is_done = true;
+    for (uint32_t i = 0; i < world->scenario->node_count; i++) {
+        machine_watch(world->nodes[i].machine, on_node, item);
+    }
+    tell_sites(item);
 }
 
 /* A host that has handed the VM over meanwhile refuses, and the next one is asked. */
@@ -90,10 +157,10 @@ static void follow_set(struct timeline_item *item)
         start_set(item);
         return;
     }
-    if (!given_order_has_failed(given)) {
-        tell_replicas(item, given->order);
-    }
     timeline_say_end(item, given->delivery.result);
+    if (!given_order_has_failed(given)) {
+        note_success(item, &given->order);
+    }
 }
 
 static void subject(struct report_text *text, const struct scenario *scenario,
@@ -113,6 +180,7 @@ const struct action action_set_memory = {
     .subject = subject,
     .common_properties = &order_properties,
     .go_on = follow_set,
+    .wake = tell_sites,
     .tell = order_tell,
 };
 

@@ -139,7 +139,8 @@ static void tell_power(const struct teller *teller, uint32_t item)
     char figure[REPORT_FIGURE_BYTES];
     const struct scenario_power *power = &teller->scenario->timeline[item].action.power;
     const struct result result = judge_result(teller->judge, item);
-    bool has_ended = judge_item(teller->judge, item)->ended_at != SIM_NEVER;
+    const struct judge_item *facts = judge_item(teller->judge, item);
+    bool has_ended = facts->ended_at != SIM_NEVER;
     report_add(&text, "%s %s at %s", teller_part(teller, power->machine), verbs[power->verb],
                report_moment(judge_action_start(teller->judge, item), figure));
     if (result.outcome == OUTCOME_IN_DOUBT) {
@@ -148,6 +149,9 @@ static void tell_power(const struct teller *teller, uint32_t item)
         report_add(&text, " without effect: %s", result_detail(result));
     } else if (!has_ended && power->machine.kind == SCENARIO_VM) {
         report_add(&text, ", but the order was still waiting when the run ended");
+    } else if (power->machine.kind == SCENARIO_VM && facts->ended_at - facts->started_at >= SIM_S) {
+        report_add(&text, "; the order took %s",
+                   report_time(facts->ended_at - facts->started_at, figure));
     }
     teller_say(teller, &text);
 }

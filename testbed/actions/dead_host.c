@@ -18,7 +18,7 @@ RT_BLOCKS static enum rt_error adopt(struct timeline_item *item, struct world_ma
     if (node->migration != NULL) {
         migration_service_write_off(node->migration, vm);
     }
-    enum rt_error err = vms_adopt(vm, &why);
+    enum rt_error err = vms_adopt(vm, order_data(item), &why);
     if (err == RT_TIMED_OUT) {
         order_end(item, OUTCOME_IN_DOUBT, "%s", why);
     } else if (err != RT_OK) {
@@ -176,7 +176,7 @@ static void begin(struct timeline_item *item, uint32_t vm, uint32_t host, uint32
         world_note_home(world, vm, host);
         machine_watch(world->nodes[host].machine, on_host, hold);
     }
-    order_run(item, to, adopt);
+    order_run_with(item, to, adopt, &world->known[vm].limits, sizeof world->known[vm].limits);
 }
 
 void dead_host_take_vm(struct timeline_item *item, uint32_t vm, uint32_t to)

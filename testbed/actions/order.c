@@ -178,6 +178,7 @@ bool order_is_followed(struct timeline_item *item)
 
 struct order_task {
     order_work *work;
+    uint64_t data[(ORDER_DATA_BYTES / sizeof(uint64_t)) - 1];
 };
 
 static void run_work(struct rt *rt, void *argument)
@@ -210,8 +211,21 @@ static void spawn_work(struct timeline_item *item, struct world_machine *node, c
 
 void order_run(struct timeline_item *item, uint32_t node, order_work *work)
 {
-    const struct order_task task = {work};
+    order_run_with(item, node, work, "", 0);
+}
+
+void order_run_with(struct timeline_item *item, uint32_t node, order_work *work, const void *data,
+                    size_t bytes)
+{
+    struct order_task task = {.work = work};
+    SIM_ASSERT(bytes <= sizeof task.data);
+    memcpy(task.data, data, bytes);
     order_call(item, node, spawn_work, &task, sizeof task);
+}
+
+const void *order_data(const struct timeline_item *item)
+{
+    return ((const struct order_task *)item->state)->data;
 }
 
 enum rt_error order_cancel_here(struct world_machine *node, uint32_t number)
@@ -234,6 +248,11 @@ void order_cancel(const struct timeline_item *item)
 {
     uint32_t number = item->number;
     SIM_ASSERT(item->delivery.node != SIM_NONE);
+    if (item->delivery.waits) {
+        delivery_end(item->timeline->world, item->delivery.ticket,
+                     result_of(OUTCOME_CANCELLED, REASON(CANCELLED, "cancelled")));
+        return;
+    }
     world_tell(item->timeline->world, item->delivery.node, take_cancellation, &number,
                sizeof number);
 }

@@ -35,6 +35,10 @@ typedef void order_handler(struct timeline_item *item, struct world_machine *nod
 /* Runs `work` in a task of a node. Unless it calls order_end, its result is the outcome. A node
  * that is SIM_NONE refuses, here and below. */
 void order_run(struct timeline_item *item, uint32_t node, order_work *work);
+/* The same with data, as for order_call but a pointer shorter. `work` gets its copy from order_data. */
+void order_run_with(struct timeline_item *item, uint32_t node, order_work *work, const void *data,
+                    size_t bytes);
+const void *order_data(const struct timeline_item *item);
 /* Has the node call `handler` with a copy of the data, which is at most ORDER_DATA_BYTES long. */
 #define ORDER_DATA_BYTES 64U
 void order_call(struct timeline_item *item, uint32_t node, order_handler *handler, const void *data,

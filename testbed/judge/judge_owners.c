@@ -62,7 +62,16 @@ static void take_has_room(void *context, const struct record *record)
     vm->room_at = record->time;
 }
 
+static void take_leaves_off(void *context, const struct record *record)
+{
+    struct judge_owned_vm *vm = context;
+    const struct owner_leaves_off_fields *said = record_fields(record);
+    vm->left_off_for = (uint32_t)said->cause;
+    vm->left_off_at = record->time;
+}
+
 static const struct reading readings[] = {
+    READS_INTO(vms_record_kinds[VMS_RECORD_LEAVES_OFF], find_vm, take_leaves_off),
     READS_INTO(vms_record_kinds[VMS_RECORD_STOPS], find_vm, take_stops),
     READS_INTO(vms_record_kinds[VMS_RECORD_SAVED], find_vm, take_saved),
     READS_INTO(vms_record_kinds[VMS_RECORD_RESTORED], find_vm, take_restored),

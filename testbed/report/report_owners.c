@@ -1,5 +1,6 @@
 /* testbed/report/report_owners.c - VMs that are saved with their host, or paused for a full disk. */
 #include "cluster/vms/vms.h"
+#include "rt/reason.h"
 #include "testbed/judge/judge_owners.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/sections.h"
@@ -54,10 +55,31 @@ static void tell_full_disk(const struct teller *teller, uint32_t index)
                                            .size = 1});
 }
 
+static void tell_left_off(const struct teller *teller, uint32_t index)
+{
+    const struct judge_owned_vm *vm = judge_owned_vm(teller->judge, index);
+    const char *name = teller->scenario->vms[index].label.shown;
+    const char *why = "the owner of its LUN did not answer";
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    if (vm->left_off_for == CAUSE_NONE) {
+        return;
+    }
+    if (vm->left_off_for == CAUSE_IN_USE) {
+        why = "the node did not get its LUN, which has one owner at a time";
+    } else if (vm->left_off_for == CAUSE_DAMAGED) {
+        why = "what the node had stored of it was damaged";
+    }
+    report_add(&text, "%s did not start with its node at %s: %s", name,
+               report_moment(vm->left_off_at, figure), why);
+    teller_say_as(teller, &text, (struct sentence_traits){.like = why, .name = name});
+}
+
 static void tell(const struct teller *teller)
 {
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         tell_saves(teller, i);
+        tell_left_off(teller, i);
         tell_full_disk(teller, i);
     }
 }

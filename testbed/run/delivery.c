@@ -16,6 +16,7 @@
 struct deliveries {
     struct world *world;
     struct delivery *first, **last; /* all that are followed, and some that have ended */
+    struct delivery *waiting;       /* D6, the earliest first */
     uint64_t last_id;
     uint32_t event;
 };
@@ -44,6 +45,12 @@ static bool is_held(const struct delivery *delivery)
 {
     return delivery->incarnation != 0 &&
            delivery->incarnation == incarnation_of(delivery->world, delivery->node);
+}
+
+static bool is_over(const struct delivery *delivery)
+{
+    return delivery->has_ended ||
+           (delivery->item != NULL && delivery->item->ended && !delivery->outlasts_item);
 }
 
 /* ---- answers ---- */
@@ -188,8 +195,42 @@ static bool note_quorum(struct delivery *delivery)
 static void unpack(struct world_machine *node, void *data)
 {
     struct parcel *parcel = data;
-    SIM_ASSERT(machine_is_on(node->machine));
+    SIM_ASSERT(machine_is_on(node->machine) && !node->frozen); /* D6 */
     parcel->take(node, parcel->ticket, parcel->data);
+}
+
+static void send_parcel(const struct delivery *delivery, uint64_t cause)
+{
+    uint64_t before = sim_because(delivery->world->sim, cause);
+    world_tell(delivery->world, delivery->node, unpack, delivery->parcel, delivery->parcel->bytes);
+    (void)sim_because(delivery->world->sim, before);
+}
+
+static void await_thaw(struct delivery *delivery)
+{
+    struct delivery **link = &delivery->world->timeline->deliveries->waiting;
+    SIM_ASSERT(!delivery->waits && delivery->stage != STAGE_FOR_CLUSTER); /* D4 */
+    while (*link != NULL) {
+        link = &(*link)->next_waiting;
+    }
+    *link = delivery;
+    delivery->waits = true;
+}
+
+void deliveries_send_waiting(struct deliveries *all)
+{
+    struct delivery **link = &all->waiting;
+    for (struct delivery *each = *link; each != NULL; each = *link) {
+        if (all->world->nodes[each->node].frozen) {
+            link = &each->next_waiting;
+            continue;
+        }
+        *link = each->next_waiting;
+        if (is_held(each) && !is_over(each)) {
+            each->waits = false;
+            send_parcel(each, each->item != NULL ? each->item->cause : sim_cause(all->world->sim));
+        }
+    }
 }
 
 void delivery_resend(struct delivery *delivery, uint32_t node)
@@ -206,10 +247,10 @@ void delivery_resend(struct delivery *delivery, uint32_t node)
     /* The node's clock may be slow. */
     delivery->ticket.patience_ns = ((delivery->deadline - now_of(delivery)) / 10 * 9) + 1;
     parcel->ticket = delivery->ticket;
-    if (is_held(delivery)) {
-        uint64_t before = sim_cause(delivery->world->sim);
-        world_tell(delivery->world, node, unpack, parcel, parcel->bytes);
-        (void)sim_because(delivery->world->sim, before);
+    if (delivery->world->nodes[node].frozen) {
+        await_thaw(delivery);
+    } else if (is_held(delivery)) {
+        send_parcel(delivery, sim_cause(delivery->world->sim));
     }
 }
 
@@ -321,7 +362,9 @@ static sim_time look_at_cluster(struct delivery *delivery)
 static void take_power_loss(struct delivery *delivery)
 {
     const char *node = delivery->world->nodes[delivery->node].name;
-    if (delivery->stage == STAGE_COMMITS) {
+    if (delivery->waits) {
+        FINISH_AS(delivery, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power"), node);
+    } else if (delivery->stage == STAGE_COMMITS) {
         delivery->stage = STAGE_UNSETTLED;
     } else if (delivery->stage == STAGE_OPEN) {
         FINISH_AS(delivery, OUTCOME_IN_DOUBT,
@@ -354,7 +397,9 @@ static sim_time limit_of(const struct delivery *delivery, bool hangs, bool is_fe
     if (!is_fenced || delivery->stage == STAGE_COMMITS || delivery->stage == STAGE_UNSETTLED) {
         return ORDER_PATIENCE_NS;
     }
-    return delivery->stage == STAGE_DURABLE && hangs ? 0 : ORDER_SILENCE_NS; /* its VM fails over */
+    bool is_journaled =
+        delivery->waits ? delivery->hooks.give_up != NULL : delivery->stage == STAGE_DURABLE;
+    return is_journaled && hangs ? 0 : ORDER_SILENCE_NS; /* its VM fails over */
 }
 
 /* Fencing stops what a node does to VMs. Other orders it may take up again when it has rejoined. */
@@ -363,7 +408,10 @@ static void give_up(struct delivery *delivery, const struct world_machine *node,
 {
     enum order_stage stage = delivery->stage;
     SIM_ASSERT(why != NULL || stage == STAGE_UNSETTLED);
-    if (stage == STAGE_COMMITS || stage == STAGE_UNSETTLED) {
+    if (delivery->waits) {
+        FINISH_AS(delivery, OUTCOME_FAILED, "%s %s, and %s", node->name, why,
+                  is_fenced ? "its cluster removed it" : "the order was given up");
+    } else if (stage == STAGE_COMMITS || stage == STAGE_UNSETTLED) {
         FINISH_AS(
             delivery, OUTCOME_IN_DOUBT,
             REASON(INTERRUPTED,
@@ -427,9 +475,10 @@ void deliveries_look(struct deliveries *all)
     struct sim *sim = all->world->sim;
     uint64_t before = sim_cause(sim);
     sim_time soonest = SIM_NEVER;
+    deliveries_send_waiting(all);
     struct delivery **link = &all->first;
     for (struct delivery *each = *link; each != NULL; each = *link) {
-        if (each->has_ended || each->item->ended) {
+        if (is_over(each)) {
             *link = each->next;
             all->last = each->next == NULL ? link : all->last;
             continue;
@@ -484,6 +533,6 @@ struct deliveries *deliveries_new(struct world *world)
 
 void deliveries_close(struct deliveries *all)
 {
-    all->first = NULL;
+    all->first = all->waiting = NULL;
     sim_event_free(all->world->sim, all->event);
 }

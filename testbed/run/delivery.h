@@ -14,7 +14,9 @@
  *      power, hangs and was removed, was evicted, or has had no quorum for ORDER_SILENCE_NS while the
  *      other has. A node that has just booted thus has the time to rejoin.
  *  D5. Such an order fails if its member has no quorum for all of its patience. By then every member has
- *      dropped its copy. It is in doubt if one had quorum, for a proposal can be committed at any time. */
+ *      dropped its copy. It is in doubt if one had quorum, for a proposal can be committed at any time.
+ *  D6. A node that hangs takes no order. It gets them when it thaws, as they were given. One that has ended
+ *      by then is never sent, so it has failed without doubt. */
 #ifndef ORRERY_TESTBED_RUN_DELIVERY_H
 #define ORRERY_TESTBED_RUN_DELIVERY_H
 
@@ -91,12 +93,15 @@ struct delivery {
     enum order_need need;
     uint32_t near;            /* for a cluster: the member that is preferred */
     bool needs_near;          /* in the database too, it fails when that member loses power */
+    bool outlasts_item;       /* it is followed until its own end */
     sim_time patience_ns;     /* D5 */
     sim_time quiet_until;     /* nothing of it is due before */
     uint32_t pending_records; /* about it; what they say comes before the loss of its node */
 
+    bool waits; /* D6; only to be read */
+
     /* The rest is private. */
-    struct delivery *next;
+    struct delivery *next, *next_waiting;
     struct parcel *parcel;
     uint64_t incarnation, near_incarnation; /* 0: it was off */
     sim_time deadline, silent_since;
@@ -105,6 +110,8 @@ struct delivery {
 struct deliveries *deliveries_new(struct world *world);
 /* Ends what is due. It has to be called when a machine has changed its state. */
 void deliveries_look(struct deliveries *all);
+/* D6: to be called when a node has thawed, before its software goes on. */
+void deliveries_send_waiting(struct deliveries *all);
 void deliveries_close(struct deliveries *all);
 
 /* ---- the administrator ---- */

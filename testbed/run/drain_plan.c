@@ -193,7 +193,7 @@ static bool refuses(const struct drain *drain, uint32_t node, uint32_t vm,
                    scenario_place_of(scenario, disk).medium);
     } else if (processor != NULL) {
         report_add(why, "%s has %s (%s)", target->name, processor, scenario_cpu_word(target->cpu));
-    } else if (free_bytes[node] < need_of(drain, vm)) {
+    } else if (!drain->world->nodes[node].frozen && free_bytes[node] < need_of(drain, vm)) {
         report_add(why, "%s has %s free", target->name,
                    report_size(free_bytes[node] * (uint64_t)scenario->divisor, figure));
     } else {
@@ -266,7 +266,10 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
         drain_plan_say_stays(drain->item, drain->plan, move->vm, why.bytes);
         return;
     }
-    free_bytes[move->target] -= need_of(drain, move->vm);
+    /* One that hangs has named no free memory, and so is the last choice. */
+    if (!drain->world->nodes[move->target].frozen) {
+        free_bytes[move->target] -= need_of(drain, move->vm);
+    }
 }
 
 static void choose_all(struct drain *drain)

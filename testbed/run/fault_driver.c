@@ -120,7 +120,8 @@ static bool is_frozen(struct world *world, struct scenario_part part)
         return world_machine(world, part)->frozen;
     }
     struct guest_freeze freeze = {.vm = part.index};
-    (void)world_ask(world, host_of_guest(world, part.index), look_at_guest, &freeze, sizeof freeze);
+    (void)world_inspect(world, host_of_guest(world, part.index), look_at_guest, &freeze,
+                        sizeof freeze);
     return freeze.is_frozen;
 }
 
@@ -134,6 +135,7 @@ static void set_frozen(struct fault_driver *driver, struct scenario_part part, b
                    sizeof freeze);
     } else {
         world_set_frozen(driver->world, part, frozen, cause);
+        deliveries_send_waiting(driver->world->timeline->deliveries);
     }
 }
 

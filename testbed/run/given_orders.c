@@ -260,6 +260,7 @@ static void prepare(struct timeline_item *item, struct given_order *given)
     delivery_init(delivery, item->timeline->world, item);
     delivery->hooks = (struct delivery_hooks){.ends = on_end, .obstacle = find_obstacle};
     delivery->context = given;
+    delivery->outlasts_item = item->ended;
     if (order->in_cluster) {
         delivery->stage = STAGE_FOR_CLUSTER;
         delivery->near = given->node;

@@ -41,7 +41,8 @@ struct given_order {
 struct given_orders *given_orders_new(struct timeline *timeline);
 void given_orders_close(struct given_orders *orders);
 
-/* The item's `go_on` is called when it has ended. */
+/* The item's `go_on` is called when it has ended. An item that has ended itself may give one too, and has to
+ * look for its end. */
 void given_order_start(struct timeline_item *item, struct given_order *given);
 
 static inline bool given_order_is_over(const struct given_order *given)

@@ -356,18 +356,22 @@ static void on_handover(void *context, const struct record *record)
     struct timeline *timeline = context;
     const struct scenario *scenario = timeline->world->scenario;
     uint64_t number = (uint64_t)record->values[0] - 1;
-    if (!(record_says(record, HANDOVER_OWNED) ||
-          record_says(record, HANDOVER_OWNED_BEFORE_RESTART)) ||
-        number >= scenario->item_count ||
+    if (number >= scenario->item_count ||
         !scenario_action_moves_one(scenario->timeline[number].kind)) {
         return;
     }
     struct timeline_item *item = &timeline->items[number];
+    const struct judge_migration *move = judge_migration(timeline->judge, item->number);
     uint32_t vm = scenario->timeline[number].action.migrate.vm;
-    uint32_t source = judge_migration(timeline->judge, item->number)->from_node;
-    if (!item->is_owned && timeline->world->homes[vm] == source &&
-        !world_is_group(timeline->world, source, vm)) {
-        world_note_home(timeline->world, vm, judge_part_of(timeline->judge, record->origin).index);
+    uint32_t node = judge_part_of(timeline->judge, record->origin).index;
+    world_note_hand_over(timeline->world, vm, node, move->to_node, record);
+    if (!record_says(record, HANDOVER_OWNED) &&
+        !record_says(record, HANDOVER_OWNED_BEFORE_RESTART)) {
+        return;
+    }
+    if (!item->is_owned && timeline->world->known[vm].home == move->from_node &&
+        !world_is_group(timeline->world, move->from_node, vm)) {
+        world_note_home(timeline->world, vm, node);
     }
     item->is_owned = true;
 }

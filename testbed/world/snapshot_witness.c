@@ -211,7 +211,7 @@ void world_note_backup(struct world *world, uint32_t vm, uint32_t node, struct s
                                   stored_vm_is_touched(world, here, parts)};
     backup->vms = kept;
     uint32_t owner = world_owner_at_site(world, here);
-    if (kept->was_touched || world_see_vm(world, owner, here).is_reverting) {
+    if (kept->was_touched || world_inspect_vm(world, owner, here).is_reverting) {
         return;
     }
     struct known_state *state = copy_present(world, here);

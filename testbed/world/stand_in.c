@@ -7,6 +7,12 @@
 bool world_ask(const struct world *world, uint32_t node, world_node_call *look, void *data,
                size_t bytes)
 {
+    return !world->nodes[node].frozen && world_inspect(world, node, look, data, bytes);
+}
+
+bool world_inspect(const struct world *world, uint32_t node, world_node_call *look, void *data,
+                   size_t bytes)
+{
     const struct world_stand_in *stand_in = world->stand_in;
     if (world->nodes[node].rt != NULL) {
         look(&world->nodes[node], data);

@@ -24,9 +24,12 @@ typedef void world_witness_call(struct world *world, const void *data);
 typedef bool world_question(struct world *world, const void *data);
 
 /* `look` changes nothing but `data`. False, without a call, where a process cannot answer: it is off
- * or frozen, or this is that of another node. */
+ * or frozen, or this is that of another node. A simulated node that hangs does not answer either. */
 bool world_ask(const struct world *world, uint32_t node, world_node_call *look, void *data,
                size_t bytes);
+/* The same for hardware and witnesses, which see into a simulated node that hangs. */
+bool world_inspect(const struct world *world, uint32_t node, world_node_call *look, void *data,
+                   size_t bytes);
 /* A process that is frozen makes the call when it thaws, and one that is off never does. */
 void world_tell(const struct world *world, uint32_t node, world_node_call *call, void *data,
                 size_t bytes);

@@ -149,7 +149,7 @@ struct world {
     struct guest_disk_load *disk_loads;
     struct guest_ledger_spec *ledgers;
     uint32_t disk_load_count, ledger_count;
-    uint32_t *homes;           /* by VM: inventory.h */
+    struct known_vm *known;    /* by VM: inventory.h */
     struct timeline *timeline; /* of this process; NULL until a run has made it */
     struct disk_alarm *alarm;  /* NULL at full size */
 };

@@ -4,12 +4,14 @@
 #include "san/disk/disk_records.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
+#include "testbed/language/cpu_table.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/user_services.h"
+#include "testbed/world/inventory.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_memory.h"
 #include "testbed/world/service_snapshots.h"
@@ -349,6 +351,22 @@ static enum dirty_log_mechanism mechanism_of(enum scenario_dirty_log dirty_log)
     return DIRTY_LOG_WRITE_PROTECT;
 }
 
+static void describe_processor(const struct scenario *scenario, enum scenario_cpu own,
+                               struct vm_host *host)
+{
+    _Static_assert(SCENARIO_CPUS < 64, "each has a bit");
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        host->processor = scenario->nodes[i].cpu != own ? 1 + (uint32_t)own : host->processor;
+    }
+    for (enum scenario_cpu other = 0; other < SCENARIO_CPUS; other++) {
+        if (cpu_table_refuses_vm(other, own, true) != NULL) {
+            host->foreign_processors |= UINT64_C(1) << (1 + other);
+        } else if (cpu_table_refuses_vm(other, own, false) != NULL) {
+            host->newer_processors |= UINT64_C(1) << (1 + other);
+        }
+    }
+}
+
 static void add_node(struct world *world, uint32_t index)
 {
     const struct scenario_node *node = &world->scenario->nodes[index];
@@ -374,11 +392,7 @@ static void add_node(struct world *world, uint32_t index)
         .paces = m->paces,
         .switch_count = world->scenario->network_count,
     };
-    for (uint32_t i = 0; i < world->scenario->node_count; i++) {
-        if (world->scenario->nodes[i].cpu != m->node->cpu) {
-            m->vm_host.processor = 1 + (uint32_t)m->node->cpu;
-        }
-    }
+    describe_processor(world->scenario, node->cpu, &m->vm_host);
     vm_host_init(&m->vm_host);
     add_software(world, m, node->cores, NULL);
     m->vm_host.cores.set = task_host_cores(m->tasks);
@@ -583,10 +597,7 @@ struct world *world_new(const struct scenario *scenario, const struct world_inpu
     world->clients = world_take(scenario->client_count, sizeof *world->clients);
     world->sans = world_take(scenario->san_count, sizeof *world->sans);
     world->controllers = world_take(scenario->controller_count, sizeof *world->controllers);
-    world->homes = arena_alloc(&world->arena, (scenario->vm_count + 1) * sizeof *world->homes);
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        world->homes[i] = scenario->vms[i].node;
-    }
+    world_open_inventory(world);
     add_networks(world);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         add_node(world, i);

@@ -146,7 +146,7 @@ bool world_see_layout(const struct world *world, uint32_t node, uint32_t vm,
     view->is_known = false;
     return scenario_vm_on(world->scenario, scenario_vm_original(world->scenario, vm), node)
                    ->layout != NULL &&
-           world_ask(world, node, look_at_layout, view, sizeof *view) && view->is_known;
+           world_inspect(world, node, look_at_layout, view, sizeof *view) && view->is_known;
 }
 
 uint32_t world_owner_at_site(const struct world *world, uint32_t site_vm)

@@ -162,6 +162,7 @@ static void fill_spec(struct world *world, uint32_t index, struct guest_load **l
     spec->name = vm->name;
     spec->origin = world_origin_of(world, vm->name);
     spec->vcpus = (uint32_t)vm->vcpus;
+    spec->hides_features = guest->compatible;
     spec->boot_ns = vm->failover.boot_ns;
     fill_nics(world, spec, vm);
     spec->guest.number = index;

@@ -23,9 +23,12 @@ PY
 }
 
 local_disks='s/, place: array.one//; s/to: h2/&, storage: local/'
-for way in '' s/live-migrate/quick-migrate/ "$local_disks"; do
+for way in '' s/live-migrate/quick-migrate/ "$local_disks" '/victim,/s/crash: true/freeze: true/'; do
     wrong=$(wrong_cells "$way")
     [[ -z $wrong ]] || fail "with '$way': $wrong"
 done
 
-expect_exit 0 "$orrery" test --jobs 1 tests/data/hosts/{saved,limits,store,failed-over,owners,dead,dead-twice,dead-in-hand-over}.yaml
+expect_exit 0 "$orrery" test --jobs 1 tests/data/hosts/{saved,limits,store,failed-over,owners,dead,dead-twice,dead-in-hand-over}.yaml \
+    tests/data/hosts/{hung,hung-for-long,limits-dead,limits-replica,processor}.yaml
+"$orrery" run tests/data/hosts/neighbour.yaml --verbose >"$scratch/out"
+grep -q 'other did not start with its node' "$scratch/out" || fail "nothing says why the neighbour stays off"

@@ -52,6 +52,7 @@ struct vm_spec {
     const struct vm_disk_spec *disks; /* borrowed; no two specs share them */
     bool has_scsi;                    /* it has disks, and may have controllers at some time */
     uint32_t scsi_controllers;        /* at first */
+    bool hides_features; /* a model guest that sees only what all processors of a maker have */
 };
 
 enum vm_look {
@@ -103,6 +104,8 @@ struct vm_host {
     struct vm_supervisor supervisor;
     struct admission admission;
     struct virtual_disk_queue disks;
+    /* A bit for each `processor` that another maker has made, and for each that has more features. */
+    uint64_t foreign_processors, newer_processors;
 };
 
 enum vm_instance_state { VM_EMPTY, VM_LOADED, VM_RUNNING, VM_PAUSED_STATE };

@@ -181,7 +181,7 @@ static const struct vm_spec *spec_of(const struct vm_world *world, const void *c
     if (!state_reader_done(&reader) || version > CONFIG_OWN ||
         (version != CONFIG_VERSION && is_plain) || own->assigned > pages ||
         own->limits.maximum > pages || own->limits.minimum > own->limits.maximum ||
-        name_length >= sizeof name) {
+        own->processor >= 64 || name_length >= sizeof name) {
         return NULL;
     }
     memcpy(name, bytes, name_length);
@@ -195,6 +195,15 @@ static const struct vm_spec *spec_of(const struct vm_world *world, const void *c
     return spec != NULL && spec->guest.page_count == pages && spec->vcpus == vcpus ? spec : NULL;
 }
 
+/* A model guest uses what the processor had on which it booted. A PC sees the same model everywhere. */
+static bool lacks_features(const struct vm_host *host, const struct vm_spec *spec,
+                           uint32_t booted_on)
+{
+    uint64_t refused =
+        host->foreign_processors | (spec->hides_features ? 0 : host->newer_processors);
+    return spec->pc == NULL && (refused >> booted_on & 1U) != 0;
+}
+
 static enum rt_error vms_create(struct rt *rt, const void *config, uint32_t length,
                                 struct rt_vm **out, const char **why)
 {
@@ -204,6 +213,10 @@ static enum rt_error vms_create(struct rt *rt, const void *config, uint32_t leng
     uint64_t pages = own.assigned;
     if (spec == NULL || (pages > 0 && !balloon_is_dynamic(spec))) {
         *why = "the configuration names no VM that could be built here";
+        return RT_INVALID;
+    }
+    if (lacks_features(vms->host, spec, own.processor)) {
+        *why = "the host's processor lacks features of the one that the VM was booted on";
         return RT_INVALID;
     }
     pages = pages > 0 ? pages : admission_boot_pages(vms->host, spec);

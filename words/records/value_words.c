@@ -92,6 +92,7 @@ static const struct value_words rows[] = {
            "shutdown accepted", "request refused")},
     {"action.ends", "outcome", outcome_words},
     {"action.ends", "cause", cause_words},
+    {"owner.leaves-off", "cause", cause_words},
     {"group.waits", "cause", cause_words},
     {"migration.ended", "outcome", outcome_words},
     {"migration.ended", "cause", cause_words},

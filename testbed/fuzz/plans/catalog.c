@@ -357,8 +357,8 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $W, stutter: <50us|500us|5ms>, for: $D}"},
     {"server-cut-off", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 4,
      "fault: {between: $T, and: $E, partition: true<|||, one-way: true>, for: $D}"},
-    {"servers-power-cut", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_STOPS_SERVERS, 4,
-     "fault: {machine: $Q, crash: true, for: $D}"},
+    {"servers-power-cut", FAMILY_MACHINE, SCENARIO_NODE,
+     CATALOG_NEEDS_IMAGE | CATALOG_STOPS_SERVERS, 4, "fault: {machine: $Q, crash: true, for: $D}"},
     {"servers-kill", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 2,
      "fault: {machine: $Q, kill: true, for: $D}"},
     /* The flush never reaches the disk, and the guest never sees the error. */
@@ -418,7 +418,10 @@ uint32_t catalog_refusal(uint64_t port)
     static const struct {
         uint16_t port;
         const char *name;
-    } rows[] = {{6600, "migration-refused"}, {5445, "volume-refused"}, {80, "replica-refused"}, {3260, "iscsi-refused"}};
+    } rows[] = {{6600, "migration-refused"},
+                {5445, "volume-refused"},
+                {80, "replica-refused"},
+                {3260, "iscsi-refused"}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (rows[i].port == port) {
             return catalog_named(rows[i].name);

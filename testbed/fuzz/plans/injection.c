@@ -120,9 +120,9 @@ bool injection_fits(const struct scenario *scenario, const struct catalog_row *r
 {
     return injection_target_count(scenario, row->target) > 0 &&
            !stops_vms_for_good(scenario, row) &&
-           (!catalog_has(row, CATALOG_NEEDS_POOL) || has_pool(scenario)) && (!catalog_has(row, CATALOG_NEEDS_STREAMS) || has_streams(scenario)) &&
-           (!catalog_has(row, CATALOG_NEEDS_IMAGE) ||
-            scenario_boots_images(scenario)) &&
+           (!catalog_has(row, CATALOG_NEEDS_POOL) || has_pool(scenario)) &&
+           (!catalog_has(row, CATALOG_NEEDS_STREAMS) || has_streams(scenario)) &&
+           (!catalog_has(row, CATALOG_NEEDS_IMAGE) || scenario_boots_images(scenario)) &&
            (scenario->node_count > 0 || !catalog_uses(row, 'N')) &&
            (scenario->node_count > 1 ||
             (!catalog_uses(row, 'R') && !catalog_has(row, CATALOG_TAKES_TWO_DOWN))) &&
@@ -135,7 +135,7 @@ bool injection_fits(const struct scenario *scenario, const struct catalog_row *r
 sim_time injection_lasts(const struct injection *injection)
 {
     const struct catalog_row *row = &catalog[injection->row];
-bool ends = catalog_uses(row, 'D') || catalog_has_steps(row);
+    bool ends = catalog_uses(row, 'D') || catalog_has_steps(row);
     return ends && injection->duration != INJECTION_STAYS ? injection->duration : 0;
 }
 
@@ -143,10 +143,10 @@ void injection_add_down(const struct injection *injection, const struct scenario
                         struct scenario_parts *down)
 {
     const struct catalog_row *row = &catalog[injection->row];
-if (catalog_has(row, CATALOG_TAKES_DOWN | CATALOG_TAKES_TWO_DOWN)) {
+    if (catalog_has(row, CATALOG_TAKES_DOWN | CATALOG_TAKES_TWO_DOWN)) {
         struct scenario_part target = injection_target(injection, scenario);
         down->items[down->count++] =
-            target.kind == SCENARIO_VM 
+            target.kind == SCENARIO_VM
                 ? (struct scenario_part){SCENARIO_NODE, scenario->vms[target.index].node}
                 : target;
     }
@@ -244,8 +244,7 @@ static const char *larger_disk(struct writer *w, const struct scenario_vm *vm)
     }
     int64_t bytes = vm->disk_count > 0 ? vm->disks[chosen].size_bytes : 0;
     /* A replica that is left smaller would be a fault that never ends. */
-    bool is_alone =
-        vm->replica.site_count > 0 && !catalog_has_steps(&catalog[w->injection->row]);
+    bool is_alone = vm->replica.site_count > 0 && !catalog_has_steps(&catalog[w->injection->row]);
     bytes = (bytes + (is_alone ? 0 : bytes / 4 * (1 + details / 7 % 4))) * w->scenario->divisor;
     return arena_print(&w->sketch->arena, "disk: %u, size: %" PRId64 "KiB", chosen + 1,
                        bytes / 1024);

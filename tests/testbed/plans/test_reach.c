@@ -96,7 +96,7 @@ Test(reach, every_fault_on_every_kind_of_target)
         uint32_t machines_hit = tries > 0 && catalog[row].target == CATALOG_MACHINE
                                     ? injection_target_count(world, CATALOG_MACHINE)
                                 : catalog_has(&catalog[row], CATALOG_NEEDS_IMAGE) ? world->vm_count
-                                                                             : 1;
+                                                                                  : 1;
         tries *= machines_hit;
         for (uint32_t i = 0; i < tries && injection_fits(world, &catalog[row]); i++) {
             struct injection injection = {
