@@ -124,7 +124,7 @@ static void on_node(void *context, enum machine_news news)
 {
     const struct timeline_item *item = context;
     struct sim *sim = item->timeline->world->sim;
-    if (news == MACHINE_POWERED_ON) {
+    if (news == MACHINE_POWERED_ON || news == MACHINE_STARTED) {
         sim_event_arm(sim, item->event, sim_now(sim));
     }
 }

@@ -566,7 +566,8 @@ struct vm_order *fault_driver_power(struct fault_driver *driver, const struct sc
     if (is_certain) {
         (void)give_back(driver, power->machine, true);
     }
-    if (power->verb == SCENARIO_CRASH || power->verb == SCENARIO_REBOOT) {
+    order.resets = power->verb == SCENARIO_REBOOT;
+    if (power->verb == SCENARIO_CRASH || (order.resets && power->machine.kind != SCENARIO_VM)) {
         set_power(driver, power->machine, false, order.cause);
     }
     if (power->verb == SCENARIO_CRASH) {

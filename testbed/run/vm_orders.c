@@ -18,7 +18,7 @@ struct request {
     uint32_t vm;
     uint64_t cause;
     rt_time flush_ns;
-    bool is_of_administrator;
+    bool is_of_administrator, resets;
 };
 
 struct held_order {
@@ -115,6 +115,17 @@ static void on_ends(struct vms_order *given, enum rt_error err, const char *why)
                  err == RT_OK ? success_of(held) : timeline_result(world, failure, "%s", why));
 }
 
+static void crash_guest(struct world_machine *node, void *data)
+{
+    const struct request *request = data;
+    struct vm_instance *instance = instance_on(node, request->vm);
+    if (instance != NULL) {
+        uint64_t before = say_off(node->world, request);
+        world_crash_guest(instance);
+        (void)sim_because(node->world->sim, before);
+    }
+}
+
 static void take_request(struct world_machine *node, struct order_ticket ticket, void *data)
 {
     const struct request *request = data;
@@ -132,6 +143,9 @@ static void take_request(struct world_machine *node, struct order_ticket ticket,
                          world, OUTCOME_FAILED,
                          REASON(BUSY, "its node has yet to store which VMs were taken from it")));
         return;
+    }
+    if (request->resets) {
+        crash_guest(node, data);
     }
     struct held_order *held = arena_alloc(&world->arena, sizeof *held);
     *held = (struct held_order){
@@ -179,9 +193,9 @@ static struct result lack_of_node(struct world *world, const struct vm_order *or
 static void give_to(const struct vm_order *order, struct delivery *delivery, uint32_t node)
 {
     struct world *world = delivery->world;
-    const struct request request = {order->verb, order->vm,
-                                    world_cause_at_node(world, order->cause), order->flush_ns,
-                                    order->item != NULL};
+    const struct request request = {
+        order->verb,     order->vm,           world_cause_at_node(world, order->cause),
+        order->flush_ns, order->item != NULL, order->resets};
     if (has_power(world, node)) {
         delivery->near = node;
         delivery->need = delivery_need_of_vm(world, node, order->vm);
@@ -227,8 +241,21 @@ static struct vm_order *new_order(struct world *world, struct vm_order wanted)
     return order;
 }
 
+/* A lone host that hangs gets both halves of a reset together, or none. Returns whether the first is left. */
+static bool begin_reset(struct world *world, const struct vm_order *order)
+{
+    uint32_t host = world_node_of_vm(world, order->vm);
+    if (host == world_home_of_vm(world, order->vm) && world->nodes[host].frozen &&
+        !world_is_group(world, host, order->vm)) {
+        return true;
+    }
+    vm_crash(world, order->vm, order->cause);
+    return false;
+}
+
 struct vm_order *vm_order_give(struct world *world, struct vm_order wanted)
 {
+    wanted.resets = wanted.resets && begin_reset(world, &wanted);
     const struct scenario *scenario = world->scenario;
     struct vm_order *order = new_order(world, wanted);
     uint32_t home = world_home_of_vm(world, order->vm);
@@ -319,17 +346,6 @@ static bool is_starting(const struct world *world, uint32_t vm)
     uint32_t home = world_home_of_vm(world, vm);
     const struct vm_view view = world_see_vm(world, home, vm);
     return !world_is_group(world, home, vm) && (view.is_starting || view.is_restarting);
-}
-
-static void crash_guest(struct world_machine *node, void *data)
-{
-    const struct request *request = data;
-    struct vm_instance *instance = instance_on(node, request->vm);
-    if (instance != NULL) {
-        uint64_t before = say_off(node->world, request);
-        world_crash_guest(instance);
-        (void)sim_because(node->world->sim, before);
-    }
 }
 
 void vm_crash(struct world *world, uint32_t vm, uint64_t cause)

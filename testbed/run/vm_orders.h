@@ -7,9 +7,10 @@
 #include "testbed/run/delivery.h"
 #include "testbed/world/service_vms.h"
 
-/* Start with the first five fields. */
+/* Start with the first six fields. */
 struct vm_order {
     enum vms_verb verb;
+    bool resets; /* with VMS_ORDER_ON: the guest is first stopped, as by vm_crash */
     rt_time flush_ns;
     uint32_t vm;
     uint64_t cause;

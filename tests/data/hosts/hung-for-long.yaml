@@ -6,6 +6,7 @@ vary:
     - {at: 2s, power: {machine: db, do: power-off}, as: order}
     - {at: 2s, power: {machine: db, do: pause}, as: order}
     - {at: 2s, live-migrate: {vm: db, to: h2}, as: order}
+    - {at: 2s, power: {machine: db, do: reboot}, as: order}
     - {at: 2s, drain: h1, as: order}
 timeline:
   - {at: 1s, power: {machine: h1, do: freeze}}
