@@ -319,6 +319,12 @@ static bool is_announced(const struct groups *groups)
     return incarnation != 0 && groups->hosts[groups->status.self].entry.stopping == incarnation;
 }
 
+bool groups_is_stopping(const struct groups *groups, uint32_t member)
+{
+    uint64_t stopping = groups->hosts[member].entry.stopping;
+    return stopping != 0 && stopping == groups_member(groups, member).incarnation;
+}
+
 RT_BLOCKS static bool announce_shutdown(struct groups *groups)
 {
     const struct host *host = &groups->hosts[groups->status.self];

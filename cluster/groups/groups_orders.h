@@ -72,6 +72,8 @@ RT_BLOCKS bool groups_evacuate(struct groups *groups, uint32_t excluded);
 /* Prepares the node for losing its power. Except with SHUTDOWN_CLUSTER it also leaves the cluster.
  * False if that could not be done in order, as without quorum. */
 RT_BLOCKS bool groups_shut_down(struct groups *groups, enum groups_shutdown how);
+/* Whether the member has begun that in its present incarnation. */
+bool groups_is_stopping(const struct groups *groups, uint32_t member);
 
 /* NULL, or why the settings of a VM cannot be changed so now. */
 const char *groups_check_change(const struct groups *groups, const char *vm,

@@ -24,6 +24,11 @@ RT_BLOCKS static const char *move_the_rest(struct job *job)
     return NULL;
 }
 
+static bool is_stopping(void *groups, uint32_t member)
+{
+    return groups != NULL && groups_is_stopping(groups, member);
+}
+
 const char *job_shut_down(struct job *job)
 {
     const struct orders_services *with = &job->orders->with;
@@ -31,7 +36,7 @@ const char *job_shut_down(struct job *job)
     bool is_done = !job->order.leaves_cluster ||
                    (with->groups != NULL && groups_shut_down(with->groups, job->order.how));
     if (job->order.leaves_cluster && job->order.how == SHUTDOWN_CLUSTER && with->pool != NULL) {
-        pool_stop(with->pool);
+        pool_stop(with->pool, is_stopping, with->groups);
     }
     return is_done ? NULL : REASON(NO_QUORUM, "it could not leave the cluster in order");
 }

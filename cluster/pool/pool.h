@@ -120,8 +120,10 @@ RT_CHECKED RT_BLOCKS enum rt_error pool_commit_change(struct pool_service *servi
                                                       const struct pool_change *change,
                                                       const struct db_change *with,
                                                       rt_time deadline);
-/* P14, on each member once its VMs have stopped. It gives up when the cluster has no quorum. */
-RT_BLOCKS void pool_stop(struct pool_service *service);
+/* P14, on each member once its VMs have stopped. It gives up when the cluster has no quorum, or when a
+ * member does not take part, as one that has rebooted since the order. */
+RT_BLOCKS void pool_stop(struct pool_service *service,
+                         bool (*takes_part)(void *context, uint32_t member), void *context);
 
 /* News of the hardware: a drive of this node has been pulled, and another is in its place. */
 void pool_drive_replaced(struct pool_service *service, uint32_t drive);

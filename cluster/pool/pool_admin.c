@@ -9,6 +9,7 @@
 #define DRIVES_KEY     POOL_DB_PREFIX "drives"
 #define DRIVES_VERSION 1U
 #define STOP_NS        (3600 * POOL_SECOND_NS) /* for the other members to save their VMs */
+#define JOIN_IN_NS     (60 * POOL_SECOND_NS)   /* ... and to begin with that */
 
 /* ---- drives ---- */
 
@@ -111,9 +112,12 @@ RT_BLOCKS static void announce(const struct pool_service *service, uint64_t inca
 }
 
 /* Returns true when all members that this one hears have stopped their VMs. */
-RT_BLOCKS static bool await_members(struct pool_service *service)
+RT_BLOCKS static bool await_members(struct pool_service *service,
+                                    bool (*takes_part)(void *context, uint32_t member),
+                                    void *context)
 {
     const rt_time deadline = rt_now(service->rt) + STOP_NS;
+    const rt_time begun_by = rt_now(service->rt) + JOIN_IN_NS;
     struct members_status status;
     do {
         members_status(service->members, &status);
@@ -122,7 +126,11 @@ RT_BLOCKS static bool await_members(struct pool_service *service)
         }
         bool have_all = true;
         for (uint32_t member = 0; member < status.count; member++) {
-            have_all &= !pool_hears(service, member) || pool_has_stopped(service, member);
+            bool is_awaited = pool_hears(service, member) && !pool_has_stopped(service, member);
+            if (is_awaited && rt_now(service->rt) >= begun_by && !takes_part(context, member)) {
+                return false;
+            }
+            have_all &= !is_awaited;
         }
         if (have_all) {
             return status.quorum;
@@ -133,9 +141,10 @@ RT_BLOCKS static bool await_members(struct pool_service *service)
     return false;
 }
 
-void pool_stop(struct pool_service *service)
+void pool_stop(struct pool_service *service, bool (*takes_part)(void *context, uint32_t member),
+               void *context)
 {
-    if (RT_PLANTED(pool_stops_early) || !await_members(service)) {
+    if (RT_PLANTED(pool_stops_early) || !await_members(service, takes_part, context)) {
         return;
     }
     for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
