@@ -137,6 +137,8 @@ RT_BLOCKS static void start_vm(struct site *site)
     if (is_wanted && !site->closed && site_is_active(site)) {
         vms_start_for(site->relation->record, start->request);
         why = site_host_start(site->relation);
+    } else if (!is_wanted && vms_is_ordered_off(site->relation->record)) {
+        why = REASON(SWITCHED_OFF, "the VM has failed over, but was switched off during its start");
     }
     if (start->request != 0 && !site->closed && site_is_active(site)) {
         relation_answer(site->relation, start->request, why, REPLICA_FAILED);
