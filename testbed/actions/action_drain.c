@@ -3,6 +3,7 @@
 #include "testbed/actions/migration_order.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_item.h"
+#include "testbed/judge/judge_owners.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/rules/layout_rules.h"
 #include "testbed/language/schema_maps.h"
@@ -285,6 +286,18 @@ static const char *why_still_there(struct world *world, uint32_t host, struct vm
                : NULL;
 }
 
+/* A lone host that is off cannot be asked, and will start the VMs that were on. */
+static bool returns_with_host(const struct timeline *timeline, uint32_t host, uint32_t vm)
+{
+    const struct world *world = timeline->world;
+    const struct judge_owned_vm *owned = judge_owned_vm(timeline->judge, vm);
+    return !machine_is_on(world->nodes[host].machine) &&
+           world->scenario->vms[vm].starts_with_node && !world_is_group(world, host, vm) &&
+           world_home_of_vm(world, vm) == host &&
+           (judge_vm(timeline->judge, vm)->state == JUDGE_VM_LOST ||
+            owned->saves > owned->restores);
+}
+
 /* The drained host says whether it is empty. */
 static void ask_host(struct timeline_item *item)
 {
@@ -297,6 +310,8 @@ static void ask_host(struct timeline_item *item)
         if (view.runs && !world_is_group(world, host, vm) &&
             judge_migration(item->timeline->judge, move->number)->completed) {
             why = REASON(OVERTAKEN, "it had moved, but came back during the drain");
+        } else if (!move->fired && returns_with_host(item->timeline, host, vm)) {
+            why = REASON(NODE_DOWN, "its node is off, and will start it again");
         }
         if (why != NULL) {
             drain_plan_say_stays(item, item->state, vm, why);

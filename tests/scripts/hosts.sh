@@ -29,6 +29,6 @@ for way in '' s/live-migrate/quick-migrate/ "$local_disks" '/victim,/s/crash: tr
 done
 
 expect_exit 0 "$orrery" test --jobs 1 tests/data/hosts/{saved,limits,store,failed-over,owners,dead,dead-twice,dead-in-hand-over}.yaml \
-    tests/data/hosts/{hung,hung-for-long,limits-dead,limits-replica,processor}.yaml
+    tests/data/hosts/{drained-off,hung,hung-for-long,limits-dead,limits-replica,processor}.yaml
 "$orrery" run tests/data/hosts/neighbour.yaml --verbose >"$scratch/out"
 grep -q 'other did not start with its node' "$scratch/out" || fail "nothing says why the neighbour stays off"
