@@ -87,6 +87,7 @@ enum fault_kind {
     FAULT_STUTTER,   /* VM: its processors stall for random times up to this, ns */
     FAULT_DISK_FULL, /* VM: /data has no room */
     FAULT_DAMAGE,    /* VM: a byte of a file changes, at once */
+    FAULT_PREEMPT,   /* VM: its threads are preempted for random times up to this, ns */
     FAULT_KINDS
 };
 

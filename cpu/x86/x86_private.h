@@ -23,6 +23,7 @@
 #include "cpu/float/x87.h"
 #include "cpu/x86/x86.h"
 #include "cpu/x86/x86_model.h"
+#include "cpu/x86/x86_tap.h"
 
 /* ---- EFLAGS, CR0, CR4 ---- */
 #define X86_CF         (1u << 0)
@@ -256,6 +257,11 @@ struct x86 {
 
     uint32_t xcr0;
     _Alignas(max_align_t) union x86_vector_value ymm_upper[X86_REGISTERS];
+
+    const struct x86_tap *tap; /* or NULL */
+    struct x86_tap_orders tap_orders;
+    uint64_t tapped_eip; /* as at the last x86_tap_look */
+    uint8_t tapped_cpl;
 };
 
 /* ---- flags (x86_flags.h) ---- */
@@ -334,6 +340,11 @@ static inline bool x86_may_translate(const struct x86 *cpu)
     return cpu->translates && x86_in_64_bit_mode(cpu) && !cpu->shadow && cpu->watch == NULL &&
            !x86_is_debugged(cpu) && !x86_checks_alignment(cpu);
 }
+/* With a tap: before a stretch of instructions. A stretch ends where the privilege changes. */
+enum x86_tap_pace { X86_TAP_RUNS, X86_TAP_STEPS, X86_TAP_INTERRUPTED };
+enum x86_tap_pace x86_tap_look(struct x86 *cpu);
+/* Shows it an event. True: a detour has begun instead of the instruction at `eip`. */
+bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip);
 void x86_update_mode(struct x86 *cpu);
 /* Drops all decoded instructions. */
 void x86_drop_blocks(struct x86 *cpu);

@@ -344,7 +344,8 @@ static uint64_t steps_of(const struct x86 *cpu)
 }
 
 /* No block but one of a single instruction begins at a breakpoint, and nothing is linked to that. */
-static __attribute__((noinline)) void run_watched(struct x86 *cpu, struct x86_watch *watch)
+static __attribute__((noinline)) void run_watched(struct x86 *cpu, struct x86_watch *watch,
+                                                  bool is_single)
 {
     const struct x86_where where = {.linear = x86_linear(cpu, X86_CS, cpu->eip),
                                     .allows_interrupts = (cpu->eflags & X86_IF) != 0,
@@ -358,7 +359,7 @@ static __attribute__((noinline)) void run_watched(struct x86 *cpu, struct x86_wa
     }
     uint64_t done = steps_of(cpu), exceptions = cpu->trail_count;
     uint32_t mode = watch->touches != NULL ? cpu->mode & ~X86_MODE_FLAT : cpu->mode;
-    run_on(cpu, mode | (cpu->is_stepped ? X86_MODE_SINGLE : 0));
+    run_on(cpu, mode | (cpu->is_stepped || is_single ? X86_MODE_SINGLE : 0));
     watch->has_faulted = cpu->trail_count != exceptions;
     done = steps_of(cpu) - done + watch->has_faulted;
     if (done > 0) {
@@ -372,6 +373,22 @@ void x86_set_watch(struct x86 *cpu, struct x86_watch *watch)
 {
     cpu->watch = watch;
     follow_edition(cpu, watch);
+}
+
+/* With a tap, a watch or both. */
+static __attribute__((noinline)) void run_observed(struct x86 *cpu)
+{
+    enum x86_tap_pace pace = cpu->tap != NULL ? x86_tap_look(cpu) : X86_TAP_RUNS;
+    if (pace == X86_TAP_INTERRUPTED) {
+        return;
+    }
+    if (cpu->watch != NULL) {
+        run_watched(cpu, cpu->watch, pace == X86_TAP_STEPS);
+    } else if (pace == X86_TAP_RUNS && x86_may_translate(cpu)) {
+        run_translated(cpu);
+    } else {
+        run_on(cpu, cpu->mode | (pace == X86_TAP_STEPS ? X86_MODE_SINGLE : 0));
+    }
 }
 
 /* ---- between instructions ------------------------------------------------------------------------------------------------------------------ */
@@ -432,8 +449,8 @@ enum x86_stop x86_run(struct x86 *cpu, uint64_t until)
                 return X86_LIMIT;
             }
         }
-        if (SIM_UNLIKELY(cpu->watch != NULL)) {
-            run_watched(cpu, cpu->watch);
+        if (SIM_UNLIKELY(cpu->watch != NULL || cpu->tap != NULL)) {
+            run_observed(cpu);
         } else if (x86_may_translate(cpu)) {
             run_translated(cpu);
         } else {

@@ -581,6 +581,11 @@ static void drop_requests(struct disk *disk)
     }
 }
 
+void disk_redraw_loss(struct disk *disk, uint32_t number)
+{
+    disk->lost_pages = (uint64_t)number << 32;
+}
+
 static void lose_power(struct disk *disk)
 {
     enum disk_loss loss = disk->options.model->loss;

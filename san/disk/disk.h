@@ -105,6 +105,8 @@ void disk_fill_pages(struct disk *disk, uint64_t first, const struct extent_map 
 void disk_add_space(struct disk *disk, uint64_t sectors);
 /* Meanwhile its requests stand for work that was done before the run: they take a microsecond each. */
 void disk_set_instant(struct disk *disk, bool is_instant);
+/* What the next loss of power keeps depends on this number. */
+void disk_redraw_loss(struct disk *disk, uint32_t number);
 /* The disk is on. */
 void disk_submit(struct disk *disk, struct disk_request *request);
 /* Shows every request that is under way. `visit` may withdraw it, and submits none. */

@@ -53,7 +53,7 @@ void agent_close(struct agent *agent, const char *what)
 void agent_ring(struct agents *agents, uint32_t vm)
 {
     struct vm_instance *instance = vm_world_current(agents->vms, &agents->vms->specs[vm]);
-    agents->of_vm[vm]->rings = true;
+    agents->of_vm[vm]->rings = agents->of_vm[vm]->has_orders = true;
     if (instance != NULL) {
         pc_notice_ring(vm_instance_pc(instance));
     }
@@ -257,6 +257,7 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
     struct agent_order order;
     struct agent_job *job = NULL;
     if (!next_order(agent, &order, &job)) {
+        agent->has_orders = false;
         return 0;
     }
     FILE *out = fmemopen(agent->all->buffer, CHANNEL_BYTES_MAX, "w");
@@ -367,6 +368,7 @@ static void hear_booted(struct agent *agent, size_t length)
 {
     int64_t clock = 0;
     memcpy(&clock, agent->all->buffer, sizeof clock);
+    agent->is_booting = false;
     agents_say(agent->all, GUEST_BOOTED, agent->origin, NULL, "");
     if (length == sizeof clock && clock >= 0 && clock < INT64_MAX / 2) {
         clock -= SIM_WALL_CLOCK_START + sim_now(recorder_sim(agent->all->recorder));
@@ -468,6 +470,7 @@ static void on_boot(void *context)
         return;
     }
     agent->added = agent->cancelled_count = 0;
+    agent->is_booting = true;
     agent->has_new_faults = agent->faults.clock_offset_ns != 0 ||
                             agent->faults.clock_drift_ppb != 0 || agent->faults.is_full;
     agent_heal_disk(agent, SIM_NONE);
@@ -490,6 +493,11 @@ static void on_boot(void *context)
 static bool on_disk_request(void *context, enum disk_op op)
 {
     return agent_disk_refuses(((struct link_end *)context)->agent, op);
+}
+
+static void on_disk_asked(void *context, enum disk_op op)
+{
+    agent_disk_asked(((struct link_end *)context)->agent, op);
 }
 
 static void on_disk_error(void *context)
@@ -546,10 +554,12 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
         agent = add_agent(agents, &agents->scenario->vms[vm], spec->origin);
     }
     agents->of_vm[vm] = agents->of_vm[vm] != NULL ? agents->of_vm[vm] : agent;
-    *end = (struct link_end){{on_boot, on_call, &agent->rings, end, NULL, NULL}, agent, spec, NULL};
+    *end = (struct link_end){{on_boot, on_call, &agent->rings, .context = end}, agent, spec, NULL};
     if (agent->vm->guest.image != NULL) {
         end->channel.disk_refuses = on_disk_request;
         end->channel.disk_failed = on_disk_error;
+        end->channel.disk_asked = on_disk_asked;
+        end->channel.tap = &agent->tap;
     }
     return &end->channel;
 }

@@ -2,7 +2,8 @@
  *
  *     agents.c           calls, orders and jobs       agent_messages.c     JSON, and assertions
  *     agent_settings.c   what a guest is told         agent_operations.c   operations of clients
- *     agent_faults.c     its clock and its disks      agent_output.c       bytes become lines */
+ *     agent_faults.c     its clock and its disks      agent_output.c       bytes become lines
+ *     guest_calls.c      its calls and threads        linux_*.c            what its kernel knows of them */
 #ifndef ORRERY_TESTBED_AGENTS_PRIVATE_H
 #define ORRERY_TESTBED_AGENTS_PRIVATE_H
 
@@ -43,6 +44,10 @@ struct agent {
     bool has_disk_error, is_damaged; /* since its boot; ever */
     uint32_t met_full_disk;          /* a bit for each service, since its start */
     uint32_t disk_trouble;           /* as last recorded */
+    bool is_booting;
+    bool has_orders;           /* since it was rung, it has not asked for one in vain */
+    struct agent_tap *inside;  /* or NULL */
+    const struct x86_tap *tap; /* NULL until somebody needs it */
     /* A2 */
     uint64_t lines, messages, bytes, refusals;
     bool is_closed;
@@ -68,6 +73,7 @@ void agent_close(struct agent *agent, const char *what);
 
 /* As struct pc_channel has them. */
 bool agent_disk_refuses(struct agent *agent, enum disk_op op);
+void agent_disk_asked(struct agent *agent, enum disk_op op);
 void agent_disk_failed(struct agent *agent, uint64_t cause);
 /* A service starts; SIM_NONE: the guest boots. */
 void agent_heal_disk(struct agent *agent, uint32_t service);

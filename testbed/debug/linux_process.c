@@ -5,7 +5,6 @@
 #define PROCESSES_MAX (1U << 22)
 
 /* Constants of Linux, which BTF does not have. */
-#define THREAD_SIZE       16384U
 #define TIF_NEED_FPU_LOAD 14U
 #define SIGNAL_GROUP_EXIT 4U
 
@@ -184,7 +183,7 @@ static void take_saved(struct view view, uint64_t task, struct x86_registers *ou
                                     9,  8,  X86_EAX, X86_ECX, X86_EDX, X86_ESI, X86_EDI};
     struct saved_registers saved = {0};
     (void)guest_peek(board_memory(view.board),
-                     field_of(view, task, TASK_STACK) + THREAD_SIZE - sizeof saved, &saved,
+                     field_of(view, task, TASK_STACK) + LINUX_STACK_BYTES - sizeof saved, &saved,
                      sizeof saved);
     for (size_t i = 0; i < sizeof order; i++) {
         out->general[order[i]] = saved.general[i];

@@ -10,8 +10,8 @@
 
 #include "cpu/board/board.h"
 #include "cpu/x86/x86_watch.h"
+#include "testbed/agents/linux_kernel.h"
 #include "testbed/debug/gdb_server.h"
-#include "testbed/debug/linux_kernel.h"
 
 #define LINUX_THREADS_MAX 4096U
 

@@ -9,6 +9,7 @@
 #include "testbed/fuzz/fuzz_evidence.h"
 #include "testbed/fuzz/plans/schedule.h"
 #include "testbed/fuzz/trials/booted.h"
+#include "testbed/fuzz/trials/guest_scout.h"
 #include "words/terminal.h"
 
 #include <inttypes.h>
@@ -120,7 +121,8 @@ static struct feature *world_feature(struct fuzz_subject *subject, uint32_t rang
 static struct feature *point_feature(struct fuzz_subject *subject, const struct point *point)
 {
     char name[FEATURE_NAME_BYTES];
-    snprintf(name, sizeof name, "%s:%s", call_table[point->name].word,
+    snprintf(name, sizeof name, "%s:%s",
+             call_word(subject->rules.has_servers ? point->guest_call : (int)point->name),
              point->kind + (point->kind[0] == ','));
     return coverage_feature(&subject->coverage, FEATURE_POINT, name);
 }
@@ -341,6 +343,9 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
     struct fuzz_subject *subject = search->subject;
     if (size > 0 && shares_boots(subject)) {
         booted_park(&search->fuzz->runner, &subject->sketch, first_fork);
+    }
+    if (search->fuzz->runner.booted.run != NULL && search->fuzz->options.given == NULL) {
+        guest_scout_prepare(search->fuzz->runner.booted.run);
     }
     const struct trial_plans plans = {&subject->worlds,
                                       &subject->rules,

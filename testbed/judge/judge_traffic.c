@@ -374,6 +374,7 @@ const struct reading judge_traffic_readings[] = {
     READS(disk_record_kinds[DISK_FAILED], judge_take_hit),
     READS(disk_record_kinds[DISK_LIED], judge_take_hit),
     READS(guest_record_kinds[GUEST_DISK_ERROR], judge_take_hit),
+    READS(guest_record_kinds[GUEST_PREEMPTED], judge_take_hit),
     READS(run_record_kinds[RUN_LUN], judge_take_hit),
     READS(net_record_kinds[NET_ARP_CLAIMED], judge_take_claim),
     READS(net_record_kinds[NET_SWITCH_LEARNED], judge_take_switch_learned),

@@ -330,6 +330,10 @@ const struct fault_row fault_table[FAULT_KINDS] = {
            STRIKES | FAULT_OF_IMAGE, .name = "damage", .type = SCHEMA_TEXT,
            .meaning = "One bit flips in one of the files below a VM's `/data` whose path matches "
                       "this pattern, such as `*.wal`."),
+    ROW(FAULT_PREEMPT, FAULT_ON_MACHINE, LASTS | FAULT_OF_GUEST, .name = "preempt",
+        .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .min = 100 * SIM_US, .max = SIM_S,
+        .meaning = "In a VM with an image, one thread after another stops at a random instruction "
+                   "for up to this long."),
 };
 
 const struct schema_key *fault_table_key(uint32_t index)

@@ -55,7 +55,10 @@
          "More details of the assertion that has just failed.", .text = "json")                    \
     KIND(GUEST_ACCOUNT, guest_account, "judged.servers", FIELD(at, INSTANT),                       \
          "A line of the report's account of what went wrong with servers.",                        \
-         .text = "line", .detail = true)
+         .text = "line", .detail = true)                                                           \
+    KIND(GUEST_PREEMPTED, guest_preempted, "guest.preempted",                                      \
+         FIELD(thread, NUMBER) FIELD(duration, NS),                                                \
+         "A fault preempts a thread before an instruction.", .text = "place")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };

@@ -182,12 +182,14 @@ enum scenario_action_kind {
 
 enum scenario_trigger { SCENARIO_TRIGGER_UNSET, SCENARIO_AT, SCENARIO_WHEN, SCENARIO_CALL };
 
-/* The calls of rt/rt.h that a machine's software makes. A text that is NULL matches any. */
+/* The calls of rt/rt.h that a machine's software makes, or those of a guest. A text that is NULL matches any. */
 struct scenario_call {
     const struct yaml_node *source;
     struct scenario_part machine;
-    int name; /* enum call_name */
+    int name; /* enum call_name, or GUEST_CALL_NAME */
     const char *function, *task, *object, *after;
+    const char *service;
+    int64_t from_ns;
 };
 
 /* An item: at `at_ns`, or `delay_ns` after `when` became true for the nth time (each change from not true to true counts, and

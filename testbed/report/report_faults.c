@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "testbed/language/call_table.h"
+#include "testbed/language/guest_call_table.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_networks.h"
@@ -200,15 +200,20 @@ void report_add_call(struct report_text *text, const struct scenario *scenario, 
     const char *const details[][2] = {{" in ", call->function},
                                       {" for ", call->object},
                                       {" by the task ", call->task},
+                                      {" by the service ", call->service},
                                       {" after ", call->after}};
     report_add(text, "call %lld of %s", (long long)scenario->timeline[item].nth,
-               call_table[call->name].word);
+               call_word(call->name));
     for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
         if (details[i][1] != NULL && details[i][1][0] != '\0') {
             report_add(text, "%s'%s'", details[i][0], details[i][1]);
         }
     }
     report_add(text, " on %s", scenario_part_name(scenario, call->machine));
+    if (call->from_ns > 0) {
+        char figure[REPORT_FIGURE_BYTES];
+        report_add(text, " since %s", report_moment(call->from_ns, figure));
+    }
 }
 
 bool report_fault_lasts(const struct scenario *scenario, const struct scenario_fault *fault)
@@ -252,6 +257,10 @@ void report_add_hits(struct report_text *text, const struct run_result *result, 
     }
     if (fault_is(fault, FAULT_STRIKES)) {
         return; /* hits are how often it struck, and that is said */
+    }
+    if (fault->value[FAULT_PREEMPT] != QUANTITY_ABSENT) {
+        report_add(text, ": %s", report_plural(hits, "time", "times", figure));
+        return;
     }
     if (result->real != NULL) {
         return; /* nobody counted the frames */

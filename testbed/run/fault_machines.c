@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
+#include "testbed/agents/guest_calls.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_machines.h"
@@ -228,6 +229,22 @@ static void apply_holds(struct fault_machines *machines, uint32_t vm, const stru
     }
 }
 
+static void apply_preemption(struct fault_machines *machines, struct scenario_part vm)
+{
+    const struct scenario_guest *guest = &machines->world->scenario->vms[vm.index].guest;
+    struct guest_preemption latest = {0};
+    for (const struct acting *a = machines->first; a != NULL; a = a->next) {
+        const struct scenario_fault *fault = fault_of(machines, a->item);
+        if (has(fault, FAULT_PREEMPT) && is_target(fault, vm)) {
+            latest = (struct guest_preemption){
+                fault->value[FAULT_PREEMPT],
+                fault->service != NULL ? scenario_program_find(guest, fault->service) : SIM_NONE,
+                a->cause};
+        }
+    }
+    guest_threads_preempt(machines->world->agents, vm.index, latest);
+}
+
 static void apply_disk_faults(struct fault_machines *machines, struct scenario_part vm)
 {
     static const enum fault_kind kinds[] = {FAULT_READ_ERRORS, FAULT_WRITE_ERRORS,
@@ -406,6 +423,9 @@ static void apply(struct fault_machines *machines, const struct acting *acting)
         }
         if (has(fault, FAULT_STUTTER)) {
             apply_stutter(machines, part.index);
+        }
+        if (has(fault, FAULT_PREEMPT)) {
+            apply_preemption(machines, part);
         }
         if (has(fault, FAULT_KILL) || has(fault, FAULT_PAUSE)) {
             apply_holds(machines, part.index, acting);

@@ -1,5 +1,6 @@
 #include "testbed/run/timeline_calls.h"
 
+#include "testbed/agents/guest_calls.h"
 #include "testbed/language/rules/fault_rules.h"
 #include "testbed/run/timeline_item.h"
 
@@ -12,6 +13,7 @@ struct call_item {
     const struct scenario_item *written;
     uint64_t calls;  /* that have matched */
     uint64_t writes; /* to a store, while it acted */
+    struct guest_listener listener;
 };
 
 struct timeline_calls {
@@ -118,11 +120,51 @@ struct call_census *timeline_calls_census(struct timeline *timeline)
     return timeline->calls->census;
 }
 
+static bool waits_for_guest(const struct scenario_item *item)
+{
+    return item->trigger == SCENARIO_CALL && item->call.machine.kind == SCENARIO_VM;
+}
+
+/* L3, L4 */
+static bool hear_guest(void *context, const struct guest_call *call)
+{
+    struct call_item *each = context;
+    if (each->item->ended || each->item->called_off ||
+        !guest_call_matches(&each->written->call, call) ||
+        ++each->calls < (uint64_t)each->written->nth) {
+        return false;
+    }
+    const struct world *world = each->item->timeline->world;
+    for (uint32_t i = 0; i < world->scenario->disk_count; i++) {
+        if (world->disks[i].disk != NULL) {
+            disk_redraw_loss(world->disks[i].disk, (uint32_t)(sim_now(world->sim) / SIM_US));
+        }
+    }
+    each->listener.until = 0;
+    start(each);
+    return each->written->delay_ns == 0;
+}
+
+static void listen_to_guest(struct timeline_item *item, const struct scenario_item *written)
+{
+    struct world *world = item->timeline->world;
+    struct call_item *each = arena_alloc(&world->arena, sizeof *each);
+    *each = (struct call_item){
+        .item = item,
+        .written = written,
+        .listener = {written->call.name, written->call.from_ns, SIM_NEVER, hear_guest, each, NULL}};
+    guest_calls_listen(world->agents, written->call.machine.index, &each->listener);
+}
+
 void timeline_calls_add(struct timeline_item *item)
 {
     const struct scenario_item *written = timeline_scenario_item(item);
     struct timeline *timeline = item->timeline;
-    if (written->trigger != SCENARIO_CALL && !is_fault(written, FAULT_OF_STORE)) {
+    if (waits_for_guest(written)) {
+        listen_to_guest(item, written);
+    }
+    if ((written->trigger != SCENARIO_CALL || waits_for_guest(written)) &&
+        !is_fault(written, FAULT_OF_STORE)) {
         return;
     }
     const struct call_census *census = timeline_calls_census(timeline);
@@ -147,6 +189,9 @@ void timeline_calls_wind_down(struct timeline *timeline)
 bool timeline_calls_is_ahead(const struct timeline *timeline, const struct scenario_item *item)
 {
     const struct timeline_calls *calls = timeline->calls;
+    if (waits_for_guest(item)) {
+        return item->call.from_ns > sim_now(timeline->world->sim);
+    }
     return calls != NULL && calls->from_start &&
            call_census_count(calls->census, &item->call) < (uint64_t)item->nth;
 }

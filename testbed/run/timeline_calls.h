@@ -2,7 +2,9 @@
  *
  *  L1. A fault of the call itself starts within it. Any other item starts in an event of its own,
  *      so a crash comes before a call that blocks has had its effect, and after one that does not.
- *  L2. Calls are counted from time 0 if any item waits for one. */
+ *  L2. Calls are counted from time 0 if any item waits for one.
+ *  L3. A guest's calls are counted from the item's `from`. Without a delay, it acts before the call does.
+ *  L4. The time of that call decides what disks keep in a power cut. Runs with one seed would else all tear alike. */
 #ifndef ORRERY_TESTBED_TIMELINE_CALLS_H
 #define ORRERY_TESTBED_TIMELINE_CALLS_H
 

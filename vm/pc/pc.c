@@ -118,6 +118,16 @@ static void stop(struct pc *pc, bool dead)
     }
 }
 
+/* Before each slice, so that what a tap is shown does not depend on since when it is there. */
+static void set_taps(struct pc *pc)
+{
+    const struct pc_channel *channel = pc->with.spec->channel;
+    const struct x86_tap *tap = channel != NULL && channel->tap != NULL ? *channel->tap : NULL;
+    for (uint32_t i = 0; tap != NULL && i < processors_of(pc); i++) {
+        x86_set_tap(board_processor_at(pc->board, i), tap);
+    }
+}
+
 static void run_slice(struct pc *pc)
 {
     sim_time next = board_now(pc->board);
@@ -127,6 +137,7 @@ static void run_slice(struct pc *pc)
     }
     pc_feed(pc);
     pc_ring(pc);
+    set_taps(pc);
     if (pc->stutter_ns > 0) {
         board_shorten_turns(pc->board, 1 + (uint32_t)stutter_draw(pc, 2, 256));
     }

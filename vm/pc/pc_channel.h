@@ -6,6 +6,7 @@
 #ifndef ORRERY_VM_PC_CHANNEL_H
 #define ORRERY_VM_PC_CHANNEL_H
 
+#include "cpu/x86/x86_tap.h"
 #include "san/disk/disk_request.h"
 #include "vm/pc/pc.h"
 
@@ -27,6 +28,10 @@ struct pc_channel {
     bool (*disk_refuses)(void *context, enum disk_op op);
     /* Optional. The disk itself has failed one. */
     void (*disk_failed)(void *context);
+    /* Optional. Within a slice: the guest has made a request, which goes to the disk after the events of this instant. */
+    void (*disk_asked)(void *context, enum disk_op op);
+    /* Optional. Once there is a tap at this place, all processors have it. */
+    const struct x86_tap *const *tap;
 };
 
 /* The first `length` bytes of the buffer. False if a page of them is not there. */

@@ -103,6 +103,11 @@ static void on_gone(void *context, struct disk_request *io)
     give_back(request);
 }
 
+static bool is_read_only(const struct pc *pc, uint32_t disk)
+{
+    return disk >= pc->with.disk_count && disk < BOARD_DISKS_MAX;
+}
+
 static void on_disk(void *context, uint32_t disk, struct board_disk_request *asked)
 {
     static const enum disk_op ops[] = {
@@ -134,6 +139,10 @@ static void on_disk(void *context, uint32_t disk, struct board_disk_request *ask
         pc->asked_last->next = request;
     }
     pc->asked_last = request;
+    const struct pc_channel *channel = pc->with.spec->channel;
+    if (channel != NULL && channel->disk_asked != NULL && !is_read_only(pc, disk)) {
+        channel->disk_asked(channel->context, request->io.op);
+    }
 }
 
 static bool is_refused(struct pc *pc, struct pc_disk_request *request)
@@ -172,7 +181,7 @@ static void submit_requests(struct pc *pc)
     while (pc->asked != NULL) {
         struct pc_disk_request *request = pc->asked;
         pc->asked = request->next;
-        if (request->disk >= pc->with.disk_count && request->disk < BOARD_DISKS_MAX) {
+        if (is_read_only(pc, request->disk)) {
             serve_read_only(pc, request);
             continue;
         }

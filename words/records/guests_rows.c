@@ -21,6 +21,8 @@ const struct record_words guests_rows[] = {
      STEPS({"type=3", STEP_SYMPTOM, "An operation of {part} on {text} gets no answer"},
            {NULL, STEP_ROUTINE, NULL})},
     {"guest.output", NULL, ROUTINE},
+    {"guest.preempted", NULL,
+     STEP(STEP_MINOR, "In {part}, thread {thread} of {text} is preempted for {duration}")},
     {"guest.probe", NULL, ROUTINE},
     {"guest.refused", NULL, STEP(STEP_MINOR, "{part} wrote {text}")},
     {"guest.service", NULL,

@@ -33,6 +33,9 @@ bool x86_syscall(struct x86 *cpu, const struct x86_op *op)
     if (!is_enabled(cpu)) {
         return false;
     }
+    if (cpu->tap != NULL && x86_tap_interrupts(cpu, X86_TAP_SYSCALL, cpu->eip_start)) {
+        return true;
+    }
     cpu->r[X86_ECX] = cpu->eip;
     if (!x86_in_long_mode(cpu)) {
         x86_set_flags(cpu, 0, X86_VM | X86_IF | X86_RF);

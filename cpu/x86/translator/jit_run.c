@@ -140,7 +140,8 @@ static bool is_system(const struct x86_instruction *i)
 static bool is_undisturbed(const struct x86 *cpu)
 {
     return cpu->limit >= cpu->armed && !cpu->shutdown && !cpu->asked && !cpu->halted && !cpu->nmi &&
-           !(cpu->interrupt && (cpu->eflags & X86_IF) != 0) && x86_may_translate(cpu);
+           !(cpu->interrupt && (cpu->eflags & X86_IF) != 0) && x86_may_translate(cpu) &&
+           (cpu->tap == NULL || cpu->cpl == cpu->tapped_cpl);
 }
 
 /* As x86_run.c runs a block of one instruction. False: its loop has something to do. */

@@ -4,7 +4,7 @@
 
 #include "testbed/language/scenario.h"
 
-#define CATALOG_ROWS_MAX 192U
+#define CATALOG_ROWS_MAX 256U
 #define CATALOG_MACHINE  SCENARIO_NO_PART
 
 enum catalog_family {
@@ -42,6 +42,8 @@ enum catalog_trait {
     CATALOG_NEEDS_STREAMS = 1 << 8, /* migrations over several connections */
     CATALOG_NEEDS_FOLDER = 1 << 9,  /* for the snapshots of its target */
     CATALOG_NEEDS_POOL = 1 << 10,   /* one with mirrors */
+    CATALOG_IN_ANY_FAMILY =
+        1 << 11, /* a healthy machine does so too, so --faults does not exclude it */
 };
 
 struct catalog_row {
@@ -53,7 +55,7 @@ struct catalog_row {
         weight; /* from 1 to 8; high for what interrupts a protocol at once. 0: only at a call */
     /* `<a|b>` is one of its alternatives. What follows `;` undoes the action, $D after its end;
      * after `;?` it follows only if the action has succeeded, and after `;&` just behind its start. A further step follows at once.
-     * After `;!` it follows without a delay, and after `;#` as soon as the fault hits.
+     * After `;!` it follows without a delay.
      *
      *     $T  the target         $N  another node       $O  all nodes that it does not take down
      *     $D  the duration       $V  some VM            $M  the nodes of the target, a cluster
@@ -62,7 +64,7 @@ struct catalog_row {
      *     $S  some place for disks                      $K  some client
      *     $W  all VMs with an image                     $E  as $O, without the nodes of clients
      *     $H  the node of the target, a VM              $B  what restarts its software: kill or reboot
-     *     $Q  all servers or most of them, or their nodes
+     *     $Q  all servers or most of them, or their nodes   $X  all servers
      *     $A  the action of the target, an item of the timeline
      *     $G  a disk of the target, and a larger size; the same all through the pattern */
     const char *pattern;

@@ -10,7 +10,7 @@
 #define ORRERY_TESTBED_FUZZ_DRAFT_H
 
 #include "sim/types.h"
-#include "testbed/language/call_table.h"
+#include "testbed/language/guest_call_table.h"
 
 #define POINT_KIND_BYTES    200U
 #define POINT_ROUTINE_CALLS 16U
@@ -25,6 +25,10 @@ struct point {
     uint64_t nth;
     sim_time at;
     uint32_t calls; /* of this kind that its machine made, up to POINT_ROUTINE_CALLS */
+    /* Within a guest, instead of `name`. Then `machine` is a VM, `during` is a hash of what came before, and
+     * `nth` counts from `at`. */
+    int guest_call;
+    enum guest_effect effect;
 };
 
 /* What a strike does at its point. */
@@ -37,6 +41,8 @@ enum blow {
     BLOW_OTHER, /* its machine is cut off, its order gets a rival, or any row of the catalog */
     BLOWS
 };
+
+enum guest_blow { GUEST_KILL, GUEST_PAUSE, GUEST_POWER_CUT, GUEST_ERROR, GUEST_BLOWS };
 
 enum draft_step {
     DRAFT_AS_WRITTEN, /* the first world, with the scenario's seed */
@@ -57,6 +63,8 @@ struct draft {
     bool is_bare;    /* a strike without a sequel, which might change the run before its call */
     struct point point;
     enum blow blow;
+    enum guest_blow guest_blow; /* instead, among servers */
+    bool only_preempts;         /* instead of random faults */
     const char
         *text; /* instead of random faults: a map with their `timeline`, and an `end`; or NULL */
 };

@@ -267,7 +267,10 @@ sim_time edits_first_start(const struct sketch *sketch)
 {
     sim_time first = SIM_NEVER;
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
-        sim_time at = sketch_is_undo(item) ? SIM_NEVER : time_of(yaml_tree_get(item, "at"));
+        const struct yaml_node *from = yaml_tree_get(yaml_tree_get(item, "call"), "from");
+        sim_time at = sketch_is_undo(item)
+                          ? SIM_NEVER
+                          : time_of(from != NULL ? from : yaml_tree_get(item, "at"));
         first = at < first ? at : first;
     }
     return first != SIM_NEVER ? first : 0;

@@ -188,6 +188,19 @@ static const char *guest_list(struct writer *w, enum scenario_part_kind kind, ui
     return arena_print(&w->sketch->arena, "[%s]", list);
 }
 
+/* $X */
+static const char *all_servers(struct writer *w)
+{
+    const char *list = "";
+    for (uint32_t i = 0; i < w->scenario->vm_count; i++) {
+        if (servers_include(w->scenario, i)) {
+            list = arena_print(&w->sketch->arena, "%s%s, ", list,
+                               name_of(w, (struct scenario_part){SCENARIO_VM, i}));
+        }
+    }
+    return arena_print(&w->sketch->arena, "[%s]", list);
+}
+
 /* $Q */
 static const char *server_list(struct writer *w, enum scenario_part_kind kind)
 {
@@ -299,6 +312,8 @@ static const char *variable(struct writer *w, char letter)
     case 'W':
     case 'E':
         return guest_list(w, target.kind, target.index);
+    case 'X':
+        return all_servers(w);
     case 'Q':
         return server_list(w, target.kind);
     case 'H':
@@ -408,11 +423,8 @@ const char *injection_text(const struct injection *injection, const struct scena
     const char *before = "$I", *delay = " delay: $D,";
     for (action += length; *action == ';'; action += length) {
         bool needs_success = action[1] == '?', overlaps = action[1] == '&';
-        const char *when = needs_success      ? "outcome == succeeded"
-                           : overlaps         ? "start"
-                           : action[1] == '#' ? "hits > 0 or $I.end"
-                                              : "end";
-        bool is_prompt = action[1] == '!' || action[1] == '#';
+        const char *when = needs_success ? "outcome == succeeded" : overlaps ? "start" : "end";
+        bool is_prompt = action[1] == '!';
         delay = overlaps ? " delay: <100us|1ms|5ms|50ms>," : is_prompt ? "" : delay;
         action += 1 + (needs_success || overlaps || is_prompt);
         length = (int)strcspn(action, ";");

@@ -48,7 +48,7 @@ static sim_time draw_start(struct planner *p)
 }
 
 /* From a blip to longer than the time-outs of heartbeats, leases and storage paths. */
-static sim_time draw_duration(struct planner *p)
+sim_time planner_draw_duration(struct planner *p)
 {
     if (p->rules->has_servers) {
         sim_time window = MIN(p->rules->servers.end - p->rules->servers.begin, MINUTE_NS);
@@ -76,7 +76,9 @@ static bool expects_placement(const struct scenario *scenario)
 
 bool planner_applies(const struct planner *p, const struct catalog_row *row)
 {
-    return (p->rules->families >> row->family & 1U) != 0 && injection_fits(p->scenario, row) &&
+    return ((p->rules->families >> row->family & 1U) != 0 ||
+            catalog_has(row, CATALOG_IN_ANY_FAMILY)) &&
+           injection_fits(p->scenario, row) &&
            !(catalog_has(row, CATALOG_MOVES_VM) && expects_placement(p->scenario));
 }
 
@@ -169,7 +171,7 @@ static void aim_at_item(struct planner *p, uint32_t index, struct injection_star
         start->delay = draw(p, 3) == 0 ? 0 : (10 * SIM_US) << draw(p, 10);
         start->at = item->trigger == SCENARIO_AT && !item->of_drain ? item->at_ns : 0;
     } else if (item->trigger == SCENARIO_AT) {
-        start->at = item->at_ns + (draw_duration(p) / (8 * SIM_MS << draw(p, 4)) * SIM_MS);
+        start->at = item->at_ns + (planner_draw_duration(p) / (8 * SIM_MS << draw(p, 4)) * SIM_MS);
     }
 }
 
@@ -226,10 +228,10 @@ static const char *aim_at_fault(struct planner *p, const struct injection *earli
         *time += draw_time(p, lasts);
         break;
     case 4: /* While the system reacts to its start, or to its end. */
-        *time += draw_time(p, draw_duration(p));
+        *time += draw_time(p, planner_draw_duration(p));
         break;
     default:
-        *time += lasts + draw_time(p, draw_duration(p));
+        *time += lasts + draw_time(p, planner_draw_duration(p));
     }
     return scenario_part_name(p->scenario, injection_target(earlier, p->scenario));
 }
@@ -261,7 +263,7 @@ static struct injection draw_injection(struct planner *p)
     struct injection next = {.row = planner_draw_row(p)};
     next.details = draw(p, 1U << 30);
     next.start.at = draw_start(p);
-    next.duration = draw_duration(p);
+    next.duration = planner_draw_duration(p);
     const char *machine = "";
     if (may_aim_at_parent(p) && draw(p, 4) > 0) {
         next.start.at = draw_near(p, p->parent->moment);
@@ -452,7 +454,7 @@ static struct injection mutate(struct planner *p, struct injection injection)
         injection.details = draw(p, INT32_MAX);
         break;
     case 2:
-        injection.duration = draw_duration(p);
+        injection.duration = planner_draw_duration(p);
         break;
     default:
         injection.start.at =
@@ -487,8 +489,8 @@ bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_
         if (planner_applies(p, &catalog[next.row]) && weight_of(p, &catalog[next.row]) > 0) {
             next.target = planner_draw_target(p, next.row, machine);
             next.details = draw(p, 1U << 30);
-            next.duration =
-                p->rules->has_servers ? draw_duration(p) : SIM_MS + draw_time(p, AIMED_NS_MAX);
+            next.duration = p->rules->has_servers ? planner_draw_duration(p)
+                                                  : SIM_MS + draw_time(p, AIMED_NS_MAX);
             planner_try_injection(p, next);
         }
     }
@@ -533,7 +535,7 @@ static bool add_twice(struct planner *p)
             next.start.at = draw_start(p);
             next.target = planner_draw_target(p, next.row, "");
             next.details = draw(p, 1U << 30);
-            next.duration = draw_duration(p);
+            next.duration = planner_draw_duration(p);
             planner_try_injection(p, planner_outlast(p, next, true));
         }
     }
@@ -691,6 +693,10 @@ void planner_add(struct planner *planner, const struct draft *draft)
         add_world(p, draft->seed);
     } else if (draft->step == DRAFT_ENCORE) {
         planner_add_encore(p);
+    } else if (draft->only_preempts) {
+        planner_add_preemption(p);
+    } else if (draft->step == DRAFT_STRIKE && p->rules->has_servers) {
+        planner_add_guest_strike(p, draft);
     } else if (draft->step == DRAFT_FAULTS) {
         /* A scout leaves room for a strike. */
         uint32_t room = p->rules->faults_max - draft->scouts;

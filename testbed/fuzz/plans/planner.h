@@ -1,4 +1,4 @@
-/* testbed/fuzz/plans/planner.h - what plan.c and strikes.c share; everybody else sees plan.h. */
+/* testbed/fuzz/plans/planner.h - what plan.c and the files of strikes share; everybody else sees plan.h. */
 #ifndef ORRERY_TESTBED_PLANNER_H
 #define ORRERY_TESTBED_PLANNER_H
 
@@ -41,6 +41,7 @@ static inline sim_time draw_time(struct planner *p, sim_time limit)
 
 /* ---- plan.c ---- */
 bool planner_applies(const struct planner *p, const struct catalog_row *row);
+sim_time planner_draw_duration(struct planner *p);
 uint32_t planner_draw_row(struct planner *p);
 void planner_draw_swarm(struct planner *p);
 uint32_t planner_draw_target(struct planner *p, uint32_t row, const char *machine);
@@ -54,5 +55,9 @@ bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_
 void planner_add_point_strike(struct planner *p, const struct draft *draft);
 void planner_add_encore(struct planner *p);
 void planner_follow_strike(struct planner *p, const struct draft *draft);
+
+/* ---- guest_strikes.c ---- */
+void planner_add_guest_strike(struct planner *p, const struct draft *draft);
+void planner_add_preemption(struct planner *p);
 
 #endif

@@ -4,6 +4,7 @@
 #include "sim/recording/recorder.h"
 #include "testbed/fuzz/plans/episode.h"
 #include "testbed/fuzz/plans/hard_settings.h"
+#include "testbed/fuzz/plans/server_rounds.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,9 +16,7 @@
 #define RANDOM_PLANS      48U /* of a lane */
 #define FIRST_RANDOM      24U
 #define RANDOM_GROUP_MAX  12U
-#define SERVER_GROUP_MAX  64U  /* that share one run through the window */
-#define SERVER_PLANS      256U /* of a round */
-#define STRIKES_MAX       32U  /* of a group */
+#define STRIKES_MAX       32U /* of a group */
 #define STRIKES_MIN       4U
 #define STRIKES_IN_A_PLAN 3U
 #define GLEAN_AFTER       2048U /* plans of an epoch */
@@ -64,6 +63,7 @@ struct schedule {
     struct drafts round, coming;
     struct kind *kinds[BUCKETS];
     struct kind *found, **found_end; /* by their finders, and then by time */
+    struct server_rounds *servers;   /* instead of those kinds; or NULL */
 };
 
 static uint64_t draw(const struct schedule *s, const char *site, uint64_t number, uint64_t ordinal)
@@ -353,7 +353,12 @@ static void deal(struct schedule *s, const struct draft *scout, const struct poi
 void schedule_hear(struct schedule *schedule, const struct draft *scout, const char *points,
                    size_t count)
 {
-    if (count == 0) {
+    for (size_t i = 0; i < count && schedule->servers != NULL; i++) {
+        struct point point;
+        memcpy(&point, points + (i * sizeof point), sizeof point);
+        server_rounds_hear(schedule->servers, scout, &point);
+    }
+    if (count == 0 || schedule->servers != NULL) {
         return;
     }
     struct point *aligned = malloc(count * sizeof *aligned);
@@ -442,25 +447,12 @@ static void add_random_plans(struct schedule *s, uint32_t count, bool scouts)
     }
 }
 
-/* A group forks all through the window, mostly at answers. The first ones are small, so that a
- * short campaign sees its end, too. */
 static void add_server_plans(struct schedule *s)
 {
-    const struct servers_window *window = &s->rules->servers;
-    uint64_t span = window->answer_count > 0 ? window->answer_count
-                                             : (uint64_t)((window->end - window->begin) / SIM_MS);
-    while (s->coming.count < SERVER_PLANS) {
-        uint64_t number = s->next + s->coming.count;
-        uint64_t size = MIN(4 + (number / 2), SERVER_GROUP_MAX);
-        const struct draft *world =
-            new_draft(s, (struct draft){.step = DRAFT_WORLD, .number = number});
-        for (uint64_t i = 0; i < size; i++) {
-            uint64_t place = ((i * span) + (draw(s, "fuzz.fork", number, i) % MAX(span, 1))) / size;
-            sim_time from = window->answer_count > 0
-                                ? roundup(window->answers[place] + 1, SIM_US)
-                                : roundup(window->begin, SIM_MS) + ((sim_time)place * SIM_MS);
-            add(s, (struct draft){.stem = world, .step = DRAFT_FAULTS, .from = from});
-        }
+    uint32_t count = 0;
+    const struct draft *drafts = server_rounds_next(s->servers, s->next, &count);
+    for (uint32_t i = 0; i < count; i++) {
+        add(s, drafts[i]);
     }
 }
 
@@ -469,6 +461,7 @@ static void begin_epoch(struct schedule *s)
     arena_close(&s->arena);
     arena_init(&s->arena);
     memset((void *)s->kinds, 0, sizeof s->kinds);
+    s->servers = s->rules->has_servers ? server_rounds_new(&s->arena, s->rules, s->worlds) : NULL;
     s->found = NULL;
     s->found_end = &s->found;
     s->coming.count = 0;

@@ -140,7 +140,7 @@ uint32_t servers_weight(const struct catalog_row *row)
         {"disk-latency", 3},      {"disk-throttle", 1},   {"array-crash", 5},
         {"array-hang", 1},        {"array-fail-over", 1}, {"controller-down", 1},
         {"live-migrate", 2},      {"quick-migrate", 1},   {"shared-nothing", 1},
-        {"servers-power-cut", 8}, {"servers-kill", 3},    {"power-cut-at-flush", 5},
+        {"servers-power-cut", 8}, {"servers-kill", 3},    {"preempt", 3},
         {"guest-clock", 5},       {"guest-drift", 1},     {"guest-disk-errors", 6},
         {"guest-disk-full", 5},   {"burst", 5},
     };
@@ -186,10 +186,24 @@ static bool is_client(const struct scenario *scenario, uint32_t vm)
            !(serves && scenario->vms[vm].disk_count > 0);
 }
 
+bool servers_include(const struct scenario *scenario, uint32_t vm)
+{
+    return scenario->vms[vm].guest.image != NULL && !is_client(scenario, vm);
+}
+
+bool servers_may_embed(const struct scenario *scenario, uint32_t vm)
+{
+    bool may = scenario->vms[vm].guest.program_count == 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
+        may |= workload != NULL && workload->vm == vm;
+    }
+    return may;
+}
+
 bool servers_keeps_data(const struct scenario *scenario, uint32_t vm)
 {
-    return scenario->vms[vm].guest.image != NULL && scenario->vms[vm].disk_count > 0 &&
-           !is_client(scenario, vm);
+    return servers_include(scenario, vm) && scenario->vms[vm].disk_count > 0;
 }
 
 uint32_t servers_stopped_together(const struct scenario *scenario)

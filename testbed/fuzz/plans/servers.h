@@ -43,6 +43,9 @@ uint32_t servers_weight(const struct catalog_row *row);
 /* V3. Whether it is a VM that only runs workloads for others, or a part of a node with only such VMs. */
 bool servers_spare(const struct scenario *scenario, struct scenario_part part);
 
+/* Whether it has an image and is not spared; and whether commands may be its store, besides its services. */
+bool servers_include(const struct scenario *scenario, uint32_t vm);
+bool servers_may_embed(const struct scenario *scenario, uint32_t vm);
 /* Whether it is a server with a disk, and how many of those there are. All may stop at once. */
 bool servers_keeps_data(const struct scenario *scenario, uint32_t vm);
 uint32_t servers_stopped_together(const struct scenario *scenario);

@@ -145,7 +145,7 @@ bool settle_guests_are_ready(const struct judge *judge, const struct scenario *s
     return true;
 }
 
-bool settle_servers(struct run *run, sim_time from, sim_time end_from)
+bool settle_servers(struct run *run, sim_time from, sim_time end_from, struct guest_scout *scout)
 {
     const struct scenario *scenario = run_world(run)->scenario;
     bool is_cut = false;
@@ -154,6 +154,7 @@ bool settle_servers(struct run *run, sim_time from, sim_time end_from)
         if (settle_guests_are_ready(judge, scenario) &&
             workloads_have_settled(judge, scenario, now) && may_pass(judge, scenario)) {
             is_cut |= run_cut_short(run);
+            guest_scout_stop(scout);
         }
         if (scenario->end.kind == SCENARIO_END_AT && now >= end_from && run_is_at_rest(run) &&
             settle_guests_are_ready(judge, scenario) && may_pass(judge, scenario)) {

@@ -85,7 +85,7 @@ static bool needs_calls(const struct trial_plans *plans, uint32_t first, uint32_
     for (uint32_t i = first; i < end; i++) {
         needs |= plans->drafts[i]->scouts || plans->drafts[i]->step == DRAFT_STRIKE;
     }
-    return needs;
+    return needs && !plans->rules->has_servers;
 }
 
 /* Returns the job's status so far. */
@@ -272,8 +272,12 @@ static bool may_join(const struct trials *trials, uint32_t first, uint32_t index
         index - first >= trials->batch->plans->job_plans_max) {
         return false;
     }
-    return shares_one_run(trials) ? index - first < SHARING_PLANS_MAX
-                                  : stem_of(trials, index) == stem_of(trials, first);
+    const struct draft *const *drafts = trials->batch->plans->drafts;
+    if (shares_one_run(trials)) {
+        return index - first < SHARING_PLANS_MAX;
+    }
+    return trials->runner->booted.run != NULL ? drafts[index]->from >= drafts[index - 1]->from
+                                              : stem_of(trials, index) == stem_of(trials, first);
 }
 
 /* T1. Returns the number of jobs. The variants before `alone_until` get one each. */

@@ -9,6 +9,7 @@
  *      time. Thus a failure is always one of its text.
  *  T3. With a booted run, plans of any stems can share a job. It runs them in the order of their forks, so that
  *      the run between those is made once. Verdicts then wait for their turn, so this is for batches that will not be cut short.
+ *      In others, a job ends where the next fork is earlier than the last.
  *  T4. Among servers, a variant whose text has run before gets that result, unless it is a plan or is to be recorded. */
 #ifndef ORRERY_TESTBED_TRIAL_H
 #define ORRERY_TESTBED_TRIAL_H

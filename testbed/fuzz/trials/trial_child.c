@@ -38,6 +38,7 @@ struct play {
     const struct draft *draft; /* NULL unless it is a plan */
     struct plan plan;
     struct scout *scout;
+    struct guest_scout *guest_scout;
     struct scenario *scenario; /* of its run */
     struct ending ending;
     bool forked, ended_early;
@@ -199,7 +200,9 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
         write_orders(result, child->batch->sketch, out);
         observer_finish(child->observer, result, out);
     }
-    size_t points = play->scout != NULL ? scout_finish(play->scout, out) : 0;
+    size_t points = play->scout != NULL         ? scout_finish(play->scout, out)
+                    : play->guest_scout != NULL ? guest_scout_finish(play->guest_scout, out)
+                                                : 0;
     fwrite(&points, sizeof points, 1, out);
 }
 
@@ -226,7 +229,11 @@ static void go(struct run *run, void *context)
     struct play *play = context;
     const struct plan_rules *rules = play->child->batch->plans->rules;
     const struct draft *draft = play->draft;
-    if (draft->scouts) {
+    if (draft->scouts && rules->has_servers) {
+        play->guest_scout = guest_scout_new(
+            run, play->plan.changed_at,
+            draft->stem == NULL ? rules->servers.end : play->plan.healed_at + SCOUTED_NS);
+    } else if (draft->scouts) {
         sim_time until = play->plan.healed_at + SCOUTED_NS;
         /* Random faults may or may not run in a fork, which is past time 0. */
         sim_time from = MAX(play->plan.changed_at, draft->step == DRAFT_FAULTS ? 1 : 0);
@@ -234,10 +241,11 @@ static void go(struct run *run, void *context)
     }
     bool settles =
         rules->ends_early && !play->child->runs_to_end && draft->number % WHOLE_RUNS_EVERY != 0;
-    if (rules->has_servers && settles) {
+    if (rules->has_servers && settles && draft->stem != NULL) {
         play->ended_early =
             settle_servers(run, draft->from,
-                           MAX(play->plan.healed_at + rules->recovery_ns, rules->servers.run_end));
+                           MAX(play->plan.healed_at + rules->recovery_ns, rules->servers.run_end),
+                           play->guest_scout);
     } else if (rules->has_servers || play->child->ending.state != ENDING_NONE) {
         (void)run_go(run, SIM_NEVER);
     } else {

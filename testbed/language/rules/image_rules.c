@@ -350,20 +350,24 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
     bool of_services =
         fault->value[FAULT_KILL] != QUANTITY_ABSENT || fault->value[FAULT_PAUSE] != QUANTITY_ABSENT;
+    bool of_threads = fault->value[FAULT_PREEMPT] != QUANTITY_ABSENT;
     check_clock_and_disk(scenario, fault, diagnostics);
-    if (fault->service != NULL && !of_services) {
+    if (fault->service != NULL && !of_services && !of_threads) {
         diagnostics_error(diagnostics, loader_place(fault->source, "service"),
-                          "'service' makes sense only beside 'kill' or 'pause'");
+                          "'service' makes sense only beside 'kill', 'pause' or 'preempt'");
     }
     for (uint32_t i = 0; i < fault->machines.count && fault_is(fault, FAULT_OF_GUEST); i++) {
         struct scenario_part part = fault->machines.items[i];
         const char *name = scenario_part_name(scenario, part);
         const struct scenario_guest *guest =
             part.kind == SCENARIO_VM ? &scenario->vms[part.index].guest : NULL;
-        if (guest == NULL ||
+        if (guest == NULL || (of_threads && guest->image_name == NULL) ||
             (of_services ? guest->program_count == 0 : guest->machine != SCENARIO_PC)) {
             diagnostics_error(diagnostics, loader_place(fault->source, "machine"), "'%s' is no %s",
-                              name, of_services ? "VM with an image and services" : "PC guest");
+                              name,
+                              of_services  ? "VM with an image and services"
+                              : of_threads ? "VM with an image"
+                                           : "PC guest");
         } else if (fault->service != NULL &&
                    scenario_program_find(guest, fault->service) == SIM_NONE) {
             diagnostics_error(diagnostics, loader_place(fault->source, "service"),

@@ -11,6 +11,7 @@
 #include "testbed/language/rules/expect_rules.h"
 #include "testbed/language/rules/policy_rules.h"
 #include "testbed/language/rules/sweep_rules.h"
+#include "testbed/language/rules/trigger_rules.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema.h"
 #include "testbed/language/timeline_expand.h"
@@ -280,6 +281,9 @@ void timeline_rules_apply(struct scenario *scenario, struct diagnostics *diagnos
         if (item->repetition == 1) {
             if (action_of(item)->check != NULL) {
                 action_of(item)->check(scenario, item, diagnostics);
+            }
+            if (item->trigger == SCENARIO_CALL) {
+                trigger_check_call(scenario, &item->call, diagnostics);
             }
             check_waits_for_itself(scenario, item, diagnostics);
         }

@@ -1,10 +1,14 @@
 /* testbed/language/rules/trigger_rules.c - rules for `nth`, `every-kth`, `probability` and `frames`, and for faults of calls. */
 #include "testbed/language/rules/trigger_rules.h"
 
-#include "testbed/language/call_table.h"
+#include "testbed/language/guest_call_table.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/rules/frame_filter.h"
+#include "testbed/language/scenario_images.h"
+#include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema.h"
+
+#include <string.h>
 
 bool fault_trigger_wanted(const struct scenario_fault *fault)
 {
@@ -69,12 +73,63 @@ void fault_trigger_check_words(const struct scenario *scenario, const struct sce
     }
 }
 
+static void refuse_key(const struct scenario_call *call, const char *key, bool is_refused,
+                       struct diagnostics *diagnostics)
+{
+    if (is_refused && yaml_tree_get(call->source, key) != NULL) {
+        diagnostics_error(diagnostics, loader_place(call->source, key), "a call of %s has no '%s'",
+                          call_word(call->name), key);
+    }
+}
+
+void trigger_check_call(const struct scenario *scenario, const struct scenario_call *call,
+                        struct diagnostics *diagnostics)
+{
+    char quoted[DIAGNOSTICS_QUOTE_BYTES];
+    if (call->machine.kind == SCENARIO_NO_PART) {
+        return;
+    }
+    const char *machine = scenario_part_name(scenario, call->machine);
+    const struct scenario_guest *guest =
+        call->machine.kind == SCENARIO_VM ? &scenario->vms[call->machine.index].guest : NULL;
+    bool of_guest = call->name >= CALL_NAMES;
+    if (of_guest ? guest == NULL || guest->image_name == NULL : guest != NULL) {
+        diagnostics_error(diagnostics, loader_place(call->source, "machine"),
+                          "'%s' does not call %s: only %s does", machine, call_word(call->name),
+                          of_guest ? "a VM with an image" : "a node, a client or a controller");
+        return;
+    }
+    refuse_key(call, "in", of_guest, diagnostics);
+    refuse_key(call, "task", of_guest, diagnostics);
+    refuse_key(call, "after", of_guest, diagnostics);
+    refuse_key(call, "from", !of_guest, diagnostics);
+    refuse_key(call, "service", !of_guest || call->name >= GUEST_CALL_NAME(GUEST_DISK_WRITE),
+               diagnostics);
+    refuse_key(call, "object",
+               of_guest && guest_call_table[call->name - CALL_NAMES].object == NAMES_NOTHING,
+               diagnostics);
+    if (of_guest && call->service != NULL &&
+        scenario_program_find(guest, call->service) == SIM_NONE) {
+        diagnostics_error(diagnostics, loader_place(call->source, "service"),
+                          "'%s' has no service %s", machine,
+                          diagnostics_quote(call->service, quoted));
+    }
+    if (of_guest && call->object != NULL && strspn(call->object, "/*") == 0 &&
+        strcmp(call->object, "socket") != 0 && strcmp(call->object, "pipe") != 0) {
+        diagnostics_error(diagnostics, loader_place(call->source, "object"),
+                          "an object is 'socket', 'pipe', or a path that begins with '/' or '*'");
+    }
+}
+
 /* Why the item cannot have this fault of calls, or NULL. */
 static const char *call_objection(const struct scenario_item *item, enum fault_kind kind)
 {
     const struct scenario_fault *fault = &item->action.fault;
     if (item->trigger != SCENARIO_CALL) {
         return "needs an item that starts at a 'call'";
+    }
+    if (item->call.name >= CALL_NAMES) {
+        return "needs a call of node software";
     }
     if (item->delay_ns > 0) {
         return "strikes the call itself, and cannot have a 'delay'";

@@ -13,6 +13,10 @@ bool fault_trigger_suits(enum fault_kind kind);
 void fault_trigger_check_words(const struct scenario *scenario, const struct scenario_fault *fault,
                                struct diagnostics *diagnostics);
 
+struct scenario_call;
+/* Whether its machine makes such calls, and they have its keys. */
+void trigger_check_call(const struct scenario *scenario, const struct scenario_call *call,
+                        struct diagnostics *diagnostics);
 /* What `call-fails` and `call-hangs` need of their item. */
 void fault_trigger_check_call(const struct scenario_item *item, struct diagnostics *diagnostics);
 

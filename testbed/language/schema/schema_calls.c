@@ -1,27 +1,30 @@
 /* testbed/language/schema/schema_calls.c - rows of the schema: the calls and thresholds of node software. */
 #include "rt/thresholds.h"
-#include "testbed/language/call_table.h"
+#include "testbed/language/guest_call_table.h"
 #include "testbed/language/schema_maps.h"
 
-#define HANGS                              "; can hang"
-#define AT_ONCE                            ""
-#define OK                                 "cannot fail"
-#define MEDIUM                             "fails with `RT_MEDIUM`"
-#define NO_MEMORY                          "fails for lack of memory"
-#define REFUSED                            "fails with `RT_REFUSED`"
-#define RESET                              "fails by a reset of its connection"
-#define UNREACHABLE                        "fails with `RT_UNREACHABLE`"
-#define CHOICE(upper, lower, error, hangs) {"rt_" #lower, CALL_##upper, error hangs},
+#define HANGS                                  "; can hang"
+#define AT_ONCE                                ""
+#define OK                                     "cannot fail"
+#define MEDIUM                                 "fails with `RT_MEDIUM`"
+#define NO_MEMORY                              "fails for lack of memory"
+#define REFUSED                                "fails with `RT_REFUSED`"
+#define RESET                                  "fails by a reset of its connection"
+#define UNREACHABLE                            "fails with `RT_UNREACHABLE`"
+#define CHOICE(upper, lower, error, hangs)     {"rt_" #lower, CALL_##upper, error hangs},
+#define OF_GUEST(number, word, object, effect) {word, GUEST_CALL_NAME(number), "of a VM"},
 
-static const struct schema_choice name_choices[] = {CALL_TABLE(CHOICE){0}};
+static const struct schema_choice name_choices[] = {CALL_TABLE(CHOICE)
+                                                        GUEST_CALL_TABLE(OF_GUEST){0}};
 
 static const struct schema_key call_keys[] = {
     {.name = "machine",
      AT(scenario_call, machine),
      .type = SCHEMA_PART,
-     .parts = PART(SCENARIO_NODE) | PART(SCENARIO_CLIENT) | PART(SCENARIO_CONTROLLER),
+     .parts = PART(SCENARIO_NODE) | PART(SCENARIO_CLIENT) | PART(SCENARIO_CONTROLLER) |
+              PART(SCENARIO_VM),
      .required = true,
-     .meaning = "The node, client or controller whose software makes the call."},
+     .meaning = "The node, client, controller or VM with an image whose software makes the call."},
     {.name = "name",
      AT(scenario_call, name),
      .type = SCHEMA_CHOICE,
@@ -42,14 +45,28 @@ static const struct schema_key call_keys[] = {
      AT(scenario_call, object),
      .type = SCHEMA_TEXT,
      .derived = "any",
-     .meaning = "What it concerns: `port 6600`; `read`, `write` or `flush` of a disk; a key of the "
-                "store, with `*` from its first number or name of a VM or node on."},
+     .meaning =
+         "What it concerns: `port 6600`; `read`, `write` or `flush` of a disk; a key of the "
+         "store, with `*` from its first number or name of a VM or node on. In a VM: `socket`, "
+         "`pipe`, or the whole path of its first file, in which `*` is a wildcard."},
     {.name = "after",
      AT(scenario_call, after),
      .type = SCHEMA_TEXT,
      .derived = "any",
      .meaning = "The kind of the task's latest record, with its step if it has one: "
                 "`migration.step pre-copy`."},
+    {.name = "service",
+     AT(scenario_call, service),
+     .type = SCHEMA_TEXT,
+     .derived = "any program",
+     .meaning = "In a VM: the service that makes it."},
+    {.name = "from",
+     AT(scenario_call, from_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = YEAR,
+     .default_text = "0s",
+     .meaning = "In a VM: earlier calls do not count."},
 };
 
 const struct schema_map schema_call = {
@@ -57,7 +74,8 @@ const struct schema_map schema_call = {
     .bytes = sizeof(struct scenario_call),
     KEYS(call_keys),
     .source_marks = true,
-    .meaning = "Calls of `rt/rt.h` that node software makes. They are counted from the start of "
+    .meaning = "Calls of `rt/rt.h` that node software makes, or system calls and disk requests of "
+               "a VM. They are counted from the start of "
                "the run. If the n-th never comes, the verdict is at best UNKNOWN.",
 };
 

@@ -207,7 +207,7 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_TEXT,
      .derived = "all of them",
      .after = "machine",
-     .meaning = "The service of the VM that `kill` or `pause` strikes."},
+     .meaning = "The service of the VM that `kill`, `pause` or `preempt` strikes."},
     {.name = "for",
      AT(scenario_fault, for_ns),
      .type = SCHEMA_QUANTITY,

@@ -38,7 +38,7 @@ static const struct schema_key item_keys[] = {
      .group = 1,
      .group_value = SCENARIO_CALL,
      .stands_for = "when",
-     .meaning = "Starts when node software makes this call."},
+     .meaning = "Starts when node software or a guest makes this call."},
     {.name = "delay",
      AT(scenario_item, delay_ns),
      .type = SCHEMA_QUANTITY,

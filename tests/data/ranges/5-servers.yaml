@@ -10,4 +10,6 @@ timeline:
   - {when: db.ready, workload: {vm: db, for: 100ms, run: hang}}
   - {when: db.ready, exec: {vm: db, run: print 42}}
   - {at: 300ms, fault: {machine: db, stutter: 5ms, for: 100ms}}
+  - {at: 300ms, fault: {machine: db, preempt: 5ms, for: 100ms}}
+  - {call: {machine: db, name: fsync, from: 1ms}, fault: {machine: db, kill: true}}
 end: {at: 1s}

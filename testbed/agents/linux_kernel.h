@@ -1,4 +1,4 @@
-/* testbed/debug/linux_kernel.h - where a running Linux has some of its symbols, and some fields of its structs.
+/* testbed/agents/linux_kernel.h - where a running Linux has some of its symbols, and some fields of its structs.
  *
  * The kernel says that itself: its VMCOREINFO leads to its table of symbols, and that to its types in BTF. So any build of
  * Linux 6.1 for x86-64 will do that has these, as Debian's have.
@@ -9,8 +9,10 @@
 
 #include "mmu/guest_peek.h"
 
+#define LINUX_STACK_BYTES 16384U /* of a thread in the kernel */
+
 enum linux_symbol {
-    /* The functions whose entries are events of a process (linux_process.h). */
+    /* The functions whose entries are events of a process (testbed/debug/linux_process.h). */
     LINUX_SEND_SIGNAL,
     LINUX_EXIT,
     LINUX_EXEC,
@@ -19,6 +21,8 @@ enum linux_symbol {
     LINUX_CURRENT_TASK,
     LINUX_PER_CPU_OFFSETS,
     LINUX_DIRECT_MAP,
+    LINUX_SCHEDULE,
+    LINUX_SLEEP,
     LINUX_BTF,
     LINUX_BTF_END,
     LINUX_SYMBOLS
@@ -45,6 +49,27 @@ enum linux_field {
     THREAD_GROUP_THREADS,
     MM_TABLES,
     FLOATS_AREA,
+    TASK_CGROUPS,
+    TASK_FILES,
+    TASK_FOLDERS,
+    CGROUPS_DEFAULT,
+    CGROUP_NODE,
+    KERNFS_NAME,
+    FOLDERS_CURRENT,
+    FILES_TABLE,
+    FDTABLE_SIZE,
+    FDTABLE_FILES,
+    FILE_PLACE,
+    FILE_INODE,
+    INODE_MODE,
+    PATH_MOUNT,
+    PATH_ENTRY,
+    DENTRY_PARENT,
+    DENTRY_NAME,
+    MOUNT_PUBLIC,
+    MOUNT_ROOT,
+    MOUNT_PARENT,
+    MOUNT_POINT,
     LINUX_FIELDS
 };
 

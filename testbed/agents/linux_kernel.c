@@ -1,4 +1,4 @@
-#include "testbed/debug/linux_kernel.h"
+#include "testbed/agents/linux_kernel.h"
 
 #include "cpu/little_endian.h"
 #include "sim/assert.h"
@@ -18,6 +18,8 @@ static const char *const symbol_names[LINUX_SYMBOLS] = {
     [LINUX_CURRENT_TASK] = "current_task",
     [LINUX_PER_CPU_OFFSETS] = "__per_cpu_offset",
     [LINUX_DIRECT_MAP] = "page_offset_base",
+    [LINUX_SCHEDULE] = "schedule",
+    [LINUX_SLEEP] = "usleep_range_state",
     [LINUX_BTF] = "__start_BTF",
     [LINUX_BTF_END] = "__stop_BTF",
 };
@@ -43,6 +45,27 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [THREAD_GROUP_THREADS] = "signal_struct.thread_head",
     [MM_TABLES] = "mm_struct.pgd",
     [FLOATS_AREA] = "fpstate.regs",
+    [TASK_CGROUPS] = "task_struct.cgroups",
+    [TASK_FILES] = "task_struct.files",
+    [TASK_FOLDERS] = "task_struct.fs",
+    [CGROUPS_DEFAULT] = "css_set.dfl_cgrp",
+    [CGROUP_NODE] = "cgroup.kn",
+    [KERNFS_NAME] = "kernfs_node.name",
+    [FOLDERS_CURRENT] = "fs_struct.pwd",
+    [FILES_TABLE] = "files_struct.fdt",
+    [FDTABLE_SIZE] = "fdtable.max_fds",
+    [FDTABLE_FILES] = "fdtable.fd",
+    [FILE_PLACE] = "file.f_path",
+    [FILE_INODE] = "file.f_inode",
+    [INODE_MODE] = "inode.i_mode",
+    [PATH_MOUNT] = "path.mnt",
+    [PATH_ENTRY] = "path.dentry",
+    [DENTRY_PARENT] = "dentry.d_parent",
+    [DENTRY_NAME] = "dentry.d_name.name",
+    [MOUNT_PUBLIC] = "mount.mnt",
+    [MOUNT_ROOT] = "mount.mnt.mnt_root",
+    [MOUNT_PARENT] = "mount.mnt_parent",
+    [MOUNT_POINT] = "mount.mnt_mountpoint",
 };
 
 uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address)

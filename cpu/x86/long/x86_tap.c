@@ -1,0 +1,60 @@
+#include "cpu/x86/x86_tap.h"
+
+#include "cpu/x86/x86_blocks.h"
+#include "cpu/x86/x86_system.h"
+
+void x86_set_tap(struct x86 *cpu, const struct x86_tap *tap)
+{
+    cpu->tap = tap;
+    cpu->tapped_cpl = cpu->cpl;
+}
+
+bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip)
+{
+    const struct x86_thread thread = {cpu->memory, cpu->r, eip, cpu->msr_long[X86_KERNEL_GS_BASE],
+                                      &cpu->tap_orders};
+    if (cpu->cpl != 3 || !x86_in_64_bit_mode(cpu) || cpu->shadow) {
+        return false;
+    }
+    cpu->tap->sees(cpu->tap->context, event, &thread);
+    if (cpu->tap_orders.detour.vector == 0) {
+        return false;
+    }
+    cpu->eip = eip;
+    cpu->fetch = X86_FETCH_NONE;
+    x86_deliver(cpu, X86_EXTERNAL, cpu->tap_orders.detour.vector);
+    cpu->attention = true;
+    return true;
+}
+
+/* Arguments are passed as the System V ABI says. */
+static enum x86_tap_pace follow_detour(struct x86 *cpu, struct x86_detour *detour)
+{
+    if (cpu->eip == detour->function && cpu->r[X86_ESP] - detour->stack < detour->stack_bytes) {
+        cpu->eip = detour->substitute;
+        cpu->r[X86_EDI] = detour->arguments[0];
+        cpu->r[X86_ESI] = detour->arguments[1];
+        cpu->r[X86_EDX] = detour->arguments[2];
+        cpu->link = NULL;
+        detour->vector = 0;
+    }
+    return X86_TAP_STEPS;
+}
+
+enum x86_tap_pace x86_tap_look(struct x86 *cpu)
+{
+    struct x86_tap_orders *orders = &cpu->tap_orders;
+    /* A string instruction counts once, however often it is left. */
+    bool returns = cpu->tapped_cpl != 3, has_moved = cpu->eip != cpu->tapped_eip;
+    cpu->tapped_cpl = cpu->cpl;
+    cpu->tapped_eip = cpu->eip;
+    if (cpu->cpl != 3) {
+        return orders->detour.vector != 0 ? follow_detour(cpu, &orders->detour) : X86_TAP_RUNS;
+    }
+    orders->detour.vector = 0;
+    if ((returns || (orders->countdown > 0 && has_moved && --orders->countdown == 0)) &&
+        x86_tap_interrupts(cpu, returns ? X86_TAP_RETURN : X86_TAP_COUNTED, cpu->eip)) {
+        return X86_TAP_INTERRUPTED;
+    }
+    return orders->countdown > 0 ? X86_TAP_STEPS : X86_TAP_RUNS;
+}

@@ -1,0 +1,279 @@
+#include "testbed/agents/guest_calls.h"
+
+#include "testbed/agents/agents_private.h"
+#include "testbed/agents/linux_thread.h"
+#include "testbed/language/scenario_timeline.h"
+#include "vm/hypervisor/vm_instance.h"
+#include "vm/pc/pc.h"
+
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+
+#define AGENT_ID 1U
+#define HOLD_NS  (200 * SIM_US) /* between two looks whether the agent is done */
+#define HELD_MAX 16U
+
+#define SITES             1024U
+#define DISTANCE_BITS_MAX 14U /* of the instructions between a site and the preemption */
+#define DISTANCE_SCALES   9U
+
+struct agent_tap {
+    struct x86_tap tap;
+    struct linux_kernel kernel;
+    enum { KERNEL_UNREAD, KERNEL_READ, KERNEL_UNKNOWN } knowledge;
+    struct guest_listener *listeners;
+    struct held_thread {
+        uint32_t id;
+        uint64_t eip;
+    } held[HELD_MAX];
+    uint32_t holds;
+
+    struct guest_preemption preemption;
+    struct chance chance;
+    uint64_t draws, round;
+    uint64_t met, chosen, expected; /* sites: in this round, its choice, and in a whole round */
+    sim_time round_end, suspended_until;
+    uint64_t sites[SITES]; /* the last round that has met each */
+};
+
+static sim_time now_of(const struct agent *agent)
+{
+    return sim_now(recorder_sim(agent->all->recorder));
+}
+
+/* False for the agent, and in a kernel that cannot be read. */
+static bool find_thread(struct agent_tap *tap, const struct x86_thread *on,
+                        struct running_thread *out)
+{
+    if (tap->knowledge == KERNEL_UNREAD) {
+        tap->knowledge =
+            linux_kernel_read(on->memory, &tap->kernel) == NULL ? KERNEL_READ : KERNEL_UNKNOWN;
+    }
+    *out = linux_thread_on(&tap->kernel, on);
+    return tap->knowledge == KERNEL_READ && out->id != AGENT_ID;
+}
+
+/* ---- calls ---- */
+
+bool guest_call_matches(const struct scenario_call *pattern, const struct guest_call *call)
+{
+    return pattern->name == call->name &&
+           (pattern->service == NULL || strcmp(pattern->service, call->service) == 0) &&
+           (pattern->object == NULL || fnmatch(pattern->object, call->object, 0) == 0);
+}
+
+/* The first from `each` on that listens for this call, or NULL. */
+static const struct guest_listener *listener_of(const struct guest_listener *each, int name,
+                                                sim_time now)
+{
+    while (each != NULL && (now < each->from || now >= each->until ||
+                            (each->name != name && each->name != GUEST_ANY_CALL))) {
+        each = each->next;
+    }
+    return each;
+}
+
+static bool tell(const struct agent *agent, const struct guest_call *call)
+{
+    bool holds = false;
+    for (const struct guest_listener *each = agent->inside->listeners;
+         (each = listener_of(each, call->name, now_of(agent))) != NULL; each = each->next) {
+        holds |= each->hears(each->context, call);
+    }
+    return holds;
+}
+
+void agent_disk_asked(struct agent *agent, enum disk_op op)
+{
+    uint32_t number = op == DISK_WRITE ? GUEST_DISK_WRITE : GUEST_DISK_FLUSH;
+    if (agent->inside != NULL && op != DISK_READ) {
+        (void)tell(agent, &(struct guest_call){GUEST_CALL_NAME(number),
+                                               guest_call_table[number].effect, .service = ""});
+    }
+}
+
+/* G3. False unless the thread has been held at this call. */
+static bool comes_again(const struct agent *agent, const struct x86_thread *on)
+{
+    struct agent_tap *tap = agent->inside;
+    struct running_thread thread;
+    for (struct held_thread *held = tap->held; held < tap->held + HELD_MAX; held++) {
+        if (held->eip != on->eip || !find_thread(tap, on, &thread) || thread.id != held->id) {
+            continue;
+        }
+        if (agent->has_orders && !agent->is_closed) {
+            linux_thread_suspend(&thread, HOLD_NS);
+        } else {
+            *held = (struct held_thread){0};
+        }
+        return true;
+    }
+    return false;
+}
+
+static void see_call(const struct agent *agent, const struct x86_thread *on)
+{
+    struct agent_tap *tap = agent->inside;
+    struct running_thread thread;
+    uint32_t number = (uint32_t)on->general[X86_EAX];
+    if (number >= GUEST_DISK_WRITE || guest_call_table[number].word == NULL ||
+        comes_again(agent, on) ||
+        listener_of(tap->listeners, GUEST_CALL_NAME(number), now_of(agent)) == NULL ||
+        !find_thread(tap, on, &thread)) {
+        return;
+    }
+    const struct scenario_guest *guest = &agent->vm->guest;
+    uint32_t service = linux_thread_service(&thread);
+    struct guest_call call = {
+        .name = GUEST_CALL_NAME(number),
+        .service = service < guest->program_count ? guest->programs[service].name : ""};
+    linux_thread_describe(&thread, &guest_call_table[number], &call);
+    if (tell(agent, &call)) {
+        tap->held[tap->holds++ % HELD_MAX] = (struct held_thread){thread.id, on->eip};
+        linux_thread_suspend(&thread, HOLD_NS);
+    }
+}
+
+/* ---- preemption ---- */
+
+static uint64_t draw(struct agent_tap *tap, uint64_t bound)
+{
+    return chance_below(tap->chance, tap->draws++, bound);
+}
+
+/* Below a power of two that is drawn first, so that each order of magnitude gets its share. */
+static uint64_t draw_distance(struct agent_tap *tap)
+{
+    return draw(tap, UINT64_C(1) << (DISTANCE_BITS_MAX - draw(tap, DISTANCE_SCALES)));
+}
+
+static bool may_preempt(const struct agent *agent)
+{
+    return agent->inside->preemption.most_ns > 0 && now_of(agent) >= agent->inside->suspended_until;
+}
+
+/* One round in four chooses among all sites that it expects to meet, and the others among the first of them,
+ * which takes less time. The expectation grows until a round runs out. */
+static void begin_round(struct agent_tap *tap, sim_time now)
+{
+    if (tap->met <= tap->chosen) {
+        tap->expected = (tap->expected + tap->met) / 2;
+    } else if (tap->chosen >= tap->expected / 2) {
+        tap->expected = MIN(tap->expected + (tap->expected / 4) + 1, SITES / 4);
+    }
+    tap->chosen = draw(tap, (draw(tap, 4) == 0 ? tap->expected : tap->expected / 8) + 2);
+    tap->met = 0;
+    tap->round++;
+    tap->round_end = now + (2 * tap->preemption.most_ns);
+}
+
+/* A site is where a thread returns from the kernel; the depth of its stack tells the callers of a library
+ * apart. Each round chooses one of the sites that it meets, so a hot loop counts no more than rare code. */
+static void see_return(const struct agent *agent, const struct x86_thread *on)
+{
+    struct agent_tap *tap = agent->inside;
+    struct running_thread thread;
+    if (on->orders->countdown > 0 && find_thread(tap, on, &thread) &&
+        thread.id == on->orders->counted) {
+        return;
+    }
+    on->orders->countdown = 0;
+    if (!may_preempt(agent)) {
+        return;
+    }
+    if (now_of(agent) >= tap->round_end) {
+        begin_round(tap, now_of(agent));
+    }
+    uint64_t *site =
+        &tap->sites[chance_at((struct chance){on->eip}, on->general[X86_ESP] % MMU_PAGE_BYTES) %
+                    SITES];
+    if (*site == tap->round || !find_thread(tap, on, &thread) ||
+        (tap->preemption.service != SIM_NONE &&
+         linux_thread_service(&thread) != tap->preemption.service)) {
+        return;
+    }
+    *site = tap->round;
+    if (tap->met++ == tap->chosen) {
+        on->orders->countdown = 1 + draw_distance(tap);
+        on->orders->counted = thread.id;
+        tap->round_end = 0;
+    }
+}
+
+static void preempt(const struct agent *agent, const struct x86_thread *on)
+{
+    struct agent_tap *tap = agent->inside;
+    struct running_thread thread;
+    char name[LINUX_NAME_BYTES], place[64], clean[RECORD_TEXT_MAX + 1];
+    if (!may_preempt(agent) || !find_thread(tap, on, &thread) || thread.id != on->orders->counted) {
+        return;
+    }
+    sim_time for_ns =
+        (1 + (sim_time)draw(tap, (uint64_t)(tap->preemption.most_ns / SIM_US))) * SIM_US;
+    tap->suspended_until = now_of(agent) + for_ns;
+    linux_thread_suspend(&thread, for_ns);
+    snprintf(place, sizeof place, "%s at 0x%" PRIx64, linux_thread_name(&thread, name), on->eip);
+    recorder_record(agent->all->recorder, agent->all->record_base + GUEST_PREEMPTED, agent->origin,
+                    tap->preemption.cause, (const int64_t[]){thread.id, for_ns},
+                    agent_clean(place, strlen(place), clean));
+}
+
+/* ---- the tap ---- */
+
+static void on_event(void *context, enum x86_tap_event event, const struct x86_thread *on)
+{
+    const struct agent *agent = context;
+    if (agent->is_booting) {
+        memset(agent->inside->held, 0, sizeof agent->inside->held);
+    } else if (event == X86_TAP_SYSCALL) {
+        see_call(agent, on);
+    } else if (event == X86_TAP_RETURN) {
+        see_return(agent, on);
+    } else {
+        preempt(agent, on);
+    }
+}
+
+static struct agent_tap *inside_of(struct agent *agent)
+{
+    if (agent->inside == NULL) {
+        agent->inside = arena_alloc(&agent->all->arena, sizeof *agent->inside);
+        agent->inside->tap = (struct x86_tap){on_event, agent};
+    }
+    return agent->inside;
+}
+
+void guest_calls_listen(struct agents *agents, uint32_t vm, struct guest_listener *listener)
+{
+    struct agent_tap *tap = inside_of(agents->of_vm[vm]);
+    agents->of_vm[vm]->tap = &tap->tap;
+    listener->next = tap->listeners;
+    tap->listeners = listener;
+}
+
+void guest_calls_prepare(struct agents *agents, uint32_t vm)
+{
+    struct agent_tap *tap = inside_of(agents->of_vm[vm]);
+    struct vm_instance *instance = vm_world_current(agents->vms, &agents->vms->specs[vm]);
+    if (tap->knowledge == KERNEL_UNREAD && instance != NULL &&
+        vm_instance_state(instance) == VM_RUNNING &&
+        linux_kernel_read(board_memory(pc_board(vm_instance_pc(instance))), &tap->kernel) == NULL) {
+        tap->knowledge = KERNEL_READ;
+    }
+}
+
+/* The draws depend on when it begins and not on its end, so a shorter fault is the start of a longer one. */
+void guest_threads_preempt(struct agents *agents, uint32_t vm, struct guest_preemption preemption)
+{
+    struct agent *agent = agents->of_vm[vm];
+    struct agent_tap *tap = inside_of(agent);
+    struct chance of_vm =
+        chance_key(sim_seed(recorder_sim(agents->recorder)), "guest.preempt", agent->vm->name);
+    agent->tap = &tap->tap;
+    tap->preemption = preemption;
+    tap->chance = (struct chance){chance_identifier(of_vm, (uint64_t)now_of(agent))};
+    tap->draws = 0;
+    tap->round_end = 0;
+}

@@ -1,0 +1,179 @@
+#include "testbed/agents/linux_thread.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FOLDERS_MAX 64U /* and mounts, of a path */
+
+/* Constants of Linux on x86-64, which BTF does not have. */
+#define LINUX_AT_FDCWD       (-100)
+#define LINUX_CREAT_OR_TRUNC 01100U
+#define TIF_NEED_RESCHED     3U
+#define RESCHEDULE_VECTOR    0xfdU
+#define TASK_UNINTERRUPTIBLE 2U
+enum { MODE_SHIFT = 12, MODE_PIPE = 1, MODE_FOLDER = 4, MODE_FILE = 8, MODE_SOCKET = 12 };
+
+static uint64_t field_of(const struct running_thread *t, uint64_t object, enum linux_field field)
+{
+    return linux_kernel_word(t->on->memory, object + t->kernel->fields[field]);
+}
+
+static const char *text_at(const struct running_thread *t, uint64_t address, char *out,
+                           size_t capacity)
+{
+    out[guest_peek(t->on->memory, address, out, capacity - 1)] = '\0';
+    return out;
+}
+
+struct running_thread linux_thread_on(const struct linux_kernel *kernel,
+                                      const struct x86_thread *on)
+{
+    struct running_thread thread = {
+        kernel, on,
+        linux_kernel_word(on->memory, on->kernel_gs_base + kernel->symbols[LINUX_CURRENT_TASK]), 0};
+    thread.id = (uint32_t)field_of(&thread, thread.task, TASK_ID);
+    return thread;
+}
+
+const char *linux_thread_name(const struct running_thread *thread, char out[LINUX_NAME_BYTES])
+{
+    return text_at(thread, thread->task + thread->kernel->fields[TASK_NAME], out, LINUX_NAME_BYTES);
+}
+
+/* scenarios/guests/agent/children.c names the groups. */
+uint32_t linux_thread_service(const struct running_thread *thread)
+{
+    static const char prefix[] = "service-";
+    char name[sizeof prefix + 2];
+    uint64_t group =
+        field_of(thread, field_of(thread, thread->task, TASK_CGROUPS), CGROUPS_DEFAULT);
+    text_at(thread, field_of(thread, field_of(thread, group, CGROUP_NODE), KERNFS_NAME), name,
+            sizeof name);
+    return strncmp(name, prefix, strlen(prefix)) == 0
+               ? (uint32_t)strtoul(name + strlen(prefix), NULL, 10)
+               : SIM_NONE;
+}
+
+/* ---- files ---- */
+
+/* False if there is no room. */
+static bool prepend(char path[GUEST_OBJECT_BYTES], const char *name)
+{
+    char longer[GUEST_OBJECT_BYTES];
+    int length = snprintf(longer, sizeof longer, "/%s%s", name, path);
+    if (length < (int)sizeof longer) {
+        memcpy(path, longer, (size_t)length + 1);
+    }
+    return length < (int)sizeof longer;
+}
+
+/* `place` is the address of a struct path. */
+static void prepend_place(const struct running_thread *t, uint64_t place,
+                          char path[GUEST_OBJECT_BYTES])
+{
+    char name[GUEST_OBJECT_BYTES];
+    uint64_t entry = field_of(t, place, PATH_ENTRY);
+    uint64_t mount = field_of(t, place, PATH_MOUNT) - t->kernel->fields[MOUNT_PUBLIC];
+    for (uint32_t i = 0; i < FOLDERS_MAX; i++) {
+        bool is_root = entry == field_of(t, mount, MOUNT_ROOT);
+        uint64_t parent =
+            is_root ? field_of(t, mount, MOUNT_PARENT) : field_of(t, entry, DENTRY_PARENT);
+        if (parent == (is_root ? mount : entry) ||
+            (!is_root &&
+             !prepend(path, text_at(t, field_of(t, entry, DENTRY_NAME), name, sizeof name)))) {
+            break;
+        }
+        entry = is_root ? field_of(t, mount, MOUNT_POINT) : parent;
+        mount = is_root ? parent : mount;
+    }
+    if (path[0] == '\0') {
+        (void)prepend(path, "");
+    }
+}
+
+/* 0 if it is not open. */
+static uint64_t file_of(const struct running_thread *t, uint32_t descriptor)
+{
+    uint64_t table = field_of(t, field_of(t, t->task, TASK_FILES), FILES_TABLE);
+    return descriptor < (uint32_t)field_of(t, table, FDTABLE_SIZE)
+               ? linux_kernel_word(t->on->memory, field_of(t, table, FDTABLE_FILES) +
+                                                      (sizeof(uint64_t) * descriptor))
+               : 0;
+}
+
+static void describe_file(const struct running_thread *t, uint64_t file, struct guest_call *call)
+{
+    uint32_t type = (uint16_t)field_of(t, field_of(t, file, FILE_INODE), INODE_MODE) >> MODE_SHIFT;
+    if (type == MODE_FILE || type == MODE_FOLDER) {
+        prepend_place(t, file + t->kernel->fields[FILE_PLACE], call->object);
+        return;
+    }
+    snprintf(call->object, sizeof call->object, "%s",
+             type == MODE_SOCKET ? "socket"
+             : type == MODE_PIPE ? "pipe"
+                                 : "");
+    call->effect = type == MODE_SOCKET && call->effect != EFFECT_NONE ? EFFECT_SEND : EFFECT_NONE;
+}
+
+static void describe_path(const struct running_thread *t, int32_t folder, uint64_t address,
+                          struct guest_call *call)
+{
+    char given[GUEST_OBJECT_BYTES - 1];
+    const char *name = text_at(t, address, given, sizeof given);
+    const uint32_t *fields = t->kernel->fields;
+    (void)prepend(call->object, name + (name[0] == '/' ? 1 : strncmp(name, "./", 2) == 0 ? 2 : 0));
+    if (name[0] != '/') {
+        prepend_place(t,
+                      folder == LINUX_AT_FDCWD
+                          ? field_of(t, t->task, TASK_FOLDERS) + fields[FOLDERS_CURRENT]
+                          : file_of(t, (uint32_t)folder) + fields[FILE_PLACE],
+                      call->object);
+    }
+}
+
+void linux_thread_describe(const struct running_thread *thread, const struct guest_call_row *row,
+                           struct guest_call *call)
+{
+    const uint64_t *general = thread->on->general;
+    const uint64_t arguments[] = {general[X86_EDI], general[X86_ESI], general[X86_EDX]};
+    uint32_t path = row->object == NAMES_FOLDER_AND_PATH;
+    call->process =
+        (uint32_t)field_of(thread, field_of(thread, thread->task, TASK_LEADER), TASK_ID);
+    call->effect = row->effect != EFFECT_BY_FLAGS                      ? row->effect
+                   : (arguments[path + 1] & LINUX_CREAT_OR_TRUNC) != 0 ? EFFECT_CHANGE
+                                                                       : EFFECT_NONE;
+    call->object[0] = '\0';
+    if (row->object == NAMES_DESCRIPTOR) {
+        describe_file(thread, file_of(thread, (uint32_t)arguments[0]), call);
+    } else if (row->object != NAMES_NOTHING) {
+        describe_path(thread, path > 0 ? (int32_t)arguments[0] : LINUX_AT_FDCWD, arguments[path],
+                      call);
+    }
+}
+
+/* ---- preemption ---- */
+
+/* One processor of Linux preempts another by a flag and an interrupt, on whose way back the thread calls
+ * schedule(). Here it sleeps instead, so all that resumes it is in the guest. */
+void linux_thread_suspend(const struct running_thread *thread, sim_time for_ns)
+{
+    const struct linux_kernel *kernel = thread->kernel;
+    const uint8_t flags =
+        (uint8_t)(field_of(thread, thread->task, TASK_FLAGS) | 1U << TIF_NEED_RESCHED);
+    const uint64_t for_us = (uint64_t)(for_ns / SIM_US);
+    struct guest_walk walk;
+    guest_mmu_walk(thread->on->memory, thread->task + kernel->fields[TASK_FLAGS], GUEST_WRITE,
+                   false, &walk);
+    if (walk.answer != GUEST_MMU_FAULT &&
+        guest_mmu_dma_write(thread->on->memory, walk.gpa, &flags, sizeof flags)) {
+        thread->on->orders->detour = (struct x86_detour){
+            .vector = RESCHEDULE_VECTOR,
+            .stack = field_of(thread, thread->task, TASK_STACK),
+            .stack_bytes = LINUX_STACK_BYTES,
+            .function = kernel->symbols[LINUX_SCHEDULE],
+            .substitute = kernel->symbols[LINUX_SLEEP],
+            .arguments = {for_us, for_us, TASK_UNINTERRUPTIBLE},
+        };
+    }
+}
