@@ -1,0 +1,82 @@
+#!/usr/bin/env bash
+# Measures how soon `orrery fuzz` finds the known bugs of scenarios/software, and that their controls stay silent.
+#
+# usage: scripts/known-bugs.sh [PATTERN]      only the rows whose "FILE CELL" matches; all take about two CPU hours
+#   ORRERY            the program (build/orrery)
+#   WORK              for releases, logs and findings (build/known-bugs)
+#   SEED              of the searches (1)
+#   BUG_SECONDS       CPU seconds for each bug instead of the table's; 0 leaves them out
+#   CONTROL_SECONDS   the same for each control
+#
+# Old releases come from conda-forge, by micromamba. Read a finding to see whether it is the bug that was meant.
+# The status is 1 if a control has failed or a search could not run.
+set -eu
+root=$(cd "${0%/*}/.." && pwd)
+orrery=$(realpath "${ORRERY:-$root/build/orrery}")
+work=${WORK:-$root/build/known-bugs}
+status=0
+
+# Role, CPU seconds, file, cell and options.
+rows() {
+    printf 'bug 60 zoo/set.yaml bug=%s\n' no-fsync torn fsyncgate twice rename-no-{fsync,dirsync} truncate disk-full create-no-dirsync
+    cat <<'END'
+bug     60  zoo/lease.yaml             bug=lease
+bug     60  zoo/race.yaml              bug=race --faults=network,message
+control 60  zoo/set.yaml               bug=none
+control 60  zoo/set.yaml               bug=none-by-rename
+control 60  zoo/lease.yaml             bug=none
+control 60  zoo/race.yaml              bug=none-in-memory --faults=network,message
+bug     600 etcd-14370.yaml            etcd=etcd-3.4.16
+control 600 etcd-14370.yaml            etcd=etcd
+bug     600 mariadb.yaml               level=repeatable-read
+control 600 mariadb.yaml               level=serializable
+bug     600 postgres-serializable.yaml release=postgresql-12.3
+control 600 postgres-serializable.yaml release=postgresql-13.2
+bug     600 postgres-fsync.yaml        release=postgresql-10.6
+control 600 postgres-fsync.yaml        release=postgresql-11.3
+bug     600 etcd-17780.yaml            batch=1
+control 600 etcd-17780.yaml            batch=1000
+bug     600 etcd-lock.yaml             write=unfenced
+control 600 etcd-lock.yaml             write=fenced
+bug     600 nats.yaml
+bug     600 sqlite-wal.yaml            release=sqlite-3.51.2
+control 600 sqlite-wal.yaml            release=sqlite-3.53.0
+END
+}
+
+install_releases() { # FILE
+    local release
+    while read -r release; do
+        [[ -d $release ]] || micromamba create -qy --always-copy -p "./$release" --relocate-prefix /usr/local -c conda-forge "${release/-/=}" </dev/null
+    done < <(grep -oE '(etcd|postgresql|sqlite)-[0-9]+(\.[0-9]+)+' "$1")
+}
+
+search() { # ROLE SECONDS FILE CELL OPTION
+    local name=${3##*/} result=silent code=0 TIMEFORMAT='%U %S'
+    local folder=results/${name%.yaml}${4:+-${4#*=}} scenario=("$3" ${4:+--set "vary.${4/=/=[}]"})
+    rm -rf "$folder" && mkdir -p "$folder"
+    install_releases "$3"
+    "$orrery" image "${scenario[@]}" >"$folder/image.log" 2>&1 || { cat "$folder/image.log" >&2 && exit 1; }
+    { time "$orrery" fuzz "${scenario[@]}" ${5:+"$5"} --seed "${SEED:-1}" --jobs 1 --fail-fast --no-shrink --cpu-time "$2s" \
+        --artifacts "$folder" --json "$folder/result.json" &>"$folder/search.log" || code=$?; } 2>"$folder/time"
+    case $1:$code in
+    control:0) ;;
+    bug:0) result=missed ;;
+    bug:[15]) result=found ;;
+    *) result=FAILED status=1 ;;
+    esac
+    printf '%-7s %-52s %4s plans %4s CPU s  %s\n' $result "$3 $4" "$(jq '.scenarios[0].plans' "$folder/result.json")" \
+        "$(awk '{printf "%.0f", $1 + $2}' "$folder/time")" "$(jq -r '.scenarios[0].findings[0].message // ""' "$folder/result.json")"
+}
+
+mkdir -p "$work/zoo/root/bin" && cd "$work"
+cp -ru "$root"/scenarios/software/{*.yaml,*.py,*.sh,zoo} .
+cc -O1 -static -pthread -o zoo/root/bin/zoo zoo/*.c
+while read -r -u 3 role seconds file cell option; do
+    given=${role^^}_SECONDS
+    seconds=${!given:-$seconds}
+    if [[ "$file $cell" =~ ${1:-.} && $seconds != 0 ]]; then
+        search "$role" "$seconds" "$file" "$cell" "$option"
+    fi
+done 3< <(rows)
+exit $status
