@@ -127,12 +127,22 @@ static const struct property_row rows[] = {
     {.name = "value",
      IN_UNIT(QUANTITY_COUNT),
      .meaning = "The whole number that it printed, if it printed one and nothing else."},
+    {.name = "duration",
+     IN_UNIT(QUANTITY_TIME),
+     .yields = true,
+     .meaning = "The time from its start to its end. A pattern that also matches other orders "
+                "leaves it out."},
     {0},
 };
 
 static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
                                         const struct property_row *property)
 {
+    const char *how = NULL;
+    if (property_is(property, "duration")) {
+        return value_between(judge_action_start(judge, part.index),
+                             judge_action_end(judge, part.index, &how));
+    }
     const struct judge_command *command = judge_command(judge, part.index);
     bool is_status = property_is(property, "status");
     if (command == NULL || !command->has_exited || (!is_status && !command->exit.has_value)) {

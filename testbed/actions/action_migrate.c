@@ -384,7 +384,7 @@ static struct expression_value migration_value(const struct judge *judge, struct
         return value_between(m->step_at[JUDGE_RESTORE],
                              m->running_known ? m->resumed_at : SIM_NEVER);
     }
-    if (property_is(property, "total-time")) {
+    if (property_is(property, "total-time") || property_is(property, "duration")) {
         return m->ended ? value_number(m->ended_at - item->started_at) : value_unknown();
     }
     if (property_is(property, "rounds")) {
@@ -442,6 +442,11 @@ static const struct property_row rows[] = {
     {PROPERTY_OF(SCENARIO_QUICK_MIGRATE), "restore-time", IN_UNIT(QUANTITY_TIME),
      .meaning = "The part of the downtime spent restoring the VM."},
     {.name = "total-time", IN_UNIT(QUANTITY_TIME), .meaning = "From its start to its end."},
+    {.name = "duration",
+     IN_UNIT(QUANTITY_TIME),
+     .yields = true,
+     .meaning =
+         "The same as `total-time`. A pattern that also matches other orders leaves it out."},
     {.name = "rounds", IN_UNIT(QUANTITY_COUNT), .meaning = "Number of pre-copy rounds."},
     {.name = "pages-sent",
      IN_UNIT(QUANTITY_COUNT),

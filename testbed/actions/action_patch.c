@@ -298,7 +298,13 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
     } else {
         return;
     }
-    teller_say(teller, &text);
+    struct report_text like = {0};
+    report_add(&like, "patch %u, step %d: %s", node->item, (int)node->step, node->why);
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){
+                      teller->traits.harm, node->step == PATCH_DONE ? node->waited : 0,
+                      node->step == PATCH_DONE || node->step == PATCH_SKIPPED ? like.bytes : NULL,
+                      name});
 }
 
 static void tell_left_away(const struct teller *teller, const struct patched_node *node)
@@ -338,7 +344,7 @@ static void tell(const struct teller *teller, uint32_t item)
         report_add(&text, " with %s",
                    report_plural(patch.moved, "migration", "migrations", figure));
         if (patch.longest_vm != SIM_NONE) {
-            report_add(&text, "; %s had the longest downtime, %s",
+            report_add(&text, ", in which %s had the longest downtime, %s",
                        teller->scenario->vms[patch.longest_vm].label.shown,
                        report_time(patch.longest_pause, figure));
         }

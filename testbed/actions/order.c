@@ -288,7 +288,16 @@ static const struct property_row rows[] = {
     {CAUSE_ROW},
     {0},
 };
-static const struct property_row result_rows[] = {{OUTCOME_ROW}, {CAUSE_ROW}, {0}};
+static const struct property_row result_rows[] = {
+    {OUTCOME_ROW},
+    {.name = "duration",
+     IN_UNIT(QUANTITY_TIME),
+     .yields = true,
+     .meaning = "The time from its start to its end. A pattern that also matches other orders "
+                "leaves it out."},
+    {CAUSE_ROW},
+    {0},
+};
 static const struct property_row cause_row[] = {{CAUSE_ROW}, {0}};
 
 /* `*.outcome` stands for orders that take time, and for migrations. */

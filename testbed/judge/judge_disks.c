@@ -54,7 +54,11 @@ static void judge_io_done(void *context, const struct record *record)
 static void judge_io_held(void *context, const struct record *record)
 {
     const struct io_held_fields *said = record_fields(record);
-    take_wait(context, record->time - said->lasted, record->time);
+    struct judge_disks *disks = context;
+    take_wait(disks, record->time - said->lasted, record->time);
+    if (disks->latency.count > 0 && said->lasted > disks->latency.max) {
+        disks->latency.max = said->lasted; /* of a request that was not sampled */
+    }
 }
 
 static void judge_io_saturated(void *context, const struct record *record)

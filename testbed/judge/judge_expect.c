@@ -8,6 +8,14 @@
 
 /* ---- expectations ------------------------------------------------------------------------------------------------------------- */
 
+static enum truth truth_now(const struct judge *judge, const struct expression *condition)
+{
+    struct arena arena = {0};
+    enum truth truth = judge_evaluate(judge, judge_without_idle(judge, condition, &arena));
+    arena_close(&arena);
+    return truth;
+}
+
 /* What there is to say of it now. */
 static void write_actual(struct judge_expect_state *state)
 {
@@ -16,8 +24,14 @@ static void write_actual(struct judge_expect_state *state)
         judge_sequence_actual(state, state->actual, sizeof state->actual);
     } else if (expect->kind == SCENARIO_EXPECT_REACHES) {
         judge_reaches_actual(state, state->actual, sizeof state->actual);
+    } else if (expect->kind == SCENARIO_EXPECT_NEVER && state->decided &&
+               expect->holds->root->type == EXPRESSION_INSTANT) {
+        snprintf(state->actual, sizeof state->actual, "true"); /* `decided_at` says when */
     } else {
-        judge_actual(state->judge, expect->holds, state->actual, sizeof state->actual);
+        struct arena arena = {0};
+        judge_actual(state->judge, judge_without_idle(state->judge, expect->holds, &arena),
+                     state->actual, sizeof state->actual);
+        arena_close(&arena);
     }
 }
 
@@ -53,7 +67,7 @@ static void on_estimate(void *context, enum truth truth)
     state->is_clearly_broken |=
         truth == (expect->kind == SCENARIO_EXPECT_NEVER ? TRUTH_TRUE : TRUTH_FALSE);
     if (truth == TRUTH_UNKNOWN && !state->is_close) {
-        state->is_close = judge_evaluate(state->judge, expect->holds) != TRUTH_UNKNOWN;
+        state->is_close = truth_now(state->judge, expect->holds) != TRUTH_UNKNOWN;
     }
 }
 
@@ -94,7 +108,7 @@ static void on_after(void *context, enum truth truth)
         return;
     }
     state->deadline = judge->now + expect->within_ns;
-    if (judge_evaluate(judge, expect->holds) == TRUTH_TRUE) {
+    if (truth_now(judge, expect->holds) == TRUTH_TRUE) {
         judge_decide(state, TRUTH_TRUE);
     } else if (judge->sim != NULL) {
         sim_event_arm(judge->sim, state->event, state->deadline + 1);
@@ -125,7 +139,7 @@ void judge_expect(struct judge *judge)
             .index = i,
         };
         if (expect->kind == SCENARIO_EXPECT_NEVER || expect->kind == SCENARIO_EXPECT_ALWAYS) {
-            judge_watch(judge, expect->holds, on_constant, state);
+            judge_watch_expected(judge, expect->holds, on_constant, state);
             if (scale_of(judge->scenario) > 1) {
                 judge_watch_estimates(judge, expect->holds, on_estimate, state);
             }
@@ -133,8 +147,8 @@ void judge_expect(struct judge *judge)
             if (judge->sim != NULL) {
                 state->event = sim_event_new(judge->sim, judge->origin, on_deadline, state);
             }
-            judge_watch(judge, expect->after, on_after, state);
-            judge_watch(judge, expect->holds, on_holds, state);
+            judge_watch_expected(judge, expect->after, on_after, state);
+            judge_watch_expected(judge, expect->holds, on_holds, state);
         } else if (expect->kind == SCENARIO_EXPECT_SEQUENCE) {
             judge_sequence_begin(state);
         } else if (expect->kind == SCENARIO_EXPECT_REACHES && judge->sim != NULL) {

@@ -15,6 +15,7 @@ struct state {
     const struct scenario *scenario;
     struct judge_mirror *mirrors;     /* by volume */
     struct pool_drive_fields *drives; /* by disk */
+    bool *was_retired;                /* likewise */
 };
 
 /* ---- readings ---- */
@@ -70,6 +71,7 @@ static void take_drive(void *context, const struct record *record)
     const struct scenario_part disk = scenario_find(state->scenario, record->text);
     const uint32_t node = state->scenario->disks[disk.index]->machine.index;
     state->drives[disk.index] = *said;
+    state->was_retired[disk.index] |= said->state == POOL_DRIVE_RETIRED;
     judge_changed(state->judge, disk);
     judge_changed(state->judge,
                   (struct scenario_part){SCENARIO_CLUSTER, state->scenario->nodes[node].cluster});
@@ -178,6 +180,12 @@ uint64_t judge_drive_allocated(const struct judge *judge, uint32_t disk)
     return (uint64_t)state->drives[disk].allocated;
 }
 
+bool judge_drive_was_retired(const struct judge *judge, uint32_t disk)
+{
+    const struct state *state = judge_facts(judge, &facts_mirrors);
+    return state->was_retired[disk];
+}
+
 static bool applies(const struct scenario *scenario, struct scenario_part part,
                     const struct property_row *property)
 {
@@ -262,7 +270,8 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     struct state *state = arena_alloc(arena, sizeof *state);
     *state = (struct state){judge, scenario,
                             arena_alloc(arena, scenario->volume_count * sizeof *state->mirrors),
-                            arena_alloc(arena, scenario->disk_count * sizeof *state->drives)};
+                            arena_alloc(arena, scenario->disk_count * sizeof *state->drives),
+                            arena_alloc(arena, scenario->disk_count * sizeof *state->was_retired)};
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         if (scenario->clusters[i].pool.layout != NULL) {
             add_pool(state, &scenario->clusters[i]);

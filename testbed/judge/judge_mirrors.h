@@ -22,6 +22,8 @@ const struct judge_mirror *judge_mirror(const struct judge *judge, uint32_t volu
 sim_time judge_mirror_offline(const struct judge_mirror *mirror);
 enum pool_drive_state judge_drive_state(const struct judge *judge, uint32_t disk);
 uint64_t judge_drive_allocated(const struct judge *judge, uint32_t disk);
+/* At any time of the run. */
+bool judge_drive_was_retired(const struct judge *judge, uint32_t disk);
 /* The value of the property `health`. */
 const char *judge_mirror_health(const struct judge *judge, uint32_t volume);
 

@@ -43,6 +43,11 @@ struct judge_watch_entry {
     bool has_margins; /* it reads estimates */
     bool due;         /* a part that it reads has changed */
     uint32_t event;   /* for values that grow with time alone; SIM_NONE: it reads none */
+    /* What is evaluated, and what `memory` is of: `expression`, or its judge_without_idle. */
+    const struct expression *meant;
+    struct arena arena;    /* of `meant` */
+    uint32_t unstarted;    /* VMs that had not run when `meant` was made */
+    bool may_have_started; /* one of them has changed since */
 };
 
 /* Who reads a part: a watch, as part `index` of a quantifier or by name. */
@@ -197,7 +202,14 @@ expression_resolver judge_estimate;
 /* Whether it is a latency, and more than a quarter of its samples met a saturated resource. */
 bool judge_is_saturated(const struct judge *judge, struct scenario_part part,
                         const struct property_row *property);
-/* judge_watch by judge_estimate. `changed` is called after each evaluation. */
+/* Without the parts of its patterns that have had no occasion for a value so far. */
+const struct expression *judge_without_idle(const struct judge *judge,
+                                            const struct expression *expression,
+                                            struct arena *arena);
+/* judge_watch for an expectation, which leaves those parts out. */
+void judge_watch_expected(struct judge *judge, const struct expression *expression,
+                          void (*changed)(void *context, enum truth truth), void *context);
+/* The same by judge_estimate. `changed` is called after each evaluation. */
 void judge_watch_estimates(struct judge *judge, const struct expression *expression,
                            void (*changed)(void *context, enum truth truth), void *context);
 /* judge_evaluate with another resolver. */

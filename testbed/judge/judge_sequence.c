@@ -83,7 +83,7 @@ void judge_sequence_begin(struct judge_expect_state *state)
     }
     for (uint32_t i = 0; i < expect->step_count; i++) {
         if (expect->steps[i].holds != NULL && !waits_for_the_same_before(expect, i)) {
-            judge_watch(judge, expect->steps[i].holds, on_step, &state->steps[i]);
+            judge_watch_expected(judge, expect->steps[i].holds, on_step, &state->steps[i]);
         }
     }
 }

@@ -160,6 +160,13 @@ static bool is_spare(const void *judge, struct scenario_part part,
     return judge_is_spare_move(judge, part) || lacks_occasion(judge, part, property);
 }
 
+const struct expression *judge_without_idle(const struct judge *judge,
+                                            const struct expression *expression,
+                                            struct arena *arena)
+{
+    return expression_without(expression, arena, lacks_occasion, judge);
+}
+
 /* Once the run is over, `DRAIN-*` means the VMs that the drain had to move. The caller closes the arena. */
 static const struct expression *as_meant(const struct judge *judge,
                                          const struct expression *expression, struct arena *arena)

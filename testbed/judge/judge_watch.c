@@ -2,6 +2,7 @@
 #include "sim/assert.h"
 #include "testbed/judge/judge_private.h"
 #include "testbed/language/scale.h"
+#include "testbed/language/scenario_vms.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -79,10 +80,56 @@ static bool reads_time(const struct expression *expression)
     return false;
 }
 
+static bool folds_values(const struct expression_node *node)
+{
+    return node != NULL && ((node->op >= EXPRESSION_MIN && node->op <= EXPRESSION_AVERAGE) ||
+                            folds_values(node->left) || folds_values(node->right));
+}
+
+static uint32_t count_unstarted(const struct judge *judge)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < judge->scenario->vm_count; i++) {
+        count += !judge->scenario->vms[i].running && judge->vms[i].node == SIM_NONE;
+    }
+    return count;
+}
+
+static void narrow(struct judge_watch_entry *watch)
+{
+    expression_memory_free(watch->memory);
+    arena_close(&watch->arena);
+    arena_init(&watch->arena);
+    watch->meant = judge_without_idle(watch->judge, watch->expression, &watch->arena);
+    watch->unstarted = count_unstarted(watch->judge);
+    /* A memory keeps truths, but no margins. */
+    watch->memory = watch->has_margins && folds_values(watch->meant->root)
+                        ? NULL
+                        : expression_memory_new(watch->meant);
+}
+
+static void forget(const struct judge_reader *reader, struct scenario_part part)
+{
+    const struct expression_quantifier *all =
+        &reader->watch->meant->quantifiers[reader->quantifier];
+    /* Parts that were left out have moved it forward. */
+    for (uint32_t i = reader->index + 1; i-- > 0;) {
+        if (i < all->part_count && all->parts[i].kind == part.kind &&
+            all->parts[i].index == part.index) {
+            expression_memory_forget(reader->watch->memory, reader->quantifier, i);
+            return;
+        }
+    }
+}
+
 static void evaluate(struct judge_watch_entry *watch)
 {
+    if (watch->may_have_started && count_unstarted(watch->judge) != watch->unstarted) {
+        narrow(watch);
+    }
+    watch->may_have_started = false;
     enum truth truth = expression_evaluate_again(
-        watch->expression, watch->memory, watch->has_margins ? judge_estimate : judge_resolve,
+        watch->meant, watch->memory, watch->has_margins ? judge_estimate : judge_resolve,
         watch->judge);
     if (truth != watch->was || watch->has_margins) {
         watch->was = truth;
@@ -109,8 +156,11 @@ void judge_changed(struct judge *judge, struct scenario_part part)
     for (uint32_t i = 0; i < readers->count; i++) {
         const struct judge_reader *reader = &readers->items[i];
         if (reader->quantifier != SIM_NONE && reader->watch->memory != NULL) {
-            expression_memory_forget(reader->watch->memory, reader->quantifier, reader->index);
+            forget(reader, part);
         }
+        reader->watch->may_have_started |= reader->watch->unstarted > 0 &&
+                                           part.kind == SCENARIO_VM &&
+                                           !judge->scenario->vms[part.index].running;
         if (!reader->watch->due) {
             set_due(judge, reader->watch);
         }
@@ -254,7 +304,7 @@ struct judge_watch_entry *judge_watch_records(struct judge *judge,
     SIM_ASSERT(watch != NULL);
     watch->judge = judge;
     watch->number = judge->watch_count;
-    watch->expression = expression;
+    watch->expression = watch->meant = expression;
     watch->memory = expression_memory_new(expression);
     watch->changed = changed;
     watch->context = context;
@@ -282,10 +332,11 @@ void judge_watch(struct judge *judge, const struct expression *expression,
     }
 }
 
-static bool folds_values(const struct expression_node *node)
+void judge_watch_expected(struct judge *judge, const struct expression *expression,
+                          void (*changed)(void *context, enum truth truth), void *context)
 {
-    return node != NULL && ((node->op >= EXPRESSION_MIN && node->op <= EXPRESSION_AVERAGE) ||
-                            folds_values(node->left) || folds_values(node->right));
+    judge_watch(judge, expression, changed, context);
+    narrow(judge->watches[judge->watch_count - 1]);
 }
 
 void judge_watch_estimates(struct judge *judge, const struct expression *expression,
@@ -294,8 +345,7 @@ void judge_watch_estimates(struct judge *judge, const struct expression *express
     judge_watch(judge, expression, changed, context);
     struct judge_watch_entry *watch = judge->watches[judge->watch_count - 1];
     watch->has_margins = true;
-    expression_memory_free(watch->memory); /* it keeps truths, but no margins */
-    watch->memory = folds_values(expression->root) ? NULL : expression_memory_new(expression);
+    narrow(watch);
 }
 
 void judge_probe_begin(struct judge *judge, const struct expression *expression,
@@ -355,6 +405,7 @@ void judge_free_watches(struct judge *judge)
             sim_event_free(judge->sim, watch->event);
         }
         expression_memory_free(watch->memory);
+        arena_close(&watch->arena);
         free(watch);
     }
     for (uint32_t i = 0; i < judge->part_count; i++) {

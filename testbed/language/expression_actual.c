@@ -19,8 +19,12 @@ static const struct expression_node *find_shown(struct expression_evaluation *ev
 {
     if (node->op == EXPRESSION_AND || node->op == EXPRESSION_OR || node->op == EXPRESSION_NOT) {
         const struct expression_node *found = find_shown(evaluation, node->left, truth);
-        return found != NULL || node->right == NULL ? found
-                                                    : find_shown(evaluation, node->right, truth);
+        /* In `crash.start and web.state == paused` the instant only says from when on. */
+        bool is_guard = found != NULL && truth == TRUTH_TRUE && found->type == EXPRESSION_INSTANT;
+        const struct expression_node *other = node->right != NULL && (found == NULL || is_guard)
+                                                  ? find_shown(evaluation, node->right, truth)
+                                                  : NULL;
+        return other != NULL ? other : found;
     }
     return expression_truth(evaluation, node) == truth ? node : NULL;
 }

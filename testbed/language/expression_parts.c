@@ -178,17 +178,19 @@ static bool has_all(const struct binder *binder, struct scenario_part part)
 static bool has_any_value(const struct binder *binder, struct scenario_part part)
 {
     const struct expression *expression = binder->expression;
+    bool has = false;
     for (uint32_t i = 0; i < expression->reference_count; i++) {
         if (!is_several(binder, &expression->references[i])) {
             continue;
         }
         const struct property_row *row = row_of(binder, part, &expression->references[i]);
-        if (row->set == NULL || row->set->applies == NULL ||
-            row->set->applies(binder->scenario, part, row)) {
-            return true;
+        if (row->yields) {
+            return false;
         }
+        has |= row->set == NULL || row->set->applies == NULL ||
+               row->set->applies(binder->scenario, part, row);
     }
-    return false;
+    return has;
 }
 
 /* One VM without I/O would make max(*.io.longest-stall) unknown, and hide the stalls of all others. */

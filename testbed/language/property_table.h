@@ -34,6 +34,7 @@ struct property_row {
     bool grows;                     /* with time alone, from one record to the next */
     int id;                         /* for the `value` of its set to switch on */
     const struct property_set *set; /* filled in by property_at; NULL: judge_value.c answers */
+    bool yields; /* a glob that reads it leaves the part out, unless no other part is left */
 };
 
 struct judge;
@@ -47,7 +48,7 @@ struct property_set {
     /* For rows that grow: the instant that the value counts from; SIM_NEVER while it rests. */
     sim_time (*since)(const struct judge *judge, struct scenario_part part,
                       const struct property_row *property);
-    /* Optional. True if the whole run gave the part no occasion for a value: a glob leaves it out at the end. */
+    /* Optional. True while the part has had no occasion for a value: the globs of expectations leave it out. */
     bool (*is_spare)(const struct judge *judge, struct scenario_part part,
                      const struct property_row *property);
     /* Optional. False if the part can never have a value: a glob then leaves it out. */

@@ -1,23 +1,33 @@
 #include "testbed/report/circumstances.h"
 
 #include "cluster/migration/migration_policy.h"
+#include "testbed/judge/judge_carried.h"
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_memory.h"
+#include "testbed/judge/judge_mirrors.h"
 #include "testbed/judge/judge_owners.h"
+#include "testbed/judge/judge_patch.h"
 #include "testbed/judge/judge_pcs.h"
+#include "testbed/judge/judge_precopy.h"
 #include "testbed/judge/judge_replica.h"
+#include "testbed/judge/judge_shares.h"
 #include "testbed/judge/judge_volumes.h"
 #include "testbed/language/action.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/yaml/yaml_tree.h"
 
 #include <string.h>
 
 #define ROUNDS_OF_2008_R2 10U
+#define TAKEOVER_NS_LEAST (20 * SIM_S)         /* that was published of a file server */
+#define MEASURED_LINK_BPS INT64_C(10000000000) /* the fastest on which Hyper-V was timed */
 
 struct survey {
     const struct scenario *scenario;
@@ -38,13 +48,154 @@ static void look_from(struct survey *s, uint32_t index)
     s->version = inherits ? s->scenario->clusters[node->cluster].version : node->version;
 }
 
+static void read_argument(const struct scenario_item *item, const char *name, void *out,
+                          size_t bytes)
+{
+    const struct schema_key *key = schema_key_find(action_of(item)->map, name);
+    memcpy(out, (const char *)action_arguments(item) + key->offset, bytes);
+}
+
+static bool has_succeeded(const struct survey *s, uint32_t item)
+{
+    const struct judge_item *seen = judge_item(s->judge, item);
+    return seen->ended_at != SIM_NEVER && seen->outcome == OUTCOME_SUCCEEDED;
+}
+
+/* ---- migrations ---- */
+
+static struct scenario_migration_rules rules_at(const struct survey *s, uint32_t node, sim_time at)
+{
+    struct scenario_migration_rules rules = s->scenario->nodes[node].migration;
+    sim_time latest = 0;
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        const sim_time began = judge_action_start(s->judge, i);
+        struct scenario_part changed = {SCENARIO_NODE, SIM_NONE};
+        if (action_is(item, set_migration) && has_succeeded(s, i) && began >= latest &&
+            began <= at) {
+            read_argument(item, "node", &changed, sizeof changed);
+        }
+        if (changed.index == node) {
+            read_argument(item, "transport", &rules.transport, sizeof rules.transport);
+            read_argument(item, "compress", &rules.compress_workers, sizeof rules.compress_workers);
+            latest = began;
+        }
+    }
+    return rules;
+}
+
+/* Of a live migration that has completed. Returns whether its node's settings compress it. */
+static bool survey_transport(struct survey *s, const struct scenario_migration_rules *rules,
+                             const struct scenario_network *network)
+{
+    const bool is_smb = rules->transport == SCENARIO_TRANSPORT_SMB;
+    const bool may_compress = !is_smb && rules->compress_workers > 0 && rules->compress_bps > 0;
+    const bool is_too_fast =
+        may_compress && rules->compress_workers * rules->compress_bps < network->rate_bps;
+    note(s, MET_LIVE_MIGRATION, true);
+    note(s, MET_RDMA, is_smb && network->rdma);
+    note(s, MET_FAST_STREAM, !(is_smb && network->rdma) && network->rate_bps > MEASURED_LINK_BPS);
+    note(s, MET_NO_COMPRESSION, is_too_fast);
+    return may_compress && !is_too_fast;
+}
+
+static void survey_migration(struct survey *s, uint32_t item)
+{
+    const struct judge_migration *move = judge_migration(s->judge, item);
+    const struct judge_precopy *precopy = judge_precopy(s->judge, item);
+    if (move->from_node == SIM_NONE || move->network == SIM_NONE) {
+        return;
+    }
+    struct scenario_migration_rules rules = rules_at(s, move->from_node, move->started);
+    rules.compress_workers =
+        precopy->had_workers ? 0 : rules.compress_workers; /* the order's own */
+    look_from(s, move->from_node);
+    for (uint32_t i = 0; i < precopy->stream_count; i++) {
+        note(s, MET_BROKEN_CHANNEL,
+             rules.transport == SCENARIO_TRANSPORT_SMB && precopy->streams[i].said.broke != 0);
+    }
+    if (move->completed) {
+        (void)survey_transport(s, &rules, move->way);
+        note(s, MET_COMPRESSION, move->packed[0].pages > 0);
+        note(s, MET_TEN_ROUNDS,
+             move->round_count == ROUNDS_OF_2008_R2 + 1 &&
+                 strcmp(move->rule, migration_decision_text(MIGRATION_STOP_ROUNDS)) == 0);
+    }
+}
+
+/* Its network is taken to be that of its node's which carried most migrations. */
+static void survey_patch_move(struct survey *s, const struct own_move *move)
+{
+    const struct scenario_indices *nics = &s->scenario->nodes[move->from].nics;
+    const struct scenario_migration_rules rules = rules_at(s, move->from, move->began);
+    struct scenario_part busiest = {SCENARIO_NETWORK, nics->items[0]};
+    for (uint32_t i = 1; i < nics->count; i++) {
+        const struct scenario_part other = {SCENARIO_NETWORK, nics->items[i]};
+        if (judge_carried(s->judge, other, CARRIED_MIGRATION) >
+            judge_carried(s->judge, busiest, CARRIED_MIGRATION)) {
+            busiest = other;
+        }
+    }
+    note(s, MET_COMPRESSION, survey_transport(s, &rules, &s->scenario->networks[busiest.index]));
+}
+
+/* ---- pools ---- */
+
+static void survey_paused_node(struct survey *s, uint32_t node)
+{
+    look_from(s, node);
+    for (uint32_t i = 0; i < s->scenario->disk_count; i++) {
+        const struct scenario_disk *disk = s->scenario->disks[i];
+        note(s, MET_PAUSED_POOL_NODE, disk->is_pooled && disk->machine.index == node);
+    }
+}
+
+static void survey_disk_fault(struct survey *s, const struct scenario_fault *fault)
+{
+    static const enum fault_kind silent[] = {FAULT_ROT, FAULT_PHANTOM_WRITES,
+                                             FAULT_MISDIRECTED_WRITES, FAULT_STALE_READS};
+    for (uint32_t i = 0; i < fault->disks.count; i++) {
+        const struct scenario_disk *disk = s->scenario->disks[fault->disks.items[i].index];
+        for (size_t k = 0; disk->is_pooled && k < sizeof silent / sizeof *silent; k++) {
+            look_from(s, disk->machine.index);
+            note(s, MET_WRONG_DATA_IN_POOL, fault->value[silent[k]] != QUANTITY_ABSENT);
+        }
+    }
+}
+
+static bool was_replaced(const struct survey *s, uint32_t disk)
+{
+    uint32_t replaced = SIM_NONE;
+    for (uint32_t i = 0; i < s->scenario->item_count && replaced != disk; i++) {
+        if (action_is(&s->scenario->timeline[i], replace_disk) && has_succeeded(s, i)) {
+            read_argument(&s->scenario->timeline[i], "disk", &replaced, sizeof replaced);
+        }
+    }
+    return replaced == disk;
+}
+
+static void survey_drives(struct survey *s)
+{
+    for (uint32_t i = 0; i < s->scenario->disk_count; i++) {
+        if (judge_drive_was_retired(s->judge, i) &&
+            judge_drive_state(s->judge, i) <= POOL_DRIVE_STALE) {
+            look_from(s, s->scenario->disks[i]->machine.index);
+            note(s, MET_RETIRED_DRIVE_RETURNS, !was_replaced(s, i));
+        }
+    }
+    for (const struct patched_node *n = judge_patched_nodes(s->judge); n != NULL; n = n->next) {
+        if (n->step == PATCH_DONE) {
+            survey_paused_node(s, n->node);
+        }
+    }
+}
+
 /* ---- the timeline ---- */
 
 static void survey_volume_order(struct survey *s, const struct scenario_item *item)
 {
-    const struct schema_key *key = schema_key_find(action_of(item)->map, "volume");
     uint32_t volume = 0;
-    memcpy(&volume, (const char *)action_arguments(item) + key->offset, sizeof volume);
+    read_argument(item, "volume", &volume, sizeof volume);
     const struct scenario_volume *of = s->scenario->volumes[volume];
     s->version = s->scenario->clusters[of->cluster].version;
     note(s, MET_BACKUP, action_is(item, backup));
@@ -59,13 +210,12 @@ static void survey_item(struct survey *s, uint32_t index)
     if (seen->started_at == SIM_NEVER || seen->outcome == OUTCOME_REFUSED) {
         return;
     }
-    if (item->kind == SCENARIO_MIGRATE && judge_migration(s->judge, index)->completed) {
-        const struct judge_migration *move = judge_migration(s->judge, index);
-        look_from(s, move->from_node);
-        note(s, MET_LIVE_MIGRATION, true);
-        note(s, MET_TEN_ROUNDS,
-             move->round_count == ROUNDS_OF_2008_R2 + 1 &&
-                 strcmp(move->rule, migration_decision_text(MIGRATION_STOP_ROUNDS)) == 0);
+    if (item->kind == SCENARIO_MIGRATE) {
+        survey_migration(s, index);
+    } else if (item->kind == SCENARIO_FAULT && seen->hits > 0) {
+        survey_disk_fault(s, &item->action.fault);
+    } else if (action_is(item, drain) && has_succeeded(s, index)) {
+        survey_paused_node(s, item->action.drain.node);
     } else if (action_is(item, backup) || action_is(item, maintenance)) {
         survey_volume_order(s, item);
     }
@@ -120,6 +270,11 @@ static void survey_volume(struct survey *s, uint32_t index)
 {
     const struct scenario_volume *volume = s->scenario->volumes[index];
     s->version = s->scenario->clusters[volume->cluster].version;
+    const struct judge_mirror *mirror = judge_mirror(s->judge, index);
+    note(s, MET_REPAIR, mirror->repaired_bytes > 0);
+    note(s, MET_MIRROR_RETURNS,
+         mirror->health < POOL_NO_COPY &&
+             mirror->spent_ns[POOL_NO_COPY] + mirror->spent_ns[POOL_NO_QUORUM] > 0);
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         note(s, MET_REDIRECTION,
              volume->lun != SIM_NONE && judge_volume(s->judge, index)->access[i].bytes > 0);
@@ -198,6 +353,14 @@ static void survey_vm(struct survey *s, uint32_t vm)
     const struct judge_memory *memory =
         judge_memory(s->judge, (struct scenario_part){SCENARIO_VM, vm});
     look_from(s, s->scenario->vms[vm].node);
+    for (uint32_t i = 0; i < s->scenario->vms[vm].disk_count; i++) {
+        const uint32_t san =
+            scenario_place_array(scenario_place_of(s->scenario, &s->scenario->vms[vm].disks[i]));
+        note(s, MET_TAKEOVER,
+             san != SIM_NONE && san >= s->scenario->array_count &&
+                 judge_file_server(s->judge, san)->takeovers > 0 &&
+                 s->scenario->sans[san].takeover_ns < TAKEOVER_NS_LEAST);
+    }
     note(s, MET_FULL_DISK, judge_owned_vm(s->judge, vm)->full_pauses > 0);
     note(s, MET_FULL_VOLUME, held != NULL && held->pauses > 0 && held->reason == CSV_VOLUME_FULL);
     note(s, MET_SMART_PAGING, judge_spell_ns(s->judge, &memory->paged) > 0);
@@ -232,6 +395,10 @@ struct circumstances circumstances_of(const struct run_result *result)
     for (const struct own_move *m = judge_own_moves(s.judge); m != NULL; m = m->next) {
         look_from(&s, m->from);
         note(&s, MET_BALANCING, m->completed && m->reason == REASON_BALANCE);
+        if (m->completed && judge_patch_has_move(s.judge, m)) {
+            survey_patch_move(&s, m);
+        }
     }
+    survey_drives(&s);
     return s.met;
 }

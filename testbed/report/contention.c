@@ -203,7 +203,7 @@ static uint64_t migrations_on_link(const struct view *view)
 
 /* The payload rate that a paused VM's pages would get: what other traffic leaves, within the caps. */
 static uint64_t paused_bps(const struct view *view, const struct judge_load *load,
-                           const struct migration_policy *policy)
+                           const struct migration_policy *policy, uint64_t capacity_bps)
 {
     const struct scenario_network *network = view->m->way;
     uint64_t rate = (uint64_t)network->rate_bps;
@@ -217,8 +217,7 @@ static uint64_t paused_bps(const struct view *view, const struct judge_load *loa
         wire > (uint64_t)network->qos.migration.maximum_bps) {
         wire = (uint64_t)network->qos.migration.maximum_bps;
     }
-    uint64_t bps =
-        working_set_scale(wire, report_capacity_bps(network), rate) / migrations_on_link(view);
+    uint64_t bps = working_set_scale(wire, capacity_bps, rate) / migrations_on_link(view);
     uint64_t limit = migration_policy_final_bps(policy);
     return limit > 0 && limit < bps ? limit : bps;
 }
@@ -237,7 +236,7 @@ sim_time contention_downtime(const struct run_result *result, uint32_t item, uin
     view.from = view.until - (sim_time)load->time_ns;
     struct migration_policy policy =
         policy_rules_policy(&result->scenario->timeline[item].action.migrate.policy);
-    uint64_t bps = paused_bps(&view, load, &policy);
+    uint64_t bps = paused_bps(&view, load, &policy, report_move_capacity_bps(result, item));
     uint64_t pages = report_pages_left(result, item, round);
     return bps > 0 ? migration_policy_pace_ns(bps, pages * RT_PAGE_BYTES) : ended->pause_if_stopped;
 }

@@ -18,9 +18,10 @@
 #include "testbed/report/report_validated.h"
 #include "testbed/report/report_versions.h"
 #include "testbed/report/sections.h"
+#include "testbed/report/text_tables.h"
+#include "testbed/report/unasked.h"
 #include "words/terminal.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,8 +29,13 @@
 #define ROUNDS_SHOWN       16u
 #define ROUNDS_SHOWN_FIRST 8u
 #define ROUNDS_SHOWN_LAST  6u
-/* The tables of sections have at most so many rows. */
-#define ROWS_SHOWN 10u
+/* The report of a cluster has at most so many lines, besides consoles and long lists of expectations. */
+#define LINES_MAX            50u
+#define EXPECT_LINES_COUNTED 10u
+#define MORE_LINES           2u
+/* It gives up sentences, down to so many, to have these lines for tables. */
+#define SENTENCES_MIN   6u
+#define TABLE_LINES_MIN 8u
 /* Of more migrations than the first, the table has the worst: so many, or all that did not complete up to the first. */
 #define MIGRATIONS_SHOWN 12u
 #define MIGRATIONS_WORST 5u
@@ -169,6 +175,49 @@ static void print_sentence(void *context, const char *text)
         fprintf(page->out, "%*s", (int)page->indent, "");
     }
     report_wrap(page->out, page->indent, page->indent + 2, text);
+}
+
+static void keep_first_unmet(void *context, uint32_t index,
+                             const struct judge_expectation *expectation)
+{
+    uint32_t *first = context;
+    *first = *first == SIM_NONE && expectation->held != TRUTH_TRUE ? index : *first;
+}
+
+static void print_unmet(struct text_page *page, uint32_t index)
+{
+    struct judge_expectation expectation;
+    struct report_text text = {0};
+    judge_expectation(page->result->judge, index, &expectation);
+    report_add(&text,
+               expectation.held == TRUTH_FALSE ? "expected `%s`" REPORT_BUT_IT_WAS
+                                               : "`%s` is undecided: ",
+               page->result->scenario->expect[index].text);
+    report_add_actual(&text, page->result, index, &expectation);
+    print_sentence(page, text.bytes);
+}
+
+/* The verdict and `most` sentences, of which the last says what the verdict rests on. Returns how
+ * many found no room. */
+static uint32_t print_answer(struct text_page page, uint32_t most)
+{
+    struct unasked unasked;
+    uint32_t unmet = SIM_NONE;
+    unasked_find(page.result, &unasked);
+    if (strcmp(page.result->failed_by, "oracle") != 0 && !page.result->interrupted) {
+        report_each_expectation(page.result, keep_first_unmet, &unmet);
+    }
+    most -= most != SENTENCES_ALL && (unasked.count > 0 || unmet != SIM_NONE);
+    const uint32_t omitted = report_happened(page.result, most, print_sentence, &page);
+    if (unmet != SIM_NONE) {
+        print_unmet(&page, unmet);
+    } else if (unasked.count > 0) {
+        print_sentence(&page, unasked.sentence.bytes);
+    }
+    for (uint32_t i = 0; i < unasked.count; i++) { /* indented as in a scenario */
+        terminal_print(page.out, "  - %s\n", unasked.conditions[i].bytes);
+    }
+    return omitted;
 }
 
 /* ---- rounds ------------------------------------------------------------------------------------------------------------------------- */
@@ -383,10 +432,11 @@ static sim_time harm_of_migration(const struct run_result *result, uint32_t item
 }
 
 /* Brings the worst to the front, and returns how many of them get a row. */
-static uint32_t choose_worst(const struct run_result *result, uint32_t *items, uint32_t count)
+static uint32_t choose_worst(const struct run_result *result, uint32_t *items, uint32_t count,
+                             uint32_t most)
 {
     uint32_t chosen = 0;
-    for (; chosen < MIGRATIONS_SHOWN; chosen++) {
+    for (; chosen < most; chosen++) {
         uint32_t worst = chosen;
         for (uint32_t i = chosen; i < count; i++) {
             worst = harm_of_migration(result, items[i]) > harm_of_migration(result, items[worst])
@@ -403,7 +453,7 @@ static uint32_t choose_worst(const struct run_result *result, uint32_t *items, u
     return chosen;
 }
 
-struct report_table *report_migrations(const struct run_result *result, bool all)
+struct report_table *report_migrations(const struct run_result *result, uint32_t most)
 {
     static const char *const headings[] = {"migration", "VM",     "from",  "to",
                                            "began",     "waited", "time",  "downtime",
@@ -411,7 +461,7 @@ struct report_table *report_migrations(const struct run_result *result, bool all
     enum { WAITED = 5 };
     uint32_t count;
     uint32_t *items = migrations_in_order(result, &count);
-    uint32_t shown = all || count <= MIGRATIONS_SHOWN ? count : choose_worst(result, items, count);
+    uint32_t shown = count <= most ? count : choose_worst(result, items, count, most);
     bool waits = false;
     for (uint32_t i = 0; i < shown; i++) {
         waits = waits || waited_for_turn(result, items[i]) >= SIM_MS;
@@ -459,100 +509,29 @@ static bool names_a_version(const struct scenario *scenario)
     return named;
 }
 
-/* One line each, and the reasons of the one that was away longest. */
-static void print_summary(const struct text_page *page)
+static void show_migrations(struct report_page *page)
+{
+    if (report_migration_count(page->result) > REPORT_TOLD_MIGRATIONS) {
+        page->table(page, report_migrations(page->result, page->rows_max == SECTION_ROWS
+                                                              ? MIGRATIONS_SHOWN
+                                                              : page->rows_max));
+    }
+}
+
+static const struct report_section many_migrations = {
+    .title = "Migrations", .rank = SECTION_ANSWERS, .leads = true, .show = show_migrations};
+
+/* Of many, only the reasons of the one that was away longest. */
+static void print_migrations(const struct text_page *page)
 {
     sim_time away;
     uint32_t longest = report_longest_away(page->result, &away);
-    print_table(page, report_migrations(page->result, page->result->verbose));
-    if (longest != SIM_NONE &&
-        (page->result->verbose || away >= SIM_S || !names_a_version(page->result->scenario))) {
+    uint32_t begun = report_migration_count(page->result);
+    if (begun <= REPORT_TOLD_MIGRATIONS) {
+        print_each_migration(page, begun);
+    } else if (longest != SIM_NONE && (page->result->verbose || away >= SIM_S ||
+                                       !names_a_version(page->result->scenario))) {
         print_why(page, longest, page->result->scenario->timeline[longest].name);
-    }
-}
-
-/* ---- sections ------------------------------------------------------------------------------------------------------------------------ */
-
-struct text_section {
-    struct report_page page; /* first, so that its address is that of the whole */
-    const struct text_page *text;
-};
-
-static void show_table(struct report_page *page, struct report_table *table)
-{
-    print_table(((struct text_section *)page)->text, table);
-}
-
-static void show_paragraph(struct report_page *page, const struct report_text *text)
-{
-    FILE *out = ((struct text_section *)page)->text->out;
-    if (text->length > 0) {
-        fputc('\n', out);
-        report_wrap(out, 0, 0, text->bytes);
-    }
-}
-
-/* A page that only notes whether a section has anything to show. */
-struct trial_section {
-    struct report_page page; /* first, as above */
-    bool shows;
-};
-
-static void try_table(struct report_page *page, struct report_table *table)
-{
-    if (table != NULL) {
-        ((struct trial_section *)page)->shows = true;
-        report_table_free(table);
-    }
-}
-
-static void try_paragraph(struct report_page *page, const struct report_text *text)
-{
-    ((struct trial_section *)page)->shows |= text->length > 0;
-}
-
-static bool is_left_out(const struct run_result *result, const struct report_section *section)
-{
-    return !result->verbose && section->concerns != NULL && !section->concerns(result) &&
-           report_has_story(result);
-}
-
-static void print_sections(const struct text_page *page, bool leading)
-{
-    uint32_t rows = page->result->verbose ? UINT32_MAX : ROWS_SHOWN;
-    struct text_section shown = {{page->result, rows, show_table, show_paragraph}, page};
-    for (const struct report_section *const *section = report_sections; *section != NULL;
-         section++) {
-        if ((*section)->leads != leading) {
-            continue;
-        }
-        if ((*section)->show != NULL && !is_left_out(page->result, *section)) {
-            (*section)->show(&shown.page);
-        }
-        if ((*section)->show_always != NULL) {
-            (*section)->show_always(&shown.page);
-        }
-    }
-}
-
-static void print_left_out(const struct text_page *page)
-{
-    struct report_text text = {0};
-    for (const struct report_section *const *section = report_sections; *section != NULL;
-         section++) {
-        struct trial_section trial = {{page->result, 1, try_table, try_paragraph}, false};
-        if (is_left_out(page->result, *section)) {
-            (*section)->show(&trial.page);
-        }
-        if (trial.shows) {
-            const char *title = (*section)->title;
-            report_add(&text, "%s%c%s", text.length == 0 ? "--verbose adds " : ", ",
-                       tolower((unsigned char)title[0]), title + 1);
-        }
-    }
-    if (text.length > 0) {
-        fputs("more    ", page->out);
-        report_wrap(page->out, EXPECT_INDENT, EXPECT_INDENT, text.bytes);
     }
 }
 
@@ -788,7 +767,7 @@ void report_headline(const struct run_result *result, char *out, size_t capacity
 {
     static const char more[] = " ...";
     struct report_text first = {0};
-    report_happened(result, true, keep_first, &first);
+    report_happened(result, REPORT_SENTENCES, keep_first, &first);
     size_t room = capacity - strlen(more);
     if ((size_t)snprintf(out, room, "%s%s: %s", report_verdict_word(result->verdict),
                          scale_of(result->scenario) > 1 ? " (scaled)" : "", first.bytes) >= room) {
@@ -873,18 +852,95 @@ static void print_exact_command(FILE *out, const struct run_result *result)
     }
 }
 
+/* What the result depends on, and how far it can be trusted. */
+static void print_limits(const struct text_page *page)
+{
+    const struct run_result *result = page->result;
+    report_versions_tell(result, result->verbose ? UINT32_MAX : DEFAULTS_TOLD, print_version_line,
+                         &(struct version_lines){page->out, "version"});
+    differences_tell(result, print_version_line, &(struct version_lines){page->out, "windows"});
+    if (result->real != NULL) {
+        fputs("real    ", page->out);
+        report_wrap(page->out, EXPECT_INDENT, EXPECT_INDENT, result->real);
+    } else {
+        print_validated(page);
+    }
+    scale_print_notice(page->out, scale_of(result->scenario), result->scenario);
+}
+
+static void print_omitted(FILE *out, uint32_t sentences, const struct text_tables *tables)
+{
+    static const char lead[] = "more    --verbose adds ";
+    struct report_text list = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    if (sentences > 0) {
+        report_add(&list, "%s", report_plural(sentences, "sentence", "sentences", figure));
+    }
+    text_tables_add_omitted(&list, tables);
+    if (list.length > 0) {
+        fputs(lead, out);
+        report_wrap(out, sizeof lead - 1, EXPECT_INDENT, list.bytes);
+    }
+}
+
+static void print_commands(const struct text_page *page)
+{
+    const struct run_result *result = page->result;
+    print_exact_command(page->out, result);
+    print_debug_command(page->out, result);
+    if (result->real != NULL) {
+        fprintf(page->out, "repeat  %s\n", result->repeat);
+    } else {
+        fprintf(page->out, "repeat  %s     hash %s\n", result->repeat, result->hash_text);
+    }
+}
+
+static uint32_t lines_of(const struct run_result *result, void (*print)(const struct text_page *))
+{
+    struct line_counter counter;
+    line_counter_init(&counter);
+    print(&(struct text_page){.out = counter.out, .result = result});
+    return line_counter_close(&counter);
+}
+
+static uint32_t lines_of_answer(const struct run_result *result, uint32_t sentences)
+{
+    struct line_counter counter;
+    line_counter_init(&counter);
+    (void)print_answer((struct text_page){.out = counter.out, .result = result}, sentences);
+    return line_counter_close(&counter);
+}
+
+/* Shortens the tables to LINES_MAX, and returns the number of sentences. */
+static uint32_t fit(const struct run_result *result, struct text_tables *tables)
+{
+    const uint32_t expected = lines_of(result, print_expectations);
+    uint32_t taken = (expected < EXPECT_LINES_COUNTED ? expected : EXPECT_LINES_COUNTED) +
+                     lines_of(result, print_oracles) + lines_of(result, print_limits) + MORE_LINES +
+                     lines_of(result, print_commands);
+    const uint32_t wanted = taken + text_tables_least(tables) + TABLE_LINES_MIN;
+    uint32_t sentences = REPORT_SENTENCES;
+    while (sentences > SENTENCES_MIN && wanted + lines_of_answer(result, sentences) > LINES_MAX) {
+        sentences--;
+    }
+    taken += lines_of_answer(result, sentences) + lines_of(result, print_migrations);
+    text_tables_fit(tables, taken < LINES_MAX ? LINES_MAX - taken : 0);
+    return sentences;
+}
+
 bool report_print(FILE *out, const struct run_result *result, bool color)
 {
-    struct text_page page = {.out = out, .color = color, .result = result};
-    uint32_t begun = report_migration_count(result);
-    report_happened(result, !result->verbose, print_sentence, &page);
-    print_sections(&page, true);
-    if (begun > REPORT_TOLD_MIGRATIONS) {
-        print_summary(&page);
-    } else {
-        print_each_migration(&page, begun);
+    const struct text_page page = {.out = out, .color = color, .result = result};
+    struct text_tables tables;
+    uint32_t sentences = result->verbose ? SENTENCES_ALL : REPORT_SENTENCES;
+    text_tables_init(&tables, result, &many_migrations);
+    if (!result->verbose && result->scenario->cluster_count > 0) {
+        sentences = fit(result, &tables);
     }
-    print_sections(&page, false);
+    const uint32_t omitted = print_answer(page, sentences);
+    text_tables_print(out, &tables, true);
+    print_migrations(&page);
+    text_tables_print(out, &tables, false);
     print_consoles(&page);
     if (result->verbose || !scenario_boots_images(result->scenario)) {
         print_table(&page, report_pcs(result));
@@ -892,23 +948,8 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     }
     print_oracles(&page);
     print_expectations(&page);
-    report_versions_tell(result, result->verbose ? UINT32_MAX : DEFAULTS_TOLD, print_version_line,
-                         &(struct version_lines){out, "version"});
-    differences_tell(result, print_version_line, &(struct version_lines){out, "windows"});
-    if (result->real != NULL) {
-        fputs("real    ", out);
-        report_wrap(out, EXPECT_INDENT, EXPECT_INDENT, result->real);
-    } else {
-        print_validated(&page);
-    }
-    scale_print_notice(out, scale_of(result->scenario), result->scenario);
-    print_left_out(&page);
-    print_exact_command(out, result);
-    print_debug_command(out, result);
-    if (result->real != NULL) {
-        fprintf(out, "repeat  %s\n", result->repeat);
-    } else {
-        fprintf(out, "repeat  %s     hash %s\n", result->repeat, result->hash_text);
-    }
+    print_limits(&page);
+    print_omitted(out, omitted, &tables);
+    print_commands(&page);
     return ferror(out) == 0;
 }

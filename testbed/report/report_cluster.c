@@ -375,6 +375,7 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
 {
     const struct cluster_event *formed = next_event(subject->facts->events, CLUSTER_QUORUM, true);
     struct report_text text = {0};
+    enum harm harm = HARM_NONE;
     if (formed == NULL) {
         report_add(&text, "%s never had quorum", subject->cluster->label.shown);
     } else if (formed->at > subject->cluster->heartbeat.interval_ns) {
@@ -382,9 +383,10 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
         add_instant(&text, subject, " until", formed->at);
     } else if (next_event(formed, CLUSTER_QUORUM, false) == NULL) {
         report_add(&text, "%s kept its quorum", subject->cluster->label.shown);
+        harm = HARM_NO_NEWS;
     }
     if (text.length > 0) {
-        teller_say(teller, &text);
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = harm});
     }
     for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
         struct report_text last = {0};
@@ -542,5 +544,8 @@ static bool concerns(const struct run_result *result)
     return false;
 }
 
-const struct report_section report_section_cluster = {
-    .title = "Cluster membership", .tell = tell, .show = show, .concerns = concerns};
+const struct report_section report_section_cluster = {.title = "Cluster membership",
+                                                      .rank = SECTION_EXPLAINS,
+                                                      .tell = tell,
+                                                      .show = show,
+                                                      .concerns = concerns};

@@ -350,7 +350,9 @@ static void tell(const struct teller *teller)
 static void show(struct report_page *page)
 {
     page->table(page, report_vm_disks(page->result, page->rows_max));
-    page->table(page, report_disks(page->result, page->rows_max));
+    if (page->rows_max >= SECTION_ROWS || report_asks(page->result, "/disk")) {
+        page->table(page, report_disks(page->result, page->rows_max));
+    }
 }
 
 static void show_ledgers(struct report_page *page)
@@ -361,6 +363,7 @@ static void show_ledgers(struct report_page *page)
 }
 
 const struct report_section report_section_disks = {.title = "Disks",
+                                                    .rank = SECTION_EXPLAINS,
                                                     .tell = tell,
                                                     .show = show,
                                                     .concerns = concerns,

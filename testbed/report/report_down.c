@@ -2,8 +2,11 @@
 #include "sim/assert.h"
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_patch.h"
+#include "testbed/judge/judge_pcs.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/name_list.h"
 #include "testbed/report/report_private.h"
@@ -81,6 +84,13 @@ uint32_t report_outage_count(const struct run_result *result)
     return count;
 }
 
+static struct row row_of(const struct run_result *result, const struct outage *outage)
+{
+    return (struct row){outage, failover_of(result, outage),
+                        result->scenario->vms[outage->vm].label.shown,
+                        outage_length(result->judge, outage)};
+}
+
 /* The worst first. The caller frees them. */
 static struct row *rows_of(const struct run_result *result, uint32_t count)
 {
@@ -89,9 +99,7 @@ static struct row *rows_of(const struct run_result *result, uint32_t count)
     SIM_ASSERT(rows != NULL);
     for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
         if (is_listed(o)) {
-            *row++ =
-                (struct row){o, failover_of(result, o), result->scenario->vms[o->vm].label.shown,
-                             outage_length(result->judge, o)};
+            *row++ = row_of(result, o);
         }
     }
     qsort(rows, count, sizeof *rows, by_harm);
@@ -137,7 +145,8 @@ static void show_names(struct report_page *page, const char *lead, const char **
     struct report_text text = {0};
     if (count > 0) {
         report_add(&text, "%s", lead);
-        name_list_add(&text, names, count, NAMES_TOLD);
+        name_list_add(&text, names, count,
+                      page->rows_max < SECTION_ROWS ? page->rows_max : NAMES_TOLD);
         report_add(&text, ".");
         page->paragraph(page, &text);
     }
@@ -148,7 +157,7 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
     static const char *const headings[] = {"VM", "down at", "for", "from", "to", "lost"};
     struct report_table *table = report_table_new("lrrlll");
     const char **names = (const char **)calloc(2 * (size_t)count, sizeof *names);
-    uint32_t most = page->rows_max > ROWS_MIN ? page->rows_max : ROWS_MIN;
+    uint32_t most = page->rows_max == SECTION_ROWS ? ROWS_MIN : page->rows_max;
     uint32_t open = 0;
     uint32_t shown = 0;
     uint32_t named[2] = {0}; /* of those that ran again, and of the others */
@@ -193,23 +202,87 @@ static void show(struct report_page *page)
     free(rows);
 }
 
-bool report_worst_outage(const struct run_result *result, struct report_worst *out)
+static sim_time longest_in_migrations(const struct run_result *result)
 {
-    uint32_t count = report_outage_count(result);
-    if (count == 0) {
-        return false;
-    }
-    struct row *rows = rows_of(result, count);
-    *out = (struct report_worst){.loser = rows->name, .lost_ns = loss_of(rows), .down_ns = -1};
-    for (const struct row *row = rows; row < rows + count; row++) {
-        out->still_down += is_open(row);
-        if (row->length > out->down_ns) {
-            out->vm = row->name;
-            out->down_ns = row->length;
+    sim_time longest;
+    (void)report_longest_away(result, &longest);
+    for (const struct own_move *m = judge_own_moves(result->judge); m != NULL; m = m->next) {
+        if (m->completed && m->downtime > longest && judge_patch_has_move(result->judge, m)) {
+            longest = m->downtime;
         }
     }
-    free(rows);
-    return true;
+    return longest;
+}
+
+bool report_worst_outage(const struct run_result *result, struct report_worst *out)
+{
+    const sim_time moving_ns = longest_in_migrations(result);
+    *out = (struct report_worst){.lost_ns = -1, .down_ns = -1};
+    for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
+        const struct row row = row_of(result, o);
+        if (!is_listed(o) && (row.length < SIM_S || (row.length <= moving_ns && !is_open(&row)))) {
+            continue;
+        }
+        out->still_down += is_open(&row);
+        if (loss_of(&row) > out->lost_ns) {
+            out->loser = row.name;
+            out->lost_ns = loss_of(&row);
+        }
+        if (row.length > out->down_ns) {
+            out->vm = row.name;
+            out->down_ns = row.length;
+        }
+    }
+    return out->vm != NULL;
+}
+
+static bool follows_fault(const struct run_result *result, sim_time at)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        if (result->scenario->timeline[i].kind == SCENARIO_FAULT &&
+            judge_action_start(result->judge, i) <= at) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool report_is_intended(const struct run_result *result, const struct outage *outage)
+{
+    const struct judge_vm *vm = judge_vm(result->judge, outage->vm);
+    if (outage->cause != OUTAGE_GUEST) {
+        return outage->cause == OUTAGE_SNAPSHOT || outage->cause == OUTAGE_IMPORT ||
+               (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR);
+    }
+    if (outage->failed || judge_pc(result->judge, outage->vm)->state_count > 0) {
+        return false;
+    }
+    return outage->ended == SIM_NEVER ? vm->state == JUDGE_VM_OFF
+                                      : result->scenario->vms[outage->vm].cluster == SIM_NONE ||
+                                            !follows_fault(result, outage->began);
+}
+
+void report_tell_longest_outage(const struct teller *teller)
+{
+    struct row longest = {.length = SIM_S - 1};
+    char length[REPORT_FIGURE_BYTES];
+    char began[REPORT_FIGURE_BYTES];
+    for (const struct outage *o = judge_outages(teller->judge); o != NULL; o = o->next) {
+        if (o->ended != SIM_NEVER && o->ended - o->began > longest.length &&
+            !report_is_intended(teller->result, o)) {
+            longest = row_of(teller->result, o);
+        }
+    }
+    if (longest.outage != NULL &&
+        !sentences_mention(teller->sentences, longest.name, longest.length)) {
+        struct report_text text = {0};
+        report_add(&text, "%s was %s for %s from %s", longest.name,
+                   is_listed(longest.outage) ? "down" : "paused",
+                   report_time(longest.length, length),
+                   report_moment(longest.outage->began, began));
+        teller_say_as(teller, &text,
+                      (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = longest.length});
+    }
 }
 
 static bool is_down_at(const struct judge *judge, uint32_t vm, sim_time at)
@@ -249,4 +322,4 @@ static void tell(const struct teller *teller)
 }
 
 const struct report_section report_section_down = {
-    .title = "Who was down", .leads = true, .tell = tell, .show = show};
+    .title = "Who was down", .rank = SECTION_ANSWERS, .leads = true, .tell = tell, .show = show};

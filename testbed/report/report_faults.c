@@ -251,7 +251,8 @@ void report_add_hits(struct report_text *text, const struct run_result *result, 
     if (fault->target == SCENARIO_FAULT_DISK || fault->target == SCENARIO_FAULT_LUN ||
         (fault_is(fault, FAULT_OF_IMAGE) && !fault_is(fault, FAULT_STRIKES))) {
         if (hits > 0) {
-            report_add(text, ": %s", report_plural(hits, "request", "requests", figure));
+            report_add(text, ", which affected %s",
+                       report_plural(hits, "request", "requests", figure));
         }
         return;
     }

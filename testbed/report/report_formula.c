@@ -4,7 +4,7 @@
  * V (D/R)^i. That is so while no page is written twice in a round; in the end it never is, for a guest rewrites what it works on: of a
  * hot set of W pages no more than W can be dirty, and a round that took T leaves min(W, D T). Where touches hit pages at random, some
  * hit the same page again, and W (1 - e^(-D T / W)) of them are different (the expected number of non-empty cells when D T balls fall
- * into W cells). R is what TCP carries over the network at best, divided by the 4,104 bytes of a page and its entry; D and W are what
+ * into W cells). R is what TCP carries over its links at best, divided by the 4,104 bytes of a page and its entry; D and W are what
  * the scenario's writers say. Figures are integers in thousandths of a page. */
 #include "sim/assert.h"
 #include "sim/pages/page.h"
@@ -30,6 +30,7 @@ struct formula {
     const struct run_result *result;
     const struct judge_migration *m;
     const struct scenario_vm *vm;
+    uint64_t capacity_bps;
     uint64_t first;                /* V: pages of the first round that were not zero */
     uint64_t per_hour;             /* D: touches of all writers, pages an hour */
     uint64_t sent_per_hour;        /* R */
@@ -252,7 +253,6 @@ static void print_head(const struct formula *formula, struct report_text *text)
 {
     char d[REPORT_FIGURE_BYTES], r[REPORT_FIGURE_BYTES], l[REPORT_FIGURE_BYTES],
         rate[REPORT_FIGURE_BYTES];
-    const struct scenario_network *network = formula->m->way;
     report_add(text, "V = %llu pages%s, W = %llu, D = %s written a second, ",
                (unsigned long long)formula->first,
                formula->m->rounds[0].zero_pages > 0 ? " that are not zero" : "",
@@ -260,7 +260,7 @@ static void print_head(const struct formula *formula, struct report_text *text)
                print_milli(clamp((wide)formula->per_hour * MILLI / 3600), d));
     report_add(text, "R = %s sent a second (%s in %u bytes each), D/R = %s.",
                print_milli(clamp((wide)formula->sent_per_hour * MILLI / 3600), r),
-               report_rate(report_capacity_bps(network), rate), (unsigned)PAGE_WIRE_BYTES,
+               report_rate(formula->capacity_bps, rate), (unsigned)PAGE_WIRE_BYTES,
                print_milli(clamp((wide)formula->per_hour * MILLI / formula->sent_per_hour), l));
 }
 
@@ -299,7 +299,8 @@ void report_formula(FILE *out, const struct run_result *result, uint32_t item)
                     "with phases or huge pages, the guest has no constant dirty rate D.");
         return;
     }
-    formula.sent_per_hour = (uint64_t)((wide)report_capacity_bps(m->way) * 450 / PAGE_WIRE_BYTES);
+    formula.capacity_bps = report_move_capacity_bps(result, item);
+    formula.sent_per_hour = (uint64_t)((wide)formula.capacity_bps * 450 / PAGE_WIRE_BYTES);
     formula.sent_per_hour += formula.sent_per_hour == 0;
     formula.by_formula = calloc(m->round_count, sizeof *formula.by_formula);
     formula.by_set = calloc(m->round_count, sizeof *formula.by_set);

@@ -496,14 +496,20 @@ static void show(struct report_page *page)
         }
     }
     arena_close(&all.arena);
+    page->paragraph(page, &text);
+    if (count_moves(page->result->judge) > MOVES_TOLD && page->rows_max >= SECTION_ROWS) {
+        page->table(page, moves_table(page));
+    }
+}
+
+static void warn_of_boot(struct report_page *page)
+{
+    struct report_text text = {0};
     if (omits_boot(page->result)) {
-        report_add(
-            &text,
-            "%sThe guest's own boot is not included for VMs without `failover: {boot-time: ...}`.",
-            text.length > 0 ? " " : "");
+        report_add(&text,
+                   "The guest's own boot is not included for VMs without `failover.boot-time`.");
     }
     page->paragraph(page, &text);
-    page->table(page, count_moves(page->result->judge) > MOVES_TOLD ? moves_table(page) : NULL);
 }
 
 /* ---- JSON ---- */
@@ -576,9 +582,11 @@ static void json(json_t *document, const struct run_result *result)
 
 const struct report_section report_section_groups = {
     .title = "Failovers and moves",
+    .rank = SECTION_ANSWERS,
     .leads = true,
     .tell = tell,
     .show = show,
+    .show_always = warn_of_boot,
     .json = json,
     .fields = fields,
 };

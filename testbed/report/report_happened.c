@@ -27,6 +27,24 @@ struct expression_value report_value(const struct run_result *result, struct sce
     return judge_value(result->judge, part, row);
 }
 
+/* The next sentences are about this item. */
+static void turn_to(const struct teller *teller, uint32_t item)
+{
+    const struct scenario_item *own = &teller->scenario->timeline[item];
+    const struct judge_item *seen = judge_item(teller->judge, item);
+    enum sentence_topic topic = TOPIC_FAILED_ORDER;
+    if (own->kind == SCENARIO_FAULT) {
+        topic = TOPIC_FAULT;
+    } else if (action_of(own)->is_traffic) {
+        topic = TOPIC_TRAFFIC;
+    } else if (seen->ended_at != SIM_NEVER &&
+               judge_result(teller->judge, item).outcome == OUTCOME_SUCCEEDED) {
+        topic = own->kind == SCENARIO_POWER ? TOPIC_OTHER
+                                            : TOPIC_ORDER; /* that has no result to tell */
+    }
+    teller->sentences->topic = topic;
+}
+
 /* ---- migrations -------------------------------------------------------------------------------------------------------------- */
 
 uint32_t report_migration_count(const struct run_result *result)
@@ -238,6 +256,7 @@ static void tell_open(const struct teller *teller, uint32_t item)
 static void tell_migration(const struct teller *teller, uint32_t item)
 {
     const struct judge_migration *m = judge_migration(teller->judge, item);
+    turn_to(teller, item);
     if (m->ended && m->completed) {
         tell_success(teller, item);
     } else if (m->ended) {
@@ -292,6 +311,7 @@ static void tell_migrations(const struct teller *teller, uint32_t told)
     uint32_t begun = report_migration_count(teller->result);
     bool many = begun > REPORT_TOLD_MIGRATIONS;
     if (many && !are_of_one_drain(teller)) {
+        teller->sentences->topic = TOPIC_ORDER;
         tell_many(teller, begun);
     }
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
@@ -441,7 +461,7 @@ static void tell_sites(const struct teller *teller)
             struct report_text text = {0};
             report_add(&text, "the site %s is without power at the end",
                        teller->scenario->sites[i].label.shown);
-            teller_say(teller, &text);
+            teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NO_NEWS});
         }
     }
 }
@@ -457,7 +477,7 @@ static void tell_machines_of(const struct teller *teller, enum scenario_part_kin
             struct report_text text = {0};
             report_add(&text, "%s is %s at the end", teller_part(teller, part),
                        strcmp(state.word, "frozen") == 0 ? "frozen" : "without power");
-            teller_say(teller, &text);
+            teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NO_NEWS});
         }
     }
 }
@@ -525,6 +545,7 @@ static void tell_repetitions(const struct teller *teller, uint32_t first)
 static void tell_item(const struct teller *teller, uint32_t item)
 {
     const struct scenario_item *i = &teller->scenario->timeline[item];
+    turn_to(teller, item);
     if (i->repetitions > REPETITIONS_TOLD + 1 && i->repetition > REPETITIONS_TOLD &&
         i->kind != SCENARIO_STOP && !scenario_action_moves_one(i->kind)) {
         if (i->repetition == REPETITIONS_TOLD + 1) {
@@ -647,6 +668,7 @@ static uint32_t tell_missed_move(const struct teller *plain)
     } else if (scenario_action_moves_one(item->kind)) {
         tell_migration(teller, first);
     } else {
+        turn_to(teller, first);
         action_of(item)->headline(teller, first);
     }
     return first;
@@ -658,6 +680,7 @@ static void tell_headlines(const struct teller *teller, uint32_t told)
         const struct action *action = action_of(&teller->scenario->timeline[i]);
         if (i != told && action->headline != NULL &&
             judge_action_start(teller->judge, i) != SIM_NEVER) {
+            turn_to(teller, i);
             action->headline(teller, i);
         }
     }
@@ -669,6 +692,7 @@ static void tell_all(const struct teller *teller)
     uint32_t told = tell_missed_move(teller);
     tell_headlines(teller, told);
     tell_migrations(teller, told);
+    teller->sentences->topic = TOPIC_OTHER;
     for (const struct report_section *const *section = report_sections; *section != NULL;
          section++) {
         if ((*section)->tell != NULL) {
@@ -690,6 +714,7 @@ static void tell_all(const struct teller *teller)
             tell_item(teller, i);
         }
     }
+    teller->sentences->topic = TOPIC_OTHER;
     tell_machines(teller);
 }
 
@@ -713,12 +738,25 @@ static void tell_failed_oracle(const struct teller *teller)
     }
 }
 
-void report_happened(const struct run_result *result, bool brief,
-                     void (*line)(void *context, const char *text), void *context)
+/* What a script has to say leaves at least half of the room. */
+static uint32_t room_beside_script(const struct report_script *script, uint32_t most)
+{
+    if (script == NULL || most == SENTENCES_ALL) {
+        return most;
+    }
+    const uint32_t taken = script->need_count + (script->status != 0);
+    return most - (taken < most / 2 ? taken : most / 2);
+}
+
+uint32_t report_happened(const struct run_result *result, uint32_t most,
+                         void (*line)(void *context, const char *text), void *context)
 {
     struct sentences sentences = {0};
     const struct teller teller = {result, result->scenario, result->judge, &sentences, {0}};
     tell_all(&teller);
+    if (most != SENTENCES_ALL) { /* a full report has it in a table */
+        report_tell_longest_outage(&teller);
+    }
     if (sentences.count == 0) {
         struct report_text text = {0};
         if (!report_add_vm_disks(&text, result)) {
@@ -729,8 +767,10 @@ void report_happened(const struct run_result *result, bool brief,
     }
     tell_failed_oracle(&teller);
     report_script_tell(result, true, line, context);
-    sentences_tell(&sentences, brief, line, context);
+    const uint32_t omitted =
+        sentences_tell(&sentences, room_beside_script(result->script, most), line, context);
     report_script_tell(result, false, line, context);
+    return omitted;
 }
 
 bool report_asks(const struct run_result *result, const char *text)

@@ -4,6 +4,7 @@
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_patch.h"
 #include "testbed/judge/judge_pcs.h"
+#include "testbed/language/action.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_images.h"
@@ -14,6 +15,7 @@
 #include "testbed/report/report_validated.h"
 #include "testbed/report/report_versions.h"
 #include "testbed/report/sections.h"
+#include "testbed/report/unasked.h"
 #include "viz/paint/svg.h"
 #include "viz/paint/xml_text.h"
 #include "words/utf8.h"
@@ -206,26 +208,80 @@ static uint32_t count_unmoved(const struct run_result *result)
     return count;
 }
 
-/* PASS is about the expectations, which may allow a failure. Then it is not shown in green. */
-static void print_verdict(const struct html_page *page)
+static void print_unasked(FILE *out, const struct unasked *unasked)
+{
+    fputs("<p class=\"unasked\">", out);
+    html_text(out, unasked->sentence.bytes);
+    fputs("</p>\n<pre><code>", out);
+    for (uint32_t i = 0; i < unasked->count; i++) {
+        fputs(i > 0 ? "\n  - " : "  - ", out);
+        xml_print(out, unasked->conditions[i].bytes);
+    }
+    fputs("</code></pre>\n", out);
+}
+
+/* PASS is about the expectations, which may allow a failure. Then it is not shown in green.
+ * Returns the number of sentences. */
+static uint32_t print_verdict(const struct html_page *page)
 {
     struct told sentences = {page, 0};
+    struct unasked unasked;
     enum truth truth = truth_of(page->result);
-    bool qualified = truth == TRUTH_TRUE && count_unmoved(page->result) > 0;
+    const char *reservation = "";
+    unasked_find(page->result, &unasked);
+    if (truth == TRUTH_TRUE && count_unmoved(page->result) > 0) {
+        reservation = ": no expectation failed, but not every VM moved";
+    } else if (unasked.count > 0) {
+        reservation = ": no expectation failed, but VMs were harmed";
+    }
     fprintf(page->out, "<section class=\"verdict %s\">\n<p class=\"word\">%s %s%s</p>\n",
-            qualified ? "qualified" : class_of(truth), sign_of(truth),
-            report_verdict_word(page->result->verdict),
-            qualified ? ": no expectation failed, but not every VM moved" : "");
-    report_happened(page->result, true, print_sentence, &sentences);
+            reservation[0] != '\0' ? "qualified" : class_of(truth), sign_of(truth),
+            report_verdict_word(page->result->verdict), reservation);
+    report_happened(page->result, REPORT_SENTENCES - (unasked.count > 0 || truth != TRUTH_TRUE),
+                    print_sentence, &sentences);
     fputs(sentences.count > 1 ? "</ul>\n" : "", page->out);
+    if (unasked.count > 0) {
+        print_unasked(page->out, &unasked);
+    }
+    fputs("</section>\n", page->out);
+    return sentences.count;
+}
+
+static void count_sentence(void *context, const char *text)
+{
+    (void)text;
+    ++*(uint32_t *)context;
+}
+
+static void print_list_item(void *context, const char *text)
+{
+    fputs("<li>", context);
+    html_text(context, text);
+    fputs("</li>\n", context);
+}
+
+/* What a reader can unfold below the verdict, which had `told` sentences. */
+static void print_folded(const struct html_page *page, uint32_t told)
+{
+    uint32_t all = 0;
+    report_happened(page->result, SENTENCES_ALL, count_sentence, &all);
     if (scale_of(page->result->scenario) > 1) {
         struct report_text notice = {0};
         scale_add_notice(&notice, scale_of(page->result->scenario), page->result->scenario);
-        fputs("<p><b>This run is scaled.</b> ", page->out);
+        fputs("<details class=\"aside\"><summary>This run is scaled. Its figures are "
+              "estimates.</summary><p>",
+              page->out);
         html_text(page->out, notice.bytes);
-        fputs("</p>\n", page->out);
+        fputs("</p></details>\n", page->out);
     }
-    fputs("</section>\n", page->out);
+    if (all > told) {
+        fprintf(
+            page->out,
+            "<details class=\"aside\"><summary>All that happened, in %u sentences</summary><ul>\n",
+            all);
+        report_happened(page->result, SENTENCES_ALL, print_list_item, page->out);
+        fputs("</ul></details>\n", page->out);
+    }
 }
 
 /* ---- the figures that matter ------------------------------------------------------------------------------------------------------------- */
@@ -268,7 +324,7 @@ static void print_longest_gap(const struct html_page *page)
 }
 
 /* The VM that its disks kept waiting for longest. */
-static void print_longest_stall(const struct html_page *page)
+static void print_longest_stall(const struct html_page *page, sim_time least)
 {
     const struct scenario *scenario = page->result->scenario;
     char figure[REPORT_FIGURE_BYTES];
@@ -281,7 +337,7 @@ static void print_longest_stall(const struct html_page *page)
             vm = i;
         }
     }
-    if (longest > 0) {
+    if (longest >= least) {
         print_figure(page, report_time(longest, figure), "longest disk stall, %s",
                      scenario->vms[vm].label.shown);
     }
@@ -312,12 +368,10 @@ static bool print_patches(const struct html_page *page)
     const struct scenario *scenario = page->result->scenario;
     struct judge_patch worst = {.longest_vm = SIM_NONE};
     char figure[REPORT_FIGURE_BYTES];
-    uint32_t patched = 0;
     uint32_t item = SIM_NONE;
     for (const struct patched_node *node = judge_patched_nodes(page->result->judge); node != NULL;
          node = node->next) {
         struct judge_patch patch;
-        patched += node->step == PATCH_DONE;
         if (node->item != item) {
             item = node->item;
             judge_patch(page->result->judge, item, &patch);
@@ -325,15 +379,47 @@ static bool print_patches(const struct html_page *page)
             worst = is_worse ? patch : worst;
         }
     }
-    if (item != SIM_NONE) {
-        print_figure(page, report_plural(patched, "node", "nodes", figure), "patched");
-    }
     if (worst.longest_vm != SIM_NONE) {
         print_figure(page, report_time(worst.longest_pause, figure),
-                     "longest downtime in the patch, %s",
+                     "longest downtime in a move of the patch, %s",
                      scenario->vms[worst.longest_vm].label.shown);
     }
     return worst.longest_vm != SIM_NONE;
+}
+
+/* The order that took longest. A single migration has figures of its own. */
+static void print_longest_order(const struct html_page *page)
+{
+    const struct scenario *scenario = page->result->scenario;
+    struct report_text label = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    sim_time longest = SIM_S - 1;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const bool is_drain = scenario_action_moves_many(item->kind);
+        if ((!is_drain && action_of(item)->subject == NULL) || item->of_checkup) {
+            continue;
+        }
+        const struct scenario_part part = {SCENARIO_ACTION, i};
+        const struct expression_value took = report_value(page->result, part, "duration");
+        const struct expression_value outcome = report_value(page->result, part, "outcome");
+        if (!took.known || took.number <= longest) {
+            continue;
+        }
+        longest = took.number;
+        label.length = 0;
+        if (is_drain) {
+            report_add(&label, "%s (%s)", item->name, action_of(item)->word);
+        } else {
+            action_of(item)->subject(&label, scenario, item);
+        }
+        if (outcome.known && strcmp(outcome.word, "succeeded") != 0) {
+            report_add(&label, ", which did not succeed");
+        }
+    }
+    if (label.length > 0) {
+        print_figure(page, report_time(longest, figure), "for %s", label.bytes);
+    }
 }
 
 static void print_figures(const struct html_page *page)
@@ -345,6 +431,7 @@ static void print_figures(const struct html_page *page)
     uint32_t longest = report_longest_away(result, &away), held = 0;
     uint32_t begun = report_migration_count(result);
     fputs("<dl class=\"figures\">\n", page->out);
+    print_longest_order(page);
     bool was_down = print_worst_outage(page);
     was_down |= print_patches(page);
     if (count_unmoved(result) > 0) {
@@ -352,13 +439,12 @@ static void print_figures(const struct html_page *page)
                      "did not move");
     }
     if (longest != SIM_NONE) {
-        print_figure(page, report_time(away, figure), "%sdowntime, %s", begun > 1 ? "longest " : "",
+        print_figure(page, report_time(away, figure), "%sdowntime%s, %s",
+                     begun > 1 ? "longest " : "", was_down ? " in an ordered move" : "",
                      report_moved_vm(result, longest));
     }
     print_longest_gap(page);
-    if (!was_down) {
-        print_longest_stall(page);
-    }
+    print_longest_stall(page, was_down ? SIM_S : 1);
     if (begun == 1 && longest != SIM_NONE && judge_migration(result->judge, longest)->ended) {
         print_figure(page,
                      report_time(judge_migration(result->judge, longest)->ended_at -
@@ -425,7 +511,7 @@ static void print_migrations(const struct html_page *page)
         }
     }
     if (begun > REPORT_TOLD_MIGRATIONS) {
-        struct report_table *table = report_migrations(result, true);
+        struct report_table *table = report_migrations(result, UINT32_MAX);
         fputs("<section><h2>All migrations</h2>\n", page->out);
         html_table(page->out, table);
         fputs("</section>\n", page->out);
@@ -664,8 +750,9 @@ bool report_html(FILE *out, const struct run_result *result, struct recording *r
                              .recording = recording,
                              .pictures = report_pictures_open(recording)};
     html_begin(out, report_verdict_word(result->verdict), result->scenario->name);
-    print_verdict(&page);
+    const uint32_t told = print_verdict(&page);
     print_figures(&page);
+    print_folded(&page, told);
     print_pictured(&page, "The hosts in turn", report_picture_patch);
     print_sections(&page, true);
     print_pictured(&page, "The longest interruption", report_picture_hurt);

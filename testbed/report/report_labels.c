@@ -60,6 +60,7 @@ static void json(json_t *document, const struct run_result *result)
 
 const struct report_section report_section_labels = {
     .title = "Labels",
+    .rank = SECTION_BACKGROUND,
     .show = show,
     .json = json,
     .fields = fields,

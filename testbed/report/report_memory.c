@@ -261,4 +261,4 @@ static bool concerns(const struct run_result *result)
 }
 
 const struct report_section report_section_memory = {
-    .title = "Memory", .tell = tell, .show = show, .concerns = concerns};
+    .title = "Memory", .rank = SECTION_EXPLAINS, .tell = tell, .show = show, .concerns = concerns};

@@ -2,6 +2,7 @@
 #include "testbed/judge/judge_mirrors.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/report/report_private.h"
 #include "testbed/report/sections.h"
 
 static sim_time unhealthy_ns(const struct judge_mirror *mirror)
@@ -29,9 +30,31 @@ static void tell_offline(const struct teller *teller, uint32_t volume)
                is_still ? ", and still was when the run ended" : "",
                reasons[is_still ? mirror->health : longest]);
     teller_say_as(teller, &text,
-                  is_still ? (struct sentence_traits){.harm = HARM_STILL_DOWN}
-                           : (struct sentence_traits){.harm = HARM_INTERRUPTION,
-                                                      .size = judge_mirror_offline(mirror)});
+                  (struct sentence_traits){is_still ? HARM_STILL_DOWN : HARM_INTERRUPTION,
+                                           is_still ? 0 : judge_mirror_offline(mirror),
+                                           is_still ? NULL : reasons[longest],
+                                           teller->scenario->volumes[volume]->label.shown});
+}
+
+static void tell_lack(const struct teller *teller, uint32_t index)
+{
+    const struct scenario_volume *volume = teller->scenario->volumes[index];
+    const struct judge_mirror *mirror = judge_mirror(teller->judge, index);
+    const bool is_still = mirror->health != POOL_HEALTHY;
+    struct report_text text = {0};
+    struct report_text like = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(&text, "%s lacked a copy for %s%s", volume->label.shown,
+               report_time(unhealthy_ns(mirror), figure),
+               is_still ? ", and still did when the run ended" : "");
+    if (mirror->fewest_copies + 1 < volume->copies) {
+        report_add(&text, "; at worst a part of it had %u of its %d copies", mirror->fewest_copies,
+                   (int)volume->copies);
+    }
+    report_add(&like, "%u of %d copies", mirror->fewest_copies, (int)volume->copies);
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){is_still ? HARM_UNPROTECTED : HARM_NONE,
+                                           unhealthy_ns(mirror), like.bytes, volume->label.shown});
 }
 
 static void tell_retired(const struct teller *teller, uint32_t disk)
@@ -59,23 +82,10 @@ static void tell(const struct teller *teller)
     }
     for (uint32_t i = 0; i < teller->scenario->volume_count; i++) {
         const struct judge_mirror *mirror = judge_mirror(teller->judge, i);
-        struct report_text text = {0};
-        char figure[REPORT_FIGURE_BYTES];
         if (judge_mirror_offline(mirror) > 0) {
             tell_offline(teller, i);
         } else if (unhealthy_ns(mirror) > 0) {
-            report_add(&text, "%s lacked a copy for %s%s",
-                       teller->scenario->volumes[i]->label.shown,
-                       report_time(unhealthy_ns(mirror), figure),
-                       mirror->health != POOL_HEALTHY ? ", and still did when the run ended" : "");
-            if (mirror->fewest_copies + 1 < teller->scenario->volumes[i]->copies) {
-                report_add(&text, "; at worst a part of it had %u of its %d copies",
-                           mirror->fewest_copies, (int)teller->scenario->volumes[i]->copies);
-            }
-            teller_say_as(teller, &text,
-                          (struct sentence_traits){.harm = mirror->health != POOL_HEALTHY
-                                                               ? HARM_UNPROTECTED
-                                                               : HARM_NONE});
+            tell_lack(teller, i);
         }
     }
 }
@@ -110,7 +120,9 @@ static void show(struct report_page *page)
         }
         report_cell(table, "%s", report_size(mirror->repaired_bytes, figure));
         report_row(table, NULL);
-        if (mirror->repaired_bytes > 0 && note.length == 0) {
+        /* With a version, that is one of the differences from Windows. */
+        if (mirror->repaired_bytes > 0 && note.length == 0 &&
+            scenario->clusters[scenario->volumes[i]->cluster].version == SCENARIO_VERSION_NONE) {
             report_add(&note, "Note: the times of repairs are not validated. They follow from the "
                               "pool's `region`, for which no figure is published.");
         }
@@ -119,5 +131,14 @@ static void show(struct report_page *page)
     page->paragraph(page, &note);
 }
 
+static bool concerns(const struct run_result *result)
+{
+    bool has_suffered = false;
+    for (uint32_t i = 0; i < result->scenario->volume_count; i++) {
+        has_suffered |= unhealthy_ns(judge_mirror(result->judge, i)) > 0;
+    }
+    return has_suffered || report_asks(result, ".health");
+}
+
 const struct report_section report_section_mirrors = {
-    .title = "Mirrors", .tell = tell, .show = show};
+    .title = "Mirrors", .rank = SECTION_ANSWERS, .tell = tell, .show = show, .concerns = concerns};

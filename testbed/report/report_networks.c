@@ -135,5 +135,8 @@ static void add_json(json_t *document, const struct run_result *result)
     json_decref(rows);
 }
 
-const struct report_section report_section_networks = {
-    .title = "Networks", .show = show, .json = add_json, .fields = fields};
+const struct report_section report_section_networks = {.title = "Networks",
+                                                       .rank = SECTION_BACKGROUND,
+                                                       .show = show,
+                                                       .json = add_json,
+                                                       .fields = fields};

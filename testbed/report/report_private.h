@@ -5,6 +5,7 @@
 
 #include "testbed/language/scenario_networks.h"
 #include "testbed/report/report.h"
+#include "testbed/report/sentences.h"
 #include "words/report_text.h"
 
 /* Migrations up to this number are told one by one, each with its rounds; of more there is a table. */
@@ -12,9 +13,12 @@
 
 /* ---- what happened ---------------------------------------------------------------------------------------------------------- */
 
-/* Calls `line` with each sentence of what happened, the worst first (sentences.h). */
-void report_happened(const struct run_result *result, bool brief,
-                     void (*line)(void *context, const char *text), void *context);
+/* Beside the verdict stand at most so many sentences. */
+#define REPORT_SENTENCES 8u
+
+/* Tells what happened, the worst first, as sentences_tell does. */
+uint32_t report_happened(const struct run_result *result, uint32_t most,
+                         void (*line)(void *context, const char *text), void *context);
 /* Whether an expectation has this text in it. */
 bool report_asks(const struct run_result *result, const char *text);
 /* Whether VMs moved, were down or had no disk. If not, whatever else there is is the story. */
@@ -28,8 +32,14 @@ struct report_worst {
     sim_time down_ns, lost_ns; /* the second is negative if none lost writes */
     uint32_t still_down;       /* of all VMs */
 };
-/* False if there was none. */
+/* False if there was none. A pause counts if it took a second, and longer than all migrations. */
 bool report_worst_outage(const struct run_result *result, struct report_worst *out);
+struct outage;
+struct teller;
+/* Whether the scenario or the guest meant the VM to stop. */
+bool report_is_intended(const struct run_result *result, const struct outage *outage);
+/* Of those that ended and were not intended, unless a sentence has it already. */
+void report_tell_longest_outage(const struct teller *teller);
 /* "node2/migration was down": what a fault of the timeline does, in the past tense. */
 void report_add_fault(struct report_text *text, const struct scenario *scenario, uint32_t item);
 /* "call 2 of rt_store_put in save on node1": at which an item starts. */
@@ -57,8 +67,8 @@ const char *report_moved_vm(const struct run_result *result, uint32_t item);
 uint32_t report_longest_away(const struct run_result *result, sim_time *away);
 /* The rounds of a migration; of many the first and the last, unless `all` are wanted. NULL where there is none. */
 struct report_table *report_rounds(const struct run_result *result, uint32_t item, bool all);
-/* A line for each migration that began; of many only the worst, unless `all` are wanted. */
-struct report_table *report_migrations(const struct run_result *result, bool all);
+/* A line for each migration that began; of more than `most`, only the worst. */
+struct report_table *report_migrations(const struct run_result *result, uint32_t most);
 /* "no-page-lost at 5.200 s: ... (rule: ...)", of an oracle that failed. */
 void report_add_oracle(struct report_text *text, const struct oracle_verdict *verdict);
 /* What was there: "65.9 ms", "612 ms, at 5.200 s"; or why nobody knows. */
@@ -83,7 +93,6 @@ void report_add_ledgers(struct report_text *text, const struct run_result *resul
 
 /* ---- guests that are machines; NULL where there is none -------------------------------------------------------------------------- */
 
-struct teller;
 /* Guests that have died, and steps that still wait for a line on a console. */
 void report_tell_pcs(const struct teller *teller);
 /* What their processors did: instructions, TLB misses, dirty pages. */
@@ -123,6 +132,8 @@ struct report_why {
 void report_explain(const struct run_result *result, uint32_t item, struct report_why *out);
 /* What TCP can carry over a network at best, in payload. */
 uint64_t report_capacity_bps(const struct scenario_network *network);
+/* The same for all links that a migration used. */
+uint64_t report_move_capacity_bps(const struct run_result *result, uint32_t item);
 /* How long a migration waited for its source's `spacing`. */
 sim_time report_spacing_wait(const struct run_result *result, uint32_t item);
 /* Between two machines of the network, without queues. */

@@ -75,7 +75,7 @@ static uint64_t page_bps(const struct run_result *result, uint32_t item)
     }
     uint64_t bps = report_bps((m->pages_sent - m->zero_pages) * RT_PAGE_BYTES, took);
     bool paced = report_percent(bps, m->rate_least_bps) >= 90;
-    return paced || bps == 0 ? report_capacity_bps(m->way) : bps;
+    return paced || bps == 0 ? report_move_capacity_bps(result, item) : bps;
 }
 
 static void try_guest(const struct run_result *result, uint32_t item, int64_t set_bytes,
@@ -341,6 +341,7 @@ static bool concerns(const struct run_result *result)
 }
 
 const struct report_section report_section_range = {.title = "Range of outcomes",
+                                                    .rank = SECTION_EXPLAINS,
                                                     .show = show,
                                                     .concerns = concerns,
                                                     .json = add_json,

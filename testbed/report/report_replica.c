@@ -95,9 +95,12 @@ static void tell(const struct teller *teller)
     if (worst.status.health != REPLICA_NORMAL) {
         report_add(&text, "; %s: %s", replica_health_words[worst.status.health], worst.status.why);
     }
-    bool is_critical = worst.status.health == REPLICA_CRITICAL;
-    teller_say_as(teller, &text,
-                  (struct sentence_traits){.harm = is_critical ? HARM_UNPROTECTED : HARM_NONE});
+    enum harm harm = worst.status.health == REPLICA_CRITICAL ? HARM_UNPROTECTED : HARM_NONE;
+    if (worst.status.health == REPLICA_NORMAL && teller->scenario->cluster_count > 0 &&
+        !report_asks(teller->result, "replica")) {
+        harm = HARM_NO_NEWS;
+    }
+    teller_say_as(teller, &text, (struct sentence_traits){.harm = harm});
 }
 
 static void add_row(struct report_table *table, const struct way *way)
@@ -194,6 +197,9 @@ static void show(struct report_page *page)
         report_row(table, NULL);
     }
     page->table(page, table);
+    if (page->rows_max < SECTION_ROWS) {
+        return;
+    }
     /* The worst ones, and as many more that had to be resynchronised. */
     shown = 0;
     for (struct way way = {0}; shown < 2 * PARAGRAPHS_MAX && next_way(page->result, &way);) {
@@ -213,5 +219,8 @@ static bool concerns(const struct run_result *result)
            (count_ways(result, REPLICA_WARNING) > 0 && report_outage_count(result) == 0);
 }
 
-const struct report_section report_section_replica = {
-    .title = "Replicas", .tell = tell, .show = show, .concerns = concerns};
+const struct report_section report_section_replica = {.title = "Replicas",
+                                                      .rank = SECTION_EXPLAINS,
+                                                      .tell = tell,
+                                                      .show = show,
+                                                      .concerns = concerns};

@@ -73,4 +73,4 @@ static void show(struct report_page *page)
 }
 
 const struct report_section report_section_sharing = {
-    .title = "Shared NICs", .tell = tell, .show = show};
+    .title = "Shared NICs", .rank = SECTION_EXPLAINS, .tell = tell, .show = show};

@@ -113,6 +113,7 @@ static void show(struct report_page *page)
 
 const struct report_section report_section_snapshots = {
     .title = "Snapshots",
+    .rank = SECTION_ANSWERS,
     .tell = tell_problems,
     .show = show,
 };

@@ -452,16 +452,24 @@ const char *report_validated_word(const struct report_validated *validated)
 void report_validated_text(const struct report_validated *validated, struct report_text *out)
 {
     if (validated->verdict == REPORT_INSIDE) {
-        report_add(out, "within the validated range%s",
-                   validated->lacks_downtime ? " for the time of a move; downtime was not measured"
-                                             : "");
+        report_add(out, "migrations like this were compared with real ones%s",
+                   validated->lacks_downtime ? ": their time, but not their downtime" : "");
     } else if (validated->verdict == REPORT_NOTHING_MOVED) {
-        report_add(out, "no VM migrated; only migrations are validated against measurements");
+        report_add(out, "times are estimates; only migrations were compared with real hosts");
+    } else if (strcmp(validated->beyond->what, "setup") == 0) {
+        report_add(out,
+                   "real hosts took %s more to prepare a migration; give the nodes a `version` or "
+                   "`migration.setup` to include that",
+                   validated->beyond->measured);
+        return;
     }
     for (uint32_t i = 0; i < validated->beyond_count; i++) {
         const struct report_beyond *beyond = &validated->beyond[i];
-        bool none = strcmp(beyond->measured, "none") == 0;
-        report_add(out, "%s%s%s%s (validated: %s)", i == 0 ? "outside the validated range: " : ", ",
-                   none ? "" : beyond->what, none ? "" : " ", beyond->value, beyond->measured);
+        report_add(out, i == 0 ? "times are estimates; no measurement covers " : ", ");
+        if (strcmp(beyond->measured, "none") == 0) {
+            report_add(out, "%s", beyond->value);
+        } else {
+            report_add(out, "%s: %s (measured: %s)", beyond->what, beyond->value, beyond->measured);
+        }
     }
 }

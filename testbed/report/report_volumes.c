@@ -96,9 +96,10 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
                    count == 1 ? "it" : report_count(still, figure));
     }
     teller_say_as(teller, &text,
-                  still > 0
-                      ? (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = still}
-                      : (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = paused_ns});
+                  still > 0 ? (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = still}
+                            : (struct sentence_traits){
+                                  HARM_INTERRUPTION, paused_ns, reason_words(longest->reason),
+                                  teller->scenario->volumes[volume]->label.shown});
 }
 
 static void tell(const struct teller *teller)
@@ -299,7 +300,8 @@ static bool concerns(const struct run_result *result)
         for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
             was_redirected |= volume->access[member].requests > 0;
         }
-        if (was_redirected || volume->problem != NULL ||
+        bool is_mirror = result->scenario->volumes[i]->lun == SIM_NONE; /* it always is */
+        if ((was_redirected && !is_mirror) || volume->problem != NULL ||
             report_asks(result, result->scenario->volumes[i]->given)) {
             return true;
         }
@@ -315,6 +317,7 @@ static void show_warnings(struct report_page *page)
 }
 
 const struct report_section report_section_volumes = {.title = "Shared volumes",
+                                                      .rank = SECTION_EXPLAINS,
                                                       .tell = tell,
                                                       .show = show,
                                                       .concerns = concerns,

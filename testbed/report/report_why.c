@@ -159,6 +159,11 @@ static struct why_facts gather(const struct run_result *result, uint32_t item)
     return facts;
 }
 
+uint64_t report_move_capacity_bps(const struct run_result *result, uint32_t item)
+{
+    return gather(result, item).capacity_bps;
+}
+
 /* ---- sentences --------------------------------------------------------------------------------------------------------------------- */
 
 static char upper(char c)

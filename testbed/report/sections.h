@@ -36,6 +36,12 @@ struct report_field {
     bool may_miss;
 };
 
+/* The rows of a table in the text, unless that is verbose or short of lines. */
+#define SECTION_ROWS 10u
+
+/* What a text that is short of lines keeps. */
+enum section_rank { SECTION_STAYS, SECTION_ANSWERS, SECTION_EXPLAINS, SECTION_BACKGROUND };
+
 /* Where a section goes: the terminal or the HTML page. */
 struct report_page {
     const struct run_result *result;
@@ -65,6 +71,7 @@ struct report_section {
     /* Sets members of the JSON document; `fields` describes them and ends with {0}. */
     void (*json)(struct json_t *document, const struct run_result *result);
     const struct report_field *fields;
+    enum section_rank rank; /* of `show` */
 };
 
 /* In the order of the report; ends with NULL. */

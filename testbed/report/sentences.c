@@ -7,13 +7,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ALIKE_MIN  3U
 #define NAMES_TOLD 8U
 
 struct sentence {
     const char *text;
     struct sentence_traits traits;
     uint32_t said; /* its place among all, as they were said */
+    enum sentence_topic topic;
+    uint32_t turn;        /* the earliest find room */
+    bool has_own_figures; /* that those like it may not share */
     bool is_joined;
 };
 
@@ -25,14 +27,34 @@ void sentences_add(struct sentences *all, const char *text, struct sentence_trai
         SIM_ASSERT(items != NULL);
         all->items = items;
     }
-    int first_word = (int)strcspn(text, " ");
+    const bool has_own_figures = traits.like != NULL;
+    /* The number in "3 VMs were" is no name. */
+    int first_word = text[strspn(text, "0123456789,")] == ' ' ? 0 : (int)strcspn(text, " ");
     traits.name = traits.like != NULL ? arena_print(&all->arena, "%s", traits.name)
                                       : arena_print(&all->arena, "%.*s", first_word, text);
     traits.like =
         arena_print(&all->arena, "%s", traits.like != NULL ? traits.like : text + first_word);
-    all->items[all->count] =
-        (struct sentence){arena_print(&all->arena, "%s", text), traits, all->count, false};
+    all->items[all->count] = (struct sentence){.text = arena_print(&all->arena, "%s", text),
+                                               .traits = traits,
+                                               .said = all->count,
+                                               .topic = all->topic,
+                                               .has_own_figures = has_own_figures};
     all->count++;
+}
+
+bool sentences_mention(const struct sentences *all, const char *vm, sim_time ns)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    report_time(ns, figure);
+    for (uint32_t i = 0; i < all->count; i++) {
+        const char *text = all->items[i].text;
+        if (strstr(text, figure) != NULL &&
+            (all->items[i].traits.harm > HARM_NONE || strstr(text, vm) != NULL ||
+             strstr(text, "downtime") != NULL)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static enum harm rank_of(const struct sentence *sentence)
@@ -59,7 +81,7 @@ static bool are_alike(const struct sentence *a, const struct sentence *b)
 }
 
 /* Words the sentence at `first`, together with all later ones that are like it. */
-static void join(struct sentences *all, uint32_t first, const char **names,
+static void join(struct sentences *all, uint32_t first, bool is_crowded, const char **names,
                  struct report_text *text)
 {
     const struct sentence *greatest = &all->items[first];
@@ -75,7 +97,9 @@ static void join(struct sentences *all, uint32_t first, const char **names,
             greatest = each->traits.size > greatest->traits.size ? each : greatest;
         }
     }
-    if (count < ALIKE_MIN) {
+    const bool is_pair =
+        count == 2 && (is_crowded || !greatest->has_own_figures) && strcmp(names[0], names[1]) != 0;
+    if (count < 3 && !is_pair) {
         report_add(text, "%s", all->items[first].text);
         return;
     }
@@ -83,10 +107,10 @@ static void join(struct sentences *all, uint32_t first, const char **names,
         each->is_joined |= are_alike(each, greatest);
     }
     if (sizes_differ) {
-        report_add(text, "%s; it %s of ", greatest->text,
-                   rank_of(greatest) == HARM_LOST_DATA ? "lost the most"
-                   : rank_of(greatest) != HARM_NONE    ? "is the worst"
-                                                       : "is the longest");
+        report_add(text, "%s; it %s ", greatest->text,
+                   rank_of(greatest) == HARM_LOST_DATA ? "lost the most among"
+                   : rank_of(greatest) != HARM_NONE    ? "is the worst of"
+                                                       : "is the longest of");
         name_list_add(text, names, count, NAMES_TOLD);
     } else {
         report_add(text, "%s; likewise ", greatest->text);
@@ -94,28 +118,99 @@ static void join(struct sentences *all, uint32_t first, const char **names,
     }
 }
 
-void sentences_tell(struct sentences *all, bool brief,
-                    void (*line)(void *context, const char *text), void *context)
+/* N2 */
+static void join_all(struct sentences *all, bool is_crowded)
 {
     const char **names = (const char **)calloc((size_t)all->count + 1, sizeof *names);
     bool is_all_routine = true;
-    SIM_ASSERT(names != NULL && all->count > 0);
-    qsort(all->items, all->count, sizeof *all->items, by_harm);
+    uint32_t kept = 0;
+    SIM_ASSERT(names != NULL);
     for (uint32_t i = 0; i < all->count; i++) {
         is_all_routine &= all->items[i].traits.harm == HARM_ROUTINE;
     }
     for (uint32_t i = 0; i < all->count; i++) {
         const struct sentence *sentence = &all->items[i];
-        if (!brief) {
-            line(context, sentence->text);
-        } else if (!sentence->is_joined &&
-                   (sentence->traits.harm != HARM_ROUTINE || is_all_routine)) {
+        if (!sentence->is_joined && (sentence->traits.harm != HARM_ROUTINE || is_all_routine)) {
             struct report_text text = {0};
-            join(all, i, names, &text);
-            line(context, text.bytes);
+            join(all, i, is_crowded, names, &text);
+            all->items[kept] = *sentence;
+            all->items[kept++].text = arena_print(&all->arena, "%s", text.bytes);
         }
     }
+    all->count = kept;
     free((void *)names);
+}
+
+static int by_turn(const void *first, const void *second)
+{
+    const struct sentence *a = first;
+    const struct sentence *b = second;
+    if (a->turn != b->turn) {
+        return a->turn < b->turn ? -1 : 1;
+    }
+    return by_harm(a, b);
+}
+
+static int news_first(const void *first, const void *second)
+{
+    const int a = ((const struct sentence *)first)->traits.harm == HARM_NO_NEWS;
+    const int b = ((const struct sentence *)second)->traits.harm == HARM_NO_NEWS;
+    return a != b ? a - b : by_harm(first, second);
+}
+
+/* N3 */
+static void choose(struct sentences *all, uint32_t most)
+{
+    static const struct {
+        uint32_t first, every;
+    } turns[TOPICS] = {[TOPIC_HARM] = {0, 2},
+                       [TOPIC_FAILED_ORDER] = {1, 2},
+                       [TOPIC_ORDER] = {2, 3},
+                       [TOPIC_FAULT] = {5, 4},
+                       [TOPIC_TRAFFIC] = {5, 4},
+                       [TOPIC_OTHER] = {6, 2},
+                       [TOPIC_NO_NEWS] = {UINT32_MAX, 0}};
+    uint32_t seen[TOPICS] = {0};
+    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+        enum sentence_topic topic = each->traits.harm > HARM_NONE ? TOPIC_HARM : each->topic;
+        topic = each->traits.harm == HARM_NO_NEWS ? TOPIC_NO_NEWS : topic;
+        each->turn = turns[topic].first + (turns[topic].every * seen[topic]++);
+    }
+    qsort(all->items, all->count, sizeof *all->items, by_turn);
+    all->count = all->count < most ? all->count : most;
+    qsort(all->items, all->count, sizeof *all->items, news_first);
+}
+
+static void advance_first_order(struct sentences *all)
+{
+    uint32_t at = 0;
+    while (at < all->count && all->items[at].topic != TOPIC_ORDER &&
+           all->items[at].topic != TOPIC_FAILED_ORDER) {
+        at++;
+    }
+    if (at > 1 && at < all->count && rank_of(all->items) != HARM_NONE) {
+        const struct sentence order = all->items[at];
+        memmove(all->items + 2, all->items + 1, (at - 1) * sizeof order);
+        all->items[1] = order;
+    }
+}
+
+uint32_t sentences_tell(struct sentences *all, uint32_t most,
+                        void (*line)(void *context, const char *text), void *context)
+{
+    uint32_t omitted = 0;
+    SIM_ASSERT(all->count > 0);
+    qsort(all->items, all->count, sizeof *all->items, by_harm);
+    if (most != SENTENCES_ALL) {
+        join_all(all, all->count > most);
+        omitted = all->count > most ? all->count - most : 0;
+        choose(all, most);
+        advance_first_order(all);
+    }
+    for (uint32_t i = 0; i < all->count; i++) {
+        line(context, all->items[i].text);
+    }
     free(all->items);
     arena_close(&all->arena);
+    return omitted;
 }

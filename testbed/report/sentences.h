@@ -2,8 +2,10 @@
  *
  *  N1. Sentences come in the order of their harm, the greatest of each kind first. Those without
  *      harm keep the order in which they were said.
- *  N2. In a brief report, three or more that are alike become the first of them with a list of
- *      names, and routine is left out. */
+ *  N2. In a brief report, those that are alike become one with a list of names, and routine is left
+ *      out. Two that differ in their figures stay apart while there is room.
+ *  N3. If there are still too many, harm, orders, faults and the rest take turns. The first
+ *      result of an order stands right behind the worst harm. */
 #ifndef ORRERY_TESTBED_SENTENCES_H
 #define ORRERY_TESTBED_SENTENCES_H
 
@@ -11,6 +13,7 @@
 #include "words/report_text.h"
 
 enum harm {
+    HARM_NO_NEWS = -2, /* all stayed well, or it follows from another sentence */
     HARM_ROUTINE = -1, /* it only repeats the scenario */
     HARM_NONE,
     HARM_UNPROTECTED,  /* a replica's health is critical */
@@ -30,17 +33,34 @@ struct sentence_traits {
     const char *like, *name;
 };
 
+enum sentence_topic {
+    TOPIC_OTHER,
+    TOPIC_ORDER,
+    TOPIC_FAILED_ORDER,
+    TOPIC_FAULT,
+    TOPIC_TRAFFIC,
+    TOPIC_HARM,    /* whatever its topic was given as */
+    TOPIC_NO_NEWS, /* likewise */
+    TOPICS
+};
+
+#define SENTENCES_ALL UINT32_MAX
+
 /* All zero is empty. */
 struct sentences {
     struct arena arena;
     struct sentence *items;
     uint32_t count, capacity;
+    enum sentence_topic topic; /* of those that are added next */
 };
 
 /* Copies all texts. */
 void sentences_add(struct sentences *all, const char *text, struct sentence_traits traits);
-/* Calls `line` with each, and frees them. */
-void sentences_tell(struct sentences *all, bool brief,
-                    void (*line)(void *context, const char *text), void *context);
+/* Whether one has this time, and is about that VM, about downtime or about harm. */
+bool sentences_mention(const struct sentences *all, const char *vm, sim_time ns);
+/* Calls `line` with each of SENTENCES_ALL, or with a brief report of `most`, and frees them.
+ * Returns how many found no room. */
+uint32_t sentences_tell(struct sentences *all, uint32_t most,
+                        void (*line)(void *context, const char *text), void *context);
 
 #endif

@@ -15,7 +15,7 @@ in_office() { # NAMES VERSION ACTION OPTION...
 }
 
 move='live-migrate: {vm: db, to: node1}'
-in_office fixed-times 2022 "$move" --html "$scratch/run.html"
+in_office 'fixed-times compression-rate' 2022 "$move" --html "$scratch/run.html"
 expect_said 'windows fixed times are fitted to 2012'
 grep -q 'Unlike Windows:</b> fixed times' "$scratch/run.html" || fail "the page names no difference"
 in_office '' 2012 "$move"
@@ -25,6 +25,27 @@ in_office '' 2012 'fault: {between: node2, and: [node1, node3], partition: true}
 in_office no-relay 2012 'fault: {between: node2, and: node1, partition: true}'
 in_office offline-shuts-down 2022 'fail-over: {vm: db, to: node1}' --set 'vms.db.failover={offline-action: shut-down}'
 in_office last-owner 2022 'fault: {machine: node*, crash: true, for: 2s}' --set 'vms.db.failover={preferred-owners: [node3]}'
+
+fast=(--set 'networks={lan: {rate: 25Gbit/s, rdma: true}, cluster: {rate: 25Gbit/s, rdma: true}, storage: 1Gbit/s}')
+smb=(--set 'nodes={node1..node3: {memory: 1GiB, nics: [lan, cluster, storage], migration: {transport: smb}}}')
+in_office 'fixed-times stream-rate no-compression' 2022 "$move" "${fast[@]}"
+in_office 'fixed-times stream-rate no-compression' 2022 'patch: {cluster: office, nodes: [node2], reboot: 1min}' "${fast[@]}"
+in_office 'fixed-times rdma' 2022 "$move" "${fast[@]}" "${smb[@]}"
+in_office fixed-times 2022 "set-migration: {node: node2, transport: tcp}}, {at: 6s, $move"
+in_office 'fixed-times smb-channel' 2022 "$move, as: move}, {when: move.step == pre-copy, delay: 20ms, fault: {switch: cluster, crash: true}" "${smb[@]}"
+
+in_pool() { # NAMES ACTION OPTION...
+    meets "$1" pools/replace-a-drive --set clusters.prod.version=2022 --set vms.db.disks.0.used=16MiB \
+        --set "timeline=[{at: 5s, $2}]" --set 'end={at: 90s}' --set 'expect=[]' "${@:3}"
+}
+in_pool repair-time 'fault: {disk: hv2/disk1, dead: true}}, {at: 60s, replace-disk: hv2/disk1'
+in_pool 'repair-time retired-drive' 'fault: {disk: hv2/disk1, dead: true, for: 40s}' --set 'clusters.prod.pool={disks: hv*/disk*, retire-after: 1s}'
+in_pool 'repair-time mirror-returns' 'fault: {disk: [hv2/disk*, hv3/disk*], dead: true, for: 20s}' --set 'clusters.prod.pool={disks: hv*/disk*, retire-after: 1h}'
+in_pool paused-drives 'drain: hv3'
+in_pool no-checksums 'fault: {disk: hv2/disk*, phantom-writes: 100%}'
+nas=(shares/controller-fails --cell protocol=smb --set clusters.prod.version=2012)
+meets share-takeover "${nas[@]}"
+meets '' "${nas[@]}" --set file-servers.filer.takeover=20s
 
 meets one-threshold versions/heartbeats-across-subnets --cell version=2012-r2 --set 'vms={db: {cluster: office, node: node2, memory: 16MiB}}' \
     --set 'timeline=[{at: 2s, fault: {machine: node2, crash: true}}]'

@@ -77,7 +77,7 @@ run 'nodes: {node1..node2: {migration: {spacing: 3s, max-per-pair: 8}}}' \
 expect_said 'The spacing was the bottleneck'
 
 run 'vms: {hog1..hog4: {node: node2, memory: 4MiB, guest: {load: 100%}}}'
-expect_said "of a node's cores (validated: none)"
+expect_said "of a node's cores"
 
 run 'policy: qemu' 'timeline: [{at: 2s, fault: {link: node2/lan, down: true}}]'
 expect_said 'timed out after 30 s'

@@ -32,9 +32,9 @@ claims() { # WORDS ARGUMENT...
     expect_exit 0 "$orrery" run move.yaml "${@:2}"
     tr -s ' \n' ' ' <out | grep -qF "$1" || fail "does not say '$1' with ${*:2}"
 }
-claims 'within the validated range'
-claims 'range: 1 move of disks (validated: none)' --set 'vms.web.disks=[8MiB]' --set timeline.0.live-migrate.storage=local
-claims 'range: dynamic memory (validated: none)' --set 'vms.web.dynamic-memory={maximum: 128MiB}'
+claims 'migrations like this were compared'
+claims 'covers 1 move of disks' --set 'vms.web.disks=[8MiB]' --set timeline.0.live-migrate.storage=local
+claims 'covers dynamic memory' --set 'vms.web.dynamic-memory={maximum: 128MiB}'
 
 # A scaled run has a memory map, and does not say otherwise.
 expect_exit 0 "$orrery" run move.yaml --scale 4 --quiet --record move.orr --record-pages all

@@ -46,7 +46,7 @@ expect:
   - db.away < app1.away
 END
 expect_exit 1 "$orrery" run site.yaml --html page.html
-says 'it lost the most of app1..app3 and db'
+says 'it lost the most among app1..app3 and db'
 says 'app1 started while db was down, because a lone host ignores `start-after`; likewise app2 and app3'
 says 'count(nodes/*.state == running) == 1 pass'
 grep -qE 'app1.away +fail +[0-9.]+ s against [0-9.]+ s$' out || fail "one side of a comparison: $(grep ' fail ' out)"
@@ -65,7 +65,7 @@ timeline: [{at: 5s, patch: {cluster: prod, reboot: 10s}, as: night}]
 end: {when: night.end}
 END
 expect_exit 0 "$orrery" run patch.yaml --verbose --html page.html
-grep -q '>longest downtime in the patch, ' page.html || fail 'the page lacks the downtime in the patch'
+grep -q '>longest downtime in a move of the patch, ' page.html || fail 'the page lacks the downtime in the patch'
 says 'the patch brought it back'
 denies 5120
 denies 'did not bring'

@@ -13,22 +13,22 @@ expect_exit 1 "$orrery" run scenarios/validation/clark-2005-quake.yaml --set nod
 # What was compared is inside what the report calls compared (testbed/report/report_validated.h M2), and what was not is not.
 for file in clark-2005-muncher clark-2005-quake clark-2005-specweb; do
     expect_exit 0 "$orrery" run "scenarios/validation/$file.yaml"
-    expect_said 'model   within the validated range'
+    expect_said 'model   migrations like this were compared'
 done
 "$orrery" run scenarios/validation/clark-2005-quake.yaml --set vms.quake.memory=9GiB --set nodes.node1..node2.memory=16GiB --until 20s >"$scratch/out" 2>&1
-expect_said 'outside the validated range: RAM of a VM 9.00 GiB'
+expect_said 'covers RAM of a VM: 9.00 GiB'
 expect_exit 0 "$PYTHON" -B bench/qemu/validate.py --orrery "$orrery"
 for cell in alone:100Mbit loss:loss-1 outage:outage-10s traffic:one-stream; do
     expect_exit 0 "$orrery" run "scenarios/validation/qemu/${cell%:*}.yaml" --cell "case=${cell#*:}"
-    expect_said 'model   within the validated range'
+    expect_said 'model   migrations like this were compared'
 done
 for beyond in 'loss loss: 2%' 'outage gone: 11s' 'traffic streams: 3'; do
     expect_exit 0 "$orrery" run "scenarios/validation/qemu/${beyond%% *}.yaml" --cell case=more \
         --set "vary=[{case: more, ${beyond#* }}]"
-    expect_said 'outside the validated range'
+    expect_said 'no measurement covers'
 done
 expect_exit 0 "$orrery" run scenarios/validation/shared-link.yaml --set vms.vm.memory=128MiB
-expect_said 'outside the validated range: other traffic'
+expect_said 'no measurement covers other traffic'
 expect_exit 0 "$orrery" run scenarios/validation/busy-host.yaml --set vms.vm.memory=128MiB
-expect_said 'outside the validated range: guests on'
+expect_said 'no measurement covers guests on'
 expect_exit 1 "$orrery" run scenarios/validation/kubevirt-2026-idle.yaml --cell threshold=300ms --set policy.predict-by=last

@@ -46,9 +46,9 @@ expect_said "Orrery's own defaults applied"
 expect_said 'db kept its memory because of `without-quorum: pause`'
 
 expect_exit 0 "$orrery" run scenarios/versions/migration.yaml --cell version=none
-expect_said 'outside the validated range: setup 0 s'
+expect_said 'real hosts took 2.6 to 2.9 s more'
 expect_exit 0 "$orrery" run scenarios/versions/migration.yaml --cell version=2012
-expect_said 'within the validated range'
+expect_said 'migrations like this were compared'
 
 # A VM that is given up with its volume is not said to be resumed.
 expect_exit 0 "$orrery" run scenarios/versions/storage-outage.yaml --cell version=2019 --record "$scratch/outage.orr"
@@ -75,7 +75,7 @@ expect_exit 0 "$orrery" run scenarios/versions/reserve.yaml --cell version=2008-
 expect_said 'node1 keeps 1.38 GiB for itself'
 expect_exit 0 "$orrery" run scenarios/versions/migration.yaml --cell version=2012-r2 \
     --set nodes.node1..node2.migration.compress=0 --set 'expect=[$takes > $blackout]'
-expect_said 'outside the validated range: version 2012-r2'
+expect_said 'covers version: 2012-r2'
 
 # What fitted before a version took its share still runs, with a warning.
 expect_exit 0 "$orrery" run scenarios/versions/worlds/office.yaml --set clusters.office.version=2022 \

@@ -98,7 +98,8 @@ static void take_fault_end(struct history_book *book, const struct record *recor
     if (number != SIM_NONE) {
         struct history_fault *fault = &book->history.faults[number];
         char words[RECORD_TEXT_MAX + FAULT_WORDS_BYTES + 64];
-        fault->until = record->time;
+        fault->until = fault->until == SIM_NEVER || fault->kind != FAULT_DISK_DEAD ? record->time
+                                                                                   : fault->until;
         snprintf(words, sizeof words, "ended: %s %s", fault->where, fault->what);
         history_event_says(book, record, words);
     }

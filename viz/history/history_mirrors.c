@@ -6,6 +6,7 @@
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_volumes.h"
 #include "viz/history/view_facts.h"
+#include "words/fault_kinds.h"
 
 #include <string.h>
 
@@ -130,6 +131,18 @@ static void take_repair(struct history_book *book, const struct record *record)
     }
 }
 
+/* A dead drive is in use again only if it has been replaced. */
+static void end_death(struct history *history, const struct record *record)
+{
+    for (uint32_t i = 0; i < history->fault_count; i++) {
+        struct history_fault *fault = &history->faults[i];
+        if (fault->kind == FAULT_DISK_DEAD && fault->until == SIM_NEVER &&
+            strcmp(fault->where, record->text) == 0) {
+            fault->until = record->time;
+        }
+    }
+}
+
 static void take_drive(struct history_book *book, const struct record *record)
 {
     const struct pool_drive_fields *said = record_fields(record);
@@ -147,6 +160,13 @@ static void take_drive(struct history_book *book, const struct record *record)
             (struct history_drive){.machine = machine};
     }
     struct history_drive *drive = &history->drives[index];
+    const enum pool_drive_state was = drive->change_count > 0
+                                          ? drive->changes[drive->change_count - 1].state
+                                          : POOL_DRIVE_CURRENT;
+    if ((was == POOL_DRIVE_FAILED || was == POOL_DRIVE_RETIRED) &&
+        said->state <= POOL_DRIVE_STALE) {
+        end_death(history, record);
+    }
     HISTORY_ADD(book, drive->changes, drive->change_count) = (struct history_drive_change){
         record->time, (enum pool_drive_state)said->state,
         (uint32_t)((uint64_t)said->allocated / (((uint64_t)said->bytes / 1000) + 1))};

@@ -193,11 +193,17 @@ bool spare_next_lack(const struct history *history, const struct history_cluster
     return next_lack(history, cluster, UINT32_MAX, span);
 }
 
+bool spare_next_of(const struct history *history, const struct history_cluster *cluster,
+                   enum spare_lack lack, struct spare_span *span)
+{
+    return next_lack(history, cluster, 1U << lack, span);
+}
+
 sim_time spare_time_lacking(const struct history *history, const struct history_cluster *cluster,
                             enum spare_lack lack)
 {
     sim_time all = 0;
-    for (struct spare_span span = {0}; next_lack(history, cluster, 1U << lack, &span);) {
+    for (struct spare_span span = {0}; spare_next_of(history, cluster, lack, &span);) {
         all += span.until - span.from;
     }
     return all;

@@ -37,7 +37,10 @@ struct spare_span {
 /* The next time in which the cluster lacks something; start with zeros. False behind the last. */
 bool spare_next_lack(const struct history *history, const struct history_cluster *cluster,
                      struct spare_span *span);
-/* It includes the times in which something worse was lacking too. */
+/* The same for one lack, also while something worse is lacking. */
+bool spare_next_of(const struct history *history, const struct history_cluster *cluster,
+                   enum spare_lack lack, struct spare_span *span);
+/* The sum of those. */
 sim_time spare_time_lacking(const struct history *history, const struct history_cluster *cluster,
                             enum spare_lack lack);
 

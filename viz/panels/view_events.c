@@ -38,7 +38,10 @@ static bool is_routine(const char *name)
         "io.stalled",     "cluster.applied", "group.defined",   "storage.progress",
         "volume.changed", "volume.mapped",   "volume.unmapped", "volume.carried",
         "replica.sent",   "cluster.network", "mirror.repair",   "net.egress_shared",
-        "replica.step",   "group.moves",     "pool.drive",      "mirror.state"};
+        "replica.step",   "group.moves",     "pool.drive",      "mirror.state",
+        "order.commits",  "order.settled",   "io.witnessed",    "lun.witnessed",
+        "disk.totals",    "node.totals",     "node.guests",     "vm.work",
+        "fault.hits"};
     for (uint32_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (strcmp(name, names[i]) == 0)
             return true;

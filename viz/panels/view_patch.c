@@ -215,12 +215,26 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
     struct report_text name = {0};
     char figure[REPORT_FIGURE_BYTES];
     sim_time all = 0;
-    for (struct spare_span span = {0}; spare_next_lack(chart->view->history, cluster, &span);) {
-        struct report_text why = {0};
-        report_add(&why, "One more crash could have %s.", spare_costs[span.lack]);
+    const struct history *history = chart->view->history;
+    enum spare_lack lacks[SPARE_LACKS];
+    int32_t count = 0;
+    for (struct spare_span span = {0}; spare_next_lack(history, cluster, &span);) {
         all += span.until - span.from;
-        draw_span(chart, parts_inset(row->bar, 0, row->bar.height / 5), span.from, span.until,
-                  look_of[span.lack], why.bytes);
+    }
+    for (enum spare_lack lack = SPARE_ENOUGH + 1; all > 0 && lack < SPARE_LACKS; lack++) {
+        lacks[count] = lack;
+        count += spare_next_of(history, cluster, lack, &(struct spare_span){0});
+    }
+    /* Each has a lane, so that none hides another. */
+    for (int32_t i = 0; i < count; i++) {
+        struct box lane = parts_inset(row->bar, 0, row->bar.height / (5 * count));
+        struct report_text why = {0};
+        lane.height /= count;
+        lane.y += i * lane.height;
+        report_add(&why, "One more crash could have %s.", spare_costs[lacks[i]]);
+        for (struct spare_span span = {0}; spare_next_of(history, cluster, lacks[i], &span);) {
+            draw_span(chart, lane, span.from, span.until, look_of[lacks[i]], why.bytes);
+        }
     }
     report_add(&name, "%s at risk", cluster->name);
     write_row(chart, row,

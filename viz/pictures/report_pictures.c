@@ -334,7 +334,14 @@ bool report_picture_patch(FILE *out, struct report_pictures *pictures)
         return false;
     }
     selection.at = SIM_NEVER;
-    show_span(&selection, history, night.from, night.until, 2);
+    sim_time until = night.until; /* the figures of risk count what follows it, too */
+    for (uint32_t i = 0; i < history->cluster_count; i++) {
+        for (struct spare_span span = {0};
+             spare_next_lack(history, &history->clusters[i], &span);) {
+            until = span.from >= night.from && span.until > until ? span.until : until;
+        }
+    }
+    show_span(&selection, history, night.from, until, 2);
     struct view view = view_of(pictures, &selection);
     print_picture(out, pictures, &selection, view_patch, view_patch_height(&view, NARROW),
                   "Hosts against time, the VMs that move between them, and times without reserve");

@@ -15,7 +15,7 @@ const struct record_words replica_rows[] = {
      STEP(STEP_MAJOR, "The failover of {guest} lacks the writes to its disk {disk}")},
     {"replica.left-behind", "the writes to disk {disk} stay behind",
      STEP(STEP_MINOR, "The failover of {guest} leaves its disk {disk} behind")},
-    {"replica.life", "failover: life {life} of the VM",
+    {"replica.life", "a step of the failover, at cut {cut}",
      STEPS({"how=3", STEP_MAJOR, "{part} starts a test copy of {guest} from cut {cut}"},
            {"how=4", STEP_MAJOR, "{part} cancels the failover of {guest}"},
            {NULL, STEP_MAJOR, "{guest} fails over to {part}, from cut {cut}"})},

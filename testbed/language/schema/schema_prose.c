@@ -223,7 +223,7 @@ const char schema_prose_conditions[] =
     "\n"
     "Parts that cannot have a value are left out: VMs without disk I/O from `*.io.failed`, and,\n"
     "at the end of the run, VMs that the drain `empty` did not need to move from `empty-*`.\n"
-    "VMs with `running: false` that never ran are then left out of failures, stalls and "
+    "Until a VM with `running: false` runs, expectations leave it out of failures, stalls and "
     "latencies.\n"
     "\n"
     "If the value of one part is unknown, `each` is unknown unless another part makes it false,\n"

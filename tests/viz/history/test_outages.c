@@ -1,8 +1,13 @@
-/* The window finds the outages that the report lists. */
+/* The window finds the outages, stalls, downtimes and missing copies that the report has. */
+#include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_mirrors.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/scenario_storage.h"
+#include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/run/run.h"
+#include "viz/history/history_mirrors.h"
 #include "viz/history/outages.h"
 
 #include <criterion/criterion.h>
@@ -19,6 +24,59 @@ static const struct outage *next_of(const struct judge *judge, const struct outa
         outage = outage->next;
     }
     return outage;
+}
+
+static void compare_stalls(const char *file, const struct judge_disks *disks,
+                           const struct history_vm *vm)
+{
+    const sim_time told = disks->stall_until - disks->stall_from;
+    sim_time drawn = 0;
+    for (uint32_t i = 0; i < vm->stall_count; i++) {
+        const sim_time length = vm->stalls[i].until - vm->stalls[i].from;
+        drawn = length > drawn ? length : drawn;
+    }
+    cr_expect(llabs(told - drawn) < SIM_MS || (told < SIM_S && drawn < SIM_S),
+              "%s: %s stalls for %lld ns in the report, and %lld in the window", file, vm->name,
+              (long long)told, (long long)drawn);
+}
+
+static void compare_moves(const struct run_result *result, const struct history *history)
+{
+    for (uint32_t i = 0; i < history->move_count; i++) {
+        const struct history_move *drawn = &history->moves[i];
+        const char *name = drawn->action != SIM_NONE ? history->actions[drawn->action].name : "";
+        const struct scenario_part item = scenario_find(result->scenario, name);
+        if (item.kind != SCENARIO_ACTION ||
+            !scenario_action_moves_one(result->scenario->timeline[item.index].kind)) {
+            continue;
+        }
+        const struct judge_migration *told = judge_migration(result->judge, item.index);
+        cr_expect(!told->completed || !drawn->completed || !told->running_known ||
+                      drawn->resumed - drawn->paused == told->resumed_at - told->paused_at,
+                  "%s: the window has another downtime for %s", result->scenario->file, name);
+    }
+}
+
+/* The time that all mirrors together spent in each state but the healthy one. */
+static void compare_mirrors(const struct run_result *result, const struct history *history)
+{
+    sim_time drawn[POOL_HEALTHS] = {0};
+    for (uint32_t i = 0; i < history->mirror_count; i++) {
+        const struct history_mirror *mirror = &history->mirrors[i];
+        for (uint32_t k = 0; k < mirror->change_count; k++) {
+            const sim_time until =
+                k + 1 < mirror->change_count ? mirror->changes[k + 1].at : history->end;
+            drawn[mirror->changes[k].health] += until - mirror->changes[k].at;
+        }
+    }
+    for (uint32_t health = POOL_HEALTHY + 1; health < POOL_HEALTHS; health++) {
+        sim_time told = 0;
+        for (uint32_t i = 0; i < result->scenario->volume_count; i++) {
+            told += judge_mirror(result->judge, i)->spent_ns[health];
+        }
+        cr_expect_eq(told, drawn[health], "%s: the mirrors differ in health %u",
+                     result->scenario->file, health);
+    }
 }
 
 /* Returns the number of outages. */
@@ -40,6 +98,7 @@ static uint32_t compare_vm(const struct run_result *result, const struct history
                   (long long)drawn.from, (long long)drawn.until);
         told = told != NULL ? next_of(result->judge, told->next, vm) : NULL;
     }
+    compare_stalls(file, judge_disks(result->judge, vm), &history->vms[index]);
     cr_expect_null(told, "%s: only the report has an outage of %s", file, name);
     return count;
 }
@@ -68,6 +127,8 @@ static uint32_t compare(const char *file)
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         count += compare_vm(run_result_of(run), history, vm);
     }
+    compare_moves(run_result_of(run), history);
+    compare_mirrors(run_result_of(run), history);
     history_close(history);
     recording_close(recording);
     run_free(run);
@@ -86,15 +147,17 @@ Test(outages, are_those_of_the_report)
     }
 }
 
-Test(outages, are_those_of_the_report_in_the_shipped_scenarios)
+/* tests/scripts/same-figures.sh names drawn worlds in SCENARIOS. */
+Test(outages, are_those_of_the_report_in_more_scenarios)
 {
+    const char *pattern = getenv("SCENARIOS");
     glob_t found;
-    if (getenv("ORRERY_TEST_LONG") == NULL) {
+    if (pattern == NULL && getenv("ORRERY_TEST_LONG") == NULL) {
         return;
     }
-    cr_assert_eq(glob("scenarios/{cluster,regress,replica,versions,volumes}/*.yaml", GLOB_BRACE,
-                      NULL, &found),
-                 0);
+    pattern =
+        pattern != NULL ? pattern : "scenarios/{cluster,regress,replica,versions,volumes}/*.yaml";
+    cr_assert_eq(glob(pattern, GLOB_BRACE, NULL, &found), 0);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         (void)compare(found.gl_pathv[i]);
     }

@@ -1,0 +1,145 @@
+#!/usr/bin/env python3
+"""Runs scenarios, and compares the figures of each text report and HTML page with the JSON.
+
+usage: same_figures.py ORRERY SCRATCH SCENARIO...      Prints what differs, and then fails.
+
+tests/viz/history/test_outages.c compares the window with the same source.
+"""
+import html
+import json
+import re
+import subprocess
+import sys
+from collections import Counter
+from pathlib import Path
+
+UNITS = {"ns": 1, "us": 1e3, "ms": 1e6, "s": 1e9, "min": 60e9, "h": 3600e9}
+TIME = r"[\d.]+ (?:[num]?s|min|h)\b(?: [\d.]+ (?:s|min)\b)*"
+compared = Counter()
+problems = []
+
+
+def nanoseconds(text):
+    return sum(float(number) * UNITS[unit] for number, unit in re.findall(r"([\d.]+) (\w+)", text))
+
+
+def fits(text, ns):
+    """Reports round lengths to three digits."""
+    return abs(nanoseconds(text) - ns) <= ns / 100
+
+
+def plain(markup):
+    return html.unescape(re.sub(r"(\s*<[^>]*>\s*)+", "   ", markup)).replace("\xa0", " ").replace("→", "->").strip()
+
+
+class Run:
+    def __init__(self, orrery, scratch, scenario):
+        self.orrery, self.scratch, self.scenario = orrery, scratch, scenario
+        self.text, document = self.run(scenario, "--html", scratch / "page.html")
+        self.document, self.metrics = document, document["metrics"]
+        self.page = (scratch / "page.html").read_text(encoding="utf-8")
+        self.tiles = {plain(label): value for label, value in re.findall(r"<dt>(.*?)</dt><dd>(.*?)</dd>", self.page)}
+        self.vms = list(self.each("paused-for_ns"))
+        head = self.text.split("\n\n")[0]
+        self.offered = re.findall(r"^  - (.*)", head, re.M)
+        indent = len(head.split()[0]) + 2
+        lines = head.split("\n  - ")[0].replace("\n" + " " * (indent + 2), " ").splitlines()
+        self.sentences = [line[indent:] for line in lines]
+
+    def run(self, scenario, *options):
+        output = self.scratch / "run.json"
+        output.unlink(missing_ok=True)
+        done = subprocess.run([self.orrery, "run", scenario, "--json", output, *options], capture_output=True, text=True, check=False)
+        if not output.exists():
+            sys.exit(f"{self.scenario}: {done.stderr}")
+        return done.stdout, json.loads(output.read_text(encoding="utf-8"))
+
+    def each(self, metric):
+        found = ((*name.split(".", 1), value) for name, value in self.metrics.items())
+        return {part: value for part, name, value in found if name == metric and value is not None}
+
+    def check(self, kind, holds, what):
+        compared[kind] += 1
+        if not holds:
+            problems.append(f"{self.scenario.name}: {kind}: {what}")
+
+
+def check_first_screen(run):
+    run.check("length", len(run.sentences) <= 8, f"{len(run.sentences)} sentences")
+    lead = plain(re.search(r'<p class="lead">(.*?)</p>', run.page)[1])
+    run.check("lead", lead == run.sentences[0], lead)
+    run.check("colour", not run.offered or 'class="verdict qualified"' in run.page, "a green PASS")
+    if run.offered:
+        pasted = run.scratch / "pasted.yaml"
+        pasted.write_text(f"extends: {run.scenario.resolve()}\nexpect:\n" + "".join(f"  - {line}\n" for line in run.offered))
+        failed = {each["text"] for each in run.run(pasted)[1]["expectations"] if each["verdict"] == "fail"}
+        run.check("offer", failed == set(run.offered), f"{run.offered} gives {failed}")
+
+
+def check_outages(run):
+    row = rf"^(\S+)  +({TIME})  +({TIME})  +\S+  +\S+  +(?:its memory|nothing|{TIME} of writes)"
+    on_page = re.findall(row, "\n".join(map(plain, re.findall(r"<tr.*?</tr>", run.page, re.S))), re.M)
+    for cells in re.findall(row, run.text, re.M):
+        run.check("row", cells in on_page, f"only the text has {cells}")
+    outages = [each for each in run.document.get("outages", []) if each["to"] is not None]
+    for each in outages:
+        same = (vm == each["vm"] and abs(nanoseconds(at) - each["began_ns"]) <= 1e6 and fits(length, each["downtime_ns"]) for vm, at, length in on_page)
+        run.check("outage", any(same), f"the page lacks {each}")
+    if not run.each("replica.state") and len(run.each("owner")) == len(run.vms):
+        run.check("outage", len(on_page) == len(outages), f"the page has {len(on_page)} of {len(outages)}")
+
+
+def check_sentences(run):
+    away, stalls = run.each("away_ns"), run.each("io.longest-stall_ns")
+    said = "\n".join(run.sentences + run.document["happened"])
+    for vm, length in re.findall(rf"^(\S+) had no disk for ({TIME})", said, re.M):
+        run.check("stall", fits(length, stalls[vm]), f"{vm} {length}")
+    for vm, length in re.findall(rf"^(\S+) (?:failed over .*, )?was (?:down|paused) for ({TIME})", said, re.M):
+        run.check("downtime", vm not in away or nanoseconds(length) <= away[vm] * 1.01, f"{vm} {length}")
+    for length in re.findall(rf", ordered at {TIME}, (?:took|failed after) ({TIME})", said):
+        run.check("duration", any(fits(length, ns) for ns in run.each("duration_ns").values()), length)
+    for order in run.each("outcome"):
+        run.check("duration", order in run.each("duration_ns") or order in run.each("bytes-received_bytes"), f"{order} has none")
+    world = {"VMs": len(run.vms), "other VMs": len(run.vms) - 1, "nodes": len(run.each("memory_bytes")) - len(run.vms)}
+    for count, what in re.findall(r"\b(\d+) (VMs|other VMs|nodes)\b", said + " " + run.tiles.get("down at the end", "")):
+        run.check("count", int(count) <= world[what], f"{count} {what}")
+
+
+def check_tiles(run):
+    away, stalls = run.each("away_ns"), run.each("io.longest-stall_ns")
+    for label, value in run.tiles.items():
+        what, _, vm = label.rpartition(", ")
+        if what == "longest disk stall":
+            run.check("tile", fits(value, stalls[vm]) and stalls[vm] == max(stalls.values()), f"{label} {value}")
+        elif label.startswith("for "):
+            run.check("tile", any(fits(value, ns) for ns in run.each("duration_ns").values()), f"{label} {value}")
+        elif label == "down at the end":
+            down = sum(run.each("state").get(vm) != "running" for vm in run.vms)
+            run.check("tile", int(value.split()[0]) <= down, f"{label} {value}")
+    downtimes = [value for label, value in run.tiles.items() if re.match("down,|(longest )?downtime", label)]
+    if len(away) == len(run.vms) and max(away.values(), default=0) >= 1e9 and "down at the end" not in run.tiles:
+        run.check("tile", fits(max(downtimes, key=nanoseconds, default=""), max(away.values())), f"{downtimes}, not {away}")
+    if max(stalls.values(), default=0) >= 1e9:
+        run.check("tile", any("disk stall" in label for label in run.tiles), "none has the stall")
+
+
+def check_charts(run):
+    """The steps of a failover add up to a downtime that the table has."""
+    hints = "\n".join(map(plain, re.findall(r"<li>(.*?)</li>", run.page)))
+    for vm, steps in re.findall(r"^(\S+) -> \S+; (.*)", hints, re.M):
+        total = sum(map(nanoseconds, re.findall(rf": ({TIME})", steps)))
+        lengths = [each["downtime_ns"] for each in run.document.get("outages", []) if each["vm"] == vm]
+        if lengths and vm not in run.each("replica.state"):
+            run.check("chart", any(abs(total - ns) <= ns / 50 + 5e6 for ns in lengths), f"{vm}: {steps}, not {lengths}")
+
+
+def main():
+    for scenario in sys.argv[3:]:
+        run = Run(sys.argv[1], Path(sys.argv[2]), Path(scenario))
+        for check in (check_first_screen, check_outages, check_sentences, check_tiles, check_charts):
+            check(run)
+    problems.extend(f"no {kind} was compared" for kind in ("offer", "row", "outage", "duration", "tile", "chart") if not compared[kind])
+    sys.exit("\n".join(problems) or None)
+
+
+main()

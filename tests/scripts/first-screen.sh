@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# A report answers first, names the harm that nobody asked about, and stays within 50 lines.
+# shellcheck disable=SC2016 # backquotes are the report's
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+cd "$scratch" || exit 1
+
+cat >pool.yaml <<'END'
+networks: {lan1..lan2: 25Gbit/s}
+nodes: {hv1..hv4: {memory: 8GiB, nics: [lan1, lan2], disks: [{size: 100GiB, model: nvme}]}}
+clusters: {prod: {nodes: hv*, version: 2022, isolation: 0s, pool: hv*/disk*, volumes: {V1..V3: {size: 4GiB, mirror: 3}}}}
+vms:
+  db: {cluster: prod, node: hv3, memory: 1MiB}
+  web1..web3: {cluster: prod, node: hv4, memory: 1MiB, disks: [{size: 8MiB, place: prod/V1..V3}], guest: {io: [{rate: 1/s, writes: 100%}]}}
+timeline:
+  - {at: 1s, patch: {cluster: prod, nodes: [hv1], reboot: 10s}}
+  - {at: 30s, fault: {machine: hv3, crash: true}, as: crash}
+end: {at: 70s}
+END
+offers() { # STATUS CONDITIONS EXPECTATIONS
+    local offered
+    expect_exit "$1" "$orrery" run pool.yaml --set "expect=[$3]"
+    offered=$(sed -n 's/^  - //p' out | paste -sd,)
+    [[ $offered == "$2" ]] || fail "with '$3' it offers '$offered'"
+    (($(wc -l <out) <= 50)) || fail "with '$3' it has $(wc -l <out) lines"
+}
+stalls='each(vms/*.io.longest-stall < 5s)'
+offers 0 "db.away < 5s,$stalls" 'db.state == running, web1.away < 1s, each(*.io.failed == 0)'
+grep -E '^(PASS| {4})  [^ ]' out | sed -n 2p | grep -q 'the patch of prod' || fail 'the result of the order is not second'
+[[ $(grep -c 'lacked a copy' out) == 1 ]] || fail 'the volumes have several sentences'
+offers 0 "$stalls" '{within: 35s, after: crash.start, holds: db.restarts == 1 and db.state == running}'
+offers 0 '' 'max(*.away) < 1h, each(web*.io.latency.max < 1h)'
+offers 1 '' '{never: crash.start and db.state == lost}'
+expect_said 'expected `never crash.start and db.state == lost`, but it was lost, at'
+
+# A VM that is off has suffered nothing, and counts from when it runs.
+cat >off.yaml <<'END'
+nodes: {hv: {memory: 1GiB, disks: [1GiB, 1GiB]}}
+vms:
+  a1..a2: {node: hv, running: false, memory: 1MiB, disks: [{size: 8MiB, place: hv/disk2}], guest: {io: [{rate: 10/s}]}}
+  b: {node: hv, memory: 1MiB, disks: [{size: 8MiB, place: hv/disk1}], guest: {io: [{rate: 10/s}]}}
+timeline:
+  - {at: 1s, fault: {disk: hv/disk2, read-errors: 100%}, as: errors}
+  - {at: 5s, power: {machine: a2, do: power-on}, as: begin}
+END
+for form in 'always: each(*.io.failed == 0)' 'never: any(*.io.failed > 0)' 'always: sum(*.io.failed) == 0'; do
+    expect_exit 0 "$orrery" run off.yaml --set "expect=[{$form}]" --set 'end={at: 4s}'
+    expect_exit 1 "$orrery" run off.yaml --set "expect=[{$form}]" --set 'end={at: 8s}'
+    expect_exit 1 "$orrery" run off.yaml --set "expect=[{$form}]" --set 'end={at: 4s}' --set timeline.0.fault.disk=hv/disk1
+done
+expect_exit 0 "$orrery" run off.yaml --set 'expect=[{within: 1s, after: errors.start, holds: each(*.io.failed == 0)}, begin.duration < 1s]'
+expect_exit 4 "$orrery" run off.yaml --set 'expect=[{always: a1.io.failed == 0}]'
+
+# A migration has a duration, and the pattern of a drain still means the drain. The formula counts all links.
+cat >drain.yaml <<'END'
+networks: {lan: {rate: 1Gbit/s, team: 2}}
+nodes: {hv1..hv2: {memory: 1GiB, nics: [lan], migration: {transport: smb}}}
+vms: {db: {node: hv1, memory: 64MiB}}
+timeline: [{at: 1s, drain: hv1, as: empty}]
+expect:
+  - each(empty-*.duration == empty-*.total-time)
+  - sum(empty*.duration) == empty.duration and count(empty*.duration > 0s and empty*.outcome == succeeded) == 1
+END
+expect_exit 0 "$orrery" run drain.yaml --formula
+tr -s ' \n' ' ' <out | grep -q 'a second (1.8. Gbit/s in' || fail "the formula has one link: $(grep -A1 ^Formula out)"

@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Text, tiles, charts, window and JSON have the same figures, in shipped scenarios and in drawn worlds with faults.
+# FIRST and WORLDS choose other worlds.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+
+count=10
+files=(scenarios/cluster/{host-crashes,host-cut-off,power-cut}.yaml scenarios/pools/replace-a-drive.yaml)
+if [[ -n ${ORRERY_TEST_LONG:-} ]]; then
+    count=80
+    mapfile -t files < <(grep -L '^vary:\|^sweep:' scenarios/{cluster,pools}/*.yaml)
+fi
+expect_exit 0 "$PYTHON" scripts/draw-worlds.py "$scratch/worlds" --seed "${FIRST:-1}" --count "${WORLDS:-$count}" --orrery "$orrery"
+mkdir "$scratch/plans"
+for world in "$scratch"/worlds/*.yaml; do
+    seed=${world##*-}
+    "$orrery" fuzz "$world" --plan "${seed%.yaml}" >"$scratch/plans/${world##*/}" 2>/dev/null || fail "${world##*/} has no plan"
+done
+
+expect_exit 0 "$PYTHON" tests/lib/tools/same_figures.py "$orrery" "$scratch" "${files[@]}" "$scratch"/plans/*.yaml
+if has_program "$B/suites/history"; then
+    SCENARIOS="$scratch/plans/*.yaml" expect_exit 0 "$B/suites/history" -j1 --filter 'outages/*more_scenarios'
+fi
