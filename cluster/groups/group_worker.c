@@ -172,6 +172,16 @@ static bool count_within(uint32_t *count, rt_time *since, rt_time now, rt_time p
     return (*count)++ < limit;
 }
 
+/* The database has the epoch that a failure began, even if its commit has seemed to fail. */
+static void follow_failure(struct group *group)
+{
+    group->failure.epoch = 0;
+    group->restarts = group->failure.restarts;
+    if (group->failure.moves && group_is_mine(group)) {
+        bundle_leave(group, MEMBER_NONE, REASON_VM_FAILED);
+    }
+}
+
 /* The guest has ended by itself: it stays off, restarts here, moves, or has failed for good. */
 RT_BLOCKS static void handle_end(struct group *group)
 {
@@ -193,11 +203,9 @@ RT_BLOCKS static void handle_end(struct group *group)
         entry.state = moves ? GROUP_ONLINE : GROUP_FAILED;
         restarts = 0;
     }
+    group->failure = (struct counted_failure){entry.epoch, restarts, moves};
     if (group_commit(group, &entry)) {
-        group->restarts = restarts;
-        if (moves && group_is_mine(group)) {
-            bundle_leave(group, MEMBER_NONE, REASON_VM_FAILED);
-        }
+        follow_failure(group);
     }
     if (entry.state != GROUP_ONLINE) {
         group_close_disks(group);
@@ -627,6 +635,9 @@ static step *next_step(struct group *group)
     }
     if (group->end != GUEST_LIVES) {
         return handle_end;
+    }
+    if (group->entry.reason == REASON_VM_FAILED && group->entry.epoch == group->failure.epoch) {
+        return follow_failure;
     }
     if (group->entry.state == GROUP_YIELDING && !group->leave.wanted) {
         return yield;

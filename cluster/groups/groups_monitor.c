@@ -39,7 +39,9 @@ RT_BLOCKS static void publish_foreign_memory(struct groups *groups)
     struct rt_vm *vm = NULL;
     struct rt_host_memory own;
     rt_memory_host(rt, &own);
-    if (own.spare == groups->spare_seen && rt_memory_list(rt, NULL, 0) == 0) {
+    /* A commit that has timed out may still land, and change the entry later. */
+    if (own.spare == groups->spare_seen && entry.foreign_pages == groups->foreign_seen &&
+        rt_memory_list(rt, NULL, 0) == 0) {
         return;
     }
     entry.foreign_pages =
@@ -56,6 +58,7 @@ RT_BLOCKS static void publish_foreign_memory(struct groups *groups)
     if (entry.foreign_pages == host->entry.foreign_pages ||
         host_commit(groups, groups->status.self, &entry, NULL)) {
         groups->spare_seen = own.spare;
+        groups->foreign_seen = entry.foreign_pages;
     }
 }
 

@@ -76,6 +76,12 @@ struct group {
     uint32_t told_wait; /* a checksum of the last GROUPS_WAITS */
     uint32_t restarts;
     rt_time restarts_since;
+    /* What follows from the guest's last failure once this epoch has begun. */
+    struct counted_failure {
+        uint64_t epoch;
+        uint32_t restarts;
+        bool moves;
+    } failure;
 
     struct power_request request;
     bool requesting;        /* the request has a task */
@@ -135,8 +141,9 @@ struct groups {
     rt_time networks_check_at; /* the next look at protected networks */
     bool lacks_worker;         /* a group has work, and there was no memory for its task */
     enum groups_parking { PARKING_NONE, PARKING_NODE, PARKING_CLUSTER } parking;
-    int64_t spare_seen; /* free pages when foreign VMs were last counted */
-    bool news;          /* for the manager's task */
+    int64_t spare_seen;    /* free pages when foreign VMs were last counted */
+    uint64_t foreign_seen; /* what that count came to */
+    bool news;             /* for the manager's task */
     struct rt_condition changed;
     struct vms_watch vms_watch;
     struct members_watch members_watch;
