@@ -305,7 +305,7 @@ static uint32_t drop_twins(const struct scenario *scenario, struct single_failur
     return kept;
 }
 
-void check_single_failures(struct validator *v)
+static void try_all(struct validator *v)
 {
     struct arena *arena = &v->validation->arena;
     uint32_t count = 0, lasting = 0;
@@ -347,9 +347,20 @@ void check_single_failures(struct validator *v)
         print_row(v, table, row);
         lasting += row->effect == EFFECT_LASTING ? row->part_count : 0;
     }
-    v->check->summary = WORDS(v, "tried %u single failures; %u left VMs down", count, lasting);
+    v->check->summary =
+        WORDS(v, "tried %u %s; %u left VMs down", count,
+              v->has_only_lone_hosts ? "without a cluster" : "single failures", lasting);
     if (count < listed) {
         v->check->summary =
             WORDS(v, "tried %u for %u like ones; %u left VMs down", count, listed, lasting);
+    }
+}
+
+void check_single_failures(struct validator *v)
+{
+    if (v->has_only_lone_hosts) {
+        setup_check_as_lone_hosts(v, try_all);
+    } else {
+        try_all(v);
     }
 }

@@ -26,6 +26,8 @@ struct validator {
     struct validation_progress progress;
     struct draft file, resolved;
     const char *proposed_nodes; /* or NULL */
+    bool has_only_lone_hosts;   /* neither the file nor --nodes names a cluster */
+    struct scenario *whole;     /* the file as it would run; NULL if it has errors */
     /* All of the file, with names looked up but no rule applied; and the steps that work, or NULL.
      * Parts that both have are numbered alike. */
     struct scenario *written, *scenario;
@@ -94,6 +96,8 @@ void setup_keep_steps(struct yaml_node *root, enum setup_step last);
 bool setup_open(struct validator *v, const struct validation_options *options, FILE *errors);
 /* Sets `replicated`. Both sites may be among the nodes of a proposed cluster, so that is left out. */
 void setup_load_replicas(struct validator *v);
+/* Runs a check of the whole file without the proposed cluster. */
+void setup_check_as_lone_hosts(struct validator *v, void (*check)(struct validator *v));
 void setup_close(struct validator *v);
 
 /* ---- the checks ---- */

@@ -2,6 +2,7 @@
 #include "testbed/validate/checks.h"
 
 #include "sim/assert.h"
+#include "sim/pages/page.h"
 #include "testbed/language/action.h"
 #include "testbed/language/load/yaml_set.h"
 #include "testbed/language/resolved.h"
@@ -141,6 +142,50 @@ static void keep_configuration(const struct scenario *written, struct yaml_node 
     }
 }
 
+static void remove_item_at(struct yaml_node *parent, struct source_place place)
+{
+    parent->last_child = NULL;
+    for (struct yaml_node **link = &parent->first_child; *link != NULL;) {
+        if (parent->kind == YAML_NODE_SEQUENCE &&
+            memcmp(&(*link)->place, &place, sizeof place) == 0) {
+            *link = (*link)->next;
+            parent->child_count--;
+        } else {
+            remove_item_at(*link, place);
+            parent->last_child = *link;
+            link = &(*link)->next;
+        }
+    }
+}
+
+static bool lies_in_growth(const struct scenario_vm *vm, int64_t disk, int64_t end_bytes)
+{
+    return vm->disks[disk - 1].grown_bytes > 0 && end_bytes > vm->disks[disk - 1].size_bytes;
+}
+
+/* Without the timeline no disk grows, so what guests would do in the new part of one is left out. */
+static void remove_loads_of_growth(const struct scenario *whole, struct yaml_node *root)
+{
+    for (uint32_t i = 0; whole != NULL && i < whole->vm_count; i++) {
+        const struct scenario_vm *vm = &whole->vms[i];
+        for (uint32_t k = 0; k < vm->guest.io_count; k++) {
+            const struct scenario_io *io = &vm->guest.io[k];
+            int64_t span = io->span_bytes != QUANTITY_ABSENT ? io->span_bytes : io->size_bytes;
+            if (io->source != NULL && lies_in_growth(vm, io->disk, io->start_bytes + span)) {
+                remove_item_at(root, io->source->place);
+            }
+        }
+        for (uint32_t k = 0; k < vm->guest.ledger_count; k++) {
+            const struct scenario_ledger *ledger = &vm->guest.ledgers[k];
+            if (ledger->source != NULL &&
+                lies_in_growth(vm, ledger->disk,
+                               ledger->start_bytes + (ledger->records * PAGE_BYTES))) {
+                remove_item_at(root, ledger->source->place);
+            }
+        }
+    }
+}
+
 static void propose_cluster(const void *context, struct arena *arena, struct yaml_node *root,
                             struct diagnostics *diagnostics)
 {
@@ -166,6 +211,7 @@ static void cut_to_stage(const void *context, struct arena *arena, struct yaml_n
     }
     propose_cluster(stage->v, arena, root, diagnostics);
     setup_keep_steps(root, stage->last);
+    remove_loads_of_growth(stage->v->whole, root);
     if (stage->v->proposed_nodes != NULL) { /* both sites may be among them */
         setup_remove_key(root, "vms", "replica");
     }
@@ -274,16 +320,19 @@ bool setup_open(struct validator *v, const struct validation_options *options, F
     if (v->written != NULL && v->written->cluster_count == 0 && v->written->node_count > 0) {
         scenario_free(v->written);
         v->proposed_nodes = "'*'";
+        v->has_only_lone_hosts = true;
         v->written = draft_load(v, &v->file, &edit, &messages);
     }
     (void)fputs(messages, errors);
+    v->whole = v->written != NULL ? load_stage(v, STEP_TIMELINE, false, &messages) : NULL;
     return v->written != NULL;
 }
 
 static void cut_timeline(const void *context, struct arena *arena, struct yaml_node *root,
                          struct diagnostics *diagnostics)
 {
-    (void)context, (void)arena, (void)diagnostics;
+    (void)arena, (void)diagnostics;
+    remove_loads_of_growth(context, root);
     setup_keep_steps(root, STEP_VMS);
     yaml_tree_remove(root, "timeline");
 }
@@ -291,12 +340,30 @@ static void cut_timeline(const void *context, struct arena *arena, struct yaml_n
 void setup_load_replicas(struct validator *v)
 {
     const char *errors = NULL; /* setup.steps tells them */
-    v->replicated =
-        draft_load(v, &v->file, &(struct scenario_edit){.change = cut_timeline}, &errors);
+    v->replicated = draft_load(
+        v, &v->file, &(struct scenario_edit){.change = cut_timeline, .context = v->whole}, &errors);
+}
+
+void setup_check_as_lone_hosts(struct validator *v, void (*check)(struct validator *v))
+{
+    const char *errors = NULL; /* setup.steps tells them */
+    struct validator lone = *v;
+    lone.proposed_nodes = NULL;
+    lone.resolved = (struct draft){0};
+    lone.scenario = load_stage(&lone, STEP_VMS, true, &errors);
+    if (lone.scenario == NULL) {
+        check_skip(v, "the set-up did not get this far");
+        return;
+    }
+    resolve(&lone);
+    check(&lone);
+    scenario_free(lone.scenario);
+    draft_close(&lone.resolved);
 }
 
 void setup_close(struct validator *v)
 {
+    scenario_free(v->whole);
     scenario_free(v->replicated);
     scenario_free(v->written);
     scenario_free(v->scenario);

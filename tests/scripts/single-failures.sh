@@ -12,6 +12,8 @@ check() { # WORLD FATAL-ROW HARMLESS-ROW
 }
 
 check replica-pause 'drive dies +office/disk1' 'drive dies +branch/disk1'
+check lone-hosts 'host dies +h1' 'controller dies'
+check hand-over 'host dies' 'cable is cut'
 check multipath 'switch dies +storage1' 'storage1 cable is cut +node1..node3'
 check shares 'controller dies +filer/controller1' 'host dies'
 check pool '' '(host|drive|switch) (dies|hangs)'
