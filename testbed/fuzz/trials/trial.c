@@ -147,8 +147,8 @@ static int work_plans(const struct trials *trials, uint32_t first, uint32_t end,
     const struct trial_plans *plans = trials->batch->plans;
     struct plan_job job = {{trials->runner, trials->batch, trials->board, .index = first},
                            .out = out};
-    large_pages_begin_heap();
     if (end - first > 1 || trials->runner->booted.run != NULL) {
+        large_pages_begin_heap();
         trial_child_open_stem(&job.child, needs_calls(plans, first, end));
     }
     if (shares_one_run(trials)) {

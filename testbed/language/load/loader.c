@@ -429,6 +429,25 @@ static bool is_shorthand(const struct schema_map *map, const struct yaml_node *n
              schema_key_find(map, map->shorthand)->type == SCHEMA_PART_LIST));
 }
 
+/* Most keys of a schema are not written. A bit for their first two letters saves the search for them. */
+static uint64_t key_bit(const char *key)
+{
+    return key[0] != '\0'
+               ? UINT64_C(1) << (((unsigned char)key[0] * 7U + (unsigned char)key[1]) % 64)
+               : 0;
+}
+
+static uint64_t key_bits_of(const struct yaml_node *node)
+{
+    uint64_t bits = 0;
+    bool is_map = node != NULL && node->kind == YAML_NODE_MAPPING;
+    for (const struct yaml_node *each = is_map ? node->first_child : NULL; each != NULL;
+         each = each->next) {
+        bits |= key_bit(each->key);
+    }
+    return bits;
+}
+
 /* Fills one struct. `node` NULL: defaults only. */
 static void fill_map(struct loader *loader, const struct schema_map *map,
                      const struct yaml_node *node, void *out)
@@ -447,9 +466,11 @@ static void fill_map(struct loader *loader, const struct schema_map *map,
         loader_check_keys(loader, map, node);
     }
     uint32_t groups_given = 0;
+    const uint64_t written = key_bits_of(node);
     for (uint32_t i = 0, count = schema_key_count(map); i < count; i++) {
         const struct schema_key *key = schema_key_at(map, i);
-        const struct yaml_node *value = yaml_tree_get(node, key->name);
+        const struct yaml_node *value =
+            (written & key_bit(key->name)) != 0 ? yaml_tree_get(node, key->name) : NULL;
         if (shorthand && strcmp(key->name, map->shorthand) == 0) {
             value = node;
         }

@@ -159,7 +159,14 @@ void loader_apply_versions(struct loader *loader)
     struct scenario *scenario = loader->scenario;
     struct pass pass = {.loader = loader};
     hand_versions_to_nodes(scenario);
+    bool has_version = false;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        has_version |= scenario->nodes[i].version != SCENARIO_VERSION_NONE;
+    }
     for (const struct version_row *row = version_rows; row->key != NULL; row++) {
+        if (!has_version && row->defaults[SCENARIO_VERSION_NONE] == NULL) {
+            continue;
+        }
         for (uint32_t i = 0, count = version_part_count(scenario, row); i < count; i++) {
             version_visit(scenario, row, i, apply, &pass);
         }
