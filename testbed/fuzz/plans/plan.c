@@ -38,7 +38,7 @@ static sim_time faults_end(const struct planner *p)
     return end;
 }
 
-static sim_time draw_start(struct planner *p)
+sim_time planner_draw_start(struct planner *p)
 {
     if (p->rules->has_servers && p->parent == NULL) { /* servers.h V6 */
         sim_time span = MAX(MIN(faults_end(p), p->plan.window_ns) - p->from, 0) + (SIM_S / 2);
@@ -262,7 +262,7 @@ static struct injection draw_injection(struct planner *p)
 {
     struct injection next = {.row = planner_draw_row(p)};
     next.details = draw(p, 1U << 30);
-    next.start.at = draw_start(p);
+    next.start.at = planner_draw_start(p);
     next.duration = planner_draw_duration(p);
     const char *machine = "";
     if (may_aim_at_parent(p) && draw(p, 4) > 0) {
@@ -509,7 +509,7 @@ static bool add_strike(struct planner *p)
 /* P8 */
 static bool add_pair(struct planner *p)
 {
-    struct injection_start start = {.at = draw_start(p)};
+    struct injection_start start = {.at = planner_draw_start(p)};
     if (!planner_add_one_of(p, catalog_stall, draw(p, UINT32_MAX), start, "")) {
         return false;
     }
@@ -532,7 +532,7 @@ static bool add_twice(struct planner *p)
                                             ? catalog_named("link-down")
                                             : catalog_interruption(draw(p, UINT32_MAX))};
         if (planner_applies(p, &catalog[next.row])) {
-            next.start.at = draw_start(p);
+            next.start.at = planner_draw_start(p);
             next.target = planner_draw_target(p, next.row, "");
             next.details = draw(p, 1U << 30);
             next.duration = planner_draw_duration(p);
@@ -651,8 +651,10 @@ static void add_random_faults(struct planner *p, uint32_t count_max)
         inherit_faults(p, &p->parent->plan);
     }
     p->burst = draw(p, 2) == 0;
-    bool aimed = p->parent != NULL ? add_strike(p)
-                 : draw(p, 4) == 0 ? add_pair(p)
+    bool may_overlap = count_max >= FEW_FAULTS && !p->is_dense && !p->rules->has_servers;
+    bool aimed = p->parent != NULL                       ? add_strike(p)
+                 : may_overlap && planner_add_overlap(p) ? true
+                 : draw(p, 4) == 0                       ? add_pair(p)
                                    : count_max > 1 && draw(p, 5) == 0 && add_twice(p);
     if (!aimed) {
         planner_add_faults(p, 1 + draw(p, p->is_dense ? howmany(count_max, 2) : count_max));

@@ -20,7 +20,8 @@
  * P12. Some plans have the same fault, or the same two at once, twice, with time to recover between them.
  * P13. When a strike breaks a stream, the next connections between its two ends often fail as well.
  * P14. An order in which a call has failed or hung is often given again once all is calm, and so meets
- *      whatever its first attempt has not given back. */
+ *      whatever its first attempt has not given back.
+ * P15. In some plans a fault meets the recovery from another, in an order that random times seldom give. */
 #ifndef ORRERY_TESTBED_PLAN_H
 #define ORRERY_TESTBED_PLAN_H
 

@@ -1,4 +1,4 @@
-/* testbed/fuzz/plans/planner.h - what plan.c and the files of strikes share; everybody else sees plan.h. */
+/* testbed/fuzz/plans/planner.h - what plan.c, overlaps.c and the files of strikes share; everybody else sees plan.h. */
 #ifndef ORRERY_TESTBED_PLANNER_H
 #define ORRERY_TESTBED_PLANNER_H
 
@@ -41,6 +41,7 @@ static inline sim_time draw_time(struct planner *p, sim_time limit)
 
 /* ---- plan.c ---- */
 bool planner_applies(const struct planner *p, const struct catalog_row *row);
+sim_time planner_draw_start(struct planner *p);
 sim_time planner_draw_duration(struct planner *p);
 uint32_t planner_draw_row(struct planner *p);
 void planner_draw_swarm(struct planner *p);
@@ -50,6 +51,10 @@ struct injection planner_outlast(struct planner *p, struct injection next, bool 
 void planner_add_faults(struct planner *p, uint32_t count);
 bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_t turn,
                         struct injection_start start, const char *machine);
+
+/* ---- overlaps.c ---- */
+/* In up to a third of the plans. False if it has added nothing. */
+bool planner_add_overlap(struct planner *p);
 
 /* ---- strikes.c ---- */
 void planner_add_point_strike(struct planner *p, const struct draft *draft);
