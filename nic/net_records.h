@@ -74,7 +74,10 @@
          FIELD(usable, FLAG) FIELD(usable_members, COUNT),                                         \
          "A team of NICs noticed that the link of a member is down, or up again.")                 \
     KIND(NET_LINE_NOTICED, net_line_noticed, "net.line_noticed", FIELD(usable, FLAG),              \
-         "The routers noticed that a line is down, or up again, and chose their routes anew.")
+         "The routers noticed that a line is down, or up again, and chose their routes anew.")     \
+    KIND(NET_LINK_WAS_BUSY, net_link_was_busy, "net.link_was_busy",                                \
+         FIELD(lasted, NS) FIELD(ended_ago, NS),                                                   \
+         "One direction of a link carried three quarters of its rate, or more.", .detail = true)
 /* clang-format on */
 
 enum net_record { RECORD_CONSTANTS(NET_RECORD_LIST) NET_RECORD_KINDS };

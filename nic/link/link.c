@@ -281,8 +281,20 @@ static uint64_t second_bytes_peak(const struct link *link)
     return now > before ? now : before;
 }
 
+/* What has arrived in one second may have taken several to send. */
+static void say_if_busy(const struct link *link)
+{
+    uint64_t bits = 8 * (delivered_bytes(link) - link->second_bytes_began), rate = link_rate(link);
+    if (bits >= rate / 4 * 3) {
+        RECORD(link->net->recorder, link->net->record_base + NET_LINK_WAS_BUSY, link->origin, 0, "",
+               (int64_t)((2 * bits + rate) / (2 * rate)) * SIM_S,
+               sim_now(link->net->sim) - link->second_end);
+    }
+}
+
 void link_begin_second(struct link *link, sim_time now)
 {
+    say_if_busy(link);
     link->statistics.second_bytes_peak = second_bytes_peak(link);
     link->second_bytes_began = delivered_bytes(link);
     link->second_end = now - now % SIM_S + SIM_S;

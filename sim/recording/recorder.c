@@ -446,8 +446,10 @@ uint64_t recorder_record(struct recorder *recorder, uint32_t kind, uint32_t orig
     SIM_ASSERT(cause <= recorder->state.ids);
     SIM_ASSERT(entry->text || text == NULL || text[0] == 0);
     sim_time now = sim_now(recorder->sim);
-    SIM_ASSERT(now >= recorder->last_time);
-    recorder->last_time = now;
+    if (!entry->detail || entry->asked) { /* others may come from hardware that is catching up */
+        SIM_ASSERT(now >= recorder->last_time);
+        recorder->last_time = now;
+    }
     size_t text_length = 0;
     if (text == NULL) {
         text = "";

@@ -62,7 +62,7 @@ sim_time demands_limit(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->share_count; i++) {
         requests = later(requests, scenario->shares[i]->timeout_ns);
     }
-    return LIMIT_NS + clusters + vms + (2 * requests) + calm_slack(scenario);
+    return LIMIT_NS + clusters + vms + (2 * requests) + spare_slack(scenario);
 }
 
 sim_time demands_grace(const struct scenario *scenario, bool awaits_failover)
@@ -236,8 +236,8 @@ static void demand_mirror(struct demands *d, const struct scenario_cluster *clus
     if (spare_nodes_without_drive(&s->spare, cluster, own->members) == 0 &&
         !holds(d, mirror->epoch > 0 && mirror->health == POOL_HEALTHY)) {
         demands_miss(d, own->doubt,
-                     calm_time_to_write(s->scenario, (int64_t)(mirror->job_bytes >> 10),
-                                        cluster->pool.repair_bps),
+                     spare_time_to_write(s->scenario, (int64_t)(mirror->job_bytes >> 10),
+                                         cluster->pool.repair_bps),
                      "the mirror %s does not become healthy", volume->name);
     }
 }
@@ -413,15 +413,15 @@ static void demand_replica(struct demands *d, uint32_t vm, const struct judge_re
                           ? 0
                           : (int64_t)(leg->pending_max >> 10) / s->scenario->divisor;
     sim_time longer = (3 * replica->second.every_ns) +
-                      calm_time_to_write(s->scenario, pending, replica->rate_bps);
+                      spare_time_to_write(s->scenario, pending, replica->rate_bps);
     int64_t transfers = s->scenario->nodes[s->vms[vm].node].replica.max_transfers;
     bool may_queue = transfers > 0 && s->scenario->standby_count > transfers;
     bool is_idle = state == REPLICA_STATE_REPLICATING ||
                    (state == REPLICA_STATE_RESYNC_REQUIRED && !may_queue);
     if (!is_idle || leg->first_copy > 0 || leg->resync > 0) {
         longer += later(replica->first_copy.takes_ns, 0) +
-                  calm_time_to_copy(s->scenario, vm, replica->rate_bps) +
-                  calm_time_to_copy(s->scenario, vm, replica->first_copy.rate_bps);
+                  spare_time_to_copy(s->scenario, vm, replica->rate_bps) +
+                  spare_time_to_copy(s->scenario, vm, replica->first_copy.rate_bps);
     }
     demands_miss(
         d,
@@ -441,7 +441,7 @@ static void demand_vm(struct demands *d, uint32_t index)
     if (!holds(d, vm->runs && !seen->runs_twice && !is_cut_off)) {
         /* Saved memory has to be read first. */
         sim_time longer = seen->instances > 0
-                              ? calm_time_to_write(s->scenario, vm->at_site->memory_bytes >> 10, 0)
+                              ? spare_time_to_write(s->scenario, vm->at_site->memory_bytes >> 10, 0)
                               : 0;
         demands_miss(d, excuse_of_vm(s, index), longer, "%s %s", name,
                      seen->state == JUDGE_VM_PAUSED ? "stays paused"

@@ -6,7 +6,7 @@
  *  O2. The first violation of each is kept, with its instant and words.
  *  O3. A stream into whose payload a fault put another byte behind all checksums (corrupt-repaired) is not judged by `streams`: TCP cannot
  *      know. Who uses the stream must notice, and `memory` and `state` judge whether it did.
- *  O4. Once a disk has done other than it said (disk.lied), `disk` and `bystander` judge nothing more: nobody above it can know. A ledger in the guest
+ *  O4. Once a disk has done other than it said (disk.lied), no oracle judges the VMs and volumes on it any more: nobody above it can know. A ledger in the guest
  *      must notice.
  *  O5. The same holds of disks on an array without digests, once such a fault (O3) has changed what went to it or came from it. Where it has digests, `digests`
  *      judges what the guest reads that was never written.

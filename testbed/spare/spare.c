@@ -149,6 +149,94 @@ bool spare_uses_lines(const struct scenario *scenario, const struct scenario_vm 
     return lines != 0;
 }
 
+bool spare_carries_heartbeats(const struct scenario_cluster *cluster, uint32_t network)
+{
+    uint32_t i = 0;
+    while (i < cluster->network_count && cluster->networks[i].network != network) {
+        i++;
+    }
+    return i < cluster->network_count && cluster->networks[i].role != SCENARIO_ROLE_NONE;
+}
+
+bool spare_carries_requests(const struct scenario *scenario, const struct scenario_vm *vm,
+                            uint32_t network)
+{
+    bool does = false;
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        const struct scenario_place place = scenario_place_of(scenario, disk);
+        uint32_t array = scenario_place_array(place);
+        does |= array != SIM_NONE &&
+                scenario_nic_towards(scenario, &scenario->sans[array].portals, network) != SIM_NONE;
+        does |= scenario_place_is_mirror(place) &&
+                spare_carries_heartbeats(&scenario->clusters[place.server.index], network);
+    }
+    return does;
+}
+
+bool spare_lies_on(const struct scenario *scenario, struct scenario_part place, uint32_t drive)
+{
+    const struct scenario_place is = scenario_place(scenario, place);
+    const struct scenario_disk *disk = scenario->disks[drive];
+    return scenario_place_is_mirror(is)
+               ? disk->is_pooled && scenario->nodes[disk->machine.index].cluster == is.server.index
+               : is.disk == drive;
+}
+
+/* Walks the places of a VM at one site, from a cursor of 0. Some are no part. */
+static bool next_place(const struct scenario_vm *vm, uint32_t *cursor, struct scenario_part *out)
+{
+    const struct scenario_vm_disk *others[] = {&vm->folder, &vm->journal, &vm->saved};
+    uint32_t count = vm->layout != NULL ? vm->layout->location_count : vm->disk_count;
+    uint32_t at = (*cursor)++;
+    if (at >= count + (sizeof others / sizeof others[0])) {
+        return false;
+    }
+    const struct scenario_vm_disk *disk = at >= count          ? others[at - count]
+                                          : vm->layout != NULL ? vm->layout->locations[at].disk
+                                                               : &vm->disks[at];
+    *out = disk != NULL ? disk->on : part_of(SCENARIO_NO_PART, SIM_NONE);
+    return true;
+}
+
+bool spare_uses_drive(const struct scenario *scenario, const struct scenario_vm *vm, uint32_t drive)
+{
+    bool does = false;
+    struct scenario_part place;
+    for (uint32_t at = 0; !does && next_place(vm, &at, &place);) {
+        does = spare_lies_on(scenario, place, drive);
+    }
+    return does;
+}
+
+bool spare_uses_place(const struct scenario *scenario, uint32_t vm, struct scenario_part place)
+{
+    bool does = false;
+    struct scenario_part each;
+    for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
+        for (uint32_t at = 0; scenario_vm_original(scenario, i) == vm &&
+                              next_place(scenario_site_vm(scenario, i), &at, &each);) {
+            does |= scenario_same_part(each, place);
+        }
+    }
+    return does;
+}
+
+bool spare_share_a_lun(const struct scenario *scenario, uint32_t a, uint32_t b)
+{
+    const struct scenario_vm_disk *ours, *theirs;
+    for (uint32_t i = 0; (ours = scenario_next_location(&scenario->vms[a], &i, NULL)) != NULL;) {
+        bool is_owned = scenario_place_of(scenario, ours).has_one_owner;
+        for (uint32_t k = 0;
+             is_owned && (theirs = scenario_next_location(&scenario->vms[b], &k, NULL)) != NULL;) {
+            if (scenario_same_part(theirs->on, ours->on)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* A LUN, a share, a disk, or a client that is a witness. */
 static bool reaches(const struct spare *spare, struct scenario_part node, struct scenario_part part)
 {

@@ -46,6 +46,19 @@ uint64_t spare_lines_to(const struct scenario *scenario, uint32_t node,
                         struct scenario_part machine);
 /* Whether a line lies between the node and another of the VM's cluster, or the VM's storage. */
 bool spare_uses_lines(const struct scenario *scenario, const struct scenario_vm *vm, uint32_t node);
+bool spare_carries_heartbeats(const struct scenario_cluster *cluster, uint32_t network);
+/* Whether the VM's disks are reached over it: a portal's network, or for a mirror one of the cluster. */
+bool spare_carries_requests(const struct scenario *scenario, const struct scenario_vm *vm,
+                            uint32_t network);
+/* Whether the drive may have blocks of the place. */
+bool spare_lies_on(const struct scenario *scenario, struct scenario_part place, uint32_t drive);
+/* The same for any place that the VM's disks, snapshots, journal or saved memory ever have at this site. */
+bool spare_uses_drive(const struct scenario *scenario, const struct scenario_vm *vm,
+                      uint32_t drive);
+/* Whether it is such a place, at any site. */
+bool spare_uses_place(const struct scenario *scenario, uint32_t vm, struct scenario_part place);
+/* Whether both have a disk on a LUN that one node owns with all that is on it. */
+bool spare_share_a_lun(const struct scenario *scenario, uint32_t a, uint32_t b);
 /* P2: a bit for each. */
 uint32_t spare_members(const struct spare *spare, const struct scenario_cluster *cluster);
 /* P3 */

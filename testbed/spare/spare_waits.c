@@ -1,17 +1,21 @@
-/* testbed/spare/spare_waits.c - adds up the timeouts between a guest and its storage. */
+/* testbed/spare/spare_waits.c - adds up the timeouts between a guest and its storage, and the time for copies. */
 #include "testbed/spare/spare_waits.h"
 
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_shares.h"
+#include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/spare/spare.h"
 
 /* A node gives up a command that gets no answer, and a pool a drive, after so long. */
 #define COMMAND_NS (30 * SIM_S)
 /* For a new login, a takeover, and the requests that have queued up. */
-#define TAKEOVER_NS (10 * SIM_S)
+#define TAKEOVER_NS   (10 * SIM_S)
+#define SLOW_DISK_BPS INT64_C(80000000)
+#define ROUND_TRIPS   100 /* of a recovery or an order, at most */
 
 struct spare_waits spare_waits_of(const struct scenario *scenario, const struct scenario_vm *vm)
 {
@@ -65,4 +69,73 @@ void spare_waits_add(struct spare_waits *waits, const struct scenario *scenario,
     sim_time longest = place.is_remote ? longest_wait(scenario, vm, node, disk->on) : SIM_NEVER;
     waits->detection = wait > waits->detection ? wait : waits->detection;
     waits->shortest = longest < waits->shortest ? longest : waits->shortest;
+}
+
+static sim_time longer(sim_time a, sim_time b)
+{
+    return a > b ? a : b;
+}
+
+sim_time spare_slack(const struct scenario *scenario)
+{
+    sim_time migration = 0, delay = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_migration_rules *rules = &scenario->nodes[i].migration;
+        migration = longer(migration, rules->setup_ns + rules->spacing_ns + rules->switch_over_ns +
+                                          rules->clean_up_ns);
+    }
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        delay = longer(delay, scenario->networks[i].delay_ns);
+    }
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        delay = longer(delay, scenario->lines[i].delay_ns);
+    }
+    return migration + (delay * 4 * ROUND_TRIPS / SIM_S * SIM_S);
+}
+
+static int64_t slower(int64_t bps, int64_t other_bps)
+{
+    return other_bps > 0 && other_bps < bps ? other_bps : bps;
+}
+
+/* An array may ask for one burst of a write in each round trip, which crosses four links. */
+static int64_t burst_bps(const struct scenario *scenario, sim_time delay_ns)
+{
+    int64_t bps = INT64_MAX;
+    for (uint32_t i = 0; i < scenario->san_count && delay_ns > 0; i++) {
+        int64_t bytes = scenario->sans[i].max_burst_bytes;
+        bps = bytes != QUANTITY_ABSENT ? slower(bps, bytes * 8 * SIM_S / 4 / delay_ns) : bps;
+    }
+    return bps;
+}
+
+sim_time spare_time_to_write(const struct scenario *scenario, int64_t kibibytes, int64_t rate_bps)
+{
+    int64_t bps = slower(SLOW_DISK_BPS / scenario->divisor, rate_bps);
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        bps = slower(bps, scenario->networks[i].rate_bps);
+        bps = slower(bps, burst_bps(scenario, scenario->networks[i].delay_ns));
+    }
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        bps = slower(bps, scenario->lines[i].rate_bps);
+    }
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        bps = slower(bps, scenario->disks[i]->throughput_bps / scenario->divisor);
+    }
+    int64_t seconds =
+        (bps < 8192 ? 2 * kibibytes * (8192 / bps + 1) : 2 * kibibytes / (bps / 8192)) + 1;
+    return seconds < SIM_NEVER / 8 / SIM_S ? seconds * SIM_S : SIM_NEVER / 8;
+}
+
+sim_time spare_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t rate_bps)
+{
+    int64_t kibibytes = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *each = &scenario->vms[i];
+        kibibytes += vm == SIM_NONE || vm == i ? each->memory_bytes >> 10 : 0;
+        for (uint32_t k = 0; (vm == SIM_NONE || vm == i) && k < each->disk_count; k++) {
+            kibibytes += scenario_disk_largest(&each->disks[k]) >> 10;
+        }
+    }
+    return spare_time_to_write(scenario, kibibytes, rate_bps);
 }

@@ -1,6 +1,7 @@
 /* testbed/world/disk_witness.c - reads stored disks, and compares them with block witnesses. */
 #include "testbed/world/disk_witness.h"
 
+#include "cluster/disks/disks_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_replica.h"
@@ -304,8 +305,50 @@ static void on_fault(void *context, const struct record *record)
     }
 }
 
+struct removal {
+    struct world *world;
+    uint32_t site_vm, disk;
+    struct disk_findings found;
+};
+
+static void say_removal(void *context)
+{
+    const struct removal *removal = context;
+    say_wrong(removal->world, removal->site_vm, removal->disk, removal->found,
+              "after its removal, in what a loss of power would leave");
+}
+
+/* K4. A listener has to leave the record to an event. */
+static void on_plugged(void *context, const struct record *record)
+{
+    struct world *world = context;
+    const struct scsi_changed_fields *said = record_fields(record);
+    if (said->attached != 0) {
+        return;
+    }
+    uint32_t node = 0;
+    while (world->nodes[node].origin != record->origin) {
+        node++;
+    }
+    uint32_t site_vm = scenario_site_vm_on(world->scenario, (uint32_t)said->vm, node),
+             disk = (uint32_t)said->disk;
+    struct stored_disks disks = {.world = world, .how = STORED_DURABLE};
+    const struct disk_findings found =
+        look_at(&disks, site_vm, disk, (struct disk_comparison){.skips_unwritten = true});
+    stored_disks_close(&disks);
+    if (found.wrong > 0) {
+        struct removal *removal = arena_alloc(&world->arena, sizeof *removal);
+        *removal = (struct removal){world, site_vm, disk, found};
+        (void)sim_call_at(world->sim, world->vm_specs[site_vm].origin, sim_now(world->sim),
+                          say_removal, removal);
+    }
+}
+
 void world_witness_disks(struct world *world)
 {
+    recorder_listen(world->recorder,
+                    recorder_kind_find(world->recorder, disks_record_kinds[DISKS_CHANGED].name),
+                    on_plugged, world);
     recorder_listen(world->recorder, world->record_base + RUN_FAULT_STARTS, on_fault, world);
     world->vms.look = on_look;
     world->vms.look_context = world;

@@ -9,7 +9,8 @@
  *      their own.
  *  K3. A wrong page is soon written over, so a VM's disks are also compared while it runs
  *      (block_witness_wants_look), without K2. After a flush only what is durable is read: a flush that
- *      has not reached the medium shows without any loss of power. */
+ *      has not reached the medium shows without any loss of power.
+ *  K4. A guest cannot flush a disk that has been removed, so all that it wrote there has to be durable by then. */
 #ifndef ORRERY_TESTBED_WORLD_DISK_WITNESS_H
 #define ORRERY_TESTBED_WORLD_DISK_WITNESS_H
 
@@ -51,7 +52,7 @@ struct disk_comparison {
 void disk_witness_compare(struct disk_reader *reader, struct disk_comparison comparison,
                           struct disk_findings *findings);
 
-/* K3, from now on. */
+/* K3 and K4, from now on. */
 void world_witness_disks(struct world *world);
 /* At the end: compares and records the disks of VMs that began on this disk of the scenario; with SIM_NONE, on a mirror. */
 void world_record_lodgers(struct world *world, uint32_t disk);

@@ -11,4 +11,7 @@ availability/failed-removal-keeps-disk-away hot-plug      lacks disk 1
 availability/hung-guest-not-doomed          timers        does not run
 availability/start-wait-never-ends          timers        does not run while the node
 safety/pause-not-stored                     replica-pause has paused that
+safety/restarts-not-counted                 restarts      more often than
+safety/removed-disk-not-flushed             hot-plug      after its removal
+safety/way-change-not-counted               rare-flushes  oracle
 END

@@ -20,6 +20,7 @@
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/liveness.h"
 #include "testbed/oracles/trackers/order_terms.h"
+#include "testbed/spare/spare_waits.h"
 #include "vm/vm_records.h"
 #include "words/power_state.h"
 #include "words/report_text.h"
@@ -51,7 +52,7 @@ struct state {
 
 static sim_time limit_of(const struct scenario *scenario, const struct scenario_vm *vm)
 {
-    sim_time limit = LIMIT_NS + calm_slack(scenario) + vm->failover.boot_ns +
+    sim_time limit = LIMIT_NS + spare_slack(scenario) + vm->failover.boot_ns +
                      (scenario->san_count > 0 ? STORAGE_NS : 0);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_place place = scenario_place_of(scenario, &vm->disks[i]);

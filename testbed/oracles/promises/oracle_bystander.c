@@ -11,6 +11,7 @@
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/oracles/trackers/touches.h"
+#include "testbed/spare/spare_waits.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
 #include "vm/vm_records.h"
@@ -20,11 +21,11 @@
 
 #define SERVED_EVERY_NS (15 * SIM_S) /* a longer gap may be a stall */
 
-/* A delay or a failed request. Whether load explains it is known at the end (C3). */
+/* A stall or a failed request. Whether load explains it is known at the end (C3). */
 struct complaint {
     const char *text;
     sim_time from, at;
-    bool is_of_requests;
+    const struct complaint *earlier;
 };
 
 struct life {
@@ -34,8 +35,10 @@ struct life {
     bool is_owed;                   /* it stands still, and is to go on from there */
     bool is_held;                   /* by an administrator's pause */
     bool ends_untouched;
-    sim_time due_ns, judged_ns;     /* as in oracle_verdict */
-    struct complaint complaints[2]; /* the first and the latest */
+    sim_time resumes_by;      /* as it is owed at the end; 0 until then */
+    sim_time due_ns;          /* as in oracle_verdict */
+    struct calm_span *judged; /* unless load turns out to excuse it */
+    const struct complaint *complaints;
 };
 
 struct state {
@@ -65,16 +68,15 @@ static bool is_excused(struct oracle_run *oracle, uint32_t vm, sim_time since, e
                           !is_untouched_since(oracle, vm, since, harm));
 }
 
-static void complain(struct life *life, struct complaint complaint)
+/* One stands for those that follow it closely. */
+static void complain(const struct oracle_run *oracle, struct life *life, struct complaint complaint)
 {
-    life->complaints[life->complaints[0].text != NULL] = complaint;
-}
-
-static bool is_explained(const struct complaint *complaint, struct calm_load load)
-{
-    bool meets_queue = load.until > 0 && complaint->at + TOUCHES_ECHO_NS >= load.from &&
-                       complaint->from - TOUCHES_ECHO_NS <= load.until;
-    return complaint->is_of_requests ? meets_queue : load.is_busy;
+    complaint.earlier = life->complaints;
+    if (complaint.earlier == NULL || complaint.at > complaint.earlier->at + SERVED_EVERY_NS) {
+        struct complaint *kept = arena_alloc(oracle->arena, sizeof *kept);
+        *kept = complaint;
+        life->complaints = kept;
+    }
 }
 
 /* How much of the time from `from` to `now` lies behind the echo of a fault or an order. */
@@ -96,7 +98,10 @@ static void count_time(void *context, const struct record *record)
                                ? SIM_NEVER
                                : touches_last_harmful(oracle, vm, HARM_TO_REQUESTS);
         life->due_ns += time_after(aimed, from, now);
-        life->judged_ns += time_after(calm_later(aimed, touched), from, now);
+        sim_time since = now - time_after(calm_later(aimed, touched), from, now);
+        if (since < now) {
+            (void)calm_add_span(oracle->arena, &life->judged, since, now);
+        }
         state->counted_at = now;
     }
 }
@@ -198,7 +203,7 @@ static void take_stall(void *context, const struct record *record)
         const char *text = arena_print(
             oracle->arena, "%" PRId64 " requests of %s to disk %" PRId64 " failed, although %s",
             said->failed, oracle_vm_name(oracle, vm), said->disk + 1, why_not(oracle, vm, began));
-        complain(life, (struct complaint){text, began, began, true});
+        complain(oracle, life, (struct complaint){text, began, began, NULL});
     } else if (!damage_reaches(oracle, vm) && touched < ended) {
         sim_time since = calm_later(ended - said->lasted, touched),
                  limit = touches_patience(oracle, vm);
@@ -207,7 +212,7 @@ static void take_stall(void *context, const struct record *record)
                 oracle->arena,
                 "no request of %s to disk %" PRId64 " succeeded for %s in which nothing touched it",
                 oracle_vm_name(oracle, vm), said->disk + 1, report_time(limit, figure));
-            complain(life, (struct complaint){text, since, since + limit, true});
+            complain(oracle, life, (struct complaint){text, since, since + limit, NULL});
         }
     }
 }
@@ -223,7 +228,7 @@ static sim_time due_at(const struct oracle_run *oracle, uint32_t vm)
         return SIM_NEVER;
     }
     return calm_later(since, life->paused_at) + touches_patience(oracle, vm) +
-           calm_time_to_copy(oracle->scenario, vm, INT64_MAX);
+           spare_time_to_copy(oracle->scenario, vm, INT64_MAX);
 }
 
 static void take_served(void *context, const struct record *record)
@@ -262,42 +267,40 @@ static void take_totals(void *context, const struct record *record)
     count_time(oracle, record);
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count && !calm_of(oracle)->is_over; vm++) {
         const struct instance *last = instances_find(oracle, vm, life_of(oracle, vm)->instance);
-        sim_time due = due_at(oracle, vm);
-        if (due < record->time) {
-            const char *text =
-                arena_print(oracle->arena, "%s stays paused, although nothing touches it",
-                            oracle_vm_name(oracle, vm));
-            complain(life_of(oracle, vm), (struct complaint){text, due, due, false});
-        } else if (last != NULL && last->running &&
-                   touches_last(oracle, vm) < record->time - TOUCHES_ECHO_NS &&
-                   !damage_reaches(oracle, vm)) {
-            life_of(oracle, vm)->ends_untouched = true;
-        }
+        life_of(oracle, vm)->resumes_by = due_at(oracle, vm);
+        life_of(oracle, vm)->ends_untouched =
+            last != NULL && last->running && !damage_reaches(oracle, vm) &&
+            touches_last(oracle, vm) < record->time - TOUCHES_ECHO_NS;
     }
 }
 
 static void finish(struct oracle_run *oracle, sim_time now)
 {
-    const struct complaint *first = NULL;
+    struct complaint first = {.at = SIM_NEVER};
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count && !oracle->is_blind; vm++) {
         const struct life *life = life_of(oracle, vm);
-        const struct calm_load load = calm_load_on(oracle, vm);
-        sim_time queued = load.until == SIM_NEVER ? now
-                          : load.until > 0        ? load.until - load.from + (2 * TOUCHES_ECHO_NS)
-                                                  : 0;
+        sim_time queued = calm_time_under_load(oracle, vm, CALM_OF_REQUESTS, 0, now);
         (void)oracle_passes(oracle, life->ends_untouched && queued < now);
         oracle->verdict.due_ms += (uint64_t)(life->due_ns / SIM_MS);
-        oracle->verdict.judged_ms += (uint64_t)(calm_later(life->judged_ns - queued, 0) / SIM_MS);
-        for (const struct complaint *each = life->complaints; each < life->complaints + 2; each++) {
-            if (each->text != NULL &&
-                !oracle_excuses(oracle, EXCUSE_OVERLOAD, is_explained(each, load)) &&
-                (first == NULL || each->at < first->at)) {
-                first = each;
+        for (const struct calm_span *each = life->judged; each != NULL; each = each->earlier) {
+            queued = calm_time_under_load(oracle, vm, CALM_OF_REQUESTS, each->from, each->until);
+            oracle->verdict.judged_ms += (uint64_t)((each->until - each->from - queued) / SIM_MS);
+        }
+        for (const struct complaint *each = life->complaints; each != NULL; each = each->earlier) {
+            queued = calm_time_under_load(oracle, vm, CALM_OF_REQUESTS, each->from, each->at + 1);
+            if (!oracle_excuses(oracle, EXCUSE_OVERLOAD, queued > 0) && each->at < first.at) {
+                first = *each;
             }
         }
+        if (life->resumes_by > 0 && life->resumes_by < now && life->resumes_by < first.at &&
+            !calm_excuses_delay(oracle, vm, life->paused_at, life->resumes_by, now)) {
+            first.at = life->resumes_by;
+            first.text = arena_print(oracle->arena, "%s stays paused, although nothing touches it",
+                                     oracle_vm_name(oracle, vm));
+        }
     }
-    if (first != NULL) {
-        oracle_check(oracle, first->at, false, "%s", first->text);
+    if (first.text != NULL) {
+        oracle_check(oracle, first.at, false, "%s", first.text);
     }
 }
 

@@ -9,7 +9,6 @@
 #include "vm/guest/io_records.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 const struct oracle_row disk_oracle = {
     .name = "disk",
@@ -108,7 +107,8 @@ const struct oracle_row digests_oracle = {
 static void take_backup(void *context, const struct record *record)
 {
     const struct backup_compared_fields *said = record_fields(record);
-    if (!damage_on_any_disk(context)) {
+    const struct oracle_run *oracle = context;
+    if (!damage_on_place(oracle, scenario_find(oracle->scenario, record->text))) {
         oracle_check(context, record->time, said->equal != 0,
                      "the backup of %s differs from what the volume held at the snapshot",
                      record->text);

@@ -312,15 +312,16 @@ static void judge_excuse(struct oracle_run *oracle, const struct order *order,
     const struct result result = order_terms_result(end);
     bool was_alone = calm_has_healed(calm) && calm->orders == 1 &&
                      calm_later(calm->disturbed_at, calm->ordered_at) <= order->started_at;
-    if (was_alone && state->blaming == NULL && !state->is_tampered && !damage_on_any_disk(oracle) &&
-        !damage_in_any_flow(oracle) && blames_what_is_over(oracle, order, result.cause)) {
+    if (!was_alone || state->is_tampered || damage_reaches(oracle, order->vm) ||
+        damage_in_any_flow(oracle)) {
+        return;
+    }
+    if (state->blaming == NULL && blames_what_is_over(oracle, order, result.cause)) {
         state->blaming = order;
         state->excuse = arena_copy(oracle->arena, end->text, strlen(end->text));
         state->blamed_at = end->time;
     }
-    if (was_alone && !state->is_tampered && !damage_on_any_disk(oracle) &&
-        !damage_in_any_flow(oracle) && result.outcome != OUTCOME_REFUSED &&
-        result.cause == CAUSE_DAMAGED) {
+    if (result.outcome != OUTCOME_REFUSED && result.cause == CAUSE_DAMAGED) {
         const struct scenario_item *item = item_of(oracle, order);
         oracle_check(oracle, end->time, false,
                      "the %s '%s' found damage that no fault has done: %s", action_of(item)->word,
@@ -493,14 +494,17 @@ static void take_totals(void *context, const struct record *record)
 static void finish(struct oracle_run *oracle, sim_time now)
 {
     const struct state *state = oracle->state;
-    (void)now;
-    if (state->blaming != NULL && !calm_excuses_delay(oracle, state->blaming->vm)) {
+    if (state->blaming != NULL &&
+        !calm_excuses_delay(oracle, state->blaming->vm, state->blaming->started_at,
+                            state->blamed_at, state->blamed_at + 1)) {
         const struct scenario_item *item = item_of(oracle, state->blaming);
         oracle_check(oracle, state->blamed_at, false,
                      "the %s '%s' met trouble, although there was none: %s", action_of(item)->word,
                      item->name, state->excuse);
     }
-    if (state->overdue != NULL && !calm_excuses_delay(oracle, state->overdue->vm)) {
+    if (state->overdue != NULL &&
+        !calm_excuses_delay(oracle, state->overdue->vm, state->overdue->started_at, state->due_at,
+                            now)) {
         const struct scenario_item *item = item_of(oracle, state->overdue);
         oracle_check(oracle, state->due_at, false,
                      "the %s '%s' does not end, although no fault is left", action_of(item)->word,

@@ -9,6 +9,7 @@
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/touches.h"
+#include "testbed/spare/spare_waits.h"
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"
 #include "vm/vm_records.h"
@@ -119,7 +120,7 @@ static sim_time due_at(const struct oracle_run *oracle, uint32_t vm, enum restra
     sim_time since = calm_later(calm_later(calm->disturbed_at, calm->ordered_at),
                                 calm_later(restrained->resumed_at, restrained->harvested_at));
     return calm_later(since, bond->since) + calm_patience(oracle->scenario) +
-           (restraint != QUIESCED ? calm_time_to_copy(oracle->scenario, vm, INT64_MAX) : 0);
+           (restraint != QUIESCED ? spare_time_to_copy(oracle->scenario, vm, INT64_MAX) : 0);
 }
 
 static bool waits(const struct oracle_run *oracle, sim_time now)
@@ -139,7 +140,8 @@ static void take_totals(void *context, const struct record *record)
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count && !calm_of(oracle)->is_over; vm++) {
         for (enum restraint each = 0; each < RESTRAINTS; each++) {
             sim_time due = due_at(oracle, vm, each);
-            if (due < record->time && !calm_excuses_delay(oracle, vm)) {
+            sim_time since = restrained_of(oracle, vm)->bonds[each].since;
+            if (due < record->time && !calm_excuses_delay(oracle, vm, since, due, record->time)) {
                 oracle_check(oracle, due, false, "%s %s, although all orders and faults are over",
                              oracle_vm_name(oracle, vm), words[each]);
             }

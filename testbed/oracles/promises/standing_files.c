@@ -102,7 +102,7 @@ void standing_files_end(struct standing_files *files, struct oracle_run *oracle,
     struct file_name *to = name_of(files, oracle, order, "to");
     bool puts = action_is(order, put_file);
     if (!puts && !name->is_contested && name->state != FILE_UNKNOWN && !files->is_forgotten &&
-        !damage_on_any_disk(oracle)) {
+        !damage_on_place(oracle, (struct scenario_part){SCENARIO_VOLUME, name->volume})) {
         /* The folder of a new name may be what is missing. */
         bool misses_it = order_terms_result(end).cause == CAUSE_NOT_FOUND &&
                          (to == NULL || (strchr(to->path, '/') == NULL && !to->is_contested));

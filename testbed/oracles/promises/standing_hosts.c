@@ -6,7 +6,8 @@
  *  N2. A node that a patch calls patched has been off since that patch began. A patch that
  *      succeeds has patched each node that it has not left out.
  *  N3. Until the first fault, a cluster boots no VM while one of its `start-after` is switched off.
- *  N4. A cluster leaves a VM failed only after more than `restarts` failures in one `restart-period`. */
+ *  N4. A cluster leaves a VM failed only after more than `restarts` failures in one `restart-period`.
+ *  N5. In its first period it restarts in place no more often, unless a fault makes its node forget them. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/vms/vms_records.h"
@@ -35,7 +36,9 @@ struct failure {
 
 struct vm_failures {
     const struct failure *last;
-    sim_time gone_at; /* its last instance */
+    sim_time gone_at;  /* its last instance */
+    sim_time first_at; /* the instance was gone that failed first */
+    int64_t count, in_place, booted_epoch, failed_epoch;
 };
 
 struct state {
@@ -83,8 +86,8 @@ static void take_runs(void *context, const struct record *record)
     if (saved_at > 0 && !instance->ran && !instance->is_loaded &&
         state->fault_at < saved_at - TOUCHES_ECHO_NS &&
         calm_of(oracle)->faults + calm_of(oracle)->stopped == 0 &&
-        touches_last_order(oracle, instance->vm) < saved_at && !damage_on_any_disk(oracle) &&
-        oracle->scenario->software_count == 0) {
+        touches_last_order(oracle, instance->vm) < saved_at &&
+        !damage_reaches(oracle, instance->vm) && oracle->scenario->software_count == 0) {
         oracle_check(oracle, record->time, false, "%s booted on %s, although its host had saved it",
                      oracle_vm_name(oracle, instance->vm),
                      oracle_node_name(oracle, instance->node));
@@ -187,7 +190,7 @@ static void take_boots(void *context, const struct record *record)
     }
 }
 
-/* ---- N4 ---- */
+/* ---- N4, N5 ---- */
 
 static void take_clock(void *context, const struct record *record)
 {
@@ -212,6 +215,10 @@ static void take_owned(void *context, const struct record *record)
         struct failure *failure = arena_alloc(oracle->arena, sizeof *failure);
         *failure = (struct failure){vm->last, record->time};
         vm->last = failure;
+        vm->failed_epoch = said->online != 0 ? said->epoch : 0;
+        vm->first_at = vm->count++ == 0 ? vm->gone_at : vm->first_at;
+    } else {
+        vm->booted_epoch = said->epoch; /* it may run without a boot */
     }
 }
 
@@ -237,6 +244,28 @@ static void take_given_up(void *context, const struct record *record)
     oracle_check(oracle, record->time, count > vm->failover.restarts,
                  "%s is left failed, although it has not used up the restarts of its period",
                  oracle_vm_name(oracle, (uint32_t)said->vm));
+}
+
+/* A restart in place takes one epoch, and a move at least two. No clock runs twice as fast as true time. */
+static void take_restart(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct group_boots_fields *said = record_fields(record);
+    struct vm_failures *failures = &state_of(oracle)->failures[said->vm];
+    uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
+    const struct scenario_vm *vm = scenario_vm_on(oracle->scenario, (uint32_t)said->vm, node);
+    bool is_in_place =
+        failures->failed_epoch == said->epoch && said->epoch == failures->booted_epoch + 1;
+    failures->in_place = is_in_place ? failures->in_place + 1 : 0;
+    failures->booted_epoch = said->epoch;
+    if (failures->in_place > vm->failover.restarts && failures->in_place == failures->count &&
+        record->time - failures->first_at < vm->failover.restart_period_ns / 2 &&
+        state_of(oracle)->fault_at < failures->first_at - TOUCHES_ECHO_NS &&
+        calm_has_healed(calm_of(oracle))) {
+        oracle_check(oracle, record->time, false,
+                     "%s restarts on %s more often than `restarts` allows", vm->name,
+                     oracle_node_name(oracle, node));
+    }
 }
 
 static void *open_state(struct oracle_run *oracle)
@@ -275,6 +304,7 @@ static const struct reading readings[] = {
     READS(vm_record_kinds[VM_GONE], take_gone),
     READS(groups_record_kinds[GROUPS_OWNED], take_owned),
     READS(groups_record_kinds[GROUPS_OFFLINE], take_given_up),
+    READS(groups_record_kinds[GROUPS_BOOTS], take_restart),
     {0},
 };
 

@@ -83,7 +83,7 @@ static void judge_owner(struct oracle_run *oracle, const struct instance *instan
 
 static void start_for_vm(struct vm_promises *vm, const struct scenario_item *item)
 {
-    if (!touches_spares(item)) {
+    if (!action_has(item, ACTION_KEEPS_VMS_RUNNING)) {
         vm->stopped_by = NULL;
         vm->owner_knows &= is_power(item, SCENARIO_POWER_OFF);
         vm->is_contested = ++vm->orders > 1;
@@ -110,7 +110,7 @@ static void release_needed(const struct oracle_run *oracle, uint32_t index)
 
 static void end_for_vm(struct vm_promises *vm, const struct scenario_item *item, bool succeeded)
 {
-    if (!touches_spares(item) && vm->orders > 0) {
+    if (!action_has(item, ACTION_KEEPS_VMS_RUNNING) && vm->orders > 0) {
         bool stops = is_power(item, SCENARIO_POWER_OFF) || is_power(item, SCENARIO_PAUSE);
         vm->stopped_by = stops && succeeded && !vm->is_contested && !vm->is_needed ? item : NULL;
         vm->orders--;
@@ -228,7 +228,7 @@ static void take_snapshots(void *context, const struct record *record)
     uint32_t index = oracle_index(oracle, record->origin, SCENARIO_VM);
     const struct vm_promises *vm = promises_of(oracle, index);
     int64_t count = said->count;
-    if (oracle->scenario->vms[index].from.source == NULL && !damage_on_any_disk(oracle)) {
+    if (oracle->scenario->vms[index].from.source == NULL && !damage_reaches(oracle, index)) {
         oracle_check(oracle, record->time, count >= vm->fewest && count <= vm->most,
                      "%s has %" PRId64 " snapshots, but its orders have left at %s %" PRId64,
                      oracle_vm_name(oracle, index), count, count < vm->fewest ? "least" : "most",
@@ -264,7 +264,7 @@ static void take_start(void *context, const struct record *record)
     if (order_terms_vm(item) != SIM_NONE) {
         start_for_vm(promises_of(context, order_terms_vm(item)), item);
         count_at_start(promises_of(context, order_terms_vm(item)), item);
-        if (!touches_spares(item) && !is_power(item, SCENARIO_POWER_OFF)) {
+        if (!action_has(item, ACTION_KEEPS_VMS_RUNNING) && !is_power(item, SCENARIO_POWER_OFF)) {
             release_needed(context, order_terms_vm(item));
         }
     } else if (action_is(item, force_quorum)) {

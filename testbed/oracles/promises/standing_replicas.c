@@ -17,6 +17,7 @@
 #include "testbed/oracles/trackers/instances.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/oracles/trackers/touches.h"
+#include "testbed/spare/spare_waits.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -84,7 +85,7 @@ static void take_cycle(void *context, const struct record *record)
         struct sender *sender = sender_of(context, said->vm, said->site);
         sender->cycled_at = record->time;
         sender->lacks_room = false;
-        if (sender->is_paused && !damage_on_any_disk(context)) {
+        if (sender->is_paused && !damage_reaches(context, (uint32_t)said->vm)) {
             oracle_check(context, record->time, false,
                          "%s is replicated, although '%s' has paused that",
                          oracle_vm_name(context, (uint32_t)said->vm), sender->pause->name);
@@ -124,7 +125,7 @@ static sim_time owed_since(const struct oracle_run *oracle, const struct instanc
     bool says_it_sends =
         sender->is_known && sends(sender->state) && !may_need_help(oracle, instance->vm, sender);
     if (!says_it_sends || !calm_has_healed(calm) || calm->orders > 0 || touches_count(oracle) > 0 ||
-        touches_last(oracle, instance->vm) == SIM_NEVER || damage_on_any_disk(oracle)) {
+        touches_last(oracle, instance->vm) == SIM_NEVER || damage_reaches(oracle, instance->vm)) {
         return SIM_NEVER;
     }
     return calm_later(calm_later(calm->disturbed_at, calm->ordered_at),
@@ -180,7 +181,7 @@ static struct debt debt_of(const struct oracle_run *oracle, uint32_t vm)
                        ? SIM_NEVER
                        : calm_later(since, debt.sender->cycled_at) +
                              limit_of(scenario, vm, site > 0) +
-                             calm_time_to_copy(scenario, vm, scenario->vms[vm].replica.rate_bps);
+                             spare_time_to_copy(scenario, vm, scenario->vms[vm].replica.rate_bps);
     }
     return debt;
 }
@@ -209,7 +210,8 @@ static void take_totals(void *context, const struct record *record)
                 oracle, debt.due, false, "after its failover %s keeps running on both %s and %s",
                 oracle_vm_name(oracle, vm), oracle_node_name(oracle, debt.running[0]->node),
                 oracle_node_name(oracle, debt.running[1]->node));
-        } else if (!calm_excuses_delay(oracle, vm)) {
+        } else if (!calm_excuses_delay(oracle, vm, debt.sender->cycled_at, debt.due,
+                                       record->time)) {
             oracle_check(oracle, debt.due, false,
                          "no changes of %s reach its replica, although no fault is left%s%s",
                          oracle_vm_name(oracle, vm), debt.sender->why[0] != 0 ? ": " : "",

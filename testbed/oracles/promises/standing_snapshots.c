@@ -108,8 +108,8 @@ static void take_end(void *context, const struct record *record)
     struct snapshot_tree *tree = tree_of(oracle, order_terms_vm(item));
     bool has_succeeded = order_terms_is_success(record);
     tree->is_busy = false;
-    tree->is_unknown |=
-        damage_on_any_disk(oracle) || (!has_succeeded && !order_terms_is_refusal(record));
+    tree->is_unknown |= damage_reaches(oracle, order_terms_vm(item)) ||
+                        (!has_succeeded && !order_terms_is_refusal(record));
     if (tree->is_unknown) {
         return;
     }

@@ -4,8 +4,6 @@
 #include "testbed/oracles/replica/replica_checks.h"
 #include "testbed/oracles/trackers/damage.h"
 
-#include <string.h>
-
 /* Of each site of each VM. */
 struct cuts {
     int64_t received, merged;
@@ -43,7 +41,8 @@ static void take_received(void *context, const struct record *record)
     const struct replica_received_fields *said = record_fields(record);
     struct cuts *cuts = cuts_of(oracle, record);
     if (cuts->is_promised && said->cut != cuts->received &&
-        (said->cut == 0 || said->cut == cuts->merged) && !damage_on_any_disk(oracle)) {
+        (said->cut == 0 || said->cut == cuts->merged) &&
+        !damage_reaches(oracle, (uint32_t)said->vm)) {
         oracle_check(
             oracle, record->time, false,
             "the replica of %s at %s gives up a cut that it had acknowledged",
@@ -59,7 +58,7 @@ static void take_opened(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     const struct replica_opened_fields *said = record_fields(record);
     int64_t received = cuts_of(oracle, record)->received;
-    if (said->replica != 0 && received != 0 && !damage_on_any_disk(oracle)) {
+    if (said->replica != 0 && received != 0 && !damage_reaches(oracle, (uint32_t)said->vm)) {
         oracle_check(
             oracle, record->time, said->cut >= received,
             "after a restart, the replica of %s at %s lacks changes that it had acknowledged",

@@ -11,7 +11,7 @@ static void take_wrong(void *context, const struct record *record)
     uint32_t lun = oracle_index(oracle, record->origin, SCENARIO_LUN);
     /* A command whose header was damaged may wait for data that its initiator never sends. */
     if (lun != SIM_NONE && said->fenced == 0 &&
-        !damage_on_array(oracle, oracle->scenario->luns[lun]->san)) {
+        !damage_on_place(oracle, oracle_part(oracle, record->origin))) {
         oracle_check(oracle, record->time, false, "%s: %s", oracle->scenario->luns[lun]->name,
                      record->text);
     }

@@ -10,7 +10,7 @@ static void take_checked(void *context, const struct record *record)
     const struct mirror_checked_fields *said = record_fields(record);
     const struct scenario_place place =
         scenario_place(oracle->scenario, oracle_part(oracle, record->origin));
-    if (!damage_on_place(oracle, place)) {
+    if (!damage_on_place(oracle, oracle_part(oracle, record->origin))) {
         oracle_check(oracle, record->time, said->wrong == 0, "%s: %s", place.name, record->text);
     }
 }

@@ -22,16 +22,19 @@
 #include "testbed/spare/spare_waits.h"
 #include "words/power_state.h"
 
-#include <string.h>
-
 #define PATIENCE_NS       (45 * SIM_S)
 #define ARRAY_PATIENCE_NS (150 * SIM_S) /* initiators log in again, and old requests time out */
-#define SLOW_DISK_BPS     INT64_C(80000000)
-#define DEVICE_STATE_KIB  16384 /* the room for it in the file of a snapshot's memory */
-#define ROUND_TRIPS       100   /* of a recovery or an order, at most */
-#define METADATA_KIB      4096  /* of an empty volume */
+#define DEVICE_STATE_KIB  16384         /* the room for it in the file of a snapshot's memory */
+#define METADATA_KIB      4096          /* of an empty volume */
 #define BUSY_NS           (30 * SIM_S)
-#define LONG_QUEUES_PER_S 10 /* a queue is long if it takes 100 ms */
+#define LONG_QUEUES_PER_S 10          /* a queue is long if it takes 100 ms */
+#define LULL_NS           (2 * SIM_S) /* a shorter one does not end a time of load */
+
+/* C3, of a disk, a link or a line. The flags come with its totals. */
+struct load {
+    struct calm_span *spans;
+    bool is_busy, has_queue;
+};
 
 struct stopped {
     struct stopped *next;
@@ -42,11 +45,10 @@ struct state {
     struct calm calm;
     bool *acts; /* by item */
     struct stopped *stopped;
-    uint64_t *quarantined; /* by cluster: a bit for each member */
-    bool *is_offline;      /* by volume */
-    struct calm_load *disks;
-    sim_time *links_ns, *lines_ns; /* by network: the longest that one which was full has worked */
-    bool may_have_failed_over;     /* until then no guest waits for the disks of a replica */
+    uint64_t *quarantined;      /* by cluster: a bit for each member */
+    bool *is_offline;           /* by volume */
+    struct load *disks, *wires; /* one array: disks, links, lines */
+    bool may_have_failed_over;  /* until then no guest waits for the disks of a replica */
 };
 
 const struct calm *calm_of(const struct oracle_run *oracle)
@@ -92,70 +94,6 @@ sim_time calm_patience(const struct scenario *scenario)
     return scenario->san_count > 0 ? ARRAY_PATIENCE_NS : PATIENCE_NS;
 }
 
-sim_time calm_slack(const struct scenario *scenario)
-{
-    sim_time migration = 0, delay = 0;
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        const struct scenario_migration_rules *rules = &scenario->nodes[i].migration;
-        migration = calm_later(migration, rules->setup_ns + rules->spacing_ns +
-                                              rules->switch_over_ns + rules->clean_up_ns);
-    }
-    for (uint32_t i = 0; i < scenario->network_count; i++) {
-        delay = calm_later(delay, scenario->networks[i].delay_ns);
-    }
-    for (uint32_t i = 0; i < scenario->line_count; i++) {
-        delay = calm_later(delay, scenario->lines[i].delay_ns);
-    }
-    return migration + (delay * 4 * ROUND_TRIPS / SIM_S * SIM_S);
-}
-
-static int64_t slower(int64_t bps, int64_t other_bps)
-{
-    return other_bps > 0 && other_bps < bps ? other_bps : bps;
-}
-
-/* An array may ask for one burst of a write in each round trip, which crosses four links. */
-static int64_t burst_bps(const struct scenario *scenario, sim_time delay_ns)
-{
-    int64_t bps = INT64_MAX;
-    for (uint32_t i = 0; i < scenario->san_count && delay_ns > 0; i++) {
-        int64_t bytes = scenario->sans[i].max_burst_bytes;
-        bps = bytes != QUANTITY_ABSENT ? slower(bps, bytes * 8 * SIM_S / 4 / delay_ns) : bps;
-    }
-    return bps;
-}
-
-sim_time calm_time_to_write(const struct scenario *scenario, int64_t kibibytes, int64_t rate_bps)
-{
-    int64_t bps = slower(SLOW_DISK_BPS / scenario->divisor, rate_bps);
-    for (uint32_t i = 0; i < scenario->network_count; i++) {
-        bps = slower(bps, scenario->networks[i].rate_bps);
-        bps = slower(bps, burst_bps(scenario, scenario->networks[i].delay_ns));
-    }
-    for (uint32_t i = 0; i < scenario->line_count; i++) {
-        bps = slower(bps, scenario->lines[i].rate_bps);
-    }
-    for (uint32_t i = 0; i < scenario->disk_count; i++) {
-        bps = slower(bps, scenario->disks[i]->throughput_bps / scenario->divisor);
-    }
-    int64_t seconds =
-        (bps < 8192 ? 2 * kibibytes * (8192 / bps + 1) : 2 * kibibytes / (bps / 8192)) + 1;
-    return seconds < SIM_NEVER / 8 / SIM_S ? seconds * SIM_S : SIM_NEVER / 8;
-}
-
-sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t rate_bps)
-{
-    int64_t kibibytes = 0;
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        const struct scenario_vm *each = &scenario->vms[i];
-        kibibytes += vm == SIM_NONE || vm == i ? each->memory_bytes >> 10 : 0;
-        for (uint32_t k = 0; (vm == SIM_NONE || vm == i) && k < each->disk_count; k++) {
-            kibibytes += scenario_disk_largest(&each->disks[k]) >> 10;
-        }
-    }
-    return calm_time_to_write(scenario, kibibytes, rate_bps);
-}
-
 /* At most, in all snapshots that the timeline takes. */
 static int64_t saved_kibibytes(const struct scenario *scenario)
 {
@@ -174,7 +112,7 @@ sim_time calm_time_for_order(const struct scenario *scenario, const struct scena
 {
     uint32_t index = order_terms_vm(item);
     int64_t rate_bps = order_terms_rate(item);
-    sim_time waits = calm_slack(scenario);
+    sim_time waits = spare_slack(scenario);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (index == SIM_NONE || index == i) {
@@ -185,10 +123,10 @@ sim_time calm_time_for_order(const struct scenario *scenario, const struct scena
         }
     }
     if (action_is(item, backup)) {
-        waits += calm_time_to_write(scenario, METADATA_KIB, rate_bps);
+        waits += spare_time_to_write(scenario, METADATA_KIB, rate_bps);
     }
     if (action_has(item, ACTION_COPIES_VM)) {
-        waits += calm_time_to_write(scenario, saved_kibibytes(scenario), rate_bps);
+        waits += spare_time_to_write(scenario, saved_kibibytes(scenario), rate_bps);
     }
     bool copies_only_memory = action_has(item, ACTION_PAUSES_NODE | ACTION_RESUMES_NODE) &&
                               !scenario_has_mirrors(scenario);
@@ -199,99 +137,113 @@ sim_time calm_time_for_order(const struct scenario *scenario, const struct scena
             scenario->vms[i].layout == NULL || !scenario_action_moves_many(item->kind);
     }
     return waits + order_terms_time(item) +
-           (copies_only_memory ? calm_time_to_write(scenario, kibibytes, rate_bps)
-                               : calm_time_to_copy(scenario, index, rate_bps));
+           (copies_only_memory ? spare_time_to_write(scenario, kibibytes, rate_bps)
+                               : spare_time_to_copy(scenario, index, rate_bps));
 }
 
 /* ---- C3 ---- */
 
-static struct calm_load worse(struct calm_load a, struct calm_load b)
+static uint32_t load_count(const struct scenario *scenario)
 {
-    bool a_is_first = b.until == 0 || (a.until > 0 && a.from < b.from);
-    return (struct calm_load){a.is_busy || b.is_busy, a_is_first ? a.from : b.from,
-                              calm_later(a.until, b.until)};
+    return scenario->disk_count + scenario->link_count + scenario->line_count;
 }
 
-/* Whether the VM's disks are reached over it: a portal's network, or for a mirror one of the cluster. */
-static bool carries_requests(const struct scenario *scenario, const struct scenario_vm *vm,
-                             uint32_t network)
+struct calm_span **calm_add_span(struct arena *arena, struct calm_span **at, sim_time from,
+                                 sim_time until)
 {
-    bool does = false;
-    const struct scenario_vm_disk *disk;
-    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
-        const struct scenario_place place = scenario_place_of(scenario, disk);
-        uint32_t array = scenario_place_array(place);
-        does |= array != SIM_NONE &&
-                scenario_nic_towards(scenario, &scenario->sans[array].portals, network) != SIM_NONE;
-        const struct scenario_cluster *pool =
-            scenario_place_is_mirror(place) ? &scenario->clusters[place.server.index] : NULL;
-        for (uint32_t i = 0; pool != NULL && i < pool->network_count; i++) {
-            does |= pool->networks[i].network == network &&
-                    pool->networks[i].role != SCENARIO_ROLE_NONE;
+    while (*at != NULL && (*at)->from > until + LULL_NS) {
+        at = &(*at)->earlier;
+    }
+    struct calm_span *span = NULL;
+    for (; *at != NULL && (*at)->until + LULL_NS >= from; *at = span->earlier) {
+        span = *at;
+        from = span->from < from ? span->from : from;
+        until = calm_later(span->until, until);
+    }
+    span = span != NULL ? span : arena_alloc(arena, sizeof *span);
+    *span = (struct calm_span){*at, from, until};
+    *at = span;
+    return at;
+}
+
+/* The times in which one VM was held up. */
+struct sum {
+    struct arena *arena;
+    struct calm_span *spans;
+    enum calm_delay delay;
+};
+
+static void add_load(struct sum *sum, const struct load *load, sim_time shortest_ns)
+{
+    bool counts = load->is_busy && (sum->delay == CALM_OF_COPIES || load->has_queue);
+    struct calm_span **at = &sum->spans;
+    for (const struct calm_span *each = load->spans; counts && each != NULL; each = each->earlier) {
+        if (each->until - each->from >= shortest_ns) {
+            at = calm_add_span(sum->arena, at, each->from - BUSY_NS, each->until + BUSY_NS);
         }
     }
-    return does;
 }
 
-static struct calm_load load_of_site(const struct scenario *scenario, const struct state *state,
-                                     const struct scenario_vm *vm)
+static void add_site(struct sum *sum, const struct scenario *scenario, const struct state *state,
+                     const struct scenario_vm *vm)
 {
-    struct calm_load load = {0};
     const struct scenario_vm_disk *disk;
     struct spare_waits timeouts = spare_waits_of(scenario, vm);
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
-        const struct scenario_place place = scenario_place_of(scenario, disk);
         spare_waits_add(&timeouts, scenario, vm, vm->node, disk);
-        load = place.disk != SIM_NONE ? worse(load, state->disks[place.disk]) : load;
-        const struct scenario_parts *drives =
-            scenario_place_is_mirror(place) ? &scenario->clusters[place.server.index].pool.disks
-                                            : NULL;
-        for (uint32_t i = 0; drives != NULL && i < drives->count; i++) {
-            load = worse(load, state->disks[drives->items[i].index]);
+    }
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        if (state->disks[i].is_busy && spare_uses_drive(scenario, vm, i)) {
+            add_load(sum, &state->disks[i], 0);
         }
     }
-    uint32_t folder = scenario_place_of(scenario, &vm->folder).disk;
-    load = folder != SIM_NONE ? worse(load, state->disks[folder]) : load;
-    for (uint32_t i = 0; i < scenario->network_count; i++) {
-        if (state->links_ns[i] + state->lines_ns[i] > 0 &&
-            scenario_nic_towards(scenario, &scenario->nodes[vm->node].nics, i) != SIM_NONE) {
-            sim_time worked =
-                calm_later(state->links_ns[i],
-                           spare_uses_lines(scenario, vm, vm->node) ? state->lines_ns[i] : 0);
-            bool waits = carries_requests(scenario, vm, i) &&
-                         (worked >= BUSY_NS || worked > timeouts.shortest / 2);
-            load = worse(load, (struct calm_load){true, 0, waits ? SIM_NEVER : 0});
+    for (uint32_t i = 0; i < scenario->link_count + scenario->line_count; i++) {
+        bool is_link = i < scenario->link_count;
+        uint32_t network = is_link ? scenario->links[i].network
+                                   : scenario->lines[i - scenario->link_count].between.items[0];
+        if (!state->wires[i].is_busy ||
+            scenario_nic_towards(scenario, &scenario->nodes[vm->node].nics, network) == SIM_NONE) {
+            continue;
+        }
+        if (sum->delay == CALM_OF_COPIES) {
+            add_load(sum, &state->wires[i], 0);
+        } else if (spare_carries_requests(scenario, vm, network) &&
+                   (is_link || spare_uses_lines(scenario, vm, vm->node))) {
+            add_load(sum, &state->wires[i],
+                     timeouts.shortest / 2 < BUSY_NS ? timeouts.shortest / 2 : BUSY_NS);
         }
     }
-    return load;
 }
 
-struct calm_load calm_load_on(const struct oracle_run *oracle, uint32_t vm)
+sim_time calm_time_under_load(const struct oracle_run *oracle, uint32_t vm, enum calm_delay delay,
+                              sim_time from, sim_time until)
 {
     const struct scenario *scenario = oracle->scenario;
     const struct state *state = oracle_state_of(oracle, &calm_tracker);
-    struct calm_load load = {0};
+    struct sum sum = {oracle->arena, NULL, delay};
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
-        if (scenario_vm_original(scenario, i) == vm) {
-            const struct calm_load site =
-                load_of_site(scenario, state, scenario_site_vm(scenario, i));
-            load = worse(load, i == vm || state->may_have_failed_over
-                                   ? site
-                                   : (struct calm_load){.is_busy = site.is_busy});
+        if (scenario_vm_original(scenario, i) == vm &&
+            (i == vm || delay == CALM_OF_COPIES || state->may_have_failed_over)) {
+            add_site(&sum, scenario, state, scenario_site_vm(scenario, i));
         }
     }
-    for (uint32_t i = 0; vm == SIM_NONE && i < scenario->disk_count; i++) {
-        load = worse(load, state->disks[i]);
+    for (uint32_t i = 0; vm == SIM_NONE && i < load_count(scenario); i++) {
+        add_load(&sum, &state->disks[i], 0);
     }
-    for (uint32_t i = 0; vm == SIM_NONE && i < scenario->network_count; i++) {
-        load.is_busy |= state->links_ns[i] + state->lines_ns[i] > 0;
+    sim_time time = 0;
+    for (const struct calm_span *each = sum.spans; each != NULL; each = each->earlier) {
+        time += calm_later(
+            (each->until < until ? each->until : until) - calm_later(each->from, from), 0);
     }
-    return load;
+    return time;
 }
 
-bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm)
+bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm, sim_time since, sim_time due,
+                        sim_time now)
 {
-    return oracle_excuses(oracle, EXCUSE_OVERLOAD, calm_load_on(oracle, vm).is_busy);
+    return oracle_excuses(oracle, EXCUSE_OVERLOAD,
+                          due + calm_time_under_load(oracle, vm, CALM_OF_COPIES, since, now) >=
+                              now);
 }
 
 /* ---- records ---- */
@@ -420,10 +372,20 @@ static void take_health(void *context, const struct record *record)
 static void take_frame_lost(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
-    struct state *state = oracle->state;
     if (calm_is_disturbing_loss(record)) {
-        disturb_until(state, record->time);
+        disturb_until(oracle->state, record->time);
     }
+}
+
+/* NULL for hardware that the scenario does not name. */
+static struct load *load_of(const struct oracle_run *oracle, const struct record *record)
+{
+    const struct state *state = oracle->state;
+    const struct scenario_part part = oracle_part(oracle, record->origin);
+    return part.kind == SCENARIO_DISK   ? &state->disks[part.index]
+           : part.kind == SCENARIO_LINK ? &state->wires[part.index]
+           : part.kind == SCENARIO_LINE ? &state->wires[oracle->scenario->link_count + part.index]
+                                        : NULL;
 }
 
 /* Long enough for requests to time out, and for a twentieth of the run. */
@@ -439,7 +401,7 @@ static void take_link_totals(void *context, const struct record *record)
     const struct oracle_run *oracle = context;
     const struct link_totals_fields *said = record_fields(record);
     const struct scenario *scenario = oracle->scenario;
-    struct state *state = oracle->state;
+    struct load *load = load_of(oracle, record);
     struct scenario_part wire = oracle_part(oracle, record->origin);
     int64_t rate_bps = wire.kind == SCENARIO_LINK
                            ? scenario->networks[scenario->links[wire.index].network].rate_bps
@@ -450,41 +412,41 @@ static void take_link_totals(void *context, const struct record *record)
     bool is_full = said->busiest_second * 8 >= rate_bps / 10 * 9 &&
                    (has_classes || said->queue_peak * 8 >= rate_bps / LONG_QUEUES_PER_S ||
                     is_long(said->busy, record->time));
-    if (is_full) {
-        sim_time *worked = wire.kind == SCENARIO_LINK
-                               ? &state->links_ns[scenario->links[wire.index].network]
-                               : &state->lines_ns[scenario->lines[wire.index].between.items[0]];
-        *worked = calm_later(*worked, said->busy);
+    if (is_full && load != NULL) {
+        load->is_busy = load->has_queue = true;
     }
 }
 
 static void take_disk_totals(void *context, const struct record *record)
 {
-    const struct oracle_run *oracle = context;
     const struct disk_totals_fields *said = record_fields(record);
-    struct state *state = oracle->state;
-    uint32_t disk = oracle_index(oracle, record->origin, SCENARIO_DISK);
-    sim_time each_ns = said->busy / (said->reads + said->writes + said->flushes + 1);
-    if (disk != SIM_NONE) {
-        struct calm_load *load = &state->disks[disk];
+    struct load *load = load_of(context, record);
+    int64_t weight = ((const struct oracle_run *)context)->scenario->divisor; /* of a request */
+    sim_time each_ns = said->busy / (((said->reads + said->writes) * weight) + said->flushes + 1);
+    if (load != NULL) {
         load->is_busy = is_long(said->busy, record->time);
-        if (!load->is_busy || said->deepest * each_ns < SIM_S / LONG_QUEUES_PER_S) {
-            load->from = load->until = 0;
-        }
+        load->has_queue = said->deepest * each_ns >= SIM_S / LONG_QUEUES_PER_S;
+    }
+}
+
+static void note_busy(const struct oracle_run *oracle, struct load *load, sim_time end,
+                      sim_time lasted)
+{
+    if (load != NULL) {
+        (void)calm_add_span(oracle->arena, &load->spans, end - lasted, end);
     }
 }
 
 static void take_disk_busy(void *context, const struct record *record)
 {
-    const struct oracle_run *oracle = context;
     const struct disk_was_busy_fields *said = record_fields(record);
-    sim_time end = record->time - said->ended_ago;
-    const struct state *state = oracle->state;
-    uint32_t disk = oracle_index(oracle, record->origin, SCENARIO_DISK);
-    if (disk != SIM_NONE) {
-        state->disks[disk] =
-            worse(state->disks[disk], (struct calm_load){false, end - said->lasted, end});
-    }
+    note_busy(context, load_of(context, record), record->time - said->ended_ago, said->lasted);
+}
+
+static void take_link_busy(void *context, const struct record *record)
+{
+    const struct net_link_was_busy_fields *said = record_fields(record);
+    note_busy(context, load_of(context, record), record->time - said->ended_ago, said->lasted);
 }
 
 static void take_node_totals(void *context, const struct record *record)
@@ -507,6 +469,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_LINK_TOTALS], take_link_totals),
     READS(run_record_kinds[RUN_DISK_TOTALS], take_disk_totals),
     READS(disk_record_kinds[DISK_WAS_BUSY], take_disk_busy),
+    READS(net_record_kinds[NET_LINK_WAS_BUSY], take_link_busy),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_node_totals),
     {0},
 };
@@ -518,11 +481,8 @@ static void *open_state(struct oracle_run *oracle)
     state->quarantined =
         arena_alloc(oracle->arena, oracle->scenario->cluster_count * sizeof(uint64_t));
     state->is_offline = arena_alloc(oracle->arena, oracle->scenario->volume_count * sizeof(bool));
-    state->disks = arena_alloc(oracle->arena, oracle->scenario->disk_count * sizeof *state->disks);
-    state->links_ns =
-        arena_alloc(oracle->arena, oracle->scenario->network_count * sizeof(sim_time));
-    state->lines_ns =
-        arena_alloc(oracle->arena, oracle->scenario->network_count * sizeof(sim_time));
+    state->disks = arena_alloc(oracle->arena, load_count(oracle->scenario) * sizeof *state->disks);
+    state->wires = state->disks + oracle->scenario->disk_count;
     state->acts = arena_alloc(oracle->arena, scenario_item_capacity(oracle->scenario));
     return state;
 }

@@ -7,8 +7,8 @@
  *      or gets it, any machine freezes or thaws, or an unbound NIC or a full queue loses a frame.
  *  C2. It has *healed* when no fault acts and every such machine runs. Nor may a mirror be offline while a
  *      node of its cluster is in quarantine, for that node's drives are out of reach.
- *  C3. Hardware that was busy to its limit for long, or had a long queue, explains the delays and time-outs of the VMs that use it.
- *      That is known only when the run is over. */
+ *  C3. Hardware that was busy to its limit for long, or had a long queue, explains the delays and time-outs of the VMs that use it,
+ *      from 30 s before each busy time until 30 s after it. That is known only when the run is over. */
 #ifndef ORRERY_TESTBED_CALM_H
 #define ORRERY_TESTBED_CALM_H
 
@@ -25,32 +25,35 @@ struct calm {
     bool is_over;             /* what follows is the world being taken down */
 };
 
+/* A list of them has the latest first. */
+struct calm_span {
+    struct calm_span *earlier;
+    sim_time from, until;
+};
+
+/* Joins it with those that it meets within 2 s. Returns the place from which to add an earlier one. */
+struct calm_span **calm_add_span(struct arena *arena, struct calm_span **at, sim_time from,
+                                 sim_time until);
+
 const struct calm *calm_of(const struct oracle_run *oracle);
 bool calm_has_healed(const struct calm *calm);
 bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machine);
 /* C3. A disk that is busy delays a copy, but only one with a long queue holds requests up. */
-struct calm_load {
-    bool is_busy;
-    sim_time from, until; /* requests may have queued up in this time; both 0 if they never did */
-};
-/* The worst of what the VM uses; with SIM_NONE, of all. */
-struct calm_load calm_load_on(const struct oracle_run *oracle, uint32_t vm);
-/* For a delay that would fail the oracle. */
-bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm);
+enum calm_delay { CALM_OF_COPIES, CALM_OF_REQUESTS };
+/* For how much of this time load explains such a delay of the VM; with SIM_NONE, of anything. */
+sim_time calm_time_under_load(const struct oracle_run *oracle, uint32_t vm, enum calm_delay delay,
+                              sim_time from, sim_time until);
+/* For what has been owed `since` and is overdue `now`: its time under load does not count. */
+bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm, sim_time since, sim_time due,
+                        sim_time now);
 /* Whether the item is a fault that acts until it is stopped. Machines tell of their own power. */
 bool calm_is_lasting_fault(const struct scenario_item *item);
 /* C1, of a net.frame_lost. */
 bool calm_is_disturbing_loss(const struct record *frame_lost);
 /* How long node software may take to settle: 45 s, or 150 s with an array. */
 sim_time calm_patience(const struct scenario *scenario);
-/* What the timers of migrations and the delays of networks add to any limit. */
-sim_time calm_slack(const struct scenario *scenario);
 /* Ample time for an order by itself. */
 sim_time calm_time_for_order(const struct scenario *scenario, const struct scenario_item *item);
-/* Ample time to copy a VM's memory and disks, or those of all VMs, at `rate_bps` at most. */
-sim_time calm_time_to_copy(const struct scenario *scenario, uint32_t vm, int64_t rate_bps);
-/* The same for so much data. */
-sim_time calm_time_to_write(const struct scenario *scenario, int64_t kibibytes, int64_t rate_bps);
 
 /* Whether something is due at a time that has not passed. SIM_NEVER: it is not owed. */
 static inline bool calm_is_pending(sim_time due, sim_time now)

@@ -5,11 +5,12 @@
 #include "testbed/judge/host_pauses.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_storage.h"
+#include "testbed/oracles/trackers/damage.h"
 
 #include <stdlib.h>
 
 struct assumptions {
-    bool witness_lies, clock_is_off;
+    bool clock_is_off;
     uint64_t generations[RAFT_NODES_MAX];
     struct host_pause *pauses; /* by member */
 };
@@ -17,7 +18,6 @@ struct assumptions {
 bool clusters_origin(const struct oracle_run *oracle, const struct record *record,
                      struct cluster_origin *out)
 {
-    const struct assumptions *all = oracle_state_of(oracle, &clusters_tracker);
     out->node = oracle_index(oracle, record->origin, SCENARIO_NODE);
     out->index = out->node == SIM_NONE ? SIM_NONE : oracle->scenario->nodes[out->node].cluster;
     if (out->index == SIM_NONE) {
@@ -25,7 +25,9 @@ bool clusters_origin(const struct oracle_run *oracle, const struct record *recor
     }
     out->cluster = &oracle->scenario->clusters[out->index];
     out->member = scenario_member_of(out->cluster, out->node);
-    return !all[out->index].witness_lies;
+    const struct scenario_part witness = out->cluster->witness;
+    return witness.kind != SCENARIO_LUN ||
+           !damage_has_lied(oracle, oracle->scenario->luns[witness.index]->disk);
 }
 
 bool clusters_clocks_hold(const struct oracle_run *oracle, uint32_t cluster)
@@ -107,17 +109,6 @@ static void take_clock(void *context, const struct record *record)
                oracle_index(tracker, record->origin, SCENARIO_NODE), said->drift_ppb);
 }
 
-static bool makes_disk_lie(const struct scenario_item *item, uint32_t disk)
-{
-    const struct scenario_fault *fault = &item->action.fault;
-    for (uint32_t i = 0; item->kind == SCENARIO_FAULT && i < fault->disks.count; i++) {
-        if (fault->disks.items[i].index == disk && fault_is(fault, FAULT_LIES)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void *open_state(struct oracle_run *tracker)
 {
     const struct scenario *scenario = tracker->scenario;
@@ -132,18 +123,6 @@ static void *open_state(struct oracle_run *tracker)
     return all;
 }
 
-static void add_item(struct oracle_run *tracker, uint32_t item)
-{
-    const struct scenario *scenario = tracker->scenario;
-    struct assumptions *all = tracker->state;
-    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
-        struct scenario_part witness = scenario->clusters[i].witness;
-        all[i].witness_lies |=
-            witness.kind == SCENARIO_LUN &&
-            makes_disk_lie(&scenario->timeline[item], scenario->luns[witness.index]->disk);
-    }
-}
-
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_CLOCK], take_clock),
     READS(members_record_kinds[CLUSTER_APPLIED], take_applied),
@@ -151,5 +130,4 @@ static const struct reading readings[] = {
     {0},
 };
 
-const struct oracle_row clusters_tracker = {
-    .readings = readings, .open = open_state, .add_item = add_item};
+const struct oracle_row clusters_tracker = {.readings = readings, .open = open_state};

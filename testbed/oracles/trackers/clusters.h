@@ -13,7 +13,7 @@ struct cluster_origin {
     uint32_t index, node, member;
 };
 /* False if the record is not from a node of a cluster, or if the cluster promises nothing because
- * the disk of its witness may lose or falsify what it has confirmed. */
+ * the disk of its witness has lost or falsified what it had confirmed. */
 bool clusters_origin(const struct oracle_run *oracle, const struct record *record,
                      struct cluster_origin *out);
 /* Whether every clock of the cluster has been within `clock-error` so far. */

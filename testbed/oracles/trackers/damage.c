@@ -6,22 +6,23 @@
 #include "nic/net_records.h"
 #include "san/disk/disk.h"
 #include "san/disk/disk_records.h"
+#include "testbed/language/action.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
-
-#include <string.h>
+#include "testbed/oracles/trackers/order_terms.h"
+#include "testbed/spare/spare.h"
 
 #define DAMAGED_FLOWS 64u
 
 struct state {
     uint64_t damaged[DAMAGED_FLOWS]; /* flows whose payload a fault changed behind the checksums */
     uint32_t damaged_count;          /* beyond the array: nobody knows which */
-    bool disk_lied;                  /* O4 */
-    bool *lied;                      /* by disk */
+    bool has_any;
+    bool *lied;    /* by disk (O4) */
     bool *changed; /* by array: a fault changed data on their way there or back (O5) */
 };
 
@@ -41,69 +42,75 @@ bool damage_in_any_flow(const struct oracle_run *oracle)
     return state->damaged_count > 0;
 }
 
-bool damage_on_array(const struct oracle_run *oracle, uint32_t array)
+bool damage_has_lied(const struct oracle_run *oracle, uint32_t drive)
 {
-    const struct state *state = oracle_state_of(oracle, &damage_tracker);
-    return state->disk_lied || (state->changed[array] && !oracle->scenario->sans[array].digests);
+    return ((const struct state *)oracle_state_of(oracle, &damage_tracker))->lied[drive];
 }
 
-/* What nodes send to each other's drives has no digests. */
-bool damage_on_place(const struct oracle_run *oracle, struct scenario_place place)
+/* O4, O5. What nodes send to each other's drives has no digests. */
+static bool is_damaged(const struct oracle_run *oracle, uint32_t drive, bool only_by_lies)
 {
     const struct state *state = oracle_state_of(oracle, &damage_tracker);
-    if (scenario_place_array(place) != SIM_NONE) {
-        return damage_on_array(oracle, scenario_place_array(place));
+    const struct scenario_disk *disk = oracle->scenario->disks[drive];
+    bool is_changed = disk->machine.kind == SCENARIO_SAN
+                          ? state->changed[disk->machine.index] &&
+                                !oracle->scenario->sans[disk->machine.index].digests
+                          : disk->is_pooled && state->damaged_count > 0;
+    return state->lied[drive] || (is_changed && !only_by_lies);
+}
+
+bool damage_on_place(const struct oracle_run *oracle, struct scenario_part place)
+{
+    bool is = false;
+    for (uint32_t i = 0; i < oracle->scenario->disk_count && !is; i++) {
+        is = is_damaged(oracle, i, false) && spare_lies_on(oracle->scenario, place, i);
     }
-    return state->disk_lied || (scenario_place_is_mirror(place) && damage_in_any_flow(oracle));
+    return is;
 }
 
-bool damage_on_any_disk(const struct oracle_run *oracle)
+static bool depends_on(const struct scenario *scenario, uint32_t vm, uint32_t drive)
+{
+    bool does = false;
+    for (uint32_t i = 0; i < scenario->item_count && !does; i++) {
+        does = action_has(&scenario->timeline[i], ACTION_COPIES_VM | ACTION_REPLACES_FILES) &&
+               order_terms_vm(&scenario->timeline[i]) == vm;
+    }
+    for (uint32_t i = 0; i < scenario_site_vm_count(scenario) && !does; i++) {
+        const struct scenario_vm *site = scenario_site_vm(scenario, i);
+        does = scenario_vm_original(scenario, i) == vm &&
+               (spare_uses_drive(scenario, site, drive) ||
+                (site->cluster != SIM_NONE &&
+                 spare_lies_on(scenario, scenario->clusters[site->cluster].witness, drive)));
+    }
+    return does;
+}
+
+static bool reaches(const struct oracle_run *oracle, uint32_t vm, bool only_by_lies)
 {
     const struct state *state = oracle_state_of(oracle, &damage_tracker);
-    bool damaged =
-        state->disk_lied || (damage_in_any_flow(oracle) && scenario_has_mirrors(oracle->scenario));
-    for (uint32_t i = 0; i < oracle->scenario->san_count; i++) {
-        damaged = damaged || damage_on_array(oracle, i);
+    bool does = false;
+    for (uint32_t i = 0; state->has_any && i < oracle->scenario->disk_count && !does; i++) {
+        does = is_damaged(oracle, i, only_by_lies) &&
+               (vm == SIM_NONE || depends_on(oracle->scenario, vm, i));
     }
-    return damaged;
-}
-
-static bool may_be_wrong(const struct state *state, struct scenario_place place)
-{
-    uint32_t array = scenario_place_array(place);
-    return scenario_place_is_mirror(place) || (place.disk != SIM_NONE && state->lied[place.disk]) ||
-           (array != SIM_NONE && state->changed[array]);
+    return does;
 }
 
 bool damage_reaches(const struct oracle_run *oracle, uint32_t vm)
 {
-    if (!damage_on_any_disk(oracle)) {
-        return false;
-    }
-    const struct state *state = oracle_state_of(oracle, &damage_tracker);
-    const struct scenario *scenario = oracle->scenario;
-    const struct scenario_vm *own = &scenario->vms[vm];
-    bool does =
-        own->replica.site_count > 0 || scenario_disk_is_placed(&own->folder) ||
-        (own->cluster != SIM_NONE &&
-         may_be_wrong(state, scenario_place(scenario, scenario->clusters[own->cluster].witness)));
-    const struct scenario_vm_disk *disk;
-    for (uint32_t at = 0; (disk = scenario_next_location(own, &at, NULL)) != NULL;) {
-        does |= may_be_wrong(state, scenario_place_of(scenario, disk));
-    }
-    return does;
+    return reaches(oracle, vm, false);
 }
 
 enum oracle damage_judge_of(const struct oracle_run *oracle, uint32_t vm, uint32_t disk)
 {
     const struct state *state = oracle_state_of(oracle, &damage_tracker);
-    if (state->disk_lied || vm == SIM_NONE ||
-        (scenario_disk_moves(&oracle->scenario->vms[vm], disk) && damage_on_any_disk(oracle))) {
+    if (vm == SIM_NONE ||
+        reaches(oracle, vm, !scenario_disk_moves(&oracle->scenario->vms[vm], disk))) {
         return ORACLES;
     }
     const struct scenario_place place =
         scenario_place_of(oracle->scenario, &oracle->scenario->vms[vm].disks[disk]);
-    if (scenario_place_is_mirror(place) && damage_on_place(oracle, place)) {
+    if (scenario_place_is_mirror(place) && damage_in_any_flow(oracle)) {
         return ORACLES;
     }
     uint32_t array = scenario_place_array(place);
@@ -140,6 +147,7 @@ static void take_frame_changed(void *context, const struct record *record)
     if (!record_says(record, LINK_REPAIRED_TEXT)) {
         return;
     }
+    state->has_any = true;
     change_arrays(oracle, oracle_part(oracle, record->origin));
     if (damage_in_flow(oracle, flow)) {
         return;
@@ -155,7 +163,7 @@ static void take_lie(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     struct state *state = oracle->state;
     uint32_t disk = oracle_index(oracle, record->origin, SCENARIO_DISK);
-    state->disk_lied = true;
+    state->has_any = true;
     if (disk != SIM_NONE) {
         state->lied[disk] = true;
     }

@@ -7,15 +7,12 @@
 #include "testbed/oracles/oracle.h"
 
 bool damage_in_flow(const struct oracle_run *oracle, uint64_t flow);
-bool damage_on_any_disk(const struct oracle_run *oracle);
 bool damage_in_any_flow(const struct oracle_run *oracle);
-/* Whether an array may hold something else than was written to it. */
-bool damage_on_array(const struct oracle_run *oracle, uint32_t array);
-
-/* The same for any place. */
-bool damage_on_place(const struct oracle_run *oracle, struct scenario_place place);
-
-/* Whether it may be under the VM or its cluster's witness. A replica or an import may bring any. */
+bool damage_has_lied(const struct oracle_run *oracle, uint32_t drive);
+/* Whether a place may hold something else than was written to it. */
+bool damage_on_place(const struct oracle_run *oracle, struct scenario_part place);
+/* The same for the places of the VM, of its replicas and of their clusters' witnesses. For a VM that is
+ * exported, imported or restored, and for SIM_NONE, any place counts. */
 bool damage_reaches(const struct oracle_run *oracle, uint32_t vm);
 
 /* The oracle that judges pages of a VM's disk that were never written there; ORACLES if nothing of

@@ -1,11 +1,13 @@
 /* testbed/oracles/trackers/losses.c - lists the parts that have failed, and asks spare.h about each VM. */
 #include "testbed/oracles/trackers/losses.h"
 
+#include "cluster/orders/orders_records.h"
 #include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/spare/spare.h"
 #include "testbed/spare/spare_waits.h"
@@ -21,8 +23,9 @@ struct state {
     struct spare_loss losses[LOSSES_MAX];
     struct spare spare;
     uint32_t events;
-    uint32_t *members;      /* by cluster; 0 unless it is sure of its quorum */
-    struct answer *answers; /* by VM */
+    sim_time now, lost_at, shortest_gap; /* between two losses */
+    uint32_t *members;                   /* by cluster; 0 unless it is sure of its quorum */
+    struct answer *answers;              /* by VM */
 };
 
 static sim_time time_to_do_without(const struct state *state, const struct scenario_vm *vm,
@@ -30,13 +33,24 @@ static sim_time time_to_do_without(const struct state *state, const struct scena
 {
     const struct scenario *scenario = state->spare.scenario;
     uint32_t members = vm->cluster != SIM_NONE ? state->members[vm->cluster] : 0;
-    bool can = vm->cluster == SIM_NONE ||
-               (members >> scenario_member_of(&scenario->clusters[vm->cluster], node) & 1U) != 0;
+    struct spare_loss losses[LOSSES_MAX];
+    struct spare others = {scenario, losses, 0, true}; /* its own node may be back */
+    for (const struct spare_loss *each = state->losses; each < state->losses + state->spare.count;
+         each++) {
+        losses[others.count] = *each;
+        others.count +=
+            state->events == 1 || each->part.kind != SCENARIO_NODE || each->part.index != node;
+    }
+    const struct scenario_cluster *cluster = members != 0 ? &scenario->clusters[vm->cluster] : NULL;
+    bool can =
+        cluster != NULL
+            ? (spare_members(&others, cluster) >> scenario_member_of(cluster, node) & 1U) != 0
+            : vm->cluster == SIM_NONE;
     struct spare_waits waits = spare_waits_of(scenario, vm);
     const struct scenario_vm_disk *disk;
     for (uint32_t at = 0; can && (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
         if (scenario_disk_is_placed(disk)) {
-            can = spare_serves(&state->spare, node, disk->on, members);
+            can = spare_serves(&others, node, disk->on, members);
             spare_waits_add(&waits, scenario, vm, node, disk);
         }
     }
@@ -60,12 +74,16 @@ sim_time losses_spare(const struct oracle_run *oracle, uint32_t vm, uint32_t nod
     return answer->detection;
 }
 
+/* A cluster has to form first, but the copies of a mirror are equal from the start. */
 static void add(void *context, struct scenario_part part)
 {
     struct state *state = context;
-    state->spare.was_whole &= state->spare.count < LOSSES_MAX;
+    bool is_pooled =
+        part.kind == SCENARIO_DISK && state->spare.scenario->disks[part.index]->is_pooled;
+    state->spare.was_whole &=
+        state->spare.count < LOSSES_MAX && (is_pooled || state->now >= SPARE_FORMING_NS);
     if (state->spare.was_whole) {
-        state->losses[state->spare.count++].part = part;
+        state->losses[state->spare.count++] = (struct spare_loss){part, state->now};
     }
 }
 
@@ -88,10 +106,15 @@ static void add_fault(struct state *state, const struct scenario_fault *fault)
 static void count_members(struct state *state)
 {
     const struct scenario *scenario = state->spare.scenario;
+    sim_time gap = state->events++ == 0 ? SIM_NEVER : state->now - state->lost_at;
+    state->shortest_gap =
+        state->events == 1 || gap < state->shortest_gap ? gap : state->shortest_gap;
+    state->lost_at = state->now;
     for (uint32_t i = 0; i < scenario->cluster_count && state->spare.was_whole; i++) {
         const struct scenario_cluster *cluster = &scenario->clusters[i];
         uint32_t members = spare_members(&state->spare, cluster);
-        bool is_sure = state->events == 1 || members == (1U << cluster->nodes.count) - 1;
+        bool is_sure = state->shortest_gap >= spare_removal_time(cluster) - cluster->isolation_ns ||
+                       members == (1U << cluster->nodes.count) - 1;
         state->members[i] = is_sure && spare_keeps_quorum(&state->spare, cluster) ? members : 0;
     }
 }
@@ -104,6 +127,7 @@ static void take_start(void *context, const struct record *record)
     if (item == NULL) {
         return;
     }
+    state->now = record->time;
     if (item->kind == SCENARIO_FAULT) {
         state->spare.was_whole &= spare_is_loss(&item->action.fault);
         add_fault(state, &item->action.fault);
@@ -112,12 +136,22 @@ static void take_start(void *context, const struct record *record)
     } else {
         state->spare.was_whole &= !order_terms_is_order(item) || order_terms_vm(item) != SIM_NONE ||
                                   action_has(item, ACTION_KEEPS_VMS_RUNNING) ||
+                                  action_is(item, patch) ||
                                   action_is(item, unbind); /* its harm shows in lost frames */
         return;
     }
-    state->spare.was_whole &= record->time >= SPARE_FORMING_NS;
-    state->events++;
     count_members(state);
+}
+
+static void take_patch_step(void *context, const struct record *record)
+{
+    struct state *state = ((const struct oracle_run *)context)->state;
+    const struct patch_step_fields *said = record_fields(record);
+    if (said->step == PATCH_REBOOTS) {
+        state->now = record->time;
+        add(state, (struct scenario_part){SCENARIO_NODE, (uint32_t)said->host});
+        count_members(state);
+    }
 }
 
 static void *open_state(struct oracle_run *oracle)
@@ -131,7 +165,9 @@ static void *open_state(struct oracle_run *oracle)
     return state;
 }
 
-static const struct reading readings[] = {READS(run_record_kinds[RUN_ACTION_STARTS], take_start),
-                                          {0}};
+static const struct reading readings[] = {
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_start),
+    READS(orders_record_kinds[ORDERS_PATCH_STEP], take_patch_step),
+    {0}};
 
 const struct oracle_row losses_tracker = {.readings = readings, .open = open_state};

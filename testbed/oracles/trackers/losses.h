@@ -1,6 +1,6 @@
 /* testbed/oracles/trackers/losses.h - the tracker of the VMs that can spare all that has failed so far.
  *
- * It holds while every trouble of the run has been the plain loss of a part (spare.h). Parts that have
+ * It holds while every trouble of the run has been the plain loss of a part (spare.h), or its reboot by a patch. Parts that have
  * come back still count as lost, because they may not have caught up. */
 #ifndef ORRERY_TESTBED_LOSSES_H
 #define ORRERY_TESTBED_LOSSES_H

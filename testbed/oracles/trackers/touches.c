@@ -45,6 +45,7 @@ struct trouble {
 struct node_troubles {
     struct trouble own, links;
     bool is_evicted;
+    bool had_last_vote;  /* T2: when its trouble began */
     bool is_parted;      /* T2: from its only partner */
     sim_time stopped_at; /* last; 0: never */
 };
@@ -55,6 +56,7 @@ struct vm_troubles {
     bool is_half_replaced, lacks_room; /* T5 */
     uint32_t node;                     /* where it ran last */
     uint64_t episode;                  /* to which it is exposed */
+    sim_time exposed_at;
 };
 
 struct state {
@@ -88,11 +90,6 @@ static bool is_recent(struct trouble trouble, sim_time now)
     return last_of(trouble) >= now - TOUCHES_ECHO_NS;
 }
 
-bool touches_spares(const struct scenario_item *order)
-{
-    return action_has(order, ACTION_KEEPS_VMS_RUNNING);
-}
-
 /* ---- what reaches a VM ---- */
 
 static sim_time last_of_lines(const struct scenario *scenario, const struct state *state,
@@ -120,7 +117,7 @@ static sim_time last_of_cluster(const struct scenario *scenario, const struct st
         const struct node_troubles *node = &state->nodes[cluster->nodes.items[i].index];
         sim_time own = last_of(node->own), links = last_of(node->links);
         sim_time last = calm_later(own, links);
-        second = calm_later(second, last < newest ? last : newest);
+        second = calm_later(second, last < newest || node->had_last_vote ? last : newest);
         if (cluster->nodes.count == 2) {
             second = calm_later(second, own < links ? own : links);
         }
@@ -189,10 +186,15 @@ sim_time touches_last(const struct oracle_run *oracle, uint32_t index)
 {
     const struct state *state = oracle_state_of(oracle, &touches_tracker);
     const struct vm_troubles *vm = &state->vms[index];
-    bool is_exposed = vm->orders.count > 0 || vm->episode == state->episode ||
-                      instances_of(oracle, index)->count > 1;
+    bool is_subject = vm->orders.count > 0 || instances_of(oracle, index)->count > 1;
+    sim_time exposed =
+        is_subject || vm->episode == state->episode ? last_of(state->any) : vm->carried_at;
+    if (exposed == SIM_NEVER && !is_subject && instances_running(oracle, index) &&
+        losses_spare(oracle, index, vm->node) > 0) {
+        exposed = calm_later(vm->exposed_at, vm->carried_at); /* T7 */
+    }
     return calm_later(calm_later(last_of(vm->own), last_of_surroundings(oracle, state, index)),
-                      is_exposed ? last_of(state->any) : vm->carried_at);
+                      exposed);
 }
 
 sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t index, enum harm harm)
@@ -278,12 +280,32 @@ static void apply_to_world(struct trouble *trouble, struct change change)
     apply(trouble, change);
 }
 
+/* T2 */
+static bool may_have_last_vote(struct change change, uint32_t node)
+{
+    const struct scenario *scenario = change.oracle->scenario;
+    const struct state *state = change.oracle->state;
+    uint32_t cluster = scenario->nodes[node].cluster, others = 0, sound = 0;
+    for (uint32_t i = 0; cluster != SIM_NONE && i < scenario->node_count; i++) {
+        bool is_other = i != node && scenario->nodes[i].cluster == cluster;
+        others += is_other;
+        sound += is_other && !is_recent(state->nodes[i].own, change.now) &&
+                 !is_recent(state->nodes[i].links, change.now);
+    }
+    return sound < others && sound < 2 &&
+           scenario->clusters[cluster].witness.kind == SCENARIO_NO_PART &&
+           scenario->clusters[cluster].quorum != SCENARIO_QUORUM_STATIC;
+}
+
 static void touch_machine(struct change change, struct scenario_part part, bool by_its_links)
 {
     const struct scenario *scenario = change.oracle->scenario;
     struct state *state = change.oracle->state;
     if (part.kind == SCENARIO_NODE) {
         struct node_troubles *node = &state->nodes[part.index];
+        node->had_last_vote &=
+            is_recent(node->own, change.now) || is_recent(node->links, change.now);
+        node->had_last_vote |= change.by > 0 && may_have_last_vote(change, part.index);
         apply_to_world(by_its_links ? &node->links : &node->own, change);
     } else if (part.kind == SCENARIO_CLIENT) {
         apply_to_world(&state->clients[part.index], change);
@@ -375,15 +397,6 @@ static bool strikes_service(const struct scenario_item *item, struct scenario_pa
                        : fault->value[FAULT_FAILED_ALLOCATIONS] != QUANTITY_ABSENT);
 }
 
-static bool carries_heartbeats(const struct scenario_cluster *cluster, uint32_t network)
-{
-    uint32_t i = 0;
-    while (i < cluster->network_count && cluster->networks[i].network != network) {
-        i++;
-    }
-    return i < cluster->network_count && cluster->networks[i].role != SCENARIO_ROLE_NONE;
-}
-
 static bool strikes_link(const struct scenario_item *item, uint32_t link)
 {
     return fault_has_part(&item->action.fault.links, (struct scenario_part){SCENARIO_LINK, link});
@@ -417,7 +430,7 @@ static bool is_parted(const struct oracle_run *oracle, const struct scenario_ite
         for (uint32_t i = 0; i < scenario->link_count && is; i++) {
             uint32_t network = scenario->links[i].network;
             bool has_heartbeats = scenario_same_part(scenario->links[i].machine, node) &&
-                                  carries_heartbeats(cluster, network) &&
+                                  spare_carries_heartbeats(cluster, network) &&
                                   scenario_link_find(scenario, partner, network) != SIM_NONE;
             is = !has_heartbeats || is_struck(oracle, item, i, spared);
         }
@@ -521,23 +534,8 @@ static void expose(struct state *state, uint32_t vm, sim_time now)
 {
     if (is_recent(state->any, now)) {
         state->vms[vm].episode = state->episode;
+        state->vms[vm].exposed_at = now;
     }
-}
-
-/* Whether both have a disk on a LUN that one node owns with all that is on it. */
-static bool share_a_lun(const struct scenario *scenario, uint32_t a, uint32_t b)
-{
-    const struct scenario_vm_disk *ours, *theirs;
-    for (uint32_t i = 0; (ours = scenario_next_location(&scenario->vms[a], &i, NULL)) != NULL;) {
-        bool is_owned = scenario_place_of(scenario, ours).has_one_owner;
-        for (uint32_t k = 0;
-             is_owned && (theirs = scenario_next_location(&scenario->vms[b], &k, NULL)) != NULL;) {
-            if (scenario_same_part(theirs->on, ours->on)) {
-                return true;
-            }
-        }
-    }
-    return false;
 }
 
 /* T3, T4 */
@@ -546,12 +544,12 @@ static void order_vm(struct change change, const struct scenario_item *item, uin
     const struct scenario *scenario = change.oracle->scenario;
     struct state *state = change.oracle->state;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        if (i != vm && !(action_is(item, fail_over) && share_a_lun(scenario, vm, i))) {
+        if (i != vm && !(action_is(item, fail_over) && spare_share_a_lun(scenario, vm, i))) {
             continue;
         }
         apply(&state->vms[i].orders, change);
         expose(state, i, change.now);
-        if (!touches_spares(item)) {
+        if (!action_has(item, ACTION_KEEPS_VMS_RUNNING)) {
             apply(&state->vms[i].own, change);
         }
     }
@@ -570,10 +568,12 @@ static void order_part(void *context, struct scenario_part part)
 {
     const struct change *change = context;
     struct state *state = change->oracle->state;
-    bool is_volume = part.kind == SCENARIO_VOLUME;
-    for (uint32_t i = 0; is_volume && i < change->oracle->scenario->vm_count; i++) {
-        apply(&state->vms[i].orders, *change);
-        expose(state, i, change->now);
+    const struct scenario *scenario = change->oracle->scenario;
+    for (uint32_t i = 0; part.kind == SCENARIO_VOLUME && i < scenario->vm_count; i++) {
+        if (spare_uses_place(scenario, i, part)) {
+            apply(&state->vms[i].orders, *change);
+            expose(state, i, change->now);
+        }
     }
 }
 
@@ -613,7 +613,7 @@ static void change_order(const struct oracle_run *oracle, const struct record *r
         }
     } else if (!starts && action_is(item, join) && order_terms_is_success(record)) {
         order_terms_parts(item, rejoin, &change);
-    } else if (touches_spares(item)) {
+    } else if (action_has(item, ACTION_KEEPS_VMS_RUNNING)) {
         order_terms_parts(item, order_part, &change);
     } else if (starts || !action_has(item, ACTION_HARM_LASTS) || order_terms_time(item) > 0 ||
                order_terms_is_refusal(record)) {
@@ -820,7 +820,8 @@ static bool shares_lun_with_touched(const struct oracle_run *oracle, uint32_t vm
 {
     const struct state *state = oracle->state;
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
-        if (i != vm && is_recent(state->vms[i].own, now) && share_a_lun(oracle->scenario, vm, i)) {
+        if (i != vm && is_recent(state->vms[i].own, now) &&
+            spare_share_a_lun(oracle->scenario, vm, i)) {
             return true;
         }
     }

@@ -10,6 +10,7 @@
  *      Of two nodes that run but do not hear each other, the witness may go to either. One of two
  *      that defends it over bad links and then stops leaves the other too little of its lease. Trouble
  *      at a coordinator touches the VMs that the `pause-limit` of its volume turns off meanwhile.
+ *      A dynamic quorum that is down to two nodes and no witness may need the next that fails.
  *      A link that is bad before the first heartbeats can keep any member from its first lease.
  *  T3. An order that names a VM touches that VM alone, and those that share its LUN's fate in a
  *      cluster. Any other order touches the parts that it names.
@@ -20,7 +21,8 @@
  *      failover. So is a part that an order has left out of service, a VM whose import or restore has
  *      failed, a node with a user's own software, and a link or line whose round trip takes a second.
  *  T6. Mild troubles touch a VM, but excuse no harm to it (bearable.h). Nor does a patch of its cluster.
- *  T7. A switch or a part of an array or pool does not touch a VM that can spare it (losses.h). */
+ *  T7. A switch or a part of an array or pool does not touch a VM that can spare it (losses.h). Nor does
+ *      such a loss keep a running VM exposed after its order or move. */
 #ifndef ORRERY_TESTBED_TOUCHES_H
 #define ORRERY_TESTBED_TOUCHES_H
 
@@ -44,7 +46,5 @@ sim_time touches_patience(const struct oracle_run *oracle, uint32_t vm);
 bool touches_lacks_room(const struct oracle_run *oracle, uint32_t vm);
 /* How many troubles act now, on whatever part. */
 uint32_t touches_count(const struct oracle_run *oracle);
-/* T4 */
-bool touches_spares(const struct scenario_item *order);
 
 #endif

@@ -193,6 +193,74 @@ Test(checkup, load_excuses_only_while_it_lasts)
     scenario_run_close(&run);
 }
 
+Test(checkup, a_full_network_excuses_only_while_it_is_full)
+{
+    struct scenario_run run;
+    scenario_run_open(
+        &run, "two rushes",
+        "networks: {san: 1Mbit/s}\n"
+        "sans: {array: {portals: [san], disks: [1GiB], luns: {one: 512MiB}}}\n"
+        "nodes: {node1: {memory: 16MiB, nics: [san], disk-timeout: 5s}}\n"
+        "vms: {db: {node: node1, memory: 1MiB, disks: [{size: 16MiB, place: array/one}],\n"
+        "  guest: {io: [{size: 32KiB, rate: 10/min, depth: 32, phases:\n"
+        "    [{at: 100s, for: 60s, rate: 50/s}, {at: 800s, for: 60s, rate: 50/s}]}]}}}\n",
+        "end: {at: 1000s}\n");
+    const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+    cr_expect_eq(verdict.held, TRUTH_TRUE, "%s", verdict.what);
+    cr_expect_eq(verdict.excuses, 1U << EXCUSE_OVERLOAD);
+    cr_expect(verdict.judged_ms > 600000 && verdict.judged_ms < 880000, "%u ms",
+              (unsigned)verdict.judged_ms);
+    scenario_run_close(&run);
+}
+
+Test(checkup, a_disk_that_lies_excuses_only_its_own_vms)
+{
+    static const char world[] =
+        "nodes: {node1..node2: {memory: 16MiB, disks: [1GiB]}}\n"
+        "vms: {db1..db2: {node: node1..node2, memory: 1MiB, disks: [1MiB],\n"
+        "                 guest: {io: [{rate: 10/s, writes: 50%}]}}}\n"
+        "end: {at: 30s}\n"
+        "timeline:\n" AT("20s", "snapshot: db2");
+    for (int both = 0; both < 2; both++) {
+        struct scenario_run run;
+        scenario_run_open(&run, "lies", world,
+                          both ? FAULT("disk: node*/disk1, phantom-writes: 50%, for: 5s")
+                               : FAULT("disk: node1/disk1, phantom-writes: 50%, for: 5s"));
+        cr_expect_eq(verdict_of(&run, ORACLE_BLOCKS).held, both ? TRUTH_UNKNOWN : TRUTH_TRUE);
+        cr_expect_eq(verdict_of(&run, ORACLE_SNAPSHOTS).held, both ? TRUTH_UNKNOWN : TRUTH_TRUE);
+        scenario_run_close(&run);
+    }
+}
+
+Test(checkup, a_bystander_is_judged_while_its_mirror_has_a_copy)
+{
+    static const char world[] =
+        "networks: {lan: 1Gbit/s}\n"
+        "clients: {desk: {nics: [lan]}}\n"
+        "nodes: {node1..node4: {memory: 16MiB, nics: [lan], disks: [256MiB]}}\n"
+        "clusters: {office: {nodes: node*, witness: desk, pool: {disks: node*/disk*, slab: 4MiB},\n"
+        "                    volumes: {One: {size: 32MiB, mirror: 3}}}}\n"
+        "vms: {db: {cluster: office, node: node2, memory: 1MiB,\n"
+        "           disks: [{size: 2MiB, place: office/One}], guest: {io: [{rate: 1/s, writes: "
+        "50%}]}}}\n"
+        "end: {at: 300s}\n"
+        "timeline:\n";
+    static const char *const timelines[] = {
+        AT("0s", "fault: {disk: node1/disk1, dead: true}"),
+        AT("5ms", "fault: {disk: node3/disk1, stuck: true}"),
+        AT("10s", "patch: {cluster: office, nodes: [node2], reboot: 30s}")
+            AT("50s", "fault: {machine: node3, crash: true}"),
+    };
+    for (size_t i = 0; i < sizeof timelines / sizeof timelines[0]; i++) {
+        struct scenario_run run;
+        scenario_run_open(&run, "loss", world, timelines[i]);
+        const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+        cr_expect_eq(verdict.held, TRUTH_TRUE, "%s", timelines[i]);
+        cr_expect_gt(verdict.judged_ms, verdict.due_ms / 10 * 8, "%s", timelines[i]);
+        scenario_run_close(&run);
+    }
+}
+
 Test(checkup, one_that_has_not_ended_is_no_pass)
 {
     struct scenario_run run;
