@@ -9,7 +9,7 @@
 #define DRIVES_KEY     POOL_DB_PREFIX "drives"
 #define DRIVES_VERSION 1U
 #define STOP_NS        (3600 * POOL_SECOND_NS) /* for the other members to save their VMs */
-#define JOIN_IN_NS     (60 * POOL_SECOND_NS)   /* ... and to begin with that */
+#define JOIN_IN_NS     (20 * POOL_SECOND_NS)   /* ... and to begin, as in cluster/groups */
 
 /* ---- drives ---- */
 

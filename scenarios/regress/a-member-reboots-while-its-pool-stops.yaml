@@ -7,5 +7,5 @@ clusters:
 timeline:
   - {at: 5s, shut-down: {machine: c, for: 1s}, as: rest}
   - {at: 5000100us, fault: {machine: n1, crash: true, for: 1ms}}
-end: {at: 2min}
+end: {at: 40s}
 expect: [rest.cause == node-lost, c.quorum]
