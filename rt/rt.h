@@ -387,11 +387,21 @@ static inline void rt_disk_close(struct rt *rt, struct rt_disk *disk)
     rt->disks->close(rt, disk);
 }
 
+/* How many pieces a copy has under way at a time: as the node is set up, or else `usual`. */
+static inline uint32_t rt_copy_depth(const struct rt *rt, uint32_t usual)
+{
+    return rt->copy_depth > 0 ? rt->copy_depth : usual;
+}
+
 /* ---- kinds of requests ----
  * A scaled run makes an N-th of all storage requests. Those of guests are samples, and stand for N.
  * So do the pieces of a copy, whose number grows with the data; their issuer marks them. All others
  * count once. The kind follows a request by itself. At full size these calls do nothing. */
 
+static inline bool rt_is_scaled(const struct rt *rt)
+{
+    return rt->copies != NULL;
+}
 /* A piece of a copy begins, after the rest that the task's last one needs. */
 RT_BLOCKS static inline void rt_copy_begin(struct rt *rt)
 {
@@ -416,7 +426,7 @@ RT_BLOCKS static inline void rt_copy_end(struct rt *rt)
     (void)rt_copy_pass(rt);
     rt_copy_rest(rt);
 }
-/* The stream carries storage requests, although its port is not that of a storage protocol. */
+/* From now on the stream has the real speed of its links, as those of storage protocols do. */
 static inline void rt_carry_requests(struct rt *rt, struct rt_stream *stream)
 {
     if (rt->copies != NULL) {
@@ -436,6 +446,11 @@ static inline void rt_serial_leave(struct rt *rt, struct rt_serial *serial)
     if (rt->copies != NULL) {
         rt->copies->serial(rt, serial, false);
     }
+}
+/* When the last of the requests that the task's present one stands for gets this far. */
+static inline rt_time rt_stretched_now(struct rt *rt)
+{
+    return rt->copies != NULL ? rt->copies->stretched_now(rt) : rt_now(rt);
 }
 /* True in a scaled run in which nothing has happened to storage for a while. A routine check of
  * something that was well may then be left out. */

@@ -370,6 +370,7 @@ struct rt_copy_table {
     void (*rest)(struct rt *);
     void (*serial)(struct rt *, struct rt_serial *, bool);
     bool (*is_calm)(struct rt *);
+    rt_time (*stretched_now)(struct rt *);
 };
 struct rt {
     const struct rt_node_table *node;
@@ -382,6 +383,7 @@ struct rt {
     const char *caller;                   /* the function that makes a call: rt/rt_callers.h */
     const int64_t *thresholds;            /* rt/thresholds.h; NULL: all are as usual */
     const struct rt_copy_table *copies;   /* NULL but in a scaled run */
+    uint32_t copy_depth;                  /* see rt_copy_depth */
 };
 
 #endif

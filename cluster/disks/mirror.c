@@ -76,9 +76,11 @@ RT_BLOCKS static void copy_pages(struct mirrored_part *part, uint64_t first, uin
 {
     struct mirror *mirror = part->mirror;
     uint64_t rate_bps = mirror->held_at == 0 ? mirror->options.rate_bps : 0;
-    uint32_t depth = mirror->options.depth > 0
-                         ? mirror->options.depth
-                         : (uint32_t)rt_threshold(mirror->rt, RT_THRESHOLD_MOVE_COPIES);
+    uint32_t depth =
+        mirror->options.depth > 0
+            ? mirror->options.depth
+            : rt_copy_depth(mirror->rt,
+                            (uint32_t)rt_threshold(mirror->rt, RT_THRESHOLD_MOVE_COPIES));
     while (first < end && await_copies(mirror, depth - 1, rate_bps > 0 ? mirror->pace_at : 0)) {
         uint64_t pages = least(end - first, MOVE_EXTENT_PAGES), bytes = pages * RT_PAGE_BYTES;
         if (rate_bps > 0) {

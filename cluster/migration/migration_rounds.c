@@ -381,10 +381,28 @@ enum rt_error migration_rounds_copy(struct migration_source *m)
 
 /* ---- after the pause ------------------------------------------------------------------------------------------------------------------- */
 
+/* In a scaled run each frame and message takes N times as long, which outweighs a few pages. So these
+ * and all that follows go at the link's real speed, and the pages then wait for the rate of the rounds. */
+RT_BLOCKS static enum rt_error send_few_scaled(struct migration_source *m)
+{
+    struct rt *rt = m->service->rt;
+    const struct migration_progress *last = &m->progress;
+    const rt_time began = rt_now(rt);
+    rt_carry_requests(rt, m->stream);
+    const enum rt_error err = send_dirty(m);
+    const rt_time takes_ns =
+        last->sent_pages >= MIGRATION_BATCH_PAGES
+            ? last->took_ns / (rt_time)(last->sent_bytes / 64) * (rt_time)(m->sent.bytes / 64)
+            : migration_policy_pace_ns(last->goodput_bps, m->sent.bytes);
+    return err == RT_OK ? migration_sender_wait(m, began + takes_ns) : err;
+}
+
 enum rt_error migration_rounds_send_rest(struct migration_source *m, uint64_t *pages)
 {
     RT_ASSERT(m->service->rt, m->paused);
     enum rt_error err = RT_OK;
+    const bool knows_rate = 2 * m->sent.zero_pages <= m->sent.pages &&
+                            m->rate_bps == migration_policy_final_bps(&m->order.policy);
     *pages = 0;
     begin_round(m);
     rt_free(m->service->rt, m->again); /* nothing is written any more */
@@ -395,7 +413,12 @@ enum rt_error migration_rounds_send_rest(struct migration_source *m, uint64_t *p
         err = harvest(m, pages);
     }
     m->left_pages += m->progress.dirtied_pages + *pages; /* at most */
-    return err == RT_OK ? send_dirty(m) : err;
+    const bool is_few_scaled = rt_is_scaled(m->service->rt) && m->streams == NULL &&
+                               m->left_pages <= (knows_rate ? MIGRATION_BATCH_PAGES : 0);
+    if (err != RT_OK) {
+        return err;
+    }
+    return is_few_scaled ? send_few_scaled(m) : send_dirty(m);
 }
 
 enum rt_error migration_rounds_confirm_rest(struct migration_source *m)

@@ -92,13 +92,12 @@ uint32_t migration_sender_batch_pages(const struct migration_source *m)
     if (most == 0 || most >= MIGRATION_BATCH_PAGES) {
         return MIGRATION_BATCH_PAGES;
     }
-    if (!m->transport.has_costs) {
-        return most;
-    }
     uint64_t tasks =
         m->order.compress_workers + (m->streams != NULL ? migration_streams_count(m->streams) : 1);
     uint64_t from_end = m->left_pages < m->sent.pages ? m->left_pages : m->sent.pages;
-    uint64_t pages = 1 + from_end / (BATCHES_PER_TASK * tasks);
+    /* A continuous policy measures and decides between batches. */
+    uint64_t pages =
+        1 + from_end / (BATCHES_PER_TASK * tasks * (m->order.policy.continuous ? most : 1));
     return pages < most ? (uint32_t)pages : most;
 }
 

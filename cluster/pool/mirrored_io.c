@@ -118,7 +118,7 @@ bool mirrored_miss(struct mirrored *mirror, uint64_t sector, uint32_t copies)
 /* The way to another node counts as much as a few requests in the queue. */
 static uint32_t cost_of_read(const struct drive_link *link)
 {
-    return link->call_count + (link->session->local != NULL ? 0 : REMOTE_COST);
+    return link_load(link) + (link->session->local != NULL ? 0 : REMOTE_COST);
 }
 
 /* The cheapest, and among equals another for each region. `copies` if none is ready. `missing` gets a bit

@@ -22,10 +22,35 @@ static void leave_lane(struct drive_call *call)
     call->lane = PATH_NONE;
 }
 
+static void note_stretched_end(struct drive_link *link)
+{
+    rt_time *first = link->stretched_ends;
+    for (uint32_t i = 1; i < LINK_STRETCHED_CALLS; i++) {
+        first = link->stretched_ends[i] < *first ? &link->stretched_ends[i] : first;
+    }
+    const rt_time end = rt_stretched_now(link->mirror->rt);
+    *first = end > *first ? end : *first;
+}
+
+uint32_t link_load(const struct drive_link *link)
+{
+    uint32_t count = link->call_count;
+    if (rt_is_scaled(link->mirror->rt)) {
+        const rt_time now = rt_stretched_now(link->mirror->rt);
+        for (uint32_t i = 0; i < LINK_STRETCHED_CALLS; i++) {
+            count += link->stretched_ends[i] > now;
+        }
+    }
+    return count;
+}
+
 static void end_call(struct drive_call *call, enum rt_error error)
 {
     leave_lane(call);
     call->link->call_count--;
+    if (rt_is_scaled(call->link->mirror->rt)) {
+        note_stretched_end(call->link);
+    }
     call->is_over = true;
     call->error = error;
     rt_signal(call->link->mirror->rt, &call->ended);

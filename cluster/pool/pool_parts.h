@@ -81,6 +81,8 @@ struct node_session {
     uint32_t preparers;
 };
 
+#define LINK_STRETCHED_CALLS 32U
+
 /* Its link to one drive. */
 struct drive_link {
     struct mirrored *mirror;
@@ -100,7 +102,8 @@ struct drive_link {
     rt_time due;         /* of that reply, or of the next ATTACH */
     struct drive_call *calls;
     uint32_t call_count, last_count;
-    uint32_t users; /* tasks that prepare it */
+    rt_time stretched_ends[LINK_STRETCHED_CALLS]; /* of its last calls, in a scaled run */
+    uint32_t users;                               /* tasks that prepare it */
 
     uint64_t owed_regions;
     uint64_t fill_slab;  /* of a blank drive: those before it are copied, or being copied */
@@ -388,6 +391,8 @@ RT_BLOCKS void link_post(struct drive_link *link, struct drive_call *call,
                          struct rt_disk_request *request);
 /* MEDIUM, of a read or a status. After any other error the link is broken. */
 RT_CHECKED RT_BLOCKS enum rt_error link_await(struct drive_call *call);
+/* The calls under way. In a scaled run a call counts until those that it stands for have ended. */
+uint32_t link_load(const struct drive_link *link);
 RT_CHECKED RT_BLOCKS enum rt_error link_run(struct drive_link *link,
                                             struct rt_disk_request *request);
 /* Breaks it unless the drive can read its label. */

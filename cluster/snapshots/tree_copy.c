@@ -7,6 +7,7 @@
 #include "cluster/base/format.h"
 #include "rt/reason.h"
 #include "rt/thresholds.h"
+#include "san/vhd/copy_pieces.h"
 
 #define CLEAR_SECTORS (UINT64_C(1) << 21) /* 1 GiB */
 
@@ -123,26 +124,42 @@ static void copy_manifest(struct tree_copy *copy)
     }
 }
 
+struct file_pair {
+    const struct tree *tree;
+    struct folder_file *from, *to;
+};
+
+RT_BLOCKS static enum rt_error copy_piece(struct rt *rt, void *context, struct copy_piece piece)
+{
+    const struct file_pair *files = context;
+    struct rt_disk_request read = {
+        .op = RT_DISK_READ, .sector = piece.sector, .sectors = piece.sectors};
+    enum rt_error err = files->from->kind->run(rt, files->from, &read, tree_deadline(files->tree));
+    struct rt_disk_request write = {.op = RT_DISK_WRITE,
+                                    .fua = true,
+                                    .sector = piece.sector,
+                                    .sectors = piece.sectors,
+                                    .slices = read.slices};
+    err = err != RT_OK ? err
+                       : files->to->kind->run(rt, files->to, &write, tree_deadline(files->tree));
+    rt_release_all(rt, &read.slices);
+    return err;
+}
+
 RT_BLOCKS static enum rt_error copy_file(struct tree_copy *copy, struct folder_file *from,
                                          struct folder_file *to)
 {
     struct rt *rt = copy->to->rt;
+    struct file_pair files = {copy->to, from, to};
     enum rt_error err = RT_OK;
-    uint64_t piece = rt_threshold(rt, RT_THRESHOLD_EXPORT_PIECE) / 512;
-    for (uint64_t at = 0, end = from->bytes / 512; at < end && err == RT_OK; at += piece) {
-        struct rt_disk_request read = {
-            .op = RT_DISK_READ, .sector = at, .sectors = end - at < piece ? end - at : piece};
+    for (uint64_t at = 0, end = from->bytes / 512; at < end && err == RT_OK;) {
+        struct copy_pieces pieces = {.copy = copy_piece, .context = &files};
+        at += copy_pieces_add(rt, &pieces, (struct copy_piece){at, end - at},
+                              rt_threshold(rt, RT_THRESHOLD_EXPORT_PIECE) / 512);
         rt_copy_begin(rt);
-        err = from->kind->run(rt, from, &read, tree_deadline(copy->from));
-        struct rt_disk_request write = {.op = RT_DISK_WRITE,
-                                        .fua = true,
-                                        .sector = at,
-                                        .sectors = read.sectors,
-                                        .slices = read.slices};
-        err = err != RT_OK ? err : to->kind->run(rt, to, &write, tree_deadline(copy->to));
-        rt_release_all(rt, &read.slices);
+        err = copy_pieces_run(rt, &pieces);
         rt_copy_end(rt);
-        err = err != RT_OK ? err : count(copy, read.sectors * 512);
+        err = err != RT_OK ? err : count(copy, pieces.bytes);
     }
     return err;
 }

@@ -326,7 +326,7 @@ static void copy(struct rt *rt, void *context)
 /* All of it; `crc` is that of all pages that are stored, one after the other. */
 RT_BLOCKS static enum rt_error copy_memory(struct rt *rt, struct copying *copying, uint32_t *crc)
 {
-    for (uint32_t i = 0; i < SAVED_VM_TASKS; i++) {
+    for (uint32_t i = 0; i < rt_copy_depth(rt, SAVED_VM_TASKS); i++) {
         struct rt_task *task = NULL;
         if (rt_spawn(rt, "saved-vm", copy, copying, &task) == RT_OK) {
             rt_detach(rt, task);

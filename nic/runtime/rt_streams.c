@@ -2,6 +2,7 @@
 
 #include "nic/link/link.h"
 #include "nic/runtime/rt_streams_private.h"
+#include "nic/trains.h"
 #include "nic/trains/train_reader.h"
 #include "sim/pages/page_run.h"
 
@@ -848,6 +849,7 @@ static void streams_carry_requests(struct rt *rt, struct rt_stream *stream)
 {
     (void)rt;
     if (stream->connection != NULL) {
+        trains_stop_for(stream->connection);
         tcp_undivide(stream->connection);
     }
 }

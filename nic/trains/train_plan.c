@@ -430,7 +430,9 @@ static sim_time review(struct train_port *port, sim_time now)
 
 static bool pays(struct train_group *group)
 {
-    if (group->advances < ADVANCES_JUDGED) {
+    /* The heartbeats of one instant outnumber the frames that a divided link has meanwhile. */
+    const bool is_scaled = group->first->trains->clock->weights != NULL;
+    if (group->advances < (is_scaled ? 32 * ADVANCES_JUDGED : ADVANCES_JUDGED)) {
         return true;
     }
     bool enough =

@@ -1,6 +1,7 @@
 #include "san/vhd/vhd_disk.h"
 
 #include "rt/thresholds.h"
+#include "san/vhd/copy_pieces.h"
 
 #define STEP_SECTORS   (1u << 11) /* 1 MiB */
 #define STATUS_SECTORS (1u << 17) /* 64 MiB */
@@ -109,30 +110,51 @@ static enum rt_error find_own(struct rt *rt, struct vhd *vhd, uint64_t sector, u
     return err;
 }
 
-static enum rt_error copy_piece(struct rt *rt, struct vhd *from, struct vhd *to, uint64_t *sector,
-                                uint64_t end, uint64_t *bytes, rt_time deadline)
+struct copying {
+    struct vhd *from, *to;
+    rt_time deadline;
+};
+
+static enum rt_error copy_piece(struct rt *rt, void *context, struct copy_piece piece)
 {
+    const struct copying *copying = context;
     struct rt_disk_request request = {
-        .op = RT_DISK_READ, .sector = *sector, .sectors = end - *sector};
-    bool own = false;
-    enum rt_error err = find_own(rt, from, *sector, &request.sectors, &own, deadline);
-    *bytes = 0;
-    if (err == RT_OK && own) {
-        request.sectors = request.sectors < STEP_SECTORS ? request.sectors : STEP_SECTORS;
-        err = vhd_do(rt, from, &request, deadline);
-        err = err != RT_OK ? err : vhd_write_through(rt, to, &request, deadline);
-        rt_release_all(rt, &request.slices);
-        *bytes = request.sectors * VHD_SECTOR_BYTES;
-    }
-    *sector += request.sectors;
+        .op = RT_DISK_READ, .sector = piece.sector, .sectors = piece.sectors};
+    enum rt_error err = vhd_do(rt, copying->from, &request, copying->deadline);
+    err = err != RT_OK ? err : vhd_write_through(rt, copying->to, &request, copying->deadline);
+    rt_release_all(rt, &request.slices);
     return err;
+}
+
+/* Looks past at most one hole for each piece, so that it keeps its deadline in an empty disk. */
+static enum rt_error copy_step(struct rt *rt, struct copying copying, uint64_t *sector,
+                               uint64_t end, struct vhd_moved *moved)
+{
+    struct copy_pieces pieces = {.copy = copy_piece, .context = &copying};
+    enum rt_error err = RT_OK;
+    for (uint32_t holes = 0; err == RT_OK && *sector < end && holes <= pieces.count &&
+                             !copy_pieces_are_full(rt, &pieces);) {
+        struct copy_piece range = {*sector, end - *sector};
+        bool own = false;
+        err = find_own(rt, copying.from, *sector, &range.sectors, &own, copying.deadline);
+        holes += !own;
+        *sector +=
+            err == RT_OK && own ? copy_pieces_add(rt, &pieces, range, STEP_SECTORS) : range.sectors;
+    }
+    moved->bytes += pieces.bytes;
+    moved->pieces += pieces.count;
+    return err != RT_OK ? err : copy_pieces_run(rt, &pieces);
 }
 
 enum rt_error vhd_copy_next(struct rt *rt, struct vhd *from, struct vhd *to, uint64_t *sector,
                             uint64_t *bytes, rt_time deadline)
 {
     RT_ASSERT(rt, from->bytes <= to->bytes);
-    return copy_piece(rt, from, to, sector, from->bytes / VHD_SECTOR_BYTES, bytes, deadline);
+    struct vhd_moved moved = {0};
+    enum rt_error err = copy_step(rt, (struct copying){from, to, deadline}, sector,
+                                  from->bytes / VHD_SECTOR_BYTES, &moved);
+    *bytes = moved.bytes;
+    return err;
 }
 
 static enum rt_error copy_block(struct rt *rt, struct vhd *vhd, uint32_t block,
@@ -144,10 +166,7 @@ static enum rt_error copy_block(struct rt *rt, struct vhd *vhd, uint32_t block,
     RT_ASSERT(rt, block < vhd->block_count);
     enum rt_error err = vhd_settle(rt, vhd->parent, deadline);
     while (err == RT_OK && sector < end) {
-        uint64_t bytes = 0;
-        err = copy_piece(rt, vhd, vhd->parent, &sector, end, &bytes, deadline);
-        out->bytes += bytes;
-        out->pieces += bytes > 0;
+        err = copy_step(rt, (struct copying){vhd, vhd->parent, deadline}, &sector, end, out);
     }
     out->blocks++;
     return err;

@@ -67,5 +67,11 @@ static bool copies_is_calm(struct rt *rt)
     return weights_are_calm(rt_side_of(rt)->weights);
 }
 
-const struct rt_copy_table rt_copies_table = {copies_begin, copies_pass, copies_rest, copies_serial,
-                                              copies_is_calm};
+static rt_time copies_stretched_now(struct rt *rt)
+{
+    struct weights *weights = rt_side_of(rt)->weights;
+    return rt_now(rt) + ticket_bill(weights, task_ticket(weights)).rest_ns;
+}
+
+const struct rt_copy_table rt_copies_table = {copies_begin,  copies_pass,    copies_rest,
+                                              copies_serial, copies_is_calm, copies_stretched_now};
