@@ -4,7 +4,9 @@
 #include "testbed/judge/excuses.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_health.h"
+#include "testbed/language/load/scale_choice.h"
 #include "testbed/language/part_labels.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/name_list.h"
@@ -288,6 +290,13 @@ static int64_t work_of_trial(const struct scenario *scenario)
     return work;
 }
 
+/* For `scale: auto`. The write a second of each disk stands for N too, and has to stay a small part. */
+static int64_t scale_of_trials(const struct scenario *scenario)
+{
+    const int64_t work = work_of_trial(scenario);
+    return work > WORK_MAX / 4 ? scale_at_most(scenario, work / scenario->vm_count / 2) : 1;
+}
+
 /* Leaves out those that have an earlier twin, and returns how many remain. */
 static uint32_t drop_twins(const struct scenario *scenario, struct single_failure *all,
                            uint32_t count)
@@ -322,6 +331,9 @@ static void try_all(struct validator *v)
         check_skip(v, WORDS(v, "takes long; --only failures tries %s%u",
                             count == listed ? "all " : "", count));
         return;
+    }
+    if (v->written->scale == SCALE_AUTO) {
+        v->validation->scale = scale_of_trials(v->scenario);
     }
     struct rows rows = {arena_alloc(arena, sizeof(struct row) * count * EFFECT_LASTING), 0, count};
     struct series series = {0};

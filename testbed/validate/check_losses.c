@@ -4,17 +4,28 @@
 #include "testbed/validate/trial.h"
 
 #include "cluster/pool/pool_layout.h"
+#include "testbed/campaign/jobs.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_memory.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 
+#include <signal.h>
 #include <string.h>
 
 static const char *crash_of(struct validator *v, const char *machine)
 {
     return WORDS(v, "fault: {machine: '%s', crash: true}", machine);
+}
+
+static uint32_t running_members(const struct trial *trial)
+{
+    uint32_t set = 0;
+    for (uint32_t i = 0; i < trial->v->nodes.count; i++) {
+        set |= (uint32_t)machine_runs(trial_node(trial, i)->machine) << i;
+    }
+    return set;
 }
 
 uint32_t survivors_of(struct validator *v, const char *fault)
@@ -23,7 +34,10 @@ uint32_t survivors_of(struct validator *v, const char *fault)
     if (!trial_start(&trial, v, (struct trial_plan){.last_step = STEP_CLUSTER, .action = fault})) {
         return all_members(v); /* the check is CHECK_UNKNOWN */
     }
-    trial_wait(&trial, trial_action_time(v) + trial_recovery_time(v, v->scenario));
+    trial_wait(&trial, trial_action_time(v) + trial_regroup_time(v));
+    if (trial_quorate_members(&trial) != running_members(&trial)) {
+        trial_wait(&trial, trial_recovery_time(v, v->scenario) - trial_regroup_time(v));
+    }
     uint32_t survivors = trial_quorate_members(&trial);
     trial_end(&trial);
     return survivors;
@@ -282,50 +296,114 @@ static void report_down(struct validator *v, const struct down *down, bool is_lo
     }
 }
 
-/* Lets a member crash, and waits until all VMs run again or there is no more hope of that. */
-static bool crash(struct trial *trial, struct validator *v, uint32_t lost,
-                  const struct trial_growth *growth)
+static bool start_cluster(struct trial *trial, struct validator *v,
+                          const struct trial_growth *growth)
 {
-    const struct trial_plan plan = {
-        .last_step = STEP_VMS, .action = crash_of(v, member_name(v, lost)), .growth = growth};
-    if (!trial_start(trial, v, plan)) {
+    if (!trial_start(trial, v, (struct trial_plan){.last_step = STEP_VMS, .growth = growth})) {
         return false;
     }
-    sim_time limit = trial_action_time(v) + trial_recovery_time(v, trial->scenario) +
-                     time_to_start(trial->scenario);
-    trial_wait(trial, trial_action_time(v));
-    while (memory_down(trial, lost) > 0 && trial->now < limit) {
-        trial_wait(trial, SIM_S);
-    }
+    trial_wait(trial, trial_action_time(v) - trial->now);
     return true;
 }
 
-bool survives_crash(struct validator *v, uint32_t lost, const struct trial_growth *growth)
+/* Lets a member crash, and waits until all VMs run again or there is no more hope of that. Returns
+ * the longest downtime of those that do. */
+static sim_time crash(struct trial *trial, uint32_t lost)
 {
+    const sim_time limit = trial->now + trial_recovery_time(trial->v, trial->scenario) +
+                           time_to_start(trial->scenario);
+    sim_time longest = 0;
+    world_set_power(trial->world, trial->v->nodes.items[lost], false, 0);
+    trial_wait(trial, SIM_MS);
+    while (memory_down(trial, lost) > 0 && trial->now < limit) {
+        trial_wait(trial, SIM_S);
+    }
+    for (const struct outage *outage = judge_outages(trial->judge); outage != NULL;
+         outage = outage->next) {
+        if (outage->ended != SIM_NEVER && outage->ended - outage->began > longest) {
+            longest = outage->ended - outage->began;
+        }
+    }
+    return longest;
+}
+
+/* Starting a cluster costs more than a crash, so each crash gets a copy of the process. */
+struct crashes {
     struct trial trial;
-    if (!crash(&trial, v, lost, growth)) {
+    uint32_t members, left; /* sets; the second has those from the first fatal crash on */
+    sim_time longest;
+};
+
+static int crash_in_copy(void *context, uint32_t index, FILE *out)
+{
+    struct crashes *crashes = context;
+    uint32_t later = crashes->members;
+    for (; index > 0; index--) {
+        later &= later - 1;
+    }
+    const uint32_t lost = (uint32_t)__builtin_ctz(later);
+    const sim_time longest = crash(&crashes->trial, lost);
+    if (memory_down(&crashes->trial, lost) == 0 && memory_lacking(&crashes->trial, lost) == 0) {
+        (void)fwrite(&longest, sizeof longest, 1, out);
+    }
+    return 0;
+}
+
+static bool take_crash(void *context, uint32_t index, const struct job_end *end)
+{
+    struct crashes *crashes = context;
+    sim_time longest = 0;
+    (void)fputs(end->said, stderr);
+    SIM_ASSERT(end->status == 0);
+    if (end->length != sizeof longest ||
+        index != (uint32_t)__builtin_popcount(crashes->members ^ crashes->left)) {
         return false;
     }
-    bool survives = memory_down(&trial, lost) == 0 && memory_lacking(&trial, lost) == 0;
-    trial_end(&trial);
-    return survives;
+    memcpy(&longest, end->output, sizeof longest);
+    crashes->longest = longest > crashes->longest ? longest : crashes->longest;
+    crashes->left &= crashes->left - 1;
+    crashes->trial.v->progress.trial++;
+    show_progress(crashes->trial.v);
+    return true;
+}
+
+static struct crashes crash_each(struct validator *v, uint32_t members,
+                                 const struct trial_growth *growth)
+{
+    struct crashes crashes = {.members = members, .left = members};
+    if (members != 0 && start_cluster(&crashes.trial, v, growth)) {
+        const int stopped_by = jobs_run(&(struct jobs_options){
+            .count = (uint32_t)__builtin_popcount(members),
+            .parallel = 1,
+            .work = crash_in_copy,
+            .done = take_crash,
+            .context = &crashes,
+        });
+        if (stopped_by != 0) {
+            (void)raise(stopped_by);
+        }
+        trial_end(&crashes.trial);
+    }
+    return crashes;
+}
+
+uint32_t first_fatal_crash(struct validator *v, uint32_t members, const struct trial_growth *growth)
+{
+    const uint32_t left = crash_each(v, members, growth).left;
+    return left != 0 ? (uint32_t)__builtin_ctz(left) : MEMBER_NONE;
 }
 
 static void fail_over_from(struct validator *v, struct losses *losses, uint32_t lost)
 {
     struct trial trial;
-    if (!crash(&trial, v, lost, NULL)) {
+    if (!start_cluster(&trial, v, NULL)) {
         return;
     }
+    const sim_time longest = crash(&trial, lost);
+    losses->longest = longest > losses->longest ? longest : losses->longest;
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         if (is_down(&trial, i, lost)) {
             note_down(losses, &trial, i, lost);
-        }
-    }
-    for (const struct outage *outage = judge_outages(trial.judge); outage != NULL;
-         outage = outage->next) {
-        if (outage->ended != SIM_NEVER && outage->ended - outage->began > losses->longest) {
-            losses->longest = outage->ended - outage->began;
         }
     }
     check_pressure(&trial, lost);
@@ -334,16 +412,18 @@ static void fail_over_from(struct validator *v, struct losses *losses, uint32_t 
 
 void check_spare_memory(struct validator *v)
 {
-    struct losses losses = {0};
+    uint32_t members = 0;
     for (uint32_t member = 0; member < v->nodes.count; member++) {
-        bool has_vms = false;
-        for (uint32_t i = 0; i < v->scenario->vm_count && !has_vms; i++) {
-            has_vms = v->scenario->vms[i].node == v->nodes.items[member].index &&
-                      should_survive(v, i, member);
+        for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
+            members |= (uint32_t)(v->scenario->vms[i].node == v->nodes.items[member].index &&
+                                  should_survive(v, i, member))
+                       << member;
         }
-        if (has_vms && !set_has(v->vital_members, member)) {
-            fail_over_from(v, &losses, member);
-        }
+    }
+    const struct crashes crashes = crash_each(v, members & ~v->vital_members, NULL);
+    struct losses losses = {.longest = crashes.longest};
+    for (uint32_t left = crashes.left; left != 0; left &= left - 1) { /* these may have findings */
+        fail_over_from(v, &losses, (uint32_t)__builtin_ctz(left));
     }
     for (uint32_t kind = 0; kind < DOWN_KINDS; kind++) {
         for (uint32_t low = 0; low < 2; low++) {

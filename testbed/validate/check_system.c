@@ -164,7 +164,8 @@ static void margin_of_volumes(const struct trial *trial, const struct scenario_c
 /* What the VMs have written counts, whatever their volumes have free. */
 static void margins_of_thin_disks(struct validator *v)
 {
-    const struct scenario *scenario = v->scenario;
+    const struct validator *parent = v->parent != NULL ? v->parent : v;
+    const struct scenario *scenario = parent->scenario;
     int64_t *used = arena_alloc(&v->validation->arena, scenario->disk_count * sizeof *used);
     bool *is_ours = arena_alloc(&v->validation->arena, scenario->disk_count * sizeof *is_ours);
     for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
@@ -173,7 +174,7 @@ static void margins_of_thin_disks(struct validator *v)
             uint32_t disk = scenario_place_of(scenario, &vm->disks[i]).disk;
             if (disk != SIM_NONE) {
                 used[disk] += vm->disks[i].used_bytes;
-                is_ours[disk] |= vm->cluster == v->cluster;
+                is_ours[disk] |= vm->cluster == parent->cluster;
             }
         }
     }

@@ -37,6 +37,7 @@ struct validator {
 
     /* The cluster that is being tested, and what checks pass on to later ones. */
     uint32_t cluster;
+    const struct validator *parent; /* of one that setup_alone has made; else NULL */
     struct scenario_parts nodes;
     bool is_proposed, forms;
     uint32_t *lun_members;  /* by LUN: the set of members that could open it */
@@ -98,6 +99,11 @@ bool setup_open(struct validator *v, const struct validation_options *options, F
 void setup_load_replicas(struct validator *v);
 /* Runs a check of the whole file without the proposed cluster. */
 void setup_check_as_lone_hosts(struct validator *v, void (*check)(struct validator *v));
+/* Makes `alone` like `v`, without the other clusters and their VMs; nodes keep their numbers. False
+ * if there are none, or if the cluster needs one of those VMs. */
+bool setup_alone(struct validator *v, struct validator *alone);
+/* Hands on what its check has found out for later ones. */
+void setup_close_alone(struct validator *v, struct validator *alone);
 void setup_close(struct validator *v);
 
 /* ---- the checks ---- */
@@ -148,9 +154,11 @@ uint32_t survivors_of(struct validator *v, const char *fault);
 void check_redundancy(struct validator *v);
 void check_quorum(struct validator *v); /* sets `vital_members` */
 void check_spare_memory(struct validator *v);
-/* Whether all VMs of the grown cluster run again after the crash of a member, and lack no memory. */
+/* Of a set of members, after whose crash a VM of the grown cluster stays down or lacks memory; or
+ * MEMBER_NONE. */
 struct trial_growth;
-bool survives_crash(struct validator *v, uint32_t lost, const struct trial_growth *growth);
+uint32_t first_fatal_crash(struct validator *v, uint32_t members,
+                           const struct trial_growth *growth);
 void margins_of_memory(struct validator *v); /* margins_memory.c */
 
 #endif

@@ -24,7 +24,7 @@ struct search {
 static bool bears(struct search *search, int64_t amount, uint32_t lost)
 {
     *search->amount = amount;
-    return survives_crash(search->v, lost, &search->growth);
+    return first_fatal_crash(search->v, 1U << lost, &search->growth) == MEMBER_NONE;
 }
 
 /* Steps away from the guess grow until the answer changes, and then the rest is halved. */
@@ -43,18 +43,18 @@ static int64_t largest_borne(struct search *search, int64_t guess, int64_t too_m
 
 static int64_t find_margin(struct search *search, int64_t guess)
 {
-    const struct validator *v = search->v;
+    struct validator *v = search->v;
     int64_t margin =
         largest_borne(search, guess < search->most ? guess : search->most, search->most + 1);
-    uint32_t untried = all_members(v) & ~v->vital_members & ~(1U << search->worst);
-    while (untried != 0 && margin > 0) {
-        uint32_t member = (uint32_t)__builtin_ctz(untried);
-        untried &= ~(1U << member);
-        if (!bears(search, margin, member)) {
-            search->worst = member;
-            margin = largest_borne(search, margin - 1, margin);
-            untried = all_members(v) & ~v->vital_members & ~(1U << member);
+    while (margin > 0) {
+        *search->amount = margin;
+        const uint32_t member = first_fatal_crash(
+            v, all_members(v) & ~v->vital_members & ~(1U << search->worst), &search->growth);
+        if (member == MEMBER_NONE) {
+            break;
         }
+        search->worst = member;
+        margin = largest_borne(search, margin - 1, margin);
     }
     return margin;
 }
@@ -113,7 +113,8 @@ void margins_of_memory(struct validator *v)
         return;
     }
     struct search search = {.v = v, .growth = {.is_light = true}, .worst = sums.largest};
-    search.growth.is_light = survives_crash(v, search.worst, &search.growth);
+    search.growth.is_light =
+        first_fatal_crash(v, 1U << search.worst, &search.growth) == MEMBER_NONE;
     search.growth.vm_bytes = sums.median_bytes;
     search.amount = &search.growth.more_vms;
     search.most = sums.vm_count > MORE_VMS_MAX ? sums.vm_count : MORE_VMS_MAX;

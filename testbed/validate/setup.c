@@ -305,6 +305,63 @@ void check_steps(struct validator *v)
     }
 }
 
+/* ---- one cluster ---- */
+
+static void drop_other_clusters(const void *context, struct arena *arena, struct yaml_node *root,
+                                struct diagnostics *diagnostics)
+{
+    const struct validator *v = context;
+    const struct scenario *all = v->scenario;
+    (void)arena, (void)diagnostics;
+    for (uint32_t i = 0; i < all->cluster_count; i++) {
+        if (i != v->cluster) {
+            yaml_tree_remove(yaml_tree_get(root, "clusters"), all->clusters[i].name);
+        }
+    }
+    for (uint32_t i = 0; i < all->vm_count; i++) {
+        const uint32_t cluster = all->nodes[all->vms[i].node].cluster;
+        if (cluster != SIM_NONE && cluster != v->cluster) {
+            yaml_tree_remove(yaml_tree_get(root, "vms"), all->vms[i].name);
+        }
+    }
+    setup_remove_key(root, "vms", "replica");
+}
+
+bool setup_alone(struct validator *v, struct validator *alone)
+{
+    const struct scenario_edit edit = {.change = drop_other_clusters, .context = v};
+    const char *errors = NULL;
+    struct scenario *own =
+        v->scenario->cluster_count > 1 ? draft_load(v, &v->resolved, &edit, &errors) : NULL;
+    if (own == NULL) {
+        return false;
+    }
+    *alone = *v;
+    alone->written = alone->scenario = own;
+    alone->cluster = 0;
+    alone->parent = v;
+    alone->resolved.sources = NULL;
+    resolve(alone);
+    alone->vm_members = arena_alloc(&v->validation->arena, own->vm_count * sizeof *v->vm_members);
+    for (uint32_t i = 0; i < own->vm_count; i++) {
+        const uint32_t index = scenario_find(v->scenario, own->vms[i].name).index;
+        alone->vm_members[i] = v->vm_members[index];
+        own->vms[i].source = v->scenario->vms[index].source; /* it tells what the file left open */
+    }
+    return true;
+}
+
+void setup_close_alone(struct validator *v, struct validator *alone)
+{
+    v->vital_members = alone->vital_members;
+    for (uint32_t i = 0; i < alone->scenario->vm_count; i++) {
+        v->vm_members[scenario_find(v->scenario, alone->scenario->vms[i].name).index] =
+            alone->vm_members[i];
+    }
+    scenario_free(alone->scenario);
+    draft_close(&alone->resolved);
+}
+
 /* ---- the file ---- */
 
 bool setup_open(struct validator *v, const struct validation_options *options, FILE *errors)

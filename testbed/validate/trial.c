@@ -2,6 +2,7 @@
 #include "testbed/validate/trial.h"
 
 #include "testbed/language/load/yaml_set.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/scenario_groups.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/world/service_groups.h"
@@ -22,6 +23,11 @@ sim_time trial_action_time(const struct validator *v)
     return 3 * lease_of(v) + 15 * SIM_S;
 }
 
+sim_time trial_regroup_time(const struct validator *v)
+{
+    return (6 * lease_of(v)) + (30 * SIM_S);
+}
+
 sim_time trial_recovery_time(const struct validator *v, const struct scenario *scenario)
 {
     sim_time longest = scenario->clusters[v->cluster].isolation_ns;
@@ -30,7 +36,7 @@ sim_time trial_recovery_time(const struct validator *v, const struct scenario *s
         sim_time own = vm->cluster == v->cluster ? group_rules_isolation(scenario, vm) : 0;
         longest = own > longest ? own : longest;
     }
-    return 6 * lease_of(v) + longest + 30 * SIM_S;
+    return trial_regroup_time(v) + longest;
 }
 
 uint32_t trial_quorate_members(const struct trial *trial)
@@ -67,8 +73,9 @@ static void derive(const void *context, struct arena *arena, struct yaml_node *r
     if (plan->growth != NULL) {
         trial_grow(derivation->v, plan->growth, arena, root, diagnostics);
     }
-    if (plan->last_step < STEP_VMS ||
-        plan->vm != NULL) { /* these are small, and have sizes of their own */
+    /* Small trials have sizes of their own. With idle guests a scale saves little, and blurs margins. */
+    if (plan->last_step < STEP_VMS || plan->vm != NULL ||
+        (derivation->v->written->scale == SCALE_AUTO && !plan->with_load)) {
         yaml_tree_remove(root, "scale");
     } else if (yaml_tree_get(root, "scale") != NULL) {
         yaml_set(arena, diagnostics, root,

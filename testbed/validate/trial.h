@@ -44,6 +44,7 @@ void trial_end(struct trial *trial);
 
 /* When a healthy cluster has certainly formed; and how long it may take to get over a loss. */
 sim_time trial_action_time(const struct validator *v);
+sim_time trial_regroup_time(const struct validator *v); /* without the isolation of VMs */
 sim_time trial_recovery_time(const struct validator *v, const struct scenario *scenario);
 /* The set of members that have quorum. */
 uint32_t trial_quorate_members(const struct trial *trial);

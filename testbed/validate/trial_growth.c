@@ -4,6 +4,8 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/validate/trial.h"
 
+#include <string.h>
+
 #define GRAIN_BYTES (INT64_C(2) << 20)
 
 int64_t trial_grown_bytes(int64_t bytes, int64_t percent)
@@ -79,10 +81,13 @@ void trial_grow(const struct validator *v, const struct trial_growth *growth, st
     if (growth->is_light) {
         lighten(v, arena, root, diagnostics);
     }
+    const char *keys =
+        arena_print(arena, "{cluster: %s, memory: %lldB}", scenario->clusters[v->cluster].name,
+                    (long long)growth->vm_bytes);
     for (int64_t i = 1; i <= growth->more_vms; i++) {
-        yaml_set(arena, diagnostics, root,
-                 arena_print(arena, "vms." TEST_VM "%lld={cluster: %s, memory: %lldB}",
-                             (long long)i, scenario->clusters[v->cluster].name,
-                             (long long)growth->vm_bytes));
+        struct yaml_node *vm =
+            yaml_tree_read(arena, diagnostics, "(trial)", keys, strlen(keys), NULL);
+        yaml_tree_put(yaml_tree_get(root, "vms"), arena_print(arena, TEST_VM "%lld", (long long)i),
+                      vm->place, vm);
     }
 }

@@ -4,7 +4,6 @@
 #include "testbed/validate/checks.h"
 
 #include "sim/assert.h"
-#include "testbed/language/load/scale_choice.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -283,6 +282,25 @@ void show_progress(const struct validator *v)
     }
 }
 
+/* In the trials of these, other clusters would only cost time. */
+static bool runs_alone(const struct check_row *row)
+{
+    return row->run == check_redundancy || row->run == check_migration ||
+           row->run == check_quorum || row->run == check_volumes || row->run == check_placement ||
+           row->run == check_spare_memory;
+}
+
+static void run_trials(struct validator *v, const struct check_row *row)
+{
+    struct validator alone;
+    if (runs_alone(row) && setup_alone(v, &alone)) {
+        row->run(&alone);
+        setup_close_alone(v, &alone);
+    } else {
+        row->run(v);
+    }
+}
+
 static void run_check(struct validator *v, const struct check_row *row, const char *cluster)
 {
     v->progress.step++;
@@ -306,7 +324,7 @@ static void run_check(struct validator *v, const struct check_row *row, const ch
         v->progress.cluster = cluster;
         v->progress.trial = 0;
         show_progress(v);
-        row->run(v);
+        run_trials(v, row);
     }
     validation->result = check->result > validation->result ? check->result : validation->result;
 }
@@ -356,9 +374,6 @@ struct validation *validation_run(const struct validation_options *options, FILE
     v.progress.step_count =
         FILE_CHECKS + v.written->cluster_count * (uint32_t)(CHECKS - FILE_CHECKS);
     v.validation->scale = scale_of(v.written);
-    if (v.written->scale == SCALE_AUTO && v.scenario != NULL) { /* there are many runs */
-        v.validation->scale = scale_largest(v.scenario);
-    }
     if (has_replica(v.written)) {
         setup_load_replicas(&v);
     }

@@ -8,5 +8,6 @@
 int64_t scale_choose(const struct scenario *scenario);
 /* The largest one that it bears; 1 if it cannot be scaled. */
 int64_t scale_largest(const struct scenario *scenario);
+int64_t scale_at_most(const struct scenario *scenario, int64_t most);
 
 #endif
