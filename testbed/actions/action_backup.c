@@ -2,29 +2,22 @@
  *
  * The copy is kept only if a VM on it could be restored. Its digest is recorded beside that of the array's
  * disk at the instant of the snapshot, for the oracle "backup". */
-#include "san/disk/disk.h"
 #include "sim/crc32c.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/actions/volume_order.h"
-#include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_volumes.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/run_records.h"
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
-#include "testbed/report/teller.h"
 #include "testbed/world/disk_witness.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_snapshots.h"
 #include "testbed/world/world_replicas.h"
 #include "testbed/world/world_volumes.h"
-
-#define READ_BITS (256 * KIB * 8)
-#define LONG_NS   (30 * SIM_S)
 
 enum snapshot { SOFTWARE, HARDWARE };
 
@@ -71,7 +64,7 @@ static const struct schema_key keys[] = {
      .unit = QUANTITY_COUNT,
      .min = 1,
      .max = 64,
-     .derived = "1",
+     .derived = "the node's `copy-depth`",
      .meaning = "How many reads of 256 KiB the copy has under way at a time."},
     {.name = "fails-after",
      AT(backup, fails_after_bytes),
@@ -222,15 +215,15 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
                         .volume = {SCENARIO_VOLUME, backup->volume},
                         .is_read = backup->snapshot == SOFTWARE,
                         .zero_crc = page_crc32c(node->world->pages, page_zero())};
-    const struct csv_backup_order order = {.by_array = backup->snapshot == HARDWARE,
-                                           .snapshot_ns = backup->snapshot_ns,
-                                           .bytes_per_second = backup->rate_bps != QUANTITY_ABSENT
-                                                                   ? (uint64_t)backup->rate_bps / 8
-                                                                   : 0,
-                                           .depth = backup->depth > 0 ? (uint32_t)backup->depth : 1,
-                                           .snapshot = see_snapshot,
-                                           .store = store,
-                                           .context = &copy};
+    const struct csv_backup_order order = {
+        .by_array = backup->snapshot == HARDWARE,
+        .snapshot_ns = backup->snapshot_ns,
+        .bytes_per_second =
+            backup->rate_bps != QUANTITY_ABSENT ? (uint64_t)backup->rate_bps / 8 : 0,
+        .depth = backup->depth > 0 ? (uint32_t)backup->depth : rt_copy_depth(node->rt, 1),
+        .snapshot = see_snapshot,
+        .store = store,
+        .context = &copy};
     enum rt_error err = csv_backup(call.service, call.number, &order);
     char figure[REPORT_FIGURE_BYTES];
     report_size(copy.bytes * (uint64_t)node->world->scenario->divisor, figure);
@@ -330,46 +323,6 @@ static void subject(struct report_text *text, const struct scenario *scenario,
     report_add(text, "the backup of %s", scenario->volumes[backup->volume]->name);
 }
 
-/* By the data sheet of its disk, the most that so many reads at a time can give; 0 where the disk,
- * the network or `rate` would not allow twice as much. */
-static int64_t depth_limit_bps(const struct scenario *scenario, const struct backup *backup,
-                               int64_t depth)
-{
-    const struct scenario_volume *volume = scenario->volumes[backup->volume];
-    const struct scenario_place place = scenario_volume_place(scenario, volume);
-    const uint32_t index = !scenario_place_is_mirror(place)
-                               ? place.disk
-                               : scenario->clusters[volume->cluster].pool.disks.items[0].index;
-    const struct scenario_disk *disk = scenario->disks[index];
-    const int64_t limits[] = {
-        disk->throughput_bps > 0 ? disk->throughput_bps
-                                 : 8 * (int64_t)disk_models[disk->model].read_rate,
-        disk->iops > 0 ? disk->iops * READ_BITS : 0, scale_host_bps(scenario), backup->rate_bps};
-    int64_t bps = disk->latency_ns > 0 ? depth * READ_BITS * SIM_S / disk->latency_ns : 0;
-    for (size_t i = 0; i < sizeof limits / sizeof *limits; i++) {
-        bps = limits[i] > 0 && limits[i] < 2 * bps ? 0 : bps;
-    }
-    return bps;
-}
-
-static void tell(const struct teller *teller, uint32_t item)
-{
-    const struct backup *backup = action_arguments(&teller->scenario->timeline[item]);
-    const struct judge_item *facts = judge_item(teller->judge, item);
-    const int64_t depth = backup->depth > 0 ? backup->depth : 1;
-    const int64_t bps = depth_limit_bps(teller->scenario, backup, depth);
-    order_tell(teller, item);
-    if (bps > 0 && backup->snapshot == SOFTWARE && facts->ended_at - facts->started_at > LONG_NS) {
-        struct report_text text = {0};
-        subject(&text, teller->scenario, &teller->scenario->timeline[item]);
-        report_add(
-            &text,
-            " waits for its reads: at `depth: %d` the latency of its disk allows at most %lld MB/s",
-            (int)depth, (long long)(bps / 8000000));
-        teller_say(teller, &text);
-    }
-}
-
 const struct action action_backup = {
     .word = "backup",
     .traits = ACTION_KEEPS_VMS_RUNNING,
@@ -382,5 +335,5 @@ const struct action action_backup = {
     .subject = subject,
     .common_properties = &order_properties,
     .wake = order_wake,
-    .tell = tell,
+    .tell = order_tell,
 };

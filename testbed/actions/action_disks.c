@@ -615,7 +615,7 @@ static const struct schema_key move_keys[] = {
      .unit = QUANTITY_COUNT,
      .min = 1,
      .max = 64,
-     .derived = "4",
+     .derived = "the node's `copy-depth`",
      .meaning = "How many extents of 256 KiB it copies at a time."},
 };
 

@@ -159,6 +159,11 @@ static void add_loss(struct report_text *text, const struct judge_failover *fail
 {
     char figure[REPORT_FIGURE_BYTES];
     bool lacks = failover->lacking_count > 0 && failover->kept_by == failover->to;
+    if (failover->lost_bytes == 0 && failover->may_hide_loss) {
+        report_add(text, "lost the last %s of writes (too few to count at this scale)",
+                   report_time(failover->lost, figure));
+        return;
+    }
     if (failover->lost_bytes == 0) {
         report_add(text, "lost nothing");
         return;

@@ -71,19 +71,20 @@ static void on_estimate(void *context, enum truth truth)
     }
 }
 
-/* Never at full size, where all margins are 0. */
+bool judge_is_near_limit(const struct judge *judge, sim_time began, sim_time limit_ns)
+{
+    const sim_time took_ns = judge->now - began;
+    const bool may_copy = judge->margins.copies && took_ns > SCALE_COPY_NS_MIN;
+    return llabs(took_ns - limit_ns) <
+           scale_margin_of(judge->margins.of[may_copy ? FIGURE_COPY : FIGURE_DOWNTIME], took_ns);
+}
+
 static bool is_near_deadline(const struct judge_expect_state *state)
 {
-    const struct judge *judge = state->judge;
-    if (state->deadline == SIM_NEVER ||
-        judge->scenario->expect[state->index].kind != SCENARIO_EXPECT_WITHIN) {
-        return false;
-    }
-    const sim_time took_ns =
-        judge->now - state->deadline + judge->scenario->expect[state->index].within_ns;
-    const bool may_copy = judge->margins.copies && took_ns > SCALE_COPY_NS_MIN;
-    return llabs(judge->now - state->deadline) <
-           scale_margin_of(judge->margins.of[may_copy ? FIGURE_COPY : FIGURE_DOWNTIME], took_ns);
+    const struct scenario_expect *expect = &state->judge->scenario->expect[state->index];
+    return state->deadline != SIM_NEVER && expect->kind == SCENARIO_EXPECT_WITHIN &&
+           judge_is_near_limit(state->judge, state->deadline - expect->within_ns,
+                               expect->within_ns);
 }
 
 /* within: opens when `after` becomes true, is met when `holds` does. */

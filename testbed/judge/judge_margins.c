@@ -1,9 +1,11 @@
 /* testbed/judge/judge_margins.c - the margin of each property in a scaled run. */
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_private.h"
+#include "testbed/judge/judge_replica.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/action.h"
 #include "testbed/language/scale.h"
+#include "testbed/language/scale_doubts.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_vms.h"
 
@@ -112,10 +114,30 @@ static int64_t median_error(const struct judge *judge, struct scenario_part vm,
     return error;
 }
 
+/* No sample was among the writes that a failover has lost. */
+static bool is_hidden_loss(const struct judge *judge, struct scenario_part part,
+                           const struct property_row *property)
+{
+    const struct judge_replica *replica =
+        part.kind == SCENARIO_VM ? judge_replica(judge, part.index) : NULL;
+    if (replica == NULL || replica->failover == NULL || !replica->failover->may_hide_loss) {
+        return false;
+    }
+    if (property_is(property, "replica.lost")) {
+        return replica->failover->lost_bytes == 0;
+    }
+    return (property_is(property, "replica.lost-records") ||
+            property_is(property, "ledger.missing")) &&
+           replica->lost_records == 0 && judge->scenario->vms[part.index].guest.ledger_count > 0;
+}
+
 /* What comes from having few samples, beyond the margin of its figure. */
 static int64_t sampling_error(const struct judge *judge, struct scenario_part part,
                               const struct property_row *property, int64_t value)
 {
+    if (is_hidden_loss(judge, part, property)) {
+        return value > 0 ? value : EXPRESSION_NO_ESTIMATE;
+    }
     for (size_t i = 0; i < sizeof sampled / sizeof *sampled; i++) {
         if (fnmatch(sampled[i], property->name, 0) == 0) {
             return value > 0 ? value - 1
@@ -128,21 +150,40 @@ static int64_t sampling_error(const struct judge *judge, struct scenario_part pa
                    : 0;
     }
     const struct judge_disks *disks = judge_disks(judge, part.index);
-    const bool is_throughput = property_is(property, "io.done") ||
-                               property_is(property, "io.read") ||
-                               property_is(property, "io.written");
-    if (is_throughput && 4 * disks->saturated > disks->latency.count &&
-        scenario_has_mirrors(judge->scenario)) {
-        return value; /* samples see no queues, and so do not turn to the other copies */
-    }
     if (property_is(property, "io.read") || property_is(property, "io.written")) {
         return 2 * (int64_t)(disks->read_bytes + disks->written_bytes) /
                root_of(disks->latency.count);
     }
     if (property_is(property, "io.done") && disks->saturated > 0) {
-        return value / root_of(disks->latency.count);
+        /* The reads and writes of a mirror differ widely. */
+        return (scenario_has_mirrors(judge->scenario) ? 2 : 1) * value /
+               root_of(disks->latency.count);
     }
     return figure_of(property) == FIGURE_MEDIAN ? median_error(judge, part, property, value) : 0;
+}
+
+/* What scale_doubts.h adds to a margin. */
+static int64_t doubt_of(const struct judge *judge, struct scenario_part part,
+                        const struct property_row *property)
+{
+    if (judge->margins.doubts == 0) {
+        return 0;
+    }
+    if (part.kind == SCENARIO_ACTION) {
+        return !property_is(property, "start") &&
+                       scale_doubts_order(judge->scenario, &judge->scenario->timeline[part.index])
+                   ? EXPRESSION_NO_ESTIMATE
+                   : 0;
+    }
+    if (part.kind == SCENARIO_VM && property_is(property, "io.failed")) {
+        return scale_doubts_of_vm(judge->scenario, part.index).may_fail ? EXPRESSION_NO_ESTIMATE
+                                                                        : 0;
+    }
+    if (part.kind == SCENARIO_VM && figure_of(property) == FIGURE_STALL) {
+        const sim_time ns = scale_doubts_of_vm(judge->scenario, part.index).stall_ns;
+        return ns != SIM_NEVER ? ns : EXPRESSION_NO_ESTIMATE;
+    }
+    return 0;
 }
 
 struct expression_value judge_estimate(void *context, const struct expression_reference *reference)
@@ -150,7 +191,11 @@ struct expression_value judge_estimate(void *context, const struct expression_re
     const struct judge *judge = context;
     const struct property_row *property = reference->property;
     struct expression_value value = judge_resolve(context, reference);
-    if (scale_of(judge->scenario) == 1 || !value.known ||
+    if (scale_of(judge->scenario) == 1 || !value.known) {
+        return value;
+    }
+    value.margin = doubt_of(judge, reference->part, property);
+    if (value.margin == EXPRESSION_NO_ESTIMATE ||
         (property->type != PROPERTY_QUANTITY && property->type != PROPERTY_INSTANT)) {
         return value;
     }
@@ -168,13 +213,11 @@ struct expression_value judge_estimate(void *context, const struct expression_re
     }
     const struct scale_margin margin = judge->margins.of[figure];
     const int64_t error = sampling_error(judge, reference->part, property, value.number);
-    if (figure == FIGURE_UNTOLD ||
-        (judge->margins.may_miss_stalls && (figure == FIGURE_STALL || figure == FIGURE_COPY)) ||
-        error == EXPRESSION_NO_ESTIMATE ||
+    if (figure == FIGURE_UNTOLD || error == EXPRESSION_NO_ESTIMATE ||
         (judge->margins.is_untold && figure != FIGURE_EXACT && figure != FIGURE_STALL)) {
         value.margin = EXPRESSION_NO_ESTIMATE;
     } else {
-        value.margin = scale_margin_of(margin, llabs(value.number)) + error;
+        value.margin += scale_margin_of(margin, llabs(value.number)) + error;
     }
     return value;
 }

@@ -4,6 +4,7 @@
 #include "testbed/judge/facts.h"
 #include "testbed/language/replica_truth.h"
 #include "testbed/language/run_records.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_vms.h"
 #include "vm/guest/guest_disk.h"
@@ -375,9 +376,14 @@ static void take_loss(void *context, const struct record *record)
     failover->lost_bytes = (uint64_t)said->bytes;
     failover->lost_records = (uint64_t)said->records;
     failover->lost = failover->lost_since_cut = 0;
+    failover->may_hide_loss =
+        failover->how != REPLICA_HOW_PLANNED && until > failover->cut &&
+        scale_thins_writes(judge_scenario(entry->state->judge), (uint32_t)said->vm);
     if (failover->lost_bytes > 0) {
         RAISE(failover->lost, until - said->since);
         RAISE(failover->lost_since_cut, until - failover->cut);
+    } else if (failover->may_hide_loss) {
+        RAISE(failover->lost, until - failover->cut);
     }
     failover_changed(entry->state, failover);
 }

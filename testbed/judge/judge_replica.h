@@ -64,6 +64,7 @@ struct judge_failover {
         uint64_t bytes;
     } left;
     uint64_t found, missing; /* by the ledgers of a test copy, when it booted */
+    bool may_hide_loss; /* the run is scaled, and the guest may have written between its samples */
 };
 
 struct judge_replica {

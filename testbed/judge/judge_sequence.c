@@ -28,7 +28,12 @@ static void reach(struct judge_expect_state *state, uint32_t step)
     struct judge_step_state *steps = state->steps;
     sim_time now = state->judge->now;
     sim_time began = step == 0 ? now : steps[step - 1].began;
-    if (state->decided || began == SIM_NEVER || !in_time(expect, began, now)) {
+    if (state->decided || began == SIM_NEVER) {
+        return;
+    }
+    state->is_close |= step > 0 && expect->within_ns != QUANTITY_ABSENT &&
+                       judge_is_near_limit(state->judge, began, expect->within_ns);
+    if (!in_time(expect, began, now)) {
         return;
     }
     SIM_ASSERT(steps[step].began == SIM_NEVER || steps[step].began <= began);

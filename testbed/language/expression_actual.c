@@ -105,7 +105,8 @@ static void print_value(const struct expression_node *node, const struct express
     }
     size_t used = strlen(out);
     if (value->known && value->margin == EXPRESSION_NO_ESTIMATE) {
-        snprintf(out + used, capacity - used, " +- any amount");
+        snprintf(out + used, capacity - used, "%s",
+                 node->type == EXPRESSION_WORD ? " or another" : " +- any amount");
     } else if (value->known && value->margin > 0) {
         snprintf(
             out + used, capacity - used, " +- %s",

@@ -282,7 +282,7 @@ static enum truth compare_words(struct expression_evaluation *evaluation,
 {
     struct expression_value left = expression_value(evaluation, node->left);
     struct expression_value right = expression_value(evaluation, node->right);
-    if (!left.known || !right.known) {
+    if (!left.known || !right.known || left.margin > 0 || right.margin > 0) {
         return TRUTH_UNKNOWN;
     }
     SIM_ASSERT(left.word != NULL);

@@ -54,6 +54,13 @@ struct scale_work {
 };
 struct scale_work scale_work(const struct scenario *scenario);
 bool scale_item_copies(const struct scenario *scenario, const struct scenario_item *item);
+/* The value of one of its keys; NULL if its action has none of that name and type. */
+const void *scale_item_argument(const struct scenario_item *item, const char *name,
+                                enum schema_type type);
+/* The one VM that it names, or SIM_NONE. */
+uint32_t scale_item_vm(const struct scenario *scenario, const struct scenario_item *item);
+/* Whether the run is scaled, and the guest writes to its disks. */
+bool scale_thins_writes(const struct scenario *scenario, uint32_t vm);
 /* The slowest of the fastest networks of the hosts that have VMs. */
 int64_t scale_host_bps(const struct scenario *scenario);
 /* How long a MiB takes on the slowest disk and on that network. */

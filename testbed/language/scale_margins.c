@@ -2,6 +2,7 @@
 
 #include "san/disk/disk.h"
 #include "testbed/language/scale.h"
+#include "testbed/language/scale_doubts.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_replica.h"
@@ -54,13 +55,22 @@ static bool has_faults_of_requests(const struct scenario *scenario)
     return found;
 }
 
-static bool has_nfs(const struct scenario *scenario)
+/* Which channel first misses a file server decides whether a node tries one more dead portal. */
+static bool may_try_dead_portals(const struct scenario *scenario)
 {
-    bool found = false;
+    bool has_channels = false;
+    bool fails = false;
     for (uint32_t i = 0; i < scenario->share_count; i++) {
-        found |= scenario->shares[i]->protocol == SCENARIO_NFS;
+        const struct scenario_file_share *share = scenario->shares[i];
+        has_channels |=
+            share->protocol == SCENARIO_SMB && scenario->sans[share->server].portals.count > 1;
     }
-    return found;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        fails |=
+            item->kind == SCENARIO_FAULT && item->action.fault.machine.kind == SCENARIO_CONTROLLER;
+    }
+    return has_channels && fails;
 }
 
 /* Of the networks that migrations prefer. */
@@ -122,7 +132,7 @@ struct scale_margins scale_margins(const struct scenario *scenario, int64_t scal
                [FIGURE_DOWNTIME] = {10, 4 * page_ns},
                [FIGURE_COPY] = {copy_percent(scenario), 16 * piece_ns},
                [FIGURE_CYCLE] = {60, 16 * piece_ns},
-               [FIGURE_STALL] = {0, 2 * SIM_S},
+               [FIGURE_STALL] = {0, (may_try_dead_portals(scenario) ? 5 : 2) * SIM_S},
                [FIGURE_MEDIAN] = {10, 0},
                [FIGURE_PAGES] = {5, 4 * scale},
                [FIGURE_MEMORY_BYTES] = {5, 4 * scale * PAGE_BYTES},
@@ -133,7 +143,7 @@ struct scale_margins scale_margins(const struct scenario *scenario, int64_t scal
                [FIGURE_RATE] = {10, 0}},
         .copies = scale_work(scenario).copies,
         .has_large_slabs = scale_work(scenario).copies_vms && scenario_has_mirrors(scenario),
-        .may_miss_stalls = has_nfs(scenario) && scale_work(scenario).copies_vms,
+        .doubts = scale_doubts(scenario),
         .has_rare_errors = has_faults_of_requests(scenario),
         .is_untold = has_zipf_writers(scenario) || has_faults_of_frames(scenario),
     };
@@ -158,9 +168,10 @@ void scale_add_notice(struct report_text *text, int64_t scale, const struct scen
         return;
     }
     const struct scale_margins margins = scale_margins(scenario, scale);
-    if (margins.may_miss_stalls) {
-        report_add(text,
-                   " Copies on NFS may cause stalls and time-outs that only --scale 1 shows.");
+    if (margins.doubts != 0) {
+        report_add(text, " It cannot tell ");
+        scale_add_doubts(text, margins.doubts);
+        report_add(text, ".");
     }
     if (margins.is_untold) {
         report_add(
@@ -177,9 +188,10 @@ void scale_add_notice(struct report_text *text, int64_t scale, const struct scen
         add_margin(text, ", cycles of replicas", margins.of[FIGURE_CYCLE]);
     }
     if (scenario->disk_count > 0) {
-        report_add(
-            text, ", stalls %d s, median disk latencies %d%% (more for a VM with few requests)",
-            (int)(margins.of[FIGURE_STALL].grains / SIM_S), (int)margins.of[FIGURE_MEDIAN].percent);
+        report_add(text, ", %sstalls %d s, median disk latencies %d%% or more",
+                   margins.doubts != 0 ? "other " : "",
+                   (int)(margins.of[FIGURE_STALL].grains / SIM_S),
+                   (int)margins.of[FIGURE_MEDIAN].percent);
     }
     report_add(text, ". Tails of latencies, saturated queues and counts of frames need --scale 1.");
 }

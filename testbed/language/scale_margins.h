@@ -41,8 +41,7 @@ struct scale_margins {
     struct scale_margin of[SCALE_FIGURES];
     bool copies;          /* its timeline copies disks, or saves VMs */
     bool has_large_slabs; /* so the data of a pool lies on other drives than at full size */
-    /* An order copies disks beside an NFS share, where clearing a file takes one long request. */
-    bool may_miss_stalls;
+    uint32_t doubts;      /* scale_doubts.h */
     bool has_rare_errors; /* a fault fails some requests, which the samples may all miss */
     bool is_untold; /* frames are lost or pages are hot, so that transfers cannot be estimated */
 };

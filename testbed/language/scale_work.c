@@ -54,6 +54,16 @@ int64_t scale_host_bps(const struct scenario *scenario)
     return slowest;
 }
 
+bool scale_thins_writes(const struct scenario *scenario, uint32_t vm)
+{
+    const struct scenario_guest *guest = &scenario->vms[vm].guest;
+    bool writes = guest->ledger_count > 0;
+    for (uint32_t i = 0; i < guest->io_count; i++) {
+        writes |= guest->io[i].writes_ppb > 0;
+    }
+    return writes && scale_of(scenario) > 1;
+}
+
 static void add_vm(struct totals *totals, const struct scenario *scenario,
                    const struct scenario_vm *vm)
 {
@@ -79,18 +89,23 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
     }
 }
 
-/* NULL if its action has no such key. */
-static const void *argument(const struct scenario_item *item, const char *name,
-                            enum schema_type type)
+const void *scale_item_argument(const struct scenario_item *item, const char *name,
+                                enum schema_type type)
 {
     const struct schema_key *key = schema_key_find(action_of(item)->map, name);
     return key != NULL && key->type == type ? (const char *)action_arguments(item) + key->offset
                                             : NULL;
 }
 
+uint32_t scale_item_vm(const struct scenario *scenario, const struct scenario_item *item)
+{
+    const uint32_t *vm = scale_item_argument(item, "vm", SCHEMA_INDEX);
+    return vm != NULL && *vm < scenario->vm_count ? *vm : SIM_NONE;
+}
+
 static int64_t seconds_of(const struct scenario_item *item, const char *name)
 {
-    const int64_t *ns = argument(item, name, SCHEMA_QUANTITY);
+    const int64_t *ns = scale_item_argument(item, name, SCHEMA_QUANTITY);
     return ns != NULL ? larger(*ns, 0) / SIM_S : 0;
 }
 
@@ -118,11 +133,12 @@ static struct job job_of(const struct scenario *scenario, const struct totals *a
                          const struct scenario_item *item)
 {
     const int64_t hosts = larger(scenario->node_count, 1);
-    const uint32_t *vm = argument(item, "vm", SCHEMA_INDEX);
+    const uint32_t vm = scale_item_vm(scenario, item);
     const bool copies = scale_item_copies(scenario, item);
     struct job job = {.seconds = seconds_of(item, "for")};
     if (is(item, "patch")) {
-        const struct scenario_indices *nodes = argument(item, "nodes", SCHEMA_INDEX_LIST);
+        const struct scenario_indices *nodes =
+            scale_item_argument(item, "nodes", SCHEMA_INDEX_LIST);
         const int64_t count = nodes != NULL && nodes->count > 0 ? nodes->count : hosts;
         job.seconds = count * seconds_of(item, "reboot");
         job.moved_mib = 2 * all->memory_mib * count / hosts;
@@ -135,9 +151,9 @@ static struct job job_of(const struct scenario *scenario, const struct totals *a
         job.repaired_mib = 3 * all->pooled_mib / scenario->disk_count;
     } else if (item->kind == SCENARIO_BULK) {
         job.moved_mib = item->action.bulk.bytes / MIB;
-    } else if (vm != NULL && *vm < scenario->vm_count) {
+    } else if (vm != SIM_NONE) {
         struct totals own = {0};
-        add_vm(&own, scenario, &scenario->vms[*vm]);
+        add_vm(&own, scenario, &scenario->vms[vm]);
         const bool moves_disks = !is(item, "quick-migrate") && !is(item, "snapshot") &&
                                  (action_of(item)->traits & ACTION_OF_REPLICA) == 0;
         job.moved_mib = scenario_action_moves_one(item->kind) ? own.memory_mib : 0;

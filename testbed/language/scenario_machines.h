@@ -106,8 +106,9 @@ struct scenario_node {
     int64_t disk_timeout_ns;
     struct scenario_disk *disks;
     uint32_t disk_count;
-    uint32_t cluster; /* decided: that it belongs to, or SIM_NONE */
-    const char *rack; /* or NULL */
+    uint32_t cluster;   /* decided: that it belongs to, or SIM_NONE */
+    const char *rack;   /* or NULL */
+    int64_t copy_depth; /* or QUANTITY_ABSENT */
 };
 
 struct scenario_client {

@@ -80,6 +80,8 @@ static void check_machines(struct refusal *refusal)
               NULL, "more than %u nodes, clients and controllers", PLAN_MACHINES_MAX);
     for (uint32_t i = 0; i < s->node_count; i++) {
         check_host(refusal, s->nodes[i].name, &s->nodes[i].tcp, &s->nodes[i].clock);
+        refuse_if(refusal, s->nodes[i].copy_depth > 0, s->nodes[i].source,
+                  "the `copy-depth` of '%s'", s->nodes[i].name);
     }
     for (uint32_t i = 0; i < s->client_count; i++) {
         const struct scenario_client *client = &s->clients[i];

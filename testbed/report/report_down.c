@@ -48,7 +48,9 @@ static const struct judge_failover *failover_of(const struct run_result *result,
 
 static sim_time loss_of(const struct row *row)
 {
-    return row->failover != NULL && row->failover->lost_bytes > 0 ? row->failover->lost : -1;
+    return row->failover != NULL && (row->failover->lost_bytes > 0 || row->failover->may_hide_loss)
+               ? row->failover->lost
+               : -1;
 }
 
 static bool is_open(const struct row *row)

@@ -21,6 +21,8 @@
     ROW(shares) \
     ROW(replica) \
     ROW(snapshots) \
+    ROW(copies) \
+    ROW(scale) \
     ROW(empty_disks) \
     ROW(memory) \
     ROW(labels) \

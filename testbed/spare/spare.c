@@ -127,8 +127,12 @@ uint64_t spare_lines_to(const struct scenario *scenario, uint32_t node,
                                                 : scenario_part_nics(scenario, machine);
     uint64_t lines = 0;
     for (uint32_t i = 0; i < ours->count; i++) {
-        for (uint32_t k = 0; k < theirs->count; k++) {
-            lines |= scenario_route(scenario, ours->items[i], theirs->items[k]).lines;
+        const uint32_t router = scenario->networks[ours->items[i]].router;
+        for (uint32_t k = 0; k < theirs->count && router != SIM_NONE; k++) {
+            const uint32_t other = scenario->networks[theirs->items[k]].router;
+            if (other != SIM_NONE && other != router) {
+                lines |= scenario_route(scenario, ours->items[i], theirs->items[k]).lines;
+            }
         }
     }
     return lines;

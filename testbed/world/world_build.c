@@ -395,6 +395,7 @@ static void add_node(struct world *world, uint32_t index)
     describe_processor(world->scenario, node->cpu, &m->vm_host);
     vm_host_init(&m->vm_host);
     add_software(world, m, node->cores, NULL);
+    m->rt->copy_depth = node->copy_depth > 0 ? (uint32_t)node->copy_depth : 0;
     m->vm_host.cores.set = task_host_cores(m->tasks);
     rt_vms_attach(m->side, &m->vm_host, &world->costs->vms);
     machine_watch(m->machine, on_power, m);

@@ -4,15 +4,15 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 
 table() {
-    expect_exit 0 "$PYTHON" -B tests/lib/tools/scale_table.py check "$orrery" "$@"
+    expect_exit 0 "$PYTHON" -B tests/lib/tools/scale_table.py "$1" "$orrery" "${@:2}"
     expect_silent
 }
 if [[ -n ${ORRERY_TEST_LONG:-} ]]; then
-    table .
+    table current .
 else
-    table . 256
-    table '^(copies|replica)-volume' 32
-    table '^(light-.*-latency|stuck-.*|copies-volume-latency|merge-(smb|pool)-iops|busy|drain)$' 1
+    table check . 256
+    table check '^(copies|replica)-volume' 32
+    table check '^(light-.*-latency|stuck-.*|copies-volume-latency|merge-(smb|pool)-iops|busy|drain)$' 1
 fi
 
 # Each action is in the table, or is known to copy nothing.

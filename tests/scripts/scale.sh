@@ -66,13 +66,44 @@ END
 for scale in 1 256; do
     expect_exit 0 "$orrery" run "$scratch/paths.yaml" --scale $scale
 done
+# Which request takes the dead path is chance, so `auto` stays exact while that is affordable.
+expect_said "only --scale 1 can tell which VMs wait"
+expect_exit 0 "$orrery" run "$scratch/paths.yaml" --scale auto --set end.at=1h --until 1s --json "$scratch/run.json"
+expect_exit 0 jq -e '.scaled == null' "$scratch/run.json"
+expect_exit 4 "$orrery" run "$scratch/paths.yaml" --scale auto --set end.at=20min --set vms.db.guest.io.0.rate=10000/s
+
+# A limit of time has the margin of what it measures.
+paused='web.state == paused' running='web.state == running'
+for limit in 38ms 5s; do
+    expect_exit 0 "$orrery" run $data/busy.yaml --scale 16 --json "$scratch/run.json" --set "expect=[
+        {within: $limit, after: $paused, holds: $running}, {sequence: [$paused, $running], within: $limit}]"
+    expect_exit 0 jq -e "all(.expectations[]; (.actual | test(\"too close\")) == (\"$limit\" != \"5s\"))" "$scratch/run.json"
+done
+
+# A failover loses writes also where no sample is among them.
+cat >"$scratch/loss.yaml" <<END
+networks: {lan: 10Gbit/s}
+nodes: {node1..node2: {memory: 16GiB, nics: [lan], disks: [1TiB]}}
+vms: {db: {node: node1, memory: 4GiB, disks: [100GiB], guest: {io: [{rate: 1/s, writes: 50%}]}, replica: {to: node2, every: 5min, first-copy: done}}}
+timeline: [{at: 400s, fault: {machine: node1, crash: true}}, {at: 410s, fail-over: {vm: db, how: unplanned}}]
+expect: [db.replica.lost == 100s +- 5%]
+END
+for scale in 1 1024; do
+    expect_exit 0 "$orrery" run "$scratch/loss.yaml" --scale $scale
+done
 
 # The depth of a backup limits it, and the report says so.
 slow=("$data/failover.yaml" --scale 16 --set sans.array.disks.0.latency=5ms --set vms.db.disks.0.used=2GiB --set 'vms.db.guest={}')
 for row in "1 48s" "4 13s"; do # a second for the snapshot, and 8,192 reads of 5.7 ms
     expect_exit 0 "$orrery" run "${slow[@]}" --set "expect=[job.duration == ${row#* } +- 15%]" \
         --set "timeline=[{at: 1s, backup: {volume: office/Volume1, depth: ${row% *}}, as: job}]"
-    [[ $row != 1* ]] || expect_said "waits for its reads"
+    [[ $row != 1* ]] || expect_said "waits for its requests"
+done
+# A node's `copy-depth` does the same for other copies.
+for row in "1 >" "8 <"; do
+    expect_exit 0 "$orrery" run "${slow[@]}" --scale 8 --set vms.db.disks.0.used=4GiB --set "nodes.node1..node3.copy-depth=${row% *}" \
+        --set 'timeline=[{at: 1s, export: {vm: db, rate: 10Gbit/s}, as: job}]' --set "expect=[job.duration ${row#* } 25s]"
+    [[ $row != 1* ]] || expect_said "the export of db waits for its requests"
 done
 
 # A use that is unbound from a NIC keeps no other from running in trains.

@@ -206,7 +206,7 @@ void disk_load_go_on(struct load *load)
     sim_time due = load->rest_until;
     sim_time change = follow_phases(load, now);
     uint32_t depth = load->spec->depth;
-    if (load->probe != NULL) {
+    if (load->samples != NULL) {
         sim_time next = disk_samples_settle(load->samples, now);
         depth = hangs(load, now) ? 0 : depth - load->samples->count;
         change = next < change ? next : change;

@@ -2,6 +2,7 @@
 #include "testbed/fuzz/plans/worlds.h"
 
 #include "testbed/fuzz/plans/servers.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_load.h"
 #include "words/terminal.h"
@@ -89,6 +90,9 @@ bool worlds_sketch(const struct worlds *worlds, const struct world_picks *picks,
     }
     sketch_close(sketch);
     sketch_from_scenario(sketch, scenario);
+    if (scenario->scale == SCALE_AUTO) { /* the faults of a plan must not change the choice */
+        sketch_set(sketch, "scale", arena_print(&sketch->arena, "%d", (int)scale_of(scenario)));
+    }
     if (scenario_boots_images(scenario)) {
         servers_prepare(sketch, scenario);
     }

@@ -2,7 +2,7 @@
 
 #include "testbed/language/load/scenario_divided.h"
 #include "testbed/language/scale.h"
-#include "testbed/language/scale_margins.h"
+#include "testbed/language/scale_doubts.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
@@ -12,6 +12,7 @@
 
 #define EXACT_MS   2000 /* a run that is guessed to take less is not scaled */
 #define DIVIDED_MS 500  /* else this much is left of what can be divided, which then costs double */
+#define DOUBTED_MS 60000 /* nor one of up to this much, if a scale could not tell its stalls */
 #define CHOSEN_MIN 8
 #define CHOSEN_MAX 1024 /* the largest in the table of exact against scaled runs */
 /* A full frame then takes less than TCP's shortest time-out. */
@@ -70,10 +71,10 @@ static bool can_be_divided(const struct scenario *scenario, int64_t scale)
     return can;
 }
 
-static int64_t largest_up_to(const struct scenario *scenario, int64_t scale)
+int64_t scale_at_most(const struct scenario *scenario, int64_t most)
 {
-    for (; scale >= CHOSEN_MIN; scale /= 2) {
-        if (memory_bears(scenario, scale) && links_bear(scenario, scale) &&
+    for (int64_t scale = CHOSEN_MAX; scale >= CHOSEN_MIN; scale /= 2) {
+        if (scale <= most && memory_bears(scenario, scale) && links_bear(scenario, scale) &&
             places_bear(scenario, scale) && can_be_divided(scenario, scale)) {
             return scale;
         }
@@ -88,12 +89,12 @@ int64_t scale_choose(const struct scenario *scenario)
     while (scale < CHOSEN_MAX && work.divided_ms / scale > DIVIDED_MS) {
         scale *= 2;
     }
-    return work.divided_ms > EXACT_MS && !scale_margins(scenario, scale).may_miss_stalls
-               ? largest_up_to(scenario, scale)
+    return work.divided_ms > (scale_doubts(scenario) != 0 ? DOUBTED_MS : EXACT_MS)
+               ? scale_at_most(scenario, scale)
                : 1;
 }
 
 int64_t scale_largest(const struct scenario *scenario)
 {
-    return largest_up_to(scenario, CHOSEN_MAX);
+    return scale_at_most(scenario, CHOSEN_MAX);
 }

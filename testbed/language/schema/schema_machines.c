@@ -559,6 +559,16 @@ static const struct schema_key node_keys[] = {
      .derived = "120s if the top-level policy is like `qemu` or `kubevirt`, else 60s",
      .meaning = "How long the node holds a guest's disk request while the storage does not answer. "
                 "Then the request fails."},
+    {.name = "copy-depth",
+     AT(scenario_node, copy_depth),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 64,
+     .derived = "4 for moved disks and saved memory, else 1",
+     .meaning = "How many pieces a backup, move, export, import, merge or saved memory has under "
+                "way, unless the order has "
+                "a `depth`."},
     {.name = "disks",
      LIST_AT(scenario_node, disks, disk_count),
      .type = SCHEMA_MAP_LIST,

@@ -1,7 +1,8 @@
 # migration: move.total-time
 # bytes: move.bytes-sent
 # downtime: move.downtime
-# other: ping.rtt.p50 users.latency.p50 users.latency.max
+# client: ping.rtt.p50 users.latency.p50
+# other: users.latency.max
 extends: base.yaml
 vms:
   web: {node: node1, memory: 1GiB, nics: [lan], guest: {dirty: 10MB/s}}

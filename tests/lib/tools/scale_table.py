@@ -4,6 +4,7 @@ usage: scale_table.py COMMAND [ORRERY [REGEX [SCALE...]]]
 
   check   runs the worlds whose names match. At the scale 1 the stored figures must still hold;
           at the others each of them must lie within the margin of its estimate.
+  current does the same, and demands that the stored estimates still hold too.
   write   stores the figures of those runs instead.
   show    prints the stored figures.
   actions names those that are in no world, and not known to copy nothing.
@@ -38,6 +39,7 @@ KINDS = {
     "throughput": "Throughput of a saturated disk",
     "spread": "Of a saturated pool",
     "median": "Median disk latency",
+    "client": "Median latency of a client",
     "stall": "Longest stall",
 }
 # Actions that copy nothing, or only by starting a migration or a repair.
@@ -78,7 +80,9 @@ def figure_of(report: Tree, name: str) -> tuple[Any, str]:
 def complaint(kind: str, exact: Any, found: Any, scale: str) -> str | None:
     if exact == found:
         return None
-    if kind == "outcome" or None in (exact, found):
+    if kind == "doubted" and scale != "1":  # its margin has to cover it
+        return None
+    if isinstance(exact, str) or None in (exact, found):
         return "it differs"
     if scale == "1":
         return "the table is outdated" if abs(found - exact) > DRIFT * exact else None
@@ -89,6 +93,10 @@ def complaint(kind: str, exact: Any, found: Any, scale: str) -> str | None:
     if kind == "stall" and not exact - 5 * SECOND <= found <= exact + 2 * SECOND:
         return "a stall is invented or missed"
     return None
+
+
+def may_lack_estimate(world: World, name: str) -> bool:
+    return "latency." in name or world.name.startswith(("copies-nfs", "merge-nfs"))
 
 
 def check(orrery: str, world: World, scale: str, table: Tree) -> Iterator[str]:
@@ -102,7 +110,12 @@ def check(orrery: str, world: World, scale: str, table: Tree) -> Iterator[str]:
         wrong = complaint(world.figures[name], exact, row[scale], scale)
         if scale != "1" and judged["verdict"] == "fail" and "too close" not in judged["actual"]:
             wrong = wrong or "it is beyond its margin"
-        if wrong is not None and world.figures[name] != "gap":
+        if world.figures[name] == "doubted" and scale != "1":
+            is_told = any("only --scale 1 can tell" in line for line in report["happened"])
+            wrong = wrong if is_told else "the report does not say that it cannot tell"
+        elif "any amount" in judged["actual"] and not may_lack_estimate(world, name):
+            wrong = wrong or "it has no estimate"
+        if wrong is not None:
             yield f"{name} is {judged['actual']} instead of {exact}{row['unit']}: {wrong}"
 
 
@@ -135,13 +148,13 @@ def show(chosen: list[World], table: Tree) -> None:
 
 
 def page(table: Tree) -> None:
-    print(f"{'typical / worst error at the scale':38}cases" + "".join(f"{s:>15}" for s in SCALES))
+    print(f"{'typical / worst error at the scale':38}cases" + "".join(f"{s:>17}" for s in SCALES))
     for kind, title in KINDS.items():
         rows = [table[f"{w.name} {n}"] for w in worlds() for n, k in w.figures.items() if k == kind]
         unit = " s" if kind == "stall" else "%"
         errors = [[abs(error(kind, row, s)) for row in rows if row.get(s)] for s in SCALES]
-        cells = [f"{median(each):.1f} / {max(each):.1f}{unit}" for each in errors]
-        print(f"{title:38}{len(rows):5}" + "".join(f"{cell:>15}" for cell in cells))
+        cells = [f"{median(each):.1f} / {max(each):.1f}{unit}" if each else "-" for each in errors]
+        print(f"{title:38}{len(rows):5}" + "".join(f"{cell:>17}" for cell in cells))
 
 
 def missing_actions() -> set[str]:
@@ -162,7 +175,7 @@ def main(command: str, orrery: str = "orrery", pattern: str = "", *scales: str) 
         print(*sorted(missing_actions()), end="")
     elif command == "show":
         show(chosen, table)
-    for world in chosen if command in ("check", "write") else []:
+    for world in chosen if command in ("check", "current", "write") else []:
         for scale in scales or ("1", *SCALES):
             try:
                 if command == "write" and scale == "1":
@@ -176,6 +189,10 @@ def main(command: str, orrery: str = "orrery", pattern: str = "", *scales: str) 
                 failed = True
         if command == "write":
             store(table)
+    for key, row in json.loads(TABLE.read_text()).items() if command == "current" else []:
+        if any(complaint("", row.get(s), table[key].get(s), "1") for s in SCALES):
+            print(f"{key}: the stored estimates are outdated")
+            failed = True
     return failed
 
 

@@ -99,8 +99,9 @@ def copies(storage: str, limit: str) -> World:
         if name != "halt":
             figures[f"{name}.{'total-time' if name == 'migrate' else 'duration'}"] = "copy"
     world["end"] = {"when": "import.end", "at-most": "2h"}
-    if storage == "nfs":  # a known gap, which the report names: these are stored, and may differ
-        figures |= dict.fromkeys(("db.io.longest-stall", "import.outcome", "import.duration"), "gap")
+    if storage == "nfs":
+        doubted = ("db.io.longest-stall", "import.outcome", "import.duration")
+        figures |= dict.fromkeys(doubted, "doubted")
     return World(f"copies-{storage}-{limit}", world, figures)
 
 
@@ -197,6 +198,48 @@ def outages(storage: str) -> Iterator[World]:
         yield World(f"{name}-{storage}", world, figures)
 
 
+def dead_paths(storage: str) -> Iterator[World]:
+    """Storage has two networks and two controllers, and loses one."""
+    faults: dict[str, Tree] = {
+        "switch": {"switch": "a", "crash": True},
+        "link": {"link": "n1/a", "down": True, "for": "7s"},
+    }
+    if storage != "pool":
+        faults["controller"] = {"machine": "s/controller1", "crash": True}
+    for name, fault in faults.items():
+        world, places = cluster(storage, "flash")
+        world["networks"] = dict.fromkeys("ab", "10Gbit/s")
+        world["nodes"]["n1..n3"]["nics"] = ["a", "b"]
+        world["clusters"]["c"]["version"] = 2022
+        for server in (world.get("sans") or world.get("file-servers", {})).values():
+            server |= {"portals": ["a", "b"], "controllers": 2}
+        world["vms"] = {
+            "busy": vm(world, places[0], LIGHT, "1GiB"),
+            "quiet1..quiet3": vm(world, places[0], {"rate": "2/s", "writes": "50%"}, "1GiB"),
+        }
+        world |= {"timeline": [{"at": "42s", "fault": fault}], "end": {"at": "100s"}}
+        figures = harm("busy") | harm("quiet1") | harm("quiet2") | harm("quiet3")
+        if name != "controller" and storage != "pool":
+            figures |= {key: "doubted" for key, kind in figures.items() if kind == "stall"}
+        yield World(f"path-{storage}-{name}", world, figures)
+
+
+def grown_file(storage: str) -> World:
+    """A dynamic disk has grown fast, and another host opens it."""
+    world, places = cluster(storage, "iops")
+    world["vms"] = {"db": vm(world, places[0], LIGHT, "0B")}
+    world["vms"]["db"]["disks"][0] |= {"as": "vhdx", "size": "200GiB"}
+    world["timeline"] = [{"at": "40s", "live-migrate": {"vm": "db", "to": "n2"}}]
+    world["end"] = {"at": "100s"}
+    doubted = {"db.io.longest-stall": "doubted"} if storage == "nfs" else {}
+    return World(f"grown-{storage}", world, harm("db") | doubted)
+
+
+def deep(world: World) -> World:
+    world.scenario["nodes"]["n1..n3"]["copy-depth"] = 8
+    return World(f"deep-{world.name}", world.scenario, world.figures)
+
+
 def worlds() -> Iterator[World]:
     for storage in STORAGES:
         more = {"volume": ("link", "flash", "arm"), "pool": ("link",)}.get(storage, ())
@@ -206,6 +249,9 @@ def worlds() -> Iterator[World]:
             if storage in ("local", "volume", "smb"):
                 yield long_copies(storage, limit)
         yield from outages(storage)
+    for storage in ("volume", "pool", "smb", "nfs"):
+        yield from (*dead_paths(storage), grown_file(storage))
+    yield from (deep(copies("volume", "latency")), deep(merge("volume", "latency")))
     yield from map(repair, ("latency", "bandwidth", "iops"))
     yield from map(converged, ("volume", "pool", "smb"))
     for file in sorted(DATA.glob("*.yaml")):  # these name their figures in comments
