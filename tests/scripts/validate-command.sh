@@ -55,7 +55,7 @@ expect_exit 2 "$orrery" validate
 cat >"$scratch/two.yaml" <<END
 networks: {lan: 10Gbit/s}
 nodes: {a1..a3: {memory: 1GiB, nics: [lan]}, b1..b2: {memory: 1GiB, nics: [lan]}, b3: {memory: 2GiB, nics: [lan]}}
-clusters: {a: {nodes: a1..a3}, b: {nodes: b1..b3}}
+clusters: {a: {nodes: [a1, a2, a3]}, b: {nodes: [b1, b2, b3]}}
 vms: {web1..web3: {cluster: a, memory: 256MiB}, db1..db2: {cluster: b, node: b1..b2, memory: 600MiB}, erp: {cluster: b, node: b3, memory: 600MiB}}
 END
 expect_exit 1 "$orrery" validate "$scratch/two.yaml" --only system.spare-memory
