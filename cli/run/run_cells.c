@@ -10,9 +10,9 @@
 #include "testbed/campaign/run_summary.h"
 #include "testbed/campaign/sweep_command.h"
 #include "testbed/campaign/sweep_shares.h"
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/report/report_docs.h"
+#include "testbed/report/scale_note.h"
 #include "testbed/world/service_crash.h"
 #include "words/csv_field.h"
 #include "words/file_name.h"
@@ -48,7 +48,7 @@ struct table {
         shares; /* jobs for each cell: more than one where there are more processors than cells that sweep */
     uint32_t done;
     uint32_t best; /* SIM_NONE where none passed, or has the value */
-    int64_t scale; /* the largest of its cells */
+    struct scale_note scale;
     bool progress, shown;
 };
 
@@ -225,7 +225,7 @@ static void take(struct cell *cell, struct table *table, const struct job_end *e
     if (whole) {
         cell->has_hash = true;
         cell->seed = summary.seed;
-        table->scale = summary.scale > table->scale ? summary.scale : table->scale;
+        scale_note_join(&table->scale, summary.scale);
         memcpy(cell->hash, summary.hash, sizeof cell->hash);
         cell->values = calloc(CELL_COLUMNS_MAX, sizeof *cell->values);
         SIM_ASSERT(cell->values != NULL);
@@ -444,7 +444,7 @@ static bool print_all(const void *context, FILE *out)
         }
     }
     fputc('\n', out);
-    scale_print_notice(out, table->scale, NULL);
+    scale_note_print(out, table->scale, NULL);
     print_repeats(table, out);
     return true;
 }
@@ -551,7 +551,7 @@ static bool print_json(const void *context, FILE *out)
     put(document, "columns", columns);
     put(document, "best",
         table->best != SIM_NONE ? json_output_text(text_of(table, table->best)) : json_null());
-    report_json_scaled(document, table->scale, NULL);
+    scale_note_json(document, table->scale, NULL);
     put(document, "cells", cells);
     json_output_dump(document, out, JSON_INDENT(2));
     fputc('\n', out);

@@ -381,19 +381,24 @@ enum rt_error migration_rounds_copy(struct migration_source *m)
 
 /* ---- after the pause ------------------------------------------------------------------------------------------------------------------- */
 
+/* Whether the round that has just ended had the measured rate, and the last one will have it too. */
+static bool has_steady_rate(const struct migration_source *m)
+{
+    const uint64_t bytes = m->sent.bytes + (m->sent.bytes / 16) + (UINT64_C(4) * RT_PAGE_BYTES);
+    return 2 * m->sent.zero_pages <= m->sent.pages &&
+           m->rate_bps == migration_policy_final_bps(&m->order.policy) &&
+           m->progress.took_ns <= migration_policy_pace_ns(m->progress.goodput_bps, bytes);
+}
+
 /* In a scaled run each frame and message takes N times as long, which outweighs a few pages. So these
  * and all that follows go at the link's real speed, and the pages then wait for the rate of the rounds. */
 RT_BLOCKS static enum rt_error send_few_scaled(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
-    const struct migration_progress *last = &m->progress;
     const rt_time began = rt_now(rt);
     rt_carry_requests(rt, m->stream);
     const enum rt_error err = send_dirty(m);
-    const rt_time takes_ns =
-        last->sent_pages >= MIGRATION_BATCH_PAGES
-            ? last->took_ns / (rt_time)(last->sent_bytes / 64) * (rt_time)(m->sent.bytes / 64)
-            : migration_policy_pace_ns(last->goodput_bps, m->sent.bytes);
+    const rt_time takes_ns = migration_policy_pace_ns(m->progress.goodput_bps, m->sent.bytes);
     return err == RT_OK ? migration_sender_wait(m, began + takes_ns) : err;
 }
 
@@ -401,8 +406,7 @@ enum rt_error migration_rounds_send_rest(struct migration_source *m, uint64_t *p
 {
     RT_ASSERT(m->service->rt, m->paused);
     enum rt_error err = RT_OK;
-    const bool knows_rate = 2 * m->sent.zero_pages <= m->sent.pages &&
-                            m->rate_bps == migration_policy_final_bps(&m->order.policy);
+    const bool knows_rate = has_steady_rate(m);
     *pages = 0;
     begin_round(m);
     rt_free(m->service->rt, m->again); /* nothing is written any more */

@@ -4,10 +4,10 @@
 #include "testbed/campaign/command_status.h"
 #include "testbed/campaign/html_output.h"
 #include "testbed/campaign/output_write.h"
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/report/report_script.h"
+#include "testbed/report/scale_note.h"
 #include "testbed/run/guest_log.h"
 #include "testbed/world/world.h"
 #include "words/terminal.h"
@@ -141,7 +141,7 @@ static void write_summary(const struct run_summary_options *options,
         .status = status,
         .verdict = result->verdict,
         .seed = result->scenario->seed,
-        .scale = scale_of(result->scenario),
+        .scale = scale_note_of(result->scenario),
         .draws = result->draws,
         .events = result->events,
         .simulated_ns = result->simulated_ns,

@@ -9,6 +9,7 @@
 
 #include "testbed/campaign/failure.h"
 #include "testbed/campaign/run_progress.h"
+#include "testbed/report/scale_note.h"
 #include "testbed/run/run.h"
 
 #define RUN_SUMMARY_TEXT_BYTES 512u
@@ -40,7 +41,8 @@ struct run_summary_options {
 struct run_summary {
     int status; /* exit status of the run: command_status */
     enum run_verdict verdict;
-    int64_t seed, scale;
+    int64_t seed;
+    struct scale_note scale;
     uint64_t draws, events;
     sim_time simulated_ns;
     sim_time downtime_ns; /* the longest of its migrations; SIM_NEVER where none paused a VM */

@@ -8,7 +8,7 @@
 #include "testbed/campaign/run_summary.h"
 #include "testbed/campaign/sweep.h"
 #include "testbed/campaign/sweep_shares.h"
-#include "testbed/language/scale.h"
+#include "testbed/report/scale_note.h"
 #include "words/json_output.h"
 #include "words/report_text.h"
 #include "words/terminal.h"
@@ -253,7 +253,7 @@ static bool print_table(const void *context, FILE *out)
         fputc('\n', out);
     }
     const struct scenario *scenario = table->command->run->scenario;
-    scale_print_notice(out, scale_of(scenario), scenario);
+    scale_note_print(out, scale_note_of(scenario), scenario);
     terminal_print(out, "repeat  %s     hash %s\n", table->command->repeat, table->hash);
     return fflush(out) == 0 && ferror(out) == 0;
 }
@@ -301,7 +301,7 @@ static bool print_json(const void *context, FILE *out)
         "without_fault", table->count > 0 ? word_of(table->outcomes[0].status) : "not run",
         "groups", groups, "repeat", "command", table->command->repeat);
     SIM_ASSERT(json != NULL);
-    report_json_scaled(json, scale_of(scenario), scenario);
+    scale_note_json(json, scale_note_of(scenario), scenario);
     bool good = json_output_dump(json, out, JSON_INDENT(2)) == 0 && fputc('\n', out) != EOF;
     json_decref(json);
     return good;
@@ -426,7 +426,7 @@ static void write_summary(const struct table *table, int status, FILE *out)
                    : status == COMMAND_UNKNOWN ? RUN_UNKNOWN
                                                : RUN_FAIL,
         .seed = table->command->run->scenario->seed,
-        .scale = scale_of(table->command->run->scenario),
+        .scale = scale_note_of(table->command->run->scenario),
         .downtime_ns = SIM_NEVER,
         .has_hash = true,
     };

@@ -164,7 +164,7 @@ static json_t *run_json(const struct test_suite *suite, uint32_t index)
         json_object_set_new(object, "events", json_integer((json_int_t)run->events));
         json_object_set_new(object, "simulated_ns", json_integer(run->simulated_ns));
     }
-    report_json_scaled(object, run->scale, NULL);
+    scale_note_json(object, run->scale, NULL);
     json_object_set_new(object, "cpu_seconds", json_real(run->cpu_seconds));
     json_object_set_new(object, "wall_seconds", json_real(run->wall_seconds));
     json_object_set_new(object, "metrics", test_suite_metrics(suite, index));

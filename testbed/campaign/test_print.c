@@ -2,8 +2,8 @@
 
 #include "sim/assert.h"
 #include "testbed/campaign/wall_clock.h"
-#include "testbed/language/scale.h"
 #include "testbed/report/report.h"
+#include "testbed/report/scale_note.h"
 #include "words/json_output.h"
 #include "words/report_text.h"
 #include "words/terminal.h"
@@ -393,5 +393,5 @@ void test_print_end(struct test_print *print, const struct test_suite *suite, in
     }
     print_failures(print, suite);
     print_sum(print, suite, signal_number);
-    scale_print_notice(print->out, suite->scale, NULL);
+    scale_note_print(print->out, suite->scale, NULL);
 }

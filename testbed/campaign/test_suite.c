@@ -329,7 +329,7 @@ static void take_run(struct test_suite *suite, struct test_run *run, const struc
         memcpy(run->hash, summary.hash, sizeof run->hash);
         memcpy(run->failed_by, summary.failed_by, sizeof run->failed_by);
         run->scale = summary.scale;
-        suite->scale = summary.scale > suite->scale ? summary.scale : suite->scale;
+        scale_note_join(&suite->scale, summary.scale);
         run->draws = summary.draws;
         run->events = summary.events;
         run->simulated_ns = summary.simulated_ns;

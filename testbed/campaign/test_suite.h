@@ -19,6 +19,7 @@
 #include "testbed/campaign/run_summary.h"
 #include "testbed/campaign/scenario_files.h"
 #include "testbed/language/load/cells.h"
+#include "testbed/report/scale_note.h"
 
 #include <jansson.h>
 
@@ -49,7 +50,7 @@ struct test_run {
     bool known; /* it failed in a way that the baseline lists */
     bool has_hash;
     char hash[17];
-    int64_t scale;
+    struct scale_note scale;
     char failed_by[16]; /* "expectation", "oracle", "service", "tolerance", or "" */
     uint64_t draws, events;
     sim_time simulated_ns, downtime_ns;
@@ -111,7 +112,7 @@ struct test_suite {
     uint32_t jobs_begun;
     uint32_t jobs_added; /* behind the last, and not yet in their place: T2 */
     uint32_t items_reported;
-    int64_t scale; /* the largest of the runs that are done */
+    struct scale_note scale; /* of the runs that are done */
     uint32_t runs_done;
     uint32_t runs_bad;     /* of these, neither passed nor skipped */
     uint32_t filtered;     /* names that the filter left out */

@@ -257,7 +257,7 @@ void finding_confirm(struct fuzz *fuzz, const struct fuzz_subject *subject,
     sketch_from_text(&sketch, finding->text, finding->injected);
     sketch_set(&sketch, "scale", "1");
     booted_close(&fuzz->runner);
-    fuzz->runner.cpu_limit = subject->cpu_limit * (double)subject->scale;
+    fuzz->runner.cpu_limit = subject->cpu_limit * (double)subject->scale.by;
     struct trial_verdict verdict =
         trial_run(&fuzz->runner, &(struct trial_batch){.sketch = &sketch, .count = 1});
     fuzz->runner.cpu_limit = subject->cpu_limit;

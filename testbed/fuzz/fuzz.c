@@ -7,9 +7,9 @@
 #include "testbed/fuzz/trials/observer.h"
 #include "testbed/language/files/image_store.h"
 #include "testbed/language/load/cells.h"
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/report/scale_note.h"
 #include "words/terminal.h"
 #include "words/utf8.h"
 
@@ -71,7 +71,7 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
     struct fuzz_subject *subject =
         fuzz_subject(fuzz, scenario->file, scenario_cell_text(cells, cell), NULL);
     subject->cell_number = subject->cell[0] != '\0' ? cell + 1 : 0;
-    subject->scale = scale_of(scenario);
+    subject->scale = scale_note_of(scenario);
     subject->rules = fuzz->options.rules;
     subject->rules.has_expectations = scenario->expect_count > 0 && !fuzz->options.oracles_only;
     subject->rules.has_servers = scenario_boots_images(scenario);

@@ -16,6 +16,7 @@
 #include "testbed/fuzz/fuzz_status_line.h"
 #include "testbed/fuzz/trials/trial.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/report/scale_note.h"
 
 /* One way in which a scenario fails. */
 struct fuzz_finding {
@@ -72,7 +73,7 @@ struct fuzz_subject {
     uint64_t judged[ORACLES]; /* in so many plans */
     double cpu_limit;         /* for each run, in seconds */
     double wall_seconds;
-    int64_t scale;
+    struct scale_note scale;
     bool cost_told;   /* by fuzz_status_line.c */
     bool out_of_time; /* no plan had ended when the campaign's time was over */
 };

@@ -137,7 +137,7 @@ static json_t *subject_json(const struct fuzz_subject *subject)
     set_text(object, "cell", subject->cell);
     set_count(object, "status", (uint64_t)fuzz_subject_status(subject));
     set_count(object, "plans", subject->plans);
-    report_json_scaled(object, subject->scale, NULL);
+    scale_note_json(object, subject->scale, NULL);
     set_count(object, "bred", subject->bred);
     set_count(object, "ended_early", subject->ended_early);
     set_count(object, "checked", subject->checked);

@@ -316,7 +316,7 @@ static void merge_subject(struct reader *r, const json_t *object)
     uint64_t scale = has(object, "scaled")
                          ? number_at(r, json_object_get(object, "scaled"), "by", SCALE_MAX)
                          : 1;
-    subject->scale = (int64_t)scale > subject->scale ? (int64_t)scale : subject->scale;
+    scale_note_join(&subject->scale, (struct scale_note){.by = (int64_t)scale});
     /* A campaign that ran out of time has no plan, and yet a status of its own. */
     subject->out_of_time =
         subject->plans == 0 && json_array_size(json_object_get(object, "findings")) == 0 &&

@@ -5,7 +5,7 @@
 #include "testbed/campaign/junit.h"
 #include "testbed/campaign/test_suite.h"
 #include "testbed/fuzz/fuzz_evidence.h"
-#include "testbed/language/scale.h"
+#include "testbed/report/scale_note.h"
 #include "words/report_text.h"
 #include "words/terminal.h"
 
@@ -161,7 +161,7 @@ struct fuzz_totals fuzz_output_count(const struct fuzz *fuzz)
     for (const struct fuzz_subject *subject = fuzz->subjects; subject != NULL;
          subject = subject->next) {
         totals.plans += subject->plans;
-        totals.scale = subject->scale > totals.scale ? subject->scale : totals.scale;
+        scale_note_join(&totals.scale, subject->scale);
         for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
             totals.findings++;
             totals.known += each->known;
@@ -184,7 +184,7 @@ bool fuzz_output_totals(const void *context, FILE *out)
     fprintf(out, ", after %" PRIu64 " run%s in all%s%s\n", fuzz->runner.runs,
             plural(fuzz->runner.runs), *fuzz->runner.signal != 0 ? "; stopped by a signal" : "",
             fuzz->incomplete ? "; shards are missing" : "");
-    scale_print_notice(out, totals.scale, NULL);
+    scale_note_print(out, totals.scale, NULL);
     return ferror(out) == 0;
 }
 
@@ -237,8 +237,8 @@ static void put_subject(FILE *out, const struct fuzz_subject *subject, uint32_t 
     }
     struct report_text name = {0};
     report_add(&name, "%s", subject->name);
-    if (subject->scale > 1) {
-        report_add(&name, " scale %" PRId64, subject->scale);
+    if (subject->scale.by > 1) {
+        report_add(&name, " scale %" PRId64, subject->scale.by);
     }
     junit_open_suite(out, id, name.bytes, time(NULL), &counts);
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {

@@ -6,7 +6,7 @@
 
 struct fuzz_totals {
     uint64_t plans, findings, known;
-    int64_t scale; /* the largest */
+    struct scale_note scale;
 };
 struct fuzz_totals fuzz_output_count(const struct fuzz *fuzz);
 /* The word that `orrery test` has for failures with this exit status. */

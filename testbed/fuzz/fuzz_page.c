@@ -3,8 +3,8 @@
 
 #include "testbed/campaign/command_status.h"
 #include "testbed/language/record_names.h"
-#include "testbed/language/scale.h"
 #include "testbed/report/report_html.h"
+#include "testbed/report/scale_note.h"
 #include "viz/paint/xml_text.h"
 #include "words/report_text.h"
 
@@ -279,10 +279,8 @@ bool fuzz_output_html(const void *context, FILE *out)
     };
     const struct fuzz *fuzz = context;
     put_verdict(out, fuzz);
-    int64_t scale = fuzz_output_count(fuzz).scale;
-    if (scale > 1) {
-        struct report_text notice = {0};
-        scale_add_notice(&notice, scale, NULL);
+    const struct report_text notice = scale_note_text(fuzz_output_count(fuzz).scale, NULL);
+    if (notice.length > 0) {
         fputs("<p><b>These runs are scaled.</b> ", out);
         xml_print(out, notice.bytes);
         fputs("</p>\n", out);

@@ -402,7 +402,7 @@ static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
     for (struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         fuzz->line.stage = FUZZ_SHRINKING;
         finding_conclude(fuzz, subject, each);
-        if (fuzz->options.confirm && subject->scale > 1) {
+        if (fuzz->options.confirm && subject->scale.by > 1) {
             fuzz->line.stage = FUZZ_CONFIRMING;
             finding_confirm(fuzz, subject, each);
         }

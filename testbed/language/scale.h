@@ -68,10 +68,6 @@ sim_time scale_piece_ns(const struct scenario *scenario);
 
 /* True, with the reason, if the scenario has something that cannot be divided. */
 bool scale_is_refused(const struct scenario *scenario, struct report_text *why);
-/* Says that figures are scaled, and gives the margins of that scenario, which may be NULL. */
-void scale_add_notice(struct report_text *text, int64_t scale, const struct scenario *scenario);
-/* The same as a paragraph of a report, behind the word "scaled". Nothing at full size. */
-void scale_print_notice(FILE *out, int64_t scale, const struct scenario *scenario);
 
 /* Asserts that each exception names a key of the schema. */
 void scale_check(void);

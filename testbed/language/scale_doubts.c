@@ -8,7 +8,6 @@
 #include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_vms.h"
-#include "words/report_text.h"
 
 /* ---- dead paths ---- */
 
@@ -153,12 +152,4 @@ uint32_t scale_doubts(const struct scenario *scenario)
         causes |= !item->of_checkup && scale_doubts_order(scenario, item) ? DOUBT_NFS : 0U;
     }
     return causes;
-}
-
-void scale_add_doubts(struct report_text *text, uint32_t causes)
-{
-    report_add(text, "%s%s%s", (causes & DOUBT_PATH) != 0 ? "which VMs wait for a dead path" : "",
-               causes == (DOUBT_PATH | DOUBT_NFS) ? ", nor " : "",
-               (causes & DOUBT_NFS) != 0 ? "what stalls or times out while NFS files are cleared"
-                                         : "");
 }

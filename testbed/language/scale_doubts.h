@@ -25,8 +25,5 @@ struct scale_doubts scale_doubts_of_vm(const struct scenario *scenario, uint32_t
 uint32_t scale_doubts(const struct scenario *scenario);
 /* Whether an order may end in another way than at full size. */
 bool scale_doubts_order(const struct scenario *scenario, const struct scenario_item *item);
-/* What follows "cannot tell". */
-struct report_text;
-void scale_add_doubts(struct report_text *text, uint32_t causes);
 
 #endif

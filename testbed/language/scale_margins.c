@@ -1,16 +1,15 @@
 #include "testbed/language/scale_margins.h"
 
+#include "cluster/migration/migration_wire.h"
 #include "san/disk/disk.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scale_doubts.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
-#include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
-#include "words/report_text.h"
 
 static int64_t larger(int64_t a, int64_t b)
 {
@@ -87,6 +86,21 @@ static int64_t slowest_bps(const struct scenario *scenario)
     return bps < INT64_MAX ? bps : scale_host_bps(scenario);
 }
 
+/* A short last round keeps the rate of those before it, even if a fault has waited for the pause. */
+static sim_time slowed_round_ns(const struct scenario *scenario, int64_t scale)
+{
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (item->kind == SCENARIO_FAULT && item->trigger != SCENARIO_AT &&
+            item->action.fault.value[FAULT_RATE] > 0) {
+            longest =
+                larger(longest, 8 * SIM_S * PAGE_BYTES / item->action.fault.value[FAULT_RATE]);
+        }
+    }
+    return longest * scale * MIGRATION_BATCH_PAGES;
+}
+
 sim_time scale_piece_ns(const struct scenario *scenario)
 {
     sim_time longest = 0;
@@ -129,7 +143,7 @@ struct scale_margins scale_margins(const struct scenario *scenario, int64_t scal
     const sim_time piece_ns = scale * scale_piece_ns(scenario);
     return (struct scale_margins){
         .of = {[FIGURE_MIGRATION] = {5, 16 * page_ns},
-               [FIGURE_DOWNTIME] = {10, 4 * page_ns},
+               [FIGURE_DOWNTIME] = {10, (4 * page_ns) + slowed_round_ns(scenario, scale)},
                [FIGURE_COPY] = {copy_percent(scenario), 16 * piece_ns},
                [FIGURE_CYCLE] = {60, 16 * piece_ns},
                [FIGURE_STALL] = {0, (may_try_dead_portals(scenario) ? 5 : 2) * SIM_S},
@@ -147,62 +161,4 @@ struct scale_margins scale_margins(const struct scenario *scenario, int64_t scal
         .has_rare_errors = has_faults_of_requests(scenario),
         .is_untold = has_zipf_writers(scenario) || has_faults_of_frames(scenario),
     };
-}
-
-/* ---- the notice ---- */
-
-static void add_margin(struct report_text *text, const char *figures, struct scale_margin margin)
-{
-    char time[REPORT_FIGURE_BYTES];
-    report_add(text, "%s %d%% + %s", figures, (int)margin.percent,
-               report_time(margin.grains, time));
-}
-
-void scale_add_notice(struct report_text *text, int64_t scale, const struct scenario *scenario)
-{
-    report_add(
-        text, "Memory, data and rates were divided by %lld%s, and the figures multiplied back.",
-        (long long)scale, scenario != NULL && scenario->scale == SCALE_AUTO ? " (auto)" : "");
-    if (scenario == NULL) {
-        report_add(text, " The report of each run has its margins.");
-        return;
-    }
-    const struct scale_margins margins = scale_margins(scenario, scale);
-    if (margins.doubts != 0) {
-        report_add(text, " It cannot tell ");
-        scale_add_doubts(text, margins.doubts);
-        report_add(text, ".");
-    }
-    if (margins.is_untold) {
-        report_add(
-            text,
-            " With faults of single frames or `zipf` writers, transfers may be off by any amount.");
-    }
-    add_margin(text, margins.is_untold ? " Other margins: durations" : " Margins: durations",
-               margins.of[FIGURE_MIGRATION]);
-    add_margin(text, ", downtimes and latencies of clients", margins.of[FIGURE_DOWNTIME]);
-    if (margins.copies) {
-        add_margin(text, ", copies on storage", margins.of[FIGURE_COPY]);
-    }
-    if (scenario_site_vm_count(scenario) > scenario->vm_count) {
-        add_margin(text, ", cycles of replicas", margins.of[FIGURE_CYCLE]);
-    }
-    if (scenario->disk_count > 0) {
-        report_add(text, ", %sstalls %d s, median disk latencies %d%% or more",
-                   margins.doubts != 0 ? "other " : "",
-                   (int)(margins.of[FIGURE_STALL].grains / SIM_S),
-                   (int)margins.of[FIGURE_MEDIAN].percent);
-    }
-    report_add(text, ". Tails of latencies, saturated queues and counts of frames need --scale 1.");
-}
-
-void scale_print_notice(FILE *out, int64_t scale, const struct scenario *scenario)
-{
-    static const char label[] = "scaled  ";
-    if (scale > 1) {
-        struct report_text text = {0};
-        scale_add_notice(&text, scale, scenario);
-        fputs(label, out);
-        report_wrap(out, sizeof label - 1, sizeof label - 1, text.bytes);
-    }
 }

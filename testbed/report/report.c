@@ -5,7 +5,6 @@
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_pcs.h"
 #include "testbed/language/action.h"
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_machines.h"
@@ -17,6 +16,7 @@
 #include "testbed/report/report_script.h"
 #include "testbed/report/report_validated.h"
 #include "testbed/report/report_versions.h"
+#include "testbed/report/scale_note.h"
 #include "testbed/report/sections.h"
 #include "testbed/report/text_tables.h"
 #include "testbed/report/unasked.h"
@@ -770,7 +770,8 @@ void report_headline(const struct run_result *result, char *out, size_t capacity
     report_happened(result, REPORT_SENTENCES, keep_first, &first);
     size_t room = capacity - strlen(more);
     if ((size_t)snprintf(out, room, "%s%s: %s", report_verdict_word(result->verdict),
-                         scale_of(result->scenario) > 1 ? " (scaled)" : "", first.bytes) >= room) {
+                         scale_note_of(result->scenario).by > 1 ? " (scaled)" : "",
+                         first.bytes) >= room) {
         memcpy(strrchr(out, ' '), more, sizeof more);
     }
 }
@@ -865,7 +866,7 @@ static void print_limits(const struct text_page *page)
     } else {
         print_validated(page);
     }
-    scale_print_notice(page->out, scale_of(result->scenario), result->scenario);
+    scale_note_print(page->out, scale_note_of(result->scenario), result->scenario);
 }
 
 static void print_omitted(FILE *out, uint32_t sentences, const struct text_tables *tables)

@@ -52,8 +52,6 @@ void report_headline(const struct run_result *result, char *out, size_t capacity
 bool report_print(FILE *out, const struct run_result *result, bool color);
 /* The JSON document of docs/formats.md (schema 1). False where writing failed. */
 bool report_json(FILE *out, const struct run_result *result);
-/* Adds `scaled` to a JSON document, unless the scale is 1. `scenario` as in scale_add_notice. */
-void report_json_scaled(struct json_t *document, int64_t scale, const struct scenario *scenario);
 /* Its `metrics` alone, in one line: for those who have many runs. */
 bool report_metrics_json(FILE *out, const struct run_result *result);
 

@@ -6,7 +6,6 @@
 #include "testbed/judge/judge_pcs.h"
 #include "testbed/language/action.h"
 #include "testbed/language/part_labels.h"
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
@@ -14,6 +13,7 @@
 #include "testbed/report/report_html_private.h"
 #include "testbed/report/report_validated.h"
 #include "testbed/report/report_versions.h"
+#include "testbed/report/scale_note.h"
 #include "testbed/report/sections.h"
 #include "testbed/report/unasked.h"
 #include "viz/paint/svg.h"
@@ -265,9 +265,9 @@ static void print_folded(const struct html_page *page, uint32_t told)
 {
     uint32_t all = 0;
     report_happened(page->result, SENTENCES_ALL, count_sentence, &all);
-    if (scale_of(page->result->scenario) > 1) {
-        struct report_text notice = {0};
-        scale_add_notice(&notice, scale_of(page->result->scenario), page->result->scenario);
+    const struct report_text notice =
+        scale_note_text(scale_note_of(page->result->scenario), page->result->scenario);
+    if (notice.length > 0) {
         fputs("<details class=\"aside\"><summary>This run is scaled. Its figures are "
               "estimates.</summary><p>",
               page->out);

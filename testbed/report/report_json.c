@@ -4,13 +4,13 @@
 #include "testbed/judge/judge_item.h"
 #include "testbed/language/action.h"
 #include "testbed/language/part_names.h"
-#include "testbed/language/scale.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/report/contention.h"
 #include "testbed/report/report_docs.h"
 #include "testbed/report/report_private.h"
 #include "testbed/report/report_validated.h"
+#include "testbed/report/scale_note.h"
 #include "testbed/report/sections.h"
 #include "words/json_output.h"
 
@@ -307,18 +307,6 @@ static void add_line(void *context, const char *text)
     append(context, json_output_text(text));
 }
 
-void report_json_scaled(json_t *document, int64_t scale, const struct scenario *scenario)
-{
-    if (scale > 1) {
-        struct report_text notice = {0};
-        json_t *scaled = json_object();
-        scale_add_notice(&notice, scale, scenario);
-        set_integer(scaled, "by", (uint64_t)scale);
-        set_text(scaled, "text", notice.bytes);
-        set(document, "scaled", scaled);
-    }
-}
-
 bool report_json(FILE *out, const struct run_result *result)
 {
     static const char *const verdicts[] = {
@@ -329,7 +317,7 @@ bool report_json(FILE *out, const struct run_result *result)
     set_text(document, "scenario", result->scenario->file);
     set_text(document, "name", result->scenario->name != NULL ? result->scenario->name : "");
     set_integer(document, "seed", (uint64_t)result->scenario->seed);
-    report_json_scaled(document, scale_of(result->scenario), result->scenario);
+    scale_note_json(document, scale_note_of(result->scenario), result->scenario);
     if (result->real != NULL) {
         set_text(document, "real", result->real);
     }

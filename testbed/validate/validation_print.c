@@ -1,9 +1,9 @@
 /* testbed/validate/validation_print.c - a validation as text, as JSON and as a page. */
 #include "testbed/validate/validation.h"
 
-#include "testbed/language/scale.h"
 #include "testbed/report/report.h"
 #include "testbed/report/report_html.h"
+#include "testbed/report/scale_note.h"
 #include "viz/paint/xml_text.h"
 #include "words/json_output.h"
 
@@ -324,7 +324,7 @@ bool validation_json(const struct validation *validation, FILE *out)
         json_pack("{si so ss so so so}", "schema", 1, "file", json_output_text(validation->file),
                   "result", results[validation->result].word, "checks", checks, "inventory",
                   inventory, "margins", json_margins(validation->margins));
-    report_json_scaled(document, validation->scale, NULL);
+    scale_note_json(document, (struct scale_note){.by = validation->scale}, NULL);
     bool written = json_output_dump(document, out, JSON_INDENT(2)) == 0 && fputc('\n', out) != EOF;
     json_decref(document);
     return written;

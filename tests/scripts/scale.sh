@@ -68,6 +68,7 @@ for scale in 1 256; do
 done
 # Which request takes the dead path is chance, so `auto` stays exact while that is affordable.
 expect_said "only --scale 1 can tell which VMs wait"
+expect_exit 0 "$orrery" test "$scratch/paths.yaml" --scale 256 && expect_said "cannot tell which VMs"
 expect_exit 0 "$orrery" run "$scratch/paths.yaml" --scale auto --set end.at=1h --until 1s --json "$scratch/run.json"
 expect_exit 0 jq -e '.scaled == null' "$scratch/run.json"
 expect_exit 4 "$orrery" run "$scratch/paths.yaml" --scale auto --set end.at=20min --set vms.db.guest.io.0.rate=10000/s
