@@ -149,13 +149,16 @@ static void take_disk(struct run_samples *samples, const struct disk *disk,
                                              .written_bytes =
                                                  now.written_bytes - seen->written_bytes,
                                              .busy_ns = now.busy_ns - seen->busy_ns};
+        /* The model is of full size, and each request of a scaled run stands for many. */
+        const sim_time load_ns =
+            disk_load_ns(disk_model_of(disk), &work) * samples->world->scenario->divisor;
         const int64_t values[] = {interval_ns,
                                   (int64_t)work.reads,
                                   (int64_t)work.writes,
                                   (int64_t)work.read_bytes,
                                   (int64_t)work.written_bytes,
                                   work.busy_ns,
-                                  disk_load_ns(disk_model_of(disk), &work)};
+                                  load_ns < work.busy_ns ? load_ns : work.busy_ns};
         say(samples, RUN_SAMPLE_DISK, disk_origin(disk), values);
     }
     *seen = now;

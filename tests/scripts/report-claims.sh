@@ -14,12 +14,12 @@ END
 busy() { # PERCENT_PATTERN ARGUMENT...
     expect_exit 0 "$orrery" run pool.yaml --verbose --record pool.orr "${@:2}"
     grep -qE "^node1/disk1 .* $1% " out || fail "not $1% busy with ${*:2}: $(grep ^node1/disk1 out)"
+    "$orrery" export pool.orr --what sample.disk --jsonl - >samples
+    expect_exit 0 jq -es 'map(.load_ns) | add | . > 1.7e8 and . < 2.2e8' samples
 }
 busy '(9|10)' --scale 8
 busy '(9|10)' --set nodes.node1.disks.0.iops=1000000 --set nodes.node1.disks.0.throughput=32MB/s
 busy '(9|10)'
-"$orrery" export pool.orr --what sample.disk --jsonl - >samples
-expect_exit 0 jq -es 'map(.load_ns) | add | . > 1.8e8 and . < 2.2e8' samples
 
 # No measured migration moved disks, or had dynamic memory.
 cat >move.yaml <<'END'

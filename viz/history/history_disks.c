@@ -56,8 +56,9 @@ static void take_disk_sample(struct history_book *book, const struct record *rec
     const struct history_place *place = history_place(book, record->origin);
     if (place != NULL && place->sort == HISTORY_IS_DISK) {
         struct history_disk *disk = &book->history.disks[place->index];
-        /* Older recordings have no load, and neither has a disk that is stalled. */
-        sim_time busy_ns = said->load > 0 ? said->load : said->busy;
+        /* Older recordings have no load, and neither has a disk that is stalled. In a scaled run a
+         * request may span several samples, of which the last has its load. */
+        sim_time busy_ns = said->load > 0 || book->history.scale > 1 ? said->load : said->busy;
         HISTORY_ADD(book, disk->use, disk->use_count) =
             (struct history_disk_use){.at = record->time,
                                       .interval_ns = history_lasted(said->interval, record->time),

@@ -131,14 +131,21 @@ static void take_repair(struct history_book *book, const struct record *record)
     }
 }
 
-/* A dead drive is in use again only if it has been replaced. */
+/* A dead drive is in use again only if it has been replaced, which the pool notices a little later. */
 static void end_death(struct history *history, const struct record *record)
 {
+    sim_time replaced = -1;
+    for (uint32_t i = 0; i < history->action_count; i++) {
+        const struct history_action *action = &history->actions[i];
+        if (strcmp(action->what, "replace-disk") == 0 && action->until <= record->time) {
+            replaced = action->until;
+        }
+    }
     for (uint32_t i = 0; i < history->fault_count; i++) {
         struct history_fault *fault = &history->faults[i];
         if (fault->kind == FAULT_DISK_DEAD && fault->until == SIM_NEVER &&
-            strcmp(fault->where, record->text) == 0) {
-            fault->until = record->time;
+            fault->from <= replaced && strcmp(fault->where, record->text) == 0) {
+            fault->until = replaced;
         }
     }
 }

@@ -107,7 +107,6 @@ static void take_ordered(struct history_book *book, const struct record *record)
     uint32_t next = SIM_NONE;
     uint64_t assigned = history_memory_at(&history->vms[vm].memory, record->time).assigned;
     move.pages_all = assigned > 0 ? assigned / 4096 : history->vms[vm].pages;
-    book->places[origin].move = index;
     if (move.source != SIM_NONE) {
         next = book->places[record->origin].move;
         book->places[record->origin].move = index;
@@ -139,6 +138,9 @@ static void take_step(struct history_book *book, const struct record *record)
     }
     if (move->from == SIM_NEVER) {
         move->from = record->time;
+        /* Only now is it the VM's move: it may have waited behind another. */
+        book->places[book->history.vms[move->vm].origin].move =
+            (uint32_t)(move - book->history.moves);
     }
     HISTORY_ADD(book, move->steps, move->step_count) =
         (struct history_step){.at = record->time, .name = history_text(book, record->text)};

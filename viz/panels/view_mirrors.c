@@ -15,9 +15,11 @@ static void draw_health(struct display *display, const struct view *view, struct
         parts_style(view, PARTS_SMALL, is_healthy ? INK_TEXT : INK_TEXT_ON_ACCENT);
     const struct box inner = parts_inset(box, parts_em(view, 3), 0);
     display_fill(display, box, 0, inks[health->health]);
-    for (int brief = 0; brief < 2; brief++) {
+    const struct history_health without_rest = {
+        .health = health->health, .copies = health->copies, .of = health->of};
+    for (int brief = 0; brief < 3; brief++) {
         struct report_text text = {0};
-        history_add_health(&text, health, brief == 1);
+        history_add_health(&text, brief == 0 ? health : &without_rest, brief == 2);
         if (parts_width(view, PARTS_SMALL, text.bytes) <= inner.width &&
             box.height >= parts_em(view, 12)) {
             parts_write(display, inner, &style, text.bytes);

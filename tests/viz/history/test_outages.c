@@ -141,7 +141,8 @@ Test(outages, are_those_of_the_report)
 {
     static const char *const files[] = {
         "scenarios/cluster/host-cut-off.yaml", "scenarios/regress/hang-outlives-failover.yaml",
-        "tests/data/golden/small-migration.yaml", "tests/data/golden/source-crash.yaml"};
+        "tests/data/golden/small-migration.yaml", "tests/data/golden/source-crash.yaml",
+        "tests/viz/history/ordered-twice.yaml"};
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
         cr_expect_gt(compare(files[i]), 0, "%s", files[i]);
     }
