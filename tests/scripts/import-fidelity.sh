@@ -192,8 +192,8 @@ done
 # The VM that stayed off has done no work, and the report names it.
 expect_exit 4 "$orrery" run site-switch-dies.yaml --set 'expect=[each(*.restarts == 0) and each(*.io.done > 0)]'
 expect_said 'vm0 has no value'
-# Only the end knows which VMs stay off, so it cannot speak for the time before.
-expect_exit 4 "$orrery" run site-switch-dies.yaml --set 'expect=[always avg(*.io.latency.mean) < 1min]'
+# It is left out of latencies during the run, too.
+expect_exit 0 "$orrery" run site-switch-dies.yaml --set 'expect=[always avg(*.io.latency.mean) < 1min]'
 
 # VMs that are off may be too small for the scale, or too large for their host.
 printf '%s\n' tiny,poweredOff,1,64,1024,1,Prod,h1 huge,poweredOff,1,262144,1024,1,Prod,h1 >>vInfo.csv
