@@ -71,7 +71,7 @@ search() { # ROLE SECONDS FILE CELL OPTION
 
 mkdir -p "$work/zoo/root/bin" && cd "$work"
 cp -ru "$root"/scenarios/software/{*.yaml,*.py,*.sh,zoo} .
-cc -O1 -static -pthread -o zoo/root/bin/zoo zoo/*.c
+[[ -x zoo/root/bin/zoo && -z $(find zoo/*.[ch] -newer zoo/root/bin/zoo) ]] || cc -O1 -static -pthread -o zoo/root/bin/zoo zoo/*.c
 while read -r -u 3 role seconds file cell option; do
     given=${role^^}_SECONDS
     seconds=${!given:-$seconds}

@@ -124,7 +124,9 @@ static void add_item_edits(struct edits *edits, struct yaml_node *item, enum edi
         add_removal(edits, item_value(item, "direction"));
         add_removal(edits, item_value(item, "one-way"));
         add_removal(edits, item_value(item, "new-order")); /* later checkups may then go */
-        add_times(edits, yaml_tree_get(item, "at"));
+        if (item_value(item, "preempt") == NULL) {         /* whose start decides all its draws */
+            add_times(edits, yaml_tree_get(item, "at"));
+        }
         add_times(edits, yaml_tree_get(item, "delay"));
         add_times(edits, duration);
     } else if (group == EDITS_SHORTER) {

@@ -229,10 +229,11 @@ static void go(struct run *run, void *context)
     struct play *play = context;
     const struct plan_rules *rules = play->child->batch->plans->rules;
     const struct draft *draft = play->draft;
+    bool scouts_window = draft->scouts && draft->stem == NULL;
     if (draft->scouts && rules->has_servers) {
-        play->guest_scout = guest_scout_new(
-            run, play->plan.changed_at,
-            draft->stem == NULL ? rules->servers.end : play->plan.healed_at + SCOUTED_NS);
+        play->guest_scout =
+            guest_scout_new(run, play->plan.changed_at,
+                            scouts_window ? rules->servers.end : play->plan.healed_at + SCOUTED_NS);
     } else if (draft->scouts) {
         sim_time until = play->plan.healed_at + SCOUTED_NS;
         /* Random faults may or may not run in a fork, which is past time 0. */
@@ -241,7 +242,7 @@ static void go(struct run *run, void *context)
     }
     bool settles =
         rules->ends_early && !play->child->runs_to_end && draft->number % WHOLE_RUNS_EVERY != 0;
-    if (rules->has_servers && settles && draft->stem != NULL) {
+    if (rules->has_servers && settles && !scouts_window) {
         play->ended_early =
             settle_servers(run, draft->from,
                            MAX(play->plan.healed_at + rules->recovery_ns, rules->servers.run_end),
