@@ -65,7 +65,7 @@ static const struct schema_key call_keys[] = {
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
      .max = YEAR,
-     .default_text = "0s",
+     .derived = "the start of the run",
      .meaning = "In a VM: earlier calls do not count."},
 };
 
