@@ -8,6 +8,7 @@
 #include "testbed/language/rules/layout_rules.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/report/name_list.h"
+#include "testbed/report/report_private.h"
 #include "testbed/report/teller.h"
 #include "testbed/run/drain_plan.h"
 #include "testbed/world/service_groups.h"
@@ -483,7 +484,10 @@ static bool tell_series(const struct teller *teller, uint32_t item)
         report_add(&text, "%u drains and returns succeeded, with %s", count,
                    report_plural(moved, "migration", "migrations", figure));
         report_add(&text, "; the longest downtime was %s", report_time(longest, figure));
-        teller_say(teller, &text);
+        /* The sum of many migrations says the same, and how long they took. */
+        teller_say_as(teller, &text,
+                      (struct sentence_traits){.harm = moved > REPORT_TOLD_MIGRATIONS ? HARM_ROUTINE
+                                                                                      : HARM_NONE});
     }
     return covered;
 }

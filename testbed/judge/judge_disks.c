@@ -56,9 +56,6 @@ static void judge_io_held(void *context, const struct record *record)
     const struct io_held_fields *said = record_fields(record);
     struct judge_disks *disks = context;
     take_wait(disks, record->time - said->lasted, record->time);
-    if (disks->latency.count > 0 && said->lasted > disks->latency.max) {
-        disks->latency.max = said->lasted; /* of a request that was not sampled */
-    }
 }
 
 static void judge_io_saturated(void *context, const struct record *record)
@@ -227,6 +224,11 @@ static struct expression_value disks_value(const struct judge *judge, struct sce
     } else if (property_is(property, "ledger.damaged")) {
         value = disks->damaged;
         known = disks->readings > 0;
+    } else if (disks->scale > 1 && disks->failed == 0 && property_is(property, "io.latency.max")) {
+        /* The request that waited longest may not be among the samples. */
+        const sim_time stall = disks->stall_until - disks->stall_from;
+        struct expression_value sampled = value_of_latency(&disks->latency, property);
+        return sampled.known && stall > sampled.number ? value_number(stall) : sampled;
     } else {
         return value_of_latency(&disks->latency, property);
     }
