@@ -199,7 +199,8 @@ RT_BLOCKS static struct migration_incoming *reserve(struct rt *rt,
     memcpy(incoming->entry.vm, configure->vm, sizeof configure->vm);
     service->incoming = incoming;
     *why = words;
-    if ((incoming->group != NULL && !service->arbiter->expect(incoming->group, id, words)) ||
+    if ((incoming->group != NULL &&
+         !service->arbiter->expect(incoming->group, id, configure->request, words)) ||
         build_vm(rt, incoming, configure, why) != RT_OK) {
         drop_entry(rt, incoming);
         return NULL;
