@@ -246,10 +246,25 @@ static void judge_bystanders(struct checkup *c, struct demands *d)
 
 /* ---- one look ---- */
 
+/* Items of one instant need not start in the order in which they are written. */
+static bool precedes_its_fault(const struct checkup *c, sim_time now)
+{
+    bool does = false;
+    for (uint32_t i = 0; i < c->item; i++) {
+        const struct scenario_item *item = &c->scenario->timeline[i];
+        does |= item->kind == SCENARIO_FAULT && item->trigger == SCENARIO_AT &&
+                item->at_ns == now && judge_action_start(c->judge, i) == SIM_NEVER;
+    }
+    return does;
+}
+
 static bool look(struct checkup *c, const struct situation *s, struct checkup_result *result)
 {
     const struct checkup_terms *terms = action_arguments(&c->scenario->timeline[c->item]);
     struct demands once = {.situation = s, .result = &c->kept};
+    if (precedes_its_fault(c, s->now)) {
+        return false;
+    }
     if (terms->is_unharmed && c->bystanders_at == SIM_NEVER) {
         list_bystanders(c, s);
     }

@@ -489,8 +489,9 @@ void demands_of_bystander(struct demands *d, uint32_t vm)
     const struct situation *s = d->situation;
     const struct judge_vm_health *health = &s->health->vms[vm];
     const struct spare_waits timeouts = timeouts_of(s, vm);
+    const uint32_t cluster = s->vms[vm].at_site->cluster;
     sim_time waited = health->longest_stall;
-    bool has_stopped = false;
+    bool has_stopped = false, is_impatient = timeouts.shortest < timeouts.detection;
     char figure[REPORT_FIGURE_BYTES];
     for (const struct outage *each = judge_outages(s->judge); each != NULL; each = each->next) {
         if (each->vm != vm || each->began < s->health->fault_at) {
@@ -500,15 +501,15 @@ void demands_of_bystander(struct demands *d, uint32_t vm)
             (each->reason == REASON_PREEMPTED || each->reason == REASON_FAILBACK)) {
             return; /* its settings ask for that */
         }
+        is_impatient |= each->cause == OUTAGE_LEASE && cluster != SIM_NONE &&
+                        !spare_outlasts_election(&s->scenario->clusters[cluster]);
         has_stopped |= each->restarted || each->ended == SIM_NEVER;
         waited = later(waited, outage_length(s->judge, each));
     }
     const char *name = s->scenario->vms[vm].name;
     if (!holds(d, !has_stopped && !health->saw_error)) {
-        demands_miss(
-            d, timeouts.shortest < timeouts.detection ? EXCUSE_SHORT_TIMEOUT : s->vms[vm].doubt,
-            SIM_NEVER, "the bystander %s %s", name,
-            has_stopped ? "is stopped" : "gets a disk error");
+        demands_miss(d, is_impatient ? EXCUSE_SHORT_TIMEOUT : s->vms[vm].doubt, SIM_NEVER,
+                     "the bystander %s %s", name, has_stopped ? "is stopped" : "gets a disk error");
     } else if (!holds(d, waited <= timeouts.detection)) {
         demands_miss(d, s->vms[vm].doubt, SIM_NEVER, "the bystander %s has to wait for %s", name,
                      report_time(waited, figure));

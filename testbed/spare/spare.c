@@ -18,6 +18,8 @@
 
 #define LOSSES_MAX   64U                /* whose order is looked at */
 #define REGION_BYTES (INT64_C(2) << 20) /* a host gives out memory in these */
+/* A shorter lease ends before a second election if the votes of the first are split. */
+#define ELECTIONS_HEARTBEATS 5
 
 static struct scenario_part part_of(enum scenario_part_kind kind, uint32_t index)
 {
@@ -335,6 +337,12 @@ static bool has_majority(const struct spare *spare, const struct scenario_cluste
                     (set_of(cluster, &cluster->loses_ties) & votes.nodes) != 0 &&
                     (set_of(cluster, &cluster->loses_ties) & members) == 0;
     return (2 * (left + (holds_witness && spare->was_whole))) + wins_tie > all + votes.has_witness;
+}
+
+bool spare_outlasts_election(const struct scenario_cluster *cluster)
+{
+    return cluster->without_quorum == WITHOUT_QUORUM_PAUSE ||
+           cluster->heartbeat.threshold >= ELECTIONS_HEARTBEATS;
 }
 
 sim_time spare_removal_time(const struct scenario_cluster *cluster)

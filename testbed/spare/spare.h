@@ -63,6 +63,8 @@ bool spare_share_a_lun(const struct scenario *scenario, uint32_t a, uint32_t b);
 uint32_t spare_members(const struct spare *spare, const struct scenario_cluster *cluster);
 /* P3 */
 bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster *cluster);
+/* Whether its VMs keep their memory while it replaces its leader. */
+bool spare_outlasts_election(const struct scenario_cluster *cluster);
 /* How long a cluster takes at most to give a node up, and to count its votes anew. */
 sim_time spare_removal_time(const struct scenario_cluster *cluster);
 /* Whether the node gets at a place of disks, by itself or through one of the `members` of its cluster. */

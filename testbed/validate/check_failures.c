@@ -160,7 +160,8 @@ static bool try_failure(struct validator *v, struct series *series,
     } else if ((health->excuses >> EXCUSE_SHORT_TIMEOUT & 1U) != 0) {
         check_finds(v, CHECK_WARNING, part_shown(v->scenario, failure->part),
                     "should be redundant, but VMs gave up before another part had taken over",
-                    "Raise `disk-timeout`, a volume's `pause-limit` or a share's `timeout`, lower "
+                    "Raise `disk-timeout`, `heartbeat.threshold`, a volume's `pause-limit` or a "
+                    "share's `timeout`, lower "
                     "`path-timeout`, or make the share `continuous`.");
     }
     if (!goes_on || wrong[0] != '\0' || (health->excuses >> EXCUSE_SHORT_TIMEOUT & 1U) != 0) {

@@ -196,11 +196,12 @@ static void take_node_totals(void *context, const struct record *record)
                  "%s: no migration is open, streams are: %" PRId64, oracle_node_name(oracle, node),
                  said->streams - STREAMS_OF_SERVICE);
     uint32_t cluster = oracle->scenario->nodes[node].cluster;
+    bool logs_in = oracle->scenario->san_count > 0 && record->time < SETTLED_WELL_NS;
     bool has_witness =
         cluster != SIM_NONE && oracle->scenario->clusters[cluster].witness.kind == SCENARIO_LUN;
     oracle_check(oracle, record->time,
                  said->pages_held <= (has_witness ? PAGES_FOR_WITNESS : 0) || past->reads ||
-                     calm->orders > 0,
+                     calm->orders > 0 || logs_in,
                  "%s: no migration is open, pages are held: %" PRId64,
                  oracle_node_name(oracle, node), said->pages_held);
 }

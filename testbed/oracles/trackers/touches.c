@@ -30,8 +30,6 @@
 
 #include <string.h>
 
-/* A shorter lease ends before a second election if the votes of the first are split. */
-#define ELECTIONS_HEARTBEATS 5
 /* An initiator waits so long before it aborts a command. */
 #define LOST_REPLY_NS (30 * SIM_S)
 /* TCP's first timeout, and the shortest that node software has for a connection. */
@@ -126,8 +124,7 @@ static sim_time last_of_cluster(const struct scenario *scenario, const struct st
     bool bears_one = cluster->nodes.count + (witness.kind != SCENARIO_NO_PART) >= 3 &&
                      cluster->no_vote.count + cluster->joins_later.count == 0 &&
                      cluster->quorum != SCENARIO_QUORUM_DISK_ONLY &&
-                     (cluster->without_quorum == WITHOUT_QUORUM_PAUSE ||
-                      cluster->heartbeat.threshold >= ELECTIONS_HEARTBEATS);
+                     spare_outlasts_election(cluster);
     return bears_one ? second : newest;
 }
 

@@ -53,6 +53,8 @@ static const struct {
      EXCUSE_NONE},
     {"it starts a failed VM", office, AT("10s", "power: {machine: tied, do: crash}") CHECKUP,
      EXCUSE_NONE},
+    {"a fault of the same instant", office,
+     FAULT("machine: node3, crash: true") AT("10s", "checkup: {new-order: false}"), EXCUSE_NO_HOST},
     {"a VM is wanted off", office,
      AT("10s", "power: {machine: db, do: power-off}") CHECKUP "expect: [db.state != running]\n",
      EXCUSE_NONE},
