@@ -186,9 +186,10 @@ sim_time touches_last(const struct oracle_run *oracle, uint32_t index)
     bool is_subject = vm->orders.count > 0 || instances_of(oracle, index)->count > 1;
     sim_time exposed =
         is_subject || vm->episode == state->episode ? last_of(state->any) : vm->carried_at;
-    if (exposed == SIM_NEVER && !is_subject && instances_running(oracle, index) &&
-        losses_spare(oracle, index, vm->node) > 0) {
-        exposed = calm_later(vm->exposed_at, vm->carried_at); /* T7 */
+    sim_time settled_at = calm_later(vm->exposed_at + TOUCHES_ECHO_NS, vm->carried_at);
+    if (exposed > settled_at && !is_subject && instances_running(oracle, index) &&
+        scenario_vm_on(oracle->scenario, index, vm->node)->cluster != SIM_NONE) {
+        exposed = settled_at; /* T4 */
     }
     return calm_later(calm_later(last_of(vm->own), last_of_surroundings(oracle, state, index)),
                       exposed);

@@ -16,13 +16,13 @@
  *      cluster. Any other order touches the parts that it names.
  *  T4. Some orders promise to keep VMs running: migrations, snapshots, backups and the like. They touch
  *      nothing, but a VM that is the subject of any order, or that moves, is *exposed*: every trouble in
- *      the world touches it, until the world has been calm for TOUCHES_ECHO_NS.
+ *      the world touches it, until the world has been calm for TOUCHES_ECHO_NS. While it runs in a cluster,
+ *      that ends as long after its order or move.
  *  T5. A VM is touched for good once it has found its storage full, or has been split by an unplanned
  *      failover. So is a part that an order has left out of service, a VM whose import or restore has
  *      failed, a node with a user's own software, and a link or line whose round trip takes a second.
  *  T6. Mild troubles touch a VM, but excuse no harm to it (bearable.h). Nor does a patch of its cluster.
- *  T7. A switch or a part of an array or pool does not touch a VM that can spare it (losses.h). Nor does
- *      such a loss keep a running VM exposed after its order or move. */
+ *  T7. A switch or a part of an array or pool does not touch a VM that can spare it (losses.h). */
 #ifndef ORRERY_TESTBED_TOUCHES_H
 #define ORRERY_TESTBED_TOUCHES_H
 
