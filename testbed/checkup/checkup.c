@@ -9,8 +9,12 @@
 #include "testbed/language/action.h"
 #include "testbed/language/cpu_table.h"
 #include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_sites.h"
 #include "testbed/oracles/trackers/order_terms.h"
+
+#include <string.h>
 
 /* An order may still meet a connection that a fault has broken, so it gets a second attempt. */
 #define ATTEMPTS       2U
@@ -89,6 +93,42 @@ static void help(struct checkup *c, struct demands *d, uint32_t vm)
 
 /* ---- K2 ---- */
 
+static void cross_off(void *link, struct scenario_part part)
+{
+    if (part.kind == SCENARIO_LINK && part.index == *(uint32_t *)link) {
+        *(uint32_t *)link = SIM_NONE;
+    }
+}
+
+/* Whether orders have left this use of the link unbound. */
+static bool is_unbound(const struct situation *s, uint32_t link, const char *use)
+{
+    bool is = false;
+    sim_time decided_at = 0;
+    for (uint32_t i = 0; link != SIM_NONE && i < s->scenario->item_count; i++) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        const struct judge_item *seen = judge_item(s->judge, i);
+        uint32_t sought = link;
+        if ((action_is(item, bind) || action_is(item, unbind)) && seen->ended_at != SIM_NEVER &&
+            seen->ended_at >= decided_at && seen->outcome == OUTCOME_SUCCEEDED &&
+            strcmp(order_terms_text(item, "use"), use) == 0) {
+            order_terms_parts(item, cross_off, &sought);
+        }
+        if (sought == SIM_NONE) {
+            is = action_is(item, unbind);
+            decided_at = seen->ended_at;
+        }
+    }
+    return is;
+}
+
+static bool may_migrate_over(const struct situation *s, uint32_t node, uint32_t network)
+{
+    uint32_t own = scenario_nic_towards(s->scenario, &s->scenario->nodes[node].nics, network);
+    uint32_t link = scenario_link_find(s->scenario, node_part(node), own);
+    return !is_unbound(s, link, "host") && !is_unbound(s, link, "migration");
+}
+
 static bool is_possible(const struct situation *s, const struct scenario_migrate *move)
 {
     const struct scenario *scenario = s->scenario;
@@ -107,7 +147,9 @@ static bool is_possible(const struct situation *s, const struct scenario_migrate
     bool has_network = false;
     for (uint32_t i = 0; i < move->over.count; i++) {
         has_network |= spare_connects_over(&s->spare, node_part(vm->node), node_part(move->to),
-                                           move->over.items[i]);
+                                           move->over.items[i]) &&
+                       may_migrate_over(s, vm->node, move->over.items[i]) &&
+                       may_migrate_over(s, move->to, move->over.items[i]);
     }
     return has_network && situation_admits(s, move->vm, move->to);
 }

@@ -18,6 +18,7 @@
 
 #include <string.h>
 
+#define CLAIMED_NS (65 * SIM_S) /* neighbours keep a false ARP entry, and then ask again */
 #define UNBOUND_NS (60 * SIM_S) /* a NIC counts as unbound for so long after a frame that it lost */
 #define DAY_NS     (86400 * SIM_S)
 
@@ -121,6 +122,10 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
     }
     if (fault->value[FAULT_CORRUPT_REPAIRED] != QUANTITY_ABSENT && seen->hits > 0) {
         doubt_targets(s, fault, EXCUSE_DAMAGED);
+    }
+    if (fault->value[FAULT_CLAIMS] != QUANTITY_ABSENT && !acts) {
+        sim_time over = seen->ended_at + CLAIMED_NS;
+        s->disturbed_at = later(s->disturbed_at, over < s->now ? over : s->now);
     }
     if (!acts || !calm_is_lasting_fault(item)) {
         return; /* machines tell of their own power */
