@@ -136,9 +136,7 @@ static bool hear_guest(void *context, const struct guest_call *call)
     }
     const struct world *world = each->item->timeline->world;
     for (uint32_t i = 0; i < world->scenario->disk_count; i++) {
-        if (world->disks[i].disk != NULL) {
-            disk_redraw_loss(world->disks[i].disk, (uint32_t)(sim_now(world->sim) / SIM_US));
-        }
+        disk_redraw_loss(world->disks[i].disk, (uint32_t)(sim_now(world->sim) / SIM_US));
     }
     each->listener.until = 0;
     start(each);

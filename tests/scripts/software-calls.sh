@@ -81,7 +81,7 @@ finds() { # WORDS FILE OPTION...
     expect_said "$1"
     ! grep -qE 'differs|could not be judged' out || fail "$(<out)"
 }
-finds 'object: ' set.yaml --set 'vary.bug=[truncate]' --faults calls
+finds 'object: ' set.yaml --set 'vary.bug=[truncate]' --faults calls --set 'end={after-last: 1ms}'
 
 is_long 'two processors, a migration, and more searches' || exit 0
 compare --set vms.db.vcpus=2

@@ -51,6 +51,10 @@ static void try_blow(struct planner *p, const struct point *point, enum guest_bl
 void planner_add_guest_strike(struct planner *p, const struct draft *draft)
 {
     uint32_t before = p->plan.count;
+    struct scenario_end *end = &p->written_end;
+    if (end->kind == SCENARIO_END_AFTER_LAST) { /* shrinking would wait an hour for a lost call */
+        end->at_most_ns = MIN(end->at_most_ns, roundup(2 * p->rules->servers.run_end, SIM_S));
+    }
     for (uint32_t i = 0; i < GUEST_BLOWS && p->plan.count == before; i++) {
         try_blow(p, &draft->point, (enum guest_blow)((draft->guest_blow + i) % GUEST_BLOWS));
     }
