@@ -30,6 +30,7 @@ static const char scenario[] =
 #define END(at)     at " node1 node.totals 0 0 1 0 0\nend " at "\n"
 #define FULL_LINK(queue, busy)                                                                     \
     "99s node1/lan> link.totals 5 5000 0 " queue " " busy " 1 120000000\n"
+#define WAS_BUSY(at, lasted) at " node1/lan> net.link_was_busy " lasted " 0s\n"
 
 static const struct {
     const char *name, *records;
@@ -66,8 +67,11 @@ static const struct {
     {"and had a long queue", "boot\n" FAILS("9s") FULL_LINK("20000000", "1s") END("99s"),
      ORACLE_BYSTANDER, TRUTH_FALSE, "3 requests"},
     {"for long enough to fail a request",
-     "boot\n" FAILS("9s") FULL_LINK("20000000", "60s") END("99s"), ORACLE_BYSTANDER, TRUTH_UNKNOWN,
-     ""},
+     "boot\n" FAILS("9s") WAS_BUSY("80s", "60s") FULL_LINK("20000000", "60s") END("99s"),
+     ORACLE_BYSTANDER, TRUTH_UNKNOWN, ""},
+    {"but much later",
+     "boot\n" FAILS("9s") WAS_BUSY("99s", "40s") FULL_LINK("20000000", "40s") END("99s"),
+     ORACLE_BYSTANDER, TRUTH_FALSE, "3 requests"},
     {"it never recovers",
      "boot\n" FAULT("near", "5s", "8s") "200s web io.stalled 0 194s 0s 0 1\n" END("200s"),
      ORACLE_BYSTANDER, TRUTH_FALSE, "no request"},
@@ -81,6 +85,14 @@ static const struct {
     {"no order", "boot\n" END("9s"), ORACLE_ORDERS, TRUTH_UNKNOWN, ""},
     {"an order hangs", "boot\n5s snap action.starts 1 : order\n" END("200s"), ORACLE_ORDERS,
      TRUTH_FALSE, "'snap' does not end"},
+    {"its time under load does not count",
+     "boot\n5s snap action.starts 1 : order\n" WAS_BUSY("80s", "60s") FULL_LINK("0", "60s")
+         END("200s"),
+     ORACLE_ORDERS, TRUTH_UNKNOWN, ""},
+    {"but the time after that does",
+     "boot\n5s snap action.starts 1 : order\n" WAS_BUSY("80s", "60s") FULL_LINK("0", "60s")
+         END("400s"),
+     ORACLE_ORDERS, TRUTH_FALSE, "'snap' does not end"},
     {"it may yet end", "boot\n5s snap action.starts 1 : order\n" END("100s"), ORACLE_ORDERS,
      TRUTH_UNKNOWN, ""},
     {"a machine stays off",
