@@ -123,12 +123,12 @@ static bool is_expected(const struct group *group, uint64_t ticket)
 RT_BLOCKS static bool expect(struct group *group, uint64_t ticket, uint64_t request, char *why)
 {
     struct groups *groups = group->groups;
-    /* The LUN changes hands while the VM is paused. A move that nobody has ordered is not worth that risk. */
-    if (request >= GROUPS_FIRST_REQUEST && group->settings->lun_volume != NULL &&
+    /* The target opens the disks only after the pause. A move that nobody has ordered is not worth that risk. */
+    if (request >= GROUPS_FIRST_REQUEST && groups->with.storage != NULL &&
         storage_reach(groups->with.storage, group->settings->name, rt_now(groups->rt) + REACH_NS) !=
             RT_OK) {
         format_text(why, ARBITER_WHY_BYTES,
-                    REASON(STORAGE_OFFLINE, "it does not reach the VM's LUN"));
+                    REASON(STORAGE_OFFLINE, "it does not reach the VM's disks"));
         return false;
     }
     rt_time deadline = rt_now(groups->rt) + 3 * GROUPS_S;

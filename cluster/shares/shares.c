@@ -73,6 +73,14 @@ static enum rt_error await_room(void *service, const struct storage_volume *disk
     return err;
 }
 
+static enum rt_error reach(void *service, const struct storage_volume *disk, rt_time deadline)
+{
+    struct mount *mount = mount_under(service, disk);
+    struct share_wait wait = {.deadline = deadline};
+    enum rt_error err = mount_connect(mount, &wait);
+    return err != RT_OK ? err : share_client_ping(mount->client, &wait);
+}
+
 /* S3. On SMB the next open ends such a request. */
 static bool is_in_doubt(void *context, const char *vm)
 {
@@ -231,7 +239,7 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
         .members = members,
         .storage = storage,
         .vms = vms,
-        .opener = {open_disk, open_folder, await_room, is_in_doubt, service, revoke_permits},
+        .opener = {open_disk, open_folder, await_room, is_in_doubt, service, revoke_permits, reach},
         .watch = {.happened = on_members, .context = service},
     };
     for (uint32_t i = 0; i < settings->count; i++) {

@@ -50,6 +50,8 @@ struct place_opener {
     /* May be NULL where only clusters have such files. As location_revoke_permits. */
     enum rt_error (*revoke_permits)(void *context, const struct storage_volume *volume,
                                     rt_time deadline);
+    /* May be NULL where other nodes can carry its requests. As storage_reach. */
+    enum rt_error (*reach)(void *context, const struct storage_volume *volume, rt_time deadline);
 };
 /* As `await_room`, for volumes that are no files. NO_SPACE lets the request fail. */
 typedef enum rt_error storage_room_waiter(void *context, const struct storage_volume *volume,

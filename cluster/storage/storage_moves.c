@@ -262,7 +262,10 @@ enum rt_error storage_reach(struct storage_service *service, const char *vm, rt_
     enum rt_error err = RT_OK;
     for (struct volume *volume = storage_volumes_of(service, vm); volume != NULL && err == RT_OK;
          volume = volume->next) {
-        if (is_part_of_lun(volume)) {
+        const struct place_opener *files = service->openers[volume->settings->kind];
+        if (files != NULL && files->reach != NULL) {
+            err = files->reach(files->context, volume->settings, deadline);
+        } else if (is_part_of_lun(volume)) {
             struct lun_record record;
             struct lun *lun = storage_lun(service->rt, volume->source);
             err = lun != NULL ? lun_read_record(service->rt, lun, &record, deadline) : RT_NO_MEMORY;
