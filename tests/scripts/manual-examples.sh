@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# The commands of the manual's `sh` blocks run from an installed Orrery, outside the checkout. They may find a failure, but not
+# wrong input. (scripts/docs.sh does the same for the commands whose output is shown.)
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+
+# These need a display or a terminal, run until they are stopped, or take files of the reader.
+left_out='^orrery (viz [^ ]*$|boot|serve|vhd|debug .*--vm db$)|shop\.yaml| patch-night\.yaml'
+
+pages=(docs/outputs.md docs/pc.md docs/snapshots.md)
+if is_long 'the other pages'; then
+    pages+=(README.md docs/{software,debug,guide,lessons,powershell,real}.md)
+fi
+expect_exit 0 make install-program install-window "PREFIX=$scratch/prefix"
+PATH=$scratch/prefix/bin:$root/build/powershell/bin:$PATH
+mkdir "$scratch/home"
+cp scenarios/software/redis.yaml "$scratch/home" # which software.md prints whole
+cd "$scratch/home" || exit 1
+expect_exit 0 orrery new company
+
+for page in "${pages[@]}"; do
+    # shellcheck disable=SC2016
+    mapfile -t commands < <(sed -n '/^```sh$/,/^```$/ { /\\$/ N; s/\\\n//; p }' "$root/$page" | grep -E '^(orrery |[a-z]+=)' | grep -vE "$left_out")
+    ((${#commands[@]} > 0)) || fail "$page has no command"
+    for command in "${commands[@]}"; do
+        eval "$command" >"$scratch/out" 2>&1 </dev/null
+        (($? <= 1)) || fail "$page: $command: $(tail -n 2 "$scratch/out")"
+    done
+done
