@@ -1,7 +1,7 @@
 /* cli/run/image.c - `orrery image`: builds the images of scenarios, and lists what they hold. */
 #include "cli/base/command.h"
-#include "cli/base/shipped_scenario.h"
 #include "cli/base/scenario_arguments.h"
+#include "cli/base/shipped_scenario.h"
 #include "sim/assert.h"
 #include "testbed/language/files/image_cache.h"
 #include "testbed/language/files/image_scripts.h"

@@ -26,7 +26,7 @@ test*) scripts/run-tests.sh || { echo "make: *** [Makefile:9: test] Error 1" >&2
 esac'
 unset ORRERY_TEST_LONG
 export PATH=$scratch/bin:$PATH TEST_LIMIT=600
-for script in matrix golden plants fuzz fuzz-worlds docs screenshots lint; do
+for script in matrix golden plants gross-bugs fuzz fuzz-worlds docs screenshots lint; do
     put "$tree/scripts/$script.sh" 'echo 0 passed, 0 failed'
 done
 put "$tree/build/clang-O2-san/suites/one" 'summary 2 2 0'

@@ -1,7 +1,7 @@
 # Services and workloads, on the kernel that stands in for Linux.
 networks: {lan: 1Gbit/s}
 nodes: {node1: {memory: 1GiB, nics: [lan]}}
-images: {plain: {folder: root}}
+images: {plain: {folder: root, files: [{from: root/file, to: /added}]}}
 vms:
   db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves}, then: {run: serves, waits-for: [{vm: db, service: store}]}}}}
 timeline:
