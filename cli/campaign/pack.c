@@ -56,7 +56,7 @@ static const struct argp pack_parser = {
            "machine.\vFINDING is a folder that 'orrery fuzz' wrote, a scenario, or a recording. "
            "The pack holds all that the guests see, also passwords and keys.\n\n"
            "Example:\n"
-           "  orrery pack findings/redis-cell1-seed1-plan1 -o lost.zip\n\n"
+           "  orrery pack findings/redis-cell1-seed1-plan3 -o lost.zip\n\n"
            "Exit status: 0 written, 2 wrong input, or an image or file is no longer as it was.",
 };
 

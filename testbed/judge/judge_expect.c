@@ -74,7 +74,7 @@ static void on_estimate(void *context, enum truth truth)
 bool judge_is_near_limit(const struct judge *judge, sim_time began, sim_time limit_ns)
 {
     const sim_time took_ns = judge->now - began;
-    const bool may_copy = judge->margins.copies && took_ns > SCALE_COPY_NS_MIN;
+    const bool may_copy = judge_may_include_copy(judge, took_ns);
     return llabs(took_ns - limit_ns) <
            scale_margin_of(judge->margins.of[may_copy ? FIGURE_COPY : FIGURE_DOWNTIME], took_ns);
 }

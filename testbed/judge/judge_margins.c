@@ -1,5 +1,6 @@
 /* testbed/judge/judge_margins.c - the margin of each property in a scaled run. */
 #include "testbed/judge/judge_disks.h"
+#include "testbed/judge/judge_mirrors.h"
 #include "testbed/judge/judge_private.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/judge/values.h"
@@ -75,6 +76,16 @@ static enum scale_figure figure_of(const struct property_row *property)
 }
 
 /* Whether a time may include a copy on storage. */
+bool judge_may_include_copy(const struct judge *judge, sim_time ns)
+{
+    bool copies = judge->margins.copies;
+    for (uint32_t i = 0; !copies && i < judge->scenario->volume_count; i++) {
+        const struct judge_mirror *mirror = judge_mirror(judge, i);
+        copies = mirror->repaired_bytes > 0 || mirror->left_bytes > 0;
+    }
+    return copies && ns > SCALE_COPY_NS_MIN;
+}
+
 static bool includes_copy(const struct judge *judge, struct scenario_part part,
                           const struct property_row *property, int64_t ns)
 {
@@ -83,7 +94,7 @@ static bool includes_copy(const struct judge *judge, struct scenario_part part,
         return scale_item_copies(judge->scenario, item) &&
                (item->kind != SCENARIO_MIGRATE || !property_is(property, "downtime"));
     }
-    return judge->margins.copies && ns > SCALE_COPY_NS_MIN;
+    return judge_may_include_copy(judge, ns);
 }
 
 static int64_t root_of(uint64_t count)

@@ -149,6 +149,8 @@ struct judge_watch_entry *judge_watch_records(struct judge *judge,
                                               void *context);
 /* Says how an expectation came out, the first time that it is asked to. */
 void judge_decide(struct judge_expect_state *state, enum truth held);
+/* Whether so long a time can depend on a copy: of the timeline, or a repair that has begun. */
+bool judge_may_include_copy(const struct judge *judge, sim_time ns);
 /* Whether the time since `began` is within its margin of the limit. Never at full size. */
 bool judge_is_near_limit(const struct judge *judge, sim_time began, sim_time limit_ns);
 void judge_sequence_begin(struct judge_expect_state *state);

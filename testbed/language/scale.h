@@ -49,7 +49,7 @@ void scale_decided(struct scenario *small, const struct scenario *full);
 /* Processor time of a run at full size: what a scale divides, and what it leaves. */
 struct scale_work {
     int64_t divided_ms, fixed_ms;
-    bool copies;                  /* something in it copies data on storage */
+    bool copies;                  /* its timeline copies data on storage */
     bool copies_vms, moves_disks; /* an order that is no repair; a `move-storage` */
 };
 struct scale_work scale_work(const struct scenario *scenario);

@@ -169,7 +169,7 @@ static struct job job_of(const struct scenario *scenario, const struct totals *a
 struct scale_work scale_work(const struct scenario *scenario)
 {
     struct totals all = {0};
-    struct scale_work work = {.copies = scenario_has_mirrors(scenario)};
+    struct scale_work work = {0};
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         add_vm(&all, scenario, &scenario->vms[i]);
     }

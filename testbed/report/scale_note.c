@@ -3,6 +3,7 @@
 #include "testbed/language/scale.h"
 #include "testbed/language/scale_doubts.h"
 #include "testbed/language/scale_margins.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_replica.h"
 #include "testbed/report/sections.h"
 
@@ -46,7 +47,7 @@ static void add_margins(struct report_text *text, const struct scenario *scenari
     add_margin(text, margins.is_untold ? " Other margins: durations" : " Margins: durations",
                margins.of[FIGURE_MIGRATION]);
     add_margin(text, ", downtimes and latencies of clients", margins.of[FIGURE_DOWNTIME]);
-    if (margins.copies) {
+    if (margins.copies || scenario_has_mirrors(scenario)) {
         add_margin(text, ", copies on storage", margins.of[FIGURE_COPY]);
     }
     if (scenario_site_vm_count(scenario) > scenario->vm_count) {

@@ -192,3 +192,13 @@ for plan in {1..400..4}; do
 done
 grep -q 'lun:.*size' "$scratch/plan.yaml" || fail "no plan makes the volume small"
 expect_exit 0 "$orrery" run "$scratch/plan.yaml" --until 1ms
+
+# The margin of copies does not apply to a pool that has repaired nothing.
+cat >"$scratch/calm-pool.yaml" <<END
+extends: $root/scenarios/templates/hyperconverged.yaml
+timeline: [{at: 1s, fault: {link: hv1/smb1, delay: 1us, for: 60s}, as: slow}]
+end: {at: 90s}
+expect: [{within: 80s, after: slow.start, holds: slow.end}]
+END
+expect_exit 0 "$orrery" run "$scratch/calm-pool.yaml" --scale 128
+! grep -q 'too close' "$scratch/out" || fail '60 s are too close to 80 s'
