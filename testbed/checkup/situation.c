@@ -184,6 +184,11 @@ static bool was_whole(const struct situation *s)
     for (uint32_t i = 0; i < s->spare.count; i++) {
         was &= s->losses[i].at >= whole_at;
     }
+    for (uint32_t i = 0; i < s->scenario->item_count && s->spare.count > 0; i++) {
+        sim_time at = judge_action_start(s->judge, i); /* a new drive has no copies yet */
+        was &= !action_is(&s->scenario->timeline[i], replace_disk) || at == SIM_NEVER ||
+               at < health->whole_at;
+    }
     return was;
 }
 

@@ -35,9 +35,10 @@ struct debt {
     int64_t epoch;  /* 0: it has had no owner */
     uint32_t owner; /* the origin of its records */
     bool off;
-    bool waits;      /* the cluster has said for what, and it has not run since */
-    bool is_held;    /* an administrator has paused it */
-    bool lacks_room; /* a full volume has paused it, and it has not run since */
+    bool in_maintenance; /* that has paused it, and it has not run since */
+    bool waits;          /* the cluster has said for what, and it has not run since */
+    bool is_held;        /* an administrator has paused it */
+    bool lacks_room;     /* a full volume has paused it, and it has not run since */
 };
 
 struct state {
@@ -64,7 +65,8 @@ static sim_time limit_of(const struct scenario *scenario, const struct scenario_
 static bool is_excused(const struct oracle_run *oracle, uint32_t vm)
 {
     const struct debt *debt = &((const struct state *)oracle->state)->vms[vm];
-    return debt->off || (debt->is_held && instances_of(oracle, vm)->count > 0);
+    return debt->off ||
+           ((debt->is_held || debt->in_maintenance) && instances_of(oracle, vm)->count > 0);
 }
 
 static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now)
@@ -187,6 +189,7 @@ static void take_runs(void *context, const struct record *record)
         debt_of(context, instance->vm)->lacks_room = false;
         debt_of(context, instance->vm)->is_held = false;
         debt_of(context, instance->vm)->waits = false;
+        debt_of(context, instance->vm)->in_maintenance = false;
     }
 }
 
@@ -264,6 +267,10 @@ static void take_volume_pause(void *context, const struct record *record)
 {
     const struct volume_vm_paused_fields *said = record_fields(record);
     note_pause(context, record, said->reason == CSV_VOLUME_FULL || said->reason == CSV_LUN_FULL);
+    struct scenario_part vm = scenario_find(((struct oracle_run *)context)->scenario, record->text);
+    if (vm.kind == SCENARIO_VM) {
+        debt_of(context, vm.index)->in_maintenance = said->reason == CSV_ADMINISTRATOR;
+    }
 }
 
 static void take_share_pause(void *context, const struct record *record)
