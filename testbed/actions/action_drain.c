@@ -306,7 +306,7 @@ static void ask_host(struct timeline_item *item)
     uint32_t host = timeline_scenario_item(item)->action.drain.node;
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         const struct timeline_item *move = migration_of(item, vm);
-        const struct vm_view view = world_see_vm(world, host, vm);
+        const struct vm_view view = world_inspect_vm(world, host, vm);
         const char *why = move->fired ? NULL : why_still_there(world, host, view);
         if (view.runs && !world_is_group(world, host, vm) &&
             judge_migration(item->timeline->judge, move->number)->completed) {

@@ -344,7 +344,7 @@ bool vm_order_result(struct vm_order *order, struct result *out)
 static bool is_starting(const struct world *world, uint32_t vm)
 {
     uint32_t home = world_home_of_vm(world, vm);
-    const struct vm_view view = world_see_vm(world, home, vm);
+    const struct vm_view view = world_inspect_vm(world, home, vm);
     return !world_is_group(world, home, vm) && (view.is_starting || view.is_restarting);
 }
 

@@ -31,7 +31,7 @@ struct vm_view {
 };
 struct vm_view world_see_vm(const struct world *world, uint32_t node, uint32_t vm);
 
-/* For witnesses, as world_inspect. */
+/* As world_inspect: for witnesses, and where a start on a frozen host must not be missed. */
 struct vm_view world_inspect_vm(const struct world *world, uint32_t node, uint32_t vm);
 
 /* The host where a VM is switched on. */
