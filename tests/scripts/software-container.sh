@@ -18,7 +18,7 @@ touch tree/{tmp,run,data,volume}/seed tree/bin/special && ln tree/bin/special tr
 chmod -R a+rX tree && chmod 755 tree/bin/sh && chmod 4755 tree/bin/special && chmod 1777 tree/tmp && chown 999:998 tree/{home/app,data/db,volume}
 umoci init --layout layout && umoci new --image layout:root && umoci insert --image layout:root tree / || exit 1
 umoci config --image layout:root --config.entrypoint={sh,/bin/probe.sh} --config.cmd={'a b',''} --config.env={PATH=/bin,"node.kind=it's \$x"}
-umoci config --image layout:root --tag app --config.user app --config.workingdir /work/here --config.volume={/volume,/data/db}
+umoci config --image layout:root --tag app --config.user app --config.workingdir /place/here --config.volume={/volume,/data/db}
 umoci config --image layout:root --tag number --config.user 1234 --config.env HOME=/opt
 umoci config --image layout:root --tag group --config.user app:keys
 
