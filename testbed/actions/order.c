@@ -327,7 +327,8 @@ void order_tell(const struct teller *teller, uint32_t item)
     add_subject(&text, teller->scenario, item);
     report_add(&text, ", ordered at %s, ", report_moment(facts->started_at, figure));
     if (facts->ended_at == SIM_NEVER) {
-        report_add(&text, "had not finished when the run ended");
+        report_add(&text, "had not finished when the run ended at %s",
+                   report_moment(teller->result->simulated_ns, figure));
     } else if (outcome_of(facts) == OUTCOME_REFUSED) {
         report_add(&text, "was refused");
     } else if (outcome_of(facts) == OUTCOME_SUCCEEDED && facts->ended_at == facts->started_at) {

@@ -76,5 +76,7 @@ struct report_section {
 
 /* In the order of the report; ends with NULL. */
 extern const struct report_section *const report_sections[];
+/* Only the text has this one, behind the leading sections. */
+extern const struct report_section report_section_migrations;
 
 #endif

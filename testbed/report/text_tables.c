@@ -128,14 +128,13 @@ static void add(struct text_tables *tables, const struct report_section *section
     }
 }
 
-void text_tables_init(struct text_tables *tables, const struct run_result *result,
-                      const struct report_section *migrations)
+void text_tables_init(struct text_tables *tables, const struct run_result *result)
 {
     *tables = (struct text_tables){.result = result};
     for (const struct report_section *const *each = report_sections; *each != NULL; each++) {
         add(tables, *each);
     }
-    add(tables, migrations);
+    add(tables, &report_section_migrations);
 }
 
 uint32_t text_tables_least(const struct text_tables *tables)

@@ -19,9 +19,8 @@ struct text_tables {
     uint32_t count;
 };
 
-/* Chooses all that concern the run. `migrations` follows the leading sections. */
-void text_tables_init(struct text_tables *tables, const struct run_result *result,
-                      const struct report_section *migrations);
+/* Chooses all that concern the run. */
+void text_tables_init(struct text_tables *tables, const struct run_result *result);
 /* The lines that are printed however few there are. */
 uint32_t text_tables_least(const struct text_tables *tables);
 void text_tables_fit(struct text_tables *tables, uint32_t lines);
