@@ -38,11 +38,19 @@ timeline:
   - {at: 13s, exec: {vm: db, run: cmp -l a b | wc -l}, as: damaged}
   - {at: 14s, fault: {machine: db, write-errors: 100%, for: 1s}, as: errors}
   - {at: 14.5s, exec: {vm: db, run: "dd if=a of=b conv=notrunc,fsync"}, as: fails}
-end: {when: db.ready, at-most: 30s}
+  - {at: 16s, fault: {machine: db, reboot: true, for: 1ms}}
+  - {at: 18s, fault: {machine: db, disk-full: true, for: 3s}}
+  - {at: 18.5s, exec: {vm: db, run: sync}}
+  - {at: 19s, fault: {machine: db, write-errors: 100%, for: 1s}}
+  - {at: 19.5s, exec: {vm: db, run: touch a; sync}}
+  - {at: 20.5s, exec: {vm: db, run: touch a; sync}}
+  - {at: 22s, fault: {machine: db, reboot: true, for: 1ms}}
+  - {at: 25s, exec: {vm: db, run: head -c 1000000 /dev/zero >c}, as: healed}
+end: {when: healed.end and db.ready, at-most: 1min}
 expect:
   - during.value == before.value - 99 and later.value == before.value + 2
   - sleeps.end > 7.5s and sleeps.end < 7.55s
-  - full.status > 0 and free.status == 0
+  - full.status > 0 and free.status == 0 and healed.status == 0
   - damaged.value == 1
   - fails.status == 1 and errors.hits > 0
   - db.ready

@@ -5,6 +5,7 @@
 #define PPB_PER_US  (SECOND_NS / TICK_US) /* by which a tick is longer */
 #define BLOCK_BYTES 4096
 #define REFILL_MS   20
+#define DISK        "/.orrery/disk"
 
 enum { ADJ_FREQUENCY = 0x2, ADJ_SETOFFSET = 0x100, ADJ_NANO = 0x2000, ADJ_TICK = 0x4000 };
 enum { O_TMPFILE = 020200000, SEEK_END = 2 };
@@ -14,9 +15,36 @@ struct timex {
     int64_t modes, offset, frequency, unused[6], seconds, nanoseconds, tick, rest[14];
 };
 
+/* statfs(2) */
+struct statfs {
+    uint64_t type, block_bytes, blocks, rest[12];
+};
+
 static struct agent_faults present;
 static long filler = -1; /* a file without a name, so that its room comes back after a crash too */
 static int64_t refill_at;
+
+/* ext4 can be told to keep all blocks for itself, which leaves nothing on the disk. A filler would stay
+ * for good there if a disk error came before the next boot. False for another file system. */
+static bool reserve_all(bool is_full)
+{
+    static char usual[24];
+    char all[sizeof usual];
+    struct statfs disk = {0};
+    long file = SYSTEM(SYS_OPEN, "/sys/fs/ext4/vda/reserved_clusters", O_RDWR);
+    if (file < 0) {
+        return false;
+    }
+    if (usual[0] == '\0') {
+        SYSTEM(SYS_READ, file, usual, sizeof usual - 1);
+    }
+    SYSTEM(SYS_STATFS, DISK, &disk);
+    text_number(all, disk.blocks);
+    const char *wanted = is_full ? all : usual;
+    SYSTEM(SYS_WRITE, file, wanted, text_length(wanted));
+    SYSTEM(SYS_CLOSE, file);
+    return true;
+}
 
 void faults_set(const char *bytes)
 {
@@ -32,11 +60,10 @@ void faults_set(const char *bytes)
         .frequency = (int64_t)(wanted.clock_drift_ppb % PPB_PER_US) * 65536 / 1000,
     };
     SYSTEM(SYS_ADJTIMEX, &change);
-    if (wanted.is_full != present.is_full) {
+    if (wanted.is_full != present.is_full && !reserve_all(wanted.is_full)) {
         SYSTEM(SYS_CLOSE, filler);
-        filler = wanted.is_full
-                     ? SYSTEM(SYS_OPEN, "/.orrery/disk", O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)
-                     : -1;
+        filler =
+            wanted.is_full ? SYSTEM(SYS_OPEN, DISK, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600) : -1;
         refill_at = 0;
     }
     present = wanted;

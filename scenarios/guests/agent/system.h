@@ -31,6 +31,7 @@ enum system_call {
     SYS_SETGID = 106,
     SYS_SETSID = 112,
     SYS_SETGROUPS = 116,
+    SYS_STATFS = 137,
     SYS_ADJTIMEX = 159,
     SYS_SYNC = 162,
     SYS_MOUNT = 165,
@@ -112,7 +113,7 @@ static inline char *text_copy(char *to, const char *text)
 }
 
 /* The same for a number. */
-static inline char *text_number(char *to, uint32_t number)
+static inline char *text_number(char *to, uint64_t number)
 {
     to = number >= 10 ? text_number(to, number / 10) : to;
     return text_copy(to, (const char[]){(char)('0' + (number % 10)), '\0'});
