@@ -63,6 +63,7 @@ expect_exit 0 "$orrery" run it.yaml --verbose
 expect_said 'flipped a bit'
 [[ $(grep -cE 'sometimes +met +(first|second|third)' out) == 3 ]] || fail "assertions are missing: $(<out)"
 
-is_long 'the same on XFS, which needs a second download' || exit 0
+is_long 'the same on SCSI, and on XFS, which needs a second download' || exit 0
+expect_exit 0 "$orrery" run it.yaml --set 'vms.db.disks=[{size: 300MiB, bus: scsi}]'
 expect_exit 0 "$orrery" image it.yaml --set vms.db.guest.file-system=xfs
 expect_exit 0 "$orrery" run it.yaml --set vms.db.guest.file-system=xfs

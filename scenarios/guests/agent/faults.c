@@ -8,11 +8,16 @@
 #define DISK        "/.orrery/disk"
 
 enum { ADJ_FREQUENCY = 0x2, ADJ_SETOFFSET = 0x100, ADJ_NANO = 0x2000, ADJ_TICK = 0x4000 };
-enum { O_TMPFILE = 020200000, SEEK_END = 2 };
+enum { O_TMPFILE = 020200000, SEEK_END = 2, SCSI_DISK_MAJOR = 8 };
 
 /* adjtimex(2) */
 struct timex {
     int64_t modes, offset, frequency, unused[6], seconds, nanoseconds, tick, rest[14];
+};
+
+/* stat(2) */
+struct stat {
+    uint64_t device, rest[17];
 };
 
 /* statfs(2) */
@@ -31,7 +36,11 @@ static bool reserve_all(bool is_full)
     static char usual[24];
     char all[sizeof usual];
     struct statfs disk = {0};
-    long file = SYSTEM(SYS_OPEN, "/sys/fs/ext4/vda/reserved_clusters", O_RDWR);
+    struct stat top = {0};
+    SYSTEM(SYS_STAT, DISK, &top);
+    const char *setting = top.device >> 8 == SCSI_DISK_MAJOR ? "/sys/fs/ext4/sda/reserved_clusters"
+                                                             : "/sys/fs/ext4/vda/reserved_clusters";
+    long file = SYSTEM(SYS_OPEN, setting, O_RDWR);
     if (file < 0) {
         return false;
     }
