@@ -23,7 +23,22 @@ struct tree {
     yaml_event_t event;
     json_t *anchors; /* by name: the value, its size and its height */
     uint32_t deepest;
+    const char *text;
 };
+
+/* A cause of a syntax error that an editor does not show. It may lie in the line before. */
+static const char *hint_at(const char *text, size_t line)
+{
+    for (size_t at = 0; *text != '\0' && at <= line; at += *text++ == '\n') {
+        if (at + 1 >= line && strncmp(text, "\xc2\xa0", 2) == 0) {
+            return "; replace the no-break space by a space";
+        }
+        if (at == line && *text == '\t') {
+            return "; indent with spaces, not with tabs";
+        }
+    }
+    return "";
+}
 
 static bool advance(struct tree *tree)
 {
@@ -32,7 +47,7 @@ static bool advance(struct tree *tree)
     yaml_mark_t at = is_wrong ? tree->parser.problem_mark : tree->event.start_mark;
     snprintf(tree->place, sizeof tree->place, "%s:%zu:%zu", tree->path, at.line + 1, at.column + 1);
     if (is_wrong) {
-        compose_fail(tree->reader, "%s", tree->parser.problem);
+        compose_fail(tree->reader, "%s%s", tree->parser.problem, hint_at(tree->text, at.line));
     }
     return tree->reader->error == NULL;
 }
@@ -218,7 +233,8 @@ json_t *compose_read_documents(struct compose_reader *reader, const char *path, 
 {
     const char *text = compose_read_file(reader, path);
     json_t *documents = compose_own(reader, json_array());
-    struct tree tree = {reader, {{variables}}, path, .anchors = compose_own(reader, json_object())};
+    struct tree tree = {
+        reader, {{variables}}, path, .anchors = compose_own(reader, json_object()), .text = text};
     int is_ready = yaml_parser_initialize(&tree.parser);
     SIM_ASSERT(is_ready);
     yaml_parser_set_input_string(&tree.parser, (const unsigned char *)text, strlen(text));

@@ -62,6 +62,8 @@ while IFS='|' read -r services words; do
     [[ -z ${WRITE:-} ]] || ! isolated docker-compose -f bad.yaml config &>/dev/null || fail "Compose takes $services"
 done <<'END'
 [|bad.yaml:2:1
+\n\ta: {image: a}|not with tabs
+\n  a:\n    image:\xc2\xa0a\n    user: b|no-break space
 5|a map of `services`
 {a: &a {x: *a}}|no anchor
 {a: {image: a, image: b}}|given twice
