@@ -54,6 +54,7 @@ enum {
     OPTION_PLAN,
     OPTION_SCALE,
     OPTION_CONFIRM,
+    OPTION_CELL,
 };
 
 static const struct argp_option options[] = {
@@ -89,6 +90,7 @@ static const struct argp_option options[] = {
      0},
     {"oracles-only", OPTION_ORACLES_ONLY, NULL, 0, "ignore the scenario's expectations", 0},
     {"set", OPTION_SET, "PATH=VALUE", 0, "change a value of the scenario, as 'orrery run' does", 0},
+    {"cell", OPTION_CELL, "NAME=VALUE,...", 0, "with `vary`: only these cells", 0},
     {"scale", OPTION_SCALE, "N", 0, COMMAND_LINE_SCALE_HELP, 0},
     {NULL, 0, NULL, 0, "Output:", 3},
     {"artifacts", OPTION_ARTIFACTS, "DIR", 0,
@@ -204,6 +206,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     case OPTION_SET:
         a->set[o->load.set_count++] = arg;
         return 0;
+    case OPTION_CELL:
+        o->cell = arg;
+        return 0;
     case OPTION_SCALE:
         a->scale = command_line_scale(state, arg);
         return 0;
@@ -270,7 +275,8 @@ static int print_plan(struct fuzz_arguments *a)
     const struct fuzz_results *r = &a->results;
     if (a->fuzz.subjects->next != NULL || r->junit != NULL || r->json != NULL || r->html != NULL ||
         r->write_baseline_path != NULL) {
-        fputs("orrery: --plan takes one scenario that does not vary, and writes no results\n",
+        fputs("orrery: --plan takes one scenario that does not vary, or one --cell, and writes no "
+              "results\n",
               stderr);
         return COMMAND_WRONG_INPUT;
     }

@@ -64,7 +64,7 @@ static struct fuzz_series *new_series(struct fuzz *fuzz, const struct plan_rules
     return series;
 }
 
-/* The subject of a file's first cell owns `cells`. */
+/* The last subject of a file owns `cells`. */
 static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
                         struct scenario_cells *cells, uint32_t cell)
 {
@@ -110,8 +110,17 @@ static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
     bool good = cells != NULL;
     bool added = false;
     bool has_images = true;
+    const char *choice = fuzz->options.cell;
+    const char *refusal = good && choice != NULL ? scenario_cells_refuse(cells, choice) : NULL;
+    if (refusal != NULL) {
+        terminal_complain("%s: --cell %s: %s", file->path, choice, refusal);
+        good = false;
+    }
     diagnostics_mute_warnings(diagnostics);
     for (uint32_t i = 0; good && has_images && i < scenario_cells_count(cells); i++) {
+        if (choice != NULL && !scenario_cell_matches(cells, i, choice)) {
+            continue;
+        }
         struct scenario *scenario = scenario_cell_load(cells, i, diagnostics);
         good = scenario != NULL &&
                (scenario->vm_count > 0 || scenario->cluster_count > 0 || !may_be_profile);
@@ -201,7 +210,7 @@ void fuzz_close(struct fuzz *fuzz)
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         sketch_close(&subject->sketch);
         coverage_close(&subject->coverage);
-        if (subject->worlds.cell == 0) {
+        if (subject->next == NULL || subject->next->worlds.cells != subject->worlds.cells) {
             scenario_cells_free(subject->worlds.cells);
         }
     }

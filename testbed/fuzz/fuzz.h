@@ -87,6 +87,7 @@ struct fuzz_options {
     double cpu_limit;            /* 0: derived from each scenario's run without faults */
     uint32_t shard, shard_count; /* from 0 */
     bool oracles_only, fail_fast, no_shrink, breed, confirm;
+    const char *cell;                 /* as --cell has it, or NULL */
     struct test_baseline *baseline;   /* or NULL */
     const char *artifacts;            /* a folder that exists */
     const struct draft *const *given; /* `runs` plans instead of those of the schedule, or NULL */

@@ -112,4 +112,6 @@ done <<'CASES'
 2|check world.yaml --set ranges.memory=1MiB..2s|is not a range
 2|check world.yaml --set vary={"count":[2]}|is a name of 'vary' already
 0|check world.yaml --set ranges.count=5 --resolved|node5
+2|fuzz world.yaml --cell a=1|--cell a=1:
+0|fuzz world.yaml --set vary={"a":[7,8,9]} --set name=is$a-$label --cell a=8 --plan 1|is8
 CASES
