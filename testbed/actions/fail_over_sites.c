@@ -257,7 +257,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
             report_add(&text, "; it ran at both sites for %s",
                        report_time(failover->both_ran, figure));
         }
-        bool lost = failover->lost_bytes > 0;
+        bool lost = judge_failover_lost_writes(failover);
         traits =
             (struct sentence_traits){lost ? HARM_LOST_DATA : HARM_INTERRUPTION,
                                      lost ? failover->lost : failover->downtime, "failed over", vm};

@@ -46,6 +46,7 @@ static void take_step(void *context, const struct record *record)
         return;
     }
     node->waited += node->step == PATCH_WAITS && node->why != NULL ? record->time - node->since : 0;
+    node->spent[node->step] += record->time - node->since;
     node->step = step;
     node->since = record->time;
     if (step == PATCH_WAITS || step > PATCH_DONE) {

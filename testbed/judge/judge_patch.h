@@ -12,6 +12,7 @@ struct patched_node {
     sim_time since;       /* when that began */
     sim_time waited;      /* in earlier steps, for the cluster to be able to let it go */
     const char *why;      /* it last waited, has failed or was skipped; else NULL */
+    sim_time spent[PATCH_DONE]; /* in each step, until `since` */
 };
 /* Of all items. */
 const struct patched_node *judge_patched_nodes(const struct judge *judge);

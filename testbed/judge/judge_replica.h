@@ -67,6 +67,11 @@ struct judge_failover {
     bool may_hide_loss; /* the run is scaled, and the guest may have written between its samples */
 };
 
+static inline bool judge_failover_lost_writes(const struct judge_failover *failover)
+{
+    return failover != NULL && (failover->lost_bytes > 0 || failover->may_hide_loss);
+}
+
 struct judge_replica {
     uint32_t primary, former;
     struct judge_site sites[REPLICA_SITES_MAX];

@@ -8,7 +8,8 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
-#include "testbed/report/sections.h"
+#include "testbed/report/report_private.h"
+#include "testbed/report/teller.h"
 
 #include <string.h>
 
@@ -110,8 +111,7 @@ static void tell_limit(const struct teller *teller, const struct scenario_item *
     }
 }
 
-/* Of the longest copy of each kind. */
-static void tell(const struct teller *teller)
+void report_tell_copies(const struct teller *teller)
 {
     const struct scenario *scenario = teller->scenario;
     for (const struct copy_kind *kind = kinds; kind < kinds + (sizeof kinds / sizeof *kinds);
@@ -134,5 +134,3 @@ static void tell(const struct teller *teller)
         }
     }
 }
-
-const struct report_section report_section_copies = {.title = "Copies", .tell = tell};

@@ -15,6 +15,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define ROWS_MIN   16U /* the VMs of one host */
 #define OPEN_ROWS  6U  /* of more VMs that never ran again, only the names are news */
@@ -48,9 +49,7 @@ static const struct judge_failover *failover_of(const struct run_result *result,
 
 static sim_time loss_of(const struct row *row)
 {
-    return row->failover != NULL && (row->failover->lost_bytes > 0 || row->failover->may_hide_loss)
-               ? row->failover->lost
-               : -1;
+    return judge_failover_lost_writes(row->failover) ? row->failover->lost : -1;
 }
 
 static bool is_open(const struct row *row)
@@ -58,11 +57,21 @@ static bool is_open(const struct row *row)
     return row->outage->ended == SIM_NEVER;
 }
 
+/* As far as the table shows it. */
+static bool lost_the_same(const struct row *a, const struct row *b)
+{
+    char first[REPORT_FIGURE_BYTES], second[REPORT_FIGURE_BYTES];
+    if (loss_of(a) < 0 || loss_of(b) < 0) {
+        return loss_of(a) == loss_of(b);
+    }
+    return strcmp(report_time(loss_of(a), first), report_time(loss_of(b), second)) == 0;
+}
+
 static int by_harm(const void *first, const void *second)
 {
     const struct row *a = first;
     const struct row *b = second;
-    if (loss_of(a) != loss_of(b)) {
+    if (!lost_the_same(a, b)) {
         return loss_of(a) > loss_of(b) ? -1 : 1;
     }
     if (is_open(a) != is_open(b)) {
@@ -163,6 +172,7 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
     uint32_t open = 0;
     uint32_t shown = 0;
     uint32_t named[2] = {0}; /* of those that ran again, and of the others */
+    sim_time longest_named = 0;
     SIM_ASSERT(names != NULL);
     for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
         report_cell(table, "%s", headings[i]);
@@ -177,6 +187,7 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
             shown++;
         } else {
             names[(is_open(row) ? count : 0) + named[is_open(row)]++] = row->name;
+            longest_named = is_open(row) ? longest_named : MAX(longest_named, row->length);
         }
     }
     if (shown == 0) {
@@ -185,7 +196,10 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
     }
     page->table(page, table);
     show_names(page, "Down to the end: ", names + count, named[1]);
-    show_names(page, "Also down, with less harm: ", names, named[0]);
+    struct report_text lead = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(&lead, "Also down, for up to %s: ", report_time(longest_named, figure));
+    show_names(page, lead.bytes, names, named[0]);
     free((void *)names);
 }
 

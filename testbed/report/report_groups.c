@@ -318,16 +318,21 @@ static bool is_told_by_patch(const struct judge *judge, const struct own_move *m
     return (move->completed || move->how == NULL) && judge_patch_has_move(judge, move);
 }
 
+static uint32_t count_moves_beside_patches(const struct judge *judge)
+{
+    uint32_t count = 0;
+    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
+        count += !is_told_by_patch(judge, move);
+    }
+    return count;
+}
+
 static void tell_moves(const struct teller *teller)
 {
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    uint32_t count = count_moves(teller->judge), completed = 0;
+    uint32_t count = count_moves_beside_patches(teller->judge), completed = 0;
     sim_time longest = 0;
-    for (const struct own_move *move = judge_own_moves(teller->judge); move != NULL;
-         move = move->next) {
-        count -= is_told_by_patch(teller->judge, move);
-    }
     for (const struct own_move *move = judge_own_moves(teller->judge); move != NULL;
          move = move->next) {
         if (is_told_by_patch(teller->judge, move)) {
@@ -497,7 +502,10 @@ static void show(struct report_page *page)
     }
     arena_close(&all.arena);
     page->paragraph(page, &text);
-    if (count_moves(page->result->judge) > MOVES_TOLD && page->rows_max >= SECTION_ROWS) {
+    const uint32_t moves = page->rows_max > SECTION_ROWS
+                               ? count_moves(page->result->judge)
+                               : count_moves_beside_patches(page->result->judge);
+    if (moves > MOVES_TOLD && page->rows_max >= SECTION_ROWS) {
         page->table(page, moves_table(page));
     }
 }

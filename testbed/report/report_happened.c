@@ -3,6 +3,7 @@
 #include "testbed/judge/judge_guests.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_memory.h"
+#include "testbed/judge/judge_patch.h"
 #include "testbed/language/action.h"
 #include "testbed/language/fault_table.h"
 #include "testbed/language/scenario_places.h"
@@ -715,6 +716,7 @@ static void tell_all(const struct teller *teller)
         }
     }
     teller->sentences->topic = TOPIC_OTHER;
+    report_tell_copies(teller);
     tell_machines(teller);
 }
 
@@ -735,6 +737,17 @@ static void tell_failed_oracle(const struct teller *teller)
         report_add(&text, "the oracle '%s' failed at %s: %s", first.name,
                    report_moment(first.at, figure), first.what);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_ORACLE});
+    }
+}
+
+static void tell_interruption(const struct teller *teller)
+{
+    if (teller->result->interrupted) {
+        struct report_text text = {0};
+        char figure[REPORT_FIGURE_BYTES];
+        report_add(&text, "the run was interrupted at %s, and this report ends there",
+                   report_moment(teller->result->simulated_ns, figure));
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_RUN_INTERRUPTED});
     }
 }
 
@@ -766,6 +779,7 @@ uint32_t report_happened(const struct run_result *result, uint32_t most,
         teller_say(&teller, &text);
     }
     tell_failed_oracle(&teller);
+    tell_interruption(&teller);
     report_script_tell(result, true, line, context);
     const uint32_t omitted =
         sentences_tell(&sentences, room_beside_script(result->script, most), line, context);
@@ -786,5 +800,5 @@ bool report_asks(const struct run_result *result, const char *text)
 bool report_has_story(const struct run_result *result)
 {
     return report_migration_count(result) > 0 || report_outage_count(result) > 0 ||
-           report_disks_suffered(result);
+           report_disks_suffered(result) || judge_patched_nodes(result->judge) != NULL;
 }

@@ -40,6 +40,8 @@ struct teller;
 bool report_is_intended(const struct run_result *result, const struct outage *outage);
 /* Of those that ended and were not intended, unless a sentence has it already. */
 void report_tell_longest_outage(const struct teller *teller);
+/* What limits the longest copy of each kind. */
+void report_tell_copies(const struct teller *teller);
 /* "node2/migration was down": what a fault of the timeline does, in the past tense. */
 void report_add_fault(struct report_text *text, const struct scenario *scenario, uint32_t item);
 /* "call 2 of rt_store_put in save on node1": at which an item starts. */

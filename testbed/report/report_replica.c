@@ -88,7 +88,9 @@ static void tell(const struct teller *teller)
     }
     report_add(&text, "the %sreplica of %s ", worst.number > 0 ? "extended " : "", worst.name);
     if (worst.leg->is_usable) {
-        report_add(&text, "was at most %s behind", report_time(worst.leg->age_max, figure));
+        report_add(&text, "%s %s behind",
+                   worst.status.health == REPLICA_CRITICAL ? "fell" : "was at most",
+                   report_time(worst.leg->age_max, figure));
     } else {
         report_add(&text, "is not usable yet");
     }

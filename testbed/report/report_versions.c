@@ -177,7 +177,8 @@ static void explain_wait(struct decisions *all, const struct outage *outage, uin
 static void explain_outage(struct decisions *all, const struct outage *outage)
 {
     const struct scenario_vm *vm = &all->scenario->vms[outage->vm];
-    uint32_t cluster = all->scenario->nodes[outage->from].cluster;
+    uint32_t cluster =
+        outage->from != SIM_NONE ? all->scenario->nodes[outage->from].cluster : SIM_NONE;
     if (cluster == SIM_NONE || cluster != vm->cluster) {
         return;
     }
@@ -201,6 +202,22 @@ static void explain_outage(struct decisions *all, const struct outage *outage)
     if (outage->was_retried) {
         decided(all, "failover.retry-after", outage->vm, "%s was started again because of",
                 vm->label.shown);
+    }
+}
+
+/* The longest comes first, because the rest of the report names that one. */
+static void explain_outages(struct decisions *all)
+{
+    const struct judge *judge = all->result->judge;
+    const struct outage *longest = judge_outages(judge);
+    for (const struct outage *o = longest; o != NULL; o = o->next) {
+        longest = outage_length(judge, o) > outage_length(judge, longest) ? o : longest;
+    }
+    if (longest != NULL) {
+        explain_outage(all, longest);
+    }
+    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
+        explain_outage(all, o);
     }
 }
 
@@ -368,11 +385,7 @@ static void gather(const struct run_result *result, struct decisions *all)
     all->result = result;
     all->scenario = scenario;
     all->count = 0;
-    for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
-        if (o->from != SIM_NONE) {
-            explain_outage(all, o);
-        }
-    }
+    explain_outages(all);
     for (uint32_t i = 0; i < scenario->vm_count && scenario->volume_count > 0; i++) {
         explain_pause(all, i);
     }

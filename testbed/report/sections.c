@@ -10,6 +10,7 @@
     ROW(sharing) \
     ROW(networks) \
     ROW(range) \
+    ROW(patch) \
     ROW(groups) \
     ROW(owners) \
     ROW(cluster) \
@@ -21,7 +22,6 @@
     ROW(shares) \
     ROW(replica) \
     ROW(snapshots) \
-    ROW(copies) \
     ROW(scale) \
     ROW(empty_disks) \
     ROW(memory) \

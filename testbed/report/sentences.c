@@ -42,6 +42,22 @@ void sentences_add(struct sentences *all, const char *text, struct sentence_trai
     all->count++;
 }
 
+static bool are_alike(const struct sentence *a, const struct sentence *b)
+{
+    return a->traits.harm == b->traits.harm && strcmp(a->traits.like, b->traits.like) == 0;
+}
+
+static bool stands_for_its_like(const struct sentences *all, const struct sentence *own)
+{
+    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+        if (are_alike(each, own) && (each->traits.size > own->traits.size ||
+                                     (each->traits.size == own->traits.size && each < own))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool sentences_mention(const struct sentences *all, const char *vm, sim_time ns)
 {
     char figure[REPORT_FIGURE_BYTES];
@@ -49,6 +65,7 @@ bool sentences_mention(const struct sentences *all, const char *vm, sim_time ns)
     for (uint32_t i = 0; i < all->count; i++) {
         const char *text = all->items[i].text;
         if (strstr(text, figure) != NULL &&
+            (!all->items[i].has_own_figures || stands_for_its_like(all, &all->items[i])) &&
             (all->items[i].traits.harm > HARM_NONE || strstr(text, vm) != NULL ||
              strstr(text, "downtime") != NULL)) {
             return true;
@@ -73,11 +90,6 @@ static int by_harm(const void *first, const void *second)
         return a->traits.size > b->traits.size ? -1 : 1;
     }
     return a->said < b->said ? -1 : 1;
-}
-
-static bool are_alike(const struct sentence *a, const struct sentence *b)
-{
-    return a->traits.harm == b->traits.harm && strcmp(a->traits.like, b->traits.like) == 0;
 }
 
 /* Words the sentence at `first`, together with all later ones that are like it. */

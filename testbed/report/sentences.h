@@ -22,6 +22,7 @@ enum harm {
     HARM_STUCK,      /* a step never ended, and others wait for it */
     HARM_STILL_DOWN, /* `size` VMs */
     HARM_LOST_DATA,  /* the writes of a time of `size` */
+    HARM_RUN_INTERRUPTED,
     HARM_ORACLE,
 };
 
@@ -56,7 +57,8 @@ struct sentences {
 
 /* Copies all texts. */
 void sentences_add(struct sentences *all, const char *text, struct sentence_traits traits);
-/* Whether one has this time, and is about that VM, about downtime or about harm. */
+/* Whether one has this time, and is about that VM, about downtime or about harm. One that another
+ * may stand for does not count. */
 bool sentences_mention(const struct sentences *all, const char *vm, sim_time ns);
 /* Calls `line` with each of SENTENCES_ALL, or with a brief report of `most`, and frees them.
  * Returns how many found no room. */

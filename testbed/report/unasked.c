@@ -107,8 +107,7 @@ static void find_harms(const struct survey *s)
     }
     for (uint32_t vm = 0; vm < s->result->scenario->vm_count; vm++) {
         const struct judge_replica *replica = judge_replica(s->result->judge, vm);
-        const bool lost_writes =
-            replica != NULL && replica->failover != NULL && replica->failover->lost_bytes > 0;
+        const bool lost_writes = replica != NULL && judge_failover_lost_writes(replica->failover);
         s->harms[vm] |= (lost_writes ? LOST_WRITES : LOST_RECORDS) | DAMAGED_RECORDS |
                         FAILED_REQUESTS; /* if their properties are above 0 */
         s->harms[vm] |= value_of(s, vm, "io.longest-stall") >= SIM_S ? STALL : 0;

@@ -36,7 +36,7 @@ static bool has_vain_checkup(const struct run_result *result)
 
 void run_result_decide(struct run_result *result)
 {
-    bool judged = false, failed = false, unknown = false;
+    bool judged = false, failed = false, unknown = result->interrupted;
     result->failed_by = "";
     for (uint32_t i = 0; i < ORACLES; i++) {
         struct oracle_verdict verdict;

@@ -28,11 +28,27 @@ offers() { # STATUS CONDITIONS EXPECTATIONS
 stalls='each(vms/*.io.longest-stall < 5s)'
 offers 0 "db.away < 5s,$stalls" 'db.state == running, web1.away < 1s, each(*.io.failed == 0)'
 grep -E '^(PASS| {4})  [^ ]' out | sed -n 2p | grep -q 'the patch of prod' || fail 'the result of the order is not second'
+grep -qE '^hv1 .* 10\.. s .* patched$' out || fail 'the patched node has no row'
 [[ $(grep -c 'lacked a copy' out) == 1 ]] || fail 'the volumes have several sentences'
 offers 0 "$stalls" '{within: 35s, after: crash.start, holds: db.restarts == 1 and db.state == running}'
 offers 0 '' 'max(*.away) < 1h, each(web*.io.latency.max < 1h)'
 offers 1 '' '{never: crash.start and db.state == lost}'
 expect_said 'expected `never crash.start and db.state == lost`, but it was lost, at'
+
+# The VM that lost most does not hide the one that was down longest.
+cat >site.yaml <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {hv1..hv2: {memory: 1GiB, nics: [lan], disks: [9GiB]}}
+vms:
+  a1..a3: {node: hv1, memory: 1MiB, disks: [8MiB], guest: {io: [{rate: 1/s, writes: 100%}]}, replica: {to: hv2, every: 5min}}
+  late: {node: hv1, memory: 1MiB, disks: [8MiB], guest: {io: [{rate: 1/s, writes: 100%}]}, replica: {to: hv2, every: 30s}}
+timeline:
+  - {at: 50s, fault: {machine: hv1, crash: true}}
+  - {at: 60s, fail-over: {vm: a1..a3, to: replica, how: unplanned}}
+  - {at: 230s, fail-over: {vm: late, to: replica, how: unplanned}}
+END
+expect_exit 0 "$orrery" run site.yaml
+expect_said 'late was down for 3 min'
 
 # A VM that is off has suffered nothing, and counts from when it runs.
 cat >off.yaml <<'END'

@@ -49,6 +49,9 @@ os.execv(sys.argv[1], sys.argv[1:])' "$orrery" run long.yaml --record run.orr --
     [[ $code -eq $expected ]] || fail "$name: exit $code instead of $expected: $(tail -n 2 said)"
 }
 
+stopped TERM 143 --set 'expect=[]'
+grep -q '^UNKNOWN  the run was interrupted at' said || fail "without expectations it says: $(head -n 2 said)"
+
 for case in INT:130 TERM:143; do
     name=${case%:*} code=${case#*:}
     for options in '' '--record-pages all' '--record-frames'; do
