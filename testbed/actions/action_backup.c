@@ -30,9 +30,11 @@ struct backup {
 
 static const struct schema_choice snapshots[] = {
     {"software", SOFTWARE,
-     "the coordinator keeps it and copies it; I/O is redirected until the copy is complete"},
+     "the coordinator keeps it and copies it; with `backup-redirects`, I/O is redirected until the "
+     "copy is complete"},
     {"hardware", HARDWARE,
-     "the array keeps it; I/O is redirected only while it is taken, and its copy is not simulated"},
+     "the array keeps it, and its copy is not simulated; I/O is at most redirected while it is "
+     "taken"},
     {0}};
 
 static const struct schema_key keys[] = {

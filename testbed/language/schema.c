@@ -124,7 +124,7 @@ const char *schema_expected(const struct schema_key *key, char *out, size_t capa
         [SCHEMA_VALUE] = "a value, as in move.downtime or max(move*.downtime)",
         [SCHEMA_STEP] = "text, list or map",
         [SCHEMA_MAP] = "a map",
-        [SCHEMA_INDEX_LIST] = "a list of names, as in [lan, migration]",
+        [SCHEMA_INDEX_LIST] = "a list of names, as in [a, b]",
         [SCHEMA_PARTS] = "a map from names to maps",
         [SCHEMA_TEXT_MAP] = "a map from names to texts",
     };

@@ -76,7 +76,7 @@ nodes|vms.db.replica={to: node2}|live-migrate: {vm: db, to: node2, storage: loca
 nodes||move-storage: {vm: db, to: array/disk1}|no node reaches it
 nodes||move-storage: {vm: db, to: array/sharde}|array/shared
 nodes||move-storage: {vm: bd, to: array/shared}|bd
-nodes||live-migrate: {vm: db, to: node2, storage: locl}|storage: there is no disk or LUN
+nodes||live-migrate: {vm: db, to: node2, storage: locl}|storage: there is no disk, LUN
 nodes||live-migrate: {vm: db, to: node2, storage: node1/disk1}|the target does not reach it
 nodes||live-migrate: {vm: db, to: node2}|takes it along
 cluster||move-storage: {vm: db, to: array/own}|moves to a shared volume

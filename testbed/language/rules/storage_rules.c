@@ -166,10 +166,11 @@ bool storage_check_place(const struct scenario *scenario, const struct yaml_node
     nearest_word_init(&nearest, place);
     nearest_word_offer(&nearest, SCENARIO_LOCAL);
     part_names_offer(scenario, scenario_place_kinds(), 0, &nearest);
-    diagnostics_error(diagnostics, loader_place(source, key),
-                      "%s: there is no disk or LUN %s; expected 'local' or a name like "
-                      "'node1/disk1' or 'array/vms'%s",
-                      key, diagnostics_quote(place, quoted), nearest_word_hint(&nearest, hint));
+    diagnostics_error(
+        diagnostics, loader_place(source, key),
+        "%s: there is no disk, LUN, volume or share %s; expected 'local' or a name like "
+        "'node1/disk1' or 'array/vms'%s",
+        key, diagnostics_quote(place, quoted), nearest_word_hint(&nearest, hint));
     return false;
 }
 

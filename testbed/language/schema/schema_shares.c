@@ -69,7 +69,8 @@ static const struct schema_key server_keys[] = {
      .type = SCHEMA_INDEX_LIST,
      .parts = PART(SCENARIO_NETWORK),
      .required = true,
-     .meaning = "The networks on which each controller listens. A node uses one at a time."},
+     .meaning = "The networks on which each controller listens. NFS uses one at a time, and SMB "
+                "the fastest ones together."},
     {.name = "controllers",
      AT(scenario_san, controllers),
      .type = SCHEMA_QUANTITY,
