@@ -47,3 +47,4 @@ end: {at: 261s}
 expect:
 - db.state == running and web.state == running
 - db.io.pauses == 0
+- db.io.longest-stall > 6s and db.io.longest-stall < 12s   # from the cut until it runs on node2

@@ -2,7 +2,8 @@
  *
  *  S1. A stall lasts while the guest wants something of the disk and no request succeeds.
  *  S2. A request that fails does not end it, provided that the guest asks again within a second.
- *  S3. A pause of the VM counts only for as long as its host still works on one of its requests.
+ *  S3. A pause of the VM counts only for as long as its host still works on one of its requests,
+ *      and no other instance of the VM has run.
  *
  * Nearly every request is a short stall. Only those are reported that are the longest so far, that
  * last DISK_STALL_NOTABLE_NS, or in which a request failed. */

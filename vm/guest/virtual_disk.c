@@ -14,6 +14,7 @@ struct virtual_disks {
     struct machine *machine;
     uint32_t taken;
     bool held;
+    bool is_replaced; /* another instance of the VM has run since this one did */
     bool queued; /* in the host's queue */
     struct virtual_disks *next;
     struct virtual_request *first, *last;    /* that wait */
@@ -53,7 +54,8 @@ static sim_time running_time(const struct virtual_disks *disks)
 /* vm/guest/disk_stall.h S3 */
 static void update_clock(struct virtual_disks *disks)
 {
-    bool runs = machine_runs(disks->machine) || disks->taken > 0;
+    disks->is_replaced &= !machine_runs(disks->machine);
+    bool runs = machine_runs(disks->machine) || (disks->taken > 0 && !disks->is_replaced);
     disks->ran_ns = running_time(disks);
     disks->runs_since = runs ? sim_now(machine_sim(disks->machine)) : SIM_NEVER;
 }
@@ -507,6 +509,15 @@ void virtual_disks_record_stalls(struct virtual_disks *disks)
         if (disk_stall_cut_off(&disks->ports[i].stall, running_time(disks), &stall)) {
             say_stalled(&disks->ports[i], &stall, true);
         }
+    }
+}
+
+void virtual_disks_note_replaced(struct virtual_disks *disks)
+{
+    if (disks != NULL && !machine_runs(disks->machine) && disks->runs_since != SIM_NEVER) {
+        virtual_disks_record_stalls(disks);
+        disks->is_replaced = true;
+        update_clock(disks);
     }
 }
 

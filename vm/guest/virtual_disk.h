@@ -92,6 +92,8 @@ struct virtual_disks_options {
 struct virtual_disks *virtual_disks_new(const struct virtual_disks_options *options);
 /* Records the stalls that have not ended, for the end of a run. `disks` may be NULL. */
 void virtual_disks_record_stalls(struct virtual_disks *disks);
+/* Another instance of the VM runs: the stalls of a paused one end. `disks` may be NULL. */
+void virtual_disks_note_replaced(struct virtual_disks *disks);
 void virtual_disks_free(struct virtual_disks *disks);
 uint32_t virtual_disks_count(const struct virtual_disks *disks);
 /* What the guest's driver talks to. */

@@ -59,6 +59,11 @@ static void say_runs(struct vm_instance *instance)
     if (instance->pc != NULL) {
         pc_record_clocks(instance->pc);
     }
+    for (struct vm_instance *other = world->instances; other != NULL; other = other->next) {
+        if (other != instance && other->spec->origin == instance->spec->origin) {
+            virtual_disks_note_replaced(vm_instance_disks(other));
+        }
+    }
     memory_witness_runs(instance);
     instance->state = VM_RUNNING;
     world->ran_last[vm_world_number_of(world, instance->spec)] = instance->host;
