@@ -23,7 +23,10 @@ vms:
           setup: |
             initdb -N --no-locale -U root db && echo 'host all all all trust' >db/pg_hba.conf &&
             echo "create table t (v bigint, filler char(500) default '') with (fillfactor = 10)" | postgres --single -D db postgres
-          run: postgres -D db -h '*' -c shared_buffers=8MB
+          # A kill just after it has created a lock file leaves that empty, and PostgreSQL then refuses to start.
+          run: |
+            rm -f db/postmaster.pid /tmp/.s.PGSQL.*
+            exec postgres -D db -h '*' -c shared_buffers=8MB
           ready: pg_isready -h localhost -U root -d postgres
         # Each row has a page of its own, and checkpoints are frequent, so that seconds do what would take hours.
         checkpoints:

@@ -25,7 +25,10 @@ vms:
           setup: |
             initdb -N --no-locale -U root db && echo 'host all all all trust' >db/pg_hba.conf &&
             echo 'create table lists (k int primary key, v text)' | postgres --single -D db postgres
-          run: postgres -D db -h '*' -c shared_buffers=8MB -c deadlock_timeout=50ms -c log_min_messages=log
+          # A kill just after it has created a lock file leaves that empty, and PostgreSQL then refuses to start.
+          run: |
+            rm -f db/postmaster.pid /tmp/.s.PGSQL.*
+            exec postgres -D db -h '*' -c shared_buffers=8MB -c deadlock_timeout=50ms -c log_min_messages=log
           ready: pg_isready -h localhost -U root -d postgres
   client: {node: node2, memory: 128MiB, nics: [lan], guest: {image: postgres}}
 timeline:

@@ -21,7 +21,10 @@ vms:
           setup: |
             cd /var/lib/postgresql/15/main && : >postgresql.conf && echo 'host all all all trust' >pg_hba.conf &&
             echo 'create table t (v bigint)' | /usr/lib/postgresql/15/bin/postgres --single -D . postgres
-          run: /usr/lib/postgresql/15/bin/postgres -D /var/lib/postgresql/15/main -k /tmp -h '*' -c fsync=$fsync
+          # A kill just after it has created a lock file leaves that empty, and PostgreSQL then refuses to start.
+          run: |
+            rm -f /var/lib/postgresql/15/main/postmaster.pid /tmp/.s.PGSQL.*
+            exec /usr/lib/postgresql/15/bin/postgres -D /var/lib/postgresql/15/main -k /tmp -h '*' -c fsync=$fsync
           ready: /usr/lib/postgresql/15/bin/pg_isready -h localhost
   client: {node: node2, memory: 128MiB, nics: [lan], guest: {image: postgres}}
 timeline:
