@@ -1,5 +1,6 @@
 #include "testbed/language/load/loader_private.h"
 
+#include "nic/ip/ip_stack.h"
 #include "sim/assert.h"
 #include "testbed/language/part_names.h"
 #include "testbed/language/rules/fabric_rules.h"
@@ -49,11 +50,18 @@ static void resolve(struct loader *loader, bool links)
     }
 }
 
-static void add_links(struct scenario *scenario, struct scenario_name *names,
+static void add_links(struct loader *loader, struct scenario_name *names,
                       struct scenario_part machine, const char *machine_name,
                       const struct yaml_node *source)
 {
+    struct scenario *scenario = loader->scenario;
     const struct scenario_indices *nics = scenario_part_nics(scenario, machine);
+    if (nics->count > IP_INTERFACES_MAX) {
+        const char *key = machine.kind == SCENARIO_CONTROLLER ? "portals" : "nics";
+        diagnostics_error(loader->diagnostics, loader_place(source, key),
+                          "%s: a machine can be on at most %u networks, not %u", key,
+                          IP_INTERFACES_MAX, nics->count);
+    }
     for (uint32_t i = 0; i < nics->count; i++) {
         uint32_t network = nics->items[i];
         bool again = false;
@@ -100,17 +108,17 @@ static void make_links(struct loader *loader)
     struct scenario_name *names = arena_alloc(&scenario->arena, total * sizeof(*names));
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         const struct scenario_node *node = &scenario->nodes[i];
-        add_links(scenario, names, (struct scenario_part){SCENARIO_NODE, i}, node->name,
+        add_links(loader, names, (struct scenario_part){SCENARIO_NODE, i}, node->name,
                   node->source);
     }
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct scenario_client *client = &scenario->clients[i];
-        add_links(scenario, names, (struct scenario_part){SCENARIO_CLIENT, i}, client->name,
+        add_links(loader, names, (struct scenario_part){SCENARIO_CLIENT, i}, client->name,
                   client->source);
     }
     for (uint32_t i = 0; i < scenario->controller_count; i++) {
         const struct scenario_controller *controller = &scenario->controllers[i];
-        add_links(scenario, names, (struct scenario_part){SCENARIO_CONTROLLER, i}, controller->name,
+        add_links(loader, names, (struct scenario_part){SCENARIO_CONTROLLER, i}, controller->name,
                   scenario->sans[controller->san].source);
     }
     SIM_ASSERT(scenario->link_count <= total);
