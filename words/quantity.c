@@ -543,6 +543,10 @@ const char *quantity_print_rounded(enum quantity_kind kind, int64_t value,
 {
     SIM_ASSERT(value != QUANTITY_ABSENT);
     uint64_t magnitude = value < 0 ? (uint64_t)-value : (uint64_t)value;
+    /* A rate that was scaled and multiplied back lies just below its round figure. */
+    for (uint64_t round = KILO; kind == QUANTITY_RATE && round <= UINT64_MAX / 10; round *= 10) {
+        magnitude = magnitude < round && magnitude >= round - round / 2000 ? round : magnitude;
+    }
     const struct unit *unit = unit_for_people(kind, magnitude);
     SIM_ASSERT(unit != NULL);
     const char *sign = value < 0 ? "-" : "";

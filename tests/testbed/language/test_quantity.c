@@ -116,6 +116,7 @@ static const struct {
     {QUANTITY_RATE, 1000000000, "1Gbit/s", "1.00 Gbit/s"},
     {QUANTITY_RATE, 941500000, "941500kbit/s", "942 Mbit/s"},
     {QUANTITY_FREQUENCY, 18000000, "5000/s", "5000/s"},
+    {QUANTITY_RATE, 999999488, "999999488bit/s", "1.00 Gbit/s"},
     {QUANTITY_FREQUENCY, 1, "1/h", "1/h"},
     {QUANTITY_SHARE, 25000000, "2.5%", "2.50 %"},
     {QUANTITY_SHARE, 1, "0.0000001%", "0.00 %"},
