@@ -52,16 +52,17 @@ static const struct argp parser = {
     .options = options,
     .parser = parse_option,
     .args_doc = "RUN [NEIGHBOUR]",
-    .doc = "Tell in at most 15 lines how a run came from its faults to its first wrong moment.\v"
-           "RUN is a recording (.orr), a scenario, which is run first, or a folder that `orrery "
-           "fuzz` or `orrery test --artifacts` wrote. A line with -> has an earlier line among "
-           "its recorded causes.\n\n"
-           "With a NEIGHBOUR, or the passing run of a finding, both runs follow side by side. A * "
-           "marks the first difference that matters; shifted times and counters do not count. "
-           "`orrery viz` shows the same recordings in a window.\n\n"
-           "Example:\n"
-           "  orrery explain scenarios/link-lost-in-stop-copy.yaml\n\n"
-           "Exit status: 0 explained, whether the run passed or failed, 2 wrong input.",
+    .doc =
+        "Tell in at most 15 lines how a run came from its faults to its first wrong moment.\v"
+        "RUN is a recording (.orr), a scenario, which is run first, or a folder that `orrery "
+        "fuzz` or `orrery test --artifacts` wrote. A line with -> has an earlier line among "
+        "its recorded causes. If a server in a guest failed, its operations and output follow.\n\n"
+        "With a NEIGHBOUR, or the passing run of a finding, both runs follow side by side. A * "
+        "marks the first difference that matters; shifted times and counters do not count. "
+        "`orrery viz` shows the same recordings in a window.\n\n"
+        "Example:\n"
+        "  orrery explain scenarios/link-lost-in-stop-copy.yaml\n\n"
+        "Exit status: 0 explained, whether the run passed or failed, 2 wrong input.",
 };
 
 static bool explain(const struct explain_arguments *arguments)

@@ -21,10 +21,13 @@
 
 /* ---- wrapping -------------------------------------------------------------------------------- */
 
-/* A figure and its unit stay on one line. */
+/* A figure and its unit stay on one line, and so do minutes and their seconds. */
 static bool ends_with_figure(const char *text, const char *end)
 {
     const char *space = memrchr(text, ' ', (size_t)(end - text));
+    if (space != NULL && strncmp(space, " min ", 5) == 0) {
+        return isdigit((unsigned char)end[1]);
+    }
     return space != NULL && isdigit((unsigned char)space[1]) && isdigit((unsigned char)end[-1]);
 }
 
@@ -118,6 +121,16 @@ static void add_heading(struct report_text *text, const struct explained *run)
                                           : "It has no events to tell.");
 }
 
+static bool follows_fault(const struct story *story)
+{
+    bool follows = false;
+    for (uint32_t i = 0; i < story->steps.count && !follows; i++) {
+        const struct step *step = &story->steps.items[i];
+        follows = step->role == STEP_FAULT && step->at <= story->failure->at;
+    }
+    return follows;
+}
+
 static void add_notes(struct report_text *text, const struct explained *run)
 {
     const struct history *history = run->history;
@@ -143,8 +156,7 @@ static void add_notes(struct report_text *text, const struct explained *run)
         report_add(
             text, " %s not shown.",
             report_plural(run->story->faults_untold, "other fault is", "other faults are", figure));
-    } else if (run->story->failure != NULL &&
-               (history->fault_count == 0 || history->faults[0].from > run->story->failure->at)) {
+    } else if (run->story->failure != NULL && !follows_fault(run->story)) {
         report_add(text, " No fault came before.");
     }
 }

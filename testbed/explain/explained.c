@@ -1,10 +1,9 @@
 /* testbed/explain/explained.c - opens or makes a recording, and words the orders of its story. */
 #include "testbed/explain/explained.h"
 
-#include "testbed/judge/judge.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_timeline.h"
-#include "testbed/language/yaml/yaml_tree.h"
+#include "testbed/report/item_words.h"
 #include "testbed/run/run.h"
 #include "testbed/run/run_input.h"
 #include "words/report_text.h"
@@ -17,50 +16,15 @@
 
 /* ---- orders ---------------------------------------------------------------------------------- */
 
-/* Of all keys of an action, those that say who, where and how. The rest are settings. */
-static bool is_worth_saying(const struct scenario *scenario, const struct yaml_node *value)
+/* NULL if the scenario has none for it. */
+static const struct scenario_item *item_of(const struct explained *run, const struct step *order)
 {
-    static const char *const keys[] = {"to",   "from", "how",   "do",
-                                       "name", "path", "state", "volume"};
-    if (value->kind != YAML_NODE_SCALAR) {
-        return false;
+    const struct history_action *action = &run->history->actions[order->action];
+    if (action->number == 0 || action->number > run->scenario->item_count) {
+        return NULL;
     }
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-        if (strcmp(value->key, keys[i]) == 0) {
-            return true;
-        }
-    }
-    enum scenario_part_kind kind = judge_part_named(scenario, value->text).kind;
-    return kind != SCENARIO_NO_PART && kind != SCENARIO_NETWORK;
-}
-
-/* "live-migrate web to node2": any action, in the words of the scenario. */
-static bool add_order(struct report_text *text, const struct scenario *scenario,
-                      const struct history_action *action)
-{
-    if (action->number == 0 || action->number > scenario->item_count) {
-        return false;
-    }
-    const struct scenario_item *item = &scenario->timeline[action->number - 1];
-    const struct yaml_node *keys = yaml_tree_get(item->source, action->what);
-    if (keys == NULL || keys->kind == YAML_NODE_SEQUENCE || strcmp(item->name, action->name) != 0) {
-        return false;
-    }
-    report_add(text, "Action '%s' starts: %s", action->name, action->what);
-    if (keys->kind == YAML_NODE_SCALAR) {
-        report_add(text, " %s", keys->text);
-    }
-    for (const struct yaml_node *value = keys->first_child; value != NULL; value = value->next) {
-        if (!is_worth_saying(scenario, value)) {
-            continue;
-        }
-        if (strcmp(value->key, "to") == 0 || strcmp(value->key, "from") == 0) {
-            report_add(text, " %s %s", value->key, value->text);
-        } else {
-            report_add(text, "%s %s", value == keys->first_child ? "" : ",", value->text);
-        }
-    }
-    return true;
+    const struct scenario_item *item = &run->scenario->timeline[action->number - 1];
+    return strcmp(item->name, action->name) == 0 ? item : NULL;
 }
 
 static void word_orders(struct explained *run)
@@ -68,15 +32,19 @@ static void word_orders(struct explained *run)
     const struct steps *steps = &run->story->steps;
     for (uint32_t i = 0; i < steps->count; i++) {
         struct step *step = &steps->items[i];
-        if (step->role != STEP_ORDER) {
+        const struct scenario_item *item = step->role == STEP_ORDER ? item_of(run, step) : NULL;
+        if (item == NULL) {
             continue;
         }
         struct report_text text = {0};
-        if (add_order(&text, run->scenario, &run->history->actions[step->action])) {
-            step->sentence = arena_copy(&run->arena, text.bytes, text.length);
+        if (item_role_of(item) == ITEM_ORDERS) {
+            report_add(&text, "Action '%s' starts: ", item->name);
         }
+        item_words_add(&text, run->scenario, item);
+        step_reword(step, run->history, arena_copy(&run->arena, text.bytes, text.length));
+        step->role = item_role_of(item) == ITEM_BREAKS ? STEP_FAULT : STEP_ORDER;
     }
-    story_choose(run->story, STORY_LINES_MAX);
+    story_score(run->story);
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */

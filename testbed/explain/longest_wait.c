@@ -3,10 +3,13 @@
 
 #include "cluster/members/members.h"
 #include "cluster/members/members_records.h"
+#include "cluster/replica/replica_records.h"
 #include "sim/assert.h"
 #include "testbed/language/scenario_storage.h"
+#include "viz/history/failovers.h"
 #include "viz/history/history_book.h"
-#include "viz/history/outages.h"
+#include "viz/history/history_clusters.h"
+#include "words/power_state.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -126,7 +129,9 @@ struct search {
     struct episode episode;
     struct wait longest;
     /* Those under way. */
-    struct wait of_vm, of_members[MEMBERS_MAX], *of_nodes; /* the last by origin */
+    struct wait of_vm, *of_members, *of_quorum; /* the last two by machine */
+    struct failover failover;                   /* that the episode is; else `until` is 0 */
+    uint32_t owner;                             /* the machine that last took the VM */
     sim_time last_fault;
     bool saw_tcp_timeout; /* within the episode */
 };
@@ -154,17 +159,24 @@ static void begin_wait(struct search *search, struct wait *wait, sim_time at, co
     }
 }
 
-static void read_member(struct search *search, const struct record_kind *kind,
-                        const struct record *record)
+/* A failover waits only for the nodes that had the VM. */
+static void read_member(struct search *search, const struct history_cluster *cluster,
+                        const struct record_kind *kind, const struct record *record)
 {
-    char node[WORDS_BYTES];
     uint64_t member = (uint64_t)value_of(kind, record, "member");
     int64_t phase = value_of(kind, record, "state");
-    if (member >= MEMBERS_MAX) {
+    if (member >= HISTORY_MEMBERS_MAX || cluster->members[member].cluster == NULL) {
         return;
     }
-    struct wait *wait = &search->of_members[member];
-    (void)snprintf(node, sizeof node, "%.*s", (int)strcspn(record->text, " :"), record->text);
+    uint32_t machine = cluster->members[member].machine;
+    const struct history *history = search->run->history;
+    const char *node = recording_origin(history->recording, history->machines[machine].origin);
+    struct wait *wait = &search->of_members[machine];
+    if (search->failover.until > 0 && machine != search->failover.source &&
+        machine != search->owner) {
+        end_wait(search, wait, record->time);
+        return;
+    }
     if (wait->what[0] == '\0' && value_of(kind, record, "reason") != OUT_LEFT &&
         (phase == PHASE_ISOLATED || phase == PHASE_OUT) && search->last_fault != SIM_NEVER) {
         begin_wait(search, wait, search->last_fault, "for the heartbeats of ", node,
@@ -181,38 +193,104 @@ static void read_member(struct search *search, const struct record_kind *kind,
     }
 }
 
-static void read_record(struct search *search, const struct record *record)
+/* NULL unless it is a node of the VM's cluster. That of its replica holds nothing up. */
+static const struct history_member *writer_of(const struct search *search,
+                                              const struct record *record)
+{
+    struct history *history = search->run->history;
+    const struct history_place *place =
+        history_place((struct history_book *)(void *)history, record->origin);
+    if (place == NULL || place->sort != HISTORY_IS_MACHINE) {
+        return NULL;
+    }
+    const struct history_member *member = history->machines[place->index].member;
+    uint32_t vm = search->episode.vm;
+    bool matters = member != NULL &&
+                   (vm == SIM_NONE || member->cluster == cluster_of_vm(history, vm, record->time));
+    return matters ? member : NULL;
+}
+
+static void read_cluster(struct search *search, const struct history_member *writer,
+                         const struct record_kind *kind, const struct record *record)
 {
     const struct recording *recording = search->run->recording;
-    const struct record_kind *kind = recording_kind(recording, record->kind);
     bool is_own =
         strncmp(kind->name, "group.", 6) == 0 && value_of(kind, record, "vm") == search->episode.vm;
-    bool has_node = record->origin < recording_origin_count(recording);
-    if (is_kind(kind, "fault.starts")) {
-        search->last_fault = record->time;
-    } else if (is_kind(kind, "net.tcp_timeout")) {
-        search->saw_tcp_timeout |= record->time >= search->episode.from;
-    } else if (is_kind(kind, "cluster.member")) {
-        read_member(search, kind, record);
+    if (is_kind(kind, "cluster.member")) {
+        read_member(search, writer->cluster, kind, record);
     } else if (is_own && is_kind(kind, "group.waits")) {
         begin_wait(search, &search->of_vm, record->time, "for its start: ", record->text, "");
     } else if (is_own && is_kind(kind, "group.boots")) {
-        begin_wait(search, &search->of_vm, record->time, "its own boot (`boot-time`)", "", "");
-        search->of_vm.what[0] = record->time >= search->episode.from ? search->of_vm.what[0] : '\0';
+        end_wait(search, &search->of_vm, record->time);
     } else if (is_own && is_kind(kind, "group.offline")) {
         begin_wait(search, &search->of_vm, record->time,
                    "for an administrator: the cluster left it off", "", "");
-    } else if (has_node && is_kind(kind, "cluster.quorum") && value_of(kind, record, "has") == 0) {
-        begin_wait(search, &search->of_nodes[record->origin], record->time, "for ",
+    } else if (is_kind(kind, "cluster.quorum") && value_of(kind, record, "has") == 0) {
+        begin_wait(search, &search->of_quorum[writer->machine], record->time, "for ",
                    recording_origin(recording, record->origin), " to regain quorum");
-    } else if (has_node && (is_kind(kind, "cluster.quorum") || is_kind(kind, "machine.state"))) {
-        end_wait(search, &search->of_nodes[record->origin], record->time);
+    } else if (is_kind(kind, "cluster.quorum") || is_kind(kind, "machine.state")) {
+        end_wait(search, &search->of_quorum[writer->machine], record->time);
     }
     /* While a node has quorum, another one's wait for it holds up no restart. */
     if (is_own && is_kind(kind, "group.owned")) {
-        for (uint32_t i = 0; i < recording_origin_count(recording); i++) {
-            search->of_nodes[i].what[0] = '\0';
+        search->owner = writer->machine;
+        for (uint32_t i = 0; i < search->run->history->machine_count; i++) {
+            search->of_quorum[i].what[0] = '\0';
         }
+    }
+}
+
+static void end_waits_of_nodes(struct search *search, sim_time at)
+{
+    for (uint32_t i = 0; i < search->run->history->machine_count; i++) {
+        end_wait(search, &search->of_members[i], at);
+        end_wait(search, &search->of_quorum[i], at);
+    }
+}
+
+static void read_record(struct search *search, const struct record *record)
+{
+    const struct record_kind *kind = recording_kind(search->run->recording, record->kind);
+    const struct history_member *writer = writer_of(search, record);
+    if (is_kind(kind, "fault.starts") || (writer != NULL && is_kind(kind, "machine.state") &&
+                                          !power_state_runs(power_state_of(record)))) {
+        search->last_fault = record->time;
+    } else if (is_kind(kind, "net.tcp_timeout")) {
+        search->saw_tcp_timeout |= record->time >= search->episode.from;
+    } else if (is_kind(kind, "replica.life") &&
+               value_of(kind, record, "vm") == search->episode.vm &&
+               value_of(kind, record, "how") != REPLICA_HOW_TEST) {
+        end_wait(search, &search->of_vm, record->time);
+        end_waits_of_nodes(search, record->time);
+    }
+    if (writer != NULL) {
+        read_cluster(search, writer, kind, record);
+    }
+}
+
+/* Nodes that are down record nothing, so these waits come from the steps of the failover. */
+static void read_failover(struct search *search)
+{
+    const struct history *history = search->run->history;
+    const struct failover *failover = &search->failover;
+    for (struct failover one = {0}; failover_next_of(history, search->episode.vm, &one);) {
+        search->failover = one.from == search->episode.from ? one : search->failover;
+    }
+    for (struct failover_part part = {0}; failover_next_part(history, failover, &part);) {
+        const struct history_machine *node = &history->machines[failover->source];
+        struct wait wait = {0};
+        if (part.step == FAILOVER_BOOTS) {
+            begin_wait(search, &wait, part.from, "its own boot (`boot-time`)", "", "");
+        } else if (!failover_has_left_site(history, failover, part.from) &&
+                   failover_has_left_site(history, failover, part.until)) {
+            begin_wait(search, &wait, part.from, "for the failover to its replica", "", "");
+        } else if (part.step == FAILOVER_NO_POWER) {
+            begin_wait(search, &wait, part.from, "for the nodes of ", node->member->cluster->name,
+                       " to get power");
+        } else if (part.step == FAILOVER_NODE_DOWN) {
+            begin_wait(search, &wait, part.from, "for ", node->name, " to run again");
+        }
+        end_wait(search, &wait, part.until);
     }
 }
 
@@ -266,11 +344,16 @@ static void name_disk_wait(struct search *search)
 
 static struct wait longest_recorded(const struct explained *run, const struct episode *episode)
 {
-    uint32_t origins = recording_origin_count(run->recording);
-    struct search search = {.run = run, .episode = *episode, .last_fault = SIM_NEVER};
+    size_t machines = run->history->machine_count;
+    struct search search = {
+        .run = run, .episode = *episode, .owner = SIM_NONE, .last_fault = SIM_NEVER};
     struct record record;
-    search.of_nodes = calloc((size_t)origins + 1, sizeof *search.of_nodes);
-    SIM_ASSERT(search.of_nodes != NULL);
+    search.of_members = calloc((2 * machines) + 1, sizeof *search.of_members);
+    SIM_ASSERT(search.of_members != NULL);
+    search.of_quorum = search.of_members + machines;
+    if (episode->kind == EPISODE_DOWN) {
+        read_failover(&search);
+    }
     recording_seek(run->recording, 0);
     while (recording_next(run->recording, &record) && record.time <= episode->until) {
         read_record(&search, &record);
@@ -279,16 +362,13 @@ static struct wait longest_recorded(const struct explained *run, const struct ep
         end_wait(&search, &search.of_vm, SIM_NEVER);
     }
     /* A disk that answers again has not waited for what still goes on. */
-    bool is_over = episode->kind == EPISODE_DISK && episode->until < run->history->end;
-    for (uint32_t i = 0; i < MEMBERS_MAX + origins && !is_over; i++) {
-        end_wait(&search,
-                 i < MEMBERS_MAX ? &search.of_members[i] : &search.of_nodes[i - MEMBERS_MAX],
-                 SIM_NEVER);
+    if (episode->kind != EPISODE_DISK || episode->until == run->history->end) {
+        end_waits_of_nodes(&search, SIM_NEVER);
     }
     if (episode->kind == EPISODE_DISK) {
         name_disk_wait(&search);
     }
-    free(search.of_nodes);
+    free(search.of_members);
     return search.longest;
 }
 
@@ -335,10 +415,11 @@ void longest_wait_add(struct report_text *text, const struct explained *run)
         return;
     }
     if (episode.kind != EPISODE_TO_FAILURE) {
-        report_add(text, "%s %s %s%s. ", run->history->vms[episode.vm].name,
+        report_add(text, "%s %s %s%s%s. ", run->history->vms[episode.vm].name,
                    episode.kind == EPISODE_DOWN ? "was down for" : "waited",
                    report_time(episode.until - episode.from, length),
-                   episode.kind == EPISODE_DOWN ? "" : " for a disk");
+                   episode.kind == EPISODE_DOWN ? "" : " for a disk",
+                   episode.until == run->history->end ? ", until the run ended" : "");
     }
     report_add(text, "The longest wait, %s from %s, was %s.",
                report_time(wait.until - wait.from, length), report_moment(wait.from, moment),

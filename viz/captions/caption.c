@@ -159,6 +159,12 @@ static void add_trouble(struct report_text *text, const struct history *history,
     if (fault != SIM_NONE) {
         report_add(text, "; ");
         caption_add_fault(text, history, fault);
+        /* Of two that struck together, either may be the cause. */
+        const struct history_fault *told = &history->faults[fault];
+        if (fault > 0 && told[-1].from == told->from && at < told[-1].until) {
+            report_add(text, ", and ");
+            caption_add_fault(text, history, fault - 1);
+        }
     }
 }
 

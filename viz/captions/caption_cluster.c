@@ -67,19 +67,19 @@ static void add_cluster(struct report_text *text, const struct history *history,
 void caption_add_clusters(struct report_text *text, const struct history *history, uint32_t vm,
                           sim_time at)
 {
-    if (cluster_of_vm(history, vm) == NULL) {
+    if (cluster_of_vm(history, vm, at) == NULL) {
         for (uint32_t i = 0; i < history->cluster_count; i++) {
             add_cluster(text, history, &history->clusters[i], at);
         }
         return;
     }
-    struct history_group_state state = cluster_group_at(&history->vms[vm], at);
+    struct history_group_state state = cluster_group_at(history, vm, at);
     if (state.boots_on != SIM_NONE) {
         report_add(text, "; %s is booting on %s", caption_vm(history, vm),
                    caption_machine(history, state.boots_on));
     } else if (state.waits != NULL) {
         report_add(text, "; %s cannot start because %s", caption_vm(history, vm), state.waits);
     } else {
-        add_cluster(text, history, cluster_of_vm(history, vm), at);
+        add_cluster(text, history, cluster_of_vm(history, vm, at), at);
     }
 }

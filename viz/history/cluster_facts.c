@@ -1,6 +1,7 @@
 /* viz/history/cluster_facts.c - the state of a cluster, a member or a group at an instant. */
 #include "viz/history/history_clusters.h"
 
+#include "viz/history/history_replicas.h"
 #include "viz/history/view_facts.h"
 
 struct history_member_state cluster_member_at(const struct history *history,
@@ -56,18 +57,49 @@ struct cluster_status cluster_status_at(const struct history *history,
     return status;
 }
 
-const struct history_cluster *cluster_of_vm(const struct history *history, uint32_t vm)
+bool cluster_are_peers(const struct history *history, uint32_t a, uint32_t b)
 {
-    const struct history_group *group = vm != SIM_NONE ? history->vms[vm].group : NULL;
+    if (a == SIM_NONE || b == SIM_NONE) {
+        return false;
+    }
+    const struct history_member *one = history->machines[a].member;
+    const struct history_member *other = history->machines[b].member;
+    return a == b || (one != NULL && other != NULL && one->cluster == other->cluster);
+}
+
+struct history_group *cluster_group_on(const struct history *history, uint32_t vm, uint32_t machine)
+{
+    struct history_group *group = vm < history->vm_count ? history->vms[vm].group : NULL;
+    while (group != NULL && !cluster_are_peers(history, group->defined_by, machine)) {
+        group = group->next;
+    }
+    return group;
+}
+
+const struct history_group *cluster_group_of(const struct history *history, uint32_t vm,
+                                             sim_time at)
+{
+    if (vm == SIM_NONE) {
+        return NULL;
+    }
+    uint32_t primary = history_primary_at(history, vm, at);
+    return primary != SIM_NONE ? cluster_group_on(history, vm, primary) : history->vms[vm].group;
+}
+
+const struct history_cluster *cluster_of_vm(const struct history *history, uint32_t vm, sim_time at)
+{
+    const struct history_group *group = cluster_group_of(history, vm, at);
     const struct history_member *member =
         group != NULL ? history->machines[group->defined_by].member : NULL;
     return member != NULL ? member->cluster : NULL;
 }
 
-struct history_group_state cluster_group_at(const struct history_vm *vm, sim_time at)
+struct history_group_state cluster_group_at(const struct history *history, uint32_t number,
+                                            sim_time at)
 {
     const struct history_group_state nothing = {.boots_on = SIM_NONE};
-    const struct history_group *group = vm->group;
+    const struct history_vm *vm = &history->vms[number];
+    const struct history_group *group = cluster_group_of(history, number, at);
     if (group == NULL) {
         return nothing;
     }

@@ -2,6 +2,7 @@
 #include "viz/history/failovers.h"
 
 #include "viz/history/history_clusters.h"
+#include "viz/history/history_replicas.h"
 #include "viz/history/view_facts.h"
 
 #define EPISODE_PASSES 8 /* a longer chain of overlapping failovers is cut into several episodes */
@@ -12,6 +13,7 @@ const char *const failover_step_words[FAILOVER_STEPS] = {
     [FAILOVER_LEASE] = "lease",
     [FAILOVER_FENCING] = "fencing",
     [FAILOVER_NO_QUORUM] = "no quorum",
+    [FAILOVER_NO_POWER] = "cluster has no power",
     [FAILOVER_NODE_DOWN] = "node down",
     [FAILOVER_PLANNED] = "shut down in order",
     [FAILOVER_WAITS] = "waits to start",
@@ -90,7 +92,7 @@ static bool is_pause(const struct history *history, uint32_t vm,
 static bool was_planned(const struct history *history, uint32_t vm,
                         const struct history_outage *outage)
 {
-    const struct history_group *group = history->vms[vm].group;
+    const struct history_group *group = cluster_group_on(history, vm, outage->source);
     const struct history_machine *node = &history->machines[outage->source];
     if (history_power_at(node, outage->stopped) != HISTORY_ON) {
         return history_is_shut_down(node, outage->stopped);
@@ -155,7 +157,26 @@ bool failover_is_planned_at(const struct history *history, uint32_t vm, sim_time
     return planned;
 }
 
+bool failover_has_left_site(const struct history *history, const struct failover *failover,
+                            sim_time at)
+{
+    uint32_t primary =
+        failover->vm != SIM_NONE ? history_primary_at(history, failover->vm, at) : SIM_NONE;
+    return primary != SIM_NONE && !cluster_are_peers(history, primary, failover->source);
+}
+
 /* ---- steps ---- */
+
+static bool has_power(const struct history *history, const struct history_cluster *cluster,
+                      sim_time at)
+{
+    bool has = false;
+    for (uint32_t set = cluster->present; set != 0 && !has; set &= set - 1) {
+        uint32_t machine = cluster->members[__builtin_ctz(set)].machine;
+        has = history_power_at(&history->machines[machine], at) != HISTORY_OFF;
+    }
+    return has;
+}
 
 static bool boots(const struct history_vm *vm, sim_time since, sim_time at)
 {
@@ -173,7 +194,7 @@ static enum failover_step member_step(const struct history *history,
 {
     struct history_member_state state = cluster_member_at(history, member, at);
     if (!cluster_status_at(history, member->cluster, at).quorum) {
-        return FAILOVER_NO_QUORUM;
+        return has_power(history, member->cluster, at) ? FAILOVER_NO_QUORUM : FAILOVER_NO_POWER;
     }
     switch (state.phase) {
     case HISTORY_UP:
@@ -201,7 +222,11 @@ static enum failover_step step_at(const struct history *history, const struct fa
     if (failover->planned) {
         return FAILOVER_PLANNED;
     }
-    if (node->member != NULL && (vm == NULL || vm->group != NULL)) {
+    if (failover_has_left_site(history, failover, at)) {
+        return FAILOVER_WAITS;
+    }
+    if (node->member != NULL &&
+        (vm == NULL || cluster_group_on(history, failover->vm, failover->source) != NULL)) {
         return member_step(history, node->member, at);
     }
     return history_power_at(node, at) != HISTORY_ON ? FAILOVER_NODE_DOWN : FAILOVER_WAITS;
@@ -241,6 +266,10 @@ static sim_time next_change(const struct history *history, const struct failover
     }
     if (failover->vm != SIM_NONE) {
         const struct history_vm *vm = &history->vms[failover->vm];
+        const struct history_replica *replica = history_replica_of(history, failover->vm);
+        if (replica != NULL) {
+            offer(&next, replica->moments, replica->moment_count, sizeof *replica->moments, at);
+        }
         offer(&next, vm->stays, vm->stay_count, sizeof *vm->stays, at);
         uint32_t last = facts_last(vm->stays, vm->stay_count, sizeof *vm->stays, at);
         if (last != SIM_NONE && vm->stays[last].until > at && vm->stays[last].until < next) {

@@ -17,6 +17,7 @@ enum failover_step {
     FAILOVER_LEASE,
     FAILOVER_FENCING,
     FAILOVER_NO_QUORUM,
+    FAILOVER_NO_POWER,  /* on any node of the cluster */
     FAILOVER_NODE_DOWN, /* and no cluster takes care of the VM */
     FAILOVER_PLANNED,
     FAILOVER_WAITS, /* for a node, its disks, or a VM that has to run first */
@@ -41,6 +42,9 @@ bool failover_next(const struct history *history, struct failover *failover);
 bool failover_next_of(const struct history *history, uint32_t vm, struct failover *failover);
 /* Whether the VM is stopped at this instant because somebody wanted it so. */
 bool failover_is_planned_at(const struct history *history, uint32_t vm, sim_time at);
+/* Whether another site has become the primary of its VM by then. */
+bool failover_has_left_site(const struct history *history, const struct failover *failover,
+                            sim_time at);
 
 struct failover_part {
     sim_time from, until;

@@ -43,6 +43,10 @@ static void read_kind(const struct record_kind *kind, struct history_kind *out)
     out->is_page = strncmp(kind->name, "page.", 5) == 0;
     out->is_sum = strcmp(kind->name, "link.totals") == 0 || strcmp(kind->name, "node.totals") == 0;
     out->phrase = event_phrase(kind);
+    out->vm_field = history_field(kind, "vm");
+    if (out->vm_field < RECORD_VALUES_MAX && kind->fields[out->vm_field].unit != RECORD_NUMBER) {
+        out->vm_field = RECORD_VALUES_MAX;
+    }
     const struct declared_kind *declared = declared_kind_find(kind->name);
     for (uint32_t i = 0; i < RECORD_VALUES_MAX; i++) {
         out->fields[i] = history_field(kind, declared != NULL ? declared->fields[i] : NULL);
@@ -100,13 +104,26 @@ static void read_names(struct history_book *book)
 
 /* ---- growing ------------------------------------------------------------------------------------------------------------------------------ */
 
+/* What a node says about one of its VMs gets the VM's name, unless it has it. */
 static const char *words_of(struct history_book *book, const struct record *record)
 {
-    const char *phrase = book->kinds[record->kind].phrase;
+    const struct history *history = &book->history;
+    const struct history_kind *kind = &book->kinds[record->kind];
     char words[EVENT_WORDS_BYTES];
-    return history_text(book, phrase == NULL
-                                  ? record->text
-                                  : event_words(book->history.recording, record, phrase, words));
+    if (kind->phrase == NULL) {
+        return history_text(book, record->text);
+    }
+    size_t length = strlen(event_words(history->recording, record, kind->phrase, words));
+    if (kind->vm_field < RECORD_VALUES_MAX &&
+        (uint64_t)record->values[kind->vm_field] < history->vm_count) {
+        const struct history_vm *vm = &history->vms[record->values[kind->vm_field]];
+        if (vm->origin != record->origin &&
+            strstr(words, recording_origin(history->recording, vm->origin)) == NULL) {
+            length -= length > 0 && words[length - 1] == ' ';
+            (void)snprintf(words + length, sizeof words - length, " (%s)", vm->name);
+        }
+    }
+    return history_text(book, words);
 }
 
 void history_event_says(struct history_book *book, const struct record *record, const char *words)

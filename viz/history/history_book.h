@@ -67,6 +67,7 @@ struct history_kind {
     bool is_page;
     bool is_gauge;      /* drawn as a curve, and left out of the list of events */
     bool is_sum;        /* of the whole run, written when it is over */
+    uint8_t vm_field;   /* that has the number of a VM, or RECORD_VALUES_MAX */
     const char *phrase; /* of its events (viz/history/event_words.h), or NULL */
     history_take *take; /* or NULL */
     /* Where the recording has each declared field; RECORD_VALUES_MAX if it lacks it. */

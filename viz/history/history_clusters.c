@@ -254,20 +254,29 @@ static void take_defined(struct history_book *book, const struct record *record)
     const struct group_defined_fields *said = record_fields(record);
     struct history_vm *vm = vm_numbered(book, said->vm);
     uint32_t machine = history_machine(book, record->origin, true);
-    if (vm != NULL && vm->group == NULL && machine != SIM_NONE) {
-        vm->group = history_room(book, NULL, 0, sizeof *vm->group);
-        *vm->group = (struct history_group){.defined_by = machine,
-                                            .possible = history_u32(said->possible),
-                                            .preferred = history_u32(said->preferred)};
+    if (vm == NULL || machine == SIM_NONE ||
+        cluster_group_on(&book->history, (uint32_t)said->vm, machine) != NULL) {
+        return;
     }
+    struct history_group **end = &vm->group;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = history_room(book, NULL, 0, sizeof **end);
+    **end = (struct history_group){.defined_by = machine,
+                                   .possible = history_u32(said->possible),
+                                   .preferred = history_u32(said->preferred)};
 }
 
-static void add_group_state(struct history_book *book, int64_t number,
+static void add_group_state(struct history_book *book, const struct record *record, int64_t number,
                             struct history_group_state state)
 {
-    const struct history_vm *vm = vm_numbered(book, number);
-    if (vm != NULL && vm->group != NULL) {
-        HISTORY_ADD(book, vm->group->states, vm->group->state_count) = state;
+    const struct history_member *writer = writer_of(book, record);
+    struct history_group *group =
+        writer != NULL ? cluster_group_on(&book->history, history_u32(number), writer->machine)
+                       : NULL;
+    if (group != NULL) {
+        HISTORY_ADD(book, group->states, group->state_count) = state;
     }
 }
 
@@ -277,7 +286,7 @@ static void take_boots(struct history_book *book, const struct record *record)
     const struct history_member *member = writer_of(book, record);
     if (member != NULL) {
         add_group_state(
-            book, said->vm,
+            book, record, said->vm,
             (struct history_group_state){.at = record->time, .boots_on = member->machine});
     }
 }
@@ -289,7 +298,7 @@ static void take_waits(struct history_book *book, const struct record *record)
     const char *why = history_text(book, record->text);
     struct report_text words = {0};
     add_group_state(
-        book, said->vm,
+        book, record, said->vm,
         (struct history_group_state){.at = record->time, .boots_on = SIM_NONE, .waits = why});
     if (vm != NULL) {
         report_add(&words, "%s cannot start: %s", vm->name, why);
@@ -300,7 +309,7 @@ static void take_waits(struct history_book *book, const struct record *record)
 static void take_settled(struct history_book *book, const struct record *record)
 {
     const struct group_offline_fields *said = record_fields(record);
-    add_group_state(book, said->vm,
+    add_group_state(book, record, said->vm,
                     (struct history_group_state){.at = record->time, .boots_on = SIM_NONE});
 }
 
@@ -309,7 +318,8 @@ static void take_owned(struct history_book *book, const struct record *record)
     const struct group_owned_fields *said = record_fields(record);
     struct history_vm *vm = vm_numbered(book, said->vm);
     const struct history_member *owner = writer_of(book, record);
-    if (vm != NULL && vm->stay_count == 0 && owner != NULL) {
+    if (vm != NULL && vm->stay_count == 0 && owner != NULL &&
+        cluster_of_vm(&book->history, (uint32_t)said->vm, record->time) == owner->cluster) {
         vm->home = owner->machine;
     }
     take_settled(book, record);
@@ -319,7 +329,7 @@ static void take_stops(struct history_book *book, const struct record *record)
 {
     const struct group_stops_fields *said = record_fields(record);
     bool in_order = said->reason == STOPS_BY_ADMINISTRATOR || said->reason == STOPS_WITH_ITS_NODE;
-    add_group_state(book, said->vm,
+    add_group_state(book, record, said->vm,
                     (struct history_group_state){
                         .at = record->time, .boots_on = SIM_NONE, .stops_in_order = in_order});
 }
@@ -353,9 +363,11 @@ void history_clusters_free(struct history *history)
         free(history->clusters[i].votes);
     }
     for (uint32_t i = 0; i < history->vm_count; i++) {
-        if (history->vms[i].group != NULL) {
-            free(history->vms[i].group->states);
-            free(history->vms[i].group);
+        while (history->vms[i].group != NULL) {
+            struct history_group *group = history->vms[i].group;
+            history->vms[i].group = group->next;
+            free(group->states);
+            free(group);
         }
     }
     free(history->clusters);

@@ -67,7 +67,9 @@ struct history_group_state {
     bool stops_in_order;
 };
 
+/* A replicated VM has one at each of its sites that is a cluster. */
 struct history_group {
+    struct history_group *next;
     uint32_t defined_by;          /* a machine, which may not have named its cluster yet */
     uint32_t possible, preferred; /* sets of members */
     struct history_group_state *states;
@@ -91,10 +93,19 @@ struct cluster_status {
 };
 struct cluster_status cluster_status_at(const struct history *history,
                                         const struct history_cluster *cluster, sim_time at);
-/* NULL for a VM that is in none, and for SIM_NONE. */
-const struct history_cluster *cluster_of_vm(const struct history *history, uint32_t vm);
+/* Whether two machines are the same, or nodes of one cluster. SIM_NONE has no peer. */
+bool cluster_are_peers(const struct history *history, uint32_t a, uint32_t b);
+/* The VM's group in the cluster of that machine, or NULL. */
+struct history_group *cluster_group_on(const struct history *history, uint32_t vm,
+                                       uint32_t machine);
+/* Its group and its cluster at the site that is its primary then. NULL for none, and for SIM_NONE. */
+const struct history_group *cluster_group_of(const struct history *history, uint32_t vm,
+                                             sim_time at);
+const struct history_cluster *cluster_of_vm(const struct history *history, uint32_t vm,
+                                            sim_time at);
 /* Nothing for a VM that is in no cluster, or has run since. */
-struct history_group_state cluster_group_at(const struct history_vm *vm, sim_time at);
+struct history_group_state cluster_group_at(const struct history *history, uint32_t number,
+                                            sim_time at);
 /* An instant that shows the first loss of a member or of quorum coming; SIM_NEVER if none came. */
 sim_time cluster_first_trouble(const struct history *history);
 

@@ -64,6 +64,17 @@ struct patch_night patch_night_of(const struct history *history)
     return ordered.until > 0 ? ordered : paused >= 2 ? by_hand : (struct patch_night){0};
 }
 
+bool patch_touches(const struct history *history, const struct history_cluster *cluster)
+{
+    bool touches = false;
+    for (uint32_t set = cluster->present; set != 0 && !touches; set &= set - 1) {
+        const struct history_member *member = &cluster->members[__builtin_ctz(set)];
+        touches = history->machines[member->machine].patch_step_count > 0 ||
+                  add_pauses(&(struct patch_night){0}, member, history->end);
+    }
+    return touches;
+}
+
 /* ---- what is to spare ---- */
 
 const char *const spare_costs[SPARE_LACKS] = {
@@ -99,7 +110,7 @@ static uint64_t memory_of_vms(const struct history *history, const struct histor
     uint64_t bytes = 0;
     for (uint32_t i = 0; i < history->vm_count; i++) {
         const struct history_vm *vm = &history->vms[i];
-        if (cluster_of_vm(history, i) == cluster && needs_memory(history, i, at)) {
+        if (cluster_of_vm(history, i, at) == cluster && needs_memory(history, i, at)) {
             uint64_t assigned = history_memory_at(&vm->memory, at).assigned;
             bytes += assigned > 0 ? assigned : vm->pages * RT_PAGE_BYTES;
         }

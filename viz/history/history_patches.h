@@ -18,6 +18,8 @@ struct patch_night {
     bool is_ordered; /* by `patch` */
 };
 struct patch_night patch_night_of(const struct history *history);
+/* Whether one of its hosts is ever patched or paused. */
+bool patch_touches(const struct history *history, const struct history_cluster *cluster);
 
 /* What one more crash would have cost; the worst comes last. */
 enum spare_lack {

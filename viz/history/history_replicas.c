@@ -254,6 +254,24 @@ const struct history_replica_moment *history_replica_at(const struct history_rep
     return &replica->moments[low];
 }
 
+const struct history_replica *history_replica_of(const struct history *history, uint32_t vm)
+{
+    const struct history_book *book = (const struct history_book *)(const void *)history;
+    uint32_t index =
+        history->replica_count > 0 ? history_map_find(&book->replicas, key_of(vm, 0)) : SIM_NONE;
+    return index != SIM_NONE ? &history->replicas[index] : NULL;
+}
+
+uint32_t history_primary_at(const struct history *history, uint32_t vm, sim_time at)
+{
+    const struct history_replica *replica = history_replica_of(history, vm);
+    if (replica == NULL) {
+        return SIM_NONE;
+    }
+    const struct history_replica_moment *moment = history_replica_at(replica, at);
+    return moment->sites[moment->primary].machine;
+}
+
 void history_free_replicas(struct history *history)
 {
     for (uint32_t i = 0; i < history->replica_count; i++) {

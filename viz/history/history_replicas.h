@@ -43,6 +43,10 @@ struct history_replica {
 
 const struct history_replica_moment *history_replica_at(const struct history_replica *replica,
                                                         sim_time at);
+/* NULL for a VM that has none. */
+const struct history_replica *history_replica_of(const struct history *history, uint32_t vm);
+/* A machine of the site that is the VM's primary then; SIM_NONE for a VM without a replica. */
+uint32_t history_primary_at(const struct history *history, uint32_t vm, sim_time at);
 struct history_book;
 /* Notes what a node says of a VM's snapshots. False if it keeps the VM's replica. */
 bool history_note_site_snapshots(struct history_book *book, uint32_t vm, uint32_t node,

@@ -4,6 +4,7 @@
 #include "viz/history/history_book.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_replicas.h"
+#include "viz/history/view_facts.h"
 #include "vm/pc/pc_records.h"
 #include "words/power_state.h"
 
@@ -21,6 +22,21 @@ bool outage_next(const struct history *history, uint32_t vm, struct history_outa
         }
     }
     return false;
+}
+
+sim_time outage_stopped_within(const struct history *history, uint32_t vm, sim_time from,
+                               sim_time until)
+{
+    const struct history_vm *own = &history->vms[vm];
+    uint32_t last = facts_last(own->outages, own->outage_count, sizeof *own->outages, from);
+    sim_time sum = 0;
+    for (struct history_outage one = {.next = last != SIM_NONE ? last : 0};
+         outage_next(history, vm, &one) && one.from < until;) {
+        sim_time begin = one.stopped > from ? one.stopped : from;
+        sim_time end = one.until < until ? one.until : until;
+        sum += end > begin ? end - begin : 0;
+    }
+    return sum;
 }
 
 static void follow(struct history_book *book, struct history_vm *vm, enum downtime_change change)
@@ -54,31 +70,14 @@ static bool is_on(const struct history_vm *vm, uint32_t machine)
     return vm->downtime.last.number != 0 && vm->downtime.last.node == machine;
 }
 
-static bool are_peers(const struct history *history, uint32_t a, uint32_t b)
-{
-    if (a == SIM_NONE || b == SIM_NONE) {
-        return false;
-    }
-    const struct history_member *one = history->machines[a].member;
-    const struct history_member *other = history->machines[b].member;
-    return a == b || (one != NULL && other != NULL && one->cluster == other->cluster);
-}
-
 /* A former primary site that starts the VM again does not replace the instance that runs. */
 static bool is_outdated(const struct history *history, const struct history_vm *vm,
                         uint32_t machine)
 {
-    for (uint32_t i = 0; i < history->replica_count; i++) {
-        const struct history_replica *replica = &history->replicas[i];
-        if (&history->vms[replica->vm] == vm) {
-            const struct history_replica_moment *now = &replica->moments[replica->moment_count - 1];
-            uint32_t primary = now->sites[now->primary].machine;
-            return vm->downtime.last.number != 0 && !vm->downtime.is_stopped &&
-                   are_peers(history, vm->downtime.last.node, primary) &&
-                   !are_peers(history, machine, primary);
-        }
-    }
-    return false;
+    uint32_t primary = history_primary_at(history, (uint32_t)(vm - history->vms), history->end);
+    return vm->downtime.last.number != 0 && !vm->downtime.is_stopped &&
+           cluster_are_peers(history, vm->downtime.last.node, primary) &&
+           !cluster_are_peers(history, machine, primary);
 }
 
 void history_outages_runs(struct history_book *book, const struct record *record,
@@ -88,7 +87,7 @@ void history_outages_runs(struct history_book *book, const struct record *record
     if (vm != NULL && instance.node != SIM_NONE &&
         !is_outdated(&book->history, vm, instance.node)) {
         bool is_peer = vm->downtime.last.number != 0 &&
-                       are_peers(&book->history, vm->downtime.last.node, instance.node);
+                       cluster_are_peers(&book->history, vm->downtime.last.node, instance.node);
         follow(book, vm, downtime_runs(&vm->downtime, record->time, instance, is_peer));
     }
 }

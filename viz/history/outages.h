@@ -15,5 +15,8 @@ struct history_outage {
 
 /* Finds the next one. `outage` is zeroed before the first call. */
 bool outage_next(const struct history *history, uint32_t vm, struct history_outage *outage);
+/* For how much of that time it stood still. */
+sim_time outage_stopped_within(const struct history *history, uint32_t vm, sim_time from,
+                               sim_time until);
 
 #endif

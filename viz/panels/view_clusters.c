@@ -137,7 +137,8 @@ static void draw_frame(struct display *display, const struct scene *scene,
     display_outline(display, frame, parts_em(view, 8), parts_em(view, lost ? 2 : 1), ink);
     parts_sign(display, cut_sign(view, &row),
                forming ? PARTS_QUESTION : (lost ? PARTS_CROSS : PARTS_CHECK), ink);
-    write_part(display, view, &row, &rest, &bold, title.bytes);
+    bool is_whole = parts_width(view, PARTS_BOLD, title.bytes) <= row.width;
+    write_part(display, view, &row, &rest, &bold, is_whole ? title.bytes : cluster->name);
     write_part(display, view, &row, &rest, &small, clauses_fitting(view, votes, row.width).bytes);
     if (witness.length > 0 && row.width > parts_em(view, 40)) {
         draw_vote(display, view, &row, (status.votes.voters & HISTORY_WITNESS) != 0);
@@ -202,7 +203,7 @@ void scene_draw_member(struct display *display, const struct view *view, uint32_
     struct text_style style = parts_style(view, face, bad ? INK_ALARM : INK_TEXT);
     draw_vote(display, view, &row, (status.votes.voters >> member->number & 1) != 0);
     struct report_text brief = {0};
-    report_add(&brief, "%.*s", (int)strcspn(word, ","), word);
+    report_add(&brief, "%.*s", (int)strcspn(word, state.left ? " " : ","), word);
     const char *said =
         parts_fitting(view, face, row.width, PARTS_WORDINGS(lease.bytes, whole.bytes, word));
     parts_cut_left(&row, parts_write(display, row, &style, said[0] != '\0' ? said : brief.bytes) +
@@ -220,16 +221,19 @@ void scene_draw_owner_mark(struct display *display, const struct view *view, uin
                            struct box head)
 {
     const struct history_member *member = view->history->machines[machine].member;
-    if (member == NULL || cluster_of_vm(view->history, view->selection->vm) != member->cluster ||
+    if (member == NULL ||
+        cluster_of_vm(view->history, view->selection->vm, view->selection->at) != member->cluster ||
         (view->selection->follows & FOLLOW_VM) != 0 || head.width < parts_em(view, 11)) {
         return;
     }
     const struct history_vm *vm = &view->history->vms[view->selection->vm];
     struct history_member_state state =
         cluster_member_at(view->history, member, view->selection->at);
-    bool open = (vm->group->possible >> member->number & 1) != 0 && !state.paused &&
+    const struct history_group *group =
+        cluster_group_on(view->history, view->selection->vm, machine);
+    bool open = (group->possible >> member->number & 1) != 0 && !state.paused &&
                 (state.quorum || view->selection->at < member->cluster->formed);
-    bool preferred = open && (vm->group->preferred >> member->number & 1) != 0;
+    bool preferred = open && (group->preferred >> member->number & 1) != 0;
     struct report_text full = {0};
     report_add(&full, "%s %s", preferred ? "preferred by" : (open ? "can take" : "cannot take"),
                vm->name);
@@ -257,10 +261,11 @@ static void add_members(struct report_text *text, const struct history *history,
     }
 }
 
-void scene_add_owners(struct report_text *hint, const struct history *history, uint32_t vm)
+void scene_add_owners(struct report_text *hint, const struct history *history, uint32_t vm,
+                      sim_time at)
 {
-    const struct history_group *group = history->vms[vm].group;
-    const struct history_cluster *cluster = cluster_of_vm(history, vm);
+    const struct history_group *group = cluster_group_of(history, vm, at);
+    const struct history_cluster *cluster = cluster_of_vm(history, vm, at);
     if (cluster == NULL) {
         return;
     }

@@ -4,15 +4,19 @@
  *     sql2 → hv4       [heartbeats missed][isolated          ][lease][fencing][waits][boots]  6 min
  *
  * The selected VM comes first, then those that were down longest, and what was planned comes last.
+ * Of many VMs, those that fared alike share a bar, which is that of the longest.
  * Where not all have room for a name, the others are thin bars. */
 #include "viz/history/failovers.h"
 #include "viz/panels/view_parts.h"
 #include "words/report_text.h"
 
 #include <stdlib.h>
+#include <string.h>
 
-#define TITLE    "Failovers"
-#define BARS_MAX 1024u
+#define TITLE       "Failovers"
+#define BARS_MAX    1024u
+#define SINGLE_MAX  12u /* more VMs than these share bars */
+#define ALIKE_PARTS 50  /* their steps differ by at most one in so many parts of the bar */
 
 /* In tenths of an em. */
 enum { ROW_LEAST = 13, ROW_MOST = 22, LEGEND = 15, AXIS = 14, EDGES = 27 };
@@ -28,6 +32,7 @@ static const struct {
                         INK_TEXT_ON_ACCENT},
     [FAILOVER_FENCING] = {{.ink = INK_CLUSTER}, INK_TEXT_ON_ACCENT},
     [FAILOVER_NO_QUORUM] = {{.ink = INK_ALARM_SOFT, .hatched = true, .over = INK_ALARM}, INK_TEXT},
+    [FAILOVER_NO_POWER] = {{.ink = INK_ALARM_SOFT}, INK_TEXT},
     [FAILOVER_NODE_DOWN] = {{.ink = INK_ALARM_SOFT, .outlined = true, .over = INK_ALARM}, INK_TEXT},
     [FAILOVER_PLANNED] = {{.ink = INK_OFF}, INK_TEXT_ON_ACCENT},
     [FAILOVER_WAITS] = {{.ink = INK_WARNING}, INK_TEXT_ON_ACCENT},
@@ -37,7 +42,10 @@ static const struct {
 
 struct bar {
     struct failover failover;
-    uint32_t rank; /* 0: a node, 1: the selected VM, 2: another */
+    uint32_t rank;                       /* 0: a node, 1: the selected VM, 2: another */
+    uint32_t others;                     /* VMs that share it */
+    bool is_mixed;                       /* their names differ in more than their numbers */
+    sim_time from, took[FAILOVER_STEPS]; /* of the first, with which the others are compared */
 };
 
 struct bars {
@@ -60,23 +68,78 @@ static int compare(const void *one, const void *other)
     return 0;
 }
 
+static struct bar bar_of(const struct view *view, const struct failover *failover)
+{
+    struct bar bar = {.failover = *failover, .from = failover->from};
+    if (failover->vm != SIM_NONE) {
+        bar.rank = failover->vm == view->selection->vm ? 1 : 2;
+    }
+    for (struct failover_part part = {0}; failover_next_part(view->history, failover, &part);) {
+        bar.took[part.step] += part.until - part.from;
+    }
+    return bar;
+}
+
+/* Nodes, and a VM that the user has chosen, keep bars of their own. */
+static bool are_alike(const struct view *view, const struct bar *a, const struct bar *b)
+{
+    uint32_t least_rank = (view->selection->follows & FOLLOW_VM) != 0 ? 1 : 2;
+    sim_time slack = (b->failover.until - b->from) / ALIKE_PARTS;
+    bool are = a->rank >= least_rank && b->rank >= least_rank &&
+               llabs(a->from - b->from) <= slack &&
+               (a->failover.target == SIM_NONE) == (b->failover.target == SIM_NONE);
+    for (enum failover_step step = 0; step < FAILOVER_STEPS && are; step++) {
+        are = llabs(a->took[step] - b->took[step]) <= slack;
+    }
+    return are;
+}
+
+static void share(const struct history *history, struct bar *bar, const struct bar *other)
+{
+    const struct failover *own = &bar->failover, *next = &other->failover;
+    const char *name = history->vms[own->vm].name, *next_name = history->vms[next->vm].name;
+    bar->is_mixed |= parts_family_length(name) != parts_family_length(next_name) ||
+                     strncmp(name, next_name, parts_family_length(name)) != 0;
+    bar->others++;
+    bar->rank = other->rank < bar->rank ? other->rank : bar->rank;
+    if (next->until - next->from > own->until - own->from) {
+        bar->failover = *next;
+    }
+}
+
+static bool next_shown(const struct view *view, struct failover *one)
+{
+    while (failover_next(view->history, one)) {
+        if (one->until > view->selection->from && one->from <= view->selection->until) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Those that the axes show. `items` has room for BARS_MAX. */
 static struct bars find_bars(const struct view *view, struct bar *items)
 {
-    const struct selection *selection = view->selection;
     struct bars bars = {.items = items};
-    for (struct failover one = {0}; failover_next(view->history, &one);) {
-        if (one.until <= selection->from || one.from > selection->until) {
-            continue;
-        }
+    uint32_t vms = 0;
+    for (struct failover one = {0}; vms <= SINGLE_MAX && next_shown(view, &one);) {
+        vms += one.vm != SIM_NONE;
+    }
+    for (struct failover one = {0}; next_shown(view, &one);) {
         if (bars.count == BARS_MAX) {
             bars.left_out++;
             continue;
         }
-        items[bars.count] = (struct bar){one, one.vm == SIM_NONE        ? 0
-                                              : one.vm == selection->vm ? 1
-                                                                        : 2};
-        bars.count++;
+        const struct bar bar = bar_of(view, &one);
+        uint32_t like = vms > SINGLE_MAX ? 0 : bars.count;
+        while (like < bars.count && !are_alike(view, &items[like], &bar)) {
+            like++;
+        }
+        if (like < bars.count) {
+            share(view->history, &items[like], &bar);
+        } else {
+            items[bars.count++] = bar;
+        }
     }
     qsort(items, bars.count, sizeof *items, compare);
     return bars;
@@ -121,8 +184,9 @@ static void draw_part(struct display *display, const struct view *view, struct b
 
 /* A step of a millisecond still shows, and the next one begins a little later for it. */
 static void draw_bar(struct display *display, const struct view *view,
-                     const struct parts_axis *axis, const struct failover *failover, struct box row)
+                     const struct parts_axis *axis, const struct bar *bar, struct box row)
 {
+    const struct failover *failover = &bar->failover;
     struct report_text hint = {0};
     char figure[REPORT_FIGURE_BYTES];
     int32_t end = axis->x, right = axis->x + axis->width;
@@ -140,23 +204,32 @@ static void draw_bar(struct display *display, const struct view *view,
             end = until;
         }
     }
+    if (bar->others > 0) {
+        report_add(&hint, "\nthe longest of %u VMs that fared alike", bar->others + 1);
+    }
     display_zone(display, &(struct display_zone){.kind = ZONE_HINT, .box = row}, hint.bytes);
 }
 
-static void draw_labels(struct display *display, const struct view *view,
-                        const struct failover *failover, struct box left, struct box right)
+static void draw_labels(struct display *display, const struct view *view, const struct bar *bar,
+                        struct box left, struct box right)
 {
+    const struct failover *failover = &bar->failover;
     const struct history *history = view->history;
-    bool is_vm = failover->vm != SIM_NONE, selected = is_vm && failover->vm == view->selection->vm;
+    bool is_vm = failover->vm != SIM_NONE, selected = bar->rank == 1;
     enum parts_text face = selected || !is_vm ? PARTS_SMALL_BOLD : PARTS_SMALL;
     struct text_style style = parts_style(view, face, selected ? INK_ACCENT : INK_TEXT);
     struct report_text name = {0};
     char figure[REPORT_FIGURE_BYTES];
-    add_name(&name, history, failover);
+    const char *brief = is_vm ? history->vms[failover->vm].name : name.bytes;
+    if (bar->others == 0) {
+        add_name(&name, history, failover);
+    } else {
+        report_add(&name, "%.*s ×%u", (int)parts_family_length(brief), brief, bar->others + 1);
+        brief = report_plural(bar->others + 1, "VM", "VMs", figure);
+    }
     parts_cut_right(&left, parts_em(view, 4));
-    bool fits = parts_width(view, face, name.bytes) <= left.width;
-    parts_write(display, left, &style,
-                fits || !is_vm ? name.bytes : history->vms[failover->vm].name);
+    bool fits = !bar->is_mixed && parts_width(view, face, name.bytes) <= left.width;
+    parts_write(display, left, &style, fits ? name.bytes : brief);
     if (is_vm) {
         style = parts_aligned(view, PARTS_SMALL, INK_TEXT, DISPLAY_END);
         parts_write(display, right, &style,
@@ -239,11 +312,15 @@ static void draw_thin(struct display *display, const struct view *view,
 {
     struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     int32_t count = (int32_t)(bars->count - first), last = -1;
-    parts_print(display, labels, &dim, "%u more", bars->count - first + bars->left_out);
+    uint32_t more = bars->left_out;
+    for (uint32_t i = first; i < bars->count; i++) {
+        more += bars->items[i].others + 1;
+    }
+    parts_print(display, labels, &dim, "%u more", more);
     for (int32_t i = 0; i < count; i++) {
         int32_t y = labels.y + labels.height * i / count, high = labels.height / count;
         if (y != last) {
-            draw_bar(display, view, axis, &bars->items[first + (uint32_t)i].failover,
+            draw_bar(display, view, axis, &bars->items[first + (uint32_t)i],
                      (struct box){axis->x, y, axis->width,
                                   high > 2   ? high - 1
                                   : high > 0 ? high
@@ -274,9 +351,9 @@ static void draw_bars(struct display *display, const struct view *view, const st
                                                : pitch;
     struct box rows = inner;
     for (uint32_t i = 0; i < named; i++) {
-        draw_bar(display, view, &axis, &bars->items[i].failover,
+        draw_bar(display, view, &axis, &bars->items[i],
                  parts_inset(parts_cut_top(&rows, pitch), 0, parts_em(view, 1)));
-        draw_labels(display, view, &bars->items[i].failover, parts_cut_top(&labels, pitch),
+        draw_labels(display, view, &bars->items[i], parts_cut_top(&labels, pitch),
                     parts_cut_top(&figures, pitch));
     }
     if (named < bars->count && labels.height > 0) {

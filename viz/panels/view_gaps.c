@@ -161,7 +161,8 @@ static void draw_answers(const struct strip *strip, const struct answers *answer
         most = took[i] > most ? took[i] : most;
     }
     snprintf(scale, sizeof scale, "up to %s", report_time(most, figure));
-    strip_label(strip, name, most > 1 ? scale : "no answer");
+    const char *none = strip->history->scale > 1 ? "no sample" : "no answer";
+    strip_label(strip, name, most > 1 ? scale : none);
     for (int32_t i = 0; i < strip->axis.width; i++) {
         if (took[i] == 0 || i - last < 2 * thin)
             continue;

@@ -36,16 +36,6 @@ static const char *name_of(const struct groups *groups, const struct tile *tile)
     return groups->view->history->vms[tile->vm].name;
 }
 
-/* The length of "web" in "web17" and in "web-17". */
-static size_t family_length(const char *name)
-{
-    size_t length = strlen(name);
-    while (length > 0 && strchr("0123456789-_ ", name[length - 1]) != NULL) {
-        length--;
-    }
-    return length > 0 ? length : strlen(name);
-}
-
 static bool go_together(const struct groups *groups, const struct tile *a, const struct tile *b)
 {
     uint32_t selected = groups->view->selection->vm;
@@ -53,9 +43,9 @@ static bool go_together(const struct groups *groups, const struct tile *a, const
         (groups->by != BY_STATE && (a->vm == selected || b->vm == selected))) {
         return false;
     }
-    size_t length = family_length(name_of(groups, a));
+    size_t length = parts_family_length(name_of(groups, a));
     return groups->by != BY_FAMILY ||
-           (length == family_length(name_of(groups, b)) &&
+           (length == parts_family_length(name_of(groups, b)) &&
             strncmp(name_of(groups, a), name_of(groups, b), length) == 0);
 }
 
@@ -76,7 +66,7 @@ static void add_words(struct report_text *text, const struct groups *groups,
     if (is_named(groups, group)) {
         report_add(text, "%s", name);
     } else if (groups->by == BY_FAMILY) {
-        report_add(text, "%.*s ×%u%s%s", (int)family_length(name), name, group->count,
+        report_add(text, "%.*s ×%u%s%s", (int)parts_family_length(name), name, group->count,
                    state == TILE_RUNS ? "" : " ", state == TILE_RUNS ? "" : words[state]);
     } else {
         report_add(text, "%u", group->count);

@@ -156,7 +156,7 @@ static bool feeling(const struct history *history, uint32_t client, sim_time at,
     const struct history_machine *machine = &history->machines[client];
     enum history_power power = history_power_at(machine, at);
     if (machine->power_count > 0 && power != HISTORY_ON) {
-        snprintf(out, 96, "%s", power_word(machine, at));
+        snprintf(out, 96, "%s", brief && power == HISTORY_OFF ? "off" : power_word(machine, at));
         *bad = true;
         return true;
     }

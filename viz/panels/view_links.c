@@ -123,8 +123,11 @@ static void draw_wire(struct display *display, const struct scene *scene,
         display_zone(display, &zone, hint);
         return;
     }
-    const struct history_use *sent = facts_use(out, at);
-    const struct history_use *received = in == NULL ? NULL : facts_use(in, at);
+    /* A sample may reach beyond a crash. */
+    bool is_off = out->machine != SIM_NONE &&
+                  history_power_at(&scene->history->machines[out->machine], at) == HISTORY_OFF;
+    const struct history_use *sent = is_off ? NULL : facts_use(out, at);
+    const struct history_use *received = is_off || in == NULL ? NULL : facts_use(in, at);
     uint32_t up = facts_use_permille(out, sent);
     uint32_t down = in == NULL ? 0 : facts_use_permille(in, received);
     const struct history_use *most = up >= down ? sent : received;

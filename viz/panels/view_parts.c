@@ -117,6 +117,15 @@ int32_t parts_moment_width(const struct view *view)
                                             : "000 h 00 min 00.000 s");
 }
 
+size_t parts_family_length(const char *name)
+{
+    size_t length = strlen(name);
+    while (length > 0 && strchr("0123456789-_ ", name[length - 1]) != NULL) {
+        length--;
+    }
+    return length > 0 ? length : strlen(name);
+}
+
 const char *parts_fitting(const struct view *view, enum parts_text text, int32_t width,
                           const char *const *wordings)
 {

@@ -35,6 +35,8 @@ struct text_style parts_aligned(const struct view *view, enum parts_text text, e
 int32_t parts_width(const struct view *view, enum parts_text text, const char *words);
 /* Of a column of small text that holds any instant of the run. */
 int32_t parts_moment_width(const struct view *view);
+/* Of a name without its number: 3 for "web12". */
+size_t parts_family_length(const char *name);
 /* The first of several wordings that fits whole; "" if none does. */
 const char *parts_fitting(const struct view *view, enum parts_text text, int32_t width,
                           const char *const *wordings);

@@ -5,7 +5,8 @@
  *     hv2     ▅▅▅▅▅▅▅▅▅│▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇│▅▅[drains][reboots  ]
  *
  * The upper half of a row has the state of the host, and the lower half the memory of its VMs. A
- * line with a dot is a VM that moves to the dot. */
+ * line with a dot is a VM that moves to the dot. Where lines would hide the rest, a move is only a
+ * tick at its target. */
 #include "cluster/orders/orders_records.h"
 #include "sim/assert.h"
 #include "viz/history/history_patches.h"
@@ -18,7 +19,15 @@
 #define TITLE "Hosts"
 
 /* In tenths of an em. */
-enum { ROW_LEAST = 22, ROW_USUAL = 33, ROW_MOST = 70, LEGEND = 15, AXIS = 14, EDGES = 29 };
+enum {
+    ROW_LEAST = 22,
+    ROW_USUAL = 33,
+    ROW_MOST = 70,
+    LEGEND = 15,
+    AXIS = 14,
+    EDGES = 29,
+    ROOM_OF_MOVE = 10
+};
 
 enum look {
     LOOK_WAITS = PATCH_WAITS,
@@ -243,15 +252,24 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
               all > 0 ? report_time(all, figure) : "never", all > 0 ? INK_WARNING : INK_TEXT);
 }
 
+static bool shows_move(const struct chart *chart, const struct history_move *move)
+{
+    return move->resumed >= chart->axis.from && move->resumed <= chart->axis.until &&
+           move->completed && move->source != SIM_NONE && move->target != SIM_NONE &&
+           chart->middle[move->source] != 0 && chart->middle[move->target] != 0;
+}
+
 static void draw_moves(const struct chart *chart)
 {
     const struct history *history = chart->view->history;
-    int32_t dot = parts_em(chart->view, 2);
+    int32_t dot = parts_em(chart->view, 2), count = 0;
+    for (uint32_t nth = 0; nth < history->move_count; nth++) {
+        count += shows_move(chart, &history->moves[nth]);
+    }
+    bool has_lines = count <= chart->axis.width / parts_em(chart->view, ROOM_OF_MOVE);
     for (uint32_t nth = 0; nth < history->move_count; nth++) {
         const struct history_move *move = &history->moves[nth];
-        if (move->resumed < chart->axis.from || move->resumed > chart->axis.until ||
-            !move->completed || move->source == SIM_NONE || move->target == SIM_NONE ||
-            chart->middle[move->source] == 0 || chart->middle[move->target] == 0) {
+        if (!shows_move(chart, move)) {
             continue;
         }
         const struct point ends[] = {{x_of(chart, move->resumed), chart->middle[move->source]},
@@ -259,8 +277,12 @@ static void draw_moves(const struct chart *chart)
         const struct box spot = {ends[1].x - dot, ends[1].y - dot, 2 * dot + 1, 2 * dot + 1};
         struct report_text hint = {0};
         char figure[REPORT_FIGURE_BYTES];
-        display_line(chart->display, ends, 2, 1, 0, INK_MIGRATION);
-        display_fill(chart->display, spot, dot, INK_TEXT);
+        if (has_lines) {
+            display_line(chart->display, ends, 2, 1, 0, INK_TEXT_DIM);
+            display_fill(chart->display, spot, dot, INK_TEXT);
+        } else {
+            display_fill(chart->display, parts_inset(spot, dot, 0), 0, INK_TEXT);
+        }
         report_add(&hint, "%s: %s → %s at %s", history->vms[move->vm].name,
                    history->machines[move->source].name, history->machines[move->target].name,
                    report_moment(move->resumed, figure));
@@ -273,11 +295,17 @@ static void draw_moves(const struct chart *chart)
 
 /* ---- the panel ---- */
 
+static bool has_rows(const struct history *history, const struct history_cluster *cluster)
+{
+    return patch_touches(history, cluster) || patch_night_of(history).until == 0;
+}
+
 static int32_t row_count(const struct history *history)
 {
     int32_t count = 0;
     for (uint32_t i = 0; i < history->cluster_count; i++) {
-        count += 1 + __builtin_popcount(history->clusters[i].present);
+        const struct history_cluster *cluster = &history->clusters[i];
+        count += has_rows(history, cluster) ? 1 + __builtin_popcount(cluster->present) : 0;
     }
     return count;
 }
@@ -334,6 +362,9 @@ void view_patch(struct display *display, const struct view *view, struct box box
     parts_axis_zone(display, &chart.axis, top, below.y);
     for (uint32_t i = 0; i < history->cluster_count && pitch > 0 && rest.bar.width > 0; i++) {
         const struct history_cluster *cluster = &history->clusters[i];
+        if (!has_rows(history, cluster)) {
+            continue;
+        }
         struct row row = next_row(&rest, pitch);
         draw_reserve(&chart, cluster, &row);
         for (uint32_t set = cluster->present; set != 0; set &= set - 1) {

@@ -263,7 +263,7 @@ void view_replicas(struct display *display, const struct view *view, struct box 
     }
     if (fit < count) {
         struct text_style style = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
-        parts_print(display, parts_beside_title(view, box, TITLE), &style,
-                    "%u more; select a VM to see its replica", count - fit);
+        parts_print(display, parts_beside_title(view, box, TITLE), &style, "and %u more",
+                    count - fit);
     }
 }

@@ -115,6 +115,7 @@ void scene_draw_member(struct display *display, const struct view *view, uint32_
 void scene_draw_owner_mark(struct display *display, const struct view *view, uint32_t machine,
                            struct box head);
 /* Lines for a VM's hint: its possible and preferred owners. */
-void scene_add_owners(struct report_text *hint, const struct history *history, uint32_t vm);
+void scene_add_owners(struct report_text *hint, const struct history *history, uint32_t vm,
+                      sim_time at);
 
 #endif

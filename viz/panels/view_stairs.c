@@ -1,6 +1,7 @@
 /* Strips of how much: what a link carries, what waits, what a guest gets done, what a player has in its buffer (viz/panels/view_strip.h). */
 #include "sim/assert.h"
 #include "viz/history/history_memory.h"
+#include "viz/history/outages.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_strip.h"
 #include "words/report_text.h"
@@ -225,6 +226,12 @@ void strip_draw_disk(const struct strip *strip, uint32_t number)
 
 /* ---- guests and players ------------------------------------------------------------------------------------------ */
 
+static sim_time time_running(const struct strip *strip, uint32_t vm, sim_time from, sim_time until)
+{
+    return until - from - outage_stopped_within(strip->history, vm, from, until);
+}
+
+/* A sample may be longer than a pause, so its work is spread over the time in which the VM ran. */
 void strip_draw_work(const struct strip *strip, uint32_t number)
 {
     const struct history_vm *vm = &strip->history->vms[number];
@@ -237,11 +244,16 @@ void strip_draw_work(const struct strip *strip, uint32_t number)
             const struct history_work *work = &vm->work[first + j];
             if (strip_shows(strip, strip->axis.x + i, work->at, work->interval_ns)) {
                 done += (uint64_t)work->done_ns;
-                all += (uint64_t)work->interval_ns;
+                all +=
+                    (uint64_t)time_running(strip, number, work->at - work->interval_ns, work->at);
             }
         }
+        sim_time from = parts_axis_at(&strip->axis, strip->axis.x + i);
+        sim_time until = parts_axis_at(&strip->axis, strip->axis.x + i + 1) + 1;
+        uint64_t full = facts_scale((uint64_t)time_running(strip, number, from, until), HEIGHT_FULL,
+                                    (uint64_t)(until - from));
         if (all > 0 && done > 0)
-            high[i] = (int16_t)(done < all ? facts_scale(done, HEIGHT_FULL, all) : HEIGHT_FULL);
+            high[i] = (int16_t)(done < all ? facts_scale(done, full, all) : full);
     }
     char name[128];
     snprintf(name, sizeof name, "%s speed", vm->name);

@@ -189,16 +189,27 @@ static uint32_t host_of(const struct history *history, uint32_t vm, sim_time at)
                : history->vms[vm].stays[last].machine;
 }
 
-static bool is_array(const struct history *history, uint32_t origin)
+static bool is_on_network(const struct history *history, uint32_t machine, uint32_t network)
 {
-    for (uint32_t i = 0; i < history->machine_count; i++) {
-        if (history->machines[i].array == origin)
+    for (uint32_t i = 0; i < history->link_count; i++) {
+        if (history->links[i].machine == machine && history->links[i].network == network)
             return true;
     }
     return false;
 }
 
-/* The busiest disks of the VM's node, and of arrays, which any may use. */
+static bool is_array_beside(const struct history *history, uint32_t origin, uint32_t machine)
+{
+    for (uint32_t i = 0; i < history->link_count; i++) {
+        const struct history_link *link = &history->links[i];
+        if (link->machine != SIM_NONE && history->machines[link->machine].array == origin &&
+            is_on_network(history, machine, link->network))
+            return true;
+    }
+    return false;
+}
+
+/* The busiest disks of the VM's node, and of the arrays on its networks. */
 static void add_busiest(struct choices *choices, const struct view *view, uint32_t machine)
 {
     const struct history *history = view->history;
@@ -206,8 +217,8 @@ static void add_busiest(struct choices *choices, const struct view *view, uint32
         uint32_t most = SIM_NONE;
         for (uint32_t i = 0; i < history->disk_count; i++) {
             const struct history_disk *disk = &history->disks[i];
-            bool here =
-                disk->owner == history->machines[machine].origin || is_array(history, disk->owner);
+            bool here = disk->owner == history->machines[machine].origin ||
+                        is_array_beside(history, disk->owner, machine);
             bool left = last == SIM_NONE || disk->use_count < history->disks[last].use_count ||
                         (disk->use_count == history->disks[last].use_count && i > last);
             if (here && left && HAS_ANY(view, disk->use, disk->use_count) &&

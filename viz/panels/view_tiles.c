@@ -155,7 +155,7 @@ static void add_zone(struct display *display, const struct view *view, uint32_t 
         history_add_memory(&hint, &vm->memory, view->selection->at);
     else
         report_add(&hint, "%s of memory", report_size(vm->pages * PAGE_BYTES, memory));
-    scene_add_owners(&hint, view->history, number);
+    scene_add_owners(&hint, view->history, number, view->selection->at);
     display_zone(display,
                  &(struct display_zone){
                      .kind = ZONE_VM, .box = box, .value = number, .part = {PART_VM, number}},

@@ -136,7 +136,7 @@ static void draw_move(const struct lane *lane, uint32_t number, bool with_words)
     }
 }
 
-/* All migrations but the selected one, in as many thin lines as there is room for. */
+/* All migrations but those of the selected VM, in as many thin lines as there is room for. */
 static void draw_others(const struct lane *lane, uint32_t selected)
 {
     const struct history *history = lane->view->history;
@@ -144,7 +144,7 @@ static void draw_others(const struct lane *lane, uint32_t selected)
     name_lane(lane, selected == SIM_NONE ? "Migrations" : "Other migrations");
     uint32_t line = 0;
     for (uint32_t i = 0; i < history->move_count; i++) {
-        if (i == selected || history->moves[i].from == SIM_NEVER)
+        if (history->moves[i].vm == selected || history->moves[i].from == SIM_NEVER)
             continue;
         struct lane one = *lane;
         one.box.height = thin - 1;
@@ -154,6 +154,40 @@ static void draw_others(const struct lane *lane, uint32_t selected)
 }
 
 /* ---- what was judged --------------------------------------------------------------------------------------------- */
+
+/* As in the report, an oracle counts only if it has failed. */
+static bool is_counted(const struct history_mark *mark)
+{
+    return !mark->is_oracle || mark->verdict == HISTORY_FAILED;
+}
+
+static bool has_checks(const struct history *history)
+{
+    for (uint32_t i = 0; i < history->mark_count; i++) {
+        if (is_counted(&history->marks[i]))
+            return true;
+    }
+    return false;
+}
+
+/* A failure stands where its story has it. */
+static int32_t x_of_mark(const struct lane *lane, const struct history_mark *mark)
+{
+    return parts_axis_x(&lane->axis,
+                        mark->verdict == HISTORY_FAILED ? history_wrong_at(mark) : mark->at);
+}
+
+/* The first from `x` on; INT32_MAX if there is none. */
+static int32_t next_place(const struct lane *lane, int32_t x)
+{
+    const struct history *history = lane->view->history;
+    int32_t first = INT32_MAX;
+    for (uint32_t i = 0; i < history->mark_count; i++) {
+        int32_t place = x_of_mark(lane, &history->marks[i]);
+        first = is_counted(&history->marks[i]) && place >= x && place < first ? place : first;
+    }
+    return first;
+}
 
 /* Signs that fall on the same place become one, with their number. */
 static void draw_marks(const struct lane *lane)
@@ -173,20 +207,20 @@ static void draw_marks(const struct lane *lane)
     struct text_style style = parts_style(view, PARTS_SMALL, INK_TEXT);
     struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     name_lane(lane, "Checks");
-    for (uint32_t i = 0; i < history->mark_count && !view->selection->hides_verdict;) {
+    for (int32_t place = next_place(lane, INT32_MIN);
+         place != INT32_MAX && !view->selection->hides_verdict;
+         place = next_place(lane, place + 3 * cell)) {
         /* What was judged outside of the axis stands at its end, with a word. */
-        int32_t place = parts_axis_x(&lane->axis, history->marks[i].at);
         const char *when = place < lane->axis.x                      ? "before"
                            : place > lane->axis.x + lane->axis.width ? "later"
                                                                      : "";
-        uint32_t next = i, counts[3] = {0};
+        uint32_t counts[3] = {0};
         char hints[3][512] = {"", "", ""};
-        for (; next < history->mark_count; next++) {
-            const struct history_mark *mark = &history->marks[next];
-            if (parts_axis_x(&lane->axis, mark->at) >= place + 3 * cell)
-                break;
-            if (mark->is_oracle && mark->verdict == HISTORY_UNKNOWN)
-                continue; /* a run without disks gives the oracles of disks nothing to judge */
+        for (uint32_t i = 0; i < history->mark_count; i++) {
+            const struct history_mark *mark = &history->marks[i];
+            if (!is_counted(mark) || x_of_mark(lane, mark) < place ||
+                x_of_mark(lane, mark) >= place + 3 * cell)
+                continue;
             size_t used = strlen(hints[mark->verdict]);
             bool told = mark->actual[0] != '\0';
             counts[mark->verdict]++;
@@ -194,11 +228,8 @@ static void draw_marks(const struct lane *lane)
                      used > 0 ? "\n" : "", mark->is_oracle ? "oracle: " : "", mark->text,
                      told ? " (" : "", mark->actual, told ? ")" : "");
         }
-        i = next;
         int32_t right = lane->axis.x + lane->axis.width;
         int32_t kinds = (counts[0] > 0) + (counts[1] > 0) + (counts[2] > 0);
-        if (kinds == 0)
-            continue;
         int32_t x = place + kinds * cell > right ? right - kinds * cell : place;
         int32_t said =
             when[0] == '\0' ? 0 : parts_width(view, PARTS_SMALL, when) + parts_em(view, 4);
@@ -308,33 +339,36 @@ void view_timeline(struct display *display, const struct view *view, struct box 
     display_clip(display,
                  (struct box){labels.x, inner.y, labels.width + inner.width, inner.height});
     int32_t least = parts_em(view, 15);
-    uint32_t move = selection->move;
-    if (move == SIM_NONE && selection->vm != SIM_NONE)
-        move = history_move_of(history, selection->vm, selection->at);
+    uint32_t mover =
+        selection->move != SIM_NONE ? history->moves[selection->move].vm : selection->vm;
+    bool own = false, others = false;
+    for (uint32_t i = 0; i < history->move_count; i++)
+        *(history->moves[i].vm == mover ? &own : &others) |=
+            shows_move(&history->moves[i], &lane.axis);
     struct box rest = inner;
     if (shows_faults(history, &lane.axis) && rest.height >= least) {
         struct lane faults = next_lane(&lane, &rest, &labels);
         draw_faults(&faults);
     }
-    if (move != SIM_NONE && shows_move(&history->moves[move], &lane.axis) && rest.height >= least) {
+    if (own && rest.height >= least) {
         struct lane steps = next_lane(&lane, &rest, &labels);
         char name[128];
-        const char *vm = history->vms[history->moves[move].vm].name;
+        const char *vm = history->vms[mover].name;
         snprintf(name, sizeof name, "%s moves", vm);
         bool fits = parts_width(view, PARTS_SMALL, name) <= steps.label.width - parts_em(view, 6);
         name_lane(&steps, fits ? name : vm);
-        draw_move(&steps, move, true);
+        for (uint32_t i = 0; i < history->move_count; i++) {
+            if (history->moves[i].vm == mover)
+                draw_move(&steps, i, true);
+        }
     }
-    if (history->mark_count > 0 && rest.height >= least) {
+    if (has_checks(history) && rest.height >= least) {
         struct lane marks = next_lane(&lane, &rest, &labels);
         draw_marks(&marks);
     }
-    bool others = false;
-    for (uint32_t i = 0; i < history->move_count; i++)
-        others = others || (i != move && shows_move(&history->moves[i], &lane.axis));
     if (others && rest.height >= least) {
         struct lane thin = next_lane(&lane, &rest, &labels);
-        draw_others(&thin, move);
+        draw_others(&thin, own ? mover : SIM_NONE);
     }
     parts_axis_now(display, view, &lane.axis, inner.y, inner.y + inner.height);
     display_unclip(display);
@@ -343,7 +377,7 @@ void view_timeline(struct display *display, const struct view *view, struct box 
 int32_t view_timeline_height(const struct view *view)
 {
     const struct history *history = view->history;
-    int32_t lanes = (history->fault_count > 0) + (history->move_count > 0) +
-                    (history->mark_count > 0) + (history->move_count > 1);
+    int32_t lanes = (history->fault_count > 0) + (history->move_count > 0) + has_checks(history) +
+                    (history->move_count > 1);
     return parts_em(view, 10 + 25) + lanes * parts_em(view, 18);
 }

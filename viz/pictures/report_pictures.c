@@ -293,6 +293,19 @@ static void print_failovers(FILE *out, struct report_pictures *pictures, struct 
                   "A bar for each node and VM that was down, with the steps that took the time");
 }
 
+static void print_strips(FILE *out, struct report_pictures *pictures,
+                         const struct selection *selection, const char *name)
+{
+    const struct view view = view_of(pictures, selection);
+    int32_t height = view_strips_height(&view);
+    print_picture(out, pictures, selection, view_strips, height, name);
+    if (height > 0 && pictures->history->scale > 1) {
+        fputs("<p class=\"caption\">A scaled run multiplies single requests, so short peaks on "
+              "links and disks are too high.</p>\n",
+              out);
+    }
+}
+
 bool report_picture_hurt(FILE *out, struct report_pictures *pictures)
 {
     const struct hurt *hurt = &pictures->hurt;
@@ -302,9 +315,8 @@ bool report_picture_hurt(FILE *out, struct report_pictures *pictures)
     }
     print_failovers(out, pictures, selection);
     show_span(&selection, pictures->history, hurt->from, hurt->until, 100);
-    struct view view = view_of(pictures, &selection);
-    print_picture(out, pictures, &selection, view_strips, view_strips_height(&view),
-                  "Downtime, response times and traffic around the longest interruption");
+    print_strips(out, pictures, &selection,
+                 "Downtime, response times and traffic around the longest interruption");
     return true;
 }
 
@@ -337,6 +349,7 @@ bool report_picture_patch(FILE *out, struct report_pictures *pictures)
     sim_time until = night.until; /* the figures of risk count what follows it, too */
     for (uint32_t i = 0; i < history->cluster_count; i++) {
         for (struct spare_span span = {0};
+             patch_touches(history, &history->clusters[i]) &&
              spare_next_lack(history, &history->clusters[i], &span);) {
             until = span.from >= night.from && span.until > until ? span.until : until;
         }
@@ -346,7 +359,9 @@ bool report_picture_patch(FILE *out, struct report_pictures *pictures)
     print_picture(out, pictures, &selection, view_patch, view_patch_height(&view, NARROW),
                   "Hosts against time, the VMs that move between them, and times without reserve");
     for (uint32_t i = 0; i < history->cluster_count; i++) {
-        print_risk(out, history, &history->clusters[i]);
+        if (patch_touches(history, &history->clusters[i])) {
+            print_risk(out, history, &history->clusters[i]);
+        }
     }
     return true;
 }
@@ -460,7 +475,6 @@ static void print_world(FILE *out, struct report_pictures *pictures, struct sele
     print_svg(out, pictures, &selection, view_world, width, view_world_height(&view, width, false),
               "Nodes, VMs and networks at the instant named below");
     fputs("</div>\n", out);
-    print_values(out, &pictures->display);
     bool waits = selection.vm != SIM_NONE &&
                  history_stalled_since(&history->vms[selection.vm], selection.at) < selection.at;
     if (selection.move == SIM_NONE && !waits) { /* what broke, not that a VM runs */
@@ -470,6 +484,7 @@ static void print_world(FILE *out, struct report_pictures *pictures, struct sele
     fprintf(out, "<p class=\"caption\"><b>%s</b> ", report_moment(selection.at, figure));
     xml_print(out, sentence);
     fputs("</p>\n", out);
+    print_values(out, &pictures->display);
 }
 
 /* Clusters are shown when their first trouble begins, and as they are in the end. */
@@ -505,8 +520,8 @@ bool report_picture_run(FILE *out, struct report_pictures *pictures)
     }
     print_picture(out, pictures, &selection, view_timeline, view_timeline_height(&view),
                   "Timeline of faults, migrations and expectations");
-    print_picture(out, pictures, &selection, view_strips, view_strips_height(&view),
-                  "Downtime, response times and traffic over the whole run");
+    print_strips(out, pictures, &selection,
+                 "Downtime, response times and traffic over the whole run");
     if (pictures->history->replica_count > 0) {
         int32_t high = view_replicas_height(&view);
         selection.at = pictures->history->end;

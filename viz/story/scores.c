@@ -2,8 +2,11 @@
 #include "viz/story/scores.h"
 
 #include "sim/assert.h"
+#include "viz/history/failovers.h"
+#include "viz/history/history_clusters.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static const int32_t weight_scores[] = {
     [STEP_SYMPTOM] = 22, [STEP_MINOR] = 5, [STEP_ORDINARY] = 25, [STEP_MAJOR] = 40};
@@ -24,6 +27,7 @@ enum {
     SCORE_START_UP = -60, /* before the first fault or order */
     SCORE_AFTERMATH = -5, /* after the first wrong moment */
     SCORE_RIVAL = 85,     /* the whole score of the step that the wrong one conflicts with */
+    SCORE_LONG_WAIT = 95, /* ... and of one that begins a quarter or more of a VM's downtime */
 };
 
 #define PROMPT_NS (100 * SIM_MS)
@@ -108,8 +112,19 @@ static void find_causes(struct inquiry *inquiry)
     }
 }
 
+static bool is_in_cluster_of_subject(const struct inquiry *inquiry, uint32_t machine)
+{
+    const struct history *history = inquiry->history;
+    bool is = !inquiry->has_vm;
+    for (uint32_t vm = 0; vm < history->vm_count && !is; vm++) {
+        is = inquiry->relations[history->vms[vm].origin] == SUBJECT &&
+             cluster_group_on(history, vm, machine) != NULL;
+    }
+    return is && history->machines[machine].member != NULL;
+}
+
 /* Whoever shares a step with a subject or takes part in a cause, and what all depend
- * on: arrays, and the voters of clusters. */
+ * on: arrays, and the voters of their clusters. */
 static void find_involved(struct inquiry *inquiry)
 {
     for (uint32_t i = 0; i < inquiry->before; i++) {
@@ -122,7 +137,8 @@ static void find_involved(struct inquiry *inquiry)
     }
     for (uint32_t i = 0; i < inquiry->history->machine_count; i++) {
         const struct history_machine *machine = &inquiry->history->machines[i];
-        relate(inquiry, machine->member != NULL ? machine->origin : machine->array, INVOLVED);
+        relate(inquiry, is_in_cluster_of_subject(inquiry, i) ? machine->origin : machine->array,
+               INVOLVED);
     }
 }
 
@@ -133,6 +149,9 @@ static int32_t score_of(const struct inquiry *inquiry, uint32_t index)
         [UNINVOLVED] = SCORE_UNINVOLVED, [INVOLVED] = SCORE_INVOLVED, [SUBJECT] = SCORE_SUBJECT};
     const struct step *step = &inquiry->steps->items[index];
     enum relation relation = relation_of(inquiry, &step->parts);
+    if (step_repeats_fault(inquiry->steps, step)) {
+        return SCORE_UNINVOLVED;
+    }
     if (is_of_other_vm(inquiry, step)) {
         relation = UNINVOLVED;
     } else if (relation == UNINVOLVED && step_is_input(step) && step->parts.count <= 1) {
@@ -205,6 +224,40 @@ static void score_rivals(const struct inquiry *inquiry, sim_time since, int32_t 
     }
 }
 
+static void score_wait(const struct inquiry *inquiry, const struct failover *failover,
+                       const struct failover_part *part, int32_t *scores)
+{
+    const char *kind = part->step == FAILOVER_BOOTS ? "group.boots" : "cluster.member";
+    for (uint32_t i = 0; i < inquiry->steps->count; i++) {
+        const struct step *step = &inquiry->steps->items[i];
+        if (step->at == part->from && strcmp(step->kind, kind) == 0 &&
+            scores[i] < SCORE_LONG_WAIT &&
+            (step->vm == SIM_NONE || step->vm == inquiry->history->vms[failover->vm].origin)) {
+            scores[i] = SCORE_LONG_WAIT;
+        }
+    }
+}
+
+/* Of the longest failover that concerns the failure. */
+static void score_waits(const struct inquiry *inquiry, int32_t *scores)
+{
+    const struct history *history = inquiry->history;
+    struct failover longest = {0};
+    for (struct failover one = {0}; failover_next(history, &one);) {
+        if (one.vm != SIM_NONE && one.from <= inquiry->wrong_at &&
+            one.until - one.from > longest.until - longest.from &&
+            relation_of(inquiry, &(struct step_parts){{history->vms[one.vm].origin}, 1}) ==
+                SUBJECT) {
+            longest = one;
+        }
+    }
+    for (struct failover_part part = {0}; failover_next_part(history, &longest, &part);) {
+        if (part.until - part.from >= (longest.until - longest.from) / 4) {
+            score_wait(inquiry, &longest, &part, scores);
+        }
+    }
+}
+
 int32_t *scores_new(const struct steps *steps, const struct history_mark *failure,
                     sim_time wrong_at)
 {
@@ -232,6 +285,9 @@ int32_t *scores_new(const struct steps *steps, const struct history_mark *failur
     score_ages(&inquiry, failure != NULL || !history->complete, scores);
     if (failure != NULL) {
         score_rivals(&inquiry, failure->is_oracle ? 0 : START_UP_NS, scores);
+    }
+    if (failure == NULL || !failure->is_oracle) {
+        score_waits(&inquiry, scores);
     }
     free(inquiry.relations);
     free(inquiry.is_cause);

@@ -3,6 +3,8 @@
 
 #include "sim/assert.h"
 #include "viz/history/history_book.h"
+#include "viz/history/history_clusters.h"
+#include "viz/history/history_replicas.h"
 #include "words/report_text.h"
 
 #include <ctype.h>
@@ -70,6 +72,17 @@ struct step_parts step_parts_of_failure(const struct history *history,
         add_named(&named, history, failure->text, !failure->is_oracle);
     }
     return named;
+}
+
+void step_reword(struct step *step, const struct history *history, const char *sentence)
+{
+    struct step_parts named = {0};
+    add_named(&named, history, sentence, false);
+    if (step->vm == SIM_NONE && named.count == 1) {
+        step->vm = step_vm_of(history, named.origins[0]);
+    }
+    step->sentence = sentence;
+    add_part(&step->parts, step->vm);
 }
 
 static uint32_t vm_origin(const struct history *history, uint64_t vm)
@@ -196,6 +209,12 @@ static void describe(struct reader *reader, const struct record *record, struct 
     add_named(&step->parts, history, step->sentence, false);
 }
 
+bool step_repeats_fault(const struct steps *steps, const struct step *step)
+{
+    return step->cause != SIM_NONE && steps->items[step->cause].role == STEP_FAULT &&
+           steps->items[step->cause].at == step->at && is_kind(step, "machine.state");
+}
+
 /* Whether it says only what its cause has said, or is too short to be felt. */
 static bool is_redundant(const struct steps *steps, const struct step *step)
 {
@@ -209,11 +228,27 @@ static bool is_redundant(const struct steps *steps, const struct step *step)
         return is_kind(step, "machine.state");
     }
     const struct step *cause = &steps->items[step->cause];
-    if (is_kind(step, "machine.state")) {
-        return cause->role == STEP_FAULT && cause->at == step->at;
+    if (step_repeats_fault(steps, step)) {
+        return true;
     }
     return is_kind(step, "action.ends") && is_kind(cause, "migration.ended") &&
            cause->vm == step->vm;
+}
+
+/* The cluster of a replica owns the VM too, and keeps it off. */
+static bool is_of_standby(const struct reader *reader, const struct record *record,
+                          const struct step *step)
+{
+    const struct history *history = reader->steps->history;
+    if ((!is_kind(step, "group.owned") && !is_kind(step, "group.offline")) ||
+        sort_of(history, step->vm) != HISTORY_IS_VM ||
+        sort_of(history, record->origin) != HISTORY_IS_MACHINE) {
+        return false;
+    }
+    const struct history_place *places = reader->book->places;
+    uint32_t primary = history_primary_at(history, places[step->vm].index, step->at);
+    return primary != SIM_NONE &&
+           !cluster_are_peers(history, primary, places[record->origin].index);
 }
 
 /* Appends it, or counts it as a repetition; a much longer stall is none. Returns its index. */
@@ -263,7 +298,9 @@ static uint32_t take(struct reader *reader, const struct record *record, uint32_
         return step.cause;
     }
     describe(reader, record, &step);
-    return is_redundant(steps, &step) ? step.cause : add_step(reader, &step, record->origin);
+    return is_redundant(steps, &step) || is_of_standby(reader, record, &step)
+               ? step.cause
+               : add_step(reader, &step, record->origin);
 }
 
 /* ---- all steps ------------------------------------------------------------------------------- */

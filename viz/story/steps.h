@@ -53,6 +53,10 @@ static inline bool step_is_input(const struct step *step)
     return step->role == STEP_FAULT || step->role == STEP_ORDER;
 }
 
+/* "db is off" behind "db loses power". */
+bool step_repeats_fault(const struct steps *steps, const struct step *step);
+/* Gives it a fuller sentence, which is borrowed. If that names only a VM, the step concerns it. */
+void step_reword(struct step *step, const struct history *history, const char *sentence);
 /* The parts that a failure names; none for NULL. */
 struct step_parts step_parts_of_failure(const struct history *history,
                                         const struct history_mark *failure);

@@ -72,6 +72,13 @@ static bool do_the_same(const struct step *a, const struct step *b)
            rest_a != NULL && rest_b != NULL && strcmp(rest_a, rest_b) == 0;
 }
 
+static bool are_like_orders(const struct history *history, const struct step *a,
+                            const struct step *b)
+{
+    return a->role == STEP_ORDER && b->role == STEP_ORDER && a->at == b->at &&
+           strcmp(history->actions[a->action].what, history->actions[b->action].what) == 0;
+}
+
 /* ---- choosing -------------------------------------------------------------------------------- */
 
 struct choice {
@@ -102,7 +109,12 @@ static void take_step(struct choice *choice, uint32_t taken)
 {
     const struct story *story = choice->story;
     const struct step *items = story->steps.items, *step = &items[taken];
-    const struct history_event *events = story->steps.history->events;
+    const struct history *history = story->steps.history;
+    const struct history_event *events = history->events;
+    uint32_t like_orders = 0;
+    for (uint32_t i = 0; i < choice->count; i++) {
+        like_orders += are_like_orders(history, &items[i], step);
+    }
     choice->told_in[taken] = taken;
     for (uint32_t i = 0; i < choice->count; i++) {
         if (choice->told_in[i] != SIM_NONE || items[i].rule != step->rule ||
@@ -111,7 +123,8 @@ static void take_step(struct choice *choice, uint32_t taken)
         }
         bool is_timing_vital = step->role == STEP_FAULT || step->at == story->wrong_at ||
                                items[i].at == story->wrong_at;
-        if (do_the_same(&items[i], step) && (!is_timing_vital || items[i].at == step->at)) {
+        if ((do_the_same(&items[i], step) && (!is_timing_vital || items[i].at == step->at)) ||
+            (like_orders > NAMED_MAX && are_like_orders(history, &items[i], step))) {
             choice->told_in[i] = taken;
         }
         choice->left[i] -= items[i].shape == step->shape ? COST_OF_SAME_SHAPE
@@ -123,9 +136,12 @@ static void take_step(struct choice *choice, uint32_t taken)
 /* "; likewise node2, node3" */
 static void add_others(struct report_text *text, const struct choice *choice, uint32_t told)
 {
+    const struct steps *steps = &choice->story->steps;
     uint32_t others = 0;
     for (uint32_t i = 0; i < choice->count; i++) {
-        const char *sentence = choice->story->steps.items[i].sentence;
+        const struct step *step = &steps->items[i];
+        const char *sentence =
+            step->role == STEP_ORDER ? steps->history->actions[step->action].name : step->sentence;
         if (i != told && choice->told_in[i] == told && ++others <= NAMED_MAX) {
             report_add(text, "%s%.*s", others == 1 ? "; likewise " : ", ",
                        (int)strcspn(sentence, " "), sentence);
@@ -213,6 +229,13 @@ void story_choose(struct story *story, uint32_t room)
 
 /* ---- a story --------------------------------------------------------------------------------- */
 
+void story_score(struct story *story)
+{
+    free(story->scores);
+    story->scores = scores_new(&story->steps, story->failure, story->wrong_at);
+    story_choose(story, STORY_LINES_MAX);
+}
+
 struct story *story_new(struct history *history)
 {
     struct story *story = calloc(1, sizeof *story);
@@ -220,8 +243,7 @@ struct story *story_new(struct history *history)
     story->failure = history_first_failure(history);
     story->wrong_at = story->failure != NULL ? history_wrong_at(story->failure) : history->end;
     steps_read(&story->steps, history, story->wrong_at);
-    story->scores = scores_new(&story->steps, story->failure, story->wrong_at);
-    story_choose(story, STORY_LINES_MAX);
+    story_score(story);
     return story;
 }
 

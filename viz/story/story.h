@@ -34,6 +34,8 @@ struct story {
 /* The history is borrowed, and must not grow while the story is in use. */
 struct story *story_new(struct history *history);
 void story_free(struct story *story);
+/* Scores the steps and chooses the lines anew, after steps were changed. */
+void story_score(struct story *story);
 /* Chooses the lines anew: at most `room`, which is at least 1. */
 void story_choose(struct story *story, uint32_t room);
 

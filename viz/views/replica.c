@@ -11,10 +11,10 @@ static const enum strip_topic topics[] = {STRIPS_LINES, STRIPS_GUEST, STRIPS_END
 /* The VM is down, and no cluster at its site can start it again. */
 static bool needs_replica(const struct history *history, uint32_t vm, sim_time at)
 {
-    const struct history_cluster *cluster = cluster_of_vm(history, vm);
     for (struct failover one = {0}; failover_next_of(history, vm, &one);) {
         if (arrange_claim(history, at, (struct view_claim){WEIGHT_OUTAGE, vm, one.from, one.until})
                 .weight == WEIGHT_OUTAGE) {
+            const struct history_cluster *cluster = cluster_of_vm(history, vm, one.from);
             return cluster == NULL || !cluster_status_at(history, cluster, at).quorum;
         }
     }

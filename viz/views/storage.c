@@ -46,6 +46,12 @@ static struct view_claim claim(const struct history *history, const struct selec
             made.vm = i;
         }
     }
+    uint32_t worst = SIM_NONE; /* the report speaks of this one */
+    const struct history_stall *longest = history_longest_stall(history, &worst);
+    if (first > 0 && longest != NULL && longest->from <= selection->at &&
+        selection->at < longest->until) {
+        made.vm = worst;
+    }
     if (made.vm != SIM_NONE || is_disturbed(history, selection->at)) {
         made.weight = WEIGHT_NOTABLE;
     } else if (used && history->cluster_count == 0 && history->replica_count == 0) {

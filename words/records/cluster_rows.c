@@ -44,7 +44,7 @@ const struct record_words cluster_rows[] = {
     {"group.moves", "will migrate {text}", ORDINARY},
     {"group.offline", "leaves {text} {failed?failed|off}", STEP(STEP_MAJOR, NULL)},
     {"group.owned", "owns {text} in epoch {epoch}",
-     STEP(STEP_MAJOR, "{part} becomes the owner of {text} in epoch {epoch}")},
+     STEP(STEP_MAJOR, "{part} becomes the owner of {text}")},
     {"group.reverted", NULL, ORDINARY},
     {"group.stops", "stops {text}", ORDINARY},
     /* viz/history/history_clusters.c says more */

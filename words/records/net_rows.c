@@ -32,6 +32,6 @@ const struct record_words net_rows[] = {
     {"net.tcp_timeout", "TCP time-out after {rto_ns}",
      STEP(STEP_SYMPTOM, "{part} retransmits after a TCP time-out")},
     {"net.tcp_window_closed", NULL, ROUTINE},
-    {"net.team_member", NULL, ORDINARY},
+    {"net.team_member", "is {usable?used again|no longer used} by its team", ORDINARY},
     {0},
 };

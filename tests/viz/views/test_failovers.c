@@ -1,10 +1,14 @@
 /* tests/viz/views/test_failovers.c - the steps of a failover are those that happened, and add up. */
 #include "tests/viz/views/seen.h"
 #include "viz/history/failovers.h"
+#include "viz/history/history_clusters.h"
 #include "viz/views/control.h"
 #include "words/report_text.h"
 
 #include <criterion/criterion.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
 
 static void open_cluster(struct seen *seen, const char *version, const char *action)
 {
@@ -48,6 +52,7 @@ Test(failovers, have_the_steps_that_happened)
         {"", "fault: {machine: node2, freeze: true}", "heartbeats missed 5 s; boots 5 s; "},
         {"", "fault: {machine: [node1, node2], crash: true}",
          "heartbeats missed 4 s; no quorum 336 s; "},
+        {"", "fault: {machine: node*, crash: true}", "cluster has no power 340 s; "},
         {"", "shut-down: {machine: node2, for: 1min}", "shut down in order 60 s; boots 5 s; "},
         {"", "drain: node2", ""},
     };
@@ -84,4 +89,39 @@ Test(failovers, a_planned_reboot_does_not_look_like_a_crash)
 {
     cr_expect(is_alarming("fault: {machine: node2, crash: true, for: 1min}"));
     cr_expect_not(is_alarming("shut-down: {machine: node2, for: 1min}"));
+}
+
+static void open_lost_site(struct seen *seen)
+{
+    char folder[PATH_MAX], text[PATH_MAX + 64];
+    cr_assert_not_null(realpath("tests/viz/explain", folder));
+    (void)snprintf(text, sizeof text, "extends: \"%s/site-lost.yaml\"\n", folder);
+    seen_open(seen, text);
+}
+
+Test(failovers, a_replicated_vm_is_in_the_cluster_of_its_primary_site)
+{
+    struct seen seen;
+    bool is_named = false;
+    open_lost_site(&seen);
+    cr_expect_str_eq(cluster_of_vm(seen.history, 0, 20 * SIM_S)->name, "prod");
+    cr_expect_str_eq(cluster_of_vm(seen.history, 0, seen.history->end)->name, "standby");
+    for (uint32_t i = 0; i < seen.history->event_count; i++) {
+        is_named |= strstr(seen.history->events[i].words, "in the log (db2)") != NULL;
+    }
+    cr_expect(is_named);
+    seen_close(&seen);
+}
+
+Test(failovers, many_vms_that_fared_alike_share_a_bar)
+{
+    struct seen seen;
+    open_lost_site(&seen);
+    view_failovers(&seen.display, &seen.view, view_begin(&seen.display, 880, 400));
+    cr_expect(seen_says(&seen.display, "db1 → ") && seen_says(&seen.display, "db ×2"));
+    cr_expect(seen_says(&seen.display, "11 VMs"), "the webs, and db3 with its replica on dr3");
+    seen.selection.follows = FOLLOW_VM;
+    view_failovers(&seen.display, &seen.view, view_begin(&seen.display, 880, 400));
+    cr_expect(seen_says(&seen.display, "db ×3"));
+    seen_close(&seen);
 }

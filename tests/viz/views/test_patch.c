@@ -1,10 +1,13 @@
 /* tests/viz/views/test_patch.c - the view of hosts against time, and the times without reserve. */
 #include "tests/viz/views/seen.h"
 #include "viz/history/history_patches.h"
+#include "viz/history/outages.h"
+#include "viz/panels/view_strip.h"
 #include "viz/views/control.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
+#include <string.h>
 
 /* The VMs need 160 MiB. */
 static void open_night(struct seen *seen, int nodes, int node_mib)
@@ -82,5 +85,52 @@ Test(patch, a_mirror_is_at_risk_from_the_crash_of_a_node)
     cr_expect_eq(span.lack, SPARE_NO_COPY);
     cr_expect_eq(span.from, 5 * SIM_S);
     cr_expect(span.until >= 25 * SIM_S && span.until < 30 * SIM_S);
+    seen_close(&seen);
+}
+
+static void open_two_clusters(struct seen *seen)
+{
+    seen_open(seen,
+              "networks: {lan: 10Gbit/s}\n"
+              "nodes: {dr: {memory: 1GiB, nics: [lan]}, hv1..hv3: {memory: 1GiB, nics: [lan]}}\n"
+              "clusters: {idle: {nodes: dr}, prod: {nodes: hv*}}\n"
+              "vms: {web: {cluster: prod, node: hv1, memory: 16MiB, guest: {writers: [{pages: "
+              "1MiB, touch: 100/s}]}}}\n"
+              "timeline: [{at: 1s, patch: {cluster: prod, reboot: 2s}, as: night}]\n"
+              "end: {when: night.end}\n"
+              "expect: [web.restarts == 0]\n");
+    cr_assert_geq(seen->history->move_count, 2);
+}
+
+Test(patch, leaves_other_clusters_out_and_keeps_the_moves_of_a_vm_together)
+{
+    struct seen seen;
+    open_two_clusters(&seen);
+    view_patch(&seen.display, &seen.view, view_begin(&seen.display, 880, 400));
+    cr_expect(seen_says(&seen.display, "prod at risk") && !seen_says(&seen.display, "idle"));
+    view_timeline(&seen.display, &seen.view, view_begin(&seen.display, 880, 400));
+    cr_expect(seen_says(&seen.display, "web moves") && !seen_says(&seen.display, "Other"));
+    cr_expect_null(memmem(seen.display.text, seen.display.text_length, "oracle", strlen("oracle")));
+    seen_close(&seen);
+}
+
+Test(patch, a_paused_vm_has_no_speed)
+{
+    struct seen seen;
+    open_two_clusters(&seen);
+    const struct history_outage *pause = seen.history->vms[0].outages;
+    for (sim_time before = 0; before <= SIM_S / 2; before += SIM_S / 2) {
+        const struct strip strip = {.display = &seen.display,
+                                    .view = &seen.view,
+                                    .history = seen.history,
+                                    .axis = {0, 100, pause->from - before, pause->until - 1},
+                                    .box = view_begin(&seen.display, 100, 50)};
+        bool has_speed = false;
+        strip_draw_work(&strip, 0);
+        for (uint32_t i = 0; i < seen.display.point_count; i++) {
+            has_speed |= seen.display.points[i].y < strip.box.y + strip.box.height;
+        }
+        cr_expect_eq(has_speed, before > 0);
+    }
     seen_close(&seen);
 }
