@@ -2,6 +2,7 @@
 #include "testbed/campaign/failure.h"
 
 #include "testbed/report/report_script.h"
+#include "testbed/report/report_workloads.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -53,6 +54,12 @@ static void judge_by_expectations(const struct run_result *result, struct failur
             snprintf(failure->signature, sizeof failure->signature, "%s", text);
             snprintf(failure->message, sizeof failure->message,
                      "expected %.280s" REPORT_BUT_IT_WAS "%.200s", text, expectation.actual);
+            const struct report_text answer = report_wrong_answer(result, text);
+            size_t used = strlen(failure->message);
+            if (answer.length > 0 &&
+                used + strlen("; ") + answer.length < sizeof failure->message) {
+                memcpy(stpcpy(failure->message + used, "; "), answer.bytes, answer.length + 1);
+            }
         }
     }
 }

@@ -10,12 +10,16 @@
 
 #include <string.h>
 
+#define FINDINGS_TOLD 3U /* beside the verdict */
+
 struct section {
     const char *title, *caption;
     enum feature_kind kind;
     /* Features are grouped by their name up to this character; for '/', up to the last one. */
     char separator;
-    bool listed; /* those that were never reached are known too */
+    bool listed;      /* those that were never reached are known too */
+    bool is_open;     /* its groups need no click */
+    const char *only; /* what the names of its features begin with, or NULL */
 };
 
 static void put_text(FILE *out, const char *before, const char *text, const char *after)
@@ -32,6 +36,25 @@ static void put_count(FILE *out, const char *before, uint64_t count, const char 
 }
 
 /* ---- coverage ---- */
+
+static bool is_in_section(const struct section *section, const struct feature *feature)
+{
+    return feature->kind == section->kind &&
+           (section->only == NULL ||
+            strncmp(feature->name, section->only, strlen(section->only)) == 0);
+}
+
+static struct coverage_tally tally_of(const struct section *section,
+                                      const struct coverage *coverage)
+{
+    struct coverage_tally tally = {0};
+    for (uint32_t i = 0; i < coverage->count; i++) {
+        const struct feature *each = &coverage->features[i];
+        tally.known += is_in_section(section, each);
+        tally.reached += is_in_section(section, each) && each->plans > 0;
+    }
+    return tally;
+}
 
 static size_t group_length(const struct section *section, const char *name)
 {
@@ -80,7 +103,8 @@ static void put_group(FILE *out, const struct section *section, const struct cov
         tally.known += is_in_group(section, each, group);
         tally.reached += is_in_group(section, each, group) && each->plans > 0;
     }
-    put_text(out, "<details><summary><span>", group, "</span>");
+    fputs(section->is_open ? "<details open=\"\">" : "<details>", out);
+    put_text(out, "<summary><span>", group, "</span>");
     if (section->listed) {
         fprintf(out, "<meter max=\"%u\" value=\"%u\"></meter>%u of ", tally.known, tally.reached,
                 tally.reached);
@@ -96,7 +120,7 @@ static void put_group(FILE *out, const struct section *section, const struct cov
     fputs("</ul></details>\n<ul>", out);
     for (const struct feature *each = coverage->features; each < end; each++) {
         if (each->kind == FEATURE_PROBE && each->plans == 0 && tally.reached > 0 &&
-            is_in_group(section, each, group)) {
+            !section->is_open && is_in_group(section, each, group)) {
             put_feature(out, each, group);
         }
     }
@@ -105,14 +129,14 @@ static void put_group(FILE *out, const struct section *section, const struct cov
 
 static void put_section(FILE *out, const struct section *section, const struct coverage *coverage)
 {
-    if (coverage_tally(coverage, section->kind).known == 0) {
+    if (tally_of(section, coverage).known == 0) {
         return;
     }
     struct arena arena = {0};
     struct coverage groups = {0};
     for (uint32_t i = 0; i < coverage->count; i++) {
         const char *name = coverage->features[i].name;
-        if (coverage->features[i].kind == section->kind) {
+        if (is_in_section(section, &coverage->features[i])) {
             coverage_feature(&groups, section->kind,
                              arena_copy(&arena, name, group_length(section, name)));
         }
@@ -127,17 +151,29 @@ static void put_section(FILE *out, const struct section *section, const struct c
     arena_close(&arena);
 }
 
+/* Then the software under test is the user's, and the coverage of Orrery's own says nothing. */
+static bool is_of_servers(const struct fuzz *fuzz)
+{
+    bool is = fuzz->subjects != NULL;
+    for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
+        is = is && fuzz_output_has_servers(each);
+    }
+    return is;
+}
+
 /* What the plans were made of and judged by. */
 static void put_plans(FILE *out, const struct fuzz *fuzz)
 {
     static const struct section sections[] = {
         {"Faults",
-         "How often each kind was planned. One that never was fits no scenario, or is ruled out by "
+         "How often each kind was planned. The others were not drawn yet, fit no scenario, or are "
+         "ruled out by "
          "--faults or --max-down.",
-         FEATURE_WORLD, ':', true},
-        {"Oracles", "In how many plans each had something to judge.", FEATURE_WORLD, ':', true},
+         FEATURE_WORLD, ':', .listed = true},
+        {"Oracles", "In how many plans each had something to judge.", FEATURE_WORLD, ':',
+         .listed = true},
         {"Worlds", "How many plans had each value of the scenario's ranges.", FEATURE_WORLD, ':',
-         true},
+         .listed = true},
     };
     enum { FAULTS, JUDGED, WORLDS, TABLES };
     struct coverage tables[TABLES] = {0};
@@ -176,6 +212,19 @@ static void put_plans(FILE *out, const struct fuzz *fuzz)
 
 /* ---- results ---- */
 
+static void put_new_findings(FILE *out, const struct fuzz *fuzz)
+{
+    uint32_t count = 0;
+    for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
+        for (const struct fuzz_finding *one = each->findings; one != NULL; one = one->next) {
+            if (!one->known && count++ < FINDINGS_TOLD) {
+                put_text(out, "<p><b>", each->name, ":</b> ");
+                put_text(out, "", one->verdict.failure.message, "</p>\n");
+            }
+        }
+    }
+}
+
 static void put_verdict(FILE *out, const struct fuzz *fuzz)
 {
     struct fuzz_totals totals = fuzz_output_count(fuzz);
@@ -194,6 +243,7 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
         put_count(out, " (", totals.known, " known)");
     }
     put_count(out, " in ", totals.plans, totals.plans == 1 ? " plan</p>" : " plans</p>");
+    put_new_findings(out, fuzz);
     fprintf(out, "%.1f s of CPU time.%s%s</div>\n", fuzz->runner.cpu_seconds,
             fuzz->incomplete ? " Shards are missing." : "",
             *fuzz->runner.signal != 0 ? " A signal stopped the campaign." : "");
@@ -201,7 +251,10 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
 
 static void put_figure(FILE *out, const struct section *section, const struct coverage *coverage)
 {
-    struct coverage_tally tally = coverage_tally(coverage, section->kind);
+    struct coverage_tally tally = tally_of(section, coverage);
+    if (tally.known == 0) {
+        return;
+    }
     fprintf(out, "<div><dt>%s</dt><dd>%u", section->title, tally.reached);
     if (section->listed) {
         fprintf(out, " of %u", tally.known);
@@ -211,21 +264,23 @@ static void put_figure(FILE *out, const struct section *section, const struct co
 
 static void put_scenarios(FILE *out, const struct fuzz *fuzz)
 {
-    static const char *const headings[] = {"plans",  "bred",       "faults",
-                                           "failed", "not judged", "probes"};
-    struct report_table *table = report_table_new("lrrrrrr");
+    static const char *const headings[] = {"plans",      "faults", "failed",
+                                           "not judged", "bred",   "probes"};
+    const char *alignment = is_of_servers(fuzz) ? "lrrrr" : "lrrrrrr";
+    const size_t columns = strlen(alignment) - 1;
+    struct report_table *table = report_table_new(alignment);
     char figure[REPORT_FIGURE_BYTES];
     report_cell(table, "scenario");
-    for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
+    for (size_t i = 0; i < columns; i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         const uint64_t counts[] = {
-            each->plans,  each->bred,    each->faults,
-            each->failed, each->unknown, coverage_tally(&each->coverage, FEATURE_PROBE).reached};
+            each->plans,   each->faults, each->failed,
+            each->unknown, each->bred,   coverage_tally(&each->coverage, FEATURE_PROBE).reached};
         report_cell(table, "%s", each->name);
-        for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
+        for (size_t i = 0; i < columns; i++) {
             report_cell(table, "%s", report_count(counts[i], figure));
         }
         report_row(table, NULL);
@@ -244,40 +299,59 @@ static void put_findings(FILE *out, const struct fuzz_subject *subject)
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         put_text(out, each->known ? "<details><summary>known: " : "<details><summary>",
                  each->verdict.failure.message, "");
-        put_count(out, " (", each->count, each->count == 1 ? " plan)" : " plans)");
+        put_count(out, ", in ", each->count, each->count == 1 ? " plan" : " plans");
         put_text(out, "</summary><pre>", each->text != NULL ? each->text : each->file,
                  "</pre></details>\n");
         put_text(out, "<pre>", each->items != NULL ? each->items : "", "");
-        put_text(out, "$ ", each->repeat, "</pre>\n");
+        put_text(out, "$ ", each->repeat, "");
+        if (each->explain != NULL) {
+            put_text(out, "\n$ ", each->explain, "");
+        }
+        fputs("</pre>\n", out);
     }
     fputs("</section>\n", out);
 }
 
+/* Each of these lists ends with a section without a title. */
+static const struct section of_clusters[] = {
+    {"Probes",
+     "The rare paths that node software marks with RT_SOMETIMES. Open a line to see how many "
+     "plans reached each.",
+     FEATURE_PROBE, '/', .listed = true},
+    {"Points",
+     "The kinds of calls that node software was seen to make, and how many plans struck each.",
+     FEATURE_POINT, ':', .listed = true},
+    {"Kinds of records", "Some report a bug, and should never be reached.", FEATURE_RECORD, '.',
+     .listed = true},
+    {"States", "The states, steps, reasons and flags in records, without names and figures.",
+     FEATURE_STATE, '.', .listed = false},
+    {"Transitions", "Two different states that one machine recorded in a row.", FEATURE_TRANSITION,
+     ':', .listed = false},
+    {"Depths of recovery", "How many plans had one kind of recovery at least 2, 4, 8 or 16 times.",
+     FEATURE_DEPTH, ':', .listed = false},
+    {0},
+};
+static const struct section of_servers[] = {
+    {"Assertions reached", "In how many plans each was reached and true.", FEATURE_PROBE, ':',
+     .listed = true, .is_open = true, .only = FEATURE_OF_GUESTS},
+    {"Kinds of calls that met a fault",
+     "The writes, syncs and messages of the servers, and how many plans aimed a fault at each.",
+     FEATURE_POINT, ':', .listed = true, .is_open = true},
+    {0},
+};
+static const struct section of_both[] = {
+    {"Expectations that were never reached",
+     "In so many plans each spoke of something that did not happen.", FEATURE_UNREACHED, ':',
+     .is_open = true},
+    {"Remarks on workloads", "In how many plans each was made.", FEATURE_REMARK, ':',
+     .is_open = true},
+    {0},
+};
+
 bool fuzz_output_html(const void *context, FILE *out)
 {
-    static const struct section sections[] = {
-        {"Probes",
-         "The rare paths that node software marks with RT_SOMETIMES. Open a line to see how many "
-         "plans reached each.",
-         FEATURE_PROBE, '/', true},
-        {"Points",
-         "The kinds of calls that node software was seen to make, and how many plans struck each.",
-         FEATURE_POINT, ':', true},
-        {"Kinds of records", "Some report a bug, and should never be reached.", FEATURE_RECORD, '.',
-         true},
-        {"States", "The states, steps, reasons and flags in records, without names and figures.",
-         FEATURE_STATE, '.', false},
-        {"Transitions", "Two different states that one machine recorded in a row.",
-         FEATURE_TRANSITION, ':', false},
-        {"Depths of recovery",
-         "How many plans had one kind of recovery at least 2, 4, 8 or 16 times.", FEATURE_DEPTH,
-         ':', false},
-        {"Expectations that were never reached",
-         "In so many plans each spoke of something that did not happen.", FEATURE_UNREACHED, ':',
-         false},
-        {"Remarks on workloads", "In how many plans each was made.", FEATURE_REMARK, ':', false},
-    };
     const struct fuzz *fuzz = context;
+    const struct section *sections = is_of_servers(fuzz) ? of_servers : of_clusters;
     put_verdict(out, fuzz);
     const struct report_text notice = scale_note_text(fuzz_output_count(fuzz).scale, NULL);
     if (notice.length > 0) {
@@ -286,7 +360,8 @@ bool fuzz_output_html(const void *context, FILE *out)
         fputs("</p>\n", out);
     }
     fputs("<dl class=\"figures\">\n", out);
-    for (const struct section *each = sections; each->kind != FEATURE_DEPTH; each++) {
+    for (const struct section *each = sections; each->title != NULL && each->kind != FEATURE_DEPTH;
+         each++) {
         put_figure(out, each, &fuzz->coverage);
     }
     fputs("</dl>\n", out);
@@ -296,8 +371,11 @@ bool fuzz_output_html(const void *context, FILE *out)
             put_findings(out, each);
         }
     }
-    for (size_t i = 0; i < sizeof sections / sizeof sections[0]; i++) {
-        put_section(out, &sections[i], &fuzz->coverage);
+    for (const struct section *each = of_both; each->title != NULL; each++) {
+        put_section(out, each, &fuzz->coverage);
+    }
+    for (const struct section *each = sections; each->title != NULL; each++) {
+        put_section(out, each, &fuzz->coverage);
     }
     put_plans(out, fuzz);
     return fputs("</main>\n</body>\n</html>\n", out) >= 0;

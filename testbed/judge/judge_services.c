@@ -1,6 +1,7 @@
 #include "testbed/judge/judge_services.h"
 
 #include "testbed/judge/facts.h"
+#include "testbed/judge/judge_groups.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/scenario_vms.h"
 #include "words/report_text.h"
@@ -148,6 +149,20 @@ static void take_booted(void *context, const struct record *record)
     inside->first_ready_at = inside->first_ready_at == 0 ? record->time : inside->first_ready_at;
 }
 
+/* A service loses its state only when its VM boots again. */
+static void note_return(struct judge *judge, const struct record *record,
+                        struct judge_service *service)
+{
+    uint32_t vm = judge_part_of(judge, record->origin).index;
+    sim_time from = service->ready_until;
+    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
+        from = o->vm == vm && o->began < from && from <= o->ended ? o->began : from;
+    }
+    if (record->time - from > service->longest_return_ns) {
+        service->longest_return_ns = record->time - from;
+    }
+}
+
 static void take_service(void *context, const struct record *record)
 {
     const struct guest_service_fields *said = record_fields(record);
@@ -165,6 +180,8 @@ static void take_service(void *context, const struct record *record)
         said->state == AGENT_DONE ? AGENT_READY : (enum agent_state)said->state;
     if (state == AGENT_READY && !service->was_ready) {
         inside->first_ready_at = record->time;
+    } else if (said->state == AGENT_READY && service->state != AGENT_READY) {
+        note_return(((struct state *)context)->judge, record, service);
     }
     set_state(service, state, record->time);
     service->was_ready |= state == AGENT_READY;

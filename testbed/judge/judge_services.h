@@ -22,6 +22,7 @@ struct judge_service {
     int64_t status;         /* of its last end, or of its setup */
     uint32_t ends;          /* by itself */
     sim_time ended_at, ready_until;
+    sim_time longest_return_ns; /* from when it or its VM stopped until it was ready again */
     struct judge_lines output;
     struct judge_lines last_words; /* its output when it last ended by itself */
     char probe[RECORD_TEXT_MAX + 1];

@@ -4,6 +4,7 @@
 #include "testbed/language/action.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/report/item_words.h"
 #include "testbed/report/report_private.h"
 #include "viz/paint/display.h"
 
@@ -101,34 +102,44 @@ static void add_operation(struct contradiction *out, const struct op_history *hi
     out->until = MAX(out->until, is_sure ? operation->completed_at : operation->is.at);
 }
 
-/* Adds those that lie within the time of the operations, or else those that were over before. */
-static uint32_t add_actions(const struct run_result *result, struct contradiction *out,
-                            bool are_earlier, uint32_t room)
+static void add_action(const struct run_result *result, struct contradiction *out, uint32_t index)
 {
-    for (uint32_t i = result->scenario->item_count; i-- > 0 && room > 0;) {
-        const struct scenario_item *item = &result->scenario->timeline[i];
-        struct report_text text = {0};
-        const char *how = NULL;
-        sim_time from = judge_action_start(result->judge, i);
-        sim_time until = judge_action_end(result->judge, i, &how);
-        if (from > out->until || (until < out->from) != are_earlier ||
-            action_of(item)->is_traffic || judge_workload(result->judge, i) != NULL) {
-            continue;
-        }
-        if (item->kind == SCENARIO_FAULT) {
-            report_add_fault(&text, result->scenario, i);
-        } else {
-            report_add(&text, "%s (%s)", item->name, action_of(item)->word);
-        }
-        add_span(out,
-                 (struct contradiction_span){.kind = item->kind == SCENARIO_FAULT ? SPAN_FAULT
-                                                                                  : SPAN_ACTION,
-                                             .from = from,
-                                             .until = until},
-                 &text);
-        room--;
+    const struct scenario_item *item = &result->scenario->timeline[index];
+    struct report_text text = {0};
+    const char *how = NULL;
+    if (item->kind == SCENARIO_FAULT) {
+        report_add_fault(&text, result->scenario, index);
+    } else {
+        item_words_add(&text, result->scenario, item);
     }
-    return room;
+    add_span(out,
+             (struct contradiction_span){.kind = item_role_of(item) == ITEM_BREAKS ? SPAN_FAULT
+                                                                                   : SPAN_ACTION,
+                                         .from = judge_action_start(result->judge, index),
+                                         .until = judge_action_end(result->judge, index, &how)},
+             &text);
+}
+
+/* The last of those that lie within the time of the operations, and then of those that were over
+ * before. Those of one instant keep the order of the timeline. */
+static void add_actions(const struct run_result *result, struct contradiction *out)
+{
+    uint32_t chosen[CONTRADICTION_ACTIONS_MAX], count = 0;
+    for (int are_earlier = 0; are_earlier < 2; are_earlier++) {
+        for (uint32_t i = result->scenario->item_count;
+             i-- > 0 && count < CONTRADICTION_ACTIONS_MAX;) {
+            const char *how = NULL;
+            if (judge_action_start(result->judge, i) <= out->until &&
+                (judge_action_end(result->judge, i, &how) < out->from) == are_earlier &&
+                !action_of(&result->scenario->timeline[i])->is_traffic &&
+                judge_workload(result->judge, i) == NULL) {
+                chosen[count++] = i;
+            }
+        }
+    }
+    while (count-- > 0) {
+        add_action(result, out, chosen[count]);
+    }
 }
 
 /* ---- the services ---- */
@@ -255,8 +266,7 @@ void contradiction_of(const struct run_result *result, uint32_t item, struct con
     if (out->from == SIM_NEVER) {
         return;
     }
-    (void)add_actions(result, out, true,
-                      add_actions(result, out, false, CONTRADICTION_ACTIONS_MAX));
+    add_actions(result, out);
     sim_time from = item < result->scenario->item_count ? out->from : 0;
     for (uint32_t i = out->count; i-- > 0;) {
         from = out->spans[i].kind == SPAN_FAULT ? MIN(out->from, out->spans[i].from) : from;

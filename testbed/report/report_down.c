@@ -244,12 +244,12 @@ bool report_worst_outage(const struct run_result *result, struct report_worst *o
             out->loser = row.name;
             out->lost_ns = loss_of(&row);
         }
-        if (row.length > out->down_ns) {
+        if (!is_open(&row) && row.length > out->down_ns) {
             out->vm = row.name;
             out->down_ns = row.length;
         }
     }
-    return out->vm != NULL;
+    return out->vm != NULL || out->still_down > 0;
 }
 
 static bool follows_fault(const struct run_result *result, sim_time at)

@@ -18,6 +18,11 @@ struct html_page {
 /* A text of the report: its arrows are drawn, and a figure stays with its unit. */
 void html_text(FILE *out, const char *text);
 
+/* VMs that the timeline asked to move and that did not. */
+uint32_t html_count_unmoved(const struct run_result *result);
+/* The figures that matter, below the verdict (report_html_tiles.c). */
+void html_tiles(const struct html_page *page);
+
 /* How much went over the busiest links. Nothing where nothing did. */
 void html_links(const struct html_page *page);
 /* What happened, record by record, folded away. */

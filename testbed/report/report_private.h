@@ -28,7 +28,7 @@ bool report_disks_suffered(const struct run_result *result);
 /* The times that VMs were down, except for migrations and other pauses. */
 uint32_t report_outage_count(const struct run_result *result);
 struct report_worst {
-    const char *vm, *loser;    /* that was down for longest; that lost the most writes */
+    const char *vm, *loser; /* that took longest to come back, or NULL; that lost the most writes */
     sim_time down_ns, lost_ns; /* the second is negative if none lost writes */
     uint32_t still_down;       /* of all VMs */
 };

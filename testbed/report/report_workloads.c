@@ -1,4 +1,6 @@
 /* testbed/report/report_workloads.c - what workloads did, and what their histories show. */
+#include "testbed/report/report_workloads.h"
+
 #include "testbed/judge/judge_item.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_timeline.h"
@@ -7,14 +9,16 @@
 #include "testbed/report/sections.h"
 
 #include <inttypes.h>
+#include <string.h>
 #include <sys/param.h>
 
 #define RUNS_SHOWN 12U
 
-/* "3, 21 to 50 and 7 more" */
+/* " (the values 3, 21 to 50 and 7 more)" */
 static void add_values(struct report_text *text, const struct set_values *all)
 {
     uint32_t known = MIN(all->count, SET_CHECK_SHOWN), first = 0;
+    report_add(text, " (the value%s ", all->count == 1 ? "" : "s");
     for (uint32_t runs = 0; first < known && runs < RUNS_SHOWN; runs++) {
         uint32_t last = first;
         while (last + 1 < known && all->values[last] != INT64_MAX &&
@@ -31,6 +35,7 @@ static void add_values(struct report_text *text, const struct set_values *all)
     if (first < all->count) {
         report_add(text, " and %u more", all->count - first);
     }
+    report_add(text, ")");
 }
 
 static void say_harm(const struct teller *teller, const struct report_text *text, uint32_t size)
@@ -65,7 +70,7 @@ static void tell_set(const struct teller *teller, uint32_t item,
     char figure[REPORT_FIGURE_BYTES], owed[REPORT_FIGURE_BYTES];
     if (set->lost.count > 0) {
         struct report_text text = {0};
-        report_add(&text, "%s lost %s of %s: ", name, report_count(set->lost.count, figure),
+        report_add(&text, "%s lost %s of %s", name, report_count(set->lost.count, figure),
                    report_plural(set->owed, "acknowledged value", "acknowledged values", owed));
         add_values(&text, &set->lost);
         add_last_list(&text, teller, item, workload);
@@ -74,14 +79,14 @@ static void tell_set(const struct teller *teller, uint32_t item,
     if (set->stale.count > 0) {
         struct report_text text = {0};
         report_add(
-            &text, "lists of %s lacked %s that came back later: ", name,
+            &text, "lists of %s lacked %s that came back later", name,
             report_plural(set->stale.count, "acknowledged value", "acknowledged values", figure));
         add_values(&text, &set->stale);
         say_harm(teller, &text, 0);
     }
     if (set->vanished.count > 0) {
         struct report_text text = {0};
-        report_add(&text, "%s that a list of %s had shown vanished: ",
+        report_add(&text, "%s that a list of %s had shown vanished",
                    report_plural(set->vanished.count, "value", "values", figure), name);
         add_values(&text, &set->vanished);
         say_harm(teller, &text, 0);
@@ -90,8 +95,8 @@ static void tell_set(const struct teller *teller, uint32_t item,
         struct report_text text = {0};
         if (extras[i]->count > 0) {
             report_add(&text,
-                       set->list_count > 1 ? "the lists of %s have %s %s: "
-                                           : "the list of %s has %s %s: ",
+                       set->list_count > 1 ? "the lists of %s have %s %s"
+                                           : "the list of %s has %s %s",
                        name, report_plural(extras[i]->count, "value", "values", figure),
                        i == 0 ? "that nobody added" : "more often than added");
             add_values(&text, extras[i]);
@@ -261,14 +266,57 @@ static void tell_course(const struct teller *teller, uint32_t index,
                   (struct sentence_traits){.harm = is_stuck ? HARM_STUCK : HARM_NONE});
 }
 
+static void tell_wrong_answers(const struct teller *teller, uint32_t item,
+                               const struct judge_workload *workload)
+{
+    const char *name = teller->scenario->timeline[item].name;
+    tell_set(teller, item, workload);
+    tell_registers(teller, name, workload);
+    tell_transactions(teller, name, &workload->transactions);
+}
+
+static void keep_first_clause(void *context, const char *sentence)
+{
+    struct report_text *text = context;
+    if (text->length == 0) {
+        report_add(text, "%.*s", (int)strcspn(sentence, ";"), sentence);
+    }
+}
+
+static bool names(const char *expression, const char *name)
+{
+    const char *at = strstr(expression, name);
+    while (at != NULL &&
+           (at[strlen(name)] != '.' || (at > expression && strchr(" (", at[-1]) == NULL))) {
+        at = strstr(at + 1, name);
+    }
+    return at != NULL;
+}
+
+struct report_text report_wrong_answer(const struct run_result *result, const char *expression)
+{
+    struct report_text text = {0};
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const struct judge_workload *workload = judge_workload(result->judge, i);
+        if (workload != NULL && names(expression, result->scenario->timeline[i].name)) {
+            struct sentences all = {0};
+            const struct teller teller = {.result = result,
+                                          .scenario = result->scenario,
+                                          .judge = result->judge,
+                                          .sentences = &all};
+            tell_wrong_answers(&teller, i, workload);
+            (void)sentences_tell(&all, SENTENCES_ALL, keep_first_clause, &text);
+        }
+    }
+    return text;
+}
+
 static void tell(const struct teller *teller)
 {
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(teller->judge, i);
         if (workload != NULL) {
-            tell_set(teller, i, workload);
-            tell_registers(teller, teller->scenario->timeline[i].name, workload);
-            tell_transactions(teller, teller->scenario->timeline[i].name, &workload->transactions);
+            tell_wrong_answers(teller, i, workload);
             tell_course(teller, i, workload);
             tell_checkup(teller, teller->scenario->timeline[i].name, workload);
         }
@@ -298,7 +346,7 @@ static void show(struct report_page *page)
              span < contradiction.spans + contradiction.count; span++) {
             report_cell(table, "%s", report_moment(span->from, figure));
             report_cell(table, "%s",
-                        span->kind >= SPAN_SERVICE ? ""
+                        span->until == span->from  ? ""
                         : span->until != SIM_NEVER ? report_moment(span->until, figure)
                                                    : "-");
             report_cell(table,

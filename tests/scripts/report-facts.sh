@@ -51,6 +51,8 @@ says 'app1 started while db was down, because a lone host ignores `start-after`;
 says 'count(nodes/*.state == running) == 1 pass'
 grep -qE 'app1.away +fail +[0-9.]+ s against [0-9.]+ s$' out || fail "one side of a comparison: $(grep ' fail ' out)"
 grep -q '>down, db<' page.html || fail 'the page does not name db as down for longest'
+expect_exit 1 "$orrery" run "$root/tests/viz/explain/site-lost.yaml" --html page.html
+grep -m1 '<dt>' page.html | grep -q 'that came back, db.</dt><dd>40\.' || fail "the tiles of a lost site: $(grep '<dt>' page.html)"
 
 # No setting shortens the time in which all hosts have no power.
 expect_exit 0 "$orrery" run clinic.yaml --set end.at=6min --set 'timeline=[{at: 10s, fault: {machine: hv*, crash: true, for: 5min}}]'

@@ -34,11 +34,21 @@ expect_run 0 '{at: 500ms, live-migrate: {vm: db, to: node2}, as: move}, {when: m
 adds='{when: db.ready, as: w, workload: {vm: db, servers: db, every: 100ms, for: 2s, add: "add {value}", list: list}}'
 expect_run 0 "$adds" 'w.acknowledged == 20 and w.lost == 0 and w.invented == 0'
 expect_run 1 "$adds, {when: w.acknowledged == 5, fault: {machine: db, kill: true, for: 3s}}" 'w.lost == 0' --html page.html --record sets.orr
-expect_said 'w lost 5 of 5 acknowledged values: 1 to 5'
+expect_said 'w lost 5 of 5 acknowledged values (the values 1 to 5)'
 expect_said 'add 5 on db, acknowledged'
 expect_said '[db had its software killed]'
 expect_said 'list from db, without them'
 grep -q '<text[^>]*>add 1 on db, acknowledged' page.html || fail 'the page has no picture of the operations'
+expect_run 1 "$adds, {at: 1s, power: {machine: db, do: crash}, as: cut}, {when: cut.end, power: {machine: db, do: power-on}}" 'w.lost == 0' --html page.html --record cut.orr
+expect_said '[db loses power] 1.000 s [db is switched on]'
+[[ $(grep -o '<dt>[^<]*' page.html | tr -d '\n') == '<dt>acknowledged values lost<dt>until db/store was ready again<dt>expectations held' ]] ||
+    fail "the tiles are: $(grep '<dt>' page.html)"
+expect_exit 0 "$orrery" explain cut.orr
+expect_said 'fault  db loses power.'
+! grep -q 'No fault' out || fail 'a power cut is no fault'
+[[ $(sed '/^$/Q' out | wc -l) -le 15 ]] || fail 'the story has more than 15 lines'
+expect_run 0 '{at: 1s, fault: {machine: db, crash: true, for: 2s}}, {at: 4s, exec: {vm: db, run: exit 0}}' db.ready --html page.html
+grep -q 'ready again</dt><dd>2\.[0-9]* s' page.html || fail "the time without power does not count: $(grep '<dt>' page.html)"
 expect_run 0 "${adds/list: list/list: \"print 1\\n1\\n99\"}" 'w.lost == 19 and w.invented == 1 and w.duplicated == 1'
 expect_run 4 "${adds/list: list/list: print (empty)}" 'w.lost == 0'
 expect_said "must print a whole number on each line, but printed '(empty)'"
@@ -87,11 +97,11 @@ expect_run 0 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 
 expect_said '1 more came after the last list began'
 expect_run 1 "$(client "$(event 0 invoke add 4)" "$(event 0 ok add 4)" "$(event 0 invoke list null)" "$(event 0 ok list '[]')" \
     "$(event 0 invoke list null)" "$(event 0 ok list '[4]')")" 'c.stale == 0'
-expect_said 'lacked 1 acknowledged value that came back later: 4'
+expect_said 'lacked 1 acknowledged value that came back later (the value 4)'
 expect_said 'list, without it'
 expect_run 0 "$(client "$(event 0 invoke add 4)" "$(event 0 info add 4)" "$(event 0 invoke list null)" "$(event 0 ok list '[4]')" \
     "$(event 0 invoke list null)" "$(event 0 ok list '[]')")" 'c.vanished == 1' --record own.orr
-expect_said 'had shown vanished: 4'
+expect_said 'had shown vanished (the value 4)'
 expect_exit 0 "$orrery" export own.orr --elle -
 [[ $(grep -c ':process 1,' out) == 4 ]] || fail "a process goes on after info: $(<out)"
 expect_run 1 "$(client "$(event 0 invoke cas '[null, 1]')" "$(event 1 invoke cas '[null, 2]')" "$(event 0 ok cas null)" "$(event 1 ok cas '[null, 2]')")" c.linearizable

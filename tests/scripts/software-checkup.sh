@@ -20,7 +20,7 @@ while IFS='#' read -r status keys expectation said; do
     expect_said "$said"
 done <<END
 0#$adds, list: "list {server}", checkup: full#w.lost == 0 and w.acknowledged == 20 and w.end < 1600ms#no acknowledged value was lost
-1#$adds, list: "if {server} db list|exit 0"#w.lost == 0#1 to 20, by the list from other
+1#$adds, list: "if {server} db list|exit 0"#w.lost == 0#1 to 20), by the list from other
 0#$adds, list: "if {server} db list|exit 0", checkup: none#w.lost == 0#PASS
 0#$adds, list: "if {server} other list|after 500 list|exit 0"#w.lost == 0 and w.stale == 0 and w.end > 5s#PASS
 0#$adds, list: "if {server} db list|exit 1"#w.lost == 0 and w.end < 3s#has not judged other, which answers no reads

@@ -28,10 +28,12 @@ END
 for end in '{when: w.end, at-most: 20s}' '{after-last: 100ms}' '{at: 3s}'; do
     write "$end" 'w.lost == 0'
     rm -rf findings
-    expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults machine --fail-fast
+    expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults machine --fail-fast --html page.html
     expect_said 'shrinks to 1 fault'
     ! grep -q 'differs' out || fail "with the end $end: $(<out)"
 done
+grep -q 'class="verdict.*w lost [0-9]* of' page.html || fail 'the verdict of the page lacks the lost values'
+! grep -qE 'Probes|Transitions|>bred<|cluster/' page.html || fail "a server's page has the coverage of node software"
 expect_exit 1 "$orrery" run findings/*/minimal.yaml
 grep -q "digest: .\?$digest" findings/*/minimal.yaml || fail 'a finding does not name its image'
 grep -q 'db/store: listening' findings/*/guests.log || fail 'a finding lacks the output of the services'
@@ -69,6 +71,7 @@ sometimes() { # CONDITION
     echo "{\"antithesis_assert\": {\"assert_type\": \"sometimes\", \"condition\": $1, \"message\": \"it is $1\"}}"
 }
 write '{when: w.end, at-most: 20s}' 'w.invented == 0' "{when: db.ready, exec: {vm: other, run: $(jq -Rs . <<<"say $(sometimes true && sometimes false)")}}"
-expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --breed --json bred.json
+expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --breed --json bred.json --html page.html
+grep -q 'Assertions reached</dt><dd>1 of 2<' page.html || fail 'the page does not count the assertions'
 expect_said 'assertion never reached, or never true: it is false'
 expect_exit 0 jq -e '(.scenarios[0].coverage.probes["guests: it is true"] > 0) and (.never_reached.probes | index("guests: it is false"))' bred.json

@@ -113,6 +113,9 @@ def check_tiles(run):
             run.check("tile", fits(value, stalls[vm]) and stalls[vm] == max(stalls.values()), f"{label} {value}")
         elif label.startswith("for "):
             run.check("tile", any(fits(value, ns) for ns in run.each("duration_ns").values()), f"{label} {value}")
+        elif what == "longest downtime of those that came back":
+            ended = [each["downtime_ns"] for each in run.document.get("outages", []) if each["to"] is not None]
+            run.check("tile", nanoseconds(value) * 1.01 >= max(ended, default=0), f"{label} {value}")
         elif label == "down at the end":
             down = sum(run.each("state").get(vm) != "running" for vm in run.vms)
             run.check("tile", int(value.split()[0]) <= down, f"{label} {value}")

@@ -1,0 +1,12 @@
+/* testbed/report/report_workloads.h - what the check of a workload found, in one clause. */
+#ifndef ORRERY_TESTBED_REPORT_WORKLOADS_H
+#define ORRERY_TESTBED_REPORT_WORKLOADS_H
+
+#include "testbed/report/report.h"
+#include "words/report_text.h"
+
+/* "w lost 1 of 10 acknowledged values (the value 5)", of the first workload that the expression
+ * names and that got a wrong answer. Empty if there is none. */
+struct report_text report_wrong_answer(const struct run_result *result, const char *expression);
+
+#endif
