@@ -251,14 +251,20 @@ static bool may_change_reservations(const struct flight *flight)
     return flight->there && flight->command.reserves && !flight->answered;
 }
 
-bool lun_witness_must_be_reserved(const struct lun_witness *witness)
+bool lun_witness_is_changing(const struct lun_witness *witness)
 {
     for (uint32_t i = 0; i < witness->flight_end; i++) {
         if (may_change_reservations(&witness->flights[i])) {
-            return false;
+            return true;
         }
     }
-    return witness->type != 0 && !witness->lost_track && !witness->in_doubt;
+    return false;
+}
+
+bool lun_witness_must_be_reserved(const struct lun_witness *witness)
+{
+    return witness->type != 0 && !witness->lost_track && !witness->in_doubt &&
+           !lun_witness_is_changing(witness);
 }
 
 uint64_t lun_witness_key_of(const struct lun_witness *witness, const struct lun_user *user)

@@ -70,6 +70,8 @@ bool lun_witness_is_reserved(const struct lun_witness *witness);
 bool lun_witness_is_in_doubt(const struct lun_witness *witness);
 /* U4. A change has failed, but may be in the store. */
 void lun_witness_doubt(struct lun_witness *witness);
+/* A controller has a PERSISTENT RESERVE OUT that it has not answered. */
+bool lun_witness_is_changing(const struct lun_witness *witness);
 /* Reserved, and no change that is under way or was interrupted (U4) can have ended that. */
 bool lun_witness_must_be_reserved(const struct lun_witness *witness);
 /* The key with which the user is registered, or 0. */

@@ -176,6 +176,10 @@ RT_BLOCKS static enum rt_error take_over(struct iscsi_array *array)
     if (err == RT_OK) {
         err = seize_disks(array) ? renew_units(array) : RT_UNREACHABLE;
     }
+    const struct scsi_observer *observer = array->settings->observer;
+    if (err == RT_OK && observer != NULL) {
+        observer->has_taken_over(observer->context, array->device);
+    }
     return err == RT_TIMED_OUT ? RT_OK : err != RT_OK ? err : change_state(array, true);
 }
 

@@ -197,12 +197,15 @@ struct scsi_observer {
     void (*managed)(void *context, const struct scsi_nexus *nexus, enum scsi_management function,
                     const uint8_t *lun, uint64_t tag, int64_t began);
     int64_t (*clock)(void *context);
+    /* Its controller has seized the disks, and has read the reservations from the store. */
+    void (*has_taken_over)(void *context, const struct scsi_device *device);
     void *context;
 };
 /* Borrowed as long as the device is there; before the first nexus. */
 void scsi_device_observe(struct scsi_device *device, const struct scsi_observer *observer);
 void scsi_show(const struct scsi_device *device, enum scsi_sight sight,
                struct scsi_command *command);
+bool scsi_is_registered(const struct scsi_device *device, uint64_t lun, uint64_t key);
 /* The initiator port's name and the target port, as scsi_nexus_open had them. */
 const char *scsi_nexus_ports(const struct scsi_nexus *nexus, uint16_t *target_port);
 

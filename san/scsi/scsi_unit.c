@@ -345,6 +345,17 @@ enum rt_error scsi_unit_remove(struct rt *rt, struct scsi_device *device, uint64
     return RT_OK;
 }
 
+bool scsi_is_registered(const struct scsi_device *device, uint64_t lun, uint64_t key)
+{
+    const struct scsi_unit *unit = find_unit(device, lun);
+    const struct scsi_reservations *all = unit != NULL ? unit->reservations : NULL;
+    bool is = false;
+    for (uint32_t i = 0; all != NULL && i < all->count; i++) {
+        is |= all->items[i].key == key;
+    }
+    return is;
+}
+
 void scsi_unit_resized(struct rt *rt, struct scsi_device *device, uint64_t lun,
                        const struct rt_disk_info *info)
 {

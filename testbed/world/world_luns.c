@@ -9,12 +9,16 @@
 #include <stdio.h>
 #include <string.h>
 
+static const struct scenario_san *array_of(const struct world_machine *m)
+{
+    const struct scenario *scenario = m->world->scenario;
+    return &scenario->sans[scenario->controllers[m - m->world->controllers].san];
+}
+
 /* The LUN with this address, or SIM_NONE: the array has none of that number. */
 static uint32_t lun_of(const struct world_machine *m, const uint8_t address[8])
 {
-    const struct scenario *scenario = m->world->scenario;
-    const struct scenario_san *san =
-        &scenario->sans[scenario->controllers[m - m->world->controllers].san];
+    const struct scenario_san *san = array_of(m);
     uint32_t number = scsi_lun_number(address);
     return number < san->lun_count ? san->first_lun + number : SIM_NONE;
 }
@@ -177,6 +181,27 @@ static void see_reserves(void *context, const struct scsi_command *command, cons
     }
 }
 
+/* lun_witness.h U4. A change that the other controller has stored is in force from now on, however
+ * long that takes to report it. */
+static void see_takeover(void *context, const struct scsi_device *device)
+{
+    const struct world_machine *m = context;
+    const struct scenario_san *san = array_of(m);
+    for (uint32_t i = 0; i < san->lun_count; i++) {
+        struct lun_witness *witness = m->world->luns[san->first_lun + i].witness;
+        if (!lun_witness_is_changing(witness)) {
+            continue;
+        }
+        lun_witness_doubt(witness);
+        uint64_t key;
+        for (uint32_t k = 0; (key = lun_witness_key_at(witness, k)) != 0; k++) {
+            if (!scsi_is_registered(device, i, key)) {
+                say_key_ended(m->world, m->world->scenario->luns[san->first_lun + i], key);
+            }
+        }
+    }
+}
+
 static void see_managed(void *context, const struct scsi_nexus *nexus,
                         enum scsi_management function, const uint8_t *address, uint64_t tag,
                         int64_t began)
@@ -208,7 +233,8 @@ void world_add_witnesses(struct world *world)
     }
     for (uint32_t i = 0; i < world->scenario->controller_count; i++) {
         struct world_machine *m = &world->controllers[i];
-        m->observer = (struct scsi_observer){see, see_reserves, see_managed, read_clock, m};
+        m->observer =
+            (struct scsi_observer){see, see_reserves, see_managed, read_clock, see_takeover, m};
     }
 }
 
