@@ -2,13 +2,9 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
-#include "cluster/groups/groups_orders.h"
-#include "cluster/storage/storage_moves.h"
 #include "rt/reason.h"
 
 #include <string.h>
-
-#define REACH_NS (4 * GROUPS_S)
 
 static struct group *find(void *context, const char *vm)
 {
@@ -120,17 +116,9 @@ static bool is_expected(const struct group *group, uint64_t ticket)
            group->hold.ticket == 0 && group->vm == NULL;
 }
 
-RT_BLOCKS static bool expect(struct group *group, uint64_t ticket, uint64_t request, char *why)
+RT_BLOCKS static bool expect(struct group *group, uint64_t ticket, char *why)
 {
     struct groups *groups = group->groups;
-    /* The target opens the disks only after the pause. A move that nobody has ordered is not worth that risk. */
-    if (request >= GROUPS_FIRST_REQUEST && groups->with.storage != NULL &&
-        storage_reach(groups->with.storage, group->settings->name, rt_now(groups->rt) + REACH_NS) !=
-            RT_OK) {
-        format_text(why, ARBITER_WHY_BYTES,
-                    REASON(STORAGE_OFFLINE, "it does not reach the VM's disks"));
-        return false;
-    }
     rt_time deadline = rt_now(groups->rt) + 3 * GROUPS_S;
     const char *network = group_lost_network(group);
     if (network != NULL) {

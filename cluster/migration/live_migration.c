@@ -70,6 +70,9 @@ void migration_source_discarded(struct migration_source *m, uint64_t objection)
             REASON(INTERRUPTED,
                    "an earlier migration of a VM on the same LUN is not settled at the target"),
             "");
+    } else if (objection == MIGRATION_NO_DISKS) {
+        migration_source_why(m, REASON(STORAGE_OFFLINE, "the target does not reach the VM's disks"),
+                             "");
     } else { /* it does not say why */
         migration_source_why(m, REASON(STALLED, "unexpected answer from the target: "),
                              migration_message_name(MIGRATION_DISCARDED));
@@ -189,6 +192,7 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
     }
     if (message.type == MIGRATION_DISCARDED && type != MIGRATION_DISCARDED) {
         migration_source_discarded(m, message.argument);
+        *argument = message.argument;
         return RT_INVALID;
     }
     if (message.type != type || message.id != m->id) {
@@ -253,12 +257,21 @@ RT_BLOCKS static enum rt_error send_configuration(struct migration_source *m)
     return err;
 }
 
-/* Over SMB, silence is IN_USE: another attempt may find another network. */
+/* Over SMB, silence is IN_USE: another attempt may find another network. So is a target without its
+ * disks, for as long as the policy waits for disks. */
 RT_BLOCKS static enum rt_error await_reservation(struct migration_source *m)
 {
     uint64_t flags = 0;
     enum rt_error err = migration_source_await(m, MIGRATION_RESERVED, &flags);
-    m->target_takes_streams = (flags & configure_flags(m) & MIGRATION_WITH_STREAMS) != 0;
+    if (err == RT_INVALID && flags == MIGRATION_NO_DISKS && !m->cancel_asked) {
+        const struct migration_policy *policy = &m->order.policy;
+        m->disks_awaited_ns += policy->silence_timeout_ns / 5 * 4;
+        return m->disks_awaited_ns + policy->silence_timeout_ns / 5 < policy->disk_wait_ns
+                   ? RT_IN_USE
+                   : err;
+    }
+    m->target_takes_streams =
+        err == RT_OK && (flags & configure_flags(m) & MIGRATION_WITH_STREAMS) != 0;
     bool tries_again = err == RT_TIMED_OUT && m->transport.is_smb && !m->order.quick &&
                        !m->cancel_asked && ++m->lost_networks < m->order.target.address_count;
     return tries_again ? RT_IN_USE : err;

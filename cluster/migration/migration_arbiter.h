@@ -40,7 +40,7 @@ struct migration_arbiter {
     struct group *(*find)(void *context, const char *vm);
     /* Both block. After false, `why` has reason and remedy. After true, `end` has to follow. */
     bool (*depart)(struct group *group, uint64_t ticket, const char *target, char *why);
-    bool (*expect)(struct group *group, uint64_t ticket, uint64_t request, char *why);
+    bool (*expect)(struct group *group, uint64_t ticket, char *why);
     /* From now on only the migration touches the VM here. False: the cluster has taken it away. */
     bool (*pin)(struct group *group, uint64_t ticket);
     /* Proposes the other end as the owner; on the target, this end. Blocks. */

@@ -56,7 +56,8 @@ struct migration_source {
     struct rt_stream *stream;       /* NULL where not connected */
     uint32_t address;               /* of the target, that it was connected to */
     bool target_takes_streams;
-    uint32_t lost_networks; /* attempts over SMB that lost theirs before they had streams */
+    rt_time disks_awaited_ns; /* by its target, in all attempts */
+    uint32_t lost_networks;   /* attempts over SMB that lost theirs before they had streams */
     struct migration_streams *streams; /* replace `stream` from pre-copy until PREPARE; or NULL */
     rt_time give_up_at;                /* end of the time limit; for ever once the VM is paused */
     uint64_t pages;                    /* of the VM */
@@ -122,8 +123,9 @@ struct migration_incoming {
     struct migration_incoming *next;
     struct migration_entry entry; /* the peer is the source */
     enum migration_incoming_state state;
-    struct group *group; /* in a cluster; else NULL */
-    bool forced;         /* an administrator wants it to run here */
+    struct group *group;       /* in a cluster; else NULL */
+    rt_time disks_known_until; /* to be in reach */
+    bool forced;               /* an administrator wants it to run here */
     struct vms_vm *record;
     struct vms_operation operation; /* until the VM runs here, or never will */
     struct rt_vm *vm;

@@ -14,6 +14,10 @@
 #define WORD_BITS 64u
 #define TAKE_NS   INT64_C(60000000000) /* to become the owner of LUNs: mounting included */
 #define TURN_NS   INT64_C(2000000000) /* for other operations on the VM: less than the source waits */
+#define KNOWN_NS  INT64_C(1000000000) /* for so long an answer of the storage counts */
+
+/* No refusal: the source may wait for its storage, and ask again. */
+static const char no_disks[] = "";
 
 struct migration_incoming *migration_incoming_find(struct migration_service *service, uint64_t id)
 {
@@ -77,10 +81,31 @@ RT_BLOCKS static void discard(struct rt *rt, struct migration_incoming *incoming
     migration_record_handover(rt, request, id, HANDOVER_DISCARDED);
 }
 
+/* The disks are opened only after the commit point, where a VM would have to wait for them. So the
+ * target asks them before it accepts the VM, and before READY. It gives up before the source does. */
+RT_BLOCKS static bool reaches_disks(struct rt *rt, struct migration_incoming *incoming)
+{
+    struct storage_service *storage = incoming->service->settings.storage;
+    if (storage == NULL || rt_now(rt) < incoming->disks_known_until) {
+        return true;
+    }
+    rt_time deadline = rt_now(rt) + incoming->timeouts.silence_ns / 5 * 4;
+    if (storage_reach(storage, incoming->entry.vm, deadline) != RT_OK) {
+        RT_REACHED("a target does not reach the disks of a VM");
+        return false;
+    }
+    incoming->disks_known_until = rt_now(rt) + KNOWN_NS;
+    return true;
+}
+
 /* Everything is here and right, or on the VM's LUN: PREPARED becomes durable, then READY may be said. */
 RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, struct migration_incoming *incoming,
                                                struct migration_filled *filled)
 {
+    if (!reaches_disks(rt, incoming)) {
+        filled->objection = MIGRATION_NO_DISKS;
+        return RT_UNREACHABLE;
+    }
     incoming->company = filled->company;
     if (incoming->company != 0 && quick_migration_meets_strangers(incoming)) {
         RT_REACHED("a target still has a neighbour from an earlier migration");
@@ -178,8 +203,8 @@ RT_BLOCKS static enum rt_error build_vm(struct rt *rt, struct migration_incoming
 RT_BLOCKS static struct migration_incoming *reserve(struct rt *rt,
                                                     struct migration_service *service,
                                                     const struct migration_configure *configure,
-                                                    uint64_t id, bool by_disk, const char **why,
-                                                    char *words)
+                                                    const struct migration_message *message,
+                                                    const char **why, char *words)
 {
     struct migration_incoming *incoming = rt_alloc(rt, sizeof *incoming);
     *why = REASON(NO_MEMORY, "not enough memory");
@@ -189,18 +214,24 @@ RT_BLOCKS static struct migration_incoming *reserve(struct rt *rt,
     *incoming = (struct migration_incoming){
         .service = service,
         .next = service->incoming,
-        .entry = {.id = id, .request = configure->request, .peer = configure->source},
+        .entry = {.id = message->id, .request = configure->request, .peer = configure->source},
         .announcement = configure->announcement,
         .record = vms_find(service->settings.vms, configure->vm),
         .operation = {.kind = VMS_ARRIVAL, .doing = MIGRATION_DOING, .patience_ns = TURN_NS},
-        .by_disk = by_disk,
+        .by_disk = (message->argument & MIGRATION_BY_DISK) != 0,
+        .timeouts = migration_get_timeouts(message, service->settings.stall_limit_ns),
         .group = cluster_handover_group(service, configure->vm),
     };
     memcpy(incoming->entry.vm, configure->vm, sizeof configure->vm);
     service->incoming = incoming;
-    *why = words;
-    if ((incoming->group != NULL &&
-         !service->arbiter->expect(incoming->group, id, configure->request, words)) ||
+    /* A lone host learns only later where disks are that can move (migration_disks.h). */
+    bool is_in_reach = (incoming->group == NULL &&
+                        layout_find(service->settings.storage, configure->vm) != NULL) ||
+                       reaches_disks(rt, incoming);
+    *why = is_in_reach ? words : no_disks;
+    if (!is_in_reach ||
+        (incoming->group != NULL &&
+         !service->arbiter->expect(incoming->group, message->id, words)) ||
         build_vm(rt, incoming, configure, why) != RT_OK) {
         drop_entry(rt, incoming);
         return NULL;
@@ -289,14 +320,18 @@ void migration_target_serve(struct rt *rt, struct migration_service *service,
         migration_incoming_find(service, id) == NULL) {
         bool by_disk = (message->argument & MIGRATION_BY_DISK) != 0;
         try_again = busy(service, &configure, by_disk, &why);
-        incoming = try_again ? NULL : reserve(rt, service, &configure, id, by_disk, &why, words);
+        incoming = try_again ? NULL : reserve(rt, service, &configure, message, &why, words);
     }
     rt_free(rt, content);
+    if (why == no_disks) {
+        (void)!migration_say(rt, stream, MIGRATION_DISCARDED, id, MIGRATION_NO_DISKS,
+                             rt_now(rt) + MIGRATION_ASK_NS);
+        return;
+    }
     if (incoming == NULL) {
         refuse(rt, stream, id, try_again, why);
         return;
     }
-    incoming->timeouts = migration_get_timeouts(message, service->settings.stall_limit_ns);
     receive_vm(incoming, stream, message);
 }
 

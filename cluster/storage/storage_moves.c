@@ -8,8 +8,9 @@
 
 #include <string.h>
 
-#define SAVED    "/saved"
-#define STORE_NS INT64_C(30000000000)
+#define SAVED          "/saved"
+#define REACH_AGAIN_NS INT64_C(100000000)
+#define STORE_NS       INT64_C(30000000000)
 
 static bool is_of(const struct volume *volume, const char *vm)
 {
@@ -257,19 +258,34 @@ void storage_expect(struct storage_service *service, const char *vm)
     }
 }
 
+RT_BLOCKS static enum rt_error reach(const struct volume *volume, rt_time deadline)
+{
+    struct rt *rt = volume->service->rt;
+    const struct place_opener *files = volume->service->openers[volume->settings->kind];
+    if (files != NULL && files->reach != NULL) {
+        return files->reach(files->context, volume->settings, deadline);
+    }
+    if (!is_part_of_lun(volume)) {
+        return RT_OK;
+    }
+    struct lun_record record;
+    struct lun *lun = storage_lun(rt, volume->source);
+    return lun != NULL ? lun_read_record(rt, lun, &record, deadline) : RT_NO_MEMORY;
+}
+
 enum rt_error storage_reach(struct storage_service *service, const char *vm, rt_time deadline)
 {
+    struct rt *rt = service->rt;
     enum rt_error err = RT_OK;
     for (struct volume *volume = storage_volumes_of(service, vm); volume != NULL && err == RT_OK;
          volume = volume->next) {
-        const struct place_opener *files = service->openers[volume->settings->kind];
-        if (files != NULL && files->reach != NULL) {
-            err = files->reach(files->context, volume->settings, deadline);
-        } else if (is_part_of_lun(volume)) {
-            struct lun_record record;
-            struct lun *lun = storage_lun(service->rt, volume->source);
-            err = lun != NULL ? lun_read_record(service->rt, lun, &record, deadline) : RT_NO_MEMORY;
+        if (volume->next != NULL && volume->next->source == volume->source) {
+            continue;
         }
+        do { /* the first address may be that of a controller in standby */
+            err = reach(volume, deadline);
+        } while (err != RT_OK && rt_now(rt) + REACH_AGAIN_NS < deadline &&
+                 rt_sleep_until(rt, rt_now(rt) + REACH_AGAIN_NS) == RT_OK);
     }
     return err;
 }

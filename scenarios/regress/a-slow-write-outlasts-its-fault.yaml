@@ -18,7 +18,7 @@ vms:
     disks: [{size: 2MiB, place: filer/vms}]
 timeline:
 - {at: 1s, quick-migrate: {vm: db, to: node2}, as: first}
-- {call: {machine: node2, name: rt_read_bytes, in: share_receive, task: share client, object: port 2049}, nth: 4, fault: {machine: node2, store-latency: 10s, for: 100ms}, as: fuzz1}
+- {call: {machine: node2, name: rt_read_bytes, in: share_receive, task: share client, object: port 2049}, nth: 5, fault: {machine: node2, store-latency: 10s, for: 100ms}, as: fuzz1}
 end: {at: 20s}
 expect:
 - db.node == node2
