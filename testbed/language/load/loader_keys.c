@@ -225,14 +225,18 @@ void loader_report_missing(struct loader *loader, const struct schema_map *map,
 void loader_check_keys(struct loader *loader, const struct schema_map *map,
                        const struct yaml_node *node)
 {
+    bool has_companions = false;
     for (const struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
         const struct schema_key *key = schema_key_find(map, child->key);
+        has_companions |= key != NULL && key->after != NULL;
         if ((key == NULL || key->next) && !child->key_refused &&
             !report_misplaced_key(loader, map, node, child)) {
             report_unknown_key(loader, map, child);
         }
     }
-    check_companions(loader, map, node);
+    if (has_companions) {
+        check_companions(loader, map, node);
+    }
 }
 
 void loader_report_no_map(struct loader *loader, const struct schema_map *map,
